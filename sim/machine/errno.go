@@ -21,6 +21,7 @@ const (
 	econnreset      errno = 15
 	edeadlk         errno = 16
 	edestaddrreq    errno = 17
+	edom            errno = 18
 	eexist          errno = 20
 	efault          errno = 21
 	efbig           errno = 22
@@ -67,6 +68,7 @@ const (
 	etimedout       errno = 73
 	exdev           errno = 75
 	enodata         errno = 100
+	esocktnosupport errno = 101
 )
 
 // linuxErrnos holds the number that Linux has for each error.
@@ -78,5 +80,5 @@ var linuxErrnos = [...]int64{
 	enfile: 23, enobufs: 105, enodev: 19, enoent: 2, enoexec: 8, enolck: 37, enomem: 12, enoprotoopt: 92, enospc: 28,
 	enosys: 38, enotconn: 107, enotdir: 20, enotempty: 39, enotsock: 88, enotsup: 95, enotty: 25, enxio: 6,
 	eoverflow: 75, eperm: 1, epipe: 32, eprotonosupport: 93, eprototype: 91, erange: 34, erofs: 30, espipe: 29,
-	esrch: 3, etimedout: 110, exdev: 18, enodata: 61,
+	esrch: 3, etimedout: 110, exdev: 18, enodata: 61, esocktnosupport: 94, edom: 33,
 }

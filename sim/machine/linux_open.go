@@ -138,13 +138,10 @@ func linuxOpen(p *Process, r *request) (int64, errno) {
 
 // install gives a new descriptor the flags of openat and a number.
 func (p *Process) install(d descriptor, flags int32) int64 {
-	d.entry.opened = flags
+	d.entry.opened, d.closeOnExec = flags, flags&openCloseExec != 0
 	d.readable = flags&openPath == 0 && flags&openWriteOnly == 0
 	d.writable = flags&openAccess == openWriteOnly || flags&openAccess == openReadWrite
-	for _, f := range [...]struct {
-		linux int32
-		own   uint16
-	}{{openAppend, flagAppend}, {openNonblock, flagNonblock}, {openDataSync, flagDsync}, {openSync, flagSync}} {
+	for _, f := range statusFlags {
 		if flags&f.linux != 0 {
 			d.flags |= f.own
 		}
@@ -215,9 +212,9 @@ func (p *Process) reopen(fd, flags int32) (int64, errno) { return 0, enxio }
 // describeUnnamed returns the mode of a descriptor that has no path, and the target of its entry in /proc.
 func (p *Process) describeUnnamed(fd int32) (disk.FileMode, string) {
 	switch p.get(fd).kind {
-	case stream, datagram:
+	case stream, datagram, unixSocket, netlinkSocket:
 		return disk.TypeSocket | 0o777, ""
-	case console:
+	case console, pipeEnd:
 		return disk.TypeFIFO | 0o600, ""
 	}
 	return 0o600, ""

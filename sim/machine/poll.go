@@ -10,7 +10,7 @@ func exportPollCalls(e exporter) {
 		return 0
 	})
 	e.export("pollable", "i", "i", func(p *Process, a arguments) uint64 {
-		if d := p.get(a.fd(0)); d != nil && (d.kind == stream || d.kind == datagram) {
+		if d := p.get(a.fd(0)); d != nil && d.kind.pollable() {
 			return 1
 		}
 		return 0
@@ -24,27 +24,78 @@ func exportPollCalls(e exporter) {
 	})
 }
 
+// events is a set of the conditions that poll(2) and epoll report.
+type events uint32
+
+const (
+	pollIn         events = 0x1 | 0x40  // POLLIN and POLLRDNORM
+	pollOut        events = 0x4 | 0x100 // POLLOUT and POLLWRNORM
+	pollError      events = 0x8
+	pollHangup     events = 0x10
+	pollInvalid    events = 0x20
+	pollPeerClosed events = 0x2000 // POLLRDHUP
+
+	anyEvent = ^events(0)
+)
+
+// when returns e if the condition holds.
+func (e events) when(condition bool) events {
+	if condition {
+		return e
+	}
+	return 0
+}
+
+// events returns the conditions that hold for a descriptor.
+func (p *Process) events(d *descriptor) events {
+	switch d.kind {
+	case stream, datagram:
+		s := p.kernel.Network.Poll(d.socket)
+		return pollIn.when(s.Readable) | pollOut.when(s.Writable) | pollError.when(s.Failed) |
+			pollHangup.when(s.Closed) | pollPeerClosed.when(s.PeerClosed)
+	case pipeEnd:
+		return p.pipeEvents(d)
+	case unixSocket, netlinkSocket:
+		return p.unixEvents(p.endpoint(d))
+	case eventCounter, eventTimer:
+		return p.counterEvents(d)
+	case eventPoller:
+		return pollIn.when(p.hasEvents(d))
+	case notifier:
+		return pollIn.when(p.notifications(d) > 0)
+	}
+	return pollIn | pollOut
+}
+
 // arm requests one notification when a descriptor becomes ready.
 func (p *Process) arm(fd int32, wanted direction) {
-	d := p.get(fd)
-	if d == nil {
+	if p.get(fd) == nil {
 		return
 	}
-	d.armed |= wanted & (toRead | toWrite)
-	p.checkReady(fd, d)
+	p.table[fd].armed |= wanted & (toRead | toWrite)
+	p.checkReady(fd)
 	p.putUint64(p.words+wordReady, uint64(len(p.ready)))
 }
 
 // checkReady queues a descriptor that is ready in an armed direction.
-func (p *Process) checkReady(fd int32, d *descriptor) {
-	now := d.armed // files and consoles are always ready
-	if d.kind == stream || d.kind == datagram {
-		if now&toRead != 0 && !p.kernel.Network.Readable(d.socket) {
-			now &^= toRead
-		}
-		if now&toWrite != 0 && !p.kernel.Network.Writable(d.socket) {
-			now &^= toWrite
-		}
+func (p *Process) checkReady(fd int32) {
+	d := &p.table[fd]
+	now := d.armed
+	if now == 0 {
+		return
+	}
+	var readable, writable bool
+	if shared := p.get(fd); shared.kind.networked() {
+		readable, writable = p.kernel.Network.Readable(shared.socket), p.kernel.Network.Writable(shared.socket)
+	} else {
+		e := p.events(shared)
+		readable, writable = e&(pollIn|pollHangup|pollError) != 0, e&(pollOut|pollHangup|pollError) != 0
+	}
+	if !readable {
+		now &^= toRead
+	}
+	if !writable {
+		now &^= toWrite
 	}
 	if now == 0 {
 		return
@@ -79,16 +130,32 @@ func (p *Process) SocketChanged(s network.Socket) bool {
 	if !known {
 		return false
 	}
-	d := &p.table[fd]
-	if d.armed != 0 {
-		p.checkReady(fd, d)
-	}
-	return p.wakeCallers() || d.ready != 0
+	queued := p.recheck(fd, anyEvent)
+	return p.wakeCallers() || queued
 }
 
 // descriptorChanged rechecks the readiness of a descriptor that is not a socket, and of its duplicates.
-func (p *Process) descriptorChanged(fd int32) {
-	p.checkReady(fd, &p.table[fd])
+func (p *Process) descriptorChanged(fd int32) { p.announce(p.originalOf(fd), anyEvent) }
+
+// announce resumes whatever waits for an original descriptor, for which one of the events may have happened.
+func (p *Process) announce(fd int32, happened events) {
+	p.recheck(fd, happened)
 	p.putUint64(p.words+wordReady, uint64(len(p.ready)))
 	p.wakeCallers()
+}
+
+// recheck passes a change of an original descriptor on to the runtime's poller and to epoll instances. It reports
+// whether the former has something to take.
+func (p *Process) recheck(fd int32, happened events) (queued bool) {
+	d := &p.table[fd]
+	p.checkReady(fd)
+	queued = d.ready != 0
+	for _, other := range d.duplicates {
+		p.checkReady(other)
+		queued = queued || p.table[other].ready != 0
+	}
+	for _, i := range d.pollers {
+		queued = p.raise(i, happened) || queued
+	}
+	return queued
 }

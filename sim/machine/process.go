@@ -76,6 +76,7 @@ type Process struct {
 
 	inspection inspection
 	request    request // the system call in progress
+	scratch    scratch
 	tables
 }
 
@@ -90,6 +91,7 @@ type tables struct {
 	firstFree   int // no lower descriptor is free
 	sockets     map[network.Socket]int32
 	ready       []int32 // descriptors to report at the next poll
+	objects     objects
 	mappings    []mapping
 	syncs       []pendingSync // oldest first
 	partial     [AssertionsStream + 1][]byte
@@ -109,6 +111,7 @@ type tables struct {
 func (t *tables) clone() tables {
 	c := *t
 	c.table, c.ready, c.sockets = slices.Clone(t.table), slices.Clone(t.ready), maps.Clone(t.sockets)
+	c.objects = t.objects.clone()
 	c.mappings, c.syncs = slices.Clone(t.mappings), slices.Clone(t.syncs)
 	c.preempted = t.preempted.clone()
 	c.files = t.files.clone()
@@ -202,6 +205,7 @@ func (p *Process) MemorySize() int { return len(p.memory.data) }
 // Run runs the program until all its goroutines block or it exits.
 func (p *Process) Run() State {
 	p.setWords()
+	p.expireTimers()
 	p.deliverSignals()
 	p.allowWork()
 	err := p.start.CallWithStack(p.ctx, nil)
@@ -299,7 +303,7 @@ func (p *Process) Pending() bool { return len(p.ready) > 0 || p.signals != 0 }
 // waiting returns the state of a blocked program.
 func (p *Process) waiting() State {
 	return State{
-		Until: p.spinning.slacken(p.int64(p.words+wordMono), p.int64(p.words+wordUntil)),
+		Until: p.spinning.slacken(p.int64(p.words+wordMono), p.beforeTimers(p.int64(p.words+wordUntil))),
 		Busy:  p.Busy(),
 	}
 }

@@ -2,7 +2,6 @@ package machine
 
 import (
 	"encoding/binary"
-	"net/netip"
 
 	"muster/sim/disk"
 	"muster/sim/network"
@@ -177,21 +176,13 @@ func fdWrite(p *Process, a arguments) errno {
 	err := p.vectors(a[1], a[2], func(piece []byte) (bool, errno) {
 		n, err := len(piece), ok
 		switch d.kind {
-		case console:
-			switch {
-			case d.asserts:
-				p.print(AssertionsStream, piece)
-			case fd == stdin:
-				return true, ebadf
-			default:
-				p.print(fd, piece)
-			}
-		case stream, datagram:
-			n, err = p.send(fd, d, piece, netip.AddrPort{})
 		case file:
 			n, err = p.writeFile(d, piece, &d.offset, d.flags&flagAppend != 0)
+		case directory:
+			return true, ebadf // it is never open for writing
+		case virtual: // Go's runtime prints its own messages through this call, wherever standard error leads
 		default:
-			return true, ebadf // a directory is never open for writing
+			n, err = p.sendOnce(fd, d, piece, &envelope{})
 		}
 		total += n
 		return n < len(piece), err

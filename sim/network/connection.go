@@ -27,7 +27,8 @@ type KeepAlive struct {
 	Probes         int
 }
 
-// DefaultKeepAlive is Go's default (net.KeepAliveConfig). Every connection starts with it.
+// DefaultKeepAlive is Go's default (net.KeepAliveConfig). The connections of Connect and ListenTCP
+// start with it.
 var DefaultKeepAlive = KeepAlive{Idle: 15 * time.Second, Interval: 15 * time.Second, Probes: 9}
 
 // SetKeepAlive sets a connection's keep-alive. Errors: EBADF, ENOTCONN, EINVAL.
@@ -58,7 +59,7 @@ func (n *Network) sendSyn(q *queue.Queue, s *socket, kind packetKind) {
 
 // arriveSyn handles a request for a connection.
 func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
-	l := n.holder(p.to, p.destinationAddress, listening)
+	l := n.receiver(p, listening)
 	if l == nil {
 		n.refuse(q, p)
 		return
@@ -80,7 +81,9 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 	s := n.create(p.to, accepting)
 	s.local, s.remote = p.destinationAddress, p.sourceAddress
 	s.remoteHost, s.peer = p.from, p.source
-	s.keep, s.listener, s.edge = DefaultKeepAlive, l.id, p.edge
+	s.listener, s.edge = l.id, p.edge
+	s.keep, s.options, s.abrupt = l.keep, l.options, l.abrupt
+	s.sendLimit, s.receiveLimit = l.sendLimit, l.receiveLimit
 	l.half = append(l.half, s.id)
 	n.sendSyn(q, s, synAck)
 }
@@ -102,6 +105,10 @@ func (n *Network) connected(q *queue.Queue, s *socket, p *packet) {
 // queue is full, the packet is dropped, as in Linux (tcp_abort_on_overflow = 0). Both sides then retransmit until there
 // is room or the server gives up.
 func (n *Network) accepted(q *queue.Queue, s *socket, p *packet) bool {
+	if p.kind == opened && s.deferred(s.retries) {
+		n.arm(q, s, s.sent) // the answer to a later SYN-ACK completes it
+		return false
+	}
 	if l := n.sockets[s.listener]; l != nil && l.full() {
 		n.notePacket(q.Now(), NoteDiscarded, p)
 		n.lose(q, p)
@@ -120,6 +127,15 @@ func (n *Network) accepted(q *queue.Queue, s *socket, p *packet) bool {
 	}
 	n.watch(q, s)
 	return true
+}
+
+// deferred reports whether Options.DeferAccept still holds a connection back after a number of repeated SYN-ACKs.
+func (s *socket) deferred(retries int) bool {
+	var waited int64
+	for i := range retries {
+		waited += min(firstSyn<<min(i, 20), longestRetry)
+	}
+	return waited < int64(s.options.DeferAccept)
 }
 
 // transmit sends as much queued data as the peer's window allows.
@@ -203,7 +219,7 @@ func (s *socket) rto() int64 {
 	case connecting:
 		return min(firstSyn<<max(s.retries-linearSyns, 0), longestRetry)
 	case accepting:
-		return min(firstSyn<<s.retries, longestRetry)
+		return min(firstSyn<<min(s.retries, 20), longestRetry)
 	}
 	return min((firstRetry+s.roundTrip)<<min(s.retries, 20), longestRetry)
 }
@@ -215,13 +231,30 @@ func (n *Network) arm(q *queue.Queue, s *socket, since int64) {
 	}
 	s.timing = true
 	s.timer++
-	q.Push(since+s.rto()-q.Now(), queue.Event{Kind: KindTimer, Host: int32(s.host), ID: int32(s.id), Arg: s.timer})
+	due := since + s.rto()
+	if end, limited := s.userDeadline(); limited {
+		due = min(due, max(end, q.Now()))
+	}
+	q.Push(due-q.Now(), queue.Event{Kind: KindTimer, Host: int32(s.host), ID: int32(s.id), Arg: s.timer})
+}
+
+// userDeadline returns when Options.UserTimeout ends the connection, if it is running. As in Linux, it runs from the
+// first SYN, retransmission or window probe.
+func (s *socket) userDeadline() (at int64, running bool) {
+	running = s.options.UserTimeout > 0 && (s.state == connecting || s.state == open && s.retries > 0)
+	return s.stalled + int64(s.options.UserTimeout), running
 }
 
 // timeout handles the retransmission timer: it retransmits or gives up.
 func (n *Network) timeout(q *queue.Queue, s *socket) {
 	now := q.Now()
+	if s.state == open && s.retries == 0 {
+		s.stalled = now
+	}
+	end, limited := s.userDeadline()
 	switch {
+	case limited && now >= end && (s.state == connecting || s.unacknowledged < max(s.next, s.end)):
+		n.fail(q, s, ETIMEDOUT)
 	case s.state == connecting:
 		if s.retries++; s.retries > synRetries {
 			n.fail(q, s, ETIMEDOUT)
@@ -229,7 +262,7 @@ func (n *Network) timeout(q *queue.Queue, s *socket) {
 		}
 		n.sendSyn(q, s, syn)
 	case s.state == accepting:
-		if s.retries++; s.retries > synAckRetries {
+		if s.retries++; s.retries > synAckRetries && !s.deferred(s.retries-1) {
 			n.remove(q, s)
 			return
 		}
@@ -243,7 +276,7 @@ func (n *Network) timeout(q *queue.Queue, s *socket) {
 		if s.orphan {
 			limit = orphanRetries
 		}
-		if s.retries++; s.retries > limit {
+		if s.retries++; s.retries > limit && !limited {
 			n.fail(q, s, ETIMEDOUT)
 			return
 		}
@@ -301,7 +334,8 @@ func (n *Network) keepAlive(q *queue.Queue, s *socket) {
 		if !n.sound(s) {
 			n.watchAfter(q, s, s.heard+idle-now)
 		}
-	case s.probes >= s.keep.Probes:
+	case s.options.UserTimeout == 0 && s.probes >= s.keep.Probes,
+		s.options.UserTimeout > 0 && s.probes > 0 && now-s.heard >= int64(s.options.UserTimeout):
 		n.sendFrom(q, s, s.packetFrom(reset, now))
 		n.fail(q, s, ETIMEDOUT)
 	default:

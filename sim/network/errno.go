@@ -9,6 +9,7 @@ const (
 	EADDRINUSE    Errno = 3
 	EADDRNOTAVAIL Errno = 4
 	EAGAIN        Errno = 6
+	EALREADY      Errno = 7
 	EBADF         Errno = 8
 	ECONNREFUSED  Errno = 14
 	ECONNRESET    Errno = 15

@@ -1,5 +1,50 @@
 package network
 
+import (
+	"time"
+
+	"muster/sim/queue"
+)
+
+// Family says which packets a socket with a wildcard address takes. The network carries only IPv4.
+type Family uint8
+
+// The families of sockets.
+const (
+	IPv4      Family = iota
+	DualStack        // an IPv6 socket that also takes IPv4
+	IPv6             // it takes nothing, and shares its port with an IPv4 socket
+)
+
+// Options are the settings of a socket from OpenTCP or OpenUDP. Connections inherit those of their listener.
+type Options struct {
+	Family Family
+	// ReuseAddress lets sockets that all have it bind one address, unless one of them listens (SO_REUSEADDR).
+	ReuseAddress bool
+	// ReusePort lets sockets that all have it share the connections or datagrams for one address (SO_REUSEPORT).
+	ReusePort bool
+	KeepAlive KeepAlive
+	// UserTimeout, unless 0, ends a connection whose data has been unacknowledged, or held up by a closed window, for
+	// that long. It also replaces KeepAlive.Probes (TCP_USER_TIMEOUT).
+	UserTimeout time.Duration
+	// DeferAccept keeps a connection from Accept until data arrives, or for at least that long (TCP_DEFER_ACCEPT).
+	DeferAccept time.Duration
+}
+
+// SetOptions replaces a socket's options. Error: EBADF.
+func (n *Network) SetOptions(q *queue.Queue, id Socket, o Options) Errno {
+	s := n.get(id)
+	if s == nil {
+		return EBADF
+	}
+	s.options = o
+	if s.keep != o.KeepAlive {
+		s.keep, s.watching = o.KeepAlive, false
+		n.watch(q, s)
+	}
+	return OK
+}
+
 // Linux's bounds on socket buffers, in payload bytes (net.core.rmem_max and wmem_max).
 const (
 	smallestBuffer = 2304

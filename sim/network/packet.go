@@ -24,6 +24,7 @@ const (
 // packet is a packet in flight.
 type packet struct {
 	kind                              packetKind
+	tos, ttl                          uint8 // of a datagram
 	from, to                          Host
 	source, destination               Socket // 0 where the sender cannot know it
 	sourceAddress, destinationAddress netip.AddrPort

@@ -16,6 +16,7 @@ const (
 	open                    // a connection, perhaps closed on one side or both
 	dead                    // was a connection; its program has not closed it yet
 	udp
+	idle // a TCP socket that neither listens nor connects yet
 )
 
 // Approximately Linux's defaults.
@@ -43,6 +44,7 @@ type socket struct {
 	sendLimit     int   // bytes; see SetSendBuffer
 	receiveLimit  int   // bytes; see SetReceiveBuffer
 	abrupt        bool  // SO_LINGER is 0
+	options       Options
 
 	// Of a listening socket.
 	backlog int      // see ListenTCP
@@ -74,6 +76,7 @@ type socket struct {
 	timer          uint64   // and this is its number
 	retries        int      // how often it fired since the last progress
 	progress       int64    // when something was acknowledged last
+	stalled        int64    // when Options.UserTimeout began to run
 
 	// The receiving side.
 	received   uint64 // RCV.NXT
@@ -96,7 +99,7 @@ type socket struct {
 
 // message is a datagram that waits to be read.
 type message struct {
-	from netip.AddrPort
+	Header
 	data []byte
 }
 
@@ -136,7 +139,7 @@ func (n *Network) create(h Host, st state) *socket {
 }
 
 // bind checks a local address and picks an ephemeral port for port 0.
-func (n *Network) bind(h Host, local netip.AddrPort, isUDP bool) (netip.AddrPort, Errno) {
+func (n *Network) bind(h Host, local netip.AddrPort, isUDP bool, o Options) (netip.AddrPort, Errno) {
 	owner, ok := n.hosts[h]
 	if !ok || owner.down {
 		return local, EINVAL
@@ -149,7 +152,7 @@ func (n *Network) bind(h Host, local netip.AddrPort, isUDP bool) (netip.AddrPort
 	}
 	if local.Port() != 0 {
 		for _, id := range n.ports[port{h, isUDP, local.Port()}] {
-			if overlap(n.sockets[id].local.Addr(), local.Addr()) {
+			if n.sockets[id].excludes(local.Addr(), o) {
 				return local, EADDRINUSE
 			}
 		}
@@ -177,20 +180,55 @@ func (n *Network) hold(s *socket) {
 	s.bound = true
 }
 
-// holder returns the socket in state st that is bound to an address. An exact match beats a wildcard.
-func (n *Network) holder(h Host, address netip.AddrPort, st state) *socket {
-	var general *socket
-	for _, id := range n.ports[port{h, st == udp, address.Port()}] {
-		s := n.sockets[id]
-		switch {
-		case s.state != st:
-		case s.local.Addr() == address.Addr():
-			return s
-		case wildcard(s.local.Addr()):
-			general = s
+// excludes reports whether s keeps a socket with the options o from binding its port at an address.
+func (s *socket) excludes(address netip.Addr, o Options) bool {
+	own := s.options
+	switch {
+	case own.Family == IPv4 && o.Family == IPv6, own.Family == IPv6 && o.Family == IPv4,
+		own.ReusePort && o.ReusePort,
+		own.ReuseAddress && o.ReuseAddress && s.state != listening:
+		return false
+	}
+	return overlap(s.local.Addr(), address)
+}
+
+// receiver returns the socket in state st that gets a packet, or nil. A connected socket beats one with the packet's
+// address, which beats a wildcard. Among equals, the sender's address decides if they have Options.ReusePort, and
+// otherwise the last one wins.
+func (n *Network) receiver(p *packet, st state) *socket {
+	var room [8]*socket
+	equals, best := room[:0], 0
+	for _, id := range n.ports[port{p.to, st == udp, p.destinationAddress.Port()}] {
+		s, rank := n.sockets[id], 0
+		if s.state != st || s.options.Family == IPv6 || !overlap(s.local.Addr(), p.destinationAddress.Addr()) ||
+			s.remote.IsValid() && s.remote != p.sourceAddress {
+			continue
+		}
+		if s.remote.IsValid() {
+			rank += 2
+		}
+		if !wildcard(s.local.Addr()) {
+			rank++
+		}
+		if rank > best {
+			equals, best = equals[:0], rank
+		}
+		if rank == best {
+			equals = append(equals, s)
 		}
 	}
-	return general
+	if len(equals) == 0 {
+		return nil
+	}
+	if last := equals[len(equals)-1]; len(equals) == 1 || !last.options.ReusePort {
+		return last
+	}
+	hash := uint64(p.sourceAddress.Port())
+	for _, b := range p.sourceAddress.Addr().As16() {
+		hash = (hash + uint64(b)) * 0x9e3779b97f4a7c15
+		hash ^= hash >> 32
+	}
+	return equals[hash%uint64(len(equals))]
 }
 
 // remove deletes a socket without sending anything. Its peer finds out by keep-alive.
@@ -246,6 +284,8 @@ func (n *Network) Readable(id Socket) bool {
 		return len(s.whole) > 0
 	case connecting, accepting:
 		return false
+	case idle:
+		return true
 	case udp:
 		return len(s.datagrams) > 0 || s.err != OK
 	}

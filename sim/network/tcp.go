@@ -10,12 +10,12 @@ import (
 // As in Linux, backlog+1 connections can wait. Errors: EADDRINUSE, EADDRNOTAVAIL, EINVAL (the machine is unknown or
 // down).
 func (n *Network) ListenTCP(q *queue.Queue, h Host, local netip.AddrPort, backlog int) (Socket, Errno) {
-	local, err := n.bind(h, canonical(local), false)
+	local, err := n.bind(h, canonical(local), false, Options{})
 	if err != OK {
 		return 0, err
 	}
 	s := n.create(h, listening)
-	s.local, s.backlog = local, max(backlog, 0)
+	s.local, s.backlog, s.keep = local, max(backlog, 0), DefaultKeepAlive
 	n.hold(s)
 	return s.id, OK
 }
@@ -24,34 +24,52 @@ func (n *Network) ListenTCP(q *queue.Queue, h Host, local netip.AddrPort, backlo
 // ECONNREFUSED, ETIMEDOUT, EHOSTUNREACH or ECONNRESET. A missing local address or port is chosen automatically.
 // Immediate errors: EADDRINUSE, EADDRNOTAVAIL (also if no port is left), EINVAL.
 func (n *Network) Connect(q *queue.Queue, h Host, local, remote netip.AddrPort) (Socket, Errno) {
-	local, remote = canonical(local), canonical(remote)
-	if a := remote.Addr(); wildcard(a) { // connecting to 0.0.0.0 means this machine, in Linux and in Go
-		remote = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), remote.Port())
-	}
-	if local.Addr().IsLoopback() && !remote.Addr().IsLoopback() {
-		return 0, EINVAL
-	}
-	bound := local.Port() != 0
-	local, err := n.bind(h, n.sourceFor(h, local, remote), false)
-	if err == EADDRINUSE && !bound {
-		return 0, EADDRNOTAVAIL
-	}
+	local, remote, err := n.route(h, canonical(local), remote)
 	if err != OK {
 		return 0, err
 	}
-	s := n.create(h, connecting)
-	s.local, s.remote = local, remote
-	s.keep = DefaultKeepAlive
-	n.hold(s)
-	to, known := n.hostAt(h, remote.Addr())
-	s.remoteHost = to
-	n.noteSocket(q.Now(), NoteConnect, s)
-	if !known {
-		n.startARP(q, s)
-		return s.id, OK
+	if local, err = n.bindSource(h, local); err != OK {
+		return 0, err
 	}
-	n.sendSyn(q, s, syn)
+	s := n.create(h, idle)
+	s.local, s.keep = local, DefaultKeepAlive
+	n.hold(s)
+	n.dial(q, s, remote)
 	return s.id, OK
+}
+
+// route replaces the wildcards among the addresses of a new connection.
+func (n *Network) route(h Host, local, remote netip.AddrPort) (_, _ netip.AddrPort, err Errno) {
+	remote = canonical(remote)
+	if wildcard(remote.Addr()) { // connecting to 0.0.0.0 means this machine, in Linux and in Go
+		remote = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), remote.Port())
+	}
+	if local.Addr().IsLoopback() && !remote.Addr().IsLoopback() {
+		err = EINVAL
+	}
+	return n.sourceFor(h, local, remote), remote, err
+}
+
+// bindSource is bind for a socket that connects.
+func (n *Network) bindSource(h Host, local netip.AddrPort) (netip.AddrPort, Errno) {
+	bound, err := n.bind(h, local, false, Options{})
+	if err == EADDRINUSE && local.Port() == 0 {
+		err = EADDRNOTAVAIL
+	}
+	return bound, err
+}
+
+// dial starts the handshake of a bound socket.
+func (n *Network) dial(q *queue.Queue, s *socket, remote netip.AddrPort) {
+	to, known := n.hostAt(s.host, remote.Addr())
+	s.state, s.remote, s.remoteHost = connecting, remote, to
+	s.retries, s.stalled = 0, q.Now()
+	n.noteSocket(q.Now(), NoteConnect, s)
+	if known {
+		n.sendSyn(q, s, syn)
+	} else {
+		n.startARP(q, s)
+	}
 }
 
 // sourceFor replaces a wildcard with the source address for reaching remote.
@@ -96,6 +114,8 @@ func (n *Network) Send(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 	switch s.state {
 	case udp:
 		return n.SendTo(q, id, p, netip.AddrPort{})
+	case idle:
+		return 0, EPIPE
 	case listening:
 		return 0, ENOTCONN
 	case connecting, accepting:
@@ -129,15 +149,24 @@ func (n *Network) Send(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 // Receive reads the available bytes, or one datagram from a UDP socket. Zero bytes with OK mean EOF. Errors: EAGAIN,
 // ECONNRESET and ETIMEDOUT (once, then EOF), ENOTCONN, EBADF.
 func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
+	return n.receive(q, id, p, false)
+}
+
+// Peek is like Receive, but leaves the bytes to be read again.
+func (n *Network) Peek(q *queue.Queue, id Socket, p []byte) (int, Errno) {
+	return n.receive(q, id, p, true)
+}
+
+func (n *Network) receive(q *queue.Queue, id Socket, p []byte, peek bool) (int, Errno) {
 	s := n.get(id)
 	if s == nil {
 		return 0, EBADF
 	}
 	switch s.state {
 	case udp:
-		size, _, err := n.ReceiveFrom(q, id, p)
+		size, _, err := n.ReceiveDatagram(id, p, peek)
 		return min(size, len(p)), err
-	case listening:
+	case listening, idle:
 		return 0, ENOTCONN
 	case connecting, accepting:
 		return 0, EAGAIN
@@ -152,6 +181,12 @@ func (n *Network) Receive(q *queue.Queue, id Socket, p []byte) (int, Errno) {
 		return 0, EAGAIN
 	}
 	size := 0
+	if peek {
+		for _, chunk := range s.unread {
+			size += copy(p[size:], chunk)
+		}
+		return size, OK
+	}
 	for size < len(p) && len(s.unread) > 0 {
 		copied := copy(p[size:], s.unread[0])
 		size += copied
@@ -202,14 +237,7 @@ func (n *Network) Close(q *queue.Queue, id Socket) Errno {
 	}
 	switch s.state {
 	case listening:
-		for _, child := range s.half {
-			n.sockets[child].listener = 0
-			n.remove(q, n.sockets[child])
-		}
-		for _, child := range s.whole {
-			n.sockets[child].listener = 0
-			n.abort(q, n.sockets[child])
-		}
+		n.dismiss(q, s)
 	case open:
 		if s.unreadSize > 0 || s.abrupt {
 			n.abort(q, s)
@@ -226,6 +254,19 @@ func (n *Network) Close(q *queue.Queue, id Socket) Errno {
 	}
 	n.remove(q, s)
 	return OK
+}
+
+// dismiss ends the connections that wait for a listener.
+func (n *Network) dismiss(q *queue.Queue, l *socket) {
+	for _, child := range l.half {
+		n.sockets[child].listener = 0
+		n.remove(q, n.sockets[child])
+	}
+	for _, child := range l.whole {
+		n.sockets[child].listener = 0
+		n.abort(q, n.sockets[child])
+	}
+	l.half, l.whole = nil, nil
 }
 
 // abort resets a connection from this side.

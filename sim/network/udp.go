@@ -9,7 +9,7 @@ import (
 // BindUDP opens a UDP socket. An unspecified or invalid address is the wildcard, and port 0 picks a free port. Errors:
 // EADDRINUSE, EADDRNOTAVAIL, EINVAL (the machine is unknown or down).
 func (n *Network) BindUDP(q *queue.Queue, h Host, local netip.AddrPort) (Socket, Errno) {
-	local, err := n.bind(h, canonical(local), true)
+	local, err := n.bind(h, canonical(local), true, Options{})
 	if err != OK {
 		return 0, err
 	}
@@ -32,6 +32,9 @@ func (n *Network) ConnectUDP(q *queue.Queue, id Socket, remote netip.AddrPort) E
 	case wildcard(remote.Addr()):
 		return EADDRNOTAVAIL
 	}
+	if err := n.bindAny(s); err != OK {
+		return err
+	}
 	s.remote = remote
 	s.local = n.sourceFor(s.host, s.local, remote)
 	return OK
@@ -41,6 +44,17 @@ func (n *Network) ConnectUDP(q *queue.Queue, id Socket, remote netip.AddrPort) E
 // (over 65507 bytes), EDESTADDRREQ, EINVAL (from loopback to another host, or to port 0), EBADF, and ECONNREFUSED for
 // an earlier datagram.
 func (n *Network) SendTo(q *queue.Queue, id Socket, p []byte, to netip.AddrPort) (int, Errno) {
+	return n.SendDatagram(q, id, p, Header{To: to})
+}
+
+// Header is what accompanies a datagram.
+type Header struct {
+	From, To netip.AddrPort
+	TOS, TTL uint8
+}
+
+// SendDatagram is like SendTo. If h.From has an address, which must be one of the machine's, it replaces the socket's.
+func (n *Network) SendDatagram(q *queue.Queue, id Socket, p []byte, h Header) (int, Errno) {
 	s := n.get(id)
 	if s == nil || s.state != udp {
 		return 0, EBADF
@@ -48,7 +62,16 @@ func (n *Network) SendTo(q *queue.Queue, id Socket, p []byte, to netip.AddrPort)
 	if s.err != OK {
 		return 0, s.takeError()
 	}
-	to = canonical(to)
+	if err := n.bindAny(s); err != OK {
+		return 0, err
+	}
+	from, to := s.local, canonical(h.To)
+	if a := h.From.Addr(); !wildcard(a) {
+		if !a.IsLoopback() && a != n.hosts[s.host].address {
+			return 0, EINVAL
+		}
+		from = netip.AddrPortFrom(a, from.Port())
+	}
 	if !to.IsValid() {
 		to = s.remote
 	}
@@ -59,15 +82,15 @@ func (n *Network) SendTo(q *queue.Queue, id Socket, p []byte, to netip.AddrPort)
 		return 0, EINVAL
 	case len(p) > largestDatagram:
 		return 0, EMSGSIZE
-	case s.local.Addr().IsLoopback() && !to.Addr().IsLoopback():
+	case from.Addr().IsLoopback() && !to.Addr().IsLoopback():
 		return 0, EINVAL
 	}
 	host, known := n.hostAt(s.host, to.Addr())
 	if !known {
 		return len(p), OK
 	}
-	d := packet{kind: datagram, from: s.host, to: host, source: s.id, left: q.Now(),
-		sourceAddress: n.sourceFor(s.host, s.local, to), destinationAddress: to, data: append([]byte(nil), p...)}
+	d := packet{kind: datagram, from: s.host, to: host, source: s.id, left: q.Now(), tos: h.TOS, ttl: h.TTL,
+		sourceAddress: n.sourceFor(s.host, from, to), destinationAddress: to, data: append([]byte(nil), p...)}
 	n.post(q, d, 0)
 	if l := n.link(s.host, host); l.Duplicate > 0 && l.stream.Chance(l.Duplicate) {
 		l.counters.Duplicated++
@@ -79,22 +102,29 @@ func (n *Network) SendTo(q *queue.Queue, id Socket, p []byte, to netip.AddrPort)
 // ReceiveFrom reads the datagram that has waited longest and returns its size; what does not fit into p is lost.
 // Errors: EAGAIN, EBADF, ECONNREFUSED.
 func (n *Network) ReceiveFrom(q *queue.Queue, id Socket, p []byte) (int, netip.AddrPort, Errno) {
+	size, h, err := n.ReceiveDatagram(id, p, false)
+	return size, h.From, err
+}
+
+// ReceiveDatagram is like ReceiveFrom. With peek, the datagram stays to be read again.
+func (n *Network) ReceiveDatagram(id Socket, p []byte, peek bool) (int, Header, Errno) {
 	s := n.get(id)
-	if s == nil || s.state != udp {
-		return 0, netip.AddrPort{}, EBADF
-	}
-	if s.err != OK {
-		return 0, netip.AddrPort{}, s.takeError()
-	}
-	if len(s.datagrams) == 0 {
-		return 0, netip.AddrPort{}, EAGAIN
+	switch {
+	case s == nil || s.state != udp:
+		return 0, Header{}, EBADF
+	case s.err != OK:
+		return 0, Header{}, s.takeError()
+	case len(s.datagrams) == 0:
+		return 0, Header{}, EAGAIN
 	}
 	m := s.datagrams[0]
-	s.datagrams[0] = message{}
-	s.datagrams = s.datagrams[1:]
-	s.charge -= len(m.data) + datagramCharge
+	if !peek {
+		s.datagrams[0] = message{}
+		s.datagrams = s.datagrams[1:]
+		s.charge -= len(m.data) + datagramCharge
+	}
 	copy(p, m.data)
-	return len(m.data), m.from, OK
+	return len(m.data), m.Header, OK
 }
 
 func (n *Network) arriveDatagram(q *queue.Queue, p *packet) {
@@ -102,8 +132,8 @@ func (n *Network) arriveDatagram(q *queue.Queue, p *packet) {
 		n.arriveQuestion(q, p)
 		return
 	}
-	s := n.holder(p.to, p.destinationAddress, udp)
-	if s == nil || s.remote.IsValid() && s.remote != p.sourceAddress {
+	s := n.receiver(p, udp)
+	if s == nil {
 		n.notePacket(q.Now(), NoteDiscarded, p)
 		n.refuse(q, p)
 		return
@@ -114,7 +144,7 @@ func (n *Network) arriveDatagram(q *queue.Queue, p *packet) {
 		return
 	}
 	s.charge += charge
-	s.datagrams = append(s.datagrams, message{p.sourceAddress, p.data})
+	s.datagrams = append(s.datagrams, message{Header{p.sourceAddress, p.destinationAddress, p.tos, p.ttl}, p.data})
 	n.notePacket(q.Now(), NoteDelivered, p)
 	n.wake(s)
 }

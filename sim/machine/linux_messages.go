@@ -1,0 +1,302 @@
+package machine
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"net/netip"
+)
+
+// The field offsets of struct msghdr, and of struct mmsghdr, which extends it.
+const (
+	headerName        = 0
+	headerNameSize    = 8
+	headerPieces      = 16
+	headerPieceCount  = 24
+	headerControl     = 32
+	headerControlSize = 40
+	headerFlags       = 48
+	headerTransferred = 56
+	headerSize        = 64
+)
+
+// More flags of send(2) and recv(2).
+const (
+	messageUrgent     = 0x1
+	messageErrorQueue = 0x2000
+	messageWaitForOne = 0x10000
+	messageFastOpen   = 0x20000000
+)
+
+func defineMessageCalls(t linuxTable) {
+	t["sendto"] = withFlags(3, func(p *Process, r *request, d *descriptor) (int64, errno) {
+		e := d.envelope(r.int(3))
+		if err := p.addressTo(&e, r.at(4), r.int(5)); err != ok {
+			return 0, err
+		}
+		return p.sendAll(r, d, p.onePiece(r.at(1), r.at(2)), &e)
+	})
+	t["recvfrom"] = withFlags(3, func(p *Process, r *request, d *descriptor) (int64, errno) {
+		e := envelope{flags: r.int(3)}
+		n, err := p.receiveAll(r, d, p.onePiece(r.at(1), r.at(2)), &e)
+		if err != ok || r.next != 0 {
+			return 0, err
+		}
+		return e.result(n), p.putAddress(r.at(4), r.at(5), e.peer)
+	})
+	t["sendmsg"] = withFlags(2, func(p *Process, r *request, d *descriptor) (int64, errno) {
+		return p.sendMessage(r, d, r.at(1), r.int(2))
+	})
+	t["recvmsg"] = withFlags(2, func(p *Process, r *request, d *descriptor) (int64, errno) {
+		return p.receiveMessage(r, d, r.at(1), r.int(2))
+	})
+	t["sendmmsg"] = withFlags(3, func(p *Process, r *request, d *descriptor) (int64, errno) {
+		return p.batch(r, d, (*Process).sendMessage, optionSendTimeout)
+	})
+	t["recvmmsg"] = withFlags(3, func(p *Process, r *request, d *descriptor) (int64, errno) {
+		if r.at(4) != 0 {
+			return p.unimplemented(r, "recvmmsg with a timeout", einval)
+		}
+		return p.batch(r, d, (*Process).receiveMessage, optionReceiveTimeout)
+	})
+}
+
+// withFlags is like withSocket, and rejects the unsupported flags in the argument i.
+func withFlags(i int, call descriptorCall) linuxCall {
+	return withSocket(func(p *Process, r *request, d *descriptor) (int64, errno) {
+		switch flags := r.int(i); {
+		case flags&messageUrgent != 0:
+			return p.unimplemented(r, "MSG_OOB", enotsup)
+		case flags&messageFastOpen != 0:
+			return p.unimplemented(r, "MSG_FASTOPEN", enotsup)
+		case flags&messageErrorQueue != 0:
+			return 0, eagain // it is always empty
+		}
+		return call(p, r, d)
+	})
+}
+
+// batch transfers the array of messages of sendmmsg or recvmmsg.
+func (p *Process) batch(r *request, d *descriptor,
+	transfer func(*Process, *request, *descriptor, uint64, int32) (int64, errno), limit option) (int64, errno) {
+	flags, state, done := r.int(3), r.state, r.done()
+	for ; done < int(min(uint32(r.int(2)), mostPieces)); done++ {
+		at := r.at(1) + uint64(done)*headerSize
+		r.state = 0
+		n, err := transfer(p, r, d, at, flags|messageDontWait)
+		switch {
+		case r.next != 0:
+			r.state = state&^(1<<doneBits-1) | int64(done)
+			return 0, ok
+		case err == eagain && (done == 0 || flags&messageWaitForOne == 0):
+			r.state = state
+			return p.block(r, d, flags, limit, done)
+		case err != ok && done == 0:
+			return 0, err
+		case err != ok:
+			return int64(done), ok
+		}
+		p.putUint32(at+headerTransferred, uint32(n))
+	}
+	return int64(done), ok
+}
+
+// envelope returns what a socket's options say of the next send.
+func (d *descriptor) envelope(flags int32) envelope {
+	e := envelope{flags: flags}
+	if d.kind == datagram {
+		e.header.TOS, e.header.TTL = uint8(d.option(optionTOS)), uint8(d.option(optionTTL))
+		e.segment = int(d.option(optionSegment))
+	}
+	return e
+}
+
+// addressTo reads the destination of a send, if it has one.
+func (p *Process) addressTo(e *envelope, at uint64, size int32) (err errno) {
+	if at != 0 && size != 0 {
+		e.peer, err = p.socketAddress(at, size)
+	}
+	return err
+}
+
+// result returns the result of a call that has received n bytes.
+func (e *envelope) result(n int64) int64 {
+	if e.flags&messageTruncated != 0 {
+		return max(n, int64(e.original))
+	}
+	return n
+}
+
+// sendDatagrams sends content as one UDP datagram, or as several with UDP_SEGMENT.
+func (p *Process) sendDatagrams(fd int32, d *descriptor, content []byte, e *envelope) (int, errno) {
+	const largest, mostSegments = 65507, 128
+	header := e.header
+	if e.peer.family != familyNone {
+		var err errno
+		if header.To, err = d.destination(e.peer); err != ok {
+			return 0, err
+		}
+	}
+	if e.segment == 0 || len(content) <= e.segment || len(content) > largest {
+		return p.send(fd, d, content, header)
+	}
+	if len(content) > e.segment*mostSegments {
+		return 0, einval
+	}
+	for rest := content; len(rest) > 0; {
+		n, err := p.send(fd, d, rest[:min(e.segment, len(rest))], header)
+		if err != ok {
+			return 0, err
+		}
+		rest = rest[n:]
+	}
+	return len(content), ok
+}
+
+// controlHeaderSize is the size of struct cmsghdr: a length of 8 bytes, a level and a type.
+const controlHeaderSize = 16
+
+// The types of control messages that differ from the option that asks for them.
+var (
+	controlCredentials = option{levelSocket, 2}
+	controlIPv6Info    = option{protocolIPv6, 50}
+)
+
+func (p *Process) sendMessage(r *request, d *descriptor, at uint64, flags int32) (int64, errno) {
+	e := d.envelope(flags)
+	if err := p.addressTo(&e, uint64(p.int64(at+headerName)), int32(p.uint32(at+headerNameSize))); err != ok {
+		return 0, err
+	}
+	var control []byte
+	if size := uint64(p.int64(at + headerControlSize)); size > 0 {
+		control = p.bytes(uint64(p.int64(at+headerControl)), size)
+	}
+	for len(control) >= controlHeaderSize {
+		size := binary.LittleEndian.Uint64(control)
+		if size < controlHeaderSize || size > uint64(len(control)) {
+			return 0, einval
+		}
+		what := option{int32(binary.LittleEndian.Uint32(control[8:])), int32(binary.LittleEndian.Uint32(control[12:]))}
+		switch err := e.apply(what, control[controlHeaderSize:size]); err {
+		case ok:
+		case enosys:
+			return p.unimplemented(r, fmt.Sprintf("control message %d of level %d", what.name, what.level), einval)
+		default:
+			return 0, err
+		}
+		control = control[min((size+7)&^7, uint64(len(control))):]
+	}
+	pieces, err := p.pieces(uint64(p.int64(at+headerPieces)), uint64(p.int64(at+headerPieceCount)))
+	if err != ok {
+		return 0, err
+	}
+	return p.sendAll(r, d, pieces, &e)
+}
+
+// apply carries out a control message of a send. It returns ENOSYS for an unknown one.
+func (e *envelope) apply(what option, data []byte) errno {
+	switch what {
+	case optionPacketInfo:
+		if len(data) != 12 {
+			return einval
+		}
+		e.header.From = netip.AddrPortFrom(netip.AddrFrom4([4]byte(data[4:])), 0)
+	case controlIPv6Info:
+		if len(data) < 20 {
+			return einval
+		}
+		e.header.From = netip.AddrPortFrom(netip.AddrFrom16([16]byte(data)).Unmap(), 0)
+	case optionTOS:
+		if len(data) != 1 && len(data) != 4 {
+			return einval
+		}
+		e.header.TOS = data[0]
+	case optionTTL:
+		if len(data) != 4 || data[0] == 0 {
+			return einval
+		}
+		e.header.TTL = data[0]
+	case optionSegment:
+		if len(data) != 2 {
+			return einval
+		}
+		e.segment = int(binary.LittleEndian.Uint16(data))
+	case optionTrafficClass, controlCredentials: // IPv4 ignores the one, and the other can only be the process's own
+	default:
+		return enosys
+	}
+	return ok
+}
+
+func (p *Process) receiveMessage(r *request, d *descriptor, at uint64, flags int32) (int64, errno) {
+	pieces, err := p.pieces(uint64(p.int64(at+headerPieces)), uint64(p.int64(at+headerPieceCount)))
+	if err != ok {
+		return 0, err
+	}
+	e := envelope{flags: flags}
+	n, err := p.receiveAll(r, d, pieces, &e)
+	if err != ok || r.next != 0 {
+		return 0, err
+	}
+	var w controlWriter
+	if size := uint64(p.int64(at + headerControlSize)); size > 0 {
+		w.room = p.bytes(uint64(p.int64(at+headerControl)), size)
+	}
+	p.describeReceived(&w, d, &e)
+	if int64(e.original) > n {
+		w.flags |= messageTruncated
+	}
+	p.putUint64(at+headerControlSize, uint64(w.used))
+	p.putUint32(at+headerFlags, w.flags)
+	return e.result(n), p.putAddress(uint64(p.int64(at+headerName)), at+headerNameSize, e.peer)
+}
+
+// describeReceived writes the control messages that a socket's options ask for, in Linux's order.
+func (p *Process) describeReceived(w *controlWriter, d *descriptor, e *envelope) {
+	var b [20]byte
+	if d.kind == unixSocket && d.option(optionPassCredentials) != 0 {
+		w.add(controlCredentials, p.appendCredentials(b[:0]))
+	}
+	if d.kind != datagram {
+		return
+	}
+	to := e.header.To.Addr()
+	index := uint32(interfaceFor(to))
+	if d.option(optionIPv6PacketInfo) != 0 {
+		address := to.As16()
+		w.add(controlIPv6Info, binary.LittleEndian.AppendUint32(append(b[:0], address[:]...), index))
+	}
+	if d.option(optionPacketInfo) != 0 {
+		address := to.As4()
+		w.add(optionPacketInfo,
+			append(append(binary.LittleEndian.AppendUint32(b[:0], index), address[:]...), address[:]...))
+	}
+	if d.option(optionReceiveTTL) != 0 {
+		w.add(optionTTL, binary.LittleEndian.AppendUint32(b[:0], uint32(cmp.Or(e.header.TTL, defaultTTL))))
+	}
+	if d.option(optionReceiveTOS) != 0 {
+		w.add(optionTOS, append(b[:0], e.header.TOS))
+	}
+}
+
+// controlWriter fills a program's buffer with control messages.
+type controlWriter struct {
+	room  []byte
+	used  int
+	flags uint32
+}
+
+func (w *controlWriter) add(what option, data []byte) {
+	rest := w.room[w.used:]
+	if len(rest) < controlHeaderSize+len(data) {
+		w.flags |= messageControlTruncated
+	}
+	if len(rest) < controlHeaderSize {
+		return
+	}
+	size := controlHeaderSize + copy(rest[controlHeaderSize:], data)
+	binary.LittleEndian.PutUint64(rest, uint64(size))
+	binary.LittleEndian.PutUint32(rest[8:], uint32(what.level))
+	binary.LittleEndian.PutUint32(rest[12:], uint32(what.name))
+	w.used += min((size+7)&^7, len(rest))
+}

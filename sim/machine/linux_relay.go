@@ -1,0 +1,81 @@
+package machine
+
+// relayEnd is a descriptor of sendfile or splice, and the address of the offset to use instead of its own, or 0.
+type relayEnd struct {
+	fd     int32
+	offset uint64
+}
+
+// relay moves up to size bytes between descriptors. For sendfile, needed is the source's kind; for splice, that of
+// either.
+func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind, nonblocking bool) (int64, errno) {
+	in, out := p.get(from.fd), p.get(to.fd)
+	switch {
+	case in == nil || out == nil:
+		return 0, ebadf
+	case from.offset != 0 && in.kind != file, to.offset != 0 && out.kind != file:
+		return 0, espipe
+	case in.kind != needed && (needed != pipeEnd || out.kind != pipeEnd), in == out,
+		in.kind != file && in.kind != pipeEnd && in.kind != stream && in.kind != unixSocket, p.keepsBounds(in),
+		out.flags&flagAppend != 0,
+		from.offset != 0 && p.int64(from.offset) < 0, to.offset != 0 && p.int64(to.offset) < 0:
+		return 0, einval
+	}
+	wait := func(d *descriptor) (int64, errno) {
+		if d.flags&flagNonblock != 0 || nonblocking && d.kind == pipeEnd {
+			return 0, eagain
+		}
+		return p.wait(r, 0, 0)
+	}
+	// The source gives its bytes up only when the destination has taken them.
+	buffer := p.space(int(min(size, pipeCapacity)))
+	var n int64
+	var err errno
+	if in.kind == file {
+		offset := p.relayOffset(in, from)
+		n, err = p.readEntryAt(in, buffer, &offset)
+	} else {
+		seen, failed := p.receiveOnce(in, buffer, &envelope{flags: messagePeek})
+		n, err = int64(seen), failed
+	}
+	switch {
+	case err == eagain:
+		return wait(in)
+	case err != ok || n == 0:
+		return 0, err
+	case out.kind.isEntry():
+		offset := p.relayOffset(out, to)
+		n, err = p.writeEntryAt(r, out, &offset, buffer[:n])
+		p.setRelayOffset(out, to, offset)
+	default:
+		e := out.envelope(0)
+		sent, failed := p.sendOnce(to.fd, out, buffer[:n], &e)
+		n, err = int64(sent), failed
+	}
+	switch {
+	case err == eagain:
+		return wait(out)
+	case err != ok || n == 0:
+		return 0, err
+	case in.kind == file:
+		p.setRelayOffset(in, from, p.relayOffset(in, from)+n)
+	default:
+		p.receiveOnce(in, buffer[:n], &envelope{})
+	}
+	return n, ok
+}
+
+func (p *Process) relayOffset(d *descriptor, end relayEnd) int64 {
+	if end.offset == 0 {
+		return d.offset
+	}
+	return p.int64(end.offset)
+}
+
+func (p *Process) setRelayOffset(d *descriptor, end relayEnd, offset int64) {
+	if end.offset == 0 {
+		d.offset = offset
+	} else {
+		p.putUint64(end.offset, uint64(offset))
+	}
+}
