@@ -1,13 +1,10 @@
 package graft
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"go/build"
-	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -15,6 +12,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"muster/sim/internal/port"
 )
 
 // Scion is a patch.
@@ -70,7 +69,7 @@ func (s Scion) Into(dir string, release int) (Result, error) {
 }
 
 func (s Scion) graftPackage(r Result, dir, folder string, names []string, release int) error {
-	contexts, err := s.contexts(release)
+	systems, err := s.systems(release)
 	if err != nil {
 		return err
 	}
@@ -81,7 +80,7 @@ func (s Scion) graftPackage(r Result, dir, folder string, names []string, releas
 			return err
 		}
 		r.Files[path.Join(folder, name)] = source
-		if err := wanted.add(name, source, matching(contexts, name, source)); err != nil {
+		if err := wanted.add(name, source, matching(systems, name, source)); err != nil {
 			return err
 		}
 	}
@@ -105,8 +104,8 @@ func (s Scion) graftPackage(r Result, dir, folder string, names []string, releas
 		if err != nil {
 			return err
 		}
-		built := matching(contexts, name, source)
-		if x, ok := wanted.of(name, everywhere(contexts)); ok && x.action == taken {
+		built := matching(systems, name, source)
+		if x, ok := wanted.of(name, everywhere(systems)); ok && x.action == taken {
 			built = x.built
 			source = constraint.ReplaceAll(source, nil)
 			r.Files[path.Join(folder, name)] = source
@@ -127,41 +126,32 @@ func (s Scion) graftPackage(r Result, dir, folder string, names []string, releas
 	return wanted.leftOver()
 }
 
-// contexts returns a build context for each system.
-func (s Scion) contexts(release int) ([]build.Context, error) {
-	var all []build.Context
+// systems parses Systems.
+func (s Scion) systems(release int) ([]port.System, error) {
+	var all []port.System
 	for _, system := range s.Systems {
-		context := build.Default
-		var ok bool
-		if context.GOOS, context.GOARCH, ok = strings.Cut(system, "/"); !ok {
+		goos, arch, ok := strings.Cut(system, "/")
+		if !ok {
 			return nil, fmt.Errorf("system %q: must be GOOS/GOARCH", system)
 		}
-		context.CgoEnabled, context.Compiler, context.ToolTags, context.BuildTags = false, "gc", nil, s.Tags
-		if release > 0 {
-			context.ReleaseTags = nil
-			for minor := 1; minor <= release; minor++ {
-				context.ReleaseTags = append(context.ReleaseTags, fmt.Sprintf("go1.%d", minor))
-			}
-		}
-		all = append(all, context)
+		all = append(all, port.System{OS: goos, Arch: arch, Tags: s.Tags, Release: release})
 	}
 	return all, nil
 }
 
-// matching returns the indices of the contexts in which a file is built.
-func matching(contexts []build.Context, name string, source []byte) []int {
+// matching returns the indices of the systems for which a file is built.
+func matching(systems []port.System, name string, source []byte) []int {
 	var in []int
-	for i, context := range contexts {
-		context.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(source)), nil }
-		if ok, err := context.MatchFile("", name); err == nil && ok {
+	for i, system := range systems {
+		if system.Builds(name, source) {
 			in = append(in, i)
 		}
 	}
 	return in
 }
 
-func everywhere(contexts []build.Context) []int {
-	all := make([]int, len(contexts))
+func everywhere(systems []port.System) []int {
+	all := make([]int, len(systems))
 	for i := range all {
 		all[i] = i
 	}

@@ -2,7 +2,6 @@ package guest
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -105,41 +104,24 @@ func build(ctx context.Context, o Options) (Program, error) {
 	if o.Packed {
 		return unpack(cache, path.Base(o.Package))
 	}
-	dir, err := filepath.Abs(o.Dir)
-	if err != nil {
-		return Program{}, err
-	}
 	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache that cannot be pruned still works
-	tools, overlay, err := chooseToolchain(ctx, dir, cache, o.PlainLibrary, o.Notes)
+	j, err := newJob(ctx, o)
 	if err != nil {
 		return Program{}, err
 	}
-
-	// Each configuration has its own output file, so that go build can tell whether it is up to date.
-	name := filepath.Base(filepath.FromSlash(o.Package))
-	if name == "." {
-		name = filepath.Base(dir)
-	}
-	key := sha256.Sum256([]byte(strings.Join(append([]string{dir, o.Package, tools.Version}, o.Tags...), "\n")))
-	stem := filepath.Join(cache, name+"-"+hex.EncodeToString(key[:4]))
-	if o.PlainLibrary {
-		stem += "-plain"
-	}
-	file := stem + ".compiled.wasm"
-	from := origin{o.Package, dir, strings.Join(o.Tags, " ")}
-	var tooOld string
-	if o.Tags, tooOld = o.tags(); tooOld != "" {
+	if j.oldSDK != "" {
 		sayOnce(o.Notes,
 			fmt.Sprintf("muster: assertions are switched off: the program requires the Antithesis SDK %s, "+
-				"which needs cgo; releases after %s do not", tooOld, lastSDKWithC))
+				"which needs cgo; releases after %s do not", j.oldSDK, lastSDKWithC))
 	}
-	content, with, err := compileWithShims(ctx, o, tools, dir, cache, overlay, stem, file)
+	file := j.stem + ".compiled.wasm"
+	content, err := j.compileWithFallback(ctx, file)
 	if err != nil {
 		return Program{}, err
 	}
 	if !o.AsCompiled {
-		file = stem + ".wasm"
-		if content, err = restructured(ctx, with.anonymous(content), file); err != nil {
+		file = j.stem + ".wasm"
+		if content, err = restructured(ctx, j.anonymous(content), file); err != nil {
 			return Program{}, err
 		}
 	}
@@ -148,7 +130,8 @@ func build(ctx context.Context, o Options) (Program, error) {
 	_ = os.Chtimes(file, now, now)
 	sum := sha256.Sum256(content)
 	return Program{
-		Name: name, Path: file, SHA256: hex.EncodeToString(sum[:]), Size: int64(len(content)), from: from,
+		Name: j.name, Path: file, SHA256: hex.EncodeToString(sum[:]), Size: int64(len(content)),
+		from: origin{o.Package, j.given, cache, strings.Join(o.Tags, " ")},
 	}, nil
 }
 
@@ -184,10 +167,8 @@ var building = make(chan struct{}, 1)
 
 // compile runs go build and returns the module. It builds onto a copy of file, so that an up-to-date result is reused
 // and file is never partly written.
-func compile(
-	ctx context.Context, o Options, tools toolchain, dir, cache string, with replacements, file string,
-) ([]byte, error) {
-	work, err := os.MkdirTemp(cache, "build-")
+func (j *job) compile(ctx context.Context, p *plan, file string, flags ...string) ([]byte, error) {
+	work, err := os.MkdirTemp(j.cache, "build-")
 	if err != nil {
 		return nil, err
 	}
@@ -197,16 +178,9 @@ func compile(
 		return nil, err
 	}
 
-	command := exec.CommandContext(ctx, cmp.Or(tools.program, "go"), "build", "-trimpath", "-buildvcs=false",
-		"-gcflags=all=-dwarf=false", "-ldflags=-w", // no debugger reads a guest, and DWARF is a tenth of compiling
-		"-overlay", with.overlay, "-tags", strings.Join(o.Tags, ","), "-o", product)
-	if with.modfile != "" {
-		command.Args = append(command.Args, "-mod=readonly", "-modfile", with.modfile)
-	}
-	command.Args = append(command.Args, o.Package)
-	command.Dir = dir
-	// Pin the variables that affect the output. PWD gives the go command our spelling of dir.
-	command.Env = append(tools.environment(), "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "PWD="+dir)
+	// No debugger reads a guest, and DWARF is a tenth of compiling.
+	flags = append([]string{"-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w", "-o", product}, flags...)
+	command := j.command(ctx, "build", p.Overlay, flags...)
 	command.Env = append(command.Env, Quick...)
 	select {
 	case building <- struct{}{}:

@@ -16,6 +16,7 @@ import (
 	"github.com/google/renameio/v2"
 
 	"muster/sim/guest/restructure"
+	"muster/sim/internal/port"
 )
 
 // An exported module ends with a custom section named muster. It holds two SHA-256 hashes: the revision of the muster
@@ -29,11 +30,10 @@ const (
 var revision = sync.OnceValue(func() []byte {
 	hash := sha256.New()
 	hash.Write([]byte(restructure.Revision()))
-	_ = fs.WalkDir(libraryFiles, ".", func(name string, _ fs.DirEntry, _ error) error {
-		source, _ := libraryFiles.ReadFile(name) // embedded, so only a folder cannot be read
-		fmt.Fprintf(hash, "%s %d\n%s", name, len(source), source)
-		return nil
-	})
+	fmt.Fprintln(hash, linuxLibrary)
+	for _, files := range []fs.FS{libraryFiles, shimFiles, port.Source} {
+		hashTree(hash, files)
+	}
 	return hash.Sum(nil)
 })
 

@@ -11,8 +11,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -24,6 +26,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"muster/sim/graft"
+	"muster/sim/internal/port"
 )
 
 // libraryFiles are grafted into Go's standard library.
@@ -46,6 +49,11 @@ const libraryPrefix = "_library-"
 type toolchain struct {
 	Root    string `json:"GOROOT"`
 	Version string `json:"GOVERSION"`
+
+	ModuleCache string `json:"GOMODCACHE"`
+	Module      string `json:"GOMOD"`  // the program's go.mod
+	Workspace   string `json:"GOWORK"` // its go.work; empty or "off": none
+
 	named   string // the value for GOTOOLCHAIN; empty: the user's
 	program string // its go command; empty: the user's
 }
@@ -86,9 +94,9 @@ func (t toolchain) environment() []string {
 // findToolchain returns the Go that the go command uses in dir. If named is set, it fetches that release.
 func findToolchain(ctx context.Context, dir, named string) (toolchain, error) {
 	found := toolchain{named: named}
-	command := exec.CommandContext(ctx, "go", "env", "-json", "GOROOT", "GOVERSION")
+	command := exec.CommandContext(ctx, "go", "env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE", "GOMOD", "GOWORK")
 	command.Dir = dir
-	command.Env = found.environment()
+	command.Env = append(found.environment(), "PWD="+dir)
 	out, err := output(command)
 	if err != nil {
 		return toolchain{}, err
@@ -163,8 +171,36 @@ func (t toolchain) graft() (graft.Result, error) {
 	if err != nil {
 		return graft.Result{}, err
 	}
-	scion := graft.Scion{Ours: ours, Systems: []string{"wasip1/wasm"}}
+	scion := graft.Scion{Ours: ours, Systems: []string{t.system(wasm).String(), t.system(linux).String()}}
 	return scion.Into(filepath.Join(t.Root, "src"), t.minor())
+}
+
+// linuxLibrary lists the standard packages that are built from their Linux files. The others either have none, or
+// belong to the runtime.
+var linuxLibrary = []string{
+	"archive/tar", "crypto/internal/sysrand", "crypto/x509", "internal/poll", "internal/syscall/unix", "net",
+	"net/http", "os", "os/exec", "os/user", "syscall", "testing", "time",
+}
+
+// portLibrary changes the grafted files, by path, so that linuxLibrary is built from its Linux files.
+func (t toolchain) portLibrary(grafted map[string][]byte) error {
+	for _, pack := range linuxLibrary {
+		original, err := port.Read(filepath.Join(t.Root, "src", filepath.FromSlash(pack)))
+		if err != nil {
+			return err
+		}
+		files := maps.Clone(original)
+		for name, source := range grafted {
+			if path.Dir(name) == pack {
+				files[path.Base(name)] = source
+				delete(grafted, name)
+			}
+		}
+		for name, source := range original.Convert(asOnLinux(files.For(t.system(linux))), t.system(wasm), pack) {
+			grafted[pack+"/"+name] = source
+		}
+	}
+	return nil
 }
 
 // minor returns 27 for go1.27.3, and 0 if the version has no such number.
@@ -180,18 +216,7 @@ func (t toolchain) minor() int {
 func (t toolchain) library(cache string, plain bool) (string, error) {
 	key := sha256.New()
 	fmt.Fprintln(key, t.Root, t.Version, releasesText)
-	err := fs.WalkDir(libraryFiles, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		source, err := libraryFiles.ReadFile(name)
-		fmt.Fprintln(key, name, len(source))
-		key.Write(source)
-		return err
-	})
-	if err != nil {
-		return "", err
-	}
+	key.Write(revision())
 	// The hash in the name lets different builds of this package share a cache. The leading underscore hides the folder
 	// from the go command, in case the cache is inside a module.
 	folder := filepath.Join(cache, libraryPrefix+hex.EncodeToString(key.Sum(nil))[:16])
@@ -218,15 +243,21 @@ func (t toolchain) library(cache string, plain bool) (string, error) {
 	if changed := accepted.Changed(made.Touched); len(changed) > 0 {
 		return "", &otherLibrary{t.Version, changed, accepted}
 	}
+	if err := t.portLibrary(made.Files); err != nil {
+		return "", fmt.Errorf("the standard library of %s: %w", t.Version, err)
+	}
 	replace := map[string]string{}
 	for name, source := range made.Files {
 		within := func(folder string) bool { return strings.HasPrefix(name, folder) }
 		if plain && slices.ContainsFunc(onlyFaster, within) {
 			continue
 		}
-		file := filepath.Join(folder, filepath.FromSlash(name))
-		if err := writeOnce(file, source); err != nil {
-			return "", err
+		var file string // empty: the original is removed
+		if source != nil {
+			file = filepath.Join(folder, filepath.FromSlash(name))
+			if err := writeOnce(file, source); err != nil {
+				return "", err
+			}
 		}
 		replace[filepath.Join(t.Root, "src", filepath.FromSlash(name))] = file
 	}
@@ -256,10 +287,10 @@ func dropLibraries(cache, inUse string, now time.Time) {
 // writeOnce writes a file atomically. Other processes may be writing the same content to it.
 func writeOnce(file string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return fmt.Errorf("writing the standard library: %w", err)
+		return fmt.Errorf("writing to the cache: %w", err)
 	}
 	if err := renameio.WriteFile(file, content, 0o644); err != nil {
-		return fmt.Errorf("writing the standard library: %w", err)
+		return fmt.Errorf("writing to the cache: %w", err)
 	}
 	return nil
 }

@@ -9,20 +9,14 @@ import (
 	"strings"
 )
 
-// goList runs go list on the package as built for a guest, and returns the given fields as JSON. mode is -find or
-// -deps.
-func goList(ctx context.Context, o Options, mode, fields string) ([]byte, error) {
-	tags, _ := o.tags()
-	command := exec.CommandContext(ctx, "go", "list", "-e", mode, "-tags", strings.Join(tags, ","), "-json="+fields,
-		o.Package)
-	command.Dir, command.Env = o.Dir, toolchain{}.environment()
-	return output(command)
-}
-
 // CheckPackage returns an error if Options.Package does not exist or is not a main package. It builds nothing and
 // takes a fraction of a second.
 func CheckPackage(ctx context.Context, o Options) error {
-	out, err := goList(ctx, o, "-find", "Name,Error")
+	tags, _ := o.tags()
+	command := exec.CommandContext(ctx, "go", "list", "-e", "-find", "-tags", strings.Join(tags, ","),
+		"-json=Name,Error", o.Package)
+	command.Dir, command.Env = o.Dir, toolchain{}.environment()
+	out, err := output(command)
 	if err != nil {
 		return fmt.Errorf("looking for the package %s: %w", o.Package, err)
 	}
@@ -35,7 +29,7 @@ func CheckPackage(ctx context.Context, o Options) error {
 	}
 	switch {
 	case found.Error != nil && strings.Contains(found.Error.Err, excluded):
-		return nil // Build will fail, and Explain gives the reason
+		return nil // it may have files for Linux
 	case found.Error != nil && found.Name == "":
 		return errors.New(found.Error.Err)
 	case found.Name != "" && found.Name != "main":

@@ -3,6 +3,8 @@ package guest
 import (
 	"context"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,31 +17,55 @@ type Source struct {
 }
 
 // origin is what a program was built from. It is a plain value, so that two builds of one program are equal.
-type origin struct{ pack, dir, tags string }
+type origin struct{ pack, dir, cache, tags string }
 
-// Importers returns the files of each package of the program that imports the given one. It returns none for a program
-// that was found or unpacked rather than built.
+// Importers returns the files of each package of the program that imports the given one, outside the standard library.
+// It returns none for a program that was found or unpacked rather than built.
 func (p Program) Importers(ctx context.Context, imported string) (packages [][]Source, _ error) {
 	if p.from == (origin{}) {
 		return nil, nil
 	}
-	all, err := list(ctx, Options{Package: p.from.pack, Dir: p.from.dir, Tags: strings.Fields(p.from.tags)})
+	from := p.from
+	_, plan, err := planOf(ctx, Options{Package: from.pack, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)})
 	if err != nil {
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)
 	}
-	for _, pack := range all.order {
+	for _, pack := range plan.Packages {
 		if !slices.Contains(pack.Imports, imported) {
 			continue
 		}
-		folder := pack.ImportPath
-		if m := pack.Module; m.Version != "" {
-			folder = m.Path + "@" + m.Version + strings.TrimPrefix(folder, m.Path)
-		}
 		var files []Source
-		for _, name := range pack.GoFiles {
-			files = append(files, Source{filepath.Join(pack.Dir, name), folder + "/" + name})
+		for _, name := range pack.Selected {
+			file := filepath.Join(pack.Dir, name)
+			if _, err := os.Stat(file); err == nil && filepath.Ext(name) == ".go" { // a shim is elsewhere
+				files = append(files, Source{file, pack.tracePath() + "/" + name})
+			}
 		}
 		packages = append(packages, files)
 	}
 	return packages, nil
+}
+
+// Inputs returns the absolute paths of the files and folders that a program is built from, outside the standard
+// library. A folder stands for the files directly in it. Some need not exist.
+func Inputs(ctx context.Context, o Options) ([]string, error) {
+	j, plan, err := planOf(ctx, o)
+	if err != nil {
+		return nil, fmt.Errorf("listing the sources of %s: %w", o.Package, err)
+	}
+	paths := append(j.moduleFiles(plan.Packages), j.shims)
+	for _, p := range plan.Packages {
+		paths = append(paths, p.Dir)
+		for _, name := range p.EmbedFiles {
+			paths = append(paths, filepath.Join(p.Dir, name))
+		}
+	}
+	_ = filepath.WalkDir(j.shims, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() {
+			paths = append(paths, path)
+		}
+		return nil
+	})
+	slices.Sort(paths)
+	return slices.Compact(paths), nil
 }

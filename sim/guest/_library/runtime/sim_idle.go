@@ -99,12 +99,22 @@ func machineWake() bool {
 	return true
 }
 
-// machineSignals passes signals to os/signal. A signal that is neither handled nor ignored ends the program.
+// Signals that end a Go program unless it handles or ignores them, by Linux's numbers. It discards the others.
+const (
+	killingSignals  = 1<<1 | 1<<2 | 1<<15                                     // HUP, INT, TERM
+	throwingSignals = 1<<3 | 1<<4 | 1<<5 | 1<<6 | 1<<7 | 1<<8 | 1<<11 | 1<<31 // QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, SYS
+)
+
+// machineSignals passes signals to os/signal.
 func machineSignals() {
 	for signal := uint32(1); signal < _NSIG; signal++ {
-		fatal := signal != 10 && signal != 12 // Go discards SIGUSR1 and SIGUSR2 if they are not handled
-		if machine.signals&(1<<signal) != 0 && !sigsend(signal) && !signal_ignored(signal) && fatal {
+		switch bit := int64(1) << signal; {
+		case machine.signals&bit == 0 || sigsend(signal) || signal_ignored(signal):
+		case bit&killingSignals != 0:
 			exit(128 + int32(signal)) // as a shell reports it
+		case bit&throwingSignals != 0:
+			print("fatal error: unhandled signal ", signal, "\n")
+			exit(2)
 		}
 	}
 	machine.signals = 0

@@ -48,20 +48,6 @@ func machineTick(ns int64) {
 	}
 }
 
-// machineSleep blocks the calling goroutine while others run, for example to wait for the disk.
-//
-//go:linkname machineSleep internal/poll.machineSleep
-func machineSleep(ns int64) {
-	timeSleep(ns)
-}
-
-// machineLockSleep is machineSleep for package syscall.
-//
-//go:linkname machineLockSleep syscall.machineSleep
-func machineLockSleep(ns int64) {
-	timeSleep(ns)
-}
-
 // syscall_Getpagesize returns the page size of most Linux machines, because some programs lay out their files by it.
 // WebAssembly's own pages are larger.
 //

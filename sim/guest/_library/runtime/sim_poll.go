@@ -18,6 +18,9 @@ const (
 	pollWrite pollMode = 2
 )
 
+// allCallers stands for the goroutines that are blocked in system calls, in the results of machine_poll.
+const allCallers = 1<<32 - 1
+
 // machine_arm requests one wake-up when fd is ready in that direction. If it already is, machine.ready counts it now.
 //
 //go:wasmimport sim arm
@@ -43,7 +46,7 @@ func netpollIsPollDescriptor(fd uintptr) bool {
 // netpollopen rejects files, as epoll does. They therefore have no deadlines and never block.
 func netpollopen(fd uintptr, pd *pollDesc) int32 {
 	if machine_pollable(int32(fd)) == 0 {
-		return 63 // EPERM
+		return 1 // EPERM
 	}
 	for uintptr(len(polled)) <= fd {
 		polled = append(polled, nil)
@@ -76,6 +79,10 @@ func netpoll(delay int64) (gList, int32) {
 		var ready [32]uint32
 		n := machine_poll(&ready[0], size(len(ready)))
 		for _, r := range ready[:n] {
+			if r == allCallers {
+				delta += machineWakeCallers(&toRun)
+				continue
+			}
 			pd := polled[r>>2]
 			if pd == nil {
 				continue

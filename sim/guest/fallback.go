@@ -1,0 +1,181 @@
+package guest
+
+import (
+	"context"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"muster/sim/internal/port"
+)
+
+// compileWithFallback compiles a program. A package that does not compile from its best files is built from the next
+// best, if it has any.
+func (j *job) compileWithFallback(ctx context.Context, file string) ([]byte, error) {
+	p, current, setbacks := j.storedPlan()
+	if current {
+		// If this fails, the plan may refer to something that was removed from a cache.
+		if content, err := j.compile(ctx, p, file); err == nil || ctx.Err() != nil {
+			return content, err
+		}
+	}
+	first := map[string][]string{} // the errors in each package's best files
+	for {
+		p, err := j.plan(ctx, setbacks)
+		if err != nil {
+			return nil, err
+		}
+		content, err := j.compile(ctx, p, file)
+		if err == nil {
+			return content, j.store(p)
+		}
+		if ctx.Err() != nil {
+			return nil, err
+		}
+		failed := failures(p.Packages, err)
+		if flags := allErrors(failed); len(flags) > 0 {
+			if _, again := j.compile(ctx, p, file, flags...); again != nil {
+				failed = failures(p.Packages, again)
+			}
+		}
+		progress := false
+		for _, name := range slices.Sorted(maps.Keys(failed)) {
+			if first[name] == nil {
+				first[name] = failed[name]
+			}
+			failed[name] = first[name]
+			if more := j.fallBack(p.Packages, p.Packages.find(name), first[name][0]); len(more) > 0 {
+				maps.Copy(setbacks, more)
+				progress = true
+			}
+		}
+		if !progress {
+			return nil, &compileError{err, j, p.Packages, failed}
+		}
+	}
+}
+
+// compileError is an error of go build, with what Explain needs.
+type compileError struct {
+	error
+	job      *job
+	packages packages
+	failed   map[string][]string // the messages about each package
+}
+
+func (e *compileError) Unwrap() error { return e.error }
+
+// tooMany is the compiler's line after ten errors.
+const tooMany = "too many errors"
+
+// allErrors returns the flags with which the compiler reports the errors that it has left out.
+func allErrors(failed map[string][]string) (flags []string) {
+	for name, messages := range failed {
+		if strings.HasSuffix(messages[len(messages)-1], tooMany) {
+			flags = append(flags, "-gcflags="+name+"=-dwarf=false -e")
+		}
+	}
+	return flags
+}
+
+// unlinked matches the linker's messages about a name that a package refers to and the runtime lacks.
+var unlinked = regexp.MustCompile(`^(?:link: (\S+): invalid reference to|(\S+): relocation target) `)
+
+// failures groups the messages of go build by the package that they are about.
+func failures(all packages, err error) map[string][]string {
+	failed := map[string][]string{}
+	var current *listed
+	for line := range strings.Lines(err.Error()) {
+		line = strings.TrimSpace(line)
+		about := current
+		if name, ok := strings.CutPrefix(line, "# "); ok {
+			current = all.find(name)
+			continue
+		}
+		if match := unlinked.FindStringSubmatch(line); match != nil {
+			symbol := strings.ReplaceAll(match[1]+match[2], "%2e", ".") + "."
+			for _, p := range all {
+				if strings.HasPrefix(symbol, p.ImportPath+".") {
+					about = p
+				}
+			}
+		}
+		if about != nil && line != "" {
+			failed[about.ImportPath] = append(failed[about.ImportPath], shortened(line))
+		}
+	}
+	if strings.Contains(err.Error(), excluded) {
+		for _, p := range all {
+			if p.System == "" {
+				failed[p.ImportPath] = []string{noFiles}
+			}
+		}
+	}
+	return failed
+}
+
+// noFiles is the message about a package for which no selection is left.
+const noFiles = "none of its files can be built"
+
+// position matches the folder in a compiler's message.
+var position = regexp.MustCompile(`^[^:]*/([^/:]+\.(?:go|s):\d)`)
+
+// shortened removes the folder, which may be one of our symlinks, from a compiler's message.
+func shortened(message string) string { return position.ReplaceAllString(message, "$1") }
+
+// fallBack returns the setbacks that avoid a package's error, or none if there is no way.
+func (j *job) fallBack(all packages, p *listed, message string) map[string]setback {
+	if rank, ok := j.nextRank(p, ""); ok {
+		return map[string]setback{p.ImportPath: {rank, message}}
+	}
+	if p.own() && message != noFiles {
+		return nil
+	}
+	setbacks := map[string]setback{}
+	if !j.avoid(all, p, p.ImportPath+": "+message, setbacks, map[*listed]bool{}) {
+		return nil
+	}
+	return setbacks
+}
+
+// avoid adds the setbacks after which no package imports p, and reports whether that is possible.
+func (j *job) avoid(all packages, p *listed, reason string, setbacks map[string]setback, seen map[*listed]bool) bool {
+	if seen[p] {
+		return true
+	}
+	seen[p] = true
+	for _, importer := range all {
+		if !slices.Contains(importer.Imports, p.ImportPath) {
+			continue
+		}
+		if rank, ok := j.nextRank(importer, p.ImportPath); ok {
+			setbacks[importer.ImportPath] = setback{rank, reason}
+		} else if !j.avoid(all, importer, reason, setbacks, seen) {
+			return false
+		}
+	}
+	return p.DepOnly
+}
+
+// nextRank returns the rank of a package's next selection that does not import without.
+func (j *job) nextRank(p *listed, without string) (next int, found bool) {
+	files, err := port.Read(p.Dir)
+	if err != nil || p.System == "" {
+		return 0, false
+	}
+	// An error in a user's own Linux files is usually a mistake. Files for other systems would hide it.
+	mistake := p.own() && without == "" && !files.HasC(j.system(linux))
+	forGuests := mistake && j.distinguishesGuests(files)
+	_ = j.selections(p, files, func(rank int, s selection) bool { // the plan has reported errors in shims
+		switch {
+		case rank <= p.Rank || without != "" && s.files.Imports(without):
+		case !mistake, forGuests && p.System != wasm.String():
+			next, found = rank, true
+		case !forGuests && s.system.OS == linux.OS && s.system.Arch != anyProcessor.Arch && s.system.Arch != linux.Arch:
+			next, found = rank, true // it may be written for common processors only
+		}
+		return found
+	})
+	return next, found
+}

@@ -1,0 +1,113 @@
+package guest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// listed is a package of a program. go list reports the first fields.
+type listed struct {
+	ImportPath string
+	Name       string
+	Dir        string
+	Standard   bool
+	DepOnly    bool
+	Imports    []string
+	EmbedFiles []string `json:",omitempty"`
+	Module     module
+
+	// Rank is the position of the selected files among those that systemsFor offers.
+	Rank int
+	// System names what they are for. It is empty if the package has no files that could be built.
+	System   string
+	Selected []string
+	// Reason says why better files were not selected.
+	Reason string `json:",omitempty"`
+}
+
+// module is a module as reported by go list.
+type module struct {
+	Path, Version string
+	Dir, GoMod    string
+	Main          bool
+	Replace       *module `json:",omitempty"`
+}
+
+// own reports whether the user may have written the package for muster: it is neither downloaded nor vendored.
+func (p *listed) own() bool {
+	m := p.Module
+	return m.Main || m.Path == "" || m.Replace != nil && m.Replace.Version == ""
+}
+
+// tracePath returns the name of the package's folder in stack traces.
+func (p *listed) tracePath() string {
+	if m := p.Module; m.Version != "" {
+		return m.Path + "@" + m.Version + strings.TrimPrefix(p.ImportPath, m.Path)
+	}
+	return p.ImportPath
+}
+
+// list returns the packages of the program under an overlay, dependencies first.
+func (j *job) list(ctx context.Context, overlay string) ([]*listed, error) {
+	out, err := output(j.command(ctx, "list", overlay, "-e", "-deps",
+		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,EmbedFiles,Module"))
+	if err != nil {
+		return nil, err
+	}
+	var all []*listed
+	for decoder := json.NewDecoder(bytes.NewReader(out)); decoder.More(); {
+		p := &listed{}
+		if err := decoder.Decode(p); err != nil {
+			return nil, fmt.Errorf("parsing the output of go list: %w", err)
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+// packages is the import graph of a program outside the standard library, dependencies first.
+type packages []*listed
+
+// find returns a package, or nil.
+func (all packages) find(importPath string) *listed {
+	if at := slices.IndexFunc(all, func(p *listed) bool { return p.ImportPath == importPath }); at >= 0 {
+		return all[at]
+	}
+	return nil
+}
+
+// main returns the import path of the main package.
+func (all packages) main() string {
+	if at := slices.IndexFunc(all, func(p *listed) bool { return !p.DepOnly }); at >= 0 {
+		return all[at].ImportPath
+	}
+	return ""
+}
+
+// chains returns a function that finds the shortest import chain from the main package to another.
+func (all packages) chains() func(target string) []string {
+	imports := map[string][]string{}
+	for _, p := range all {
+		imports[p.ImportPath] = p.Imports
+	}
+	from := map[string]string{all.main(): ""}
+	for queue := []string{all.main()}; len(queue) > 0; queue = queue[1:] {
+		for _, next := range imports[queue[0]] {
+			if _, seen := from[next]; !seen {
+				from[next] = queue[0]
+				queue = append(queue, next)
+			}
+		}
+	}
+	return func(target string) (chain []string) {
+		for at := target; at != ""; at = from[at] {
+			chain = append(chain, at)
+		}
+		slices.Reverse(chain)
+		return chain
+	}
+}

@@ -1,0 +1,198 @@
+package guest
+
+import (
+	"context"
+	"crypto/sha256"
+	"embed"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"hash"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/google/renameio/v2"
+
+	"muster/sim/internal/port"
+)
+
+// plan says which files a program is built from. Making one takes several calls of go list, so it is cached.
+type plan struct {
+	Packages packages
+	// Overlay is the file for go build -overlay.
+	Overlay string
+	// Modules and Sources are hashes of what the plan was made from: the module graph, and the files that can change.
+	Modules, Sources string
+}
+
+// setback is the reason for which a package must not be built from the selections below a rank.
+type setback struct {
+	rank   int
+	reason string
+}
+
+// plannerFiles holds the code that makes plans. A plan from other code is out of date.
+//
+//go:embed plan.go selection.go shims.go overlay.go fallback.go
+var plannerFiles embed.FS
+
+// storedPlan returns the program's last plan, and whether it is up to date. If only sources have changed, it also
+// returns the setbacks that still hold.
+func (j *job) storedPlan() (p *plan, current bool, setbacks map[string]setback) {
+	p, setbacks = &plan{}, map[string]setback{}
+	text, err := os.ReadFile(j.stem + ".plan")
+	if err != nil || json.Unmarshal(text, p) != nil || p.Modules != j.hashModules(p.Packages) {
+		return nil, false, setbacks
+	}
+	for _, pack := range p.Packages {
+		if pack.Reason != "" && j.inModuleCache(pack.Dir) {
+			setbacks[pack.ImportPath] = setback{pack.Rank, pack.Reason}
+		}
+	}
+	_, err = os.Stat(p.Overlay)
+	return p, err == nil && p.Sources == j.hashSources(p.Packages), setbacks
+}
+
+func (j *job) store(p *plan) error {
+	text, err := json.Marshal(p)
+	if err != nil {
+		return err
+	}
+	return renameio.WriteFile(j.stem+".plan", text, 0o644)
+}
+
+// planOf returns the plan of the last build, or makes one if that is out of date.
+func planOf(ctx context.Context, o Options) (*job, *plan, error) {
+	j, err := newJob(ctx, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	p, current, setbacks := j.storedPlan()
+	if !current {
+		p, err = j.plan(ctx, setbacks)
+	}
+	return j, p, err
+}
+
+// plan selects the files of each package. Selected files may import further packages, so it lists the program again
+// until nothing changes.
+func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, error) {
+	changes, err := j.newOverlay()
+	if err != nil {
+		return nil, err
+	}
+	p := &plan{Overlay: j.library}
+	known := map[string]*listed{}
+	for changed := true; changed; {
+		all, err := j.list(ctx, p.Overlay)
+		if err != nil {
+			return nil, err
+		}
+		changed, p.Packages = false, nil
+		for _, pack := range all {
+			if err := j.checkShims(pack); err != nil {
+				return nil, err
+			}
+			if pack.Standard || pack.Dir == "" {
+				continue // go build reports a package that is missing
+			}
+			if before := known[pack.ImportPath]; before != nil {
+				before.Name, before.Imports, before.EmbedFiles = pack.Name, pack.Imports, pack.EmbedFiles
+				p.Packages = append(p.Packages, before)
+				continue
+			}
+			changes.locate(pack)
+			known[pack.ImportPath], p.Packages = pack, append(p.Packages, pack)
+			pack.Rank, pack.Reason = setbacks[pack.ImportPath].rank, setbacks[pack.ImportPath].reason
+			files, err := j.port(pack)
+			if err == nil {
+				err = changes.add(pack, files)
+			}
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", pack.ImportPath, err)
+			}
+			changed = changed || len(files) > 0
+		}
+		if changed {
+			if p.Overlay, err = changes.write(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	p.Modules, p.Sources = j.hashModules(p.Packages), j.hashSources(p.Packages)
+	return p, nil
+}
+
+// checkShims refuses a user's shims for a standard package, which would otherwise be ignored without a word.
+func (j *job) checkShims(p *listed) error {
+	if !p.Standard {
+		return nil
+	}
+	if files, _ := j.usersShims(p.ImportPath); len(files) > 0 {
+		return fmt.Errorf("%s: shims cannot change the standard library; change the package that calls it",
+			filepath.Join(j.shims, p.ImportPath))
+	}
+	return nil
+}
+
+// moduleFiles returns the files that select the program's modules. Some need not exist.
+func (j *job) moduleFiles(all packages) []string {
+	files := map[string]bool{}
+	for _, file := range []string{j.tools.Module, j.workspace()} {
+		if file != "" {
+			files[file], files[filepath.Join(filepath.Dir(file), "vendor", "modules.txt")] = true, true
+		}
+	}
+	for _, p := range all {
+		if p.own() && p.Module.GoMod != "" {
+			files[p.Module.GoMod] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(files))
+}
+
+// hashModules hashes all that decides which files a downloaded package is built from.
+func (j *job) hashModules(all packages) string {
+	h := sha256.New()
+	fmt.Fprintln(h, j.library, j.tags, j.tools.ModuleCache)
+	hashTree(h, plannerFiles)
+	hashTree(h, os.DirFS(j.shims))
+	for _, file := range j.moduleFiles(all) {
+		content, _ := os.ReadFile(file)
+		hashFile(h, file, content)
+	}
+	return hex.EncodeToString(h.Sum(nil))
+}
+
+// hashSources hashes the packages outside the module cache. The overlay holds copies of some of their files, so times
+// of modification would not be safe enough.
+func (j *job) hashSources(all packages) string {
+	h := sha256.New()
+	for _, p := range all {
+		if !j.inModuleCache(p.Dir) {
+			files, _ := port.Read(p.Dir)
+			for _, name := range files.Names() {
+				hashFile(h, filepath.Join(p.Dir, name), files[name])
+			}
+		}
+	}
+	return hex.EncodeToString(h.Sum(nil))
+}
+
+// hashTree hashes all files that can be read.
+func hashTree(h hash.Hash, files fs.FS) {
+	_ = fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
+		if content, err := fs.ReadFile(files, name); err == nil {
+			hashFile(h, name, content)
+		}
+		return nil
+	})
+}
+
+func hashFile(h hash.Hash, name string, content []byte) {
+	fmt.Fprintln(h, name, len(content))
+	h.Write(content)
+}
