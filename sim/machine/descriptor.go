@@ -117,7 +117,7 @@ func (p *Process) full() bool {
 	for p.firstFree < len(p.table) && p.table[p.firstFree].kind != unused {
 		p.firstFree++
 	}
-	return p.firstFree >= maxDescriptors
+	return uint64(p.firstFree) >= p.self.limits[resourceFiles].soft
 }
 
 // open stores d under the lowest free descriptor.

@@ -56,8 +56,11 @@ func join(pieces []span, gap uint64) []span {
 }
 
 // newImage returns an image of content, with one reference.
-func newImage(content []byte) *image {
-	file, err := memoryFile(content, []span{{0, uint64(len(content))}})
+func newImage(content []byte) *image { return sparseImage(content, []span{{0, uint64(len(content))}}) }
+
+// sparseImage is like newImage for content that is zero outside the used spans.
+func sparseImage(content []byte, used []span) *image {
+	file, err := memoryFile(content, used)
 	if err != nil {
 		return copiedImage(content)
 	}
@@ -104,7 +107,7 @@ func (m *linearMemory) freeze() *image {
 			return i
 		}
 	}
-	i := newImage(m.data)
+	i := sparseImage(m.data, m.used(span{0, uint64(len(m.data))}))
 	m.shareWith(i)
 	return i
 }
@@ -175,4 +178,31 @@ func (i *image) free() {
 	if i.base != nil {
 		i.base.free()
 	}
+}
+
+// used returns sorted spans of whole pages that cover all bytes within s that are not zero. It spares reading the
+// gigabytes that a program may have mapped. Which other pages it includes depends on the host.
+func (m *linearMemory) used(s span) []span {
+	if m.reserved == nil || s.begin >= s.end {
+		return []span{s}
+	}
+	spans, err := writtenPages(m.data[s.begin:s.end])
+	for i := range spans {
+		spans[i].begin, spans[i].end = spans[i].begin+s.begin, spans[i].end+s.begin
+	}
+	if err == nil && m.base != nil {
+		var filled []span
+		filled, err = filledPages(m.base.file, s)
+		spans = append(spans, filled...)
+	}
+	if err != nil {
+		return []span{s}
+	}
+	for _, other := range m.apart {
+		if other.begin < s.end && s.begin < other.end {
+			spans = append(spans, span{max(other.begin, s.begin), min(other.end, s.end)})
+		}
+	}
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.begin, b.begin) })
+	return join(spans, 0)
 }

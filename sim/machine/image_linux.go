@@ -104,3 +104,23 @@ func writtenPages(memory []byte) ([]span, error) {
 	}
 	return written, nil
 }
+
+// filledPages returns the parts of a sparse file within s that are not holes.
+func filledPages(file *os.File, s span) (filled []span, _ error) {
+	for at := s.begin; at < s.end; {
+		begin, err := file.Seek(int64(at), unix.SEEK_DATA)
+		if errors.Is(err, unix.ENXIO) || err == nil && uint64(begin) >= s.end {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		end, err := file.Seek(begin, unix.SEEK_HOLE)
+		if err != nil {
+			return nil, err
+		}
+		at = min(uint64(end), s.end)
+		filled = append(filled, span{uint64(begin), at})
+	}
+	return filled, nil
+}

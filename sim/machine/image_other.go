@@ -12,3 +12,5 @@ func memoryFile([]byte, []span) (*os.File, error) { return nil, errors.ErrUnsupp
 func mapFile([]byte, *os.File, span) error { return errors.ErrUnsupported }
 
 func writtenPages([]byte) ([]span, error) { return nil, errors.ErrUnsupported }
+
+func filledPages(*os.File, span) ([]span, error) { return nil, errors.ErrUnsupported }

@@ -62,8 +62,9 @@ func (p *Process) wait(r *request, timeout time.Duration, state int64) (int64, e
 
 // callers is what a process remembers between system calls.
 type callers struct {
-	waiting  bool     // a goroutine may be in wait
-	reported []string // what was reported as not implemented
+	waiting   bool     // a goroutine may be in wait
+	reported  []string // what was reported as not implemented
+	reserving uint64   // the size of the region that the program is allocating
 }
 
 // allCallers stands in tables.ready for all goroutines that are in wait.

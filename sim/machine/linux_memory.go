@@ -1,9 +1,240 @@
 package machine
 
-import "muster/sim/disk"
+import (
+	"fmt"
+	"slices"
+)
 
-func defineMemoryCalls(t linuxTable) {}
+// The flags of the calls in this file.
+const (
+	protWrite = 0x2
 
-// writeBack copies what the program has stored in its shared mappings of a file to the file. Call it before the file's
-// content is read, truncated or synced.
-func (p *Process) writeBack(inode disk.Inode) {}
+	mapShared         = 0x1
+	mapPrivate        = 0x2
+	mapFixed          = 0x10
+	mapAnonymous      = 0x20
+	mapFixedNoReplace = 0x100000
+
+	remapMayMove = 1
+
+	msyncAsync, msyncInvalidate, msyncSync = 1, 2, 4
+
+	adviseDontNeed = 4
+)
+
+// windowSize is how much of a file is mapped when the program asks for more addresses than there are. Databases do
+// that to leave room for growth: etcd asks for 10 GiB.
+const windowSize = 512 << 20
+
+func defineMemoryCalls(t linuxTable) {
+	t["mmap"], t["mremap"], t["msync"] = linuxMap, linuxRemap, linuxSyncMapping
+	t["munmap"] = func(p *Process, r *request) (int64, errno) {
+		begin, end, err := pagesOf(r)
+		if err != ok || begin == end {
+			return 0, einval
+		}
+		p.unmap(begin, end)
+		return 0, ok
+	}
+	// Nothing is enforced: a store into a read-only mapping succeeds, and never reaches the file.
+	t["mprotect"] = func(p *Process, r *request) (int64, errno) {
+		begin, end, err := pagesOf(r)
+		for i, m := range p.mappings {
+			if err == ok && r.int(2)&protWrite != 0 && m.part(begin, end).size > 0 {
+				p.mappings[i].writable = true
+			}
+		}
+		return 0, err
+	}
+	t["madvise"] = func(p *Process, r *request) (int64, errno) {
+		begin, end, err := pagesOf(r)
+		for _, m := range p.mapped(begin, end) {
+			if r.int(2) == adviseDontNeed && !m.shared {
+				p.zero(m.at, m.end())
+				p.fill(m)
+			}
+		}
+		return 0, err
+	}
+	t["mincore"] = func(p *Process, r *request) (int64, errno) {
+		begin, end, err := pagesOf(r)
+		resident := p.bytes(r.at(2), (end-begin)/guestPage)
+		for i := range resident {
+			resident[i] = 1
+		}
+		return 0, err
+	}
+	// A machine never swaps.
+	for _, name := range []string{"mlock", "mlock2", "munlock", "mlockall", "munlockall"} {
+		t[name] = succeed
+	}
+}
+
+// pagesOf returns the range that a call's first two arguments describe.
+func pagesOf(r *request) (begin, end uint64, err errno) {
+	const largest = 1 << 47
+	if r.at(0)%guestPage != 0 || r.at(0) > largest || r.at(1) > largest {
+		return 0, 0, einval
+	}
+	return r.at(0), r.at(0) + wholePages(r.at(1)), ok
+}
+
+// mapped returns the parts of mappings within a range.
+func (p *Process) mapped(begin, end uint64) (parts []mapping) {
+	for _, m := range p.mappings {
+		if part := m.part(begin, end); part.size > 0 {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
+func linuxMap(p *Process, r *request) (int64, errno) {
+	p.adoptRegion(r)
+	flags, offset := r.int(3), int64(r.at(5))
+	m := mapping{size: wholePages(r.at(1)), shared: flags&mapShared != 0, writable: r.int(2)&protWrite != 0}
+	switch {
+	case r.at(1) == 0 || flags&(mapShared|mapPrivate) == 0 || offset%guestPage != 0:
+		return 0, einval
+	case m.size == 0 || m.size > 1<<47:
+		return 0, enomem
+	case flags&(mapFixed|mapFixedNoReplace) != 0:
+		return p.unimplemented(r, "mmap with MAP_FIXED", einval)
+	}
+	if flags&mapAnonymous == 0 {
+		switch d := p.usable(r.int(4)); {
+		case d == nil:
+			return 0, ebadf
+		case d.kind != file:
+			return 0, enodev
+		case offset < 0 || offset > 1<<47:
+			return 0, eoverflow
+		case !d.readable || m.shared && m.writable && !d.writable:
+			return 0, eacces
+		default:
+			m.inode, m.offset = d.inode, offset
+		}
+	}
+	return p.addMapping(r, m)
+}
+
+// addMapping finds memory for a mapping, fills it, and returns its address.
+func (p *Process) addMapping(r *request, m mapping) (int64, errno) {
+	stat, _ := p.kernel.Disk.Stat(m.inode)
+	// The rest of the range must lie beyond the end of the memory: the collector would follow pointers into the heap.
+	if m.window = m.inode != 0 && m.size > maxMemory && stat.Size-m.offset <= windowSize; m.window {
+		m.size = windowSize
+	}
+	if r.state == 0 && !p.fits(m.size) {
+		return p.unimplemented(r, fmt.Sprintf("mmap of %d MiB more (all memory must fit into 4 GiB)", m.size>>20), enomem)
+	}
+	var err errno
+	if m.at, err = p.allocate(r, m.size); m.at == 0 {
+		return 0, err
+	}
+	if m.inode != 0 {
+		p.writeBack(m.inode)
+		p.kernel.Disk.Hold(m.inode)
+		p.fill(m)
+	}
+	p.mappings = append(p.mappings, m)
+	return int64(m.at), ok
+}
+
+// unmap removes a range from the mappings that overlap it.
+func (p *Process) unmap(begin, end uint64) {
+	removed := p.mapped(begin, end)
+	for _, m := range removed {
+		p.writeMapping(m)
+	}
+	var left []mapping
+	for _, m := range p.mappings {
+		if m.part(begin, end).size == 0 {
+			left = append(left, m)
+			continue
+		}
+		for _, rest := range []mapping{m.part(0, begin), m.part(end, m.end())} {
+			if rest.size > 0 {
+				left = append(left, rest)
+				p.kernel.Disk.Hold(m.inode)
+			}
+		}
+		p.kernel.Disk.Close(m.inode)
+	}
+	p.mappings = left
+	for _, m := range removed {
+		p.zero(m.at, m.end())
+	}
+	p.releaseRegions(begin, end)
+}
+
+// linuxRemap moves a mapping whenever it may, so that a large region is freed when its mapping shrinks.
+func linuxRemap(p *Process, r *request) (int64, errno) {
+	p.adoptRegion(r)
+	begin, end, err := pagesOf(r)
+	size := wholePages(r.at(2))
+	if err != ok || size == 0 || size > 1<<47 {
+		return 0, einval
+	}
+	if r.int(3)&^remapMayMove != 0 {
+		return p.unimplemented(r, "mremap to a fixed address", einval)
+	}
+	parts := p.mapped(begin, end)
+	if len(parts) == 0 || parts[0].at != begin {
+		return 0, efault
+	}
+	old := parts[0]
+	switch mayMove := r.int(3) != 0; {
+	case size <= old.size && (!mayMove || regionSize(size) == regionSize(old.size) || !p.fits(size)):
+		p.unmap(begin+size, old.end())
+		return int64(begin), ok
+	case !mayMove:
+		return 0, enomem
+	}
+	moved := old
+	moved.size = size
+	at, err := p.addMapping(r, moved)
+	if at == 0 {
+		return 0, err
+	}
+	if !old.shared || old.inode == 0 {
+		kept := min(old.size, p.mappings[len(p.mappings)-1].size)
+		copy(p.bytes(uint64(at), kept), p.bytes(old.at, kept))
+	}
+	p.unmap(old.at, old.end())
+	return at, ok
+}
+
+// linuxSyncMapping makes durable what shared mappings hold at the call, when the disk's sync time has passed.
+func linuxSyncMapping(p *Process, r *request) (int64, errno) {
+	begin, end, err := pagesOf(r)
+	flags := r.int(2)
+	if err != ok || flags&^(msyncAsync|msyncInvalidate|msyncSync) != 0 || flags&msyncAsync != 0 && flags&msyncSync != 0 {
+		return 0, einval
+	}
+	parts := p.mapped(begin, end)
+	if len(parts) == 0 && begin < end {
+		return 0, enomem
+	}
+	parts = slices.DeleteFunc(parts, func(m mapping) bool { return !m.shared || m.inode == 0 })
+	if flags&msyncSync == 0 || len(parts) == 0 {
+		return 0, ok // MS_ASYNC does nothing on Linux
+	}
+	if r.state == 0 {
+		for _, m := range parts {
+			if p.writeMapping(m) != ok {
+				return 0, eio
+			}
+		}
+		if takes := p.kernel.Disk.SyncTime(); takes > 0 {
+			return r.sleep(takes, 1)
+		}
+	}
+	for _, m := range parts {
+		d := &descriptor{inode: m.inode, failures: p.kernel.Disk.SyncFailures(m.inode)}
+		if err := p.synced(d, p.kernel.Disk.SyncRange(m.inode, m.offset, int64(m.size))); err != ok {
+			return 0, err
+		}
+	}
+	return 0, ok
+}

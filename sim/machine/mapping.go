@@ -1,59 +1,61 @@
 package machine
 
-import "muster/sim/disk"
+import (
+	"bytes"
+	"fmt"
+	"slices"
 
-// mapping is a read-only memory mapping of a file range.
+	"muster/sim/disk"
+	"muster/sim/trace"
+)
+
+// A mapping of a file is a copy in the program's memory. Writes to the file are copied into its shared mappings at
+// once. Stores cannot be observed, so they are found by comparison, whenever the file's content is needed.
+
+// guestPage is the size of a page, as the program knows it.
+const guestPage = 4 << 10
+
+// mapping is a range of the program's memory that it got from mmap.
 type mapping struct {
-	inode  disk.Inode
-	offset int64  // of the piece, in the file
-	at     uint64 // where it is in the memory
-	size   uint64
+	at, size uint64
+	inode    disk.Inode // 0: it is anonymous
+	offset   int64      // in the file
+	shared   bool
+	writable bool // it is or was
+	// window is set if the program asked for more than fits into its memory, and size is what it got.
+	window bool
 }
 
-// exportMappingCalls exports what guest/_library/syscall/sim_files.go imports.
-func exportMappingCalls(e exporter) {
-	e.add("file_lock", "ii", func(p *Process, a arguments) errno {
-		d := p.get(a.fd(0))
-		if d == nil || d.kind != file && d.kind != directory {
-			return ebadf
-		}
-		return p.lock(d, a[1])
-	})
-	e.add("file_map", "iIiii", func(p *Process, a arguments) errno {
-		d, err := p.file(a.fd(0))
-		if err != ok {
-			return err
-		}
-		m := mapping{d.inode, int64(a[1]), a[2], a[3]}
-		if m.offset < 0 {
-			return einval
-		}
-		if _, err := p.readFile(d, p.bytes(m.at, m.size), m.offset); err != ok {
-			return err
-		}
-		if follow := a[4] != 0; follow {
-			p.mappings = append(p.mappings, m)
-		}
-		return ok
-	})
-	e.add("file_unmap", "i", func(p *Process, a arguments) errno {
-		for i, m := range p.mappings {
-			if m.at == a[0] {
-				p.mappings = append(p.mappings[:i:i], p.mappings[i+1:]...)
-				return ok
-			}
-		}
-		return einval // no shared mapping starts there
-	})
+func (m mapping) end() uint64 { return m.at + m.size }
+
+// part returns the part of a mapping within a range of addresses. Its size is 0 if there is none.
+func (m mapping) part(begin, end uint64) mapping {
+	begin, end = max(begin, m.at), min(end, m.end())
+	if begin >= end {
+		return mapping{}
+	}
+	m.offset, m.at, m.size = m.offset+int64(begin-m.at), begin, end-begin
+	return m
 }
 
-// updateMappings copies a write into the file's mappings.
+// outgrownError ends a program whose file has become larger than the window onto it. Its message is part of the trace.
+type outgrownError struct{ size uint64 }
+
+func (e outgrownError) Error() string {
+	return fmt.Sprintf("a file has grown beyond the %d MiB of its mapping that fit into a simulated machine's memory",
+		e.size>>20)
+}
+
+// updateMappings copies a write into the file's shared mappings.
 func (p *Process) updateMappings(inode disk.Inode, offset int64, written []byte) {
 	for _, m := range p.mappings {
-		if m.inode != inode {
+		if m.inode != inode || !m.shared {
 			continue
 		}
 		piece, into := written, offset-m.offset
+		if m.window && into+int64(len(piece)) > int64(m.size) {
+			panic(outgrownError{m.size})
+		}
 		if into < 0 {
 			piece, into = piece[min(-into, int64(len(piece))):], 0
 		}
@@ -63,11 +65,94 @@ func (p *Process) updateMappings(inode disk.Inode, offset int64, written []byte)
 	}
 }
 
-// truncateMappings zeroes a file's mappings beyond its new size.
+// truncateMappings zeroes a file's shared mappings beyond its new size.
 func (p *Process) truncateMappings(inode disk.Inode, size int64) {
 	for _, m := range p.mappings {
-		if from := uint64(max(size-m.offset, 0)); m.inode == inode && from < m.size {
-			clear(p.bytes(m.at, m.size)[from:])
+		if m.inode != inode || !m.shared {
+			continue
+		}
+		from := uint64(max(size-m.offset, 0))
+		if m.window && from > m.size {
+			panic(outgrownError{m.size})
+		}
+		p.zero(m.at+min(from, m.size), m.end())
+	}
+}
+
+var zeroPage [guestPage]byte
+
+// zero clears a range of the program's memory, without touching the pages that were never used.
+func (p *Process) zero(begin, end uint64) {
+	for _, s := range p.memory.used(span{begin &^ (guestPage - 1), wholePages(end)}) {
+		for at := s.begin; at < s.end; at += guestPage {
+			page := p.memory.data[max(at, begin):min(at+guestPage, end)]
+			if !bytes.Equal(page, zeroPage[:len(page)]) {
+				clear(page)
+			}
 		}
 	}
+}
+
+func wholePages(size uint64) uint64 { return (size + guestPage - 1) &^ (guestPage - 1) }
+
+// fill copies a file into a mapping whose memory is zero.
+func (p *Process) fill(m mapping) {
+	for offset, block := range p.kernel.Disk.Blocks(m.inode, m.offset, int64(m.size)) {
+		copy(p.bytes(m.at, m.size)[offset-m.offset:], block)
+	}
+}
+
+// writeBack copies what the program has stored in its shared mappings of a file to the file. Call it before the file's
+// content is read, truncated or synced. A page that cannot be written is tried again the next time.
+func (p *Process) writeBack(inode disk.Inode) {
+	for _, m := range p.mappings {
+		if m.inode == inode {
+			p.writeMapping(m)
+		}
+	}
+}
+
+// writeMapping writes the changed pages of a shared mapping to its file. It stops at the first error.
+func (p *Process) writeMapping(m mapping) errno {
+	if !m.shared || !m.writable || m.inode == 0 {
+		return ok
+	}
+	stat, _ := p.kernel.Disk.Stat(m.inode) // the mapping keeps it open
+	if stat.Size <= m.offset {
+		return ok
+	}
+	memory := p.bytes(m.at, min(m.size, uint64(stat.Size-m.offset)))
+	for _, at := range p.changedPages(m, memory) {
+		page, offset := memory[at:min(at+guestPage, len(memory))], m.offset+int64(at)
+		if _, err := p.kernel.Disk.WriteAt(m.inode, page, offset, p.wall()); err != disk.OK {
+			return errno(err)
+		}
+		p.updateMappings(m.inode, offset, page)
+		p.kernel.note(trace.Record{Kind: trace.Write, Number: int64(m.inode), Size: int64(len(page)), Content: page})
+	}
+	return ok
+}
+
+// changedPages returns the offsets of the pages in a mapping's memory that differ from its file, in order.
+func (p *Process) changedPages(m mapping, memory []byte) (changed []int) {
+	differs := func(at int, block []byte) bool {
+		page := memory[at:min(at+guestPage, len(memory))]
+		return !bytes.Equal(page, block[:len(page)])
+	}
+	var stored []int
+	for offset, block := range p.kernel.Disk.Blocks(m.inode, m.offset, int64(len(memory))) {
+		at := int(offset - m.offset)
+		if stored = append(stored, at); differs(at, block) {
+			changed = append(changed, at)
+		}
+	}
+	for _, s := range p.memory.used(span{m.at, m.at + wholePages(uint64(len(memory)))}) {
+		for at := int(s.begin - m.at); at < int(s.end-m.at); at += guestPage {
+			if _, found := slices.BinarySearch(stored, at); !found && differs(at, zeroPage[:]) {
+				changed = append(changed, at)
+			}
+		}
+	}
+	slices.Sort(changed)
+	return changed
 }

@@ -8,7 +8,7 @@ import "golang.org/x/sys/unix"
 // possible it reserves every reachable address.
 func newLinearMemory(limit uint64) *linearMemory {
 	m := &linearMemory{limit: limit}
-	for _, size := range []uint64{max(limit, reach), limit} {
+	for _, size := range []uint64{max(maxMemory, reach), limit} {
 		reserved, err := unix.Mmap(-1, 0, int(size), unix.PROT_NONE, unix.MAP_PRIVATE|unix.MAP_ANON|unix.MAP_NORESERVE)
 		if err == nil {
 			m.reserved = reserved
@@ -21,6 +21,9 @@ func newLinearMemory(limit uint64) *linearMemory {
 func (m *linearMemory) commit(size uint64) []byte {
 	if m.reserved == nil {
 		return growByCopying(m.data, size)
+	}
+	if size > uint64(len(m.reserved)) {
+		return nil
 	}
 	if old := uint64(len(m.data)); size > old {
 		if unix.Mprotect(m.reserved[old:size], unix.PROT_READ|unix.PROT_WRITE) != nil {

@@ -93,6 +93,7 @@ type tables struct {
 	ready       []int32 // descriptors to report at the next poll
 	objects     objects
 	mappings    []mapping
+	regions     []region
 	syncs       []pendingSync // oldest first
 	partial     [AssertionsStream + 1][]byte
 	signals     uint64 // to be delivered, a bit each
@@ -113,6 +114,7 @@ func (t *tables) clone() tables {
 	c.table, c.ready, c.sockets = slices.Clone(t.table), slices.Clone(t.ready), maps.Clone(t.sockets)
 	c.objects = t.objects.clone()
 	c.mappings, c.syncs = slices.Clone(t.mappings), slices.Clone(t.syncs)
+	c.regions = slices.Clone(t.regions)
 	c.preempted = t.preempted.clone()
 	c.files = t.files.clone()
 	c.callers.reported = slices.Clone(t.callers.reported)
@@ -220,6 +222,7 @@ func (p *Process) Run() State {
 	state := State{Exited: true, Code: TrapCode}
 	var exit *sys.ExitError
 	var outside fault
+	var outgrown outgrownError
 	switch {
 	case errors.As(err, &exit):
 		state.Code = int(exit.ExitCode())
@@ -227,6 +230,8 @@ func (p *Process) Run() State {
 		state.Code, state.Reason = SpinCode, p.spun(err.Error())
 	case errors.As(err, &outside):
 		state.Reason = outside.Error()
+	case errors.As(err, &outgrown):
+		state.Reason = outgrown.Error()
 	default:
 		state.Reason, _, _ = strings.Cut(err.Error(), "\n")
 	}

@@ -4,11 +4,10 @@ package syscall
 
 // There is one thread, and the simulator refuses to start a process.
 
-func runtime_BeforeFork() {}
-
-func runtime_AfterFork() {}
-
-func runtime_AfterForkInChild() {}
+func forkAndExecInChild(_ *byte, _, _ []*byte, _, _ *byte, _ *ProcAttr, _ *SysProcAttr, _ int) (pid int, err Errno) {
+	_, err = rawVforkSyscall(SYS_CLONE, 0, 0, 0)
+	return 0, err
+}
 
 func rawVforkSyscall(trap, a1, a2, a3 uintptr) (r1 uintptr, err Errno) {
 	r1, _, err = Syscall(trap, a1, a2, a3)

@@ -1,0 +1,44 @@
+package machine
+
+import (
+	"fmt"
+
+	"github.com/tetratelabs/wazero/sys"
+)
+
+// Signals that no program can handle, and the first that the guest's runtime does not know.
+const (
+	killSignal, stopSignal = 9, 19
+	realTimeSignal         = 32
+)
+
+func defineSignalCalls(t linuxTable) {
+	t["kill"] = func(p *Process, r *request) (int64, errno) {
+		pid := r.int(0)
+		if pid == -p.self.pid { // its process group
+			pid = 0
+		}
+		return p.signalProcess(r, pid, r.int(1))
+	}
+	t["tkill"] = func(p *Process, r *request) (int64, errno) { return p.signalProcess(r, r.int(0), r.int(1)) }
+	t["tgkill"] = func(p *Process, r *request) (int64, errno) { return p.signalProcess(r, r.int(0), r.int(2)) }
+}
+
+// signalProcess queues a signal that the program sends. It gets it when all its goroutines have blocked.
+func (p *Process) signalProcess(r *request, pid, signal int32) (int64, errno) {
+	switch {
+	case signal < 0 || signal > 64:
+		return 0, einval
+	case pid == parentPID:
+		return 0, eperm
+	case !p.self.is(pid):
+		return 0, esrch
+	case signal == killSignal:
+		panic(sys.NewExitError(128 + killSignal))
+	case signal == stopSignal || signal >= realTimeSignal:
+		return p.unimplemented(r, fmt.Sprint("sending signal ", signal), einval)
+	case signal != 0:
+		p.Signal(Signal(signal))
+	}
+	return 0, ok
+}
