@@ -2,15 +2,14 @@ package machine
 
 import (
 	"fmt"
+	"math"
+	"time"
 
 	"muster/sim/network"
 )
 
 func defineDescriptorCalls(t linuxTable) {
-	t["close"] = func(p *Process, r *request) (int64, errno) {
-		p.wakeCallers() // one may be blocked on it
-		return 0, p.close(r.int(0))
-	}
+	t["close"] = linuxClose
 	t["dup"] = func(p *Process, r *request) (int64, errno) { return p.duplicateFrom(r.int(0), 0, false) }
 	t["dup3"] = linuxDup3
 	t["fcntl"] = withDescriptor(linuxFcntl)
@@ -34,6 +33,27 @@ func withDescriptor(call descriptorCall) linuxCall {
 		}
 		return call(p, r, d)
 	}
+}
+
+// lingerStep is how often a close that waits because of SO_LINGER looks at its connection.
+const lingerStep = 5 * time.Millisecond
+
+// linuxClose frees the descriptor at once. While it lingers, its state is the socket, and below that the steps left.
+func linuxClose(p *Process, r *request) (int64, errno) {
+	socket, steps := network.Socket(r.state>>32), int64(uint32(r.state))
+	if r.state == 0 {
+		if d := p.get(r.int(0)); d != nil && d.kind == stream && len(d.duplicates) == 0 {
+			socket, steps = d.socket, min(d.option(optionLinger)*int64(time.Second/lingerStep), math.MaxInt32)
+		}
+		p.wakeCallers() // one may be blocked on it
+		if err := p.close(r.int(0)); err != ok {
+			return 0, err
+		}
+	}
+	if steps > 0 && p.kernel.Network.Lingers(socket) {
+		return r.sleep(lingerStep, int64(socket)<<32|(steps-1))
+	}
+	return 0, ok
 }
 
 // freeFrom returns the first free descriptor that is not below lowest, or -1.

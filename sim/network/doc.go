@@ -22,7 +22,9 @@
 //     Programs can set both sizes.
 //   - The retransmission timeout starts at about 200 ms and doubles up to 120 s, with one packet in flight. After a cut
 //     a connection can therefore stall for as long as the cut lasted. After 15 tries (924 s) it fails with ETIMEDOUT.
-//   - Keep-alive has Go's defaults: the first probe after 15 s, then every 15 s, and failure after 9.
+//   - Keep-alive has Go's defaults: the first probe after 15 s, then every 15 s, and failure after 9. A socket
+//     from OpenTCP has none until SetOptions turns it on.
+//   - Options.UserTimeout replaces the limits on retransmissions and probes.
 //   - Half-close works. A RST follows data to a closed socket, a close with unread data, and a close with linger 0.
 //
 // Segmentation is not modelled. A Send is one packet, whose chance of loss grows with its size. An ACK is a separate
@@ -40,9 +42,10 @@
 // # Ports
 //
 // TCP and UDP ports are separate. Two sockets can share a port if they have different, specific addresses; otherwise
-// the second gets EADDRINUSE. Ephemeral ports are assigned in order from 32768 to 60999, which keeps traces readable.
-// When they run out, bind fails with EADDRINUSE and connect with EADDRNOTAVAIL. Linux would reuse them for other
-// destinations.
+// the second gets EADDRINUSE, unless the Options of both allow it. Among sockets that share a port with ReusePort, a
+// fixed hash of the sender's address picks one. Ephemeral ports are assigned in order from 32768 to 60999, which keeps
+// traces readable. When they run out, bind fails with EADDRINUSE and connect with EADDRNOTAVAIL. Linux would reuse them
+// for other destinations.
 //
 // # UDP
 //

@@ -51,8 +51,8 @@ const (
 	largestBuffer  = 208 << 10
 )
 
-// SetLinger with false sets SO_LINGER to 0: Close then discards unsent data and sends a RST. Close never blocks, unlike
-// on Linux with a positive linger time. Errors: EBADF, and EINVAL for a UDP socket.
+// SetLinger with false sets SO_LINGER to 0: Close then discards unsent data and sends a RST. For a positive linger
+// time, see Lingers. Errors: EBADF, and EINVAL for a UDP socket.
 func (n *Network) SetLinger(id Socket, linger bool) Errno {
 	s := n.get(id)
 	switch {

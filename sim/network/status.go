@@ -32,6 +32,12 @@ func (n *Network) Poll(id Socket) Readiness {
 	return r
 }
 
+// Lingers reports whether a closed socket still waits for its data or its FIN to be acknowledged.
+func (n *Network) Lingers(id Socket) bool {
+	s := n.sockets[id]
+	return s != nil && s.orphan && !s.done()
+}
+
 // TCPState is the state of a TCP socket, with Linux's numbers.
 type TCPState uint8
 
