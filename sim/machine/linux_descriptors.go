@@ -56,9 +56,14 @@ func linuxClose(p *Process, r *request) (int64, errno) {
 	return 0, ok
 }
 
+// allows reports whether a descriptor is within the process's limit.
+func (p *Process) allows(fd int32) bool {
+	return fd >= 0 && uint64(fd) < p.self.limits[resourceFiles].soft
+}
+
 // freeFrom returns the first free descriptor that is not below lowest, or -1.
 func (p *Process) freeFrom(lowest int) int32 {
-	for fd := max(lowest, p.firstFree); fd < maxDescriptors; fd++ {
+	for fd := max(lowest, p.firstFree); p.allows(int32(fd)); fd++ {
 		if fd >= len(p.table) || p.table[fd].kind == unused {
 			return int32(fd)
 		}
@@ -71,11 +76,11 @@ func (p *Process) duplicateFrom(fd, lowest int32, closeOnExec bool) (int64, errn
 	switch {
 	case p.get(fd) == nil:
 		return 0, ebadf
-	case lowest < 0 || lowest >= maxDescriptors:
+	case !p.allows(lowest):
 		return 0, einval
 	}
 	to := p.freeFrom(int(lowest))
-	if to < 0 || p.full() {
+	if to < 0 {
 		return 0, emfile
 	}
 	p.duplicateAs(fd, to, closeOnExec)
@@ -87,7 +92,7 @@ func linuxDup3(p *Process, r *request) (int64, errno) {
 	switch {
 	case fd == to || flags&^openCloseExec != 0:
 		return 0, einval
-	case p.get(fd) == nil || to < 0 || to >= maxDescriptors:
+	case p.get(fd) == nil || !p.allows(to):
 		return 0, ebadf
 	}
 	p.close(to) // it need not be open
