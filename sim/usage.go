@@ -4,7 +4,7 @@ package sim
 type Usage struct {
 	// Goroutines includes the few of Go's runtime.
 	Goroutines int
-	// Files counts open files and directories.
+	// Files counts open files and directories, and all else that is not a TCP or UDP socket, such as pipes.
 	Files   int
 	Sockets []OpenSocket
 }

@@ -128,4 +128,17 @@ func (d *descriptor) destination(a socketAddress) (netip.AddrPort, errno) {
 	return netip.AddrPortFrom(ip, a.inet.Port()), ok
 }
 
+// reportsGroup prints that datagrams to a multicast or broadcast address get lost, if a is one. It returns true if the
+// call must return first, and will be made again.
+func (p *Process) reportsGroup(r *request, a socketAddress) bool {
+	ip := a.inet.Addr().Unmap()
+	if !ip.Is4() {
+		return false
+	}
+	if b := ip.As4(); ip.IsMulticast() || b[2] == 255 && b[3] == 255 && !ip.IsLoopback() {
+		p.unimplemented(r, "sending to a multicast or broadcast address", ok)
+	}
+	return r.next != 0
+}
+
 var loopbackAddress = netip.AddrFrom4([4]byte{127, 0, 0, 1})

@@ -85,11 +85,12 @@ func (l descriptorLab) fillSlots(choices *rand.Rand) {
 			{familyUnix, 0, 0, 'a'},
 			{familyUnix, 0, '/', 'a'},
 			words(slot(), 16, slot(), 100), // pieces
-			words(slot()*choices.Int64N(2), 16, 5*labSlot, 2, 7*labSlot, 24*choices.Int64N(2)),        // a message
-			appendInts(words(20), protocolIP, choices.Int64N(9), 1),                                   // a control message
-			appendInts(nil, 16+16*choices.Int64N(2), 16+choices.Int64N(12)|0x301&choices.Int64()<<16), // for netlink
-			appendInts(nil, choices.Int64N(8)|choices.Int64N(4)<<30, choices.Int64N(8)),               // events, or a size
-			words(0, choices.Int64N(3), 0, choices.Int64N(3)),                                         // times
+			words(slot()*choices.Int64N(2), 16, 5*labSlot, 2, 7*labSlot, 24*choices.Int64N(2)), // a message
+			appendInts(words(20), protocolIP, choices.Int64N(9), 1),                            // a control message
+			// A netlink request, and events or a size.
+			appendInts(nil, 16+16*choices.Int64N(2), 16+choices.Int64N(12)|0x301&choices.Int64()<<16),
+			appendInts(nil, choices.Int64N(8)|choices.Int64N(4)<<30, choices.Int64N(8)),
+			words(0, choices.Int64N(3), 0, choices.Int64N(3)), // times
 		}[i%11]
 		room := l.bytes(uint64(i)*labSlot, labSlot)
 		clear(room)
@@ -216,11 +217,21 @@ func TestNetlinkListsDefaultRoute(t *testing.T) {
 	const getRoute, dumpRequest, device, gateway = 26, 0x301, 4, 5
 	l := newDescriptorLab(t)
 	s := l.call("socket", familyNetlink, typeRaw, 0)
-	l.call("write", s, 0, uint64(copy(l.bytes(0, 100), appendInts(nil, 20, getRoute|dumpRequest<<16, 1, 0, familyIPv4))))
+	question := appendInts(nil, 20, getRoute|dumpRequest<<16, 1, 0, familyIPv4)
+	l.call("write", s, 0, uint64(copy(l.bytes(0, 100), question)))
 	route := l.bytes(0, l.call("read", s, 0, 1000))[netlinkHeaderSize:]
 	require.Equal(t, []byte{familyIPv4, 0}, route[:2], "family and prefix length")
 	require.Equal(t, []byte{10, 0, 255, 254}, attribute(route[12:], gateway))
 	require.Equal(t, []byte{ethernetIndex, 0, 0, 0}, attribute(route[12:], device))
+}
+
+func TestMulticastIsReported(t *testing.T) {
+	l := newDescriptorLab(t)
+	s := l.call("socket", familyIPv4, typeDatagram, 0)
+	copy(l.bytes(labSlot, sizeIPv4), port80(familyIPv4, sizeIPv4, 224, 0, 0, 251))
+	r := request{arguments: [6]uint64{s, 0, 10, 0, labSlot, sizeIPv4}}
+	l.calls["sendto"](l.Process, &r)
+	require.EqualValues(t, nextStack, r.next, "the report needs the caller")
 }
 
 func TestTransfersDoNotAllocate(t *testing.T) {

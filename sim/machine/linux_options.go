@@ -310,7 +310,8 @@ func linuxGetOption(p *Process, r *request, d *descriptor) (int64, errno) {
 	case optionLinger:
 		b = appendInts(b, number(value >= 0), max(value, 0))
 	case optionReceiveTimeout, optionSendTimeout:
-		b = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b, uint64(value/1e9)), uint64(value%1e9/1e3))
+		b = binary.LittleEndian.AppendUint64(b, uint64(value/1e9))
+		b = binary.LittleEndian.AppendUint64(b, uint64(value%1e9/1e3))
 	case optionPeerCredentials:
 		if d.kind == unixSocket && (p.connected(d) || p.endpoint(d).listening) {
 			b = p.appendCredentials(b)

@@ -163,6 +163,8 @@ func linuxConnect(p *Process, r *request, d *descriptor) (int64, errno) {
 	switch {
 	case err != ok:
 		return 0, err
+	case d.kind == datagram && p.reportsGroup(r, a):
+		return 0, ok
 	case d.kind == datagram:
 		return 0, errno(p.kernel.Network.ConnectUDP(p.kernel.Queue, d.socket, to))
 	}

@@ -230,6 +230,9 @@ func (p *Process) receiveOnce(d *descriptor, into []byte, e *envelope) (int, err
 
 // sendAll writes to anything but an entry. If the descriptor is blocking, it waits until all is written.
 func (p *Process) sendAll(r *request, d *descriptor, pieces [][]byte, e *envelope) (int64, errno) {
+	if d.kind == datagram && p.reportsGroup(r, e.peer) {
+		return 0, ok
+	}
 	done := r.done()
 	for pieces = skip(pieces, done); ; {
 		content := p.gather(pieces)

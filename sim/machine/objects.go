@@ -60,12 +60,12 @@ func (p *Process) openObject(d descriptor, flags int32) int32 {
 const createFlags = openNonblock | openCloseExec
 
 // openPair opens two descriptors and stores them at an address.
-func (p *Process) openPair(at uint64, flags int32, make func() (a, b descriptor)) (int64, errno) {
+func (p *Process) openPair(at uint64, flags int32, create func() (a, b descriptor)) (int64, errno) {
 	p.bytes(at, 8)
 	if p.full() || p.freeFrom(p.firstFree+1) < 0 {
 		return 0, emfile
 	}
-	a, b := make()
+	a, b := create()
 	p.putUint32(at, uint32(p.openObject(a, flags)))
 	p.putUint32(at+4, uint32(p.openObject(b, flags)))
 	return 0, ok

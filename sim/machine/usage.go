@@ -6,7 +6,7 @@ import (
 	"muster/sim/network"
 )
 
-// Descriptors returns the sockets that the program has open, and the number of files and directories that it opened.
+// Descriptors returns the sockets that the program has open, and the number of other descriptors that it opened.
 func (p *Process) Descriptors() (sockets []network.Socket, files int) {
 	for fd, d := range p.table {
 		switch {

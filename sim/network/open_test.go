@@ -36,7 +36,7 @@ func TestUserTimeout(t *testing.T) {
 	}{
 		{"unacknowledged data", network.Options{UserTimeout: 20 * time.Second}, cut, 1, rto + 20*time.Second},
 		{"longer than the default", network.Options{UserTimeout: time.Hour}, cut, 1, rto + time.Hour},
-		{"closed window", network.Options{UserTimeout: 5 * time.Second}, func(*world) {}, 400 << 10, rto + 5*time.Second},
+		{"closed window", network.Options{UserTimeout: time.Minute}, func(*world) {}, 400 << 10, rto + time.Minute},
 		{"keep-alive alone", network.Options{KeepAlive: keep}, cut, 0, 18 * time.Second},
 		{"more probes", network.Options{KeepAlive: keep, UserTimeout: 25 * time.Second}, cut, 0, 26 * time.Second},
 		{"at least one probe", network.Options{KeepAlive: keep, UserTimeout: time.Second}, cut, 0, 14 * time.Second},

@@ -140,7 +140,9 @@ func socketOptions() {
 	l, _ := rawListener(nil)
 	for _, fd := range []int{l, rawSocket(unix.SOCK_DGRAM), must(unix.Socket(unix.AF_UNIX, unix.SOCK_SEQPACKET, 0))} {
 		var values []int
-		for _, name := range []int{unix.SO_DOMAIN, unix.SO_TYPE, unix.SO_PROTOCOL, unix.SO_ACCEPTCONN, unix.SO_KEEPALIVE} {
+		for _, name := range []int{
+			unix.SO_DOMAIN, unix.SO_TYPE, unix.SO_PROTOCOL, unix.SO_ACCEPTCONN, unix.SO_KEEPALIVE,
+		} {
 			values = append(values, must(unix.GetsockoptInt(fd, socket, name)))
 		}
 		say("identity", values, unix.SetsockoptInt(fd, tcp, unix.TCP_NODELAY, 1))
@@ -155,7 +157,8 @@ func socketOptions() {
 		mustDo(unix.SetsockoptLinger(fd, socket, unix.SO_LINGER, &unix.Linger{Onoff: 1}))
 	})
 	say("inherited", must(unix.GetsockoptInt(far, tcp, unix.TCP_USER_TIMEOUT)),
-		*must(unix.GetsockoptLinger(far, socket, unix.SO_LINGER)), *must(unix.GetsockoptLinger(near, socket, unix.SO_LINGER)))
+		*must(unix.GetsockoptLinger(far, socket, unix.SO_LINGER)),
+		*must(unix.GetsockoptLinger(near, socket, unix.SO_LINGER)))
 	mustDo(unix.Close(far))
 	say("and in effect", errorOf(readText(near)))
 }
