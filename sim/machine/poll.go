@@ -134,9 +134,6 @@ func (p *Process) SocketChanged(s network.Socket) bool {
 	return p.wakeCallers() || queued
 }
 
-// descriptorChanged rechecks the readiness of a descriptor that is not a socket, and of its duplicates.
-func (p *Process) descriptorChanged(fd int32) { p.announce(p.originalOf(fd), anyEvent) }
-
 // announce resumes whatever waits for an original descriptor, for which one of the events may have happened.
 func (p *Process) announce(fd int32, happened events) {
 	p.recheck(fd, happened)
