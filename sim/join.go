@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"syscall"
 	"time"
 
@@ -28,6 +29,9 @@ func (w *World) Join(name string) (*Machine, error) {
 
 // Next returns the time of the next event, or false if there is none.
 func (w *World) Next() (time.Duration, bool) {
+	if slices.ContainsFunc(w.machines, (*Machine).diskHasChanged) {
+		return w.Now(), true
+	}
 	e, ok := w.queue.Peek()
 	return time.Duration(e.At), ok
 }

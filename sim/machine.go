@@ -101,7 +101,7 @@ func (m *Machine) Program() Program { return m.program }
 // Exit returns how the program ended. It is valid only if Status is Exited.
 func (m *Machine) Exit() Exit { return m.exit }
 
-// Disk returns the machine's disk, for inspection.
+// Disk returns the machine's disk. A program that watches files learns of changes to them when the world next runs.
 func (m *Machine) Disk() *disk.Disk { return m.disk }
 
 // Wakes returns how often the current or last program was woken.
@@ -255,6 +255,16 @@ func (m *Machine) socketChanged(s network.Socket) {
 		m.schedule()
 	}
 }
+
+// noticeDiskChanges tells the program what was changed through Disk in the files that it watches.
+func (m *Machine) noticeDiskChanges() {
+	if m.diskHasChanged() && m.process.DiskChanged() && !m.told {
+		m.told = true
+		m.schedule()
+	}
+}
+
+func (m *Machine) diskHasChanged() bool { return m.process != nil && m.disk.HasChanges() }
 
 // run resumes the process until it blocks or exits.
 func (m *Machine) run() {

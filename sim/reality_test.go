@@ -41,15 +41,14 @@ var realities = []struct {
 	{"maps", nil},
 	{"changes 30", nil},
 	{"offsets", nil},
+	{"permissions", nil},
+	{"file-calls", nil},
+	{"record-locks", nil},
+	{"notify", nil},
+	{"system-files", nil},
 	{"folders", nil},
-	{"paths", []difference{
-		{"stat : stat no such file or directory", "stat : stat invalid argument", lexical},
-		{"stat a/file/..: stat not a directory", "stat a/file/..: .. true", lexical},
-		{"stat a/nothing/../file: stat no such file or directory", "stat a/nothing/../file: file false", lexical},
-	}},
-	{"links", []difference{
-		{"pipe: <nil>", "pipe: pipe: function not implemented", "there is no other process to talk to through it"},
-	}},
+	{"paths", nil},
+	{"links", nil},
 	{"dial", nil},
 	{"stream", nil},
 	{"tcp", nil},
@@ -103,8 +102,6 @@ var realities = []struct {
 	{"end stderr", nil},
 	{"end joined", nil},
 }
-
-const lexical = "Go for wasip1 resolves . and .. itself, before the kernel sees the path, and refuses the empty one"
 
 // ending is what a program leaves: the lines that it printed, and its exit code.
 type ending struct {

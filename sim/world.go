@@ -224,7 +224,10 @@ func (w *World) Run(d time.Duration) error {
 		return fmt.Errorf("run for %v: the duration must not be negative", d)
 	}
 	end := w.queue.Now() + int64(d)
-	if len(w.due) > 0 { // left by an interruption
+	for _, m := range w.machines {
+		m.noticeDiskChanges()
+	}
+	if len(w.due) > 0 { // left by an interruption, or woken by those changes
 		w.settle()
 	}
 	for {

@@ -24,6 +24,8 @@ type Clock struct {
 
 	frozen bool // the wall clock is frozen
 	strobe strobe
+
+	reboots int
 }
 
 // strobe adds amplitude to the wall clock during every other interval from the true time begin.
@@ -195,4 +197,8 @@ func (c *Clock) Reset(now int64) {
 func (c *Clock) Reboot(now int64) {
 	c.rebase(now)
 	c.mono = started
+	c.reboots++
 }
+
+// Reboots counts the calls of Reboot.
+func (c *Clock) Reboots() int { return c.reboots }

@@ -52,12 +52,13 @@ func (d *Disk) Watch(i Inode, on bool) {
 	}
 }
 
+// HasChanges reports whether TakeChanges would return any.
+func (d *Disk) HasChanges() bool { return len(d.journal.changes) > 0 }
+
 // TakeChanges returns the changes since the last call, oldest first.
 func (d *Disk) TakeChanges() []Change {
 	changes := d.journal.changes
-	if changes != nil {
-		d.journal.changes = nil
-	}
+	d.journal.changes = nil
 	return changes
 }
 

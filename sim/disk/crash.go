@@ -8,7 +8,8 @@ import (
 )
 
 // Tail selects what a power loss leaves of a file's unsynced writes. TearTail, KeepTail and GarbleTail apply only to
-// files that were just appended to.
+// files that were just appended to, and to those that Allocate has made longer. The latter tear between sectors, and
+// keep their old content from there on.
 type Tail uint8
 
 // The kinds of Tail.
@@ -42,7 +43,8 @@ func (t Tail) String() string { return tails[t] }
 // sectorBytes is the size of an atomic write.
 const sectorBytes = 512
 
-// Unsynced returns the number of bytes that Crash could tear: unsynced appends to otherwise unchanged files.
+// Unsynced returns the number of bytes that Crash could tear: unsynced appends to otherwise unchanged files, and
+// unsynced writes to preallocated ones.
 func (d *Disk) Unsynced() int64 {
 	var total int64
 	for _, n := range d.nodes {
@@ -90,7 +92,13 @@ func (d *Disk) Crash(tail Tail, stream *random.Stream) {
 			n.durableMode = n.mode
 		}
 		n.mode = n.durableMode
+		preallocated := n.preallocated
 		d.crashFile(&n.file, tail, stream)
+		n.reserved = n.reserved.below(n.size)
+		for _, e := range n.syncedReserved {
+			n.reserved = n.reserved.with(e)
+		}
+		n.syncedReserved, n.preallocated = n.reserved, preallocated && n.reserved != nil
 	}
 	d.used = 0
 	for _, n := range d.nodes {
@@ -132,6 +140,9 @@ func (d *Disk) crashFile(f *file, tail Tail, stream *random.Stream) {
 		return
 	case tail == LoseTail || survives == 0:
 		f.revert()
+		return
+	case f.preallocated:
+		d.tearSectors(f, tail, stream)
 		return
 	case tail == TearTail || tail == GarbleTail:
 		survives = stream.Int64N(survives + 1)

@@ -123,6 +123,9 @@ func (d *Disk) Reseed(stream random.Stream) { d.stream = stream }
 // Used returns how many bytes of the capacity are taken.
 func (d *Disk) Used() int64 { return d.used }
 
+// Inodes returns how many files and directories there are.
+func (d *Disk) Inodes() int { return len(d.nodes) }
+
 // Capacity returns the limit on file content in bytes, or 0 for no limit.
 func (d *Disk) Capacity() int64 { return d.capacity }
 

@@ -23,10 +23,14 @@
 //     Failures?", USENIX ATC 2020).
 //   - A new file renamed over an old one is not written out by the rename (ext4's auto_da_alloc would): sync before you
 //     rename.
+//   - A file is created with its permissions. A change of them (Chmod) becomes durable with the file's next sync, or
+//     with its next name. Space that Allocate reserves becomes durable with the next sync.
 //
 // [Tail] lets part of the unsynced data survive a crash, which produces torn and reordered writes.
 //
 // [Faults] adds EIO, slow syncs and syncs that do nothing. SetCapacity fills the disk, and Rot flips bits.
+//
+// [Disk.Watch] collects a file's changes, whoever makes them, in the order in which inotify(7) reports them.
 //
 // All hard links of a file become durable together, whichever name or directory is synced.
 package disk

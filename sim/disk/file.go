@@ -30,19 +30,13 @@ type file struct {
 	// lost holds, by index, the blocks that a failed sync did not write and that are unchanged since. It may be nil and
 	// is never modified in place.
 	lost []*block
+
+	// The blocks that Allocate has taken from the capacity, written or not.
+	reserved, syncedReserved extents
+	preallocated             bool // Allocate has made it longer, and it was not cut off since
 }
 
 func blocksFor(size int64) int { return int((size + blockBytes - 1) / blockBytes) }
-
-func (f *file) blocksUsed() int64 {
-	used := int64(0)
-	for _, b := range f.blocks {
-		if b != nil {
-			used++
-		}
-	}
-	return used
-}
 
 // keep makes the content durable, except for lost blocks. The caller has sealed the disk.
 func (f *file) keep() {
@@ -138,10 +132,16 @@ func (f *file) revert() {
 // forget drops the present content, not the durable one.
 func (f *file) forget() {
 	f.blocks, f.size, f.dirty, f.rewritten, f.lost = nil, 0, 0, true, nil
+	f.reserved = nil
 }
 
-// tail returns how many bytes were appended since the last sync, if nothing else was changed.
+// tail returns how many bytes were appended since the last sync, if nothing else was changed. For a preallocated file
+// it returns the extent of all changes.
 func (f *file) tail() int64 {
+	if f.preallocated && f.size >= f.syncedSize {
+		begin, end := f.changedSectors()
+		return end - begin
+	}
 	if f.rewritten {
 		return 0
 	}
@@ -179,10 +179,12 @@ func (d *Disk) writable(f *file, i int) *block {
 	b := f.blocks[i]
 	switch {
 	case b == nil:
-		if d.capacity > 0 && d.used+blockBytes > d.capacity {
-			return nil
+		if !f.reserved.has(i) {
+			if d.capacity > 0 && d.used+blockBytes > d.capacity {
+				return nil
+			}
+			d.used += blockBytes
 		}
-		d.used += blockBytes
 		b = &block{epoch: d.epoch}
 		d.fresh = true
 	case b.epoch != d.epoch:
@@ -221,9 +223,15 @@ func (d *Disk) write(f *file, p []byte, offset int64) int {
 
 // resize cuts a file off, or lengthens it by zeros.
 func (d *Disk) resize(f *file, size int64) {
+	if size <= f.size && f.reserved != nil {
+		before := f.blocksUsed()
+		f.reserved = f.reserved.below(size)
+		d.used += (f.blocksUsed() - before) * blockBytes
+	}
 	if size == f.size {
 		return
 	}
+	f.preallocated = f.preallocated && size > f.size
 	f.touch(size)
 	keep := blocksFor(size)
 	for len(f.blocks) < keep {

@@ -1,6 +1,9 @@
 package disk
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // SyncID identifies a sync in progress. It is never 0.
 type SyncID uint64
@@ -72,6 +75,18 @@ func (d *Disk) SyncRange(i Inode, offset, length int64) Errno {
 	return OK
 }
 
+// Dirty returns the files and directories that a Sync would change, in ascending order. It omits removed ones.
+func (d *Disk) Dirty() (dirty []Inode) {
+	for i, n := range d.nodes {
+		if len(n.now) > 0 && (n.changed() || !maps.Equal(n.entries, n.kept) || n.mode != n.durableMode ||
+			!slices.Equal(n.reserved, n.syncedReserved)) {
+			dirty = append(dirty, i)
+		}
+	}
+	slices.Sort(dirty)
+	return dirty
+}
+
 // BeginSync starts a sync that takes time. EndSync makes durable what Sync would make durable now, and nothing that is
 // written in between. Error: EBADF.
 func (d *Disk) BeginSync(i Inode) (SyncID, Errno) {
@@ -120,7 +135,7 @@ func (d *Disk) EndSync(id SyncID) Errno {
 }
 
 // attemptSync applies the faults to a sync of the blocks tried, and reports whether it writes anything. If so,
-// the permissions become durable.
+// the permissions and reservations become durable.
 func (d *Disk) attemptSync(n *node, tried []*block) (writes bool, err Errno) {
 	switch {
 	case d.fails(d.faults.SyncFails):
@@ -133,7 +148,7 @@ func (d *Disk) attemptSync(n *node, tried []*block) (writes bool, err Errno) {
 		d.counters.Lied++
 		return false, OK
 	}
-	n.durableMode = n.mode
+	n.durableMode, n.syncedReserved = n.mode, n.reserved
 	return true, OK
 }
 

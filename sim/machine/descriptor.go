@@ -167,6 +167,7 @@ func (p *Process) close(fd int32) errno {
 	if p.get(fd) == nil {
 		return ebadf
 	}
+	p.dropLocks(p.get(fd), 0)
 	closed := p.table[fd]
 	p.table[fd] = descriptor{}
 	p.firstFree = min(p.firstFree, int(fd))

@@ -159,6 +159,9 @@ func exportLinuxCall(e exporter) {
 		} else {
 			result, err = p.unimplemented(r, "system call "+strconv.FormatUint(number, 10), enosys)
 		}
+		if p.kernel.Disk.HasChanges() {
+			p.DiskChanged()
+		}
 		switch {
 		case r.next != 0:
 			p.putUint64(at+requestState, uint64(r.state))

@@ -110,8 +110,6 @@ var statusFlags = [...]struct {
 func linuxFcntl(p *Process, r *request, d *descriptor) (int64, errno) {
 	const (
 		dupFD, getFD, setFD, getFlags, setFlags = 0, 1, 2, 3, 4
-		getLock, setLock, awaitLock             = 5, 6, 7
-		getOpenLock, setOpenLock, awaitOpenLock = 36, 37, 38
 		dupCloseOnExec, setPipeSize, pipeSize   = 1030, 1031, 1032
 		asynchronous                            = 0x2000
 		openChangeable                          = openDirect | openNoAtime

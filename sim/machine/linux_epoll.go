@@ -71,11 +71,8 @@ func linuxEpollControl(p *Process, r *request, d *descriptor) (int64, errno) {
 		return 0, eperm
 	case d.kind != eventPoller || target == d || operation < add || operation > change:
 		return 0, einval
-	case target.object == 0:
-		target.object = p.objects.newID()
-		p.objects.holders[target.object] = p.originalOf(fd)
 	}
-	e, i := p.objects.pollers[d.object], interest{d.object, target.object, fd}
+	e, i := p.objects.pollers[d.object], interest{d.object, p.objectOf(fd), fd}
 	w, known := e.watches[i]
 	switch {
 	case operation == add && known:

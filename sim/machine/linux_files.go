@@ -11,7 +11,11 @@ func defineFileCalls(t linuxTable) {
 	defineStatCalls(t)
 	defineAttributeCalls(t)
 	defineSyncCalls(t)
+	defineNotifyCalls(t)
 	t["openat"] = linuxOpen
+	t["openat2"] = returning(0, enosys) // its callers fall back to openat
+	t["fallocate"] = linuxAllocate
+	t["copy_file_range"] = linuxCopyRange
 	t["getdents64"] = linuxReadDirectory
 	t["flock"] = linuxFlock
 	t["lseek"] = linuxSeek
@@ -29,6 +33,9 @@ func defineFileCalls(t linuxTable) {
 		}
 		return p.writeEntryAt(r, d, &offset, p.bytes(r.at(1), r.at(2)))
 	}
+	t["preadv"], t["pwritev"] = linuxReadPiecesAt, linuxWritePiecesAt
+	t["preadv2"], t["pwritev2"] = withTransferFlags(t["readv"], t["preadv"]), withTransferFlags(t["writev"],
+		t["pwritev"])
 	t["ftruncate"] = func(p *Process, r *request) (int64, errno) {
 		d := p.usable(r.int(0))
 		switch {
@@ -56,6 +63,49 @@ func defineFileCalls(t linuxTable) {
 			return 0, eacces
 		}
 		return 0, p.truncate(f.inode, int64(r.at(1)))
+	}
+}
+
+func linuxReadPiecesAt(p *Process, r *request) (total int64, err errno) {
+	d, offset, err := p.positioned(r.int(0), r.at(3))
+	if err != ok {
+		return 0, err
+	}
+	pieces, err := p.pieces(r.at(1), r.at(2))
+	for _, piece := range pieces {
+		n, err := p.readEntryAt(d, piece, &offset)
+		if err != ok && total == 0 {
+			return 0, err
+		}
+		if total += n; n < int64(len(piece)) {
+			break
+		}
+	}
+	return total, err
+}
+
+func linuxWritePiecesAt(p *Process, r *request) (int64, errno) {
+	d, offset, err := p.positioned(r.int(0), r.at(3))
+	if err != ok {
+		return 0, err
+	}
+	pieces, err := p.pieces(r.at(1), r.at(2))
+	if err != ok {
+		return 0, err
+	}
+	return p.writeEntryAt(r, d, &offset, pieces...)
+}
+
+// withTransferFlags returns preadv2 or pwritev2, for which an offset of -1 means the descriptor's own.
+func withTransferFlags(atOwnOffset, atOffset linuxCall) linuxCall {
+	return func(p *Process, r *request) (int64, errno) {
+		switch {
+		case r.int(5) != 0:
+			return p.unimplemented(r, "preadv2 or pwritev2 with flags", enotsup)
+		case int64(r.at(3)) == -1:
+			return atOwnOffset(p, r)
+		}
+		return atOffset(p, r)
 	}
 }
 
@@ -92,6 +142,8 @@ func (p *Process) readEntryAt(d *descriptor, into []byte, offset *int64) (int64,
 		return 0, eisdir
 	case !d.readable:
 		return 0, ebadf
+	case d.kind == notifier:
+		return p.readNotifier(d, into)
 	case d.kind == virtual:
 		return p.readVirtual(d, into, offset)
 	case d.misaligned(*offset, into):
@@ -99,6 +151,8 @@ func (p *Process) readEntryAt(d *descriptor, into []byte, offset *int64) (int64,
 	}
 	n, err := p.readFile(d, into, *offset)
 	*offset += int64(n)
+	p.files.transferred.reads++
+	p.files.transferred.read += int64(n)
 	if n > 0 {
 		p.kernel.Disk.Report(d.inode, disk.EventRead)
 	}
@@ -146,6 +200,8 @@ func (p *Process) writeEntryAt(r *request, d *descriptor, offset *int64, pieces 
 			break
 		}
 	}
+	p.files.transferred.writes++
+	p.files.transferred.written += total
 	return total, ok
 }
 
@@ -191,14 +247,15 @@ func linuxSeek(p *Process, r *request) (int64, errno) {
 	switch origin := r.int(2); {
 	case d.entry.mode.Type() == disk.TypeDevice:
 		return 0, ok
-	default:
+	case origin != seekData && origin != seekHole:
 		offset, err = p.offsetFrom(d, origin, offset)
+	case offset < 0 || offset >= p.sizeOf(d.inode):
+		err = enxio
+	case origin == seekHole: // a file system need not report other holes than the one at the end
+		offset = p.sizeOf(d.inode)
 	}
 	if err == ok {
 		d.offset = offset
 	}
 	return offset, err
 }
-
-// notifications returns how many bytes a notifier has to read.
-func (p *Process) notifications(d *descriptor) int { return 0 }

@@ -102,9 +102,16 @@ func (p *Process) nodeOf(fd int32) (node, errno) {
 		return p.nodeAt(d.entry.path), ok // it may be on the disk by now
 	case d.kind == virtual:
 		return node{mode: d.entry.mode, virtual: d.entry.path}, ok
+	case d.kind == console && d.asserts:
+		return node{mode: disk.TypeDevice | 0o666, virtual: AssertionsPath}, ok
+	case d.kind == console && d.output == stdin:
+		return node{mode: disk.TypeDevice | 0o666, virtual: "/dev/null"}, ok
+	case d.kind == console || d.kind == pipeEnd:
+		return node{mode: disk.TypeFIFO | 0o600, fd: p.originalOf(fd)}, ok
+	case d.kind.isSocket():
+		return node{mode: disk.TypeSocket | 0o777, fd: p.originalOf(fd)}, ok
 	}
-	mode, _ := p.describeUnnamed(fd)
-	return node{mode: mode, fd: fd}, ok
+	return node{mode: 0o600, fd: p.originalOf(fd)}, ok
 }
 
 // pathOf returns the absolute path of a file, or "" if it has none.

@@ -34,18 +34,24 @@ type entry struct {
 
 	// Of a virtual file.
 	mode    disk.FileMode
+	device  uint32
 	path    string
 	content string // as of the last read at offset 0
 }
 
 // files is what a process has of the file system, apart from its descriptors.
 type files struct {
-	working descriptor // the working directory; unused stands for the root
-	locks   []recordLock
+	working     descriptor   // the working directory; unused stands for the root
+	locks       []recordLock // by their first byte
+	notifiers   []inotify
+	transferred transferred
 }
 
 func (f files) clone() files {
-	f.locks = slices.Clone(f.locks)
+	f.locks, f.notifiers = slices.Clone(f.locks), slices.Clone(f.notifiers)
+	for i, n := range f.notifiers {
+		f.notifiers[i] = n.clone()
+	}
 	return f
 }
 
@@ -101,7 +107,7 @@ func linuxOpen(p *Process, r *request) (int64, errno) {
 	case flags&openCreate != 0 && f.slash:
 		err = eisdir
 	case flags&openCreate != 0 && (!f.exists() || f.is(disk.TypeRegular) && f.replaceable() && access != mayRead):
-		d, err = p.openNew(f, permissions)
+		d, err = p.openNew(f, flags, permissions)
 	case !f.exists():
 		err = enoent
 	case exclusive:
@@ -117,10 +123,13 @@ func linuxOpen(p *Process, r *request) (int64, errno) {
 		err = eisdir
 	case !f.permits(access):
 		err = eacces
+	case flags&openDirect != 0 && (f.inode == 0 || !f.is(disk.TypeRegular)):
+		err = einval
 	case f.virtual == AssertionsPath:
 		d = descriptor{kind: console, asserts: true}
 	case f.virtual != "":
-		d = descriptor{kind: virtual, entry: entry{mode: f.mode, path: f.virtual}}
+		d = descriptor{kind: virtual,
+			entry: entry{mode: f.mode, device: p.virtualFile(f.virtual).device, path: f.virtual}}
 	case f.is(disk.TypeSocket) && flags&openPath == 0:
 		err = enxio
 	case f.inode == 0:
@@ -142,17 +151,22 @@ func (p *Process) install(d descriptor, flags int32) int64 {
 	d.readable = flags&openPath == 0 && flags&openWriteOnly == 0
 	d.writable = flags&openAccess == openWriteOnly || flags&openAccess == openReadWrite
 	for _, f := range statusFlags {
-		if flags&f.linux != 0 {
-			d.flags |= f.own
-		}
+		d.setFlag(f.own, flags&f.linux == f.linux)
 	}
 	return int64(p.open(d))
 }
 
-func (p *Process) openNew(f found, permissions disk.FileMode) (descriptor, errno) {
+// openNew creates a file. In place of a virtual one, it starts as a copy.
+func (p *Process) openNew(f found, flags int32, permissions disk.FileMode) (descriptor, errno) {
 	inode, err := p.create(f, disk.TypeRegular|permissions)
 	if err != ok {
 		return descriptor{}, err
+	}
+	if f.exists() && flags&(openTruncate|openExclusive) == 0 {
+		content := p.virtualFile(f.virtual).content(p)
+		if _, err := p.kernel.Disk.WriteAt(inode, []byte(content), 0, p.wall()); err != disk.OK {
+			return descriptor{}, errno(err)
+		}
 	}
 	p.kernel.Disk.Hold(inode)
 	p.kernel.Disk.Report(inode, disk.EventOpened)
@@ -191,9 +205,13 @@ func (p *Process) openExisting(f found, flags int32) (descriptor, errno) {
 
 // closeEntry releases a descriptor whose last duplicate was closed.
 func (p *Process) closeEntry(d *descriptor) {
+	if d.kind == notifier {
+		p.closeNotifier(d)
+	}
 	if d.kind != file && d.kind != directory {
 		return
 	}
+	p.dropLocks(d, d.object)
 	switch {
 	case d.writable:
 		p.kernel.Disk.Report(d.inode, disk.EventClosedWrite)
@@ -206,16 +224,15 @@ func (p *Process) closeEntry(d *descriptor) {
 	}
 }
 
-// reopen opens a descriptor's entry in /proc, if the descriptor is not that of a file.
-func (p *Process) reopen(fd, flags int32) (int64, errno) { return 0, enxio }
-
-// describeUnnamed returns the mode of a descriptor that has no path, and the target of its entry in /proc.
-func (p *Process) describeUnnamed(fd int32) (disk.FileMode, string) {
-	switch p.get(fd).kind {
-	case stream, datagram, unixSocket, netlinkSocket:
-		return disk.TypeSocket | 0o777, ""
-	case console, pipeEnd:
-		return disk.TypeFIFO | 0o600, ""
+// reopen opens the entry in /proc of a descriptor that has no path. Only a console or a pipe allows that, and only in
+// the direction that it has.
+func (p *Process) reopen(fd, flags int32) (int64, errno) {
+	d := p.get(fd)
+	switch {
+	case d.kind == console:
+		return p.install(descriptor{kind: console, output: d.output}, flags), ok
+	case d.kind == pipeEnd && d.status()&openAccess == flags&openAccess:
+		return p.duplicateFrom(fd, 0, flags&openCloseExec != 0)
 	}
-	return 0o600, ""
+	return 0, enxio
 }

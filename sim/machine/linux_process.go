@@ -21,6 +21,8 @@ type self struct {
 	umask  uint32
 	nice   int32
 	limits [resources]limit
+
+	started time.Duration // by the monotonic clock
 }
 
 // firstPID is the ID of a machine's first process. Each later one has a higher ID.

@@ -40,6 +40,16 @@ func (o *objects) newID() objectID {
 	return o.last
 }
 
+// objectOf returns the ID of what an open descriptor refers to. It assigns one if there is none.
+func (p *Process) objectOf(fd int32) objectID {
+	d := p.get(fd)
+	if d.object == 0 {
+		d.object = p.objects.newID()
+		p.objects.holders[d.object] = p.originalOf(fd)
+	}
+	return d.object
+}
+
 // openObject opens a descriptor with the flags O_NONBLOCK and O_CLOEXEC, which all calls that make one share.
 func (p *Process) openObject(d descriptor, flags int32) int32 {
 	if flags&openNonblock != 0 {

@@ -62,7 +62,7 @@ func (p *Process) events(d *descriptor) events {
 	case eventPoller:
 		return pollIn.when(p.hasEvents(d))
 	case notifier:
-		return pollIn.when(p.notifications(d) > 0)
+		return pollIn.when(p.hasNotifications(d))
 	}
 	return pollIn | pollOut
 }

@@ -157,6 +157,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 		sockets:     map[network.Socket]int32{},
 		self:        newSelf(program.Boot),
 	}
+	p.self.started = time.Duration(kernel.Clock.Mono(kernel.Queue.Now()))
 	return p, nil
 }
 

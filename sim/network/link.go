@@ -97,6 +97,8 @@ type link struct {
 	held     []packet // what waits in the clog, in order
 	doubted  int64    // when the stale ARP entry of a dead receiver was first used
 	counters Counters
+
+	bytesSent, bytesDelivered uint64 // of payload
 }
 
 // clone copies l. What packets hold is immutable and stays shared.
@@ -125,6 +127,7 @@ const (
 // fate decides what becomes of a packet with size bytes of payload, and counts it.
 func (l *link) fate(size int) fate {
 	l.counters.Sent++
+	l.bytesSent += uint64(size)
 	switch {
 	case l.cut:
 		l.counters.Cut++

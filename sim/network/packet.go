@@ -174,6 +174,7 @@ func (n *Network) arrive(q *queue.Queue, p *packet) {
 		return
 	}
 	l.counters.Delivered++
+	l.bytesDelivered += uint64(len(p.data))
 	switch p.kind {
 	case syn:
 		n.arriveSyn(q, p)
