@@ -25,14 +25,10 @@ var realities = []struct {
 	arguments string
 	differs   []difference
 }{
-	{"clock", []difference{
-		{"zone: UTC 0 UTC", "zone: UTC 0 Local",
-			"Go for wasip1 knows no TZ: the local time zone is UTC, but by another name"},
-	}},
+	{"clock", nil},
 	{"timers", nil},
 	{"context", nil},
 	{"process with arguments", []difference{
-		{"system: linux", "system: wasip1", "guests are built for wasip1"},
 		{"start a process: <nil>", "start a process: fork/exec /bin/true: function not implemented",
 			"a machine runs one program"},
 	}},

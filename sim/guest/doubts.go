@@ -19,7 +19,8 @@ func Doubts(ctx context.Context, o Options) ([]Obstacle, error) {
 			}
 		}
 		if files.HasC(j.system(production)) {
-			doubts = append(doubts, Obstacle{What: "has C code (cgo), which is left out: it behaves as it does without cgo"})
+			doubts = append(doubts,
+				Obstacle{What: "has C code (cgo), which is left out: it behaves as it does without cgo"})
 		}
 		return doubts
 	})

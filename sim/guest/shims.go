@@ -68,7 +68,8 @@ func (j *job) shim(p *listed, files port.Files, system port.System) (port.Files,
 	if len(shims) == 0 {
 		return files, nil
 	}
-	made, err := graft.Scion{Ours: shims, Systems: []string{system.String()}, Tags: system.Tags}.Into(p.Dir, system.Release)
+	made, err := graft.Scion{Ours: shims, Systems: []string{system.String()}, Tags: system.Tags}.Into(p.Dir,
+		system.Release)
 	if err != nil {
 		return nil, fmt.Errorf("applying the shims in %s: %s", filepath.Join(j.shims, filepath.FromSlash(p.ImportPath)),
 			strings.TrimPrefix(err.Error(), ".: "))

@@ -26,7 +26,8 @@ func (p Program) Importers(ctx context.Context, imported string) (packages [][]S
 		return nil, nil
 	}
 	from := p.from
-	_, plan, err := planOf(ctx, Options{Package: from.pack, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)})
+	_, plan, err := planOf(ctx,
+		Options{Package: from.pack, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)})
 	if err != nil {
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)
 	}

@@ -126,7 +126,8 @@ func (p *Process) addMapping(r *request, m mapping) (int64, errno) {
 		m.size = windowSize
 	}
 	if r.state == 0 && !p.fits(m.size) {
-		return p.unimplemented(r, fmt.Sprintf("mmap of %d MiB more (all memory must fit into 4 GiB)", m.size>>20), enomem)
+		return p.unimplemented(r, fmt.Sprintf("mmap of %d MiB more (all memory must fit into 4 GiB)", m.size>>20),
+			enomem)
 	}
 	var err errno
 	if m.at, err = p.allocate(r, m.size); m.at == 0 {
