@@ -178,8 +178,11 @@ func (j *job) compile(ctx context.Context, p *plan, file string, flags ...string
 		return nil, err
 	}
 
-	// No debugger reads a guest, and DWARF is a tenth of compiling.
-	flags = append([]string{"-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w", "-o", product}, flags...)
+	// No debugger reads a guest, and DWARF is a tenth of compiling. The runtime marks some names as open to go:linkname
+	// only in its files for Linux.
+	flags = append([]string{
+		"-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w -checklinkname=0", "-o", product,
+	}, flags...)
 	command := j.command(ctx, "build", p.Overlay, flags...)
 	command.Env = append(command.Env, Quick...)
 	select {

@@ -32,7 +32,10 @@ func bareProcess(t *testing.T) *Process {
 			Name: "n1", Host: 1, Address: address, Print: func(int, []byte) {},
 		},
 		memory: &linearMemory{data: make([]byte, pageSize)},
-		tables: tables{table: standardTable(), sockets: map[network.Socket]int32{}, arguments: []string{"program"}},
+		tables: tables{
+			table: standardTable(), sockets: map[network.Socket]int32{}, arguments: []string{"program"},
+			self: newSelf(0),
+		},
 	}
 }
 

@@ -210,7 +210,7 @@ func linuxRemap(p *Process, r *request) (int64, errno) {
 func linuxSyncMapping(p *Process, r *request) (int64, errno) {
 	begin, end, err := pagesOf(r)
 	flags := r.int(2)
-	if err != ok || flags&^(msyncAsync|msyncInvalidate|msyncSync) != 0 || flags&msyncAsync != 0 && flags&msyncSync != 0 {
+	if how := flags &^ msyncInvalidate; err != ok || how != 0 && how != msyncAsync && how != msyncSync {
 		return 0, einval
 	}
 	parts := p.mapped(begin, end)

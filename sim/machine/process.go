@@ -202,8 +202,8 @@ func (p *Process) Close() {
 	p.memory.Free()
 }
 
-// MemorySize returns how much memory the process has, in bytes.
-func (p *Process) MemorySize() int { return len(p.memory.data) }
+// MemorySize returns how much memory the process has, in bytes, without its mappings.
+func (p *Process) MemorySize() int { return int(p.heapSize()) }
 
 // Run runs the program until all its goroutines block or it exits.
 func (p *Process) Run() State {
