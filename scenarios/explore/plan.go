@@ -26,8 +26,6 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		case kind == run.KindWrongMembers && (s.otherNode || c.provides()),
 			kind == run.KindBlindBalancer && c.provides():
 			return false // nodes that disagree on who is responsible promise nothing for ephemeral instances
-		case kind == run.KindStaleResolver && c.shares():
-			return false // subscribers over HTTP know their node by its name then, and drop the pushes from its address
 		}
 		ofDisk := kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk
 		listed := kind.Needs(run.NeedsMembersFile) || kind == run.KindStaleResolver // it comes with a move

@@ -56,8 +56,10 @@ type Client struct {
 	cancel  context.CancelFunc
 	working sync.WaitGroup
 
-	mu            sync.Mutex
-	local         string
+	mu    sync.Mutex
+	local string
+	// dialed maps an IP address to the host, as in hosts, whose connection last went there.
+	dialed        map[string]string
 	beats         map[provided]context.CancelFunc
 	subscriptions map[subscriptionKey]*subscription
 	// notify serializes the subscribers' callbacks.
@@ -68,7 +70,7 @@ type Client struct {
 func New(options Options) (*Client, error) {
 	c := &Client{
 		options: options, log: options.Log, beats: map[provided]context.CancelFunc{},
-		subscriptions: map[subscriptionKey]*subscription{},
+		subscriptions: map[subscriptionKey]*subscription{}, dialed: map[string]string{},
 	}
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)
@@ -85,6 +87,7 @@ func New(options Options) (*Client, error) {
 		conn, err := dial(ctx, network, address)
 		if err == nil {
 			c.seenFrom(conn.LocalAddr())
+			c.reached(address, conn.RemoteAddr())
 		}
 		return conn, err
 	}
@@ -127,6 +130,16 @@ func (c *Client) seenFrom(local net.Addr) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.local = host
+}
+
+// reached records the IP address that a node's address has led to, which is where its pushes come from.
+func (c *Client) reached(address string, remote net.Addr) {
+	host, _, _ := net.SplitHostPort(address) // it has been dialed, so it is valid
+	if ip, _, err := net.SplitHostPort(remote.String()); err == nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.dialed[ip] = host
+	}
 }
 
 // route returns a failover route from a random node.

@@ -3,6 +3,7 @@ package beating_test
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -259,4 +260,45 @@ func TestTakesPushes(t *testing.T) {
 		require.Empty(t, socket.out, "what cannot be read is not acknowledged")
 		require.Empty(t, updates)
 	})
+}
+
+// resolved is a connection to an IP address.
+type resolved struct {
+	net.Conn
+	ip net.IP
+}
+
+func (r resolved) RemoteAddr() net.Addr { return &net.TCPAddr{IP: r.ip, Port: 8848} }
+
+func TestKnowsPushesOfANodeWithAName(t *testing.T) {
+	for name, c := range map[string]struct {
+		resolvesTo net.IP
+		taken      int
+	}{
+		"from the polled node": {nodeSocket.IP, 1},
+		"from another node":    {net.IPv4(10, 0, 0, 2), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				network, socket := clienttest.New(t), newPackets()
+				network.Serve(one, newFake())
+				client := newClient(t, network, func(o *beating.Options) {
+					o.Nodes, o.Pushes, o.Steady = []string{"http://n1.example:8848"}, socket, time.Minute
+					o.Dial = func(ctx context.Context, kind, _ string) (net.Conn, error) {
+						conn, err := network.Dial(ctx, kind, one)
+						return resolved{conn, c.resolvesTo}, err
+					}
+				})
+				updates := make(chan beating.Update, 9)
+				client.Subscribe(t.Context(), orders, "", func(u beating.Update) { updates <- u })
+				require.False(t, (<-updates).Pushed)
+				socket.in <- datagram(t, listing(someHosts, time.Now().Add(time.Millisecond)), 0)
+				<-socket.out
+				require.Len(t, updates, c.taken)
+				for range c.taken {
+					require.Equal(t, 0, (<-updates).Node)
+				}
+			})
+		})
+	}
 }

@@ -2,6 +2,7 @@ package beating
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"encoding/json"
@@ -224,6 +225,7 @@ func (c *Client) pushed(datagram []byte, from net.Addr) (ack []byte, err error) 
 		return nil, fmt.Errorf("invalid sender address of a push: %w", err)
 	}
 	c.mu.Lock()
+	host = cmp.Or(c.dialed[host], host)
 	var keys []subscriptionKey
 	for w := range c.subscriptions {
 		if w.service.GroupedName() == push.name && w.clusters == push.clusters {
