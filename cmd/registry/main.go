@@ -13,8 +13,9 @@ import (
 	"muster/nodes/node"
 )
 
-// stopTimeout bounds a graceful shutdown.
-const stopTimeout = 10 * time.Second
+// stopTimeout bounds a graceful shutdown. It outlasts a request that waits 5 s for Raft, and ends well before a
+// supervisor kills the node: Docker does so after 10 s.
+const stopTimeout = 7 * time.Second
 
 func main() { os.Exit(command(os.Args[1:])) }
 

@@ -27,6 +27,10 @@ import (
 // stopTimeout bounds the shutdown after a failed start.
 const stopTimeout = 10 * time.Second
 
+// drainTimeout bounds the shutdown of each gRPC server. Raft has stopped by then, so no request has anything to wait
+// for. gRPC itself would wait 6 s for each server's dead clients and peers to confirm the shutdown.
+const drainTimeout = time.Second
+
 // Node is a running registry node. Start creates it.
 type Node struct {
 	state      *registry.Registry
@@ -235,8 +239,11 @@ func (n *Node) Stop(ctx context.Context) error {
 	if err := n.consensus.Close(ctx); err != nil {
 		errs = append(errs, fmt.Errorf("stop Raft: %w", err))
 	}
-	n.sdk.Stop(ctx)
-	n.rpc.Stop(ctx)
+	for _, stop := range []func(context.Context){n.sdk.Stop, n.rpc.Stop} {
+		limited, cancel := context.WithTimeout(ctx, drainTimeout)
+		stop(limited)
+		cancel()
+	}
 	if err := n.datagrams.Close(); err != nil {
 		errs = append(errs, fmt.Errorf("close the UDP push socket: %w", err))
 	}

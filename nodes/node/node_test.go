@@ -7,9 +7,11 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"golang.org/x/net/http2"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -45,6 +47,35 @@ func TestStart(t *testing.T) {
 		ask(t, http.MethodPost, addresses[0], "?serviceName=kept&ip=10.0.0.1&port=80&ephemeral=false"))
 	require.Contains(t, ask(t, http.MethodGet, addresses[1], "/list?serviceName=kept&read=linearizable"),
 		`"ip":"10.0.0.1"`)
+}
+
+// A client or peer that has lost power never confirms the shutdown of its gRPC connection.
+func TestStopsInSpiteOfSilentConnections(t *testing.T) {
+	addresses, err := loopback.Addresses(1)
+	require.NoError(t, err)
+	n, err := node.Start(t.Context(),
+		node.Options{Address: addresses[0], Data: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	for _, offset := range []int{rpc.SDKOffset, rpc.ClusterOffset} {
+		at, err := rpc.Offset(addresses[0], offset)
+		require.NoError(t, err)
+		silent, err := net.Dial("tcp", at)
+		require.NoError(t, err)
+		defer silent.Close()
+		_, err = io.WriteString(silent, http2.ClientPreface)
+		require.NoError(t, err)
+		frames := http2.NewFramer(silent, silent)
+		require.NoError(t, frames.WriteSettings())
+		for acknowledged := false; !acknowledged; {
+			frame, err := frames.ReadFrame()
+			require.NoError(t, err)
+			settings, ok := frame.(*http2.SettingsFrame)
+			acknowledged = ok && settings.IsAck()
+		}
+	}
+	began := time.Now()
+	require.NoError(t, n.Stop(t.Context()))
+	require.Less(t, time.Since(began), 6*time.Second, "gRPC alone waits 6 s for each port")
 }
 
 // ask sends a request for instances, and returns the answer's body.
