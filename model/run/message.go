@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"time"
 
 	"muster/model/text"
-	"time"
 )
 
 // MessagesFile holds the decoded messages of a simulated run. It is written on request.

@@ -21,7 +21,7 @@ import (
 // ignore:
 //
 //   - A leader commits it in the Extensions of an empty command before it uses it, so that no other leader picks
-// another.
+//     another.
 //   - Members append it to their address in the header of each message.
 //   - A member without an ID stores that of its leader.
 //
