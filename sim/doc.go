@@ -6,9 +6,9 @@
 //	…
 //	c, err := net.DialTimeout("tcp", "server:7", time.Second)
 //
-// is built for wasip1 (package guest) and booted on machines. Each machine has its own address, disk and clock.
-// Simulated time jumps from event to event. One seed determines all randomness, so a run repeats bit for bit on any
-// computer; [World.TraceHash] verifies that.
+// is built as WebAssembly from its Linux files (package guest), and booted on machines. Each machine has its own
+// address, disk and clock. Simulated time jumps from event to event. One seed determines all randomness, so a run
+// repeats bit for bit on any computer; [World.TraceHash] verifies that.
 //
 // Faults are injected between calls of [World.Run]:
 //   - network: Cut, Clog, Partition, SetLink
@@ -47,7 +47,7 @@
 //
 // TestReality runs small programs natively and on simulated machines. They cover clocks, timers, files, TCP, UDP, DNS,
 // HTTP, TLS, signals and exits, and must print the same, including error texts. The test lists each difference with its
-// reason: a machine runs one program, guests are built for wasip1, and there is no IPv6.
+// reason: a machine runs one program, and there is no IPv6.
 //
 // Machines boot from scratch, not from an initialized image. A Go program reads its arguments, environment, clock and
 // random numbers before main, so no image fits all machines. Booting is cheap anyway: three registry nodes take 33 ms

@@ -37,14 +37,14 @@ func TestNetworkErrors(t *testing.T) {
 		"true 1s",
 		"unreachable: true (OpError true)",
 		"cancelled: dial tcp 10.0.9.9:81: operation was canceled 1s",
-		"listen tcp [::1]:7: socket: address family not supported by protocol",
-		"dial udp [::1]:7: socket: address family not supported by protocol",
-		"listen tcp [fe80::1]:7: socket: address family not supported by protocol",
-		"dial udp [fe80::1]:7: socket: address family not supported by protocol",
-		"listen tcp6 :7: socket: address family not supported by protocol",
+		// As on a Linux on which IPv6 is disabled.
+		"listen tcp [::1]:7: bind: cannot assign requested address",
+		"dial udp [::1]:7: connect: network is unreachable",
+		"listen tcp [fe80::1]:7: bind: cannot assign requested address",
+		"dial udp [fe80::1]:7: connect: network is unreachable",
+		"<nil>", // on [::]
 		"dial tcp6: lookup other on 127.0.0.53:53: no such host",
 		"listen ip4:icmp 0.0.0.0: socket: operation not permitted",
-		"listen unixgram socket: socket: protocol not supported",
 		"all: 0.0.0.0:8",
 	}, prober.LastWords())
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -35,6 +36,11 @@ var realities = []struct {
 	{"files", nil},
 	{"locks", nil},
 	{"maps", nil},
+	{"writable-maps", nil},
+	{"map-steps", nil},
+	{"self", nil},
+	{"zones", nil},
+	{"signal-self", nil},
 	{"changes 30", nil},
 	{"offsets", nil},
 	{"permissions", nil},
@@ -143,6 +149,12 @@ func buildReality(t *testing.T) string {
 func compareEndings(real, simulated ending, differs []difference) string {
 	if unlike := compare(real.output, simulated.output, differs); unlike != "" {
 		return unlike
+	}
+	// The simulator's line about a missing call accompanies a listed difference.
+	if len(differs) > 0 {
+		simulated.errors = slices.DeleteFunc(slices.Clone(simulated.errors), func(line string) bool {
+			return strings.HasPrefix(line, "muster: not implemented on simulated machines: starting another program")
+		})
 	}
 	if unlike := compare(report(real.errors), report(simulated.errors), nil); unlike != "" {
 		return "on standard error: " + unlike

@@ -18,9 +18,9 @@ func newBuildCommand() *cobra.Command {
 program needs no changes: net, os, time and goroutines work as usual. This version of muster accepts the file that
 --out writes in place of the package.
 
-Simulated machines have no cgo, no raw system calls and no writable memory-mapped files. If a package needs one of
-them, the error names that package and the imports that lead to it. A package that builds but may fail at run time, for
-example because it uses os/exec, gets a warning.`,
+Packages are built from their files for Linux, without cgo and assembly. Each one that runs other code than on Linux is
+listed, and one that may fail at run time, for example because it uses os/exec, gets a warning. If a package cannot be
+built, the error names what it lacks, the imports that lead to it, and the folder for a shim of your own.`,
 		Example: `  muster build ./cmd/server                        # can it run on simulated machines?
   muster build ./cmd/server -o server.wasm         # keep the WebAssembly module
   muster build example.com/shop@v1.4.0 -o old.wasm # a release, with its own go.mod`,

@@ -40,6 +40,6 @@ func TestBuildSaysWhatCannotRun(t *testing.T) {
 		code, _, stderr := invoke(t, command, folder)
 		require.Equal(t, exit.Failed, code)
 		require.Contains(t, stderr, folder+": example/mapper cannot run on simulated machines as it is:")
-		require.Contains(t, stderr, "needs raw system calls")
+		require.Contains(t, stderr, "example/mapper: lacks syscall.Ptrace")
 	}
 }

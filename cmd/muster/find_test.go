@@ -116,7 +116,7 @@ func TestExamplesOfEtcdAndRaft(t *testing.T) {
 	}
 }
 
-// TestExamplesOfClientBugs finds a bug of a client library, which builds only with a shim, and checks its fix.
+// TestExamplesOfClientBugs finds a bug of a client library, which builds only from its Linux files, and checks its fix.
 func TestExamplesOfClientBugs(t *testing.T) {
 	slow.Test(t, "it builds etcd and two releases of go-zero")
 	out := t.TempDir()

@@ -45,7 +45,7 @@ func Export(
 	return built, out, nil
 }
 
-// warn writes a line for each package of a program that may fail at run time.
+// warn lists the packages of a program that may fail at run time, or run other code than on Linux.
 func warn(ctx context.Context, log io.Writer, pack string, tags []string) error {
 	if isBuilt(pack) {
 		return nil
@@ -55,8 +55,15 @@ func warn(ctx context.Context, log io.Writer, pack string, tags []string) error 
 		return err
 	}
 	warnings, err := guest.Doubts(ctx, options)
+	if err != nil {
+		return err
+	}
 	for _, warning := range warnings {
 		fmt.Fprintf(log, "warning: %s\n", warning)
+	}
+	differences, err := guest.Differences(ctx, options)
+	for _, difference := range differences {
+		fmt.Fprintf(log, "differs from Linux: %s\n", difference)
 	}
 	return err
 }

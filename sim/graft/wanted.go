@@ -89,12 +89,16 @@ func (w wanted) add(name string, source []byte, built []int) error {
 			if !ok {
 				continue
 			}
-			words := strings.Fields(text)
-			how, ok := map[string]action{"drop": dropped, "inline": inlined, "take": taken, "begin": prefixed}[words[0]]
-			if !ok {
-				continue // keep and embed belong to a declaration
+			verb, rest, _ := strings.Cut(text, " ")
+			if verb == "keep" || verb == "embed" {
+				continue // these belong to a declaration
 			}
-			x, names := want{action: how, built: built}, words[1:]
+			how, ok := map[string]action{"drop": dropped, "inline": inlined, "take": taken, "begin": prefixed}[verb]
+			if !ok {
+				return fmt.Errorf("%s: unknown directive %s: must be keep, embed, drop, take, inline or begin", name,
+					directive+verb)
+			}
+			x, names := want{action: how, built: built}, strings.Fields(rest)
 			if how == prefixed && len(names) > 0 {
 				x.as, names = names[0], names[1:]
 			}

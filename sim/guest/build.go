@@ -165,6 +165,14 @@ var Quick = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
 // most of the work.
 var building = make(chan struct{}, 1)
 
+// No debugger reads a guest, and DWARF is a tenth of compiling. The runtime marks some names as open to go:linkname
+// only in its files for Linux.
+const linkerFlags = "-ldflags=-w -checklinkname=0"
+
+func buildFlags(product string) []string {
+	return []string{"-trimpath", "-gcflags=all=-dwarf=false", linkerFlags, "-o", product}
+}
+
 // compile runs go build and returns the module. It builds onto a copy of file, so that an up-to-date result is reused
 // and file is never partly written.
 func (j *job) compile(ctx context.Context, p *plan, file string, flags ...string) ([]byte, error) {
@@ -178,12 +186,7 @@ func (j *job) compile(ctx context.Context, p *plan, file string, flags ...string
 		return nil, err
 	}
 
-	// No debugger reads a guest, and DWARF is a tenth of compiling. The runtime marks some names as open to go:linkname
-	// only in its files for Linux.
-	flags = append([]string{
-		"-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w -checklinkname=0", "-o", product,
-	}, flags...)
-	command := j.command(ctx, "build", p.Overlay, flags...)
+	command := j.command(ctx, "build", p.Overlay, append(buildFlags(product), flags...)...)
 	command.Env = append(command.Env, Quick...)
 	select {
 	case building <- struct{}{}:
@@ -202,6 +205,9 @@ func (j *job) compile(ctx context.Context, p *plan, file string, flags ...string
 	}
 	if !bytes.HasPrefix(content, []byte("\x00asm")) {
 		return nil, errors.New("go build produced no WebAssembly module: the package must be a main package")
+	}
+	if err := j.checkCalls(ctx, p, content); err != nil {
+		return nil, err
 	}
 	return content, os.Rename(product, file)
 }

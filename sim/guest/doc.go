@@ -1,8 +1,10 @@
 // Package guest builds ordinary Go programs for simulated machines.
 //
-// A program is compiled unchanged for GOOS=wasip1 with the user's own Go. Package graft replaces some declarations of
-// the standard library with those in _library. As a result, net uses the simulated network, clocks read memory that the
-// simulator writes, and an idle program returns to the simulator.
+// A program is compiled unchanged for GOOS=wasip1 with the user's own Go, but from the files that each package has for
+// Linux: a plan selects them, and an overlay presents them to the go command. Only Go's runtime is wasip1's. Package
+// graft replaces some declarations of the standard library with those in _library. As a result, system calls reach the
+// simulator, clocks read memory that the simulator writes, and an idle program returns to the simulator.
+// docs/machines.md has the rules of selection.
 //
 // releases.txt lists the supported Go releases, and docs/go-releases.md explains how to add one. The package knows
 // nothing about worlds: it runs the go command and writes files.

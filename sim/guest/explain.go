@@ -93,7 +93,7 @@ func (j *job) advice(importPath string) string {
 }
 
 // undefined matches the name in a message about something that is missing.
-var undefined = regexp.MustCompile(`(?:undefined: |invalid reference to |relocation target )(\S+)`)
+var undefined = regexp.MustCompile(`(?:undefined: |relocation target )(\S+)`)
 
 // describe states what is known about a package's errors. mistake is true if nothing suggests that the simulator is to
 // blame.

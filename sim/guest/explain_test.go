@@ -1,8 +1,7 @@
 package guest_test
 
 import (
-	"os"
-	"path/filepath"
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -14,11 +13,7 @@ import (
 // folder.
 func program(t *testing.T, files map[string]string) string {
 	dir := module(t, "package main\n\nimport \"example/hello/way\"\n\nfunc main() { way.Go() }\n")
-	for name, content := range files {
-		file := filepath.Join(dir, filepath.FromSlash(name))
-		require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
-		require.NoError(t, os.WriteFile(file, []byte(content), 0o644))
-	}
+	writeTree(t, dir, files)
 	return dir
 }
 
@@ -28,25 +23,27 @@ func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 		source := "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall." + call + " }\n"
 		return map[string]string{"far/far.go": source}
 	}
+	many := "A0()"
+	for i := 1; i < 15; i++ {
+		many += fmt.Sprintf("\nsyscall.A%d()", i)
+	}
 	for name, test := range map[string]struct {
 		far  map[string]string
 		want string
 	}{
-		"mmap": {calling("Madvise(nil, 0)"),
-			"example/hello/far: needs more of mmap than simulated machines support: they only map files " +
-				"for reading\n  far/far.go:5:21: undefined: syscall.Madvise\n"},
-		"processes": {calling("ForkExec(\"\", nil, nil)"),
-			"starts or waits for other programs"},
-		"file locks": {calling("FcntlFlock(0, 0, nil)"), "locks parts of files"},
-		"raw calls":  {calling("Ptrace(0)"), "needs raw system calls"},
+		"a system call": {calling("Kqueue()"),
+			"example/hello/far: lacks syscall.Kqueue\n  far.go:5:21: undefined: syscall.Kqueue\n"},
+		"more than the compiler lists": {calling(many), "lacks syscall.A0, syscall.A1, "},
+		"the last of them":             {calling(many), ", syscall.A13, syscall.A14\n"},
 		"cgo": {map[string]string{"far/far.go": "package far\n\nimport \"C\"\n\nfunc Go() {}\n"},
-			"example/hello/far: is written in C (cgo)"},
-		"assembly": {map[string]string{"far/far.go": "package far\n\nfunc Go()\n"}, "has assembly functions"},
-		"other systems only": {map[string]string{"far/far_linux.go": "package far\n\nfunc Go() {}\n"},
-			"does not support this system: the code that it needs"},
-		"a part of it": {map[string]string{"far/far.go": "package far\n\nfunc Go() { other() }\n",
-			"far/other_linux.go": "package far\n\nfunc other() {}\n"},
-			"does not support this system: the code that it needs"},
+			"example/hello/far: has no Go files that can be built; its files that use C (cgo) are left out\n"},
+		"assembly": {map[string]string{"far/far.go": "package far\n\nfunc Go()\n", "far/far_amd64.s": assembly},
+			"example/hello/far: does not compile; its assembly is left out: Go\n  far.go:3:6: missing function body"},
+		"other systems only": {map[string]string{"far/far_windows.go": "package far\n\nfunc Go() {}\n"},
+			"example/hello/far: has no Go files that can be built\n"},
+		"a part in C": {map[string]string{"far/far.go": "package far\n\nfunc Go() { other() }\n",
+			"far/other.go": "package far\n\nimport \"C\"\n\nfunc other() {}\n"},
+			"example/hello/far: lacks other; its files that use C (cgo) are left out\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			test.far["way/way.go"] = way

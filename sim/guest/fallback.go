@@ -79,8 +79,8 @@ func allErrors(failed map[string][]string) (flags []string) {
 	return flags
 }
 
-// unlinked matches the linker's messages about a name that a package refers to and the runtime lacks.
-var unlinked = regexp.MustCompile(`^(?:link: (\S+): invalid reference to|(\S+): relocation target) `)
+// unlinked matches checkCalls's messages about a name that a package refers to and the runtime lacks.
+var unlinked = regexp.MustCompile(`^(\S+): relocation target `)
 
 // failures groups the messages of go build by the package that they are about.
 func failures(all packages, err error) map[string][]string {
@@ -94,12 +94,7 @@ func failures(all packages, err error) map[string][]string {
 			continue
 		}
 		if match := unlinked.FindStringSubmatch(line); match != nil {
-			symbol := strings.ReplaceAll(match[1]+match[2], "%2e", ".") + "."
-			for _, p := range all {
-				if strings.HasPrefix(symbol, p.ImportPath+".") {
-					about = p
-				}
-			}
+			about = all.find(match[1])
 		}
 		if about != nil && line != "" {
 			failed[about.ImportPath] = append(failed[about.ImportPath], shortened(line))

@@ -29,7 +29,7 @@ const windowSize = 512 << 20
 func defineMemoryCalls(t linuxTable) {
 	t["mmap"], t["mremap"], t["msync"] = linuxMap, linuxRemap, linuxSyncMapping
 	t["munmap"] = func(p *Process, r *request) (int64, errno) {
-		begin, end, err := pagesOf(r)
+		begin, end, err := p.pagesOf(r)
 		if err != ok || begin == end {
 			return 0, einval
 		}
@@ -38,7 +38,7 @@ func defineMemoryCalls(t linuxTable) {
 	}
 	// Nothing is enforced: a store into a read-only mapping succeeds, and never reaches the file.
 	t["mprotect"] = func(p *Process, r *request) (int64, errno) {
-		begin, end, err := pagesOf(r)
+		begin, end, err := p.pagesOf(r)
 		for i, m := range p.mappings {
 			if err == ok && r.int(2)&protWrite != 0 && m.part(begin, end).size > 0 {
 				p.mappings[i].writable = true
@@ -47,7 +47,7 @@ func defineMemoryCalls(t linuxTable) {
 		return 0, err
 	}
 	t["madvise"] = func(p *Process, r *request) (int64, errno) {
-		begin, end, err := pagesOf(r)
+		begin, end, err := p.pagesOf(r)
 		for _, m := range p.mapped(begin, end) {
 			if r.int(2) == adviseDontNeed && !m.shared {
 				p.zero(m.at, m.end())
@@ -57,7 +57,7 @@ func defineMemoryCalls(t linuxTable) {
 		return 0, err
 	}
 	t["mincore"] = func(p *Process, r *request) (int64, errno) {
-		begin, end, err := pagesOf(r)
+		begin, end, err := p.pagesOf(r)
 		resident := p.bytes(r.at(2), (end-begin)/guestPage)
 		for i := range resident {
 			resident[i] = 1
@@ -70,13 +70,20 @@ func defineMemoryCalls(t linuxTable) {
 	}
 }
 
-// pagesOf returns the range that a call's first two arguments describe.
-func pagesOf(r *request) (begin, end uint64, err errno) {
+// pagesOf returns the range that a call's first two arguments describe. A window stands for the whole mapping
+// that the program asked for, so the range ends with it.
+func (p *Process) pagesOf(r *request) (begin, end uint64, err errno) {
 	const largest = 1 << 47
 	if r.at(0)%guestPage != 0 || r.at(0) > largest || r.at(1) > largest {
 		return 0, 0, einval
 	}
-	return r.at(0), r.at(0) + wholePages(r.at(1)), ok
+	begin, end = r.at(0), r.at(0)+wholePages(r.at(1))
+	for _, m := range p.mappings {
+		if m.window && m.at <= begin && begin < m.end() {
+			end = min(end, m.end())
+		}
+	}
+	return begin, end, ok
 }
 
 // mapped returns the parts of mappings within a range.
@@ -172,7 +179,7 @@ func (p *Process) unmap(begin, end uint64) {
 // linuxRemap moves a mapping whenever it may, so that a large region is freed when its mapping shrinks.
 func linuxRemap(p *Process, r *request) (int64, errno) {
 	p.adoptRegion(r)
-	begin, end, err := pagesOf(r)
+	begin, end, err := p.pagesOf(r)
 	size := wholePages(r.at(2))
 	if err != ok || size == 0 || size > 1<<47 {
 		return 0, einval
@@ -208,7 +215,7 @@ func linuxRemap(p *Process, r *request) (int64, errno) {
 
 // linuxSyncMapping makes durable what shared mappings hold at the call, when the disk's sync time has passed.
 func linuxSyncMapping(p *Process, r *request) (int64, errno) {
-	begin, end, err := pagesOf(r)
+	begin, end, err := p.pagesOf(r)
 	flags := r.int(2)
 	if how := flags &^ msyncInvalidate; err != ok || how != 0 && how != msyncAsync && how != msyncSync {
 		return 0, einval

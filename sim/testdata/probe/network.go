@@ -92,8 +92,6 @@ func networkErrors([]string) error {
 	fmt.Println(err)
 	_, err = net.ListenPacket("ip4:icmp", "0.0.0.0")
 	fmt.Println(err)
-	_, err = net.ListenPacket("unixgram", "socket")
-	fmt.Println(err)
 	all, err := net.Listen("tcp", "[::]:8")
 	if err != nil {
 		return err
