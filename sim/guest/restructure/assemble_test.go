@@ -5,7 +5,6 @@ import "fmt"
 // The opcodes that only tests write.
 const (
 	opI32Mul  = 0x6c
-	opI32And  = 0x71
 	opI32ShrU = 0x76
 )
 

@@ -30,6 +30,7 @@
 //	flow.go        finds dominators, loops and merges
 //	entries.go     adds the dispatches, which make all control flow reducible
 //	structured.go  writes the new body
+//	masks.go       avoids a pattern that the engine compiles wrongly
 //
 // A function of any other form is left unchanged. The package knows only WebAssembly and the Go compiler's code
 // patterns.
