@@ -42,13 +42,18 @@ type ProgressResponse struct {
 	// election.
 	Last uint64 `json:"last"`
 	Term uint64 `json:"term"`
+}
+
+// memberState is a ProgressResponse with the cluster that the member belongs to.
+type memberState struct {
+	ProgressResponse
 	// Cluster and Voters are nil from a release without cluster IDs. Voters are sorted.
 	Cluster *storage.Cluster `json:"cluster,omitempty"`
 	Voters  []string         `json:"voters,omitempty"`
 }
 
 // clusterID returns the member's cluster ID, or "" if it has none.
-func (p ProgressResponse) clusterID() string {
+func (p memberState) clusterID() string {
 	if p.Cluster == nil {
 		return ""
 	}
@@ -122,9 +127,10 @@ func (n *Node) voterNames() (names []string) {
 
 // handleMembers registers the handlers for membership and operator requests.
 func (n *Node) handleMembers(server *rpc.Server) {
-	rpc.Handle(server, func(context.Context, *ProgressRequest) (ProgressResponse, error) {
+	rpc.Handle(server, func(context.Context, *ProgressRequest) (memberState, error) {
 		cluster := n.gate.cluster.settled()
-		return ProgressResponse{rpc.OK(), n.raft.LastIndex(), n.raft.CurrentTerm(), &cluster, n.voterNames()}, nil
+		progress := ProgressResponse{rpc.OK(), n.raft.LastIndex(), n.raft.CurrentTerm()}
+		return memberState{progress, &cluster, n.voterNames()}, nil
 	})
 	rpc.Handle(server, func(ctx context.Context, request *JoinRequest) (JoinResponse, error) {
 		return JoinResponse{rpc.OK(), n.gate.cluster.get().ID}, n.letIn(ctx, request.Member)
@@ -226,18 +232,18 @@ func (n *Node) askProgress(ctx context.Context) (begun bool, missing []string) {
 }
 
 // progress sends a ProgressRequest to the given members, except this one, and returns the responses that arrive.
-func (n *Node) progress(ctx context.Context, members []string) map[string]ProgressResponse {
+func (n *Node) progress(ctx context.Context, members []string) map[string]memberState {
 	ctx, cancel := context.WithTimeout(ctx, questionTimeout)
 	defer cancel()
 	var wait sync.WaitGroup
 	var mu sync.Mutex
-	answers := map[string]ProgressResponse{}
+	answers := map[string]memberState{}
 	for _, member := range members {
 		if member == n.config.Self {
 			continue
 		}
 		wait.Go(func() {
-			var response ProgressResponse
+			var response memberState
 			if n.config.Peers.Call(ctx, member, ProgressRequest{}, &response) == nil {
 				mu.Lock()
 				defer mu.Unlock()

@@ -77,7 +77,7 @@ func (n *Node) compareClusters(ctx context.Context, starting bool) (strangers []
 
 // checkCandidate returns an error if a member's log must not be mixed with this node's. A folder without an ID is
 // trusted, for upgrades, except by a node that is the only voter: that is what a node started alone by mistake is.
-func (n *Node) checkCandidate(member string, answer ProgressResponse) error {
+func (n *Node) checkCandidate(member string, answer memberState) error {
 	switch ours, theirs := n.gate.cluster.get().ID, answer.clusterID(); {
 	case answer.Last == 0 || theirs == ours:
 		return nil
@@ -100,7 +100,7 @@ type clusterView struct {
 
 // givesWay returns why the node must stop, given the answers of the listed members, or "" if it need not. One stray
 // node must never stop a working cluster.
-func (v clusterView) givesWay(answers map[string]ProgressResponse) string {
+func (v clusterView) givesWay(answers map[string]memberState) string {
 	of := map[string][]string{v.cluster.ID: {v.self}}
 	for _, member := range v.listed {
 		if answer := answers[member]; answer.clusterID() != "" {
