@@ -29,9 +29,9 @@ func reported(t *testing.T, total, passes int, script func(*Meter)) (lines []str
 func advance(m *Meter, name string, seconds int) {
 	m.Advanced(name, 0, 1000*time.Second)
 	for second := 1; second <= seconds; second++ {
-		time.Sleep(time.Second - 1)
+		time.Sleep(time.Second - time.Nanosecond)
 		m.Advanced(name, time.Duration(second)*10*time.Second, 1000*time.Second)
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 	}
 	synctest.Wait()
 }

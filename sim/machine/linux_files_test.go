@@ -91,8 +91,8 @@ func TestNoFileCallBreaksTheSimulator(t *testing.T) {
 			for _, kind := range kinds {
 				arguments = append(arguments, map[rune]any{
 					'd': pick([]int{atWorkingDirectory, atWorkingDirectory, 4, 5, choices.IntN(12)}),
-					'p': paths[choices.IntN(1+choices.IntN(len(paths)))], 'o': pick(opens) | pick(opens), 'f': pick(
-						flags),
+					'p': paths[choices.IntN(1+choices.IntN(len(paths)))],
+					'o': pick(opens) | opens[choices.IntN(len(opens))], 'f': pick(flags),
 					'n': pick(numbers), 'b': strings.Repeat("\x00", pick([]int{0, 64, 64, 64})),
 				}[kind])
 			}
