@@ -64,8 +64,8 @@ differential: build/registry ## send the same random requests to Nacos and the n
 
 examples: $(fast) ## test the examples, and released servers on simulated machines
 	$(slow_test) -run TestExamples ./cmd/muster
-	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulatedEtcd' ./findings ./cmd/muster
-	$(slow_test) -run 'TestRegistry(Etcd|NATS)' ./simtest
+	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulated(Etcd|Consul)' ./findings ./cmd/muster
+	$(slow_test) -run 'TestRegistry(Etcd|NATS|Consul)' ./simtest
 	for example in echo orders upgrade/test registries store/test; do \
 	  (cd examples/$$example && GOFLAGS= $(GO) test -count=1 -timeout 30m -v .) || exit 1; \
 	done

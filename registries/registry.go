@@ -71,6 +71,7 @@ type Guest struct {
 	// Module is the Go module whose main package is the server.
 	Module string
 	// Oldest is the first version that works with the driver and its clients. Every later one can be tested too.
+	// If it is empty, only Facts.Versions can.
 	Oldest string
 	// Arguments and Environment are added to those of Command.
 	Arguments, Environment []string

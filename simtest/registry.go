@@ -53,6 +53,13 @@ func (w *World) NATS(n int) *Registry {
 	return w.registry(dependency.NATS(), n)
 }
 
+// Consul is like [World.Etcd] for Consul servers, which are also the agents that services register with. The machines
+// are named consul1, consul2 and so on. A service's entries are its instances whose checks all pass.
+func (w *World) Consul(n int) *Registry {
+	w.Helper()
+	return w.registry(dependency.Consul(), n)
+}
+
 const (
 	// startLimit is how long a registry may take to become ready.
 	startLimit = time.Minute

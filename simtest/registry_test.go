@@ -163,3 +163,29 @@ func TestRegistryNATS(t *testing.T) {
 		require.Empty(t, r.Failures(), log)
 	}
 }
+
+func TestRegistryConsul(t *testing.T) {
+	slow.Test(t, "it builds Consul")
+	const checked = "./testdata/checked"
+	for _, size := range []int{1, 3} {
+		r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+			consul := w.Consul(size)
+			shops := w.Cluster(2, checked, consul.Endpoints(), "{ip}").Machines()
+			front := w.Boot("front", checked, consul.Endpoints())
+			w.Eventually(10*time.Second, func() bool {
+				return consul.Lists("shop", shops[0]) && consul.Lists("shop", shops[1])
+			})
+			require.False(w, consul.Lists("stock", shops[0]))
+			require.False(w, consul.Lists("shop", consul.Machines()[0]), "the agent is no provider")
+
+			w.Chaos(30*time.Second, consul)
+			consul.Recovers(50*time.Second, Service{
+				Name: "shop", Providers: shops, Consumers: []*Machine{front}, Log: "providers:",
+			})
+			shops[0].Kill()
+			w.Eventually(10*time.Second, func() bool { return !consul.Lists("shop", shops[0]) })
+			require.True(w, consul.Lists("shop", shops[1]))
+		})
+		require.Empty(t, r.Failures(), log)
+	}
+}

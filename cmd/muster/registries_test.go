@@ -45,7 +45,7 @@ func TestRegistriesWritesTableAndPage(t *testing.T) {
 
 func TestRegistriesAreRefusedBeforeAnythingIsBuilt(t *testing.T) {
 	for want, arguments := range map[string][]string{
-		"live --registry zookeeper, or choose one of etcd, nats": {"simulate", "calm", "--registry",
+		"live --registry zookeeper, or choose one of etcd, consul, nats": {"simulate", "calm", "--registry",
 			"zookeeper"},
 		`unknown etcd version "2"`: {"simulate", "calm", "--registry", "etcd@2"},
 		"its clients use Nacos's gRPC": {"simulate", "connections-move", "--registry",

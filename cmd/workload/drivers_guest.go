@@ -4,9 +4,10 @@ package main
 
 import (
 	"muster/registries"
+	"muster/registries/consul/consulclient"
 	"muster/registries/etcd/etcdclient"
 	"muster/registries/nats/natsclient"
 )
 
 // drivers are those of the registries that run on simulated machines.
-var drivers = []registries.Connector{etcdclient.Registry{}, natsclient.Registry{}}
+var drivers = []registries.Connector{etcdclient.Registry{}, consulclient.Registry{}, natsclient.Registry{}}

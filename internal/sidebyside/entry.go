@@ -92,8 +92,8 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		all = append(all, e)
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("--stage leaves nothing to run: %s is only simulated, %s run on both stages, "+
-			"and the others only live", Own, strings.Join(system.SimulatedRegistries(), " and "))
+		return nil, fmt.Errorf("--stage leaves nothing to run: %s is only simulated, some run on both stages (%s), "+
+			"and the others only live", Own, strings.Join(system.SimulatedRegistries(), ", "))
 	}
 	return all, nil
 }

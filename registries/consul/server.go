@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"muster/registries"
@@ -16,8 +17,8 @@ import (
 // Registry is the driver for Consul.
 type Registry struct{}
 
-// program is what Fetch builds.
-const program = "consul"
+// module is what Fetch builds, and program is the name of the executable.
+const module, program = "github.com/hashicorp/consul", "consul"
 
 // Indexes into Facts.Ports.
 const (
@@ -43,6 +44,7 @@ func (Registry) Facts() registries.Facts {
 		Starts:   time.Minute,
 		Restarts: 5 * time.Second,
 		Own:      true,
+		Guest:    &registries.Guest{Module: module, Hear: parseLog},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
@@ -53,7 +55,7 @@ func (Registry) Facts() registries.Facts {
 
 // Fetch builds the server from its module.
 func (Registry) Fetch(ctx context.Context, version, folder string, progress func(string)) error {
-	return fetch.Go(ctx, progress, folder, "github.com/hashicorp/consul", version, program)
+	return fetch.Go(ctx, progress, folder, module, version, program)
 }
 
 // settings are the options that have no flag. Raft's timing is as advised for production; the default is five times as
@@ -105,4 +107,14 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 	return registries.State{
 		Serves: self.Stats.Consul.Leader != "", Leads: self.Stats.Consul.Leads == "true", Term: term,
 	}, nil
+}
+
+// parseLog implements Guest.Hear. Consul's Raft does not log the term in which a server becomes leader or follower.
+func parseLog(line string) (registries.State, bool) {
+	const raft = " agent.server.raft: entering "
+	state := registries.State{
+		Serves: strings.HasSuffix(line, " agent: Consul agent running!"),
+		Leads:  strings.Contains(line, raft+"leader state"),
+	}
+	return state, state.Serves || state.Leads || strings.Contains(line, raft+"follower state")
 }

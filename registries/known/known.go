@@ -27,7 +27,7 @@ func All() []registries.Registry {
 }
 
 // Find returns the registry and the version named by "NAME" or "NAME@VERSION". A tested version (Facts.Versions) may be
-// abbreviated: etcd@3.6. A registry with a Facts.Guest also takes any other full version: etcd@3.5.7 or etcd@v3.5.7.
+// abbreviated: etcd@3.6. A registry with a Guest.Oldest also takes any other full version: etcd@3.5.7 or etcd@v3.5.7.
 // Whether that was ever released shows only when it is fetched.
 func Find(text string) (registries.Registry, string, error) {
 	name, wanted, versioned := strings.Cut(text, "@")
@@ -60,7 +60,7 @@ func resolve(facts registries.Facts, given string) (string, error) {
 	}
 	tested := strings.Join(facts.Versions, ", ")
 	switch guest, tag := facts.Guest, "v"+wanted; {
-	case guest == nil:
+	case guest == nil || guest.Oldest == "":
 		return "", fmt.Errorf("unknown %s version %q; choose one of %s", facts.Name, given, tested)
 	case semver.Canonical(tag) != tag || module.Check(guest.Module, tag) != nil:
 		return "", fmt.Errorf("unknown %s version %q; choose one of %s, or any full version (X.Y.Z) of %s",

@@ -24,6 +24,7 @@ func TestFindResolvesVersions(t *testing.T) {
 		"etcd@3.5.7/../x": "unknown etcd version",
 		"etcd@3.4.30":     "choose 3.5.0 or later",
 		"nats@2.10.22":    "too old for muster's clients; choose 2.11.0 or later",
+		"consul@1.21.5":   `unknown consul version "1.21.5"; choose one of 1.12.9`,
 		"zookeeper@3.8.1": `unknown zookeeper version "3.8.1"; choose one of`,
 	} {
 		_, _, err := known.Find(text)

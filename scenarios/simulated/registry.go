@@ -91,7 +91,7 @@ func ServerOf(registry registries.Registry, version string) Server {
 // recordState translates a log line of a third-party node into the event that muster's node would log, and records it.
 func (s *Stage) recordState(line sim.Line) {
 	server := s.programs.server
-	if server == nil || server.parseLog == nil || line.Stream != 2 {
+	if server == nil || server.parseLog == nil {
 		return
 	}
 	state, ok := server.parseLog(line.Text)

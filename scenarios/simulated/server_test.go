@@ -8,6 +8,7 @@ import (
 
 	"muster/model/run"
 	"muster/registries"
+	"muster/registries/consul"
 	"muster/registries/etcd"
 	"muster/registries/nats"
 	"muster/scenarios"
@@ -46,6 +47,23 @@ func TestTheLeaderOfAnyNATSStreamIsRecognised(t *testing.T) {
 		"[WRN] JetStream cluster consumer '$G > orders > c' has NO quorum, stalled": nil,
 	} {
 		state, ok := parse(line)
+		require.Equal(t, want != nil, ok, line)
+		if ok {
+			require.Equal(t, *want, state, line)
+		}
+	}
+}
+
+func TestRolesInConsulsLog(t *testing.T) {
+	parse := ServerOf(consul.Registry{}, "").parseLog
+	for line, want := range map[string]*registries.State{
+		`agent: Consul agent running!`: {Serves: true},
+		`agent.server.raft: entering leader state: leader="Node at 10.0.0.1:8300 [Leader]"`:       {Leads: true},
+		`agent.server.raft: entering follower state: follower="Node at 10.0.0.1:8300 [Follower]"`: {},
+		`agent.server.raft: entering candidate state: node="Node at 10.0.0.1:8300 [Candidate]"`:   nil,
+		`agent.server: New leader elected: payload=n2`:                                            nil,
+	} {
+		state, ok := parse("2030-01-01T00:00:01.000Z [INFO]  " + line)
 		require.Equal(t, want != nil, ok, line)
 		if ok {
 			require.Equal(t, *want, state, line)
