@@ -116,3 +116,27 @@ func TestRegistriesPublishes(t *testing.T) {
 	code, stderr, _ = publish("--left")
 	require.Equal(t, exit.OK, code, stderr)
 }
+
+// Consul loses its leader, replays and is explored, like etcd. A run that cannot pass is shrunk to its cause.
+func TestSimulatedConsul(t *testing.T) {
+	slow.Test(t, "it builds Consul")
+	out := t.TempDir()
+	for _, step := range []struct {
+		arguments []string
+		code      int
+		says      string
+	}{
+		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, "was elected"},
+		{[]string{"replay", filepath.Join(out, "leader-isolated-consul-1.12.9-seed1")}, exit.OK, "bit for bit"},
+		{[]string{"explore", "--registry", "consul", "--runs", "2", "-j", "1", "--out", out}, exit.OK, "failed none"},
+		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected, "durable"},
+		{[]string{"shrink", filepath.Join(out, "wiped-consul-1.12.9-seed1")}, exit.OK, `"kind": "wipe-disk"`},
+	} {
+		code, stdout, stderr := invoke(t, step.arguments...)
+		require.Equal(t, step.code, code, stdout+stderr)
+		require.Contains(t, strings.Join(strings.Fields(stdout), " "), step.says)
+		if step.arguments[0] == "shrink" {
+			require.NotContains(t, stdout, `"kind": "pause"`)
+		}
+	}
+}
