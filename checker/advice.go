@@ -234,7 +234,7 @@ func faultsEnd(a adviser) string {
 	}
 	s := a.Plan.Strikes[i]
 	if undo := s.Kind.UndoneBy(); len(undo) > 0 {
-		return fmt.Sprintf("add a step of the kind %s to plan, which never undoes the %s at %s", undo[0], s.Kind,
+		return fmt.Sprintf("add a step of the kind %s to plan, since no step undoes the %s at %s", undo[0], s.Kind,
 			seconds(s.At))
 	}
 	return ""

@@ -63,7 +63,7 @@ func TestAdviceNamesWhatIsMissing(t *testing.T) {
 		{Converged, func(l *model.Load) { l.ObserveInterval = time.Minute }, nil, "lower load.observe_interval"},
 		{Converged, func(l *model.Load) { l.Stop = 0 }, nil, "set load.stop"},
 		{Converged, nil, cut(50 * time.Second), "set lasts to 80s or more"},
-		{Converged, nil, cut(0), "add a step of the kind heal to plan, which never undoes the isolate at 1.000 s"},
+		{Converged, nil, cut(0), "add a step of the kind heal to plan, since no step undoes the isolate at 1.000 s"},
 		{Kept, func(l *model.Load) { l.Protocol = model.GRPC }, nil, "set load.protocol to http"},
 		{LocalReads, nil, nil, "add local to load.read_modes"},
 		{Pushed, nil, nil, "set load.subscribers above 0"},

@@ -50,6 +50,9 @@ func elections(in Input) (all []happening) {
 		}
 		leads := e.Text("state") == "leader"
 		switch {
+		case leads && leader == "" && in.Run.Stage == "live" && e.Text("by") == "muster":
+			// The first poll of a running cluster finds a leader that may have been elected long ago.
+			all = append(all, loggedHappening(e, "election", "was the leader"))
 		case leads && leader == "":
 			all = append(all, loggedHappening(e, "election", "became leader"))
 		case leads && leader != e.Machine:

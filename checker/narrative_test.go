@@ -402,3 +402,14 @@ func TestAnInterruptedRunHoldsNothing(t *testing.T) {
 	require.Equal(t, Undecided, verdict.Outcome)
 	require.Contains(t, verdict.Reason, "the run was interrupted; until then, ")
 }
+
+func TestALeaderThatAPollFoundWasNotElectedThen(t *testing.T) {
+	polled := map[string]any{"state": "leader", "by": "muster"}
+	in := persistentStory().logs(0, "n1", run.EventRaftState, polled).logs(9, "n2", run.EventRaftState, polled).input()
+	in.Run.Stage = "live"
+	var told []string
+	for _, h := range elections(in) {
+		told = append(told, h.Text)
+	}
+	require.Equal(t, []string{"n1 was the leader at 0.0 s.", "n2 was elected at 9.0 s."}, told)
+}

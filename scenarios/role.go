@@ -79,6 +79,10 @@ func (r Role) validate(nodes int) error {
 		}
 		return nil
 	}
+	// Reports call the nodes n1, n2, …, and the closest spelling among the roles would be "any".
+	if number, err := strconv.Atoi(strings.TrimPrefix(string(r), "n")); err == nil && number >= 1 && number <= nodes {
+		return fmt.Errorf("role %q: did you mean %s?", r, Node(number))
+	}
 	words := []Role{
 		Leader, Follower, Any, All, Others, Victims, Clients, Node(1), ResponsibleFor("10.1.0.1:8080"), NodeOf("e3"),
 	}

@@ -155,8 +155,8 @@ func AwaitTargetWith(ctx context.Context, addresses []string, a access.Access) e
 		answer.Body.Close()
 		// r-nacos requires a login for its metrics too.
 		if answer.StatusCode != http.StatusOK && answer.StatusCode != http.StatusForbidden {
-			return fmt.Errorf("the target %s answers %s to a request for Nacos metrics",
-				address, answer.Status)
+			return fmt.Errorf("the target %s answers %s to a request for Nacos metrics; "+
+				"if it is another registry, name it with --registry", address, answer.Status)
 		}
 	}
 	return nil
