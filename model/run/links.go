@@ -1,11 +1,13 @@
 package run
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // checkLinks returns an error if a data file or a subfolder of the run is a link to something outside, or a special
@@ -30,10 +32,16 @@ func (f Folder) checkLinks() error {
 			return nil
 		}
 		// A link to a folder could lead to one that this walk skips.
-		if info, err := root.Stat(name); err != nil || !info.Mode().IsRegular() {
-			return errLink(f.Path(name))
+		info, err := root.Stat(name)
+		if err == nil && info.Mode().IsRegular() {
+			return nil
 		}
-		return nil
+		// A run works without checkpoints. Without "..", their link stays inside even once its target exists.
+		if to, _ := root.Readlink(name); name == CheckpointsFolder && errors.Is(err, fs.ErrNotExist) &&
+			!strings.Contains(to, "..") {
+			return nil
+		}
+		return errLink(f.Path(name))
 	})
 }
 
