@@ -1,0 +1,223 @@
+package scenarios_test
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// records holds a run's records for auditStory. It applies the definitions in docs/runs.md to one list at a time, and
+// shares no code with the checkers. It knows neither changes of membership nor updates of persistent instances.
+type records struct {
+	checker.Input
+	operations []model.Operation
+	lists      []heldList
+	writes     map[namedInstance][]model.Operation
+	silences   map[string][][2]time.Duration
+}
+
+type namedInstance struct {
+	service   model.Service
+	key       model.InstanceKey
+	ephemeral bool
+}
+
+// heldList is a list that a node answered, or that a subscriber held.
+type heldList struct {
+	holder, client  string
+	service         model.Service
+	asked, answered time.Duration
+	instances       []model.Instance
+	// call is Query, Observe or Pushed. It is empty for a push that the subscriber still holds.
+	call   model.Call
+	strict bool
+}
+
+func readRecords(t *testing.T, folder run.Folder) *records {
+	in, _, err := checker.ReadInput(folder)
+	require.NoError(t, err)
+	in.Bounds = in.Bounds.OrDefaults()
+	r := &records{
+		Input: in, operations: in.History.Operations(), writes: map[namedInstance][]model.Operation{},
+		silences: map[string][][2]time.Duration{},
+	}
+	for _, o := range r.operations {
+		switch sent := o.Invoked; {
+		case sent.Instance != nil:
+			key := sent.Instance.Key()
+			key.Cluster = cmp.Or(key.Cluster, model.DefaultCluster)
+			id := namedInstance{sent.Service, key, sent.Ephemeral}
+			r.writes[id] = append(r.writes[id], o)
+		case (sent.Call == model.Query || sent.Call == model.Observe) && succeeded(o):
+			r.lists = append(r.lists, heldList{
+				cmp.Or(o.Completed.Node, sent.Node), sent.Client, sent.Service, sent.T, o.Completed.T,
+				o.Completed.Instances, sent.Call, sent.Read == model.ReadLinearizable,
+			})
+		}
+	}
+	all := in.History.Records
+	for i, e := range all {
+		next := func(call model.Call) time.Duration {
+			for _, later := range all[i+1:] {
+				if later.Client == e.Client && later.Call == call {
+					return later.T
+				}
+			}
+			return in.Run.Lasted
+		}
+		switch e.Call {
+		case model.ClientSilent:
+			r.silences[e.Client] = append(r.silences[e.Client], [2]time.Duration{e.T, next(model.ClientResumed)})
+		case model.Pushed:
+			until, call := next(model.Pushed), model.Pushed
+			for at := e.T; at < until; at, call = at+500*time.Millisecond, "" {
+				r.lists = append(r.lists, heldList{e.Client, e.Client, e.Service, at, at, e.Instances, call, false})
+			}
+			r.lists = append(r.lists,
+				heldList{e.Client, e.Client, e.Service, until - 1, until - 1, e.Instances, "", false})
+		}
+	}
+	slices.SortStableFunc(r.lists, func(a, b heldList) int { return cmp.Compare(a.answered, b.answered) })
+	return r
+}
+
+func succeeded(o model.Operation) bool { return o.Completed.Phase == model.OK }
+
+func (l heldList) find(key model.InstanceKey) *model.Instance {
+	if at := slices.IndexFunc(l.instances, func(i model.Instance) bool { return i.Key() == key }); at >= 0 {
+		return &l.instances[at]
+	}
+	return nil
+}
+
+// live reports whether an ephemeral instance must be listed throughout a period.
+func (r *records) live(id namedInstance, from, to time.Duration) bool {
+	has := func(test func(model.Operation) bool) bool { return slices.ContainsFunc(r.writes[id], test) }
+	known := func(o model.Operation) bool {
+		return o.Invoked.Call != model.Deregister && o.Invoked.Call != model.Update && succeeded(o) &&
+			o.Completed.T+r.Bounds.Sync <= from
+	}
+	return id.ephemeral && has(func(on model.Operation) bool {
+		if on.Invoked.Call != model.Register || !known(on) || has(func(off model.Operation) bool {
+			return off.Invoked.Call == model.Deregister && off.Invoked.T < to && off.Completed.T > on.Invoked.T
+		}) {
+			return false
+		}
+		return !slices.ContainsFunc(r.silences[on.Invoked.Client], func(s [2]time.Duration) bool {
+			return s[0] < to && !has(func(sign model.Operation) bool { return sign.Invoked.T >= s[1] && known(sign) })
+		})
+	})
+}
+
+// gone reports whether an ephemeral instance must be absent from a list.
+func (r *records) gone(id namedInstance, l heldList) bool {
+	writes := r.writes[id]
+	return slices.ContainsFunc(writes, func(off model.Operation) bool {
+		return off.Invoked.Call == model.Deregister && succeeded(off) && off.Completed.T+r.Bounds.Sync <= l.asked &&
+			!slices.ContainsFunc(writes, func(on model.Operation) bool {
+				return on.Invoked.Call == model.Register && on.Completed.Phase != model.Fail &&
+					on.Completed.T > off.Invoked.T && on.Invoked.T < l.answered
+			})
+	}) || slices.ContainsFunc(r.silences[writes[0].Invoked.Client], func(s [2]time.Duration) bool {
+		return s[0]+r.Bounds.RemovedAfter+r.Bounds.ExpirySlack <= l.asked && l.answered <= s[1]
+	})
+}
+
+// wrong returns what is wrong with an instance in a list, in the words of a story, or "".
+func (r *records) wrong(id namedInstance, l heldList) string {
+	switch shown := l.find(id.key); {
+	case !id.ephemeral:
+		return r.stale(id, l)
+	case shown == nil && r.live(id, l.asked, l.answered):
+		return "missing"
+	case shown != nil && !shown.Healthy && r.live(id, l.asked, l.answered):
+		return "listed as unhealthy"
+	case shown != nil && r.gone(id, l):
+		return "still listed"
+	}
+	return ""
+}
+
+// stale is wrong for a persistent instance.
+func (r *records) stale(id namedInstance, l heldList) string {
+	horizon, shown := l.asked-r.Bounds.Sync, l.find(id.key)
+	if l.strict {
+		horizon = l.asked
+	}
+	var due model.Record
+	for _, w := range r.writes[id] {
+		if succeeded(w) && w.Completed.T < horizon {
+			due = w.Invoked
+		}
+	}
+	explains := func(w model.Operation) bool {
+		written := w.Invoked.Instance
+		if w.Invoked.T > l.answered || w.Completed.Phase == model.Fail || succeeded(w) && w.Completed.T < due.T {
+			return false
+		} else if w.Invoked.Call == model.Deregister || shown == nil {
+			return w.Invoked.Call == model.Deregister && shown == nil
+		}
+		return shown.Weight == written.Weight && maps.Equal(shown.Metadata, written.Metadata)
+	}
+	switch {
+	case shown == nil && due.Call == "", slices.ContainsFunc(r.writes[id], explains):
+		return ""
+	case shown == nil:
+		return "missing"
+	case due.Call == model.Deregister:
+		return "listed after deregistration"
+	}
+	return "listed in an old version"
+}
+
+// wrongStretch is a series of lists of one holder in which an instance was wrong.
+type wrongStretch struct {
+	id       namedInstance
+	holder   string
+	how      string // in the last list
+	from, to time.Duration
+	lists    []int
+	// last is set if the holder has no later list.
+	last bool
+}
+
+// stretches returns all wrong stretches, in the order of their beginnings.
+func (r *records) stretches() (all []*wrongStretch) {
+	type place struct {
+		id     namedInstance
+		holder string
+	}
+	open := map[place]*wrongStretch{}
+	for i, l := range r.lists {
+		for id := range r.writes {
+			if id.service != l.service {
+				continue
+			}
+			at, how := place{id, l.holder}, r.wrong(id, l)
+			s := open[at]
+			near := s != nil && l.answered-s.to <= r.Bounds.Sync
+			if near {
+				s.to = l.answered
+			}
+			if s != nil && (!near || how == "" || id.ephemeral && how != s.how) {
+				s.last, s, open[at] = false, nil, nil
+			}
+			if s == nil && how != "" {
+				s = &wrongStretch{id: id, holder: l.holder, from: l.answered, to: l.answered, last: true}
+				open[at], all = s, append(all, s)
+			}
+			if s != nil {
+				s.how, s.lists = how, append(s.lists, i)
+			}
+		}
+	}
+	return all
+}
