@@ -134,6 +134,12 @@ func TestCatalog(t *testing.T) {
 	for i, job := range jobs {
 		t.Run(job.Scenario.Name+" "+string(job.Scenario.Profiles[0]), func(t *testing.T) {
 			asExpected(t, job, verdicts[i])
+			// These scenarios let a registry refuse to start, and judge the survivors. muster's node must rejoin.
+			if name := job.Scenario.Name; name == "rejoin-after-wipe" || name == "follower-from-backup" {
+				plan, err := job.Folder.ReadPlan()
+				require.NoError(t, err)
+				require.Empty(t, plan.Exits)
+			}
 		})
 	}
 }
