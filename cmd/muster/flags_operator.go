@@ -31,8 +31,8 @@ func (f *operatorFlags) register(command *cobra.Command) {
 	flags.BoolVar(&f.allow, "allow-faults", false, "run the commands of --commands, which harm the target")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "print the commands of --commands, and run nothing")
 	flags.Func("undo", "`run`, list or discard the undo commands that an earlier run has left", func(text string) error {
-		if f.undo = operator.Choice(
-			text); f.undo != operator.Run && f.undo != operator.List && f.undo != operator.Discard {
+		f.undo = operator.Choice(text)
+		if f.undo != operator.Run && f.undo != operator.List && f.undo != operator.Discard {
 			return errors.New("must be run, list or discard")
 		}
 		return nil

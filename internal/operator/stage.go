@@ -128,8 +128,8 @@ func (s *stage) hear(line run.LogLine) {
 		Call        model.Call
 		Node, Error string
 	}
-	if json.Unmarshal([]byte(line.Text),
-		&record) != nil || record.Call != model.Observe || record.Phase == model.Invoke {
+	err := json.Unmarshal([]byte(line.Text), &record)
+	if err != nil || record.Call != model.Observe || record.Phase == model.Invoke {
 		return
 	}
 	if slices.ContainsFunc(s.probes, func(p probe) bool { return p.name == record.Node && p.noStatus != nil }) {
