@@ -145,9 +145,9 @@ func (s Session) Run(ctx context.Context) (err error) {
 		return st
 	}
 	job := spec.Job(s.Out, st.scenario, s.Seed)
+	// A run on a real cluster cannot be repeated, so it must not replace an earlier one.
+	job.Folder = runs.Folder(s.Out, s.Seed, scenario.Name, spec.Slug(), time.Now().Format("20060102-150405"))
 	if s.Commands == nil {
-		// A watch cannot be repeated, so it must not replace an earlier one.
-		job.Folder = runs.Folder(s.Out, s.Seed, scenario.Name, spec.Slug(), time.Now().Format("20060102-150405"))
 		if err := ctx.Err(); err != nil {
 			return err
 		}
