@@ -124,9 +124,7 @@ var linuxCalls = sync.OnceValue(func() (calls []linuxCall) {
 	table := linuxTable{}
 	defineProcessCalls(table)
 	defineMemoryCalls(table)
-
 	defineDescriptorCalls(table)
-
 	defineFileCalls(table)
 
 	for field := range strings.FieldsSeq(linuxNumbers) {

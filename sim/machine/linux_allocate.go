@@ -54,6 +54,9 @@ func linuxAllocate(p *Process, r *request) (int64, errno) {
 		return 0, errno(err)
 	}
 	p.kernel.note(trace.Record{Kind: trace.Disk, Number: int64(d.inode), Size: length, Text: "fallocate"})
+	if how&disk.Extend != 0 {
+		p.truncateMappings(d.inode, p.sizeOf(d.inode)) // the file may have outgrown a window
+	}
 	if how&disk.Zero != 0 {
 		zeros := make([]byte, copyPiece)
 		for left := min(length, p.sizeOf(d.inode)-offset); left > 0; left, offset = left-copyPiece, offset+copyPiece {

@@ -130,12 +130,7 @@ func (d *descriptor) misaligned(offset int64, piece []byte) bool {
 	return d.entry.opened&openDirect != 0 && len(piece) > 0 && (offset|int64(len(piece)))%sectorSize != 0
 }
 
-// readEntry reads at the descriptor's offset. For an empty notifier it returns EAGAIN, and the caller waits.
-func (p *Process) readEntry(r *request, d *descriptor, into []byte) (int64, errno) {
-	return p.readEntryAt(d, into, &d.offset)
-}
-
-// readEntryAt reads at *offset, and moves *offset past the bytes read.
+// readEntryAt reads at *offset, and moves *offset past the bytes read. For an empty notifier it returns EAGAIN.
 func (p *Process) readEntryAt(d *descriptor, into []byte, offset *int64) (int64, errno) {
 	switch {
 	case d.kind == directory && d.entry.opened&openPath == 0:
@@ -157,11 +152,6 @@ func (p *Process) readEntryAt(d *descriptor, into []byte, offset *int64) (int64,
 		p.kernel.Disk.Report(d.inode, disk.EventRead)
 	}
 	return int64(n), err
-}
-
-// writeEntry writes all pieces at the descriptor's offset. It may sleep first.
-func (p *Process) writeEntry(r *request, d *descriptor, pieces ...[]byte) (int64, errno) {
-	return p.writeEntryAt(r, d, &d.offset, pieces...)
 }
 
 // writeEntryAt writes at *offset, and moves *offset past the bytes written. With O_SYNC it first sleeps for the time of

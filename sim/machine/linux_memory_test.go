@@ -48,6 +48,21 @@ func TestMemoryCallsSurviveRandomArguments(t *testing.T) {
 	require.Greater(t, mapped, 100)
 }
 
+func TestAFileThatOutgrowsItsWindowEndsTheProgram(t *testing.T) {
+	for name, r := range map[string]request{
+		"ftruncate": {arguments: [6]uint64{1: 2 * guestPage}},
+		"fallocate": {arguments: [6]uint64{3: 2 * guestPage}},
+	} {
+		c := newFileCaller(t)
+		fd, err := c.call("openat", -100, "/file", 0o102, 0o644)
+		require.Equal(t, ok, err)
+		r.arguments[0] = uint64(fd)
+		c.mappings = []mapping{{size: guestPage, inode: c.get(int32(fd)).inode, shared: true, window: true}}
+		require.PanicsWithValue(t, outgrownError{guestPage},
+			func() { linuxCalls()[c.numbers[name]](c.Process, &r) }, name)
+	}
+}
+
 // growingCall makes a call as a program's runtime would, but grows the memory only by small amounts.
 func (c fileCaller) growingCall(t *testing.T, name string, r *request) {
 	defer func() {

@@ -32,7 +32,7 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 	var n int64
 	var err errno
 	if in.kind == file {
-		offset := p.relayOffset(in, from)
+		offset := p.offsetAt(from.offset, in)
 		n, err = p.readEntryAt(in, buffer, &offset)
 	} else {
 		seen, failed := p.receiveOnce(in, buffer, &envelope{flags: messagePeek})
@@ -44,9 +44,9 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 	case err != ok || n == 0:
 		return 0, err
 	case out.kind.isEntry():
-		offset := p.relayOffset(out, to)
+		offset := p.offsetAt(to.offset, out)
 		n, err = p.writeEntryAt(r, out, &offset, buffer[:n])
-		p.setRelayOffset(out, to, offset)
+		p.setOffsetAt(to.offset, out, offset)
 	default:
 		e := out.envelope(0)
 		sent, failed := p.sendOnce(to.fd, out, buffer[:n], &e)
@@ -58,24 +58,9 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 	case err != ok || n == 0:
 		return 0, err
 	case in.kind == file:
-		p.setRelayOffset(in, from, p.relayOffset(in, from)+n)
+		p.setOffsetAt(from.offset, in, p.offsetAt(from.offset, in)+n)
 	default:
 		p.receiveOnce(in, buffer[:n], &envelope{})
 	}
 	return n, ok
-}
-
-func (p *Process) relayOffset(d *descriptor, end relayEnd) int64 {
-	if end.offset == 0 {
-		return d.offset
-	}
-	return p.int64(end.offset)
-}
-
-func (p *Process) setRelayOffset(d *descriptor, end relayEnd, offset int64) {
-	if end.offset == 0 {
-		d.offset = offset
-	} else {
-		p.putUint64(end.offset, uint64(offset))
-	}
 }

@@ -142,7 +142,7 @@ func (p *Process) readPieces(r *request, d *descriptor, pieces [][]byte) (int64,
 	}
 	var total int64
 	for _, piece := range pieces {
-		n, err := p.readEntry(r, d, piece)
+		n, err := p.readEntryAt(d, piece, &d.offset)
 		switch {
 		case err != ok && total > 0:
 			return total, ok
@@ -160,7 +160,7 @@ func (p *Process) readPieces(r *request, d *descriptor, pieces [][]byte) (int64,
 
 func (p *Process) writePieces(r *request, d *descriptor, pieces [][]byte) (int64, errno) {
 	if d.kind.isEntry() {
-		return p.writeEntry(r, d, pieces...)
+		return p.writeEntryAt(r, d, &d.offset, pieces...)
 	}
 	e := d.envelope(0)
 	return p.sendAll(r, d, pieces, &e)

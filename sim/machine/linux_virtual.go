@@ -202,12 +202,9 @@ func (p *Process) readVirtual(d *descriptor, into []byte, offset *int64) (int64,
 }
 
 // writeVirtual writes to a device. No other virtual file can be opened for writing.
-func (p *Process) writeVirtual(d *descriptor, pieces [][]byte) (total int64, err errno) {
+func (p *Process) writeVirtual(d *descriptor, pieces [][]byte) (int64, errno) {
 	if d.entry.device == fullDevice {
 		return 0, enospc
 	}
-	for _, piece := range pieces {
-		total += int64(len(piece))
-	}
-	return total, ok
+	return int64(totalSize(pieces)), ok
 }

@@ -8,7 +8,7 @@ import (
 	"muster/sim/network"
 )
 
-// exportSocketCalls exports what guest/_library/net imports.
+// exportSocketCalls exports what package net imports in guests of older builds.
 func exportSocketCalls(e exporter) {
 	e.export("address", "", "i", func(p *Process, _ arguments) uint64 {
 		a := p.kernel.Address.As4()
@@ -102,7 +102,7 @@ func (p *Process) socket(fd int32) (*descriptor, errno) {
 	return d, ok
 }
 
-// name reads a simName (guest/_library/net/sim_socket.go).
+// name reads an IPv4 address and a port, each as a 32-bit number.
 func (p *Process) name(at uint64) netip.AddrPort {
 	var address [4]byte
 	binary.BigEndian.PutUint32(address[:], p.uint32(at))
@@ -138,7 +138,7 @@ func sockShutdown(p *Process, a arguments) errno {
 	return errno(p.kernel.Network.Shutdown(p.kernel.Queue, d.socket, a[1]&read != 0, a[1]&write != 0))
 }
 
-// What sock_option can set (guest/_library/net/sim_options.go).
+// What sock_option can set.
 const (
 	keepAliveOn = iota
 	keepAliveIdle
