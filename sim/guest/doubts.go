@@ -3,6 +3,7 @@ package guest
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -10,8 +11,16 @@ import (
 )
 
 // Doubts returns the obstacles that do not prevent a build: subprocesses, plugins and optional C code. They are only
-// warnings, since many libraries import these and never use them.
+// warnings, since many libraries import these and never use them. Options.Cache may be empty.
 func Doubts(ctx context.Context, o Options) ([]Obstacle, error) {
+	if o.Cache == "" {
+		cache, err := os.MkdirTemp("", "muster-guests-")
+		if err != nil {
+			return nil, fmt.Errorf("listing the imports of %s: %w", o.Package, err)
+		}
+		defer os.RemoveAll(cache)
+		o.Cache = cache
+	}
 	return survey(ctx, o, func(j *job, p *listed, files port.Files) (doubts []Obstacle) {
 		for _, imported := range p.Imports {
 			if what, ok := absent[imported]; ok {
@@ -46,7 +55,8 @@ func Differences(ctx context.Context, o Options) ([]Obstacle, error) {
 		left := slices.DeleteFunc(usual.Names(), func(name string) bool { return slices.Contains(p.Selected, name) })
 		shimmed, _ := j.shim(p, files, j.system(linux)) // the plan has reported errors
 		var what string
-		switch generic := files.For(j.system(anyProcessor)); {
+		isFor := func(s port.System) bool { return slices.Equal(p.Selected, files.For(j.system(s)).Names()) }
+		switch {
 		case len(added) == 0 && len(left) == 0:
 			return nil
 		case p.own() && j.distinguishesGuests(files):
@@ -55,8 +65,10 @@ func Differences(ctx context.Context, o Options) ([]Obstacle, error) {
 			what = "uses its files for other systems than Linux"
 		case len(usual.Assembly()) > 0 && len(shimmed) == len(files):
 			what = "uses Go code in place of its assembly"
-		case slices.Equal(p.Selected, generic.Names()):
+		case isFor(anyProcessor):
 			what = "uses its files for unknown processors"
+		case !isFor(linux) && (isFor(linux.With(noAssembly...)) || isFor(anyProcessor.With(noAssembly...))):
+			what = "uses its files for the build tags " + strings.Join(noAssembly, " and ")
 		default:
 			return nil
 		}

@@ -93,6 +93,11 @@ func TestDoubts(t *testing.T) {
 	require.Contains(t, doubts[1].String(), "imported by example/hello → example/hello/way")
 	require.False(t, doubts[1].Fatal)
 
+	options.Cache = ""
+	withoutCache, err := guest.Doubts(t.Context(), options)
+	require.NoError(t, err)
+	require.Equal(t, doubts, withoutCache)
+
 	options.Dir = module(t, hello)
 	doubts, err = guest.Doubts(t.Context(), options)
 	require.NoError(t, err)

@@ -82,7 +82,11 @@ func allErrors(failed map[string][]string) (flags []string) {
 // unlinked matches checkCalls's messages about a name that a package refers to and the runtime lacks.
 var unlinked = regexp.MustCompile(`^(\S+): relocation target `)
 
-// failures groups the messages of go build by the package that they are about.
+// located matches a message about a line of a source file.
+var located = regexp.MustCompile(`^[^:]+:\d+[:\[]`)
+
+// failures groups the messages of go build by the package that they are about. It omits a package whose files are not
+// to blame, as when the compiler runs out of memory or disk space: a fallback would outlast the cause in the plan.
 func failures(all packages, err error) map[string][]string {
 	failed := map[string][]string{}
 	var current *listed
@@ -100,6 +104,9 @@ func failures(all packages, err error) map[string][]string {
 			failed[about.ImportPath] = append(failed[about.ImportPath], shortened(line))
 		}
 	}
+	maps.DeleteFunc(failed, func(_ string, messages []string) bool {
+		return !located.MatchString(messages[0]) && !unlinked.MatchString(messages[0])
+	})
 	if strings.Contains(err.Error(), excluded) {
 		for _, p := range all {
 			if p.System == "" {

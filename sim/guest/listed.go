@@ -27,6 +27,8 @@ type listed struct {
 	Selected []string
 	// Reason says why better files were not selected.
 	Reason string `json:",omitempty"`
+	// Sources is the hash of the files that were selected from. It is empty in the module cache, which never changes.
+	Sources string `json:",omitempty"`
 }
 
 // module is a module as reported by go list.

@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"github.com/google/renameio/v2"
+	"golang.org/x/mod/modfile"
 
 	"muster/sim/internal/port"
 )
@@ -24,8 +25,8 @@ type plan struct {
 	Packages packages
 	// Overlay is the file for go build -overlay.
 	Overlay string
-	// Modules and Sources are hashes of what the plan was made from: the module graph, and the files that can change.
-	Modules, Sources string
+	// Modules is the result of hashModules, or empty if that changed while the plan was made.
+	Modules string
 }
 
 // setback is the reason for which a package must not be built from the selections below a rank.
@@ -36,7 +37,7 @@ type setback struct {
 
 // plannerFiles holds the code that makes plans. A plan from other code is out of date.
 //
-//go:embed plan.go selection.go shims.go overlay.go fallback.go
+//go:embed plan.go selection.go shims.go overlay.go fallback.go listed.go
 var plannerFiles embed.FS
 
 // storedPlan returns the program's last plan, and whether it is up to date. If only sources have changed, it also
@@ -53,7 +54,7 @@ func (j *job) storedPlan() (p *plan, current bool, setbacks map[string]setback) 
 		}
 	}
 	_, err = os.Stat(p.Overlay)
-	return p, err == nil && p.Sources == j.hashSources(p.Packages), setbacks
+	return p, err == nil && !slices.ContainsFunc(p.Packages, (*listed).edited), setbacks
 }
 
 func (j *job) store(p *plan) error {
@@ -84,7 +85,7 @@ func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, err
 	if err != nil {
 		return nil, err
 	}
-	p := &plan{Overlay: j.library}
+	p, modules := &plan{Overlay: j.library}, j.hashModules(nil)
 	known := map[string]*listed{}
 	for changed := true; changed; {
 		all, err := j.list(ctx, p.Overlay)
@@ -122,7 +123,9 @@ func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, err
 			}
 		}
 	}
-	p.Modules, p.Sources = j.hashModules(p.Packages), j.hashSources(p.Packages)
+	if all := j.hashModules(p.Packages); j.hashModules(nil) == modules {
+		p.Modules = all
+	}
 	return p, nil
 }
 
@@ -144,6 +147,9 @@ func (j *job) moduleFiles(all packages) []string {
 	for _, file := range []string{j.tools.Module, j.workspace()} {
 		if file != "" {
 			files[file], files[filepath.Join(filepath.Dir(file), "vendor", "modules.txt")] = true, true
+			for _, dir := range localModules(file) {
+				files[filepath.Join(dir, "go.mod")] = true
+			}
 		}
 	}
 	for _, p := range all {
@@ -152,6 +158,32 @@ func (j *job) moduleFiles(all packages) []string {
 		}
 	}
 	return slices.Sorted(maps.Keys(files))
+}
+
+// localModules returns the folders that a go.mod or go.work uses as modules. Their requirements count even if the
+// program imports none of their packages. Errors in the file are left to the go command to report.
+func localModules(file string) (dirs []string) {
+	text, _ := os.ReadFile(file)
+	var replacements []*modfile.Replace
+	if main, err := modfile.Parse(file, text, nil); err == nil {
+		replacements = main.Replace
+	} else if work, err := modfile.ParseWork(file, text, nil); err == nil {
+		replacements = work.Replace
+		for _, use := range work.Use {
+			dirs = append(dirs, use.Path)
+		}
+	}
+	for _, r := range replacements {
+		if r.New.Version == "" {
+			dirs = append(dirs, r.New.Path)
+		}
+	}
+	for i, dir := range dirs {
+		if !filepath.IsAbs(dir) {
+			dirs[i] = filepath.Join(filepath.Dir(file), dir)
+		}
+	}
+	return dirs
 }
 
 // hashModules hashes all that decides which files a downloaded package is built from.
@@ -167,17 +199,20 @@ func (j *job) hashModules(all packages) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// hashSources hashes the packages outside the module cache. The overlay holds copies of some of their files, so times
-// of modification would not be safe enough.
-func (j *job) hashSources(all packages) string {
+// edited reports whether a package's files differ from those that its plan was made from. The overlay holds copies of
+// some of them, so times of modification would not be safe enough.
+func (p *listed) edited() bool {
+	if p.Sources == "" {
+		return false
+	}
+	files, err := port.Read(p.Dir)
+	return err != nil || hashSources(files) != p.Sources
+}
+
+func hashSources(files port.Files) string {
 	h := sha256.New()
-	for _, p := range all {
-		if !j.inModuleCache(p.Dir) {
-			files, _ := port.Read(p.Dir)
-			for _, name := range files.Names() {
-				hashFile(h, filepath.Join(p.Dir, name), files[name])
-			}
-		}
+	for _, name := range files.Names() {
+		hashFile(h, name, files[name])
 	}
 	return hex.EncodeToString(h.Sum(nil))
 }

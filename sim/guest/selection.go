@@ -104,6 +104,9 @@ func (j *job) port(p *listed) (changes port.Files, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	if !j.inModuleCache(p.Dir) {
+		p.Sources = hashSources(files)
+	}
 	err = j.selections(p, files, func(rank int, s selection) bool {
 		if rank < p.Rank {
 			return false

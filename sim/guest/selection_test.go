@@ -115,6 +115,9 @@ func TestWhichFilesADependencyIsBuiltFrom(t *testing.T) {
 			"a.go": "//go:build !purego\n\npackage far\n\nfunc Go()\n", "b.go": saying("purego", "pure"),
 			"a.s": "//go:build !purego\n\n" + assembly,
 		}, "pure", "uses Go code in place of its assembly\n  with b.go\n  without a.go, a.s"},
+		"fast code that does not compile": {map[string]string{
+			"a.go": "//go:build !purego\n\n" + broken, "b.go": saying("purego", "pure"),
+		}, "pure", "uses its files for the build tags purego and noasm\n  with b.go\n  without a.go"},
 		"Linux files that do not compile": {map[string]string{
 			"a_linux.go": broken, "b.go": saying("!linux", "other"),
 		}, "other", "uses its files for other systems than Linux\n  with b.go\n  without a_linux.go\n" +
