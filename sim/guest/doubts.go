@@ -60,7 +60,7 @@ func Differences(ctx context.Context, o Options) ([]Obstacle, error) {
 		case len(added) == 0 && len(left) == 0:
 			return nil
 		case p.own() && j.distinguishesGuests(files):
-			what = "uses its files for wasip1"
+			what = "uses its files for wasip1 or wasm"
 		case p.System == wasm.String():
 			what = "uses its files for other systems than Linux"
 		case len(usual.Assembly()) > 0 && len(shimmed) == len(files):

@@ -34,7 +34,7 @@ func systemsFor(forGuests bool) []port.System {
 		wasm,
 	}
 	if forGuests {
-		return append([]port.System{linux.With(wasm.OS), wasm}, systems...)
+		return append([]port.System{linux.With(wasm.OS, wasm.Arch), wasm}, systems...)
 	}
 	return systems
 }
@@ -48,9 +48,9 @@ func (t toolchain) system(s port.System) port.System {
 // system returns s with the toolchain's release and the program's tags.
 func (j *job) system(s port.System) port.System { return j.tools.system(s).With(j.tags...) }
 
-// distinguishesGuests reports whether a package selects files by the tag wasip1.
+// distinguishesGuests reports whether a package selects files by the tags wasip1 or wasm.
 func (j *job) distinguishesGuests(files port.Files) bool {
-	return !sameNames(files.For(j.system(linux)), files.For(j.system(linux.With(wasm.OS))))
+	return !sameNames(files.For(j.system(linux)), files.For(j.system(linux.With(wasm.OS, wasm.Arch))))
 }
 
 func sameNames(a, b port.Files) bool { return slices.Equal(a.Names(), b.Names()) }

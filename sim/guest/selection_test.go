@@ -208,6 +208,7 @@ func TestEditsOfOwnFilesTakeEffect(t *testing.T) {
 		{map[string]string{"far/a_linux.go": broken}, ""},
 		// A program that has files for wasip1 was written for simulated machines.
 		{map[string]string{"far/a_linux.go": saying("", "two"), "far/b.go": saying("wasip1", "guest")}, "<<guest>>"},
+		{map[string]string{"far/a_linux.go": saying("!wasm", "two"), "far/b.go": saying("wasm", "wasm")}, "<<wasm>>"},
 	} {
 		writeTree(t, dir, step.files)
 		if step.marker != "" {

@@ -41,6 +41,9 @@ func defineMemoryCalls(t linuxTable) {
 		begin, end, err := p.pagesOf(r)
 		for i, m := range p.mappings {
 			if err == ok && r.int(2)&protWrite != 0 && m.part(begin, end).size > 0 {
+				if m.readOnly {
+					return 0, eacces
+				}
 				p.mappings[i].writable = true
 			}
 		}
@@ -119,7 +122,7 @@ func linuxMap(p *Process, r *request) (int64, errno) {
 		case !d.readable || m.shared && m.writable && !d.writable:
 			return 0, eacces
 		default:
-			m.inode, m.offset = d.inode, offset
+			m.inode, m.offset, m.readOnly = d.inode, offset, m.shared && !d.writable
 		}
 	}
 	return p.addMapping(r, m)

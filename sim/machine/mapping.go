@@ -22,6 +22,7 @@ type mapping struct {
 	offset   int64      // in the file
 	shared   bool
 	writable bool // it is or was
+	readOnly bool // it is shared, and its file was not open for writing
 	// window is set if the program asked for more than fits into its memory, and size is what it got.
 	window bool
 }

@@ -64,6 +64,8 @@ func writableMaps() {
 
 	reader := must(os.Open("mapped"))
 	say("writable on a read-only file", errorOf(unix.Mmap(int(reader.Fd()), 0, page, readWrite, unix.MAP_SHARED)))
+	view := must(unix.Mmap(int(reader.Fd()), 0, page, unix.PROT_READ, unix.MAP_SHARED))
+	say("made writable later", unix.Mprotect(view, readWrite), unix.Munmap(view))
 	f.Close()
 	mustDo(os.Remove("mapped"))
 	copy(m, "orphan")
