@@ -46,7 +46,7 @@ func defineFileCalls(t linuxTable) {
 		case d.kind != file || !d.writable || int64(r.at(1)) < 0:
 			return 0, einval
 		}
-		return 0, p.truncate(d.inode, int64(r.at(1)))
+		return 0, p.resize(d.inode, int64(r.at(1)))
 	}
 	t["truncate"] = func(p *Process, r *request) (int64, errno) {
 		f, err := p.existing(atWorkingDirectory, r.at(0), 0)
@@ -62,7 +62,7 @@ func defineFileCalls(t linuxTable) {
 		case f.inode == 0 || !f.permits(mayWrite):
 			return 0, eacces
 		}
-		return 0, p.truncate(f.inode, int64(r.at(1)))
+		return 0, p.resize(f.inode, int64(r.at(1)))
 	}
 }
 
@@ -248,4 +248,16 @@ func linuxSeek(p *Process, r *request) (int64, errno) {
 		d.offset = offset
 	}
 	return offset, err
+}
+
+// resize truncates a file. A cut of more than windowSize makes the new size durable at once, as Linux may. Databases
+// map sparse files of gigabytes one at a time, and cut each before they create the next. If a power cut undid that,
+// they would map two, which do not fit into a guest's memory.
+func (p *Process) resize(inode disk.Inode, size int64) errno {
+	before, _ := p.kernel.Disk.Stat(inode)
+	err := p.truncate(inode, size)
+	if err == ok && before.Size-size > windowSize {
+		p.kernel.Disk.SyncRange(inode, 0, 0) // the next fsync reports a failure
+	}
+	return err
 }

@@ -147,3 +147,18 @@ func TestFileReadsAndWritesDoNotAllocate(t *testing.T) {
 		require.Zero(t, testing.AllocsPerRun(10, func() { call(c.Process, r) }), name)
 	}
 }
+
+func TestOnlyAHugeTruncationIsDurableAtOnce(t *testing.T) {
+	for before, want := range map[int64]int64{2 << 30: 20, 1 << 20: 1 << 20} {
+		c := newFileCaller(t)
+		fd, _ := c.call("openat", -100, "/file", 0o102, 0o644)
+		inode := c.get(int32(fd)).inode
+		c.call("ftruncate", fd, before)
+		c.call("fsync", fd)
+		_, err := c.call("ftruncate", fd, 20)
+		require.Equal(t, ok, err)
+		c.kernel.Disk.Crash(disk.LoseTail, nil)
+		after, _ := c.kernel.Disk.Stat(inode)
+		require.Equal(t, want, after.Size)
+	}
+}
