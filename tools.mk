@@ -5,7 +5,7 @@ RELEASE  := d2dfc30
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command, or pack muster.
-conformance examples doors fuzz bench bench-explore bench-sweep defects mutants dist guests: export GOFLAGS += $(fast_flags)
+conformance examples doors fuzz bench bench-explore bench-sweep defects mutants programs dist guests: export GOFLAGS += $(fast_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
@@ -139,7 +139,7 @@ timings-table: timings ## the same, and name the full table that docs/timings.md
 
 # Generated files and tables in the docs
 
-.PHONY: generate findings registries defects bench-explore mutants picture
+.PHONY: generate findings registries defects bench-explore mutants programs picture
 
 generate: ## regenerate all generated files
 	$(GO) generate ./...
@@ -164,6 +164,9 @@ bench-explore: $(fast) ## compare guided with random search; updates docs/explor
 
 mutants: $(fast) ## count the mutants of the node that are caught; updates docs/mutants.md (LIMIT=10s ONLY=survivors JOBS=2)
 	$(GO) run ./internal/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
+
+programs: $(fast) ## compare widely used programs with their native runs; updates docs/programs.md (PROGRAM=pebble)
+	$(GO) run ./internal/compatibility -page docs/programs.md $(PROGRAM)
 
 picture: build/muster ## redraw the pictures of the README and docs/runs.md; needs chromium
 	build/muster simulate leader-isolated --seed 7 --out build/picture
