@@ -117,7 +117,7 @@ func TestRegistriesPublishes(t *testing.T) {
 	require.Equal(t, exit.OK, code, stderr)
 }
 
-// Consul loses its leader, replays and is explored, like etcd. A run that cannot pass is shrunk to its cause.
+// Consul loses its leader and its power, replays, and is explored. A run that cannot pass is shrunk to its cause.
 func TestSimulatedConsul(t *testing.T) {
 	slow.Test(t, "it builds Consul")
 	out := t.TempDir()
@@ -128,6 +128,7 @@ func TestSimulatedConsul(t *testing.T) {
 	}{
 		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, "was elected"},
 		{[]string{"replay", filepath.Join(out, "leader-isolated-consul-1.12.9-seed1")}, exit.OK, "bit for bit"},
+		{[]string{"simulate", "power-cut", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
 		{[]string{"explore", "--registry", "consul", "--runs", "2", "-j", "1", "--out", out}, exit.OK, "failed none"},
 		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected, "durable"},
 		{[]string{"shrink", filepath.Join(out, "wiped-consul-1.12.9-seed1")}, exit.OK, `"kind": "wipe-disk"`},

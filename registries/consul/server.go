@@ -44,7 +44,7 @@ func (Registry) Facts() registries.Facts {
 		Starts:   time.Minute,
 		Restarts: 5 * time.Second,
 		Own:      true,
-		Guest:    &registries.Guest{Module: module, Hear: parseLog},
+		Guest:    &registries.Guest{Module: module, Hear: parseLog, NodeArguments: fixNodeID},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
@@ -81,6 +81,13 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 		}
 	}
 	return registries.Command{Arguments: arguments}, nil
+}
+
+// fixNodeID implements Guest.NodeArguments. An agent does not sync the file with the ID that it generates, so a power
+// cut soon after its first start gives it a new one. If that happens to a majority, no leader is ever elected again. A
+// simulated cluster is that young when its faults begin, but a real one hardly ever is.
+func fixNodeID(_ string, self int) []string {
+	return []string{fmt.Sprintf("-node-id=00000000-0000-4000-8000-%012d", self+1)}
 }
 
 // Ask queries the agent's own status.
