@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -109,14 +108,13 @@ func (s Space) draw(random *rand.Rand) Case {
 	if s.Registry == nil {
 		s.drawGeneration(&c, random)
 	} else {
+		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
+		c.Scenario.Draw = &scenarios.Draw{}
 		var err error
 		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
 			return s.draw(random) // it has clients that only Nacos can serve
 		}
-		// Fit saw no faults, so it kept properties that the registry guarantees only without faults.
-		maps.DeleteFunc(c.Scenario.Expect, func(p checker.Property, _ checker.Outcome) bool {
-			return !foreign.Promises(s.Registry, p)
-		})
+		c.Scenario.Draw = nil
 	}
 	for _, property := range s.Ignored {
 		delete(c.Scenario.Expect, property)

@@ -17,6 +17,7 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries/consul"
 	"muster/registries/nats"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -88,14 +89,16 @@ func TestNoNodeIsBothStoppedAndRemoved(t *testing.T) {
 
 // muster simulate --registry fits a saved case again, and must judge it as the search did.
 func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
-	space := Space{Registry: nats.Registry{}, lacks: []string{profileFlag, snapshotFlag, membersFlag}}
-	s := dry(Options{Unguided: true, Space: space})
-	for number := range 100 {
-		c := s.next(number).trunk
-		require.NoError(t, c.validate())
-		fitted, err := foreign.Fit(c.Scenario, space.Registry)
-		require.NoError(t, err)
-		require.Equal(t, fitted, c.Scenario)
+	for _, space := range []Space{{Registry: nats.Registry{}}, {Registry: consul.Registry{}}} {
+		space.lacks = []string{profileFlag, snapshotFlag, membersFlag}
+		s := dry(Options{Unguided: true, Space: space})
+		for number := range 100 {
+			c := s.next(number).trunk
+			require.NoError(t, c.validate())
+			fitted, err := foreign.Fit(c.Scenario, space.Registry)
+			require.NoError(t, err)
+			require.Equal(t, fitted, c.Scenario)
+		}
 	}
 }
 
