@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// signalContext returns a context that ignores signals. On wasip1, the Go runtime would wait for them in a busy loop
-// (notetsleepg in runtime/lock_wasip1.go).
+// signalContext returns a context that no signal cancels. A simulated client has nothing to clean up, so SIGTERM simply
+// ends it.
 func signalContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithCancel(ctx)
 }
