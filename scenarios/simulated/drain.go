@@ -95,7 +95,7 @@ func (p *Programs) idleUsage(ctx context.Context, d scenarios.Deployment) (usage
 	if s.world, err = sim.New(sim.Options{}); err != nil {
 		return nil, err
 	}
-	if _, err := s.bootNodes(ctx, d); err != nil {
+	if _, err := s.bootNodes(d); err != nil {
 		return nil, err
 	}
 	if usage, err = usageAt(ctx, s.world, idleAfter, s.machines, s.nodes); err != nil {

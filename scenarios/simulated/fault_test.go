@@ -121,8 +121,15 @@ func TestEveryFaultHasAnEffect(t *testing.T) {
 				evidence = numbers.ReplaceAllString(evidence, "#")
 			}
 			require.Equal(t, c.evidence, evidence)
-			require.LessOrEqual(t, injected.LastFaultEnds(scenario.Lasts), 4*time.Second,
-				"nothing is in force at the end")
+			// A goroutine that was delayed before the remedy still sleeps for its whole delay.
+			ends := 4 * time.Second
+			delays, err := folder.Delays()
+			require.NoError(t, err)
+			for _, delay := range delays {
+				require.LessOrEqual(t, delay.T, 4*time.Second)
+				ends = max(ends, delay.T+delay.For)
+			}
+			require.LessOrEqual(t, injected.LastFaultEnds(scenario.Lasts), ends, "nothing is in force at the end")
 
 			clocks, err := folder.ReadClocks()
 			require.NoError(t, err)

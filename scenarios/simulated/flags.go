@@ -33,7 +33,7 @@ func (p *Programs) RefusedFlagContext(ctx context.Context, scenario scenarios.Sc
 	deployment := scenarios.Deployment{
 		Profile: scenario.Profiles[0], Cluster: alone, Faults: scenario.Drawn(1).Plan.Kinds(),
 	}
-	if _, err := s.bootNodes(ctx, deployment); err != nil {
+	if _, err := s.bootNodes(deployment); err != nil {
 		return "", err
 	}
 	if err := s.world.Run(reactsWithin); err != nil {

@@ -129,7 +129,7 @@ func (s *Stage) Boot(
 	s.world.SetAsserted(s.asserted)
 	s.world.SetCapture(s.options.Capture)
 	s.world.SetDelayed(s.recordDelay)
-	machines, err := s.bootNodes(ctx, deployment)
+	machines, err := s.bootNodes(deployment)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (s *Stage) Boot(
 	return append(machines, workloads...), nil
 }
 
-func (s *Stage) bootNodes(ctx context.Context, deployment scenarios.Deployment) ([]run.Machine, error) {
+func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error) {
 	program := s.programs.registry
 	s.defects = deployment.Cluster.FailpointEnvironment()
 	program.Env = slices.Concat(program.Env, s.defects)
@@ -159,9 +159,6 @@ func (s *Stage) bootNodes(ctx context.Context, deployment scenarios.Deployment) 
 		machines = append(machines, run.Machine{Name: scenarios.NodeName(number), Address: address, Role: "node"})
 	}
 	for number, machine := range machines {
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
 		arguments, files, err := s.start(deployment, machine, machines, members)
 		if err != nil {
 			return nil, err
