@@ -106,7 +106,7 @@ func unharmed(in Input, harms []harm) (told []Sentence) {
 	lists := in.followed()
 	lacks := func(l lapse) bool { return l.flaw == flawMissing }
 	if live := lists.liveDuring(span{0, never}); live > 0 && !slices.ContainsFunc(lists.lapses, lacks) {
-		text := fmt.Sprintf("No list lacked a live instance (%d in total)", live)
+		text := fmt.Sprintf("No list lacked a live ephemeral instance (of %d)", live)
 		if in.Run.Interrupted != "" {
 			text += " before the run ended early"
 		}

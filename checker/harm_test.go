@@ -78,13 +78,13 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		"a client that tried to leave": {
 			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).allObserve(2, 20, a, b).allObserve(20, 60,
 				a),
-			"No list lacked a live instance (2 in total). 2 of 3 calls succeeded.",
+			"No list lacked a live ephemeral instance (of 2). 2 of 3 calls succeeded.",
 		},
 		"an instance that outlives its deregistration": {
 			both().deregisters("e2", b, 19, 19.1).allObserve(2, 20, a, b).observes("n2", 20, 30, a, b).
 				observes("n2", 30, 60, a),
 			"From 24.5 s to 30.0 s, 1 deregistered or dead instance was still listed at n2, for up to 5.5 s. " +
-				"It belongs to e2. No list lacked a live instance (2 in total). Every call succeeded (3 in total).",
+				"It belongs to e2. No list lacked a live ephemeral instance (of 2). Every call succeeded (3 in total).",
 		},
 		"a gap without lists": {
 			both().observes("n1", 2, 10, a, b).observes("n1", 10, 12, a).observes("n1", 40, 60, a, b),

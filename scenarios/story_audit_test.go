@@ -136,7 +136,7 @@ var claims = map[string]func(*audit, []string){
 	`(.*) dropped (\d+) silent connections? (.*)`:                                             (*audit).dropped,
 	`(.*) fell silent ((?:at|between) .*)`:                                                    (*audit).fellSilent,
 	`Nodes listed a silent instance for up to (\S+) s`:                                        (*audit).outlived,
-	`No list lacked a live instance \((\d+) in total\)`:                                       (*audit).noneMissing,
+	`No list lacked a live ephemeral instance \(of (\d+)\)`:                                   (*audit).noneMissing,
 	`Every call succeeded \((\d+) in total\)|(\d+) of (\d+) calls? succeeded`:                 (*audit).calls,
 }
 
