@@ -8,13 +8,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"sync"
 
 	"muster/model"
-	"muster/nodes/rpc"
 	"muster/registries/access"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -64,14 +65,19 @@ func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
 	return c, err
 }
 
+// grpcOffset is the distance of Nacos's gRPC port from its HTTP port. Package rpc has it too, but importing that would
+// compile gRPC into every test that uses simtest.
+const grpcOffset = 1000
+
 // probe checks a TLS configuration at each node's port plus an offset, and returns the first node's error.
 func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) error {
 	failed := make([]error, len(c.URLs))
 	var probing sync.WaitGroup
 	for i, url := range c.URLs {
 		probing.Go(func() {
-			if address, err := rpc.Offset(hostOf(url), offset); err == nil { // otherwise the clients report it
-				failed[i] = c.Access.Probe(ctx, config, address)
+			host, digits, _ := net.SplitHostPort(hostOf(url))
+			if port, err := strconv.Atoi(digits); err == nil { // otherwise the clients report it
+				failed[i] = c.Access.Probe(ctx, config, net.JoinHostPort(host, strconv.Itoa(port+offset)))
 			}
 		})
 	}
@@ -85,7 +91,7 @@ func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) erro
 func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
 	grpc := c.Registry == "" && protocol == model.GRPC
 	if grpc && c.Access.GRPC != nil {
-		if err := c.probe(ctx, c.Access.GRPC, rpc.SDKOffset); err != nil {
+		if err := c.probe(ctx, c.Access.GRPC, grpcOffset); err != nil {
 			return err
 		}
 	}
@@ -100,7 +106,7 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	}
 	switch {
 	case grpc && c.Access.GRPC == nil:
-		err = c.probe(ctx, nil, rpc.SDKOffset)
+		err = c.probe(ctx, nil, grpcOffset)
 	case c.Registry != "" && c.Access.TLS == nil:
 		err = c.probe(ctx, nil, 0)
 	}
