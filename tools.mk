@@ -86,6 +86,7 @@ simulate-releases: build/muster
 	  GOTOOLCHAIN=$$release build/muster simulate leader-isolated connections-whole-registry preempted --seed 7 \
 	    --out build/releases/$$release; \
 	  $(GO) test -count=1 -exec "env GOTOOLCHAIN=$$release" -run 'Preempt|TestBlocked|TestSpinning' ./sim; \
+	  $(GO) test -count=1 -exec "env GOTOOLCHAIN=$$release" -run TestPortedFilesKeepTheirNames ./sim/guest; \
 	done
 
 .PHONY: upgrade

@@ -50,7 +50,8 @@ func TestEveryOperationIsAPreemptionPoint(t *testing.T) {
 			if operation == "select" {
 				site = lineOf(t, "window.go", "select {")
 			}
-			require.True(t, slices.ContainsFunc(*delays, func(d sim.Delay) bool { return d.Operation == operation }))
+			require.True(t, slices.ContainsFunc(*delays, func(d sim.Delay) bool { return d.Operation == operation }),
+				"the first delay: %v", (*delays)[:min(1, len(*delays))])
 			for _, d := range *delays {
 				require.Equal(t, []string{"n1", site}, []string{d.Machine, d.Site()})
 				require.True(t, 10*time.Microsecond <= d.For && d.For <= 100*time.Millisecond, d.For)

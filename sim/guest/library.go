@@ -185,7 +185,8 @@ var linuxLibrary = []string{
 // portLibrary changes the grafted files, by path, so that linuxLibrary is built from its Linux files.
 func (t toolchain) portLibrary(grafted map[string][]byte) error {
 	for _, pack := range linuxLibrary {
-		original, err := port.Read(filepath.Join(t.Root, "src", filepath.FromSlash(pack)))
+		dir := filepath.Join(t.Root, "src", filepath.FromSlash(pack))
+		original, err := port.Read(dir)
 		if err != nil {
 			return err
 		}
@@ -196,7 +197,8 @@ func (t toolchain) portLibrary(grafted map[string][]byte) error {
 				delete(grafted, name)
 			}
 		}
-		for name, source := range original.Convert(asOnLinux(files.For(t.system(linux))), t.system(wasm), pack) {
+		folder := t.lineFolder(pack, dir)
+		for name, source := range original.Convert(asOnLinux(files.For(t.system(linux))), t.system(wasm), folder) {
 			grafted[pack+"/"+name] = source
 		}
 	}

@@ -47,10 +47,9 @@ func (o *overlay) locate(p *listed) {
 
 // add changes files of a package.
 func (o *overlay) add(p *listed, changes port.Files) error {
-	dir := p.Dir
-	if len(changes) > 0 && o.job.inModuleCache(dir) {
-		rest, _ := within(p.Module.Dir, dir)
-		dir, o.linked[p.Module.Path] = filepath.Join(o.job.linkPath(p.Module.Dir), rest), p.Module
+	dir := o.job.builtIn(p)
+	if len(changes) > 0 && dir != p.Dir {
+		o.linked[p.Module.Path] = p.Module
 	}
 	for name, content := range changes {
 		if err := o.set(filepath.Join(dir, name), content); err != nil {
@@ -58,6 +57,15 @@ func (o *overlay) add(p *listed, changes port.Files) error {
 		}
 	}
 	return nil
+}
+
+// builtIn returns the folder in which the go command finds a package that the overlay changes.
+func (j *job) builtIn(p *listed) string {
+	if !j.inModuleCache(p.Dir) {
+		return p.Dir
+	}
+	rest, _ := within(p.Module.Dir, p.Dir)
+	return filepath.Join(j.linkPath(p.Module.Dir), rest)
 }
 
 // set replaces a file, or removes it if content is nil.

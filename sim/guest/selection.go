@@ -48,6 +48,16 @@ func (t toolchain) system(s port.System) port.System {
 // system returns s with the toolchain's release and the program's tags.
 func (j *job) system(s port.System) port.System { return j.tools.system(s).With(j.tags...) }
 
+// lineFolder returns the folder for line directives that gives a package its usual name in stack traces. dir is where
+// the go command finds it. Since Go 1.27 a relative folder would be resolved within our cache, which -trimpath does not
+// remove.
+func (t toolchain) lineFolder(name, dir string) string {
+	if t.minor() >= 27 {
+		return dir
+	}
+	return name
+}
+
 // distinguishesGuests reports whether a package selects files by the tags wasip1 or wasm.
 func (j *job) distinguishesGuests(files port.Files) bool {
 	return !sameNames(files.For(j.system(linux)), files.For(j.system(linux.With(wasm.OS, wasm.Arch))))
@@ -119,7 +129,7 @@ func (j *job) port(p *listed) (changes port.Files, _ error) {
 		default:
 			s.files = asOnLinux(s.files)
 		}
-		changes = files.Convert(s.files, j.system(wasm), p.tracePath())
+		changes = files.Convert(s.files, j.system(wasm), j.tools.lineFolder(p.tracePath(), j.builtIn(p)))
 		return true
 	})
 	return changes, err

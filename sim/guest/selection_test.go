@@ -260,3 +260,23 @@ func TestUsersShims(t *testing.T) {
 	_, err = guest.Build(t.Context(), options)
 	require.ErrorContains(t, err, "must name a folder that exists")
 }
+
+// Stack traces, and with them a run's trace, must not depend on where a program was built.
+func TestPortedFilesKeepTheirNames(t *testing.T) {
+	dir := module(t, "")
+	require.NoError(t, os.Remove(filepath.Join(dir, "main.go")))
+	source := "package main\n\nimport \"golang.org/x/sys/unix\"\n\nfunc main() { unix.Mkdir(\"a\", 0) }\n"
+	writeTree(t, dir, map[string]string{"main_linux.go": source})
+	goIn(t, dir, "get", "golang.org/x/sys/unix@v0.39.0")
+	cache := t.TempDir()
+	built, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: dir, Cache: cache})
+	require.NoError(t, err)
+	content, err := built.Read()
+	require.NoError(t, err)
+	for _, name := range []string{
+		"example/hello/main_linux.go", "golang.org/x/sys@v0.39.0/unix/zsyscall_linux.go", "syscall/syscall_linux.go",
+	} {
+		require.True(t, bytes.Contains(content, []byte("\x00"+name+"\x00")), name)
+	}
+	require.False(t, bytes.Contains(content, []byte(cache)) || bytes.Contains(content, []byte(dir)))
+}
