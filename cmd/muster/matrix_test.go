@@ -162,7 +162,12 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 					require.Equal(t, exit.Failed, code, stdout+stderr)
 					return
 				}
-				require.Equal(t, row.code, code, stdout+stderr)
+				expected := row.code
+				if row.name == "etcd" && strings.Contains(stdout, "a progress notification goes backwards") {
+					// This release sends progress notifications out of order (etcd#15220), and a hunt may find that.
+					expected = exit.Unexpected
+				}
+				require.Equal(t, expected, code, stdout+stderr)
 				folders, _ := run.Find(out)
 				if len(folders) == 0 { // sweeps and searches keep only the runs that fail
 					require.Equal(t, exit.OK, code)
@@ -173,7 +178,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 					result, err := reports.ReadResult(folder)
 					require.NoError(t, err)
 					require.Contains(t, result.Run.Replay, row.recorded)
-					if code == exit.OK {
+					if row.code == exit.OK {
 						require.Positive(t, result.Run.HistoryRecords, "the clients ran")
 					} else {
 						requirePanic(t, folder, "")
