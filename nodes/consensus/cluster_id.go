@@ -100,11 +100,15 @@ const idSeparator = " "
 
 // EncodePeer returns a member's address for a message header, with the cluster ID.
 func (t *transport) EncodePeer(id raft.ServerID, address raft.ServerAddress) []byte {
-	text := t.Transport.EncodePeer(id, address)
-	if cluster := t.gate.cluster.get().ID; cluster != "" {
-		text = append(append(text, idSeparator...), cluster...)
+	return t.gate.cluster.appendTo(t.Transport.EncodePeer(id, address))
+}
+
+// appendTo appends the ID, if there is one, to a header's address that has none.
+func (c *clusterID) appendTo(address []byte) []byte {
+	if id := c.get().ID; id != "" && !bytes.Contains(address, []byte(idSeparator)) {
+		return append(append(address, idSeparator...), id...)
 	}
-	return text
+	return address
 }
 
 // DecodePeer returns the address in the result of EncodePeer.

@@ -114,6 +114,21 @@ func TestFolderOfAnEarlierClusterAtTheSameAddressesIsRefused(t *testing.T) {
 	})
 }
 
+// The first leader begins its heartbeats before there is an ID.
+func TestHeartbeatsOfTheFirstLeaderCarryTheID(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, nil)
+		leader := c.leader()
+		c.id(three...)
+		stranger := c.members[c.others(leader)[0]].node
+		require.NoError(t, stranger.gate.cluster.replace(storage.Cluster{ID: newClusterID()}))
+		time.Sleep(5 * electionTimeout)
+		require.Empty(t, stranger.Status().Leader)
+		require.Equal(t, "leader", c.members[leader].node.Status().State)
+	})
+}
+
 func TestResetToOneMemberFoundsANewCluster(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -177,6 +177,8 @@ func (t *transport) appendOnce(
 	id raft.ServerID, target raft.ServerAddress,
 	request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse,
 ) error {
+	// The request may be older than the cluster ID: Raft sends one heartbeat for a whole term, and entries are retried.
+	request.Addr = t.gate.cluster.appendTo(request.Addr)
 	t.mu.Lock()
 	t.sent++
 	sent := t.sent
