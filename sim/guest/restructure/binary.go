@@ -81,6 +81,9 @@ func (r *reader) signed() int64 {
 // sized reads a length and that many bytes.
 func (r *reader) sized() []byte { return r.take(r.u32()) }
 
+// mostU32 is the most bytes that appendU32 appends.
+const mostU32 = 5
+
 // appendU32 appends an unsigned number in LEB128.
 func appendU32[number int | uint32](out []byte, n number) []byte {
 	value := uint32(n)

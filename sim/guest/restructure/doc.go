@@ -25,6 +25,7 @@
 // N. Ramsey, "Beyond Relooper" (ICFP 2022). Dispatches remain at the start, where a fresh call costs one comparison,
 // and in each loop with several entries.
 //
+//	rewrite.go     takes each function through the following steps, in parallel
 //	simplify.go    applies peephole optimizations first
 //	shape.go       takes a function's body apart into its pieces
 //	flow.go        finds dominators, loops and merges

@@ -42,21 +42,67 @@ type instruction struct {
 	start, end int   // its place in the body
 }
 
-// decode reads the instructions of a body from offset start. It fails on any that the Go compiler does not emit.
-func decode(body []byte, start int) ([]instruction, error) {
+// The operands that most instructions have.
+const (
+	bare     = iota + 1 // none
+	indexed             // a label or an index
+	constant            // a signed number
+	access              // an alignment and an offset
+)
+
+// forms holds the form of each opcode's operands, or 0 if it is none of the above.
+var forms = func() (forms [256]uint8) {
+	for op := range forms {
+		switch {
+		// unreachable, nop, …, drop, select; then arithmetic, comparisons and conversions
+		case op <= 0x01, op == opElse, op == opEnd, op == opReturn, op == 0x1a, op == 0x1b, op >= 0x45 && op <= 0xc4:
+			forms[op] = bare
+		case op == opBr, op == opBrIf, op == opCall, op >= opLocalGet && op <= opGlobalSet:
+			forms[op] = indexed
+		case op == opI32Const, op == opI64Const:
+			forms[op] = constant
+		case op >= 0x28 && op <= 0x3e: // loads and stores
+			forms[op] = access
+		}
+	}
+	return forms
+}()
+
+// decode appends the instructions of a body from offset start. It fails on any that the Go compiler does not emit.
+func decode(instructions []instruction, body []byte, start int) ([]instruction, error) {
 	r := reader{data: body, at: start}
-	instructions := make([]instruction, 0, len(body)/2)
 	for r.more() {
+		// Most instructions have no operand, or one of a single byte.
+		if at := r.at; at+2 < len(body) {
+			op, first := body[at], body[at+1]
+			switch form := forms[op]; {
+			case form == bare:
+				instructions, r.at = append(instructions, instruction{op, 0, at, at + 1}), at+1
+				continue
+			case form == indexed && first < 0x80, form == constant && first < 0x40:
+				instructions, r.at = append(instructions, instruction{op, int64(first), at, at + 2}), at+2
+				continue
+			case form == access && first|body[at+2] < 0x80:
+				instructions, r.at = append(instructions, instruction{op, 0, at, at + 3}), at+3
+				continue
+			}
+		}
 		in := instruction{start: r.at}
 		in.opcode = r.byte()
-		switch op := in.opcode; {
+		switch op, form := in.opcode, forms[in.opcode]; {
+		case form == bare:
+		case form == indexed:
+			in.operand = int64(r.u32())
+		case form == constant:
+			in.operand = r.signed()
+		case form == access:
+			r.u32()
+			r.u32()
 		case op == opBlock, op == opLoop, op == opIf:
 			in.operand = int64(r.byte())
 			if in.operand < typeEmpty { // a type index, which may not fit into a byte
 				return nil, fmt.Errorf("unsupported block type %d", in.operand)
 			}
-		case op == opBr, op == opBrIf, op == opCall, op >= opLocalGet && op <= opGlobalSet:
-			in.operand = int64(r.u32())
 		case op == opCallIndirect:
 			in.operand = int64(r.u32()) // the type
 			if table := r.u32(); table != 0 {
@@ -66,15 +112,10 @@ func decode(body []byte, start int) ([]instruction, error) {
 			for n := uint64(r.u32()) + 1; n > 0 && r.err == nil; n-- {
 				r.u32()
 			}
-		case op == opI32Const, op == opI64Const:
-			in.operand = r.signed()
 		case op == opF32Const:
 			r.take(4)
 		case op == opF64Const:
 			r.take(8)
-		case op >= 0x28 && op <= 0x3e: // loads and stores: alignment, offset
-			r.u32()
-			r.u32()
 		case op == 0x3f, op == 0x40: // memory.size, memory.grow: the memory
 			r.byte()
 		case op == opVector: // those that simplify writes
@@ -97,9 +138,6 @@ func decode(body []byte, start int) ([]instruction, error) {
 			default:
 				return nil, fmt.Errorf("unsupported instruction 0xfc %d", sub)
 			}
-		// unreachable, nop, …, drop, select
-		case op <= 0x01, op == opElse, op == opEnd, op == opReturn, op == 0x1a, op == 0x1b:
-		case op >= 0x45 && op <= 0xc4: // arithmetic, comparisons, conversions
 		default:
 			return nil, fmt.Errorf("unsupported instruction 0x%02x", op)
 		}

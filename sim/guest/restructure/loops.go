@@ -1,5 +1,7 @@
 package restructure
 
+import "slices"
+
 // loops is the loop nesting forest. A loop is identified by its header.
 type loops struct {
 	around []int // piece -> its innermost loop (for a header, its own loop), or none
@@ -17,13 +19,19 @@ func (f *flow) findLoops() loops {
 	for i := range n {
 		l.around[i], l.outer[i] = none, none
 	}
-	l.search(f, f.order, none)
+	l.search(f, f.order, none, make([]mark, n))
 	return l
 }
 
-// search finds the loops among the pieces of a loop.
-func (l loops) search(f *flow, pieces []int, within int) {
-	for _, component := range f.components(pieces, l, within) {
+// mark is what the search for components knows about a node.
+type mark struct {
+	index, low int  // when it was found, from 1; the least index that it leads to
+	open       bool // it is on the stack
+}
+
+// search finds the loops among the pieces of a loop. marks has room for all nodes.
+func (l loops) search(f *flow, pieces []int, within int, marks []mark) {
+	for _, component := range f.components(pieces, l, within, marks) {
 		header := component[0]
 		for _, node := range component {
 			// Piece 0 must be the header, because it has PC_B 0, which dispatches use for the header.
@@ -35,51 +43,52 @@ func (l loops) search(f *flow, pieces []int, within int) {
 			l.around[node] = header
 		}
 		l.outer[header] = within
-		l.search(f, component, header)
+		l.search(f, component, header, marks)
 	}
 }
 
 // components returns the cyclic strongly connected components of the loop within, without its header (R. Tarjan,
 // "Depth-First Search and Linear Graph Algorithms", 1972).
-func (f *flow) components(nodes []int, l loops, within int) [][]int {
-	index := make(map[int]int, len(nodes)) // node -> when it was found, from 1
-	low := make(map[int]int, len(nodes))
-	open := make(map[int]bool, len(nodes))
+func (f *flow) components(nodes []int, l loops, within int, marks []mark) [][]int {
+	for _, node := range nodes {
+		marks[node] = mark{}
+	}
+	found := 0
 	var stack []int
 	var components [][]int
 	var visit func(node int)
 	visit = func(node int) {
-		index[node] = len(index) + 1
-		low[node] = index[node]
+		found++
+		marks[node] = mark{found, found, true}
 		at := len(stack)
-		stack, open[node] = append(stack, node), true
+		stack = append(stack, node)
 		again := false // it leads to itself
 		for _, e := range f.successors[node] {
 			switch {
 			case e.to == within || l.around[e.to] != within:
 				continue // the header, or outside the loop
-			case index[e.to] == 0:
+			case marks[e.to].index == 0:
 				visit(e.to)
-				low[node] = min(low[node], low[e.to])
-			case open[e.to]:
-				low[node] = min(low[node], index[e.to])
+				marks[node].low = min(marks[node].low, marks[e.to].low)
+			case marks[e.to].open:
+				marks[node].low = min(marks[node].low, marks[e.to].index)
 			}
 			again = again || e.to == node
 		}
-		if low[node] != index[node] {
+		if marks[node].low != marks[node].index {
 			return
 		}
-		component := append([]int(nil), stack[at:]...)
+		component := stack[at:]
 		stack = stack[:at]
 		for _, member := range component {
-			open[member] = false
+			marks[member].open = false
 		}
 		if len(component) > 1 || again {
-			components = append(components, component)
+			components = append(components, slices.Clone(component))
 		}
 	}
 	for _, node := range nodes {
-		if node != within && index[node] == 0 {
+		if node != within && marks[node].index == 0 {
 			visit(node)
 		}
 	}

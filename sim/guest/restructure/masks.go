@@ -9,16 +9,13 @@ const (
 // guardMasks keeps comparisons such as 0 < x&y apart from the branches that use them. wazero 1.12 compiles the three
 // operations to one test of bits, whose flags are right for every order of operands only in a test of equality. Two
 // negations in between prevent that, and change nothing else.
-func guardMasks(body []byte) []byte {
-	c, err := decodeBody(body)
-	if err != nil {
-		return body
-	}
+func (r *rewriter) guardMasks() {
+	body := r.body
 	// wazero fuses only instructions with no call or branch between them. The index is 1 for 64 bits.
 	var masked, zero [2]bool
 	var out []byte
 	copied := 0
-	for _, in := range c.instructions {
+	for _, in := range r.instructions {
 		width := 0
 		if in.opcode == opI64And || in.opcode == opI64Const || in.opcode >= opI64Eq && in.opcode <= opI64GeU {
 			width = 1
@@ -37,5 +34,7 @@ func guardMasks(body []byte) []byte {
 			}
 		}
 	}
-	return append(out, body[copied:]...)
+	if copied > 0 {
+		r.set(append(out, body[copied:]...))
+	}
 }

@@ -37,23 +37,27 @@ func Meter(wasm []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
+	return m.metered(func(*rewriter, int) {})
+}
+
+// metered returns the metered module. It applies first to each function before metering it.
+func (m *module) metered(first func(r *rewriter, function int)) ([]byte, error) {
 	var overtime []byte
 	if index, ok := m.importedFunction("schedule", "overtime"); ok {
 		overtime = appendU32([]byte{opCall}, index)
 	}
-	code := appendU32(nil, len(m.bodies))
 	names := m.functionNames()
-	for i, body := range m.bodies {
+	m.rewrite(func(r *rewriter, i int) {
+		if first(r, i); r.err != nil {
+			return
+		}
 		call := overtime
 		// A call makes a loop slower even if it is never taken. The runtime's loops are hot, and they all end.
 		if strings.HasPrefix(names[i], "runtime.") || strings.HasPrefix(names[i], "internal_") {
 			call = nil
 		}
-		code = appendSized(code, metered(body, m.parameters[m.types[i]], m.enterable[m.types[i]], call))
-	}
-	if section := m.section(sectionCode); section != nil {
-		section.data = code
-	}
+		r.body = r.metered(m.parameters[m.types[i]], m.enterable[m.types[i]], call) // nothing decodes it again
+	})
 	if err := m.declareMeter(); err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
@@ -71,8 +75,8 @@ func (m *module) declareMeter() error {
 	if err := errors.Join(g.err, e.err); err != nil {
 		return fmt.Errorf("reading its globals and exports: %w", err)
 	}
-	const constant = 0
-	global := append(appendSigned([]byte{typeI32, constant, opI32Const}, meterAddress), opEnd)
+	const immutable = 0
+	global := append(appendSigned([]byte{typeI32, immutable, opI32Const}, meterAddress), opEnd)
 	globals.data = append(append(appendU32(nil, index+1), g.data[g.at:]...), global...)
 	export := appendU32(append(appendSized(nil, []byte(MeterExport)), exportGlobal), index)
 	exports.data = append(append(appendU32(nil, count+1), e.data[e.at:]...), export...)
@@ -81,9 +85,9 @@ func (m *module) declareMeter() error {
 
 // metered returns an instrumented body. enterable is true if the function takes PC_B, as all compiled Go functions do.
 // overtime is the code to run below the floor.
-func metered(body []byte, parameters int, enterable bool, overtime []byte) []byte {
-	c, err := decodeBody(body)
-	if err != nil || !c.loops() {
+func (c *code) metered(parameters int, enterable bool, overtime []byte) []byte {
+	body := c.body
+	if !c.loops() {
 		return body
 	}
 	locals := reader{data: body}
@@ -112,7 +116,7 @@ func metered(body []byte, parameters int, enterable bool, overtime []byte) []byt
 }
 
 // loops reports whether there is a loop.
-func (c code) loops() bool {
+func (c *code) loops() bool {
 	for i := range c.instructions {
 		if c.instructions[i].opcode == opLoop {
 			return true
@@ -122,7 +126,7 @@ func (c code) loops() bool {
 }
 
 // loopAt returns the instructions of the loop that begins at i.
-func (c code) loopAt(i int) []instruction {
+func (c *code) loopAt(i int) []instruction {
 	depth := 0
 	for end := i; end < len(c.instructions); end++ {
 		switch c.instructions[end].opcode {
@@ -138,12 +142,12 @@ func (c code) loopAt(i int) []instruction {
 }
 
 // switches reports whether the loop at i calls functions through the table.
-func (c code) switches(i int) bool {
+func (c *code) switches(i int) bool {
 	return slices.ContainsFunc(c.loopAt(i), func(in instruction) bool { return in.opcode == opCallIndirect })
 }
 
 // cost returns the cost of one iteration of the loop at i.
-func (c code) cost(i int) int64 {
+func (c *code) cost(i int) int64 {
 	loop := c.loopAt(i)
 	units := int64(1 + len(loop)/unitInstructions)
 	for _, in := range loop {

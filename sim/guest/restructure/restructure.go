@@ -28,20 +28,17 @@ func Module(wasm []byte) ([]byte, Stats, error) {
 	if err != nil {
 		return nil, Stats{}, fmt.Errorf("restructuring a WebAssembly module: %w", err)
 	}
-	stats := Stats{Functions: len(m.bodies)}
-	code := appendU32(nil, len(m.bodies))
-	for i, body := range m.bodies {
-		if m.enterable[m.types[i]] {
-			body = guardMasks(stats.count(simplify(body)))
-		} else {
-			stats.Straight++
-		}
-		code = appendSized(code, body)
-	}
-	if section := m.section(sectionCode); section != nil {
-		section.data = code
-	}
+	stats := m.rewrite(m.restructure)
 	return m.encode(), stats, nil
+}
+
+// Metered returns the same as Module followed by Meter, in less time.
+func Metered(wasm []byte) ([]byte, error) {
+	m, err := parseGo(wasm)
+	if err != nil {
+		return nil, fmt.Errorf("restructuring a WebAssembly module: %w", err)
+	}
+	return m.metered(m.restructure)
 }
 
 // parseGo parses a module and checks its Go version.
@@ -59,19 +56,24 @@ func parseGo(wasm []byte) (*module, error) {
 	return m, nil
 }
 
-// count restructures a body if it can, and counts the outcome.
-func (s *Stats) count(body []byte) []byte {
-	function, err := decodeBody(body)
-	if err == nil && !function.dispatches() {
-		s.Straight++
-		return body
+// restructure restructures a function if it can, and counts the outcome.
+func (m *module) restructure(r *rewriter, function int) {
+	if !m.enterable[m.types[function]] {
+		r.stats.Straight++
+		return
 	}
-	if err == nil {
-		if shape := takeApart(function); shape != nil {
-			s.Structured++
-			return analyse(shape).structured()
-		}
+	if r.err != nil {
+		r.stats.Left++
+		return
 	}
-	s.Left++
-	return body
+	r.simplify()
+	if !r.dispatches() {
+		r.stats.Straight++
+	} else if shape := r.takeApart(); shape == nil {
+		r.stats.Left++
+	} else {
+		r.stats.Structured++
+		r.set(analyse(shape).structured())
+	}
+	r.guardMasks()
 }

@@ -113,7 +113,7 @@ func TestRandomFunctionsAreWorthIt(t *testing.T) {
 		}
 		code, err := decodeBody(function.body())
 		require.NoError(t, err)
-		shape := takeApart(code)
+		shape := (&rewriter{code: code}).takeApart()
 		flow := analyse(shape)
 		for _, d := range flow.dispatches {
 			if !d.traps {
@@ -263,6 +263,9 @@ func FuzzModule(f *testing.F) {
 			if made, err = Meter(made); err == nil {
 				_, err = parse(made)
 				require.NoError(t, err)
+				atOnce, err := Metered(data)
+				require.NoError(t, err)
+				require.Equal(t, made, atOnce)
 			}
 		}
 	})

@@ -7,21 +7,25 @@ type code struct {
 	instructions []instruction
 }
 
-func decodeBody(body []byte) (code, error) {
+// decodeBodyInto appends a body's instructions to buffer. After an error the code has none.
+func decodeBodyInto(buffer []instruction, body []byte) (code, error) {
 	r := reader{data: body}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.u32() // the number of locals in the group
 		r.byte()
 	}
 	if r.err != nil {
-		return code{}, r.err
+		return code{body: body, instructions: buffer}, r.err
 	}
-	instructions, err := decode(body, r.at)
+	instructions, err := decode(buffer, body, r.at)
+	if err != nil {
+		instructions = buffer
+	}
 	return code{body, r.at, instructions}, err
 }
 
 // dispatches reports whether there is a br_table.
-func (c code) dispatches() bool {
+func (c *code) dispatches() bool {
 	for i := range c.instructions {
 		if c.instructions[i].opcode == opBrTable {
 			return true
@@ -30,12 +34,12 @@ func (c code) dispatches() bool {
 	return false
 }
 
-func (c code) is(i int, opcode byte) bool {
+func (c *code) is(i int, opcode byte) bool {
 	return i >= 0 && i < len(c.instructions) && c.instructions[i].opcode == opcode
 }
 
 // has reports whether the instruction at i has this opcode and operand.
-func (c code) has(i int, opcode byte, operand int64) bool {
+func (c *code) has(i int, opcode byte, operand int64) bool {
 	return c.is(i, opcode) && c.instructions[i].operand == operand
 }
 
@@ -48,6 +52,7 @@ type shape struct {
 	entries  []int // PC_B -> piece; the last is for all higher numbers, too
 	firstPCB []int // piece -> the first PC_B that leads to it
 	pieces   []piece
+	steps    []step // of all pieces
 }
 
 // piece is a stretch of code that is entered at its beginning only. It may hold blocks, all of them closed at its end.
@@ -82,8 +87,10 @@ const (
 )
 
 // takeApart splits a body into pieces. It returns nil if the body is not of the form in the package documentation.
-func takeApart(c code) *shape {
-	s := &shape{body: c.body, prologue: c.start}
+// The shape is valid until the next call.
+func (r *rewriter) takeApart() *shape {
+	c, s := &r.code, &r.shape
+	*s = shape{body: c.body, prologue: c.start, entries: s.entries[:0], pieces: s.pieces[:0], steps: s.steps[:0]}
 	at := 0
 	if c.has(0, opGlobalGet, 0) && c.has(1, opLocalSet, 1) { // the copy of the stack pointer
 		at = 2
@@ -181,8 +188,8 @@ func (s *shape) entry(pcB int64) int {
 }
 
 // addPiece reads the next of count pieces from the instructions. It reports false if the piece has an unexpected form.
-func (s *shape) addPiece(c code, from, to, count int) bool {
-	p := piece{live: -1}
+func (s *shape) addPiece(c *code, from, to, count int) bool {
+	p := piece{live: -1, steps: s.steps[len(s.steps):]}
 	depth := 0
 	around := count - 1 - len(s.pieces) // blocks that are open around it
 	if around < 0 {
@@ -193,7 +200,7 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 		unwindLabel++
 	}
 	for i := from; i < to; i++ {
-		in := c.instructions[i]
+		in := &c.instructions[i]
 		next := step{opcode: in.opcode, start: in.start, end: in.end}
 		ends := false // what comes after it in its block is not reached
 		switch in.opcode {
@@ -258,12 +265,13 @@ func (s *shape) addPiece(c code, from, to, count int) bool {
 	if p.live < 0 {
 		p.live, p.falls = len(p.steps), true
 	}
-	s.pieces = append(s.pieces, p)
+	// This copies nothing unless the steps have outgrown the buffer, which then grows for the next pieces.
+	s.pieces, s.steps = append(s.pieces, p), append(s.steps, p.steps...)
 	return true
 }
 
 // borrowsPCB reports whether an indirect call follows, for which PC_B holds the function while 0 is put below it.
-func (c code) borrowsPCB(i int) bool {
+func (c *code) borrowsPCB(i int) bool {
 	return c.has(i, opLocalSet, 0) && c.has(i+1, opI32Const, 0) &&
 		c.has(i+2, opLocalGet, 0) && c.is(i+3, opCallIndirect)
 }

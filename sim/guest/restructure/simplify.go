@@ -1,5 +1,7 @@
 package restructure
 
+import "slices"
+
 // More opcodes, which simplify writes.
 const (
 	opI32Load    = 0x28
@@ -32,22 +34,34 @@ const (
 // simplify applies peephole optimizations to a function that takes PC_B. It also unrolls small memory.copy and
 // memory.fill, which engines compile to calls. The order of bytes does not matter, because Go's fixed-size copies never
 // partly overlap (cmd/compile/internal/ssagen, moveWhichMayOverlap).
-func simplify(body []byte) []byte {
-	c, err := decodeBody(body)
-	if err != nil {
-		return body
-	}
-	s := simplifier{code: c}
-	for at := 0; at < len(c.instructions); {
-		n := s.step(at)
-		if n == 0 {
-			n = 1
-			s.out = append(s.out, body[c.instructions[at].start:c.instructions[at].end]...)
+func (r *rewriter) simplify() {
+	s := simplifier{code: r.code, out: r.buffer[:0]}
+	copied := s.start
+	for at := 0; at < len(s.instructions); {
+		in := &s.instructions[at]
+		if !beginsRule[in.opcode] {
+			at++
+			continue
 		}
-		at += n
+		s.out, copied = append(s.out, s.body[copied:in.start]...), in.start
+		n := s.step(at)
+		if n > 0 {
+			copied = s.instructions[at+n-1].end
+		}
+		at += max(n, 1)
 	}
-	return append(s.declarations(), s.out...)
+	r.buffer = s.out
+	r.set(slices.Concat(s.declarations(), s.out, s.body[copied:]))
 }
+
+// beginsRule marks the opcodes at which step may find something to rewrite.
+var beginsRule = func() (begins [256]bool) {
+	for opcode := range begins {
+		begins[opcode] = opposite(byte(opcode)) != 0
+	}
+	begins[opI32Const], begins[opExtendU], begins[opI64Eqz] = true, true, true
+	return begins
+}()
 
 type simplifier struct {
 	code

@@ -32,6 +32,17 @@ func runOnce(t testing.TB, runtime wazero.Runtime, body []byte, argument uint32)
 	return results[0], string(content)
 }
 
+func decodeBody(body []byte) (code, error) { return decodeBodyInto(nil, body) }
+
+// simplify returns a simplified body, or the same if it is malformed.
+func simplify(body []byte) []byte {
+	var r rewriter
+	if r.set(body); r.err == nil {
+		r.simplify()
+	}
+	return r.body
+}
+
 // requireSimpler simplifies a function and runs it both ways.
 func requireSimpler(t testing.TB, runtime wazero.Runtime, body []byte, argument uint32) {
 	simpler := simplify(body)

@@ -4,7 +4,7 @@ package restructure
 // it dominates, and in a loop if it is a header. Every jump is then an outward br or a fallthrough.
 func (f *flow) structured() []byte {
 	s := f.shape
-	w := &writer{flow: f, out: append(make([]byte, 0, len(s.body)), s.body[:s.prologue]...)}
+	w := &writer{flow: f, out: append(make([]byte, 0, len(s.body)+len(s.body)/8), s.body[:s.prologue]...)}
 	if s.unwinds {
 		w.open(opBlock, label{kind: unwindLabel})
 	}

@@ -1,0 +1,58 @@
+package restructure
+
+import (
+	"runtime"
+	"sync"
+	"sync/atomic"
+)
+
+// rewriter rewrites one function after another. It reuses its buffers, since a large program has ten million
+// instructions.
+type rewriter struct {
+	code       // the function so far
+	err  error // from decoding it
+
+	buffer []byte // for simplify
+	shape  shape  // for takeApart
+	stats  Stats
+}
+
+// set makes a body the current one.
+func (r *rewriter) set(body []byte) { r.code, r.err = decodeBodyInto(r.instructions[:0], body) }
+
+// rewrite replaces each function with the body that change leaves in its rewriter. It calls change concurrently.
+func (m *module) rewrite(change func(r *rewriter, function int)) Stats {
+	rewriters := make([]rewriter, runtime.GOMAXPROCS(0))
+	var next atomic.Int64
+	var group sync.WaitGroup
+	for i := range rewriters {
+		r := &rewriters[i]
+		group.Go(func() {
+			for function := int(next.Add(1) - 1); function < len(m.bodies); function = int(next.Add(1) - 1) {
+				r.set(m.bodies[function])
+				change(r, function)
+				m.bodies[function] = r.body
+			}
+		})
+	}
+	group.Wait()
+
+	size := 0
+	for _, body := range m.bodies {
+		size += mostU32 + len(body)
+	}
+	code := appendU32(make([]byte, 0, mostU32+size), len(m.bodies))
+	for _, body := range m.bodies {
+		code = appendSized(code, body)
+	}
+	if section := m.section(sectionCode); section != nil {
+		section.data = code
+	}
+	stats := Stats{Functions: len(m.bodies)}
+	for _, r := range rewriters {
+		stats.Structured += r.stats.Structured
+		stats.Straight += r.stats.Straight
+		stats.Left += r.stats.Left
+	}
+	return stats
+}
