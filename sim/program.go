@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"os"
 	"sync"
 
 	"muster/sim/guest"
@@ -49,11 +50,17 @@ func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Pro
 	if g.Compiled != "" {
 		engine.Adopt(g.Compiled)
 	}
-	wasm, err := g.Read()
-	if err != nil {
-		return Program{}, err
+	// The engine hashes the module, so Read, which would hash it too, is needed only to find out what is wrong.
+	var code *machine.Code
+	wasm, err := os.ReadFile(g.Path)
+	if err == nil {
+		code, err = engine.Load(ctx, wasm)
 	}
-	code, err := engine.Load(ctx, wasm)
+	if err != nil || code.SHA256() != g.SHA256 {
+		if wasm, err = g.Read(); err == nil {
+			code, err = engine.Load(ctx, wasm)
+		}
+	}
 	if err != nil {
 		return Program{}, err
 	}

@@ -82,7 +82,7 @@ func (m *Machine) RestartWith(program string, arguments ...string) {
 // load builds and compiles a program. Builds are cached in the user's cache directory.
 func load(ctx context.Context, name string) (loadedProgram, error) {
 	return compiled.get(programs.Absolute(name), func() (loaded loadedProgram, _ error) {
-		if err := programs.Check(ctx, os.Stderr, name); err != nil {
+		if err := programs.Check(ctx, os.Stderr, buildTags, name); err != nil {
 			return loaded, err
 		}
 		built, err := programs.Guest(ctx, os.Stderr, name, buildTags...)

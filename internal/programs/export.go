@@ -19,7 +19,7 @@ import (
 func Export(
 	ctx context.Context, log io.Writer, pack, out string, tags ...string,
 ) (built guest.Program, path string, err error) {
-	if err := Check(ctx, log, pack); err != nil {
+	if err := Check(ctx, log, tags, pack); err != nil {
 		return built, "", err
 	}
 	if built, err = Guest(ctx, log, pack, tags...); err != nil {

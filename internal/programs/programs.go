@@ -172,7 +172,7 @@ func Options(ctx context.Context, pack string, tags ...string) (guest.Options, e
 }
 
 // Check returns an error unless each of packs is a main package or a usable module. It builds nothing.
-func Check(ctx context.Context, log io.Writer, packs ...string) error {
+func Check(ctx context.Context, log io.Writer, tags []string, packs ...string) error {
 	defer progress.IfSlow(log, "resolving the imports of "+strings.Join(packs, " and ")+" …")()
 	for _, pack := range packs {
 		if isBuilt(pack) {
@@ -181,7 +181,7 @@ func Check(ctx context.Context, log io.Writer, packs ...string) error {
 			}
 			continue
 		}
-		options, err := Options(ctx, pack)
+		options, err := Options(ctx, pack, tags...)
 		if err != nil {
 			return err
 		}

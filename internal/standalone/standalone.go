@@ -172,7 +172,7 @@ func (s Simulation) load(ctx context.Context, machines []machine) (map[string]si
 			packs = append(packs, m.pack)
 		}
 	}
-	if err := programs.Check(ctx, s.Stderr, packs...); err != nil {
+	if err := programs.Check(ctx, s.Stderr, s.Tags, packs...); err != nil {
 		return nil, err
 	}
 	loaded := map[string]sim.Program{}

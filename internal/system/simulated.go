@@ -75,7 +75,7 @@ func buildNode(ctx context.Context, flag, pack string, tags []string, log io.Wri
 	if pack == "" {
 		return built, nil
 	}
-	if err = programs.Check(ctx, log, pack); err == nil {
+	if err = programs.Check(ctx, log, tags, pack); err == nil {
 		built, err = programs.Guest(ctx, log, pack, tags...)
 	}
 	if err != nil {

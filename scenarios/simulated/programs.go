@@ -37,7 +37,7 @@ var Tags = []string{"grpcnotrace"}
 var settings = []string{"GOGC=200"}
 
 // BuildPrograms builds the node and the workload of the source tree at root as guests. It caches them under
-// scenarios.BuildFolder, and takes about a second if nothing has changed.
+// scenarios.BuildFolder, and builds only what has changed.
 func BuildPrograms(ctx context.Context, root string) (*Programs, error) {
 	return build(ctx, root, guest.Options{}, sim.Load)
 }

@@ -68,13 +68,18 @@ func (p Program) Read() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the guest %s: %w", p.Name, err)
 	}
-	sum := sha256.Sum256(content)
-	if got := hex.EncodeToString(sum[:]); got != p.SHA256 {
+	if got := hashOf(content); got != p.SHA256 {
 		return nil, fmt.Errorf("reading the guest %s: %s has changed since it was built (SHA-256 %s, expected %s): "+
 			"rebuild it",
 			p.Name, p.Path, got, p.SHA256)
 	}
 	return content, nil
+}
+
+// hashOf returns the SHA-256 hash of content, in hexadecimal digits.
+func hashOf(content []byte) string {
+	sum := sha256.Sum256(content)
+	return hex.EncodeToString(sum[:])
 }
 
 // A cache holds up to mostCached bytes, about fifty programs. Files used within spareCached are never removed.
@@ -83,8 +88,8 @@ const (
 	spareCached = time.Hour
 )
 
-// Build compiles a program for simulated machines. If nothing has changed, it costs only the go command's staleness
-// check. A compile error includes the compiler's messages.
+// Build compiles a program for simulated machines. If nothing has changed since the last build, it does not run the go
+// command. A compile error includes the compiler's messages.
 func Build(ctx context.Context, o Options) (Program, error) {
 	program, err := build(ctx, o)
 	if err != nil {
@@ -104,7 +109,6 @@ func build(ctx context.Context, o Options) (Program, error) {
 	if o.Packed {
 		return unpack(cache, path.Base(o.Package))
 	}
-	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache that cannot be pruned still works
 	j, err := newJob(ctx, o)
 	if err != nil {
 		return Program{}, err
@@ -114,25 +118,46 @@ func build(ctx context.Context, o Options) (Program, error) {
 			fmt.Sprintf("muster: assertions are switched off: the program requires the Antithesis SDK %s, "+
 				"which needs cgo; releases after %s do not", j.oldSDK, lastSDKWithC))
 	}
-	file := j.stem + ".compiled.wasm"
-	content, err := j.compileWithFallback(ctx, file)
+	if program, ok := j.upToDate(); ok {
+		return program, nil
+	}
+	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache that cannot be pruned still works
+	content, r, err := j.compileWithFallback(ctx)
 	if err != nil {
 		return Program{}, err
 	}
-	if !o.AsCompiled {
-		file = j.stem + ".wasm"
-		if content, err = restructured(ctx, j.anonymous(content), file); err != nil {
-			return Program{}, err
-		}
+	var sum string
+	if o.AsCompiled {
+		sum = hashOf(content)
+	} else if content, sum, err = restructured(ctx, j.anonymous(content), j.module); err != nil {
+		return Program{}, err
 	}
-	// Mark the file as used: not all file systems record reads, and another process may be pruning.
+	markUsed(j.module)
+	if r != nil {
+		r.SHA256 = sum // without a stamp, since another process may have replaced the file already
+		err = writeJSON(receiptOf(j.module), r)
+	}
+	return j.program(sum, int64(len(content))), err
+}
+
+// program describes the job's module.
+func (j *job) program(sum string, size int64) Program {
+	return Program{Name: j.name, Path: j.module, SHA256: sum, Size: size, from: j.from}
+}
+
+// markUsed protects a file from pruning, by this process or another. Not all file systems record reads.
+func markUsed(file string) {
 	now := time.Now()
 	_ = os.Chtimes(file, now, now)
-	sum := sha256.Sum256(content)
-	return Program{
-		Name: j.name, Path: file, SHA256: hex.EncodeToString(sum[:]), Size: int64(len(content)),
-		from: origin{o.Package, j.given, cache, strings.Join(o.Tags, " ")},
-	}, nil
+}
+
+// noteOf returns the file that holds the hashes of a restructured module's input and of the module.
+func noteOf(module string) string { return strings.TrimSuffix(module, ".wasm") + ".made" }
+
+// noted reports whether a module's note has this hash for it.
+func noted(module, sum string) bool {
+	note, err := os.ReadFile(noteOf(module))
+	return err == nil && strings.HasSuffix(strings.TrimSpace(string(note)), " "+sum)
 }
 
 // Find returns the guest with this name and SHA-256 hash from a cache.
@@ -143,8 +168,7 @@ func Find(cache, name, sum string) (Program, error) {
 	}
 	for _, file := range files {
 		// The note holds the hash, which saves reading every module. Program.Read verifies it.
-		note, err := os.ReadFile(strings.TrimSuffix(file, ".wasm") + ".made")
-		if err != nil || !strings.HasSuffix(strings.TrimSpace(string(note)), " "+sum) {
+		if !noted(file, sum) {
 			continue
 		}
 		info, err := os.Stat(file)
@@ -173,18 +197,17 @@ func buildFlags(product string) []string {
 	return []string{"-trimpath", "-gcflags=all=-dwarf=false", linkerFlags, "-o", product}
 }
 
-// compile runs go build and returns the module. It builds onto a copy of file, so that an up-to-date result is reused
-// and file is never partly written.
-func (j *job) compile(ctx context.Context, p *plan, file string, flags ...string) ([]byte, error) {
+// compile runs go build and returns the module. It builds onto a hard link to the last result, which the go command
+// keeps if it is up to date, and otherwise replaces. So the file in the cache is never partly written.
+func (j *job) compile(ctx context.Context, p *plan, flags ...string) ([]byte, error) {
 	work, err := os.MkdirTemp(j.cache, "build-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(work)
+	file := j.compiled()
 	product := filepath.Join(work, filepath.Base(file))
-	if err := copyFile(product, file); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, err
-	}
+	_ = os.Link(file, product) // without it, the program is linked again
 
 	command := j.command(ctx, "build", p.Overlay, append(buildFlags(product), flags...)...)
 	command.Env = append(command.Env, Quick...)
@@ -212,62 +235,40 @@ func (j *job) compile(ctx context.Context, p *plan, file string, flags ...string
 	return content, os.Rename(product, file)
 }
 
-// restructured restructures and meters a module, and caches the result in file. A note next to it holds the hashes of
-// input and output.
-func restructured(ctx context.Context, compiled []byte, file string) ([]byte, error) {
+// restructured restructures and meters a module, caches the result in file, and returns it with its hash.
+func restructured(ctx context.Context, compiled []byte, file string) (_ []byte, sum string, _ error) {
 	hash := sha256.New()
 	hash.Write([]byte(restructure.Revision()))
 	hash.Write(compiled)
 	from := hex.EncodeToString(hash.Sum(nil))
-	note := strings.TrimSuffix(file, ".wasm") + ".made"
 
-	if made, err := os.ReadFile(file); err == nil {
-		old, err := os.ReadFile(note)
-		sum := sha256.Sum256(made)
-		if err == nil && string(old) == from+" "+hex.EncodeToString(sum[:])+"\n" {
-			return made, nil
+	note, _ := os.ReadFile(noteOf(file))
+	if sum, same := strings.CutPrefix(strings.TrimSpace(string(note)), from+" "); same {
+		if made, err := os.ReadFile(file); err == nil && hashOf(made) == sum {
+			return made, sum, nil
 		}
 	}
-	// This takes seconds and has no side effects, so an interrupted build need not wait for it.
+	// This may take seconds and has no side effects, so an interrupted build need not wait for it.
 	var made []byte
 	var err error
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		if made, _, err = restructure.Module(compiled); err == nil {
-			made, err = restructure.Meter(made)
-		}
+		made, err = restructure.Metered(compiled)
 	}()
 	select {
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return nil, "", ctx.Err()
 	case <-done:
 	}
+	if err == nil {
+		err = renameio.WriteFile(file, made, 0o644)
+	}
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	if err := renameio.WriteFile(file, made, 0o644); err != nil {
-		return nil, err
-	}
-	sum := sha256.Sum256(made)
-	return made, renameio.WriteFile(note, []byte(from+" "+hex.EncodeToString(sum[:])+"\n"), 0o644)
-}
-
-func copyFile(to, from string) error {
-	source, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer source.Close()
-	target, err := os.Create(to)
-	if err != nil {
-		return err
-	}
-	if _, err := io.Copy(target, source); err != nil {
-		target.Close()
-		return err
-	}
-	return target.Close()
+	sum = hashOf(made)
+	return made, sum, renameio.WriteFile(noteOf(file), []byte(from+" "+sum+"\n"), 0o644)
 }
 
 // output runs a go command and returns its standard output. Its error includes standard error and the subcommand, but

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -84,7 +83,7 @@ func Explain(_ context.Context, _ Options, err error) error {
 
 // advice says where a shim for a package belongs.
 func (j *job) advice(importPath string) string {
-	where := filepath.Join(j.shims, filepath.FromSlash(importPath))
+	where := j.shimsOf(importPath)
 	if _, temporary := within(j.cache, j.shims); temporary || j.inModuleCache(j.shims) {
 		where = fmt.Sprintf("FOLDER/%s, and set %s=FOLDER", importPath, shimsVariable)
 	}

@@ -11,31 +11,37 @@ import (
 )
 
 // compileWithFallback compiles a program. A package that does not compile from its best files is built from the next
-// best, if it has any.
-func (j *job) compileWithFallback(ctx context.Context, file string) ([]byte, error) {
-	p, current, setbacks := j.storedPlan()
-	if current {
-		// If this fails, the plan may refer to something that was removed from a cache.
-		if content, err := j.compile(ctx, p, file); err == nil || ctx.Err() != nil {
-			return content, err
-		}
-	}
+// best, if it has any. The receipt is that of watch, and may be nil.
+func (j *job) compileWithFallback(ctx context.Context) (_ []byte, _ *receipt, err error) {
+	p, setbacks := j.storedPlan()
 	first := map[string][]string{} // the errors in each package's best files
-	for {
-		p, err := j.plan(ctx, setbacks)
-		if err != nil {
-			return nil, err
+	var tried packages
+	for stored := p != nil; ; stored = false {
+		if !stored {
+			if p, err = j.plan(ctx, setbacks); err != nil {
+				return nil, nil, err
+			}
+			for _, pack := range tried {
+				if pack.Sources != "" && p.consulted().find(pack.ImportPath) == nil {
+					p.Avoided = append(p.Avoided, pack)
+				}
+			}
 		}
-		content, err := j.compile(ctx, p, file)
+		finish := j.watch(p)
+		content, err := j.compile(ctx, p)
 		if err == nil {
-			return content, j.store(p)
+			return content, finish(), j.store(p)
 		}
 		if ctx.Err() != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		failed := failures(p.Packages, err)
+		if stored && len(failed) == 0 {
+			continue // the plan may refer to something that was removed from a cache
+		}
+		tried = p.consulted()
 		if flags := allErrors(failed); len(flags) > 0 {
-			if _, again := j.compile(ctx, p, file, flags...); again != nil {
+			if _, again := j.compile(ctx, p, flags...); again != nil {
 				failed = failures(p.Packages, again)
 			}
 		}
@@ -51,7 +57,7 @@ func (j *job) compileWithFallback(ctx context.Context, file string) ([]byte, err
 			}
 		}
 		if !progress {
-			return nil, &compileError{err, j, p.Packages, failed}
+			return nil, nil, &compileError{err, j, p.Packages, failed}
 		}
 	}
 }

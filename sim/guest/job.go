@@ -27,6 +27,9 @@ type job struct {
 	// stem is the path of the program's files in the cache, without an extension. Each configuration has its own, so
 	// that go build can tell whether it is up to date.
 	stem string
+	// module is the file that the build results in.
+	module string
+	from   origin
 
 	oldSDK string // the version of an Antithesis SDK that cannot assert without cgo
 }
@@ -54,6 +57,10 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if o.PlainLibrary {
 		j.stem += "-plain"
 	}
+	if j.module = j.stem + ".wasm"; o.AsCompiled {
+		j.module = j.compiled()
+	}
+	j.from = origin{o.Package, j.given, j.cache, strings.Join(o.Tags, " ")}
 	j.tags, j.oldSDK = o.tags()
 
 	j.dir = j.given
@@ -73,6 +80,9 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	}
 	return j, nil
 }
+
+// compiled returns the file for the result of go build.
+func (j *job) compiled() string { return j.stem + ".compiled.wasm" }
 
 // command returns a go command that builds or lists the program.
 func (j *job) command(ctx context.Context, verb, overlay string, flags ...string) *exec.Cmd {

@@ -54,14 +54,20 @@ type toolchain struct {
 	Module      string `json:"GOMOD"`  // the program's go.mod
 	Workspace   string `json:"GOWORK"` // its go.work; empty or "off": none
 
-	named   string // the value for GOTOOLCHAIN; empty: the user's
-	program string // its go command; empty: the user's
+	named   string  // the value for GOTOOLCHAIN; empty: the user's
+	program string  // its go command; empty: the user's
+	setting setting // in which the go command chose it
+}
+
+// fetched reports whether the toolchain is in the module cache.
+func (t toolchain) fetched() bool {
+	return strings.Contains(filepath.ToSlash(t.Root), "/golang.org/toolchain@")
 }
 
 // outsideModuleCache returns a fetched toolchain under a symlink in cache. go build -overlay refuses to replace files
 // in the module cache, where such a toolchain is stored.
 func (t toolchain) outsideModuleCache(cache string) (toolchain, error) {
-	if !strings.Contains(filepath.ToSlash(t.Root), "/golang.org/toolchain@") {
+	if !t.fetched() {
 		return t, nil
 	}
 	link := filepath.Join(cache, "_"+t.Version)
@@ -110,7 +116,7 @@ func findToolchain(ctx context.Context, dir, named string) (toolchain, error) {
 // chooseToolchain returns a Go whose standard library fits the graft, and its file for go build -overlay. If the user's
 // Go does not fit, it fetches the newest accepted release and writes a line to notes.
 func chooseToolchain(ctx context.Context, dir, cache string, plain bool, notes io.Writer) (toolchain, string, error) {
-	own, err := findToolchain(ctx, dir, "")
+	own, err := recallToolchain(ctx, dir, cache, "")
 	if err == nil {
 		own, err = own.outsideModuleCache(cache)
 	}
@@ -124,7 +130,7 @@ func chooseToolchain(ctx context.Context, dir, cache string, plain bool, notes i
 	}
 	releases := other.accepted.Releases()
 	newest := slices.MaxFunc(releases, func(a, b string) int { return semver.Compare(semantic(a), semantic(b)) })
-	fitting, fetchErr := findToolchain(ctx, dir, newest)
+	fitting, fetchErr := recallToolchain(ctx, dir, cache, newest)
 	if fetchErr == nil {
 		fitting, fetchErr = fitting.outsideModuleCache(cache)
 	}
@@ -263,11 +269,7 @@ func (t toolchain) library(cache string, plain bool) (string, error) {
 		}
 		replace[filepath.Join(t.Root, "src", filepath.FromSlash(name))] = file
 	}
-	text, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		return "", err
-	}
-	return list, writeOnce(list, text)
+	return list, writeJSON(list, map[string]any{"Replace": replace})
 }
 
 // libraryLives is how long an unused grafted library is kept.
@@ -278,9 +280,10 @@ func dropLibraries(cache, inUse string, now time.Time) {
 	_ = os.Chtimes(inUse, now, now)
 	entries, _ := os.ReadDir(cache)
 	for _, entry := range entries {
-		info, err := entry.Info()
-		stale := strings.HasPrefix(entry.Name(), libraryPrefix) || strings.HasPrefix(entry.Name(), "_overlay-")
-		if err == nil && stale && now.Sub(info.ModTime()) > libraryLives {
+		if !strings.HasPrefix(entry.Name(), libraryPrefix) && !strings.HasPrefix(entry.Name(), "_overlay-") {
+			continue
+		}
+		if info, err := entry.Info(); err == nil && now.Sub(info.ModTime()) > libraryLives {
 			_ = os.RemoveAll(filepath.Join(cache, entry.Name()))
 		}
 	}

@@ -11,14 +11,14 @@ import (
 
 // listed is a package of a program. go list reports the first fields.
 type listed struct {
-	ImportPath string
-	Name       string
-	Dir        string
-	Standard   bool
-	DepOnly    bool
-	Imports    []string
-	EmbedFiles []string `json:",omitempty"`
-	Module     module
+	ImportPath    string
+	Name          string
+	Dir           string
+	Standard      bool
+	DepOnly       bool
+	Imports       []string
+	EmbedPatterns []string `json:",omitempty"`
+	Module        module
 
 	// Rank is the position of the selected files among those that systemsFor offers.
 	Rank int
@@ -29,6 +29,8 @@ type listed struct {
 	Reason string `json:",omitempty"`
 	// Sources is the hash of the files that were selected from. It is empty in the module cache, which never changes.
 	Sources string `json:",omitempty"`
+	// Outline is the hash of all in the selected files that go list reports. It is set along with Sources.
+	Outline string `json:",omitempty"`
 }
 
 // module is a module as reported by go list.
@@ -56,7 +58,7 @@ func (p *listed) tracePath() string {
 // list returns the packages of the program under an overlay, dependencies first.
 func (j *job) list(ctx context.Context, overlay string) ([]*listed, error) {
 	out, err := output(j.command(ctx, "list", overlay, "-e", "-deps",
-		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,EmbedFiles,Module"))
+		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,EmbedPatterns,Module"))
 	if err != nil {
 		return nil, err
 	}

@@ -27,9 +27,9 @@ type overlay struct {
 	linked  map[string]module // by path
 }
 
-// newOverlay returns an overlay with the changes to the standard library.
-func (j *job) newOverlay() (*overlay, error) {
-	text, err := os.ReadFile(j.library)
+// readOverlay returns an overlay with the changes in a file for go build -overlay.
+func (j *job) readOverlay(file string) (*overlay, error) {
+	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
@@ -57,6 +57,13 @@ func (o *overlay) add(p *listed, changes port.Files) error {
 		}
 	}
 	return nil
+}
+
+// reset undoes add for a package outside the module cache.
+func (o *overlay) reset(p *listed) {
+	maps.DeleteFunc(o.Replace, func(file, _ string) bool {
+		return filepath.Dir(file) == p.Dir && isSource(filepath.Base(file))
+	})
 }
 
 // builtIn returns the folder in which the go command finds a package that the overlay changes.

@@ -12,6 +12,9 @@ import (
 // CheckPackage returns an error if Options.Package does not exist or is not a main package. It builds nothing and
 // takes a fraction of a second.
 func CheckPackage(ctx context.Context, o Options) error {
+	if isUpToDate(ctx, o) {
+		return nil
+	}
 	tags, _ := o.tags()
 	command := exec.CommandContext(ctx, "go", "list", "-e", "-find", "-tags", strings.Join(tags, ","),
 		"-json=Name,Error", o.Package)
@@ -36,6 +39,18 @@ func CheckPackage(ctx context.Context, o Options) error {
 		return fmt.Errorf("package %s is a library, not a main package", found.Name)
 	}
 	return nil
+}
+
+// isUpToDate reports whether a program has been built, and has not changed since. It never runs the go command.
+func isUpToDate(ctx context.Context, o Options) bool {
+	ctx, cancel := context.WithCancel(ctx)
+	cancel() // no command starts with this context
+	j, err := newJob(ctx, o)
+	if err != nil {
+		return false
+	}
+	_, ok := j.upToDate()
+	return ok
 }
 
 // excluded is the go command's message for a package that has no files for the target system.

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"hash"
 	"io/fs"
@@ -14,7 +13,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/google/renameio/v2"
 	"golang.org/x/mod/modfile"
 
 	"muster/sim/internal/port"
@@ -23,9 +21,13 @@ import (
 // plan says which files a program is built from. Making one takes several calls of go list, so it is cached.
 type plan struct {
 	Packages packages
+	// Avoided holds the packages outside the module cache that a fallback has removed from the program.
+	Avoided packages `json:",omitempty"`
+	// Library holds the folders of the program's standard packages.
+	Library []string
 	// Overlay is the file for go build -overlay.
 	Overlay string
-	// Modules is the result of hashModules, or empty if that changed while the plan was made.
+	// Modules is the result of hashModules, or empty if anything changed while the plan was made.
 	Modules string
 }
 
@@ -35,35 +37,38 @@ type setback struct {
 	reason string
 }
 
-// plannerFiles holds the code that makes plans. A plan from other code is out of date.
-//
-//go:embed plan.go selection.go shims.go overlay.go fallback.go listed.go
-var plannerFiles embed.FS
+// consulted returns the packages whose files have shaped the plan.
+func (p *plan) consulted() packages { return slices.Concat(p.Packages, p.Avoided) }
 
-// storedPlan returns the program's last plan, and whether it is up to date. If only sources have changed, it also
+// edited returns the packages whose files have changed since the plan was made.
+func (p *plan) edited() packages {
+	return slices.DeleteFunc(p.consulted(), func(pack *listed) bool { return !pack.edited() })
+}
+
+// ownFiles holds this package's code. A plan or a receipt from other code is out of date.
+//
+//go:embed *.go
+var ownFiles embed.FS
+
+// storedPlan returns the program's last plan, or nil if that is out of date. If only sources have changed, it also
 // returns the setbacks that still hold.
-func (j *job) storedPlan() (p *plan, current bool, setbacks map[string]setback) {
+func (j *job) storedPlan() (p *plan, setbacks map[string]setback) {
 	p, setbacks = &plan{}, map[string]setback{}
-	text, err := os.ReadFile(j.stem + ".plan")
-	if err != nil || json.Unmarshal(text, p) != nil || p.Modules != j.hashModules(p.Packages) {
-		return nil, false, setbacks
+	if !readJSON(j.stem+".plan", p) || p.Modules != j.hashModules(p.Packages) {
+		return nil, setbacks
 	}
 	for _, pack := range p.Packages {
 		if pack.Reason != "" && j.inModuleCache(pack.Dir) {
 			setbacks[pack.ImportPath] = setback{pack.Rank, pack.Reason}
 		}
 	}
-	_, err = os.Stat(p.Overlay)
-	return p, err == nil && !slices.ContainsFunc(p.Packages, (*listed).edited), setbacks
+	if _, err := os.Stat(p.Overlay); err != nil || !j.amend(p) {
+		return nil, setbacks
+	}
+	return p, setbacks
 }
 
-func (j *job) store(p *plan) error {
-	text, err := json.Marshal(p)
-	if err != nil {
-		return err
-	}
-	return renameio.WriteFile(j.stem+".plan", text, 0o644)
-}
+func (j *job) store(p *plan) error { return writeJSON(j.stem+".plan", p) }
 
 // planOf returns the plan of the last build, or makes one if that is out of date.
 func planOf(ctx context.Context, o Options) (*job, *plan, error) {
@@ -71,8 +76,8 @@ func planOf(ctx context.Context, o Options) (*job, *plan, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	p, current, setbacks := j.storedPlan()
-	if !current {
+	p, setbacks := j.storedPlan()
+	if p == nil {
 		p, err = j.plan(ctx, setbacks)
 	}
 	return j, p, err
@@ -81,7 +86,7 @@ func planOf(ctx context.Context, o Options) (*job, *plan, error) {
 // plan selects the files of each package. Selected files may import further packages, so it lists the program again
 // until nothing changes.
 func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, error) {
-	changes, err := j.newOverlay()
+	changes, err := j.readOverlay(j.library)
 	if err != nil {
 		return nil, err
 	}
@@ -92,16 +97,19 @@ func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, err
 		if err != nil {
 			return nil, err
 		}
-		changed, p.Packages = false, nil
+		changed, p.Packages, p.Library = false, nil, nil
 		for _, pack := range all {
 			if err := j.checkShims(pack); err != nil {
 				return nil, err
+			}
+			if pack.Standard {
+				p.Library = append(p.Library, pack.Dir)
 			}
 			if pack.Standard || pack.Dir == "" {
 				continue // go build reports a package that is missing
 			}
 			if before := known[pack.ImportPath]; before != nil {
-				before.Name, before.Imports, before.EmbedFiles = pack.Name, pack.Imports, pack.EmbedFiles
+				before.Name, before.Imports, before.EmbedPatterns = pack.Name, pack.Imports, pack.EmbedPatterns
 				p.Packages = append(p.Packages, before)
 				continue
 			}
@@ -115,7 +123,8 @@ func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, err
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", pack.ImportPath, err)
 			}
-			changed = changed || len(files) > 0
+			// A package may have been edited between its listing and its hash. The next listing comes after the hash.
+			changed = changed || len(files) > 0 || pack.Sources != ""
 		}
 		if changed {
 			if p.Overlay, err = changes.write(); err != nil {
@@ -123,7 +132,7 @@ func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, err
 			}
 		}
 	}
-	if all := j.hashModules(p.Packages); j.hashModules(nil) == modules {
+	if all := j.hashModules(p.Packages); j.hashModules(nil) == modules && len(p.edited()) == 0 {
 		p.Modules = all
 	}
 	return p, nil
@@ -136,7 +145,7 @@ func (j *job) checkShims(p *listed) error {
 	}
 	if files, _ := j.usersShims(p.ImportPath); len(files) > 0 {
 		return fmt.Errorf("%s: shims cannot change the standard library; change the package that calls it",
-			filepath.Join(j.shims, p.ImportPath))
+			j.shimsOf(p.ImportPath))
 	}
 	return nil
 }
@@ -190,8 +199,14 @@ func localModules(file string) (dirs []string) {
 func (j *job) hashModules(all packages) string {
 	h := sha256.New()
 	fmt.Fprintln(h, j.library, j.tags, j.tools.ModuleCache)
-	hashTree(h, plannerFiles)
-	hashTree(h, os.DirFS(j.shims))
+	hashTree(h, ownFiles)
+	if isFolder(j.shims) {
+		hashTree(h, os.DirFS(j.shims))
+		for _, p := range all { // hashTree does not follow symlinks to folders
+			shims, _ := j.usersShims(p.ImportPath)
+			fmt.Fprintln(h, hashSources(shims))
+		}
+	}
 	for _, file := range j.moduleFiles(all) {
 		content, _ := os.ReadFile(file)
 		hashFile(h, file, content)

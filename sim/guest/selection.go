@@ -122,6 +122,9 @@ func (j *job) port(p *listed) (changes port.Files, _ error) {
 			return false
 		}
 		p.Rank, p.System, p.Selected = rank, s.system.String(), s.files.Names()
+		if p.Sources != "" {
+			p.Outline = outline(s)
+		}
 		switch {
 		case s.system.OS != linux.OS:
 		case p.own():

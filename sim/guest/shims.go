@@ -33,15 +33,20 @@ func shimsFolder(root string) (string, error) {
 	if named == "" {
 		return filepath.Join(root, shimsName), nil
 	}
-	if info, err := os.Stat(named); err != nil || !info.IsDir() {
+	if !isFolder(named) {
 		return "", fmt.Errorf("%s is %q, but must name a folder that exists", shimsVariable, named)
 	}
 	return filepath.Abs(named)
 }
 
+// shimsOf returns the folder of the user's shims for a package.
+func (j *job) shimsOf(importPath string) string {
+	return filepath.Join(j.shims, filepath.FromSlash(importPath))
+}
+
 // usersShims returns the user's shims for a package.
 func (j *job) usersShims(importPath string) (port.Files, error) {
-	files, err := port.Read(filepath.Join(j.shims, filepath.FromSlash(importPath)))
+	files, err := port.Read(j.shimsOf(importPath))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -71,7 +76,7 @@ func (j *job) shim(p *listed, files port.Files, system port.System) (port.Files,
 	made, err := graft.Scion{Ours: shims, Systems: []string{system.String()}, Tags: system.Tags}.Into(p.Dir,
 		system.Release)
 	if err != nil {
-		return nil, fmt.Errorf("applying the shims in %s: %s", filepath.Join(j.shims, filepath.FromSlash(p.ImportPath)),
+		return nil, fmt.Errorf("applying the shims in %s: %s", j.shimsOf(p.ImportPath),
 			strings.TrimPrefix(err.Error(), ".: "))
 	}
 	files = maps.Clone(files)

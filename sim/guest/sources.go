@@ -55,9 +55,9 @@ func Inputs(ctx context.Context, o Options) ([]string, error) {
 		return nil, fmt.Errorf("listing the sources of %s: %w", o.Package, err)
 	}
 	paths := append(j.moduleFiles(plan.Packages), j.shims)
-	for _, p := range plan.Packages {
+	for _, p := range plan.consulted() {
 		paths = append(paths, p.Dir)
-		for _, name := range p.EmbedFiles {
+		for _, name := range embedded(p.Dir, p.EmbedPatterns) {
 			paths = append(paths, filepath.Join(p.Dir, name))
 		}
 	}

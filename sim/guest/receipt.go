@@ -1,0 +1,64 @@
+package guest
+
+import (
+	"bytes"
+	"os"
+	"strings"
+	"time"
+)
+
+// receipt records what a module was built from. While it holds, Build needs neither the go command nor the module's
+// content.
+type receipt struct {
+	Inputs inputs
+	// Sum is the fingerprint of the inputs.
+	Sum string
+	// SHA256 is the module's hash. It was verified when the module's file had Stamp.
+	SHA256 string
+	Stamp  stamp
+}
+
+// watch is called before go build. The function that it returns is called afterwards, and returns a receipt without the
+// module's part. That is nil if it is not certain what the go command has read.
+func (j *job) watch(p *plan) func() *receipt {
+	// Outside a module, and for a pattern, any new folder may change which packages are meant.
+	if j.tools.setting.sum == "" || j.tools.Module == "" || strings.Contains(j.pack, "...") {
+		return func() *receipt { return nil }
+	}
+	start := time.Now()
+	in := j.inputsOf(p)
+	before := j.fingerprint(in, start)
+	current := p.Modules == j.hashModules(p.Packages) && len(p.edited()) == 0
+	return func() *receipt {
+		after := j.fingerprint(in, start)
+		untouched := after.sum() == before.sum() && bytes.Equal(after.touches.Sum(nil), before.touches.Sum(nil))
+		if !current || !untouched || after.sum() == "" || settingOf(j.given, j.tools.named) != j.tools.setting {
+			return nil
+		}
+		return &receipt{Inputs: in, Sum: after.sum()}
+	}
+}
+
+// receiptOf returns the file of a module's receipt.
+func receiptOf(module string) string { return strings.TrimSuffix(module, ".wasm") + ".receipt" }
+
+// upToDate returns the result of the last build, if another would give the same.
+func (j *job) upToDate() (Program, bool) {
+	var r receipt
+	if !readJSON(receiptOf(j.module), &r) || r.Sum != j.fingerprint(r.Inputs, time.Now()).sum() || r.Sum == "" {
+		return Program{}, false
+	}
+	if j.module != j.compiled() && !noted(j.module, r.SHA256) {
+		return Program{}, false // Find would not find it
+	}
+	// Marking the file as used changes its stamp, so that is done only as often as pruning requires.
+	if stampOf(j.module) != r.Stamp || time.Since(time.Unix(0, r.Stamp.Modified)) > spareCached/2 {
+		markUsed(j.module)
+		r.Stamp = stampOf(j.module)
+		if content, err := os.ReadFile(j.module); err != nil || hashOf(content) != r.SHA256 {
+			return Program{}, false
+		}
+		_ = writeJSON(receiptOf(j.module), r) // it only saves the next call a hash
+	}
+	return j.program(r.SHA256, r.Stamp.Size), true
+}
