@@ -35,7 +35,7 @@ const (
 func (e Experiment) Scenario(seed uint64) scenarios.Scenario {
 	s := e.scenario(time.Duration(seed%1000) * shiftStep % shiftLimit)
 	s.Name, s.Claim, s.Command, s.Profiles = e.Name, e.Claim, "timings", []scenarios.Profile{e.Profile}
-	s.Source = "The timing experiments with a real Nacos cluster: " + measured.Source
+	s.Source = "The timing experiments with a real Nacos cluster: " + measured().Source
 	s.Cluster = scenarios.Nodes(nodes)
 	if e.Profile == scenarios.Nacos1 {
 		s.Cluster.Arguments = []string{"--profile", string(e.Profile)}

@@ -7,12 +7,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"muster/model/timing"
 )
 
-// measured holds the real cluster's samples and the reasons for differences.
-var measured = read()
+// measured returns the real cluster's samples and the reasons for differences.
+var measured = sync.OnceValue(read)
 
 //go:embed measured.json
 var measuredFile []byte
@@ -58,12 +59,12 @@ func read() measurements {
 }
 
 // Source describes how the real cluster was measured.
-func Source() string { return measured.Source }
+func Source() string { return measured().Source }
 
 // Measured returns the keys of the real cluster's samples.
 func Measured() []timing.Key {
 	var keys []timing.Key
-	for _, r := range measured.Rows {
+	for _, r := range measured().Rows {
 		keys = append(keys, r.Key)
 	}
 	return keys
@@ -78,7 +79,7 @@ func Table(simulated map[timing.Key]timing.Samples) []timing.Row {
 		ran[key.Experiment] = true
 	}
 	var rows []timing.Row
-	for _, r := range measured.Rows {
+	for _, r := range measured().Rows {
 		if ran[r.Experiment] {
 			rows = append(rows, timing.Row{Key: r.Key, Unit: r.Unit, Measured: r.Samples, Simulated: simulated[r.Key]})
 		}
@@ -90,7 +91,7 @@ func Table(simulated map[timing.Key]timing.Samples) []timing.Row {
 		rows = append(rows, timing.Row{Key: key, Unit: unitOf(key), Simulated: rest[key]})
 	}
 	for i := range rows {
-		rows[i].Reason, rows[i].Kind = measured.reasonFor(rows[i])
+		rows[i].Reason, rows[i].Kind = measured().reasonFor(rows[i])
 	}
 	order := map[string]int{}
 	for i, e := range Catalog() {
