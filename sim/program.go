@@ -3,7 +3,9 @@ package sim
 import (
 	"bytes"
 	"context"
-	"os"
+	"crypto/sha256"
+	"encoding/hex"
+	"strings"
 	"sync"
 
 	"muster/sim/guest"
@@ -50,21 +52,18 @@ func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Pro
 	if g.Compiled != "" {
 		engine.Adopt(g.Compiled)
 	}
-	// The engine hashes the module, so Read, which would hash it too, is needed only to find out what is wrong.
-	var code *machine.Code
-	wasm, err := os.ReadFile(g.Path)
-	if err == nil {
-		code, err = engine.Load(ctx, wasm)
-	}
-	if err != nil || code.SHA256() != g.SHA256 {
-		if wasm, err = g.Read(); err == nil {
-			code, err = engine.Load(ctx, wasm)
-		}
-	}
+	wasm, err := g.Read()
 	if err != nil {
 		return Program{}, err
 	}
-	asserts := bytes.Contains(wasm, []byte(assertionsVariable))
+	sum, _ := hex.DecodeString(g.SHA256) // Read has verified it
+	code, err := engine.LoadHashed(ctx, wasm, [sha256.Size]byte(sum))
+	if err != nil {
+		return Program{}, err
+	}
+	// A search stops at each occurrence of its first byte, and that of the whole name is the commonest opcode.
+	_, tail, _ := strings.Cut(assertionsVariable, "SDK")
+	asserts := bytes.Contains(wasm, []byte(tail)) && bytes.Contains(wasm, []byte(assertionsVariable))
 	return Program{Name: g.Name, SHA256: g.SHA256, code: code, asserts: asserts}, nil
 }
 

@@ -64,6 +64,9 @@ type Program struct {
 
 // Read returns the module's bytes. It fails if the file has been replaced since it was built.
 func (p Program) Read() ([]byte, error) {
+	if content, ok := mapVerified(p.Path, p.SHA256); ok {
+		return content, nil
+	}
 	content, err := os.ReadFile(p.Path)
 	if err != nil {
 		return nil, fmt.Errorf("reading the guest %s: %w", p.Name, err)

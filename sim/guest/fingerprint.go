@@ -26,8 +26,10 @@ func stampOf(file string) stamp {
 	if unix.Stat(file, &s) != nil {
 		return stamp{}
 	}
-	return stamp{s.Ino, s.Size, s.Mtim.Nano(), s.Ctim.Nano()}
+	return stampFrom(&s)
 }
+
+func stampFrom(s *unix.Stat_t) stamp { return stamp{s.Ino, s.Size, s.Mtim.Nano(), s.Ctim.Nano()} }
 
 // settled reports whether any change after a time must give another stamp. File systems round times to the kernel's
 // tick, or to a second or two.

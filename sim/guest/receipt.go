@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"os"
 	"strings"
+	"sync"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // receipt records what a module was built from. While it holds, Build needs neither the go command nor the module's
@@ -60,5 +63,34 @@ func (j *job) upToDate() (Program, bool) {
 		}
 		_ = writeJSON(receiptOf(j.module), r) // it only saves the next call a hash
 	}
+	verified.Store(verification{r.SHA256, r.Stamp}, true)
 	return j.program(r.SHA256, r.Stamp.Size), true
+}
+
+// verification says that the file with a stamp has a hash.
+type verification struct {
+	sum   string
+	stamp stamp
+}
+
+// verified holds the verifications from this process's receipts.
+var verified sync.Map
+
+// mapVerified returns a file's content without copying or hashing it, if a receipt vouches for its hash. Builds replace
+// a module's file and never write to it, so the content stays the same. It remains mapped until the process exits.
+func mapVerified(path, sum string) ([]byte, bool) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, false
+	}
+	defer file.Close()
+	var status unix.Stat_t
+	if unix.Fstat(int(file.Fd()), &status) != nil {
+		return nil, false
+	}
+	if _, ok := verified.Load(verification{sum, stampFrom(&status)}); !ok {
+		return nil, false
+	}
+	content, err := unix.Mmap(int(file.Fd()), 0, int(status.Size), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE)
+	return content, err == nil
 }

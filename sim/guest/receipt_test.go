@@ -1,6 +1,7 @@
 package guest_test
 
 import (
+	"bytes"
 	"context"
 	"os"
 	"os/exec"
@@ -21,10 +22,13 @@ func withoutGo(t *testing.T) context.Context {
 	return ctx
 }
 
+// tick is longer than the steps in which file systems note times.
+const tick = 30 * time.Millisecond
+
 // settledBuild builds a program, and checks that the next build does not need the go command.
 func settledBuild(t *testing.T, o guest.Options) guest.Program {
 	t.Helper()
-	time.Sleep(30 * time.Millisecond) // a stamp from the current tick of the kernel is not trusted
+	time.Sleep(tick) // a more recent stamp is not trusted
 	built, err := guest.Build(t.Context(), o)
 	require.NoError(t, err)
 	again, err := guest.Build(withoutGo(t), o)
@@ -117,6 +121,7 @@ func TestEachInputIsWatched(t *testing.T) {
 	// edit keeps the size and the time of modification.
 	edit := func(file string) func(*testing.T) {
 		return func(t *testing.T) {
+			time.Sleep(tick) // the build may just have marked its module as used
 			content := contentOf(t, file)
 			content[len(content)-1] ^= 1
 			change(t, file, content)
@@ -197,6 +202,14 @@ func TestEachInputIsWatched(t *testing.T) {
 		importers, err := built.Importers(withoutGo(t), "embed")
 		require.NoError(t, err)
 		require.Len(t, importers, 1)
+	})
+	t.Run("a module that is damaged after the build", func(t *testing.T) {
+		_, err := guest.Build(withoutGo(t), o)
+		require.NoError(t, err)
+		require.True(t, bytes.Equal(contentOf(t, built.Path), read(t, built)))
+		edit(built.Path)(t)
+		_, err = built.Read()
+		require.ErrorContains(t, err, "has changed since it was built")
 	})
 	t.Run("an edit in the module cache", func(t *testing.T) {
 		file := filepath.Join(os.Getenv("GOMODCACHE"), "example.com", "far@v1.0.0", "far.go")

@@ -144,18 +144,22 @@ func (e *Engine) compiler(ctx context.Context, c checking) (wazero.Runtime, erro
 
 // Load compiles a program or returns its cached code.
 func (e *Engine) Load(ctx context.Context, wasm []byte) (*Code, error) {
+	return e.LoadHashed(ctx, wasm, sha256.Sum256(wasm))
+}
+
+// LoadHashed is like Load, for a caller that has verified the program's SHA-256 hash.
+func (e *Engine) LoadHashed(ctx context.Context, wasm []byte, sum [sha256.Size]byte) (*Code, error) {
 	if err := checkMemory(wasm); err != nil {
 		return nil, fmt.Errorf("compiling a guest: %w", err)
 	}
-	code := e.code(wasm)
+	code := e.code(wasm, sum)
 	if _, err := code.module(ctx, e.preferred()); err != nil {
 		return nil, fmt.Errorf("compiling a guest: %w", err)
 	}
 	return code, nil
 }
 
-func (e *Engine) code(wasm []byte) *Code {
-	key := sha256.Sum256(wasm)
+func (e *Engine) code(wasm []byte, key [sha256.Size]byte) *Code {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	if code, ok := e.codes[key]; ok {
