@@ -55,6 +55,9 @@ type Load struct {
 	// Lockstep, if not 0, makes clients wait for the next multiple of this time before they act, so that their requests
 	// arrive together and contend.
 	Lockstep time.Duration `json:"lockstep_ns,omitempty"`
+	// RewriteAll keeps persistent clients to a few addresses, which they write again and again. By default they also
+	// write some addresses only once, so their lists grow.
+	RewriteAll bool `json:"rewrite_all,omitempty"`
 	// Leaving is how many ephemeral clients, counted from the last, deregister when they stop.
 	Leaving int `json:"leaving,omitempty"`
 	// Silences are periods in which an ephemeral client sends nothing.

@@ -118,6 +118,26 @@ func TestRefusedPersistentWrites(t *testing.T) {
 	})
 }
 
+func TestRewriteAllKeepsToAFewAddresses(t *testing.T) {
+	for _, all := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			load := standard()
+			load.EphemeralClients, load.PersistentClients, load.ObserveInterval, load.RewriteAll = 0, 1, 0, all
+			written := map[string]bool{}
+			for _, o := range newStage(t).run(t, load, 7, 20*time.Second).Operations() {
+				if isWrite(o) {
+					written[o.Invoked.Instance.Address()] = true
+				}
+			}
+			if all {
+				require.Len(t, written, slots)
+			} else {
+				require.Greater(t, len(written), slots)
+			}
+		})
+	}
+}
+
 // A node that does not answer one kind of read is asked for the other kind all the same.
 func TestReadsAvoidWhereTheyFail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -49,6 +49,8 @@ type persistentClient struct {
 	owned   []slot
 	open    *openWrite
 	scopes  bool
+	// rewriteAll is model.Load.RewriteAll.
+	rewriteAll bool
 	// onceAt is when the next write-once address is due, and oncePause the mean pause after that.
 	onceAt    time.Time
 	oncePause time.Duration
@@ -76,6 +78,7 @@ func newPersistentClient(w *worker, load model.Load, clients, number int, servic
 	c := &persistentClient{
 		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
 		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
+		rewriteAll: load.RewriteAll,
 	}
 	if len(c.reads) == 0 {
 		c.reads = []model.ReadMode{model.ReadLinearizable}
@@ -140,7 +143,7 @@ func (c *persistentClient) draw() openWrite {
 // nextSlot chooses the address of the next write.
 func (c *persistentClient) nextSlot() int {
 	now := time.Now()
-	if now.Before(c.onceAt) {
+	if c.rewriteAll || now.Before(c.onceAt) {
 		return c.freeSlot()
 	}
 	c.onceAt = now.Add(c.jitter(c.oncePause))

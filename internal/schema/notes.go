@@ -124,6 +124,9 @@ var notes = map[string]note{
 	"load.stop": {says: "When clients stop their operations; 0 means never. Heartbeats and observers continue. It " +
 		"must not be after `lasts`."},
 	"load.lockstep": {says: "Clients act only at multiples of this time, so that their requests contend."},
+	"load.rewrite_all": {
+		says: "Persistent clients write no address only once. Lists stay short, but a later write can hide a loss.",
+	},
 	"load.leaving": {most: model.MaxClients,
 		says: "How many ephemeral clients, counted from the last, deregister at `stop`."},
 	"load.silences": {says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +

@@ -69,7 +69,8 @@ func BenchmarkIdle(b *testing.B) {
 }
 
 // load50 is ten clients with fifty operations a second and heartbeats, recorded into a run folder as any run is, but
-// without observers, which are the harness's and no client's.
+// without observers, which are the harness's and no client's. The load must stay the same, so that the figures of
+// different releases can be compared.
 var load50 = scenarios.Scenario{
 	Name: "load50", Claim: "Fifty operations a second.", Source: "A benchmark.",
 	Profiles: []scenarios.Profile{scenarios.Nacos2}, Cluster: scenarios.Nodes(3),
@@ -77,7 +78,7 @@ var load50 = scenarios.Scenario{
 		EphemeralClients: 5, PersistentClients: 5, EphemeralServices: 2, PersistentServices: 2,
 		OperationsPerSecond: 50, ReadShare: 0.5, Timeout: 3 * time.Second,
 		BeatInterval: 5 * time.Second, WarmUp: 2 * time.Second,
-		Stop: 40 * time.Second,
+		Stop: 40 * time.Second, RewriteAll: true,
 	},
 	Lasts:  40 * time.Second,
 	Expect: scenarios.Expect{checker.Linearizable: checker.Holds},
