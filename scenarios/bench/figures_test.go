@@ -36,6 +36,8 @@ type figure struct {
 	// measured.
 	Ratio    float64 `json:"ratio,omitempty"`
 	RatioAim float64 `json:"ratio_aim,omitempty"`
+	// Native is the baseline of a comparison with real processes, in CPU milliseconds a second.
+	Native float64 `json:"native_cpu_ms,omitempty"`
 }
 
 // met reports whether the figure is as good as it should be.
@@ -61,6 +63,10 @@ var aims = []figure{
 	{Name: "raft-idle", What: "three idle Raft members", Unit: perSecond, Aim: 570, RatioAim: 5.5},
 	{Name: "load50", What: "three nodes, 10 clients, 50 operations a second", Unit: perSecond, Aim: 30, RatioAim: 4},
 	{Name: "idle", What: "three idle nodes", Unit: perSecond, Aim: 250, RatioAim: 4},
+	{Name: "native-raft100", What: "a second of raft100", Unit: times, Aim: 1, Cost: true},
+	{Name: "native-raft-idle", What: "a second of raft-idle", Unit: times, Aim: 1, Cost: true},
+	{Name: "native-load50", What: "a second of load50", Unit: times, Aim: 1, Cost: true},
+	{Name: "native-idle", What: "a second of idle", Unit: times, Aim: 1, Cost: true},
 	{Name: "fork-loaded", What: "10 s of three Raft members, 100 commits a second", Unit: futures, Aim: 6},
 	{Name: "fork-idle", What: "10 s of three idle Raft members", Unit: futures, Aim: 45},
 	{Name: "restore", What: "fork three Raft members, and close the fork", Unit: cpuMillis, Aim: 2, Cost: true},
@@ -119,6 +125,9 @@ func printFigures(w io.Writer) error {
 		if f.RatioAim > 0 {
 			ratioAim = fmt.Sprintf("≥ %g", f.RatioAim)
 		}
+		if f.Native > 0 {
+			f.What += fmt.Sprintf(", which takes real processes %.3g CPU ms", f.Native)
+		}
 		if !f.met() {
 			mark = "short"
 		}
@@ -128,9 +137,9 @@ func printFigures(w io.Writer) error {
 	return table.Flush()
 }
 
-// report keeps a figure. If it was measured in several rounds, the median of them counts; slow are those of the same
-// with everything off.
-func report(b *testing.B, name string, values []float64, slow ...float64) {
+// report keeps a figure and returns it. If it was measured in several rounds, the median of them counts; slow are those
+// of the same with everything off.
+func report(b *testing.B, name string, values []float64, slow ...float64) *figure {
 	require.GreaterOrEqual(b, place(name), 0, "the table knows the figure %s", name)
 	f := aims[place(name)]
 	f.Value = median(values)
@@ -143,6 +152,7 @@ func report(b *testing.B, name string, values []float64, slow ...float64) {
 	figures = slices.DeleteFunc(figures, func(f figure) bool { return f.Name == name })
 	figures = append(figures, f)
 	slices.SortFunc(figures, func(a, b figure) int { return cmp.Compare(place(a.Name), place(b.Name)) })
+	return &figures[slices.Index(figures, f)]
 }
 
 // place returns where a figure stands in the table; -1 if it has no place there.

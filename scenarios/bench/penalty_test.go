@@ -5,7 +5,6 @@ package bench
 import (
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"testing"
 	"time"
@@ -18,11 +17,8 @@ import (
 // BenchmarkPenalty compares what programs cost as guests with what the same programs cost natively on one processor, in
 // turn. Each does so much that starting it does not matter.
 func BenchmarkPenalty(b *testing.B) {
-	native := filepath.Join(b.TempDir(), "penalty")
-	build := exec.Command("go", "build", "-o", native, "./testdata/penalty")
-	out, err := build.CombinedOutput()
-	require.NoError(b, err, "%s", out)
-	program := load(b, fast, "scenarios/bench/testdata/penalty")
+	const path = "scenarios/bench/testdata/penalty"
+	native, program := buildNative(b, path), load(b, fast, path)
 	for _, kind := range []struct {
 		name  string
 		times int

@@ -72,6 +72,6 @@ func BenchmarkPreemptionOff(b *testing.B) {
 		guest.Program{Name: "raft", Path: *withoutPoints, SHA256: hex.EncodeToString(sum[:])})
 	require.NoError(b, err)
 	for b.Loop() {
-		report(b, "preempt-off", slowdowns(b, raftMembers(b, fast, "10ms"), raftMembersOf(b, before, "10ms")))
+		report(b, "preempt-off", slowdowns(b, raftMembers(b, fast, "10ms"), raftMembersOf(b, before, "10ms", nil)))
 	}
 }

@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -14,15 +15,22 @@ import (
 // raftMembers boots three members of hashicorp/raft, which keep their logs in memory and talk by TCP, and lets them
 // elect a leader. Each tries to add one to a counter so often; who leads succeeds.
 func raftMembers(b *testing.B, w way, every string) *sim.World {
-	return raftMembersOf(b, load(b, w, "sim/testdata/raft"), every)
+	return raftMembersOf(b, load(b, w, raftPackage), every, nil)
 }
 
-func raftMembersOf(b *testing.B, program sim.Program, every string) *sim.World {
-	world, err := sim.New(sim.Options{Seed: 1})
+const raftPackage = "sim/testdata/raft"
+
+func raftArguments(name string, members []string, every string) []string {
+	return []string{"-name", name, "-members", strings.Join(members, ","), "-every", every, "-volatile"}
+}
+
+func raftMembersOf(b *testing.B, program sim.Program, every string, output func(sim.Line)) *sim.World {
+	world, err := sim.New(sim.Options{Seed: 1, Output: output})
 	require.NoError(b, err)
 	b.Cleanup(func() { require.NoError(b, world.Close()) })
-	for _, name := range []string{"n1", "n2", "n3"} {
-		_, err := world.Boot(name, program, "-name", name, "-members", "n1,n2,n3", "-every", every, "-volatile")
+	members := []string{"n1", "n2", "n3"}
+	for _, name := range members {
+		_, err := world.Boot(name, program, raftArguments(name, members, every)...)
 		require.NoError(b, err)
 	}
 	require.NoError(b, world.Run(10*time.Second))

@@ -34,6 +34,7 @@ func TestPrintFigures(t *testing.T) {
 	figures = []figure{
 		{Name: "idle", What: "three idle nodes", Value: 381.4, Unit: perSecond, Aim: 250, Ratio: 4.56, RatioAim: 4},
 		{Name: "restore", What: "fork", Value: 2.24, Unit: cpuMillis, Aim: 2, Cost: true},
+		{Name: "native-idle", What: "a second", Value: 0.25, Unit: times, Aim: 1, Cost: true, Native: 4.321},
 	}
 	t.Cleanup(func() { figures = nil })
 	var table strings.Builder
@@ -41,4 +42,6 @@ func TestPrintFigures(t *testing.T) {
 	lines := strings.Split(table.String(), "\n")
 	require.Regexp(t, `^idle +381 +≥ 250 +simulated s / CPU s +4\.6 +≥ 4 +✓ +three idle nodes$`, lines[2])
 	require.Regexp(t, `^restore +2\.24 +≤ 2 +CPU ms +short +fork$`, lines[3])
+	require.Regexp(t, `^native-idle +0\.25 +≤ 1 +× native +✓ +a second, which takes real processes 4\.32 CPU ms$`,
+		lines[4])
 }
