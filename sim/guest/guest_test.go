@@ -146,8 +146,7 @@ func TestBuildsWithFetchedGo(t *testing.T) {
 		t.Skip("fetches a toolchain: run it without -short")
 	}
 	t.Setenv("GOTOOLCHAIN", "go1.27.3")
-	built, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: module(t, hello), Cache: t.TempDir()})
-	require.NoError(t, err)
+	built := settledBuild(t, guest.Options{Package: ".", Dir: module(t, hello), Cache: t.TempDir()})
 	require.Contains(t, string(read(t, built)), "go1.27.3")
 	compiled, err := os.ReadFile(strings.TrimSuffix(built.Path, ".wasm") + ".compiled.wasm")
 	require.NoError(t, err)

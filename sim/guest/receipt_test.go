@@ -32,7 +32,7 @@ func settledBuild(t *testing.T, o guest.Options) guest.Program {
 	built, err := guest.Build(t.Context(), o)
 	require.NoError(t, err)
 	again, err := guest.Build(withoutGo(t), o)
-	require.NoError(t, err, "nothing has changed, and the go in PATH must not be a wrapper")
+	require.NoError(t, err, "nothing has changed")
 	require.Equal(t, built, again)
 	return built
 }
@@ -246,4 +246,18 @@ func TestEditsThatNeedNoListing(t *testing.T) {
 			require.Equal(t, []string{"<<" + step.want + ">>"}, markers(t, o), step.name)
 		}
 	}
+}
+
+// A package that a fallback has removed from the program still decides which files its importer is built from.
+func TestAnAvoidedPackageIsAnInput(t *testing.T) {
+	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
+	writeTree(t, dir, map[string]string{
+		"far/a_linux.go": "package far\n\nimport more \"example/hello/more\"\n\nfunc Go() { more.Go() }\n",
+		"far/b.go":       saying("!linux", "other"),
+		"more/a.go":      "package far\n\nimport \"C\"\n",
+	})
+	o := guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
+	require.Equal(t, []string{"<<other>>"}, markers(t, o))
+	writeTree(t, dir, map[string]string{"more/a.go": saying("", "more")})
+	require.Equal(t, []string{"<<more>>"}, markers(t, o))
 }
