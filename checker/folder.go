@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"muster/model/records"
 	"muster/model/run"
 )
 
@@ -86,7 +87,7 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	if in.Plan, err = folder.ReadPlan(); err != nil {
 		return in, nil, err
 	}
-	if in.History, err = folder.ReadHistory(); err != nil {
+	if in.History, err = records.Read(folder); err != nil {
 		return in, nil, err
 	}
 	if want, have := in.Run.HistoryRecords, len(in.History.Records); want != 0 && have != want {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 	"muster/reports/plots"
 )
@@ -45,7 +46,7 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 	if s.plan, err = folder.ReadPlan(); err != nil {
 		return nil, fmt.Errorf("reading a run's plan: %w", err)
 	}
-	s.history, err = folder.ReadHistory()
+	s.history, err = records.Read(folder)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		s.absentFiles = append(s.absentFiles, run.HistoryFile)

@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/narrative"
+	"muster/model/records"
 )
 
 // wholeStory returns the run's story. Older builds did not say what clients suffered, so it derives that part from the
@@ -79,7 +80,7 @@ const mostRefusals = 3
 
 // refused returns the lines for a terminal about the calls that did not succeed, with the most common reasons.
 func (r Result) refused() []string {
-	history, err := r.Folder.ReadHistory()
+	history, err := records.Read(r.Folder)
 	if err != nil {
 		return nil // the page says what the folder lacks
 	}

@@ -49,6 +49,19 @@ func (w *lineWriter) write(value any) error {
 	return nil
 }
 
+// writeRecord is like write, but avoids reflection.
+func (w *lineWriter) writeRecord(record model.Record) error {
+	w.lines++
+	line, err := record.AppendJSON(w.buffered.AvailableBuffer())
+	if err == nil {
+		_, err = w.buffered.Write(append(line, '\n'))
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", w.file.Name(), err)
+	}
+	return nil
+}
+
 // follow advances the writer to a line count. It copies the missing lines from the same file in past, unless past is
 // "".
 func (w *lineWriter) follow(past run.Folder, name string, lines int) error {

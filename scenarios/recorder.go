@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"encoding/json"
 	"errors"
 	"maps"
 	"path/filepath"
@@ -10,6 +9,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 )
 
@@ -170,7 +170,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
 				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
 			}
-			r.note(r.history.write(record))
+			r.note(r.history.writeRecord(record))
 			return
 		}
 	}
@@ -232,11 +232,11 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 
 // parseRecord parses a workload's line as a history record.
 func parseRecord(text string) (model.Record, bool) {
-	var record model.Record
-	if len(text) == 0 || text[0] != '{' || json.Unmarshal([]byte(text), &record) != nil {
-		return record, false
+	if len(text) == 0 || text[0] != '{' {
+		return model.Record{}, false
 	}
-	return record, record.Client != "" && record.Phase != "" && record.Call != ""
+	record, err := records.Parse([]byte(text))
+	return record, err == nil && record.Client != "" && record.Phase != "" && record.Call != ""
 }
 
 // note keeps the first error.

@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 )
 
@@ -35,7 +36,7 @@ type Outage struct {
 
 // Measure computes the Outage of a judged run from its folder.
 func Measure(folder run.Folder) (Outage, error) {
-	history, err := folder.ReadHistory()
+	history, err := records.Read(folder)
 	if err != nil {
 		return Outage{}, err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/records"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -71,7 +72,7 @@ func observe(folder run.Folder) (*observed, error) {
 			return nil, fmt.Errorf("%s was not injected: %s", strike.Text, strike.Skipped)
 		}
 	}
-	history, err := folder.ReadHistory()
+	history, err := records.Read(folder)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,74 @@
+// Package records reads histories several times as fast as package model, with the same results and errors. It is a
+// package of its own because simulated programs link package model, and any change to them changes every seed's run.
+package records
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"slices"
+
+	"muster/model"
+	"muster/model/run"
+	"muster/model/text"
+)
+
+// Read is like [run.Folder.ReadHistory]. After the first 20,000 listed instances, instances may share their Metadata.
+func Read(folder run.Folder) (model.History, error) {
+	if h, err := readIntact(folder); err == nil {
+		return h, nil
+	}
+	return folder.ReadHistory() // it words the error, or drops a truncated line
+}
+
+const (
+	// maxSize is the limit of run.Folder.ReadHistory, in bytes.
+	maxSize = 4 << 30
+	// shareFrom is the number of listed instances from which a history is worth compacting. In a long run, most of the
+	// memory would go to copies of metadata that has not changed.
+	shareFrom = 20_000
+	// chunkSize is the number of records allocated at once. A single slice would be copied five times while it grows.
+	chunkSize = 1024
+)
+
+// readIntact reads a history, and fails on any damage.
+func readIntact(folder run.Folder) (model.History, error) {
+	file, err := text.Open(folder.Path(run.HistoryFile), maxSize)
+	if err != nil {
+		return model.History{}, err
+	}
+	defer file.Close()
+	lines := text.NewLines(file)
+	header, _, _, err := lines.Next()
+	if err != nil {
+		return model.History{}, err
+	}
+	h, err := model.ReadHistory(bytes.NewReader(header))
+	if err != nil {
+		return h, err
+	}
+	p, listed := parser{texts: map[string]string{}, services: map[string]model.Service{}}, 0
+	var full [][]model.Record
+	var chunk []model.Record
+	for {
+		line, _, _, err := lines.Next()
+		if errors.Is(err, io.EOF) {
+			h.Records = slices.Concat(append(full, chunk)...)
+			return h, nil
+		}
+		if err != nil {
+			return h, err
+		}
+		record, err := p.parse(line)
+		if err != nil {
+			return h, err
+		}
+		if listed += len(record.Instances); listed >= shareFrom && p.metadata == nil {
+			p.metadata = map[string]map[string]string{}
+		}
+		if len(chunk) == chunkSize {
+			full, chunk = append(full, chunk), make([]model.Record, 0, chunkSize)
+		}
+		chunk = append(chunk, record)
+	}
+}

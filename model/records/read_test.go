@@ -1,0 +1,61 @@
+package records
+
+import (
+	"bytes"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// historyOf returns the text of a history.
+func historyOf(t *testing.T, records []model.Record) string {
+	var text bytes.Buffer
+	header := model.Header{Format: model.HistoryFormat, Nodes: []string{"n1"}}
+	require.NoError(t, model.WriteHistory(&text, model.History{Header: header, Records: records}))
+	return text.String()
+}
+
+func folderWith(t *testing.T, history string) run.Folder {
+	folder := run.Folder(t.TempDir())
+	require.NoError(t, os.WriteFile(folder.Path(run.HistoryFile), []byte(history), 0o666))
+	return folder
+}
+
+func TestReadIsLikeReadHistory(t *testing.T) {
+	whole := historyOf(t, usualRecords())
+	for name, folder := range map[string]run.Folder{
+		"whole":          folderWith(t, whole),
+		"several chunks": folderWith(t, historyOf(t, slices.Repeat(usualRecords(), chunkSize/4))),
+		"no records":     folderWith(t, historyOf(t, nil)),
+		"from Windows":   folderWith(t, "\uFEFF"+strings.ReplaceAll(whole, "\n", "\r\n")),
+		"cut short":      folderWith(t, whole[:len(whole)-9]),
+		"damaged":        folderWith(t, strings.Replace(whole, `"op":7`, `"op":x`, 1)),
+		"a later format": folderWith(t, strings.Replace(whole, `"format":1`, `"format":99`, 1)),
+		"empty":          folderWith(t, ""),
+		"missing":        run.Folder(t.TempDir()),
+	} {
+		t.Run(name, func(t *testing.T) {
+			want, wantErr := folder.ReadHistory()
+			got, err := Read(folder)
+			require.Equal(t, wantErr, err)
+			require.Equal(t, want, got)
+		})
+	}
+}
+
+func TestOnlyLongHistoriesShareMetadata(t *testing.T) {
+	list := model.Record{Instances: []model.Instance{{Metadata: map[string]string{"v": "1"}}}}
+	long := model.Record{Instances: make([]model.Instance, shareFrom)}
+	h, err := Read(folderWith(t, historyOf(t, []model.Record{list, list, long, list, list})))
+	require.NoError(t, err)
+	address := func(i int) uintptr { return reflect.ValueOf(h.Records[i].Instances[0].Metadata).Pointer() }
+	require.NotEqual(t, address(0), address(1))
+	require.Equal(t, address(3), address(4))
+}
