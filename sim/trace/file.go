@@ -57,6 +57,8 @@ type Writer struct {
 	out   *bufio.Writer
 	next  uint64 // the index that need not be written
 	err   error
+	// buffer holds one encoded record.
+	buffer []byte
 
 	json *json.Encoder // of a file of JSON lines
 
@@ -64,7 +66,6 @@ type Writer struct {
 	file       io.Writer
 	compressor *zstd.Encoder
 	compact    *compact
-	buffer     []byte
 	ring       *ring // set until Finish if only the end of the trace is kept
 }
 
@@ -167,6 +168,20 @@ func (w *Writer) Record(index uint64, r Record) {
 		w.buffer = w.compact.append(w.buffer[:0], jump, &r)
 		w.write(w.buffer)
 		return
+	}
+	var plain bool
+	if w.buffer, plain = appendLine(w.buffer[:0], jump, &r); plain {
+		w.write(w.buffer)
+	} else {
+		w.encodeLine(jump != nil, index, r)
+	}
+}
+
+// encodeLine writes a record with encoding/json. It takes copies, so that only these move to the heap.
+func (w *Writer) encodeLine(indexed bool, index uint64, r Record) {
+	var jump *uint64
+	if indexed {
+		jump = &index
 	}
 	w.encode(lineOf(jump, &r))
 }
