@@ -67,12 +67,22 @@ func refusalsOf(operations []model.Operation) []refusal {
 	}
 	var rows []refusal
 	known := map[refusalKey]int{}
-	for _, o := range operations {
+	type cause struct {
+		text, service string
+		status        int
+	}
+	reasons := map[cause]string{} // normalizing is expensive, and most errors repeat
+	for i := range operations {
+		o := &operations[i]
 		kind, ok := checker.KindOf(o.Invoked)
 		if !ok || o.Completed.Phase == model.OK {
 			continue
 		}
-		key := refusalKey{o.Invoked.Node, kind, o.Completed.Phase, reasonOf(o)}
+		why := cause{o.Completed.Error, o.Invoked.Service.Name, o.Completed.Status}
+		if _, ok := reasons[why]; !ok {
+			reasons[why] = reasonOf(*o)
+		}
+		key := refusalKey{o.Invoked.Node, kind, o.Completed.Phase, reasons[why]}
 		at, again := known[key]
 		if !again {
 			at = len(rows)

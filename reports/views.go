@@ -2,7 +2,6 @@ package reports
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"muster/model"
@@ -15,51 +14,86 @@ type listing struct {
 	instance model.InstanceKey
 }
 
+// nodeLists holds what each node lists, and their union.
+type nodeLists struct {
+	// nodes holds each node's latest lists. It is nil for a node whose view is not known.
+	nodes []map[model.Service][]model.InstanceKey
+	// sizes counts the instances of each node, and union the nodes that list each instance.
+	sizes []int
+	union map[listing]int
+}
+
+// replace sets a node's list of a service.
+func (l *nodeLists) replace(node int, service model.Service, instances []model.Instance) {
+	keys := make([]model.InstanceKey, len(instances))
+	for i := range instances {
+		keys[i] = instances[i].Key()
+	}
+	slices.SortFunc(keys, model.InstanceKey.Compare)
+	keys = slices.Compact(keys)
+	if l.nodes[node] == nil {
+		l.nodes[node] = map[model.Service][]model.InstanceKey{}
+	}
+	before := l.nodes[node][service]
+	if slices.Equal(before, keys) {
+		return
+	}
+	for _, key := range keys {
+		l.union[listing{service, key}]++
+	}
+	for _, key := range before {
+		at := listing{service, key}
+		if l.union[at]--; l.union[at] == 0 {
+			delete(l.union, at)
+		}
+	}
+	l.nodes[node][service], l.sizes[node] = keys, l.sizes[node]+len(keys)-len(before)
+}
+
+// forget makes a node's view unknown.
+func (l *nodeLists) forget(node int) {
+	for service := range l.nodes[node] {
+		l.replace(node, service, nil)
+	}
+	l.nodes[node] = nil
+}
+
 // views replays the observers' lists of ephemeral services. After each answer it counts what every node lists and what
 // it lacks of the union. A node is left out while it does not answer.
 func (s *story) views() []plots.NodeViews {
 	type answer struct {
-		operation model.Operation
-		node      int
+		*model.Operation
+		node int
 	}
-	nodes := s.Run.Nodes()
+	nodes, operations := s.Run.Nodes(), s.operations()
 	var answers []answer
-	for _, o := range s.operations() {
-		if node := slices.Index(nodes, o.Invoked.Node); o.Invoked.Call == model.Observe &&
-			o.Invoked.Ephemeral && node >= 0 {
-			answers = append(answers, answer{o, node})
+	for i := range operations {
+		if o := &operations[i]; o.Invoked.Call == model.Observe && o.Invoked.Ephemeral {
+			if node := slices.Index(nodes, o.Invoked.Node); node >= 0 {
+				answers = append(answers, answer{o, node})
+			}
 		}
 	}
-	slices.SortStableFunc(answers, func(a, b answer) int {
-		return cmp.Compare(a.operation.Completed.T, b.operation.Completed.T)
-	})
+	slices.SortStableFunc(answers, func(a, b answer) int { return cmp.Compare(a.Completed.T, b.Completed.T) })
 
-	lists := make([]map[listing]bool, len(nodes)) // nil: the node's view is not known
+	lists := nodeLists{
+		nodes: make([]map[model.Service][]model.InstanceKey, len(nodes)), sizes: make([]int, len(nodes)),
+		union: map[listing]int{},
+	}
 	all := make([]plots.NodeViews, len(nodes))
 	for i, node := range nodes {
 		all[i].Node = node
 	}
 	for _, a := range answers {
-		o := a.operation
-		if o.Completed.Phase != model.OK {
-			lists[a.node] = nil
+		if a.Completed.Phase == model.OK {
+			lists.replace(a.node, a.Invoked.Service, a.Completed.Instances)
 		} else {
-			if lists[a.node] == nil {
-				lists[a.node] = map[listing]bool{}
-			}
-			maps.DeleteFunc(lists[a.node], func(l listing, _ bool) bool { return l.service == o.Invoked.Service })
-			for _, instance := range o.Completed.Instances {
-				lists[a.node][listing{o.Invoked.Service, instance.Key()}] = true
-			}
+			lists.forget(a.node)
 		}
-		union := map[listing]bool{}
-		for _, list := range lists {
-			maps.Copy(union, list)
-		}
-		for i, list := range lists {
-			now := plots.View{At: o.Completed.T, Known: list != nil, Listed: len(list)}
+		for i, size := range lists.sizes {
+			now := plots.View{At: a.Completed.T, Known: lists.nodes[i] != nil, Listed: size}
 			if now.Known {
-				now.Missing = len(union) - len(list)
+				now.Missing = len(lists.union) - size
 			}
 			all[i].Views = append(all[i].Views, now)
 		}

@@ -90,19 +90,40 @@ func Variables(dark bool) string {
 	return css.String()
 }
 
-var painted = regexp.MustCompile(`(fill|stroke):(#[0-9A-F]{6})`)
+// painted matches a colour with its property, at the end of a text.
+var painted = regexp.MustCompile(`(fill|stroke):(#[0-9A-F]{6})$`)
 
 // themed makes a picture follow the page's theme.
 func themed(svg string) string {
-	return painted.ReplaceAllStringFunc(svg, func(paint string) string {
-		property, value, _ := strings.Cut(paint, ":")
-		for _, h := range palette() {
-			if sameColour(h.light, value) {
-				return property + ":var(--plot-" + h.name + ")"
-			}
+	const colour, longest = len(":#RRGGBB"), len("stroke:#RRGGBB")
+	var out strings.Builder
+	out.Grow(len(svg) + len(svg)/8)
+	known := map[string]string{}
+	// Most of a picture is coordinates, on which the expression would be slow.
+	for at := strings.Index(svg, ":#"); at >= 0 && at+colour <= len(svg); at = strings.Index(svg, ":#") {
+		end := at + colour
+		start := max(0, end-longest)
+		paint := svg[start:end]
+		if _, ok := known[paint]; !ok {
+			known[paint] = painted.ReplaceAllStringFunc(paint, themedPaint)
 		}
-		return paint
-	})
+		out.WriteString(svg[:start])
+		out.WriteString(known[paint])
+		svg = svg[end:]
+	}
+	out.WriteString(svg)
+	return out.String()
+}
+
+// themedPaint replaces the colour in a text such as "fill:#1F2328" by the palette's variable, if there is one.
+func themedPaint(paint string) string {
+	property, value, _ := strings.Cut(paint, ":")
+	for _, h := range palette() {
+		if sameColour(h.light, value) {
+			return property + ":var(--plot-" + h.name + ")"
+		}
+	}
+	return paint
 }
 
 // sameColour reports whether two colours are equal up to the rounding of alpha premultiplication.

@@ -135,7 +135,7 @@ type steps struct {
 
 func (s steps) Plot(c draw.Canvas, p *plot.Plot) {
 	toX, toY := p.Transforms(&c)
-	var path vg.Path
+	path := make(vg.Path, 0, 2*len(s.points))
 	drawing := false
 	for i, one := range s.points {
 		if math.IsNaN(one.y) {
