@@ -59,7 +59,7 @@ func available(_ context.Context, in Input) Verdict {
 			delete(failing, kind)
 			served[node] = served[node] || o.Invoked.T >= times.settled
 		case o.Completed.Error == model.ClosedConnection || o.Completed.T >= times.end: // the client ended it
-		case !failed || !times.free(times.faults, since, o.Completed.T):
+		case !failed || !times.free(since, o.Completed.T):
 			failing[kind] = o.Invoked.T
 		case o.Invoked.T-since >= in.Bounds.Sync && !reported[kind]:
 			reported[kind] = true

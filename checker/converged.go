@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -202,7 +201,7 @@ func differences(
 	ofService, services := byService(observed)
 	var found []difference
 	for _, service := range services {
-		ofNode, seenNodes := byNode(ofService[service])
+		ofNode, seenNodes := changesByNode(ofService[service])
 		for _, key := range listedKeys(ofService[service]) {
 			id := instanceID{service, key}
 			stretches := map[string][]stretch{}
@@ -221,12 +220,12 @@ func differences(
 }
 
 // describing binds shown to one instance and caches the result while consecutive views agree on it.
-func describing(key model.InstanceKey, shown func(view, model.InstanceKey) string) func(view) string {
-	var before view
-	text, asked := "", false
-	return func(v view) string {
-		if !asked || !listedIdentically(before, v, key) {
-			text, asked = shown(v, key), true
+func describing(key model.InstanceKey, shown func(view, model.InstanceKey) string) func(*view) string {
+	var before *view
+	text := ""
+	return func(v *view) string {
+		if before == nil || !listedIdentically(before, v, key) {
+			text = shown(*v, key)
 		}
 		before = v
 		return text
@@ -234,15 +233,13 @@ func describing(key model.InstanceKey, shown func(view, model.InstanceKey) strin
 }
 
 // listedIdentically reports whether two views list an instance identically.
-func listedIdentically(a, b view, key model.InstanceKey) bool {
+func listedIdentically(a, b *view, key model.InstanceKey) bool {
 	for i, j := 0, 0; ; i, j = i+1, j+1 {
 		i, j = a.next(key, i), b.next(key, j)
 		if i == len(a.listed) || j == len(b.listed) {
 			return i == len(a.listed) && j == len(b.listed)
 		}
-		x, y := &a.listed[i], &b.listed[j]
-		if x.Weight != y.Weight || x.Healthy != y.Healthy || x.Enabled != y.Enabled || x.Ephemeral != y.Ephemeral ||
-			!maps.Equal(x.Metadata, y.Metadata) {
+		if !sameInstance(a.listed[i], b.listed[j]) {
 			return false
 		}
 	}
@@ -279,13 +276,40 @@ func overlapping(a, b []stretch) iter.Seq2[stretch, stretch] {
 	}
 }
 
-// stretchesOf merges consecutive views of a node that show the same. A stretch runs from the first view's answer to the
-// last view's request.
-func stretchesOf(views []view, shown func(view) string) []stretch {
-	views = slices.Clone(views)
+// changesByNode groups views by node, in the order of their requests, and returns the sorted nodes. Of a series of
+// identical lists it keeps the first and the last, which is all that stretchesOf needs.
+func changesByNode(views []view) (map[string][]view, []string) {
+	ofNode, names := byNode(views)
+	for node, all := range ofNode {
+		sortByRequest(all)
+		kept, repeats := all[:1], false
+		for _, v := range all[1:] {
+			same := slices.EqualFunc(v.listed, kept[len(kept)-1].listed, sameInstance)
+			if same && repeats {
+				kept = kept[:len(kept)-1]
+			}
+			kept, repeats = append(kept, v), same
+		}
+		ofNode[node] = kept
+	}
+	return ofNode, names
+}
+
+func sortByRequest(views []view) {
 	slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(a.asked, b.asked) })
+}
+
+func sameInstance(a, b model.Instance) bool {
+	return a.Key() == b.Key() && a.Weight == b.Weight && a.Healthy == b.Healthy && a.Enabled == b.Enabled &&
+		a.Ephemeral == b.Ephemeral && sameMetadata(a.Metadata, b.Metadata)
+}
+
+// stretchesOf merges consecutive views of a node that show the same. They must be in the order of their requests. A
+// stretch runs from the first view's answer to the last view's request.
+func stretchesOf(views []view, shown func(*view) string) []stretch {
 	var all []stretch
-	for _, v := range views {
+	for i := range views {
+		v := &views[i]
 		shows := shown(v)
 		if n := len(all); n > 0 && all[n-1].shows == shows {
 			all[n-1].span.to = max(all[n-1].span.to, v.asked)

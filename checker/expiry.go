@@ -116,7 +116,11 @@ type expiries struct {
 	views    map[model.Service][]view
 	lives    map[instanceID][]life
 	silences map[instanceID][]silence
+	// windows holds those over each instance's lives and silences.
+	windows map[instanceID]expiryWindows
 }
+
+type expiryWindows struct{ lives, silences window }
 
 // life is a period in which an instance's heartbeats were certainly arriving.
 type life struct {
@@ -140,6 +144,7 @@ func newExpiries(in Input) expiries {
 	ephemeral := in.record(true)
 	e := expiries{
 		bounds: in.Bounds, times: timesOf(in), lives: map[instanceID][]life{}, silences: map[instanceID][]silence{},
+		windows: map[instanceID]expiryWindows{},
 	}
 	e.views, _ = byService(ephemeral.observed())
 	actions, ids := ephemeral.byInstance()
@@ -151,8 +156,17 @@ func newExpiries(in Input) expiries {
 		e.ids = append(e.ids, id)
 		e.lives[id] = livesOf(actions[id], e.times, in.Bounds)
 		e.silences[id] = silencesOf(actions[id], e.times, in.Bounds)
+		e.windows[id] = expiryWindows{
+			windowOver(e.lives[id], func(l life) span { return span{l.since, max(l.healthyUntil, l.listedUntil)} }),
+			windowOver(e.silences[id], func(s silence) span { return span{s.arrived, s.until} }),
+		}
 	}
 	return e
+}
+
+// livesNear returns the lives of an instance that may cover a view.
+func (e expiries) livesNear(id instanceID, v view) []life {
+	return near(e.lives[id], e.windows[id].lives, v.during())
 }
 
 // livesOf merges acknowledged signs of life that are close enough together. A deregistration ends a life.
@@ -233,7 +247,7 @@ func (e expiries) early(id instanceID, v view) mistimed {
 	if listed && instance.Healthy || !e.times.connected(v.asked, v.answered) {
 		return m
 	}
-	for _, l := range e.lives[id] {
+	for _, l := range e.livesNear(id, v) {
 		since := max(l.since, e.times.connectedSince(v.asked))
 		limit, lasts := l.listedUntil, soonest(e.bounds.RemovedAfter)
 		if listed {
@@ -268,7 +282,7 @@ func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string)
 		return silence{}, false, ""
 	}
 	instance, listed := v.find(id.key)
-	for _, s := range e.silences[id] {
+	for _, s := range near(e.silences[id], e.windows[id].silences, v.during()) {
 		if v.answered >= s.until || v.asked <= s.arrived {
 			continue
 		}
@@ -329,7 +343,7 @@ func (e expiries) unprotected(id instanceID, v view) bool {
 		if other == id || !instance.Healthy {
 			continue
 		}
-		for _, l := range e.lives[other] {
+		for _, l := range e.livesNear(other, v) {
 			if v.asked >= max(l.since, e.times.connectedSince(v.asked)) && v.answered <= l.healthyUntil {
 				return true
 			}
@@ -351,6 +365,9 @@ type expiryTime struct {
 func (e expiries) measured() []expiryTime {
 	var all []expiryTime
 	for _, id := range e.ids {
+		if len(e.silences[id]) == 0 {
+			continue
+		}
 		ofNode, seenNodes := byNode(e.views[id.service])
 		for _, s := range e.silences[id] {
 			if !e.times.connected(s.answered, s.until) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -236,17 +237,16 @@ func failovers(in Input) []Failover {
 		if strike.Skipped != "" || strike.Ends() {
 			continue
 		}
-		leader := ""
-		for _, e := range elections {
-			if e.T <= strike.At {
-				leader = e.Machine
-			}
+		next := sort.Search(len(elections), func(i int) bool { return elections[i].T > strike.At })
+		if next == 0 {
+			continue
 		}
+		leader := elections[next-1].Machine
 		if leader == "" || !slices.Contains(strike.Machines, leader) {
 			continue
 		}
-		for _, e := range elections {
-			if e.T > strike.At && e.Machine != leader {
+		for _, e := range elections[next:] {
+			if e.Machine != leader {
 				found = append(found, Failover{
 					At: milliseconds(strike.At), Text: strike.Text, Elected: milliseconds(e.T - strike.At),
 					Write: firstWrite(in, strike.At),
@@ -261,9 +261,11 @@ func failovers(in Input) []Failover {
 // firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
 func firstWrite(in Input, strike time.Duration) *float64 {
 	first := never
-	for _, o := range in.operations() {
-		if kind, ok := KindOf(o.Invoked); ok && kind == PersistentWrite &&
-			o.Completed.Phase == model.OK && o.Invoked.T >= strike {
+	for _, o := range invokedFrom(in.operations(), strike) {
+		if o.Invoked.T > first {
+			break
+		}
+		if kind, ok := KindOf(o.Invoked); ok && kind == PersistentWrite && o.Completed.Phase == model.OK {
 			first = min(first, o.Completed.T)
 		}
 	}

@@ -59,8 +59,8 @@ func outageHarms(in Input) []harm {
 
 // nodesCalled returns the nodes to which calls were sent in a period.
 func nodesCalled(calls []*model.Operation, during span) (nodes []string) {
-	for _, o := range calls {
-		if during.from <= o.Invoked.T && o.Invoked.T < during.to && !slices.Contains(nodes, o.Invoked.Node) {
+	for _, o := range invokedDuring(calls, during) {
+		if o.Invoked.T < during.to && !slices.Contains(nodes, o.Invoked.Node) {
 			nodes = append(nodes, o.Invoked.Node)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"sort"
 	"strings"
@@ -79,7 +80,7 @@ func (v view) find(key model.InstanceKey) (model.Instance, bool) {
 }
 
 // next returns the first index at or after from that holds key, or len(v.listed).
-func (v view) next(key model.InstanceKey, from int) int {
+func (v *view) next(key model.InstanceKey, from int) int {
 	for ; from < len(v.listed); from++ {
 		if i := &v.listed[from]; i.Port == key.Port && i.IP == key.IP && i.Cluster == key.Cluster {
 			break
@@ -151,6 +152,11 @@ type historyIndex struct {
 	converged time.Duration
 	// lists caches followed.
 	lists *listsIndex
+	// end, times, survivors and subscriptions cache endOf, timesOf and the functions of those names.
+	end           time.Duration
+	times         *times
+	survivors     []string
+	subscriptions []*subscription
 }
 
 // indexed returns the input with its index built. Copies of the result share it.
@@ -164,16 +170,32 @@ func (in Input) indexed() Input {
 		slices.SortStableFunc(operations, func(a, b *model.Operation) int {
 			return cmp.Compare(a.Invoked.T, b.Invoked.T)
 		})
-		in.index = &historyIndex{
-			operations: operations, ephemeral: recordOf(in.History, operations, true),
-			persistent: recordOf(in.History, operations, false),
+		index := &historyIndex{
+			operations: operations, ephemeral: recordOf(operations, true), persistent: recordOf(operations, false),
+			end: endOf(in), survivors: survivors(in), subscriptions: subscriptionsOf(in.History),
 		}
+		index.ephemeral.views = append(index.ephemeral.views, subscriberViews(index.subscriptions)...)
+		in.index = index
 	}
 	return in
 }
 
 // operations returns the history's operations in the order of invocation.
 func (in Input) operations() []*model.Operation { return in.indexed().index.operations }
+
+// subscriptions returns the history's subscriptions, in the order in which they began.
+func (in Input) subscriptions() []*subscription { return in.indexed().index.subscriptions }
+
+// invokedFrom returns the operations that were invoked at or after a moment. They must be in the order of invocation.
+func invokedFrom(operations []*model.Operation, from time.Duration) []*model.Operation {
+	return operations[sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T >= from }):]
+}
+
+// invokedDuring is like invokedFrom, for a period with both its ends.
+func invokedDuring(operations []*model.Operation, during span) []*model.Operation {
+	operations = invokedFrom(operations, during.from)
+	return operations[:sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T > during.to })]
+}
 
 // record returns the operations on ephemeral or on persistent instances.
 func (in Input) record(ephemeral bool) record {
@@ -188,7 +210,7 @@ func (in Input) record(ephemeral bool) record {
 func (in Input) lists(ephemeral bool) []view {
 	r := in.record(ephemeral)
 	views := append(slices.DeleteFunc(slices.Clone(r.views), view.pushed), r.selections...)
-	for _, s := range subscriptionsOf(in.History) {
+	for _, s := range in.subscriptions() {
 		if s.ephemeral == ephemeral {
 			views = append(views, s.pushes...)
 		}
@@ -196,7 +218,7 @@ func (in Input) lists(ephemeral bool) []view {
 	return views
 }
 
-func recordOf(h model.History, operations []*model.Operation, ephemeral bool) record {
+func recordOf(operations []*model.Operation, ephemeral bool) record {
 	of := slices.DeleteFunc(slices.Clone(operations), func(o *model.Operation) bool {
 		return o.Invoked.Ephemeral != ephemeral
 	})
@@ -216,9 +238,6 @@ func recordOf(h model.History, operations []*model.Operation, ephemeral bool) re
 				r.actions = append(r.actions, actionOf(o))
 			}
 		}
-	}
-	if ephemeral {
-		r.views = append(r.views, subscriberViews(h)...)
 	}
 	return r
 }
@@ -252,6 +271,11 @@ func nodeOf(o *model.Operation) string { return cmp.Or(o.Completed.Node, o.Invok
 func inCluster(i model.Instance) model.Instance {
 	i.Cluster = cmp.Or(i.Cluster, model.DefaultCluster)
 	return i
+}
+
+// sameMetadata is like maps.Equal. It is fast in long histories, whose equal maps are usually the same map.
+func sameMetadata(a, b map[string]string) bool {
+	return reflect.ValueOf(a).UnsafePointer() == reflect.ValueOf(b).UnsafePointer() || maps.Equal(a, b)
 }
 
 // inClusters applies inCluster to a list without modifying it.
@@ -384,7 +408,8 @@ func nodes(in Input) []string {
 func silences(h model.History, end time.Duration) map[string][]span {
 	all := map[string][]span{}
 	since := map[string]time.Duration{}
-	for _, r := range h.Records {
+	for i := range h.Records {
+		r := &h.Records[i]
 		if r.Phase != model.Event {
 			continue
 		}

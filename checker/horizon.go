@@ -30,10 +30,12 @@ const applyGrace = time.Second
 // itself must show the later write, because NATS answers from any replica. So must an earlier list of the same process,
 // because a ZooKeeper list takes several reads, and a node may load its snapshot piece by piece.
 type horizons struct {
-	times  times
-	sync   time.Duration
-	faults []run.Strike
-	shown  map[place]*progress
+	times times
+	sync  time.Duration
+	// faults holds the sorted times of each machine's own faults. changes are the changes of membership.
+	faults  map[string][]time.Duration
+	changes []run.Strike
+	shown   map[place]*progress
 }
 
 // progress follows the newest write that a node has shown of a service since its last fault or restart.
@@ -49,15 +51,28 @@ type progress struct {
 type shownWrite struct{ answered, invoked time.Duration }
 
 func newHorizons(in Input, t times) horizons {
-	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Strike) bool {
-		return s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || s.Kind.Fault().Harmless
-	})
-	return horizons{t, in.Bounds.Sync, faults, map[place]*progress{}}
+	h := horizons{times: t, sync: in.Bounds.Sync, faults: map[string][]time.Duration{}, shown: map[place]*progress{}}
+	for _, s := range in.Plan.Strikes {
+		fault := s.Kind.Fault()
+		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless {
+			continue
+		}
+		for _, machine := range s.Machines {
+			h.faults[machine] = append(h.faults[machine], s.At)
+		}
+		if s.Kind.Family() == run.MembershipFamily && fault.Stays {
+			h.changes = append(h.changes, s)
+		}
+	}
+	for _, times := range h.faults {
+		slices.Sort(times)
+	}
+	return h
 }
 
 // next returns the horizon of a view that shows a write invoked at newest. Views must come in the order of their
 // requests.
-func (h horizons) next(v view, newest time.Duration) listHorizon {
+func (h *horizons) next(v view, newest time.Duration) listHorizon {
 	found := listHorizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
 	if at := v.asked - h.sync; at >= found.at && h.times.calm(v) && h.member(v) {
 		found = listHorizon{at, "no fault excuses the delay"}
@@ -69,12 +84,10 @@ func (h horizons) next(v view, newest time.Duration) listHorizon {
 }
 
 // shownBefore records a view, and returns the newest write that the node's process showed applyGrace or more before.
-func (h horizons) shownBefore(v view, newest time.Duration) time.Duration {
+func (h *horizons) shownBefore(v view, newest time.Duration) time.Duration {
 	at := place{v.service, v.node}
 	p := h.shown[at]
-	if p == nil || slices.ContainsFunc(h.faults, func(s run.Strike) bool {
-		return p.asked <= s.At && s.At <= v.answered && slices.Contains(s.Machines, v.node)
-	}) {
+	if p == nil || h.suffered(v.node, span{p.asked, v.answered}) {
 		p = &progress{}
 		h.shown[at] = p
 	}
@@ -89,12 +102,19 @@ func (h horizons) shownBefore(v view, newest time.Duration) time.Duration {
 	return p.newest
 }
 
+// suffered reports whether a fault of a node's own was injected during a period.
+func (h *horizons) suffered(node string, during span) bool {
+	faults := h.faults[node]
+	next, _ := slices.BinarySearch(faults, during.from)
+	return next < len(faults) && faults[next] <= during.to
+}
+
 // member reports whether the node of a view belonged to the cluster then. Others get no writes.
-func (h horizons) member(v view) bool {
+func (h *horizons) member(v view) bool {
 	member := true
-	for _, s := range h.faults {
+	for _, s := range h.changes {
 		at := slices.Index(s.Machines, v.node)
-		if at < 0 || s.Kind.Family() != run.MembershipFamily || !s.Kind.Fault().Stays {
+		if at < 0 {
 			continue
 		}
 		joins := s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode && at > 0

@@ -3,7 +3,6 @@ package checker
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sort"
 	"time"
 
@@ -34,7 +33,8 @@ func wallClock(in Input, t times) excuse[view] {
 		}
 	}
 	when := fmt.Sprintf("a node's wall clock is wrong, or was wrong within the last %s", bound(t.converge))
-	return excuse[view]{WallClock, when, func(v view) bool { return !t.free(set, v.asked, v.answered) }}
+	wrong := periodsOf(set, t.converge)
+	return excuse[view]{WallClock, when, func(v view) bool { return wrong.touch(v.asked, v.answered) }}
 }
 
 func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
@@ -61,7 +61,7 @@ func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
 			for _, of := range heard[place{service, v.node}] {
 				id := of.id
 				b, alive := of.before(v)
-				if !alive || b.last-b.from < in.Bounds.Converge || faulty.between(v.node, b.from, v.answered) {
+				if !alive || b.last-b.from < in.Bounds.Converge || faulty[v.node].touch(b.from, v.answered) {
 					continue
 				}
 				silent := v.answered - b.last
@@ -167,11 +167,9 @@ func (h nodeHeartbeats) before(v view) (b heartbeats, alive bool) {
 	return b, b != heartbeats{} && v.answered-b.last < soonest(h.bounds.RemovedAfter)
 }
 
-// nodeFaults holds, for each node, the periods of its own faults and of the recovery after them.
-type nodeFaults map[string][]span
-
-func faultsByNode(in Input, t times) nodeFaults {
-	on := nodeFaults{}
+// faultsByNode returns, for each node, the periods of its own faults and of the recovery after them.
+func faultsByNode(in Input, t times) map[string]periods {
+	on := map[string][]span{}
 	for _, s := range in.Plan.Strikes {
 		if family := s.Kind.Family(); s.Skipped != "" || family == run.NetworkFamily || family == run.ClockFamily ||
 			s.Kind.Fault().Harmless {
@@ -182,13 +180,12 @@ func faultsByNode(in Input, t times) nodeFaults {
 			until = s.At
 		}
 		for _, machine := range s.Machines {
-			on[machine] = append(on[machine], span{s.At, until + t.converge})
+			on[machine] = append(on[machine], span{s.At, until})
 		}
 	}
-	return on
-}
-
-// between reports whether one of a node's periods touches [from, to].
-func (on nodeFaults) between(node string, from, to time.Duration) bool {
-	return slices.ContainsFunc(on[node], func(period span) bool { return period.from <= to && from < period.to })
+	faulty := map[string]periods{}
+	for machine, spans := range on {
+		faulty[machine] = periodsOf(spans, t.converge)
+	}
+	return faulty
 }

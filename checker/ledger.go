@@ -3,7 +3,6 @@ package checker
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -130,7 +129,7 @@ func leaves(write *action, listed *model.Instance) bool {
 		return hidden && listed == nil
 	}
 	return listed.Enabled && !listed.Ephemeral && listed.Weight == written.Weight &&
-		maps.Equal(listed.Metadata, written.Metadata)
+		sameMetadata(listed.Metadata, written.Metadata)
 }
 
 // newestShown returns the latest time t such that the view shows a write invoked at or after t, or 0.

@@ -176,7 +176,8 @@ func listings(
 			continue
 		}
 		var when []string
-		stretches := stretchesOf(seen[node], shows)
+		sortByRequest(seen[node])
+		stretches := stretchesOf(seen[node], func(v *view) string { return shows(*v) })
 		for i, s := range stretches {
 			from := "from " + tenths(s.span.from) + " "
 			if i == 0 && s.span.from-since < soon {

@@ -105,12 +105,13 @@ func (c linearizability) service(
 	ctx context.Context, in Input, service model.Service, steps []step,
 ) ([]wrongList, int, answer) {
 	deadline := time.Now().Add(in.Bounds.Linearize)
+	narrowed := narrow(steps)
 	// Direct contradictions need no search and make the clearest evidence.
-	if found := contradictions(narrow(steps)); len(found) > 0 {
+	if found := contradictions(narrowed); len(found) > 0 {
 		return c.contradicted(ctx, in, service, steps, found), len(found), unordered
 	}
 	// Most histories linearize at once, which saves a search per instance.
-	if search(steps, newBudget(ctx, min(maximumSteps, briefSteps*len(steps)), deadline)) == ordered {
+	if searchNarrowed(narrowed, newBudget(ctx, min(maximumSteps, briefSteps*len(steps)), deadline)) == ordered {
 		return nil, 0, ordered
 	}
 	// Searching each instance separately keeps unknown outcomes from multiplying.
@@ -128,7 +129,7 @@ func (c linearizability) service(
 		return nil, 0, gaveUp
 	}
 	// A list shows all instances at one moment, so they must fit together too.
-	switch search(steps, newBudget(ctx, maximumSteps, deadline)) {
+	switch searchNarrowed(narrowed, newBudget(ctx, maximumSteps, deadline)) {
 	case ordered:
 		return nil, 0, ordered
 	case unordered:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sort"
 
 	"muster/model"
 )
@@ -23,14 +24,14 @@ func pushes(_ context.Context, in Input) Verdict {
 			"and for %s afterwards.",
 		bound(limit), bound(in.Bounds.Converge))}
 	m := in.registry()
-	all, members := subscriptionsOf(in.History), survivors(in)
+	all, members := in.subscriptions(), survivors(in)
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
 		observed, services := byService(slices.DeleteFunc(r.observed(), view.pushed))
 		changing := changingTimes(r.actions, 0)
 		for _, service := range services {
-			ofNode, _ := byNode(observed[service])
+			ofNode, _ := changesByNode(observed[service])
 			subscriptions := slices.DeleteFunc(slices.Clone(all), func(s *subscription) bool {
 				return s.service != service || s.ephemeral != ephemeral || s.span.length() <= limit
 			})
@@ -40,17 +41,18 @@ func pushes(_ context.Context, in Input) Verdict {
 			}
 			for _, key := range listedKeys(views) {
 				id := instanceID{service, key}
+				unsettled := joined(slices.Concat(m.unsettled, changing[id]))
 				for _, aspect := range []aspect{{content, nil}, {look, m.healthInDoubt}} {
 					agreed := agreement(members, ofNode, key, aspect.shows)
 					for _, s := range subscriptions {
 						if !s.filter.Includes(key.Cluster) {
 							continue
 						}
-						excluded := slices.Concat(m.unsettled, changing[id])
+						excluded := unsettled
 						if aspect.doubts != nil {
-							excluded = append(excluded, aspect.doubts(s)...)
+							excluded = joined(append(aspect.doubts(s), s.span.among(unsettled)...))
 						}
-						for _, c := range s.compared(key, aspect.shows, agreed, joined(excluded)) {
+						for _, c := range s.compared(key, aspect.shows, agreed, excluded) {
 							if c.span.length() <= limit {
 								continue
 							}
@@ -149,14 +151,17 @@ func (s *subscription) compared(
 	key model.InstanceKey, shows func(view, model.InstanceKey) string, agreed []stretch, excluded []span,
 ) (all []difference) {
 	held := []stretch{{noList, span{s.span.from, s.until(-1)}}}
-	for i, push := range s.pushes {
-		if last, text := &held[len(held)-1], shows(push, key); last.shows == text {
+	describe := describing(key, shows)
+	for i := range s.pushes {
+		push := &s.pushes[i]
+		if last, text := &held[len(held)-1], describe(push); last.shows == text {
 			last.span.to = s.until(i)
 		} else {
 			held = append(held, stretch{text, span{push.answered, s.until(i)}})
 		}
 	}
-	for theirs, ours := range overlapping(agreed, held) {
+	first := sort.Search(len(agreed), func(i int) bool { return agreed[i].span.to >= s.span.from })
+	for theirs, ours := range overlapping(agreed[first:], held) {
 		for _, piece := range ours.span.without(excluded) {
 			all = append(all, difference{
 				nodes: [2]string{"the cluster", s.client}, shows: [2]string{theirs.shows, ours.shows}, span: piece,

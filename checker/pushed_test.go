@@ -56,7 +56,7 @@ func TestASubscriberOfYears(t *testing.T) {
 	for _, end := range []time.Duration{10_000 * time.Hour, math.MaxInt64} {
 		s := ephemeralStory(60).pushed("s1", 1, instance(1, "v1"))
 		history := model.History{Header: model.Header{End: end}, Records: s.records}
-		views := subscriberViews(history)
+		views := subscriberViews(subscriptionsOf(history))
 		require.InDelta(t, mostSamples, len(views), 2)
 		require.Equal(t, end-1, views[len(views)-1].asked, "what it believed in the end is looked at")
 	}

@@ -246,7 +246,7 @@ func (m *registryModel) outlived(i *instanceModel, override *action, by time.Dur
 		}
 		gone := span{off.returned + 2*m.bounds.Sync, off.returned + overridesGone}
 		if off.call == model.Deregister && off.invoked > override.returned+m.bounds.Sync && gone.to < by &&
-			m.times.free(m.times.faults, off.invoked, gone.to) && i.absent(gone) {
+			m.times.free(off.invoked, gone.to) && i.absent(gone) {
 			return true
 		}
 	}

@@ -26,7 +26,7 @@ func repeats(_ context.Context, in Input) Verdict {
 		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
 	m := in.registry()
 	judged, wrong := 0, wrongViews{verdict: &verdict}
-	for _, s := range subscriptionsOf(in.History) {
+	for _, s := range in.subscriptions() {
 		explained, transparent := m.services[s.service].writeTimes(m.bounds)
 		if !transparent || s.filter != (model.Filter{}) || len(s.pushes) == 0 {
 			continue
@@ -77,5 +77,5 @@ func (s *serviceModel) writeTimes(bounds Bounds) (periods []span, transparent bo
 // sameList reports whether two views list all instances identically.
 func sameList(a, b view) bool {
 	return len(a.listed) == len(b.listed) &&
-		!slices.ContainsFunc(a.listed, func(i model.Instance) bool { return !listedIdentically(a, b, i.Key()) })
+		!slices.ContainsFunc(a.listed, func(i model.Instance) bool { return !listedIdentically(&a, &b, i.Key()) })
 }

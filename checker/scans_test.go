@@ -100,3 +100,51 @@ func scannedBeats(actions []action, v view, bounds Bounds) (b heartbeats, beatin
 	}
 	return b, beating && v.answered-b.last < soonest(bounds.RemovedAfter)
 }
+
+func TestIndexesOfSpansFindWhatScansFind(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	draw := func() span {
+		from := time.Duration(random.IntN(40))
+		return span{from, from + time.Duration(random.IntN(6))}
+	}
+	for range 2000 {
+		spans := make([]span, random.IntN(8))
+		for i := range spans {
+			spans[i] = draw()
+		}
+		asked, after := draw(), time.Duration(random.IntN(3))
+		overlapping := func(spans []span) []span {
+			return slices.DeleteFunc(append([]span{}, spans...), func(s span) bool { return !s.overlaps(asked) })
+		}
+		touches := slices.ContainsFunc(spans,
+			func(s span) bool { return s.from <= asked.to && asked.from < s.to+after })
+		require.Equal(t, touches, periodsOf(spans, after).touch(asked.from, asked.to), "%v in %v", asked, spans)
+		window := windowOver(spans, func(s span) span { return s })
+		require.Equal(t, overlapping(spans), overlapping(near(spans, window, asked)), "%v in %v", asked, spans)
+		require.Equal(t, overlapping(joined(spans)), append([]span{}, asked.among(joined(spans))...))
+	}
+}
+
+func TestAWindowSkipsWhatIsFarAway(t *testing.T) {
+	spans := []span{{0, 1}, {2, 5}, {3, 4}, {6, 7}, {8, 9}}
+	require.Equal(t, spans[1:4], near(spans, windowOver(spans, func(s span) span { return s }), span{5, 6}))
+}
+
+func TestRepeatedListsDoNotChangeStretches(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
+	key := instance(1, "1").Key()
+	lists := [][]model.Instance{nil, {instance(1, "1")}, {instance(1, "2")}, {instance(1, "1"), instance(2, "1")}}
+	for range 500 {
+		views := make([]view, 1+random.IntN(12))
+		for i := range views {
+			asked := time.Duration(random.IntN(30))
+			views[i] = view{
+				node: "n1", asked: asked, answered: asked + time.Duration(random.IntN(3)),
+				listed: lists[random.IntN(1+random.IntN(len(lists)))],
+			}
+		}
+		changes, _ := changesByNode(views)
+		sortByRequest(views)
+		require.Equal(t, stretchesOf(views, describing(key, look)), stretchesOf(changes["n1"], describing(key, look)))
+	}
+}

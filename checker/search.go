@@ -54,8 +54,10 @@ func (b *budget) spend() bool {
 }
 
 // search looks for an order of steps in which a single PersistentService would have shown every list as it was.
-func search(steps []step, b *budget) answer {
-	steps = narrow(steps)
+func search(steps []step, b *budget) answer { return searchNarrowed(narrow(steps), b) }
+
+// searchNarrowed is like search, for steps that come from narrow.
+func searchNarrowed(steps []step, b *budget) answer {
 	if b.spent {
 		return gaveUp
 	}

@@ -140,7 +140,7 @@ func (m *registryModel) ended(s *serviceModel, during span) string {
 	}
 	// A restart resets the cleaner's clock, so the whole wait must be free of faults.
 	idle := span{during.from - emptiesGone, during.to}
-	if idle.from < 0 || !s.writtenBy(idle.from) || !m.times.free(m.times.faults, idle.from, idle.to) {
+	if idle.from < 0 || !s.writtenBy(idle.from) || !m.times.free(idle.from, idle.to) {
 		return ""
 	}
 	busy := func(actions []action, since time.Duration) bool {

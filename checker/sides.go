@@ -66,8 +66,8 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 		}
 		during := span{s.At, cmp.Or(s.Until, end)}
 		for i := range sides {
-			sides[i].Calls = callsOf(operations, func(o *model.Operation) bool {
-				return during.holds(o.Invoked.T) && slices.Contains(sides[i].Nodes, at(o))
+			sides[i].Calls = callsOf(invokedDuring(operations, during), func(o *model.Operation) bool {
+				return slices.Contains(sides[i].Nodes, at(o))
 			})
 		}
 		sides = slices.DeleteFunc(sides, func(s SideFigures) bool { return len(s.Calls) == 0 })

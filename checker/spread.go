@@ -33,6 +33,7 @@ func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 	actions, ids := ephemeral.byInstance()
 	// A subscriber hears nothing until it has noticed that its node is down.
 	views, _ := byService(slices.DeleteFunc(ephemeral.observed(), view.pushed))
+	faults := disturbancesOf(in.Plan, times)
 	looks, elsewhere, late := 0, false, wrongViews{verdict: &verdict}
 	for _, id := range ids {
 		if disabled(actions[id]) {
@@ -45,7 +46,7 @@ func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 				continue
 			}
 			write := writes[due-1]
-			if !onlyDown(in.Plan, times, span{write.invoked, v.answered}) {
+			if !faults.onlyDown(span{write.invoked, v.answered}) {
 				continue
 			}
 			if _, listed := v.find(id.key); listed != (write.call == model.Register) {
@@ -106,17 +107,42 @@ func dueWrites(actions []action, bounds Bounds) []dueWrite {
 	return all
 }
 
-// onlyDown reports whether some nodes were down for all of a period, and no other fault or recovery touches it.
-func onlyDown(plan run.Plan, t times, period span) (down bool) {
+// disturbance is a step of the plan that harms the cluster, or ends a fault.
+type disturbance struct {
+	span span
+	// recovered is when the recovery after it is over.
+	recovered time.Duration
+	// stops is set if it only takes nodes down.
+	stops bool
+}
+
+// disturbances holds those of a run, with a window over them.
+type disturbances struct {
+	all    []disturbance
+	window window
+}
+
+func disturbancesOf(plan run.Plan, t times) disturbances {
 	kinds := []run.Kind{run.KindCrash, run.KindKill, run.KindPause}
+	var all []disturbance
 	for _, s := range plan.Strikes {
 		fault := t.periodOf(s)
 		if s.Ends() { // it may bring back only some of a fault's nodes
 			fault.to = s.At
 		}
+		if s.Skipped == "" && !s.Kind.Fault().Harmless {
+			all = append(all, disturbance{fault, fault.to + t.converge, slices.Contains(kinds, s.Kind)})
+		}
+	}
+	return disturbances{all, windowOver(all, func(d disturbance) span { return span{d.span.from, d.recovered} })}
+}
+
+// onlyDown reports whether some nodes were down for all of a period, and no other fault or recovery touches it.
+func (ds disturbances) onlyDown(period span) (down bool) {
+	for _, d := range near(ds.all, ds.window, period) {
 		switch {
-		case s.Skipped != "" || s.Kind.Fault().Harmless || t.free([]span{fault}, period.from, period.to):
-		case slices.Contains(kinds, s.Kind) && fault.from < period.from && period.to <= fault.to:
+		case period.to < d.span.from || d.recovered <= period.from:
+		case d.stops && d.span.from < period.from && period.to <= d.span.to:
 			down = true
 		default:
 			return false

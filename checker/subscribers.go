@@ -75,9 +75,9 @@ func subscriptionsOf(h model.History) []*subscription {
 
 // subscriberViews samples the list of each subscriber that stays for the whole run, periodically and just before each
 // push. The subscriber takes the place of a node, so a lost push counts like a stale node.
-func subscriberViews(h model.History) []view {
+func subscriberViews(subscriptions []*subscription) []view {
 	var views []view
-	for _, s := range subscriptionsOf(h) {
+	for _, s := range subscriptions {
 		if s.announced {
 			continue
 		}

@@ -20,13 +20,13 @@ type death struct {
 // deathsOf returns the nodes that stop for good. The cluster is judged without them if a majority is left after each
 // death. Otherwise their faults last to the end of the run, and majority is false.
 func deathsOf(in Input) (deaths []death, majority bool) {
-	strikes := in.Plan.Strikes
-	for i, s := range strikes {
+	faults := in.Plan.Strikes
+	for i, s := range faults {
 		if s.Skipped != "" || !s.Kind.Fault().Stops || s.Until != 0 {
 			continue
 		}
 		d := death{i, slices.Clone(s.Machines), s.At}
-		for _, later := range strikes[i+1:] {
+		for _, later := range faults[i+1:] {
 			left := slices.DeleteFunc(slices.Clone(d.nodes), func(node string) bool {
 				return later.Skipped == "" && slices.Contains(s.Kind.UndoneBy(), later.Kind) &&
 					slices.Contains(later.Machines, node)
@@ -46,7 +46,7 @@ func deathsOf(in Input) (deaths []death, majority bool) {
 	// Removing dead members does not restore a lost majority, because a removal needs one.
 	for _, d := range append(slices.Clone(deaths), death{at: never}) {
 		then := in
-		then.Plan.Strikes = slices.DeleteFunc(slices.Clone(strikes), func(s run.Strike) bool { return s.At > d.at })
+		then.Plan.Strikes = slices.DeleteFunc(slices.Clone(faults), func(s run.Strike) bool { return s.At > d.at })
 		if members := nodes(then); len(deaths) > 0 && len(outliving(members, deaths, d.at)) <= len(members)/2 {
 			return deaths, false
 		}
@@ -63,6 +63,9 @@ func outliving(members []string, deaths []death, by time.Duration) []string {
 
 // survivors returns the nodes on which the end of a run is judged.
 func survivors(in Input) []string {
+	if in.index != nil {
+		return slices.Clip(in.index.survivors)
+	}
 	if deaths, majority := deathsOf(in); majority {
 		return outliving(nodes(in), deaths, never)
 	}

@@ -145,7 +145,7 @@ func showsAs(listed *model.Instance, registered, override *action) bool {
 		return false
 	}
 	if override == nil {
-		return maps.Equal(listed.Metadata, top.Metadata)
+		return sameMetadata(listed.Metadata, top.Metadata)
 	}
 	merged := map[string]string{}
 	maps.Copy(merged, registered.instance.Metadata)
