@@ -87,6 +87,11 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	if in.Plan, err = folder.ReadPlan(); err != nil {
 		return in, nil, err
 	}
+	if len(in.Plan.Strikes) > 0 { // otherwise the file may be missing
+		if err := folder.ReadJSON(run.PlanFile, &in.DataLoss); err != nil {
+			return in, nil, err
+		}
+	}
 	if in.History, err = records.Read(folder); err != nil {
 		return in, nil, err
 	}

@@ -2,21 +2,67 @@ package checker
 
 import (
 	"context"
+	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"muster/model/run"
 )
 
-// running judges whether the servers kept running. The first unexpected exit ends the run.
+// DataLoss is the part of plan.json about nodes whose disks were wiped or restored. Older builds wrote none.
+type DataLoss struct {
+	// Exits lists every exit of such a node while its disk had no other fault. These do not end the run.
+	Exits []Exit `json:"exits_after_data_loss,omitempty"`
+}
+
+// Exit is the end of a node's program, with a reason like that of run.End.
+type Exit struct {
+	run.Exit
+	Reason string `json:"reason"`
+}
+
+// running judges whether the servers kept running. The first unexpected exit ends the run, unless that server had lost
+// its data.
 func running(_ context.Context, in Input) Verdict {
 	verdict := Verdict{
 		Property: Running, Guarantee: "No server exits unexpectedly, and each restarts from what it left on its disk.",
 	}
-	if end := in.Run.Ending(); serverExited(in) {
-		verdict.Evidence = []Evidence{{T: endOf(in), Node: end.Machine, Text: in.Run.Interrupted}}
-		return verdict.violated("the server on %s exited unexpectedly: %s", end.Machine, end.Reason)
+	excused := newExcuses(in, "exit", excuse[Exit]{
+		ExitAfterDataLoss, "the server's disk was wiped or restored, and it did not crash", refusesData,
+	})
+	excused.subject = "An exit"
+	var wrong []Exit
+	for i, exit := range in.DataLoss.Exits {
+		evidence := Evidence{T: exit.At, Node: exit.Machine,
+			Text: fmt.Sprintf("%s exited after it had lost its data: %s", exit.Machine, exit.Reason)}
+		if tolerance := excused.find(exit); tolerance != "" {
+			excused.count(excusedCase{tolerance: tolerance, op: int64(i)}, evidence)
+			continue
+		}
+		wrong, verdict.Evidence = append(wrong, exit), append(verdict.Evidence, evidence)
 	}
-	return verdict.holds("none of %s exited unexpectedly", counted(len(in.History.Header.Nodes), "server"))
+	if end := in.Run.Ending(); serverExited(in) {
+		wrong = append(wrong, Exit{run.Exit{Machine: end.Machine}, end.Reason})
+		verdict.Evidence = append(verdict.Evidence, Evidence{T: endOf(in), Node: end.Machine, Text: in.Run.Interrupted})
+	}
+	if len(wrong) > 0 {
+		return excused.addTo(
+			verdict.violated("the server on %s exited unexpectedly: %s", wrong[0].Machine, wrong[0].Reason))
+	}
+	return excused.addTo(
+		verdict.holds("none of %s exited unexpectedly", counted(len(in.History.Header.Nodes), "server")))
+}
+
+// crashed matches the reason that both stages give for a panic or a fatal error of Go's runtime.
+var crashed = regexp.MustCompile(`^exit status 2, (panic|fatal error): `)
+
+// etcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.
+const etcdRefusal = "Was the raft log corrupted, truncated, or lost?"
+
+// refusesData is the rule of ExitAfterDataLoss.
+func refusesData(exit Exit) bool {
+	return !crashed.MatchString(exit.Reason) || strings.Contains(exit.Reason, etcdRefusal)
 }
 
 // serverExited reports whether the run ended because a node exited, as opposed to the clients.

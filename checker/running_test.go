@@ -1,6 +1,25 @@
 package checker
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+// exitsAfterWipe returns a story in which n2 exits for a reason after its disk was wiped.
+func exitsAfterWipe(reason string) *story {
+	s := persistentStory().fault(run.KindWipeDisk, 2, 3).on("n2").tolerating(ExitAfterDataLoss)
+	s.in.DataLoss.Exits = []Exit{{run.Exit{At: at(4), Machine: "n2"}, reason}}
+	return s
+}
+
+func TestAnExitAfterDataLossIsAlwaysJudged(t *testing.T) {
+	verdict := Judge(t.Context(), exitsAfterWipe("exit status 2, panic: no log").in, nil)[0]
+	require.Equal(t, Running, verdict.Property)
+	require.False(t, verdict.AsExpected())
+}
 
 // The reason is spelled out as old run folders have it.
 func TestRunning(t *testing.T) {
@@ -13,5 +32,10 @@ func TestRunning(t *testing.T) {
 		{"the run comes to its end", persistentStory(), Holds, "none of 3 servers"},
 		{"a server panics", ended("n2"), Violated, "panic: no log"},
 		{"the clients do", ended("clients"), Undecided, "interrupted"},
+		{"a wiped server refuses", exitsAfterWipe("exit status 1: avoided a panic: no log"), Holds, "1 exit excused"},
+		{"it panics", exitsAfterWipe("exit status 2, panic: nil map, in main.load()"), Violated, "panic: nil map"},
+		{"its runtime fails", exitsAfterWipe("exit status 2, fatal error: out of memory"), Violated, "fatal error"},
+		{"etcd refuses", exitsAfterWipe("exit status 2, panic: tocommit(9) is out of range [lastIndex(0)]. " +
+			etcdRefusal), Holds, "1 exit excused"},
 	})
 }

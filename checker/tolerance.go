@@ -39,13 +39,16 @@ const (
 	// FailedDiskCall: nats-server asserts that no read, write or sync fails, even on a faulty disk. It affects
 	// Asserted.
 	FailedDiskCall Tolerance = "failed-disk-call"
+	// ExitAfterDataLoss: a node whose disk was wiped or restored exits instead of serving with data that it cannot
+	// trust. A panic is not excused, except the one by which etcd refuses such a log. It affects Running.
+	ExitAfterDataLoss Tolerance = "exit-after-data-loss"
 )
 
 // Tolerances returns all tolerances, in the order in which verdicts list them.
 func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, WallClock,
-		ProtectThreshold, GoroutineLeak, FailedDiskCall,
+		ProtectThreshold, GoroutineLeak, FailedDiskCall, ExitAfterDataLoss,
 	}
 }
 
@@ -61,7 +64,8 @@ func (t Tolerance) Validate() error {
 type Excuse struct {
 	Tolerance Tolerance `json:"tolerance"`
 	// Count is the number of deregistrations, for NoGhost and Spread, of goroutines, for Unblocked, or else of
-	// instances. Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions.
+	// instances. Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions,
+	// and for Running, exits.
 	Count int `json:"count"`
 	Lists int `json:"lists"`
 	// First is the earliest of those lists, or the first of those goroutines.

@@ -65,6 +65,8 @@ func validateTolerances(r run.Run) error {
 // SystemTolerances returns the tolerances that the design of a run's system needs. Registries that commit a write
 // before they acknowledge it, such as etcd, ZooKeeper and Consul, need none for their lists. Unknown ones get none.
 //
+// It leaves out ExitAfterDataLoss, which a run of any system records only if it has such an exit.
+//
 // Where Unblocked is judged, released servers also get GoroutineLeak: one harmless leak would fail every run of a hunt.
 func SystemTolerances(r run.Run) []Tolerance {
 	tolerances := listTolerances(r)

@@ -83,6 +83,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			Undecided, "1 instance", 30},
 		{FailedDiskCall, Asserted, asserting().fault(run.KindDiskErrors, 10, 20).fails(15, writeError),
 			Holds, "1 failed assertion", 1},
+		{ExitAfterDataLoss, Running, exitsAfterWipe("exit status 1"), Holds, "1 exit", 1},
 	} {
 		tested[c.tolerance] = true
 		t.Run(string(c.tolerance)+" in "+string(c.property), func(t *testing.T) {

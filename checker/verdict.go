@@ -121,6 +121,8 @@ type Input struct {
 	Bounds  Bounds
 	// Assertions are those that programs made, in the order of time.
 	Assertions []run.Assertion
+	// DataLoss is what Running judges besides the end of the run.
+	DataLoss DataLoss
 	// Sometimes are the conditions that Exercised asks for.
 	Sometimes []Condition
 	// Folder receives pictures of violations. If it is empty, none are drawn.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker"
 	"muster/model"
 	"muster/model/run"
 )
@@ -33,6 +34,8 @@ type cast struct {
 	term   float64
 	// inForce holds the faults not yet undone, oldest first.
 	inForce []Strike
+	// afterDataLoss becomes checker.DataLoss.Exits.
+	afterDataLoss []checker.Exit
 }
 
 func newCast(nodes []string, seeding seeding) *cast {
@@ -48,6 +51,7 @@ func (c *cast) clone(seeding seeding) *cast {
 	other.seeding, other.serving = seeding, maps.Clone(c.serving)
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
 	other.names, other.inForce, other.beside = maps.Clone(c.names), slices.Clone(c.inForce), maps.Clone(c.beside)
+	other.afterDataLoss = slices.Clone(c.afterDataLoss)
 	return &other
 }
 
@@ -126,14 +130,20 @@ func (c *cast) down(node string) bool {
 
 // excuseExit reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or
 // corrupts data. If so, it records the node as killed, so that a later restart starts it.
-func (c *cast) excuseExit(node string, at time.Duration) bool {
-	for _, strike := range c.inForce {
-		if strike.Kind.Fault().Fells && slices.Contains(strike.Machines, node) {
-			c.inForce = append(c.inForce, Strike{Kind: run.KindKill, Machines: []string{node}, Exited: at})
-			return true
-		}
+func (c *cast) excuseExit(node string, at time.Duration, reason string) bool {
+	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Strike) bool {
+		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
+	})
+	if len(faults) == 0 {
+		return false
 	}
-	return false
+	// A wipe or a restore stays in force as bit rot without a number; see injected.
+	damages := func(s Strike) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
+	if !slices.ContainsFunc(faults, damages) && !slices.Contains(c.workloads, node) {
+		c.afterDataLoss = append(c.afterDataLoss, checker.Exit{Exit: run.Exit{At: at, Machine: node}, Reason: reason})
+	}
+	c.inForce = append(c.inForce, Strike{Kind: run.KindKill, Machines: []string{node}, Exited: at})
+	return true
 }
 
 // exits returns the excused exits of the members that have not been restarted since.

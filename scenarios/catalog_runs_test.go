@@ -140,6 +140,9 @@ func TestCatalog(t *testing.T) {
 				require.NoError(t, err)
 				require.Empty(t, plan.Exits)
 			}
+			if job.Scenario.Name == "alone-then-refused" {
+				require.Contains(t, verdicts[i][checker.Running].Reason, "1 exit excused: exit-after-data-loss")
+			}
 		})
 	}
 }

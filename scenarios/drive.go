@@ -295,7 +295,11 @@ func (p *Play) gather(numbers []int, undone bool) {
 
 // writeState writes run.json and plan.json as they stand, so that a run that is killed can still be read.
 func (p *Play) writeState() error {
-	if err := p.folder.WriteJSON(run.PlanFile, p.wholePlan()); err != nil {
+	plan := struct {
+		run.Plan
+		checker.DataLoss
+	}{p.wholePlan(), p.recorder.dataLoss()}
+	if err := p.folder.WriteJSON(run.PlanFile, plan); err != nil {
 		return err
 	}
 	return p.folder.WriteJSON(run.RunFile, p.run)
@@ -333,7 +337,11 @@ func (p *Play) complete(ending Ending, wall time.Duration, interruption error) e
 	p.run.Guests, p.run.Versions = ending.Guests, ending.Versions
 	maps.Copy(p.run.Options, ending.Options)
 	if p.scenario.Tolerances == nil { // only now has the stage named the system
-		checker.RecordTolerances(&p.run, checker.SystemTolerances(p.run))
+		tolerances := checker.SystemTolerances(p.run)
+		if len(p.recorder.dataLoss().Exits) > 0 { // every system has it, but few runs need it
+			tolerances = append(tolerances, checker.ExitAfterDataLoss)
+		}
+		checker.RecordTolerances(&p.run, tolerances)
 	}
 	p.run.TraceHash, p.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	p.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}

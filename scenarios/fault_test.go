@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/model/run"
 )
 
@@ -183,15 +184,17 @@ func injectUndoable(t *testing.T, c *cast, undoing run.Kind) {
 
 func TestDiskFaultsExcuseExits(t *testing.T) {
 	c := troupe(1, state("n2", "leader", 2))
-	require.False(t, c.excuseExit("n1", time.Second), "nothing is wrong with its disk")
+	require.False(t, c.excuseExit("n1", time.Second, "exit status 1"), "nothing is wrong with its disk")
 	for i, fault := range []Fault{DiskErrors(Node(1), 0.5), BitRot(Node(3), 1), FullDisk(Node(4), 0)} {
 		strike, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
 		c.injected(strike)
 	}
-	require.False(t, c.excuseExit("n2", time.Second), "the other disks are sound")
-	require.True(t, c.excuseExit("n1", time.Second) && c.excuseExit("n3", time.Second))
+	require.False(t, c.excuseExit("n2", time.Second, "exit status 1"), "the other disks are sound")
+	require.True(t,
+		c.excuseExit("n1", time.Second, "exit status 1") && c.excuseExit("n3", time.Second, "exit status 1"))
 	require.True(t, c.down("n1") && c.down("n3") && !c.down("n4"))
+	require.Empty(t, c.afterDataLoss)
 	restart, _, err := c.resolve(4, Restart(Victims))
 	require.NoError(t, err)
 	require.Equal(t, []string{"n1", "n3"}, restart.Machines)
@@ -211,8 +214,15 @@ func TestLostDataExcusesAnExitAfterTheRestart(t *testing.T) {
 		require.Equal(t, i == 0, c.down("n1"))
 	}
 	require.Empty(t, c.exits())
-	require.True(t, c.excuseExit("n1", time.Minute))
+	require.True(t, c.excuseExit("n1", time.Minute, "exit status 1"))
 	require.Equal(t, []run.Exit{{At: time.Minute, Machine: "n1"}}, c.exits())
+
+	restart, _, err := c.resolve(3, Restart(Victims))
+	require.NoError(t, err)
+	c.injected(restart)
+	require.Empty(t, c.exits())
+	require.Equal(t, []checker.Exit{{Exit: run.Exit{At: time.Minute, Machine: "n1"}, Reason: "exit status 1"}},
+		c.clone(c.seeding).afterDataLoss, "checkers see the exit even if the node runs again, also in a fork")
 }
 
 func TestRestoreNeedsABackup(t *testing.T) {

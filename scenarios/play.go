@@ -254,6 +254,7 @@ type checkpoint struct {
 	Taken     lineCounts        `json:"taken"`
 	// Clients are the names of each workload's clients.
 	Clients map[string][]string `json:"clients"`
+	checker.DataLoss
 }
 
 // Keep writes a checkpoint for Restore. It fails if the stage is not a Keeper or the run was interrupted.

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/checker"
 	"muster/model"
 	"muster/model/records"
 	"muster/model/run"
@@ -141,7 +142,7 @@ func (r *Recorder) keep(state *checkpoint) {
 	defer r.mutex.Unlock()
 	state.Names, state.Serving = r.cast.names, r.cast.serving
 	state.Leader, state.Term, state.Suffering = r.cast.leader, r.cast.term, r.cast.inForce
-	state.Taken, state.Clients = r.lineCounts(), r.clients
+	state.Taken, state.Clients, state.DataLoss.Exits = r.lineCounts(), r.clients, r.cast.afterDataLoss
 }
 
 // restore loads a checkpoint into a new recorder; see resume.
@@ -154,6 +155,7 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.cast.serving, state.Serving)
 	maps.Copy(r.clients, state.Clients)
 	r.cast.leader, r.cast.term, r.cast.inForce = state.Leader, state.Term, state.Suffering
+	r.cast.afterDataLoss = state.DataLoss.Exits
 	return r.resume(state.Taken, past)
 }
 
@@ -219,12 +221,12 @@ func (r *Recorder) optionalFile(name string) (*lineWriter, error) {
 }
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
-// A stage calls it for every exit that it did not force. The exit is ignored if the program was asked to end, if the
-// node is no longer a member, or if a disk fault excuses it (run.Fault.Fells).
+// A stage calls it for every exit that it did not force. The run continues if the program was asked to end, if the
+// node is no longer a member, or if a disk fault explains the exit (run.Fault.Fells).
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.cast.mayEnd(machine) || r.cast.excuseExit(machine, t) {
+	if r.cast.mayEnd(machine) || r.cast.excuseExit(machine, t, reason) {
 		return
 	}
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
@@ -298,6 +300,13 @@ func (r *Recorder) excused() []run.Exit {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.cast.exits()
+}
+
+// dataLoss returns the exits after a wipe or a restore so far.
+func (r *Recorder) dataLoss() checker.DataLoss {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return checker.DataLoss{Exits: slices.Clone(r.cast.afterDataLoss)}
 }
 
 // records returns how many records the history has so far.
