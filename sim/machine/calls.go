@@ -1,13 +1,13 @@
 package machine
 
 import (
-	"context"
 	"encoding/binary"
 	"fmt"
+	"strings"
 
-	"github.com/tetratelabs/wazero"
-	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/sys"
+
+	"muster/sim/internal/wasm"
 )
 
 // arguments holds a system call's arguments. 32-bit values are zero-extended.
@@ -16,12 +16,6 @@ type arguments []uint64
 func (a arguments) fd(i int) int32 { return int32(uint32(a[i])) }
 
 type call func(p *Process, a arguments) errno
-
-// processContext is how a system call finds its process: wazero passes the context of the call that runs the program.
-type processContext struct {
-	context.Context
-	process *Process
-}
 
 // function is a host function. parameters and result have a letter per value: i for 32 bits, I for 64.
 type function struct {
@@ -62,16 +56,8 @@ func (f function) call(p *Process, stack []uint64) {
 	}
 }
 
-func valueTypes(letters string) []api.ValueType {
-	types := make([]api.ValueType, len(letters))
-	for i, letter := range letters {
-		types[i] = api.ValueTypeI64
-		if letter == 'i' {
-			types[i] = api.ValueTypeI32
-		}
-	}
-	return types
-}
+// valueTypes translates the letters of parameters or results to WebAssembly's types.
+var valueTypes = strings.NewReplacer("i", string(rune(wasm.I32)), "I", string(rune(wasm.I64))).Replace
 
 // functions lists everything that guests import.
 func functions() (all []function) {
@@ -101,25 +87,6 @@ func functions() (all []function) {
 // scheduleModule holds the calls by which the simulator observes goroutines. They are not system calls, and cost no
 // work.
 const scheduleModule = "schedule"
-
-// exportCalls instantiates the host modules.
-func exportCalls(ctx context.Context, runtime wazero.Runtime) error {
-	builders := map[string]wazero.HostModuleBuilder{}
-	for _, f := range functions() {
-		if builders[f.module] == nil {
-			builders[f.module] = runtime.NewHostModuleBuilder(f.module)
-		}
-		builders[f.module].NewFunctionBuilder().WithGoFunction(api.GoFunc(func(ctx context.Context, stack []uint64) {
-			f.call(ctx.(*processContext).process, stack)
-		}), valueTypes(f.parameters), valueTypes(f.result)).Export(f.name)
-	}
-	for module, builder := range builders {
-		if _, err := builder.Instantiate(ctx); err != nil {
-			return fmt.Errorf("module %s: %w", module, err)
-		}
-	}
-	return nil
-}
 
 // Clocks, as WASI numbers them.
 const (

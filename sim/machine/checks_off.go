@@ -8,11 +8,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 )
 
-// reach is the address space that unchecked code can touch: a 32-bit address plus a 32-bit offset plus the access
-// itself.
-const reach = 8<<30 + pageSize
-
-// LeavesOutChecks reports whether this build's engine can omit bounds checks, which doubles its speed.
+// LeavesOutChecks reports whether this build's wazero can omit bounds checks, which doubles its speed.
 const LeavesOutChecks = true
 
 // withoutChecks makes wazero omit bounds checks. Stock wazero cannot, so the tag "unchecked" needs the go.mod that

@@ -4,10 +4,7 @@ package machine
 
 import "context"
 
-// reach is 0 because this build has no unchecked code.
-const reach = 0
-
-// LeavesOutChecks reports whether this build's engine can omit bounds checks, which doubles its speed.
+// LeavesOutChecks reports whether this build's wazero can omit bounds checks, which doubles its speed.
 const LeavesOutChecks = false
 
 func withoutChecks(ctx context.Context) context.Context { return ctx }

@@ -7,19 +7,21 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	goruntime "runtime"
 	"sync"
 	"time"
 
 	"github.com/tetratelabs/wazero"
-	"github.com/tetratelabs/wazero/api"
-	"github.com/tetratelabs/wazero/experimental"
 
+	"muster/sim/internal/jit"
+	"muster/sim/internal/wasm"
 	"muster/sim/prune"
 )
 
 // Engine compiles and instantiates programs. It is meant to live as long as the host process, and is safe for
 // concurrent use by many worlds.
+//
+// It translates a program with muster's own compiler where that is possible (see Translates), and otherwise with
+// wazero. Both give the same results.
 type Engine struct {
 	cache         string
 	alwaysChecked bool
@@ -34,24 +36,26 @@ type Code struct {
 	engine  *Engine
 	sum     [sha256.Size]byte // of the whole module
 	wasm    []byte
-	initial *image // the initial memory, split out of wasm; nil if wasm still has its data
+	parsed  *wasm.Module // nil if it is malformed
+	initial *image       // the initial memory; nil if the module has a form that only wazero knows
+	meter   uint64       // the address of the work counter; 0 if the program is not metered
+
+	translated *jit.Module // nil if only wazero runs it
 
 	mutex   sync.Mutex
 	modules map[checking]wazero.CompiledModule
 }
 
-// checking is a mode of bounds checking. It also names a cache folder.
-type checking string
-
-const (
-	// checked code compares each access with the memory's size.
-	checked checking = "checked"
-	// unchecked code needs a memory that reserves all reachable addresses (linearMemory.isolated).
-	unchecked checking = "unchecked"
-)
-
-// CanLeaveOutChecks reports whether an engine without bounds checks exists for this platform.
-const CanLeaveOutChecks = goruntime.GOOS != "windows" && (goruntime.GOARCH == "amd64" || goruntime.GOARCH == "arm64")
+// instance is a process's program on one of the two compilers.
+type instance interface {
+	// run calls _start.
+	run() error
+	// grow adds pages to the memory, and reports whether it could.
+	grow(pages uint32) bool
+	// callers returns the Go functions that were active at an error of run, from the innermost on.
+	callers(trap error) []string
+	close()
+}
 
 // maxMemory is the largest memory: the 32-bit address space less one page.
 const maxMemory = 4<<30 - pageSize
@@ -72,153 +76,87 @@ const (
 	spareCached = 10 * time.Minute
 )
 
-// NewEngine returns an engine that caches compiled code in a folder, which processes may share. Beyond 4 GiB the least
-// recently used code is removed.
+// NewEngine returns an engine that caches wazero's compiled code in a folder, which processes may share. Beyond 4 GiB
+// the least recently used code is removed.
 //
-// With the build tag "unchecked" and its patched wazero, guests run about twice as fast without bounds checks, if there
-// is enough address space. A guest that uses package unsafe to reach outside its memory then crashes the host process
-// with SIGSEGV, instead of only itself.
+// With the build tag "unchecked" and its patched wazero, guests on wazero run about twice as fast without bounds
+// checks, if there is enough address space. A guest that uses package unsafe to reach outside its memory then crashes
+// the host process with SIGSEGV, instead of only itself.
 func NewEngine(cache string) (*Engine, error) {
 	return newEngine(cache, false)
 }
 
-// NewCheckedEngine returns an engine that checks all loads and stores, however this program is built.
+// NewCheckedEngine returns an engine that always uses wazero and checks all loads and stores, however this program is
+// built.
 func NewCheckedEngine(cache string) (*Engine, error) {
 	return newEngine(cache, true)
 }
 
 func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
-	// The cache works even if pruning fails.
-	_ = prune.To(cache, maxCached, spareCached, time.Now())
 	e := &Engine{
 		cache:         cache,
 		alwaysChecked: alwaysChecked,
 		compilers:     map[checking]wazero.Runtime{},
 		codes:         map[[sha256.Size]byte]*Code{},
 	}
+	if e.translates() {
+		return e, nil
+	}
+	// The cache works even if pruning fails.
+	_ = prune.To(cache, maxCached, spareCached, time.Now())
 	if _, err := e.compiler(context.Background(), e.preferred()); err != nil {
 		return nil, err
 	}
 	return e, nil
 }
 
-// preferred returns the checking mode that a new memory would get.
-func (e *Engine) preferred() checking {
-	if reach == 0 || e.alwaysChecked {
-		return checked
-	}
-	probe := newLinearMemory(0)
-	defer probe.Free()
-	return e.fit(probe)
-}
-
-// fit returns the checking mode for a memory.
-func (e *Engine) fit(m *linearMemory) checking {
-	if m.isolated() && !e.alwaysChecked {
-		return unchecked
-	}
-	return checked
-}
-
-// compiler returns the wazero runtime for a checking mode.
-func (e *Engine) compiler(ctx context.Context, c checking) (wazero.Runtime, error) {
-	e.mutex.Lock()
-	defer e.mutex.Unlock()
-	if runtime, ok := e.compilers[c]; ok {
-		return runtime, nil
-	}
-	// The modes need separate folders, because wazero's cache keys do not include the mode.
-	compiled, err := wazero.NewCompilationCacheWithDir(filepath.Join(e.cache, engineFolder(c)))
-	if err != nil {
-		return nil, fmt.Errorf("opening the folder of compiled code: %w", err)
-	}
-	config := wazero.NewRuntimeConfig().WithCompilationCache(compiled).WithMemoryLimitPages(maxMemory / pageSize).
-		WithDebugInfoEnabled(false)
-	runtime := wazero.NewRuntimeWithConfig(ctx, config)
-	if err := exportCalls(ctx, runtime); err != nil {
-		return nil, fmt.Errorf("preparing the system calls of guests: %w", err)
-	}
-	e.compilers[c] = runtime
-	return runtime, nil
-}
-
-// Load compiles a program or returns its cached code.
+// Load compiles a program or returns its cached code. It keeps wasm, which must not be changed afterwards.
 func (e *Engine) Load(ctx context.Context, wasm []byte) (*Code, error) {
 	return e.LoadHashed(ctx, wasm, sha256.Sum256(wasm))
 }
 
 // LoadHashed is like Load, for a caller that has verified the program's SHA-256 hash.
 func (e *Engine) LoadHashed(ctx context.Context, wasm []byte, sum [sha256.Size]byte) (*Code, error) {
-	if err := checkMemory(wasm); err != nil {
-		return nil, fmt.Errorf("compiling a guest: %w", err)
+	code, err := e.code(wasm, sum)
+	if err == nil && code.translated == nil {
+		_, err = code.module(ctx, e.preferred())
 	}
-	code := e.code(wasm, sum)
-	if _, err := code.module(ctx, e.preferred()); err != nil {
+	if err != nil {
 		return nil, fmt.Errorf("compiling a guest: %w", err)
 	}
 	return code, nil
 }
 
-func (e *Engine) code(wasm []byte, key [sha256.Size]byte) *Code {
+func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	if code, ok := e.codes[key]; ok {
-		return code
+		return code, nil
 	}
-	rest, memory := splitData(wasm)
-	code := &Code{engine: e, sum: key, wasm: rest, modules: map[checking]wazero.CompiledModule{}}
-	if memory != nil {
-		code.initial = newImage(memory)
+	code := &Code{engine: e, sum: key, wasm: module, modules: map[checking]wazero.CompiledModule{}}
+	if parsed, err := wasm.Parse(module); err == nil { // otherwise wazero reports what is wrong
+		if err := checkMemory(parsed); err != nil {
+			return nil, err
+		}
+		code.parsed, code.meter = parsed, findMeter(parsed)
+		if memory := initialMemory(parsed); memory != nil {
+			code.initial = newImage(memory)
+		}
+	}
+	if code.initial != nil && e.translates() {
+		code.translated, _ = jit.Load(code.parsed, resolveImport) // wazero takes what it refuses
 	}
 	e.codes[key] = code
-	return code
+	return code, nil
+}
+
+// newInstance returns an instance of a process's program, with the program's initial memory size.
+func (c *Code) newInstance(p *Process) (instance, error) {
+	if c.translated != nil && p.memory.isolated() {
+		return newJITInstance(p)
+	}
+	return newWazeroInstance(p)
 }
 
 // SHA256 returns the hash of the WebAssembly module, in hexadecimal digits.
 func (c *Code) SHA256() string { return hex.EncodeToString(c.sum[:]) }
-
-// module returns the program compiled for a checking mode. It compiles on first use.
-func (c *Code) module(ctx context.Context, as checking) (wazero.CompiledModule, error) {
-	runtime, err := c.engine.compiler(ctx, as)
-	if err != nil {
-		return nil, err
-	}
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if module, ok := c.modules[as]; ok {
-		return module, nil
-	}
-	ctx = experimental.WithCompilationWorkers(ctx, max(2, goruntime.GOMAXPROCS(0))) // a single one ignores ctx
-	if as == unchecked {
-		ctx = withoutChecks(ctx)
-	}
-	module, err := runtime.CompileModule(ctx, c.wasm)
-	if err != nil {
-		return nil, err
-	}
-	c.modules[as] = module
-	return module, nil
-}
-
-// instantiate makes an instance that does not run yet.
-func (c *Code) instantiate(ctx context.Context, memory *linearMemory) (api.Module, error) {
-	as := c.engine.fit(memory)
-	compiled, err := c.module(ctx, as)
-	if err != nil {
-		return nil, err
-	}
-	runtime, err := c.engine.compiler(ctx, as)
-	if err != nil {
-		return nil, err
-	}
-	// wazero would panic.
-	for _, wanted := range compiled.ExportedMemories() {
-		if least := uint64(wanted.Min()) * pageSize; memory.limit < least {
-			return nil, fmt.Errorf("its memory limit of %d KiB is below the %d KiB that the program needs to start",
-				memory.limit>>10, least>>10)
-		}
-	}
-	allocator := experimental.MemoryAllocatorFunc(func(_, _ uint64) experimental.LinearMemory { return memory })
-	ctx = experimental.WithMemoryAllocator(ctx, allocator)
-	return runtime.InstantiateModule(ctx, compiled, wazero.NewModuleConfig().WithName("").WithStartFunctions())
-}

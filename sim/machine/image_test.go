@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/sim/internal/wasm"
 )
 
 // filled returns a memory with that content.
@@ -96,6 +98,17 @@ func data(segments ...string) string {
 		content += s
 	}
 	return "\x0b" + string(rune(len(content))) + content
+}
+
+// splitData returns what wazero gets of a module, and the initial memory.
+func splitData(module []byte) (rest, memory []byte) {
+	code := &Code{wasm: module}
+	if parsed, err := wasm.Parse(module); err == nil {
+		if code.parsed, memory = parsed, initialMemory(parsed); memory != nil {
+			code.initial = &image{}
+		}
+	}
+	return code.withoutData(), memory
 }
 
 func TestSplitData(t *testing.T) {

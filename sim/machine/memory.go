@@ -1,13 +1,21 @@
 package machine
 
+import (
+	"fmt"
+
+	"muster/sim/internal/jit"
+	"muster/sim/internal/wasm"
+)
+
 // pageSize is the size of a WebAssembly page.
-const pageSize = 64 << 10
+const pageSize = wasm.PageSize
 
 // linearMemory is the memory of a process. It implements wazero's experimental.LinearMemory.
 type linearMemory struct {
 	// data is what the program sees now. System calls read and write it.
 	data     []byte
 	reserved []byte // the address space reserved for data, or nil
+	space    []byte // the same, with the room that package jit needs before it
 	limit    uint64 // in bytes
 	base     *image // the image that data is mapped from, or nil
 	apart    []span // spans that already differed from base when they were mapped
@@ -36,7 +44,16 @@ func (m *linearMemory) Free() {
 }
 
 // isolated reports whether the memory reserves every address that the program can reach.
-func (m *linearMemory) isolated() bool { return reach > 0 && len(m.reserved) >= reach }
+func (m *linearMemory) isolated() bool { return uint64(len(m.reserved)) >= jit.Reach }
+
+// checkStart fails if the limit is below the size with which a program starts.
+func (m *linearMemory) checkStart(size uint64) error {
+	if m.limit < size {
+		return fmt.Errorf("its memory limit of %d KiB is below the %d KiB that the program needs to start",
+			m.limit>>10, size>>10)
+	}
+	return nil
+}
 
 // growByCopying grows a memory that has no address space of its own.
 func growByCopying(data []byte, size uint64) []byte {

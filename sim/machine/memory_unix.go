@@ -2,16 +2,25 @@
 
 package machine
 
-import "golang.org/x/sys/unix"
+import (
+	"math"
+
+	"golang.org/x/sys/unix"
+
+	"muster/sim/internal/jit"
+)
 
 // newLinearMemory reserves address space, so that the memory grows in place and only touched pages cost anything. If
 // possible it reserves every reachable address.
 func newLinearMemory(limit uint64) *linearMemory {
 	m := &linearMemory{limit: limit}
-	for _, size := range []uint64{max(maxMemory, reach), limit} {
-		reserved, err := unix.Mmap(-1, 0, int(size), unix.PROT_NONE, unix.MAP_PRIVATE|unix.MAP_ANON|unix.MAP_NORESERVE)
+	for _, size := range []uint64{jit.Below + jit.Reach, jit.Below + limit} {
+		if size > math.MaxInt {
+			continue
+		}
+		space, err := unix.Mmap(-1, 0, int(size), unix.PROT_NONE, unix.MAP_PRIVATE|unix.MAP_ANON|unix.MAP_NORESERVE)
 		if err == nil {
-			m.reserved = reserved
+			m.space, m.reserved = space, space[jit.Below:]
 			break
 		}
 	}
@@ -36,7 +45,7 @@ func (m *linearMemory) commit(size uint64) []byte {
 func (m *linearMemory) release() {
 	if m.reserved != nil {
 		// It fails only for memory that is not mapped.
-		_ = unix.Munmap(m.reserved)
-		m.reserved = nil
+		_ = unix.Munmap(m.space)
+		m.space, m.reserved = nil, nil
 	}
 }

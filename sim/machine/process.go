@@ -2,7 +2,6 @@ package machine
 
 import (
 	"cmp"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/sys"
 
 	"muster/sim/clock"
@@ -67,12 +65,10 @@ type Process struct {
 	kernel Kernel
 
 	// The instance.
-	code   *Code
-	ctx    context.Context
-	module api.Module
-	start  api.Function
-	memory *linearMemory
-	meter  uint64 // the address of the work counter; 0 if the program is not metered
+	code     *Code
+	instance instance
+	memory   *linearMemory
+	meter    uint64 // the address of the work counter; 0 if the program is not metered
 
 	inspection inspection
 	request    request // the system call in progress
@@ -163,23 +159,16 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 
 // newProcess returns a process with empty tables. Its memory is filled from the image, if there is one.
 func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Process, error) {
-	p := &Process{kernel: kernel, code: code, memory: newLinearMemory(limit)}
-	p.ctx = &processContext{context.Background(), p}
-	module, err := code.instantiate(p.ctx, p.memory)
-	if err != nil {
+	p := &Process{kernel: kernel, code: code, memory: newLinearMemory(limit), meter: code.meter}
+	var err error
+	if p.instance, err = code.newInstance(p); err != nil {
 		p.memory.Free()
 		return nil, err
-	}
-	p.module, p.start = module, module.ExportedFunction("_start")
-	if p.start == nil {
-		p.Close()
-		return nil, errors.New("the module does not export _start: it must be a main package built for wasip1")
 	}
 	if err := p.loadImage(memory); err != nil {
 		p.Close()
 		return nil, err
 	}
-	p.findMeter()
 	return p, nil
 }
 
@@ -189,7 +178,7 @@ func (p *Process) loadImage(i *image) error {
 		return nil
 	}
 	missing := (i.size - uint64(len(p.memory.data))) / pageSize
-	if _, grown := p.module.Memory().Grow(uint32(missing)); !grown {
+	if !p.instance.grow(uint32(missing)) {
 		return fmt.Errorf("cannot allocate its %d bytes of memory", i.size)
 	}
 	return i.fill(p.memory)
@@ -197,8 +186,7 @@ func (p *Process) loadImage(i *image) error {
 
 // Close frees the process without closing its sockets or files. It must not run again.
 func (p *Process) Close() {
-	// Closing an instance calls nothing of the guest and cannot fail.
-	_ = p.module.Close(p.ctx)
+	p.instance.close()
 	p.memory.Free()
 }
 
@@ -211,7 +199,7 @@ func (p *Process) Run() State {
 	p.expireTimers()
 	p.deliverSignals()
 	p.allowWork()
-	err := p.start.CallWithStack(p.ctx, nil)
+	err := p.instance.run()
 	p.takeTime()
 	p.kernel.Network.SetAhead(0)
 	if err == nil {
@@ -228,7 +216,7 @@ func (p *Process) Run() State {
 	case errors.As(err, &exit):
 		state.Code = int(exit.ExitCode())
 	case p.workLeft() < 0:
-		state.Code, state.Reason = SpinCode, p.spun(err.Error())
+		state.Code, state.Reason = SpinCode, p.spun(err)
 	case errors.As(err, &outside):
 		state.Reason = outside.Error()
 	case errors.As(err, &outgrown):

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"muster/sim/internal/wasm"
 )
 
 // DefaultWorkLimit is the default of Program.WorkLimit: about half a minute of CPU time. Legitimate computation can
@@ -19,11 +21,15 @@ const SpinCode = 152
 // meterExport is the global that holds the work counter's address (guest/restructure/meter.go).
 const meterExport = "work_left"
 
-// findMeter locates the work counter, if there is one.
-func (p *Process) findMeter() {
-	if at := p.module.ExportedGlobal(meterExport); at != nil && at.Get()+16 <= uint64(len(p.memory.data)) {
-		p.meter = at.Get()
+// findMeter returns the address of a module's work counter, or 0 if there is none.
+func findMeter(m *wasm.Module) uint64 {
+	index, found := m.Export(meterExport, wasm.GlobalKind)
+	globals, _ := m.Globals()
+	pages, _ := m.MemoryPages()
+	if !found || int(index) >= len(globals) || pages == 0 || uint64(globals[index].Value) > uint64(pages)*pageSize-16 {
+		return 0
 	}
+	return uint64(globals[index].Value)
 }
 
 // allowWork resets the work counter to the limit.
@@ -86,16 +92,10 @@ func (p *Process) workDone() int64 {
 	return p.workLimit - p.workLeft()
 }
 
-// spun describes where a program exceeded its work limit. The text is part of the trace. trap is wazero's stack trace,
-// with lines such as "\tmain.spin(i32) i32", innermost first.
-func (p *Process) spun(trap string) string {
-	var where []string
-	for line := range strings.Lines(trap) {
-		name, _, isFunction := strings.Cut(strings.TrimSpace(line), "(i32) i32")
-		if isFunction && strings.HasPrefix(line, "\t") && len(where) < 8 {
-			where = append(where, strings.TrimPrefix(name, "."))
-		}
-	}
+// spun describes where a program exceeded its work limit. The text is part of the trace.
+func (p *Process) spun(trap error) string {
+	where := p.instance.callers(trap)
+	where = where[:min(len(where), 8)]
 	reason := fmt.Sprintf("it spins: it did %d units of work and did not wait in between", p.workDone())
 	if len(where) > 0 {
 		reason += "; it was in " + strings.Join(where, ", called by ")

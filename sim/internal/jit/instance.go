@@ -1,0 +1,170 @@
+package jit
+
+import (
+	"fmt"
+	"math"
+	"runtime"
+	"unsafe"
+
+	"muster/sim/internal/wasm"
+)
+
+// An instance needs a range of addresses that is inaccessible, except for its memory.
+const (
+	// Below is how many bytes of it lie before the memory.
+	Below = wasm.PageSize
+	// Reach is how many bytes code can touch from the start of the memory: 32 bits each of address and offset, and the
+	// access itself.
+	Reach = 8<<30 + wasm.PageSize
+)
+
+// Instance is a module's state. It must not be used concurrently.
+type Instance struct {
+	module  *Module
+	context *context
+	memory  []byte // all that code can reach
+	resize  func(size uint64) bool
+	host    any
+	stack   *stack // while it runs
+}
+
+// Instantiate returns an instance in space, which must be Below+Reach bytes of reserved and inaccessible addresses. Its
+// memory is empty. resize must make the given number of bytes after Below accessible, or report false. host is passed
+// to imports. The instance needs no cleanup, and must not be used after space has been released.
+func (m *Module) Instantiate(space []byte, resize func(size uint64) bool, host any) (*Instance, error) {
+	if uint64(len(space)) < Below+Reach {
+		return nil, fmt.Errorf("an instance has %d bytes of addresses, but needs %d", len(space), uint64(Below+Reach))
+	}
+	if err := allowData(space[:Below]); err != nil {
+		return nil, err
+	}
+	c := (*context)(unsafe.Pointer(&space[Below-contextSize]))
+	c.interruptible, c.interrupt = m.stubs.bulk[0], m.stubs.interrupt
+	for e := range c.tables {
+		c.tables[e] = uintptr(unsafe.Pointer(&m.tables[e][0]))
+	}
+	for i, g := range m.globals {
+		c.globals[i] = uint64(g.Value)
+	}
+	c.registers[guestSP] = uint64(uint32(m.globals[0].Value))
+	return &Instance{module: m, context: c, memory: space[Below:], resize: resize, host: host}, nil
+}
+
+// Grow adds pages to the memory, and reports whether it could.
+func (i *Instance) Grow(pages uint32) bool {
+	size := i.context.size + uint64(pages)*wasm.PageSize
+	if size > math.MaxUint32 || !i.resize(size) {
+		return false
+	}
+	i.context.size = size
+	return true
+}
+
+// Run calls _start. Its error is an *Error. After one, the instance must not run again.
+func (i *Instance) Run() (err error) {
+	if i.stack, err = takeStack(); err != nil {
+		return &Error{Err: err}
+	}
+	defer func() {
+		if stopped := recover(); stopped != nil {
+			var isError bool
+			if err, isError = stopped.(error); !isError {
+				err = fmt.Errorf("%v", stopped)
+			}
+		}
+		if err != nil {
+			err = &Error{Err: err, Stack: i.names()}
+			i.stack.trim()
+		}
+		stacks.Put(i.stack)
+		i.stack = nil
+	}()
+	m, c := i.module, i.context
+	c.registers[rsp] = uint64(i.stack.top())
+	i.push(m.stubs.done)
+	if m.started.Load() == 0 {
+		start, err := m.entry(m.start, fresh)
+		if err != nil {
+			return err
+		}
+		m.started.Store(start)
+	}
+	i.push(m.started.Load())
+	for {
+		switchTo(addressOf(i.memory), m.stubs.resume)
+		if c.signal != 0 {
+			err = i.interrupted()
+		} else if code := uint32(c.registers[rax]); reason(code>>indexBits) != doneExit {
+			err = i.serve(reason(code>>indexBits), int(code&(1<<indexBits-1)))
+		} else {
+			runtime.KeepAlive(m)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// push makes the code continue at an address, as if that had been called.
+func (i *Instance) push(address uintptr) {
+	i.context.registers[rsp] -= 8
+	*i.stack.word(uintptr(i.context.registers[rsp])) = address
+}
+
+func (i *Instance) serve(why reason, index int) (err error) {
+	m, r := i.module, &i.context.registers
+	var address uintptr
+	switch why {
+	case hostExit:
+		m.imports[index].call(i.host, i.context.arguments[:])
+		r[rax] = i.context.arguments[0]
+		return nil
+	case floatExit:
+		r[rax], err = computeFloat(index, r[rdx], r[rcx])
+		return err
+	case growExit:
+		if r[rax] = i.context.size / wasm.PageSize; !i.Grow(uint32(r[rdx])) {
+			r[rax] = math.MaxUint32
+		}
+		return nil
+	case missingExit:
+		address, err = m.entry(index/int(entries), entry(index%int(entries)))
+	case elementExit:
+		address, err = m.element(int(r[rdx]), entry(index))
+	default:
+		return trapKind(index)
+	}
+	if err == nil {
+		err = i.makeRoom()
+	}
+	if err == nil {
+		i.push(address)
+	}
+	return err
+}
+
+// makeRoom fails unless the host can push some words.
+func (i *Instance) makeRoom() error {
+	if uintptr(i.context.registers[rsp]) < i.stack.bottom()+64 {
+		return stackOverflow
+	}
+	return nil
+}
+
+// interrupted handles a signal that has stopped the code.
+func (i *Instance) interrupted() error {
+	c := i.context
+	if err := i.makeRoom(); err != nil {
+		return err
+	}
+	if c.signal != sampleSignal {
+		return outOfBounds
+	}
+	i.sample()
+	c.signal = 0
+	i.push(c.interrupted)
+	i.push(uintptr(c.flags))
+	i.push(i.module.stubs.restore)
+	return nil
+}
