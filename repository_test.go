@@ -42,10 +42,12 @@ var importRules = map[string][]string{
 	"simtest": {"model", "checker", "sim", "scenarios", "internal"},
 }
 
-// packageRules overrides importRules for packages that may import less than the rest of their folder.
+// packageRules overrides importRules for packages whose rule differs from that of their folder.
 var packageRules = map[string][]string{
 	// The catalog is the same on every stage, so it must not know one.
 	"muster/scenarios": {"model", "checker"},
+	// The benchmarks also measure reports.
+	"muster/scenarios/bench": {"model", "checker", "sim", "reports", "internal"},
 	// The programs that also run as guests must not know that they are simulated.
 	"muster/cmd/registry":          {"model", "nodes"},
 	"muster/cmd/workload":          {"model", "nodes", "registries"},
