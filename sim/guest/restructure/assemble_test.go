@@ -1,6 +1,10 @@
 package restructure
 
-import "fmt"
+import (
+	"fmt"
+
+	"muster/sim/internal/wasm"
+)
 
 // The opcodes that only tests write.
 const (
@@ -18,100 +22,98 @@ type sketch struct {
 
 // jumpTo is a jump from inside the given number of blocks of piece r.
 func (s *sketch) jumpTo(pcB, r, depth int) []byte {
-	code := append([]byte{opI32Const}, appendSigned(nil, int64(pcB))...)
-	return appendU32(append(code, opLocalSet, 0, opBr), depth+len(s.pieces)-1-r)
+	code := append([]byte{wasm.I32Const}, wasm.AppendSigned(nil, int64(pcB))...)
+	return wasm.AppendU32(append(code, wasm.LocalSet, 0, wasm.Br), depth+len(s.pieces)-1-r)
 }
 
 // callAndUnwind calls function 1, directly or by table, outside of all blocks of piece r; if it unwinds, the function
 // resumes at a PC_B, which is kept at address 8 as Go keeps return addresses on its stack.
 func (s *sketch) callAndUnwind(pcB, r int, indirect bool) []byte {
-	code := append([]byte{opI32Const, 8, opI32Const}, appendSigned(nil, int64(pcB))...)
-	code = append(code, opI32Store, 2, 0)
+	code := append([]byte{wasm.I32Const, 8, wasm.I32Const}, wasm.AppendSigned(nil, int64(pcB))...)
+	code = append(code, wasm.I32Store, 2, 0)
 	if indirect {
-		code = append(code, opI32Const, 0, opLocalSet, 0, opI32Const, 0, opLocalGet, 0, opCallIndirect, 0, 0)
+		code = append(code, wasm.I32Const, 0, wasm.LocalSet, 0, wasm.I32Const, 0, wasm.LocalGet, 0, wasm.CallIndirect,
+			0, 0)
 	} else {
-		code = append(code, opI32Const, 0, opCall, 1)
+		code = append(code, wasm.I32Const, 0, wasm.Call, 1)
 	}
 	label := len(s.pieces) - 1 - r
 	if s.loops {
 		label++
 	}
-	return appendU32(append(code, opGlobalGet, 0, opLocalSet, 1, opBrIf), label)
+	return wasm.AppendU32(append(code, wasm.GlobalGet, 0, wasm.LocalSet, 1, wasm.BrIf), label)
 }
 
 // body assembles the function: four locals, of which 0 is PC_B and 1 the copy of the stack pointer.
 func (s *sketch) body() []byte {
-	out := []byte{1, 3, 0x7f, opGlobalGet, 0, opLocalSet, 1}
+	out := []byte{1, 3, 0x7f, wasm.GlobalGet, 0, wasm.LocalSet, 1}
 	if s.unwinds {
-		out = append(out, opBlock, typeEmpty)
+		out = append(out, wasm.Block, wasm.NoType)
 	}
 	if s.loops {
-		out = append(out, opLoop, typeEmpty)
+		out = append(out, wasm.Loop, wasm.NoType)
 	}
 	for range s.pieces {
-		out = append(out, opBlock, typeEmpty)
+		out = append(out, wasm.Block, wasm.NoType)
 	}
-	out = appendU32(append(out, opLocalGet, 0, opBrTable), len(s.entries)-1)
+	out = wasm.AppendU32(append(out, wasm.LocalGet, 0, wasm.BrTable), len(s.entries)-1)
 	for _, piece := range s.entries {
-		out = appendU32(out, piece)
+		out = wasm.AppendU32(out, piece)
 	}
 	for _, piece := range s.pieces {
-		out = append(append(out, opEnd), piece...)
+		out = append(append(out, wasm.End), piece...)
 	}
 	if s.loops {
-		out = append(out, opEnd)
+		out = append(out, wasm.End)
 	}
-	out = append(out, opUnreachable)
+	out = append(out, wasm.Unreachable)
 	if s.unwinds {
-		out = append(out, opEnd, opI32Const, 1)
+		out = append(out, wasm.End, wasm.I32Const, 1)
 	}
-	return append(out, opEnd)
+	return append(out, wasm.End)
 }
 
 // callee is function 1. It scrambles the word at address 0, and unwinds if a bit of it is set.
 var callee = []byte{
 	0,
-	opI32Const, 0,
-	opI32Const, 0, opI32Load, 2, 0, opI32Const, 0xed, 0x9c, 0x99, 0x8e, 0x04, opI32Mul,
-	opI32Const, 0xb9, 0xe0, 0x00, opI32Add,
-	opI32Store, 2, 0,
-	opI32Const, 0, opI32Load, 2, 0, opI32Const, 16, opI32ShrU, opI32Const, 1, opI32And,
-	opEnd,
+	wasm.I32Const, 0,
+	wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.I32Const, 0xed, 0x9c, 0x99, 0x8e, 0x04, opI32Mul,
+	wasm.I32Const, 0xb9, 0xe0, 0x00, wasm.I32Add,
+	wasm.I32Store, 2, 0,
+	wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.I32Const, 16, opI32ShrU, wasm.I32Const, 1, wasm.I32And,
+	wasm.End,
 }
 
 // assemble makes a module of functions of type func(i32) i32, the first of which is exported as "f". It has a memory, a
 // global for the stack pointer, and a table that holds function 1.
 func assemble(version string, bodies ...[]byte) []byte {
 	list := func(items ...[]byte) []byte {
-		out := appendU32(nil, len(items))
+		out := wasm.AppendU32(nil, len(items))
 		for _, item := range items {
 			out = append(out, item...)
 		}
 		return out
 	}
-	name := func(s string) []byte { return appendSized(nil, []byte(s)) }
+	name := func(s string) []byte { return wasm.AppendSized(nil, []byte(s)) }
 	functions, code := make([][]byte, len(bodies)), make([][]byte, len(bodies))
 	for i, body := range bodies {
 		functions[i] = []byte{0}
-		code[i] = appendSized(nil, body)
+		code[i] = wasm.AppendSized(nil, body)
 	}
 	producers := append(name("producers"),
 		list(append(name("language"), list(append(name("Go"), name(version)...))...))...)
-	out := []byte(header)
-	for _, s := range []section{
-		{sectionType, list([]byte{0x60, 1, 0x7f, 1, 0x7f})},
-		{sectionFunction, list(functions...)},
-		{4, list([]byte{0x70, 0, 1})},
-		{5, list([]byte{0, 1})},
-		{6, list([]byte{0x7f, 1, opI32Const, 0x80, 8, opEnd})},
-		{7, list(append(name("f"), 0, 0), append(name("memory"), 2, 0))},
-		{9, list(append([]byte{0, opI32Const, 0, opEnd}, list([]byte{byte(len(bodies) - 1)})...))},
-		{sectionCode, list(code...)},
-		{sectionCustom, producers},
-	} {
-		out = appendSized(append(out, s.id), s.data)
-	}
-	return out
+	return (&wasm.Module{Sections: []wasm.Section{
+		{ID: wasm.TypeSection, Data: list([]byte{0x60, 1, 0x7f, 1, 0x7f})},
+		{ID: wasm.FunctionSection, Data: list(functions...)},
+		{ID: wasm.TableSection, Data: list([]byte{0x70, 0, 1})},
+		{ID: wasm.MemorySection, Data: list([]byte{0, 1})},
+		{ID: wasm.GlobalSection, Data: list([]byte{0x7f, 1, wasm.I32Const, 0x80, 8, wasm.End})},
+		{ID: wasm.ExportSection, Data: list(append(name("f"), 0, 0), append(name("memory"), 2, 0))},
+		{ID: wasm.ElementSection,
+			Data: list(append([]byte{0, wasm.I32Const, 0, wasm.End}, list([]byte{byte(len(bodies) - 1)})...))},
+		{ID: wasm.CodeSection, Data: list(code...)},
+		{ID: wasm.CustomSection, Data: producers},
+	}}).Encode()
 }
 
 // random draws from bytes, so that a fuzzer can steer what is drawn; when they are used up, it draws zeros.
@@ -186,9 +188,9 @@ func draw(r *random) drawn {
 		case calls, onlyCalls, callsIndirectly:
 			code = append(code, d.callAndUnwind(firstPCB[piece+1], piece, ends[piece] == callsIndirectly)...)
 		case returns:
-			code = append(code, opI32Const, 0, opReturn)
+			code = append(code, wasm.I32Const, 0, wasm.Return)
 		case traps:
-			code = append(code, opUnreachable)
+			code = append(code, wasm.Unreachable)
 		}
 		d.pieces[piece] = code
 	}
@@ -199,38 +201,39 @@ func draw(r *random) drawn {
 func (d *drawn) work(r *random, piece int, wayIn bool, firstPCB []int) []byte {
 	var code []byte
 	if wayIn {
-		code = append(code, opI32Const, 0, opI32Load, 2, 0, opLocalSet, 2)
+		code = append(code, wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.LocalSet, 2)
 	}
-	code = append(code, opI32Const, 4, opI32Const, 4, opI32Load, 2, 0,
-		opI32Const, 1, opI32Sub, opLocalTee, 3, opI32Store, 2, 0,
-		opLocalGet, 3, opI32Eqz, opIf, typeEmpty, opI32Const, 0, opReturn, opEnd)
-	mix := []byte{opI32Const, 0, opI32Const, 0, opI32Load, 2, 0, opI32Const, 31, opI32Mul,
-		opI32Const, byte(piece), opI32Add,
-		opLocalGet, 2, opI32Add, opLocalTee, 2, opI32Store, 2, 0}
+	code = append(code, wasm.I32Const, 4, wasm.I32Const, 4, wasm.I32Load, 2, 0,
+		wasm.I32Const, 1, wasm.I32Sub, wasm.LocalTee, 3, wasm.I32Store, 2, 0,
+		wasm.LocalGet, 3, wasm.I32Eqz, wasm.If, wasm.NoType, wasm.I32Const, 0, wasm.Return, wasm.End)
+	mix := []byte{wasm.I32Const, 0, wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.I32Const, 31, opI32Mul,
+		wasm.I32Const, byte(piece), wasm.I32Add,
+		wasm.LocalGet, 2, wasm.I32Add, wasm.LocalTee, 2, wasm.I32Store, 2, 0}
 	code = append(code, mix...)
 	bit := func() []byte {
-		return []byte{opLocalGet, 2, opI32Const, byte(r.below(32)), opI32ShrU, opI32Const, 1, opI32And}
+		return []byte{wasm.LocalGet, 2, wasm.I32Const, byte(r.below(32)), opI32ShrU, wasm.I32Const, 1, wasm.I32And}
 	}
 	target := func() int { return firstPCB[r.below(len(firstPCB))] }
 	if piece == 0 { // one jump at least, so that there is the loop
-		code = append(append(append(code, bit()...), opIf, typeEmpty), append(d.jumpTo(target(), piece, 1), opEnd)...)
+		code = append(append(append(code, bit()...), wasm.If, wasm.NoType),
+			append(d.jumpTo(target(), piece, 1), wasm.End)...)
 	}
 	for range r.below(4) {
 		switch r.below(4) {
 		case 0: // if { jump }
-			code = append(append(append(code, bit()...), opIf, typeEmpty),
-				append(d.jumpTo(target(), piece, 1), opEnd)...)
+			code = append(append(append(code, bit()...), wasm.If, wasm.NoType),
+				append(d.jumpTo(target(), piece, 1), wasm.End)...)
 		case 1: // if { mix; if { jump }; mix }
-			code = append(append(append(code, bit()...), opIf, typeEmpty), mix...)
-			code = append(append(append(code, bit()...), opIf, typeEmpty),
-				append(d.jumpTo(target(), piece, 2), opEnd)...)
-			code = append(append(code, mix...), opEnd)
+			code = append(append(append(code, bit()...), wasm.If, wasm.NoType), mix...)
+			code = append(append(append(code, bit()...), wasm.If, wasm.NoType),
+				append(d.jumpTo(target(), piece, 2), wasm.End)...)
+			code = append(append(code, mix...), wasm.End)
 		case 2: // block { if … break; mix }
-			code = append(append(append(code, opBlock, typeEmpty), bit()...), opBrIf, 0)
-			code = append(append(code, mix...), opEnd)
+			code = append(append(append(code, wasm.Block, wasm.NoType), bit()...), wasm.BrIf, 0)
+			code = append(append(code, mix...), wasm.End)
 		case 3: // if { mix } else { return }
-			code = append(append(append(code, bit()...), opIf, typeEmpty), mix...)
-			code = append(code, opElse, opI32Const, 0, opReturn, opEnd)
+			code = append(append(append(code, bit()...), wasm.If, wasm.NoType), mix...)
+			code = append(code, wasm.Else, wasm.I32Const, 0, wasm.Return, wasm.End)
 		}
 	}
 	return code

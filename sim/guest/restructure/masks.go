@@ -1,10 +1,6 @@
 package restructure
 
-const (
-	opI32LtS = 0x48
-	opI32And = 0x71
-	opI64And = 0x83
-)
+import "muster/sim/internal/wasm"
 
 // guardMasks keeps comparisons such as 0 < x&y apart from the branches that use them. wazero 1.12 compiles the three
 // operations to one test of bits, whose flags are right for every order of operands only in a test of equality. Two
@@ -16,21 +12,21 @@ func (r *rewriter) guardMasks() {
 	var out []byte
 	copied := 0
 	for _, in := range r.instructions {
-		width := 0
-		if in.opcode == opI64And || in.opcode == opI64Const || in.opcode >= opI64Eq && in.opcode <= opI64GeU {
+		op, width := in.Opcode, 0
+		if op == wasm.I64And || op == wasm.I64Const || op >= wasm.I64Eq && op <= wasm.I64GeU {
 			width = 1
 		}
-		switch op := in.opcode; {
-		case op == opCall || op == opCallIndirect || op == opIf || op == opBr || op == opBrIf:
+		switch {
+		case op == wasm.Call || op == wasm.CallIndirect || op == wasm.If || op == wasm.Br || op == wasm.BrIf:
 			masked, zero = [2]bool{}, [2]bool{}
-		case op == opI32And || op == opI64And:
+		case op == wasm.I32And || op == wasm.I64And:
 			masked[width] = true
-		case op == opI32Const || op == opI64Const:
-			zero[width] = zero[width] || in.operand == 0
-		case op >= opI32LtS && op <= opI32GeU || op >= opI64LtS && op <= opI64GeU:
+		case op == wasm.I32Const || op == wasm.I64Const:
+			zero[width] = zero[width] || in.Operand == 0
+		case op >= wasm.I32LtS && op <= wasm.I32GeU || op >= wasm.I64LtS && op <= wasm.I64GeU:
 			if masked[width] && zero[width] {
-				out = append(append(out, body[copied:in.end]...), opI32Eqz, opI32Eqz)
-				copied = in.end
+				out = append(append(out, body[copied:in.End]...), wasm.I32Eqz, wasm.I32Eqz)
+				copied = in.End
 			}
 		}
 	}

@@ -1,10 +1,12 @@
 package restructure
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
+
+	"muster/sim/internal/wasm"
 )
 
 // MeterExport names an exported constant: the address of the 8-byte work counter. The host sets the counter before a
@@ -32,8 +34,8 @@ const (
 //
 // When the counter falls below its floor, the module calls the function that it imports as schedule.overtime, if there
 // is one. The host thereby regains control during a long computation, and should lower the floor.
-func Meter(wasm []byte) ([]byte, error) {
-	m, err := parseGo(wasm)
+func Meter(content []byte) ([]byte, error) {
+	m, err := parseGo(content)
 	if err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
@@ -42,44 +44,50 @@ func Meter(wasm []byte) ([]byte, error) {
 
 // metered returns the metered module. It applies first to each function before metering it.
 func (m *module) metered(first func(r *rewriter, function int)) ([]byte, error) {
-	var overtime []byte
-	if index, ok := m.importedFunction("schedule", "overtime"); ok {
-		overtime = appendU32([]byte{opCall}, index)
+	imports, err := m.Imports()
+	if err != nil {
+		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
-	names := m.functionNames()
+	var overtime []byte
+	isOvertime := func(i wasm.Import) bool { return i.Module == "schedule" && i.Name == "overtime" }
+	if index := slices.IndexFunc(imports, isOvertime); index >= 0 {
+		overtime = wasm.AppendU32([]byte{wasm.Call}, index)
+	}
+	names := m.Names(len(imports))
 	m.rewrite(func(r *rewriter, i int) {
 		if first(r, i); r.err != nil {
 			return
 		}
 		call := overtime
 		// A call makes a loop slower even if it is never taken. The runtime's loops are hot, and they all end.
-		if strings.HasPrefix(names[i], "runtime.") || strings.HasPrefix(names[i], "internal_") {
+		if bytes.HasPrefix(names[i], []byte("runtime.")) || bytes.HasPrefix(names[i], []byte("internal_")) {
 			call = nil
 		}
-		r.body = r.metered(m.parameters[m.types[i]], m.enterable[m.types[i]], call) // nothing decodes it again
+		// Nothing decodes the result again.
+		r.body = r.metered(len(m.signature(i).Parameters), m.signature(i) == wasm.GoSignature, call)
 	})
 	if err := m.declareMeter(); err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
 	}
-	return m.encode(), nil
+	return m.Encode(), nil
 }
 
 // declareMeter exports the address of the work counter.
 func (m *module) declareMeter() error {
-	globals, exports := m.section(sectionGlobal), m.section(sectionExport)
+	globals, exports := m.Section(wasm.GlobalSection), m.Section(wasm.ExportSection)
 	if globals == nil || exports == nil {
 		return errors.New("the module has no global section or no export section")
 	}
-	g, e := reader{data: globals.data}, reader{data: exports.data}
-	index, count := g.u32(), e.u32()
-	if err := errors.Join(g.err, e.err); err != nil {
+	g, e := wasm.Reader{Data: globals.Data}, wasm.Reader{Data: exports.Data}
+	index, count := g.U32(), e.U32()
+	if err := errors.Join(g.Err, e.Err); err != nil {
 		return fmt.Errorf("reading its globals and exports: %w", err)
 	}
 	const immutable = 0
-	global := append(appendSigned([]byte{typeI32, immutable, opI32Const}, meterAddress), opEnd)
-	globals.data = append(append(appendU32(nil, index+1), g.data[g.at:]...), global...)
-	export := appendU32(append(appendSized(nil, []byte(MeterExport)), exportGlobal), index)
-	exports.data = append(append(appendU32(nil, count+1), e.data[e.at:]...), export...)
+	global := append(wasm.AppendSigned([]byte{wasm.I32, immutable, wasm.I32Const}, meterAddress), wasm.End)
+	globals.Data = append(append(wasm.AppendU32(nil, index+1), g.Data[g.At:]...), global...)
+	export := wasm.AppendU32(append(wasm.AppendSized(nil, []byte(MeterExport)), wasm.GlobalKind), index)
+	exports.Data = append(append(wasm.AppendU32(nil, count+1), e.Data[e.At:]...), export...)
 	return nil
 }
 
@@ -90,22 +98,22 @@ func (c *code) metered(parameters int, enterable bool, overtime []byte) []byte {
 	if !c.loops() {
 		return body
 	}
-	locals := reader{data: body}
-	groups := locals.u32()
+	locals := wasm.Reader{Data: body}
+	groups := locals.U32()
 	spent := parameters
 	for n := groups; n > 0; n-- {
-		spent += int(locals.u32())
-		locals.byte()
+		spent += int(locals.U32())
+		locals.Byte()
 	}
-	out := appendU32(make([]byte, 0, len(body)+256), groups+1)
-	out = append(append(out, body[len(appendU32(nil, groups)):c.start]...), 1, typeI32)
+	out := wasm.AppendU32(make([]byte, 0, len(body)+256), groups+1)
+	out = append(append(out, body[len(wasm.AppendU32(nil, groups)):c.start]...), 1, wasm.I32)
 	from := c.start
 	for i, in := range c.instructions {
-		if in.opcode != opLoop {
+		if in.Opcode != wasm.Loop {
 			continue
 		}
-		out = append(out, body[from:in.end]...)
-		from = in.end
+		out = append(out, body[from:in.End]...)
+		from = in.End
 		if !enterable && c.switches(i) {
 			out = spend(out, switchCost, overtime)
 		} else {
@@ -118,7 +126,7 @@ func (c *code) metered(parameters int, enterable bool, overtime []byte) []byte {
 // loops reports whether there is a loop.
 func (c *code) loops() bool {
 	for i := range c.instructions {
-		if c.instructions[i].opcode == opLoop {
+		if c.instructions[i].Opcode == wasm.Loop {
 			return true
 		}
 	}
@@ -126,13 +134,13 @@ func (c *code) loops() bool {
 }
 
 // loopAt returns the instructions of the loop that begins at i.
-func (c *code) loopAt(i int) []instruction {
+func (c *code) loopAt(i int) []wasm.Instruction {
 	depth := 0
 	for end := i; end < len(c.instructions); end++ {
-		switch c.instructions[end].opcode {
-		case opBlock, opLoop, opIf:
+		switch c.instructions[end].Opcode {
+		case wasm.Block, wasm.Loop, wasm.If:
 			depth++
-		case opEnd:
+		case wasm.End:
 			if depth--; depth == 0 {
 				return c.instructions[i:end]
 			}
@@ -143,7 +151,7 @@ func (c *code) loopAt(i int) []instruction {
 
 // switches reports whether the loop at i calls functions through the table.
 func (c *code) switches(i int) bool {
-	return slices.ContainsFunc(c.loopAt(i), func(in instruction) bool { return in.opcode == opCallIndirect })
+	return slices.ContainsFunc(c.loopAt(i), func(in wasm.Instruction) bool { return in.Opcode == wasm.CallIndirect })
 }
 
 // cost returns the cost of one iteration of the loop at i.
@@ -151,7 +159,7 @@ func (c *code) cost(i int) int64 {
 	loop := c.loopAt(i)
 	units := int64(1 + len(loop)/unitInstructions)
 	for _, in := range loop {
-		if in.opcode == opCall || in.opcode == opCallIndirect {
+		if in.Opcode == wasm.Call || in.Opcode == wasm.CallIndirect {
 			units += callCost
 		}
 	}
@@ -160,22 +168,22 @@ func (c *code) cost(i int) int64 {
 
 // turn appends the code that counts one iteration in a local.
 func turn(out []byte, local int, units int64, overtime []byte) []byte {
-	out = appendU32(append(out, opLocalGet), local)
-	out = append(appendSigned(append(out, opI32Const), units), opI32Add)
-	out = appendU32(append(out, opLocalTee), local)
-	out = append(appendSigned(append(out, opI32Const), chunk-1), opI32GtS, opIf, typeEmpty)
-	out = appendU32(append(out, opI32Const, 0, opLocalSet), local)
-	return append(spend(out, chunk, overtime), opEnd)
+	out = wasm.AppendU32(append(out, wasm.LocalGet), local)
+	out = append(wasm.AppendSigned(append(out, wasm.I32Const), units), wasm.I32Add)
+	out = wasm.AppendU32(append(out, wasm.LocalTee), local)
+	out = append(wasm.AppendSigned(append(out, wasm.I32Const), chunk-1), wasm.I32GtS, wasm.If, wasm.NoType)
+	out = wasm.AppendU32(append(out, wasm.I32Const, 0, wasm.LocalSet), local)
+	return append(spend(out, chunk, overtime), wasm.End)
 }
 
 // spend appends the code that charges the counter, runs overtime below the floor, and traps below 0.
 func spend(out []byte, units int64, overtime []byte) []byte {
-	out = appendU32(append(out, opI32Const, 0, opI32Const, 0, opI64Load, 3), meterAddress)
-	out = append(appendSigned(append(out, opI64Const), units), opI64Sub)
-	out = appendU32(append(out, opI64Store, 3), meterAddress)
-	out = appendU32(append(out, opI32Const, 0, opI64Load, 3), meterAddress)
-	out = appendU32(append(out, opI32Const, 0, opI64Load, 3), meterAddress+8)
-	out = append(append(out, opI64LtS, opIf, typeEmpty), overtime...)
-	out = appendU32(append(out, opI32Const, 0, opI64Load, 3), meterAddress)
-	return append(out, opI64Const, 0, opI64LtS, opIf, typeEmpty, opUnreachable, opEnd, opEnd)
+	out = wasm.AppendU32(append(out, wasm.I32Const, 0, wasm.I32Const, 0, wasm.I64Load, 3), meterAddress)
+	out = append(wasm.AppendSigned(append(out, wasm.I64Const), units), wasm.I64Sub)
+	out = wasm.AppendU32(append(out, wasm.I64Store, 3), meterAddress)
+	out = wasm.AppendU32(append(out, wasm.I32Const, 0, wasm.I64Load, 3), meterAddress)
+	out = wasm.AppendU32(append(out, wasm.I32Const, 0, wasm.I64Load, 3), meterAddress+8)
+	out = append(append(out, wasm.I64LtS, wasm.If, wasm.NoType), overtime...)
+	out = wasm.AppendU32(append(out, wasm.I32Const, 0, wasm.I64Load, 3), meterAddress)
+	return append(out, wasm.I64Const, 0, wasm.I64LtS, wasm.If, wasm.NoType, wasm.Unreachable, wasm.End, wasm.End)
 }

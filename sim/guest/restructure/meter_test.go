@@ -11,9 +11,9 @@ import (
 
 // run runs f of a metered module with the given work budget and number of iterations. It returns the remaining work
 // and whether f trapped.
-func run(t *testing.T, wasm []byte, left int64, turns uint32) (int64, bool) {
+func run(t *testing.T, content []byte, left int64, turns uint32) (int64, bool) {
 	ctx := context.Background()
-	module, err := interpreter(t).InstantiateWithConfig(ctx, wasm, wazero.NewModuleConfig().WithName(""))
+	module, err := interpreter(t).InstantiateWithConfig(ctx, content, wazero.NewModuleConfig().WithName(""))
 	require.NoError(t, err)
 	defer module.Close(ctx)
 	at := uint32(module.ExportedGlobal(MeterExport).Get())

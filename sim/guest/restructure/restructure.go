@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"muster/sim/internal/wasm"
 )
 
 // GoVersion is the oldest supported Go version.
@@ -23,42 +25,48 @@ type Stats struct {
 }
 
 // Module restructures a module. It fails if the module is malformed or from an unsupported Go version.
-func Module(wasm []byte) ([]byte, Stats, error) {
-	m, err := parseGo(wasm)
+func Module(content []byte) ([]byte, Stats, error) {
+	m, err := parseGo(content)
 	if err != nil {
 		return nil, Stats{}, fmt.Errorf("restructuring a WebAssembly module: %w", err)
 	}
 	stats := m.rewrite(m.restructure)
-	return m.encode(), stats, nil
+	return m.Encode(), stats, nil
 }
 
 // Metered returns the same as Module followed by Meter, in less time.
-func Metered(wasm []byte) ([]byte, error) {
-	m, err := parseGo(wasm)
+func Metered(content []byte) ([]byte, error) {
+	m, err := parseGo(content)
 	if err != nil {
 		return nil, fmt.Errorf("restructuring a WebAssembly module: %w", err)
 	}
 	return m.metered(m.restructure)
 }
 
+// module is a module from a supported Go.
+type module struct{ *wasm.Module }
+
+// signature returns the type of a function that has a body.
+func (m *module) signature(function int) wasm.Signature { return m.Types[m.Functions[function]] }
+
 // parseGo parses a module and checks its Go version.
-func parseGo(wasm []byte) (*module, error) {
-	m, err := parse(wasm)
+func parseGo(content []byte) (*module, error) {
+	m, err := wasm.Parse(content)
 	if err != nil {
 		return nil, err
 	}
-	version := m.goVersion()
+	version := m.GoVersion()
 	matches := func(known string) bool { return version == known || strings.HasPrefix(version, known+".") }
 	if !slices.ContainsFunc(goVersions, matches) {
 		return nil, fmt.Errorf("the module was built by %q, but only %s is supported",
 			version, strings.Join(goVersions, " or "))
 	}
-	return m, nil
+	return &module{m}, nil
 }
 
 // restructure restructures a function if it can, and counts the outcome.
 func (m *module) restructure(r *rewriter, function int) {
-	if !m.enterable[m.types[function]] {
+	if m.signature(function) != wasm.GoSignature {
 		r.stats.Straight++
 		return
 	}

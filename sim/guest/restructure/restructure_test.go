@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
+
+	"muster/sim/internal/wasm"
 )
 
 var version = goVersions[0] + ".8"
@@ -23,9 +25,9 @@ type outcome struct {
 }
 
 // play enters a module's function, and enters it again as long as it unwinds, as Go's wasm_pc_f_loop does.
-func play(t *testing.T, runtime wazero.Runtime, wasm []byte, pcB int, seed uint32) outcome {
+func play(t *testing.T, runtime wazero.Runtime, content []byte, pcB int, seed uint32) outcome {
 	ctx := context.Background()
-	module, err := runtime.InstantiateWithConfig(ctx, wasm, wazero.NewModuleConfig().WithName(""))
+	module, err := runtime.InstantiateWithConfig(ctx, content, wazero.NewModuleConfig().WithName(""))
 	require.NoError(t, err)
 	defer module.Close(ctx)
 	memory := module.Memory()
@@ -48,8 +50,8 @@ func play(t *testing.T, runtime wazero.Runtime, wasm []byte, pcB int, seed uint3
 		next, _ = memory.ReadUint32Le(8)
 		seen.resumed = append(seen.resumed, next)
 	}
-	content, _ := memory.Read(0, 64)
-	seen.memory = string(content)
+	start, _ := memory.Read(0, 64)
+	seen.memory = string(start)
 	return seen
 }
 
@@ -138,9 +140,11 @@ func TestRandomFunctionsAreWorthIt(t *testing.T) {
 func countdown() *sketch {
 	s := &sketch{pieces: make([][]byte, 3), entries: []int{0, 1, 1, 2}, loops: true}
 	s.pieces[0] = s.jumpTo(3, 0, 0)
-	s.pieces[1] = []byte{opI32Const, 4, opI32Const, 4, opI32Load, 2, 0, opI32Const, 1, opI32Sub, opI32Store, 2, 0}
-	s.pieces[2] = append(append([]byte{opI32Const, 4, opI32Load, 2, 0, opIf, typeEmpty}, s.jumpTo(1, 2, 1)...),
-		opEnd, opI32Const, 0, opReturn)
+	s.pieces[1] = []byte{wasm.I32Const, 4, wasm.I32Const, 4, wasm.I32Load, 2, 0, wasm.I32Const, 1, wasm.I32Sub,
+		wasm.I32Store, 2, 0}
+	s.pieces[2] = append(
+		append([]byte{wasm.I32Const, 4, wasm.I32Load, 2, 0, wasm.If, wasm.NoType}, s.jumpTo(1, 2, 1)...),
+		wasm.End, wasm.I32Const, 0, wasm.Return)
 	return s
 }
 
@@ -149,21 +153,21 @@ func TestLoop(t *testing.T) {
 	structured, stats, err := Module(original)
 	require.NoError(t, err)
 	require.Equal(t, 1, stats.Structured)
-	module, err := parse(structured)
+	module, err := wasm.Parse(structured)
 	require.NoError(t, err)
 	want := []byte{
-		1, 3, 0x7f, opGlobalGet, 0, opLocalSet, 1,
-		opBlock, typeEmpty, // trap
-		opLoop, typeEmpty, // piece 2 follows piece 0, and begins the loop
-		opI32Const, 4, opI32Load, 2, 0,
-		opIf, typeEmpty,
-		opEnd,
+		1, 3, 0x7f, wasm.GlobalGet, 0, wasm.LocalSet, 1,
+		wasm.Block, wasm.NoType, // trap
+		wasm.Loop, wasm.NoType, // piece 2 follows piece 0, and begins the loop
+		wasm.I32Const, 4, wasm.I32Load, 2, 0,
+		wasm.If, wasm.NoType,
+		wasm.End,
 	}
-	code, err := decodeBody(module.bodies[0])
+	code, err := decodeBody(module.Bodies[0])
 	require.NoError(t, err)
 	require.False(t, code.dispatches(), "nobody enters it in the middle")
-	require.Equal(t, want[:11], module.bodies[0][:11])
-	require.Less(t, len(module.bodies[0]), len(countdown().body()))
+	require.Equal(t, want[:11], module.Bodies[0][:11])
+	require.Less(t, len(module.Bodies[0]), len(countdown().body()))
 
 	runtime := interpreter(t)
 	require.Equal(t, play(t, runtime, original, 0, 1), play(t, runtime, structured, 0, 1))
@@ -175,7 +179,7 @@ func TestUnexpectedEntryPoint(t *testing.T) {
 	s := &sketch{pieces: make([][]byte, 3), entries: []int{0, 1, 2}, loops: true, unwinds: true}
 	s.pieces[0] = s.callAndUnwind(1, 0, false)
 	s.pieces[1] = s.jumpTo(2, 1, 0)
-	s.pieces[2] = []byte{opI32Const, 0, opReturn}
+	s.pieces[2] = []byte{wasm.I32Const, 0, wasm.Return}
 	structured, _, err := Module(assemble(version, s.body(), callee))
 	require.NoError(t, err)
 	runtime := interpreter(t)
@@ -195,14 +199,14 @@ func TestLeftAlone(t *testing.T) {
 			s.pieces[1] = append([]byte{0xfd, 13}, s.pieces[1]...)
 		}),
 		"a br_table within a piece": change(func(s *sketch) {
-			s.pieces[1] = append(s.pieces[1], opI32Const, 0, opBrTable, 0, 0)
+			s.pieces[1] = append(s.pieces[1], wasm.I32Const, 0, wasm.BrTable, 0, 0)
 		}),
-		"a jump past PC_B": change(func(s *sketch) { s.pieces[1] = append(s.pieces[1], opBr, 1) }),
+		"a jump past PC_B": change(func(s *sketch) { s.pieces[1] = append(s.pieces[1], wasm.Br, 1) }),
 		"a look at PC_B": change(func(s *sketch) {
-			s.pieces[1] = append(s.pieces[1], opLocalGet, 0, opLocalSet, 2)
+			s.pieces[1] = append(s.pieces[1], wasm.LocalGet, 0, wasm.LocalSet, 2)
 		}),
 		"a change of PC_B": change(func(s *sketch) {
-			s.pieces[1] = append(s.pieces[1], opI32Const, 7, opLocalSet, 0)
+			s.pieces[1] = append(s.pieces[1], wasm.I32Const, 7, wasm.LocalSet, 0)
 		}),
 		"another beginning":              change(func(s *sketch) { s.entries = []int{1, 0, 2} }),
 		"a piece that cannot be reached": change(func(s *sketch) { s.entries = []int{0, 1, 1} }),
@@ -219,22 +223,22 @@ func TestLeftAlone(t *testing.T) {
 
 func TestErrors(t *testing.T) {
 	for name, test := range map[string]struct {
-		wasm []byte
-		want string
+		content []byte
+		want    string
 	}{
 		"empty":          {nil, "missing the header of a version 1 WebAssembly module"},
 		"something else": {[]byte("#!/bin/sh\n"), "missing the header of a version 1 WebAssembly module"},
-		"no Go":          {[]byte(header), `built by ""`},
+		"no Go":          {[]byte(wasm.Header), `built by ""`},
 		"a newer Go": {assemble("go1.28.1", countdown().body(), callee),
 			`the module was built by "go1.28.1", but only go1.26 or go1.27 is supported`},
 		"a confusing Go":  {assemble("go1.260", countdown().body(), callee), `built by "go1.260"`},
-		"a huge section":  {[]byte(header + "\x01\xff\xff\xff\xff\x0f"), "unexpected end of data"},
-		"an endless size": {[]byte(header + "\x01" + strings.Repeat("\xff", 9)), "a number is too long"},
-		"no body": {bytes.Replace(assemble(version, callee), append([]byte{sectionFunction, 2}, 1, 0),
-			append([]byte{sectionFunction, 3}, 2, 0, 0), 1), "declares 2 functions but defines 1"},
+		"a huge section":  {[]byte(wasm.Header + "\x01\xff\xff\xff\xff\x0f"), "unexpected end of data"},
+		"an endless size": {[]byte(wasm.Header + "\x01" + strings.Repeat("\xff", 9)), "a number is too long"},
+		"no body": {bytes.Replace(assemble(version, callee), append([]byte{wasm.FunctionSection, 2}, 1, 0),
+			append([]byte{wasm.FunctionSection, 3}, 2, 0, 0), 1), "declares 2 functions but defines 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, _, err := Module(test.wasm)
+			_, _, err := Module(test.content)
 			require.ErrorContains(t, err, "restructuring a WebAssembly module")
 			require.ErrorContains(t, err, test.want)
 		})
@@ -258,10 +262,10 @@ func FuzzModule(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		made, _, err := Module(data)
 		if err == nil {
-			_, err = parse(made)
+			_, err = wasm.Parse(made)
 			require.NoError(t, err)
 			if made, err = Meter(made); err == nil {
-				_, err = parse(made)
+				_, err = wasm.Parse(made)
 				require.NoError(t, err)
 				atOnce, err := Metered(data)
 				require.NoError(t, err)

@@ -7,27 +7,24 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+
+	"muster/sim/internal/wasm"
 )
 
 //go:embed *.go
 var sources embed.FS
 
-// Revision returns a hash of this package's sources. Caches of Module's output must include it in their keys.
+// Revision returns a hash of the sources that decide this package's output. Caches of that must include it in their
+// keys.
 var Revision = sync.OnceValue(func() string {
 	hash := sha256.New()
-	entries, err := sources.ReadDir(".")
-	for _, entry := range entries {
-		if strings.HasSuffix(entry.Name(), "_test.go") {
-			continue
+	for _, files := range []embed.FS{sources, wasm.Source} {
+		entries, _ := files.ReadDir(".") // embedded files can always be read
+		for _, entry := range entries {
+			if source, _ := files.ReadFile(entry.Name()); !strings.HasSuffix(entry.Name(), "_test.go") {
+				fmt.Fprintf(hash, "%s %d\n%s", entry.Name(), len(source), source)
+			}
 		}
-		var source []byte
-		if source, err = sources.ReadFile(entry.Name()); err != nil {
-			break
-		}
-		fmt.Fprintf(hash, "%s %d\n%s", entry.Name(), len(source), source)
-	}
-	if err != nil {
-		panic(fmt.Sprintf("the package's own sources cannot be read: %v", err)) // they are part of the program
 	}
 	return hex.EncodeToString(hash.Sum(nil))
 })

@@ -28,27 +28,17 @@ func (m *module) rewrite(change func(r *rewriter, function int)) Stats {
 	for i := range rewriters {
 		r := &rewriters[i]
 		group.Go(func() {
-			for function := int(next.Add(1) - 1); function < len(m.bodies); function = int(next.Add(1) - 1) {
-				r.set(m.bodies[function])
+			for function := int(next.Add(1) - 1); function < len(m.Bodies); function = int(next.Add(1) - 1) {
+				r.set(m.Bodies[function])
 				change(r, function)
-				m.bodies[function] = r.body
+				m.Bodies[function] = r.body
 			}
 		})
 	}
 	group.Wait()
 
-	size := 0
-	for _, body := range m.bodies {
-		size += mostU32 + len(body)
-	}
-	code := appendU32(make([]byte, 0, mostU32+size), len(m.bodies))
-	for _, body := range m.bodies {
-		code = appendSized(code, body)
-	}
-	if section := m.section(sectionCode); section != nil {
-		section.data = code
-	}
-	stats := Stats{Functions: len(m.bodies)}
+	m.StoreBodies()
+	stats := Stats{Functions: len(m.Bodies)}
 	for _, r := range rewriters {
 		stats.Structured += r.stats.Structured
 		stats.Straight += r.stats.Straight

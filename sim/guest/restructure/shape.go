@@ -1,33 +1,32 @@
 package restructure
 
+import "muster/sim/internal/wasm"
+
 // code is a decoded body.
 type code struct {
 	body         []byte
 	start        int // of the instructions; before that are declarations of locals
-	instructions []instruction
+	instructions []wasm.Instruction
 }
 
 // decodeBodyInto appends a body's instructions to buffer. After an error the code has none.
-func decodeBodyInto(buffer []instruction, body []byte) (code, error) {
-	r := reader{data: body}
-	for n := r.u32(); n > 0 && r.err == nil; n-- {
-		r.u32() // the number of locals in the group
-		r.byte()
+func decodeBodyInto(buffer []wasm.Instruction, body []byte) (code, error) {
+	r := wasm.Reader{Data: body}
+	r.Vector(func() {
+		r.U32() // the number of locals in the group
+		r.Byte()
+	})
+	c := code{body, r.At, buffer}
+	if c.instructions = r.Instructions(buffer); r.Err != nil {
+		c.instructions = buffer
 	}
-	if r.err != nil {
-		return code{body: body, instructions: buffer}, r.err
-	}
-	instructions, err := decode(buffer, body, r.at)
-	if err != nil {
-		instructions = buffer
-	}
-	return code{body, r.at, instructions}, err
+	return c, r.Err
 }
 
 // dispatches reports whether there is a br_table.
 func (c *code) dispatches() bool {
 	for i := range c.instructions {
-		if c.instructions[i].opcode == opBrTable {
+		if c.instructions[i].Opcode == wasm.BrTable {
 			return true
 		}
 	}
@@ -35,12 +34,12 @@ func (c *code) dispatches() bool {
 }
 
 func (c *code) is(i int, opcode byte) bool {
-	return i >= 0 && i < len(c.instructions) && c.instructions[i].opcode == opcode
+	return i >= 0 && i < len(c.instructions) && c.instructions[i].Opcode == opcode
 }
 
 // has reports whether the instruction at i has this opcode and operand.
 func (c *code) has(i int, opcode byte, operand int64) bool {
-	return c.is(i, opcode) && c.instructions[i].operand == operand
+	return c.is(i, opcode) && c.instructions[i].Operand == operand
 }
 
 // shape is a function's body taken apart into the pieces that its br_table leads to.
@@ -92,45 +91,46 @@ func (r *rewriter) takeApart() *shape {
 	c, s := &r.code, &r.shape
 	*s = shape{body: c.body, prologue: c.start, entries: s.entries[:0], pieces: s.pieces[:0], steps: s.steps[:0]}
 	at := 0
-	if c.has(0, opGlobalGet, 0) && c.has(1, opLocalSet, 1) { // the copy of the stack pointer
+	if c.has(0, wasm.GlobalGet, 0) && c.has(1, wasm.LocalSet, 1) { // the copy of the stack pointer
 		at = 2
-		s.prologue = c.instructions[1].end
+		s.prologue = c.instructions[1].End
 	}
 
 	// From the end: what follows the loop, or the last piece.
 	end := len(c.instructions) - 1
-	if !c.is(end, opEnd) {
+	if !c.is(end, wasm.End) {
 		return nil
 	}
-	if c.has(end-1, opI32Const, 1) && c.is(end-2, opEnd) && c.is(end-3, opUnreachable) && c.is(at, opBlock) {
+	if c.has(end-1, wasm.I32Const, 1) && c.is(end-2, wasm.End) && c.is(end-3, wasm.Unreachable) &&
+		c.is(at, wasm.Block) {
 		s.unwinds = true
 		at++
 		end -= 2
 	}
 	end--
-	if !c.is(end, opUnreachable) {
+	if !c.is(end, wasm.Unreachable) {
 		return nil
 	}
-	if c.is(at, opLoop) {
+	if c.is(at, wasm.Loop) {
 		s.loops = true
 		at++
 		end--
-		if !c.is(end, opEnd) {
+		if !c.is(end, wasm.End) {
 			return nil
 		}
 	}
 
 	// The blocks, the br_table, and the end of the innermost block.
 	count := 0
-	for c.is(at, opBlock) {
+	for c.is(at, wasm.Block) {
 		count++
 		at++
 	}
-	if count == 0 || !c.has(at, opLocalGet, 0) || !c.is(at+1, opBrTable) || !c.is(at+2, opEnd) {
+	if count == 0 || !c.has(at, wasm.LocalGet, 0) || !c.is(at+1, wasm.BrTable) || !c.is(at+2, wasm.End) {
 		return nil
 	}
 	for _, in := range c.instructions[:at] {
-		if (in.opcode == opBlock || in.opcode == opLoop) && in.operand != typeEmpty {
+		if (in.Opcode == wasm.Block || in.Opcode == wasm.Loop) && in.Operand != wasm.NoType {
 			return nil
 		}
 	}
@@ -141,10 +141,10 @@ func (r *rewriter) takeApart() *shape {
 
 	depth, from := 0, at
 	for ; at < end; at++ {
-		switch c.instructions[at].opcode {
-		case opBlock, opLoop, opIf:
+		switch c.instructions[at].Opcode {
+		case wasm.Block, wasm.Loop, wasm.If:
 			depth++
-		case opEnd:
+		case wasm.End:
 			if depth > 0 {
 				depth--
 			} else if !s.addPiece(c, from, at, count) {
@@ -161,12 +161,12 @@ func (r *rewriter) takeApart() *shape {
 }
 
 // readEntries reports false if a piece cannot be reached, or piece 0 not by PC_B 0.
-func (s *shape) readEntries(table instruction, count int) bool {
-	r := reader{data: s.body[table.start+1 : table.end]}
+func (s *shape) readEntries(table wasm.Instruction, count int) bool {
+	r := wasm.Reader{Data: s.body[table.Start+1 : table.End]}
 	s.firstPCB = make([]int, count)
 	found := 0
-	for n := uint64(r.u32()) + 1; n > 0 && r.err == nil; n-- {
-		entry := r.u32()
+	for n := uint64(r.U32()) + 1; n > 0 && r.Err == nil; n-- {
+		entry := r.U32()
 		if entry >= uint32(count) {
 			return false
 		}
@@ -176,7 +176,7 @@ func (s *shape) readEntries(table instruction, count int) bool {
 		}
 		s.entries = append(s.entries, int(entry))
 	}
-	return r.err == nil && found == count && s.entries[0] == 0
+	return r.Err == nil && found == count && s.entries[0] == 0
 }
 
 // entry is the piece to which PC_B leads.
@@ -201,53 +201,53 @@ func (s *shape) addPiece(c *code, from, to, count int) bool {
 	}
 	for i := from; i < to; i++ {
 		in := &c.instructions[i]
-		next := step{opcode: in.opcode, start: in.start, end: in.end}
+		next := step{opcode: in.Opcode, start: in.Start, end: in.End}
 		ends := false // what comes after it in its block is not reached
-		switch in.opcode {
-		case opBlock, opLoop, opIf:
+		switch in.Opcode {
+		case wasm.Block, wasm.Loop, wasm.If:
 			next.kind = open
 			depth++
-		case opElse:
+		case wasm.Else:
 			if depth == 0 {
 				return false
 			}
-		case opEnd:
+		case wasm.End:
 			next.kind = closing
 			depth--
-		case opBr, opBrIf:
-			label := in.operand - int64(depth)
-			ends = in.opcode == opBr
+		case wasm.Br, wasm.BrIf:
+			label := in.Operand - int64(depth)
+			ends = in.Opcode == wasm.Br
 			switch {
 			case label < 0: // one of the piece's own blocks
 			case s.unwinds && label == unwindLabel:
 				next.kind = unwind
 				// The stack pointer is reloaded between the call and the branch.
-				next.final = in.opcode == opBrIf && depth > 0 && c.is(i-3, opCall)
+				next.final = in.Opcode == wasm.BrIf && depth > 0 && c.is(i-3, wasm.Call)
 			default:
 				return false
 			}
-		case opReturn, opUnreachable:
+		case wasm.Return, wasm.Unreachable:
 			next.kind = leave
 			ends = true
-		case opBrTable:
+		case wasm.BrTable:
 			return false
-		case opCall, opCallIndirect:
+		case wasm.Call, wasm.CallIndirect:
 			next.kind = call
-			if c.borrowsPCB(i-3) && !(depth == 0 && (c.is(i+3, opBrIf) && i+4 == to || c.is(i+3, opReturn))) {
+			if c.borrowsPCB(i-3) && !(depth == 0 && (c.is(i+3, wasm.BrIf) && i+4 == to || c.is(i+3, wasm.Return))) {
 				return false // PC_B must be set again after that, as it is at entry points
 			}
-		case opLocalGet, opLocalTee:
+		case wasm.LocalGet, wasm.LocalTee:
 			// A piece must not read the PC_B that a jump left. Only indirect calls use it, as a temporary.
-			if in.operand == 0 && !c.borrowsPCB(i-2) {
+			if in.Operand == 0 && !c.borrowsPCB(i-2) {
 				return false
 			}
-		case opLocalSet:
-			if in.operand == 0 && !c.borrowsPCB(i) {
+		case wasm.LocalSet:
+			if in.Operand == 0 && !c.borrowsPCB(i) {
 				return false
 			}
-		case opI32Const:
-			if s.loops && i+2 < to && c.has(i+1, opLocalSet, 0) && c.has(i+2, opBr, int64(depth)+loopLabel) {
-				next.kind, next.target, next.end = jump, s.entry(in.operand), c.instructions[i+2].end
+		case wasm.I32Const:
+			if s.loops && i+2 < to && c.has(i+1, wasm.LocalSet, 0) && c.has(i+2, wasm.Br, int64(depth)+loopLabel) {
+				next.kind, next.target, next.end = jump, s.entry(in.Operand), c.instructions[i+2].End
 				ends = true
 				i += 2
 			}
@@ -272,8 +272,8 @@ func (s *shape) addPiece(c *code, from, to, count int) bool {
 
 // borrowsPCB reports whether an indirect call follows, for which PC_B holds the function while 0 is put below it.
 func (c *code) borrowsPCB(i int) bool {
-	return c.has(i, opLocalSet, 0) && c.has(i+1, opI32Const, 0) &&
-		c.has(i+2, opLocalGet, 0) && c.is(i+3, opCallIndirect)
+	return c.has(i, wasm.LocalSet, 0) && c.has(i+1, wasm.I32Const, 0) &&
+		c.has(i+2, wasm.LocalGet, 0) && c.is(i+3, wasm.CallIndirect)
 }
 
 // wayIn reports whether a piece is an entry point: the function's start, the piece after a call, or the call of
@@ -289,6 +289,6 @@ func (s *shape) wayIn(r int) bool {
 // endsWithCall reports whether the piece ends with a call, a reload of the stack pointer, and the check for unwinding.
 func (p piece) endsWithCall() bool {
 	n := len(p.steps)
-	return n >= 3 && p.steps[n-1].kind == unwind && p.steps[n-1].opcode == opBrIf &&
+	return n >= 3 && p.steps[n-1].kind == unwind && p.steps[n-1].opcode == wasm.BrIf &&
 		p.steps[n-2].kind == plain && p.steps[n-3].kind == call
 }

@@ -8,11 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tetratelabs/wazero"
 	"github.com/tetratelabs/wazero/api"
+
+	"muster/sim/internal/wasm"
 )
 
 // straight is the body of a function with a local of 64 bits and some instructions, which leave a number on the stack.
 func straight(instructions ...byte) []byte {
-	return append(append([]byte{1, 1, 0x7e}, instructions...), opEnd)
+	return append(append([]byte{1, 1, 0x7e}, instructions...), wasm.End)
 }
 
 // runOnce runs a function on a memory that holds random bytes, and returns its result and what is in the memory then.
@@ -55,26 +57,27 @@ func requireSimpler(t testing.TB, runtime wazero.Runtime, body []byte, argument 
 
 func TestCopyAndFillAreSpeltOut(t *testing.T) {
 	runtime := interpreter(t)
-	number := func(n int) []byte { return appendSigned([]byte{opI32Const}, int64(n)) }
+	number := func(n int) []byte { return wasm.AppendSigned([]byte{wasm.I32Const}, int64(n)) }
 	for size := 1; size <= mostSpeltOut; size++ {
-		fill := append(append(append(number(1000), number(0)...), number(size)...), opBulk, bulkFill, 0, opI32Const, 0)
+		fill := append(append(append(number(1000), number(0)...), number(size)...), wasm.Bulk, wasm.BulkFill, 0,
+			wasm.I32Const, 0)
 		requireSimpler(t, runtime, straight(fill...), 0)
 		copied := append(append(append(number(1000), number(2001)...), number(size)...),
-			opBulk, bulkCopy, 0, 0, opI32Const, 0)
+			wasm.Bulk, wasm.BulkCopy, 0, 0, wasm.I32Const, 0)
 		requireSimpler(t, runtime, straight(copied...), 0)
 	}
 	itself := append(append(append(number(1000), number(1000)...), number(77)...),
-		opBulk, bulkCopy, 0, 0, opI32Const, 0)
+		wasm.Bulk, wasm.BulkCopy, 0, 0, wasm.I32Const, 0)
 	requireSimpler(t, runtime, straight(itself...), 0)
 	for name, left := range map[string][]byte{
 		"large": append(append(append(number(0), number(0)...), number(mostSpeltOut+1)...),
-			opBulk, bulkFill, 0, opI32Const, 0),
+			wasm.Bulk, wasm.BulkFill, 0, wasm.I32Const, 0),
 		"not with zeros": append(append(append(number(0), number(1)...), number(8)...),
-			opBulk, bulkFill, 0, opI32Const, 0),
+			wasm.Bulk, wasm.BulkFill, 0, wasm.I32Const, 0),
 		"of a size unknown": append(append(number(0), number(0)...),
-			opLocalGet, 0, opBulk, bulkFill, 0, opI32Const, 0),
+			wasm.LocalGet, 0, wasm.Bulk, wasm.BulkFill, 0, wasm.I32Const, 0),
 		"a copy of the same": append(append(number(0), number(8)...),
-			opLocalGet, 0, opBulk, bulkCopy, 0, 0, opI32Const, 0),
+			wasm.LocalGet, 0, wasm.Bulk, wasm.BulkCopy, 0, 0, wasm.I32Const, 0),
 	} {
 		require.Equal(t, straight(left...), simplify(straight(left...)), name)
 	}
@@ -84,23 +87,24 @@ func TestSimplerArithmetic(t *testing.T) {
 	runtime := interpreter(t)
 	numbers := []uint32{0, 1, 2, 7, 8, 0x7fffffff, 0x80000000, 0xfffffff8, 0xffffffff}
 	for _, n := range numbers {
-		requireSimpler(t, runtime, straight(opLocalGet, 0, opExtendU, opI64Const, 24, opI64Add, opI32WrapI64), n)
 		requireSimpler(t, runtime,
-			straight(append(appendSigned([]byte{opLocalGet, 0, opExtendU, opI64Const}, -1<<40-9),
-				opI64Add, opI32WrapI64)...), n)
-		requireSimpler(t, runtime, straight(opLocalGet, 0, opExtendU, opI32WrapI64), n)
-		requireSimpler(t, runtime, straight(opLocalGet, 0, opExtendU, opI64Eqz, opI32Eqz), n)
+			straight(wasm.LocalGet, 0, wasm.I64ExtendI32U, wasm.I64Const, 24, wasm.I64Add, wasm.I32WrapI64), n)
+		requireSimpler(t, runtime,
+			straight(append(wasm.AppendSigned([]byte{wasm.LocalGet, 0, wasm.I64ExtendI32U, wasm.I64Const}, -1<<40-9),
+				wasm.I64Add, wasm.I32WrapI64)...), n)
+		requireSimpler(t, runtime, straight(wasm.LocalGet, 0, wasm.I64ExtendI32U, wasm.I32WrapI64), n)
+		requireSimpler(t, runtime, straight(wasm.LocalGet, 0, wasm.I64ExtendI32U, wasm.I64Eqz, wasm.I32Eqz), n)
 		for _, m := range numbers {
-			for opcode := byte(opI32Eq); opcode <= opI32GeU; opcode++ {
+			for opcode := byte(wasm.I32Eq); opcode <= wasm.I32GeU; opcode++ {
 				requireSimpler(t, runtime,
-					straight(append(appendSigned([]byte{opLocalGet, 0, opI32Const}, int64(int32(m))),
-						opcode, opI32Eqz)...), n)
+					straight(append(wasm.AppendSigned([]byte{wasm.LocalGet, 0, wasm.I32Const}, int64(int32(m))),
+						opcode, wasm.I32Eqz)...), n)
 			}
-			for opcode := byte(opI64Eq); opcode <= opI64GeU; opcode++ {
+			for opcode := byte(wasm.I64Eq); opcode <= wasm.I64GeU; opcode++ {
 				const signed = 0xac // i64.extend_i32_s
 				requireSimpler(t, runtime,
-					straight(append(appendSigned([]byte{opLocalGet, 0, signed, opI64Const}, int64(int32(m))),
-						opcode, opI32Eqz)...), n)
+					straight(append(wasm.AppendSigned([]byte{wasm.LocalGet, 0, signed, wasm.I64Const}, int64(int32(m))),
+						opcode, wasm.I32Eqz)...), n)
 			}
 		}
 	}
@@ -111,8 +115,9 @@ func TestSimplerArithmetic(t *testing.T) {
 
 // FuzzSimplify: whatever a body looks like, it stays one that can be read.
 func FuzzSimplify(f *testing.F) {
-	f.Add(straight(opI32Const, 8, opI32Const, 0, opI32Const, 40, opBulk, bulkFill, 0, opI32Const, 0))
-	f.Add(straight(opLocalGet, 0, opExtendU, opI64Eqz, opI32Eqz))
+	f.Add(
+		straight(wasm.I32Const, 8, wasm.I32Const, 0, wasm.I32Const, 40, wasm.Bulk, wasm.BulkFill, 0, wasm.I32Const, 0))
+	f.Add(straight(wasm.LocalGet, 0, wasm.I64ExtendI32U, wasm.I64Eqz, wasm.I32Eqz))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		if _, err := decodeBody(body); err != nil {
 			require.Equal(t, body, simplify(body))
@@ -127,12 +132,12 @@ func FuzzSimplify(f *testing.F) {
 func TestNilPointer(t *testing.T) {
 	s := &sketch{pieces: make([][]byte, 2), entries: []int{0, 1}, loops: true, unwinds: true}
 	s.pieces[0] = append([]byte{
-		opI32Const, 0, opI32Load, 2, 0, opI32Eqz, opIf, typeEmpty, opI32Const, 0,
-		opCall, 1, opGlobalGet, 0, opLocalSet, 1, opBrIf, 3, opEnd,
+		wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.I32Eqz, wasm.If, wasm.NoType, wasm.I32Const, 0,
+		wasm.Call, 1, wasm.GlobalGet, 0, wasm.LocalSet, 1, wasm.BrIf, 3, wasm.End,
 	},
 		s.jumpTo(1, 0, 0)...)
-	s.pieces[1] = []byte{opI32Const, 4, opI32Const, 1, opI32Store, 2, 0, opI32Const, 0, opReturn}
-	sigpanic := func(result byte) []byte { return []byte{0, opI32Const, result, opEnd} }
+	s.pieces[1] = []byte{wasm.I32Const, 4, wasm.I32Const, 1, wasm.I32Store, 2, 0, wasm.I32Const, 0, wasm.Return}
+	sigpanic := func(result byte) []byte { return []byte{0, wasm.I32Const, result, wasm.End} }
 	runtime := interpreter(t)
 	for _, test := range []struct {
 		name    string

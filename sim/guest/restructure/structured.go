@@ -1,22 +1,24 @@
 package restructure
 
+import "muster/sim/internal/wasm"
+
 // structured returns the new body, with nodes nested by dominance. Each node is wrapped in a block for every merge that
 // it dominates, and in a loop if it is a header. Every jump is then an outward br or a fallthrough.
 func (f *flow) structured() []byte {
 	s := f.shape
 	w := &writer{flow: f, out: append(make([]byte, 0, len(s.body)+len(s.body)/8), s.body[:s.prologue]...)}
 	if s.unwinds {
-		w.open(opBlock, label{kind: unwindLabel})
+		w.open(wasm.Block, label{kind: unwindLabel})
 	}
-	w.open(opBlock, label{kind: trapLabel})
+	w.open(wasm.Block, label{kind: trapLabel})
 	w.tree(f.root)
 	w.close()
-	w.out = append(w.out, opUnreachable)
+	w.out = append(w.out, wasm.Unreachable)
 	if s.unwinds {
 		w.close()
-		w.out = append(w.out, opI32Const, 1)
+		w.out = append(w.out, wasm.I32Const, 1)
 	}
-	return append(w.out, opEnd)
+	return append(w.out, wasm.End)
 }
 
 type writer struct {
@@ -41,12 +43,12 @@ const (
 )
 
 func (w *writer) open(opcode byte, l label) {
-	w.out = append(w.out, opcode, typeEmpty)
+	w.out = append(w.out, opcode, wasm.NoType)
 	w.labels = append(w.labels, l)
 }
 
 func (w *writer) close() {
-	w.out = append(w.out, opEnd)
+	w.out = append(w.out, wasm.End)
 	w.labels = w.labels[:len(w.labels)-1]
 }
 
@@ -60,16 +62,16 @@ func (w *writer) depth(to label) int {
 }
 
 func (w *writer) branch(opcode byte, to label) {
-	w.out = appendU32(append(w.out, opcode), w.depth(to))
+	w.out = wasm.AppendU32(append(w.out, opcode), w.depth(to))
 }
 
 // tree writes a node and all that it dominates.
 func (w *writer) tree(node int) {
 	if w.header[node] {
-		w.open(opLoop, label{loopLabel, node})
+		w.open(wasm.Loop, label{loopLabel, node})
 	}
 	for _, merge := range w.merges[node] {
-		w.open(opBlock, label{mergeLabel, merge})
+		w.open(wasm.Block, label{mergeLabel, merge})
 	}
 	if pieces := len(w.shape.pieces); node < pieces {
 		w.piece(node)
@@ -100,10 +102,10 @@ func (w *writer) labelOf(from, to int) (label, bool) {
 func (w *writer) jump(from, to int) {
 	node, pcB := w.route(from, to)
 	if pcB > 0 {
-		w.out = append(appendSigned(append(w.out, opI32Const), int64(pcB)), opLocalSet, 0)
+		w.out = append(wasm.AppendSigned(append(w.out, wasm.I32Const), int64(pcB)), wasm.LocalSet, 0)
 	}
 	if l, ok := w.labelOf(from, node); ok {
-		w.branch(opBr, l)
+		w.branch(wasm.Br, l)
 	} else {
 		w.tree(node)
 	}
@@ -111,7 +113,7 @@ func (w *writer) jump(from, to int) {
 
 func (w *writer) piece(r int) {
 	if w.resets[r] {
-		w.out = append(w.out, opI32Const, 0, opLocalSet, 0)
+		w.out = append(w.out, wasm.I32Const, 0, wasm.LocalSet, 0)
 	}
 	p := w.shape.pieces[r]
 	steps := p.steps[:p.live]
@@ -131,7 +133,7 @@ func (w *writer) piece(r int) {
 		case unwind:
 			w.branch(s.opcode, label{kind: unwindLabel})
 			if s.final {
-				w.branch(opBr, label{kind: trapLabel})
+				w.branch(wasm.Br, label{kind: trapLabel})
 			}
 		default:
 			w.out = append(w.out, w.shape.body[s.start:s.end]...)
@@ -142,13 +144,13 @@ func (w *writer) piece(r int) {
 	case r+1 < len(w.shape.pieces):
 		w.jump(r, r+1)
 	default:
-		w.out = append(w.out, opUnreachable)
+		w.out = append(w.out, wasm.Unreachable)
 	}
 }
 
 // conditionalJump writes a br_if for "if jump end". It reports false if the steps begin with anything else.
 func (w *writer) conditionalJump(from int, steps []step) bool {
-	if len(steps) < 3 || steps[0].opcode != opIf || steps[1].kind != jump || steps[2].kind != closing {
+	if len(steps) < 3 || steps[0].opcode != wasm.If || steps[1].kind != jump || steps[2].kind != closing {
 		return false
 	}
 	node, pcB := w.route(from, steps[1].target)
@@ -156,7 +158,7 @@ func (w *writer) conditionalJump(from int, steps []step) bool {
 		return false
 	}
 	l, _ := w.labelOf(from, node) // there always is one from the middle of a piece
-	w.branch(opBrIf, l)
+	w.branch(wasm.BrIf, l)
 	return true
 }
 
@@ -167,8 +169,8 @@ func (w *writer) dispatch(node int, d dispatch) {
 	if d.traps {
 		otherwise = label{kind: trapLabel}
 	}
-	w.out = append(w.out, opLocalGet, 0, opI32Eqz)
-	w.branch(opBrIf, fresh)
+	w.out = append(w.out, wasm.LocalGet, 0, wasm.I32Eqz)
+	w.branch(wasm.BrIf, fresh)
 
 	var labels []label // from PC_B low on
 	low := 0
@@ -184,12 +186,12 @@ func (w *writer) dispatch(node int, d dispatch) {
 			labels = append(labels, l)
 		}
 	}
-	w.out = append(w.out, opLocalGet, 0)
+	w.out = append(w.out, wasm.LocalGet, 0)
 	if low > 0 {
-		w.out = append(appendSigned(append(w.out, opI32Const), int64(low)), opI32Sub)
+		w.out = append(wasm.AppendSigned(append(w.out, wasm.I32Const), int64(low)), wasm.I32Sub)
 	}
-	w.out = appendU32(append(w.out, opBrTable), len(labels))
+	w.out = wasm.AppendU32(append(w.out, wasm.BrTable), len(labels))
 	for _, l := range append(labels, otherwise) {
-		w.out = appendU32(w.out, w.depth(l))
+		w.out = wasm.AppendU32(w.out, w.depth(l))
 	}
 }

@@ -58,6 +58,29 @@ func (r *Reader) Instruction() Instruction {
 	return in
 }
 
+// Instructions appends all remaining instructions. It is faster than calling Instruction for each.
+func (r *Reader) Instructions(all []Instruction) []Instruction {
+	for r.More() {
+		// Most instructions have no operands, or operands of a single byte.
+		if at := r.At; at+2 < len(r.Data) {
+			op, first, second := r.Data[at], r.Data[at+1], r.Data[at+2]
+			switch {
+			case op >= I32Eqz && op <= I64Extend32S, op == End:
+				all, r.At = append(all, Instruction{op, 0, 0, at, at + 1}), at+1
+				continue
+			case op >= LocalGet && op <= GlobalSet && first < 0x80, (op == I32Const || op == I64Const) && first < 0x40:
+				all, r.At = append(all, Instruction{op, 0, int64(first), at, at + 2}), at+2
+				continue
+			case op >= I32Load && op <= I64Store32 && first|second < 0x80:
+				all, r.At = append(all, Instruction{op, 0, int64(second), at, at + 3}), at+3
+				continue
+			}
+		}
+		all = append(all, r.Instruction())
+	}
+	return all
+}
+
 // offset reads the alignment and the offset of a load or store.
 func (r *Reader) offset() int64 {
 	r.U32()

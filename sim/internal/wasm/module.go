@@ -111,11 +111,25 @@ func (m *Module) Section(id byte) *Section {
 	return nil
 }
 
+// StoreBodies writes Bodies into the code section.
+func (m *Module) StoreBodies() {
+	size := mostU32
+	for _, body := range m.Bodies {
+		size += mostU32 + len(body)
+	}
+	if section := m.Section(CodeSection); section != nil {
+		section.Data = AppendU32(make([]byte, 0, size), len(m.Bodies))
+		for _, body := range m.Bodies {
+			section.Data = AppendSized(section.Data, body)
+		}
+	}
+}
+
 // Encode returns the module with its current Sections.
 func (m *Module) Encode() []byte {
 	size := len(Header)
 	for _, s := range m.Sections {
-		size += 6 + len(s.Data)
+		size += 1 + mostU32 + len(s.Data)
 	}
 	out := append(make([]byte, 0, size), Header...)
 	for _, s := range m.Sections {
