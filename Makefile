@@ -26,9 +26,6 @@ build/muster test test-slow install: export GOFLAGS += $(fast_flags)
 # Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
 
-# So is collecting garbage only above a limit that few packages reach.
-quick := GOGC=off GOMEMLIMIT=512MiB
-
 .DEFAULT_GOAL := help
 .PHONY: simulate scenarios live verify test test-slow lint build install clean help
 .PHONY: build/muster build/registry build/workload
@@ -77,7 +74,7 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(stamp) -o $@ ./cmd/$(@F)
+	@$(GO) build $(stamp) -o $@ ./cmd/$(@F)
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2
