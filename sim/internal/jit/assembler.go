@@ -73,13 +73,16 @@ const (
 
 func (c condition) inverse() condition { return c ^ 1 }
 
-// operand is a register, a constant, or the memory at base + index<<shift + value.
+// operand is a register, a constant, or the memory at base + index<<shift + value. It has only four fields, so that
+// Go keeps it in registers.
 type operand struct {
-	kind        operandKind
-	base, index register
-	shift       uint8
-	value       int32
+	kind operandKind
+	pair
+	shift uint8
+	value int32
 }
+
+type pair struct{ base, index register }
 
 type operandKind uint8
 
@@ -89,16 +92,16 @@ const (
 	immediate
 )
 
-func in(r register) operand { return operand{kind: inRegister, base: r, index: noRegister} }
+func in(r register) operand { return operand{kind: inRegister, pair: pair{r, noRegister}} }
 
 func number(value int32) operand {
-	return operand{kind: immediate, base: noRegister, index: noRegister, value: value}
+	return operand{kind: immediate, pair: pair{noRegister, noRegister}, value: value}
 }
 
 func at(base register, offset int32) operand { return indexed(base, noRegister, offset) }
 
 func indexed(base, index register, offset int32) operand {
-	return operand{kind: inMemory, base: base, index: index, value: offset}
+	return operand{kind: inMemory, pair: pair{base, index}, value: offset}
 }
 
 func inContext(offset int32) operand { return at(memoryBase, offset) }

@@ -13,6 +13,7 @@ type statement struct {
 	a, b, c *expression
 
 	// For calls:
+	forgets variables // those whose values are not needed afterwards, whatever the code seems to read
 	entry   entry
 	catches bool // the result says whether the callee unwound; otherwise its unwinding skips this function
 }
@@ -34,6 +35,9 @@ const (
 
 // clobbers reports whether the statement overwrites the registers of variables.
 func (s *statement) clobbers() bool { return s.kind == callDirect || s.kind == callIndirect }
+
+// killed returns the variables whose earlier values are not needed afterwards.
+func (s *statement) killed() variables { return s.variable.killed() | s.forgets }
 
 func (s *statement) reads() (all variables) {
 	if s.a != nil {

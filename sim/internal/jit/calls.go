@@ -81,12 +81,14 @@ func (p *parser) callGuest(call statement, signature wasm.Signature) {
 		}
 		p.pass(argumentAt(signature, i), argument)
 	}
-	p.settle(stackPointer.set(), true)
+	p.settle(^variables(0), true)
 	if p.conventional && !p.Skip(copyStackPointer) {
 		p.Fail(errUnconventional)
 	}
 	if isGo && p.passesUnwinding() {
-		call.variable = noVariable
+		// The function may be resumed after this call, with all locals zero. So it cannot rely on Go's registers, which
+		// have 64 bits, although the paths of a dispatch or after a panic make it look so.
+		call.variable, call.forgets = noVariable, p.wide
 		p.emit(call)
 		return
 	}

@@ -77,7 +77,7 @@ func (g *graph) findLive() {
 		b := &g.blocks[id]
 		steps := g.steps(b)
 		for i := len(steps) - 1; i >= 0; i-- {
-			killed := steps[i].variable.killed()
+			killed := steps[i].killed()
 			b.uses, b.kills = b.uses&^killed|steps[i].reads(), b.kills|killed
 		}
 	}
@@ -115,6 +115,7 @@ func (g *graph) measure() (u usage) {
 		live, steps := g.liveAtExit(b), g.steps(b)
 		for i := len(steps) - 1; i >= 0; i-- {
 			s := &steps[i]
+			live &^= s.forgets
 			s.live = live
 			killed := s.variable.killed() &^ stackPointer.set()
 			if killed&^live != 0 && s.kind != set {

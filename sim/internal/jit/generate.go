@@ -254,7 +254,7 @@ func (g *generator) callGuest(s *statement) {
 	}
 	if s.kind == callIndirect {
 		g.move(8, in(rcx), inContext(tablesAt+8*int32(s.entry)))
-		g.op(4, indirect, extCall, operand{kind: inMemory, base: rcx, index: rax, shift: 3})
+		g.op(4, indirect, extCall, operand{kind: inMemory, pair: pair{rcx, rax}, shift: 3})
 	} else {
 		address, waiting := g.module.target(int(s.value), s.entry)
 		g.add(fixup{kind: callAddress, condition: always, address: address, callee: waiting})

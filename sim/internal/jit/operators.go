@@ -35,8 +35,7 @@ func (p *parser) access(a access, offset int64) {
 	if a.signed {
 		op = opLoadSigned
 	}
-	p.push(p.node(expression{op: op, typ: a.typ, size: a.size, value: offset, volatile: true,
-		a: p.pop(wasm.I32, maxNeed)}))
+	p.push(p.sized(op, a.typ, a.size, offset, p.pop(wasm.I32, maxNeed)))
 }
 
 // comparisons is in the order of the opcodes, from wasm.I32Eq or wasm.I64Eq on.
@@ -60,12 +59,11 @@ func (p *parser) numeric(op byte) {
 	case op >= wasm.I64Clz && op < wasm.F32Abs:
 		p.arithmetic(wasm.I64, opClz+operator(op-wasm.I64Clz))
 	case op == wasm.I64ExtendI32S:
-		p.push(p.node(expression{op: opExtendSigned, typ: wasm.I64, size: 4, a: p.pop(wasm.I32, maxNeed)}))
+		p.push(p.sized(opExtendSigned, wasm.I64, 4, 0, p.pop(wasm.I32, maxNeed)))
 	case op >= wasm.I32Extend8S:
 		i := op - wasm.I32Extend8S
 		typ := [...]byte{wasm.I32, wasm.I32, wasm.I64, wasm.I64, wasm.I64}[i]
-		p.push(p.node(expression{op: opExtendSigned, typ: typ, size: [...]uint8{1, 2, 1, 2, 4}[i],
-			a: p.pop(typ, maxNeed)}))
+		p.push(p.sized(opExtendSigned, typ, [...]uint8{1, 2, 1, 2, 4}[i], 0, p.pop(typ, maxNeed)))
 	case op >= wasm.I32Reinterpret:
 		p.push(p.pop(wasm.I32-op&1, maxNeed))
 	default:
@@ -85,19 +83,19 @@ func (p *parser) comparison(typ, number byte) {
 
 func (p *parser) arithmetic(typ byte, op operator) {
 	if op < opAdd {
-		p.push(p.node(expression{op: op, typ: typ, a: p.pop(typ, maxNeed)}))
+		p.push(p.node(op, typ, 0, p.pop(typ, maxNeed), nil))
 		return
 	}
 	b := p.pop(typ, maxNeed-1)
 	if op >= opDivS && op <= opRemU || op >= opRotl && b.op != opConstant {
-		p.root(expression{op: op, typ: typ, a: p.pop(typ, maxNeed-1), b: b})
+		p.root(p.node(op, typ, 0, p.pop(typ, maxNeed-1), b))
 		return
 	}
 	p.push(p.binary(op, p.pop(typ, maxNeed), b))
 }
 
 // root handles an operation that needs particular registers. It is computed at once, as the root of a tree.
-func (p *parser) root(e expression) { p.push(p.computed(p.node(e))) }
+func (p *parser) root(e *expression) { p.push(p.computed(e)) }
 
 func (p *parser) float(code int) {
 	f := floatOperation(code)
@@ -116,7 +114,7 @@ func (p *parser) float(code int) {
 		p.push(p.binary(opOr, p.binary(opAnd, a, p.constant(f.from, ^sign)),
 			p.binary(opAnd, b, p.constant(f.from, sign))))
 	default:
-		p.root(expression{op: opFloat, typ: f.to, value: int64(code), a: a, b: b})
+		p.root(p.node(opFloat, f.to, int64(code), a, b))
 	}
 }
 
@@ -136,13 +134,15 @@ func (p *parser) other(in wasm.Instruction) {
 		p.leaf(anyInteger) // a load may trap
 	case op == wasm.Select:
 		test, b := p.test(), p.leaf(anyInteger)
-		p.root(expression{op: opSelect, typ: b.typ, a: p.leaf(b.typ), b: b, c: test})
+		e := p.node(opSelect, b.typ, 0, p.leaf(b.typ), b)
+		e.c, e.reads = test, e.reads|test.reads
+		p.root(e)
 	case op == wasm.MemorySize:
 		p.push(p.wrap(p.binary(opShrU, p.context(wasm.I64, sizeAt), p.constant(wasm.I64, 16))))
 	case op == wasm.MemoryGrow:
 		pages := p.pop(wasm.I32, maxNeed-1)
 		p.settle(0, true)
-		p.root(expression{op: opGrow, typ: wasm.I32, a: pages})
+		p.root(p.node(opGrow, wasm.I32, 0, pages, nil))
 	case op == wasm.Bulk && in.Sub < wasm.BulkTruncations:
 		p.float(saturating + int(in.Sub))
 	case op == wasm.Bulk:
@@ -155,7 +155,7 @@ func (p *parser) other(in wasm.Instruction) {
 	case in.Sub != wasm.VectorConst:
 		p.access(vector, in.Operand)
 	case [wasm.VectorSize]byte(p.Data[in.End-wasm.VectorSize:]) == [wasm.VectorSize]byte{}:
-		p.push(p.node(expression{op: opZeroVector, typ: wasm.V128}))
+		p.push(p.node(opZeroVector, wasm.V128, 0, nil, nil))
 	default:
 		p.Fail(errors.New("a vector constant is not zero"))
 	}

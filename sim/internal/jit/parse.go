@@ -23,6 +23,8 @@ type parser struct {
 	conventional bool
 	unwinds      bool // a call relies on the latter
 
+	wide variables // the locals of 64 bits
+
 	stack   []*expression
 	scopes  []scope
 	current blockID
@@ -40,9 +42,10 @@ var errUnconventional = errors.New("the function does not follow the conventions
 
 // Pieces of compiled Go.
 const (
-	copyStackPointer = "\x23\x00\x21\x01" // global.get 0; local.set 1
-	setStackPointer  = "\x24\x00"         // global.set 0
-	returnUnwinding  = "\x41\x01\x0b"     // i32.const 1; end
+	copyStackPointer = "\x23\x00\x21\x01"                     // global.get 0; local.set 1
+	setStackPointer  = "\x24\x00"                             // global.set 0
+	pushAddress      = "\x20\x01\x41\x08\x6b\x22\x01\x24\x00" // SP -= 8
+	returnUnwinding  = "\x41\x01\x0b"                         // i32.const 1; end
 )
 
 func (p *parser) parse(m *Module, f *function) error {
@@ -74,7 +77,7 @@ func (p *parser) parseAs(m *Module, f *function, conventional bool) error {
 		if len(p.stack) == 0 {
 			p.taken = [2]int{}
 		}
-		p.instruction(p.Instruction())
+		p.next()
 	}
 	if p.More() {
 		p.Fail(errors.New("there is code after the end"))
@@ -97,6 +100,11 @@ func (p *parser) declare() {
 		}
 	})
 	p.locals = variable(len(p.types))
+	for v, typ := range p.types {
+		if typ == wasm.I64 {
+			p.wide |= variable(v).killed()
+		}
+	}
 }
 
 func (p *parser) newVariable(typ byte) variable {
@@ -125,17 +133,31 @@ func resultOf(s wasm.Signature) byte {
 	return bitsOf(s.Results[0])
 }
 
-func (p *parser) instruction(in wasm.Instruction) {
-	switch op := in.Opcode; {
-	case p.Err != nil || op == wasm.Nop:
+// next handles an instruction. It decodes the most frequent ones itself, which is faster.
+func (p *parser) next() {
+	switch op := p.Byte(); {
+	case op == wasm.LocalGet && p.conventional && p.Skip(pushAddress[1:]):
+		p.assign(stackPointer, p.binary(opAdd, p.variable(wasm.I32, stackPointer), p.constant(wasm.I32, -8)))
 	case op >= wasm.LocalGet && op <= wasm.LocalTee:
-		p.local(op, in.Operand)
-	case op >= wasm.I32Const && op <= wasm.F64Const:
-		p.push(p.constant(bitsOf(wasm.I32-(op-wasm.I32Const)), in.Operand))
+		p.local(op, int64(p.U32()))
+	case op == wasm.I32Const || op == wasm.I64Const:
+		p.push(p.constant(wasm.I32-(op-wasm.I32Const), p.Signed()))
 	case op >= wasm.I32Eqz && op <= wasm.I64Extend32S:
 		p.numeric(op)
 	case op >= wasm.I32Load && op <= wasm.I64Store32:
-		p.access(accesses[op-wasm.I32Load], in.Operand)
+		p.U32() // the alignment
+		p.access(accesses[op-wasm.I32Load], int64(p.U32()))
+	case p.Err == nil:
+		p.At--
+		p.instruction(p.Instruction())
+	}
+}
+
+func (p *parser) instruction(in wasm.Instruction) {
+	switch op := in.Opcode; {
+	case p.Err != nil || op == wasm.Nop:
+	case op == wasm.F32Const || op == wasm.F64Const:
+		p.push(p.constant(wasm.I32-(op-wasm.F32Const), in.Operand))
 	case op == wasm.GlobalGet || op == wasm.GlobalSet:
 		p.global(op, in.Operand)
 	case op == wasm.Call:
@@ -243,7 +265,7 @@ func (p *parser) local(op byte, index int64) {
 			p.Fail(errors.New("a vector is not stored at once"))
 		}
 		if op != wasm.LocalSet {
-			p.push(p.node(expression{op: opZeroVector, typ: typ}))
+			p.push(p.node(opZeroVector, typ, 0, nil, nil))
 		}
 		return
 	case index != 1 || !p.conventional:

@@ -207,6 +207,11 @@ func (a *author) statement() []byte {
 		out := code(wasm.LocalGet, 1, i32(8*a.IntN(3)), wasm.I32Add+a.IntN(2), wasm.LocalTee, 1, setStackPointer)
 		if call := a.call(goType); call != nil {
 			out = code(out, call, wasm.BrIf, len(a.labels)-2)
+			for i, local := range a.locals { // as Go does, it relies on none of these after such a call
+				if local == wasm.I64 || local == wasm.F64 {
+					out = code(out, constantOf(local, uint64(i)), wasm.LocalSet, i)
+				}
+			}
 		}
 		return out
 	case choice == 9:

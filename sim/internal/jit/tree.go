@@ -111,28 +111,39 @@ func fits32(value int64) bool { return value >= math.MinInt32 && value <= math.M
 // forest allocates the expressions of one function at a time.
 type forest struct {
 	chunks [][]expression
-	used   int
+	used   int // chunks
+	free   []expression
 }
 
 const chunkSize = 1024
 
-// node returns a copy of e that accounts for its operands.
-func (f *forest) node(e expression) *expression {
-	if f.used == len(f.chunks)*chunkSize {
-		f.chunks = append(f.chunks, make([]expression, chunkSize))
+// node returns an expression. Its operands may be nil.
+func (f *forest) node(op operator, typ byte, value int64, a, b *expression) *expression {
+	if len(f.free) == 0 {
+		if f.used == len(f.chunks) {
+			f.chunks = append(f.chunks, make([]expression, chunkSize))
+		}
+		f.free = f.chunks[f.used]
+		f.used++
 	}
-	n := &f.chunks[f.used/chunkSize][f.used%chunkSize]
-	f.used++
-	*n = e
-	if a := e.a; a != nil {
-		n.need, n.reads, n.volatile = a.need, a.reads, n.volatile || a.volatile
+	n := &f.free[0]
+	f.free = f.free[1:]
+	n.op, n.typ, n.size, n.value, n.a, n.b, n.c = op, typ, 0, value, a, b, nil
+	need, reads, volatile := uint8(0), variables(0), op >= opContext && op <= opLoadSigned
+	if a != nil {
+		need, reads, volatile = a.need, a.reads, volatile || a.volatile
 	}
-	if b := e.b; b != nil {
-		n.need, n.reads, n.volatile = max(n.need, 1+b.need), n.reads|b.reads, n.volatile || b.volatile
+	if b != nil {
+		need, reads, volatile = max(need, 1+b.need), reads|b.reads, volatile || b.volatile
 	}
-	if e.c != nil {
-		n.reads |= e.c.reads
-	}
+	n.need, n.reads, n.volatile = need, reads, volatile
+	return n
+}
+
+// sized returns a load or a signed extension.
+func (f *forest) sized(op operator, typ byte, size uint8, offset int64, a *expression) *expression {
+	n := f.node(op, typ, offset, a, nil)
+	n.size = size
 	return n
 }
 
@@ -140,15 +151,17 @@ func (f *forest) constant(typ byte, value int64) *expression {
 	if typ == wasm.I32 {
 		value = int64(int32(value))
 	}
-	return f.node(expression{op: opConstant, typ: typ, value: value})
+	return f.node(opConstant, typ, value, nil, nil)
 }
 
 func (f *forest) variable(typ byte, v variable) *expression {
-	return f.node(expression{op: opVariable, typ: typ, value: int64(v), reads: v.set()})
+	n := f.node(opVariable, typ, int64(v), nil, nil)
+	n.reads = v.set()
+	return n
 }
 
 func (f *forest) context(typ byte, offset int32) *expression {
-	return f.node(expression{op: opContext, typ: typ, value: int64(offset), volatile: true})
+	return f.node(opContext, typ, int64(offset), nil, nil)
 }
 
 // binary returns an operation on two integers. A constant comes last, if the order does not matter.
@@ -168,7 +181,7 @@ func (f *forest) binary(op operator, a, b *expression) *expression {
 			return f.extend(f.wrap(a))
 		}
 	}
-	return f.node(expression{op: op, typ: a.typ, a: a, b: b})
+	return f.node(op, a.typ, 0, a, b)
 }
 
 // wrap returns the lower half of a value. It computes only that half where it can.
@@ -186,19 +199,17 @@ func (f *forest) wrap(e *expression) *expression {
 		}
 	case opLoad, opLoadSigned:
 		if e.size <= 4 {
-			narrow := *e
-			narrow.typ = wasm.I32
-			return f.node(narrow)
+			return f.sized(e.op, wasm.I32, e.size, e.value, e.a)
 		}
 	}
-	return f.node(expression{op: opWrap, typ: wasm.I32, a: e})
+	return f.node(opWrap, wasm.I32, 0, e, nil)
 }
 
 func (f *forest) extend(e *expression) *expression {
 	if e.op == opConstant {
 		return f.constant(wasm.I64, int64(uint32(e.value)))
 	}
-	return f.node(expression{op: opExtend, typ: wasm.I64, a: e})
+	return f.node(opExtend, wasm.I64, 0, e, nil)
 }
 
 func (f *forest) compare(c condition, a, b *expression) *expression {
@@ -213,5 +224,5 @@ func (f *forest) compare(c condition, a, b *expression) *expression {
 			c, a, b = condition(a.value).inverse(), a.a, a.b
 		}
 	}
-	return f.node(expression{op: opCompare, typ: wasm.I32, value: int64(c), a: a, b: b})
+	return f.node(opCompare, wasm.I32, int64(c), a, b)
 }
