@@ -13,13 +13,19 @@ SIMULATE_FLAGS := --seed $(SEED) --seeds $(SEEDS) --out $(OUT) $(jobs)
 # muster has no C code, and its archives must run without a C library.
 export CGO_ENABLED ?= 0
 
-# Simulations run twice as fast on a patched wazero (sim/machine/unchecked), which build/fast.mod selects. CHECKED=1
-# uses the stock one, with the same results. The tag minimal limits gonum's plots to SVG.
-ifeq ($(CHECKED),)
-fast       := build/fast.mod
-fast_flags  = $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+# On linux/amd64, muster runs guests with its own compiler. Elsewhere, and with ENGINE=wazero, it uses a patched wazero
+# (sim/machine/unchecked), which build/fast.mod selects. CHECKED=1 uses the stock one. All give the same results.
+# The tag minimal limits gonum's plots to SVG.
+patched_flags = $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+ifneq ($(CHECKED)$(filter wazero,$(ENGINE)),)
+export MUSTER_ENGINE := wazero
+endif
+ifneq ($(CHECKED),)
+else ifeq ($(filter wazero,$(ENGINE))$(shell $(GO) env GOOS GOARCH),linux amd64)
+fast_flags  = $(lean) -tags=minimal
 else
-export MUSTER_ENGINE := own
+fast       := build/fast.mod
+fast_flags  = $(patched_flags)
 endif
 build/muster test test-slow install: export GOFLAGS += $(fast_flags)
 

@@ -88,6 +88,45 @@ func TestSpeedChangesNothing(t *testing.T) {
 	}
 }
 
+// TestEnginesAgree runs the same module on both compilers, where the count of work and the engine's own messages reach
+// the trace.
+func TestEnginesAgree(t *testing.T) {
+	for name, test := range map[string]struct {
+		guest string
+		boot  func(l *lab, program sim.Program)
+	}{
+		"slow processors and preemption": {"raft", func(l *lab, program sim.Program) {
+			for _, name := range []string{"n1", "n2", "n3"} {
+				m := l.boot(name, program, "-name", name, "-members", "n1,n2,n3", "-every", "10ms")
+				require.NoError(t, m.SetSlowdown(20))
+				require.NoError(t, m.Preempt(sim.Preemption{}))
+			}
+		}},
+		"a goroutine that spins": {"schedule", func(l *lab, program sim.Program) {
+			l.boot("n1", program, "spin", "allocating")
+		}},
+		"an endless loop": {"probe", func(l *lab, program sim.Program) {
+			program.WorkLimit = 1e8
+			m := l.boot("n1", program, "endless", "loop")
+			l.run(time.Second)
+			require.Contains(t, m.Exit().Reason, "it was in main.endless")
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run := func(program sim.Program) *lab {
+				l := newLab(t, sim.Options{Seed: 3})
+				test.boot(l, program)
+				l.run(4 * time.Second)
+				return l
+			}
+			fast := run(load(t, test.guest))
+			checked := run(loadChecked(t, guest.Options{Package: "./testdata/" + test.guest, Cache: "../build/guests"}))
+			require.Equal(t, checked.lines, fast.lines)
+			require.Equal(t, checked.TraceHash(), fast.TraceHash())
+		})
+	}
+}
+
 // TestPlainLibraryDoesTheSame: with the standard library's own atomic operations a program is compiled to other stack
 // frames. By those it collects garbage at other moments, which decides when a sync.Pool is empty and who runs next. So
 // it does the same for sure only as long as nothing is collected.

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// simulating annotates the commands that benefit from the faster engine.
+// simulating annotates the commands that run guests.
 var simulating = map[string]string{"simulates": "true"}
 
 // simulates reports whether a command line is worth building the faster engine for.

@@ -136,6 +136,7 @@ Every run leaves a folder with the clients' history, the nodes' logs, the verdic
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {
 			command.GroupID = group.title
+			addCPUProfile(command)
 			limitFlags(command)
 			root.AddCommand(command)
 		}

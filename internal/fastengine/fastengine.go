@@ -1,5 +1,6 @@
-// Package fastengine rebuilds muster with the WebAssembly engine that omits bounds checks, and switches to that binary.
-// go install and go tool cannot build it, because that engine is generated and is not a module.
+// Package fastengine rebuilds muster with the wazero that omits bounds checks, and switches to that binary, on computers
+// where muster's own compiler cannot run. go install and go tool cannot build it, because that wazero is generated and
+// is not a module.
 package fastengine
 
 import (
@@ -27,7 +28,8 @@ const variable = "MUSTER_ENGINE"
 // Build builds the faster muster and returns its path. The path is empty if the running binary should do the work
 // itself. It writes progress and errors to log.
 func Build(ctx context.Context, log io.Writer) string {
-	if !machine.CanLeaveOutChecks || machine.LeavesOutChecks || os.Getenv(variable) != "" {
+	if !machine.CanLeaveOutChecks || machine.LeavesOutChecks || os.Getenv(variable) != "" ||
+		machine.Translates() == nil {
 		return ""
 	}
 	sources := scenarios.OwnSources()

@@ -1,5 +1,5 @@
-// Command guests builds the catalog's guests into a folder, with their machine code for this host. A packed muster
-// (scenarios.Packed) loads them from there.
+// Command guests builds the catalog's guests into a folder, with their machine code if this host uses wazero. A packed
+// muster (scenarios.Packed) loads them from there.
 //
 //	go run ./packaging/guests FOLDER
 package main
@@ -50,23 +50,30 @@ func pack(ctx context.Context, into string) error {
 		if err != nil {
 			return err
 		}
-		compiled := filepath.Join("build", "compiled", built.SHA256)
-		engine, err := machine.NewEngine(compiled)
-		if err != nil {
-			return err
-		}
-		if _, err := sim.LoadWith(ctx, engine, built); err != nil {
-			return err
-		}
 		folder := filepath.Join(into, program.folder)
 		note := strings.TrimSuffix(built.Path, ".wasm") + ".made"
-		// The engine's files are private to their owner. CopyFS makes the copies readable by all.
-		err = os.CopyFS(filepath.Join(folder, "compiled"), os.DirFS(compiled))
+		if err = os.MkdirAll(folder, 0o755); err == nil && machine.Translates() != nil {
+			err = precompile(ctx, built, filepath.Join(folder, "compiled"))
+		}
 		if err := errors.Join(err, copyInto(folder, built.Path), copyInto(folder, note)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// precompile writes wazero's machine code for a guest to a folder.
+func precompile(ctx context.Context, built guest.Program, folder string) error {
+	compiled := filepath.Join("build", "compiled", built.SHA256)
+	engine, err := machine.NewEngine(compiled)
+	if err != nil {
+		return err
+	}
+	if _, err := sim.LoadWith(ctx, engine, built); err != nil {
+		return err
+	}
+	// The engine's files are private to their owner. CopyFS makes the copies readable by all.
+	return os.CopyFS(folder, os.DirFS(compiled))
 }
 
 func copyInto(folder, file string) error {

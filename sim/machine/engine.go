@@ -12,6 +12,7 @@ import (
 
 	"github.com/tetratelabs/wazero"
 
+	"muster/sim/internal/functab"
 	"muster/sim/internal/jit"
 	"muster/sim/internal/wasm"
 	"muster/sim/prune"
@@ -41,6 +42,7 @@ type Code struct {
 	meter   uint64       // the address of the work counter; 0 if the program is not metered
 
 	translated *jit.Module // nil if only wazero runs it
+	functions  func() (functab.Table, bool)
 
 	mutex   sync.Mutex
 	modules map[checking]wazero.CompiledModule
@@ -134,6 +136,7 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 		return code, nil
 	}
 	code := &Code{engine: e, sum: key, wasm: module, modules: map[checking]wazero.CompiledModule{}}
+	code.functions = sync.OnceValues(code.findFunctions)
 	if parsed, err := wasm.Parse(module); err == nil { // otherwise wazero reports what is wrong
 		if err := checkMemory(parsed); err != nil {
 			return nil, err
