@@ -26,7 +26,7 @@ runs:
         JOB_INDEX: ${{ strategy.job-index }}
         JOB_TOTAL: ${{ strategy.job-total }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci-names" >>"$GITHUB_OUTPUT"'
-    # Cache the programs for simulated machines and their machine code, which take minutes to build.
+    # Cache the programs for simulated machines, which take minutes to build.
     - uses: actions/cache/restore@v4
       id: cache
       with:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"sort"
 	"strings"
 	"testing"
 	"time"
@@ -211,14 +212,15 @@ func TestViewsCountWhatANodeLacks(t *testing.T) {
 	views := s.views()
 	require.Len(t, views, 3)
 	checked := 0
-	for _, v := range views[0].Views {
-		if v.At > isolated+time.Second && v.At < healed {
-			require.Equal(t, 12, v.Listed)
-			require.Equal(t, 8, v.Missing, "four instances of each of two services")
-			checked++
-		}
+	for at := isolated + time.Second; at < healed; at += 100 * time.Millisecond {
+		changes := views[0].Views
+		v := changes[sort.Search(len(changes), func(i int) bool { return changes[i].At > at })-1]
+		require.Equal(t, 12, v.Listed)
+		require.Equal(t, 8, v.Missing, "four instances of each of two services")
+		checked++
 	}
 	require.Greater(t, checked, 50)
+	require.Less(t, len(views[0].Views), 20, "only changes are kept")
 	unknown := 0
 	for _, v := range views[2].Views {
 		if !v.Known && v.At > 2*time.Second {

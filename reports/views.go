@@ -95,6 +95,13 @@ func (s *story) views() []plots.NodeViews {
 			if now.Known {
 				now.Missing = len(lists.union) - size
 			}
+			// A view for each node and answer would grow with the square of the nodes.
+			if seen := all[i].Views; len(seen) > 0 {
+				last := seen[len(seen)-1]
+				if last.At = now.At; last == now {
+					continue
+				}
+			}
 			all[i].Views = append(all[i].Views, now)
 		}
 	}

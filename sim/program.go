@@ -30,7 +30,7 @@ type Program struct {
 	asserts bool
 }
 
-// Load compiles a guest to machine code with the process's shared engine. The code is cached in machine.DefaultCache.
+// Load prepares a guest with the process's shared engine, whose cache is machine.DefaultCache.
 func Load(ctx context.Context, g guest.Program) (Program, error) {
 	engine, err := sharedEngine()
 	if err != nil {
