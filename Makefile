@@ -32,6 +32,16 @@ build/muster test test-slow install: export GOFLAGS += $(fast_flags)
 # Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
 
+# The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach,
+# and does not optimize the packages in which no simulation spends time.
+quick := GOGC=off GOMEMLIMIT=512MiB
+cold  := archive crypto/tls crypto/x509 debug encoding/asn1 encoding/xml go log math/big mime net/http vendor \
+  codeberg.org go.yaml.in golang.org/x/net golang.org/x/text google.golang.org github.com/google/pprof \
+  github.com/jedib0t github.com/nats-io github.com/spf13 github.com/vbauerster \
+  ./cmd ./conformance ./findings ./internal ./nodes ./registries ./scenarios/live ./scenarios/timings ./sweep \
+  $(if $(fast)$(CHECKED),,github.com/tetratelabs)
+build/muster: unoptimized := $(foreach tree,$(cold),'-gcflags=$(tree)/...=-dwarf=false -N -l')
+
 .DEFAULT_GOAL := help
 .PHONY: simulate scenarios live verify test test-slow lint build install clean help
 .PHONY: build/muster build/registry build/workload
@@ -80,7 +90,7 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(GO) build $(stamp) -o $@ ./cmd/$(@F)
+	@$(quick) $(GO) build $(unoptimized) $(stamp) -o $@ ./cmd/$(@F)
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2

@@ -3,15 +3,11 @@ package simulated
 import (
 	"bufio"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
-	"sync"
 
 	"muster/model/run"
 	"muster/scenarios"
@@ -173,21 +169,3 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 
 // World returns the stage's world for inspection. It is nil before Boot.
 func (s *Stage) World() *sim.World { return s.world }
-
-// ownHash returns the SHA-256 hash of the running executable.
-var ownHash = sync.OnceValues(func() (string, error) {
-	path, err := os.Executable()
-	if err != nil {
-		return "", err
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	hash := sha256.New()
-	if _, err := io.Copy(hash, file); err != nil {
-		return "", err
-	}
-	return hex.EncodeToString(hash.Sum(nil)), nil
-})

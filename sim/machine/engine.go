@@ -72,13 +72,13 @@ func DefaultCache() (string, error) {
 }
 
 // The cache is pruned to maxCached bytes, sparing files used within spareCached. Each version of a registry node takes
-// about 40 MB, or 100 MB with checks.
+// about 5 MB; on wazero 40 MB, or 100 MB with checks.
 const (
 	maxCached   = 4 << 30
 	spareCached = 10 * time.Minute
 )
 
-// NewEngine returns an engine that caches wazero's compiled code in a folder, which processes may share. Beyond 4 GiB
+// NewEngine returns an engine that caches compiled code in a folder, which processes may share. Beyond 4 GiB
 // the least recently used code is removed.
 //
 // With the build tag "unchecked" and its patched wazero, guests on wazero run about twice as fast without bounds
@@ -104,13 +104,15 @@ func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
 	if e.translates() {
 		return e, nil
 	}
-	// The cache works even if pruning fails.
-	_ = prune.To(cache, maxCached, spareCached, time.Now())
+	e.prune()
 	if _, err := e.compiler(context.Background(), e.preferred()); err != nil {
 		return nil, err
 	}
 	return e, nil
 }
+
+// prune bounds the cache, which works even if that fails.
+func (e *Engine) prune() { _ = prune.To(e.cache, maxCached, spareCached, time.Now()) }
 
 // Load compiles a program or returns its cached code. It keeps wasm, which must not be changed afterwards.
 func (e *Engine) Load(ctx context.Context, wasm []byte) (*Code, error) {
@@ -147,7 +149,7 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 		}
 	}
 	if code.initial != nil && e.translates() {
-		code.translated, _ = jit.Load(code.parsed, resolveImport) // wazero takes what it refuses
+		code.translate()
 	}
 	e.codes[key] = code
 	return code, nil

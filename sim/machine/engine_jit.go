@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"sync"
 
 	"muster/sim/internal/jit"
@@ -25,6 +26,39 @@ func Translates() error {
 
 func (e *Engine) translates() bool { return !e.alwaysChecked && Translates() == nil }
 
+// translate sets translated, unless the compiler refuses the module. It starts with the code of earlier processes.
+func (c *Code) translate() {
+	var err error
+	if c.translated, err = jit.Load(c.parsed, resolveImport); err != nil {
+		return
+	}
+	if saved, err := os.ReadFile(c.savedPath()); err == nil {
+		_ = c.translated.Restore(saved) // save replaces a damaged file
+	}
+}
+
+func (c *Code) savedPath() string {
+	return filepath.Join(c.engine.cache, "translated", c.SHA256()+"-"+jit.Revision()[:16])
+}
+
+// save caches the code that has been translated. It ignores errors, which only cost the next process some time.
+func (c *Code) save() {
+	saved, path := c.translated.Save(), c.savedPath()
+	if saved == nil || os.MkdirAll(filepath.Dir(path), 0o755) != nil {
+		return
+	}
+	// The file has a checksum, so it need not be synced.
+	file, err := os.CreateTemp(filepath.Dir(path), "new-")
+	if err != nil {
+		return
+	}
+	_, err = file.Write(saved)
+	if errors.Join(err, file.Close()) != nil || os.Rename(file.Name(), path) != nil {
+		_ = os.Remove(file.Name())
+	}
+	c.engine.prune()
+}
+
 var allFunctions = sync.OnceValue(functions)
 
 func resolveImport(module, name string, signature wasm.Signature) jit.Import {
@@ -38,7 +72,10 @@ func resolveImport(module, name string, signature wasm.Signature) jit.Import {
 }
 
 // jitInstance is a program on muster's own compiler.
-type jitInstance struct{ *jit.Instance }
+type jitInstance struct {
+	*jit.Instance
+	code *Code
+}
 
 func newJITInstance(p *Process) (instance, error) {
 	size := p.code.initial.size
@@ -53,7 +90,7 @@ func newJITInstance(p *Process) (instance, error) {
 	if !i.Grow(uint32(size / pageSize)) {
 		return nil, fmt.Errorf("cannot allocate its %d bytes of memory", size)
 	}
-	return jitInstance{i}, nil
+	return jitInstance{i, p.code}, nil
 }
 
 func (j jitInstance) run() error { return j.Run() }
@@ -62,4 +99,4 @@ func (j jitInstance) grow(pages uint32) bool { return j.Grow(pages) }
 
 func (jitInstance) callers(trap error) []string { return trap.(*jit.Error).Stack }
 
-func (jitInstance) close() {}
+func (j jitInstance) close() { j.code.save() }

@@ -49,6 +49,10 @@ func (s *codeSpace) free() {
 	}
 }
 
+func (s *codeSpace) address(offset uint32) uintptr { return addressOf(s.whole) + uintptr(offset) }
+
+func (s *codeSpace) offset(address uintptr) uint32 { return uint32(address - addressOf(s.whole)) }
+
 // area is filled with code from its start on.
 type area struct {
 	all             []byte
@@ -63,13 +67,15 @@ func (a *area) next() uintptr { return addressOf(a.all) + uintptr(a.used) }
 // align skips to where a function should begin.
 func (a *area) align() { a.used = (a.used + 15) &^ 15 }
 
+func (a *area) full() bool { return a.used >= len(a.all) }
+
 // take returns room for code. Once it has failed, it always fails.
 func (a *area) take(size int) ([]byte, error) {
 	begin := a.used
-	if a.used += size; a.used >= len(a.all) {
+	if a.used += size; a.full() {
 		return nil, errors.New("there is no room for more machine code")
 	}
-	if a.used >= a.committed {
+	if a.used > a.committed {
 		end := (a.used/commitStep + 1) * commitStep
 		if err := allowCode(a.all[a.committed:end]); err != nil {
 			a.used = len(a.all)
@@ -81,10 +87,9 @@ func (a *area) take(size int) ([]byte, error) {
 }
 
 // patch changes four bytes within an aligned word of code, which other threads may be running.
-func patch(site *[4]byte, value uint32) {
-	within := int(addressOf(site[:]) % 8)
-	word := (*[8]byte)(unsafe.Add(unsafe.Pointer(site), -within))
+func (s *codeSpace) patch(offset, value uint32) {
+	word := (*[8]byte)(s.whole[offset&^7:])
 	changed := *word
-	binary.LittleEndian.PutUint32(changed[within:], value)
+	binary.LittleEndian.PutUint32(changed[offset&7:], value)
 	atomic.StoreUint64((*uint64)(unsafe.Pointer(word)), binary.LittleEndian.Uint64(changed[:]))
 }

@@ -1,6 +1,5 @@
 // Package jit runs WebAssembly modules from Go's linker on linux/amd64. It translates each function to machine code
-// when it is first called, so there is nothing to compile ahead or to cache, and the code that runs lies close
-// together.
+// when it is first called, so there is nothing to compile ahead, and the code that runs lies close together.
 //
 // A general engine spends seconds on a module to find out what Go's compiler already knew. Go has optimized the code
 // and allocated its variables to a few locals, none of which survives a call. This package therefore gives each local
@@ -17,13 +16,13 @@
 // Loads and stores have no bounds checks. A memory reserves all addresses that they can reach, and a signal handler
 // turns a fault in translated code into a trap. It passes all other signals on to Go.
 //
-//	module.go       loads a module, and translates and links its functions
+//	module.go       loads a module; translate.go adds functions, and save.go keeps them for other processes
 //	parse.go        turns a body into basic blocks, with control.go, calls.go and operators.go
 //	tree.go         builds and simplifies expressions
 //	flow.go         finds cold blocks and live variables, and allocates registers
 //	generate.go     selects instructions, with values.go and floats.go
 //	assembler.go    encodes them; link.go shortens jumps and places the code
-//	stubs.go        the code that all functions share
+//	stubs.go        the code that all functions share, with bulk.go
 //	instance.go     runs a module and serves its exits
 //	stack.go        lists the active functions for traps and samples
 //

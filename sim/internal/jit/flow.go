@@ -101,6 +101,30 @@ func count(counts *[untracked + 1]int, set variables, weight int) {
 	}
 }
 
+// fuse makes a branch test a comparison directly, instead of a variable that holds it only for that.
+func (g *graph) fuse(b *block) {
+	if b.exit != branchExit || b.first == b.end {
+		return
+	}
+	last, test := &g.statements[b.end-1], b.value
+	c, tested := condition(test.value), test.a
+	if tested.op == opWrap {
+		tested = tested.a
+	}
+	if last.kind != set || last.a.op != opExtend || last.a.a.op != opCompare ||
+		!tested.is(last.variable) || !test.b.equals(0) || c != equal && c != notEqual {
+		return
+	}
+	if b.value = last.a.a; g.liveAtExit(b)&last.variable.set() != 0 {
+		b.value = test
+		return
+	}
+	last.kind, last.variable, last.a = removed, noVariable, nil
+	if targets := g.successors(b); c == equal {
+		targets[0], targets[1] = targets[1], targets[0]
+	}
+}
+
 // measure sets what is live after each statement, removes assignments that nothing reads, and counts the others.
 func (g *graph) measure() (u usage) {
 	for _, id := range g.order {
@@ -109,6 +133,7 @@ func (g *graph) measure() (u usage) {
 		if b.hot {
 			weight = 16 << (2 * min(b.loops, 4))
 		}
+		g.fuse(b)
 		if b.value != nil {
 			count(&u.uses, b.value.reads, weight)
 		}

@@ -256,8 +256,8 @@ func (g *generator) callGuest(s *statement) {
 		g.move(8, in(rcx), inContext(tablesAt+8*int32(s.entry)))
 		g.op(4, indirect, extCall, operand{kind: inMemory, pair: pair{rcx, rax}, shift: 3})
 	} else {
-		address, waiting := g.module.target(int(s.value), s.entry)
-		g.add(fixup{kind: callAddress, condition: always, address: address, callee: waiting})
+		address, request := g.module.target(int(s.value), s.entry)
+		g.add(fixup{kind: callAddress, condition: always, address: address, patched: request})
 	}
 	if s.catches {
 		g.clear(rax)

@@ -83,7 +83,7 @@ func (i *Instance) Run() (err error) {
 	c.registers[rsp] = uint64(i.stack.top())
 	i.push(m.stubs.done)
 	if m.started.Load() == 0 {
-		start, err := m.entry(m.start, fresh)
+		start, err := m.entry(m.start, fresh, 0)
 		if err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ func (i *Instance) serve(why reason, index int) (err error) {
 		}
 		return nil
 	case missingExit:
-		address, err = m.entry(index/int(entries), entry(index%int(entries)))
+		address, err = m.entry(index/int(entries), entry(index%int(entries)), *i.stack.word(uintptr(r[rsp])))
 	case elementExit:
 		address, err = m.element(int(r[rdx]), entry(index))
 	default:

@@ -20,8 +20,8 @@ type fixup struct {
 	label     label
 	// address is the target if it is outside the code that is being assembled.
 	address uintptr
-	// callee is set for a call that must be patched once its function has been translated.
-	callee *callee
+	// patched is true for a call whose target will change.
+	patched bool
 	// added is the size of the fixups before this one.
 	added int32
 }
@@ -63,7 +63,7 @@ func (a *assembler) add(f fixup) {
 	f.at, f.size = int32(len(a.code)), longJump
 	if f.condition != always {
 		f.size = longBranch
-	} else if f.callee != nil {
+	} else if f.patched {
 		f.size = paddedCall
 	}
 	a.fixups = append(a.fixups, f)
@@ -95,7 +95,7 @@ func (s *section) sum(start uintptr) int {
 	for i := range s.fixups {
 		f := &s.fixups[i]
 		f.added = added
-		if start != 0 && f.callee != nil {
+		if start != 0 && f.patched {
 			// Another thread may run the call while it is patched. That is atomic only within an aligned word.
 			f.size = longJump
 			if within := (start + uintptr(f.at+added) + 1) % 8; within > 4 {
@@ -176,11 +176,7 @@ func (a *assembler) encode(s *section, out []byte, p placed) {
 		default:
 			code[0], code[1] = 0x0f, 0x80|byte(f.condition)
 		}
-		field := code[len(code)-4:]
-		binary.LittleEndian.PutUint32(field, distance)
-		if f.callee != nil {
-			f.callee.sites = append(f.callee.sites, (*[4]byte)(field))
-		}
+		binary.LittleEndian.PutUint32(code[len(code)-4:], distance)
 	}
 	copy(out[len(out)-len(s.code[copied:]):], s.code[copied:])
 }

@@ -1,7 +1,6 @@
 package jit
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"runtime"
@@ -37,7 +36,8 @@ type Module struct {
 	mutex     sync.Mutex
 	functions []function
 	code      *codeSpace
-	spans     [2][]span // hot and cold, by address
+	order     []int32 // the translated functions, by address
+	saved     int     // how many of them Restore has read or Save has written
 	parser    parser
 	generator generator
 }
@@ -55,18 +55,20 @@ type imported struct {
 type function struct {
 	signature  wasm.Signature
 	name, body []byte
-	callees    [entries]*callee // nil until something refers to them
-	translated bool
-	frame      int32
+	placement
 }
 
-// callee is an entry of a function.
-type callee struct {
-	// address is that of the code, or of a stub that has the function translated.
-	address uintptr
-	// sites are the displacements of the calls of that stub.
-	sites []*[4]byte
+// placement says where a function's code is, in offsets from the start of the module's code. The stubs are there, so 0
+// can mean none.
+type placement struct {
+	// entries is set once the function has been translated. Until then, calls go to requests.
+	entries, requests [entries]uint32
+	// spans holds where the hot and the cold code begin and end.
+	spans [2]struct{ begin, end uint32 }
+	frame uint32
 }
+
+func (p *placement) translated() bool { return p.entries[fresh] != 0 }
 
 // maxElements limits the memory for the table. A Go program has one element for each function.
 const maxElements = 1 << 22
@@ -160,82 +162,4 @@ func (m *Module) fillTable(source *wasm.Module) error {
 			m.elements[at] = int32(f)
 		}
 	})
-}
-
-// stubSize is the size of a stub that has a function translated.
-const stubSize = 10
-
-// target returns the address to call for a function's entry. If that will change, it also returns the callee.
-func (m *Module) target(index int, e entry) (uintptr, *callee) {
-	f := &m.functions[index]
-	if f.translated {
-		return f.callees[e].address, nil
-	}
-	if f.callees[e] == nil {
-		f.callees[e] = &callee{}
-		// If there is no room, linking the caller fails too.
-		if code, err := m.code.cold.take(stubSize); err == nil {
-			code[0], code[5] = 0xb8, 0xe9 // mov eax; jmp
-			binary.LittleEndian.PutUint32(code[1:], uint32(missingExit.with(index*int(entries)+int(e))))
-			binary.LittleEndian.PutUint32(code[6:], uint32(m.stubs.exit-addressOf(code)-stubSize))
-			f.callees[e].address = addressOf(code)
-		}
-	}
-	return f.callees[e].address, f.callees[e]
-}
-
-// entry returns the address of a function's entry. It translates the function first if necessary.
-func (m *Module) entry(index int, e entry) (uintptr, error) {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	f := &m.functions[index]
-	if !f.translated {
-		if err := m.translate(index); err != nil {
-			return 0, fmt.Errorf("translating function %d (%s) to machine code: %w", index, f.name, err)
-		}
-	}
-	return f.callees[e].address, nil
-}
-
-// element is like entry for an index into the table. It also puts the address there.
-func (m *Module) element(at int, e entry) (uintptr, error) {
-	switch m.elements[at] {
-	case nullElement:
-		return 0, invalidTableAccess
-	case otherElement:
-		return 0, typeMismatch
-	}
-	address, err := m.entry(int(m.elements[at]), e)
-	if err == nil {
-		m.tables[e][at].Store(address)
-	}
-	return address, err
-}
-
-func (m *Module) translate(index int) error {
-	f, g := &m.functions[index], &m.generator
-	if err := m.parser.parse(m, f); err != nil {
-		return err
-	}
-	g.generate(m, &m.parser.graph)
-	m.code.hot.align()
-	p, err := g.link(&m.code.hot, &m.code.cold)
-	if err != nil {
-		return err
-	}
-	for i, code := range [...][]byte{p.hot, p.cold} {
-		m.spans[i] = append(m.spans[i], span{code, index})
-		nameCode(code, f.name)
-	}
-	f.translated, f.frame = true, g.size
-	for e, waiting := range f.callees {
-		address := g.address(g.entries[e], p)
-		f.callees[e] = &callee{address: address}
-		if waiting != nil {
-			for _, site := range waiting.sites {
-				patch(site, uint32(address-addressOf(site[:])-4))
-			}
-		}
-	}
-	return nil
 }

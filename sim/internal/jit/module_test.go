@@ -3,6 +3,7 @@
 package jit
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,7 +22,7 @@ func realModule(t testing.TB) []byte {
 
 func translateAll(t testing.TB, m *Module) {
 	for i := range m.functions {
-		if _, err := m.entry(i, fresh); err != nil {
+		if _, err := m.entry(i, fresh, 0); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -31,8 +32,39 @@ func translateAll(t testing.TB, m *Module) {
 func TestAllFunctionsTranslate(t *testing.T) {
 	m := load(t, realModule(t))
 	translateAll(t, m)
-	require.Greater(t, len(m.spans[0]), 5000)
+	require.Greater(t, len(m.order), 5000)
 	require.Less(t, m.code.cold.used, 3*m.code.hot.used, "most ordinary code is recognized as hot")
+}
+
+func TestSavedCodeRunsElsewhere(t *testing.T) {
+	for seed := range uint64(50) {
+		module := randomProgram(seed).encode()
+		first, second := load(t, module), load(t, module)
+		require.Nil(t, first.Save())
+		_, err := first.entry(first.start, fresh, 0)
+		require.NoError(t, err)
+		partly := first.Save() // with calls that are not patched
+		expected := outcomeOf(execute(t, first))
+		whole := first.Save()
+		require.Nil(t, first.Save(), "nothing is new")
+
+		for _, damaged := range [][]byte{nil, partly[:len(partly)-1], slices.Concat([]byte{^partly[0]}, partly[1:])} {
+			require.ErrorIs(t, second.Restore(damaged), errDamaged)
+		}
+		require.NoError(t, second.Restore(partly))
+		require.Equal(t, expected, outcomeOf(execute(t, second)))
+		first.unload()
+		second.unload()
+
+		if whole != nil {
+			third := load(t, module)
+			require.NoError(t, third.Restore(whole))
+			clear(third.functions[third.start].body)
+			require.Equal(t, expected, outcomeOf(execute(t, third)))
+			require.Nil(t, third.Save(), "nothing was translated")
+			third.unload()
+		}
+	}
 }
 
 func BenchmarkTranslate(b *testing.B) {

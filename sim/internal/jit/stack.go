@@ -1,9 +1,9 @@
 package jit
 
 import (
-	"cmp"
 	"runtime"
 	"slices"
+	"sort"
 	"sync"
 	"unsafe"
 
@@ -45,23 +45,18 @@ func (s *stack) word(address uintptr) *uintptr {
 
 func (s *stack) trim() { forget(s.memory[guardSize : stackSize-keptSize]) }
 
-// span is the hot or the cold code of a function.
-type span struct {
-	code     []byte
-	function int
-}
-
-// find returns the span with the instruction at an address, or nil.
-func (m *Module) find(address uintptr) *span {
-	for _, spans := range m.spans {
-		i, _ := slices.BinarySearchFunc(spans, address, func(s span, address uintptr) int {
-			return cmp.Compare(addressOf(s.code)+uintptr(len(s.code)), address+1)
-		})
-		if i < len(spans) && addressOf(spans[i].code) <= address {
-			return &spans[i]
-		}
+// find returns the function with the instruction at an address.
+func (m *Module) find(address uintptr) (index int, found bool) {
+	if address < m.code.address(0) || address >= m.code.address(spaceSize) {
+		return 0, false
 	}
-	return nil
+	offset := m.code.offset(address)
+	area := offset / (spaceSize / 2)
+	i := sort.Search(len(m.order), func(i int) bool { return m.functions[m.order[i]].spans[area].end > offset })
+	if i == len(m.order) || m.functions[m.order[i]].spans[area].begin > offset {
+		return 0, false
+	}
+	return int(m.order[i]), true
 }
 
 // active returns up to limit of the functions that are running, from the innermost on.
@@ -70,21 +65,20 @@ func (i *Instance) active(limit int) (functions []int) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	sp := uintptr(c.registers[rsp])
-	if s := m.find(c.interrupted); c.signal != 0 && s != nil {
-		functions = append(functions, s.function)
-		f := &m.functions[s.function]
-		entering := c.interrupted == f.callees[fresh].address || c.interrupted == f.callees[resuming].address
-		if !entering && s.code[c.interrupted-addressOf(s.code)] != ret {
+	if index, found := m.find(c.interrupted); found && c.signal != 0 {
+		functions = append(functions, index)
+		f, at := &m.functions[index], m.code.offset(c.interrupted)
+		if !slices.Contains(f.entries[:], at) && m.code.whole[at] != ret { // the frame is allocated
 			sp += uintptr(f.frame)
 		}
 	}
 	for len(functions) < limit && sp >= i.stack.bottom() && sp < i.stack.top() {
-		s := m.find(*i.stack.word(sp) - 1) // a call may be the last instruction
-		if s == nil {
+		index, found := m.find(*i.stack.word(sp) - 1) // a call may be the last instruction
+		if !found {
 			break
 		}
-		functions = append(functions, s.function)
-		sp += 8 + uintptr(m.functions[s.function].frame)
+		functions = append(functions, index)
+		sp += 8 + uintptr(m.functions[index].frame)
 	}
 	return functions
 }

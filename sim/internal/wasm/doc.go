@@ -1,10 +1,3 @@
 // Package wasm reads WebAssembly's binary format, as far as modules from Go's linker use it (WebAssembly Core
 // Specification 2.0, chapter 5). It checks the encoding, but does not validate a module.
 package wasm
-
-import "embed"
-
-// Source holds this package's code. Caches of modules that were rewritten with it include it in their keys.
-//
-//go:embed *.go
-var Source embed.FS
