@@ -16,18 +16,23 @@ export CGO_ENABLED ?= 0
 # On linux/amd64, muster runs guests with its own compiler. Elsewhere, and with ENGINE=wazero, it uses a patched wazero
 # (sim/machine/unchecked), which build/fast.mod selects. CHECKED=1 uses the stock one. All give the same results.
 # The tag minimal limits gonum's plots to SVG.
-patched_flags = $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
-ifneq ($(CHECKED)$(filter wazero,$(ENGINE)),)
+ifneq ($(CHECKED),)
+export MUSTER_ENGINE := checked
+else
+patched       := build/fast.mod
+patched_flags  = $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+ifeq ($(ENGINE),wazero)
 export MUSTER_ENGINE := wazero
 endif
-ifneq ($(CHECKED),)
-else ifeq ($(filter wazero,$(ENGINE))$(shell $(GO) env GOOS GOARCH),linux amd64)
-fast_flags  = $(lean) -tags=minimal
+ifeq ($(filter wazero,$(ENGINE))$(shell $(GO) env GOOS GOARCH),linux amd64)
+fast_flags = $(lean) -tags=minimal
 else
-fast       := build/fast.mod
+fast       := $(patched)
 fast_flags  = $(patched_flags)
 endif
-build/muster test test-slow install: export GOFLAGS += $(fast_flags)
+endif
+build/muster test test-slow: export GOFLAGS += $(fast_flags)
+install dist: export GOFLAGS += $(patched_flags)
 
 # Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
@@ -35,8 +40,8 @@ lean := -gcflags=all=-dwarf=false -ldflags=-w
 # The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach,
 # and does not optimize the packages in which no simulation spends time.
 quick := GOGC=off GOMEMLIMIT=512MiB
-cold  := archive crypto/tls crypto/x509 debug encoding/asn1 encoding/xml go log math/big mime net/http vendor \
-  codeberg.org go.yaml.in golang.org/x/net golang.org/x/text google.golang.org github.com/google/pprof \
+cold  := archive crypto debug encoding/asn1 encoding/xml go image log math/big mime net/http vendor \
+  codeberg.org go.yaml.in golang.org/x/image golang.org/x/net golang.org/x/text google.golang.org github.com/google/pprof \
   github.com/jedib0t github.com/nats-io github.com/spf13 github.com/vbauerster \
   ./cmd ./conformance ./findings ./internal ./nodes ./registries ./scenarios/live ./scenarios/timings ./sweep \
   $(if $(fast)$(CHECKED),,github.com/tetratelabs)
@@ -76,7 +81,7 @@ lint: api ## check formatting, run go vet and staticcheck, and compare the API w
 
 build: build/muster build/registry build/workload ## build muster, the node and the clients into build/
 
-install: $(fast) build/licenses.txt ## install muster and the programs that it runs (PREFIX=$HOME/.local)
+install: $(patched) build/licenses.txt ## install muster and the programs that it runs (PREFIX=$HOME/.local)
 	packaging/pack $(DESTDIR)$(PREFIX)
 
 clean: ## remove build/ and runs/

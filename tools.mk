@@ -4,9 +4,8 @@
 RELEASE  := d2dfc30
 API_BASE := $(RELEASE)
 
-# These targets run simulations through the go command. Archives are for all platforms.
+# These targets run simulations through the go command.
 conformance examples doors fuzz bench bench-explore bench-sweep defects mutants programs guests: export GOFLAGS += $(fast_flags)
-dist: export GOFLAGS += $(patched_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
@@ -186,7 +185,7 @@ picture: build/muster ## redraw the pictures of the README and docs/runs.md; nee
 
 VERSION   ?= $(or $(shell git describe --tags --always --dirty 2>/dev/null),unknown)
 PLATFORMS ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64
-dist: build/fast.mod build/licenses.txt ## build an archive for each platform into build/dist (PLATFORMS=linux-amd64)
+dist: $(patched) build/licenses.txt ## build an archive for each platform into build/dist (PLATFORMS=linux-amd64)
 	rm -rf build/dist && mkdir -p build/dist
 	cp packaging/Containerfile build/dist
 	@($(print_notes)) > build/dist/notes.md

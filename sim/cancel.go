@@ -7,7 +7,7 @@ import "context"
 // Forks do not inherit ctx.
 func (w *World) SetContext(ctx context.Context) { w.ctx = ctx }
 
-// canceled returns the error of the context that has interrupted the world, or nil.
+// canceled returns the error that has interrupted the world, or nil.
 func (w *World) canceled() error {
 	if w.lost != nil || w.ctx == nil {
 		return w.lost

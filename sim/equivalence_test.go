@@ -91,6 +91,9 @@ func TestSpeedChangesNothing(t *testing.T) {
 // TestEnginesAgree runs the same module on both compilers, where the count of work and the engine's own messages reach
 // the trace.
 func TestEnginesAgree(t *testing.T) {
+	if err := machine.Translates(); err != nil && !machine.LeavesOutChecks {
+		t.Skipf("there is only one engine, because %v; run make test without CHECKED", err)
+	}
 	for name, test := range map[string]struct {
 		guest string
 		boot  func(l *lab, program sim.Program)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -277,8 +278,8 @@ func (m *Machine) run() {
 	m.running = true
 	state := m.process.Run()
 	m.running = false
-	if state.Canceled {
-		m.world.lost = m.world.canceled()
+	if state.Canceled || state.Failed != nil {
+		m.world.lost = cmp.Or(state.Failed, m.world.canceled())
 		m.end(Killed)
 		return
 	}

@@ -5,9 +5,15 @@ package fastengine
 import (
 	"os"
 	"syscall"
+
+	"muster/sim/machine"
 )
 
 // Exec replaces this process with the program at path. It returns only on failure.
 func Exec(path string) error {
-	return syscall.Exec(path, os.Args, append(os.Environ(), variable+"=own"))
+	environment := os.Environ()
+	if os.Getenv(machine.EngineVariable) == "" {
+		environment = append(environment, machine.EngineVariable+"=own")
+	}
+	return syscall.Exec(path, os.Args, environment)
 }

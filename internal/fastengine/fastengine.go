@@ -21,14 +21,12 @@ import (
 	"muster/sim/machine/unchecked"
 )
 
-// variable names the environment variable that keeps the engine this binary was built with. Exec sets it, so that the
-// faster binary does not rebuild itself.
-const variable = "MUSTER_ENGINE"
-
 // Build builds the faster muster and returns its path. The path is empty if the running binary should do the work
 // itself. It writes progress and errors to log.
 func Build(ctx context.Context, log io.Writer) string {
-	if !machine.CanLeaveOutChecks || machine.LeavesOutChecks || os.Getenv(variable) != "" ||
+	// Any other value keeps this binary. Exec sets "own", so that programs started from the faster one do not rebuild.
+	chosen := os.Getenv(machine.EngineVariable)
+	if !machine.CanLeaveOutChecks || machine.LeavesOutChecks || chosen != "" && chosen != "wazero" ||
 		machine.Translates() == nil {
 		return ""
 	}
@@ -58,7 +56,7 @@ func build(ctx context.Context, sources string, log io.Writer) (string, error) {
 		}
 		target = fmt.Sprintf("%s.%d", path, os.Getpid()) // renamed below, so that path is never a partial file
 	}
-	defer progress.IfSlow(log, "muster: building the faster engine; "+variable+"=own skips this …")()
+	defer progress.IfSlow(log, "muster: building a faster wazero; "+machine.EngineVariable+"=checked skips this …")()
 	flags, err := unchecked.Prepare(ctx, sources, folder)
 	if err != nil {
 		return "", err

@@ -5,11 +5,15 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/sim/machine"
 )
 
 func TestVariableKeepsTheEngine(t *testing.T) {
-	t.Setenv(variable, "own")
-	var log strings.Builder
-	require.Empty(t, Build(t.Context(), &log))
-	require.Empty(t, log.String())
+	for _, value := range []string{"own", "checked"} {
+		t.Setenv(machine.EngineVariable, value)
+		var log strings.Builder
+		require.Empty(t, Build(t.Context(), &log))
+		require.Empty(t, log.String())
+	}
 }

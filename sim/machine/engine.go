@@ -4,9 +4,11 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"time"
 
@@ -37,9 +39,9 @@ type Code struct {
 	engine  *Engine
 	sum     [sha256.Size]byte // of the whole module
 	wasm    []byte
-	parsed  *wasm.Module // nil if it is malformed
-	initial *image       // the initial memory; nil if the module has a form that only wazero knows
-	meter   uint64       // the address of the work counter; 0 if the program is not metered
+	parsed  *wasm.Module
+	initial *image // the initial memory; nil if the module has a form that only wazero knows
+	meter   uint64 // the address of the work counter; 0 if the program is not metered
 
 	translated *jit.Module // nil if only wazero runs it
 	functions  func() (functab.Table, bool)
@@ -85,7 +87,7 @@ const (
 // checks, if there is enough address space. A guest that uses package unsafe to reach outside its memory then crashes
 // the host process with SIGSEGV, instead of only itself.
 func NewEngine(cache string) (*Engine, error) {
-	return newEngine(cache, false)
+	return newEngine(cache, os.Getenv(EngineVariable) == "checked")
 }
 
 // NewCheckedEngine returns an engine that always uses wazero and checks all loads and stores, however this program is
@@ -103,6 +105,9 @@ func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
 	}
 	if e.translates() {
 		return e, nil
+	}
+	if !alwaysChecked && !wazeroChosen() && runtime.GOOS == "linux" && runtime.GOARCH == "amd64" {
+		noteFallback(Translates())
 	}
 	e.prune()
 	if _, err := e.compiler(context.Background(), e.preferred()); err != nil {
@@ -137,16 +142,20 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 	if code, ok := e.codes[key]; ok {
 		return code, nil
 	}
-	code := &Code{engine: e, sum: key, wasm: module, modules: map[checking]wazero.CompiledModule{}}
+	parsed, err := wasm.Parse(module)
+	if err == nil {
+		err = checkMemory(parsed)
+	}
+	if err != nil {
+		return nil, err
+	}
+	code := &Code{
+		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed),
+		modules: map[checking]wazero.CompiledModule{},
+	}
 	code.functions = sync.OnceValues(code.findFunctions)
-	if parsed, err := wasm.Parse(module); err == nil { // otherwise wazero reports what is wrong
-		if err := checkMemory(parsed); err != nil {
-			return nil, err
-		}
-		code.parsed, code.meter = parsed, findMeter(parsed)
-		if memory := initialMemory(parsed); memory != nil {
-			code.initial = newImage(memory)
-		}
+	if memory := initialMemory(parsed); memory != nil {
+		code.initial = newImage(memory)
 	}
 	if code.initial != nil && e.translates() {
 		code.translate()
@@ -159,6 +168,9 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 func (c *Code) newInstance(p *Process) (instance, error) {
 	if c.translated != nil && p.memory.isolated() {
 		return newJITInstance(p)
+	}
+	if c.translated != nil {
+		noteFallback(errors.New("there is no address space for another machine"))
 	}
 	return newWazeroInstance(p)
 }

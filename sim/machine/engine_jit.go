@@ -11,17 +11,30 @@ import (
 	"muster/sim/internal/wasm"
 )
 
-// engineVariable names the environment variable whose value "wazero" turns muster's own compiler off.
-const engineVariable = "MUSTER_ENGINE"
+// EngineVariable names the environment variable that selects an engine. The value "wazero" turns muster's own compiler
+// off. "checked" does that too, and makes wazero check all loads and stores.
+const EngineVariable = "MUSTER_ENGINE"
+
+func wazeroChosen() bool {
+	chosen := os.Getenv(EngineVariable)
+	return chosen == "wazero" || chosen == "checked"
+}
 
 // Translates returns nil if NewEngine uses muster's own compiler, and otherwise the reason why it uses wazero. The
 // compiler needs linux/amd64 with x86-64-v3, and permission to map memory that is writable and executable. It installs
 // a handler for SIGSEGV and SIGBUS, which passes all signals that are not a guest's on to Go.
 func Translates() error {
-	if os.Getenv(engineVariable) == "wazero" {
-		return errors.New(engineVariable + " is wazero")
+	if wazeroChosen() {
+		return fmt.Errorf("%s is %s", EngineVariable, os.Getenv(EngineVariable))
 	}
 	return jit.Supported()
+}
+
+var noted sync.Once
+
+// noteFallback says once why a program unexpectedly needs wazero, which can compile for minutes.
+func noteFallback(reason error) {
+	noted.Do(func() { fmt.Fprintf(os.Stderr, "muster: using wazero, which is slower: %v\n", reason) })
 }
 
 func (e *Engine) translates() bool { return !e.alwaysChecked && Translates() == nil }
@@ -30,6 +43,9 @@ func (e *Engine) translates() bool { return !e.alwaysChecked && Translates() == 
 func (c *Code) translate() {
 	var err error
 	if c.translated, err = jit.Load(c.parsed, resolveImport); err != nil {
+		if c.parsed.GoVersion() != "" {
+			noteFallback(err)
+		}
 		return
 	}
 	if saved, err := os.ReadFile(c.savedPath()); err == nil {

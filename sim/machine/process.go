@@ -15,6 +15,7 @@ import (
 
 	"muster/sim/clock"
 	"muster/sim/disk"
+	"muster/sim/internal/jit"
 	"muster/sim/network"
 	"muster/sim/queue"
 	"muster/sim/random"
@@ -128,6 +129,9 @@ type State struct {
 	Reason string
 	// Canceled is true if Kernel.Canceled stopped the process. It cannot run again.
 	Canceled bool
+	// Failed is set if this computer could not run the process, which says nothing about the program. It cannot run
+	// again.
+	Failed error
 	// Until is the monotonic time of a blocked process's next timer, or 0 for none.
 	Until int64
 	// Busy is how long it ran by its own clock, in nanoseconds. It is usually 0.
@@ -207,6 +211,10 @@ func (p *Process) Run() State {
 	}
 	if errors.Is(err, errCanceled) {
 		return State{Canceled: true}
+	}
+	if _, failed := errors.AsType[*jit.Failure](err); failed {
+		return State{Failed: fmt.Errorf("running the program of %s: %w; %s=wazero selects another engine",
+			p.kernel.Name, err, EngineVariable)}
 	}
 	state := State{Exited: true, Code: TrapCode}
 	var exit *sys.ExitError

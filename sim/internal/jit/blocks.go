@@ -13,7 +13,7 @@ type statement struct {
 	a, b, c *expression
 
 	// For calls:
-	forgets variables // those whose values are not needed afterwards, whatever the code seems to read
+	forgets variables // those that are zero afterwards
 	entry   entry
 	catches bool // the result says whether the callee unwound; otherwise its unwinding skips this function
 }

@@ -9,7 +9,7 @@
 //   - A function has two entries. A fresh call skips the test of where to resume.
 //   - A function that unwinds its goroutine jumps straight to the nearest caller that handles this. Ordinary calls
 //     neither pass an argument nor test a result. So the result of such a function is only ever 0 or 1.
-//   - Locals of 64 bits are not kept across a call at which the function can be resumed.
+//   - Locals of 64 bits are zero after a call at which the function can be resumed, even if it was not.
 //
 // Floating-point numbers are kept in integer registers. That is slower for numerical code, and much simpler.
 //

@@ -140,8 +140,8 @@ func (g *graph) measure() (u usage) {
 		live, steps := g.liveAtExit(b), g.steps(b)
 		for i := len(steps) - 1; i >= 0; i-- {
 			s := &steps[i]
-			live &^= s.forgets
 			s.live = live
+			live &^= s.forgets
 			killed := s.variable.killed() &^ stackPointer.set()
 			if killed&^live != 0 && s.kind != set {
 				s.variable, killed = noVariable, 0

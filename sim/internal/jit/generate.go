@@ -165,12 +165,19 @@ func (g *generator) enter(live variables) {
 	if g.size > 0 {
 		g.apply(8, sub, in(rsp), number(g.size))
 	}
-	for v := firstLocal; int(v) < len(g.homes); v++ {
-		switch h := g.homes[v]; {
-		case live&v.set() == 0:
-		case h.register != noRegister:
-			g.clear(h.register)
-		case h.slot >= 0:
+	g.zero(live)
+	for v := untracked; int(v) < len(g.homes); v++ {
+		g.move(widthOf(g.types[v]), g.place(v), number(0))
+	}
+}
+
+// zero clears the tracked locals in a set.
+func (g *generator) zero(set variables) {
+	for set &^= stackPointer.set() | untracked.set(); set != 0; set &= set - 1 {
+		switch v := variable(bits.TrailingZeros64(uint64(set))); {
+		case g.homes[v].register != noRegister:
+			g.clear(g.homes[v].register)
+		case g.homes[v].slot >= 0:
 			g.move(widthOf(g.types[v]), g.place(v), number(0))
 		}
 	}
@@ -222,7 +229,7 @@ func (g *generator) store(s *statement) {
 
 // spill saves or restores the variables in registers that must outlast a call.
 func (g *generator) spill(s *statement, restore bool) {
-	set := s.live &^ (s.variable.killed() | stackPointer.set() | untracked.set())
+	set := s.live &^ (s.killed() | stackPointer.set() | untracked.set())
 	for ; set != 0; set &= set - 1 {
 		switch h := g.homes[bits.TrailingZeros64(uint64(set))]; {
 		case h.register == noRegister:
@@ -265,5 +272,6 @@ func (g *generator) callGuest(s *statement) {
 		g.move(8, inContext(handlerAt), in(rcx))
 	}
 	g.spill(s, true)
+	g.zero(s.live & s.forgets)
 	g.keep(s.variable, rax)
 }

@@ -28,6 +28,12 @@ var Supported = sync.OnceValue(func() error {
 		release(all)
 		return fmt.Errorf("allowing machine code to be written: %w", err)
 	}
+	s, err := takeStack()
+	if err != nil {
+		release(all)
+		return fmt.Errorf("allocating a stack: %w", err)
+	}
+	stacks.Put(s)
 	codeBegin, codeSize = addressOf(aligned), uintptr(len(aligned))
 	spaces.free = slices.Collect(slices.Chunk(aligned, spaceSize))
 	return errors.Join(intercept(unix.SIGSEGV), intercept(unix.SIGBUS))

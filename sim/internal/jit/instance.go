@@ -20,12 +20,13 @@ const (
 
 // Instance is a module's state. It must not be used concurrently.
 type Instance struct {
-	module  *Module
-	context *context
-	memory  []byte // all that code can reach
-	resize  func(size uint64) bool
-	host    any
-	stack   *stack // while it runs
+	module   *Module
+	context  *context
+	memory   []byte // all that code can reach
+	resize   func(size uint64) bool
+	host     any
+	stack    *stack // while it runs
+	inImport bool
 }
 
 // Instantiate returns an instance in space, which must be Below+Reach bytes of reserved and inaccessible addresses. Its
@@ -60,19 +61,21 @@ func (i *Instance) Grow(pages uint32) bool {
 	return true
 }
 
-// Run calls _start. Its error is an *Error. After one, the instance must not run again.
+// Run calls _start. Its error is an *Error if the module has stopped, and a *Failure if this package cannot run it.
+// After either, the instance must not run again.
 func (i *Instance) Run() (err error) {
 	if i.stack, err = takeStack(); err != nil {
-		return &Error{Err: err}
+		return &Failure{fmt.Errorf("allocating a stack: %w", err)}
 	}
 	defer func() {
-		if stopped := recover(); stopped != nil {
+		if i.inImport { // any other panic is a bug of this package
+			stopped := recover()
 			var isError bool
 			if err, isError = stopped.(error); !isError {
 				err = fmt.Errorf("%v", stopped)
 			}
 		}
-		if err != nil {
+		if _, failed := err.(*Failure); err != nil && !failed {
 			err = &Error{Err: err, Stack: i.names()}
 			i.stack.trim()
 		}
@@ -117,7 +120,9 @@ func (i *Instance) serve(why reason, index int) (err error) {
 	var address uintptr
 	switch why {
 	case hostExit:
+		i.inImport = true
 		m.imports[index].call(i.host, i.context.arguments[:])
+		i.inImport = false
 		r[rax] = i.context.arguments[0]
 		return nil
 	case floatExit:

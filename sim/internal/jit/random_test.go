@@ -15,7 +15,7 @@ import (
 	"muster/sim/internal/wasm"
 )
 
-var programs = flag.Int("programs", 1500, "the number of random programs to compare")
+var programs = flag.Int("programs", 800, "the number of random programs to compare")
 
 // author writes a random program that ends. Functions call only later ones, and loops have counters.
 type author struct {

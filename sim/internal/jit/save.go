@@ -67,7 +67,7 @@ func (m *Module) Save() []byte {
 var errDamaged = errors.New("the saved machine code is damaged")
 
 // Restore takes over what Save has returned for the same module and Revision. It must come before Instantiate. It
-// detects damage, but not a forgery: the data is executed. After an error, functions are translated as usual.
+// detects damage, but not a forgery: the data is executed. Damaged data changes nothing.
 func (m *Module) Restore(saved []byte) error {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

@@ -34,7 +34,7 @@ func (m *Module) entry(index int, e entry, returnTo uintptr) (uintptr, error) {
 	f := &m.functions[index]
 	if !f.translated() {
 		if err := m.translate(index); err != nil {
-			return 0, fmt.Errorf("translating function %d (%s) to machine code: %w", index, f.name, err)
+			return 0, &Failure{fmt.Errorf("translating function %d (%s) to machine code: %w", index, f.name, err)}
 		}
 	}
 	address := m.code.address(f.entries[e])

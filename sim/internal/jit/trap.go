@@ -17,6 +17,9 @@ const (
 
 // Error returns the same text as wazero does, because it becomes part of a trace.
 func (k trapKind) Error() string {
+	if k == stackOverflow {
+		return "stack overflow"
+	}
 	return "wasm error: " + [...]string{
 		unreachable:        "unreachable",
 		outOfBounds:        "out of bounds memory access",
@@ -25,11 +28,14 @@ func (k trapKind) Error() string {
 		invalidConversion:  "invalid conversion to integer",
 		invalidTableAccess: "invalid table access",
 		typeMismatch:       "indirect call type mismatch",
-		stackOverflow:      "stack overflow",
 	}[k]
 }
 
-// Error is a trap, an error of an imported function, or a function that cannot be translated.
+// Failure is an error of the host, such as a lack of memory or a function that cannot be translated. It is not an
+// outcome of the module.
+type Failure struct{ error }
+
+// Error is a trap, or an error of an imported function.
 type Error struct {
 	Err error
 	// Stack holds the names of the Go functions among the innermost active ones, from the innermost on.

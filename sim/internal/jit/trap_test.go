@@ -56,7 +56,27 @@ func TestTraps(t *testing.T) {
 
 func TestEndlessRecursion(t *testing.T) {
 	_, err := execute(t, load(t, calling(i32(0), wasm.Call, 2, wasm.Drop).encode()))
-	require.ErrorIs(t, err, stackOverflow)
+	require.EqualError(t, err, "stack overflow")
+	require.IsType(t, &Error{}, err)
+}
+
+// What the callee has left in a register, or the host on the stack, must not show.
+func TestLocalsAreZeroAfterACallThatCanUnwind(t *testing.T) {
+	const locals = 20
+	setAll, storeAll := []byte{}, []byte{}
+	for i := range locals {
+		setAll = code(setAll, i64(-1), wasm.LocalSet, 2+i)
+		storeAll = code(storeAll, i32(0), wasm.LocalGet, 2+i, storeOf(wasm.I64, 8*i))
+	}
+	declare := code(2, 1, wasm.I32, locals, wasm.I64, copyStackPointer)
+	p := &program{}
+	p.add(startType, code(0, i32(0), wasm.Call, 2, wasm.Drop, wasm.End))
+	p.add(goType, code(declare, wasm.Block, wasm.NoType, setAll, i32(0), wasm.Call, 3, copyStackPointer, wasm.BrIf, 0,
+		storeAll, i32(0), wasm.Return, wasm.End, returnUnwinding))
+	p.add(goType, code(declare, setAll, storeAll, i32(0), wasm.End))
+	memory, err := execute(t, load(t, p.encode()))
+	require.NoError(t, err)
+	require.Equal(t, make([]byte, 8*locals), memory[:8*locals])
 }
 
 func TestGoKeepsItsOwnFaults(t *testing.T) {
@@ -82,6 +102,7 @@ func TestInvalidFunctionsAreNotRun(t *testing.T) {
 	} {
 		_, err := execute(t, load(t, calling(instructions).encode()))
 		require.ErrorContains(t, err, "translating function 2 (fc) to machine code: "+message)
+		require.IsType(t, &Failure{}, err)
 	}
 }
 

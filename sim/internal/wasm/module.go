@@ -68,6 +68,9 @@ func Parse(module []byte) (*Module, error) {
 		if r.Err != nil {
 			return nil, fmt.Errorf("after section %d: %w", len(m.Sections), r.Err)
 		}
+		if s.ID != CustomSection && m.Section(s.ID) != nil {
+			return nil, fmt.Errorf("section %d occurs twice", s.ID)
+		}
 		m.Sections = append(m.Sections, s)
 		content := &Reader{Data: s.Data}
 		switch s.ID {
