@@ -63,6 +63,9 @@ type Program struct {
 }
 
 // Read returns the module's bytes. It fails if the file has been replaced since it was built.
+//
+// The bytes may be a mapping of the file that all callers share. Do not modify them, and do not overwrite the file in
+// place while the process runs. It is safe to remove the file, or to rename another to its name.
 func (p Program) Read() ([]byte, error) {
 	if content, ok := mapVerified(p.Path, p.SHA256); ok {
 		return content, nil
@@ -137,10 +140,11 @@ func build(ctx context.Context, o Options) (Program, error) {
 	}
 	markUsed(j.module)
 	if r != nil {
-		r.SHA256 = sum // without a stamp, since another process may have replaced the file already
-		err = writeJSON(receiptOf(j.module), r)
+		// The receipt has no stamp, since another process may have replaced the file already.
+		r.SHA256 = sum
+		_ = writeJSON(receiptOf(j.module), r) // it only saves the next call a build
 	}
-	return j.program(sum, int64(len(content))), err
+	return j.program(sum, int64(len(content))), nil
 }
 
 // program describes the job's module.

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -65,7 +64,7 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 
 	j.dir = j.given
 	root := j.given
-	if j.tools.Module != "" && j.tools.Module != os.DevNull {
+	if j.tools.inModule() {
 		root = filepath.Dir(j.tools.Module)
 	}
 	if j.shims, err = shimsFolder(root); err != nil {

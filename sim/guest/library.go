@@ -59,6 +59,9 @@ type toolchain struct {
 	setting setting // in which the go command chose it
 }
 
+// inModule reports whether the go command runs in a module.
+func (t toolchain) inModule() bool { return t.Module != "" && t.Module != os.DevNull }
+
 // fetched reports whether the toolchain is in the module cache.
 func (t toolchain) fetched() bool {
 	return strings.Contains(filepath.ToSlash(t.Root), "/golang.org/toolchain@")

@@ -12,10 +12,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"golang.org/x/mod/modfile"
 
 	"muster/sim/internal/port"
+	wasmfile "muster/sim/internal/wasm"
 )
 
 // plan says which files a program is built from. Making one takes several calls of go list, so it is cached.
@@ -45,10 +47,11 @@ func (p *plan) edited() packages {
 	return slices.DeleteFunc(p.consulted(), func(pack *listed) bool { return !pack.edited() })
 }
 
-// ownFiles holds this package's code. A plan or a receipt from other code is out of date.
-//
 //go:embed *.go
 var ownFiles embed.FS
+
+// ownRevision returns a hash of this package's code. A plan or a receipt from other code is out of date.
+var ownRevision = sync.OnceValue(func() string { return wasmfile.Revision(ownFiles) })
 
 // storedPlan returns the program's last plan, or nil if that is out of date. If only sources have changed, it also
 // returns the setbacks that still hold.
@@ -58,7 +61,8 @@ func (j *job) storedPlan() (p *plan, setbacks map[string]setback) {
 		return nil, setbacks
 	}
 	for _, pack := range p.Packages {
-		if pack.Reason != "" && j.inModuleCache(pack.Dir) {
+		// A downloaded package may have fallen back to avoid one that has been corrected since.
+		if pack.Reason != "" && j.inModuleCache(pack.Dir) && len(p.Avoided) == 0 {
 			setbacks[pack.ImportPath] = setback{pack.Rank, pack.Reason}
 		}
 	}
@@ -198,8 +202,7 @@ func localModules(file string) (dirs []string) {
 // hashModules hashes all that decides which files a downloaded package is built from.
 func (j *job) hashModules(all packages) string {
 	h := sha256.New()
-	fmt.Fprintln(h, j.library, j.tags, j.tools.ModuleCache)
-	hashTree(h, ownFiles)
+	fmt.Fprintln(h, j.library, j.tags, j.tools.ModuleCache, ownRevision())
 	if isFolder(j.shims) {
 		hashTree(h, os.DirFS(j.shims))
 		for _, p := range all { // hashTree does not follow symlinks to folders

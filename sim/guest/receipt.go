@@ -25,7 +25,7 @@ type receipt struct {
 // module's part. That is nil if it is not certain what the go command has read.
 func (j *job) watch(p *plan) func() *receipt {
 	// Outside a module, and for a pattern, any new folder may change which packages are meant.
-	if j.tools.setting.sum == "" || j.tools.Module == "" || strings.Contains(j.pack, "...") {
+	if j.tools.setting.sum == "" || !j.tools.inModule() || strings.Contains(j.pack, "...") {
 		return func() *receipt { return nil }
 	}
 	start := time.Now()
@@ -63,7 +63,7 @@ func (j *job) upToDate() (Program, bool) {
 		}
 		_ = writeJSON(receiptOf(j.module), r) // it only saves the next call a hash
 	}
-	verified.Store(verification{r.SHA256, r.Stamp}, true)
+	verified.LoadOrStore(verification{r.SHA256, r.Stamp}, &mapping{})
 	return j.program(r.SHA256, r.Stamp.Size), true
 }
 
@@ -73,11 +73,17 @@ type verification struct {
 	stamp stamp
 }
 
-// verified holds the verifications from this process's receipts.
+// mapping is the content of a verified file, from its first use until the process exits.
+type mapping struct {
+	once    sync.Once
+	content []byte // nil if the file cannot be mapped
+}
+
+// verified holds a *mapping for each verification from this process's receipts.
 var verified sync.Map
 
 // mapVerified returns a file's content without copying or hashing it, if a receipt vouches for its hash. Builds replace
-// a module's file and never write to it, so the content stays the same. It remains mapped until the process exits.
+// a module's file and never write to it, so the content stays the same.
 func mapVerified(path, sum string) ([]byte, bool) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -88,9 +94,13 @@ func mapVerified(path, sum string) ([]byte, bool) {
 	if unix.Fstat(int(file.Fd()), &status) != nil {
 		return nil, false
 	}
-	if _, ok := verified.Load(verification{sum, stampFrom(&status)}); !ok {
+	found, ok := verified.Load(verification{sum, stampFrom(&status)})
+	if !ok {
 		return nil, false
 	}
-	content, err := unix.Mmap(int(file.Fd()), 0, int(status.Size), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE)
-	return content, err == nil
+	m := found.(*mapping)
+	m.once.Do(func() {
+		m.content, _ = unix.Mmap(int(file.Fd()), 0, int(status.Size), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE)
+	})
+	return m.content, m.content != nil
 }

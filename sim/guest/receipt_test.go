@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"muster/sim/guest"
@@ -250,14 +251,59 @@ func TestEditsThatNeedNoListing(t *testing.T) {
 
 // A package that a fallback has removed from the program still decides which files its importer is built from.
 func TestAnAvoidedPackageIsAnInput(t *testing.T) {
-	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
-	writeTree(t, dir, map[string]string{
-		"far/a_linux.go": "package far\n\nimport more \"example/hello/more\"\n\nfunc Go() { more.Go() }\n",
-		"far/b.go":       saying("!linux", "other"),
-		"more/a.go":      "package far\n\nimport \"C\"\n",
+	importer := func(more string) map[string]string {
+		return map[string]string{
+			"a_linux.go": "package far\n\nimport more \"" + more + "\"\n\nfunc Go() { more.Go() }\n",
+			"b.go":       saying("!linux", "other"),
+		}
+	}
+	check := func(t *testing.T, o guest.Options, more string) {
+		writeTree(t, more, map[string]string{"a.go": "package far\n\nimport \"C\"\n"})
+		require.Equal(t, []string{"<<other>>"}, markers(t, o))
+		writeTree(t, more, map[string]string{"a.go": saying("", "more")})
+		require.Equal(t, []string{"<<more>>"}, markers(t, o))
+	}
+	t.Run("own importer", func(t *testing.T) {
+		dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
+		writeTree(t, filepath.Join(dir, "far"), importer("example/hello/more"))
+		check(t, guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}, filepath.Join(dir, "more"))
 	})
-	o := guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
-	require.Equal(t, []string{"<<other>>"}, markers(t, o))
-	writeTree(t, dir, map[string]string{"more/a.go": saying("", "more")})
-	require.Equal(t, []string{"<<more>>"}, markers(t, o))
+	t.Run("downloaded importer", func(t *testing.T) {
+		more := t.TempDir()
+		check(t, downloading(t, importer("example.com/more"), "example.com/more="+more), more)
+	})
+}
+
+func TestReadMapsAModuleOnce(t *testing.T) {
+	o := guest.Options{Package: ".", Dir: module(t, emptyMain), Cache: t.TempDir(), AsCompiled: true}
+	first := read(t, settledBuild(t, o))
+	again, err := guest.Build(withoutGo(t), o)
+	require.NoError(t, err)
+	require.Same(t, &first[0], &read(t, again)[0])
+}
+
+const emptyMain = "package main\n\nfunc main() {}\n"
+
+func TestABuildNeedsNeitherReceiptNorSetting(t *testing.T) {
+	o := guest.Options{Package: ".", Dir: module(t, emptyMain), Cache: t.TempDir(), AsCompiled: true}
+	settledBuild(t, o)
+	for _, pattern := range []string{"*.receipt", "go-*.env"} {
+		files, err := filepath.Glob(filepath.Join(o.Cache, pattern))
+		require.NoError(t, err)
+		require.Len(t, files, 1)
+		require.NoError(t, os.Remove(files[0]))
+		writeTree(t, files[0], map[string]string{"in the way": ""})
+		_, err = guest.Build(t.Context(), o)
+		assert.NoError(t, err, pattern)
+	}
+}
+
+func TestABuildOutsideAModuleGetsNoReceipt(t *testing.T) {
+	o := guest.Options{Package: "main.go", Dir: t.TempDir(), Cache: t.TempDir(), AsCompiled: true}
+	writeTree(t, o.Dir, map[string]string{"main.go": emptyMain})
+	time.Sleep(tick)
+	_, err := guest.Build(t.Context(), o)
+	require.NoError(t, err)
+	_, err = guest.Build(withoutGo(t), o)
+	require.ErrorIs(t, err, context.Canceled)
 }

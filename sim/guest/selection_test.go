@@ -46,8 +46,8 @@ const (
 )
 
 // downloading returns a program that requires a module example.com/far with these files, from a proxy in a folder. The
-// test gets a module cache of its own.
-func downloading(t *testing.T, files map[string]string) guest.Options {
+// test gets a module cache of its own. Replacements have the form MODULE=FOLDER.
+func downloading(t *testing.T, files map[string]string, replacements ...string) guest.Options {
 	var archive bytes.Buffer
 	w := zip.NewWriter(&archive)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -70,6 +70,11 @@ func downloading(t *testing.T, files map[string]string) guest.Options {
 	t.Setenv("GOSUMDB", "off")
 	dir := module(t, callingFar)
 	t.Cleanup(func() { goIn(t, dir, "clean", "-modcache") })
+	for _, replacement := range replacements {
+		path, folder, _ := strings.Cut(replacement, "=")
+		writeTree(t, folder, map[string]string{"go.mod": "module " + path + "\n", "doc.go": "package far\n"})
+		goIn(t, dir, "mod", "edit", "-replace="+replacement)
+	}
 	goIn(t, dir, "mod", "tidy")
 	return guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
 }

@@ -95,9 +95,9 @@ func recallToolchain(ctx context.Context, dir, cache, named string) (toolchain, 
 	}
 	if last.Tools, last.Sum = found, now.leadsTo(found); last.Sum != "" && settingOf(dir, named) == now {
 		found.setting = now
-		err = writeJSON(file, last)
+		_ = writeJSON(file, last) // it only saves the next call a run of the go command
 	}
-	return found, err
+	return found, nil
 }
 
 func isFolder(path string) bool {
