@@ -24,8 +24,8 @@ func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx
 // A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect. If
 // Exercised is not among the expected properties, that is all it requires.
 //
-// A run in which a server exited unexpectedly, or after it lost its data, always gets a verdict on Running. A run of
-// programs that use the Antithesis SDK always gets one on Asserted.
+// A run in which a server exited unexpectedly, or exited after losing its data, always gets a verdict on Running. A
+// run of programs that use the Antithesis SDK always gets one on Asserted.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
 	in = in.indexed()
 	in.Bounds = in.Bounds.OrDefaults()

@@ -54,8 +54,10 @@ func running(_ context.Context, in Input) Verdict {
 		verdict.holds("none of %s exited unexpectedly", counted(len(in.History.Header.Nodes), "server")))
 }
 
-// crashed matches the reason that both stages give for a panic or a fatal error of Go's runtime.
-var crashed = regexp.MustCompile(`^exit status 2, (panic|fatal error): `)
+// crashed matches the reasons that the stages give for an end that a program did not choose: a panic or a fatal error
+// of Go's runtime, a signal, or a status from 129 to 159. Shells report signals in that range, and simulated machines
+// report a trap (134) and an endless loop (152).
+var crashed = regexp.MustCompile(`^(exit status 2, (panic|fatal error): |signal: |exit status 1(29|[345]\d)\b)`)
 
 // etcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.
 const etcdRefusal = "Was the raft log corrupted, truncated, or lost?"

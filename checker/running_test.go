@@ -28,6 +28,8 @@ func TestRunning(t *testing.T) {
 		s.in.Run.Interrupted = "the program on " + machine + " ended at 3s though no fault struck it: panic: no log"
 		return s
 	}
+	unrecorded := exitsAfterWipe("exit status 1: no log")
+	delete(unrecorded.in.Run.Options, optionTolerances)
 	checkChapters(t, Running, []chapter{
 		{"the run comes to its end", persistentStory(), Holds, "none of 3 servers"},
 		{"a server panics", ended("n2"), Violated, "panic: no log"},
@@ -35,6 +37,13 @@ func TestRunning(t *testing.T) {
 		{"a wiped server refuses", exitsAfterWipe("exit status 1: avoided a panic: no log"), Holds, "1 exit excused"},
 		{"it panics", exitsAfterWipe("exit status 2, panic: nil map, in main.load()"), Violated, "panic: nil map"},
 		{"its runtime fails", exitsAfterWipe("exit status 2, fatal error: out of memory"), Violated, "fatal error"},
+		{"it loops", exitsAfterWipe("exit status 152, it never waits"), Violated, "exit status 152"},
+		{"it traps", exitsAfterWipe("exit status 134, wasm error: unreachable"), Violated, "exit status 134"},
+		{"a signal ends it", exitsAfterWipe("signal: segmentation fault"), Violated, "segmentation fault"},
+		{"a shell reports that", exitsAfterWipe("exit status 139: Segmentation fault"), Violated, "status 139"},
+		{"it exits with -1", exitsAfterWipe("exit status 255: no log"), Holds, "1 exit excused"},
+		{"it quotes a signal", exitsAfterWipe("exit status 13: signal: no log"), Holds, "1 exit excused"},
+		{"muster was killed before it recorded tolerances", unrecorded, Holds, "1 exit excused"},
 		{"etcd refuses", exitsAfterWipe("exit status 2, panic: tocommit(9) is out of range [lastIndex(0)]. " +
 			etcdRefusal), Holds, "1 exit excused"},
 	})

@@ -40,7 +40,7 @@ const (
 	// Asserted.
 	FailedDiskCall Tolerance = "failed-disk-call"
 	// ExitAfterDataLoss: a node whose disk was wiped or restored exits instead of serving with data that it cannot
-	// trust. A panic is not excused, except the one by which etcd refuses such a log. It affects Running.
+	// trust. A crash is not excused, except the panic by which etcd refuses such a log. It affects Running.
 	ExitAfterDataLoss Tolerance = "exit-after-data-loss"
 )
 

@@ -32,12 +32,12 @@ func RecordTolerances(r *run.Run, tolerances []Tolerance) {
 	r.Options[optionTolerances] = strings.Join(names, ", ")
 }
 
-// TolerancesOf returns the tolerances by which a run is judged. A run of an older build has recorded none, and gets
-// those of the system that it tested.
+// TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
+// killed, has recorded none. It gets those of the system that it tested, and ExitAfterDataLoss.
 func TolerancesOf(r run.Run) []Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {
-		tolerances := SystemTolerances(r)
+		tolerances := append(SystemTolerances(r), ExitAfterDataLoss)
 		if name, _ := systemOf(r); name == ownNode { // it did not yet order deregistrations before heartbeats
 			tolerances = append(tolerances, LateHeartbeat)
 		}

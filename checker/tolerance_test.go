@@ -190,7 +190,7 @@ func TestTolerancesOfSystems(t *testing.T) {
 		})
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
-	require.Empty(t, TolerancesOf(live("etcd", "3.6.16")))
+	require.Equal(t, []Tolerance{ExitAfterDataLoss}, TolerancesOf(live("etcd", "3.6.16")))
 }
 
 func TestARunWithAnUnknownToleranceIsNotJudged(t *testing.T) {
