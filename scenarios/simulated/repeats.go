@@ -15,6 +15,9 @@ import (
 // versionBuild is the key in run.json's versions for a prefix of the executable's hash.
 const versionBuild = "build"
 
+// versionWazero is the key for the version of wazero, in runs that used it.
+const versionWazero = "wazero"
+
 // Repeats reports whether running scenario with these options and r's seed would reproduce the finished run r. That
 // requires the same guests and the same build of muster.
 func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Scenario, options Options) bool {
@@ -22,8 +25,9 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 		r.Versions[versionBuild] == "" || options.Last != 0 {
 		return false
 	}
-	given := New(p, options).optionsGiven()
-	if !maps.Equal(r.Versions, versions()) || !maps.Equal(optionsOf(r, given), given) {
+	given, recorded := New(p, options).optionsGiven(), maps.Clone(r.Versions)
+	delete(recorded, versionWazero) // both engines give the same trace
+	if !maps.Equal(recorded, versions()) || !maps.Equal(optionsOf(r, given), given) {
 		return false
 	}
 	before, err := scenarios.Parse(r.Details)

@@ -1,6 +1,7 @@
 package simulated_test
 
 import (
+	"maps"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
+	"muster/sim/machine"
 	"muster/sim/trace"
 )
 
@@ -21,6 +23,8 @@ func TestAFinishedRunIsKnownAgain(t *testing.T) {
 	require.NoError(t, err)
 	written, err := folder.ReadRun()
 	require.NoError(t, err)
+	_, named := written.Versions["wazero"]
+	require.Equal(t, machine.Translates() != nil, named, "only a run on wazero names it")
 	other, later := scenario, scenario
 	other.Load.OperationsPerSecond++
 	later.Plan = scenarios.Plan{scenarios.At(500*time.Millisecond, scenarios.Kill(one))}
@@ -40,6 +44,10 @@ func TestAFinishedRunIsKnownAgain(t *testing.T) {
 		"another muster": {func(r *run.Run) {
 			r.Versions = map[string]string{"build": "other"}
 		}, scenario, simulated.Options{}, false},
+		"another engine": {func(r *run.Run) {
+			r.Versions = maps.Clone(r.Versions)
+			r.Versions["wazero"] = "v1"
+		}, scenario, simulated.Options{}, true},
 		"another node": {func(r *run.Run) {
 			r.Guests = []run.Guest{{}, r.Guests[1]}
 		}, scenario, simulated.Options{}, false},

@@ -21,6 +21,7 @@ import (
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/disk"
+	"muster/sim/machine"
 	"muster/sim/trace"
 )
 
@@ -343,7 +344,7 @@ func (s *Stage) guests() []run.Guest {
 func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	ending := scenarios.Ending{
 		Guests:   s.guests(),
-		Versions: versions(),
+		Versions: withEngine(versions()),
 		Options:  s.optionsGiven(),
 		Flags:    s.flagsGiven(),
 	}
@@ -382,9 +383,20 @@ func versions() map[string]string {
 		if own := build.Main.Version; own != "" && own != "(devel)" { // set only by builds with version control data
 			found["muster"] = own
 		}
+	}
+	return found
+}
+
+// withEngine adds the version of wazero, unless guests run on muster's own engine.
+func withEngine(found map[string]string) map[string]string {
+	if machine.Translates() == nil {
+		return found
+	}
+	found[versionWazero] = "unknown" // tests have no list of their modules
+	if build, ok := debug.ReadBuildInfo(); ok {
 		for _, module := range build.Deps {
 			if module.Path == "github.com/tetratelabs/wazero" {
-				found["wazero"] = module.Version
+				found[versionWazero] = module.Version
 			}
 		}
 	}
