@@ -125,7 +125,7 @@ var notes = map[string]note{
 		"must not be after `lasts`."},
 	"load.lockstep": {says: "Clients act only at multiples of this time, so that their requests contend."},
 	"load.rewrite_all": {
-		says: "Persistent clients write no address only once. Lists stay short, but a later write can hide a loss.",
+		says: "Persistent clients keep rewriting a few addresses. Lists stay short, but a later write can hide a loss.",
 	},
 	"load.leaving": {most: model.MaxClients,
 		says: "How many ephemeral clients, counted from the last, deregister at `stop`."},

@@ -38,6 +38,7 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 	for i, node := range nodes {
 		var listedPoints, missingPoints []point
 		for j, v := range node.Views {
+			// Package reports drops repeated views as it collects them, to save memory. Other callers need not.
 			if t.length() > longRun && j > 0 && v.shows(node.Views[j-1]) {
 				continue
 			}
