@@ -60,12 +60,17 @@ var packageRules = map[string][]string{
 	"muster/internal/system":    {"model", "checker", "sim", "scenarios", "findings", "registries"},
 	"muster/internal/runner":    {"model", "checker", "sim", "scenarios"},
 	"muster/internal/signature": {"model", "checker"},
+	// checker imports it.
+	historyReader: {"model"},
 	// The bugs of registries' clients are provoked by a test, through the API that users have.
 	"muster/internal/discovery": {"model", "checker", "sim", "scenarios", "simtest"},
 }
 
 // slowSwitch is exempt from the rules, because any folder may have slow tests. It imports nothing of ours.
 const slowSwitch = "muster/internal/slow"
+
+// historyReader may also be imported by checker and scenarios. It is a faster form of a function of model/run.
+const historyReader = "muster/internal/records"
 
 // TestImportRules checks the import rules, in tests too.
 func TestImportRules(t *testing.T) {
@@ -94,6 +99,7 @@ func TestImportRules(t *testing.T) {
 			for _, imported := range imports {
 				to := folderOf(imported)
 				if to == "" || imported == slowSwitch ||
+					imported == historyReader && (folder == "checker" || folder == "scenarios") ||
 					to == folder && (folder != "scenarios" || kind != "imports" || p.ImportPath != "muster/scenarios") {
 					continue
 				}

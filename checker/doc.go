@@ -6,5 +6,5 @@
 // found nothing to check says Undecided, never Holds.
 //
 // A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package imports
-// model, and must not import the simulator, the node or scenarios.
+// model and internal/records, and must not import the simulator, the node or scenarios.
 package checker

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"muster/model/records"
+	"muster/internal/records"
 	"muster/model/run"
 )
 

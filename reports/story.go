@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/records"
 	"muster/model"
-	"muster/model/records"
 	"muster/model/run"
 	"muster/reports/plots"
 )

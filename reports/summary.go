@@ -7,7 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/narrative"
-	"muster/model/records"
+	"muster/internal/records"
 )
 
 // wholeStory returns the run's story. Older builds did not say what clients suffered, so it derives that part from the

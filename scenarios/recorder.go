@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/records"
 	"muster/model"
-	"muster/model/records"
 	"muster/model/run"
 )
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"muster/internal/records"
 	"muster/internal/runs"
 	"muster/model"
 	"muster/model/run"
@@ -192,7 +193,7 @@ func (s state) lastOutput(out io.Writer, world *sim.World) {
 
 // pending returns the clients' operations that have started but not finished.
 func (s state) pending() ([]model.Record, error) {
-	history, err := s.folder.ReadHistory()
+	history, err := records.Read(s.folder)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/records"
 	"muster/model"
-	"muster/model/records"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -59,3 +59,12 @@ func TestOnlyLongHistoriesShareMetadata(t *testing.T) {
 	require.NotEqual(t, address(0), address(1))
 	require.Equal(t, address(3), address(4))
 }
+
+func TestTheLimitIsThatOfReadHistory(t *testing.T) {
+	folder := folderWith(t, "")
+	require.NoError(t, os.Truncate(folder.Path(run.HistoryFile), 1<<36)) // a sparse file
+	_, want := folder.ReadHistory()
+	require.ErrorContains(t, want, "the limit is")
+	_, err := readIntact(folder)
+	require.EqualError(t, err, want.Error())
+}
