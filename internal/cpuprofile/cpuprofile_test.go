@@ -19,7 +19,8 @@ func TestProfileHasWholeStacks(t *testing.T) {
 	if err := machine.Translates(); err != nil {
 		t.Skipf("run this on linux/amd64 without MUSTER_ENGINE: %v", err)
 	}
-	built, err := guest.Build(t.Context(), guest.Options{Package: "../../sim/testdata/busy", Cache: "../../build/guests"})
+	built, err := guest.Build(t.Context(),
+		guest.Options{Package: "../../sim/testdata/busy", Cache: "../../build/guests"})
 	require.NoError(t, err)
 	program, err := sim.Load(t.Context(), built)
 	require.NoError(t, err)
@@ -59,7 +60,8 @@ func TestProfileHasWholeStacks(t *testing.T) {
 			require.Equal(t, "muster/sim/testdata/busy/main.go", f.Filename)
 			require.EqualValues(t, 13, f.StartLine)
 			require.Len(t, stack[at:], 5, stack)
-			require.Equal(t, []string{"main.(*worker).rest", stack[at+2], "main.main.func1", "runtime.goexit"}, stack[at+1:])
+			require.Equal(t, []string{"main.(*worker).rest", stack[at+2], "main.main.func1", "runtime.goexit"},
+				stack[at+1:])
 			callers = append(callers, stack[at+2])
 		}
 	}

@@ -1,6 +1,6 @@
-// Package fastengine rebuilds muster with the wazero that omits bounds checks, and switches to that binary, on computers
-// where muster's own compiler cannot run. go install and go tool cannot build it, because that wazero is generated and
-// is not a module.
+// Package fastengine rebuilds muster with the wazero that omits bounds checks, and switches to that binary, on
+// computers where muster's own compiler cannot run. go install and go tool cannot build it, because that wazero is
+// generated and is not a module.
 package fastengine
 
 import (

@@ -13,7 +13,8 @@ import (
 )
 
 func realModule(t testing.TB) []byte {
-	built, err := guest.Build(t.Context(), guest.Options{Package: "../../testdata/raft", Cache: "../../../build/guests"})
+	built, err := guest.Build(t.Context(),
+		guest.Options{Package: "../../testdata/raft", Cache: "../../../build/guests"})
 	require.NoError(t, err)
 	module, err := built.Read()
 	require.NoError(t, err)
