@@ -56,7 +56,8 @@ const disksNote = "\n" +
 	"On both disks, a sync covers only what was written before it was called. `muster explore` and the hunts\n" +
 	"in etcd and NATS use `\"strict\"` in runs with an even seed.\n\n" +
 	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +
-	"wiped or restored. That does not end the run: the node counts as [gone](runs.md#nodes-that-are-gone).\n"
+	"wiped or restored. That does not end the run: the node counts as [gone](runs.md#nodes-that-are-gone). After a\n" +
+	"wipe or a restore, `running` [counts the exit](tolerances.md), and a panic violates it.\n"
 
 const defectsHeading = `
 ## Defects that are built into the node

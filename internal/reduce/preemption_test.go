@@ -58,7 +58,11 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 		Timeout: time.Second, WarmUp: 2 * time.Second, Lockstep: 100 * time.Millisecond,
 	}
 	scenario.Lasts, scenario.Expect = 8*time.Second, scenarios.Expect{checker.Linearizable: checker.Holds}
-	scenario.Plan = scenarios.Plan{scenarios.At(2*time.Second, scenarios.Preempt(scenarios.Others))}
+	// The race also shows if a writer is delayed in the middle of its own Lock. No single delay repeats that, so the
+	// writers' file is left out.
+	preempt := scenarios.Preempt(scenarios.Others)
+	preempt.Site = "github.com/hashicorp/raft,muster/nodes/consensus,muster/nodes/httpapi,muster/nodes/node,defects.go"
+	scenario.Plan = scenarios.Plan{scenarios.At(2*time.Second, preempt)}
 	folder := run.Folder(filepath.Join(t.TempDir(), "racy"))
 	var before runner.Result
 	for seed, failed := uint64(1), false; !failed; seed++ {

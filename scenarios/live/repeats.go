@@ -1,11 +1,10 @@
 package live
 
 import (
-	"os"
 	"runtime"
 	"slices"
-	"sync"
 
+	"muster/internal/executable"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -14,17 +13,13 @@ import (
 const versionBuild = "build"
 
 // ownBuild identifies muster's executable. It returns "" if that cannot be read.
-var ownBuild = sync.OnceValue(func() string {
-	path, err := os.Executable()
+func ownBuild() string {
+	hash, err := executable.Hash()
 	if err != nil {
 		return ""
 	}
-	own, err := identify(path)
-	if err != nil {
-		return ""
-	}
-	return own.SHA256[:12]
-})
+	return hash[:12]
+}
 
 // versions returns the versions that a live run depends on, apart from its programs.
 func versions() map[string]string {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 
+	"muster/internal/executable"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -100,7 +101,7 @@ func (s *Stage) Keep(w io.Writer) error {
 	if s.world == nil {
 		return errors.New("nothing has been booted yet")
 	}
-	build, err := ownHash()
+	build, err := executable.Hash()
 	if err != nil {
 		return err
 	}
@@ -132,7 +133,7 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 	if err := json.Unmarshal(line, &c); err != nil {
 		return fmt.Errorf("reading the checkpoint: %w", err)
 	}
-	build, err := ownHash()
+	build, err := executable.Hash()
 	if err != nil {
 		return err
 	}

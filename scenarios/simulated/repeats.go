@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"muster/internal/executable"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -68,7 +69,7 @@ func optionsOf(r run.Run, more map[string]string) map[string]string {
 // Build returns a hash of the guests and of muster itself. A run depends only on these, its scenario, its seed and its
 // options.
 func (p *Programs) Build() (string, error) {
-	if _, err := ownHash(); err != nil {
+	if _, err := executable.Hash(); err != nil {
 		return "", fmt.Errorf("hashing this executable: %w", err)
 	}
 	text, err := json.Marshal([]any{versions(), p.guests})

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"muster/internal/assertions"
+	"muster/internal/executable"
 	"muster/internal/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
@@ -376,7 +377,7 @@ func (s *Stage) Close() error {
 // versions returns the versions that a simulated run depends on, apart from its guests.
 func versions() map[string]string {
 	found := map[string]string{"go": runtime.Version()}
-	if hash, err := ownHash(); err == nil {
+	if hash, err := executable.Hash(); err == nil {
 		found[versionBuild] = hash[:12]
 	}
 	if build, ok := debug.ReadBuildInfo(); ok {

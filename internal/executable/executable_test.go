@@ -1,4 +1,4 @@
-package simulated
+package executable
 
 import (
 	"os"
@@ -13,7 +13,7 @@ func TestExecutablesAreToldApart(t *testing.T) {
 	hash := func(id, end string) string {
 		path := filepath.Join(t.TempDir(), "program")
 		require.NoError(t, os.WriteFile(path, []byte("Go\x00\x00"+id+strings.Repeat(" ", 100<<10)+end), 0o644))
-		sum, err := hashExecutable(path)
+		sum, err := hashFile(path)
 		require.NoError(t, err)
 		return sum
 	}

@@ -1,4 +1,5 @@
-package simulated
+// Package executable identifies the running program, so that a run can say which build made it.
+package executable
 
 import (
 	"crypto/sha256"
@@ -9,20 +10,20 @@ import (
 	"sync"
 )
 
-// ownHash returns a SHA-256 hash that identifies the running executable.
-var ownHash = sync.OnceValues(func() (string, error) {
+// Hash returns a SHA-256 hash that identifies the running executable.
+var Hash = sync.OnceValues(func() (string, error) {
 	path, err := os.Executable()
 	if err != nil {
 		return "", err
 	}
-	return hashExecutable(path)
+	return hashFile(path)
 })
 
 // buildID matches what the go command writes near the start of a program. Its last part is a hash of the content.
 var buildID = regexp.MustCompile(`Go(\x00\x00| build ID: ")[\w-]{20}(/[\w-]{20}){3}`)
 
-// hashExecutable reads only the start of a program if that has a build ID.
-func hashExecutable(path string) (string, error) {
+// hashFile reads only the start of a program if that has a build ID.
+func hashFile(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err
