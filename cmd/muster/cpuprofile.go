@@ -26,8 +26,14 @@ func addCPUProfile(command *cobra.Command) {
 		if err != nil {
 			return fmt.Errorf("--cpuprofile: %w", err)
 		}
+		if again := command.Flags().Lookup("again"); again != nil && !again.Changed {
+			_ = again.Value.Set("true") // a run that is kept would not be profiled
+		}
 		err = run(command, arguments)
-		if failed := finish(); failed != nil {
+		switch failed := finish(); {
+		case errors.Is(failed, cpuprofile.ErrEmpty):
+			fmt.Fprintf(command.ErrOrStderr(), "muster: --cpuprofile: %v\n", failed)
+		case failed != nil:
 			err = errors.Join(err, fmt.Errorf("--cpuprofile: %w", failed))
 		}
 		return err

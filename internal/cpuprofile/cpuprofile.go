@@ -2,6 +2,7 @@
 package cpuprofile
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -16,8 +17,11 @@ import (
 // period is the CPU time between two samples. Many kernels have no finer clock for it.
 const period = 10 * time.Millisecond
 
-// Start creates a file and starts to sample. finish stops that and writes the profile. Each sample has the label
-// "machine".
+// ErrEmpty means that no program ran long enough to be sampled.
+var ErrEmpty = errors.New("no program ran long enough to be sampled, so no profile was written")
+
+// Start checks that a file can be written, and starts to sample. finish stops that and writes the profile, in which
+// each sample has the label "machine". If there is none, it leaves the file as it was and returns ErrEmpty.
 func Start(path string) (finish func() error, err error) {
 	r := &recorder{
 		locations: map[machine.Frame]*profile.Location{},
@@ -34,7 +38,8 @@ func Start(path string) (finish func() error, err error) {
 	if err != nil {
 		return nil, err
 	}
-	file, err := os.Create(path)
+	_, missing := os.Lstat(path)
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o666)
 	if err != nil {
 		stop()
 		return nil, err
@@ -44,8 +49,19 @@ func Start(path string) (finish func() error, err error) {
 		stop()
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
+		_ = file.Close() // nothing was written
+		if len(r.samples) == 0 {
+			if missing != nil {
+				_ = os.Remove(path)
+			}
+			return ErrEmpty
+		}
 		r.profile.TimeNanos, r.profile.DurationNanos = began.UnixNano(), int64(time.Since(began))
-		return errors.Join(r.profile.Write(file), file.Close())
+		var content bytes.Buffer
+		if err := r.profile.Write(&content); err != nil {
+			return err
+		}
+		return os.WriteFile(path, content.Bytes(), 0o666)
 	}, nil
 }
 

@@ -69,6 +69,23 @@ func TestProfileHasWholeStacks(t *testing.T) {
 	require.Subset(t, []string{"main.heavy", "main.light"}, callers)
 }
 
+func TestAnEmptyProfileReplacesNothing(t *testing.T) {
+	if err := machine.Translates(); err != nil {
+		t.Skipf("run this on linux/amd64 without MUSTER_ENGINE: %v", err)
+	}
+	existing, missing := filepath.Join(t.TempDir(), "old.prof"), filepath.Join(t.TempDir(), "new.prof")
+	require.NoError(t, os.WriteFile(existing, []byte("old"), 0o644))
+	for _, path := range []string{existing, missing} {
+		finish, err := Start(path)
+		require.NoError(t, err)
+		require.ErrorIs(t, finish(), ErrEmpty)
+	}
+	content, err := os.ReadFile(existing)
+	require.NoError(t, err)
+	require.Equal(t, "old", string(content))
+	require.NoFileExists(t, missing)
+}
+
 func TestRefusals(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "missing", "cpu.prof")
 	if machine.Translates() == nil {

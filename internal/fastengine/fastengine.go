@@ -35,6 +35,9 @@ func Build(ctx context.Context, log io.Writer) string {
 		return "" // simulations then take twice as long
 	}
 	path, err := build(ctx, sources, log)
+	if ctx.Err() != nil {
+		return "" // the command reports the interrupt
+	}
 	if err != nil {
 		fmt.Fprintf(log,
 			"muster: the faster engine could not be built, so simulations take twice as long: %v\n", err)

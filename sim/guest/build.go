@@ -136,6 +136,9 @@ func build(ctx context.Context, o Options) (Program, error) {
 	if o.AsCompiled {
 		sum = hashOf(content)
 	} else if content, sum, err = restructured(ctx, j.anonymous(content), j.module); err != nil {
+		if ctx.Err() == nil {
+			_ = os.Remove(j.compiled()) // the go command would take a damaged module for up to date again
+		}
 		return Program{}, err
 	}
 	markUsed(j.module)

@@ -87,6 +87,9 @@ const (
 // checks, if there is enough address space. A guest that uses package unsafe to reach outside its memory then crashes
 // the host process with SIGSEGV, instead of only itself.
 func NewEngine(cache string) (*Engine, error) {
+	if err := checkChoice(); err != nil {
+		return nil, err
+	}
 	return newEngine(cache, os.Getenv(EngineVariable) == "checked")
 }
 

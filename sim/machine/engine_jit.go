@@ -20,6 +20,14 @@ func wazeroChosen() bool {
 	return chosen == "wazero" || chosen == "checked"
 }
 
+// checkChoice fails if EngineVariable has an unknown value. "own" only keeps the muster command from rebuilding itself.
+func checkChoice() error {
+	if chosen := os.Getenv(EngineVariable); chosen != "" && chosen != "own" && !wazeroChosen() {
+		return fmt.Errorf("%s is %q, but must be wazero, checked, own or empty", EngineVariable, chosen)
+	}
+	return nil
+}
+
 // Translates returns nil if NewEngine uses muster's own compiler, and otherwise the reason why it uses wazero. The
 // compiler needs linux/amd64 with x86-64-v3, and permission to map memory that is writable and executable. It installs
 // a handler for SIGSEGV and SIGBUS, which passes all signals that are not a guest's on to Go.

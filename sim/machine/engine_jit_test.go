@@ -78,6 +78,12 @@ func TestWhatCannotBeTranslatedIsNoCrash(t *testing.T) {
 		"unsupported instruction 0xfd 13; MUSTER_ENGINE=wazero selects another engine")
 }
 
+func TestUnknownEngineIsRefused(t *testing.T) {
+	t.Setenv(EngineVariable, "wasero")
+	_, err := NewEngine(t.TempDir())
+	require.EqualError(t, err, `MUSTER_ENGINE is "wasero", but must be wazero, checked, own or empty`)
+}
+
 // TestLittleAddressSpace runs itself under a limit.
 func TestLittleAddressSpace(t *testing.T) {
 	const little = "MUSTER_TEST_LITTLE_ADDRESS_SPACE"

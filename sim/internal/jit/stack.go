@@ -12,7 +12,9 @@ import (
 
 // The machine's stack holds return addresses and a few variables. It is empty between two runs, so instances share it.
 const (
-	stackSize = 512 << 20
+	// stackSize holds about as many frames as wazero allows. With more, an endless recursion would first exhaust the
+	// program's memory, and Go would take minutes to print its stack.
+	stackSize = 16 << 20
 	guardSize = 64 << 10
 	// keptSize is how much of it stays in memory after a trap, which may have filled it.
 	keptSize = 1 << 20
