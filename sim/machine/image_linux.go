@@ -124,3 +124,7 @@ func filledPages(file *os.File, s span) (filled []span, _ error) {
 	}
 	return filled, nil
 }
+
+// populate allocates pages at once, which costs less than a fault for each. Old kernels refuse, and then take the
+// faults.
+func populate(memory []byte) { _ = unix.Madvise(memory, unix.MADV_POPULATE_WRITE) }

@@ -14,3 +14,5 @@ func mapFile([]byte, *os.File, span) error { return errors.ErrUnsupported }
 func writtenPages([]byte) ([]span, error) { return nil, errors.ErrUnsupported }
 
 func filledPages(*os.File, span) ([]span, error) { return nil, errors.ErrUnsupported }
+
+func populate([]byte) {}

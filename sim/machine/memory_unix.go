@@ -27,6 +27,9 @@ func newLinearMemory(limit uint64) *linearMemory {
 	return m
 }
 
+// heapStep is the most that a Go program adds to its memory for small objects. It soon touches all of that.
+const heapStep = 512 << 10
+
 func (m *linearMemory) commit(size uint64) []byte {
 	if m.reserved == nil {
 		return growByCopying(m.data, size)
@@ -37,6 +40,9 @@ func (m *linearMemory) commit(size uint64) []byte {
 	if old := uint64(len(m.data)); size > old {
 		if unix.Mprotect(m.reserved[old:size], unix.PROT_READ|unix.PROT_WRITE) != nil {
 			return nil
+		}
+		if size-old <= heapStep {
+			populate(m.reserved[old:size])
 		}
 	}
 	return m.reserved[:size:size]

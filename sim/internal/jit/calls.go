@@ -26,7 +26,10 @@ func argumentAt(s wasm.Signature, i int) int32 {
 }
 
 // rarelyCalled are prefixes of the names of functions whose callers' blocks are cold.
-var rarelyCalled = [][]byte{[]byte("runtime.gcWriteBarrier"), []byte("runtime.growslice")}
+var rarelyCalled = [][]byte{
+	[]byte("runtime.gcWriteBarrier"), []byte("runtime.growslice"), []byte("runtime.throw"), []byte("runtime.fatal"),
+	[]byte("runtime.traceAcquire"), []byte("runtime.traceLocker"), []byte("runtime.machinePoint"), []byte("fmt.Errorf"),
+}
 
 func (p *parser) call(index int) {
 	m := p.module
