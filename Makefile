@@ -38,8 +38,13 @@ install dist: export GOFLAGS += $(patched_flags)
 lean := -gcflags=all=-dwarf=false -ldflags=-w
 
 # The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach,
-# and does not optimize the packages in which no simulation spends time.
+# and does not optimize the packages in which no simulation spends time. On two cores, compilers with several threads
+# would only compete.
 quick := GOGC=off GOMEMLIMIT=512MiB
+ifeq ($(shell getconf _NPROCESSORS_ONLN),2)
+quick += GOMAXPROCS=1
+parallel := -p 2
+endif
 cold  := archive crypto debug encoding/asn1 encoding/xml go image log math/big mime net/http vendor \
   codeberg.org go.yaml.in golang.org/x/image golang.org/x/net golang.org/x/text google.golang.org github.com/google/pprof \
   github.com/jedib0t github.com/nats-io github.com/spf13 github.com/vbauerster \
@@ -95,7 +100,7 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(unoptimized) $(stamp) -o $@ ./cmd/$(@F)
+	@$(quick) $(GO) build $(parallel) $(unoptimized) $(stamp) -o $@ ./cmd/$(@F)
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2

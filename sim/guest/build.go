@@ -12,6 +12,9 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -195,6 +198,9 @@ func Find(cache, name, sum string) (Program, error) {
 // limit that few packages reach.
 var Quick = []string{"GOGC=off", "GOMEMLIMIT=512MiB"}
 
+// fewCores is how many cores the packages of a build keep busy. Compilers with several threads would only compete.
+const fewCores = 2
+
 // building serializes go build. Concurrent builds would each compile the uncached packages that they share, which is
 // most of the work.
 var building = make(chan struct{}, 1)
@@ -221,6 +227,10 @@ func (j *job) compile(ctx context.Context, p *plan, flags ...string) ([]byte, er
 
 	command := j.command(ctx, "build", p.Overlay, append(buildFlags(product), flags...)...)
 	command.Env = append(command.Env, Quick...)
+	if cores := runtime.GOMAXPROCS(0); cores <= fewCores {
+		command.Args = slices.Insert(command.Args, 2, "-p", strconv.Itoa(cores))
+		command.Env = append(command.Env, "GOMAXPROCS=1")
+	}
 	select {
 	case building <- struct{}{}:
 	case <-ctx.Done():
