@@ -77,6 +77,7 @@ func handlerAddress() uintptr
 
 // These are read by the signal handler.
 var (
+	//lint:ignore U1000 assembly reads them
 	codeBegin, codeSize uintptr
 	// formerHandlers holds, by signal, the handler for signals outside translated code.
 	formerHandlers [32]uintptr
