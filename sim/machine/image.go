@@ -102,6 +102,7 @@ func changedImage(content []byte, base *image, known []span) (*image, error) {
 // freeze returns an image of the memory. After a full image the memory is remapped from it, so that the next image can
 // be a difference.
 func (m *linearMemory) freeze() *image {
+	m.eager = false
 	if m.base != nil {
 		if i, err := changedImage(m.data, m.base, m.apart); err == nil {
 			return i

@@ -19,6 +19,8 @@ type linearMemory struct {
 	limit    uint64 // in bytes
 	base     *image // the image that data is mapped from, or nil
 	apart    []span // spans that already differed from base when they were mapped
+	// eager is true if new pages are allocated before they are touched. Snapshots would take them for written.
+	eager bool
 }
 
 // Reallocate grows the memory to size bytes; it returns nil if that is more than the program may have.

@@ -41,7 +41,7 @@ func (m *linearMemory) commit(size uint64) []byte {
 		if unix.Mprotect(m.reserved[old:size], unix.PROT_READ|unix.PROT_WRITE) != nil {
 			return nil
 		}
-		if size-old <= heapStep {
+		if m.eager && size-old <= heapStep {
 			populate(m.reserved[old:size])
 		}
 	}

@@ -149,6 +149,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 	if err != nil {
 		return nil, fmt.Errorf("starting the program of %s: %w", kernel.Name, err)
 	}
+	p.memory.eager = true
 	p.tables = tables{
 		workLimit:   cmp.Or(program.WorkLimit, DefaultWorkLimit),
 		arguments:   program.Arguments,
