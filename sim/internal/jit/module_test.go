@@ -49,7 +49,9 @@ func TestSavedCodeRunsElsewhere(t *testing.T) {
 		whole := first.Save()
 		require.Nil(t, first.Save(), "nothing is new")
 
-		for _, damaged := range [][]byte{nil, partly[:len(partly)-1], slices.Concat([]byte{^partly[0]}, partly[1:])} {
+		otherCode := slices.Clone(partly)
+		otherCode[len(otherCode)-9]++
+		for _, damaged := range [][]byte{nil, partly[:len(partly)-1], otherCode} {
 			require.ErrorIs(t, second.Restore(damaged), errDamaged)
 		}
 		require.NoError(t, second.Restore(partly))
