@@ -233,23 +233,23 @@ func unavailability(operations []*model.Operation) Unavailability {
 func failovers(in Input) []Failover {
 	elections := leaderEvents(in.Events)
 	var found []Failover
-	for _, strike := range in.Plan.Strikes {
-		if strike.Skipped != "" || strike.Ends() {
+	for _, fault := range in.Plan.Strikes {
+		if fault.Skipped != "" || fault.Ends() {
 			continue
 		}
-		next := sort.Search(len(elections), func(i int) bool { return elections[i].T > strike.At })
+		next := sort.Search(len(elections), func(i int) bool { return elections[i].T > fault.At })
 		if next == 0 {
 			continue
 		}
 		leader := elections[next-1].Machine
-		if leader == "" || !slices.Contains(strike.Machines, leader) {
+		if leader == "" || !slices.Contains(fault.Machines, leader) {
 			continue
 		}
 		for _, e := range elections[next:] {
 			if e.Machine != leader {
 				found = append(found, Failover{
-					At: milliseconds(strike.At), Text: strike.Text, Elected: milliseconds(e.T - strike.At),
-					Write: firstWrite(in, strike.At),
+					At: milliseconds(fault.At), Text: fault.Text, Elected: milliseconds(e.T - fault.At),
+					Write: firstWrite(in, fault.At),
 				})
 				break
 			}
@@ -259,9 +259,9 @@ func failovers(in Input) []Failover {
 }
 
 // firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
-func firstWrite(in Input, strike time.Duration) *float64 {
+func firstWrite(in Input, injected time.Duration) *float64 {
 	first := never
-	for _, o := range invokedFrom(in.operations(), strike) {
+	for _, o := range invokedFrom(in.operations(), injected) {
 		if o.Invoked.T > first {
 			break
 		}
@@ -272,7 +272,7 @@ func firstWrite(in Input, strike time.Duration) *float64 {
 	if first == never {
 		return nil
 	}
-	return new(milliseconds(first - strike))
+	return new(milliseconds(first - injected))
 }
 
 // convergenceOf returns Figures.Convergence.
