@@ -49,7 +49,7 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 		}
 	}
 	if len(verdict.Evidence) > 0 {
-		return verdict.violated("replicas differ at the same revision, in %d of %d reads",
+		return verdict.violated(CauseDiverged, "replicas differ at the same revision, in %d of %d reads",
 			len(verdict.Evidence), len(reads))
 	}
 	for _, read := range reads {
@@ -59,7 +59,8 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 		}
 	}
 	if len(verdict.Evidence) > 0 {
-		return verdict.violated("replicas do not match the writes up to their revision, in %d of %d reads",
+		return verdict.violated(CauseWrongData,
+			"replicas do not match the writes up to their revision, in %d of %d reads",
 			len(verdict.Evidence), len(reads))
 	}
 	var behind []string
@@ -77,12 +78,14 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 	}
 	switch all := len(survivors(in)); {
 	case len(behind) > 0:
-		return verdict.violated("a replica has not caught up, although all faults have ended: %s", listOf(behind))
-	case len(nodes) < max(all, 2) && unsettled(in) != "":
-		return verdict.undecided("%s", unsettled(in))
+		return verdict.violated(CauseStale,
+			"a replica has not caught up, although all faults have ended: %s", listOf(behind))
+	case len(nodes) < max(all, 2) && unsettled(in).exists():
+		return verdict.undecidedBy(unsettled(in))
 	case len(nodes) < max(all, 2):
-		return verdict.undecided("only %d of %s answered a read of their replica after %s, when recovery must be "+
-			"complete",
+		return verdict.undecided(CauseUnobserved,
+			"only %d of %s answered a read of their replica after %s, when recovery must be "+
+				"complete",
 			len(nodes), counted(all, "node"), seconds(settled))
 	}
 	return verdict.holds("%s hold identical data in %s", listOf(nodes), counted(len(reads), "read"))

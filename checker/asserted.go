@@ -18,7 +18,8 @@ func asserted(_ context.Context, in Input) Verdict {
 		Property: Asserted, Guarantee: "No Always, AlwaysOrUnreachable or Unreachable assertion of a program fails.",
 	}
 	if !asserts(in) {
-		return verdict.undecided("no simulated program has the assertions of the Antithesis SDK switched on")
+		return verdict.undecided(CauseUnsupported,
+			"no simulated program has the assertions of the Antithesis SDK switched on")
 	}
 	excuses := newExcuses(in, "failed assertion", excuse[run.Assertion]{
 		FailedDiskCall, "it reports a failed disk call while that disk is faulty",
@@ -47,7 +48,7 @@ func asserted(_ context.Context, in Input) Verdict {
 	if len(failed) == 0 {
 		return excuses.addTo(verdict.holds("%s reached, and none is violated", counted(len(reached), "assertion")))
 	}
-	verdict = verdict.violated("%s failed on %s", failed[0].Name(), failed[0].Machine)
+	verdict = verdict.violated(CauseAssertion, "%s failed on %s", failed[0].Name(), failed[0].Machine)
 	if len(failed) > 1 {
 		verdict.Reason += fmt.Sprintf(", the first of %d failures", len(failed))
 	}

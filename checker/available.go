@@ -73,12 +73,13 @@ func available(_ context.Context, in Input) Verdict {
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	switch {
 	case len(reported) > 0:
-		return verdict.violated("nodes keep failing requests although no fault is active, in %s",
+		return verdict.violated(CauseRefused, "nodes keep failing requests although no fault is active, in %s",
 			counted(len(reported), "case"))
-	case len(idle) > 0 && unsettled(in) != "":
-		return verdict.undecided("%s", unsettled(in))
+	case len(idle) > 0 && unsettled(in).exists():
+		return verdict.undecidedBy(unsettled(in))
 	case len(idle) > 0 || len(members) == 0:
-		return verdict.undecided("%d of %s answered no request after %s", len(idle), counted(len(members), "node"),
+		return verdict.undecided(CauseUnobserved,
+			"%d of %s answered no request after %s", len(idle), counted(len(members), "node"),
 			seconds(times.settled))
 	}
 	return verdict.holds("all %s served their clients", counted(len(members), "node"))

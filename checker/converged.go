@@ -22,8 +22,8 @@ func convergence(_ context.Context, in Input) Verdict {
 	times := timesOf(in)
 	ephemeral := in.record(true)
 	observed := slices.DeleteFunc(ephemeral.observed(), func(v view) bool { return v.asked < times.healed })
-	if why := unobserved(in, observed, times.settled); why != "" {
-		return verdict.undecided("%s", why)
+	if why := unobserved(in, observed, times.settled); why.exists() {
+		return verdict.undecidedBy(why)
 	}
 	instances, listed := compared(in, observed, ephemeral.actions, times.settled)
 	lasting := slices.DeleteFunc(differences(observed, ephemeral.actions, 0, lookAll), func(d difference) bool {
@@ -36,14 +36,15 @@ func convergence(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case len(verdict.Evidence) > 0:
-		return verdict.violated("nodes disagree for longer than %s although no fault is active, in %s",
+		return verdict.violated(CauseDiverged, "nodes disagree for longer than %s although no fault is active, in %s",
 			in.Bounds.Sync, counted(len(verdict.Evidence), "case"))
-	case instances == 0 && unsettled(in) != "":
-		return verdict.undecided("%s", unsettled(in))
+	case instances == 0 && unsettled(in).exists():
+		return verdict.undecidedBy(unsettled(in))
 	case listed == 0:
-		return verdict.undecided("no node listed any ephemeral instance after %s", seconds(times.healed))
+		return verdict.undecided(CauseNothingToJudge,
+			"no node listed any ephemeral instance after %s", seconds(times.healed))
 	case instances == 0:
-		return verdict.undecided(
+		return verdict.undecided(CauseNothingToJudge,
 			"nothing can be compared: of %s listed, none went unchanged for more than %s while all nodes were "+
 				"observed after %s",
 			counted(listed, "instance"), in.Bounds.Sync, seconds(times.settled))
@@ -116,9 +117,9 @@ func changingTimes(actions []action, after time.Duration) map[instanceID][]span 
 	return changing
 }
 
-// unobserved explains which node was observed too little since from. It returns "" if every node listed every observed
-// service at least twice. A single list cannot show lasting agreement.
-func unobserved(in Input, observed []view, from time.Duration) string {
+// unobserved explains which node was observed too little since from. There is no doubt if every node listed every
+// observed service at least twice. A single list cannot show lasting agreement.
+func unobserved(in Input, observed []view, from time.Duration) doubt {
 	looks := map[place]int{}
 	services := map[model.Service]bool{}
 	for _, v := range observed {
@@ -128,21 +129,22 @@ func unobserved(in Input, observed []view, from time.Duration) string {
 		}
 	}
 	if len(nodes(in)) == 0 {
-		return "the run names no nodes"
+		return doubtf(CauseUnobserved, "the run names no nodes")
 	}
 	if len(services) == 0 {
-		return cmp.Or(unsettled(in), fmt.Sprintf("no observer listed a relevant service after %s", seconds(from)))
+		return cmp.Or(unsettled(in),
+			doubtf(CauseUnobserved, "no observer listed a relevant service after %s", seconds(from)))
 	}
 	for _, service := range sortedKeys(services, model.Service.Compare) {
 		for _, node := range survivors(in) {
 			if n := looks[place{service, node}]; n < 2 {
-				return cmp.Or(unsettled(in), fmt.Sprintf(
+				return cmp.Or(unsettled(in), doubtf(CauseUnobserved,
 					"%s listed %s to its observer %s after %s; at least 2 lists are needed",
 					node, service, counted(n, "time"), seconds(from)))
 			}
 		}
 	}
-	return ""
+	return doubt{}
 }
 
 // difference is a period in which two nodes listed an instance differently.

@@ -33,7 +33,8 @@ func durability(_ context.Context, in Input) Verdict {
 	persistent := in.record(false)
 	acknowledged := persistent.acknowledgedWrites()
 	if acknowledged == 0 {
-		return verdict.undecided("no persistent write was acknowledged, so there is nothing to check")
+		return verdict.undecided(CauseNothingToJudge,
+			"no persistent write was acknowledged, so there is nothing to check")
 	}
 	writes, ids := persistent.byInstance()
 	wrong := wrongViews{verdict: &verdict}
@@ -43,18 +44,19 @@ func durability(_ context.Context, in Input) Verdict {
 	judged, unheard := seenInTheEnd(in, times, writes, ids)
 	switch {
 	case wrong.lists > 0:
-		return verdict.violated("nodes contradict acknowledged writes, in %s", counted(len(wrong.told), "case"))
+		return verdict.violated(CauseWrongData,
+			"nodes contradict acknowledged writes, in %s", counted(len(wrong.told), "case"))
 	case len(parted) > 0:
-		return verdict.violated(
+		return verdict.violated(CauseDiverged,
 			"nodes disagree on persistent instances %s, each time for longer than %s, after all faults and writes "+
 				"have ended",
 			counted(len(parted), "time"), in.Bounds.Sync)
-	case unheard != "":
-		return verdict.undecided("%s", unheard)
-	case judged == 0 && unsettled(in) != "":
-		return verdict.undecided("%s", unsettled(in))
+	case unheard.exists():
+		return verdict.undecidedBy(unheard)
+	case judged == 0 && unsettled(in).exists():
+		return verdict.undecidedBy(unsettled(in))
 	case judged == 0:
-		return verdict.undecided(
+		return verdict.undecided(CauseTooShort,
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
 			seconds(times.end), in.Bounds.Converge, in.Bounds.Sync)
 	}
@@ -94,7 +96,7 @@ func judgeLists(in Input, t times, ledgers map[model.Service]serviceLedger, wron
 // seenInTheEnd counts the instances whose final state was observed at all nodes, after the faults and the last write. A
 // node that never answers may have lost everything, so unheard names such a node, unless the run ended too soon to ask
 // it.
-func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []instanceID) (seen int, unheard string) {
+func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []instanceID) (seen int, unheard doubt) {
 	observed, _ := byService(in.record(false).observed())
 	for _, id := range ids {
 		if !slices.ContainsFunc(writes[id], action.acknowledged) {
@@ -103,9 +105,9 @@ func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []insta
 		last := slices.MaxFunc(writes[id], func(a, b action) int { return cmp.Compare(a.returned, b.returned) })
 		from := max(t.settled, last.returned+in.Bounds.Sync)
 		switch why := unobserved(in, observed[id.service], from); {
-		case why == "":
+		case !why.exists():
 			seen++
-		case unheard == "" && from+in.Bounds.Sync <= t.end:
+		case !unheard.exists() && from+in.Bounds.Sync <= t.end:
 			unheard = why
 		}
 	}

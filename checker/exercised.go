@@ -50,7 +50,7 @@ func exercised(_ context.Context, in Input) Verdict {
 		}
 	}
 	if len(shortfalls) > 0 {
-		return verdict.undecided("%s", strings.Join(shortfalls, "; "))
+		return verdict.undecided(CauseNothingToJudge, "%s", strings.Join(shortfalls, "; "))
 	}
 	return verdict.holds("%s succeeded, %s had an effect, %s occurred",
 		counted(total, "operation"), counted(len(effective), "fault"), counted(len(in.Sometimes), "condition"))
@@ -66,7 +66,7 @@ func anyFaultEffective(_ context.Context, in Input) Verdict {
 		verdict.Evidence = append(verdict.Evidence, noEffect(s))
 	}
 	if len(effective) == 0 {
-		return verdict.undecided("no fault had an effect (%d planned), so the run cannot pass: %s",
+		return verdict.undecided(CauseNothingToJudge, "no fault had an effect (%d planned), so the run cannot pass: %s",
 			len(idle), verdict.Evidence[0].Text)
 	}
 	return verdict.holds("%d of %s had an effect", len(effective), counted(len(effective)+len(idle), "fault"))

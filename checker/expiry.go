@@ -76,21 +76,21 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed]) Verdict {
 	}
 	switch {
 	case wrong.lists > 0:
-		return verdict.violated("instances expired too early in %s and too late in "+
+		return verdict.violated(CauseMistimed, "instances expired too early in %s and too late in "+
 			"%s", counted(early, "list"), counted(wrong.lists-early, "list"))
 	case len(unhealthy)+len(removed) == 0 && len(excused.counts) > 0:
-		return verdict.undecided("no instance was seen to expire in time")
+		return verdict.undecided(CauseNothingToJudge, "no instance was seen to expire in time")
 	case len(unhealthy)+len(removed) == 0:
-		return verdict.undecided(
+		return verdict.undecided(CauseNothingToJudge,
 			"no client was silent for more than %s while nodes could reach each other, so nothing had to expire",
 			in.Bounds.UnhealthyAfter+in.Bounds.ExpirySlack)
 	case len(removed) == 0:
-		return verdict.undecided(
+		return verdict.undecided(CauseUnobserved,
 			"%s turned the instance unhealthy in time, but none was observed past %s after the last heartbeat, when "+
 				"the instance must be gone",
 			counted(len(unhealthy), "silence"), in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
 	case len(unhealthy) == 0 && !atOnce:
-		return verdict.undecided(
+		return verdict.undecided(CauseUnobserved,
 			"%s ended in a timely removal, but none was observed earlier, when the instance must be unhealthy",
 			counted(len(removed), "silence"))
 	}

@@ -280,12 +280,12 @@ func convergenceOf(in Input) *float64 {
 	times := timesOf(in)
 	ephemeral := in.record(true)
 	observed := slices.DeleteFunc(ephemeral.observed(), func(v view) bool { return v.asked < times.healed })
-	if times.healed == 0 || unobserved(in, observed, times.healed) != "" {
+	if times.healed == 0 || unobserved(in, observed, times.healed).exists() {
 		return nil
 	}
 	at := in.convergedAt(observed, times)
 	instances, _ := compared(in, observed, ephemeral.actions, times.settled)
-	if instances == 0 || unobserved(in, observed, at) != "" {
+	if instances == 0 || unobserved(in, observed, at).exists() {
 		return nil
 	}
 	return new(milliseconds(at - times.healed))

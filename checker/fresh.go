@@ -62,12 +62,12 @@ func fresh(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case stale > 0:
-		return verdict.violated("%d of %d reads are stale by up to %s", stale, reads, seconds(longest))
+		return verdict.violated(CauseStale, "%d of %d reads are stale by up to %s", stale, reads, seconds(longest))
 	case len(invented) > 0:
 		verdict.Evidence = invented
-		return verdict.violated("%d of %d reads differ from what was written", len(invented), reads)
+		return verdict.violated(CauseWrongData, "%d of %d reads differ from what was written", len(invented), reads)
 	case reads == 0 || len(writes) == 0:
-		return verdict.undecided("the run has %s and writes to %s, so there is nothing to compare",
+		return verdict.undecided(CauseNothingToJudge, "the run has %s and writes to %s, so there is nothing to compare",
 			counted(reads, "read"), counted(len(writes), "key"))
 	}
 	return verdict.holds("%s of %s, none stale", counted(reads, "read"), counted(len(writes), "key"))

@@ -32,8 +32,8 @@ func judgeGhosts(in Input, times times, excused *excuses[undone]) Verdict {
 		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), bound(in.Bounds.Converge))}
 	ephemeral := in.record(true)
 	observed := ephemeral.observed()
-	if why := unobserved(in, observed, times.settled); why != "" {
-		return verdict.undecided("%s", why)
+	if why := unobserved(in, observed, times.settled); why.exists() {
+		return verdict.undecidedBy(why)
 	}
 	actions, ids := ephemeral.byInstance()
 	views, services := byService(observed)
@@ -81,9 +81,10 @@ func judgeGhosts(in Input, times times, excused *excuses[undone]) Verdict {
 	}
 	switch {
 	case ghosts.lists > 0:
-		return verdict.violated("an instance that should be gone appears in %s", counted(ghosts.lists, "list"))
+		return verdict.violated(CauseLingering,
+			"an instance that should be gone appears in %s", counted(ghosts.lists, "list"))
 	case len(judged) == 0:
-		return verdict.undecided(
+		return verdict.undecided(CauseNothingToJudge,
 			"no instance was deregistered or silent long enough to be gone before the run ended at %s",
 			seconds(times.end))
 	}

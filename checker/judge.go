@@ -50,7 +50,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		}
 		verdict := check(ctx, checker, in)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
-			verdict = verdict.undecided("the run was interrupted; until then, %s", verdict.Reason)
+			verdict = verdict.undecided(CauseInterrupted, "the run was interrupted; until then, %s", verdict.Reason)
 		}
 		verdict.Expected = outcome
 		verdicts = append(verdicts, advised(in, verdict))
@@ -59,7 +59,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		if !known[property] {
 			verdict := Verdict{Property: property, Expected: expected[property]}
 			verdicts = append(verdicts,
-				verdict.undecided("unknown property; this build supports %v", Properties))
+				verdict.undecided(CauseUnsupported, "unknown property; this build supports %v", Properties))
 		}
 	}
 	return verdicts
@@ -74,7 +74,7 @@ func check(ctx context.Context, checker Checker, in Input) (verdict Verdict) {
 		if reason := recover(); reason != nil {
 			slog.ErrorContext(ctx, "a checker failed", "property", checker.Property(), "reason", reason,
 				"stack", string(debug.Stack()))
-			verdict = Verdict{Property: checker.Property()}.undecided(checkerFailed+": %v", reason)
+			verdict = Verdict{Property: checker.Property()}.undecided(CauseCheckerFailed, checkerFailed+": %v", reason)
 		}
 	}()
 	return checker.Check(ctx, in)

@@ -81,11 +81,12 @@ func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
 	}
 	switch {
 	case dropped.lists > 0:
-		return verdict.violated("an instance is missing or unhealthy at the node that acknowledges its heartbeats, "+
-			"in %s of %d",
+		return verdict.violated(CauseMissing,
+			"an instance is missing or unhealthy at the node that acknowledges its heartbeats, "+
+				"in %s of %d",
 			counted(dropped.lists, "list"), looks)
 	case looks == 0:
-		return verdict.undecided("no node acknowledged an instance's heartbeats for long enough")
+		return verdict.undecided(CauseNothingToJudge, "no node acknowledged an instance's heartbeats for long enough")
 	}
 	return verdict.holds("%s from nodes that acknowledge an instance's heartbeats show the "+
 		"instance", counted(looks, "list"))

@@ -48,14 +48,15 @@ func keys(ctx context.Context, in Input) Verdict {
 	switch errors := revisionErrors(in, log); {
 	case len(wrong) > 0:
 		const reason = "of %s, those on %s cannot be put in any valid sequential order"
-		return verdict.violated(reason, of, listOf(wrong))
+		return verdict.violated(CauseNoOrder, reason, of, listOf(wrong))
 	case len(errors) > 0:
 		verdict.Evidence = errors
-		return verdict.violated("of %s, %d contradict the revision order", of, len(errors))
+		return verdict.violated(CauseWrongRevision, "of %s, %d contradict the revision order", of, len(errors))
 	case reads == 0:
-		return verdict.undecided("no read of a key was answered, so there is nothing to order")
+		return verdict.undecided(CauseNothingToJudge, "no read of a key was answered, so there is nothing to order")
 	case len(exhausted) > 0:
-		return verdict.undecided("of %s, those on %s have too many possible orders to search", of, listOf(exhausted))
+		return verdict.undecided(CauseTooManyOrders,
+			"of %s, those on %s have too many possible orders to search", of, listOf(exhausted))
 	}
 	return verdict.holds("%s, including %s, have an order that explains every read", of, counted(reads, "read"))
 }

@@ -30,9 +30,9 @@ func oneLeader(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case len(verdict.Evidence) > 0:
-		return verdict.violated("a term had a second leader %s", counted(len(verdict.Evidence), "time"))
+		return verdict.violated(CauseDiverged, "a term had a second leader %s", counted(len(verdict.Evidence), "time"))
 	case len(elected) == 0:
-		return verdict.undecided("no node logged becoming leader with a term number")
+		return verdict.undecided(CauseNothingToJudge, "no node logged becoming leader with a term number")
 	}
 	return verdict.holds("%s with one leader each", counted(len(elected), "term"))
 }

@@ -78,11 +78,12 @@ func leased(_ context.Context, in Input) Verdict {
 	of := counted(len(leases), "lease")
 	for _, rule := range []leaseRule{leaseEarly, leaseDenied, leaseLate, leaseRevived, leaseTorn} {
 		if verdict.Evidence = broken[rule]; len(verdict.Evidence) > 0 {
-			return verdict.violated("%d of %s "+string(rule), len(verdict.Evidence), of)
+			return verdict.violated(leaseCauses[rule], "%d of %s "+string(rule), len(verdict.Evidence), of)
 		}
 	}
 	if kept == 0 || expired == 0 {
-		return verdict.undecided("%s, observed %s while renewed and %s after expiry; both are needed",
+		return verdict.undecided(CauseNothingToJudge,
+			"%s, observed %s while renewed and %s after expiry; both are needed",
 			of, counted(kept, "time"), counted(expired, "time"))
 	}
 	return verdict.holds("%s, found %s while renewed and absent %s after expiry",
@@ -99,6 +100,11 @@ const (
 	leaseRevived leaseRule = "came back after they had ended"
 	leaseTorn    leaseRule = "had only some of their keys"
 )
+
+var leaseCauses = map[leaseRule]Cause{
+	leaseEarly: CauseMissing, leaseDenied: CauseRefused, leaseLate: CauseLingering, leaseRevived: CauseRevived,
+	leaseTorn: CauseWrongData,
+}
 
 // lease is a lease whose grant was not refused.
 type lease struct {

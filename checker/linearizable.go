@@ -59,7 +59,7 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 		}
 	}
 	if lists == 0 || writes == 0 {
-		return verdict.undecided("%s and %s were answered, so there is nothing to order",
+		return verdict.undecided(CauseNothingToJudge, "%s and %s were answered, so there is nothing to order",
 			counted(writes, "persistent write"), counted(lists, c.needed))
 	}
 	var found []wrongList
@@ -85,10 +85,10 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 		for _, f := range found {
 			verdict.Evidence = append(verdict.Evidence, f.Evidence)
 		}
-		return verdict.violated("of %s, no order explains %s of %s",
+		return verdict.violated(CauseNoOrder, "of %s, no order explains %s of %s",
 			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
 	case len(exhausted) > 0:
-		return verdict.undecided("of %s, those on %s have too many possible orders to search",
+		return verdict.undecided(CauseTooManyOrders, "of %s, those on %s have too many possible orders to search",
 			of, strings.Join(exhausted, ", "))
 	}
 	return verdict.holds("%s, including %s, have an order that explains every list", of, counted(lists, c.needed))

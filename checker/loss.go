@@ -24,8 +24,8 @@ func loss(_ context.Context, in Input) Verdict {
 	times := timesOf(in)
 	ephemeral := in.record(true)
 	observed := ephemeral.observed()
-	if why := unobserved(in, observed, times.settled); why != "" {
-		return verdict.undecided("%s", why)
+	if why := unobserved(in, observed, times.settled); why.exists() {
+		return verdict.undecidedBy(why)
 	}
 	views, _ := byService(observed)
 	silent := silences(in.History, times.end)
@@ -51,10 +51,10 @@ func loss(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case lost.lists > 0:
-		return verdict.violated("a live instance is missing or unhealthy in %s of %d",
+		return verdict.violated(CauseMissing, "a live instance is missing or unhealthy in %s of %d",
 			counted(lost.lists, "list"), looks)
 	case judged == 0:
-		return verdict.undecided(
+		return verdict.undecided(CauseNothingToJudge,
 			"no live instance stayed registered long enough outside faults to be checked")
 	}
 	return verdict.holds("%s found healthy in all %s", counted(judged, "live instance"), counted(looks, "list"))

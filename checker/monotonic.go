@@ -48,10 +48,10 @@ func monotonicReads(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case back.lists > 0:
-		return verdict.violated("a client read an older state than before, %s in %s",
+		return verdict.violated(CauseStale, "a client read an older state than before, %s in %s",
 			counted(back.lists, "time"), counted(reads, "read"))
 	case changes == 0:
-		return verdict.undecided("no client saw an instance change, in %s", counted(reads, "read"))
+		return verdict.undecided(CauseNothingToJudge, "no client saw an instance change, in %s", counted(reads, "read"))
 	}
 	return verdict.holds("%s showed %s in order; clients switched nodes %s",
 		counted(reads, "read"), counted(changes, "change"), counted(moves, "time"))

@@ -61,13 +61,14 @@ func probed(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case wrong.lists > 0:
-		return verdict.violated("the wrong health is shown in %s", counted(wrong.lists, "list"))
+		return verdict.violated(CauseWrongData, "the wrong health is shown in %s", counted(wrong.lists, "list"))
 	case len(downs) == 0:
-		return verdict.undecided("of %s, none was down for more than %s while the network was healthy and another "+
-			"server was up",
+		return verdict.undecided(CauseNothingToJudge,
+			"of %s, none was down for more than %s while the network was healthy and another "+
+				"server was up",
 			counted(len(p.servers), "server"), in.Bounds.ProbedDown)
 	case len(ups) == 0:
-		return verdict.undecided("%s detected in time, but no server was back up for more than %s",
+		return verdict.undecided(CauseNothingToJudge, "%s detected in time, but no server was back up for more than %s",
 			counted(len(downs), "outage"), in.Bounds.ProbedUp)
 	}
 	return verdict.holds("%s and %s detected in time, none early",

@@ -69,12 +69,13 @@ func pushes(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case len(wrong) > 0:
-		return verdict.violated("%s of %d held a wrong list for longer than %s",
+		return verdict.violated(CauseStale, "%s of %d held a wrong list for longer than %s",
 			counted(len(wrong), "subscription"), len(all), bound(limit))
-	case len(judged) == 0 && unsettled(in) != "":
-		return verdict.undecided("%s", unsettled(in))
+	case len(judged) == 0 && unsettled(in).exists():
+		return verdict.undecidedBy(unsettled(in))
 	case len(judged) == 0:
-		return verdict.undecided("none of %s lasted for %s while the nodes agreed and no fault was active",
+		return verdict.undecided(CauseNothingToJudge,
+			"none of %s lasted for %s while the nodes agreed and no fault was active",
 			counted(len(all), "subscription"), bound(limit))
 	}
 	return verdict.holds("%s of %d lasted long enough to check, and matched the nodes' list",

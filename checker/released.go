@@ -37,16 +37,17 @@ func released(_ context.Context, in Input) Verdict {
 		"connections, goroutines and memory return to the level of an idle cluster within 5 minutes."}
 	drain := in.Run.Drain
 	if drain == nil || len(drain.Left) == 0 {
-		return verdict.undecided("no node was sampled; sampling needs a simulated run that reaches its end")
+		return verdict.undecided(CauseUnsupported,
+			"no node was sampled; sampling needs a simulated run that reaches its end")
 	}
 	if i := slices.IndexFunc(in.Plan.Strikes, outlastsRun); i >= 0 {
-		return verdict.undecided("a fault was still active at the end: %s", in.Plan.Strikes[i].Text)
+		return verdict.undecided(CauseFaultRemains, "a fault was still active at the end: %s", in.Plan.Strikes[i].Text)
 	}
 	for _, node := range slices.Sorted(maps.Keys(drain.Exited)) {
 		verdict.Evidence = append(verdict.Evidence, Evidence{T: endOf(in), Node: node, Text: drain.Exited[node]})
 	}
 	if len(drain.Exited) > 0 {
-		return verdict.violated("a node exited within %s after its clients were gone", bound(drain.After))
+		return verdict.violated(CauseExited, "a node exited within %s after its clients were gone", bound(drain.After))
 	}
 	var leaked []string
 	for _, r := range resourcesOf(drain, persistentLeft(in)) {
@@ -57,7 +58,7 @@ func released(_ context.Context, in Input) Verdict {
 	}
 	if len(leaked) > 0 {
 		// The names are part of the wording: leaks of different resources are different kinds of failure.
-		return verdict.violated("%s after the clients were gone, the nodes still held too many "+
+		return verdict.violated(CauseLeak, "%s after the clients were gone, the nodes still held too many "+
 			strings.ReplaceAll(listOf(leaked), "%", "%%"), bound(drain.After))
 	}
 	if !reportsHeap(drain) {

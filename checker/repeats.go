@@ -46,9 +46,11 @@ func repeats(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case wrong.lists > 0:
-		return verdict.violated("an unchanged list was pushed repeatedly, in %s", counted(wrong.lists, "case"))
+		return verdict.violated(CauseRepeated,
+			"an unchanged list was pushed repeatedly, in %s", counted(wrong.lists, "case"))
 	case judged == 0:
-		return verdict.undecided("no subscription that shows every change outlasted the writes and faults")
+		return verdict.undecided(CauseNothingToJudge,
+			"no subscription that shows every change outlasted the writes and faults")
 	}
 	return verdict.holds("%s got no repeated pushes", counted(judged, "subscription"))
 }

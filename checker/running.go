@@ -48,7 +48,8 @@ func running(_ context.Context, in Input) Verdict {
 	}
 	if len(wrong) > 0 {
 		return excused.addTo(
-			verdict.violated("the server on %s exited unexpectedly: %s", wrong[0].Machine, wrong[0].Reason))
+			verdict.violated(CauseExited,
+				"the server on %s exited unexpectedly: %s", wrong[0].Machine, wrong[0].Reason))
 	}
 	return excused.addTo(
 		verdict.holds("none of %s exited unexpectedly", counted(len(in.History.Header.Nodes), "server")))

@@ -49,10 +49,10 @@ func scoped(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case leaks.lists > 0:
-		return verdict.violated("lists show data that was not written to their scope, in "+
+		return verdict.violated(CauseWrongScope, "lists show data that was not written to their scope, in "+
 			"%s", counted(leaks.lists, "case"))
 	case lists == 0:
-		return verdict.undecided("all lists were empty")
+		return verdict.undecided(CauseNothingToJudge, "all lists were empty")
 	}
 	return verdict.holds("%s of %s show only data from their own "+
 		"scope", counted(lists, "list"), counted(len(m.names), "service"))

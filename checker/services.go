@@ -83,15 +83,16 @@ func serviceLists(_ context.Context, in Input) Verdict {
 	namespaces := m.checkNamespaces(in, &wrong)
 	switch {
 	case wrongServices > 0:
-		return verdict.violated("services are listed or described wrongly, in %s", counted(wrongServices, "case"))
+		return verdict.violated(CauseWrongData,
+			"services are listed or described wrongly, in %s", counted(wrongServices, "case"))
 	case wrong.lists > 0:
-		return verdict.violated("namespaces are listed wrongly, in %s", counted(wrong.lists, "case"))
+		return verdict.violated(CauseWrongScope, "namespaces are listed wrongly, in %s", counted(wrong.lists, "case"))
 	case namespaces > 0 && found == 0 && !tried:
 		return verdict.holds("namespaces were correctly listed or absent %s", counted(namespaces, "time"))
 	case tried && !written:
-		return verdict.undecided("no service could be created or changed")
+		return verdict.undecided(CauseNothingToJudge, "no service could be created or changed")
 	case found == 0:
-		return verdict.undecided("no list outside faults covered a service that had to exist")
+		return verdict.undecided(CauseNothingToJudge, "no list outside faults covered a service that had to exist")
 	}
 	return verdict.holds("services were correctly listed %s and correctly absent %s, and %s matched",
 		counted(found, "time"), counted(gone, "time"), counted(described, "description"))

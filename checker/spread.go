@@ -64,13 +64,14 @@ func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 	}
 	switch {
 	case late.lists > 0:
-		return verdict.violated("a change reached the remaining nodes late, in %s of %d",
+		return verdict.violated(CauseStale, "a change reached the remaining nodes late, in %s of %d",
 			counted(late.lists, "list"), looks)
 	case looks == 0:
-		return verdict.undecided("no registration or deregistration stayed unchanged for %s while nodes were down "+
-			"and there was no other fault", bound(in.Bounds.Sync))
+		return verdict.undecided(CauseNothingToJudge,
+			"no registration or deregistration stayed unchanged for %s while nodes were down "+
+				"and there was no other fault", bound(in.Bounds.Sync))
 	case !elsewhere:
-		return verdict.undecided("changes were checked only at the nodes that acknowledged them")
+		return verdict.undecided(CauseUnobserved, "changes were checked only at the nodes that acknowledged them")
 	}
 	return verdict.holds("changes appeared in time in all %s from the remaining nodes", counted(looks, "list"))
 }

@@ -28,15 +28,15 @@ func stored(_ context.Context, in Input) Verdict {
 		bound(in.Bounds.Converge))}
 	writes := acknowledgedWrites(in)
 	if len(writes) == 0 {
-		return verdict.undecided("no write was acknowledged, so there is nothing to check")
+		return verdict.undecided(CauseNothingToJudge, "no write was acknowledged, so there is nothing to check")
 	}
 	log, last := writeLogOf(in), lastReads(in)
 	reused := log.misnumbered(horizonOf(writes))
 	if len(last) == 0 && len(reused) == 0 {
-		if why := unsettled(in); why != "" {
-			return verdict.undecided("%s", why)
+		if why := unsettled(in); why.exists() {
+			return verdict.undecidedBy(why)
 		}
-		return verdict.undecided(
+		return verdict.undecided(CauseUnobserved,
 			"no full read succeeded after %s, when recovery must be complete, so losses cannot be detected",
 			seconds(timesOf(in).settled))
 	}
@@ -66,15 +66,16 @@ func stored(_ context.Context, in Input) Verdict {
 	}
 	if len(missing) == 0 {
 		if verdict.Evidence = reused; len(reused) > 0 {
-			return verdict.violated("acknowledged writes are gone: %s got a revision that the store had already used",
+			return verdict.violated(CauseWrongRevision,
+				"acknowledged writes are gone: %s got a revision that the store had already used",
 				counted(len(reused), "later write"))
 		}
 		if verdict.Evidence = strayEntries(last, log); len(verdict.Evidence) > 0 {
-			return verdict.violated("%d of %s differ from what was written",
+			return verdict.violated(CauseWrongData, "%d of %s differ from what was written",
 				len(verdict.Evidence), counted(len(last), "final read"))
 		}
 		if judged == 0 {
-			return verdict.undecided("all writes came after the final reads")
+			return verdict.undecided(CauseUnobserved, "all writes came after the final reads")
 		}
 		return verdict.holds("%s acknowledged, and all found in the final reads by %s",
 			counted(len(writes), "write"), readersOf(last))
@@ -95,16 +96,16 @@ func stored(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case absent == len(last):
-		return verdict.violated(
+		return verdict.violated(CauseWrongScope,
 			"%d of %d acknowledged writes are gone, along with the store itself: the servers report that %q does not "+
 				"exist",
 			len(lost), len(writes), last[0].Invoked.Data.Store)
 	case everywhere == 0:
-		return verdict.violated(
+		return verdict.violated(CauseDiverged,
 			"%d of %d acknowledged writes are missing at some nodes but not at others: the replicas have diverged",
 			len(lost), len(writes))
 	}
-	return verdict.violated("%d of %d acknowledged writes are gone", len(lost), len(writes))
+	return verdict.violated(CauseMissing, "%d of %d acknowledged writes are gone", len(lost), len(writes))
 }
 
 // acknowledgedWrites returns the acknowledged writes to stores, in the order of invocation.

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -72,10 +71,10 @@ func survivors(in Input) []string {
 	return nodes(in)
 }
 
-// neverSettles explains why no length of the run would show a recovered cluster. It returns "" if one would.
-func neverSettles(in Input) string {
+// neverSettles explains why no length of the run would show a recovered cluster. There is no doubt if one would.
+func neverSettles(in Input) doubt {
 	if slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool { return s.Kind.Observed() }) {
-		return "" // the run has no plan to change, and what was observed may yet end
+		return doubt{} // the run has no plan to change, and what was observed may yet end
 	}
 	deaths, majority := deathsOf(in)
 	if members := nodes(in); !majority {
@@ -84,31 +83,34 @@ func neverSettles(in Input) string {
 			dead = append(dead, d.nodes...)
 		}
 		slices.Sort(dead)
-		return fmt.Sprintf("no majority survives the loss of %s, of %s; a longer run would not help, but a step in "+
-			"the plan that restarts or resumes enough nodes would", listOf(slices.Compact(dead)),
+		return doubtf(CauseNoMajority,
+			"no majority survives the loss of %s, of %s; a longer run would not help, but a step in "+
+				"the plan that restarts or resumes enough nodes would", listOf(slices.Compact(dead)),
 			counted(max(len(members), len(in.History.Header.Nodes)), "node"))
 	}
 	for i, s := range in.Plan.Strikes {
 		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 &&
 			!slices.ContainsFunc(deaths, func(d death) bool { return d.step == i }) {
-			return fmt.Sprintf("the fault of step %d (%s) is never undone; a longer run would not help, but a "+
-				"step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
+			return doubtf(CauseFaultRemains,
+				"the fault of step %d (%s) is never undone; a longer run would not help, but a "+
+					"step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
 		}
 	}
-	return ""
+	return doubt{}
 }
 
-// unsettled explains why a run that ended too early shows no recovered cluster. It returns "" if the run did go on for
-// Bounds.Sync after the cluster had to have recovered, or was interrupted.
-func unsettled(in Input) string {
+// unsettled explains why a run that ended too early shows no recovered cluster. There is no doubt if the run went
+// on for Bounds.Sync after the cluster had to have recovered, or was interrupted.
+func unsettled(in Input) doubt {
 	t := timesOf(in)
 	if in.Run.Interrupted != "" || t.settled+in.Bounds.Sync <= t.end {
-		return ""
+		return doubt{}
 	}
-	if why := neverSettles(in); why != "" || len(t.dead) == 0 {
+	if why := neverSettles(in); why.exists() || len(t.dead) == 0 {
 		return why
 	}
-	return fmt.Sprintf("the run ended too early, at %s: the survivors have until %s to notice the loss of %s and to "+
-		"recover, so lasts must be at least %s", seconds(t.end), seconds(t.settled), listOf(t.dead),
+	return doubtf(CauseTooShort,
+		"the run ended too early, at %s: the survivors have until %s to notice the loss of %s and to "+
+			"recover, so lasts must be at least %s", seconds(t.end), seconds(t.settled), listOf(t.dead),
 		seconds(t.settled+in.Bounds.Sync))
 }

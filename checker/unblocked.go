@@ -21,7 +21,8 @@ func unblocked(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Unblocked, Guarantee: "In the end, no goroutine of a node is blocked for good."}
 	found := in.Run.Blockage
 	if found == nil || len(found.Machines) == 0 {
-		return verdict.undecided("no node was examined; that needs a simulated run that reaches its end")
+		return verdict.undecided(CauseUnsupported,
+			"no node was examined; that needs a simulated run that reaches its end")
 	}
 	verdict.Guarantee = fmt.Sprintf("In the end, no goroutine of a node waits for one lock for %s, or for something "+
 		"that no other goroutine can reach.", bound(found.Patience))
@@ -52,11 +53,14 @@ func unblocked(_ context.Context, in Input) Verdict {
 	literal := strings.NewReplacer("%", "%%").Replace
 	switch {
 	case len(deadlocked) > 0:
-		verdict = verdict.violated("a deadlock in "+literal(packageOf(deadlocked))+" blocks %s", goroutines(deadlocked))
+		verdict = verdict.violated(CauseDeadlock,
+			"a deadlock in "+literal(packageOf(deadlocked))+" blocks %s", goroutines(deadlocked))
 	case len(leaked) > 0:
-		verdict = verdict.violated("a leak in "+literal(leaked[0].Caller.Function)+" blocks %s", goroutines(leaked[:1]))
+		verdict = verdict.violated(CauseLeak,
+			"a leak in "+literal(leaked[0].Caller.Function)+" blocks %s", goroutines(leaked[:1]))
 	case len(doubtful) > 0:
-		verdict = verdict.undecided("%s kept waiting for a lock, but a fault was still active at the end: %s",
+		verdict = verdict.undecided(CauseFaultRemains,
+			"%s kept waiting for a lock, but a fault was still active at the end: %s",
 			goroutines(doubtful), in.Plan.Strikes[active].Text)
 	case len(excused) > 0:
 		verdict = verdict.holds("no goroutine of %s is deadlocked", listOf(found.Machines))

@@ -30,10 +30,15 @@ type Verdict struct {
 	Guarantee string `json:"guarantee"`
 	// Reason says in one sentence why the outcome is what it is: "312 operations on 5 services".
 	Reason string `json:"reason"`
+	// Cause says the same for programs. It is empty if the verdict holds. Older builds wrote none.
+	Cause Cause `json:"cause,omitempty"`
+	// Subject tells violations with one cause apart: the assertion that failed, the function that leaks, or the rules
+	// that a watch broke. Most causes need none.
+	Subject string `json:"subject,omitempty"`
 	// Evidence holds the first few places to look.
 	Evidence []Evidence `json:"evidence,omitempty"`
-	// Wording is the verdict's signature: Reason with counts and names replaced by ellipses. Violations with equal
-	// Wording are of the same kind. Older builds wrote none.
+	// Wording is Reason with counts and names replaced by ellipses. It identifies the kind of a violation that has no
+	// Cause. The oldest builds wrote none.
 	Wording string `json:"wording,omitempty"`
 	// Excused counts what would have been a violation without the run's tolerances. Reason says so, too.
 	Excused []Excuse `json:"excused,omitempty"`
@@ -141,22 +146,23 @@ type Checker interface {
 const maximumEvidence = 10
 
 func (v Verdict) holds(reason string, arguments ...any) Verdict {
-	return v.concluded(Holds, reason, arguments...)
+	return v.concluded(Holds, "", reason, arguments...)
 }
 
-func (v Verdict) violated(reason string, arguments ...any) Verdict {
-	return v.concluded(Violated, reason, arguments...)
+func (v Verdict) violated(cause Cause, reason string, arguments ...any) Verdict {
+	return v.concluded(Violated, cause, reason, arguments...)
 }
 
-func (v Verdict) undecided(reason string, arguments ...any) Verdict {
-	return v.concluded(Undecided, reason, arguments...)
+func (v Verdict) undecided(cause Cause, reason string, arguments ...any) Verdict {
+	return v.concluded(Undecided, cause, reason, arguments...)
 }
 
 // verbs matches fmt verbs.
 var verbs = regexp.MustCompile(`%[-+# 0-9.]*[a-zA-Z]`)
 
-func (v Verdict) concluded(outcome Outcome, reason string, arguments ...any) Verdict {
+func (v Verdict) concluded(outcome Outcome, cause Cause, reason string, arguments ...any) Verdict {
 	v.Outcome, v.Reason, v.Wording = outcome, fmt.Sprintf(reason, arguments...), verbs.ReplaceAllString(reason, "…")
+	v.Cause = cause
 	if len(v.Evidence) > maximumEvidence {
 		v.Evidence = v.Evidence[:maximumEvidence]
 	}

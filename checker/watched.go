@@ -32,8 +32,8 @@ func watched(_ context.Context, in Input) Verdict {
 		"starting at the requested revision: exactly once, in order, one whole revision at a time, unaltered, "+
 		"before any progress notification that covers it, and within %s if there is no "+
 		"fault.", bound(in.Bounds.Sync))}
-	broken := map[string]int{}
-	complain := func(w *watch, r *model.Record, e kv.Entry, rule string) {
+	broken := map[breach]int{}
+	complain := func(w *watch, r *model.Record, e kv.Entry, rule breach) {
 		if broken[rule]++; broken[rule] <= evidencePerRule {
 			verdict.Evidence = append(verdict.Evidence, Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
 				"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
@@ -63,7 +63,7 @@ func watched(_ context.Context, in Input) Verdict {
 			earlier := w.last
 			for _, e := range r.Data.Entries {
 				rule := cmp.Or(w.misplaced(e, earlier), w.untrue(e, log, compacted), inventedChange(e, r.T, writes))
-				if rule != "" {
+				if rule != (breach{}) {
 					complain(w, r, e, rule)
 				}
 				w.first, w.last = cmp.Or(w.first, e.Revision), max(w.last, e.Revision)
@@ -71,8 +71,8 @@ func watched(_ context.Context, in Input) Verdict {
 			}
 			if len(r.Data.Entries) == 0 && r.Data.Revision > 0 {
 				if r.Data.Revision < max(w.last, w.progress) {
-					complain(w, r, kv.Entry{Revision: r.Data.Revision}, "a progress notification goes backwards "+
-						"(progress)")
+					complain(w, r, kv.Entry{Revision: r.Data.Revision},
+						breach{"progress", "a progress notification goes backwards"})
 				}
 				w.progress = max(w.progress, r.Data.Revision)
 			}
@@ -82,7 +82,7 @@ func watched(_ context.Context, in Input) Verdict {
 	for _, revision := range sortedKeys(log, cmp.Compare[uint64]) {
 		for _, e := range log[revision] {
 			for _, w := range order {
-				if rule := w.skipped(e); rule != "" {
+				if rule := w.skipped(e); rule != (breach{}) {
 					complain(w, w.answer, e, rule)
 				}
 			}
@@ -91,15 +91,21 @@ func watched(_ context.Context, in Input) Verdict {
 	for _, s := range silentWatchesOf(in, order, writes) {
 		end := *s.watch.began
 		end.T = s.until
-		complain(s.watch, &end, s.owed.Entry, "a watch falls silent although there is no fault (live)")
+		complain(s.watch, &end, s.owed.Entry, breach{"live", "a watch falls silent although there is no fault"})
 	}
 	switch {
 	case len(broken) > 0:
 		slices.SortStableFunc(verdict.Evidence, func(a, b Evidence) int { return cmp.Compare(a.T, b.T) })
-		return verdict.violated("among %s delivered, "+listOf(sortedKeys(broken, strings.Compare)),
-			counted(told, "change"))
+		var texts, rules []string
+		for b := range broken {
+			texts, rules = append(texts, b.String()), append(rules, b.rule)
+		}
+		slices.Sort(texts)
+		slices.Sort(rules)
+		return verdict.violated(CauseWrongData, "among %s delivered, "+listOf(texts), counted(told, "change")).
+			about(strings.Join(slices.Compact(rules), ", "))
 	case told == 0:
-		return verdict.undecided("no watch received any change")
+		return verdict.undecided(CauseNothingToJudge, "no watch received any change")
 	}
 	return verdict.holds("%s received %s", counted(len(order), "subscription"), counted(told, "change"))
 }
@@ -108,7 +114,7 @@ func watched(_ context.Context, in Input) Verdict {
 const evidencePerRule = 3
 
 // earlyProgress describes a progress notification that covers an undelivered change.
-const earlyProgress = "a progress notification overtakes a change (bookmarkable)"
+var earlyProgress = breach{"bookmarkable", "a progress notification overtakes a change"}
 
 type watchKey struct {
 	client string
@@ -129,43 +135,43 @@ type watch struct {
 
 func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Key == key }
 
-// misplaced returns the rule that delivering e now breaks, or "". earlier is the highest revision of previous
+// misplaced returns the rule that delivering e now breaks, if any. earlier is the highest revision of previous
 // responses.
-func (w *watch) misplaced(e kv.Entry, earlier uint64) string {
+func (w *watch) misplaced(e kv.Entry, earlier uint64) breach {
 	switch _, again := w.told.at(e.Revision, e.Key); {
 	case !w.covers(e.Key):
-		return "a key was not requested (filtered)"
+		return breach{"filtered", "a key was not requested"}
 	case e.Revision < w.asked.Revision:
-		return "a change precedes the start revision of its watch (resumable)"
+		return breach{"resumable", "a change precedes the start revision of its watch"}
 	case again:
-		return "a change is delivered twice (unique)"
+		return breach{"unique", "a change is delivered twice"}
 	case e.Revision < w.last:
-		return "a change is delivered after a newer one (ordered)"
+		return breach{"ordered", "a change is delivered after a newer one"}
 	case e.Revision == earlier:
-		return "a revision is split across two responses (atomic)"
+		return breach{"atomic", "a revision is split across two responses"}
 	case e.Revision <= w.progress:
 		return earlyProgress
 	}
-	return ""
+	return breach{}
 }
 
-// untrue returns how e contradicts the log, or "". Previous values up to compacted may be missing.
-func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) string {
+// untrue returns how e contradicts the log, if it does. Previous values up to compacted may be missing.
+func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) breach {
 	happened, _ := log.at(e.Revision, e.Key)
 	switch before, known := log.before(e); {
 	case happened.Value != e.Value || happened.Deleted != e.Deleted:
-		return "a change differs from other records of it (reliable)"
+		return breach{"reliable", "a change differs from other records of it"}
 	case !w.asked.Detailed || !known:
 	case e.Created != before.Deleted:
-		return "a change is wrong about whether its key is new (created)"
+		return breach{"created", "a change is wrong about whether its key is new"}
 	case e.Previous != before.Value && (e.Previous != "" || e.Revision > compacted):
-		return "a change names a wrong previous value (previous)"
+		return breach{"previous", "a change names a wrong previous value"}
 	}
-	return ""
+	return breach{}
 }
 
-// skipped returns the rule that a finished watch broke by omitting e, or "".
-func (w *watch) skipped(e kv.Entry) string {
+// skipped returns the rule that a finished watch broke by omitting e, if any.
+func (w *watch) skipped(e kv.Entry) breach {
 	what := "a write"
 	if e.Deleted {
 		what = "a deletion"
@@ -173,32 +179,37 @@ func (w *watch) skipped(e kv.Entry) string {
 	switch _, told := w.told.at(e.Revision, e.Key); {
 	case told || !w.covers(e.Key) || e.Revision < w.asked.Revision:
 	case e.Revision < w.first && e.Deleted:
-		return "a watch misses a deletion at its start (resumable)"
+		return breach{"resumable", "a watch misses a deletion at its start"}
 	case e.Revision < w.first:
-		return "a watch misses a write at its start (resumable)"
+		return breach{"resumable", "a watch misses a write at its start"}
 	case e.Revision <= w.last:
-		return what + " is skipped (reliable)"
+		return breach{"reliable", what + " is skipped"}
 	case e.Revision <= w.progress:
 		return earlyProgress
 	}
-	return ""
+	return breach{}
 }
 
 // inventedChange returns the broken rule if no client made the change e, which was delivered at the given time.
-// Otherwise it returns "". Changes below the first known revision may be older than the history.
-func inventedChange(e kv.Entry, at time.Duration, writes *writeLog) string {
+// Otherwise it returns none. Changes below the first known revision may be older than the history.
+func inventedChange(e kv.Entry, at time.Duration, writes *writeLog) breach {
 	if len(writes.revisions) == 0 || e.Revision < writes.revisions[0] {
-		return ""
+		return breach{}
 	}
 	made := e.Deleted && writes.mayHaveDeleted(e.Key, at) || writes.sourceOf(e, at) != nil
 	if owners := writes.byRevision[e.Revision]; len(owners) > 0 {
 		made = slices.ContainsFunc(owners, func(w *storeWrite) bool { return w.Key == e.Key })
 	}
 	if made {
-		return ""
+		return breach{}
 	}
-	return "no client made a delivered change (reliable)"
+	return breach{"reliable", "no client made a delivered change"}
 }
+
+// breach is one way to break a rule of watches. The zero value means that none is broken.
+type breach struct{ rule, text string }
+
+func (b breach) String() string { return b.text + " (" + b.rule + ")" }
 
 // silentWatch is a watch that failed to deliver an acknowledged write for too long.
 type silentWatch struct {

@@ -62,9 +62,10 @@ func asWritten(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case wrong.lists > 0:
-		verdict = verdict.violated("lists contradict what was written, in %s", counted(wrong.lists, "case"))
+		verdict = verdict.violated(CauseWrongData,
+			"lists contradict what was written, in %s", counted(wrong.lists, "case"))
 	case len(instances) == 0:
-		verdict = verdict.undecided("no instance was listed outside faults")
+		verdict = verdict.undecided(CauseNothingToJudge, "no instance was listed outside faults")
 	default:
 		verdict = verdict.holds("%s shown as written in %s",
 			counted(len(instances), "instance"), counted(lists, "list"))
