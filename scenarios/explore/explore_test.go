@@ -69,6 +69,21 @@ func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 	}
 }
 
+func TestACaseHasASpareOnlyIfItsPlanStartsOne(t *testing.T) {
+	parent := small(scenarios.Plan{scenarios.At(10*time.Second, scenarios.AddNode(scenarios.Node(4)))}, writers)
+	parent.Scenario.Cluster.Spares = 1
+	for _, c := range []struct {
+		keptUntil time.Duration
+		spares    int
+	}{{9 * time.Second, 0}, {11 * time.Second, 1}} {
+		p := dry(Options{}).planner(parent.before(c.keptUntil), rand.New(rand.NewPCG(1, 1)))
+		p.Kinds = []run.Kind{run.KindIsolate}
+		varied, forks := p.branch(parent, c.keptUntil, c.keptUntil)
+		require.Equal(t, c.spares, varied.Scenario.Cluster.Spares)
+		require.Equal(t, c.spares == 1, forks, "a fork has the machines of its parent")
+	}
+}
+
 func TestNoNodeIsBothStoppedAndRemoved(t *testing.T) {
 	victim := scenarios.Node(2)
 	for _, c := range []struct {
