@@ -26,6 +26,15 @@ func (s *story) pausesClients(from, to float64) *story {
 	return s
 }
 
+// hasSpare makes n3 a spare of a cluster of two nodes, with the given changes of membership.
+func (s *story) hasSpare(changes ...run.Strike) *story {
+	for _, name := range s.in.History.Header.Nodes {
+		s.in.Run.Machines = append(s.in.Run.Machines, run.Machine{Name: name, Role: "node"})
+	}
+	s.in.Run.Details, s.in.Plan.Strikes = []byte(`{"cluster": {"nodes": 2, "spares": 1}}`), changes
+	return s
+}
+
 func TestStoryOfWhatClientsSuffered(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	both := func() *story { return ephemeralStory(60).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1) }
@@ -52,10 +61,24 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		from := 10 + 15*float64(i)
 		flapping.observes("n1", from, from+length).observes("n1", from+length, from+15, a)
 	}
+	silent := func(node string) *story { return ephemeralStory(60).observes("n1", 2, 60).rejectsPolls(node, 2, 60, 1) }
 	for name, c := range map[string]struct {
 		story *story
 		want  string
 	}{
+		"a spare that is never added": {silent("n3").hasSpare(), ""},
+		"a spare whose addition was skipped": {
+			silent("n3").hasSpare(run.Strike{
+				At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}, Skipped: run.Unsupported,
+			}), "",
+		},
+		"a spare that does not answer once it is added": {
+			silent("n3").hasSpare(run.Strike{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
+			"No call to n3 succeeded from 30.0 s to 59.0 s (30 failed or hung).",
+		},
+		"a member that never answers": {
+			silent("n2").hasSpare(), "No call to n2 succeeded from 2.0 s to 59.0 s (58 failed or hung).",
+		},
 		"clients that were paused": {
 			paused,
 			"2 instances expired at 45.0 s on n1 and n2, after up to 31.0 s without a heartbeat. " +

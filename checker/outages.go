@@ -2,6 +2,7 @@ package checker
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -66,9 +67,10 @@ func outagesOf(calls []*model.Operation) (all []outage) {
 }
 
 // fairCalls returns the calls and polls whose outcome says something about the registry. It omits those sent before a
-// node's first start, the polls of nodes that were not members, and those during which the client itself was stopped.
+// node's first start or to a spare that had not joined, the polls of nodes that were not members, and those during
+// which the client itself was stopped.
 func fairCalls(in Input) []*model.Operation {
-	ready := map[string]time.Duration{}
+	ready := joinTimes(in)
 	for _, e := range slices.Backward(in.Events) {
 		if e.Name == run.EventNodeReady {
 			ready[e.Machine] = e.T
@@ -79,6 +81,31 @@ func fairCalls(in Input) []*model.Operation {
 		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) ||
 			o.Invoked.Call == model.Observe && !members.member(view{node: o.Invoked.Node, answered: o.Completed.T})
 	})
+}
+
+// joinTimes returns when each spare node was first added to the cluster, which may be never.
+func joinTimes(in Input) map[string]time.Duration {
+	var scenario struct {
+		Cluster struct{ Nodes, Spares int }
+	}
+	joined, nodes := map[string]time.Duration{}, in.Run.Nodes()
+	err := json.Unmarshal(in.Run.Details, &scenario)
+	if err != nil || scenario.Cluster.Nodes+scenario.Cluster.Spares != len(nodes) {
+		return joined // the scenario did not lay out this cluster
+	}
+	for i, node := range nodes {
+		if i < scenario.Cluster.Nodes {
+			continue
+		}
+		joined[node] = never
+		for _, s := range in.Plan.Strikes {
+			adds := s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode
+			if adds && s.Skipped == "" && slices.Contains(s.Machines, node) {
+				joined[node] = min(joined[node], s.At)
+			}
+		}
+	}
+	return joined
 }
 
 // nodeOutages returns the outages of each node that was called, and the sorted names of those nodes.
