@@ -1,6 +1,7 @@
 package foreign
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,8 +13,9 @@ import (
 )
 
 // Fit adapts a scenario to a registry: clients renew at its interval, and only what it promises is judged. A scenario
-// without faults may also keep NoLoss and NoGhost. If the registry has no leader, the roles Leader and Follower become
-// Any. Fit returns an error for a scenario that needs muster's own node.
+// without faults may also keep NoLoss and NoGhost. The expectations and bounds of a scenario file apply as written,
+// whatever the registry promises. If the registry has no leader, the roles Leader and Follower become Any. Fit returns
+// an error for a scenario that needs muster's own node.
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
 	facts := registry.Facts()
 	if why := onlyOurs(scenario, facts); why != "" {
@@ -24,7 +26,7 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 	if !promises.Linearizable {
 		load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}
-	calm := len(scenario.Plan) == 0 && scenario.Draw == nil
+	calm, fromFile := len(scenario.Plan) == 0 && scenario.Draw == nil, scenario.File != ""
 	if !promises.Persistent {
 		load.EphemeralClients += load.PersistentClients
 		load.PersistentClients, load.PersistentServices = 0, 0
@@ -34,7 +36,7 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 		// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
 		obvious := property == checker.NoLoss ||
 			property == checker.NoGhost && (len(load.Silences) == 0 || !promises.Preserves)
-		if Promises(registry, property) || calm && obvious {
+		if fromFile || Promises(registry, property) || calm && obvious {
 			expect[property] = outcome
 		}
 	}
@@ -43,17 +45,24 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 		expect[checker.MonotonicReads] = checker.Holds
 	}
 	scenario.Expect = expect
-	if more := promises.Converges - scenario.Bounds.OrDefaults().Converge; promises.Converges > 0 && !calm {
-		scenario.Bounds.Converge = promises.Converges
-		scenario.Lasts += max(0, more)
+	var written checker.Bounds
+	if fromFile {
+		written = scenario.Bounds
+	}
+	bounds := &scenario.Bounds
+	if promises.Converges > 0 && !calm && written.Converge == 0 {
+		scenario.Lasts += max(0, promises.Converges-bounds.OrDefaults().Converge)
+		bounds.Converge = promises.Converges
 	}
 	if promises.Lease > 0 {
-		scenario.Bounds.UnhealthyAfter, scenario.Bounds.RemovedAfter, scenario.Bounds.ExpirySlack = promises.Lease,
-			promises.Lease, promises.Slack
+		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, promises.Lease)
+		bounds.UnhealthyAfter = cmp.Or(written.UnhealthyAfter, bounds.RemovedAfter)
+		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, promises.Slack)
 	}
-	// Its nodes report only who leads, so no other condition can be observed.
+	// Its nodes report only who leads. The catalog's conditions on the clients' history describe muster's own node.
 	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
-		return c != checker.LeaderChanged || !promises.Leads
+		inHistory := c == checker.WriteRefused || c == checker.ViewsDiffered
+		return !(c == checker.LeaderChanged && promises.Leads || inHistory && fromFile)
 	})
 	if !promises.Leads {
 		scenario.Plan = slices.Clone(scenario.Plan)

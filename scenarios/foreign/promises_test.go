@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -39,6 +40,29 @@ func TestFitJudgesWhatIsPromised(t *testing.T) {
 			require.NotContains(t, fitted.Expect, property, c.registry)
 		}
 		require.Equal(t, killed.Lasts-killed.Bounds.Converge, fitted.Lasts-fitted.Bounds.Converge, c.registry)
+	}
+}
+
+func TestFileAppliesAsWritten(t *testing.T) {
+	written, err := scenarios.Find("leader-killed")
+	require.NoError(t, err)
+	written.File = "mine.yaml"
+	written.Expect = scenarios.Expect{
+		checker.Kept: checker.Holds, checker.Expiry: checker.Holds, checker.NoGhost: checker.Violated,
+	}
+	written.Bounds = checker.Bounds{
+		Converge: 7 * time.Second, UnhealthyAfter: 8 * time.Second, RemovedAfter: 9 * time.Second,
+		ExpirySlack: time.Second,
+	}
+	written.Sometimes = []checker.Condition{checker.WriteRefused, checker.ViewsDiffered}
+	for _, name := range []string{"etcd", "consul", "eureka-preserving"} {
+		registry, _, err := known.Find(name)
+		require.NoError(t, err)
+		fitted, err := Fit(written, registry)
+		require.NoError(t, err)
+		require.Equal(t, written.Expect, fitted.Expect, name)
+		require.Equal(t, written.Bounds, fitted.Bounds, name)
+		require.Equal(t, written.Sometimes, fitted.Sometimes, name)
 	}
 }
 
