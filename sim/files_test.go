@@ -50,6 +50,23 @@ func TestChangesFromOutsideAreNotified(t *testing.T) {
 	}
 }
 
+func TestAnOpenFileIsReplacedAtomically(t *testing.T) {
+	for _, mode := range []disk.Mode{disk.Ext4, disk.Strict} {
+		l := newLab(t, sim.Options{Seed: 1, Disk: mode})
+		m := l.boot("n1", load(t, "reality"), "watch-open-file")
+		for _, content := range []string{"first", "second", "third"} {
+			require.Equal(t, disk.OK, m.Disk().WriteFile("/config/file", []byte(content), 0))
+			l.run(time.Second)
+		}
+		require.Equal(t, []string{`"second" first`, `"third" first`}, m.LastWords())
+		inodes := m.Disk().Inodes()
+		require.NoError(t, m.CrashWith(disk.LoseTail))
+		content, _ := m.Disk().ReadFile("/config/file")
+		require.Equal(t, "third", string(content))
+		require.Equal(t, inodes-1, m.Disk().Inodes(), "the old file is gone with its descriptor")
+	}
+}
+
 func TestProgramsMayCreateFilesAmongVirtualOnes(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1, Disk: disk.Strict})
 	m := l.boot("n1", load(t, "reality"), "own-system-files")

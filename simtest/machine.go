@@ -116,8 +116,9 @@ func (m *Machine) ReadFile(path string) []byte {
 	return content
 }
 
-// WriteFile creates a file and its directories. Called right after Boot, it does so before the program starts. A
-// running program that watches the file or its directory is notified.
+// WriteFile creates a file and its directories, or replaces the file atomically: a program that has it open keeps the
+// old content. Called right after Boot, it does so before the program starts. A running program that watches the file
+// or its directory is notified.
 func (m *Machine) WriteFile(path string, content []byte) {
 	m.world.Helper()
 	m.world.Sim()

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -64,13 +63,10 @@ func (s *Stage) fakeClocks(nodes []string, faults []run.Kind) error {
 	return nil
 }
 
-// write replaces the file by a rename, so that the library never reads half of it.
+// write sets the skew in the file.
 func (c *fakeClock) write(skew time.Duration) error {
 	c.skew, c.lied = skew, c.lied || skew != 0
-	if err := os.WriteFile(c.file+".new", fmt.Appendf(nil, "%+.3f\n", skew.Seconds()), 0o666); err != nil {
-		return err
-	}
-	return os.Rename(c.file+".new", c.file)
+	return replaceFile(c.file, fmt.Sprintf("%+.3f\n", skew.Seconds()))
 }
 
 // setClocks writes the skews that have changed.

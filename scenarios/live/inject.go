@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -338,7 +337,7 @@ func switchFailpoints(s *Stage, _ *injected, p *process) error {
 			text += strike.Failpoint + "=" + strike.Term + "\n"
 		}
 	}
-	if err := os.WriteFile(s.failpointsFile(p.name), []byte(text), 0o666); err != nil {
+	if err := replaceFile(s.failpointsFile(p.name), text); err != nil {
 		return err
 	}
 	return p.reread()
@@ -399,7 +398,7 @@ func (s *Stage) writeMembers(node string) error {
 	if !misled {
 		members = s.members
 	}
-	if err := os.WriteFile(s.membersFile(node), []byte(strings.Join(members, "\n")+"\n"), 0o666); err != nil {
+	if err := replaceFile(s.membersFile(node), strings.Join(members, "\n")+"\n"); err != nil {
 		return fmt.Errorf("live stage: writing the member list: %w", err)
 	}
 	return nil

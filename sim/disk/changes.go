@@ -37,6 +37,9 @@ type Change struct {
 	Directory bool
 	// Cookie is the same in the two halves of a rename, and otherwise 0.
 	Cookie uint32
+	// Successor, if not 0, is the file that WriteFile has put in the place of Inode, and that takes over its watches.
+	// Such a change has no Event.
+	Successor Inode
 }
 
 // journal collects the changes of watched files. It ends with the process.
@@ -80,7 +83,9 @@ func (d *Disk) report(n *node, e Event) {
 
 func (d *Disk) reportEntry(n *node, at place, e Event, cookie uint32) {
 	if d.nodes[at.parent].watched {
-		d.journal.changes = append(d.journal.changes, Change{e, at.parent, at.name, n.directory, cookie})
+		d.journal.changes = append(d.journal.changes, Change{
+			Event: e, Inode: at.parent, Name: at.name, Directory: n.directory, Cookie: cookie,
+		})
 	}
 }
 

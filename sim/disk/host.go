@@ -20,6 +20,9 @@ func (d *Disk) ReadFile(path string) ([]byte, Errno) {
 
 // WriteFile durably creates or replaces a file and its parent directories, bypassing faults and capacity. Errors are
 // those of StatPath, and EISDIR.
+//
+// The replacement is atomic: a program that has the file open keeps the old content, as after a rename. Watches follow
+// the name, and see a write.
 func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 	for i, c := range path {
 		if c != '/' || strings.Trim(path[:i], "/") == "" {
@@ -41,6 +44,8 @@ func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 		return EISDIR
 	case f.node == nil:
 		f.node = d.add(d.create(defaultFile, now), f, now)
+	case f.node.uses > 0:
+		f.node = d.supersede(f.node, now)
 	}
 	for _, e := range []Event{EventOpened, EventWritten, EventClosedWrite} {
 		d.report(f.node, e)
@@ -54,4 +59,18 @@ func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 	d.seal()
 	f.node.keep()
 	return OK
+}
+
+// supersede returns an empty file that has taken the names, mode and watches of an open one.
+func (d *Disk) supersede(old *node, now int64) *node {
+	n := d.create(old.mode, now)
+	for _, at := range old.now {
+		d.leave(old, at, now)
+		d.enter(n, at, now)
+	}
+	if old.watched {
+		old.watched, n.watched = false, true
+		d.journal.changes = append(d.journal.changes, Change{Inode: old.number, Successor: n.number})
+	}
+	return n
 }

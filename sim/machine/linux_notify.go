@@ -172,6 +172,10 @@ func (p *Process) DiskChanged() bool {
 		for i := range p.files.notifiers {
 			n := &p.files.notifiers[i]
 			w, watched := n.watches[uint64(c.Inode)]
+			if watched && c.Successor != 0 {
+				delete(n.watches, uint64(c.Inode))
+				n.watches[uint64(c.Successor)] = w
+			}
 			wanted := w.mask&uint32(c.Event) != 0
 			if wanted {
 				p.enqueue(n, notice{w.id, mask, c.Cookie, c.Name})

@@ -15,6 +15,7 @@ import (
 func init() {
 	programs["notify"] = notify
 	programs["watch-config"] = watchConfig
+	programs["watch-open-file"] = watchOpenFile
 }
 
 // notices decodes inotify's events. Cookies are numbered from 1.
@@ -108,5 +109,17 @@ func watchConfig() {
 	polled, buffer := os.NewFile(uintptr(fd), ""), make([]byte, 4096)
 	for {
 		fmt.Println(notices(buffer[:must(polled.Read(buffer))]), quoted("/config/file"))
+	}
+}
+
+// watchOpenFile watches a file that it keeps open. At each change it prints what the name and the descriptor lead to.
+func watchOpenFile() {
+	file, fd := must(os.Open("/config/file")), must(unix.InotifyInit1(unix.IN_NONBLOCK))
+	must(unix.InotifyAddWatch(fd, "/config/file", unix.IN_MODIFY))
+	polled, buffer := os.NewFile(uintptr(fd), ""), make([]byte, 4096)
+	for {
+		must(polled.Read(buffer))
+		n, _ := file.ReadAt(buffer, 0)
+		fmt.Println(quoted("/config/file"), string(buffer[:n]))
 	}
 }

@@ -1,0 +1,40 @@
+package live
+
+import (
+	"io"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+	"muster/registries/leftovers"
+	"muster/scenarios"
+)
+
+func TestFilesOfNodesAreReplacedAtomically(t *testing.T) {
+	s := New(Options{})
+	s.mark, s.members = &leftovers.Mark{Folder: t.TempDir()}, []string{"127.0.0.1:1"}
+	s.inForce = append(s.inForce, scenarios.Strike{
+		Kind: run.KindFailpoint, Machines: []string{"n1"}, Measures: scenarios.Measures{Failpoint: "a/b", Term: "off"},
+	})
+	for _, c := range []struct {
+		path, want string
+		write      func() error
+	}{
+		{s.membersFile("n1"), "127.0.0.1:1\n", func() error { return s.writeMembers("n1") }},
+		{s.failpointsFile("n1"), "a/b=off\n", func() error { return switchFailpoints(s, nil, &process{name: "n1"}) }},
+	} {
+		require.NoError(t, os.WriteFile(c.path, []byte("old"), 0o666))
+		opened, err := os.Open(c.path)
+		require.NoError(t, err)
+		defer opened.Close()
+		require.NoError(t, c.write())
+		old, err := io.ReadAll(opened)
+		require.NoError(t, err)
+		require.Equal(t, "old", string(old))
+		fresh, err := os.ReadFile(c.path)
+		require.NoError(t, err)
+		require.Equal(t, c.want, string(fresh))
+	}
+}
