@@ -1,6 +1,11 @@
 package sim
 
-import "net/netip"
+import (
+	"net/netip"
+	"slices"
+
+	"muster/sim/network"
+)
 
 // Way is a directed link between two machines.
 type Way struct{ From, To *Machine }
@@ -43,4 +48,16 @@ func (w *World) Connections() []Connection {
 		found = append(found, each)
 	}
 	return found
+}
+
+// Listens reports whether the machine's program accepts TCP connections at a port.
+func (m *Machine) Listens(port int) bool {
+	if m.process == nil {
+		return false
+	}
+	sockets, _ := m.process.Descriptors()
+	n := m.world.network
+	return slices.ContainsFunc(sockets, func(id network.Socket) bool {
+		return n.Status(id).State == network.Listening && int(n.LocalAddr(id).Port()) == port
+	})
 }

@@ -31,7 +31,7 @@ func TestNodeFlagReplacesTheNode(t *testing.T) {
 	require.Contains(t, stderr,
 		"testdata/ring does not accept the flag --addr, which these scenarios need: calm\n")
 
-	// This program accepts the flags that every node needs, and no others.
+	// This program accepts the flags that every node needs, and no others. It rejects them only after a while.
 	brief, members := briefly(), briefly()
 	brief.Plan, members.Name = nil, "members"
 	members.Plan = scenarios.Plan{scenarios.At(time.Second, scenarios.RemoveNode(scenarios.Node(1)))}
@@ -53,6 +53,18 @@ func TestNodeFlagReplacesTheNode(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, here, simulated.NodeOf(written), "a replay finds it")
 	require.Equal(t, "node: idle", reports.Result{Run: written}.Nodes())
+}
+
+func TestAnExitQuotesTheRejectedFlag(t *testing.T) {
+	upgrade := briefly()
+	upgrade.Cluster.Arguments = []string{"--snapshot-every", "8"}
+	upgrade.Plan = scenarios.Plan{
+		scenarios.At(0, scenarios.Kill(scenarios.Node(1))), scenarios.At(0, scenarios.Upgrade(scenarios.Victims)),
+	}
+	file := filepath.Join(t.TempDir(), "upgrade.yaml")
+	require.NoError(t, os.WriteFile(file, []byte(upgrade.Text()), 0o666))
+	_, stdout, stderr := invoke(t, "simulate", file, "--node-next", "./testdata/idle", "--out", t.TempDir())
+	require.Contains(t, stdout+stderr, "exit status 2: flag provided but not defined: -snapshot-every")
 }
 
 // Nodes are upgraded to the package in --node-next, and a replay finds that package again.

@@ -43,8 +43,9 @@ var (
 	flagNames = regexp.MustCompile(`[a-zA-Z0-9]+([-_.][a-zA-Z0-9]+)*`)
 )
 
-// RefusedFlag returns the flag among a failed program's arguments that its output rejects, as --NAME, or "".
-func RefusedFlag(arguments, output []string) string {
+// RefusedFlag returns the flag among a failed program's arguments that its output rejects, as --NAME, and the line that
+// does so. Both are empty if there is none.
+func RefusedFlag(arguments, output []string) (flag, line string) {
 	for _, line := range output {
 		if !refuses.MatchString(line) || !aboutFlags.MatchString(line) {
 			continue
@@ -53,9 +54,22 @@ func RefusedFlag(arguments, output []string) string {
 			name, _, _ := strings.Cut(argument, "=")
 			bare := strings.TrimLeft(name, "-")
 			if bare != name && slices.Contains(flagNames.FindAllString(line, -1), bare) {
-				return "--" + bare
+				return "--" + bare, line
 			}
 		}
 	}
-	return ""
+	return "", ""
+}
+
+// usage matches the heading of a usage text, and the lines that list flags.
+var usage = regexp.MustCompile(`(?i)^\s*usage\b|^\s+--?[a-z]`)
+
+// BeforeUsage returns the line that rejects a flag if a usage text follows it, and otherwise "". The last line of such
+// output does not explain the exit.
+func BeforeUsage(arguments, output []string) string {
+	flag, line := RefusedFlag(arguments, output)
+	if flag == "" || !slices.ContainsFunc(output[slices.Index(output, line)+1:], usage.MatchString) {
+		return ""
+	}
+	return line
 }

@@ -21,7 +21,20 @@ func TestRefusedFlag(t *testing.T) {
 		"panic: invalid data in the write-ahead log":         "",
 		"listen on addr 10.0.0.1:8848: unexpected operation": "",
 	} {
-		require.Equal(t, want, RefusedFlag(arguments, []string{"starting", line}), line)
+		flag, _ := RefusedFlag(arguments, []string{"starting", line})
+		require.Equal(t, want, flag, line)
+	}
+}
+
+func TestBeforeUsage(t *testing.T) {
+	const refusal = "unknown flag: --data"
+	for output, want := range map[string]string{
+		"starting\n" + refusal + "\nUsage of node:":         refusal,
+		refusal + "\nnode [flags]\n  -addr string\n\tan IP": refusal,
+		refusal + "\nignoring it\nthe disk is full":         "",
+		"Usage of node:\n  -addr string":                    "",
+	} {
+		require.Equal(t, want, BeforeUsage([]string{"--data"}, strings.Split(output, "\n")), output)
 	}
 }
 

@@ -97,14 +97,15 @@ func lacking(ctx context.Context, programs *simulated.Programs) (flags []string,
 		{Plan: scenarios.Plan{{Fault: scenarios.RemoveNode(scenarios.Any)}}},
 	} {
 		trial.Profiles = []scenarios.Profile{scenarios.Nacos2}
-		flag, err := programs.RefusedFlagContext(ctx, trial)
+		flag, line, err := programs.Refusal(ctx, trial)
 		switch {
 		case err != nil:
 			return nil, err
 		case flag == profileFlag || flag == snapshotFlag || flag == membersFlag:
 			flags = append(flags, flag)
 		case flag != "":
-			return nil, fmt.Errorf("the node does not know the flag %s, which every run needs", flag)
+			return nil, fmt.Errorf("the node does not know the flag %s, which every run needs; it printed %q",
+				flag, line)
 		}
 	}
 	return flags, nil

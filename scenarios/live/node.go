@@ -32,7 +32,7 @@ func (s *Stage) untilAccepts(name string) func(context.Context) error {
 // failedToStart returns the error for a node that did not become ready. Unless it only rejected a flag, the recorder
 // learns of all exits so far, and they violate the property running.
 func (s *Stage) failedToStart(ctx context.Context, p *process, err error) error {
-	flag := p.refusedFlag()
+	flag, line := p.refusedFlag()
 	switch l, shared := s.host.(*loopback); {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -41,8 +41,9 @@ func (s *Stage) failedToStart(ctx context.Context, p *process, err error) error 
 		return err
 	case flag == healthChecksFlag && shared:
 		return fmt.Errorf("%s does not accept the flag %s=false, which it needs on the loopback interface (%s): "+
-			"clients register made-up addresses, and health checks would probe them on this host's network",
-			s.options.Node, flag, l.reason)
+			"clients register made-up addresses, and health checks would probe them on this host's network; "+
+			"it printed %q", s.options.Node, flag, l.reason, line)
 	}
-	return fmt.Errorf("%s does not accept the flag %s, which this scenario needs", s.options.Node, flag)
+	return fmt.Errorf("%s does not accept the flag %s, which this scenario needs; it printed %q",
+		s.options.Node, flag, line)
 }

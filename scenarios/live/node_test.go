@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,6 +23,10 @@ const nodeDoes = "MUSTER_LIVE_TEST_NODE_DOES"
 // actAsNode is a user's node. It logs none of muster's events.
 func actAsNode() {
 	does, flags := os.Getenv(nodeDoes), flag.NewFlagSet("node", flag.ExitOnError)
+	if prompt, late := strings.CutSuffix(does, ", late"); late {
+		does = prompt
+		time.Sleep(500 * time.Millisecond)
+	}
 	for _, name := range []string{"addr", "members", "data"} {
 		if does != "lacks "+name {
 			flags.String(name, "", "")
@@ -91,6 +96,8 @@ func TestExitsOfAUsersNode(t *testing.T) {
 		{does: "fails at start", exit: "exit status 1: open /data/log: no such file or directory"},
 		{does: "panics later", exit: "exit status 2, panic: out of tea, in live.actAsNode()"},
 		{does: "lacks members", refusal: "/my/node does not accept the flag --members, which this scenario needs"},
+		{does: "lacks data, late", refusal: "/my/node does not accept the flag --data, which this scenario needs; " +
+			`it printed "flag provided but not defined: -data"`},
 		{does: "lacks health-checks", refusal: "/my/node does not accept the flag --health-checks=false, " +
 			"which it needs on the loopback interface (the loopback interface was requested): clients register"},
 	} {

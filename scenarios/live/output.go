@@ -51,7 +51,7 @@ const quotedMax = 1000
 func (o *output) last() string { return cmp.Or(o.stderr, o.stdout) }
 
 // reason describes an exit with its cause, so that exits of different causes have different signatures.
-func (o *output) reason(exit *os.ProcessState) string {
+func (o *output) reason(arguments []string, exit *os.ProcessState) string {
 	switch code := exit.ExitCode(); {
 	case code == panicCode && o.panicked != "":
 		if site := postmortem.PanicSite(o.traceback); site != "" {
@@ -59,7 +59,7 @@ func (o *output) reason(exit *os.ProcessState) string {
 		}
 		return exit.String() + ", " + o.panicked
 	case code > 0 && o.last() != "":
-		return exit.String() + ": " + o.last()
+		return exit.String() + ": " + cmp.Or(postmortem.BeforeUsage(arguments, o.first), o.last())
 	}
 	return exit.String()
 }

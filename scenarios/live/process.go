@@ -115,7 +115,7 @@ func (p *process) attend(command *exec.Cmd, boot int, stdout, stderr io.Reader, 
 
 	p.mutex.Lock()
 	p.used += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
-	expected, reason := p.expected, p.output.reason(command.ProcessState)
+	expected, reason := p.expected, p.output.reason(p.arguments, command.ProcessState)
 	p.mutex.Unlock()
 	if !expected {
 		p.exited(at, reason, err == nil)
@@ -205,12 +205,12 @@ func (p *process) last() string {
 	return "its last log line: " + p.output.last()
 }
 
-// refusedFlag returns the flag that made the program exit, or "".
-func (p *process) refusedFlag() string {
+// refusedFlag returns the flag that made the program exit and the line that names it, or empty strings.
+func (p *process) refusedFlag() (flag, line string) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if p.runningLocked() || p.command.ProcessState.Success() {
-		return ""
+		return "", ""
 	}
 	return postmortem.RefusedFlag(p.arguments, p.output.first)
 }

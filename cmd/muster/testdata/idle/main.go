@@ -1,4 +1,4 @@
-// Idle takes the flags that every node of a registry must know, and does nothing.
+// Idle takes the flags that every node of a registry must know, and does nothing. It is slow to start.
 package main
 
 import (
@@ -11,6 +11,7 @@ func main() {
 		flag.String(name, "", "taken, and of no use")
 	}
 	flag.Bool("insecure", false, "taken, and of no use")
+	time.Sleep(500 * time.Millisecond)
 	flag.Parse()
 	for range time.Tick(time.Hour) {
 	}
