@@ -49,7 +49,8 @@ func TestExploreFindsANodeThatExits(t *testing.T) {
 	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Contains(t, stderr, "skipped: the cases that need the flag --snapshot-every")
 	require.Contains(t, stdout, "running is violated: the server on n1 exited unexpectedly")
-	require.Contains(t, stdout, "muster's own node does not fail this case")
+	require.Contains(t, stdout, "  your node          6 failed in the same way, 0 passed\n"+
+		"  muster's own node  0 failed in the same way, 6 passed\nOnly your node fails this case")
 	code, stdout, stderr = invoke(t, "shrink", foundIn(t, stdout))
 	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, stdout, `"nodes": 1`)

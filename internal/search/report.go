@@ -98,11 +98,11 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 		}
 	}
 	if r.Spec.Node != "" {
-		sentence, err := r.tryOwnNode(ctx, finding)
+		control, err := r.compareWithOwnNode(ctx, finding, result)
 		if err != nil {
-			return fmt.Errorf("on muster's own node: %w", err)
+			return fmt.Errorf("comparing with muster's own node: %w", err)
 		}
-		headline += "\n" + sentence
+		headline += "\n" + control
 	}
 	lines := narrative.Lines(story)
 	if finding.Aim != "" {

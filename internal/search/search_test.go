@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/runner"
+	"muster/model/run"
 	"muster/scenarios/explore"
 )
 
@@ -31,17 +32,42 @@ func TestPropertiesOfNodesAloneDoNotPassASearch(t *testing.T) {
 	require.True(t, judgedClients(explore.Progress{Held: held}))
 }
 
-func TestDescribeOwn(t *testing.T) {
-	for want, outcomes := range map[string][2]checker.Outcome{
-		"does not fail this case: no-ghost: holds (why)":   {checker.Holds, checker.Undecided},
-		"leaves this case open: no-ghost: undecided (why)": {checker.Undecided, checker.Holds},
-		"fails this case too: no-ghost is violated: why":   {checker.Violated, checker.Holds},
-		"fails this case too: kept is violated: why":       {checker.Holds, checker.Violated},
+func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
+	// Each letter is a run: it violates no-ghost (F) or kept (K), is undecided (u) or unplayable (x), passes (.), or
+	// its clients exit (E).
+	count := func(failed checker.Property, runs string) tally {
+		var results []runner.Result
+		for _, letter := range runs {
+			result := runner.Result{Verdicts: []checker.Verdict{{Property: checker.NoGhost, Outcome: checker.Holds}}}
+			switch v := &result.Verdicts[0]; letter {
+			case 'F':
+				v.Outcome, v.Reason = checker.Violated, "why"
+			case 'K':
+				v.Property, v.Outcome = checker.Kept, checker.Violated
+			case 'u':
+				v.Outcome = checker.Undecided
+			case 'x':
+				result.Run.Interrupted, result.Run.End.Kind = "no leader", run.Unplayable
+			case 'E':
+				result.Run.Interrupted, result.Run.End.Kind = "the clients exited", run.Exited
+			}
+			results = append(results, result)
+		}
+		return tallyOf(failed, results)
+	}
+	for _, c := range []struct {
+		failed           checker.Property
+		other, own, want string
+	}{
+		{checker.NoGhost, "FFFFF.", "......", "(?s)node +5 failed in the same way, 1 passed.*probably in your node"},
+		{checker.NoGhost, "FFFFK.", "......", "(?s)4 failed in the same way, 1 in another way, 1 passed.*do not show"},
+		{checker.NoGhost, "F.....", "......", "own node +0 failed in the same way, 6 passed\nThese runs do not show"},
+		{checker.NoGhost, "FFFFFF", "....ux", "2 undecided, 4 passed\nThese runs do not show"},
+		{checker.NoGhost, "FFFFFF", ".....F", "fails this case too.*: no-ghost is violated: why"},
+		{checker.NoGhost, "FFFFFF", ".....K", "fails this case too.*: kept is violated"},
+		{"", "EEEEEE", "......", "probably in your node"},
+		{"", "EEEEEE", ".....E", "1 failed in the same way, 5 passed\n.*too.*: the clients exited"},
 	} {
-		result := runner.Result{Verdicts: []checker.Verdict{
-			{Property: checker.NoGhost, Outcome: outcomes[0], Reason: "why"},
-			{Property: checker.Kept, Outcome: outcomes[1], Reason: "why"},
-		}}
-		require.Equal(t, "muster's own node "+want, describeOwn(checker.NoGhost, result))
+		require.Regexp(t, c.want, describeControl(count(c.failed, c.other), count(c.failed, c.own)), c)
 	}
 }
