@@ -132,11 +132,9 @@ type Outage struct {
 	For time.Duration `json:"for_ns,omitempty"`
 }
 
-// Validate returns an error that lists every invalid field and its valid values.
+// Validate returns an error that lists every invalid field and its valid values. It joins a [FieldError] for each.
 func (l Load) Validate() error {
-	var wrong []error
-	complain := func(format string, arguments ...any) { wrong = append(wrong, fmt.Errorf(format, arguments...)) }
-
+	var wrong fieldErrors
 	for _, kind := range []struct {
 		name              string
 		clients, services int
@@ -146,78 +144,84 @@ func (l Load) Validate() error {
 	} {
 		switch {
 		case kind.clients < 0 || kind.clients > MaxClients:
-			complain("%s_clients is %d; it must be 0 to %d", kind.name, kind.clients, MaxClients)
+			wrong.add(kind.name+"_clients", "%s_clients is %d; it must be 0 to %d", kind.name, kind.clients, MaxClients)
 		case kind.services < 0 || kind.services > MaxClients:
-			complain("%s_services is %d; it must be 0 to %d", kind.name, kind.services, MaxClients)
+			wrong.add(kind.name+"_services", "%s_services is %d; it must be 0 to %d",
+				kind.name, kind.services, MaxClients)
 		case kind.clients > 0 && kind.services == 0:
-			complain("%s_services is 0, but the %d %s clients need at least 1 service",
+			wrong.add(kind.name+"_services", "%s_services is 0, but the %d %s clients need at least 1 service",
 				kind.name, kind.clients, kind.name)
 		}
 	}
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.hasClients() {
-		complain("ephemeral_clients and persistent_clients are both 0; a load needs at least one client")
+		wrong.add("ephemeral_clients",
+			"ephemeral_clients and persistent_clients are both 0; a load needs at least one client")
 	}
 	if !slices.Contains([]Store{"", Keys, Streams, Responders, Queues}, l.Store) {
-		complain("store %q: must be %q, %q, %q or %q", l.Store, Keys, Streams, Responders, Queues)
+		wrong.add("store", "store %q: must be %q, %q, %q or %q", l.Store, Keys, Streams, Responders, Queues)
 	}
 	if l.Padding < 0 || l.Padding > maxPadding {
-		complain("padding is %d; it must be 0 to %d", l.Padding, maxPadding)
+		wrong.add("padding", "padding is %d; it must be 0 to %d", l.Padding, maxPadding)
 	}
 	if l.DirectReads && l.Store != Keys {
-		complain("direct_reads is set, but store is %q; it must be %q", l.Store, Keys)
+		wrong.add("direct_reads", "direct_reads is set, but store is %q; it must be %q", l.Store, Keys)
 	}
 	if l.Protocol != "" && l.Protocol != HTTP && l.Protocol != GRPC {
-		complain("protocol %q: must be %q or %q", l.Protocol, HTTP, GRPC)
+		wrong.add("protocol", "protocol %q: must be %q or %q", l.Protocol, HTTP, GRPC)
 	}
 	switch {
 	case l.Subscribers < 0 || l.Subscribers > MaxClients:
-		complain("subscribers is %d; it must be 0 to %d", l.Subscribers, MaxClients)
+		wrong.add("subscribers", "subscribers is %d; it must be 0 to %d", l.Subscribers, MaxClients)
 	case l.Subscribers > 0 && l.EphemeralServices == 0 && l.Store == "":
-		complain("ephemeral_services is 0, but the %d subscribers need at least 1 service", l.Subscribers)
+		wrong.add("ephemeral_services", "ephemeral_services is 0, but the %d subscribers need at least 1 service",
+			l.Subscribers)
 	}
 	if l.Servers < 0 || l.Servers > MaxClients {
-		complain("servers is %d; it must be 0 to %d", l.Servers, MaxClients)
+		wrong.add("servers", "servers is %d; it must be 0 to %d", l.Servers, MaxClients)
 	}
 	if l.ServersAlsoIn != "" && l.ServersAlsoIn == cmp.Or(l.Namespace, DefaultNamespace) {
-		complain("servers_also_in is %q, the load's own namespace; name another one or omit it", l.ServersAlsoIn)
+		wrong.add("servers_also_in", "servers_also_in is %q, the load's own namespace; name another one or omit it",
+			l.ServersAlsoIn)
 	}
 	if l.Leaving < 0 || l.Leaving > l.EphemeralClients {
-		complain("leaving is %d; it must be 0 to %d, the number of ephemeral clients", l.Leaving, l.EphemeralClients)
+		wrong.add("leaving", "leaving is %d; it must be 0 to %d, the number of ephemeral clients",
+			l.Leaving, l.EphemeralClients)
 	}
 	if l.OperationsPerSecond < 0 || math.IsInf(l.OperationsPerSecond, 0) || math.IsNaN(l.OperationsPerSecond) {
-		complain("operations_per_second is %v; it must be 0 or more", l.OperationsPerSecond)
+		wrong.add("operations_per_second", "operations_per_second is %v; it must be 0 or more", l.OperationsPerSecond)
 	}
 	if !(l.ReadShare >= 0 && l.ReadShare <= 1) {
-		complain("read_share is %v; it must be 0 to 1", l.ReadShare)
+		wrong.add("read_share", "read_share is %v; it must be 0 to 1", l.ReadShare)
 	}
-	for _, mode := range l.ReadModes {
+	for i, mode := range l.ReadModes {
 		if mode != ReadLocal && mode != ReadLinearizable {
-			complain("read mode %q: must be %q or %q", mode, ReadLocal, ReadLinearizable)
+			wrong.add(fmt.Sprintf("read_modes[%d]", i), "read mode %q: must be %q or %q",
+				mode, ReadLocal, ReadLinearizable)
 		}
 	}
 	if l.Timeout <= 0 {
-		complain("timeout_ns is %v; it must be positive, for example 3s = 3000000000", l.Timeout)
+		wrong.add("timeout", "timeout_ns is %v; it must be positive, for example 3s = 3000000000", l.Timeout)
 	}
 	if l.EphemeralClients > 0 && l.BeatInterval <= 0 {
-		complain("beat_interval_ns is %v; it must be positive (Nacos's clients use 5s = 5000000000)", l.BeatInterval)
+		wrong.add("beat_interval", "beat_interval_ns is %v; it must be positive (Nacos's clients use 5s = 5000000000)",
+			l.BeatInterval)
 	}
 	for _, span := range []struct {
 		name string
 		time time.Duration
 	}{
-		{"observe_interval_ns", l.ObserveInterval}, {"warm_up_ns", l.WarmUp}, {"stop_ns", l.Stop},
-		{"watch_for_ns", l.WatchFor}, {"compact_interval_ns", l.CompactInterval}, {"lockstep_ns", l.Lockstep},
+		{"observe_interval", l.ObserveInterval}, {"warm_up", l.WarmUp}, {"stop", l.Stop},
+		{"watch_for", l.WatchFor}, {"compact_interval", l.CompactInterval}, {"lockstep", l.Lockstep},
 	} {
 		if span.time < 0 {
-			complain("%s is %v; it must be 0 or more", span.name, span.time)
+			wrong.add(span.name, "%s_ns is %v; it must be 0 or more", span.name, span.time)
 		}
 	}
-	for _, scripted := range l.Scripted {
-		if err := scripted.validate(); err != nil {
-			wrong = append(wrong, err)
-		}
+	for i, scripted := range l.Scripted {
+		wrong = append(wrong, scripted.problems(fmt.Sprintf("scripted[%d]", i))...)
 		if scripted.Ephemeral && scripted.Protocol != GRPC && l.BeatInterval <= 0 {
-			complain("beat_interval_ns is %v; it must be positive, because scripted client %q sends heartbeats",
+			wrong.add("beat_interval",
+				"beat_interval_ns is %v; it must be positive, because scripted client %q sends heartbeats",
 				l.BeatInterval, scripted.Name)
 		}
 	}
@@ -232,36 +236,36 @@ const maxPadding = 1 << 20
 
 // pause is a client's silence or a server's outage.
 type pause struct {
+	// field is its path in the load.
+	field       string
 	number      int
 	from, lasts time.Duration
 }
 
-func (l Load) validatePauses() []error {
+func (l Load) validatePauses() fieldErrors {
 	var silences, outages []pause
-	for _, s := range l.SilencesInOrder() {
-		silences = append(silences, pause{s.Client, s.From, s.For})
+	for i, s := range l.Silences {
+		silences = append(silences, pause{fmt.Sprintf("silences[%d]", i), s.Client, s.From, s.For})
 	}
-	for _, o := range l.OutagesInOrder() {
-		outages = append(outages, pause{o.Server, o.From, o.For})
+	for i, o := range l.Outages {
+		outages = append(outages, pause{fmt.Sprintf("outages[%d]", i), o.Server, o.From, o.For})
 	}
 	return append(pausesInvalid(silences, "silence of client", "one of the ephemeral clients", l.EphemeralClients),
 		pausesInvalid(outages, "outage of server", "one of the servers", l.Servers)...)
 }
 
-// pausesInvalid validates pauses, which are sorted by start. Valid numbers run from 1 to most.
-func pausesInvalid(pauses []pause, what, whose string, most int) []error {
-	var wrong []error
+// pausesInvalid sorts pauses by start, and validates them. Valid numbers run from 1 to most.
+func pausesInvalid(pauses []pause, what, whose string, most int) (wrong fieldErrors) {
+	slices.SortStableFunc(pauses, func(a, b pause) int { return cmp.Compare(a.from, b.from) })
 	last := map[int]pause{}
 	for _, p := range pauses {
 		switch before, again := last[p.number]; {
 		case p.number < 1 || p.number > most:
-			wrong = append(wrong, fmt.Errorf("%s %d: must be %s, 1 to %d", what, p.number, whose, most))
+			wrong.add(p.field, "%s %d: must be %s, 1 to %d", what, p.number, whose, most)
 		case p.from < 0 || p.lasts < 0:
-			wrong = append(wrong,
-				fmt.Errorf("%s %d from %v for %v: times must not be negative", what, p.number, p.from, p.lasts))
+			wrong.add(p.field, "%s %d from %v for %v: times must not be negative", what, p.number, p.from, p.lasts)
 		case again && (before.lasts == 0 || before.from+before.lasts > p.from):
-			wrong = append(wrong,
-				fmt.Errorf("%s %d from %v overlaps the one from %v", what, p.number, p.from, before.from))
+			wrong.add(p.field, "%s %d from %v overlaps the one from %v", what, p.number, p.from, before.from)
 		}
 		last[p.number] = p
 	}

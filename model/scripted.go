@@ -1,7 +1,6 @@
 package model
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -59,36 +58,36 @@ var scriptable = []Call{
 	ListNamespaces,
 }
 
-// validate returns an error that lists every invalid field.
-func (s Scripted) validate() error {
-	var wrong []error
-	complain := func(format string, arguments ...any) {
-		wrong = append(wrong, fmt.Errorf("scripted client %q: "+format, append([]any{s.Name}, arguments...)...))
+// problems returns the invalid fields of the client at a path in the load.
+func (s Scripted) problems(path string) (wrong fieldErrors) {
+	complain := func(field, format string, arguments ...any) {
+		wrong.add(path+field, "scripted client %q: %s", s.Name, fmt.Sprintf(format, arguments...))
 	}
 	if s.Name == "" || s.Service == "" {
-		complain("both name and service are required")
+		complain("", "both name and service are required")
 	}
 	if s.Node < 1 || s.Owner < 0 || s.Number < 0 || s.Number > MaxClients {
-		complain("node %d, owner %d, number %d: node must be at least 1, owner at least 0, and number 0 to %d",
+		complain("", "node %d, owner %d, number %d: node must be at least 1, owner at least 0, and number 0 to %d",
 			s.Node, s.Owner, s.Number, MaxClients)
 	}
 	if s.Protocol != "" && s.Protocol != HTTP && s.Protocol != GRPC {
-		complain("protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
+		complain(".protocol", "protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
 	}
 	for i, deed := range s.Deeds {
-		switch {
+		switch field := fmt.Sprintf(".deeds[%d]", i); {
 		case !slices.Contains(scriptable, deed.Do):
-			complain("deed %d is %q; it must be one of %v", i+1, deed.Do, scriptable)
+			complain(field+".do", "deed %d is %q; it must be one of %v", i+1, deed.Do, scriptable)
 		case (deed.Do == Register || deed.Do == Deregister || deed.Do == Beat) && s.Number == 0:
-			complain("deed %d writes an instance, so the client needs a number of 1 or more", i+1)
+			complain(".number", "deed %d writes an instance, so the client needs a number of 1 or more", i+1)
 		case deed.Weight < 0:
-			complain("deed %d has the weight %v; it must be 0 or more", i+1, deed.Weight)
+			complain(field+".weight", "deed %d has the weight %v; it must be 0 or more", i+1, deed.Weight)
 		case deed.At < 0 || deed.Every < 0 || i > 0 && deed.At < s.Deeds[i-1].At:
-			complain("deed %d is at %v, every %v: times must be in order and not negative", i+1, deed.At, deed.Every)
+			complain(field, "deed %d is at %v, every %v: times must be in order and not negative",
+				i+1, deed.At, deed.Every)
 		case deed.Every > 0 && deed.Until <= deed.At:
-			complain("deed %d repeats every %v from %v until %v: the end must be after the start",
+			complain(field+".until", "deed %d repeats every %v from %v until %v: the end must be after the start",
 				i+1, deed.Every, deed.At, deed.Until)
 		}
 	}
-	return errors.Join(wrong...)
+	return wrong
 }

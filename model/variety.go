@@ -46,10 +46,9 @@ func (v Variety) Shares() bool { return v.Providers > 0 }
 func (v Variety) hasClients() bool { return v.Providers != 0 || v.Consumers != 0 || v.Operators != 0 }
 
 // problems returns an error for each invalid field.
-func (v Variety) problems(l Load) []error {
-	var wrong []error
-	complain := func(format string, arguments ...any) {
-		wrong = append(wrong, fmt.Errorf("variety."+format, arguments...))
+func (v Variety) problems(l Load) (wrong fieldErrors) {
+	complain := func(field, format string, arguments ...any) {
+		wrong.add("variety."+field, "variety.%s %s", field, fmt.Sprintf(format, arguments...))
 	}
 	for _, kind := range []struct {
 		name  string
@@ -57,28 +56,29 @@ func (v Variety) problems(l Load) []error {
 	}{{"providers", v.Providers}, {"consumers", v.Consumers}, {"operators", v.Operators}} {
 		switch {
 		case kind.count < 0 || kind.count > MaxClients:
-			complain("%s must be 0 to %d, got %d", kind.name, MaxClients, kind.count)
+			complain(kind.name, "must be 0 to %d, got %d", MaxClients, kind.count)
 		case kind.count > 0 && v.Providers == 0:
-			complain("%s is %d, so providers must be at least 1", kind.name, kind.count)
+			complain(kind.name, "is %d, so providers must be at least 1", kind.count)
 		}
 	}
 	if v.Pace != 0 && v.Pace < fastestPace {
-		complain("pace must be at least %v, or 0 for %v, got %v", fastestPace, DefaultPace, v.Pace)
+		complain("pace", "must be at least %v, or 0 for %v, got %v", fastestPace, DefaultPace, v.Pace)
 	}
 	if v.QuietFrom < 0 {
-		complain("quiet_from must be 0 or more, got %v", v.QuietFrom)
+		complain("quiet_from", "must be 0 or more, got %v", v.QuietFrom)
 	}
 	if v.QuietFor < 0 {
-		complain("quiet_for must be 0 or more, got %v", v.QuietFor)
+		complain("quiet_for", "must be 0 or more, got %v", v.QuietFor)
 	}
 	if v.QuietFrom > 0 && v.QuietFor == 0 {
-		complain("quiet_from is %v, so quiet_for must be above 0", v.QuietFrom)
+		complain("quiet_from", "is %v, so quiet_for must be above 0", v.QuietFrom)
 	}
 	if v.CanaryAt < 0 {
-		complain("canary_at must be 0 or more, got %v", v.CanaryAt)
+		complain("canary_at", "must be 0 or more, got %v", v.CanaryAt)
 	}
 	if v.Shares() && l.BeatInterval <= 0 {
-		complain("providers send heartbeats, so beat_interval must be above 0, got %v", l.BeatInterval)
+		wrong.add("beat_interval", "variety.providers send heartbeats, so beat_interval must be above 0, got %v",
+			l.BeatInterval)
 	}
 	return wrong
 }

@@ -283,8 +283,11 @@ func (s Scenario) problems() []problem {
 		complain("lasts", "lasts must be above 0, got %v", s.Lasts)
 	}
 	for _, err := range each(s.Load.Validate()) {
-		field, _, _ := strings.Cut(err.Error(), " ") // most of a load's errors begin with it
-		complain("load."+strings.TrimSuffix(field, nanoseconds), "load: %w", err)
+		field := "load"
+		if invalid := (*model.FieldError)(nil); errors.As(err, &invalid) {
+			field += "." + invalid.Field
+		}
+		complain(field, "load: %w", err)
 	}
 	if len(s.Profiles) > 0 && s.Profiles[0] == Nacos1 && s.Load.Protocol == model.GRPC {
 		complain("load.protocol", "load: protocol %s is not supported by the profile %s; use %s",
