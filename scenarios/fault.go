@@ -190,7 +190,7 @@ func (f Fault) check(measure run.Measure) error {
 	switch {
 	case measure == run.MeasureOffset && f.Offset == 0:
 		return errors.New("offset must not be 0")
-	case measure == run.MeasureDrift && (f.Drift == 0 || f.Drift <= -1e6):
+	case measure == run.MeasureDrift && (f.Drift == 0 || !(f.Drift > -1e6)):
 		return fmt.Errorf("drift_ppm must be above -1000000 and not 0, got %v", f.Drift)
 	case measure == run.MeasureDelay && f.Delay <= 0:
 		return fmt.Errorf("delay must be above 0, got %v", f.Delay)
@@ -198,6 +198,8 @@ func (f Fault) check(measure run.Measure) error {
 		return fmt.Errorf("delay must be at most 1h, got %v", f.Delay)
 	case measure == run.MeasureShare && !(f.Share > 0 && f.Share <= 1):
 		return fmt.Errorf("share must be above 0 and at most 1, got %v", f.Share)
+	case measure == run.MeasureShare && f.Share < 1e-6 && f.Kind == run.KindSlowCPU:
+		return fmt.Errorf("share must be at least 0.000001, got %v", f.Share)
 	case measure == run.MeasureRate && f.Rate <= 0:
 		return fmt.Errorf("rate_bytes_per_second must be above 0, got %d", f.Rate)
 	case measure == run.MeasureRoom && f.Room < 0:

@@ -65,7 +65,7 @@ var limits = map[string]Limit{
 
 	"plan":                             {Most: 50_000},
 	"plan.fault.offset":                {Most: 200 * year}, // a wall clock in nanoseconds ends in 2262
-	"plan.fault.drift_ppm":             {Most: 100_000_000},
+	"plan.fault.drift_ppm":             {Most: 1_000_000},  // clock.FastestDrift
 	"plan.fault.rate_bytes_per_second": {Most: 1e15},
 	"plan.fault.room_bytes":            {Most: 1e15},
 	"plan.fault.bits":                  {Most: 1_000_000},

@@ -200,16 +200,18 @@ var notes = map[string]note{
 		"the two ends of a link fault. A link fault without sides affects all links."},
 	"plan.fault.offset": {signed: true, says: "How far a clock is set ahead, or back if it is negative."},
 	"plan.fault.drift_ppm": {signed: true,
-		says: "How much a clock runs fast, in parts per million. A negative drift must be above -1000000."},
+		says: "How much a clock runs fast, in parts per million: 1000000 doubles its speed. A negative drift must be " +
+			"above -1000000."},
 	"plan.fault.delay": {says: "The time added to each packet or fsync, or for which a goroutine is delayed (1h " +
 		"at most)."},
 	"plan.fault.share": {most: 1,
-		says: "The share of the packets, disk calls or sites that is affected, or of the processor that is left."},
-	"plan.fault.rate_bytes_per_second": {says: "The bandwidth of a `narrow-link`, in each direction."},
+		says: "The share of the packets, disk calls or sites that is affected, or of the processor that is left " +
+			"(0.000001 at least). A fault that requires it refuses 0."},
+	"plan.fault.rate_bytes_per_second": {says: "The bandwidth of a `narrow-link`, in each direction: 1 at least."},
 	"plan.fault.room_bytes":            {says: "The free space that a `full-disk` leaves."},
-	"plan.fault.bits":                  {says: "How many bits a `bit-rot` flips on each disk."},
+	"plan.fault.bits":                  {says: "How many bits a `bit-rot` flips on each disk: 1 at least."},
 	"plan.fault.period": {says: "The cycle of a `clock-strobe`, or of a cut that flaps. The fault is active for " +
-		"half of it."},
+		"half of it, so it must be an even number of nanoseconds."},
 	"plan.fault.rejects":   {says: "Makes a cut answer with resets instead of dropping packets."},
 	"plan.fault.failpoint": {says: "The defect that a `failpoint` switches on, such as `liveness/neverExpire`."},
 	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},
