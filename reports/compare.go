@@ -94,6 +94,9 @@ type Comparison struct {
 	Options CompareOptions
 	// BaselineWants and CurrentWants are the additional runs per scenario that each side needs to resolve every TooFew.
 	BaselineWants, CurrentWants int
+	// OnlyBaseline and OnlyCurrent count the scenarios that one side lacks. Disjoint is set if the sides share none.
+	OnlyBaseline, OnlyCurrent int
+	Disjoint                  bool
 }
 
 // Compare compares two sets of runs.
@@ -121,6 +124,7 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 	for _, before := range baseline.Scenarios {
 		now, ok := current.find(before)
 		if !ok {
+			comparison.OnlyBaseline++
 			comparison.notef("%s is in the baseline but not in the current runs", before.title())
 			continue
 		}
@@ -140,10 +144,12 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 			ok = with.Nodes == now.Nodes
 		}
 		if !ok {
+			comparison.OnlyCurrent++
 			comparison.notef("%s is new: the baseline does not have it, so its figures are not judged", now.title())
 			comparison.compareVerdicts(ScenarioSet{}, now)
 		}
 	}
+	comparison.Disjoint = comparison.OnlyBaseline == len(baseline.Scenarios)
 	comparison.judge()
 	return comparison, nil
 }

@@ -43,6 +43,9 @@ func (c Comparison) headline() string {
 	if n := c.count(Failing); n > 0 {
 		parts = append(parts, plural(n, "new verdict fails", "new verdicts fail")+" (not in the baseline)")
 	}
+	if c.Disjoint {
+		return strings.Join(append(parts, "nothing was compared: the two sides have no scenario in common"), "; ")
+	}
 	if len(parts) == 0 {
 		parts = append(parts, "nothing got worse")
 		if n := c.count(Improved); n > 0 {
@@ -61,7 +64,30 @@ func (c Comparison) headline() string {
 	if n := c.uncheckedScenarios(); n > 0 {
 		parts = append(parts, fmt.Sprintf("but %s in %s", nothingChecked, plural(n, "scenario", "scenarios")))
 	}
+	if left := c.uncompared(); len(left) > 0 {
+		return strings.Join(parts, ", ") + "; not compared: " + strings.Join(left, ", ")
+	}
 	return strings.Join(parts, ", ")
+}
+
+// uncompared counts the scenarios and verdicts that only one side has.
+func (c Comparison) uncompared() (parts []string) {
+	gone := 0
+	for _, v := range c.Verdicts {
+		if v.Judgement == Gone {
+			gone++
+		}
+	}
+	if c.OnlyBaseline > 0 {
+		parts = append(parts, plural(c.OnlyBaseline, "scenario", "scenarios")+" without current runs")
+	}
+	if c.OnlyCurrent > 0 {
+		parts = append(parts, plural(c.OnlyCurrent, "scenario", "scenarios")+" without a baseline")
+	}
+	if gone > 0 {
+		parts = append(parts, plural(gone, "verdict that is", "verdicts that are")+" no longer judged")
+	}
+	return parts
 }
 
 // uncheckedScenarios counts the scenarios whose current runs decided no property other than Exercised.

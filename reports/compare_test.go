@@ -132,13 +132,13 @@ func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
 	}{
 		"a scenario that the baseline does not have": {Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, setOf(failing),
 			true,
-			"## muster: 1 new verdict fails (not in the baseline)\n"},
+			"## muster: 1 new verdict fails (not in the baseline); nothing was compared: "},
 		"a property that the baseline does not have": {Set{
 			Scenarios: []ScenarioSet{{Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2"}},
 		},
 			setOf(failing), true, "## muster: 1 new verdict fails (not in the baseline)\n"},
 		"a new scenario that is as expected": {
-			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false, "## muster: nothing got worse\n",
+			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false, "## muster: nothing was compared: ",
 		},
 		"what fails in the baseline, too": {
 			setOf(failing), setOf(failing), false, "## muster: nothing got worse, 1 verdict fails as in the baseline\n",

@@ -32,7 +32,7 @@ messages of both runs, and adds the first ones whose content differs. The decode
 --write saves one set as a baseline file instead. The file is small enough to commit.
 
 Exit codes: 0 nothing got worse; 1 something got worse, or a verdict that is not in the baseline fails; 2 some runs
-could not be read (they are listed, and the rest are compared).`,
+could not be read (they are listed, and the rest are compared), or the sets have no scenario in common.`,
 		Example: `  muster compare before after                      # two folders written by muster simulate --out
   muster compare --messages before/split-seed7 after/split-seed7
   muster compare baseline.json runs > changes.md

@@ -25,8 +25,8 @@ type Comparison struct {
 	Stdout, Stderr io.Writer
 }
 
-// Run prints the comparison as Markdown. The error has the code exit.Unexpected if something got worse. Runs that
-// cannot be read are left out, and named in the error.
+// Run prints the comparison as Markdown. The error has the code exit.Unexpected if something got worse, and
+// exit.Failed if the sets have no scenario in common. Runs that cannot be read are left out, and named in the error.
 func (c Comparison) Run(ctx context.Context) error {
 	baseline, baselineErr := reports.ReadSet(c.Baseline)
 	current, currentErr := reports.ReadSet(c.Current)
@@ -63,6 +63,10 @@ func (c Comparison) Run(ctx context.Context) error {
 	fmt.Fprint(c.Stdout, sideBySide)
 	if comparison.Regressed() {
 		return &exit.Error{Code: exit.Unexpected}
+	}
+	if comparison.Disjoint {
+		return exit.Failedf("nothing was compared: %s and %s have no scenario with the same stage, profile and protocol",
+			c.Baseline, c.Current)
 	}
 	return nil
 }
