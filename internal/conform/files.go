@@ -50,7 +50,7 @@ func suites(results []golden.Result, excused map[string]string) []reports.Suite 
 			reason, listed := excused[r.Name()]
 			switch {
 			case r.Outcome == golden.Skipped:
-				one.Skipped = "needs a different number of nodes than the cluster has"
+				one.Skipped = skipReason
 			case r.Outcome == golden.Different && listed:
 				one.Skipped = "deliberate difference: " + reason
 			case r.Outcome == golden.Different:

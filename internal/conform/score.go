@@ -15,6 +15,9 @@ const maxDifferences = 10
 // differenceLists matches the files that list the deliberate differences of muster's node.
 const differenceLists = "nodes/golden/recordings/differences-*.md"
 
+// skipReason says why a case is skipped.
+const skipReason = "needs a different number of nodes than the cluster has"
+
 // score prints the results, and returns an error if they fall short. deliberate holds the reasons for the known
 // differences of muster's node, by case name.
 func (c Check) score(results []golden.Result, deliberate map[string]string) error {
@@ -36,6 +39,9 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 	c.printIncompatible(shown, deliberate)
 	matrix := golden.MatrixOf(results)
 	fmt.Fprint(c.Stdout, matrix)
+	if matrix.All.Skipped > 0 {
+		fmt.Fprintf(c.Stdout, "not judged: %d of the cases (each %s)\n", matrix.All.Skipped, skipReason)
+	}
 	if len(listed) > 0 {
 		fmt.Fprintf(c.Stdout, "known differences of muster's node: %d (%s gives the reasons)\n",
 			len(listed), differenceLists)
@@ -44,6 +50,8 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 		fmt.Fprintln(c.Stdout, filepath.Join(c.Out, TableFile))
 	}
 	switch identical, compatible := matrix.All.Shares(); {
+	case matrix.All.Played() == 0:
+		return exit.Failedf("no case was judged: each %s", skipReason)
 	case identical < c.Strict:
 		return exit.Unexpectedf("%.1f %% of the cases are identical, but --strict requires %g %%", identical, c.Strict)
 	case compatible < c.Compatible:

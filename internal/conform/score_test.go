@@ -91,3 +91,12 @@ func TestOnlyIncompatibleCasesFailInJUnit(t *testing.T) {
 	require.Empty(t, excused.Failure)
 	require.Equal(t, "deliberate difference: why", excused.Skipped)
 }
+
+func TestSkippedCasesAreNamedAndCannotPassAlone(t *testing.T) {
+	skipped := golden.Result{File: "f", Case: "five", Topic: "beat", Outcome: golden.Skipped}
+	for want, results := range map[int][]golden.Result{exit.Failed: {skipped}, exit.OK: {skipped, mixed[0]}} {
+		var out strings.Builder
+		require.Equal(t, want, exit.Code(Check{Target: "x", Stdout: &out}.score(results, nil)))
+		require.Contains(t, out.String(), "not judged: 1 of the cases (each needs a different number of nodes")
+	}
+}
