@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -44,14 +45,17 @@ const (
 )
 
 // check makes a client's calls once at each node, and prints a line of JSON for each node at which one fails.
-func (p play) check(ctx context.Context, protocol model.Protocol, output io.Writer) error {
+func (p play) check(ctx context.Context, protocol model.Protocol, persistent bool, output io.Writer) error {
 	p.load = model.Load{Protocol: protocol, Timeout: checkTimeout, Namespace: checkNamespace}
 	answers := make([]client.Answer, len(p.nodes))
 	var checking sync.WaitGroup
 	for i := range p.nodes {
-		checking.Go(func() { answers[i] = p.checkNode(ctx, i) })
+		checking.Go(func() { answers[i] = p.checkNode(ctx, i, persistent) })
 	}
 	checking.Wait()
+	if persistent && slices.ContainsFunc(answers, func(a client.Answer) bool { return a.Err == nil }) {
+		_ = p.cleanOnce(ctx, []model.Service{p.named("check")}, map[string]bool{}) // the next check tries again
+	}
 	for i, answer := range answers {
 		if answer.Err == nil {
 			continue
@@ -69,7 +73,7 @@ func (p play) check(ctx context.Context, protocol model.Protocol, output io.Writ
 }
 
 // checkNode returns the first answer that is an error.
-func (p play) checkNode(ctx context.Context, node int) client.Answer {
+func (p play) checkNode(ctx context.Context, node int, persistent bool) client.Answer {
 	w, err := p.worker(newHistory(io.Discard, func(error) {}), time.Now(), "check", checkTimeout)
 	if err != nil {
 		return client.Answer{Err: err}
@@ -80,9 +84,9 @@ func (p play) checkNode(ctx context.Context, node int) client.Answer {
 		return client.Answer{Err: err}
 	}
 	// The address is reserved for documentation. The port keeps concurrent checks apart.
-	operation := model.Record{Service: p.named("check"), Ephemeral: true, Instance: &model.Instance{
+	operation := model.Record{Service: p.named("check"), Ephemeral: !persistent, Instance: &model.Instance{
 		IP: "192.0.2.1", Port: 1024 + rand.IntN(60_000), Cluster: model.DefaultCluster, Weight: 1,
-		Healthy: true, Enabled: true, Ephemeral: true,
+		Healthy: true, Enabled: true, Ephemeral: !persistent,
 	}}
 	calls := []model.Call{model.Register, model.Query, model.Deregister}
 	if p.driver == nil {

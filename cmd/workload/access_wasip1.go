@@ -18,6 +18,6 @@ func (p *play) readAccess(string) error {
 	return nil
 }
 
-func (play) check(context.Context, model.Protocol, io.Writer) error {
+func (play) check(context.Context, model.Protocol, bool, io.Writer) error {
 	return errors.New("--check is for running clusters, which simulated machines cannot reach")
 }

@@ -27,6 +27,9 @@ func (p play) clean(ctx context.Context, namespace string, log *slog.Logger) err
 		return fmt.Errorf("--clean %s: refusing to empty the shared default namespace; name the namespace that the "+
 			"run used", namespace)
 	}
+	if p.driver != nil {
+		return p.cleanWithDriver(ctx, namespace, log)
+	}
 	registry, _, err := p.client(cleanTimeout)
 	if err != nil {
 		return err

@@ -16,8 +16,8 @@
 //
 // With --balanced, the clients that register and query are behind a load balancer; see balancer.go.
 //
-// With --clean NAMESPACE it only removes what runs have left in that namespace. With --check PROTOCOL it only tries
-// each node.
+// With --clean NAMESPACE it only removes what runs have left in that namespace; a driver also needs --load, which
+// names the services. With --check PROTOCOL it only tries each node.
 //
 // The same program runs natively and on a simulated machine. On SIGINT, on SIGTERM and after --for, it records pending
 // operations as unknown or failed and exits. SIGUSR1 makes the clients stop as they do at Load.Stop.

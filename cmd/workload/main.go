@@ -48,7 +48,7 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 	play := order.play
 	if order.clean != "" || order.check != "" {
 		if order.check != "" {
-			err = play.check(ctx, order.check, stdout)
+			err = play.check(ctx, order.check, order.persistent, stdout)
 		} else {
 			err = play.clean(ctx, order.clean, log)
 		}
@@ -84,6 +84,8 @@ type order struct {
 	clean string
 	// check is a protocol with which to try each node instead of running the load.
 	check model.Protocol
+	// persistent makes that check write a persistent instance.
+	persistent bool
 }
 
 // parse parses and validates the command line and the login variables.
@@ -100,6 +102,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
 	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
+	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	if err := flags.Parse(arguments); err != nil {
 		return order{}, err
@@ -131,9 +134,9 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 		return order{}, err
 	}
 	if *check != "" {
-		return order{play: p, length: *length, check: model.Protocol(*check)}, nil
+		return order{play: p, length: *length, check: model.Protocol(*check), persistent: *persistent}, nil
 	}
-	if *cleaned != "" {
+	if *cleaned != "" && p.driver == nil { // a driver cannot list services, so it needs the load
 		if *load != "" {
 			return order{}, errors.New("--load and --clean cannot be used together")
 		}
@@ -142,7 +145,7 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	if p.load, err = parseLoad(*load); err != nil {
 		return order{}, fmt.Errorf("--load: %w", err)
 	}
-	return order{play: p, length: *length}, nil
+	return order{play: p, length: *length, clean: *cleaned}, nil
 }
 
 func parseNodes(text string) ([]node, error) {

@@ -251,15 +251,20 @@ func (p play) worker(printer *history, began time.Time, name string, timeout tim
 	}
 	w.registry, w.random, w.stopped = registry, p.stream(name), p.stopped
 	if p.driver != nil {
-		driven, err := p.driver.Connect(registries.Options{
-			Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout, Access: p.access,
-		})
+		driven, err := p.connectDriver(timeout)
 		if err != nil {
 			return nil, err
 		}
 		w.foreign = &foreign{Client: driven, timeout: timeout, session: p.driver.Facts().Promises.Sessions}
 	}
 	return w, nil
+}
+
+// connectDriver returns a new client of the driver.
+func (p play) connectDriver(timeout time.Duration) (registries.Client, error) {
+	return p.driver.Connect(registries.Options{
+		Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout, Access: p.access,
+	})
 }
 
 // stream returns the random stream with a name. It is the same in every process of a run.

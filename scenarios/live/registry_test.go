@@ -1,6 +1,8 @@
 package live
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,8 +12,10 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/registries/consul"
 	"muster/registries/etcd"
+	"muster/registries/etcd/etcdclient"
 	"muster/registries/eureka"
 	"muster/registries/fetch"
 	"muster/registries/nacos"
@@ -120,7 +124,8 @@ func TestRealRegistry(t *testing.T) {
 	require.NotEmpty(t, figures.Failovers, "another was elected")
 }
 
-// A cluster of etcd that already runs is judged, and gets only instances that expire, in the run's own namespace.
+// A cluster of etcd that already runs is also judged on durability. The clients write only to the run's own namespace,
+// and leave nothing behind.
 func TestRealRegistryAsTarget(t *testing.T) {
 	t.Parallel()
 	addresses, err := ParseTargets(strings.Join(registrytest.Cluster(t, etcd.Registry{}), ","))
@@ -128,7 +133,8 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	programs, err := programsForTest()
 	require.NoError(t, err)
 	scenario := brief()
-	scenario.Plan, scenario.Expect = nil, scenarios.Expect{checker.NoLoss: checker.Holds}
+	scenario.Plan = nil
+	scenario.Expect = scenarios.Expect{checker.NoLoss: checker.Holds, checker.Durable: checker.Holds}
 	scenario, err = ForRegistryTarget(scenario, etcd.Registry{}, len(addresses))
 	require.NoError(t, err)
 	stage := NewRegistryTarget(programs.Workload, addresses, "test", etcd.Registry{})
@@ -139,15 +145,23 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	require.Contains(t, ran.Replay, "--registry etcd")
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
-	registered := 0
+	require.Contains(t, ran.Expect, string(checker.Durable))
+	written := map[model.Service]bool{} // whether its instances are persistent
 	for _, o := range history.Operations() {
 		require.Equal(t, "muster-test", o.Invoked.Service.Namespace)
 		if o.Invoked.Call == model.Register && o.Completed.Phase == model.OK {
-			require.True(t, o.Invoked.Instance.Ephemeral)
-			registered++
+			written[o.Invoked.Service] = !o.Invoked.Instance.Ephemeral
 		}
 	}
-	require.Positive(t, registered)
+	require.Subset(t, slices.Collect(maps.Values(written)), []bool{false, true})
+	client, err := etcdclient.Registry{}.Connect(registries.Options{Nodes: addresses, Timeout: 5 * time.Second})
+	require.NoError(t, err)
+	defer client.Close()
+	for service := range written {
+		left, err := client.List(t.Context(), 0, service, model.ReadLinearizable)
+		require.NoError(t, err)
+		require.Empty(t, left, service)
+	}
 }
 
 // A fault lasts until the nodes serve again that it took away, and the end of the run is put off by what that takes.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -44,6 +45,8 @@ type Target struct {
 	nodes   string
 	// driver is the --registry flag for the workload and for muster. It is nil for the Nacos protocols.
 	driver []string
+	// scenarioLoad is what the clients do.
+	scenarioLoad model.Load
 	// heard is the function given to Listen, or nil.
 	heard func(run.LogLine)
 }
@@ -54,20 +57,21 @@ func ParseTargets(text string) ([]string, error) {
 	return nodes.URLs(cmp.Or(nodes.Scheme, "http")), err
 }
 
-// ForTarget adapts a scenario to a running cluster with the given number of nodes. Nacos offers only local reads, so
-// linearizability is not judged. The plan is kept, although a Target skips all its faults. Conditions that only the
-// nodes' logs show are dropped.
+// ForTarget adapts a scenario to a running cluster that speaks the Nacos protocols, as OnRunningNodes does. Nacos
+// offers only local reads, so linearizability is not judged. Only a scenario file can ask for that of local reads.
 func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
-	scenario.Cluster = scenarios.Nodes(nodes)
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
-	scenario.Load.Variety.Scopes = false // the run stays in its own namespace
-	expect := scenarios.Expect{}
-	for property, outcome := range scenario.Expect {
-		if property != checker.Linearizable && property != checker.LocalReads {
-			expect[property] = outcome
-		}
+	if scenario.Expect = scenario.Expect.Without(checker.Linearizable); scenario.File == "" {
+		delete(scenario.Expect, checker.LocalReads)
 	}
-	scenario.Expect = expect
+	return OnRunningNodes(scenario, nodes)
+}
+
+// OnRunningNodes adapts a scenario to any running cluster with the given number of nodes. The plan is kept, although a
+// Target skips all its faults. Conditions that only the nodes' logs show are dropped.
+func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
+	scenario.Cluster = scenarios.Nodes(nodes)
+	scenario.Load.Variety.Scopes = false // the run stays in its own namespace
 	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
 		return c == checker.MemberDown || c == checker.InstanceExpired || c == checker.SnapshotLoaded
 	})
@@ -107,6 +111,7 @@ func (t *Target) Boot(
 		}
 	}
 	deployment.Load.Namespace = t.namespace
+	t.scenarioLoad = deployment.Load
 	var machines []run.Machine
 	var urls []string
 	for i, address := range t.addresses {
@@ -255,10 +260,18 @@ func (t *Target) flags() []string {
 
 // clean empties the run's namespace.
 func (t *Target) clean(ctx context.Context) error {
+	arguments := []string{"--nodes", t.nodes, "--clean", t.namespace}
 	if t.driver != nil {
-		return nil // the clients have withdrawn their instances, or these expire
+		if t.scenarioLoad.PersistentClients == 0 {
+			return nil // the clients have withdrawn their ephemeral instances, or these expire
+		}
+		load, err := json.Marshal(t.scenarioLoad) // a driver cannot list services
+		if err != nil {
+			return err
+		}
+		arguments = slices.Concat(arguments, t.driver, []string{"--load", string(load)})
 	}
-	command := exec.CommandContext(ctx, t.workload, "--nodes", t.nodes, "--clean", t.namespace)
+	command := exec.CommandContext(ctx, t.workload, arguments...)
 	command.Env = append(environment(t.login), t.access.Environment()...)
 	if output, err := command.CombinedOutput(); err != nil {
 		return fmt.Errorf("emptying the namespace %s of the target: %w: %s", t.namespace, err, bytes.TrimSpace(output))

@@ -5,22 +5,13 @@ import (
 	"muster/scenarios"
 )
 
-// leasesOnly is a registry of which only ephemeral instances are used.
-type leasesOnly struct{ registries.Registry }
-
-func (r leasesOnly) Facts() registries.Facts {
-	facts := r.Registry.Facts()
-	facts.Promises.Persistent = false
-	return facts
-}
-
-// ForRegistryTarget adapts a scenario to a running cluster that does not speak the Nacos protocols. All instances
-// become ephemeral, so that they expire even if muster is killed.
+// ForRegistryTarget adapts a scenario to a running cluster that does not speak the Nacos protocols. If the registry
+// stores data, the clients write persistent instances too, which the stage removes at the end.
 func ForRegistryTarget(
 	scenario scenarios.Scenario, registry registries.Registry, nodes int,
 ) (scenarios.Scenario, error) {
-	scenario, err := ForRegistry(scenario, leasesOnly{registry})
-	return ForTarget(scenario, nodes), err
+	scenario, err := ForRegistry(scenario, registry)
+	return OnRunningNodes(scenario, nodes), err
 }
 
 // NewRegistryTarget is like NewTarget, for a scenario from ForRegistryTarget.

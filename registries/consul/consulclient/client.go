@@ -139,7 +139,26 @@ func idOf(service model.Service, instance model.Instance) string {
 }
 
 // externalNode returns the catalog's node that holds a persistent instance.
-func externalNode(instance model.Instance) string { return "external-" + instance.IP }
+func externalNode(service model.Service, instance model.Instance) string {
+	return externalPrefix(service.Namespace) + instance.IP
+}
+
+// externalPrefix begins the names of a namespace's external nodes, so that runs do not share any.
+func externalPrefix(namespace string) string { return namespace + "-external-" }
+
+// RemoveNamespace removes a namespace's external nodes, which stay in the catalog after their last instance is gone.
+func (c *client) RemoveNamespace(ctx context.Context, node int, namespace string) error {
+	catalog := c.nodes[node].Catalog()
+	query := &api.QueryOptions{RequireConsistent: true, NodeMeta: map[string]string{externalKey: "true"}}
+	hosts, _, err := catalog.Nodes(query.WithContext(ctx))
+	for _, host := range hosts {
+		if err == nil && strings.HasPrefix(host.Node, externalPrefix(namespace)) {
+			_, err = catalog.Deregister(&api.CatalogDeregistration{Node: host.Node},
+				(&api.WriteOptions{}).WithContext(ctx))
+		}
+	}
+	return explain(err)
+}
 
 // Register registers an ephemeral instance at an agent. A persistent one goes into the catalog as an external service,
 // because an agent's services are lost with the agent.
@@ -156,7 +175,8 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	}
 	if !instance.Ephemeral {
 		_, err := c.nodes[node].Catalog().Register(&api.CatalogRegistration{
-			Node: externalNode(instance), Address: instance.IP, NodeMeta: map[string]string{externalKey: "true"},
+			Node: externalNode(service, instance), Address: instance.IP,
+			NodeMeta: map[string]string{externalKey: "true"},
 			Service: &api.AgentService{
 				ID: idOf(service, instance), Service: nameOf(service),
 				Address: instance.IP, Port: instance.Port, Meta: about,
@@ -210,7 +230,7 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 		return err
 	}
 	if !instance.Ephemeral {
-		return explain(remove(externalNode(instance)))
+		return explain(remove(externalNode(service, instance)))
 	}
 	err = explain(at.Agent().ServiceDeregisterOpts(id, (&api.QueryOptions{}).WithContext(ctx)))
 	if err != nil && !errors.Is(err, registries.ErrNotRegistered) {

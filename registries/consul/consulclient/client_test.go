@@ -1,6 +1,7 @@
 package consulclient_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -51,7 +52,7 @@ func TestDeregisterAtALaggingLeader(t *testing.T) {
 	for _, name := range []string{"CONSUL_HTTP_TOKEN", "CONSUL_NAMESPACE", "CONSUL_PARTITION"} {
 		t.Setenv(name, "private")
 	}
-	for node, ephemeral := range map[string]bool{"n2": true, "external-10.1.0.1": false} {
+	for node, ephemeral := range map[string]bool{"n2": true, "public-external-10.1.0.1": false} {
 		var leader laggingLeader
 		server := httptest.NewServer(&leader)
 		client, err := consulclient.Registry{}.Connect(registries.Options{
@@ -68,4 +69,30 @@ func TestDeregisterAtALaggingLeader(t *testing.T) {
 			require.NotContains(t, fmt.Sprint(request.URL, request.Header), "private")
 		}
 	}
+}
+
+func TestRemoveNamespaceLeavesOtherNodes(t *testing.T) {
+	type entry struct{ Node string }
+	var removed []string
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			_ = json.NewEncoder(w).Encode([]entry{
+				{Node: "muster-a-external-10.2.0.1"}, {Node: "muster-ab-external-10.2.0.1"}, {Node: "database"},
+			})
+			return
+		}
+		var request entry
+		_ = json.NewDecoder(r.Body).Decode(&request)
+		removed = append(removed, request.Node)
+	}))
+	defer server.Close()
+	options := registries.Options{Nodes: []string{server.Listener.Addr().String()}}
+	connected, err := consulclient.Registry{}.Connect(options)
+	require.NoError(t, err)
+	defer connected.Close()
+	remover := connected.(interface {
+		RemoveNamespace(ctx context.Context, node int, namespace string) error
+	})
+	require.NoError(t, remover.RemoveNamespace(t.Context(), 0, "muster-a"))
+	require.Equal(t, []string{"muster-a-external-10.2.0.1"}, removed)
 }

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"muster/model"
+	"muster/registries"
+)
+
+// namespaceRemover is a driver's client whose registry keeps more for a namespace than its instances.
+type namespaceRemover interface {
+	RemoveNamespace(ctx context.Context, node int, namespace string) error
+}
+
+// cleanWithDriver removes the instances of the load's persistent services in a namespace. They have no lease, so it
+// keeps trying for a while, and returns an error if some may be left.
+func (p play) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) error {
+	p.load.Namespace = namespace
+	services, removed := p.services("persistent", p.load.PersistentServices), map[string]bool{}
+	for deadline := time.Now().Add(cleanRounds * cleanPause); ; {
+		err := p.cleanOnce(ctx, services, removed)
+		if err == nil {
+			log.Info("workload.cleaned", "namespace", namespace)
+			return nil
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("instances without a lease may be left: %w", err)
+		}
+		select {
+		case <-ctx.Done():
+			return errors.Join(err, ctx.Err())
+		case <-time.After(cleanPause):
+		}
+	}
+}
+
+// cleanOnce removes what each node lists for services of the load's namespace. A majority of the nodes must succeed,
+// since a minority may not know every instance. removed holds those that are gone, which a stale node may still list.
+func (p play) cleanOnce(ctx context.Context, services []model.Service, removed map[string]bool) error {
+	driven, err := p.connectDriver(cleanTimeout)
+	if err != nil {
+		return err
+	}
+	defer driven.Close()
+	var failed []error
+	for node := range p.nodes {
+		if err := p.cleanNode(ctx, driven, node, services, removed); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", p.nodes[node].Name, err))
+		}
+	}
+	if 2*len(failed) < len(p.nodes) {
+		return nil
+	}
+	return errors.Join(failed...)
+}
+
+func (p play) cleanNode(
+	ctx context.Context, driven registries.Client, node int, services []model.Service, removed map[string]bool,
+) error {
+	limited := func(call func(context.Context) error) error {
+		ctx, cancel := context.WithTimeout(ctx, cleanTimeout)
+		defer cancel()
+		return call(ctx)
+	}
+	read := model.ReadLocal
+	if p.driver.Facts().Promises.Linearizable {
+		read = model.ReadLinearizable
+	}
+	for _, service := range services {
+		var instances []model.Instance
+		if err := limited(func(ctx context.Context) (err error) {
+			instances, err = driven.List(ctx, node, service, read)
+			return err
+		}); err != nil {
+			return fmt.Errorf("list %s: %w", service, err)
+		}
+		for _, instance := range instances {
+			key := service.String() + "/" + instance.Address()
+			if removed[key] || instance.Ephemeral {
+				continue
+			}
+			deregister := func(ctx context.Context) error { return driven.Deregister(ctx, node, service, instance) }
+			if err := limited(deregister); err != nil {
+				return fmt.Errorf("deregister %s: %w", key, err)
+			}
+			removed[key] = true
+		}
+	}
+	if remover, ok := driven.(namespaceRemover); ok {
+		return limited(func(ctx context.Context) error { return remover.RemoveNamespace(ctx, node, p.load.Namespace) })
+	}
+	return nil
+}

@@ -1,0 +1,59 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/registries"
+)
+
+// storingDriver is a registry whose first nodes are down.
+type storingDriver struct {
+	registries.Connector
+	registries.Client
+	down   int
+	stored map[model.Service][]model.Instance
+}
+
+func (d *storingDriver) Facts() registries.Facts                               { return registries.Facts{} }
+func (d *storingDriver) Connect(registries.Options) (registries.Client, error) { return d, nil }
+func (d *storingDriver) Close()                                                {}
+
+func (d *storingDriver) List(_ context.Context, node int, s model.Service, _ model.ReadMode) ([]model.Instance, error) {
+	if node < d.down {
+		return nil, errors.New("connection refused")
+	}
+	return slices.Clone(d.stored[s]), nil
+}
+
+func (d *storingDriver) Deregister(_ context.Context, _ int, s model.Service, i model.Instance) error {
+	d.stored[s] = slices.DeleteFunc(d.stored[s], func(other model.Instance) bool { return other.Port == i.Port })
+	return nil
+}
+
+func TestCleanWithDriver(t *testing.T) {
+	for down, failure := range []string{"", "", "instances without a lease may be left"} {
+		synctest.Test(t, func(t *testing.T) {
+			mine := model.Service{Namespace: "mine", Group: model.DefaultGroup, Name: "persistent-2"}
+			theirs := model.Service{Namespace: "theirs", Group: model.DefaultGroup, Name: "persistent-2"}
+			driver := &storingDriver{down: down, stored: map[model.Service][]model.Instance{
+				mine: {{Port: 1}, {Port: 2}}, theirs: {{Port: 1}},
+			}}
+			p := play{nodes: make([]node, 3), driver: driver, load: model.Load{PersistentServices: 2}}
+			if err := p.clean(t.Context(), "mine", slog.New(slog.DiscardHandler)); failure == "" {
+				require.NoError(t, err)
+			} else {
+				require.ErrorContains(t, err, failure)
+			}
+			require.Empty(t, driver.stored[mine])
+			require.Len(t, driver.stored[theirs], 1)
+		})
+	}
+}
