@@ -45,6 +45,7 @@ func writeIndex(ctx context.Context, out, template string, shown any, pictures [
 // indexPage is what the template index.html shows.
 type indexPage struct {
 	Headline, Mood string
+	Omitted        []string
 	// Columns name the figures of the overview.
 	Columns   []string
 	Scenarios []indexScenario
@@ -80,7 +81,11 @@ type indexCell struct {
 type indexFigure struct{ Name, Median, Least, Greatest, Runs string }
 
 func indexOf(out string, results []Result) (indexPage, error) {
-	var p indexPage
+	omitted, err := overviewOmissions(results)
+	if err != nil {
+		return indexPage{}, err
+	}
+	p := indexPage{Omitted: omitted.lines()}
 	for _, column := range overview {
 		p.Columns = append(p.Columns, column.title)
 	}

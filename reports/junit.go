@@ -59,9 +59,14 @@ type (
 const anyProperty = "any property"
 
 // WriteJUnit writes a test suite for each scenario and a test case for each property of each run. An unexpected verdict
-// is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped.
+// is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped. So is
+// whatever the runs left out, in a suite of its own.
 func WriteJUnit(w io.Writer, folders []run.Folder) error {
 	results, err := ReadResults(folders)
+	if err != nil {
+		return err
+	}
+	omitted, err := overviewOmissions(results)
 	if err != nil {
 		return err
 	}
@@ -92,6 +97,7 @@ func WriteJUnit(w io.Writer, folders []run.Folder) error {
 		total += wall
 		all.add(suite)
 	}
+	omitted.addTo(&all)
 	all.Time = junitTime(total)
 	return writeJUnit(w, all)
 }

@@ -30,10 +30,14 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 			}
 		}
 	}
+	omitted, err := overviewOmissions(results)
+	if err != nil {
+		return err
+	}
 	headline, _ := countRuns(results).headline()
-	table := fmt.Sprintf("## muster: %s\n\n| | run | what happened | figures | replay |\n|---|---|---|---|---|\n%s\n",
-		headline, strings.Join(slices.Concat(bad, good), ""))
-	_, err := io.WriteString(w, bounded(table, codeSpan(IndexFile)+" lists all runs."))
+	table := fmt.Sprintf("## muster: %s\n\n%s| | run | what happened | figures | replay |\n|---|---|---|---|---|\n%s\n",
+		headline, markdownList(omitted.lines()), strings.Join(slices.Concat(bad, good), ""))
+	_, err = io.WriteString(w, bounded(table, codeSpan(IndexFile)+" lists all runs."))
 	return err
 }
 

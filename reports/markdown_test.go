@@ -26,7 +26,8 @@ func TestMarkdown(t *testing.T) {
 		require.NoError(t, WriteMarkdown(&text, results, out, c.linked))
 		lines := strings.Split(text.String(), "\n")
 		require.Equal(t, "## muster: 2 of 3 runs not as expected", lines[0])
-		rows := lines[4:7] // what failed comes first
+		require.Regexp(t, `^- not injected: .* \(this stage cannot cut one way\)$`, lines[2])
+		rows := lines[6:9] // what failed comes first
 		require.Contains(t, rows[0], "| ❌ | ")
 		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port |", "once, not for each property")
 		require.Contains(t, rows[1], "| ❌ | "+c.name)
@@ -56,7 +57,7 @@ func TestMarkdownOfManyRunsWithHostileText(t *testing.T) {
 	var text strings.Builder
 	require.NoError(t, WriteMarkdown(&text, results, out, ""))
 	require.LessOrEqual(t, 2*text.Len(), 1<<20, "a comparison shares the summary")
-	first := strings.Split(text.String(), "\n")[4]
+	first := strings.Split(text.String(), "\n")[6]
 	require.Contains(t, first, `panic in (\*Raft): !\[\](http\://a.test) xxx`)
 	require.Contains(t, first, "| `` muster simulate 'a`b\\|<c>.json' `` |")
 	shown := strings.Count(text.String(), "| ✅ |") + 1

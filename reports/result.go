@@ -27,6 +27,8 @@ type Result struct {
 	Story []checker.Sentence
 	// Judged is false for a run without verdicts.json.
 	Judged bool
+	// Omitted is what the scenario asked for and the run left out, including the faults that were skipped.
+	Omitted []run.Omission
 }
 
 // ReadResult reads a run folder's summary.
@@ -48,6 +50,9 @@ func ReadResult(folder run.Folder) (Result, error) {
 	result.Figures, err = checker.ReadFigures(folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return Result{}, fmt.Errorf("reading a run's figures: %w", err)
+	}
+	if result.Omitted, err = readOmitted(folder); err != nil {
+		return Result{}, fmt.Errorf("reading what a run left out: %w", err)
 	}
 	return result, nil
 }

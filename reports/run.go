@@ -75,6 +75,7 @@ type runPage struct {
 	Identity        []pair
 	Options         []pair
 	Untold          []string
+	Omitted         []string
 	Length          time.Duration
 	// Foreseen is set if the headline reports a violation that the scenario expects.
 	Foreseen bool
@@ -138,7 +139,7 @@ func (s *story) page() (runPage, error) {
 	p.Members, p.Events, p.EventsLeftOut = s.tables()
 	var err error
 	p.Violations, err = s.violations()
-	p.Untold = s.absentFiles
+	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
 	return p, err
 }
 

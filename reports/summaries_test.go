@@ -165,8 +165,9 @@ func TestJUnit(t *testing.T) {
 		} `xml:"testsuite"`
 	}
 	require.NoError(t, xml.Unmarshal([]byte(text.String()), &parsed))
-	require.Len(t, parsed.Suites, 2)
-	require.Equal(t, []int{15, 2, 2, 2}, []int{parsed.Tests, parsed.Failures, parsed.Errors, parsed.Suites[1].Skipped})
+	require.Len(t, parsed.Suites, 3)
+	require.NotNil(t, parsed.Suites[2].Cases[0].Skipped, "the fault that was not injected")
+	require.Equal(t, []int{16, 2, 2, 2}, []int{parsed.Tests, parsed.Failures, parsed.Errors, parsed.Suites[1].Skipped})
 	calm, leader := parsed.Suites[0], parsed.Suites[1]
 	require.Equal(t, "calm", calm.Name)
 	require.Equal(t, 3, calm.Tests)

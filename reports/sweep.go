@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"muster/checker"
+	"muster/model/run"
 )
 
 // Sweep aggregates any number of runs without keeping them. The result does not depend on their order. The zero value
@@ -18,6 +19,7 @@ type Sweep struct {
 
 	count     runCount
 	failures  Failures
+	omitted   omissions
 	scenarios map[string]*sweptScenario
 }
 
@@ -57,6 +59,7 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	r, scenario := d.Result(), entryOf(&s.scenarios, d.Scenario)
 	scenario.title = max(scenario.title, d.Title) // a run that never started has only the scenario's name
 	s.count.add(r)
+	s.omitted.addRun(d.Omitted)
 	scenario.add(r)
 	s.Runs, s.Failed = s.count.runs, s.count.failed
 	if !d.Judged || d.Interrupted != "" {
@@ -98,6 +101,12 @@ func entryOf[K comparable, V any](in *map[K]*V, key K) *V {
 	}
 	return (*in)[key]
 }
+
+// Skip records the scenarios that the sweep was asked for and does not run.
+func (s *Sweep) Skip(notRun []run.Omission) { s.omitted.add(notRun) }
+
+// Omissions returns lines that say what the sweep has left out, and why.
+func (s *Sweep) Omissions() []string { return s.omitted.lines() }
 
 // Failures returns the failures, the most frequent first.
 func (s *Sweep) Failures() []Failure { return s.failures.List() }

@@ -20,6 +20,7 @@ type Digest struct {
 	End         run.End         `json:"end,omitzero"`
 	Judged      bool            `json:"judged"`
 	Verdicts    []DigestVerdict `json:"verdicts"`
+	Omitted     []run.Omission  `json:"omitted,omitempty"`
 	// Times are the figures whose distributions a sweep shows, in milliseconds, by their names.
 	Times map[string]float64 `json:"times,omitempty"`
 }
@@ -50,7 +51,7 @@ func (r Result) Digest() Digest {
 	d := Digest{
 		Scenario: r.Run.Scenario, Title: groups([]Result{r})[0].title(), Seed: r.Run.Seed, Replay: r.Run.Replay,
 		Lasted: r.Run.Lasted, Interrupted: r.Run.Interrupted, End: r.Run.End, Judged: r.Judged,
-		Times: map[string]float64{},
+		Omitted: r.Omitted, Times: map[string]float64{},
 	}
 	for _, v := range r.Verdicts {
 		short := DigestVerdict{Property: v.Property, Outcome: v.Outcome, Expected: v.Expected}

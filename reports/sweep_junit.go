@@ -13,6 +13,7 @@ func (s *Sweep) junit(unfinished string) junitSuites {
 	for _, scenario := range s.sorted() {
 		all.add(scenario.suite())
 	}
+	s.omitted.addTo(&all)
 	if unfinished != "" {
 		suite := junitSuite{Name: "sweep", Time: junitTime(0), Skipped: 1}
 		suite.newCase("all planned runs are done").Skipped = &junitResult{Message: unfinished}

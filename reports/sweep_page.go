@@ -37,6 +37,7 @@ type sweepPage struct {
 	// Progress is empty once all runs are done. Refresh is in seconds, and zero once the sweep has ended.
 	Progress  string
 	Refresh   float64
+	Omitted   []string
 	Failures  []sweepFailure
 	Scenarios []sweepSection
 	Pictures  []shownPicture
@@ -65,7 +66,7 @@ type sweepTime struct {
 }
 
 func (s *Sweep) page(progress string, folderOf func(run.Run) run.Folder) sweepPage {
-	p := sweepPage{Pictures: distributions(s.samplesOf, everyPercentile)}
+	p := sweepPage{Pictures: distributions(s.samplesOf, everyPercentile), Omitted: s.Omissions()}
 	p.Headline, p.Mood = s.count.headline()
 	if progress != "" {
 		p.Progress, p.Refresh = "Running: "+progress+".", SweepRefresh.Seconds()
@@ -153,6 +154,9 @@ func (p sweepPage) markdown() []byte {
 	text := fmt.Appendf(nil, "## muster sweep: %s\n", p.Headline)
 	if p.Progress != "" {
 		text = fmt.Appendf(text, "\n%s\n", p.Progress)
+	}
+	if len(p.Omitted) > 0 {
+		text = append(text, "\n"+markdownList(p.Omitted)...)
 	}
 	if len(p.Failures) > 0 {
 		text = append(text, "\n| runs | what went wrong | the shortest run |\n|--:|---|---|\n"...)

@@ -31,6 +31,7 @@ var columns = map[checker.Property]string{
 
 // Table writes one row per run, in at most 120 columns, followed by a line for each unexpected verdict. The symbols are
 // ✓ holds, ✗ violated, ? undecided and – not judged, with ! for an unexpected outcome. colour adds ANSI colours.
+// What the runs left out is named once for all of them, with the reasons.
 func Table(w io.Writer, results []Result, colour bool) error {
 	all := groups(results)
 	rows, omitted := fittingRows(all, results, colour)
@@ -63,9 +64,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	var below strings.Builder
 	if len(omitted) > 0 {
 		note := "hidden because they hold in all runs that judge them: " + strings.Join(omitted, ", ")
-		for line := range strings.Lines(text.WrapSoft(note, tableWidth)) {
-			below.WriteString(strings.TrimRight(line, " \n") + "\n")
-		}
+		below.WriteString(wrapped(note))
 	}
 	for _, defects := range slices.Sorted(maps.Keys(broken)) {
 		fmt.Fprintf(&below, "enabled defects: %s\n", defects)
@@ -73,12 +72,23 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	for _, line := range lines {
 		below.WriteString(line + "\n")
 	}
+	for _, line := range omissionsOf(results...).lines() {
+		below.WriteString(wrapped(line))
+	}
 	_, err := fmt.Fprintf(w, "%s\n%s\n%s%s\n", rows, legend, &below, summary)
 	return err
 }
 
 // tableWidth is the width of a terminal, in columns.
 const tableWidth = 120
+
+// wrapped breaks a note into lines that fit a terminal.
+func wrapped(note string) (lines string) {
+	for line := range strings.Lines(text.WrapSoft(note, tableWidth)) {
+		lines += strings.TrimRight(line, " \n") + "\n"
+	}
+	return lines
+}
 
 // fittingRows renders the table. To fit a terminal, it omits properties that hold in all runs, and returns their names.
 func fittingRows(all []group, results []Result, colour bool) (rows string, omitted []string) {

@@ -32,6 +32,8 @@ type Timings struct {
 	Experiments []TimedExperiment `json:"experiments"`
 	// Rows are the figures of all of them.
 	Rows []timing.Row `json:"rows"`
+	// Omitted names the experiments that were asked for and not measured.
+	Omitted []run.Omission `json:"omitted,omitempty"`
 }
 
 // TimedExperiment describes one experiment.
@@ -43,10 +45,10 @@ type TimedExperiment struct {
 
 // WriteTimings writes the page, its pictures and its data into the folder out.
 func WriteTimings(ctx context.Context, out string, t Timings) error {
-	shown := timingsPage{Timings: t}
+	shown := timingsPage{Timings: t, Missing: OmissionLines(t.Omitted)}
 	count := timing.Count(t.Rows)
 	shown.Headline, shown.Mood = tallied(count), "good"
-	if count.Unexplained() > 0 {
+	if count.Unexplained() > 0 || count.Compared == 0 || len(t.Omitted) > 0 {
 		shown.Mood = "unsure"
 	}
 	shown.Within, shown.Kinds, shown.Rule, shown.Worse = count.Within, kinds(count), timing.Criteria, worse(count)
@@ -108,6 +110,7 @@ func kinds(count timing.Tally) []countedKind {
 type timingsPage struct {
 	Timings
 	Headline, Mood string
+	Missing        []string
 	// Within counts the figures that agree. Kinds counts the others by reason.
 	Within      int
 	Kinds       []countedKind

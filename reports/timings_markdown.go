@@ -15,6 +15,7 @@ func (t Timings) markdown() []byte {
 	text.WriteString("# Simulated times beside measured ones\n\n" +
 		"For people who want to know how closely simulated nodes match the timing of real Nacos.\n\n")
 	fmt.Fprintf(&text, "%s.\n\n%s\n\n%s %s\n\n", tallied(count), cell(t.Source), timing.Criteria, worse(count))
+	text.WriteString(markdownList(OmissionLines(t.Omitted)))
 	if len(t.Defects) > 0 {
 		fmt.Fprintf(&text, "The simulated nodes ran with %s.\n\n", strings.Join(t.Defects, ", "))
 	}

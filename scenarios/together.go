@@ -16,6 +16,8 @@ type Job struct {
 	Scenario Scenario
 	Seed     uint64
 	Folder   run.Folder
+	// Omitted is what was removed from the scenario to fit it to the system under test.
+	Omitted []run.Omission
 }
 
 func (j Job) String() string { return fmt.Sprintf("%s seed %d", j.Scenario.Name, j.Seed) }

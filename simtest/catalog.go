@@ -127,7 +127,7 @@ func openRegistry(ctx context.Context, program string) (*system.System, error) {
 func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.Scenario {
 	s, err := registry.Spec.Fit(s)
 	if err == nil {
-		_, err = registry.Supported(t.Context(), []scenarios.Scenario{s}, io.Discard)
+		_, _, err = registry.Supported(t.Context(), []scenarios.Scenario{s}, io.Discard)
 	}
 	if errors.Is(err, system.ErrUnknownFlag) {
 		t.Skip(err)

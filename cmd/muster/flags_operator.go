@@ -124,7 +124,7 @@ func (f *operatorFlags) run(command *cobra.Command, session operator.Session, ad
 		return err
 	}
 	session.Spec.Operated = true
-	if session.Spec, err = withTarget(ctx, session.Spec, addresses, session.Scenario, session.Stderr); err != nil {
+	if session.Spec, err = withTarget(ctx, session.Spec, addresses, session.Scenario); err != nil {
 		return err
 	}
 	hurry, stop := secondSignal()

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -29,14 +28,14 @@ not possible here are reported as skipped. The run folder, OUT/SCENARIO-live-see
 one. Each option that changes what is tested adds a word to its name.
 
 --registry runs a third-party registry (muster up --help lists them). A package manager fetches it on first use. muster
-checks only the guarantees that this registry gives.
+checks the guarantees that this registry gives and whatever a scenario file expects, and names what it does not judge.
 
 --node builds your own registry for this host and runs it (see docs/your-registry.md).
 
 --target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
 write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry.
-The clients then register only ephemeral instances, which expire after the run. For TLS and logins, set the variables of
-the registry's own client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/tls.md.
+Some instances have no lease, and stay if muster is killed. For TLS and logins, set the variables of the registry's own
+client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/tls.md.
 
 There are two ways to test the failover of such a cluster (see docs/your-cluster.md). --watch runs the clients while
 you work on it by hand, and needs no SCENARIO. Ctrl-C stops the load; muster waits for the cluster to settle, and judges
@@ -84,7 +83,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 				return operated.run(command, session, addresses)
 			}
 			if addresses != "" {
-				if spec, err = withTarget(ctx, spec, addresses, scenario, log); err != nil {
+				if spec, err = withTarget(ctx, spec, addresses, scenario); err != nil {
 					return err
 				}
 			}
@@ -92,7 +91,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 			if err != nil {
 				return err
 			}
-			jobs := []scenarios.Job{on.Spec.Job(out, chosen[0], seed)}
+			jobs := []scenarios.Job{on.Job(out, chosen[0], seed)}
 			return newBatch(command, runner.Runner{System: on}).Report(ctx, out, jobs)
 		},
 	}
@@ -110,7 +109,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 
 // withTarget adds --target to a spec. It contacts the cluster only if the scenario may run there.
 func withTarget(
-	ctx context.Context, spec system.Spec, addresses string, s scenarios.Scenario, log io.Writer,
+	ctx context.Context, spec system.Spec, addresses string, s scenarios.Scenario,
 ) (_ system.Spec, err error) {
 	if spec.Target, err = live.ParseTargets(addresses); err != nil {
 		return spec, fmt.Errorf("--target: %w", err)
@@ -129,8 +128,5 @@ func withTarget(
 		return spec, fmt.Errorf("--target: %w", err)
 	}
 	spec.Target, spec.Access = cluster.URLs, cluster.Access
-	if spec.Registry == "" {
-		fmt.Fprintln(log, "linearizability is not judged: Nacos offers no linearizable reads")
-	}
 	return spec, nil
 }

@@ -25,6 +25,8 @@ each row to its runs.
 There is one run for each registry, scenario and seed. A live run takes one to three minutes. Repeat the command to
 resume: it skips the runs in OUT that this build has finished.
 
+A run whose fault was skipped or had no effect is shown as not measured, and the command then exits with 2.
+
 ` + registryTable(),
 		Example: `  muster registries
   muster registries etcd zookeeper --scenario leader-killed --seeds 3

@@ -31,8 +31,8 @@ few seeds of far-leader, since it depends on the timing of a write. muster scena
 --members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
 its role (see docs/your-registry.md). The clients' history is judged even if it logs none.
 
---registry runs a released server and its official client, both unmodified, and checks only the guarantees that
-this server gives. The first build takes a few minutes.
+--registry runs a released server and its official client, both unmodified, and checks the guarantees that this
+server gives and whatever a scenario file expects. It names what it does not judge. The first build takes a few minutes.
 
 Runs with the same seed, cluster and load are identical until their first fault, so that prefix is simulated only once.
 This does not affect the results; --alone turns it off.
@@ -93,7 +93,7 @@ func newSimulateCommand() *cobra.Command {
 			for _, s := range chosen {
 				first := *cmp.Or(given(command, "seed", &seed), s.Seed, &seed)
 				for i := range uint64(seeds) {
-					jobs = append(jobs, r.System.Spec.Job(out, s, first+i))
+					jobs = append(jobs, r.System.Job(out, s, first+i))
 				}
 			}
 			r.Share = !alone

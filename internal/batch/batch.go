@@ -98,7 +98,9 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 			folders = append(folders, j.Folder)
 		}
 	}
+	unrecorded := b.recordNotRun(out, jobs, judged)
 	shown, err := b.show(context.WithoutCancel(ctx), out, folders)
+	err = cmp.Or(err, unrecorded)
 	switch {
 	case full != nil:
 		return exit.Failedf("the disk is full after %d of %d runs (%w); free some space and repeat the command to resume",
@@ -118,8 +120,7 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 		return exit.OK, unread
 	}
 	code, err := Table(b.Stdout, results)
-	if err = cmp.Or(err, WriteOverview(ctx, out, folders), printSkipped(b.Stdout, folders),
-		b.printUnreached(ctx, folders)); err == nil {
+	if err = cmp.Or(err, WriteOverview(ctx, out, folders), b.printUnreached(ctx, folders)); err == nil {
 		fmt.Fprintln(b.Stdout, filepath.Join(out, reports.IndexFile))
 	}
 	return code, err
@@ -155,25 +156,6 @@ func printMissedRates(w io.Writer, results []reports.Result) error {
 		if rate := r.Figures.MissedRate; rate != nil && !said[r.Run.Scenario] {
 			said[r.Run.Scenario] = true
 			if _, err := fmt.Fprintf(w, "%s seed %s: %v\n", r.Run.Scenario, r.Seed(), rate); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// printSkipped prints the planned faults that were skipped. The table of verdicts does not show them.
-func printSkipped(w io.Writer, folders []run.Folder) error {
-	for _, folder := range folders {
-		plan, err := folder.ReadPlan()
-		if err != nil {
-			return err
-		}
-		for _, fault := range plan.Strikes {
-			if fault.Skipped == "" {
-				continue
-			}
-			if _, err := fmt.Fprintf(w, "%s: skipped %s: %s\n", folder, fault.Text, fault.Skipped); err != nil {
 				return err
 			}
 		}

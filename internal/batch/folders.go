@@ -99,6 +99,30 @@ func WriteOverview(ctx context.Context, out string, folders []run.Folder) error 
 	return nil
 }
 
+// recordNotRun lists in out the scenarios that were skipped or lack a judged run, for the overview. Like the overview,
+// it keeps what earlier commands left about other scenarios.
+func (b Batch) recordNotRun(out string, jobs []scenarios.Job, judged map[run.Folder]bool) error {
+	var notRun []run.Omission
+	if b.Runner.System != nil {
+		notRun = slices.Clone(b.Runner.System.NotRun)
+	}
+	asked := map[string]bool{}
+	for _, o := range notRun {
+		asked[o.What] = true
+	}
+	for _, j := range jobs {
+		missing := run.Omission{
+			Kind: run.NotRun, What: j.Scenario.Name, Why: "muster failed or was interrupted in at least one seed",
+		}
+		if asked[missing.What] = true; !judged[j.Folder] && !slices.Contains(notRun, missing) {
+			notRun = append(notRun, missing)
+		}
+	}
+	earlier, _ := run.Folder(out).ReadOmissions(run.NotRunFile) // a damaged file is replaced
+	earlier = slices.DeleteFunc(earlier, func(o run.Omission) bool { return asked[o.What] })
+	return run.Folder(out).WriteOmissions(run.NotRunFile, append(earlier, notRun...))
+}
+
 // withEarlier adds the judged runs that earlier commands left in out, so that the index and the JUnit file lose no
 // failure. It skips unreadable runs, since this command was not asked about them.
 func withEarlier(out string, folders []run.Folder) []run.Folder {

@@ -24,6 +24,7 @@ import (
 	"muster/internal/runs"
 	"muster/internal/system"
 	"muster/model/run"
+	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/live"
 	"muster/scenarios/simulated"
@@ -74,9 +75,7 @@ func (s Session) fit() (system.Spec, scenarios.Scenario, error) {
 		return spec, scenario, fmt.Errorf("%s %s", scenario.Name, why)
 	}
 	if s.Commands == nil {
-		// A registry promises less under faults, and a watch expects some. Fit knows that only from a plan.
-		scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}
-		scenario, err = spec.Fit(scenario)
+		scenario, err = spec.Fit(s.toFit())
 		scenario.Plan = nil
 		return spec, scenario, err
 	}
@@ -90,6 +89,15 @@ func (s Session) fit() (system.Spec, scenarios.Scenario, error) {
 		return spec, scenario, fmt.Errorf("%s cannot run: %w", scenario.Name, err)
 	}
 	return spec, scenario, nil
+}
+
+// toFit returns the scenario as it must be fitted to the cluster. A registry promises less under faults, and a watch
+// expects some. Fit knows that only from a plan, which the caller must remove again.
+func (s Session) toFit() scenarios.Scenario {
+	if s.Commands == nil {
+		s.Scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}
+	}
+	return s.Scenario
 }
 
 // misfit says why the scenario does not suit the session whatever the registry, or returns "".
@@ -122,7 +130,7 @@ func (s Session) Run(ctx context.Context) (err error) {
 	kinds := scenario.Drawn(s.Seed).Plan.Kinds()
 	log := &sharedWriter{to: s.Stderr}
 	st := &stage{
-		session: s, log: log, scenario: scenario, interrupted: ctx.Done(), faults: map[int]*fault{},
+		session: s, log: log, interrupted: ctx.Done(), faults: map[int]*fault{},
 		secrets: runbook.SecretsOf(append(os.Environ(),
 			run.EnvPassword+"="+spec.Access.Password, "MUSTER_TOKEN="+spec.Access.Token)),
 	}
@@ -132,19 +140,28 @@ func (s Session) Run(ctx context.Context) (err error) {
 		}
 	}
 	st.probes = newProbes(ctx, spec, s.Commands)
-	if st.scenario, err = s.withoutStatus(st.probes, scenario); err != nil {
-		return err
-	}
-	on, _, err := system.Prepare(ctx, spec, []scenarios.Scenario{s.Scenario}, log)
+	noStatus, err := s.missingStatus(st.probes, scenario)
 	if err != nil {
 		return err
+	}
+	// Prepare fits the scenario again, since only then is it known what the cluster permits.
+	on, fitted, err := system.Prepare(ctx, spec, []scenarios.Scenario{s.toFit()}, log)
+	if err != nil {
+		return err
+	}
+	job := on.Job(s.Out, fitted[0], s.Seed)
+	if job.Scenario.Plan = scenario.Plan; noStatus {
+		job = withoutLeaderChange(job)
+	}
+	st.scenario = job.Scenario
+	for _, line := range reports.OmissionLines(job.Omitted) { // the verdicts may be hours away
+		fmt.Fprintln(log, line)
 	}
 	newTarget := on.NewStage
 	on.NewStage = func(options simulated.Options) scenarios.Stage {
 		st.Target = newTarget(options).(*live.Target)
 		return st
 	}
-	job := spec.Job(s.Out, st.scenario, s.Seed)
 	// A run on a real cluster cannot be repeated, so it must not replace an earlier one.
 	job.Folder = runs.Folder(s.Out, s.Seed, scenario.Name, spec.Slug(), time.Now().Format("20060102-150405"))
 	if s.Commands == nil {
@@ -168,27 +185,35 @@ func (s Session) Run(ctx context.Context) (err error) {
 	return b.Report(ctx, s.Out, []scenarios.Job{job})
 }
 
-// withoutStatus adapts a scenario to nodes that do not report their status. It returns an error if the plan needs to
-// know the leader.
-func (s Session) withoutStatus(probes []probe, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+// missingStatus reports whether a node does not report its status. It returns an error if the plan then needs to know
+// the leader.
+func (s Session) missingStatus(probes []probe, scenario scenarios.Scenario) (bool, error) {
 	at := slices.IndexFunc(probes, func(p probe) bool { return p.noStatus != nil })
 	if at < 0 {
-		return scenario, nil
+		return false, nil
 	}
 	why := fmt.Errorf("%s does not report its status: %w", probes[at].address, probes[at].noStatus)
 	for _, step := range scenario.Drawn(s.Seed).Plan {
 		for _, role := range slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...)) {
 			if role == scenarios.Leader || role == scenarios.Follower {
-				return scenario, fmt.Errorf("%s needs to know the leader, but %w; "+
+				return true, fmt.Errorf("%s needs to know the leader, but %w; "+
 					"choose a scenario with fixed nodes, such as rolling-restart", scenario.Name, why)
 			}
 		}
 	}
 	fmt.Fprintf(s.Stderr, "%v\nmuster cannot see who leads, and finds outages by connecting and listing\n", why)
-	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
-		return c == checker.LeaderChanged
-	})
-	return scenario, nil
+	return true, nil
+}
+
+// withoutLeaderChange returns a job that does not require the leader to change.
+func withoutLeaderChange(j scenarios.Job) scenarios.Job {
+	if at := slices.Index(j.Scenario.Sometimes, checker.LeaderChanged); at >= 0 {
+		j.Scenario.Sometimes = slices.Delete(slices.Clone(j.Scenario.Sometimes), at, at+1)
+		j.Omitted = append(slices.Clip(j.Omitted), run.Omission{
+			Kind: run.NotRequired, What: string(checker.LeaderChanged), Why: "the nodes do not report who leads",
+		})
+	}
+	return j
 }
 
 // sharedWriter serializes writes. It is no terminal, so no progress bar draws over the session's lines.

@@ -92,6 +92,10 @@ func (f Fork) parent(ctx context.Context, before run.Run, scratch run.Folder, lo
 
 // jobs returns one job for each seed.
 func (f Fork) jobs(before run.Run) (jobs []scenarios.Job, _ error) {
+	omitted, err := f.Folder.ReadOmissions(run.OmittedFile)
+	if err != nil {
+		return nil, err
+	}
 	scenario, err := scenarios.Parse(before.Details)
 	if err != nil {
 		return nil, err
@@ -106,7 +110,7 @@ func (f Fork) jobs(before run.Run) (jobs []scenarios.Job, _ error) {
 	}
 	for i := range uint64(f.Seeds) {
 		folder := runs.Folder(f.Out, first+i, filepath.Base(absolute))
-		jobs = append(jobs, scenarios.Job{Scenario: scenario, Seed: first + i, Folder: folder})
+		jobs = append(jobs, scenarios.Job{Scenario: scenario, Seed: first + i, Folder: folder, Omitted: omitted})
 	}
 	return jobs, nil
 }

@@ -50,8 +50,12 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		}
 	}
 	var candidates []entry
+	var offStage []string
 	for _, name := range names {
 		if name == Own {
+			if !slices.Contains(c.Stages, scenarios.StageSimulated) {
+				offStage = append(offStage, name)
+			}
 			candidates = append(candidates, entry{name: "muster's node, simulated"})
 			continue
 		}
@@ -63,6 +67,8 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		candidates = append(candidates, entry{name: label, spec: system.Spec{Registry: name, Live: true}})
 		if registry.Facts().Guest != nil {
 			candidates = append(candidates, entry{name: label + ", simulated", spec: system.Spec{Registry: name}})
+		} else if !slices.Contains(c.Stages, scenarios.StageLive) {
+			offStage = append(offStage, name)
 		}
 	}
 	if c.Node != "" {
@@ -94,6 +100,10 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	if len(all) == 0 {
 		return nil, fmt.Errorf("--stage leaves nothing to run: %s is only simulated, some run on both stages (%s), "+
 			"and the others only live", Own, strings.Join(system.SimulatedRegistries(), ", "))
+	}
+	if len(offStage) > 0 && len(c.Registries) > 0 {
+		fmt.Fprintf(c.Stderr, "not measured, because --stage excludes their only stage: %s\n",
+			strings.Join(offStage, ", "))
 	}
 	return all, nil
 }

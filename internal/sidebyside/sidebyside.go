@@ -117,15 +117,17 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 	var missing []scenarios.Job
 	byScenario := make([][]scenarios.Job, len(c.Scenarios))
 	for i, name := range c.Scenarios {
-		scenario, err := scenarios.Find(name)
-		if err == nil {
-			scenario, err = e.spec.Fit(scenario)
+		listed, err := scenarios.Find(name)
+		if err != nil {
+			return nil, nil, err
 		}
+		scenario, omitted, err := e.spec.Adapt(listed)
 		if err != nil {
 			return nil, nil, err
 		}
 		for n := range uint64(c.Seeds) {
 			j := e.spec.Job(c.Out, scenario, c.Seed+n)
+			j.Omitted = omitted
 			byScenario[i] = append(byScenario[i], j)
 			if !c.NoRun && !e.current(ctx, j, c.Publish != "") {
 				missing = append(missing, j)
@@ -133,6 +135,7 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 		}
 	}
 	failed := []error{c.run(ctx, e, missing)}
+	var absent []string
 	for i, jobs := range byScenario {
 		row := compared.Row{Scenario: c.Scenarios[i], Registry: e.name}
 		var measured []scenarios.Job
@@ -146,7 +149,8 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 			}
 			measured = append(measured, j)
 		}
-		if len(measured) == 0 {
+		if len(measured)+len(row.Unmeasured) == 0 {
+			absent = append(absent, row.Scenario)
 			continue
 		}
 		if rows = append(rows, row); c.Publish == "" {
@@ -158,6 +162,11 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 		}
 		publishable = append(publishable, row)
 	}
+	// Without names, --no-run asks for whatever is there.
+	if len(absent) > 0 && (!c.NoRun || len(c.Registries) > 0 || c.Node != "") {
+		fmt.Fprintf(c.Stderr, "%s: not measured, because %s holds no complete run: %s\n",
+			e.name, c.Out, strings.Join(absent, ", "))
+	}
 	return rows, publishable, errors.Join(failed...)
 }
 
@@ -168,7 +177,7 @@ func (c Comparison) run(ctx context.Context, e entry, jobs []scenarios.Job) erro
 	}
 	r, err := e.runner()
 	if err == nil { // all compared scenarios start their nodes with the same flags
-		_, err = r.System.Supported(ctx, []scenarios.Scenario{jobs[0].Scenario}, c.Stderr)
+		_, _, err = r.System.Supported(ctx, []scenarios.Scenario{jobs[0].Scenario}, c.Stderr)
 	}
 	if err != nil {
 		return err
@@ -200,7 +209,7 @@ func pageOf(rows []compared.Row) reports.TablesPage {
 	for _, question := range compared.Questions() {
 		table := reports.PageTable{Heading: question.Text}
 		for _, row := range rows {
-			if row.Scenario == question.Scenario && len(row.Outages) > 0 {
+			if row.Scenario == question.Scenario {
 				table.Rows = append(table.Rows, reports.PageRow{
 					Name: row.Registry, Link: filepath.Base(string(row.Folder)) + "/" + run.ReportFile,
 					Cells: row.Cells(), Command: row.Command,

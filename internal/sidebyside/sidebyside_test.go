@@ -1,16 +1,21 @@
 package sidebyside
 
 import (
+	"bytes"
 	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/exit"
 	"muster/internal/page"
 	"muster/internal/runner"
+	"muster/internal/runner/runnertest"
 	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios"
@@ -72,4 +77,41 @@ func TestNoRunBuildsNothing(t *testing.T) {
 	require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Stage: scenarios.StageSimulated}))
 	require.EqualError(t, entries[0].unpublishable(t.Context(), scenarios.Job{Seed: 1, Folder: folder}),
 		"the run of seed 1 is damaged or from another build")
+}
+
+func TestARunWithoutItsFaultIsNotMeasured(t *testing.T) {
+	for scenario, why := range map[string]string{
+		"leader-killed": "was not injected", // the stage has no leader
+		"all-restarted": "had no effect",
+	} {
+		var stdout bytes.Buffer
+		c := Comparison{
+			Registries: []string{Own}, Stages: []string{scenarios.StageSimulated}, Scenarios: []string{scenario},
+			Seed: 1, Seeds: 1, NoRun: true, Out: t.TempDir(), Stdout: &stdout, Stderr: io.Discard,
+		}
+		listed, err := scenarios.Find(scenario)
+		require.NoError(t, err)
+		if scenario == "all-restarted" {
+			listed.Plan = scenarios.Plan{scenarios.At(time.Second, scenarios.Kill(scenarios.Node(1)))}
+		}
+		job := system.Spec{}.Job(c.Out, listed, 1)
+		require.NoError(t, runner.Runner{System: runnertest.Quiet()}.One(t.Context(), job).Err)
+		err = c.Run(t.Context())
+		require.Equal(t, exit.Failed, exit.Code(err), scenario)
+		require.Regexp(t, `simulated \| not measured: .*`+why+`.* \| – \| 0, 1 not measured \|`, stdout.String())
+		page, err := os.ReadFile(filepath.Join(c.Out, PageFile))
+		require.NoError(t, err)
+		require.Contains(t, string(page), why)
+	}
+}
+
+func TestNamedRegistriesWithoutARowAreNamed(t *testing.T) {
+	var stderr bytes.Buffer
+	c := Comparison{
+		Registries: []string{Own, "eureka"}, Stages: []string{scenarios.StageSimulated},
+		Scenarios: []string{"node-paused"}, Seeds: 1, NoRun: true, Out: t.TempDir(), Stderr: &stderr,
+	}
+	require.Error(t, c.Run(t.Context()))
+	require.Contains(t, stderr.String(), "not measured, because --stage excludes their only stage: eureka")
+	require.Contains(t, stderr.String(), "holds no complete run: node-paused")
 }

@@ -64,11 +64,11 @@ func (m Measurement) Run(ctx context.Context) (err error) {
 			jobs = append(jobs, m.Spec.Job(m.Out, scenario, m.Seed+i))
 		}
 	}
-	results, err := m.results(ctx, jobs)
+	results, refused, err := m.results(ctx, jobs)
 	if err != nil {
 		return err
 	}
-	return m.report(ctx, chosen, results)
+	return m.report(ctx, chosen, results, refused)
 }
 
 // choose returns the named experiments. For no names it returns all.
@@ -89,8 +89,11 @@ func choose(names []string) ([]timings.Experiment, error) {
 	return slices.DeleteFunc(catalog, func(e timings.Experiment) bool { return !slices.Contains(names, e.Name) }), nil
 }
 
-// results runs the jobs that the node supports or, with NoRun, finds their existing runs.
-func (m Measurement) results(ctx context.Context, jobs []scenarios.Job) (results []runner.Result, _ error) {
+// results runs the jobs that the node supports or, with NoRun, finds their existing runs. refused names the
+// experiments that the node does not support.
+func (m Measurement) results(
+	ctx context.Context, jobs []scenarios.Job,
+) (results []runner.Result, refused []run.Omission, _ error) {
 	if m.NoRun {
 		for _, j := range jobs {
 			if _, err := os.Stat(j.Folder.Path(run.RunFile)); err == nil {
@@ -99,32 +102,35 @@ func (m Measurement) results(ctx context.Context, jobs []scenarios.Job) (results
 			}
 		}
 		if len(results) == 0 {
-			return nil, fmt.Errorf("--no-run: %s holds no run of these experiments and seeds, such as %s",
+			return nil, nil, fmt.Errorf("--no-run: %s holds no run of these experiments and seeds, such as %s",
 				m.Out, jobs[0].Folder)
 		}
-		return results, nil
+		return results, nil, nil
 	}
 	on, err := system.Open(ctx, m.Spec, m.Stderr)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var firsts []scenarios.Scenario
 	for ofExperiment := range slices.Chunk(jobs, m.Seeds) {
 		firsts = append(firsts, ofExperiment[0].Scenario)
 	}
-	supported, err := on.Supported(ctx, firsts, m.Stderr)
+	supported, refused, err := on.Supported(ctx, firsts, m.Stderr)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	jobs = slices.DeleteFunc(jobs, func(j scenarios.Job) bool {
 		return !slices.ContainsFunc(supported, func(s scenarios.Scenario) bool { return s.Name == j.Scenario.Name })
 	})
 	r := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Jobs: m.Jobs}
-	return batch.Batch{Runner: r, Stderr: m.Stderr}.Run(ctx, jobs)
+	results, err = batch.Batch{Runner: r, Stderr: m.Stderr}.Run(ctx, jobs)
+	return results, refused, err
 }
 
 // report measures the runs and writes the table and the page.
-func (m Measurement) report(ctx context.Context, chosen []timings.Experiment, results []runner.Result) error {
+func (m Measurement) report(
+	ctx context.Context, chosen []timings.Experiment, results []runner.Result, refused []run.Omission,
+) error {
 	shown := reports.Timings{Source: timings.Source(), Defects: m.Spec.Defects}
 	all := map[timing.Key]timing.Samples{}
 	code := exit.OK
@@ -136,6 +142,9 @@ func (m Measurement) report(ctx context.Context, chosen []timings.Experiment, re
 				continue
 			}
 			samples, err := e.Measure(result.Job.Folder)
+			if err == nil && len(samples) == 0 {
+				err = errors.New("the run gave no sample of any figure")
+			}
 			if err := cmp.Or(result.Err, err); err != nil {
 				code = exit.Worse(exit.Worse(code, exit.Failed), result.ExitCode())
 				failed = append(failed, fmt.Errorf("%s: %w", result.Job, err))
@@ -146,6 +155,14 @@ func (m Measurement) report(ctx context.Context, chosen []timings.Experiment, re
 		}
 		if timed.Runs > 0 {
 			shown.Experiments = append(shown.Experiments, timed)
+			continue
+		}
+		missing := run.Omission{Kind: run.NotMeasured, What: e.Name, Why: "there is no run that can be measured"}
+		if at := slices.IndexFunc(refused, func(o run.Omission) bool { return o.What == e.Name }); at >= 0 {
+			missing.Why = refused[at].Why
+		}
+		if shown.Omitted = append(shown.Omitted, missing); len(m.Experiments) > 0 {
+			code = exit.Worse(code, exit.Failed) // the user named it
 		}
 	}
 	shown.Rows = timings.Table(all)
@@ -158,6 +175,9 @@ func (m Measurement) report(ctx context.Context, chosen []timings.Experiment, re
 	}
 	if err := reports.TimingsTable(m.Stdout, shown.Rows); err != nil {
 		return err
+	}
+	for _, line := range reports.OmissionLines(shown.Omitted) {
+		fmt.Fprintln(m.Stdout, line)
 	}
 	if err := reports.WriteTimings(context.WithoutCancel(ctx), m.Out, shown); err != nil {
 		return err

@@ -2,12 +2,16 @@ package stopwatch
 
 import (
 	"io"
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/exit"
 	"muster/model/run"
+	"muster/reports"
 )
 
 // With NoRun, only the existing runs of the chosen system are measured.
@@ -28,4 +32,21 @@ func TestNoRunFindsExistingRuns(t *testing.T) {
 	require.NotContains(t, err.Error(), "seed 1")
 
 	require.ErrorContains(t, measure("distro/skipSync"), none)
+}
+
+func TestAnExperimentWithoutRunsIsNamed(t *testing.T) {
+	var stdout strings.Builder
+	m := Measurement{
+		Experiments: []string{"pause", "expiry"}, Seed: 1, Seeds: 1, NoRun: true, Out: t.TempDir(), Stdout: &stdout,
+	}
+	folder := run.Folder(filepath.Join(m.Out, "pause-seed1"))
+	require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: "pause", Seed: 1}))
+	require.Equal(t, exit.Failed, exit.Code(m.Run(t.Context())))
+	const line = "not measured: expiry, pause (there is no run that can be measured)"
+	require.Contains(t, stdout.String(), line)
+	for _, name := range []string{reports.TimingsFile, reports.TimingsMarkdownFile} {
+		text, err := os.ReadFile(filepath.Join(m.Out, name))
+		require.NoError(t, err)
+		require.Contains(t, string(text), line, name)
+	}
 }

@@ -80,7 +80,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 			return err
 		}
 	}
-	tasks, err := tasksOf(chosen, bundle)
+	tasks, err := tasksOf(on, chosen, bundle)
 	if err != nil {
 		return err
 	}
@@ -106,6 +106,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 	}
 	w.systems[bundle] = on
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
+	t.sum.Skip(on.NotRun)
 	t.fetch = func(ctx context.Context, r run.Run) (run.Folder, error) {
 		packed, err := queue.Kept(ctx, w.build, sweep.Job{Task: tasks[r.Scenario], Seed: r.Seed})
 		if err != nil {

@@ -171,6 +171,9 @@ func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error 
 			fmt.Fprintf(to, "%d of %d runs: %s\n  shortest: %s\n",
 				failure.Runs, t.sum.Runs, failure, failure.Shortest[0].Run.Run.Replay)
 		}
+		for _, line := range t.sum.Omissions() {
+			fmt.Fprintln(to, line)
+		}
 		fmt.Fprintln(to, t.sum.Headline())
 		if err := t.write(context.WithoutCancel(interrupt), ""); err != nil {
 			swept = errors.Join(swept, err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"muster/internal/system"
+	"muster/model/run"
 	"muster/scenarios"
 	"muster/sweep"
 )
@@ -13,20 +14,21 @@ import (
 type task struct {
 	Scenario scenarios.Scenario `json:"scenario"`
 	System   system.Bundle      `json:"nodes,omitzero"`
+	Omitted  []run.Omission     `json:"omitted,omitempty"`
 }
 
 // job returns the task's run with a seed, without a folder.
 func (t task) job(seed uint64) scenarios.Job {
 	j := t.System.Spec().Job("", t.Scenario, seed)
-	j.Folder = ""
+	j.Folder, j.Omitted = "", t.Omitted
 	return j
 }
 
 // tasksOf returns a task for each scenario, by scenario name.
-func tasksOf(chosen []scenarios.Scenario, bundle system.Bundle) (map[string]sweep.Task, error) {
+func tasksOf(on *system.System, chosen []scenarios.Scenario, bundle system.Bundle) (map[string]sweep.Task, error) {
 	tasks := map[string]sweep.Task{}
 	for _, s := range chosen {
-		text, err := json.Marshal(task{s, bundle})
+		text, err := json.Marshal(task{s, bundle, on.Omitted(s)})
 		if err != nil {
 			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 		}

@@ -28,19 +28,19 @@ func TestTasksKeepTheirText(t *testing.T) {
 			`"next":{"package":"/b","name":"b","sha256":"bb"}}}`: {Node: node, Next: next},
 	} {
 		stored := sweep.Task(`{"scenario":` + string(details) + rest)
-		tasks, err := tasksOf([]scenarios.Scenario{scenario}, bundle)
+		tasks, err := tasksOf(&system.System{}, []scenarios.Scenario{scenario}, bundle)
 		require.NoError(t, err)
 		require.Equal(t, stored, tasks["brief"])
 		read, err := readTask(stored)
 		require.NoError(t, err)
-		require.Equal(t, task{scenario, bundle}, read)
+		require.Equal(t, task{Scenario: scenario, System: bundle}, read)
 	}
 }
 
 func TestWorkerDrawsTheScenarioOfAHunt(t *testing.T) {
 	hunt, err := findings.Find("raft")
 	require.NoError(t, err)
-	tasks, err := tasksOf([]scenarios.Scenario{hunt.Scenario}, system.Bundle{Finding: hunt.Name})
+	tasks, err := tasksOf(&system.System{}, []scenarios.Scenario{hunt.Scenario}, system.Bundle{Finding: hunt.Name})
 	require.NoError(t, err)
 	read, err := readTask(tasks[hunt.Scenario.Name])
 	require.NoError(t, err)

@@ -14,7 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"muster/checker"
 	"muster/internal/assertions"
 	"muster/internal/runner"
 	"muster/internal/system"
@@ -172,13 +171,14 @@ type runDigest struct {
 func (w *worker) digest(ctx context.Context, queued sweep.Job, summary reports.Result) ([]byte, error) {
 	result := runDigest{}
 	if summary.Judged {
-		err := result.Assertions.AddFolder(summary.Folder)
+		if err := result.Assertions.AddFolder(summary.Folder); err != nil {
+			return nil, err
+		}
+		stored, err := reports.ReadResult(summary.Folder)
 		if err != nil {
 			return nil, err
 		}
-		if summary.Figures, err = checker.ReadFigures(summary.Folder); err != nil {
-			return nil, err
-		}
+		summary.Figures, summary.Omitted = stored.Figures, stored.Omitted
 	}
 	w.mutex.Lock()
 	w.finished++

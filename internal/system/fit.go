@@ -1,7 +1,6 @@
 package system
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +24,7 @@ var simulatedOnly = []checker.Property{checker.Released, checker.Unblocked}
 
 // Prepare resolves a spec, fits scenarios to it, and builds it. Whatever can be refused without a build is refused
 // first. If chosen is empty, Prepare returns those of the catalog that the system supports, or a hunt's own scenario.
-// It writes what it skips, and the progress of slow builds, to log.
+// It writes what it skips, and the progress of slow builds, to log. System.Job makes the jobs of these scenarios.
 func Prepare(
 	ctx context.Context, spec Spec, chosen []scenarios.Scenario, log io.Writer,
 ) (*System, []scenarios.Scenario, error) {
@@ -33,108 +32,119 @@ func Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
-	if chosen, err = spec.fitAll(chosen, log); err != nil {
-		return nil, nil, err
-	}
-	if spec.Next != "" && !slices.ContainsFunc(chosen, upgrades) {
-		return nil, nil, errors.New("--node-next needs a scenario that upgrades nodes, such as rolling-upgrade")
-	}
-	system, err := open(ctx, spec, slices.ContainsFunc(chosen, upgrades), log)
+	fitted, err := spec.fitAll(chosen)
 	if err != nil {
 		return nil, nil, err
 	}
-	chosen, err = system.Supported(ctx, chosen, log)
-	if err == nil && len(spec.Target) > 0 && len(chosen) > 0 {
-		err = system.tryTarget(ctx, chosen[0], log)
+	printSkipped(log, fitted.notRun)
+	if spec.Next != "" && !slices.ContainsFunc(fitted.scenarios, upgrades) {
+		return nil, nil, errors.New("--node-next needs a scenario that upgrades nodes, such as rolling-upgrade")
 	}
+	system, err := open(ctx, spec, slices.ContainsFunc(fitted.scenarios, upgrades), log)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(spec.Target) > 0 && len(fitted.scenarios) > 0 {
+		if system.Spec.persistentDenied, err = system.tryTarget(ctx, fitted.scenarios[0], log); err != nil {
+			return nil, nil, err
+		}
+		if fitted, err = system.Spec.fitAll(chosen); err != nil {
+			return nil, nil, err
+		}
+	}
+	chosen, refused, err := system.Supported(ctx, fitted.scenarios, log)
+	system.omitted, system.NotRun = fitted.omitted, append(fitted.notRun, refused...)
 	return system, chosen, err
 }
 
 // upgrades reports whether a scenario upgrades nodes to another build.
 func upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds(), run.KindUpgrade) }
 
-func (s Spec) fitAll(chosen []scenarios.Scenario, log io.Writer) (fitted []scenarios.Scenario, _ error) {
+// selection holds the scenarios that fit a system.
+type selection struct {
+	scenarios []scenarios.Scenario
+	// omitted holds what was removed from each, by its name. notRun names those that do not fit.
+	omitted map[string][]run.Omission
+	notRun  []run.Omission
+}
+
+func (s Spec) fitAll(chosen []scenarios.Scenario) (selection, error) {
+	all := selection{omitted: map[string][]run.Omission{}}
 	finding, _, hunts := s.Bug()
 	switch {
 	case hunts && len(chosen) > 0:
-		return nil, errors.New("--hunt draws a scenario from each seed, so it takes no SCENARIO")
+		return all, errors.New("--hunt draws a scenario from each seed, so it takes no SCENARIO")
 	case hunts:
-		return []scenarios.Scenario{finding.Scenario}, nil
+		return selection{scenarios: []scenarios.Scenario{finding.Scenario}}, nil
 	case s.Preempting != scenarios.PreemptSome:
-		return nil, errors.New("--preempt needs --hunt; to preempt in a scenario, add a step of the kind preempt")
-	case len(chosen) == 0:
-		return s.fitCatalog(log)
+		return all, errors.New("--preempt needs --hunt; to preempt in a scenario, add a step of the kind preempt")
+	}
+	wholeCatalog := len(chosen) == 0
+	if wholeCatalog {
+		chosen = scenarios.Catalog()
 	}
 	for _, scenario := range chosen {
-		fit, err := s.Fit(scenario)
-		if err != nil {
-			return nil, err
-		}
-		for _, property := range simulatedOnly {
-			_, expected := scenario.Expect[property]
-			if _, still := fit.Expect[property]; expected && !still && s.Registry == "" {
-				fmt.Fprintf(log, "%s is not judged: only simulated nodes can be measured\n", property)
-			}
-		}
-		fitted = append(fitted, fit)
-	}
-	return fitted, nil
-}
-
-// fitCatalog returns the scenarios of the catalog that the system supports.
-func (s Spec) fitCatalog(log io.Writer) (fitted []scenarios.Scenario, _ error) {
-	var skipped []string
-	for _, scenario := range scenarios.Catalog() {
-		if s.Profile != "" && !slices.Contains(scenario.Profiles, scenarios.Profile(s.Profile)) {
+		fit, omitted, err := s.Adapt(scenario)
+		if why := s.skips(scenario, err); wholeCatalog && why != "" {
+			all.notRun = append(all.notRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue
 		}
-		fit, err := s.Fit(scenario)
-		if err != nil && s.Registry == "" {
-			return nil, err
-		}
-		for _, kind := range fit.Plan.Kinds() {
-			if s.Registry != "" {
-				err = cmp.Or(err, foreign.Takes(kind))
-			}
-		}
 		if err != nil {
-			skipped = append(skipped, scenario.Name)
-			continue
+			return all, err
 		}
-		fitted = append(fitted, fit)
+		all.scenarios, all.omitted[fit.Name] = append(all.scenarios, fit), omitted
 	}
-	if len(skipped) > 0 {
-		fmt.Fprintf(log, "skipped, because they need muster's own node: %s\n", strings.Join(skipped, ", "))
-	}
-	return fitted, nil
+	return all, nil
 }
 
-// Fit adapts a scenario to a resolved spec: its variant, its clients' timing, and the properties that it promises. It
-// returns an error, with the reason, if the system cannot run the scenario.
+// skips returns why a run of the whole catalog leaves out a scenario, or "". unfit is the error from fitting it.
+func (s Spec) skips(scenario scenarios.Scenario, unfit error) string {
+	refused := func(kind run.Kind) bool { return foreign.Takes(kind) != nil }
+	switch {
+	case s.Profile != "" && !slices.Contains(scenario.Profiles, scenarios.Profile(s.Profile)):
+		return "they do not support the profile " + s.Profile
+	case s.Registry != "" && (unfit != nil || slices.ContainsFunc(scenario.Plan.Kinds(), refused)):
+		return "they need muster's own node"
+	}
+	return ""
+}
+
+// printSkipped writes a line for each reason why scenarios do not run.
+func printSkipped(log io.Writer, notRun []run.Omission) {
+	names := map[string][]string{}
+	for _, o := range notRun {
+		names[o.Why] = append(names[o.Why], o.What)
+	}
+	for _, why := range slices.Sorted(maps.Keys(names)) {
+		fmt.Fprintf(log, "skipped, because %s: %s\n", why, strings.Join(names[why], ", "))
+	}
+}
+
+// Fit is like Adapt, for callers that have no use for what it removes.
 func (s Spec) Fit(scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	scenario, _, err := s.Adapt(scenario)
+	return scenario, err
+}
+
+// Adapt fits a scenario to a resolved spec: its variant, its clients' timing, and the properties that it promises. It
+// also returns everything that it has removed. It returns an error, with the reason, if the system cannot run the
+// scenario.
+func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed []run.Omission, _ error) {
 	if len(s.Target) > 0 && hasFaults(scenario) && !s.Operated {
-		return scenario, fmt.Errorf("%s injects faults, which --target does not allow; choose one of %s, "+
+		return scenario, nil, fmt.Errorf("%s injects faults, which --target does not allow; choose one of %s, "+
 			"or give your own commands for the faults with --commands (see docs/your-cluster.md)",
 			scenario.Name, strings.Join(faultless(), ", "))
 	}
-	scenario, err := s.Variant.apply(scenario)
-	if err != nil {
-		return scenario, err
+	if s.Protocol != "" && scenario.Load.OnlyScripted() {
+		removed = append(removed,
+			run.Omission{Kind: run.NotApplied, What: "--protocol", Why: "scripted clients keep their own protocol"})
 	}
-	switch registry, _ := s.Driver(); {
-	case registry != nil && len(s.Target) > 0:
-		scenario, err = live.ForRegistryTarget(scenario, registry, len(s.Target))
-	case registry != nil && s.Live:
-		scenario, err = live.ForRegistry(scenario, registry)
-	case registry != nil:
-		scenario, err = foreign.Fit(scenario, registry)
-	case len(s.Target) > 0:
-		scenario = live.ForTarget(scenario, len(s.Target))
-	}
-	for _, property := range simulatedOnly {
-		if s.Live && len(scenario.Expect) > 1 {
-			scenario.Expect = scenario.Expect.Without(property)
+	for _, step := range s.steps() {
+		fitted, err := step.fit(scenario)
+		if err != nil {
+			return fitted, nil, err
 		}
+		scenario, removed = fitted, append(removed, omitted(scenario, fitted, step.why)...)
 	}
 	if s.ThirdParty() && scenario.File == "" {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
@@ -145,7 +155,73 @@ func (s Spec) Fit(scenario scenarios.Scenario) (scenarios.Scenario, error) {
 			}
 		}
 	}
-	return scenario, err
+	return scenario, removed, nil
+}
+
+// step is one change that fits a scenario to a system.
+type step struct {
+	fit func(scenarios.Scenario) (scenarios.Scenario, error)
+	why reasons
+}
+
+// steps returns the changes that fit a scenario to the system, in order.
+func (s Spec) steps() []step {
+	all := []step{{s.Variant.apply, protocolReasons(s.Protocol)}}
+	if s.Live {
+		all = append(all, step{forRealProcesses, reasons{
+			"": "only simulated nodes can be measured", "cluster.disk": "real processes cannot lose power",
+		}})
+	}
+	if s.persistentDenied != "" {
+		all = append(all, step{withoutPersistent, reasons{"": s.persistentDenied}})
+	}
+	registry, _ := s.Driver()
+	if registry != nil {
+		fit := foreign.Fit
+		if s.Live {
+			fit = live.ForRegistry
+		}
+		all = append(all, step{
+			func(scenario scenarios.Scenario) (scenarios.Scenario, error) { return fit(scenario, registry) },
+			registryReasons(registry.Facts()),
+		})
+	}
+	if len(s.Target) > 0 {
+		fit := live.ForTarget
+		if registry != nil {
+			fit = live.OnRunningNodes
+		}
+		all = append(all, step{
+			func(scenario scenarios.Scenario) (scenarios.Scenario, error) {
+				return fit(scenario, len(s.Target)), nil
+			},
+			targetReasons(),
+		})
+	}
+	return all
+}
+
+// forRealProcesses removes what only simulated machines offer.
+func forRealProcesses(s scenarios.Scenario) (scenarios.Scenario, error) {
+	for _, property := range simulatedOnly {
+		if len(s.Expect) > 1 {
+			s.Expect = s.Expect.Without(property)
+		}
+	}
+	s.Cluster.Disk = ""
+	return s, nil
+}
+
+// withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. Those
+// of a file stay, and are undecided.
+func withoutPersistent(s scenarios.Scenario) (scenarios.Scenario, error) {
+	s.Load.EphemeralClients += s.Load.PersistentClients
+	s.Load.EphemeralServices = max(s.Load.EphemeralServices, 1)
+	s.Load.PersistentClients, s.Load.PersistentServices = 0, 0
+	if s.File == "" {
+		s.Expect = s.Expect.Without(checker.Durable).Without(checker.Linearizable).Without(checker.LocalReads)
+	}
+	return s, nil
 }
 
 // hasFaults reports whether a scenario has planned or randomly drawn faults.
@@ -161,13 +237,13 @@ func faultless() (names []string) {
 	return names
 }
 
-// Supported returns the scenarios whose flags the node accepts, and writes the others to log. If none is left, the
-// error wraps ErrUnknownFlag.
+// Supported returns the scenarios whose flags the node accepts. It names the others in notRun, and writes them to log.
+// If none is left, the error wraps ErrUnknownFlag.
 func (s *System) Supported(
 	ctx context.Context, chosen []scenarios.Scenario, log io.Writer,
-) (able []scenarios.Scenario, _ error) {
+) (able []scenarios.Scenario, notRun []run.Omission, _ error) {
 	if s.Spec.Node == "" || s.Programs == nil {
-		return chosen, nil
+		return chosen, nil, nil
 	}
 	refused := map[string]string{} // by the result of nodeFlagsKey
 	needing := map[string][]string{}
@@ -177,7 +253,7 @@ func (s *System) Supported(
 		if !tried {
 			var err error
 			if flag, err = s.Programs.RefusedFlagContext(ctx, scenario); err != nil {
-				return nil, fmt.Errorf("--node %s: %w", s.Spec.Node, err)
+				return nil, nil, fmt.Errorf("--node %s: %w", s.Spec.Node, err)
 			}
 			refused[key] = flag
 		}
@@ -185,20 +261,23 @@ func (s *System) Supported(
 			able = append(able, scenario)
 		} else {
 			needing[flag] = append(needing[flag], scenario.Name)
+			notRun = append(notRun, run.Omission{
+				Kind: run.NotRun, What: scenario.Name, Why: fmt.Sprintf("the node %v %s", ErrUnknownFlag, flag),
+			})
 		}
 	}
-	var reasons []error
+	var refusals []error
 	for _, flag := range slices.Sorted(maps.Keys(needing)) {
-		reasons = append(reasons, fmt.Errorf("%s %w %s, which these scenarios need: %s",
+		refusals = append(refusals, fmt.Errorf("%s %w %s, which these scenarios need: %s",
 			s.Spec.Node, ErrUnknownFlag, flag, strings.Join(needing[flag], ", ")))
 	}
 	if len(able) == 0 {
-		return nil, errors.Join(reasons...)
+		return nil, notRun, errors.Join(refusals...)
 	}
-	for _, reason := range reasons {
-		fmt.Fprintf(log, "skipped: %v\n", reason)
+	for _, refusal := range refusals {
+		fmt.Fprintf(log, "skipped: %v\n", refusal)
 	}
-	return able, nil
+	return able, notRun, nil
 }
 
 // nodeFlagsKey returns a key that is equal for scenarios that start their nodes with the same flags.

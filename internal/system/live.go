@@ -57,13 +57,18 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 	return system, nil
 }
 
-// tryTarget checks that a running cluster lets the clients of a scenario in.
-func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) error {
+// tryTarget checks that a running cluster lets the clients of a scenario in. If it denies only their persistent writes,
+// tryTarget returns that as a reason to run without them.
+func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) (denied string, err error) {
 	cluster := target.Cluster{Registry: s.Spec.Registry, URLs: s.Spec.Target, Access: s.Spec.Access}
-	if err := cluster.TryClients(ctx, s.workload, scenario.Load.Protocol, log); err != nil {
-		return fmt.Errorf("--target: %w", err)
+	err = cluster.TryClients(ctx, s.workload, scenario.Load.Protocol, log)
+	if err == nil && s.Spec.Registry != "" && scenario.Load.PersistentClients > 0 {
+		denied, err = cluster.DeniesPersistent(ctx, s.workload)
 	}
-	return nil
+	if err != nil {
+		return "", fmt.Errorf("--target: %w", err)
+	}
+	return denied, nil
 }
 
 // buildLive builds the clients, and the nodes unless they are a registry's or a target's.

@@ -1,7 +1,7 @@
 // Package system describes what is under test, and starts it. Every command that runs scenarios goes through it, so any
 // system works with any command that can support it.
 //
-// A [Spec] is plain data. [Spec.Resolve] checks it, [Spec.Fit] adapts a scenario to it, and [Open] builds it into a
+// A [Spec] is plain data. [Spec.Resolve] checks it, [Spec.Adapt] fits a scenario to it, and [Open] builds it into a
 // [System], which provides a stage for each run. [Prepare] does all three.
 package system
 
@@ -49,6 +49,9 @@ type Spec struct {
 	Login  scenarios.Login
 	// Operated allows scenarios with faults on a Target. Package operator then injects or observes them.
 	Operated bool
+
+	// persistentDenied, if not empty, says why the clients may not write persistent instances to the Target.
+	persistentDenied string
 }
 
 // Of returns the system of a simulated run. The variant is part of the run's scenario, and is left zero.

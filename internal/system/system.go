@@ -18,11 +18,25 @@ type System struct {
 	Made func(context.Context, run.Run, scenarios.Job, simulated.Options) bool
 	// Programs are the guests of a simulated system, and nil for a live one.
 	Programs *simulated.Programs
+	// NotRun names the scenarios that Prepare has skipped.
+	NotRun []run.Omission
 
+	// omitted holds what Prepare removed from each scenario, by the scenario's name.
+	omitted map[string][]run.Omission
 	// modules are the guests that are not muster's own.
 	modules modules
 	// workload is the path of the clients' program, for a live system.
 	workload string
+}
+
+// Omitted returns what Prepare has removed from a scenario.
+func (s *System) Omitted(scenario scenarios.Scenario) []run.Omission { return s.omitted[scenario.Name] }
+
+// Job is like Spec.Job, for a scenario from Prepare. The run records what was removed from the scenario.
+func (s *System) Job(out string, scenario scenarios.Scenario, seed uint64) scenarios.Job {
+	j := s.Spec.Job(out, scenario, seed)
+	j.Omitted = s.Omitted(scenario)
+	return j
 }
 
 // Open fetches and builds the programs of a resolved spec. That takes about a second if they are cached, and minutes if

@@ -119,6 +119,18 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	return nil
 }
 
+// DeniesPersistent tries a driver's writes without a lease, which may need a permission of their own. It returns the
+// cluster's refusal, or "".
+func (c Cluster) DeniesPersistent(ctx context.Context, workload string) (string, error) {
+	failures, err := c.runCheck(ctx, workload, model.HTTP, "--persistent")
+	for _, f := range failures {
+		if f.Denied {
+			return "the login may not write without a lease, see docs/tls.md: " + f.Error, nil
+		}
+	}
+	return "", err
+}
+
 // failure is a line that workload --check prints.
 type failure struct {
 	// Node is an index into Cluster.URLs.
@@ -127,13 +139,16 @@ type failure struct {
 	Denied bool
 }
 
-func (c Cluster) runCheck(ctx context.Context, workload string, protocol model.Protocol) ([]failure, error) {
+func (c Cluster) runCheck(
+	ctx context.Context, workload string, protocol model.Protocol, flags ...string,
+) ([]failure, error) {
 	var nodes []string
 	for i, url := range c.URLs {
 		nodes = append(nodes, scenarios.NodeName(i+1)+"="+url)
 	}
 	command := exec.CommandContext(ctx, workload, "--nodes", strings.Join(nodes, ","), "--registry", c.Registry,
 		"--check", string(cmp.Or(protocol, model.HTTP)))
+	command.Args = append(command.Args, flags...)
 	var stderr bytes.Buffer
 	command.Env, command.Stderr = append(access.Without(os.Environ()), c.Access.Environment()...), &stderr
 	output, err := command.Output()

@@ -2,6 +2,7 @@ package compared
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -46,9 +47,14 @@ type Row struct {
 	Loads []string
 	// Hosts are the measured loads of the runs that have one.
 	Hosts []run.HostLoad
+	// Unmeasured has the reason for each run whose faults did not happen. Such a run has no outage.
+	Unmeasured []string
 }
 
-// Add measures a judged run and adds it to the row.
+// ErrNotMeasured is wrapped by the error for a run whose faults did not happen, so that its figures would mislead.
+var ErrNotMeasured = errors.New("not measured")
+
+// Add measures a judged run and adds it to the row. If the error wraps ErrNotMeasured, the row has the reason instead.
 func (r *Row) Add(folder run.Folder) error {
 	outage, err := Measure(folder)
 	if err != nil {
@@ -58,14 +64,37 @@ func (r *Row) Add(folder run.Folder) error {
 	if err != nil {
 		return err
 	}
-	if len(r.Outages) == 0 {
+	plan, err := folder.ReadPlan()
+	if err != nil {
+		return err
+	}
+	why := missedFault(plan)
+	if r.Folder == "" || len(r.Outages) == 0 && why == "" {
 		r.Folder, r.Command = folder, made.Replay
+	}
+	if why != "" {
+		r.Unmeasured = append(r.Unmeasured, why)
+		return fmt.Errorf("%w: %s", ErrNotMeasured, why)
 	}
 	r.Outages, r.Loads = append(r.Outages, outage), append(r.Loads, made.Options[live.OptionLoad])
 	if made.Host != nil {
 		r.Hosts = append(r.Hosts, *made.Host)
 	}
 	return nil
+}
+
+// missedFault returns why a run does not answer its question, or "": a fault was skipped, or none had an effect.
+func missedFault(plan run.Plan) string {
+	faults := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Strike) bool { return !s.Harms() })
+	for _, fault := range faults {
+		if fault.Skipped != "" {
+			return fmt.Sprintf("%s was not injected: %s", fault.Text, fault.Skipped)
+		}
+	}
+	if len(faults) > 0 && !slices.ContainsFunc(faults, func(s run.Strike) bool { return s.Bit }) {
+		return fmt.Sprintf("%s had no effect: %s", faults[0].Text, faults[0].Evidence)
+	}
+	return ""
 }
 
 // Columns returns the column headings: for a row's registry, its Cells and its command.
@@ -90,8 +119,12 @@ func Legend() []string {
 	}
 }
 
-// Cells returns the figures of a row that has at least one run.
+// Cells returns the figures of a row that has at least one run, measured or not.
 func (r Row) Cells() []string {
+	if len(r.Outages) == 0 {
+		reason := fmt.Sprintf("%v: %s", ErrNotMeasured, strings.ReplaceAll(r.Unmeasured[0], "|", "/"))
+		return []string{reason, nothing, nothing, nothing, nothing, nothing, r.runs()}
+	}
 	return []string{
 		clients(r.Outages, func(o Outage) []time.Duration { return o.Registering }),
 		clients(r.Outages, func(o Outage) []time.Duration { return o.Reading }),
@@ -102,6 +135,9 @@ func (r Row) Cells() []string {
 // runs returns the number of runs and, for live ones, how busy other processes kept the host.
 func (r Row) runs() string {
 	text := strconv.Itoa(len(r.Outages))
+	if len(r.Unmeasured) > 0 {
+		text += fmt.Sprintf(", %d %v", len(r.Unmeasured), ErrNotMeasured)
+	}
 	if len(r.Hosts) == 0 {
 		return text
 	}

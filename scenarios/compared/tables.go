@@ -47,7 +47,7 @@ func tablesOf(rows []Row) tables {
 			}
 		}
 		at := slices.IndexFunc(Questions(), func(q Question) bool { return q.Scenario == row.Scenario })
-		if at < 0 || len(row.Outages) == 0 {
+		if at < 0 || len(row.Outages)+len(row.Unmeasured) == 0 {
 			continue
 		}
 		question := Questions()[at].Text

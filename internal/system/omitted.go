@@ -1,0 +1,147 @@
+package system
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries"
+	"muster/scenarios"
+)
+
+// reasons says why a step of fitting leaves something out. The keys are the names of properties, conditions and fields.
+// The empty key has the reason for all others.
+type reasons map[string]string
+
+// omitted compares a scenario before and after a step of fitting, and returns what the step left out. The steps do not
+// report that themselves, so a new rule in one of them cannot remove anything unnoticed.
+func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission) {
+	add := func(kind run.OmissionKind, what string) {
+		all = append(all, run.Omission{Kind: kind, What: what, Why: cmp.Or(why[what], why[""])})
+	}
+	for _, property := range checker.Properties {
+		_, expected := before.Expect[property]
+		if _, still := after.Expect[property]; expected && !still {
+			add(run.NotJudged, string(property))
+		}
+	}
+	for _, condition := range before.Sometimes {
+		if !slices.Contains(after.Sometimes, condition) {
+			add(run.NotRequired, string(condition))
+		}
+	}
+	for _, kind := range before.Plan.Kinds() {
+		if !slices.Contains(after.Plan.Kinds(), kind) {
+			add(run.NotInjected, string(kind))
+		}
+	}
+	lost := lostFields(before, after)
+	for _, field := range slices.Sorted(maps.Keys(lost)) {
+		if lost[field] {
+			add(run.NotApplied, field)
+		}
+	}
+	return all
+}
+
+// The fields that have reasons of their own.
+const (
+	fieldPersistent = "load.persistent_clients"
+	fieldReadModes  = "load.read_modes"
+	fieldBeats      = "load.beat_interval"
+	fieldVariety    = "load.variety"
+	fieldRoles      = "the roles leader and follower"
+)
+
+// lostFields reports, for each field that fitting may change, whether it was set and is no longer in force.
+func lostFields(before, after scenarios.Scenario) map[string]bool {
+	was, is := before.Cluster, after.Cluster
+	return map[string]bool{
+		fieldPersistent: after.Load.PersistentClients < before.Load.PersistentClients,
+		fieldReadModes:  after.Load.PersistentClients > 0 && readsLinearizably(before) && !readsLinearizably(after),
+		fieldBeats:      before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
+		fieldVariety:    after.Load.Variety != before.Load.Variety,
+		fieldRoles:      aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
+		// The catalog's bounds describe muster's node, and are meant to be replaced by those of the system.
+		"bounds":             before.File != "" && overridden(before.Bounds, after.Bounds),
+		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
+		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),
+		"cluster.disk":       is.Disk != was.Disk,
+		"cluster.failpoints": len(is.Failpoints) < len(was.Failpoints),
+		"cluster.spares":     is.Spares < was.Spares,
+	}
+}
+
+func readsLinearizably(s scenarios.Scenario) bool {
+	return len(s.Load.ReadModes) == 0 || slices.Contains(s.Load.ReadModes, model.ReadLinearizable)
+}
+
+// aimsAtRoles reports whether a fault is aimed at the leader or a follower.
+func aimsAtRoles(s scenarios.Scenario) bool {
+	return slices.ContainsFunc(s.Plan, func(step scenarios.Step) bool {
+		roles := slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...))
+		return slices.Contains(roles, scenarios.Leader) || slices.Contains(roles, scenarios.Follower)
+	})
+}
+
+// overridden reports whether a bound that was set has another value now.
+func overridden(before, after checker.Bounds) bool {
+	changed := func(was, is time.Duration) bool { return was != 0 && is != was }
+	return changed(before.Converge, after.Converge) || changed(before.UnhealthyAfter, after.UnhealthyAfter) ||
+		changed(before.RemovedAfter, after.RemovedAfter) || changed(before.ExpirySlack, after.ExpirySlack)
+}
+
+// protocolReasons explains what Scenario.Over leaves out.
+func protocolReasons(protocol string) reasons {
+	return reasons{
+		"":                      "gRPC clients send no heartbeats and receive no datagrams",
+		string(checker.NoGhost): "after a crash of all nodes, gRPC clients may deregister nothing",
+		"bounds":                "--protocol " + protocol + " has its own times of expiry",
+	}
+}
+
+// Unpromised returns the reason why the catalog and searches do not judge a registry by a property.
+func Unpromised(facts registries.Facts) string {
+	return "the driver of " + facts.Name + " declares no such guarantee"
+}
+
+// registryReasons explains what foreign.Fit leaves out.
+func registryReasons(facts registries.Facts) reasons {
+	why := reasons{
+		"":              Unpromised(facts),
+		fieldPersistent: facts.Name + " stores no data, so these clients register ephemeral instances",
+		fieldReadModes:  facts.Name + " offers no linearizable reads",
+		fieldBeats:      fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
+		fieldVariety:    "it needs muster's own node",
+		fieldRoles:      facts.Name + " has no leader, so any node takes their place",
+	}
+	if !facts.Promises.Persistent {
+		why[string(checker.Durable)] = facts.Name + " stores no data"
+	}
+	why[string(checker.Linearizable)] = why[fieldReadModes]
+	for _, condition := range checker.Conditions() {
+		why[string(condition)] = "muster cannot observe or expect it in " + facts.Name
+	}
+	return why
+}
+
+// targetReasons explains what live.ForTarget and live.OnRunningNodes leave out.
+func targetReasons() reasons {
+	const localReads = "Nacos offers no linearizable reads"
+	why := reasons{
+		"":                           "--target uses the nodes as they are",
+		string(checker.Linearizable): localReads,
+		fieldReadModes:               localReads,
+		string(checker.LocalReads):   "Nacos does not promise it",
+		fieldVariety:                 "a run on a target stays in its own namespace",
+	}
+	for _, condition := range checker.Conditions() {
+		why[string(condition)] = "muster cannot read the logs of a target"
+	}
+	return why
+}

@@ -1,0 +1,69 @@
+package run
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+)
+
+const (
+	// OmittedFile lists what a run's scenario asks for and its system does not allow. Most runs have no such file.
+	OmittedFile = "omitted.json"
+	// NotRunFile lists the scenarios that a command was asked for and did not run. It is in the folder of the runs.
+	NotRunFile = "not-run.json"
+)
+
+// Omission is something that the user asked for and did not get.
+type Omission struct {
+	Kind OmissionKind `json:"kind"`
+	// What names the property, condition, field, kind of fault or scenario.
+	What string `json:"what"`
+	// Why is the reason: "eureka stores no data".
+	Why string `json:"why"`
+}
+
+// OmissionKind says what did not happen. Reports show it as it is.
+type OmissionKind string
+
+// The kinds of omission.
+const (
+	// NotJudged is a property.
+	NotJudged OmissionKind = "not judged"
+	// NotRequired is a condition that had to occur sometimes.
+	NotRequired OmissionKind = "not required"
+	// NotApplied is a field of the scenario, or a flag.
+	NotApplied OmissionKind = "not applied"
+	// NotInjected is a kind of fault.
+	NotInjected OmissionKind = "not injected"
+	// NotRun is a scenario.
+	NotRun OmissionKind = "not run"
+	// NotMeasured is an experiment.
+	NotMeasured OmissionKind = "not measured"
+)
+
+// omissionsFormat is the version of OmittedFile and NotRunFile that this code writes.
+const omissionsFormat = 1
+
+type omissionsFile struct {
+	Format    int        `json:"format"`
+	Omissions []Omission `json:"omissions"`
+}
+
+// ReadOmissions reads OmittedFile or NotRunFile. A missing file yields none.
+func (f Folder) ReadOmissions(name string) ([]Omission, error) {
+	var file omissionsFile
+	if err := f.ReadJSON(name, &file); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return file.Omissions, f.CheckFormat(name, file.Format, omissionsFormat)
+}
+
+// WriteOmissions writes OmittedFile or NotRunFile. Without omissions it removes the file.
+func (f Folder) WriteOmissions(name string, omissions []Omission) error {
+	if len(omissions) == 0 {
+		return os.RemoveAll(f.Path(name))
+	}
+	return f.WriteJSON(name, omissionsFile{omissionsFormat, omissions})
+}

@@ -1,0 +1,144 @@
+package reports
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"muster/model/run"
+)
+
+// readOmitted returns what a run left out: what its system does not allow, and the faults that were skipped.
+func readOmitted(folder run.Folder) ([]run.Omission, error) {
+	omitted, err := folder.ReadOmissions(run.OmittedFile)
+	plan, _ := folder.ReadPlan() // judging the run and writing its page report a damaged plan
+	for _, fault := range plan.Strikes {
+		skipped := run.Omission{Kind: run.NotInjected, What: string(fault.Kind), Why: fault.Skipped}
+		if fault.Skipped != "" && !slices.Contains(omitted, skipped) {
+			omitted = append(omitted, skipped)
+		}
+	}
+	return omitted, err
+}
+
+// omissions sums up what several runs left out, with one line for each kind and reason.
+type omissions struct {
+	runs   int
+	groups map[omissionKey]*omissionGroup
+}
+
+type omissionKey struct {
+	kind run.OmissionKind
+	why  string
+}
+
+type omissionGroup struct {
+	names []string
+	// runs counts the runs that left out at least one of names.
+	runs int
+}
+
+// omissionsOf sums up what the runs left out.
+func omissionsOf(results ...Result) (o omissions) {
+	for _, r := range results {
+		o.addRun(r.Omitted)
+	}
+	return o
+}
+
+// overviewOmissions is like omissionsOf, but adds the scenarios that are missing from the folders that hold the runs.
+func overviewOmissions(results []Result) (omissions, error) {
+	o, read := omissionsOf(results...), map[string]bool{}
+	var failed error
+	for _, r := range results {
+		if out := filepath.Dir(string(r.Folder)); !read[out] {
+			notRun, err := run.Folder(out).ReadOmissions(run.NotRunFile)
+			read[out], failed = true, errors.Join(failed, err)
+			o.add(notRun)
+		}
+	}
+	return o, failed
+}
+
+func (o *omissions) addRun(omitted []run.Omission) {
+	o.runs++
+	for group := range o.add(omitted) {
+		group.runs++
+	}
+}
+
+// add records omissions without counting a run, and returns their groups.
+func (o *omissions) add(omitted []run.Omission) map[*omissionGroup]bool {
+	touched := map[*omissionGroup]bool{}
+	for _, one := range omitted {
+		group := entryOf(&o.groups, omissionKey{one.Kind, one.Why})
+		if at, found := slices.BinarySearch(group.names, one.What); !found {
+			group.names = slices.Insert(group.names, at, one.What)
+		}
+		touched[group] = true
+	}
+	return touched
+}
+
+// omissionOrder has the most important kind of omission first.
+var omissionOrder = []run.OmissionKind{
+	run.NotRun, run.NotMeasured, run.NotJudged, run.NotInjected, run.NotRequired, run.NotApplied,
+}
+
+// each calls do for each line. runs is " in 2 of 5 runs" if only some runs are affected, and otherwise "".
+func (o omissions) each(do func(key omissionKey, names, runs string)) {
+	for _, key := range slices.SortedFunc(maps.Keys(o.groups), func(a, b omissionKey) int {
+		return cmp.Or(slices.Index(omissionOrder, a.kind)-slices.Index(omissionOrder, b.kind),
+			cmp.Compare(a.why, b.why), cmp.Compare(a.kind, b.kind))
+	}) {
+		group, runs := o.groups[key], ""
+		if group.runs > 0 && group.runs < o.runs {
+			runs = fmt.Sprintf(" in %d of %d runs", group.runs, o.runs)
+		}
+		do(key, strings.Join(group.names, ", "), runs)
+	}
+}
+
+// lines returns lines such as "not judged in 2 of 5 runs: kept, spread (the reason)".
+func (o omissions) lines() (lines []string) {
+	o.each(func(key omissionKey, names, runs string) {
+		lines = append(lines, fmt.Sprintf("%s%s: %s (%s)", key.kind, runs, names, key.why))
+	})
+	return lines
+}
+
+// addTo adds a suite with a skipped case for each line, unless nothing was left out.
+func (o omissions) addTo(all *junitSuites) {
+	suite := junitSuite{Name: "left out", Time: junitTime(0)}
+	o.each(func(key omissionKey, names, runs string) {
+		suite.newCase(fmt.Sprintf("%s: %s", key.kind, names)).Skipped = &junitResult{
+			Message: fmt.Sprintf("%s%s: %s", key.kind, runs, key.why),
+		}
+		suite.Skipped++
+	})
+	if suite.Tests > 0 {
+		all.add(suite)
+	}
+}
+
+// OmissionLines returns a line for each kind of omission and reason, such as "not judged: kept, spread (the reason)".
+func OmissionLines(omitted []run.Omission) []string {
+	var o omissions
+	o.add(omitted)
+	return o.lines()
+}
+
+// markdownList returns lines as a list that an empty line follows, or "" if there are none.
+func markdownList(lines []string) (text string) {
+	for _, line := range lines {
+		text += "- " + cell(line) + "\n"
+	}
+	if text != "" {
+		text += "\n"
+	}
+	return text
+}
