@@ -14,9 +14,12 @@ import (
 	"muster/internal/narrative"
 	"muster/internal/runs"
 	"muster/internal/system"
+	"muster/model"
 	"muster/model/run"
+	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/explore"
+	"muster/scenarios/foreign"
 )
 
 // report shows the progress of a search, and saves what it finds.
@@ -139,6 +142,9 @@ func (r *report) conclude(p explore.Progress, why string) {
 		return p.Held[property] == 0 && (r.Spec.Finding != "" || !slices.Contains(explore.Properties, property))
 	})
 	fmt.Fprintf(w, "  held     runs per property: %s\n", cmp.Or(countsOf(judged, p.Held), "none"))
+	for _, line := range reports.OmissionLines(r.unjudged(p)) {
+		fmt.Fprintf(w, "           %s\n", line)
+	}
 	excused := slices.DeleteFunc(checker.Tolerances(), func(t checker.Tolerance) bool { return p.Excused[t] == 0 })
 	fmt.Fprintf(w, "  excused  %s\n", cmp.Or(countsOf(excused, p.Excused), "nothing"))
 	for i, folder := range r.saved {
@@ -147,6 +153,32 @@ func (r *report) conclude(p explore.Progress, why string) {
 	if len(p.Findings) == 0 {
 		fmt.Fprintln(w, "  failed   none")
 	}
+}
+
+// unjudged returns the properties that a search may judge, and that no run of this one has decided.
+func (s Search) unjudged(p explore.Progress) (omitted []run.Omission) {
+	registry, _ := s.Spec.Driver()
+	for _, property := range checker.Properties {
+		failed := slices.ContainsFunc(p.Findings,
+			func(f explore.Finding) bool { return f.Failure.Property == property })
+		var why string
+		switch {
+		case p.Held[property] > 0 || failed:
+			continue
+		case slices.Contains(s.Ignored, string(property)):
+			why = "--ignore"
+		case s.Spec.Finding != "" || !slices.Contains(explore.Properties, property):
+			continue
+		case registry != nil && !foreign.Promises(registry, property):
+			why = system.Unpromised(registry.Facts())
+		case property == checker.Kept && s.Spec.Protocol == string(model.GRPC):
+			why = "gRPC clients send no heartbeats"
+		default:
+			why = "it held in no run so far"
+		}
+		omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: string(property), Why: why})
+	}
+	return omitted
 }
 
 // countsOf writes each name with its count.

@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/runner"
+	"muster/internal/system"
 	"muster/model/run"
 	"muster/scenarios/explore"
 )
@@ -70,4 +71,17 @@ func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
 	} {
 		require.Regexp(t, c.want, describeControl(count(c.failed, c.other), count(c.failed, c.own)), c)
 	}
+}
+
+func TestASearchNamesWhatItHasNotJudged(t *testing.T) {
+	s := Search{Spec: system.Spec{Registry: "consul"}, Ignored: []string{"expiry"}}
+	why := map[string]string{}
+	for _, o := range s.unjudged(explore.Progress{Held: map[checker.Property]int{checker.Durable: 1}}) {
+		why[o.What] = o.Why
+	}
+	require.Subset(t, why, map[string]string{
+		"expiry": "--ignore", "kept": "the driver of consul declares no such guarantee",
+		"no-loss": "it held in no run so far",
+	})
+	require.NotContains(t, why, "durable")
 }
