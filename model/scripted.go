@@ -17,6 +17,7 @@ type Scripted struct {
 	Node   int  `json:"node"`
 	Pinned bool `json:"pinned,omitempty"`
 	// Service is the bare name of the one service that it uses, or of the namespace that it creates or deletes.
+	// The observers list it if the client registers there.
 	Service string `json:"service"`
 	// Ephemeral makes its instances ephemeral instead of persistent.
 	Ephemeral bool `json:"ephemeral,omitempty"`
@@ -36,7 +37,8 @@ type Deed struct {
 	At time.Duration `json:"at_ns"`
 	// Do is Register, Deregister, Beat, Observe, Pushed, ClientSilent, DeleteService or an operation on namespaces.
 	// Pushed subscribes; over HTTP only UDP pushes are recorded, not polls. ClientSilent is permanent. Registering an
-	// ephemeral instance over HTTP starts its heartbeats. Over gRPC, only Beat shows the checkers that it is alive.
+	// ephemeral instance over HTTP starts its heartbeats. So it does over gRPC, if the load has observers and the
+	// script has no Beat: only heartbeats show the checkers that the client is alive.
 	Do Call `json:"do"`
 	// Weight, Version and Disabled describe the instance of a Register. A Weight of 0 means 1. Version, if not empty,
 	// goes into the metadata.

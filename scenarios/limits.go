@@ -186,11 +186,15 @@ func (s Scenario) tooManyCalls() []problem {
 		field string
 		calls float64
 	}
+	scripted := map[string]bool{}
+	for _, client := range l.Scripted {
+		scripted[client.Service] = true
+	}
+	observed := max(1, l.EphemeralServices+l.PersistentServices+len(scripted))
 	sources := []source{
 		{"load.operations_per_second", l.OperationsPerSecond * times(busy, time.Second)},
 		{"load.beat_interval", float64(l.EphemeralClients+variety.Providers) * times(running, l.BeatInterval)},
-		{"load.observe_interval", float64(s.Cluster.Nodes*max(1, l.EphemeralServices+l.PersistentServices)) *
-			times(running, l.ObserveInterval)},
+		{"load.observe_interval", float64(s.Cluster.Nodes*observed) * times(running, l.ObserveInterval)},
 	}
 	if variety.Shares() {
 		sources = append(sources, source{"load.variety.pace", times(busy, cmp.Or(variety.Pace, model.DefaultPace))})

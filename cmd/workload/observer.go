@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"muster/model"
@@ -19,6 +20,18 @@ func newObserver(w *worker, load model.Load, ephemeral, persistent []model.Servi
 	// Stagger the observers, so that one of them sees a fault soon.
 	turn := load.ObserveInterval * time.Duration(w.preferred) / time.Duration(len(w.nodes))
 	return &observer{w, ephemeral, persistent, load.ObserveInterval, w.at(load.WarmUp + turn)}
+}
+
+// withScripted adds the services in which scripted clients register instances of one kind.
+func (p play) withScripted(services []model.Service, ephemeral bool) []model.Service {
+	services = slices.Clone(services)
+	for _, script := range p.load.Scripted {
+		service := p.named(script.Service)
+		if script.Ephemeral == ephemeral && does(script, model.Register) && !slices.Contains(services, service) {
+			services = append(services, service)
+		}
+	}
+	return services
 }
 
 // work polls at a fixed interval. It skips the rounds that it misses because of a slow node.

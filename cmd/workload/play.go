@@ -178,6 +178,7 @@ func (p play) newActors(printer *history) (actors []actor, err error) {
 	if p.load.ObserveInterval == 0 {
 		return actors, err
 	}
+	ephemeral, persistent = p.withScripted(ephemeral, true), p.withScripted(persistent, false)
 	for i, n := range p.nodes {
 		join("observer-"+n.Name, i, min(p.load.Timeout, p.load.ObserveInterval), func(w *worker) (actor, error) {
 			return newObserver(w, p.load, ephemeral, persistent), nil

@@ -26,6 +26,8 @@ const (
 	observeTimeout = 500 * time.Millisecond
 	// connectBefore is how long before its first step a client connects, so that the step is not delayed.
 	connectBefore = 500 * time.Millisecond
+	// defaultBeatInterval applies to a client over gRPC, for which a load need not set one.
+	defaultBeatInterval = 5 * time.Second
 )
 
 // scriptedClient performs the steps of a model.Scripted.
@@ -33,7 +35,7 @@ type scriptedClient struct {
 	*worker
 	script   model.Scripted
 	service  model.Service
-	interval time.Duration // of heartbeats
+	interval time.Duration // of heartbeats; 0 if a registration starts none
 	ports    []int         // of its instances, in the order in which they are registered
 	beating  context.CancelFunc
 	// connect opens the gRPC connection; nil for HTTP. It is called just before the first step, when the node is up.
@@ -48,7 +50,7 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 			script.Name, script.Node, script.Owner, len(p.nodes))
 	}
 	timeout := p.load.Timeout
-	if slices.ContainsFunc(script.Deeds, func(d model.Deed) bool { return d.Do == model.Observe }) {
+	if does(script, model.Observe) {
 		timeout = min(timeout, observeTimeout)
 	}
 	w, err := p.worker(printer, began, script.Name, timeout)
@@ -56,7 +58,11 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 		return nil, err
 	}
 	w.preferred = script.Node - 1
-	c := &scriptedClient{worker: w, script: script, service: p.named(script.Service), interval: p.load.BeatInterval}
+	c := &scriptedClient{worker: w, script: script, service: p.named(script.Service)}
+	// A connection needs no heartbeats, but the checkers need them to know that a listed instance is alive.
+	if script.Ephemeral && (script.Protocol != model.GRPC || p.load.ObserveInterval > 0 && !does(script, model.Beat)) {
+		c.interval = cmp.Or(p.load.BeatInterval, defaultBeatInterval)
+	}
 	if c.ports, err = p.portsOf(script); err != nil {
 		return nil, err
 	}
@@ -69,7 +75,7 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 			w.nodes, w.preferred = w.nodes[w.preferred:script.Node], 0
 		}
 		c.connect = func() error { return nodes.connect(w, c.service.Namespace, c.recordRedo) }
-	case slices.ContainsFunc(script.Deeds, func(d model.Deed) bool { return d.Do == model.Pushed }):
+	case does(script, model.Pushed):
 		only := p
 		only.nodes = p.nodes[w.preferred:script.Node]
 		if c.asking, err = only.subscription(w); err != nil {
@@ -77,6 +83,11 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 		}
 	}
 	return c, nil
+}
+
+// does reports whether a script has a step of a kind.
+func does(script model.Scripted, call model.Call) bool {
+	return slices.ContainsFunc(script.Deeds, func(d model.Deed) bool { return d.Do == call })
 }
 
 // portsOf returns enough ports for a script's instances, chosen so that script.Owner is responsible for each.
@@ -151,7 +162,7 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 		}
 		c.stopBeating()
 		registered := c.ask(ctx, c.preferred, operation).Outcome == model.OK
-		if c.script.Ephemeral && c.connection == nil {
+		if c.interval > 0 {
 			var beats context.Context
 			beats, c.beating = context.WithCancel(ctx)
 			c.working.Go(func() { c.sendHeartbeats(beats, deed, registered) })
