@@ -53,7 +53,7 @@ func asserted(_ context.Context, in Input) Verdict {
 		verdict.Reason += fmt.Sprintf(", the first of %d failures", len(failed))
 	}
 	// The message identifies an assertion, even if its line moves. Later failures often follow from the first.
-	verdict.Wording = failed[0].Name() + " failed"
+	verdict.Wording, verdict.Subject = failed[0].Name()+" failed", failed[0].Name()
 	return excuses.addTo(verdict)
 }
 

@@ -55,17 +55,23 @@ func describeFault(r run.Run, s run.Strike, booted bool) string {
 		}
 		return fmt.Sprintf("%s %s%s.", text, when, effect)
 	}
-	verb, _, _ := strings.Cut(s.Kind.Fault().Words, " ")
-	if !strings.HasPrefix(s.Text, verb+" ") { // a kind of another build, or a step that muster only witnessed
+	if !beginsWithVerb(s) {
 		return fmt.Sprintf("%s: %s%s.", capitalized(when), cmp.Or(s.Text, string(s.Kind)), effect)
 	}
 	return fmt.Sprintf("muster %s %s%s.", past(s.Text), when, effect)
 }
 
+// beginsWithVerb reports whether a step's text begins with the verb of its kind's template, so that it can be
+// rephrased. That of another build, or of a step that muster only witnessed, may not.
+func beginsWithVerb(s run.Strike) bool {
+	verb, _, _ := strings.Cut(s.Kind.Fault().Words, " ")
+	return strings.HasPrefix(s.Text, verb+" ")
+}
+
 // describeReboot describes a fault that took machines down, and the step that booted the same machines: "n1 was killed
 // at 15.0 s and was restarted with another address at 20.0 s." ok is false if the two do not fit into one sentence.
 func describeReboot(r run.Run, s, boot run.Strike) (text string, ok bool) {
-	if !s.Bit || !boot.Bit || !strings.HasPrefix(boot.Text, "restart ") ||
+	if !s.Bit || !boot.Bit || !beginsWithVerb(boot) ||
 		!slices.Equal(sortedNames(s.Machines), sortedNames(boot.Machines)) {
 		return "", false
 	}

@@ -59,7 +59,7 @@ func released(_ context.Context, in Input) Verdict {
 	if len(leaked) > 0 {
 		// The names are part of the wording: leaks of different resources are different kinds of failure.
 		return verdict.violated(CauseLeak, "%s after the clients were gone, the nodes still held too many "+
-			strings.ReplaceAll(listOf(leaked), "%", "%%"), bound(drain.After))
+			strings.ReplaceAll(listOf(leaked), "%", "%%"), bound(drain.After)).about(strings.Join(leaked, ", "))
 	}
 	if !reportsHeap(drain) {
 		return verdict.holds("connections and goroutines were back at their idle level %s after the clients were "+

@@ -47,9 +47,9 @@ func running(_ context.Context, in Input) Verdict {
 		verdict.Evidence = append(verdict.Evidence, Evidence{T: endOf(in), Node: end.Machine, Text: in.Run.Interrupted})
 	}
 	if len(wrong) > 0 {
-		return excused.addTo(
-			verdict.violated(CauseExited,
-				"the server on %s exited unexpectedly: %s", wrong[0].Machine, wrong[0].Reason))
+		verdict = verdict.violated(CauseExited, "the server on %s exited unexpectedly: %s",
+			wrong[0].Machine, wrong[0].Reason)
+		return excused.addTo(verdict.about(wrong[0].Reason))
 	}
 	return excused.addTo(
 		verdict.holds("none of %s exited unexpectedly", counted(len(in.History.Header.Nodes), "server")))

@@ -49,15 +49,17 @@ func unblocked(_ context.Context, in Input) Verdict {
 	for _, b := range slices.Concat(deadlocked, leaked, doubtful) {
 		verdict.Evidence = append(verdict.Evidence, blockedEvidence(in, b))
 	}
-	// The place is part of the wording, so that different bugs have different signatures.
+	// The place is the subject and part of the wording, so that different bugs have different signatures.
 	literal := strings.NewReplacer("%", "%%").Replace
 	switch {
 	case len(deadlocked) > 0:
 		verdict = verdict.violated(CauseDeadlock,
-			"a deadlock in "+literal(packageOf(deadlocked))+" blocks %s", goroutines(deadlocked))
+			"a deadlock in "+literal(packageOf(deadlocked))+" blocks %s", goroutines(deadlocked)).
+			about(packageOf(deadlocked))
 	case len(leaked) > 0:
 		verdict = verdict.violated(CauseLeak,
-			"a leak in "+literal(leaked[0].Caller.Function)+" blocks %s", goroutines(leaked[:1]))
+			"a leak in "+literal(leaked[0].Caller.Function)+" blocks %s", goroutines(leaked[:1])).
+			about(leaked[0].Caller.Function)
 	case len(doubtful) > 0:
 		verdict = verdict.undecided(CauseFaultRemains,
 			"%s kept waiting for a lock, but a fault was still active at the end: %s",

@@ -79,6 +79,7 @@ func etcdEarlyAnswer() Finding {
 		Lost: "the last acknowledged write, when a single-member cluster loses power",
 		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.7", ""},
 		Property: checker.Stored, Symptom: "writes are gone",
+		matches: lostWrites,
 	}.in(s)
 }
 
@@ -96,6 +97,7 @@ func etcdRevokedLeases() Finding {
 		Lost: "the keys of live clients: a leader whose disk hung revokes leases that its successor has renewed",
 		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
 		Property: checker.Leased, Symptom: "while they were renewed",
+		matches: causedBy(checker.CauseMissing, checker.CauseRefused),
 	}.in(s)
 }
 
@@ -108,6 +110,7 @@ func etcdEarlyProgress() Finding {
 		Lost: "watch events: a progress notification overtakes them",
 		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
 		Property: checker.Watched, Symptom: "(bookmarkable)",
+		matches: breaks("bookmarkable"),
 	}.in(s)
 }
 
@@ -127,6 +130,7 @@ func etcdRepeatedChanges() Finding {
 		Lost: "event order: a watch goes back in time when its member catches up after a partition",
 		Has:  Build{etcd{}, "v3.5.7", often}, Mended: Build{etcd{}, "v3.5.13", often},
 		Property: checker.Watched, Symptom: "(unique)",
+		matches: breaks("unique"),
 	}.in(s)
 }
 
@@ -174,6 +178,7 @@ func etcdLowerRevision() Finding {
 		Lost: "a revision: it is used twice if a member is killed while it compacts the latest deletion",
 		Has:  Build{etcd{}, "v3.5.12", smallBatches}, Mended: Build{etcd{}, "v3.5.30", smallBatches},
 		Property: checker.Stored, Symptom: "the store had already used",
+		matches: causedBy(checker.CauseWrongRevision),
 	}.in(s)
 }
 
@@ -198,6 +203,7 @@ func etcdRepeatedRead() Finding {
 		Lost: "read freshness: a paused leader serves a stale linearizable read after its successor's writes",
 		Has:  Build{etcd{}, "v3.5.12", ""}, Mended: Build{etcd{}, "v3.5.30", ""},
 		Property: checker.KeysLinearizable, Symptom: "any valid sequential order",
+		matches: causedBy(checker.CauseNoOrder),
 	}.in(s)
 }
 
@@ -231,6 +237,7 @@ func etcdEarlyIndex() Finding {
 		Lost: "a write, on one member: it is killed after it has saved the index of an entry, but not the entry",
 		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.12", ""},
 		Property: checker.Alike, Symptom: "revision, in", // they differ at one revision, or from the writes up to it
+		matches: causedBy(checker.CauseDiverged, checker.CauseWrongData),
 	}.in(s)
 }
 
@@ -245,5 +252,6 @@ func etcdMissingPrevious() Finding {
 		Lost:     "previous values: the first events of a new watch lack them, although nothing was compacted",
 		Has:      Build{etcd{}, "v3.7.4", ""},
 		Property: checker.Watched, Symptom: "(previous)",
+		matches: breaks("previous"),
 	}.in(s)
 }

@@ -33,8 +33,11 @@ type Finding struct {
 	// Property is the property that the bug violates.
 	Property checker.Property
 	// Symptom is text in the verdict's reason or evidence that distinguishes this bug from others in the same release.
+	// Shows looks for it if it is the server's own words, or if the verdict has no cause.
 	Symptom string
 
+	// matches recognizes the bug by a verdict's cause and subject. It is nil if only the Symptom does.
+	matches func(checker.Verdict) bool
 	// vary draws a hunt's cluster and load, and sets its Draw.
 	vary func(*scenarios.Scenario, *rand.Rand)
 	// ownsStorage is set if the server's own code writes to disk. The hunt's seed then chooses the disk model.
@@ -64,13 +67,6 @@ func (f Finding) Resembles(v checker.Verdict) (names []string) {
 		}
 	}
 	return names
-}
-
-// Shows reports whether a verdict is what the finding looks for.
-func (f Finding) Shows(v checker.Verdict) bool {
-	says := func(e checker.Evidence) bool { return strings.Contains(e.Text+e.Stack, f.Symptom) }
-	return v.Outcome == checker.Violated && (f.IsHunt() || v.Property == f.Property) &&
-		(strings.Contains(v.Reason, f.Symptom) || slices.ContainsFunc(v.Evidence, says))
 }
 
 // in returns f with the scenario s, whose name, source and expected verdict it fills in.
@@ -136,7 +132,14 @@ func Find(name string) (Finding, error) {
 		}
 		names = append(names, f.Name)
 	}
-	return Finding{}, fmt.Errorf("unknown finding %q; choose one of %s", name, strings.Join(names, ", "))
+	return Finding{}, unknownError{name, strings.Join(names, ", ")}
+}
+
+// unknownError is the error of Find. The errors for one name are equal, so errors.Is recognizes them.
+type unknownError struct{ name, choices string }
+
+func (e unknownError) Error() string {
+	return fmt.Sprintf("unknown finding %q; choose one of %s", e.name, e.choices)
 }
 
 // With returns the finding with its scenario replaced by s, such as a shrunk one. A hunt no longer varies it.

@@ -51,20 +51,25 @@ func TestFindings(t *testing.T) {
 	require.ErrorContains(t, err, "choose one of nats#7564")
 }
 
-// A finding is recognised by a checker's words, so it would be lost if they changed. An exit has the server's words,
-// and a deadlock has its functions.
+// A finding that no cause identifies is recognised by a checker's words, so it would be lost if they changed. An exit
+// has the server's words, and a deadlock has its functions.
 func TestSymptomsAreWordsOfTheirCheckers(t *testing.T) {
 	for _, f := range findings.All() {
 		if f.Property == checker.Running || f.Property == checker.Unblocked {
+			continue
+		}
+		worded := checker.Verdict{Property: f.Property, Outcome: checker.Violated, Cause: "other", Reason: f.Symptom}
+		if !f.Shows(worded) {
 			continue
 		}
 		file := strings.TrimSuffix(string(f.Property), "-linearizable") + ".go"
 		source, err := parser.ParseFile(token.NewFileSet(), "../checker/"+file, nil, 0)
 		require.NoError(t, err)
 		said := false
+		words, _, _ := strings.Cut(f.Symptom, " (") // the rule of a watch is a literal of its own
 		for node := range ast.Preorder(source) {
 			literal, ok := node.(*ast.BasicLit)
-			said = said || ok && strings.Contains(literal.Value, f.Symptom)
+			said = said || ok && strings.Contains(literal.Value, words)
 		}
 		require.True(t, said, "%s: the checker of %s never says %q", f.Name, f.Property, f.Symptom)
 	}
@@ -83,6 +88,11 @@ func TestShows(t *testing.T) {
 		v.Evidence[0].Stack = "server.(*stream)." + function + "()"
 		return v
 	}
+	caused := func(property checker.Property, cause checker.Cause, subject, reason string) checker.Verdict {
+		v := violated(property, reason, "")
+		v.Cause, v.Subject = cause, subject
+		return v
+	}
 	for _, test := range []struct {
 		finding string
 		verdict checker.Verdict
@@ -90,6 +100,12 @@ func TestShows(t *testing.T) {
 	}{
 		{"etcd#15271", violated(checker.Watched, "a change comes twice (unique)", ""), true},
 		{"etcd#15220", violated(checker.Watched, "a change comes twice (unique)", ""), false},
+		{"etcd#15271", caused(checker.Watched, checker.CauseWrongData, "ordered, unique", "reworded"), true},
+		{"etcd#15220", caused(checker.Watched, checker.CauseWrongData, "unique", "(bookmarkable)"), false},
+		{"raft#612", caused(checker.Alike, checker.CauseStale, "", "reworded"), true},
+		{"raft#612", caused(checker.Alike, checker.CauseDiverged, "", "has not caught up"), false},
+		{"raft#612", violated(checker.Alike, "a replica has not caught up", ""), true},
+		{"raft#429", caused(checker.Running, checker.CauseExited, "", "panic: log not found"), true},
 		{"raft#429", violated(checker.Running, "", "panic: log not found"), true},
 		{"raft#429", violated(checker.Running, "", "panic: failed to save current term"), false},
 		{"raft", violated(checker.Running, "", "panic: failed to save current term"), true},

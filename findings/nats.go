@@ -69,6 +69,7 @@ func natsPowerCut() Finding {
 		Lost: "acknowledged messages, and usually their stream, when all servers lose power at once",
 		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", natsserver.SyncAlways},
 		Property: checker.Stored, Symptom: "writes are gone",
+		matches: lostWrites,
 	}.in(s)
 }
 
@@ -90,6 +91,7 @@ func natsSplitBrain() Finding {
 		Lost: "acknowledged messages, permanently on some servers, when one loses power and others pause",
 		Has:  Build{nats{}, "v2.12.3", ""}, Mended: Build{nats{}, "v2.12.3", natsserver.SyncAlways},
 		Property: checker.Stored, Symptom: "replicas have diverged",
+		matches: causedBy(checker.CauseDiverged),
 	}.in(s)
 }
 
@@ -108,6 +110,7 @@ func natsOldValues() Finding {
 		Lost: "read freshness: reads return stale values after a rolling restart",
 		Has:  Build{nats{}, "v2.9.20", ""}, Mended: Build{nats{}, "v2.12.3", ""},
 		Property: checker.Fresh, Symptom: "reads are stale",
+		matches: causedBy(checker.CauseStale),
 	}.in(s)
 }
 
@@ -128,6 +131,7 @@ func natsKilled() Finding {
 		Lost: "acknowledged messages, permanently on some servers, after servers are isolated and killed",
 		Has:  Build{nats{}, "v2.9.17", ""}, Mended: Build{nats{}, "v2.12.3", ""},
 		Property: checker.Stored, Symptom: "replicas have diverged",
+		matches: causedBy(checker.CauseDiverged),
 	}.in(s)
 }
 
@@ -156,6 +160,7 @@ func natsLostInterest() Finding {
 		Lost: "a subscription: other servers forget it if another to the same subject ends at that moment",
 		Has:  Build{nats{}, "v2.12.1", ""}, Mended: Build{nats{}, "v2.12.10", ""},
 		Property: checker.Stored, Symptom: "missing at some nodes but not at others",
+		matches: causedBy(checker.CauseDiverged),
 	}.in(s)
 }
 
@@ -174,5 +179,6 @@ func natsPurgedMessage() Finding {
 		Lost: "an acknowledged message: it is purged if it arrives while its empty stream is compacted",
 		Has:  Build{nats{}, "v2.12.10", ""}, Mended: Build{nats{}, "v2.15.3", ""},
 		Property: checker.Stored, Symptom: "writes are gone",
+		matches: lostWrites,
 	}.in(s)
 }

@@ -84,6 +84,7 @@ func raftStuckPipeline() Finding {
 		Lost: "a replica: after a failed write, a follower receives heartbeats but no more entries",
 		Has:  Build{raft{}, "v1.7.3", ""}, Mended: Build{raft{}, "v1.7.3", noPipeline},
 		Property: checker.Alike, Symptom: "has not caught up",
+		matches: causedBy(checker.CauseStale),
 	}.in(s)
 }
 
@@ -103,6 +104,7 @@ func raftEndlessSnapshot() Finding {
 		Name: "raft#697", Source: "https://github.com/hashicorp/raft/issues/697",
 		Lost: "a replica: a follower whose log is longer than the leader's snapshot installs that snapshot for ever",
 		Has:  Build{raft{}, "v1.7.3", settings}, Property: checker.Alike, Symptom: "has not caught up",
+		matches: causedBy(checker.CauseStale),
 	}.in(s)
 }
 
@@ -126,5 +128,6 @@ func raftBorrowedTerm() Finding {
 		Lost: "identical replicas: a former leader appends an entry in its successor's term, and applies it",
 		Has:  Build{raft{}, "v1.7.3", settings}, Mended: Build{raft{}, "v1.7.3", settings + `, "NoFastPath": true`},
 		Property: checker.Alike, Symptom: "replicas differ at the same revision",
+		matches: causedBy(checker.CauseDiverged),
 	}.in(s)
 }

@@ -47,5 +47,6 @@ func serfStuckLeaving() Finding {
 		Name: "serf#662", Source: "https://github.com/hashicorp/serf/issues/662",
 		Lost: "a live member: after it leaves and returns, others list it as leaving for ever",
 		Has:  Build{serf{}, "v0.11.0", ""}, Property: checker.Stored, Symptom: "replicas have diverged",
+		matches: causedBy(checker.CauseDiverged),
 	}.in(s)
 }

@@ -56,11 +56,12 @@ type violation checker.Verdict
 
 func (v violation) String() string { return gotest.Describe(checker.Verdict(v)) }
 
-// violated returns the violation of a property at a time. wording identifies it among others of that property.
-func violated(property checker.Property, guarantee, wording string, at time.Duration, reason string) violation {
+// violated returns the violation of a property at a time. subject identifies it among others of that property.
+func violated(property checker.Property, guarantee, subject string, at time.Duration, reason string) violation {
 	return violation{
 		Property: property, Outcome: checker.Violated, Expected: checker.Holds, Guarantee: guarantee, Reason: reason,
-		Wording: wording, Evidence: []checker.Evidence{{T: at, Text: reason}},
+		Cause: checker.CauseAssertion, Subject: subject, Wording: subject,
+		Evidence: []checker.Evidence{{T: at, Text: reason}},
 	}
 }
 

@@ -90,7 +90,8 @@ func (m *Machine) reportFailure() {
 	reason := fmt.Sprintf("%s exited unexpectedly at %v: %s\n(if the test expects this, call Exit)",
 		m.Name(), exit.At, cmp.Or(exit.Reason, output))
 	v := violated(checker.Running, "No program exits unexpectedly.", "", exit.At, reason)
-	v.Evidence[0].Node, v.Evidence[0].Text = m.Name(), "a program exited with "+simulated.ExitReason(m.machine)
+	v.Cause, v.Subject = checker.CauseExited, simulated.ExitReason(m.machine)
+	v.Evidence[0].Node, v.Evidence[0].Text = m.Name(), "a program exited with "+v.Subject
 	m.world.Error(v)
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker"
 	"muster/internal/gotest"
 	"muster/model/run"
 	"muster/scenarios"
@@ -89,38 +90,46 @@ func (r *Registry) await(s Service, d time.Duration, when string, gone *Machine)
 			w.note(r.kind.Name, "still lists", gone.Name(), when+", so the consumers had no change to follow")
 			return
 		case late:
-			w.Fatal(violated(gotest.Eventually,
+			v := violated(gotest.Eventually,
 				"Some time after the last fault, every living provider is listed, and every consumer's list equals "+
-					"the registry's.", wrong.kind, w.Now(), when+", "+wrong.text))
+					"the registry's.", wrong.kind, w.Now(), when+", "+wrong.text)
+			v.Cause = wrong.cause
+			w.Fatal(v)
 		}
 	}
 }
 
 // discrepancy is a reason why discovery does not work. kind is the same for all of its sort.
-type discrepancy struct{ kind, text string }
+type discrepancy struct {
+	cause      checker.Cause
+	kind, text string
+}
 
 // compare returns the providers that the registry lists, and the first thing that is wrong, if any.
 func (r *Registry) compare(s Service) (listed []*Machine, _ *discrepancy) {
 	w := r.world
 	nodes := w.running(r.machines)
 	if len(nodes) == 0 {
-		return nil, &discrepancy{"registry", "no node of " + r.kind.Name + " is running"}
+		return nil, &discrepancy{checker.CauseRefused, "registry", "no node of " + r.kind.Name + " is running"}
 	}
 	for i, node := range nodes {
 		entries, err := r.entries(node, s.Name)
 		if err != nil {
-			return nil, &discrepancy{"registry", fmt.Sprintf("the registry fails: %s: %v", node.Name(), err)}
+			return nil, &discrepancy{checker.CauseRefused, "registry",
+				fmt.Sprintf("the registry fails: %s: %v", node.Name(), err)}
 		}
 		own := s.providersIn(strings.Join(entries, "\n"))
 		for _, m := range w.running(s.Providers) {
 			if !slices.Contains(own, m) {
-				return nil, &discrepancy{"provider", fmt.Sprintf("%s (%s) is running, but is not listed: "+
-					"the entries of %q on %s are %q", m.Name(), m.ip(), s.Name, node.Name(), entries)}
+				return nil, &discrepancy{checker.CauseMissing, "provider",
+					fmt.Sprintf("%s (%s) is running, but is not listed: "+
+						"the entries of %q on %s are %q", m.Name(), m.ip(), s.Name, node.Name(), entries)}
 			}
 		}
 		if i > 0 && !slices.Equal(own, listed) {
-			return nil, &discrepancy{"registry", fmt.Sprintf("the registry is inconsistent: %s lists %v, but %s %v",
-				nodes[0].Name(), namesOf(listed), node.Name(), namesOf(own))}
+			return nil, &discrepancy{checker.CauseDiverged, "registry",
+				fmt.Sprintf("the registry is inconsistent: %s lists %v, but %s %v",
+					nodes[0].Name(), namesOf(listed), node.Name(), namesOf(own))}
 		}
 		listed = own
 	}
@@ -130,11 +139,13 @@ func (r *Registry) compare(s Service) (listed []*Machine, _ *discrepancy) {
 	for _, m := range w.running(s.Consumers) {
 		text, err := s.listOf(m)
 		if err != nil {
-			return nil, &discrepancy{"no list", fmt.Sprintf("%s shows no list: %v", m.Name(), err)}
+			return nil, &discrepancy{checker.CauseRefused, "no list",
+				fmt.Sprintf("%s shows no list: %v", m.Name(), err)}
 		}
 		if own := s.providersIn(text); !slices.Equal(own, listed) {
-			return nil, &discrepancy{"consumer", fmt.Sprintf("%s has a stale list: it has %v, but %s lists %v%s",
-				m.Name(), namesOf(own), r.kind.Name, namesOf(listed), r.compactionHint())}
+			return nil, &discrepancy{checker.CauseStale, "consumer",
+				fmt.Sprintf("%s has a stale list: it has %v, but %s lists %v%s",
+					m.Name(), namesOf(own), r.kind.Name, namesOf(listed), r.compactionHint())}
 		}
 	}
 	return listed, nil

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker"
 	"muster/internal/programs"
 	"muster/model/run"
 	"muster/sim/guest"
@@ -31,8 +32,8 @@ type Bug struct {
 	// the affected version without the kind of fault Trigger.
 	Fixed, Workaround string
 	Trigger           run.Kind
-	// Symptom is text in a failure that distinguishes this bug from others.
-	Symptom string
+	// Cause distinguishes this bug's failure of simtest.Registry.Recovers from others.
+	Cause checker.Cause
 	// Env holds the settings of the library, as NAME=value.
 	Env []string
 	// Chaos is for how long faults are injected. Outages makes them few and long.
@@ -107,44 +108,38 @@ func (b Bug) Control() string {
 	return b.Affected + " without the fault " + string(b.Trigger)
 }
 
-// The symptoms, from the messages of simtest.Registry.Recovers.
-const (
-	unlisted = "is running, but is not listed"
-	stale    = "has a stale list"
-)
-
 // All returns the known bugs.
 func All() []Bug {
 	return []Bug{
 		{
 			Name: "etcd-resolver", Source: "https://pkg.go.dev/go.etcd.io/etcd/client/v3/naming/resolver",
 			Lost:    "all later changes of the list: the gRPC resolver ends when its watch meets a compaction",
-			Library: etcdNaming, Affected: "v3.6.16", Trigger: "compact", Symptom: stale,
+			Library: etcdNaming, Affected: "v3.6.16", Trigger: "compact", Cause: checker.CauseStale,
 			Chaos: 2 * time.Minute, Outages: true,
 		},
 		{
 			Name: "go-micro#2895", Source: "https://github.com/micro/go-micro/pull/2895",
 			Lost:    "a live provider: after its lease has expired, it takes itself for registered",
-			Library: goMicro, Affected: "v5.19.1", Fixed: "v5.30.0", Symptom: unlisted,
+			Library: goMicro, Affected: "v5.19.1", Fixed: "v5.30.0", Cause: checker.CauseMissing,
 			Chaos: 10 * time.Minute, Outages: true,
 		},
 		{
 			Name: "go-zero#3774", Source: "https://github.com/zeromicro/go-zero/pull/3774",
 			Lost:    "all later changes of the list: a consumer asks for a compacted revision for ever",
-			Library: goZero, Affected: "v1.6.0", Fixed: "v1.6.1", Symptom: stale,
+			Library: goZero, Affected: "v1.6.0", Fixed: "v1.6.1", Cause: checker.CauseStale,
 			Chaos: 2 * time.Minute, Outages: true,
 		},
 		{
 			Name: "kitex#11", Source: "https://github.com/kitex-contrib/registry-etcd/issues/11",
 			Lost:    "a live provider: it does not register again after its lease has expired",
-			Library: kitex, Affected: "v0.1.1", Fixed: "v0.2.0", Symptom: unlisted,
+			Library: kitex, Affected: "v0.1.1", Fixed: "v0.2.0", Cause: checker.CauseMissing,
 			// By default the fix gives up after five attempts, which take about a minute.
 			Env: []string{"KITEX_ETCD_REGISTRY_LEASE_TTL=10"}, Chaos: 50 * time.Second, Outages: true,
 		},
 		{
 			Name: "nacos-sdk-go-clock", Source: "https://github.com/alibaba/nacos/issues/9937",
 			Lost:    "a change of the list: a consumer drops it if the server's clock was set back",
-			Library: nacosSDK, Affected: "v2.3.2", Workaround: "ASYNC_UPDATE_SERVICE=1", Symptom: stale,
+			Library: nacosSDK, Affected: "v2.3.2", Workaround: "ASYNC_UPDATE_SERVICE=1", Cause: checker.CauseStale,
 			Chaos: 30 * time.Second, Only: []run.Kind{run.KindClockJump, run.KindKill},
 		},
 	}

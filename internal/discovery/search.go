@@ -232,7 +232,7 @@ func (s Search) collect(work string, seed uint64) (Result, error) {
 	record.Scenario, record.Replay = s.Bug.Hyphenated(), run.CommandLine(replay...)
 	verdicts, err := checker.ReadVerdicts(r.Folder)
 	if at := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return !v.AsExpected() }); at >= 0 {
-		r.Failure, r.Found = verdicts[at], strings.Contains(verdicts[at].Reason, s.Bug.Symptom)
+		r.Failure, r.Found = verdicts[at], verdicts[at].Cause == s.Bug.Cause
 	}
 	return r, errors.Join(err, r.Folder.WriteJSON(run.RunFile, record))
 }

@@ -4,6 +4,7 @@ package find
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -73,7 +74,7 @@ func (f Finder) Select(name string) (Finder, error) {
 	}
 	var err error
 	if f.Spec, err = chosen.Resolve(); err != nil {
-		if unknown != nil && strings.HasSuffix(err.Error(), unknown.Error()) { // it lists only the bugs of servers
+		if errors.Is(err, unknown) { // it lists only the bugs of servers
 			for _, bug := range discovery.All() {
 				err = fmt.Errorf("%w, %s", err, bug.Name)
 			}

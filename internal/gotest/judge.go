@@ -44,6 +44,7 @@ func (r Result) Judge(ctx context.Context) (verdicts []checker.Verdict) {
 				Property: checker.Exercised, Outcome: checker.Undecided, Expected: checker.Holds,
 				Guarantee: "Enough operations succeed for the history to mean something.",
 				Reason:    "the history shows too little to pass: " + lack, Wording: "too little",
+				Cause: checker.CauseNothingToJudge,
 			})
 		}
 	}

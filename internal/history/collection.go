@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"muster/checker"
 	"muster/model"
 )
 
@@ -52,9 +53,11 @@ func additionsIn(ops []*Op) additions {
 func (a additions) check(reader *Op, value string) *violation {
 	switch add := a[value]; {
 	case add == nil || add.From > reader.To:
-		return violated([]*Op{reader}, "%q has %q, which no client had added", reader.Key, value)
+		return violated(checker.CauseWrongData, []*Op{reader},
+			"%q has %q, which no client had added", reader.Key, value)
 	case add.Phase == model.Fail:
-		return violated([]*Op{add, reader}, "%q has %q, although adding it failed", reader.Key, value)
+		return violated(checker.CauseLingering, []*Op{add, reader},
+			"%q has %q, although adding it failed", reader.Key, value)
 	}
 	return nil
 }
@@ -83,7 +86,7 @@ func judgeSet(_ context.Context, h *History, ops []*Op) (*violation, error) {
 	if len(lost) == 0 {
 		return nil, nil
 	}
-	return violated([]*Op{lost[0], last}, "%q has lost %d of its acknowledged values, first %q",
+	return violated(checker.CauseMissing, []*Op{lost[0], last}, "%q has lost %d of its acknowledged values, first %q",
 		last.Key, len(lost), lost[0].Value), nil
 }
 
@@ -99,12 +102,14 @@ func judgeLog(ctx context.Context, h *History, ops []*Op) (*violation, error) {
 		for i, value := range list.Values {
 			switch add := added[value]; {
 			case seen[value]:
-				return violated([]*Op{add, list}, "%q has %q twice", list.Key, value), nil
+				return violated(checker.CauseRepeated, []*Op{add, list}, "%q has %q twice", list.Key, value), nil
 			case latest != nil && add.precedes(latest):
-				return violated([]*Op{add, latest, list}, "%q has %q before %q, which was acknowledged earlier",
+				return violated(checker.CauseNoOrder, []*Op{add, latest, list},
+					"%q has %q before %q, which was acknowledged earlier",
 					list.Key, latest.Value, value), nil
 			case i < len(longest.Values) && longest.Values[i] != value:
-				return violated([]*Op{longest, list}, "two lists of %q differ at index %d: %q and %q",
+				return violated(checker.CauseDiverged, []*Op{longest, list},
+					"two lists of %q differ at index %d: %q and %q",
 					list.Key, i, longest.Values[i], value), nil
 			case latest == nil || add.From > latest.From:
 				latest = add
@@ -129,7 +134,7 @@ func judgeQueue(_ context.Context, h *History, ops []*Op) (*violation, error) {
 			return found, nil
 		}
 		if first := taken[take.Value]; first != nil {
-			return violated([]*Op{added[take.Value], first, take}, "%q was taken from %q twice",
+			return violated(checker.CauseRepeated, []*Op{added[take.Value], first, take}, "%q was taken from %q twice",
 				take.Value, take.Key), nil
 		}
 		taken[take.Value] = take
@@ -148,13 +153,15 @@ func judgeQueue(_ context.Context, h *History, ops []*Op) (*violation, error) {
 			add := waiting[0]
 			switch own := taken[add.Value]; {
 			case own != nil && take.precedes(own):
-				return violated(slices.Concat([]*Op{add}, shown, []*Op{own}), "%q was taken from %q out of order",
+				return violated(checker.CauseNoOrder, slices.Concat([]*Op{add}, shown, []*Op{own}),
+					"%q was taken from %q out of order",
 					add.Value, add.Key), nil
 			case own != nil:
 			case len(unknown) > 0 && unknown[0].From < take.To:
 				unknown = unknown[1:]
 			default:
-				return violated(append([]*Op{add}, shown...), "%q has lost the acknowledged value %q",
+				return violated(checker.CauseMissing, append([]*Op{add}, shown...),
+					"%q has lost the acknowledged value %q",
 					add.Key, add.Value), nil
 			}
 		}

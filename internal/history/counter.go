@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 
+	"muster/checker"
 	"muster/model"
 )
 
@@ -23,10 +24,12 @@ func judgeCounter(_ context.Context, _ *History, ops []*Op) (*violation, error) 
 		possible := those(increments, func(o *Op) bool { return o.From < count.To })
 		switch {
 		case count.Count < int64(len(certain)):
-			return violated(append(certain, count), "%q counts %d, but its acknowledged increments add up to %d",
+			return violated(checker.CauseMissing, append(certain, count),
+				"%q counts %d, but its acknowledged increments add up to %d",
 				count.Key, count.Count, len(certain)), nil
 		case count.Count > int64(len(possible)):
-			return violated(append(possible, count), "%q counts %d, but its increments add up to at most %d",
+			return violated(checker.CauseWrongData, append(possible, count),
+				"%q counts %d, but its increments add up to at most %d",
 				count.Key, count.Count, len(possible)), nil
 		}
 	}

@@ -38,6 +38,7 @@ var errTooHard = errors.New("there are too many possible orders to search; use m
 
 // violation is a set of operations that cannot all have happened.
 type violation struct {
+	cause checker.Cause
 	// wording says what is wrong without naming values, and reason names them.
 	wording, reason string
 	// culprit is the operation whose answer shows the violation. It is one of ops.
@@ -48,9 +49,9 @@ type violation struct {
 var verbs = regexp.MustCompile(`%[a-z]`)
 
 // violated returns a violation that the last of ops shows.
-func violated(ops []*Op, format string, arguments ...any) *violation {
+func violated(cause checker.Cause, ops []*Op, format string, arguments ...any) *violation {
 	return &violation{
-		wording: verbs.ReplaceAllString(format, "…"), reason: fmt.Sprintf(format, arguments...),
+		cause: cause, wording: verbs.ReplaceAllString(format, "…"), reason: fmt.Sprintf(format, arguments...),
 		culprit: ops[len(ops)-1], ops: ops,
 	}
 }
@@ -133,9 +134,13 @@ func (h *History) Judge(ctx context.Context) checker.Verdict {
 	switch {
 	case first != nil:
 		verdict.Outcome, verdict.Reason, verdict.Wording = checker.Violated, first.reason, first.wording
-		verdict.Evidence = first.evidence()
+		verdict.Cause, verdict.Evidence = first.cause, first.evidence()
 	case undecided != nil:
 		verdict.Outcome, verdict.Reason = checker.Undecided, undecided.Error()
+		verdict.Cause = checker.CauseInterrupted
+		if errors.Is(undecided, errTooHard) {
+			verdict.Cause = checker.CauseTooManyOrders
+		}
 	default:
 		verdict.Outcome = checker.Holds
 		verdict.Reason = fmt.Sprintf("%d of %d operations succeeded, and none contradicts the others",

@@ -3,6 +3,8 @@ package history
 import (
 	"context"
 	"slices"
+
+	"muster/checker"
 )
 
 // Leases checks mutual exclusion. A client holds a lease from the return of its Acquire, until it invokes Release or
@@ -33,7 +35,7 @@ func judgeLease(_ context.Context, _ *History, ops []*Op) (*violation, error) {
 		holders = slices.DeleteFunc(holders, ended)
 		for _, holder := range holders {
 			if holder.Client != next.Client {
-				return violated([]*Op{holder, next}, "%s and %s hold %q at the same time",
+				return violated(checker.CauseDiverged, []*Op{holder, next}, "%s and %s hold %q at the same time",
 					holder.Client, next.Client, next.Key), nil
 			}
 		}

@@ -176,7 +176,7 @@ func (s *search) explain(ops []*Op) *violation {
 			ops[to:])
 	}
 	ops = minimize.ListBy(before(culprit), without, func(fewer []*Op) bool { return s.unordered(fewer, culprit.To) })
-	found := violated(ops, "these operations have no valid order")
+	found := violated(checker.CauseNoOrder, ops, "these operations have no valid order")
 	found.culprit = culprit
 	return found
 }

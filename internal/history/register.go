@@ -39,7 +39,7 @@ func judgeRegister(ctx context.Context, _ *History, ops []*Op) (*violation, erro
 	ops = minimize.ListBy(ops, withoutUnobserved, func(fewer []*Op) bool {
 		return slices.Contains(fewer, culprit) && linearize(ctx, fewer, culprit.To).Outcome == checker.Violated
 	})
-	found := violated(ops, "these operations on %q have no valid order", culprit.Key)
+	found := violated(checker.CauseNoOrder, ops, "these operations on %q have no valid order", culprit.Key)
 	found.culprit = culprit
 	return found, nil
 }

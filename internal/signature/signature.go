@@ -17,13 +17,28 @@ type Signature struct {
 	// Property is empty for a run that ended early although no server exited.
 	Property checker.Property
 	Outcome  checker.Outcome
-	// Kind is the description of the failure, without what differs from run to run: counts, times, addresses and names.
+	// Kind tells failures of one property apart. It omits counts, times, addresses and names.
 	Kind string
 }
 
-// Of returns a verdict's signature. Its Kind is the checker's own wording where that identifies the failure. A server's
-// exit is identified by its last output, so different panics have different signatures.
+// Of returns a verdict's signature. Its Kind is the verdict's cause and subject, so it does not depend on the words of
+// the reason. The subject of an exit is the program's last output, so different panics have different signatures.
 func Of(v checker.Verdict) Signature {
+	kind := string(v.Cause)
+	switch {
+	case v.Cause == "":
+		return OfText(v)
+	case v.Cause == checker.CauseExited && v.Subject != "":
+		kind += ": " + normalize(v.Subject)
+	case v.Subject != "":
+		kind += ": " + v.Subject
+	}
+	return Signature{v.Property, v.Outcome, kind}
+}
+
+// OfText returns the signature that builds without causes gave a verdict. Its Kind is the checker's wording where that
+// identifies the failure, and otherwise comes from the first evidence.
+func OfText(v checker.Verdict) Signature {
 	kind := v.Wording
 	if v.Property == checker.Running || !strings.ContainsFunc(kind, unicode.IsLetter) {
 		_, text := FirstEvidence(run.Run{}, v)

@@ -27,6 +27,11 @@ func TestOf(t *testing.T) {
 	}
 	undecided := lost(checker.Durable, "… writes were lost", "")
 	undecided.Outcome = checker.Undecided
+	caused := func(cause checker.Cause, subject, wording string) checker.Verdict {
+		v := lost(checker.Durable, wording, wording)
+		v.Cause, v.Subject = cause, subject
+		return v
+	}
 	// The verdicts in a row have one signature, and each row has its own.
 	seen := map[Signature]bool{}
 	for _, same := range [][]checker.Verdict{
@@ -34,6 +39,12 @@ func TestOf(t *testing.T) {
 			lost(checker.Durable, "… writes were lost", "gone")},
 		{lost(checker.NoLoss, "… writes were lost", "n1 lacks 7")},
 		{undecided},
+		{caused(checker.CauseMissing, "", "… writes were lost"), caused(checker.CauseMissing, "", "reworded")},
+		{caused(checker.CauseDiverged, "", "… writes were lost")},
+		{caused(checker.CauseLeak, "v3.get", "a leak"), caused(checker.CauseLeak, "v3.get", "reworded")},
+		{caused(checker.CauseLeak, "v3.put", "a leak")},
+		{caused(checker.CauseExited, "panic: index 7", "it ended"), caused(checker.CauseExited, "panic: index 9", "")},
+		{caused(checker.CauseExited, "panic: nil map", "it ended")},
 		{lost(checker.Durable, "… writes came back", "n1 lacks 7")},
 		{lost(checker.Durable, "", "n1 lacks 10.0.0.1:80 of a/b"),
 			lost(checker.Durable, "…: …", "n2 lacks 7, 8 of c/d")},

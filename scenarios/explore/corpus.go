@@ -36,7 +36,10 @@ type Entry struct {
 type Failure struct {
 	// Property is empty if the clients exited, or in the corpus of an older build, any program.
 	Property checker.Property `json:"property,omitempty"`
-	// Wording is the failure's signature. It is the same for all failures of one kind.
+	// Cause is the failure's signature. It is the same for all failures of one kind. It is empty in the corpus of an
+	// older build, and if the clients exited.
+	Cause string `json:"cause,omitempty"`
+	// Wording is the signature by the text. It identifies a failure that has no Cause.
 	Wording string `json:"wording,omitempty"`
 	Reason  string `json:"reason"`
 	// TraceHash identifies the run.
@@ -156,9 +159,15 @@ func (c *corpus) count(e Entry) {
 
 // findingLike returns the index of the finding with the same kind of failure, or -1.
 func (c *corpus) findingLike(failure *Failure) int {
-	return slices.IndexFunc(c.Findings, func(f Finding) bool {
-		return f.Failure.Property == failure.Property && f.Failure.Wording == failure.Wording
-	})
+	return slices.IndexFunc(c.Findings, func(f Finding) bool { return f.Failure.sameKind(failure) })
+}
+
+// sameKind compares two failures by their causes if both have one, and otherwise by their text.
+func (f *Failure) sameKind(other *Failure) bool {
+	if f.Cause != "" && other.Cause != "" {
+		return f.Property == other.Property && f.Cause == other.Cause
+	}
+	return f.Property == other.Property && f.Wording == other.Wording
 }
 
 func (c *corpus) fail(e Entry) {

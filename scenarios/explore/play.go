@@ -87,15 +87,21 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 		return entry, err
 	}
 	entry.Assertions.Add(in.Assertions...)
-	failure := func(s signature.Signature, reason string) *Failure {
-		return &Failure{s.Property, s.Kind, reason, result.Run.TraceHash}
+	failure := func(v checker.Verdict) *Failure {
+		return &Failure{
+			Property: v.Property, Cause: signature.Of(v).Kind, Wording: signature.OfText(v).Kind, Reason: v.Reason,
+			TraceHash: result.Run.TraceHash,
+		}
 	}
 	switch v, judged := result.Verdict(checker.Running); result.Run.Ending().Kind {
 	case run.Completed:
 	case run.Exited:
-		entry.Failure = failure(signature.OfEarlyEnd(result.Run), result.Run.Interrupted) // the clients exited
+		entry.Failure = &Failure{ // the clients exited
+			Wording: signature.OfEarlyEnd(result.Run).Kind, Reason: result.Run.Interrupted,
+			TraceHash: result.Run.TraceHash,
+		}
 		if judged && v.Outcome == checker.Violated {
-			entry.Failure = failure(signature.Of(v), v.Reason)
+			entry.Failure = failure(v)
 		}
 		return entry, nil
 	case run.Unplayable:
@@ -126,7 +132,7 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 		case v.Outcome == checker.Undecided:
 			entry.Undecided = append(entry.Undecided, v.Property)
 		case entry.Failure == nil:
-			entry.Failure = failure(signature.Of(v), v.Reason)
+			entry.Failure = failure(v)
 		}
 	}
 	return entry, ctx.Err()
