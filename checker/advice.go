@@ -1,8 +1,6 @@
 package checker
 
 import (
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,262 +9,259 @@ import (
 	"muster/model/run"
 )
 
-// loadOf returns the load of the run's scenario. ok is false for a run without one, such as a Go test's, and for the
-// loads of stores, which no scenario file has.
-func loadOf(in Input) (load model.Load, ok bool) {
-	var scenario struct {
-		Load *model.Load `json:"load"`
-	}
-	if json.Unmarshal(in.Run.Details, &scenario) != nil || scenario.Load == nil {
-		return load, false
-	}
-	return *scenario.Load, scenario.Load.Store == ""
+// Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one
+// obstacle, so the changed scenario may get further advice. It returns nothing if no change is known to help.
+func Advise(in Input, v Verdict) []Edit {
+	in.Bounds = in.Bounds.OrDefaults()
+	return adviceOn(in, v).edits
 }
 
-// advised appends to the reason of an undecided verdict the change of the scenario that is most likely to decide it.
-// The verdict's Wording stays, so that its signature does.
+// advice is what a user can do about an undecided verdict. The zero value is no advice.
+type advice struct {
+	// suspicion says how the system under test, rather than the scenario, may be to blame.
+	suspicion string
+	// instruction is a remedy that cannot be given as edits. If there are edits too, they are the alternative.
+	instruction string
+	edits       []Edit
+}
+
+func (a advice) exists() bool { return a.suspicion != "" || a.instruction != "" || len(a.edits) > 0 }
+
+// String returns the advice as the end of a reason.
+func (a advice) String() string {
+	var text string
+	if a.suspicion != "" {
+		text = "; " + a.suspicion
+	}
+	var remedies, edits []string
+	if a.instruction != "" {
+		remedies = append(remedies, a.instruction)
+	}
+	for _, e := range a.edits {
+		edits = append(edits, e.String())
+	}
+	if len(edits) > 0 {
+		remedies = append(remedies, listOf(edits))
+	}
+	if len(remedies) > 0 {
+		text += "; to decide it, " + strings.Join(remedies, ", or ")
+	}
+	return text
+}
+
+// unless returns advice to make edits, or none if met is true.
+func unless(met bool, edits ...Edit) advice {
+	if met {
+		return advice{}
+	}
+	return advice{edits: edits}
+}
+
+// advised appends advice to the reason of an undecided verdict.
 func advised(in Input, v Verdict) Verdict {
-	if v.Outcome != Undecided || in.Run.Interrupted != "" || strings.HasPrefix(v.Wording, checkerFailed) {
-		return v
+	v.Reason += adviceOn(in, v).String()
+	return v
+}
+
+func adviceOn(in Input, v Verdict) advice {
+	if v.Outcome != Undecided || in.Run.Interrupted != "" || v.Cause == CauseCheckerFailed {
+		return advice{}
 	}
 	load, ok := loadOf(in)
-	if !ok || strings.Contains(v.Reason, "lasts must be") { // see unsettled
-		return v
+	if !ok {
+		return advice{}
 	}
-	a := adviser{Input: in, load: load, times: timesOf(in), reason: v.Reason}
-	for _, unmet := range preconditions[v.Property] {
-		if change := unmet(a); change != "" {
-			v.Reason += "; to decide it, " + change
-			break
-		}
-	}
-	return v
+	a := adviser{Input: in, load: load, times: timesOf(in), verdict: v}
+	return a.first(slices.Concat(byCause[v.Cause], preconditions[v.Property], []precondition{nodesAnswer})...)
 }
 
 // adviser is what advice depends on.
 type adviser struct {
 	Input
-	load   model.Load
-	times  times
-	reason string
+	load    model.Load
+	times   times
+	verdict Verdict
 }
 
-// precondition returns the change of a scenario that would meet it, or "" if it is met.
-type precondition func(adviser) string
+// precondition returns the advice that would meet it, or none if it is met.
+type precondition func(adviser) advice
 
-// preconditions lists those of each property, the most basic first. The last one always returns a change.
+// first returns the advice of the first precondition that is not met.
+func (a adviser) first(preconditions ...precondition) advice {
+	for _, check := range preconditions {
+		if found := check(a); found.exists() {
+			return found
+		}
+	}
+	return advice{}
+}
+
+// byCause lists the preconditions that a cause points at, whatever the property. They come first.
+var byCause = map[Cause][]precondition{
+	CauseFaultRemains:    {faultsEnd},
+	CauseNoMajority:      {faultsEnd},
+	CauseTooManyOrders:   {searchable},
+	CauseFaultSkipped:    {faultsInjected},
+	CauseFaultIdle:       {faultsHaveEffect},
+	CauseFaultUnmet:      {hasOperations, callsMeetFaults},
+	CauseConditionMissed: {conditionsOccur},
+}
+
+// preconditions lists those of each property, the most basic first.
 var preconditions = map[Property][]precondition{
 	Linearizable: {
-		hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLinearizable), searchable, callMore,
+		hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLinearizable), callsOften,
 	},
-	LocalReads: {hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLocal), searchable,
-		callMore},
-	MonotonicReads: {hasOperations, hasWrites, hasReads, callMore},
+	LocalReads:     {hasPersistent, hasOperations, hasWrites, hasReads, hasReadMode(model.ReadLocal), callsOften},
+	MonotonicReads: {hasPersistent, hasOperations, hasWrites, hasReads, callsOften},
 	Durable: {
 		hasPersistent, hasOperations, hasWrites, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops,
-		ifReason("no persistent write", callMore), runLonger,
+		callsOften,
 	},
-	Converged: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops, runLonger},
-	NoLoss:    {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops, runLonger},
-	Kept:      {hasEphemeral, hasHeartbeats, hasObservers, observedOften, runLonger},
-	Spread: {
-		hasEphemeral, hasOperations, hasWrites, hasObservers,
-		advise("let plan kill or crash one node, with no other fault, for longer than bounds.sync before load.stop"),
-	},
-	NoGhost: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, hasDepartures, outlastsExpiry},
-	Expiry:  {hasEphemeral, hasHeartbeats, hasObservers, hasSilence, faultsEnd, observedOften, outlastsExpiry},
-	Probed: {hasOutages, hasObservers, advise("give load.outages an entry, outside faults, that lasts longer than " +
-		"bounds.probed_down and ends more than bounds.probed_up before lasts")},
-	AsWritten: {hasObservers, faultsEnd, outlastsRecovery, runLonger},
-	Scoped:    {hasObservers, hasOperations, hasWrites, runLonger},
-	Services:  {hasOperators, faultsEnd, outlastsRecovery, runLonger},
-	Pushed:    {hasSubscribers, hasObservers, faultsEnd, outlastsRecovery, loadStops, runLonger},
-	NoRepeat:  {hasSubscribers, faultsEnd, outlastsRecovery, loadStops, runLonger},
-	Available: {faultsEnd, outlastsRecovery, hasObservers, observedOften, runLonger},
-	OneLeader: {advise("raise lasts; if the nodes never log their elections, remove one-leader from expect")},
-	Released:  {faultsEnd, advise("use muster simulate, or remove released from expect")},
-	Unblocked: {faultsEnd, advise("use muster simulate, or remove unblocked from expect")},
-	Asserted:  {advise("use a node that has such assertions, or remove asserted from expect")},
-	Exercised: {
-		ifReason("was not injected", advise("change that step's at or roles in plan")),
-		ifReason("had no effect", advise("let that step of plan last longer, or aim it at machines with traffic")),
-		ifReason("did not occur", advise("add a fault to plan that causes the condition, or remove it from sometimes")),
-		ifReason("fewer than", hasOperations),
-		ifReason("of kind persistent", hasPersistent), ifReason("of kind ephemeral", hasEphemeral),
-		ifReason("write succeeded", hasWrites), ifReason("read succeeded", hasReads),
-		ifReason(string(LinearizableRead), hasPersistent),
-		ifReason(string(LinearizableRead), hasReadMode(model.ReadLinearizable)),
-		ifReason(string(LocalRead), hasReadMode(model.ReadLocal)),
-		ifReason("of kind "+string(Heartbeat), hasEphemeral), ifReason("of kind "+string(Heartbeat), hasHeartbeats),
-		ifReason("of kind "+string(Heartbeat), advise("lower load.beat_interval or bounds.min_operations")),
-		ifReason("fewer than", advise("raise load.operations_per_second or load.stop, or lower bounds.min_operations")),
-		advise("lower load.observe_interval or load.timeout"),
-	},
+	Converged: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
+	NoLoss:    {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops, outlastsHeartbeats},
+	Kept:      {hasEphemeral, hasHeartbeats, hasObservers, observedOften, outlastsHeartbeats},
+	Spread:    {hasEphemeral, hasOperations, hasWrites, hasObservers, observedOften, faultsEnd, losesNode, loadStops},
+	NoGhost:   {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, hasDepartures},
+	Expiry:    {hasEphemeral, hasObservers, faultsEnd, hasSilence, observedOften, outlastsExpiry},
+	Probed:    {hasObservers, faultsEnd, hasOutage, observedOften},
+	AsWritten: {hasObservers, hasOperations, hasWrites, faultsEnd, outlastsRecovery, observedOften},
+	Scoped:    {hasObservers, hasOperations, hasWrites, observedOften},
+	Services:  {hasOperators, hasObservers, faultsEnd, outlastsRecovery, loadStops},
+	Pushed:    {hasSubscribers, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
+	NoRepeat:  {hasSubscribers, faultsEnd, outlastsRecovery, loadStops},
+	Available: {faultsEnd, outlastsRecovery, hasObservers, observedOften},
+	OneLeader: {outlastsElection, otherwiseRemove("use a node that logs its elections")},
+	Released:  {otherwiseRemove("use muster simulate")},
+	Unblocked: {otherwiseRemove("use muster simulate")},
+	Asserted:  {otherwiseRemove("use a node that has such assertions")},
+	Exercised: {hasTraffic, observedOften},
 
 	Stored: ofStores, KeysLinearizable: ofStores, Fresh: ofStores, Watched: ofStores, Leased: ofStores, Alike: ofStores,
 }
 
-var ofStores = []precondition{advise(
-	"use muster find, whose clients use a key-value store; otherwise remove it from expect")}
+var ofStores = []precondition{otherwiseRemove("use muster find, whose clients use a key-value store")}
 
-var (
-	callMore  = advise("raise load.operations_per_second or load.stop")
-	runLonger = advise("raise lasts")
-
-	searchable = ifReason("too many possible orders",
-		advise("raise load.persistent_services, or lower load.persistent_clients or load.operations_per_second"))
-)
-
-// advise returns a precondition that is never met.
-func advise(text string) precondition { return func(adviser) string { return text } }
-
-// ifReason restricts a precondition to verdicts whose reason contains a text.
-func ifReason(text string, then precondition) precondition {
-	return func(a adviser) string { return unless(!strings.Contains(a.reason, text), "%s", then(a)) }
-}
-
-// unless returns a change, or "" if met is true.
-func unless(met bool, format string, arguments ...any) string {
-	if met {
-		return ""
-	}
-	return fmt.Sprintf(format, arguments...)
-}
-
-// scripts reports whether a scripted client has a step that matches.
-func (a adviser) scripts(matches func(model.Scripted, model.Deed) bool) bool {
-	return slices.ContainsFunc(a.load.Scripted, func(s model.Scripted) bool {
-		return slices.ContainsFunc(s.Deeds, func(d model.Deed) bool { return matches(s, d) })
-	})
-}
-
-func (a adviser) scriptsCall(call model.Call) bool {
-	return a.scripts(func(_ model.Scripted, d model.Deed) bool { return d.Do == call })
-}
-
-// registers reports whether a scripted or varied client registers instances of one kind.
-func (a adviser) registers(ephemeral bool) bool {
-	return a.load.Variety.Shares() || a.scripts(func(s model.Scripted, d model.Deed) bool {
-		return s.Ephemeral == ephemeral && d.Do == model.Register
-	})
-}
-
-func hasPersistent(a adviser) string {
-	return unless(a.load.PersistentClients > 0 || a.registers(false),
-		"set load.persistent_clients and load.persistent_services above 0")
-}
-
-func hasEphemeral(a adviser) string {
-	return unless(a.load.EphemeralClients > 0 || a.registers(true),
-		"set load.ephemeral_clients and load.ephemeral_services above 0")
-}
-
-func hasOperations(a adviser) string {
-	if a.load.Stop > 0 && a.load.Stop <= a.load.WarmUp || a.load.WarmUp >= a.times.end {
-		return "lower load.warm_up, so that the clients start before they stop"
-	}
-	return unless(a.load.OperationsPerSecond > 0 || a.load.EphemeralClients+a.load.PersistentClients == 0,
-		"set load.operations_per_second above 0")
-}
-
-func hasWrites(a adviser) string { return unless(a.load.ReadShare < 1, "set load.read_share below 1") }
-
-func hasReads(a adviser) string { return unless(a.load.ReadShare > 0, "set load.read_share above 0") }
-
-func hasReadMode(mode model.ReadMode) precondition {
-	return func(a adviser) string {
-		byDefault := len(a.load.ReadModes) == 0 && mode == model.ReadLinearizable
-		return unless(byDefault || slices.Contains(a.load.ReadModes, mode), "add %s to load.read_modes", mode)
+// otherwiseRemove returns a precondition that no scenario can meet.
+func otherwiseRemove(instruction string) precondition {
+	return func(a adviser) advice {
+		return advice{instruction: instruction, edits: []Edit{{Field: "expect." + string(a.verdict.Property)}}}
 	}
 }
 
-func hasHeartbeats(a adviser) string {
-	return unless(a.load.Protocol != model.GRPC, "set load.protocol to http, whose clients send heartbeats")
+// nodesAnswer is the last resort, if the scenario meets all preconditions.
+func nodesAnswer(adviser) advice {
+	return advice{suspicion: "no change of load, plan or lasts is known to decide it, so check in the report whether " +
+		"the nodes answered"}
 }
 
-func hasObservers(a adviser) string {
-	return unless(a.load.ObserveInterval > 0 || a.scriptsCall(model.Observe),
-		"set load.observe_interval, for example to 500ms")
-}
-
-func observedOften(a adviser) string {
-	return unless(2*a.load.ObserveInterval <= a.Bounds.Sync, "lower load.observe_interval, for example to 500ms")
-}
-
-func hasSubscribers(a adviser) string {
-	return unless(a.load.Subscribers+a.load.Variety.Consumers > 0 || a.scriptsCall(model.Pushed),
-		"set load.subscribers above 0")
-}
-
-func hasOperators(a adviser) string {
-	return unless(a.load.Variety.Operators > 0, "set load.variety.operators and load.variety.providers above 0")
-}
-
-func hasOutages(a adviser) string {
-	return unless(a.load.Servers > 1 && len(a.load.Outages) > 0,
-		"set load.servers to 2 or more, and give one of them an entry in load.outages")
-}
-
-func hasSilence(a adviser) string {
-	expiry := a.Bounds.RemovedAfter + a.Bounds.ExpirySlack
-	long := func(s model.Silence) bool { return s.For == 0 || s.For > expiry }
-	return unless(slices.ContainsFunc(a.load.Silences, long) || a.scriptsCall(model.ClientSilent),
-		"add an entry to load.silences that lasts longer than %s", bound(expiry))
-}
-
-func hasDepartures(a adviser) string {
-	if a.load.Leaving > 0 {
-		return loadStops(a)
+// faultsEnd undoes a fault that keeps the run from settling, since no length of the run would help.
+func faultsEnd(a adviser) advice {
+	blamed := a.verdict.Cause == CauseFaultRemains || a.verdict.Cause == CauseNoMajority
+	if !blamed && a.times.healed < a.times.end {
+		return advice{}
 	}
-	return unless(hasSilence(a) == "" || a.scriptsCall(model.Deregister),
-		"set load.leaving above 0, or add an entry without an end to load.silences")
-}
-
-// faultsEnd blames a fault that keeps the run from settling, since no length of the run would help.
-func faultsEnd(a adviser) string {
-	blamed := strings.Contains(a.reason, "still active")
 	i := slices.IndexFunc(a.Plan.Strikes, func(s run.Strike) bool {
-		survived := len(a.times.dead) > 0 && forgets(s.Kind)
-		return outlastsRun(s) && (blamed || !survived)
+		return s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !s.Kind.Observed() && !a.survives(s)
 	})
-	if i < 0 || a.times.healed < a.times.end && !blamed {
+	if i < 0 {
+		return advice{}
+	}
+	at, undo := a.afterPlan(), a.Plan.Strikes[i].Kind.UndoneBy()[0]
+	step := addTo("plan", "{at: %s, fault: {kind: %s%s}}", wholeSeconds(at), undo, a.targets(undo, a.Plan.Strikes[i]))
+	return advice{edits: append([]Edit{step}, a.lasts(at+a.Bounds.Converge+2*a.Bounds.Sync).edits...)}
+}
+
+// survives reports whether the property can be judged although a fault is never undone.
+func (a adviser) survives(s run.Strike) bool {
+	if a.verdict.Property == Released || a.verdict.Property == Unblocked {
+		return !outlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
+	}
+	return len(a.times.dead) > 0 && s.Kind.Fault().Stops
+}
+
+// targets returns the field of a step that undoes a fault on its machines, if the kind of step has one.
+func (a adviser) targets(undo run.Kind, s run.Strike) string {
+	if undo.Fault().Names == run.NamesNobody {
 		return ""
 	}
-	s := a.Plan.Strikes[i]
-	if undo := s.Kind.UndoneBy(); len(undo) > 0 {
-		return fmt.Sprintf("add a step of the kind %s to plan, since no step undoes the %s at %s", undo[0], s.Kind,
-			seconds(s.At))
+	var roles []string
+	for _, machine := range s.Machines {
+		role := "clients"
+		if hitsNode(a.Run, run.Strike{Machines: []string{machine}}) {
+			role = `"node:` + strings.TrimPrefix(machine, "n") + `"`
+		}
+		roles = append(roles, role)
 	}
-	return ""
+	return ", on: [" + strings.Join(slices.Compact(roles), ", ") + "]"
 }
 
-func outlastsRecovery(a adviser) string {
-	enough := max(a.times.settled, a.load.WarmUp) + 2*a.Bounds.Sync
-	return unless(a.times.end >= enough, "set lasts to %s or more", wholeSeconds(enough))
-}
-
-func loadStops(a adviser) string {
-	quiet := 2 * a.Bounds.Sync
-	if a.load.Stop == 0 {
-		return unless(a.load.OperationsPerSecond == 0, "set load.stop to a time %s or more before lasts", bound(quiet))
+// afterPlan returns a time for a further step of the plan, by which the clients have started.
+func (a adviser) afterPlan() time.Duration {
+	last := a.load.WarmUp
+	for _, step := range scenarioOf(a.Input).Plan {
+		last = max(last, step.At+step.Within)
 	}
-	return unless(a.load.Stop+quiet <= a.times.end, "set lasts to %s or more, or lower load.stop",
-		wholeSeconds(a.load.Stop+quiet))
+	for _, s := range a.Plan.Strikes {
+		last = max(last, s.At)
+	}
+	return (last + a.Bounds.Sync).Round(time.Second)
 }
 
-// outlastsExpiry asks for a run in which the last silence leads to a removal, after all faults.
-func outlastsExpiry(a adviser) string {
-	from := max(a.times.settled, a.load.WarmUp)
+// losesNode asks for a node that is down while a client registers at another. Only a script does so for certain, and
+// released registries run none.
+func losesNode(a adviser) advice {
+	if slices.ContainsFunc(a.Plan.Strikes, func(s run.Strike) bool { return needsBoot(s.Kind) }) {
+		return advice{}
+	}
+	at, nodes := max(a.afterPlan(), a.times.settled), max(len(a.times.nodes), 3)
+	edits := unless(len(a.times.nodes) == nodes, setTo("cluster.nodes", nodes)).edits
+	edits = append(edits, addTo("plan", `{at: %s, fault: {kind: kill, on: ["node:%d"]}}`, wholeSeconds(at), nodes))
+	if a.Run.Registry() == "" {
+		edits = append(append(edits, a.withBeats()...), addTo("load.scripted",
+			"{name: late, node: 1, service: late, ephemeral: true, number: %d, deeds: [{at: %s, do: register}]}",
+			model.MaxClients, wholeSeconds(at+time.Second)))
+	}
+	return advice{edits: append(edits, a.lasts(at+a.quiet()).edits...)}
+}
+
+// lasts asks for a run of a length. It is the only source of that advice, and its callers know a time that is enough.
+func (a adviser) lasts(enough time.Duration) advice {
+	return unless(a.times.end >= enough, setTo("lasts", enough))
+}
+
+// outlastsRecovery is met if a fault lasts to the end: the recovery would then move with the end.
+func outlastsRecovery(a adviser) advice {
+	if a.times.healed == a.times.end {
+		return advice{}
+	}
+	return a.lasts(max(a.times.settled, a.load.WarmUp) + 2*a.Bounds.Sync)
+}
+
+func outlastsElection(a adviser) advice { return a.lasts(a.Bounds.Converge) }
+
+func outlastsHeartbeats(a adviser) advice {
+	return a.lasts(a.load.WarmUp + 2*a.load.BeatInterval + 2*a.Bounds.Sync)
+}
+
+// outlastsExpiry asks for a run in which the last silence leads to a removal.
+func outlastsExpiry(a adviser) advice {
+	from := a.load.WarmUp
 	for _, s := range a.load.Silences {
 		from = max(from, s.From)
 	}
-	if enough := from + a.Bounds.RemovedAfter + a.Bounds.ExpirySlack + a.Bounds.Sync; a.times.end < enough {
-		return fmt.Sprintf("set lasts to %s or more", wholeSeconds(enough))
+	for _, s := range a.load.Scripted {
+		for _, d := range s.Deeds {
+			if d.Do == model.ClientSilent {
+				from = max(from, d.At)
+			}
+		}
 	}
-	return "let an entry of load.silences begin after load.warm_up and after the recovery from the last fault"
+	if a.times.healed < a.times.end {
+		from = max(from, a.times.settled)
+	}
+	return a.lasts(from + a.expiry() + 2*a.Bounds.Sync)
 }
 
-// wholeSeconds rounds a duration up, and writes it as a scenario file does.
-func wholeSeconds(d time.Duration) string {
-	return fmt.Sprintf("%ds", (d+time.Second-1)/time.Second)
-}
+// expiry returns how long after its last heartbeat an instance must be gone.
+func (a adviser) expiry() time.Duration { return a.Bounds.RemovedAfter + a.Bounds.ExpirySlack }

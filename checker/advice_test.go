@@ -37,7 +37,8 @@ func TestEveryUndecidedVerdictNamesAField(t *testing.T) {
 			require.NotEqual(t, Undecided, v.Outcome)
 			continue
 		}
-		assert.Regexp(t, `; to decide it, .*(load\.|lasts|plan|expect|bounds\.)`, v.Reason, property)
+		assert.Regexp(t, `; (to decide it, .*(load\.|lasts|plan|expect|bounds\.)|no change of load, plan or)`,
+			v.Reason, property)
 		plain := Judge(t.Context(), Input{}, expected)[0]
 		assert.NotContains(t, plain.Reason, "to decide it", "a run without a scenario has no fields")
 		assert.NotContains(t, v.Wording, "to decide it")
@@ -55,23 +56,23 @@ func TestAdviceNamesWhatIsMissing(t *testing.T) {
 		want     string
 	}{
 		{Linearizable, func(l *model.Load) { l.PersistentClients = 0 }, nil, "set load.persistent_clients"},
-		{Linearizable, func(l *model.Load) { l.ReadShare = 0 }, nil, "set load.read_share above 0"},
-		{Durable, func(l *model.Load) { l.ReadShare = 1 }, nil, "set load.read_share below 1"},
-		{Durable, func(l *model.Load) { l.OperationsPerSecond = 0 }, nil, "set load.operations_per_second above 0"},
-		{Durable, func(l *model.Load) { l.WarmUp = 40 * time.Second }, nil, "lower load.warm_up"},
+		{Linearizable, func(l *model.Load) { l.ReadShare = 0 }, nil, "set load.read_share to 0.5"},
+		{Durable, func(l *model.Load) { l.ReadShare = 1 }, nil, "set load.read_share to 0.5"},
+		{Durable, func(l *model.Load) { l.OperationsPerSecond = 0 }, nil, "set load.operations_per_second to 10"},
+		{Durable, func(l *model.Load) { l.WarmUp = 40 * time.Second }, nil, "set load.warm_up to 8s"},
 		{Converged, func(l *model.Load) { l.ObserveInterval = 0 }, nil, "set load.observe_interval"},
-		{Converged, func(l *model.Load) { l.ObserveInterval = time.Minute }, nil, "lower load.observe_interval"},
+		{Converged, func(l *model.Load) { l.ObserveInterval = time.Minute }, nil, "set load.observe_interval to 500ms"},
 		{Converged, func(l *model.Load) { l.Stop = 0 }, nil, "set load.stop"},
-		{Converged, nil, cut(50 * time.Second), "set lasts to 80s or more"},
-		{Converged, nil, cut(0), "add a step of the kind heal to plan, since no step undoes the isolate at 1.000 s"},
+		{Converged, nil, cut(50 * time.Second), "set lasts to 80s"},
+		{Converged, nil, cut(0), "add {at: 6s, fault: {kind: heal}} to plan"},
 		{Kept, func(l *model.Load) { l.Protocol = model.GRPC }, nil, "set load.protocol to http"},
-		{LocalReads, nil, nil, "add local to load.read_modes"},
-		{Pushed, nil, nil, "set load.subscribers above 0"},
-		{Expiry, nil, nil, "add an entry to load.silences that lasts longer than 38 s"},
-		{NoGhost, nil, nil, "set load.leaving above 0"},
-		{Probed, nil, nil, "set load.servers to 2 or more"},
+		{LocalReads, nil, nil, "set load.read_modes to [linearizable, local]"},
+		{Pushed, nil, nil, "set load.subscribers to 1"},
+		{Expiry, nil, nil, "add {client: 1, from: 5s} to load.silences"},
+		{NoGhost, nil, nil, "set load.leaving to 1"},
+		{Probed, nil, nil, "set load.servers to 2"},
 		{Services, nil, nil, "set load.variety.operators"},
-		{Exercised, nil, nil, "raise load.operations_per_second or load.stop, or lower bounds.min_operations"},
+		{Exercised, nil, nil, "set load.operations_per_second to 20"},
 	} {
 		load := usualLoad()
 		if c.change != nil {
@@ -79,6 +80,22 @@ func TestAdviceNamesWhatIsMissing(t *testing.T) {
 		}
 		v := Judge(t.Context(), ofLoad(t, load, c.faults...), map[Property]Outcome{c.property: Holds})[0]
 		assert.Contains(t, v.Reason, "; to decide it, "+c.want, c.property)
+	}
+}
+
+// A long run that meets all preconditions, or in which a fault never ends, gains nothing from being longer.
+func TestAdviceAsksForNoLongerRunInVain(t *testing.T) {
+	cut := run.Strike{Kind: run.KindIsolate, At: time.Second, Bit: true, Machines: []string{"n1"}}
+	for _, faults := range [][]run.Strike{nil, {cut}} {
+		for _, property := range Properties {
+			in := ofLoad(t, usualLoad(), faults...)
+			in.Run.Lasted = time.Hour
+			v := Judge(t.Context(), in, map[Property]Outcome{property: Holds})[0]
+			assert.NotRegexp(t, `(set|raise) lasts`, v.Reason, property)
+			reworded := v
+			reworded.Reason, reworded.Wording = "", ""
+			assert.Equal(t, Advise(in, v), Advise(in, reworded), property)
+		}
 	}
 }
 

@@ -58,6 +58,14 @@ const (
 	CauseTooManyOrders Cause = "too-many-orders"
 	// CauseUnsupported: the stage, the program or this build cannot provide what the property needs.
 	CauseUnsupported Cause = "unsupported"
+	// CauseFaultSkipped: a fault of the plan was not injected.
+	CauseFaultSkipped Cause = "fault-skipped"
+	// CauseFaultIdle: a fault was injected, but had no effect.
+	CauseFaultIdle Cause = "fault-idle"
+	// CauseFaultUnmet: no client's call met a fault.
+	CauseFaultUnmet Cause = "fault-unmet"
+	// CauseConditionMissed: a Condition that the scenario requires did not occur.
+	CauseConditionMissed Cause = "condition-missed"
 	// CauseInterrupted: the run was interrupted.
 	CauseInterrupted Cause = "interrupted"
 	// CauseCheckerFailed: the checker panicked.

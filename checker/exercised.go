@@ -12,126 +12,132 @@ import (
 	"muster/model/run"
 )
 
+// shortfall is one way in which a run tested too little.
+type shortfall struct {
+	Evidence
+	cause   Cause
+	subject string
+}
+
+func shortfallf(cause Cause, subject string, at time.Duration, text string, arguments ...any) shortfall {
+	return shortfall{Evidence{T: at, Text: fmt.Sprintf(text, arguments...)}, cause, subject}
+}
+
+// fallsShort concludes a verdict with shortfalls. The first gives it its cause.
+func (v Verdict) fallsShort(shortfalls []shortfall) Verdict {
+	var texts []string
+	v.Evidence = nil
+	for _, s := range shortfalls {
+		texts, v.Evidence = append(texts, s.Text), append(v.Evidence, s.Evidence)
+	}
+	return v.undecided(shortfalls[0].cause, "%s", strings.Join(texts, "; ")).about(shortfalls[0].subject)
+}
+
 // exercised judges the run itself. A run with little traffic, an ineffective fault or an unmet condition proves nothing
 // about the registry. Such a run is Undecided, never Violated.
 func exercised(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Exercised, Guarantee: fmt.Sprintf(
 		"At least %s succeeded, including a tenth of that number for each kind that the run claims to test. Every "+
-			"planned fault that the stage supports was injected and had an effect, and every condition that the "+
-			"scenario requires occurred.",
+			"planned fault that the stage supports and that is not optional was injected and had an effect, a "+
+			"client's call met a fault, and every condition that the scenario requires occurred.",
 		counted(in.Bounds.MinOperations, "operation"))}
-	var shortfalls []string
-	report := func(e Evidence) {
-		shortfalls = append(shortfalls, e.Text)
-		verdict.Evidence = append(verdict.Evidence, e)
+	var shortfalls []shortfall
+	report := func(cause Cause, subject string, at time.Duration, text string, arguments ...any) {
+		shortfalls = append(shortfalls, shortfallf(cause, subject, at, text, arguments...))
 	}
+	end := endOf(in)
 	if in.Run.Interrupted != "" {
-		report(Evidence{T: endOf(in), Text: "the run ended early: " + in.Run.Interrupted})
+		report(CauseInterrupted, "", end, "the run ended early: %s", in.Run.Interrupted)
 	}
-	if stopped, ok := fellSilent(in.History, endOf(in)); ok {
-		report(Evidence{T: stopped,
-			Text: fmt.Sprintf("all clients and observers fell silent at %s, although the run continued until %s",
-				seconds(stopped), seconds(endOf(in)))})
+	if stopped, ok := fellSilent(in.History, end); ok {
+		report(CauseUnobserved, "", stopped, "all clients and observers fell silent at %s, although the run continued "+
+			"until %s", seconds(stopped), seconds(end))
 	}
-	total := traffic(in, report)
-	for _, s := range in.Plan.Strikes {
-		if s.Skipped == "" && !s.Bit || s.Skipped != "" && !excused(in.Run, s) {
-			report(noEffect(s))
+	_, succeeded := countOperations(in)
+	for _, kind := range append([]Kind{""}, claimed(in.Run)...) {
+		what := counted(succeeded[kind], "operation")
+		if kind != "" {
+			what += " of kind " + string(kind)
+		}
+		if needed := in.Bounds.needed(kind); succeeded[kind] < needed {
+			report(CauseNothingToJudge, string(kind), end, "%s succeeded, fewer than %d", what, needed)
 		}
 	}
-	effective, idle := faultsByEffect(in.Plan)
-	injected := func(s run.Strike) bool { return s.Skipped == "" }
-	if len(effective) == 0 && len(idle) > 0 && !slices.ContainsFunc(idle, injected) {
-		report(Evidence{Text: "none of the scenario's faults was injected"})
+	required := idleSteps(in)
+	for _, s := range required {
+		shortfalls = append(shortfalls, noEffect(s))
 	}
+	effective, idle := faultsByEffect(in.Plan)
+	switch injected := func(s run.Strike) bool { return s.Skipped == "" }; {
+	case len(effective) > 0 || len(idle) == 0:
+	case !slices.ContainsFunc(idle, injected):
+		report(CauseFaultSkipped, "", 0, "none of the scenario's faults was injected")
+	case len(required) == 0:
+		report(CauseFaultIdle, "", 0, "none of the scenario's faults had an effect")
+	}
+	shortfalls = append(shortfalls, unmet(in, effective)...)
 	for _, condition := range in.Sometimes {
 		if why := missed(condition, in); why != "" {
-			report(Evidence{T: endOf(in), Text: fmt.Sprintf("%s did not occur: %s", condition, why)})
+			report(CauseConditionMissed, string(condition), end, "%s did not occur: %s", condition, why)
 		}
 	}
 	if len(shortfalls) > 0 {
-		return verdict.undecided(CauseNothingToJudge, "%s", strings.Join(shortfalls, "; "))
+		return verdict.fallsShort(shortfalls)
+	}
+	faults := counted(len(effective), "fault")
+	if len(idle) > 0 {
+		faults = fmt.Sprintf("%d of %s", len(effective), counted(len(effective)+len(idle), "fault"))
 	}
 	return verdict.holds("%s succeeded, %s had an effect, %s occurred",
-		counted(total, "operation"), counted(len(effective), "fault"), counted(len(in.Sometimes), "condition"))
+		counted(succeeded[""], "operation"), faults, counted(len(in.Sometimes), "condition"))
 }
 
 // anyFaultEffective judges Exercised for a run whose scenario does not list that property. One fault with an effect is
-// enough: in a random plan some faults hit a node that is down or a link without traffic, and the others still test the
-// system. The ineffective ones are listed as evidence.
+// enough, if a call met it: in a random plan some faults hit a node that is down or a link without traffic, and the
+// others still test the system. The ineffective ones are listed as evidence.
 func anyFaultEffective(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: Exercised, Guarantee: "At least one fault of the plan had an effect."}
+	verdict := Verdict{
+		Property: Exercised, Guarantee: "At least one fault of the plan had an effect, and a client's call met it.",
+	}
 	effective, idle := faultsByEffect(in.Plan)
 	for _, s := range idle {
-		verdict.Evidence = append(verdict.Evidence, noEffect(s))
+		verdict.Evidence = append(verdict.Evidence, noEffect(s).Evidence)
 	}
 	if len(effective) == 0 {
-		return verdict.undecided(CauseNothingToJudge, "no fault had an effect (%d planned), so the run cannot pass: %s",
-			len(idle), verdict.Evidence[0].Text)
+		first := noEffect(idle[0])
+		return verdict.undecided(first.cause, "no fault had an effect (%d planned), so the run cannot pass: %s",
+			len(idle), first.Text)
+	}
+	if shortfalls := unmet(in, effective); len(shortfalls) > 0 {
+		return verdict.fallsShort(shortfalls)
 	}
 	return verdict.holds("%d of %s had an effect", len(effective), counted(len(effective)+len(idle), "fault"))
 }
 
-// faultsByEffect splits a plan's faults into those that had an effect, and those that had none or were skipped. Steps
-// that undo or prepare a fault are in neither.
-func faultsByEffect(plan run.Plan) (effective, idle []run.Strike) {
-	for _, s := range plan.Strikes {
-		switch {
-		case !s.Harms():
-		case s.Skipped == "" && s.Bit:
-			effective = append(effective, s)
-		default:
-			idle = append(idle, s)
+// countOperations counts the operations of each kind. The empty kind has the total, excluding heartbeats and observers.
+func countOperations(in Input) (invoked, succeeded map[Kind]int) {
+	invoked, succeeded = map[Kind]int{}, map[Kind]int{}
+	count := func(counts map[Kind]int, kind Kind) {
+		if counts[kind]++; kind != Heartbeat {
+			counts[""]++
 		}
 	}
-	return effective, idle
-}
-
-// noEffect returns evidence that a step of the plan was skipped or changed nothing.
-func noEffect(s run.Strike) Evidence {
-	if s.Skipped != "" {
-		return Evidence{T: s.At, Text: fmt.Sprintf("%s at %s was not injected: %s", s.Text, seconds(s.At), s.Skipped)}
-	}
-	return Evidence{T: s.At, Text: fmt.Sprintf("%s at %s had no effect: %s", s.Text, seconds(s.At), s.Evidence)}
-}
-
-// excused reports whether skipping a fault leaves the run meaningful. The live stage may skip what it cannot do: its
-// processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is judged on
-// its own, and one that continues counts as lasting to the end.
-func excused(r run.Run, s run.Strike) bool {
-	return s.Ends() || r.Stage == "live" && strings.Contains(s.Skipped, run.Unsupported)
-}
-
-// traffic calls report if too few operations succeeded, in total or of a kind that the run claims to test. It returns
-// the total, excluding heartbeats and observers.
-func traffic(in Input, report func(Evidence)) int {
-	succeeded, total := map[Kind]int{}, 0
 	for _, o := range in.operations() {
-		kind, ok := KindOf(o.Invoked)
-		if !ok || o.Completed.Phase != model.OK {
-			continue
-		}
-		succeeded[kind]++
-		if kind != Heartbeat {
-			total++
+		if kind, ok := KindOf(o.Invoked); ok {
+			if count(invoked, kind); o.Completed.Phase == model.OK {
+				count(succeeded, kind)
+			}
 		}
 	}
-	if total < in.Bounds.MinOperations {
-		report(Evidence{
-			T:    endOf(in),
-			Text: fmt.Sprintf("%s succeeded, fewer than %d", counted(total, "operation"), in.Bounds.MinOperations),
-		})
+	return invoked, succeeded
+}
+
+// needed returns how many operations of a claimed kind must succeed, or in total for the empty kind.
+func (b Bounds) needed(kind Kind) int {
+	if kind == "" {
+		return b.MinOperations
 	}
-	least := max(1, in.Bounds.MinOperations/10)
-	for _, kind := range claimed(in.Run) {
-		if succeeded[kind] < least {
-			report(Evidence{
-				T: endOf(in), Text: fmt.Sprintf("%s of kind %s succeeded, fewer than %d",
-					counted(succeeded[kind], "operation"), kind, least),
-			})
-		}
-	}
-	return total
+	return max(1, b.MinOperations/10)
 }
 
 // silentTail is how long before the end of a run a history with observers may stop. They ask several times a second,

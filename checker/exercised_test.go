@@ -3,6 +3,8 @@ package checker
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"muster/model"
 	"muster/model/run"
 )
@@ -33,12 +35,48 @@ func on(stage string, s *story) *story {
 	return s
 }
 
+// under gives a story a scenario.
+func under(details string, s *story) *story {
+	s.in.Run.Details = []byte(details)
+	return s
+}
+
+// The clients of busy(50) stop at 5 s.
+func TestACallMustMeetAFault(t *testing.T) {
+	a := instance(1, "1")
+	late := func(s *story) *story { return s.lists("c2", 30, 30.1, a) }
+	for name, c := range map[string]struct {
+		story *story
+		met   bool
+	}{
+		"calls during a cut":          {busy(50).fault("isolate", 4, 20), true},
+		"calls before a cut":          {busy(50).fault("isolate", 10, 20), false},
+		"a call after a cut":          {late(busy(50).fault("isolate", 10, 20)), false},
+		"a call that waits for a cut": {busy(50).fault("isolate", 10, 20).lists("c2", 9, 11, a), true},
+		"only observers":              {busy(50).fault("isolate", 10, 20).observes("n1", 0, 99, a), false},
+		"heartbeats":                  {busy(50).fault("isolate", 10, 20).beats("c3", a, 1, 100), true},
+		"one fault of two":            {busy(50).fault("isolate", 1, 2).fault("isolate", 10, 20), true},
+		"a clock that stays wrong":    {late(busy(50).fault("clock-jump", 10, 0)), true},
+		"soon after a reset":          {late(busy(50).fault("reset-connections", 20, 20)), true},
+		"long after a reset":          {late(busy(50).fault("reset-connections", 6, 6)), false},
+		"soon after a restart":        {late(busy(50).fault("kill", 19, 20)), true},
+		"long after bit rot":          {late(busy(50).fault("bit-rot", 6, 6)), true},
+	} {
+		for _, expected := range []map[Property]Outcome{{Exercised: Holds}, nil} {
+			v := Judge(t.Context(), c.story.input(), expected)[0]
+			assert.Equal(t, c.met, v.Outcome == Holds, "%s: %v", name, v)
+			assert.Equal(t, !c.met, v.Cause == CauseFaultUnmet, name)
+		}
+	}
+}
+
 func TestExercised(t *testing.T) {
 	a := instance(1, "1")
 	unbitten := func(s *story) *story {
 		s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = false, "no packet dropped"
 		return s
 	}
+	const firstOptional = `{"plan": [{"fault": {"optional": true}}, {}]}`
 	interrupted := busy(50)
 	interrupted.in.Run.Interrupted = "n2 ended with status 2"
 	differing := busy(50).sometimes(ViewsDiffered)
@@ -62,11 +100,19 @@ func TestExercised(t *testing.T) {
 		{"what heals is no fault", busy(50).fault("isolate", 1, 2).fault("heal", 2, 2), Holds, "1 fault had an effect"},
 		{"a fault did not bite", unbitten(busy(50).fault("isolate", 1, 2)), Undecided,
 			"isolate n1 at 1.000 s had no effect: no packet dropped"},
+		{"an optional fault did not bite", under(firstOptional,
+			unbitten(busy(50).fault("isolate", 1, 2).fault("isolate", 3, 4))), Holds, "1 of 2 faults had an effect"},
+		{"another fault is optional", under(`{"plan": [{}, {"fault": {"optional": true}}]}`,
+			unbitten(busy(50).fault("isolate", 1, 2).fault("isolate", 3, 4))), Undecided, "had no effect"},
+		{"only an optional fault, which did not bite", under(firstOptional, unbitten(busy(50).fault("isolate", 1, 2))),
+			Undecided, "none of the scenario's faults had an effect"},
+		{"a condition may fail because of the nodes", under(`{"load": {}}`, busy(50).sometimes(MemberDown)),
+			Undecided, "either the nodes failed to react to the faults, or no fault provokes the condition"},
 		{"a stage could not strike one of two faults",
 			on("live",
 				skippedFor(busy(50).fault("clock-jump", 1, 2),
 					"this stage cannot strike it: all processes of a host share its clock").fault("isolate", 3, 4)),
-			Holds, "1 fault had an effect"},
+			Holds, "1 of 2 faults had an effect"},
 		{"a stage could strike no fault", on("live", skippedFor(busy(50).fault("clock-jump", 1, 2),
 			"this stage cannot strike it: all processes of a host share its clock")),
 			Undecided, "none of the scenario's faults"},

@@ -18,11 +18,11 @@ func (j judge) Property() Property { return j.property }
 func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx, in) }
 
 // Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults. An
-// unknown property is Undecided, and so is one that held in an interrupted run. The reason of an undecided verdict ends
-// with the field of the scenario that would decide it.
+// unknown property is Undecided, and so is one that held in an interrupted run, or although all faults were skipped.
+// The reason of an undecided verdict ends with the change of the scenario that would decide it (see Advise).
 //
-// A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect. If
-// Exercised is not among the expected properties, that is all it requires.
+// A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect or
+// met a call. If Exercised is not among the expected properties, that is all it requires.
 //
 // A run in which a server exited unexpectedly, or exited after losing its data, always gets a verdict on Running. A
 // run of programs that use the Antithesis SDK always gets one on Asserted.
@@ -52,6 +52,9 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
 			verdict = verdict.undecided(CauseInterrupted, "the run was interrupted; until then, %s", verdict.Reason)
 		}
+		if verdict.Property != Exercised && len(in.Run.Details) > 0 { // a Go test has no scenario that promises faults
+			verdict = withSkipped(in.Plan, verdict)
+		}
 		verdict.Expected = outcome
 		verdicts = append(verdicts, advised(in, verdict))
 	}
@@ -65,16 +68,14 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 	return verdicts
 }
 
-// checkerFailed starts the reason of a checker that panicked.
-const checkerFailed = "the checker itself failed"
-
 // check runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
 func check(ctx context.Context, checker Checker, in Input) (verdict Verdict) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			slog.ErrorContext(ctx, "a checker failed", "property", checker.Property(), "reason", reason,
 				"stack", string(debug.Stack()))
-			verdict = Verdict{Property: checker.Property()}.undecided(CauseCheckerFailed, checkerFailed+": %v", reason)
+			verdict = Verdict{Property: checker.Property()}.undecided(CauseCheckerFailed,
+				"the checker itself failed: %v", reason)
 		}
 	}()
 	return checker.Check(ctx, in)

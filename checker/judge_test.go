@@ -80,6 +80,28 @@ func TestRunWhoseFaultsHadNoEffectNeverPasses(t *testing.T) {
 	}
 }
 
+func TestVerdictsNameTheFaultsThatWereSkipped(t *testing.T) {
+	hit := run.Strike{Kind: run.KindIsolate, Text: "isolate n1", Bit: true}
+	skipped := run.Strike{Kind: run.KindCrash, Text: "crash the leader", Skipped: "no node leads"}
+	restart := run.Strike{Kind: run.KindRestart, Text: "restart the victims", Skipped: "there are none"}
+	for _, c := range []struct {
+		strikes []run.Strike
+		want    Outcome
+		says    string
+	}{
+		{[]run.Strike{hit, restart}, Holds, `^[^;]*$`},
+		{[]run.Strike{skipped, restart}, Undecided, `^crash the leader at 0.000 s was not injected: no node leads; `},
+		{[]run.Strike{hit, skipped}, Holds, `; not injected, and so not judged: crash the leader at 0.000 s$`},
+		{[]run.Strike{hit, skipped, skipped, skipped, skipped, skipped}, Holds, ` and 2 other faults$`},
+	} {
+		s := under(`{}`, busy(10))
+		s.in.Plan.Strikes = c.strikes
+		v := s.judged(t, Linearizable)
+		require.Equal(t, c.want, v.Outcome, v)
+		require.Regexp(t, c.says, v.Reason)
+	}
+}
+
 // panicking is a checker with a fault of its own.
 type panicking struct{}
 

@@ -65,8 +65,8 @@ const (
 	Released Property = "released"
 	// Unblocked: at the end of a run, no goroutine of a node is deadlocked or leaked.
 	Unblocked Property = "unblocked"
-	// Exercised: there was enough traffic, every fault that the stage supports had an effect, and every condition in
-	// Sometimes was met. If it does not hold, the run tested too little to mean anything.
+	// Exercised: there was enough traffic, every fault that the stage supports had an effect, a client's call met a
+	// fault, and every condition in Sometimes was met. If it does not hold, the run tested too little to mean anything.
 	Exercised Property = "exercised"
 )
 

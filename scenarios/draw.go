@@ -67,5 +67,8 @@ func (s Scenario) Drawn(seed uint64) Scenario {
 		Random: seeding{seed, s.Name}.stream("plan"), Kinds: s.Draw.Kinds, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,
 	}
 	s.Plan, s.Draw = p.Finish(s.Draw.From), nil
+	for i := range s.Plan { // a random fault may hit a link without traffic, or a node that is down
+		s.Plan[i].Fault.Optional = !s.Plan[i].Fault.Kind.Ends()
+	}
 	return s
 }

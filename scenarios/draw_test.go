@@ -88,3 +88,12 @@ func TestCatalogUsesEveryKind(t *testing.T) {
 		require.True(t, used[kind], "no scenario has a %s", kind)
 	}
 }
+
+func TestDrawnFaultsAreOptional(t *testing.T) {
+	s := Scenario{Cluster: Nodes(3), Draw: &Draw{Until: time.Minute, Kinds: []run.Kind{run.KindIsolate, run.KindKill}}}
+	plan := s.Drawn(1).Plan
+	require.NotEmpty(t, plan)
+	for _, step := range plan {
+		require.Equal(t, !step.Fault.Kind.Ends(), step.Fault.Optional, step)
+	}
+}

@@ -21,6 +21,9 @@ type Fault struct {
 	// Sides are the sides of a partition, the source and destination of a cut, or the two ends of a link fault. A link
 	// fault affects both directions, and all links if it has no sides.
 	Sides [][]Role `json:"sides,omitempty"`
+	// Optional lets checker.Exercised hold although this fault is skipped or has no effect, as long as another has one.
+	// The faults of a Draw are optional.
+	Optional bool `json:"optional,omitempty"`
 	Measures
 }
 

@@ -196,6 +196,8 @@ var notes = map[string]note{
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: words(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets."},
+	"plan.fault.optional": {says: "Lets `exercised` hold although this fault is skipped or has no effect, as long as " +
+		"another has one. The faults of a `draw` are optional."},
 	"plan.fault.sides": {says: "Lists of roles: the sides of a partition, the source and destination of a cut, or " +
 		"the two ends of a link fault. A link fault without sides affects all links."},
 	"plan.fault.offset": {signed: true, says: "How far a clock is set ahead, or back if it is negative."},

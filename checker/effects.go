@@ -1,0 +1,134 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// faultsByEffect splits a plan's faults into those that had an effect, and those that had none or were skipped. Steps
+// that undo or prepare a fault are in neither.
+func faultsByEffect(plan run.Plan) (effective, idle []run.Strike) {
+	for _, s := range plan.Strikes {
+		switch {
+		case !s.Harms():
+		case s.Skipped == "" && s.Bit:
+			effective = append(effective, s)
+		default:
+			idle = append(idle, s)
+		}
+	}
+	return effective, idle
+}
+
+// noEffect describes a step of the plan that was skipped or changed nothing.
+func noEffect(s run.Strike) shortfall {
+	if s.Skipped != "" {
+		return shortfallf(CauseFaultSkipped, string(s.Kind), s.At, "%s at %s was not injected: %s",
+			s.Text, seconds(s.At), s.Skipped)
+	}
+	return shortfallf(CauseFaultIdle, string(s.Kind), s.At, "%s at %s had no effect: %s",
+		s.Text, seconds(s.At), s.Evidence)
+}
+
+// idleSteps returns the steps that had to have an effect and had none. An optional fault need not, and in a plan that
+// has one, an undo may find nothing to undo.
+func idleSteps(in Input) (idle []run.Strike) {
+	var optional []bool
+	for _, step := range scenarioOf(in).Plan {
+		optional = append(optional, step.Fault.Optional)
+	}
+	for i, s := range in.Plan.Strikes {
+		switch {
+		case i < len(optional) && optional[i], s.Ends() && slices.Contains(optional, true):
+		case s.Skipped == "" && !s.Bit, s.Skipped != "" && !excused(in.Run, s):
+			idle = append(idle, s)
+		}
+	}
+	return idle
+}
+
+// excused reports whether skipping a fault leaves the run meaningful. The live stage may skip what it cannot do: its
+// processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is judged on
+// its own, and one that continues counts as lasting to the end.
+func excused(r run.Run, s run.Strike) bool { return s.Ends() || r.Stage == "live" && unsupported(s) }
+
+// unsupported reports whether a step was skipped because the stage has no means to inject it.
+func unsupported(s run.Strike) bool { return strings.Contains(s.Skipped, run.Unsupported) }
+
+// exposure returns the period in which a call meets a fault: while the fault is active. A fault that is instantaneous
+// or ends a program shows in the recovery after it, too, and a permanent one until the end.
+func exposure(in Input, s run.Strike) span {
+	during := span{s.At, cmp.Or(s.Until, never)}
+	switch {
+	case s.Until == 0 || s.Kind.Fault().Stays:
+		during.to = never
+	case !s.Kind.Lasts() || needsBoot(s.Kind):
+		during.to += in.Bounds.Converge
+	}
+	return during
+}
+
+// observers matches the clients that only poll the nodes for the checkers, in the loads of registries and of stores.
+var observers = regexp.MustCompile(`^(observer|auditor|reader|inspector)`)
+
+// unmet returns a shortfall if no client's call overlapped any of the faults. Heartbeats count, and so does every step
+// of a script. Observers do not: they continue after the clients have stopped.
+func unmet(in Input, faults []run.Strike) []shortfall {
+	if len(faults) == 0 {
+		return nil
+	}
+	var periods []span
+	for _, s := range faults {
+		periods = append(periods, exposure(in, s))
+	}
+	scripted := map[string]bool{}
+	load, _ := loadOf(in)
+	for _, s := range load.Scripted {
+		scripted[s.Name] = true
+	}
+	for _, o := range in.operations() {
+		client := o.Invoked.Client
+		if slices.ContainsFunc(periods, func(p span) bool { return o.Invoked.T <= p.to && p.from <= o.Completed.T }) &&
+			(scripted[client] || o.Invoked.Call != model.Observe && !observers.MatchString(client)) {
+			return nil
+		}
+	}
+	return []shortfall{shortfallf(CauseFaultUnmet, "", faults[0].At,
+		"no client call met a fault (the first was %s at %s); the observers' polls do not count",
+		faults[0].Text, seconds(faults[0].At))}
+}
+
+// withSkipped keeps a verdict that holds from looking like a pass under faults that were not injected. It is undecided
+// if none was, and otherwise names the skipped ones.
+func withSkipped(plan run.Plan, v Verdict) Verdict {
+	effective, idle := faultsByEffect(plan)
+	var skipped []string
+	var first run.Strike
+	for _, s := range idle {
+		if s.Skipped == "" {
+			continue
+		}
+		if len(skipped) == 0 {
+			first = s
+		}
+		skipped = append(skipped, fmt.Sprintf("%s at %s", s.Text, seconds(s.At)))
+	}
+	const mostNamed = 3
+	switch {
+	case v.Outcome != Holds || len(skipped) == 0:
+	case len(skipped) == len(effective)+len(idle):
+		v = v.undecided(CauseFaultSkipped, "%s; without any fault, %s", noEffect(first).Text, v.Reason)
+	case len(skipped) > mostNamed:
+		skipped = append(skipped[:mostNamed], counted(len(skipped)-mostNamed, "other fault"))
+		fallthrough
+	default:
+		v.Reason += "; not injected, and so not judged: " + listOf(skipped)
+	}
+	return v
+}

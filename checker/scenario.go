@@ -1,0 +1,38 @@
+package checker
+
+import (
+	"encoding/json"
+	"time"
+
+	"muster/model"
+)
+
+// scenarioDetails is what checkers read of the scenario in run.json.
+type scenarioDetails struct {
+	Load *model.Load `json:"load"`
+	// Plan has a step for each of Plan.Strikes, in the same order.
+	Plan []struct {
+		At     time.Duration `json:"at_ns"`
+		Within time.Duration `json:"within_ns"`
+		Fault  struct {
+			Optional bool `json:"optional"`
+		} `json:"fault"`
+	} `json:"plan"`
+}
+
+// scenarioOf returns the run's scenario. It is empty for a run without one, such as a Go test's.
+func scenarioOf(in Input) (s scenarioDetails) {
+	if json.Unmarshal(in.Run.Details, &s) != nil {
+		return scenarioDetails{}
+	}
+	return s
+}
+
+// loadOf returns the load of the run's scenario. ok is false for a run without one, and for the loads of stores, which
+// no scenario file has.
+func loadOf(in Input) (load model.Load, ok bool) {
+	if s := scenarioOf(in); s.Load != nil {
+		return *s.Load, s.Load.Store == ""
+	}
+	return load, false
+}
