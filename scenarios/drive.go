@@ -244,6 +244,9 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 		record.Skipped = err.Error()
 	default:
 		p.gather(strike.Undone, true)
+		if p.stage.Name() != StageSimulated {
+			record.Began = record.At
+		}
 		record.At, err = p.stage.Strike(ctx, strike)
 		switch {
 		case errors.Is(err, ErrUnsupported), errors.Is(err, ErrNoBackup):
@@ -251,6 +254,8 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 		case err != nil:
 			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrStrike, number, text, err)
 		default:
+			record.Sides, record.Links = strike.Sides, linksOf(strike.Ways)
+			record.Delay, record.Share, record.Period = strike.Delay, strike.Share, strike.Period
 			p.recorder.injected(strike)
 			p.undo(&record, strike)
 			p.flap(record.At, strike)

@@ -98,6 +98,18 @@ func linksBetween(sides ...[]string) []Way {
 	return ways
 }
 
+// linksOf returns directed links in the form of run.Strike.Links.
+func linksOf(ways []Way) map[string][]string {
+	if len(ways) == 0 {
+		return nil
+	}
+	links := map[string][]string{}
+	for _, way := range ways {
+		links[way.From] = append(links[way.From], way.To)
+	}
+	return links
+}
+
 // linksAcross returns the links to cut in a ring. Each machine keeps enough neighbours on both sides to form a majority
 // with them.
 func linksAcross(ring []string) []Way {

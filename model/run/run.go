@@ -220,14 +220,26 @@ type Exit struct {
 type Strike struct {
 	// At is when the fault began. Until is when it was undone, or zero if it lasted to the end. A crash lasts until the
 	// restart. For an instantaneous fault, such as reset-connections, Until equals At. A fault that delays goroutines
-	// lasts until the last of them has resumed.
+	// lasts until the last of them has resumed, and a slow processor until its last slow computation is over.
 	At    time.Duration `json:"at_ns"`
 	Until time.Duration `json:"until_ns,omitempty"`
+	// Began is when a live stage began to inject the step. That may take long: a user's command may be slow, and a
+	// restart waits until the node is ready. It is 0 in simulated runs and in runs of older builds.
+	Began time.Duration `json:"began_ns,omitempty"`
 	Kind  Kind          `json:"kind"`
 	// Text describes it with roles resolved: "isolate n2 (leader)".
 	Text string `json:"text"`
 	// Machines are the resolved targets.
 	Machines []string `json:"machines,omitempty"`
+	// Sides are the sets of machines that a network fault separates. Links maps each machine to those that it sends
+	// to over an affected link. Runs of older builds have neither.
+	Sides [][]string          `json:"sides,omitempty"`
+	Links map[string][]string `json:"links,omitempty"`
+	// Delay and Share are the fault's parameters of those names, if it has them. Period is that of an intermittent
+	// fault.
+	Delay  time.Duration `json:"delay_ns,omitempty"`
+	Share  float64       `json:"share,omitempty"`
+	Period time.Duration `json:"period_ns,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
 	// Bit reports whether the fault had an effect. It is false if no packet was dropped or the machine was already
