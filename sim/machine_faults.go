@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"time"
 
 	"muster/sim/disk"
 	"muster/sim/machine"
@@ -96,6 +97,10 @@ func (m *Machine) SetSlowdown(times float64) error {
 	}
 	return nil
 }
+
+// BusyUntil returns the true time at which the program's latest computation ends. That is in the future only after a
+// slowdown: a computation that has begun stays slow.
+func (m *Machine) BusyUntil() time.Duration { return time.Duration(m.busy) }
 
 // SetDiskFaults sets the faults of the machine's disk. The zero value clears them.
 func (m *Machine) SetDiskFaults(f disk.Faults) error {

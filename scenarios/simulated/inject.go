@@ -152,6 +152,11 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	if t, _ := translate(now.strike.Kind); t.evidence != nil {
 		return t.evidence(s, now)
 	}
+	return ranEvidence(now)
+}
+
+// ranEvidence reports how many of a fault's targets were running.
+func ranEvidence(now *injected) scenarios.Evidence {
 	return scenarios.Evidence{
 		Bit: now.ran > 0, Text: fmt.Sprintf("%d of %d programs were running", now.ran, len(now.strike.Machines)),
 	}
