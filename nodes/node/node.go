@@ -98,6 +98,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		barrier: n.agreed, led: func() bool { return n.consensus.Status().Leader != "" },
 		loaded: replication.Loaded(), loading: replication.Loading,
 	}, o.Log)
+	n.state.DropViews()
 	select {
 	case err := <-n.broken:
 		return nil, n.abandon(err)

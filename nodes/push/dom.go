@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"strconv"
 	"strings"
-	"time"
 
 	"muster/nodes/jackson"
 	"muster/nodes/registry"
@@ -51,7 +50,7 @@ func (d Dom) JSON(state *registry.Registry, view *registry.View) json.RawMessage
 	b = jackson.AppendText(append(b, `],"dom":`...), shown)
 	b = jackson.AppendText(append(b, `,"name":`...), grouped)
 	b = strconv.AppendInt(append(b, `,"cacheMillis":`...), d.CacheMillis, 10)
-	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), time.Now().UnixMilli(), 10)
+	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), state.Timestamp(), 10)
 	b = append(append(b, `,"checksum":"`...), Checksum(view, metadata)...)
 	b = jackson.AppendText(append(b, `","useSpecifiedURL":false,"clusters":`...), d.Clusters)
 	b = jackson.AppendText(append(b, `,"env":`...), d.Env)

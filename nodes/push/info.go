@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"muster/model"
 	"muster/nodes/jackson"
@@ -45,7 +44,7 @@ func (s ServiceInfo) Append(b []byte, state *registry.Registry, view *registry.V
 	} else {
 		b = AppendHosts(b, view.Service, hosts)
 	}
-	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), time.Now().UnixMilli(), 10)
+	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), state.Timestamp(), 10)
 	b = append(b, `,"checksum":"","allIPs":false,"reachProtectionThreshold":`...)
 	b = strconv.AppendBool(b, protected)
 	return append(b, `,"valid":true}`...)

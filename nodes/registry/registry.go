@@ -58,6 +58,9 @@ type Registry struct {
 
 	// subscribers indexes the subscribed clients by service. The service need not exist.
 	subscribers map[model.Service]map[string]*client
+	// began is when the registry was created. stampBase is the state of Timestamp, which never decreases.
+	began     time.Time
+	stampBase atomic.Int64
 	// awaited holds the scheduled views.
 	awaited map[model.Service]*awaited
 	// held holds the views that fell due while pushing was switched off.
@@ -121,6 +124,7 @@ type tombstone struct {
 func New(options Options) *Registry {
 	options.Ages = options.Ages.orDefaults()
 	return &Registry{
+		began:            time.Now(),
 		options:          options,
 		limits:           options.Limits.orDefaults(),
 		staleCacheFill:   defect.On(StaleCacheFill),

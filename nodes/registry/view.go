@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"muster/model"
 )
@@ -58,6 +59,29 @@ func (r *Registry) View(key model.Service) *View {
 		return &View{Service: key}
 	}
 	return r.FreshView(key)
+}
+
+// DropViews makes the next query of each service compute its view. A node that has caught up calls it before it serves,
+// because the views that it computed meanwhile may lack most of the state.
+func (r *Registry) DropViews() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.services {
+		s.view = nil
+	}
+}
+
+// Timestamp returns the lastRefTime of a list: the wall time in Unix milliseconds. Clients drop a list that seems no
+// newer than the one they have. So if the clock is set back, timestamps advance at half speed until it has caught up.
+func (r *Registry) Timestamp() int64 {
+	now := time.Now()
+	slow := now.Sub(r.began).Milliseconds() / 2
+	for {
+		last := r.stampBase.Load()
+		if base := max(last, now.UnixMilli()-slow); r.stampBase.CompareAndSwap(last, base) {
+			return base + slow
+		}
+	}
 }
 
 // FreshView computes the view at once.

@@ -37,6 +37,17 @@ func TestViewsLagByTheDelay(t *testing.T) {
 }
 
 // service makes a registry whose hosts are given as "cluster:health:enabled" letters, for example "c1:H:E".
+func TestDroppedViewsAreComputedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := registry.New(registry.Options{Self: nodeA})
+		require.NoError(t, r.RegisterEphemeral(orders, instance()))
+		require.Len(t, r.View(orders).Hosts, 1)
+		require.True(t, r.DeregisterEphemeral(orders, "10.1.0.1", 80))
+		r.DropViews()
+		require.Empty(t, r.View(orders).Hosts)
+	})
+}
+
 func viewOf(t *testing.T, hosts []string) *registry.View {
 	r := registry.New(registry.Options{Self: nodeA})
 	for i, text := range hosts {
