@@ -93,7 +93,7 @@ const (
 	ListServices Call = "list-services"
 
 	// Subscribed (phase Event): a client subscribes to a Service with a Filter, until Unsubscribed. A subscriber
-	// that stays for the whole run and has no filter records neither.
+	// that stays for the whole run and has no filter records neither. Node is set if the client has a connection.
 	Subscribed   Call = "subscribed"
 	Unsubscribed Call = "unsubscribed"
 )

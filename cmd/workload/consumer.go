@@ -123,7 +123,12 @@ func (c *consumer) unsubscribe(ctx context.Context, f *following, orderly bool) 
 }
 
 func (c *consumer) announce(event model.Call, f *following) {
-	c.history.print(model.Record{
+	record := model.Record{
 		Client: c.name, Phase: model.Event, Call: event, Service: f.Service, Ephemeral: f.ephemeral, Filter: f.filter,
-	})
+	}
+	if c.connection != nil {
+		node, _ := c.connection.Server()
+		record.Node = c.nodes[node]
+	}
+	c.history.print(record)
 }
