@@ -158,7 +158,7 @@ func nodesAnswer(adviser) advice {
 // faultsEnd undoes a fault that keeps the run from settling, since no length of the run would help.
 func faultsEnd(a adviser) advice {
 	blamed := a.verdict.Cause == CauseFaultRemains || a.verdict.Cause == CauseNoMajority
-	if !blamed && a.times.healed < a.times.end {
+	if !blamed && a.recovers() {
 		return advice{}
 	}
 	i := slices.IndexFunc(a.Plan.Strikes, func(s run.Strike) bool {
@@ -177,7 +177,16 @@ func (a adviser) survives(s run.Strike) bool {
 	if a.verdict.Property == Released || a.verdict.Property == Unblocked {
 		return !outlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
 	}
-	return len(a.times.dead) > 0 && s.Kind.Fault().Stops
+	return excusesNothing(s, a.Bounds) || s.Kind.Fault().Stops && groupsOf(a.Input).final().hasStableMajority()
+}
+
+// recovers reports whether a long enough run would end in a state in which the property can be judged.
+func (a adviser) recovers() bool {
+	g := groupsOf(a.Input)
+	if slices.Contains([]Property{Durable, Expiry, Probed, Services}, a.verdict.Property) {
+		return g.final().hasStableMajority()
+	}
+	return !g.survivors().empty()
 }
 
 // targets returns the field of a step that undoes a fault on its machines, if the kind of step has one.
@@ -230,9 +239,9 @@ func (a adviser) lasts(enough time.Duration) advice {
 	return unless(a.times.end >= enough, setTo("lasts", enough))
 }
 
-// outlastsRecovery is met if a fault lasts to the end: the recovery would then move with the end.
+// outlastsRecovery is met if the cluster never recovers, since no length would be enough.
 func outlastsRecovery(a adviser) advice {
-	if a.times.healed == a.times.end {
+	if !a.recovers() {
 		return advice{}
 	}
 	return a.lasts(max(a.times.settled, a.load.WarmUp) + 2*a.Bounds.Sync)
@@ -257,7 +266,7 @@ func outlastsExpiry(a adviser) advice {
 			}
 		}
 	}
-	if a.times.healed < a.times.end {
+	if a.recovers() {
 		from = max(from, a.times.settled)
 	}
 	return a.lasts(from + a.expiry() + 2*a.Bounds.Sync)

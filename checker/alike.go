@@ -28,7 +28,7 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 				seconds(read.Completed.T)) + fmt.Sprintf(format, arguments...),
 		})
 	}
-	settled := timesOf(in).settled
+	settled := timesOf(in).agreed
 	writes := writeLogOf(in, model.Inspect)
 	var reads []*model.Operation
 	first, last := map[uint64]*model.Operation{}, map[string]*model.Operation{} // by revision, by node
@@ -38,7 +38,7 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 			continue
 		}
 		reads = append(reads, read)
-		if read.Invoked.T >= settled {
+		if read.Invoked.T >= settled && groupsOf(in).current(viewOf(read)) {
 			last[read.Invoked.Node] = read
 		}
 		if other := first[found.Revision]; other == nil {
@@ -80,8 +80,8 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 	case len(behind) > 0:
 		return verdict.violated(CauseStale,
 			"a replica has not caught up, although all faults have ended: %s", listOf(behind))
-	case len(nodes) < max(all, 2) && unsettled(in).exists():
-		return verdict.undecidedBy(unsettled(in))
+	case len(nodes) < max(all, 2) && unsettled(in, timesOf(in).agreed).exists():
+		return verdict.undecidedBy(unsettled(in, timesOf(in).agreed))
 	case len(nodes) < max(all, 2):
 		return verdict.undecided(CauseUnobserved,
 			"only %d of %s answered a read of their replica after %s, when recovery must be "+

@@ -7,80 +7,145 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/run"
 )
 
-// available judges whether the nodes serve their clients once faults have settled. Without it, a cluster that never
-// recovers would only leave the other verdicts undecided.
+// available judges whether the nodes serve the requests that they owe an answer; see groups.answers. Without it, a
+// cluster that never recovers would only leave the other verdicts undecided.
 //
-//	fault      |=====|<- Converge ->|
-//	requests    x x x  x  x  o  x    x  x  x  x  x      of one kind at one node; x failed
-//	                                 |<- Sync ->|       violated
+//	n3 is cut off   |=====================================|
+//	                |<- Detect ->|
+//	requests at n1   x x x  x  o  x    x  x  x  x  x          of one kind, or for one instance; x failed
+//	                                   |<- Sync ->|           violated
 //
-// It sees only the requests that clients make. Heartbeats, updates and writes of services may be refused for good
-// reasons, and do not count.
+// It sees only the requests that clients make. Updates and writes of services may be refused for good reasons, and do
+// not count.
 func available(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Available, Guarantee: fmt.Sprintf(
-		"No node fails all requests of one kind for %s, except during a fault and for %s afterwards.",
-		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
-	type kindAtNode struct {
-		node      string
-		call      model.Call
-		ephemeral bool
-		read      model.ReadMode
-	}
+		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node owes local reads "+
+			"while it runs, ephemeral writes %s after its group has lost a node, and linearizable reads %s after "+
+			"that if the group is a majority. Persistent writes need both. After a start or a heal it has %s.",
+		bound(in.Bounds.Sync), bound(in.Bounds.Detect), bound(in.Bounds.Elect), bound(in.Bounds.Converge))}
 	times, members := timesOf(in), survivors(in)
+	f := failures{
+		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
+		coverage: Coverage{Unit: "call"},
+		excused:  newExcuses(in, "outage", withoutMajority(in)),
+	}
+	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
-		if !slices.Contains(members, exit.Machine) {
+		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
 			members = append(members, exit.Machine)
 		}
 	}
-	failing, reported, served := map[kindAtNode]time.Duration{}, map[kindAtNode]bool{}, map[string]bool{}
-	judged := []model.Call{
-		model.Register, model.Deregister, model.Query, model.Observe, model.Select, model.ListServices,
-	}
-	joined := map[string]time.Duration{} // spare nodes do not run until they join
-	for _, s := range in.Plan.Strikes {
-		if s.Skipped == "" && (s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode) {
-			for _, node := range s.Machines {
-				joined[node] = s.At
-			}
-		}
-	}
+	served := map[string]bool{}
 	for _, o := range in.operations() {
-		node := nodeOf(o)
-		if !slices.Contains(judged, o.Invoked.Call) || !slices.Contains(members, node) || o.Invoked.T < joined[node] {
-			continue
+		if o.Completed.Phase == model.OK && o.Invoked.T >= times.settled {
+			served[nodeOf(o)] = true
 		}
-		kind := kindAtNode{node, o.Invoked.Call, o.Invoked.Ephemeral, o.Invoked.Read}
-		since, failed := failing[kind]
-		switch {
-		case o.Completed.Phase == model.OK:
-			delete(failing, kind)
-			served[node] = served[node] || o.Invoked.T >= times.settled
-		case o.Completed.Error == model.ClosedConnection || o.Completed.T >= times.end: // the client ended it
-		case !failed || !times.free(since, o.Completed.T):
-			failing[kind] = o.Invoked.T
-		case o.Invoked.T-since >= in.Bounds.Sync && !reported[kind]:
-			reported[kind] = true
-			verdict.Evidence = append(verdict.Evidence, Evidence{
-				T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: node,
-				Text: fmt.Sprintf("no %s request succeeded at %s from %s to %s: %s",
-					kind.call, node, seconds(since), seconds(o.Completed.T), o.Completed.Error),
-			})
+		if o.Completed.Phase == model.OK || o.Completed.Error != model.ClosedConnection && o.Completed.T < times.end {
+			f.add(o) // otherwise the client ended it
 		}
 	}
+	verdict.Evidence = f.evidence
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
 	switch {
-	case len(reported) > 0:
-		return verdict.violated(CauseRefused, "nodes keep failing requests although no fault is active, in %s",
-			counted(len(reported), "case"))
-	case len(idle) > 0 && unsettled(in).exists():
-		return verdict.undecidedBy(unsettled(in))
+	case len(f.evidence) > 0:
+		verdict = verdict.violated(CauseRefused, "nodes keep failing requests that they owe an answer, in %s",
+			counted(len(f.evidence), "case"))
+	case len(idle) > 0 && unsettled(in, times.settled).exists():
+		verdict = verdict.undecidedBy(unsettled(in, times.settled))
 	case len(idle) > 0 || len(members) == 0:
-		return verdict.undecided(CauseUnobserved,
+		verdict = verdict.undecided(CauseUnobserved,
 			"%d of %s answered no request after %s", len(idle), counted(len(members), "node"),
 			seconds(times.settled))
+	default:
+		verdict = verdict.holds("all %s served their clients", counted(len(members), "node"))
 	}
-	return verdict.holds("all %s served their clients", counted(len(members), "node"))
+	return f.coverage.addTo(f.excused.addTo(verdict))
+}
+
+// series identifies requests of which one must succeed now and then: those of one kind at one node, or the signs of
+// life and deregistrations of one ephemeral instance at any node. The latter shows a node that serves most instances,
+// but forwards the rest to a dead peer.
+type series struct {
+	node      string
+	call      model.Call
+	ephemeral bool
+	read      model.ReadMode
+	instance  instanceID
+}
+
+// seriesOf returns the series that an operation belongs to.
+func seriesOf(o *model.Operation) (all []series) {
+	switch call := o.Invoked.Call; call {
+	case model.Register, model.Deregister, model.Query, model.Observe, model.Select, model.ListServices:
+		all = append(all, series{node: nodeOf(o), call: call, ephemeral: o.Invoked.Ephemeral, read: o.Invoked.Read})
+	}
+	if o.Invoked.Ephemeral && o.Invoked.Instance != nil && o.Invoked.Call != model.Update {
+		all = append(all, series{instance: instanceID{o.Invoked.Service, inCluster(*o.Invoked.Instance).Key()}})
+	}
+	return all
+}
+
+// failures follows the series of requests that fail although they are owed an answer.
+type failures struct {
+	*groups
+	// exited are the nodes that stopped on their own. They owe answers whenever the rest of the cluster is calm.
+	exited []string
+	// since holds when the first request was sent of each series that is failing.
+	since    map[series]time.Duration
+	reported map[series]bool
+	evidence []Evidence
+	coverage Coverage
+	excused  *excuses[*model.Operation]
+}
+
+// impatience is how many slight delays a request must have waited for, if its timeout is to count.
+const impatience = 12
+
+func (f *failures) add(o *model.Operation) {
+	all, took := seriesOf(o), span{o.Invoked.T, max(o.Invoked.T, o.Completed.T)}
+	if len(all) == 0 {
+		return
+	}
+	owed := f.coverage.count(f.owes(o, took))
+	// A node that does not know an instance answers its heartbeat correctly.
+	answered := o.Completed.Phase == model.OK ||
+		o.Invoked.Call == model.Beat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
+	patient := f.always(took, func(e *epoch) bool {
+		return o.Completed.Status != 0 || took.length() >= impatience*e.slowness
+	})
+	for _, s := range all {
+		since, failing := f.since[s]
+		switch period := (span{since, took.to}); {
+		case answered:
+			delete(f.since, s)
+		case !owed || !patient:
+		case !failing || !f.owes(o, period):
+			f.since[s] = took.from
+		case took.from-since >= f.bounds.Sync && !f.reported[s]:
+			f.report(s, o, period)
+		}
+	}
+}
+
+func (f *failures) owes(o *model.Operation, period span) bool {
+	return f.answers(o, period) || slices.Contains(f.exited, nodeOf(o)) && f.calm(period)
+}
+
+// report records that a series has failed for too long, up to an operation.
+func (f *failures) report(s series, o *model.Operation, period span) {
+	e := Evidence{T: period.to, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o)}
+	what := fmt.Sprintf("no %s request succeeded at %s", s.call, s.node)
+	if s.node == "" {
+		e.Service, e.Instance = &s.instance.service, s.instance.key.String()
+		what = fmt.Sprintf("no request for %s succeeded", e.Instance)
+	}
+	e.Text = fmt.Sprintf("%s from %s to %s: %s", what, seconds(period.from), seconds(period.to), o.Completed.Error)
+	if tolerance := f.excused.find(o); tolerance != "" {
+		f.excused.count(excusedCase{tolerance: tolerance, id: s.instance, client: s.node}, e)
+		delete(f.since, s) // the tolerance does not excuse the beginning of a later outage
+		return
+	}
+	f.reported[s], f.evidence = true, append(f.evidence, e)
 }

@@ -9,6 +9,8 @@ import (
 // Nacos 2.5.1 cluster:
 //
 //	Converge 20 s          lists were identical 5.6 to 11.2 s after a heal, and complete 6.2 to 14.8 s after a restart
+//	Detect 25 s            nodes marked a peer DOWN at most 12.6 s after it was killed, and 20.4 s after a cut
+//	Elect 15 s             a killed or isolated leader was replaced after 5.4 to 10.8 s, and writes resumed by 13.8 s
 //	Sync 5 s               a change was listed everywhere after at most 2.0 s: 1 s sync delay, 0.1 s ticks, 0.5 s view
 //	                       delay. One sync that fails is tried again after 3 s
 //	UnhealthyAfter 15 s    the server's own limit; seen 15.1 to 20.6 s after the last answered heartbeat, and
@@ -24,6 +26,8 @@ import (
 func DefaultBounds() Bounds {
 	return Bounds{
 		Converge:       20 * time.Second,
+		Detect:         25 * time.Second,
+		Elect:          15 * time.Second,
 		Sync:           5 * time.Second,
 		UnhealthyAfter: 15 * time.Second,
 		RemovedAfter:   30 * time.Second,
@@ -35,11 +39,15 @@ func DefaultBounds() Bounds {
 	}
 }
 
-// OrDefaults fills in the default wherever a bound is zero.
+// OrDefaults fills in the default wherever a bound is zero. A system that converges more slowly than the default also
+// gets that much longer for Detect and Elect.
 func (b Bounds) OrDefaults() Bounds {
 	defaults := DefaultBounds()
+	slower := max(b.Converge-defaults.Converge, 0)
 	return Bounds{
 		Converge:       cmp.Or(b.Converge, defaults.Converge),
+		Detect:         cmp.Or(b.Detect, defaults.Detect+slower),
+		Elect:          cmp.Or(b.Elect, defaults.Elect+slower),
 		Sync:           cmp.Or(b.Sync, defaults.Sync),
 		UnhealthyAfter: cmp.Or(b.UnhealthyAfter, defaults.UnhealthyAfter),
 		RemovedAfter:   cmp.Or(b.RemovedAfter, defaults.RemovedAfter),

@@ -5,6 +5,9 @@
 // A verdict is Holds, Violated or Undecided, quotes the guarantee in one sentence, and carries evidence. A checker that
 // found nothing to check says Undecided, never Holds.
 //
+// Faults switch no property off. One table says which nodes reach each other at each moment (groups.go), and each
+// checker judges what a node owed then. [Coverage] counts the rest.
+//
 // A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package imports
 // model and internal/records, and must not import the simulator, the node or scenarios.
 package checker

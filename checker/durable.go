@@ -24,11 +24,17 @@ import (
 //
 // It cannot see the loss of a write that was overwritten before any list had to reflect it.
 func durability(_ context.Context, in Input) Verdict {
+	audit := newAudit(in, "list")
+	return audit.addTo(judgeDurability(in, audit))
+}
+
+func judgeDurability(in Input, audit *audit) Verdict {
 	verdict := Verdict{Property: Durable, Guarantee: fmt.Sprintf(
 		"An acknowledged persistent write is never lost. Until it is overwritten, every linearizable read shows it, "+
-			"and so does every node that shows a later write. After %s every list shows it, except during a "+
-			"fault and for %s afterwards. In the end all nodes agree.",
-		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
+			"and so does every node that shows a later write. After %s every list in the majority shows it, and a "+
+			"node that restarts into a majority shows it from its first answer. A node that is cut off keeps what "+
+			"it had. In the end all nodes of the majority agree.",
+		bound(in.Bounds.Sync))}
 	times := timesOf(in)
 	persistent := in.record(false)
 	acknowledged := persistent.acknowledgedWrites()
@@ -38,8 +44,8 @@ func durability(_ context.Context, in Input) Verdict {
 	}
 	writes, ids := persistent.byInstance()
 	wrong := wrongViews{verdict: &verdict}
-	judgeLists(in, times, ledgersOf(writes, ids), &wrong)
-	parted := disagreements(persistent, times, in.Bounds)
+	judgeLists(in, ledgersOf(writes, ids), &wrong, audit)
+	parted := disagreements(in, persistent)
 	verdict.Evidence = append(verdict.Evidence, parted...)
 	judged, unheard := seenInTheEnd(in, times, writes, ids)
 	switch {
@@ -53,8 +59,8 @@ func durability(_ context.Context, in Input) Verdict {
 			counted(len(parted), "time"), in.Bounds.Sync)
 	case unheard.exists():
 		return verdict.undecidedBy(unheard)
-	case judged == 0 && unsettled(in).exists():
-		return verdict.undecidedBy(unsettled(in))
+	case judged == 0 && unsettled(in, times.agreed).exists():
+		return verdict.undecidedBy(unsettled(in, times.agreed))
 	case judged == 0:
 		return verdict.undecided(CauseTooShort,
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
@@ -66,12 +72,22 @@ func durability(_ context.Context, in Input) Verdict {
 }
 
 // judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger.
-func judgeLists(in Input, t times, ledgers map[model.Service]serviceLedger, wrong *wrongViews) {
-	horizons := newHorizons(in, t)
+func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit) {
+	horizons := newHorizons(in)
 	copies := map[model.InstanceKey]int{}
 	for _, v := range in.record(false).views {
 		service := ledgers[v.service]
-		h := horizons.next(v, service.newestShown(v))
+		always, h := horizons.next(v, service.newestShown(v))
+		audit.count(h.at >= v.asked-in.Bounds.Sync)
+		judge := func(l *ledger, listed *model.Instance) {
+			if l.allows(listed, h.at, v.answered) {
+				return
+			}
+			why := l.contradiction(v, h)
+			if !l.allows(listed, always.at, v.answered) || !audit.excuses(v, l.id, v.evidence(l.id, "%s", why)) {
+				wrong.add(v, l.id, "%s", why)
+			}
+		}
 		clear(copies)
 		for _, listed := range v.listed {
 			id := instanceID{v.service, listed.Key()}
@@ -81,13 +97,13 @@ func judgeLists(in Input, t times, ledgers map[model.Service]serviceLedger, wron
 				wrong.add(v, id, "lists %s twice", id.key)
 			case l == nil:
 				wrong.add(v, id, "lists %s, which no client registered in this service", id.key)
-			case !l.allows(&listed, h.at, v.answered):
-				wrong.add(v, id, "%s", l.contradiction(v, h))
+			default:
+				judge(l, &listed)
 			}
 		}
 		for _, l := range service.all {
-			if copies[l.id.key] == 0 && !l.allows(nil, h.at, v.answered) {
-				wrong.add(v, l.id, "%s", l.contradiction(v, h))
+			if copies[l.id.key] == 0 {
+				judge(l, nil)
 			}
 		}
 	}
@@ -103,7 +119,7 @@ func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []insta
 			continue
 		}
 		last := slices.MaxFunc(writes[id], func(a, b action) int { return cmp.Compare(a.returned, b.returned) })
-		from := max(t.settled, last.returned+in.Bounds.Sync)
+		from := max(t.agreed, last.returned+in.Bounds.Sync)
 		switch why := unobserved(in, observed[id.service], from); {
 		case !why.exists():
 			seen++
@@ -116,8 +132,9 @@ func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []insta
 
 // disagreements returns evidence of nodes that kept listing an instance differently, with no fault or write in
 // progress. An unanswered write may take effect at any time, but must do so at all nodes.
-func disagreements(persistent record, t times, bounds Bounds) []Evidence {
-	observed := slices.DeleteFunc(persistent.observed(), func(v view) bool { return v.asked < t.settled })
+func disagreements(in Input, persistent record) []Evidence {
+	agreed, g, bounds := timesOf(in).agreed, groupsOf(in), in.Bounds
+	observed := slices.DeleteFunc(persistent.observed(), func(v view) bool { return v.asked < agreed || !g.current(v) })
 	var evidence []Evidence
 	brief := func(d difference) bool { return d.span.length() <= bounds.Sync }
 	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.actions, 0, showing), brief)) {

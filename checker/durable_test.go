@@ -82,11 +82,14 @@ func TestDurable(t *testing.T) {
 		{"an update hides an instance", updated(hidden).allObserve(50, 60), Holds, ""},
 		{"an updated instance outlives its deregistration",
 			updated(a("2")).deregisters("c1", a(""), 5, 6).allObserve(50, 60, a("2")), Violated, "deregister"},
-		{"what a node listed during the fault does not count",
-			persistentStory().fault("isolate", 10, 40).registers("c1", a("1"), 1, 2).
+		{"a node that is cut off may lack a write that had no time to spread",
+			persistentStory().fault("isolate", 10, 40).registers("c1", a("1"), 8, 9).
 				observes("n1", 20, 30).allObserve(65, 70, a("1")), Holds, ""},
+		{"but it keeps what it had",
+			persistentStory().fault("isolate", 10, 40).registers("c1", a("1"), 1, 2).
+				observes("n1", 20, 30).allObserve(65, 70, a("1")), Violated, "n1 does not list"},
 		{"a view too soon after the fault is no end", persistentStory().fault("isolate", 10, 40).
-			registers("c1", a("1"), 1, 2).allObserve(40, 55), Undecided, "60.000 s"},
+			registers("c1", a("1"), 1, 2).allObserve(40, 55, a("1")), Undecided, "60.000 s"},
 		{"a view too soon after the write is no end",
 			persistentStory().registers("c1", a("1"), 50, 51).allObserve(50, 55), Undecided, "after 56.000 s"},
 		{"nothing acknowledged", persistentStory().mayRegister("c1", a("1"), 1).allObserve(50, 60),
@@ -107,7 +110,9 @@ func TestDurable(t *testing.T) {
 			persistentStory().registers("c1", a("1"), 1, 2).registers("c1", instance(2, "1"), 90, 91).
 				allObserve(4, 95, a("1")).observes("n1", 95, 99.5, a("1"), instance(2, "1")),
 			Holds, "1 instance checked"},
-		{"a fault without an end", persistentStory().fault("isolate", 10, 0).registers("c1", a("1"), 1, 2).
+		{"a cut without an end", persistentStory().fault("isolate", 10, 0).registers("c1", a("1"), 1, 2).
+			allObserve(90, 99, a("1")), Holds, "checked at n2, n3"},
+		{"an impairment without an end", persistentStory().fault("slow-cpu", 10, 0).registers("c1", a("1"), 1, 2).
 			allObserve(90, 99, a("1")), Undecided, "is never undone"},
 	})
 }

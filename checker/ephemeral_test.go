@@ -25,7 +25,8 @@ func TestConverged(t *testing.T) {
 		// n1,n2  a a a a a a
 		// n3     - - - - a a
 		{"apart during the fault, identical in the end", ephemeralStory(100).fault("isolate", 10, 40).
-			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 46).observes("n3", 46, 100, a),
+			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 10, a).
+			observes("n3", 10, 30).observes("n3", 30, 40, a).observes("n3", 40, 46).observes("n3", 46, 100, a),
 			Holds, "1 instance listed identically by 3 nodes, starting 5.500 s after the last fault"},
 		{"identical at once", ephemeralStory(100).fault("isolate", 10, 40).allObserve(0, 100, a),
 			Holds, "0.000 s after"},
@@ -70,7 +71,10 @@ func TestConverged(t *testing.T) {
 			observes("n2", 0, 100, a).observes("n3", 0, 50, a),
 			Undecided, "n3 listed public/DEFAULT_GROUP/ephemeral-1 to its observer 0 times after 60.000 s"},
 		{"nobody observed", ephemeralStory(100), Undecided, "no observer"},
-		{"a fault to the end", ephemeralStory(100).fault("isolate", 10, 0).allObserve(0, 100, a), Undecided, ""},
+		{"a cut to the end", ephemeralStory(100).fault("isolate", 10, 0).allObserve(0, 100, a),
+			Holds, "the survivors, n2 and n3"},
+		{"an impairment to the end", ephemeralStory(100).fault("slow-cpu", 10, 0).allObserve(0, 100, a),
+			Undecided, "is never undone"},
 		{"a skipped fault is none", skippedFor(ephemeralStory(50).fault("isolate", 10, 0),
 			"no node says that it leads").allObserve(0, 50, a), Holds, ""},
 	})
@@ -102,8 +106,8 @@ func TestNoLoss(t *testing.T) {
 			Violated, "1 list of"},
 		{"a node calls it unhealthy", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).
 			observes("n3", 2, 50, sick(a)), Violated, "unhealthy"},
-		{"a fault excuses it", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
-			observes("n3", 6, 10, a).observes("n3", 10, 55).observes("n3", 60, 100, a), Holds, ""},
+		{"a cut excuses it", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
+			observes("n3", 6, 25, a).observes("n3", 25, 55).observes("n3", 60, 100, a), Holds, ""},
 		{"but not for ever", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
 			observes("n3", 6, 100), Violated, "n3 does not list"},
 		{"a registration takes a moment", living(50).allObserve(0, 5).allObserve(5, 50, a), Holds, ""},
@@ -166,7 +170,8 @@ func TestNoGhost(t *testing.T) {
 		{"a crash may take a fresh deregistration with it",
 			off(50).fault("crash", 13, 14).allObserve(2, 45, a).allObserve(45, 50), Holds, "1 deregistration excused"},
 		{"or one that a cut has held up",
-			off(60).fault("isolate", 11, 25).fault("kill", 24, 25).allObserve(2, 60, a), Undecided, ""},
+			off(60).fault("isolate", 11, 25).fault("kill", 24, 25).allObserve(2, 12, a).allObserve(25, 60, a),
+			Undecided, ""},
 		{"but none that had time to spread", off(50).fault("crash", 18, 19).allObserve(2, 50, a),
 			Violated, "at 12.100 s"},
 		{"a cut alone loses none", off(50).fault("isolate", 11, 14).allObserve(2, 50, a),
@@ -248,12 +253,13 @@ func TestExpiry(t *testing.T) {
 				allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Violated, "does not list 10.0.0.2:80#DEFAULT"},
 		{"an unanswered beat may have arrived", silent(80).writes("c1", model.Beat, a, 25, 26, model.Unknown).
 			allObserve(2, 46, a, b).allObserve(46, 51, sick(a), b).allObserve(51, 80, b), Holds, ""},
-		{"what happens in a fault is not judged", silent(100).fault("isolate", 24, 26).allObserve(2, 25, a, b).
-			allObserve(25, 46, b).allObserve(46, 75, sick(a), b).allObserve(75, 100, b), Holds, ""},
+		{"a cut does not shorten a lease", silent(100).fault("isolate", 24, 26).allObserve(2, 25, a, b).
+			allObserve(25, 46, b).allObserve(46, 75, sick(a), b).allObserve(75, 100, b), Violated, "at 25.010 s"},
 		{"a lying clock is no excuse", silent(80).fault("clock-offset", 22, 79).allObserve(2, 25, a, b).
 			allObserve(25, 80, b), Violated, "at 25.010 s"},
 		{"a fault may have had it counted anew", silent(130).fault("isolate", 24, 26).allObserve(2, 65, a, b).
-			allObserve(65, 80, sick(a), b).allObserve(80, 130, b), Holds, ""},
+			allObserve(65, 80, sick(a), b).allObserve(80, 130, b), Holds,
+			"1 silence ended in a removal, none early; 1 delay of up to 21.5 s excused: faults restarted the deadline"},
 		{"an unknown deregistration may come late",
 			ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).mayDeregister("c1", a, 11).
 				allObserve(2, 11, a).allObserve(25, 26).allObserve(26, 50, a), Undecided, "nothing had to expire"},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -21,15 +22,17 @@ import (
 //
 // If both limits are equal, instances are removed without turning unhealthy, like those tied to a connection.
 //
-// Periods without connectivity and the recovery after them are not judged, because heartbeats may not reach the
-// responsible node. Clock faults are no excuse.
+// An instance expires early if a node that owes it does not list it as healthy; see presence. It expires late only in a
+// stable group, whose timers restart at each change. The verdict counts the delays that this excuses.
 func expiry(_ context.Context, in Input) Verdict {
 	e := newExpiries(in)
 	excused := newExcuses(in, "instance", e.unreplicatedSigns(), e.memoryOnly(), e.protectThreshold())
-	return excused.addTo(judgeExpiry(in, e, excused))
+	audit, overdue := newAudit(in, "deadline"), overdue{}
+	verdict := judgeExpiry(in, e, excused, audit, overdue)
+	return audit.addTo(excused.addTo(overdue.addTo(verdict)))
 }
 
-func judgeExpiry(in Input, e expiries, excused *excuses[mistimed]) Verdict {
+func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit, overdue overdue) Verdict {
 	atOnce := in.Bounds.UnhealthyAfter == in.Bounds.RemovedAfter
 	verdict := Verdict{Property: Expiry, Guarantee: fmt.Sprintf(
 		"A silent client's instance turns unhealthy %s after its last heartbeat and is removed %s after it. Each may "+
@@ -41,18 +44,25 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed]) Verdict {
 				"but never early.",
 			bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))
 	}
-	verdict.Guarantee += fmt.Sprintf(" Lists are not judged during a fault, except a clock fault, or for %s "+
-		"afterwards; the deadlines then restart.", bound(in.Bounds.Converge))
-	early, wrong := 0, wrongViews{verdict: &verdict}
+	verdict.Guarantee += " " + whileOwed(in.Bounds) + " The deadlines then restart."
+	early, wrong := 0, wrongViews{verdict: &verdict, audit: audit}
 	unhealthy, removed := map[silence]bool{}, map[silence]bool{}
 	for _, id := range e.ids {
 		for _, v := range e.views[id.service] {
 			m := e.early(id, v)
 			if m.why == "" {
+				plain, _, lateBy := e.late(id, v, 0)
 				var s silence
 				var gone bool
-				s, gone, m.why = e.late(id, v)
-				m.stillHealthy = !gone
+				if start, stable := e.timersStart(v); stable && plain != (silence{}) {
+					s, gone, m.why = e.lateText(id, v, start)
+				}
+				if m.stillHealthy = !gone; plain != (silence{}) {
+					audit.count(s != silence{})
+				}
+				if lateBy > 0 && m.why == "" {
+					overdue[plain] = max(overdue[plain], lateBy)
+				}
 				switch {
 				case m.why != "" || s == silence{}:
 				case gone:
@@ -69,7 +79,8 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed]) Verdict {
 				excused.count(excusedCase{tolerance: tolerance, id: id}, v.evidence(id, "%s", what))
 				continue
 			}
-			if wrong.add(v, id, "%s", what); m.early {
+			before := wrong.lists
+			if wrong.add(v, id, "%s", what); m.early && wrong.lists > before {
 				early++
 			}
 		}
@@ -94,11 +105,26 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed]) Verdict {
 			"%s ended in a timely removal, but none was observed earlier, when the instance must be unhealthy",
 			counted(len(removed), "silence"))
 	}
+	if len(overdue) > 0 {
+		return verdict.holds("%s ended in a removal, none early", counted(len(removed), "silence"))
+	}
 	if atOnce {
 		return verdict.holds("%s ended in a timely removal, none early", counted(len(removed), "silence"))
 	}
 	return verdict.holds("%s turned the instance unhealthy in time, %s ended in a timely removal, none early",
 		counted(len(unhealthy), "silence"), counted(len(removed), "silence"))
+}
+
+// overdue holds, for each silence, by how much a list that faults excuse was past the instance's deadline.
+type overdue map[silence]time.Duration
+
+// addTo adds the count to a concluded verdict's reason.
+func (o overdue) addTo(v Verdict) Verdict {
+	if len(o) > 0 {
+		v.Reason += fmt.Sprintf("; %s of up to %s excused: faults restarted the deadline",
+			counted(len(o), "delay"), tenths(slices.Max(slices.Collect(maps.Values(o)))))
+	}
+	return v
 }
 
 // clockTolerance lets a node's clock run fast by one part in this many before an expiry counts as early.
@@ -109,9 +135,8 @@ func soonest(limit time.Duration) time.Duration { return limit - limit/clockTole
 
 // expiries holds the live and silent periods of ephemeral instances, and the observers' views.
 type expiries struct {
-	bounds   Bounds
+	*presence
 	times    times
-	actions  map[instanceID][]action
 	ids      []instanceID
 	views    map[model.Service][]view
 	lives    map[instanceID][]life
@@ -143,12 +168,11 @@ type silence struct {
 func newExpiries(in Input) expiries {
 	ephemeral := in.record(true)
 	e := expiries{
-		bounds: in.Bounds, times: timesOf(in), lives: map[instanceID][]life{}, silences: map[instanceID][]silence{},
-		windows: map[instanceID]expiryWindows{},
+		presence: in.presence(), times: timesOf(in), lives: map[instanceID][]life{},
+		silences: map[instanceID][]silence{}, windows: map[instanceID]expiryWindows{},
 	}
 	e.views, _ = byService(ephemeral.observed())
 	actions, ids := ephemeral.byInstance()
-	e.actions = actions
 	for _, id := range ids {
 		if disabled(actions[id]) {
 			continue
@@ -244,16 +268,15 @@ type mistimed struct {
 func (e expiries) early(id instanceID, v view) mistimed {
 	m := mistimed{id: id, list: v}
 	instance, listed := v.find(id.key)
-	if listed && instance.Healthy || !e.times.connected(v.asked, v.answered) {
+	if listed && instance.Healthy {
 		return m
 	}
 	for _, l := range e.livesNear(id, v) {
-		since := max(l.since, e.times.connectedSince(v.asked))
 		limit, lasts := l.listedUntil, soonest(e.bounds.RemovedAfter)
 		if listed {
 			limit, lasts = l.healthyUntil, soonest(e.bounds.UnhealthyAfter)
 		}
-		if v.asked < since || v.answered > limit {
+		if v.asked < l.since || v.answered > limit || !e.owes(v, id) && !e.heardLast(v, l.lastBeat) {
 			continue
 		}
 		m.early = true
@@ -275,36 +298,47 @@ func (e expiries) early(id instanceID, v view) mistimed {
 	return m
 }
 
-// late checks a view that is past an expiry deadline. It returns the silence that the view falls in, whether the
-// instance is or must be gone, and why the view is wrong. The silence is zero if no deadline applies.
-func (e expiries) late(id instanceID, v view) (s silence, gone bool, why string) {
-	if !e.times.connected(v.asked, v.answered) {
-		return silence{}, false, ""
-	}
+// heardLast reports whether the group behind a view acknowledged a sign of life, and has been stable since.
+func (e expiries) heardLast(v view, sign action) bool {
+	start, stable := e.timersStart(v)
+	return stable && start <= sign.invoked && e.shows(v, sign, true) && !e.usesConnection(sign.client)
+}
+
+// late checks a view against the deadlines of timers that count from start at the earliest. It returns the silence that
+// the view falls in, whether the instance is or must be gone, and by how much the view misses its deadline. The silence
+// is zero if no deadline has passed.
+func (e expiries) late(id instanceID, v view, start time.Duration) (s silence, gone bool, by time.Duration) {
 	instance, listed := v.find(id.key)
 	for _, s := range near(e.silences[id], e.windows[id].silences, v.during()) {
 		if v.answered >= s.until || v.asked <= s.arrived {
 			continue
 		}
-		// The responsible node may have restarted its timer after a fault.
-		since := max(s.arrived, e.times.connectedSince(v.asked))
-		removed := since + e.bounds.RemovedAfter + e.bounds.ExpirySlack
-		unhealthy := since + e.bounds.UnhealthyAfter + e.bounds.ExpirySlack
+		removed := max(s.arrived, start) + e.bounds.RemovedAfter + e.bounds.ExpirySlack
+		unhealthy := max(s.arrived, start) + e.bounds.UnhealthyAfter + e.bounds.ExpirySlack
 		switch {
 		case v.asked > removed && listed:
-			return s, true, fmt.Sprintf("at %s, although its last sign of life was at %s and it must be gone by %s",
-				seconds(v.answered), seconds(s.answered), seconds(removed))
-		case v.asked > removed:
-			return s, true, ""
+			return s, true, v.asked - removed
 		case v.asked > unhealthy && listed && instance.Healthy:
-			return s, false, fmt.Sprintf("at %s, although its last sign of life was at %s and it must be unhealthy "+
-				"by %s",
-				seconds(v.answered), seconds(s.answered), seconds(unhealthy))
+			return s, false, v.asked - unhealthy
 		case v.asked > unhealthy:
-			return s, !listed, ""
+			return s, !listed, 0
 		}
 	}
-	return silence{}, false, ""
+	return silence{}, false, 0
+}
+
+// lateText is like late, but says why the view is wrong; "" if it is not.
+func (e expiries) lateText(id instanceID, v view, start time.Duration) (s silence, gone bool, why string) {
+	s, gone, by := e.late(id, v, start)
+	if by == 0 {
+		return s, gone, ""
+	}
+	state := "unhealthy"
+	if gone {
+		state = "gone"
+	}
+	return s, gone, fmt.Sprintf("at %s, although its last sign of life was at %s and it must be %s by %s",
+		seconds(v.answered), seconds(s.answered), state, seconds(v.asked-by))
 }
 
 // unreplicatedSigns is the rule of UnreplicatedWrite for signs of life. A single one that had time to spread keeps the
@@ -344,7 +378,7 @@ func (e expiries) unprotected(id instanceID, v view) bool {
 			continue
 		}
 		for _, l := range e.livesNear(other, v) {
-			if v.asked >= max(l.since, e.times.connectedSince(v.asked)) && v.answered <= l.healthyUntil {
+			if v.asked >= l.since && v.answered <= l.healthyUntil && e.owes(v, other) {
 				return true
 			}
 		}
@@ -370,7 +404,7 @@ func (e expiries) measured() []expiryTime {
 		}
 		ofNode, seenNodes := byNode(e.views[id.service])
 		for _, s := range e.silences[id] {
-			if !e.times.connected(s.answered, s.until) {
+			if !e.calm(span{s.answered, s.until}) {
 				continue
 			}
 			for _, node := range seenNodes {

@@ -10,8 +10,9 @@ import (
 	"muster/model"
 )
 
-// ghost judges whether ephemeral instances disappear after they are deregistered or their client falls silent. Views
-// taken during faults and the recovery after them are ignored.
+// ghost judges whether ephemeral instances disappear after they are deregistered or their client falls silent. During
+// faults, a node owes the deregistrations that it must know (see groups.knowledge), and expiries while its group is
+// stable.
 //
 //	beat      deregister [--] acknowledged         nothing sent after it
 //	                         |<-Sync->|== no list may show it ==
@@ -21,31 +22,33 @@ import (
 func ghost(_ context.Context, in Input) Verdict {
 	times := timesOf(in)
 	excused := newExcuses(in, "deregistration",
-		unreplicatedDeregistration(in, times), lateHeartbeat(times), lateUpdate())
-	return excused.addTo(judgeGhosts(in, times, excused))
+		unreplicatedDeregistration(in, times), lateHeartbeat(times), lateUpdate(), staleConnection(in))
+	audit := newAudit(in, "absence", wallClock(in))
+	return audit.addTo(excused.addTo(judgeGhosts(in, times, excused, audit)))
 }
 
-func judgeGhosts(in Input, times times, excused *excuses[undone]) Verdict {
+func judgeGhosts(in Input, times times, excused *excuses[undone], audit *audit) Verdict {
 	verdict := Verdict{Property: NoGhost, Guarantee: fmt.Sprintf(
 		"No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s after its client's "+
-			"last sign of life, except during a fault and for %s afterwards. The silence timer then restarts.",
-		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), bound(in.Bounds.Converge))}
+			"last sign of life. %s The silence timer then restarts.",
+		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), whileOwed(in.Bounds))}
+	g := groupsOf(in)
 	ephemeral := in.record(true)
 	observed := ephemeral.observed()
-	if why := unobserved(in, observed, times.settled); why.exists() {
-		return verdict.undecidedBy(why)
-	}
 	actions, ids := ephemeral.byInstance()
 	views, services := byService(observed)
-	judged, ghosts := map[instanceID]bool{}, wrongViews{verdict: &verdict}
+	judged, ghosts := map[instanceID]bool{}, wrongViews{verdict: &verdict, audit: audit}
 	for _, id := range ids {
 		absent := absencesOf(actions[id], times, in.Bounds)
 		for _, v := range views[id.service] {
-			if !times.calm(v) {
+			offs := absent.deregistrations(v)
+			if !absent.expired(v, 0) && len(offs) == 0 {
 				continue
 			}
-			expired, offs := absent.expired(v), absent.deregistrations(v)
-			if !expired && len(offs) == 0 {
+			start, stable := g.timersStart(v)
+			expired := !heardBefore(actions[id], v.answered) || stable && absent.expired(v, start)
+			offs = slices.DeleteFunc(offs, func(off deregistered) bool { return !g.shows(v, off.action, true) })
+			if !audit.count(expired || len(offs) > 0) {
 				continue
 			}
 			if _, listed := v.find(id.key); !listed {
@@ -73,16 +76,18 @@ func judgeGhosts(in Input, times times, excused *excuses[undone]) Verdict {
 		for _, v := range views[service] {
 			for _, instance := range v.listed {
 				id := instanceID{service, instance.Key()}
-				if _, known := actions[id]; !known && times.calm(v) {
+				if _, known := actions[id]; !known {
 					ghosts.add(v, id, "lists %s: no client of this run ever registered it", id.key)
 				}
 			}
 		}
 	}
-	switch {
+	switch why := unobserved(in, observed, times.settled); {
 	case ghosts.lists > 0:
 		return verdict.violated(CauseLingering,
 			"an instance that should be gone appears in %s", counted(ghosts.lists, "list"))
+	case why.exists():
+		return verdict.undecidedBy(why)
 	case len(judged) == 0:
 		return verdict.undecided(CauseNothingToJudge,
 			"no instance was deregistered or silent long enough to be gone before the run ended at %s",
@@ -97,7 +102,6 @@ type absences struct {
 	// arrived[i] is the latest possible arrival of a sign of life among actions[:i+1].
 	arrived []time.Duration
 	offs    []deregistered
-	times   times
 	bounds  Bounds
 }
 
@@ -108,15 +112,12 @@ type deregistered struct {
 }
 
 func absencesOf(actions []action, t times, bounds Bounds) absences {
-	all := absences{actions: actions, times: t, bounds: bounds}
+	all := absences{actions: actions, bounds: bounds}
 	var last time.Duration
 	revives := 0 // index of the first action that may revive the instance; it only grows
 	for _, a := range actions {
 		if signOfLife(a) {
 			last = max(last, t.arrival(a))
-			if !a.acknowledged() {
-				last = max(last, t.healed)
-			}
 		}
 		all.arrived = append(all.arrived, last)
 		if a.call != model.Deregister || !a.acknowledged() {
@@ -136,13 +137,13 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 	return all
 }
 
-// expired reports whether the instance must be absent from a view because it is silent or was not yet registered.
-func (all absences) expired(v view) bool {
+// expired reports whether the instance must be absent from a view because it is silent or was not yet registered. The
+// nodes' timers count from start at the earliest.
+func (all absences) expired(v view, start time.Duration) bool {
 	if !heardBefore(all.actions, v.answered) {
 		return true
 	}
-	// Registries restart their timers after a fault: a new leader or owner cannot know the last heartbeat.
-	last := max(all.arrived[sent(all.actions, v.answered)-1], all.times.connectedSince(v.asked))
+	last := max(all.arrived[sent(all.actions, v.answered)-1], start)
 	return v.asked > last+all.bounds.RemovedAfter+all.bounds.ExpirySlack
 }
 

@@ -69,6 +69,10 @@ type view struct {
 	filter   model.Filter
 	// sampled is set if a subscriber still held this list, and had not just received it.
 	sampled bool
+	// sender is the node that pushed a subscriber's list. It is empty if the subscriber is known to poll.
+	sender string
+	// resumes is set if faults may have kept the observer from seeing what the node listed since its last view.
+	resumes bool
 }
 
 // find returns the first listed instance with a key.
@@ -101,8 +105,10 @@ func (v view) evidence(id instanceID, format string, arguments ...any) Evidence 
 // does not crowd out others.
 type wrongViews struct {
 	verdict *Verdict
-	lists   int
-	told    map[instanceAtNode]bool
+	// audit, if not nil, may excuse a view.
+	audit *audit
+	lists int
+	told  map[instanceAtNode]bool
 }
 
 type instanceAtNode struct {
@@ -112,6 +118,9 @@ type instanceAtNode struct {
 
 // add counts a view; see view.evidence.
 func (a *wrongViews) add(v view, id instanceID, format string, arguments ...any) {
+	if a.audit != nil && a.audit.excuses(v, id, v.evidence(id, format, arguments...)) {
+		return
+	}
 	a.lists++
 	if at := (instanceAtNode{id, v.node}); !a.told[at] {
 		if a.told == nil {
@@ -152,10 +161,11 @@ type historyIndex struct {
 	converged time.Duration
 	// lists caches followed.
 	lists *listsIndex
-	// end, times, survivors and subscriptions cache endOf, timesOf and the functions of those names.
+	// The rest caches endOf, timesOf, groupsOf, presence and subscriptions.
 	end           time.Duration
 	times         *times
-	survivors     []string
+	groups        *groups
+	presence      *presence
 	subscriptions []*subscription
 }
 
@@ -172,7 +182,11 @@ func (in Input) indexed() Input {
 		})
 		index := &historyIndex{
 			operations: operations, ephemeral: recordOf(operations, true), persistent: recordOf(operations, false),
-			end: endOf(in), survivors: survivors(in), subscriptions: subscriptionsOf(in.History),
+			end: endOf(in), subscriptions: subscriptionsOf(in.History),
+		}
+		if slices.ContainsFunc(in.Plan.Strikes, run.Strike.Harms) {
+			markGaps(index.ephemeral.views)
+			markGaps(index.persistent.views)
 		}
 		index.ephemeral.views = append(index.ephemeral.views, subscriberViews(index.subscriptions)...)
 		in.index = index
@@ -378,10 +392,7 @@ func sortedKeys[K comparable, V any](m map[K]V, compare func(a, b K) int) []K {
 
 // nodes returns the cluster's members at the end of the run.
 func nodes(in Input) []string {
-	names := in.Run.Nodes()
-	if len(in.History.Header.Nodes) > 0 {
-		names = in.History.Header.Nodes
-	}
+	names := firstMembers(in)
 	for _, strike := range in.Plan.Strikes {
 		if strike.Skipped != "" {
 			continue

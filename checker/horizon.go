@@ -22,7 +22,7 @@ const applyGrace = time.Second
 // horizons computes the horizon of each list, as the latest of three:
 //
 //   - A linearizable read reflects all that was acknowledged before it began.
-//   - Outside faults and the recovery after them, a member's list is at most Bounds.Sync behind.
+//   - A list in the majority is at most Bounds.Sync behind. Other nodes keep what they had; see groups.horizon.
 //   - At any time, a node that shows a write has all that were acknowledged before that write was invoked.
 //
 // The last holds for registries that apply the writes of a service in the order of one log, as Nacos, etcd, ZooKeeper,
@@ -30,12 +30,10 @@ const applyGrace = time.Second
 // itself must show the later write, because NATS answers from any replica. So must an earlier list of the same process,
 // because a ZooKeeper list takes several reads, and a node may load its snapshot piece by piece.
 type horizons struct {
-	times times
-	sync  time.Duration
-	// faults holds the sorted times of each machine's own faults. changes are the changes of membership.
-	faults  map[string][]time.Duration
-	changes []run.Strike
-	shown   map[place]*progress
+	groups *groups
+	// faults holds the sorted times of each machine's own faults.
+	faults map[string][]time.Duration
+	shown  map[place]*progress
 }
 
 // progress follows the newest write that a node has shown of a service since its last fault or restart.
@@ -50,8 +48,8 @@ type progress struct {
 // shownWrite records that a list answered at one time showed a write invoked at another.
 type shownWrite struct{ answered, invoked time.Duration }
 
-func newHorizons(in Input, t times) horizons {
-	h := horizons{times: t, sync: in.Bounds.Sync, faults: map[string][]time.Duration{}, shown: map[place]*progress{}}
+func newHorizons(in Input) horizons {
+	h := horizons{groups: groupsOf(in), faults: map[string][]time.Duration{}, shown: map[place]*progress{}}
 	for _, s := range in.Plan.Strikes {
 		fault := s.Kind.Fault()
 		if s.Skipped != "" || s.Kind.Family() == run.NetworkFamily || fault.Harmless {
@@ -60,9 +58,6 @@ func newHorizons(in Input, t times) horizons {
 		for _, machine := range s.Machines {
 			h.faults[machine] = append(h.faults[machine], s.At)
 		}
-		if s.Kind.Family() == run.MembershipFamily && fault.Stays {
-			h.changes = append(h.changes, s)
-		}
 	}
 	for _, times := range h.faults {
 		slices.Sort(times)
@@ -70,17 +65,17 @@ func newHorizons(in Input, t times) horizons {
 	return h
 }
 
-// next returns the horizon of a view that shows a write invoked at newest. Views must come in the order of their
-// requests.
-func (h *horizons) next(v view, newest time.Duration) listHorizon {
-	found := listHorizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
-	if at := v.asked - h.sync; at >= found.at && h.times.calm(v) && h.member(v) {
-		found = listHorizon{at, "no fault excuses the delay"}
+// next returns the horizon of a view that shows a write invoked at newest. always is the part that does not depend
+// on the groups, and that no tolerance excuses. Views must come in the order of their requests.
+func (h *horizons) next(v view, newest time.Duration) (always, owed listHorizon) {
+	always = listHorizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
+	if v.call == model.Query && v.read == model.ReadLinearizable && v.asked >= always.at {
+		always = listHorizon{v.asked, "the read is linearizable"}
 	}
-	if v.call == model.Query && v.read == model.ReadLinearizable && v.asked >= found.at {
-		found = listHorizon{v.asked, "the read is linearizable"}
+	if at := h.groups.horizon(v); at >= always.at && h.groups.member(v) {
+		return always, listHorizon{at, "no fault excuses the delay"}
 	}
-	return found
+	return always, always
 }
 
 // shownBefore records a view, and returns the newest write that the node's process showed applyGrace or more before.
@@ -107,21 +102,4 @@ func (h *horizons) suffered(node string, during span) bool {
 	faults := h.faults[node]
 	next, _ := slices.BinarySearch(faults, during.from)
 	return next < len(faults) && faults[next] <= during.to
-}
-
-// member reports whether the node of a view belonged to the cluster then. Others get no writes.
-func (h *horizons) member(v view) bool {
-	member := true
-	for _, s := range h.changes {
-		at := slices.Index(s.Machines, v.node)
-		if at < 0 {
-			continue
-		}
-		joins := s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode && at > 0
-		if s.At > v.answered {
-			return !joins
-		}
-		member = joins
-	}
-	return member
 }

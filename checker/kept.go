@@ -11,20 +11,20 @@ import (
 )
 
 // kept judges whether a node keeps listing the instances whose heartbeats it acknowledges. A takeover, a heal or
-// another node's return is no reason to drop one. Unlike other checkers it also applies during faults. Only a node that
-// has itself suffered a fault is not judged.
+// another node's return is no reason to drop one. It is the case of presence in which a node is a group of its own, so
+// it applies however bad its links are. Only a node that has itself suffered a fault is not judged.
 //
 //	at one node:  beat      beat      beat        beat (acknowledged, each within UnhealthyAfter of the one before)
 //	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 listed as healthy there
 //	                               |               |<-        RemovedAfter        ->|     it is listed there
 func kept(_ context.Context, in Input) Verdict {
-	times := timesOf(in)
-	excused := newExcuses(in, "instance", wallClock(in, times))
-	return excused.addTo(judgeKept(in, times, excused))
+	excused := newExcuses(in, "instance", wallClock(in))
+	return excused.addTo(judgeKept(in, excused))
 }
 
 // wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.
-func wallClock(in Input, t times) excuse[view] {
+func wallClock(in Input) excuse[view] {
+	t := timesOf(in)
 	var set []span
 	for _, s := range in.Plan.Strikes {
 		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && s.Kind != run.KindClockDrift &&
@@ -37,7 +37,7 @@ func wallClock(in Input, t times) excuse[view] {
 	return excuse[view]{WallClock, when, func(v view) bool { return wrong.touch(v.asked, v.answered) }}
 }
 
-func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
+func judgeKept(in Input, excused *excuses[view]) Verdict {
 	verdict := Verdict{Property: Kept, Guarantee: fmt.Sprintf(
 		"A node lists an instance for %s after each heartbeat that it acknowledged, and as healthy for %s. This "+
 			"applies once the node has acknowledged heartbeats for %s without a fault of its own. Faults of "+
@@ -46,7 +46,7 @@ func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
 	ephemeral := in.record(true)
 	actions, ids := ephemeral.byInstance()
 	views, services := byService(ephemeral.observed())
-	faulty := faultsByNode(in, times)
+	g := groupsOf(in)
 	heard := map[place][]nodeHeartbeats{}
 	for _, id := range ids {
 		if !disabled(actions[id]) {
@@ -61,7 +61,7 @@ func judgeKept(in Input, times times, excused *excuses[view]) Verdict {
 			for _, of := range heard[place{service, v.node}] {
 				id := of.id
 				b, alive := of.before(v)
-				if !alive || b.last-b.from < in.Bounds.Converge || faulty[v.node].touch(b.from, v.answered) {
+				if !alive || b.last-b.from < in.Bounds.Converge || !g.undisturbed(v.node, span{b.from, v.answered}) {
 					continue
 				}
 				silent := v.answered - b.last
@@ -166,27 +166,4 @@ func (h nodeHeartbeats) before(v view) (b heartbeats, alive bool) {
 		}
 	}
 	return b, b != heartbeats{} && v.answered-b.last < soonest(h.bounds.RemovedAfter)
-}
-
-// faultsByNode returns, for each node, the periods of its own faults and of the recovery after them.
-func faultsByNode(in Input, t times) map[string]periods {
-	on := map[string][]span{}
-	for _, s := range in.Plan.Strikes {
-		if family := s.Kind.Family(); s.Skipped != "" || family == run.NetworkFamily || family == run.ClockFamily ||
-			s.Kind.Fault().Harmless {
-			continue
-		}
-		until := t.periodOf(s).to
-		if s.Ends() {
-			until = s.At
-		}
-		for _, machine := range s.Machines {
-			on[machine] = append(on[machine], span{s.At, until})
-		}
-	}
-	faulty := map[string]periods{}
-	for machine, spans := range on {
-		faulty[machine] = periodsOf(spans, t.converge)
-	}
-	return faulty
 }

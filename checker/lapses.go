@@ -80,7 +80,7 @@ func (in Input) followed() *listsIndex {
 
 // heldLists groups lists by service and holder. It omits those of nodes that were not members then.
 func heldLists(in Input, views []view) map[model.Service]map[string][]*view {
-	members := newHorizons(in, times{})
+	members := groupsOf(in)
 	held := map[model.Service]map[string][]*view{}
 	for i := range views {
 		if v := &views[i]; members.member(*v) {

@@ -24,7 +24,7 @@ func leased(_ context.Context, in Input) Verdict {
 		"renewed within its TTL. Within %s after it expires, all of them are removed, atomically and "+
 		"permanently.", bound(in.Bounds.Sync))}
 	leases, reads := leasesOf(in)
-	times := timesOf(in)
+	g := groupsOf(in)
 	var kept, expired int
 	broken := map[leaseRule][]Evidence{}
 	for _, l := range leases {
@@ -57,7 +57,7 @@ func leased(_ context.Context, in Input) Verdict {
 			found, all := l.keysIn(read), len(l.grant.Invoked.Data.Entries)
 			since := read.Invoked.T - l.grant.Invoked.Data.TTL - in.Bounds.Sync
 			alive := l.grant.Completed.T < read.Invoked.T && read.Completed.T < l.until
-			dead := l.touched < since && times.connected(since, read.Invoked.T)
+			dead := l.touched < since && g.always(span{since, read.Invoked.T}, (*epoch).hasStableMajority)
 			switch {
 			case alive && found < all:
 				complain(leaseEarly, &read.Completed, "has lost keys, %s", promised+seconds(l.until))

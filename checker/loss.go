@@ -10,54 +10,54 @@ import (
 )
 
 // loss judges whether every node lists each live ephemeral instance as healthy. An instance is live if its registration
-// was acknowledged, no deregistration was sent since, and its client still sends heartbeats. Views taken during faults
-// and the recovery after them are ignored.
+// was acknowledged, no deregistration was sent since, and its client still sends heartbeats. During faults, a node must
+// list the live instances that it owes; see presence.
 //
 //	register [--] acknowledged                                deregister [---
 //	                beat      beat      beat      beat      beat
 //	              |<-Sync->|== every list must show it, healthy ==|
 func loss(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: NoLoss, Guarantee: fmt.Sprintf(
-		"Every node lists an acknowledged ephemeral instance as healthy while its client sends heartbeats, except "+
-			"during a fault and for %s afterwards.",
-		bound(in.Bounds.Converge))}
-	times := timesOf(in)
+	verdict := Verdict{Property: NoLoss, Guarantee: "Every node lists an acknowledged ephemeral instance as healthy " +
+		"while its client sends heartbeats, and a restarted node does so from its first answer. " +
+		whileOwed(in.Bounds)}
+	times, presence, audit := timesOf(in), in.presence(), newAudit(in, "listed instance", wallClock(in))
 	ephemeral := in.record(true)
 	observed := ephemeral.observed()
-	if why := unobserved(in, observed, times.settled); why.exists() {
-		return verdict.undecidedBy(why)
-	}
 	views, _ := byService(observed)
 	silent := silences(in.History, times.end)
 	actions, ids := ephemeral.byInstance()
-	judged, looks, lost := 0, 0, wrongViews{verdict: &verdict}
+	judged, lost := 0, wrongViews{verdict: &verdict, audit: audit}
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
-		seen := 0
+		before := audit.Judged
 		for _, v := range views[id.service] {
-			if !times.calm(v) || !within(due, v.asked, v.answered) || !alive(actions[id], v.answered, in.Bounds) {
+			if !within(due, v.asked, v.answered) || !alive(actions[id], v.answered, in.Bounds) ||
+				!audit.count(presence.owes(v, id)) {
 				continue
 			}
-			seen++
 			if instance, listed := v.find(id.key); !listed || !instance.Healthy {
 				lost.add(v, id, "%s, although its client is alive: %s",
 					listsAs(id.key, look(v, id.key)), signText(actions[id], v.asked))
 			}
 		}
-		if seen > 0 {
+		if audit.Judged > before {
 			judged++
-			looks += seen
 		}
 	}
-	switch {
+	switch why := unobserved(in, observed, times.settled); {
 	case lost.lists > 0:
-		return verdict.violated(CauseMissing, "a live instance is missing or unhealthy in %s of %d",
-			counted(lost.lists, "list"), looks)
+		verdict = verdict.violated(CauseMissing, "a live instance is missing or unhealthy in %s of %d",
+			counted(lost.lists, "list"), audit.Judged)
+	case why.exists():
+		verdict = verdict.undecidedBy(why)
 	case judged == 0:
-		return verdict.undecided(CauseNothingToJudge,
-			"no live instance stayed registered long enough outside faults to be checked")
+		verdict = verdict.undecided(CauseNothingToJudge,
+			"no live instance stayed registered long enough for a node to owe it")
+	default:
+		verdict = verdict.holds("%s found healthy in all %s",
+			counted(judged, "live instance"), counted(audit.Judged, "list"))
 	}
-	return verdict.holds("%s found healthy in all %s", counted(judged, "live instance"), counted(looks, "list"))
+	return audit.addTo(verdict)
 }
 
 // listedFor returns the periods in which every node must list an instance, ignoring faults. Each begins Bounds.Sync
@@ -133,7 +133,7 @@ func lateUntil(a action, t times) time.Duration {
 	if a.acknowledged() {
 		return a.returned
 	}
-	return max(max(a.returned, t.healed)+t.converge, t.retransmitted(a)+t.converge/2)
+	return max(t.heldUntil(a)+t.converge, t.retransmitted(a)+t.converge/2)
 }
 
 // heardAgain returns when the registry first answered a sign of life of an instance after a moment; never if it did

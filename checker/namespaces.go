@@ -7,16 +7,16 @@ import (
 	"muster/model"
 )
 
-// checkNamespaces compares the lists of namespaces outside of faults with the writes that they can reflect. It returns
+// checkNamespaces compares the lists of namespaces in the majority with the writes that they can reflect. It returns
 // how often a namespace was rightly listed or absent. It ignores namespaces that no client of the run wrote.
-func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews) (right int) {
+func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews, coverage *Coverage) (right int) {
 	var writes []action
 	var lists []*model.Operation
 	for _, o := range in.operations() {
 		switch call, phase := o.Invoked.Call, o.Completed.Phase; {
 		case (call == model.CreateNamespace || call == model.DeleteNamespace) && phase != model.Fail:
 			writes = append(writes, actionOf(o))
-		case call == model.ListNamespaces && phase == model.OK && m.times.calm(viewOf(o)):
+		case call == model.ListNamespaces && phase == model.OK && coverage.count(m.current(viewOf(o))):
 			lists = append(lists, o)
 		}
 	}
@@ -25,7 +25,7 @@ func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews) (right int)
 		written := timelineOf(ofNamespace[id], m.bounds.Sync, nil)
 		for _, o := range lists {
 			v, listed := viewOf(o), slices.Contains(o.Completed.Names, id)
-			possible, unwritten := written.possible(v.during())
+			possible, unwritten := written.possible(reading{span: v.during()})
 			explains := func(w *action) bool { return listed == (w.call == model.CreateNamespace) }
 			switch scope := ofNamespace[id][0].id.service; {
 			case unwritten && !listed:

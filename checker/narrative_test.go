@@ -70,7 +70,7 @@ func TestStoryDescribesTheFailure(t *testing.T) {
 			Durable, []string{"n1 listed that version until 17.5 s (not at 31.0 s);"},
 		},
 		"a registration that does not spread": {
-			ephemeralStory(90).fault(run.KindCrash, 10, 80).registers("c1", instance(1, "1"), 20, 20.1).
+			ephemeralStory(90).fault(run.KindCrash, 10, 80).on("n3").registers("c1", instance(1, "1"), 20, 20.1).
 				observes("n2", 20, 40, instance(1, "1")).observes("n2", 40, 45),
 			Spread, []string{"n1 acknowledged c1's registration of 10.0.0.1:80 at 20.1 s;"},
 		},

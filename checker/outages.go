@@ -76,7 +76,7 @@ func fairCalls(in Input) []*model.Operation {
 			ready[e.Machine] = e.T
 		}
 	}
-	members, stalled := newHorizons(in, times{}), stalledClient(in)
+	members, stalled := groupsOf(in), stalledClient(in)
 	return slices.DeleteFunc(slices.Clone(in.operations()), func(o *model.Operation) bool {
 		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) ||
 			o.Invoked.Call == model.Observe && !members.member(view{node: o.Invoked.Node, answered: o.Completed.T})

@@ -14,14 +14,20 @@ import (
 //	   |              |<- ProbedDown ->|             |<- ProbedUp ->|
 //	    must be healthy                 must be not                  must be healthy
 //
-// Periods without connectivity and the recovery after them are not judged.
+// It judges the lists of a stable majority that reaches all servers. The deadlines restart when that changes.
 func probed(_ context.Context, in Input) Verdict {
+	coverage := Coverage{Unit: "list"}
+	verdict := judgeProbes(in, &coverage)
+	return coverage.addTo(verdict)
+}
+
+func judgeProbes(in Input, coverage *Coverage) Verdict {
 	verdict := Verdict{Property: Probed, Guarantee: fmt.Sprintf(
 		"A persistent instance is listed as unhealthy within %s after its server stops listening, but not before, "+
 			"and as healthy within %s after the server listens again.",
 		bound(in.Bounds.ProbedDown), bound(in.Bounds.ProbedUp))}
 	persistent := in.record(false)
-	p := probes{in.Bounds, timesOf(in), serversOf(in, persistent)}
+	p := probes{groupsOf(in), serversOf(in, persistent)}
 	views, _ := byService(persistent.observed())
 	wrong := wrongViews{verdict: &verdict}
 	type noticed struct {
@@ -31,7 +37,8 @@ func probed(_ context.Context, in Input) Verdict {
 	downs, ups := map[noticed]bool{}, map[noticed]bool{}
 	for _, s := range p.servers {
 		for _, v := range views[s.id.service] {
-			if v.answered >= s.withdrawn || !p.times.connected(v.asked, v.answered) {
+			if v.answered >= s.withdrawn ||
+				!coverage.count(p.current(v) && p.always(v.during(), (*epoch).hasStableMajority)) {
 				continue
 			}
 			gone, mustBeDown := p.judges(v, s.down, s.confirmed, in.Bounds.ProbedDown)
@@ -126,15 +133,14 @@ func serversOf(in Input, persistent record) []served {
 
 // probes holds the servers and the bounds for detecting their health.
 type probes struct {
-	bounds  Bounds
-	times   times
+	*groups
 	servers []served
 }
 
 // judges returns the span that contains a view, if the registry has had longer than within to notice it.
 func (p probes) judges(v view, spans []span, confirmed, within time.Duration) (span, bool) {
 	for _, s := range spans {
-		since := max(s.from, confirmed, p.times.connectedSince(v.asked))
+		since := max(s.from, confirmed, p.since(v.asked, (*epoch).hasStableMajority))
 		if v.asked > since+within && v.answered < s.to {
 			return s, true
 		}

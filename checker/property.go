@@ -15,13 +15,13 @@ const (
 	// Durable: every list shows each acknowledged persistent write from when it must be visible until it is
 	// overwritten, and all nodes agree in the end.
 	Durable Property = "durable"
-	// Converged: once the last fault is over, all nodes list the same ephemeral instances within a bound.
+	// Converged: the nodes of each stable group list the same ephemeral instances.
 	Converged Property = "converged"
 	// NoLoss: every node eventually lists an acknowledged registration whose client still sends heartbeats.
 	NoLoss Property = "no-loss"
 	// Kept: a node lists the instances whose heartbeats it acknowledges, even during faults.
 	Kept Property = "kept"
-	// Spread: while nodes are down, an ephemeral write reaches the others within Bounds.Sync.
+	// Spread: while nodes are down or cut off, an ephemeral write reaches the rest of its group within Bounds.Sync.
 	Spread Property = "spread"
 	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
 	NoGhost Property = "no-ghost"
@@ -40,7 +40,7 @@ const (
 	Pushed Property = "pushed"
 	// NoRepeat: a subscriber is not pushed the same list again and again while nothing changes.
 	NoRepeat Property = "no-repeat"
-	// Available: once faults have settled, every node answers reads and accepts writes.
+	// Available: every node answers the reads and accepts the writes that its group can serve.
 	Available Property = "available"
 	// OneLeader: no two nodes log that they lead in the same term.
 	OneLeader Property = "one-leader"

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,22 +10,30 @@ import (
 	"muster/model"
 )
 
-// pushes judges whether subscribers hold the right list. The right list is the one on which all nodes agree, reduced to
-// the subscriber's clusters. Whether the nodes are right is for other checkers to say.
+// pushes judges whether subscribers hold the right list. The right list is the one on which the nodes that serve a
+// subscriber agree (see groups.publishers), reduced to its clusters. Whether the nodes are right is for other checkers
+// to say.
 //
 //	n1, n2, n3   a a a a b b b b b b b b b b
 //	subscriber   a a a a a a b b b b b b b b
-//	                     |<-->| at most half of Sync, outside of faults
+//	                     |<-->| at most half of Sync
 //
 // It cannot see a push that is missed if the next one follows in time.
 func pushes(_ context.Context, in Input) Verdict {
 	limit := in.Bounds.Sync / 2
 	verdict := Verdict{Property: Pushed, Guarantee: fmt.Sprintf(
-		"A subscriber's list differs for at most %s from the list on which all nodes agree, except during a fault "+
-			"and for %s afterwards.",
+		"A subscriber's list differs for at most %s from the list on which its nodes agree, once it has reached them "+
+			"for %s.",
 		bound(limit), bound(in.Bounds.Converge))}
 	m := in.registry()
-	all, members := in.subscriptions(), survivors(in)
+	all := in.subscriptions()
+	terms, coverage := map[*subscription][]term{}, Coverage{Unit: "pushed list"}
+	for _, s := range all {
+		terms[s] = m.termsOf(s)
+		for _, push := range s.pushes {
+			coverage.count(!m.origins(push).empty())
+		}
+	}
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
@@ -32,6 +41,7 @@ func pushes(_ context.Context, in Input) Verdict {
 		changing := changingTimes(r.actions, 0)
 		for _, service := range services {
 			ofNode, _ := changesByNode(observed[service])
+			allOfNode, _ := byNode(observed[service])
 			subscriptions := slices.DeleteFunc(slices.Clone(all), func(s *subscription) bool {
 				return s.service != service || s.ephemeral != ephemeral || s.span.length() <= limit
 			})
@@ -41,25 +51,34 @@ func pushes(_ context.Context, in Input) Verdict {
 			}
 			for _, key := range listedKeys(views) {
 				id := instanceID{service, key}
-				unsettled := joined(slices.Concat(m.unsettled, changing[id]))
 				for _, aspect := range []aspect{{content, nil}, {look, m.healthInDoubt}} {
-					agreed := agreement(members, ofNode, key, aspect.shows)
+					agreed := map[nodeSet][]stretch{}
 					for _, s := range subscriptions {
 						if !s.filter.Includes(key.Cluster) {
 							continue
 						}
-						excluded := unsettled
+						excluded := slices.Clone(s.span.among(changing[id]))
 						if aspect.doubts != nil {
-							excluded = joined(append(aspect.doubts(s), s.span.among(unsettled)...))
+							excluded = append(excluded, aspect.doubts(s)...)
 						}
-						for _, c := range s.compared(key, aspect.shows, agreed, excluded) {
-							if c.span.length() <= limit {
-								continue
+						for _, t := range terms[s] {
+							if _, cached := agreed[t.nodes]; !cached {
+								agreed[t.nodes] = agreement(m.named(t.nodes), ofNode, key, aspect.shows)
 							}
-							judged[s] = true
-							if c.shows[0] != c.shows[1] && !wrong[s] {
-								wrong[s], c.id = true, id
-								verdict.Evidence = append(verdict.Evidence, c.evidence())
+							outside := slices.Concat(excluded, t.outside)
+							if t.nodes.size() == 1 && len(m.nodes) > 1 {
+								outside = append(outside, unseen(allOfNode[m.named(t.nodes)[0]], changing[id])...)
+							}
+							outside = joined(outside)
+							for _, c := range s.compared(key, aspect.shows, agreed[t.nodes], outside) {
+								if c.span.length() <= limit {
+									continue
+								}
+								judged[s] = true
+								if c.shows[0] != c.shows[1] && !wrong[s] {
+									wrong[s], c.id = true, id
+									verdict.Evidence = append(verdict.Evidence, c.evidence())
+								}
 							}
 						}
 					}
@@ -69,17 +88,49 @@ func pushes(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case len(wrong) > 0:
-		return verdict.violated(CauseStale, "%s of %d held a wrong list for longer than %s",
+		verdict = verdict.violated(CauseStale, "%s of %d held a wrong list for longer than %s",
 			counted(len(wrong), "subscription"), len(all), bound(limit))
-	case len(judged) == 0 && unsettled(in).exists():
-		return verdict.undecidedBy(unsettled(in))
+	case len(judged) == 0 && unsettled(in, m.times.settled).exists():
+		verdict = verdict.undecidedBy(unsettled(in, m.times.settled))
 	case len(judged) == 0:
-		return verdict.undecided(CauseNothingToJudge,
-			"none of %s lasted for %s while the nodes agreed and no fault was active",
+		verdict = verdict.undecided(CauseNothingToJudge,
+			"none of %s lasted for %s while its nodes served it and agreed",
 			counted(len(all), "subscription"), bound(limit))
+	default:
+		verdict = verdict.holds("%s of %d lasted long enough to check, and matched the nodes' list",
+			counted(len(judged), "subscription"), len(all))
 	}
-	return verdict.holds("%s of %d lasted long enough to check, and matched the nodes' list",
-		counted(len(judged), "subscription"), len(all))
+	return coverage.addTo(verdict)
+}
+
+// term is the part of a subscription in which the same nodes served it. outside is the rest of its time.
+type term struct {
+	nodes   nodeSet
+	outside []span
+}
+
+// termsOf returns the terms of a subscription, in the order of their beginnings.
+func (g *groups) termsOf(s *subscription) (all []term) {
+	periods := g.terms(s, func(*epoch, nodeSet) bool { return true })
+	for _, nodes := range sortedKeys(periods, func(a, b nodeSet) int {
+		return cmp.Compare(periods[a][0].from, periods[b][0].from)
+	}) {
+		all = append(all, term{nodes, s.span.without(periods[nodes])})
+	}
+	return all
+}
+
+// unseen returns the periods from each write to the next view of one node. A second write may undo the first before
+// that view, and no other observer would see it.
+func unseen(views []view, writes []span) (periods []span) {
+	for _, write := range writes {
+		period := span{write.from, never}
+		if next := sort.Search(len(views), func(i int) bool { return views[i].asked > write.to }); next < len(views) {
+			period.to = views[next].answered
+		}
+		periods = append(periods, period)
+	}
+	return periods
 }
 
 // aspect is the part of an instance that is compared. doubts, if not nil, returns the periods in which it may
@@ -115,7 +166,8 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 	}
 	for i, push := range s.pushes {
 		held := span{push.answered, s.until(i)}
-		if len(writes) > 0 && len(m.services[s.service].settingsAt(span{held.from - m.bounds.Sync, held.to})) > 1 {
+		read := reading{span: span{held.from - m.bounds.Sync, held.to}}
+		if len(writes) > 0 && len(m.services[s.service].settingsAt(read)) > 1 {
 			doubts = append(doubts, held)
 		}
 	}

@@ -21,9 +21,9 @@ const (
 // registryModel is what the writes of a history say about a Nacos registry at any moment. AsWritten, Scoped, Services
 // and Pushed compare reads with it.
 type registryModel struct {
-	times  times
-	bounds Bounds
-	// unsettled are the periods of all faults, with the recovery after each.
+	*presence
+	times times
+	// unsettled are the periods in which the cluster is not calm.
 	unsettled []span
 	// nacos1 is true if an update replaces the instance, instead of overriding it.
 	nacos1 bool
@@ -57,8 +57,9 @@ type instanceModel struct {
 	// affected by a fault may have been lost.
 	published, lossy timeline
 	overrides        timeline
-	// present are the periods in which every node certainly had the instance. vacant are the long gaps between them.
-	present, vacant []span
+	// registered are the periods in which a cluster without faults must have the instance. present are those in which
+	// every node certainly had it, and vacant the long gaps between them.
+	registered, present, vacant []span
 }
 
 // registry returns the model of the history. Copies of an indexed input share it.
@@ -67,12 +68,10 @@ func (in Input) registry() *registryModel {
 		return in.index.model
 	}
 	m := &registryModel{
-		times: timesOf(in), bounds: in.Bounds, nacos1: in.Run.Profile == profileNacos1,
+		presence: in.presence(), times: timesOf(in), nacos1: in.Run.Profile == profileNacos1,
 		connected: in.Run.Protocol == string(model.GRPC), services: map[model.Service]*serviceModel{},
 	}
-	for _, fault := range m.times.faults {
-		m.unsettled = append(m.unsettled, span{fault.from, fault.to + m.times.converge})
-	}
+	m.unsettled = m.troubled()
 	silent, servers := silences(in.History, m.times.end), serversOf(in, in.record(false))
 	for _, ephemeral := range []bool{true, false} {
 		actions, ids := in.record(ephemeral).byInstance()
@@ -133,20 +132,41 @@ func (m *registryModel) instanceOf(
 		overrides: timelineOf(overrides, m.bounds.Sync, nil),
 	}
 	i.lossy = timelineOf(published, m.bounds.Sync, func(a action) bool {
-		return ephemeral && !m.times.connected(a.invoked, a.returned+m.bounds.Sync)
+		afterwards := view{node: a.node, asked: a.invoked, answered: m.times.end}
+		return ephemeral && !m.calm(span{a.invoked, a.returned + m.bounds.Sync}) && !m.stable(afterwards)
 	})
-	registered, doubtful := registeredFor(actions, silent, m.times, m.bounds), slices.Clone(m.unsettled)
+	var doubtful []span
 	if ephemeral {
 		doubtful = append(doubtful, lapses(actions, m.bounds)...)
 	} else if at := slices.IndexFunc(published, unansweredRemoval); at >= 0 {
 		doubtful = append(doubtful, span{published[at].invoked, never})
 	}
 	doubtful = joined(doubtful)
-	for _, s := range joined(registered) {
-		i.present = append(i.present, s.without(doubtful)...)
+	for _, s := range joined(registeredFor(actions, silent, m.times, m.bounds)) {
+		i.registered = append(i.registered, s.without(doubtful)...)
+	}
+	for _, s := range i.registered {
+		i.present = append(i.present, s.without(m.unsettled)...)
 	}
 	i.vacant = vacancies(i.present)
 	return i
+}
+
+// dependsOnCommits reports whether lists show an ephemeral instance with overrides or settings, which only a majority
+// can agree on.
+func (m *registryModel) dependsOnCommits(id instanceID) bool {
+	s := m.services[id.service]
+	return s != nil && (len(s.settings.writes) > 0 || slices.ContainsFunc(s.instances, func(i *instanceModel) bool {
+		return i.id == id && len(i.overrides.writes) > 0
+	}))
+}
+
+// has reports whether the nodes behind a view must have an instance.
+func (m *registryModel) has(v view, i *instanceModel) bool {
+	if i.ephemeral {
+		return within(i.registered, v.asked, v.answered) && m.owes(v, i.id)
+	}
+	return within(i.registered, m.horizon(v)+m.bounds.Sync, v.answered)
 }
 
 func unansweredRemoval(a action) bool { return a.call == model.Deregister && !a.acknowledged() }
@@ -191,7 +211,7 @@ func mayExpire(vacancies []span, since time.Duration, during span) bool {
 
 // settingsAt returns the settings that a service can have in a period. nil stands for none: they were never set, the
 // service was deleted, or it expired while it was empty.
-func (s *serviceModel) settingsAt(read span) (all []*model.ServiceSettings) {
+func (s *serviceModel) settingsAt(read reading) (all []*model.ServiceSettings) {
 	writes, none := s.settings.possible(read)
 	for _, w := range writes {
 		if w.call == model.DeleteService {
@@ -208,10 +228,10 @@ func (s *serviceModel) settingsAt(read span) (all []*model.ServiceSettings) {
 }
 
 // overridesAt returns the overrides that an instance can have in a period. nil stands for none.
-func (m *registryModel) overridesAt(i *instanceModel, read span) (all []*action) {
+func (m *registryModel) overridesAt(i *instanceModel, read reading) (all []*action) {
 	writes, none := i.overrides.possible(read)
 	for _, w := range writes {
-		if !m.outlived(i, w, read.from) {
+		if read.shows != nil || !m.outlived(i, w, read.from) {
 			all = append(all, w)
 		}
 		none = none || mayExpire(i.vacant, 0, span{w.invoked - m.bounds.Sync, read.to}) ||
@@ -246,7 +266,7 @@ func (m *registryModel) outlived(i *instanceModel, override *action, by time.Dur
 		}
 		gone := span{off.returned + 2*m.bounds.Sync, off.returned + overridesGone}
 		if off.call == model.Deregister && off.invoked > override.returned+m.bounds.Sync && gone.to < by &&
-			m.times.free(off.invoked, gone.to) && i.absent(gone) {
+			m.calm(span{off.invoked, gone.to}) && i.absent(gone) {
 			return true
 		}
 	}
@@ -254,12 +274,12 @@ func (m *registryModel) outlived(i *instanceModel, override *action, by time.Dur
 }
 
 // absent reports whether the instance is certainly not registered during a period.
-func (i *instanceModel) absent(during span) bool { return onlyRemovals(i.lossy, during) }
+func (i *instanceModel) absent(during span) bool { return onlyRemovals(i.lossy, reading{span: during}) }
 
 // deregistered is like absent, but assumes that no write was lost.
-func (i *instanceModel) deregistered(during span) bool { return onlyRemovals(i.published, during) }
+func (i *instanceModel) deregistered(read reading) bool { return onlyRemovals(i.published, read) }
 
-func onlyRemovals(published timeline, during span) bool {
-	writes, _ := published.possible(during)
+func onlyRemovals(published timeline, read reading) bool {
+	writes, _ := published.possible(read)
 	return !slices.ContainsFunc(writes, func(w *action) bool { return w.call != model.Deregister })
 }

@@ -21,9 +21,9 @@ import (
 // settings, overrides or disabled instances. Clients record repeated pushes only over gRPC.
 func repeats(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: NoRepeat, Guarantee: fmt.Sprintf(
-		"Later than %s after a write to its service, a subscriber is pushed an unchanged list at most once, except "+
-			"during a fault and for %s afterwards.",
-		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
+		"Later than %s after a write to its service, a subscriber is pushed an unchanged list at most once, while "+
+			"its node's group is stable.",
+		bound(in.Bounds.Sync))}
 	m := in.registry()
 	judged, wrong := 0, wrongViews{verdict: &verdict}
 	for _, s := range in.subscriptions() {
@@ -31,7 +31,12 @@ func repeats(_ context.Context, in Input) Verdict {
 		if !transparent || s.filter != (model.Filter{}) || len(s.pushes) == 0 {
 			continue
 		}
-		explained = joined(slices.Concat(explained, m.unsettled, []span{{s.span.from, s.span.from + m.bounds.Sync}}))
+		var stable []span
+		for _, periods := range m.terms(s, func(e *epoch, nodes nodeSet) bool { return e.stable.contains(nodes) }) {
+			stable = append(stable, periods...)
+		}
+		explained = joined(slices.Concat(explained, s.span.without(joined(stable)),
+			[]span{{s.span.from, s.span.from + m.bounds.Sync}}))
 		if len(s.span.without(explained)) > 0 {
 			judged++
 		}

@@ -29,7 +29,7 @@ func TestIndexesFindWhatScansFind(t *testing.T) {
 			}
 			v.answered = v.asked + time.Duration(random.Int64N(int64(time.Second)))
 
-			gone := absent.expired(v) || len(absent.deregistrations(v)) > 0
+			gone := absent.expired(v, 0) || len(absent.deregistrations(v)) > 0
 			require.Equal(t, scannedGone(actions, v, bounds), gone, "seed %d: %+v", seed, v)
 			b, beating := heard[v.node].before(v)
 			wanted, wantBeating := scannedBeats(actions, v, bounds)

@@ -11,17 +11,23 @@ import (
 	"muster/model"
 )
 
-// serviceLists judges the lists of services and the settings of each, outside of faults. A service must be listed while
-// it has an instance, and for a minute after it was created or changed. It must be gone once it was deleted, or has
-// been empty for over two minutes. In between, either is right. Of two clients that create a service, only one may
+// serviceLists judges the lists of services and the settings of each, in a stable majority. A service must be listed
+// while it has an instance, and for a minute after it was created or changed. It must be gone once it was deleted, or
+// has been empty for over two minutes. In between, either is right. Of two clients that create a service, only one may
 // succeed. Lists of namespaces are judged too; see checkNamespaces.
 func serviceLists(_ context.Context, in Input) Verdict {
+	coverage := Coverage{Unit: "list"}
+	verdict := judgeServices(in, &coverage)
+	return coverage.addTo(verdict)
+}
+
+func judgeServices(in Input, coverage *Coverage) Verdict {
 	verdict := Verdict{Property: Services, Guarantee: fmt.Sprintf(
 		"Within %s after a write, every node lists the services that have instances or were created, with their "+
-			"settings, and no service that was deleted or has been empty for %s. This does not apply during a "+
-			"fault and for %s afterwards. A service is never created twice, even during a fault. Namespaces are "+
-			"listed from their creation to their deletion, within the same bounds.",
-		bound(in.Bounds.Sync), bound(emptiesGone), bound(in.Bounds.Converge))}
+			"settings, and no service that was deleted or has been empty for %s. This applies to a majority "+
+			"that has had time to notice its last change. A service is never created twice, even during a fault. "+
+			"Namespaces are listed from their creation to their deletion, within the same bounds.",
+		bound(in.Bounds.Sync), bound(emptiesGone))}
 	m := in.registry()
 	found, gone, described, wrong := 0, 0, 0, wrongViews{verdict: &verdict}
 	tried, written := false, false
@@ -34,14 +40,14 @@ func serviceLists(_ context.Context, in Input) Verdict {
 			continue
 		}
 		v := viewOf(o)
-		if !m.times.calm(v) {
+		if !coverage.count(m.current(v) && m.stable(v)) {
 			continue
 		}
 		if o.Completed.Phase != model.OK {
 			// A request without an answer is for Available.
-			if s := m.services[v.service]; s != nil && o.Completed.Status != 0 && s.exists(v.during()) != "" {
+			if s := m.services[v.service]; s != nil && o.Completed.Status != 0 && m.exists(s, v) != "" {
 				wrong.addOfService(v, v.service, "does not describe the service, but %s: %s",
-					s.exists(v.during()), o.Completed.Error)
+					m.exists(s, v), o.Completed.Error)
 			}
 			continue
 		}
@@ -57,7 +63,7 @@ func serviceLists(_ context.Context, in Input) Verdict {
 				continue
 			}
 			s, at := m.services[service], slices.Index(o.Completed.Names, service.Name)
-			exists, ended := s.exists(v.during()), m.ended(s, v.during())
+			exists, ended := m.exists(s, v), m.ended(s, v.during())
 			switch {
 			case at >= 0 && slices.Contains(o.Completed.Names[at+1:], service.Name):
 				wrong.addOfService(v, service, "lists the service %s twice", service)
@@ -80,7 +86,7 @@ func serviceLists(_ context.Context, in Input) Verdict {
 		}
 	}
 	wrongServices := wrong.lists
-	namespaces := m.checkNamespaces(in, &wrong)
+	namespaces := m.checkNamespaces(in, &wrong, coverage)
 	switch {
 	case wrongServices > 0:
 		return verdict.violated(CauseWrongData,
@@ -92,7 +98,8 @@ func serviceLists(_ context.Context, in Input) Verdict {
 	case tried && !written:
 		return verdict.undecided(CauseNothingToJudge, "no service could be created or changed")
 	case found == 0:
-		return verdict.undecided(CauseNothingToJudge, "no list outside faults covered a service that had to exist")
+		return verdict.undecided(CauseNothingToJudge,
+			"no list of a stable majority covered a service that had to exist")
 	}
 	return verdict.holds("services were correctly listed %s and correctly absent %s, and %s matched",
 		counted(found, "time"), counted(gone, "time"), counted(described, "description"))
@@ -120,10 +127,11 @@ func (s *serviceModel) createdTwice() (first, second *action) {
 	return nil, nil
 }
 
-// exists explains why a service must exist during a period; "" if it need not.
-func (s *serviceModel) exists(during span) string {
-	switch {
-	case within(s.occupied, during.from, during.to):
+// exists explains why a service must exist in a view; "" if it need not.
+func (m *registryModel) exists(s *serviceModel, v view) string {
+	switch during := (reading{span: v.during()}); {
+	case within(s.occupied, v.asked, v.answered),
+		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return m.has(v, i) }):
 		return "it has instances"
 	case !slices.Contains(s.settingsAt(during), nil):
 		writes, _ := s.settings.possible(during)
@@ -134,14 +142,14 @@ func (s *serviceModel) exists(during span) string {
 
 // ended explains why a service must not exist during a period; "" if it may.
 func (m *registryModel) ended(s *serviceModel, during span) string {
-	writes, _ := s.settings.possible(during)
+	writes, _ := s.settings.possible(reading{span: during})
 	if len(s.instances) == 0 && len(writes) > 0 &&
 		!slices.ContainsFunc(writes, func(w *action) bool { return w.call != model.DeleteService }) {
 		return fmt.Sprintf("%s deleted it at %s", writes[0].client, seconds(writes[0].returned))
 	}
 	// A restart resets the cleaner's clock, so the whole wait must be free of faults.
 	idle := span{during.from - emptiesGone, during.to}
-	if idle.from < 0 || !s.writtenBy(idle.from) || !m.times.free(idle.from, idle.to) {
+	if idle.from < 0 || !s.writtenBy(idle.from) || !m.calm(idle) {
 		return ""
 	}
 	busy := func(actions []action, since time.Duration) bool {
@@ -164,7 +172,7 @@ func (m *registryModel) ended(s *serviceModel, during span) string {
 func (s *serviceModel) wrongSettings(shown *model.ServiceSettings, during span) string {
 	possible := []*model.ServiceSettings{nil}
 	if s != nil {
-		possible = s.settingsAt(during)
+		possible = s.settingsAt(reading{span: during})
 	}
 	orNone := func(settings *model.ServiceSettings) model.ServiceSettings {
 		if settings == nil {

@@ -29,7 +29,7 @@ func TestServices(t *testing.T) {
 		{"it has an instance", provides(300, a).listsServices(290, name), Holds, "listed 1 time"},
 		{"it has an instance but is missing", provides(300, a).listsServices(290), Violated, "it has instances"},
 		{"a disabled instance counts", provides(50, with(a, switchedOff)).listsServices(20), Violated, "has instances"},
-		{"nobody looked", provides(50, a), Undecided, "no list outside faults"},
+		{"nobody looked", provides(50, a), Undecided, "no list of a stable majority"},
 		{"a fault excuses it", created().fault("isolate", 10, 20).listsServices(30), Holds, ""},
 		{"twice", created().listsServices(20, name, name), Violated, "twice"},
 		{"created but missing", created().listsServices(50), Violated, "operator wrote it at 1.100 s"},

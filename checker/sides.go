@@ -76,13 +76,18 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 	return found
 }
 
-// sidesOf returns the sides of a partition, which only its text records. Each other node is a side of its own.
+// sidesOf returns the sides of a partition. Each other node is a side of its own.
 func sidesOf(s run.Strike, nodes []string) (sides []SideFigures) {
 	nodes = slices.Clone(nodes)
 	if s.Kind == run.KindPartition {
-		for side := range strings.SplitSeq(s.Text, " | ") {
-			words := strings.Fields(strings.ReplaceAll(side, ",", " "))
-			named := func(node string) bool { return slices.Contains(words, node) }
+		recorded := s.Sides
+		if recorded == nil { // older builds had them only in the text
+			for side := range strings.SplitSeq(s.Text, " | ") {
+				recorded = append(recorded, strings.Fields(strings.ReplaceAll(side, ",", " ")))
+			}
+		}
+		for _, side := range recorded {
+			named := func(node string) bool { return slices.Contains(side, node) }
 			on := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return !named(node) })
 			sides, nodes = append(sides, SideFigures{Nodes: on}), slices.DeleteFunc(nodes, named)
 		}

@@ -9,31 +9,29 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/run"
 )
 
-// spread judges whether the remaining nodes replicate within Bounds.Sync while others are down. That is when
-// no-loss and no-ghost look away. Other faults, and the recovery after a node's return, are not judged.
+// spread judges whether the nodes of a group replicate within Bounds.Sync while other members are down or cut off. It
+// is the case of groups.knowledge in which a write comes after the loss, so that the group needs no time to notice it.
 //
 //	n1 is down   |=========================================================|
 //	at n2           register [--] acknowledged                   deregister [---
 //	                            |<-Sync->|== n2 and n3 list it ==|
 func spread(_ context.Context, in Input) Verdict {
-	times := timesOf(in)
-	excused := newExcuses(in, "deregistration", lateUpdate(), staleConnection(in, times))
-	return excused.addTo(judgeSpread(in, times, excused))
+	excused := newExcuses(in, "deregistration", lateUpdate(), staleConnection(in))
+	return excused.addTo(judgeSpread(in, excused))
 }
 
-func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
+func judgeSpread(in Input, excused *excuses[undone]) Verdict {
 	verdict := Verdict{Property: Spread, Guarantee: fmt.Sprintf(
-		"While some nodes are down and there is no other fault, an ephemeral registration or deregistration reaches "+
-			"all remaining nodes within %s.",
+		"While some nodes are down or cut off, an ephemeral registration or deregistration reaches the rest of its "+
+			"group within %s.",
 		bound(in.Bounds.Sync))}
 	ephemeral := in.record(true)
 	actions, ids := ephemeral.byInstance()
 	// A subscriber hears nothing until it has noticed that its node is down.
 	views, _ := byService(slices.DeleteFunc(ephemeral.observed(), view.pushed))
-	faults := disturbancesOf(in.Plan, times)
+	g := groupsOf(in)
 	looks, elsewhere, late := 0, false, wrongViews{verdict: &verdict}
 	for _, id := range ids {
 		if disabled(actions[id]) {
@@ -46,7 +44,7 @@ func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 				continue
 			}
 			write := writes[due-1]
-			if !faults.onlyDown(span{write.invoked, v.answered}) {
+			if !g.reduced(write.node, v.node, span{write.invoked, v.answered}) {
 				continue
 			}
 			if _, listed := v.find(id.key); listed != (write.call == model.Register) {
@@ -69,7 +67,7 @@ func judgeSpread(in Input, times times, excused *excuses[undone]) Verdict {
 	case looks == 0:
 		return verdict.undecided(CauseNothingToJudge,
 			"no registration or deregistration stayed unchanged for %s while nodes were down "+
-				"and there was no other fault", bound(in.Bounds.Sync))
+				"or cut off", bound(in.Bounds.Sync))
 	case !elsewhere:
 		return verdict.undecided(CauseUnobserved, "changes were checked only at the nodes that acknowledged them")
 	}
@@ -108,46 +106,21 @@ func dueWrites(actions []action, bounds Bounds) []dueWrite {
 	return all
 }
 
-// disturbance is a step of the plan that harms the cluster, or ends a fault.
-type disturbance struct {
-	span span
-	// recovered is when the recovery after it is over.
-	recovered time.Duration
-	// stops is set if it only takes nodes down.
-	stops bool
-}
-
-// disturbances holds those of a run, with a window over them.
-type disturbances struct {
-	all    []disturbance
-	window window
-}
-
-func disturbancesOf(plan run.Plan, t times) disturbances {
-	kinds := []run.Kind{run.KindCrash, run.KindKill, run.KindPause}
-	var all []disturbance
-	for _, s := range plan.Strikes {
-		fault := t.periodOf(s)
-		if s.Ends() { // it may bring back only some of a fault's nodes
-			fault.to = s.At
-		}
-		if s.Skipped == "" && !s.Kind.Fault().Harmless {
-			all = append(all, disturbance{fault, fault.to + t.converge, slices.Contains(kinds, s.Kind)})
-		}
+// reduced reports whether two nodes were in the same group throughout a period, which lacked some members and had no
+// new or impaired link.
+func (g *groups) reduced(one, other string, period span) bool {
+	a, knownA := g.numbers[one]
+	b, knownB := g.numbers[other]
+	if !knownA || !knownB {
+		return false
 	}
-	return disturbances{all, windowOver(all, func(d disturbance) span { return span{d.span.from, d.recovered} })}
-}
-
-// onlyDown reports whether some nodes were down for all of a period, and no other fault or recovery touches it.
-func (ds disturbances) onlyDown(period span) (down bool) {
-	for _, d := range near(ds.all, ds.window, period) {
-		switch {
-		case period.to < d.span.from || d.recovered <= period.from:
-		case d.stops && d.span.from < period.from && period.to <= d.span.to:
-			down = true
-		default:
-			return false
+	group := g.epochs[g.at(period.from)].reach[a]
+	return group.has(b) && g.always(period, func(e *epoch) bool {
+		for node := range group.all() {
+			if e.settled[node] != group || e.reach[node] != group {
+				return false
+			}
 		}
-	}
-	return down
+		return group != e.members
+	})
 }

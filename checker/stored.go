@@ -33,12 +33,12 @@ func stored(_ context.Context, in Input) Verdict {
 	log, last := writeLogOf(in), lastReads(in)
 	reused := log.misnumbered(horizonOf(writes))
 	if len(last) == 0 && len(reused) == 0 {
-		if why := unsettled(in); why.exists() {
+		if why := unsettled(in, timesOf(in).agreed); why.exists() {
 			return verdict.undecidedBy(why)
 		}
 		return verdict.undecided(CauseUnobserved,
 			"no full read succeeded after %s, when recovery must be complete, so losses cannot be detected",
-			seconds(timesOf(in).settled))
+			seconds(timesOf(in).agreed))
 	}
 	missing := map[*model.Operation]int{} // in how many of the last reads
 	judged, absent := 0, 0
@@ -123,7 +123,7 @@ func acknowledgedWrites(in Input) []*model.Operation {
 // lastReads returns each node's last full read after faults have settled, in the order of invocation. If the server
 // does not identify itself, reads are grouped by client.
 func lastReads(in Input) []*model.Operation {
-	settled := timesOf(in).settled
+	settled := timesOf(in).agreed
 	last := map[string]*model.Operation{}
 	for _, o := range in.operations() {
 		everything := o.Invoked.Call == model.Consume ||

@@ -132,12 +132,15 @@ func (s *story) event(client string, call model.Call, t float64) *story {
 	return s
 }
 
-// fault adds a fault of n1 that is in force for a while.
+// fault adds a fault of n1 that is in force for a while, or for good if to is 0.
 func (s *story) fault(kind run.Kind, from, to float64) *story {
 	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Strike{
 		At: at(from), Until: at(to), Kind: kind, Text: string(kind) + " n1", Machines: []string{"n1"}, Bit: true,
 		Evidence: "12 packets dropped",
 	})
+	if kind == run.KindIsolate {
+		s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Links = map[string][]string{"n1": {"n2", "n3"}}
+	}
 	return s
 }
 

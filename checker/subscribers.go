@@ -24,7 +24,9 @@ type subscription struct {
 	filter    model.Filter
 	// announced is true if the history says when it began and ended. Otherwise it begins with its first push.
 	announced bool
-	span      span
+	// polls is true if its announcement names no node, so that it is not known to use a connection.
+	polls bool
+	span  span
 	// pushes are in the order of arrival. Each is the subscriber's list until the next.
 	pushes []view
 }
@@ -56,7 +58,8 @@ func subscriptionsOf(h model.History) []*subscription {
 		if r.Call == model.Subscribed || r.Call == model.Pushed && open[at] == nil {
 			open[at] = &subscription{
 				client: r.Client, service: r.Service, ephemeral: r.Ephemeral, filter: r.Filter,
-				announced: r.Call == model.Subscribed, span: span{from: r.T},
+				announced: r.Call == model.Subscribed, polls: r.Call == model.Subscribed && r.Node == "",
+				span: span{from: r.T},
 			}
 			all = append(all, open[at])
 		}
@@ -65,6 +68,9 @@ func subscriptionsOf(h model.History) []*subscription {
 				service: r.Service, client: r.Client, node: r.Client, call: model.Observe, asked: r.T, answered: r.T,
 				listed: inClusters(r.Instances), filter: s.filter,
 			})
+			if !s.polls {
+				s.pushes[len(s.pushes)-1].sender = r.Node
+			}
 		}
 	}
 	for _, s := range open {

@@ -7,110 +7,91 @@ import (
 	"muster/model/run"
 )
 
-// death is the end of nodes that never run again.
-type death struct {
-	// step is the index of the fault in the plan, or -1 for an exit that a fault excuses.
-	step  int
-	nodes []string
-	// at is when they stopped, or when the last other target of their fault came back.
-	at time.Duration
+// final returns the state in which the cluster stays after its last fault, once all time limits have ended.
+func (g *groups) final() *epoch { return &g.epochs[len(g.epochs)-1] }
+
+// survivors returns the nodes on which the end of a run is judged: the majority, or else the largest stable group, or
+// else the nodes whose links are not impaired. It leaves out the nodes that no client reaches.
+func (g *groups) survivors() nodeSet {
+	e := g.final()
+	found := e.majority
+	for node := range e.stable.all() {
+		if e.reach[node].size() > found.size() {
+			found = e.reach[node]
+		}
+	}
+	if found.empty() {
+		found = e.quiet
+	}
+	var served nodeSet
+	for _, nodes := range e.served {
+		served = served.union(nodes)
+	}
+	return found.intersection(served)
 }
 
-// deathsOf returns the nodes that stop for good. The cluster is judged without them if a majority is left after each
-// death. Otherwise their faults last to the end of the run, and majority is false.
-func deathsOf(in Input) (deaths []death, majority bool) {
-	faults := in.Plan.Strikes
-	for i, s := range faults {
-		if s.Skipped != "" || !s.Kind.Fault().Stops || s.Until != 0 {
-			continue
-		}
-		d := death{i, slices.Clone(s.Machines), s.At}
-		for _, later := range faults[i+1:] {
-			left := slices.DeleteFunc(slices.Clone(d.nodes), func(node string) bool {
-				return later.Skipped == "" && slices.Contains(s.Kind.UndoneBy(), later.Kind) &&
-					slices.Contains(later.Machines, node)
+// settled returns the time from which the survivors owe all that they owe in the end.
+func (g *groups) settled() time.Duration {
+	final, survivors := g.final(), g.survivors()
+	return g.since(final.from, func(e *epoch) bool {
+		return e.quiet.contains(survivors) && e.majority == final.majority && e.calm == final.calm &&
+			e.stable.intersection(survivors) == final.stable.intersection(survivors) &&
+			slices.EqualFunc(e.served, final.served, func(now, last nodeSet) bool {
+				return now.contains(last.intersection(survivors))
 			})
-			if len(left) < len(d.nodes) {
-				d.nodes, d.at = left, later.At
-			}
-		}
-		client := func(name string) bool { return !hitsNode(in.Run, run.Strike{Machines: []string{name}}) }
-		if len(d.nodes) > 0 && !slices.ContainsFunc(d.nodes, client) {
-			deaths = append(deaths, d)
-		}
-	}
-	for _, exit := range in.Plan.Exits {
-		deaths = append(deaths, death{-1, []string{exit.Machine}, exit.At})
-	}
-	// Removing dead members does not restore a lost majority, because a removal needs one.
-	for _, d := range append(slices.Clone(deaths), death{at: never}) {
-		then := in
-		then.Plan.Strikes = slices.DeleteFunc(slices.Clone(faults), func(s run.Strike) bool { return s.At > d.at })
-		if members := nodes(then); len(deaths) > 0 && len(outliving(members, deaths, d.at)) <= len(members)/2 {
-			return deaths, false
-		}
-	}
-	return deaths, true
-}
-
-// outliving returns the members that have not died by a time.
-func outliving(members []string, deaths []death, by time.Duration) []string {
-	return slices.DeleteFunc(slices.Clone(members), func(node string) bool {
-		return slices.ContainsFunc(deaths, func(d death) bool { return d.at <= by && slices.Contains(d.nodes, node) })
 	})
 }
 
-// survivors returns the nodes on which the end of a run is judged.
+// survivors returns the names of the nodes on which the end of a run is judged. If there are none, it returns the
+// members.
 func survivors(in Input) []string {
-	if in.index != nil {
-		return slices.Clip(in.index.survivors)
-	}
-	if deaths, majority := deathsOf(in); majority {
-		return outliving(nodes(in), deaths, never)
+	if g := groupsOf(in); !g.survivors().empty() {
+		return g.named(g.survivors())
 	}
 	return nodes(in)
 }
 
-// neverSettles explains why no length of the run would show a recovered cluster. There is no doubt if one would.
+// neverSettles explains why no length of the run would show a majority that has recovered.
 func neverSettles(in Input) doubt {
 	if slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool { return s.Kind.Observed() }) {
 		return doubt{} // the run has no plan to change, and what was observed may yet end
 	}
-	deaths, majority := deathsOf(in)
-	if members := nodes(in); !majority {
-		var dead []string
-		for _, d := range deaths {
-			dead = append(dead, d.nodes...)
-		}
-		slices.Sort(dead)
-		return doubtf(CauseNoMajority,
-			"no majority survives the loss of %s, of %s; a longer run would not help, but a step in "+
-				"the plan that restarts or resumes enough nodes would", listOf(slices.Compact(dead)),
-			counted(max(len(members), len(in.History.Header.Nodes)), "node"))
-	}
+	g := groupsOf(in)
 	for i, s := range in.Plan.Strikes {
-		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 &&
-			!slices.ContainsFunc(deaths, func(d death) bool { return d.step == i }) {
+		stopsNodes := s.Kind.Fault().Stops && !hitsWorkload(in.Run, s)
+		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !stopsNodes && !excusesNothing(s, g.bounds) {
 			return doubtf(CauseFaultRemains,
 				"the fault of step %d (%s) is never undone; a longer run would not help, but a "+
 					"step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
 		}
 	}
+	members := g.final().members.union(g.epochs[0].members)
+	if lost := members.minus(g.final().running); !lost.empty() {
+		return doubtf(CauseNoMajority,
+			"no majority survives the loss of %s, of %s; a longer run would not help, but a step in "+
+				"the plan that restarts or resumes enough nodes would", listOf(g.named(lost)),
+			counted(members.size(), "node"))
+	}
 	return doubt{}
 }
 
-// unsettled explains why a run that ended too early shows no recovered cluster. There is no doubt if the run went
-// on for Bounds.Sync after the cluster had to have recovered, or was interrupted.
-func unsettled(in Input) doubt {
-	t := timesOf(in)
-	if in.Run.Interrupted != "" || t.settled+in.Bounds.Sync <= t.end {
-		return doubt{}
+// unsettled explains why a run shows no recovered cluster from a moment on, such as times.settled. There is no doubt if
+// the run continued for Bounds.Sync after that, or was interrupted.
+func unsettled(in Input, from time.Duration) doubt {
+	t, g := timesOf(in), groupsOf(in)
+	recovered := t.settled
+	if from >= t.agreed {
+		recovered = t.agreed
 	}
-	if why := neverSettles(in); why.exists() || len(t.dead) == 0 {
-		return why
+	switch lost := g.final().members.minus(g.survivors()); {
+	case in.Run.Interrupted != "" || recovered+in.Bounds.Sync <= t.end:
+	case recovered != g.settled():
+		return neverSettles(in)
+	case !lost.empty():
+		return doubtf(CauseTooShort,
+			"the run ended too early, at %s: the survivors have until %s to notice the loss of %s, so lasts must be "+
+				"at least %s", seconds(t.end), seconds(recovered), listOf(g.named(lost)),
+			seconds(recovered+in.Bounds.Sync))
 	}
-	return doubtf(CauseTooShort,
-		"the run ended too early, at %s: the survivors have until %s to notice the loss of %s and to "+
-			"recover, so lasts must be at least %s", seconds(t.end), seconds(t.settled), listOf(t.dead),
-		seconds(t.settled+in.Bounds.Sync))
+	return doubt{}
 }

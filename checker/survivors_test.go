@@ -61,7 +61,7 @@ func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 		{"two are dead and removed",
 			written(kept).step(run.KindCrash, 11, "n2", "n3").step(run.KindRemoveNode, 20, "n2", "n3"),
 			Undecided, noMajority},
-		{"it dies late", written(kept).step(run.KindCrash, 70, "n3"), Undecided, "lasts must be at least 115"},
+		{"it dies late", written(kept).step(run.KindCrash, 85, "n3"), Undecided, "lasts must be at least 115"},
 		{"a cut stays", written(kept).step(run.KindCrash, 11, "n3").step(run.KindIsolate, 12, "n1"), Undecided,
 			"step 2 (isolate) is never undone; a longer run would not help, but a step of kind heal"},
 	} {

@@ -41,11 +41,27 @@ func timelineOf(writes []action, lag time.Duration, mayBeLost func(action) bool)
 	return l
 }
 
-// possible returns the writes that a read in a period can show, the latest first. unwritten is true if it can also
-// show none.
-func (l timeline) possible(read span) (writes []*action, unwritten bool) {
+// reading is a read in a period. If shows is not nil, the read need show only the writes for which it returns true.
+type reading struct {
+	span
+	shows func(action) bool
+}
+
+// reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
+func (g *groups) reading(v view, ephemeral bool) reading {
+	if g.calm(v.during()) {
+		return reading{span: v.during()}
+	}
+	return reading{v.during(), func(write action) bool { return g.shows(v, write, ephemeral) }}
+}
+
+// possible returns the writes that a read can show, the latest first. unwritten is true if it can also show none.
+func (l timeline) possible(read reading) (writes []*action, unwritten bool) {
 	first := 0
 	due := sort.Search(len(l.due), func(i int) bool { return l.due[i] >= read.from })
+	for read.shows != nil && due > 0 && !read.shows(l.writes[l.final[due-1]]) {
+		due--
+	}
 	if due > 0 {
 		first = l.final[due-1]
 	}

@@ -9,15 +9,14 @@ import (
 	"muster/model/run"
 )
 
-// times holds the fault periods of a run.
+// times holds when faults can have delayed or lost a request, and when the last of them is over. What the nodes owe
+// meanwhile is in groups.
 type times struct {
 	end time.Duration
 	// nodes are the cluster's first members.
 	nodes []string
-	// faults are the periods of all faults. severing excludes clock faults, which neither delay nor lose messages.
-	faults, severing []span
-	// troubled and severed index faults and severing, each with the recovery after it.
-	troubled, severed periods
+	// holding are the periods in which a fault, or the recovery after it, may hold up a request. They are joined.
+	holding []span
 	// lossy are the periods of the faults that lose or hold back TCP's packets, in order.
 	lossy []span
 	// losses indexes lossy.
@@ -28,13 +27,12 @@ type times struct {
 	stalls []span
 	// forgetting are the faults in which nodes lost their memory.
 	forgetting []run.Strike
-	// dead are the nodes that have stopped for good, if a majority is left.
-	dead []string
-	// healed is when the last fault was over; 0 if there was none.
+	// healed is when the last fault was undone, or began if it stays; 0 if there was none.
 	healed time.Duration
-	// settled is healed plus Bounds.Converge, or 0 without faults. The registry must have recovered by then.
-	settled  time.Duration
-	converge time.Duration
+	// settled is when the survivors must have recovered; 0 if no fault needs a recovery. agreed is the same if they are
+	// a majority. Both lie after the end of the run if that never happens.
+	settled, agreed time.Duration
+	converge        time.Duration
 }
 
 // harmlessToTCP are the network's faults that cause no retransmission.
@@ -55,60 +53,54 @@ func timesOf(in Input) times {
 }
 
 func newTimes(in Input) times {
-	t := times{end: endOf(in), converge: in.Bounds.Converge, nodes: in.History.Header.Nodes}
-	if len(t.nodes) == 0 {
-		t.nodes = in.Run.Nodes()
+	t := times{end: endOf(in), converge: in.Bounds.Converge, nodes: firstMembers(in)}
+	faults := slices.Clone(in.Plan.Strikes)
+	for _, exit := range in.Plan.Exits {
+		faults = append(faults, run.Strike{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
 	}
-	for _, s := range t.bury(in) {
+	for _, s := range faults {
 		if s.Skipped == "" && forgets(s.Kind) && hitsNode(in.Run, s) {
 			t.forgetting = append(t.forgetting, s)
 		}
-		if s.Skipped != "" || !s.Harms() {
-			continue
-		}
-		fault := t.periodOf(s)
-		t.faults, t.healed = append(t.faults, fault), max(t.healed, fault.to)
-		dies := slices.Contains(s.Kind.UndoneBy(), run.KindRestart)
-		stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
-		if hitsNode(in.Run, s) && stalls {
-			t.stalls = append(t.stalls, fault)
-		}
-		switch {
-		case dies: // a node that is down holds up no other, but one that has just returned may miss a write
-			t.delaying = append(t.delaying, span{fault.to, fault.to + t.converge})
-		case s.Kind.Family() != run.ClockFamily:
-			t.delaying = append(t.delaying, span{fault.from, fault.to + t.converge})
-		}
-		if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) {
-			t.lossy = append(t.lossy, fault)
-		}
-		if s.Kind.Family() != run.ClockFamily {
-			t.severing = append(t.severing, fault)
+		if s.Skipped == "" && s.Harms() {
+			t.add(in, s)
 		}
 	}
 	slices.SortStableFunc(t.delaying, func(a, b span) int { return cmp.Compare(a.from, b.from) })
-	t.troubled, t.severed = periodsOf(t.faults, t.converge), periodsOf(t.severing, t.converge)
-	t.losses = windowOver(t.lossy, func(s span) span { return s })
-	if len(t.faults) > 0 {
-		t.settled = t.healed + t.converge
+	t.holding, t.losses = joined(t.holding), windowOver(t.lossy, func(s span) span { return s })
+	g := groupsOf(in)
+	t.settled = g.settled()
+	if t.agreed = t.settled; g.final().majority.intersection(g.survivors()).empty() {
+		t.agreed = max(t.settled, t.end) + t.converge
+	}
+	if g.survivors().empty() {
+		t.settled = t.agreed
 	}
 	return t
 }
 
-// bury returns the faults of a run, in which the death of a minority does not last to the end. It is over when the
-// others have noticed it, for which they get Bounds.Converge. They get as long again to recover, as after any fault.
-func (t *times) bury(in Input) []run.Strike {
-	deaths, majority := deathsOf(in)
-	faults := slices.Clone(in.Plan.Strikes)
-	for _, d := range deaths {
-		if d.step < 0 {
-			d.step, faults = len(faults), append(faults, run.Strike{At: d.at, Kind: run.KindKill, Machines: d.nodes})
-		}
-		if majority {
-			faults[d.step].Until, t.dead = d.at+t.converge, append(t.dead, d.nodes...)
-		}
+// add records the periods of one fault.
+func (t *times) add(in Input, s run.Strike) {
+	fault := t.periodOf(s)
+	if t.healed = max(t.healed, s.At, s.Until); excusesNothing(s, in.Bounds) {
+		return
 	}
-	return faults
+	if s.Until == 0 && s.Period == 0 && (s.Kind.Cuts() || s.Kind.Fault().Stops) {
+		fault.to = s.At + in.Bounds.Detect // what it holds back never arrives
+	}
+	recovery := span{fault.from, fault.to + t.converge}
+	t.holding = append(t.holding, recovery)
+	if needsBoot(s.Kind) { // a node that is down holds up no other, but one that has just returned may miss a write
+		recovery.from = fault.to
+	}
+	t.delaying = append(t.delaying, recovery)
+	stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
+	if hitsNode(in.Run, s) && stalls {
+		t.stalls = append(t.stalls, fault)
+	}
+	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) {
+		t.lossy = append(t.lossy, fault)
+	}
 }
 
 // forgets reports whether a kind of step ends a program, so that its memory is lost.
@@ -129,19 +121,13 @@ func hitsNode(r run.Run, s run.Strike) bool {
 	})
 }
 
-// calm reports whether a view was taken outside all faults and the recovery after them.
-func (t *times) calm(v view) bool { return t.free(v.asked, v.answered) }
-
-// free reports whether [from, to] lies outside all faults and the recovery after them.
-func (t *times) free(from, to time.Duration) bool { return !t.troubled.touch(from, to) }
-
-// connected is like free, for the severing faults.
-func (t *times) connected(from, to time.Duration) bool { return !t.severed.touch(from, to) }
-
-// connectedSince returns the end of the recovery from the severing faults that began by at.
-func (t *times) connectedSince(at time.Duration) time.Duration {
-	since, _ := t.severed.reach(at)
-	return max(since, 0)
+// heldUntil returns the time until which faults may have held up an unanswered request, without the recovery.
+func (t *times) heldUntil(a action) time.Duration {
+	until := a.returned
+	for _, period := range (span{a.invoked, t.retransmitted(a)}).among(t.holding) {
+		until = max(until, period.to-t.converge)
+	}
+	return until
 }
 
 // endOf returns the run's length, from run.json, the history's header or its last record.
@@ -174,10 +160,13 @@ func (t *times) retransmitted(a action) time.Duration {
 // arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
 // late heartbeat does not bring back an instance that is gone.
 func (t *times) arrival(sign action) time.Duration {
-	if sign.call == model.Register && !sign.acknowledged() {
-		return t.retransmitted(sign)
+	switch {
+	case sign.acknowledged():
+		return sign.returned
+	case sign.call == model.Register:
+		return max(t.heldUntil(sign), t.retransmitted(sign))
 	}
-	return sign.returned
+	return t.heldUntil(sign)
 }
 
 // diedBeforeSpread returns the first time at which a node lost its memory after an ephemeral write and before the write

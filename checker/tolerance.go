@@ -27,12 +27,20 @@ const (
 	// LostUpdate: the copy of an instance that had the latest heartbeat wins, so a fault can undo a repeated
 	// registration and leave the earlier values. It affects AsWritten.
 	LostUpdate Tolerance = "lost-update"
-	// StaleConnection: an instance belongs to a connection, and cannot be deregistered over another. It affects Spread.
+	// StaleConnection: an instance belongs to a connection, and cannot be deregistered over another. It affects
+	// NoGhost, Spread, Converged and AsWritten.
 	StaleConnection Tolerance = "stale-connection"
-	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects Kept.
+	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
+	// properties of ephemeral instances, except Expiry and Spread.
 	WallClock Tolerance = "wall-clock"
 	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy. It affects Expiry.
 	ProtectThreshold Tolerance = "protect-threshold"
+	// NeedsMajority: every request and every expiry goes through a leader, so nodes without a majority refuse requests
+	// and keep their old lists. It affects Available and the properties of lists.
+	NeedsMajority Tolerance = "needs-majority"
+	// SlowFailover: any list may be wrong until a group has noticed its last change, and a restarted node answers
+	// before it has caught up. It affects the properties of lists, except Kept and Spread.
+	SlowFailover Tolerance = "slow-failover"
 	// GoroutineLeak: goroutines are left waiting for a channel, a WaitGroup or a Cond that nothing refers to any more.
 	// It affects Unblocked.
 	GoroutineLeak Tolerance = "goroutine-leak"
@@ -48,7 +56,7 @@ const (
 func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, WallClock,
-		ProtectThreshold, GoroutineLeak, FailedDiskCall, ExitAfterDataLoss,
+		ProtectThreshold, NeedsMajority, SlowFailover, GoroutineLeak, FailedDiskCall, ExitAfterDataLoss,
 	}
 }
 

@@ -15,6 +15,13 @@ const (
 	noTolerances     = "none"
 )
 
+// optionRule is the key in run.Run.Options that says ruleGroups if the tolerances were recorded for checkers that judge
+// during faults.
+const (
+	optionRule = "judged-by"
+	ruleGroups = "groups"
+)
+
 // RecordTolerances stores in r the tolerances by which it is to be judged.
 func RecordTolerances(r *run.Run, tolerances []Tolerance) {
 	var names []string
@@ -29,7 +36,7 @@ func RecordTolerances(r *run.Run, tolerances []Tolerance) {
 	if r.Options == nil {
 		r.Options = map[string]string{}
 	}
-	r.Options[optionTolerances] = strings.Join(names, ", ")
+	r.Options[optionTolerances], r.Options[optionRule] = strings.Join(names, ", "), ruleGroups
 }
 
 // TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
@@ -49,6 +56,13 @@ func TolerancesOf(r run.Run) []Tolerance {
 			tolerances = append(tolerances, Tolerance(name))
 		}
 	}
+	if r.Options[optionRule] == "" { // its build needed no tolerance for what it did not judge
+		for _, tolerance := range SystemTolerances(r) {
+			if (tolerance == NeedsMajority || tolerance == SlowFailover) && !slices.Contains(tolerances, tolerance) {
+				tolerances = append(tolerances, tolerance)
+			}
+		}
+	}
 	return tolerances
 }
 
@@ -62,8 +76,7 @@ func validateTolerances(r run.Run) error {
 	return nil
 }
 
-// SystemTolerances returns the tolerances that the design of a run's system needs. Registries that commit a write
-// before they acknowledge it, such as etcd, ZooKeeper and Consul, need none for their lists. Unknown ones get none.
+// SystemTolerances returns the tolerances that the design of a run's system needs. Unknown systems get none.
 //
 // It leaves out ExitAfterDataLoss, which a run of any system records only if it has such an exit.
 //
@@ -98,18 +111,27 @@ func listTolerances(r run.Run) []Tolerance {
 			return slices.DeleteFunc(distro, func(t Tolerance) bool { return t == ProtectThreshold })
 		}
 		return distro
-	case "nacos", "r-nacos":
+	case "nacos":
 		return append(distro, LateHeartbeat, WallClock)
+	case "r-nacos":
+		return append(distro, LateHeartbeat, WallClock, NeedsMajority)
+	case "etcd", "zookeeper":
+		return []Tolerance{NeedsMajority}
+	case "consul":
+		return []Tolerance{NeedsMajority, SlowFailover}
 	case "eureka", "eureka-preserving":
 		return []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}
 	case "nats": // a message's age is measured from its timestamp
-		return []Tolerance{WallClock}
+		return []Tolerance{WallClock, NeedsMajority}
 	}
 	return nil
 }
 
 // optionServer is the key in run.Run.Options that names the server of a run of muster find.
 const optionServer = "server"
+
+// optionTarget is the key in run.Run.Options that lists the nodes of a cluster which muster did not start.
+const optionTarget = "target"
 
 // ownNode is the system of a run of muster's node, or of a program that replaces it (--node).
 const ownNode = ""
@@ -120,7 +142,7 @@ func systemOf(r run.Run) (name, version string) {
 	switch {
 	case r.Options[optionServer] != "": // a run of muster find
 		system = r.Options[optionServer]
-	case r.Options["target"] != "": // only the replay command names the driver
+	case r.Options[optionTarget] != "": // only the replay command names the driver
 		system = "nacos"
 		words := strings.Fields(r.Replay)
 		if at := slices.Index(words, "--registry"); at >= 0 && at+1 < len(words) {

@@ -41,6 +41,16 @@ func reconnected(down string) *story {
 		observes("n2", 21, 30, subject, bystander)
 }
 
+// movedTo moves the calls at n1 to another node.
+func (s *story) movedTo(node string) *story {
+	for i := range s.records {
+		if s.records[i].Node == "n1" {
+			s.records[i].Node = node
+		}
+	}
+	return s
+}
+
 // clockSet has the subject heartbeat at n1 throughout, and a fault of n2's clock from 40 to 50 s.
 func clockSet(kind run.Kind) *story {
 	return ephemeralStory(90).registers("c1", subject, 1, 1.1).beats("c1", subject, 5, 90).fault(kind, 40, 50).on("n2").
@@ -81,6 +91,12 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{WallClock, Kept, clockSet(run.KindClockJump).observes("n1", 45, 50), Holds, "1 instance", 10},
 		{ProtectThreshold, Expiry, ephemeralStory(40).registers("c1", subject, 1, 1.1).allObserve(25, 30, subject),
 			Undecided, "1 instance", 30},
+		{WallClock, NoLoss, clockSet(run.KindClockJump).observes("n1", 45, 50).allObserve(80, 90, subject),
+			Holds, "1 instance", 10},
+		{NeedsMajority, NoGhost, ephemeralStory(100).registers("c1", subject, 1, 1.1).fault(run.KindIsolate, 2, 70).
+			observes("n1", 66, 69, subject).observes("n2", 66, 69).allObserve(95, 100), Holds, "1 instance", 6},
+		{SlowFailover, NoLoss, clockSet(run.KindKill).observes("n1", 45, 50).allObserve(80, 90, subject),
+			Holds, "1 instance", 10},
 		{FailedDiskCall, Asserted, asserting().fault(run.KindDiskErrors, 10, 20).fails(15, writeError),
 			Holds, "1 failed assertion", 1},
 		{ExitAfterDataLoss, Running, exitsAfterWipe("exit status 1"), Holds, "1 exit", 1},
@@ -124,7 +140,8 @@ func TestTolerancesAreNarrow(t *testing.T) {
 			leaving(90).fault(run.KindCrash, 13, 14).allObserve(80, 90, subject)},
 		"an earlier heartbeat had spread":    {Expiry, vanished(12, "n1")},
 		"one node survived":                  {Expiry, vanished(12, "n1", "n2")},
-		"the other connection's node is up":  {Spread, reconnected("n1")},
+		"the other connection's node is up":  {Spread, reconnected("n1").movedTo("n2")},
+		"a majority has no excuse":           {NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)},
 		"the clock has long been right":      {Kept, clockSet(run.KindClockJump).observes("n1", 75, 80)},
 		"the clock drifted, and was not set": {Kept, clockSet(run.KindClockDrift).observes("n1", 45, 50)},
 		"protection does not delay a removal": {Expiry,
@@ -158,6 +175,7 @@ func TestTolerancesOfSystems(t *testing.T) {
 	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
 	own := slices.Clip(append(distro, LostUpdate))
 	nacos := slices.Concat(own, []Tolerance{LateHeartbeat, WallClock})
+	quorum := []Tolerance{NeedsMajority}
 	live := func(name, version string) run.Run {
 		return run.Run{Options: options{"node": name + "@" + version}, Versions: options{name: version}}
 	}
@@ -173,12 +191,12 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"Nacos 2":        {live("nacos", "2.5.1"), nacos},
 		"Nacos 1":        {live("nacos", "1.4.8"), append(nacos, LateUpdate)},
 		"a target":       {run.Run{Options: options{"target": "a:1"}, Replay: "muster live calm --target a:1"}, nacos},
-		"etcd as target": {run.Run{Options: options{"target": "a:1"}, Replay: "muster live --registry etcd"}, nil},
-		"simulated etcd": {run.Run{Options: options{"registry": "etcd@3.6.16"}}, nil},
+		"etcd as target": {run.Run{Options: options{"target": "a:1"}, Replay: "muster live --registry etcd"}, quorum},
+		"simulated etcd": {run.Run{Options: options{"registry": "etcd@3.6.16"}}, quorum},
 		"a finding":      {run.Run{Options: options{"server": "etcd v3.5.7"}}, nil},
-		"ZooKeeper":      {live("zookeeper", "3.9.3"), nil},
-		"Consul":         {live("consul", "1.21.0"), nil},
-		"NATS":           {live("nats", "2.12.1"), []Tolerance{WallClock, FailedDiskCall}},
+		"ZooKeeper":      {live("zookeeper", "3.9.3"), quorum},
+		"Consul":         {live("consul", "1.21.0"), []Tolerance{NeedsMajority, SlowFailover}},
+		"NATS":           {live("nats", "2.12.1"), []Tolerance{WallClock, NeedsMajority, FailedDiskCall}},
 		"a NATS hunt":    {run.Run{Options: options{"server": "nats-server v2.15.3"}}, []Tolerance{FailedDiskCall}},
 		"Eureka":         {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
 	} {
@@ -190,7 +208,9 @@ func TestTolerancesOfSystems(t *testing.T) {
 		})
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
-	require.Equal(t, []Tolerance{ExitAfterDataLoss}, TolerancesOf(live("etcd", "3.6.16")))
+	require.Equal(t, []Tolerance{NeedsMajority, ExitAfterDataLoss}, TolerancesOf(live("etcd", "3.6.16")))
+	older := run.Run{Options: options{"registry": "etcd@3.6.16", optionTolerances: noTolerances}}
+	require.Equal(t, quorum, TolerancesOf(older), "a build that did not judge during faults")
 }
 
 func TestARunWithAnUnknownToleranceIsNotJudged(t *testing.T) {

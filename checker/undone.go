@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/run"
 )
 
 // undone is a list that shows an instance although its deregistration was acknowledged. Its methods are the rules of
@@ -82,29 +81,65 @@ func lateUpdate() excuse[undone] {
 	}}
 }
 
-// staleConnection is the rule of StaleConnection. The registration stays until the peers give up on its node.
-func staleConnection(in Input, t times) excuse[undone] {
+// staleConnection is the rule of StaleConnection for deregistrations.
+func staleConnection(in Input) excuse[undone] {
+	g := groupsOf(in)
 	when := "the instance was also registered over a connection to another node, which a fault has cut off"
 	return excuse[undone]{StaleConnection, when, func(u undone) bool {
-		registered := map[string]time.Duration{} // by node, since its last deregistration
-		for _, a := range u.earlier() {
-			if _, found := registered[a.node]; !found && a.call == model.Register {
-				registered[a.node] = a.invoked
-			} else if a.call == model.Deregister && a.acknowledged() {
-				delete(registered, a.node)
-			}
-		}
-		return slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
-			if s.Skipped != "" || !s.Harms() || s.Kind.Family() == run.ClockFamily || s.At > u.list.answered {
-				return false
-			}
-			for node, since := range registered {
-				hit := s.Kind.Family() == run.NetworkFamily || slices.Contains(s.Machines, node)
-				if hit && since <= t.periodOf(s).to {
-					return true
-				}
-			}
-			return false
-		})
+		return g.strandedIn(u.list, u.earlier())
 	}}
+}
+
+// divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the
+// copies of it.
+func divergedConnection(in Input) excuse[difference] {
+	p := in.presence()
+	when := "the instance was registered over a connection to a node that a fault has cut off"
+	return excuse[difference]{StaleConnection, when, func(d difference) bool {
+		actions := p.actions[d.id]
+		return p.strandedIn(view{node: d.nodes[1], asked: d.owed, answered: d.owed}, actions[:sent(actions, d.span.to)])
+	}}
+}
+
+// strandedIn reports whether a view may show a registration among some actions that is tied to a connection which its
+// node cannot account for. That node is out of touch with the view's node or with clients, or was so until lately. Or
+// it has restarted, and the silence of another member keeps its peers from concluding that no node has the connection.
+func (g *groups) strandedIn(v view, actions []action) bool {
+	origins := g.origins(v)
+	reached := func(a action) bool {
+		node, known := g.numbers[a.node]
+		return !known || g.always(span{a.invoked, a.returned}, func(e *epoch) bool {
+			return e.linked[node].contains(origins)
+		})
+	}
+	registered := map[string]time.Duration{} // by node, since its last deregistration that could reach the view's node
+	for _, a := range actions {
+		since, found := registered[a.node]
+		switch {
+		case a.call == model.Register && !found:
+			registered[a.node] = a.invoked
+		case a.call == model.Deregister && a.acknowledged() && found && reached(a) &&
+			!g.restarted(a.node, span{since, a.invoked}):
+			delete(registered, a.node)
+		}
+	}
+	for name, since := range registered {
+		node, known := g.numbers[name]
+		restarted := g.restarted(name, span{since, v.answered})
+		inTouch := func(e *epoch) bool {
+			return e.settled[node].contains(origins.union(setOf(node))) && e.settled[node] == e.reach[node] &&
+				(!restarted || e.reach[node] == e.members) &&
+				!slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.has(node) })
+		}
+		if known && !g.always(v.during(), inTouch) {
+			return true
+		}
+	}
+	return false
+}
+
+// restarted reports whether a node has started during a period.
+func (g *groups) restarted(name string, period span) bool {
+	node, known := g.numbers[name]
+	return known && !g.always(period, func(e *epoch) bool { return e.from <= period.from || !e.started.has(node) })
 }

@@ -42,6 +42,8 @@ type Verdict struct {
 	Wording string `json:"wording,omitempty"`
 	// Excused counts what would have been a violation without the run's tolerances. Reason says so, too.
 	Excused []Excuse `json:"excused,omitempty"`
+	// Coverage says how much was judged despite the faults. It is zero for a property that faults never suspend.
+	Coverage Coverage `json:"coverage,omitzero"`
 }
 
 // SameKind reports whether two verdicts differ only in counts and names.
@@ -77,9 +79,13 @@ type Evidence struct {
 
 // Bounds are the limits that a scenario sets, in true time. Zero values mean the defaults of DefaultBounds.
 type Bounds struct {
-	// Converge: how long after the last fault the nodes' views may still differ.
+	// Converge: how long nodes may take to agree after a heal, or after one of them has started.
 	Converge time.Duration `json:"converge_ns,omitempty"`
-	// Sync: how long a change may take to be listed by every node while no fault is in force.
+	// Detect: how long nodes may take to notice that they have lost a peer, and to take over its clients.
+	Detect time.Duration `json:"detect_ns,omitempty"`
+	// Elect: how long a majority that has lost its leader may take to serve again.
+	Elect time.Duration `json:"elect_ns,omitempty"`
+	// Sync: how long a change may take to be listed by every node that reaches the one that acknowledged it.
 	Sync time.Duration `json:"sync_ns,omitempty"`
 	// UnhealthyAfter and RemovedAfter are the earliest times at which a silent instance may turn unhealthy and be
 	// removed. Each must happen within ExpirySlack after that. Nacos: 15 s and 30 s, checked every 5 s.

@@ -225,10 +225,7 @@ const watchSetup = time.Second
 // client resumes a watch and is still waiting for the same write, the times add up.
 func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []silentWatch) {
 	times := timesOf(in)
-	var troubled []span
-	for _, fault := range times.severing {
-		troubled = append(troubled, span{fault.from, fault.to + times.converge})
-	}
+	troubled := groupsOf(in).troubled()       // the history does not say which node serves a watch
 	for _, cut := range joined(times.lossy) { // TCP may wait as long again before it retransmits
 		troubled = append(troubled, span{cut.from, cut.to + min(cut.length(), longestBackoff)})
 	}

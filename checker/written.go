@@ -10,7 +10,7 @@ import (
 	"muster/model"
 )
 
-// asWritten judges whether lists show what was written. It compares each list and push outside of faults with the
+// asWritten judges whether lists show what was written. It compares each list and push with the
 // writes that it can reflect: weight, metadata, the enabled flag and health, under an operator's overrides, the list's
 // filter and the service's protect threshold.
 //
@@ -23,21 +23,23 @@ import (
 func asWritten(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: AsWritten, Guarantee: fmt.Sprintf(
 		"Within %s after a write, every list shows each field of the instance as it was written, with overrides, "+
-			"filters and the protect threshold applied, except during a fault and for %s afterwards.",
-		bound(in.Bounds.Sync), bound(in.Bounds.Converge))}
-	m := in.registry()
+			"filters and the protect threshold applied. %s",
+		bound(in.Bounds.Sync), whileOwed(in.Bounds))}
+	m, audit := in.registry(), newAudit(in, "list", wallClock(in))
 	excused := newExcuses(in, "instance", excuse[instanceInView]{
 		LostUpdate, "it shows the values from before a registration whose replication a fault prevented",
 		m.explainedByLoss,
+	}, excuse[instanceInView]{
+		StaleConnection, "it shows a registration over an earlier connection, to a node that a fault has cut off",
+		m.explainedByConnection,
 	})
-	lists, instances, wrong := 0, map[instanceID]bool{}, wrongViews{verdict: &verdict}
+	instances, wrong := map[instanceID]bool{}, wrongViews{verdict: &verdict, audit: audit}
 	for _, ephemeral := range []bool{true, false} {
 		for _, v := range in.lists(ephemeral) {
 			s := m.services[v.service]
-			if s == nil || !m.times.calm(v) {
+			if s == nil || !audit.count(ephemeral && m.from(v, (*epoch).unimpaired) || m.current(v)) {
 				continue
 			}
-			lists++
 			var listed []listedInstance
 			for _, i := range s.instances {
 				if i.ephemeral != ephemeral {
@@ -48,9 +50,9 @@ func asWritten(_ context.Context, in Input) Verdict {
 				case why == "" && shown.instance != nil:
 					instances[i.id] = true
 					listed = append(listed, shown)
-				case why == "", i.deregistered(v.during()) && m.explainedByLoss(at):
+				case why == "", i.deregistered(m.reading(v, ephemeral)) && m.explainedByLoss(at):
 				case excused.find(at) != "":
-					excused.count(excusedCase{tolerance: LostUpdate, id: i.id}, v.evidence(i.id, "%s", why))
+					excused.count(excusedCase{tolerance: excused.find(at), id: i.id}, v.evidence(i.id, "%s", why))
 				default:
 					wrong.add(v, i.id, "%s", why)
 				}
@@ -65,12 +67,12 @@ func asWritten(_ context.Context, in Input) Verdict {
 		verdict = verdict.violated(CauseWrongData,
 			"lists contradict what was written, in %s", counted(wrong.lists, "case"))
 	case len(instances) == 0:
-		verdict = verdict.undecided(CauseNothingToJudge, "no instance was listed outside faults")
+		verdict = verdict.undecided(CauseNothingToJudge, "no instance was listed by a node that owed it")
 	default:
 		verdict = verdict.holds("%s shown as written in %s",
-			counted(len(instances), "instance"), counted(lists, "list"))
+			counted(len(instances), "instance"), counted(audit.Judged, "list"))
 	}
-	return excused.addTo(verdict)
+	return audit.addTo(excused.addTo(verdict))
 }
 
 // instanceInView is an instance that a view shows or lacks.
@@ -83,6 +85,17 @@ type instanceInView struct {
 func (m *registryModel) explainedByLoss(at instanceInView) bool {
 	_, why := m.compare(at.instanceModel, at.lossy, at.view)
 	return why == ""
+}
+
+// explainedByConnection reports whether an instance was also registered at another node than its last, where its
+// connection may linger.
+func (m *registryModel) explainedByConnection(at instanceInView) bool {
+	writes := at.published.writes[:sent(at.published.writes, at.view.answered)]
+	if !at.ephemeral || len(writes) == 0 {
+		return false
+	}
+	last := writes[len(writes)-1].node
+	return m.strandedIn(at.view, slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.node == last }))
 }
 
 // health is the true health of an instance, as far as the history shows it.
@@ -103,15 +116,15 @@ type listedInstance struct {
 
 // compare returns how a view lists an instance. why explains what is wrong with that, or is "" if nothing is.
 func (m *registryModel) compare(i *instanceModel, published timeline, v view) (shown listedInstance, why string) {
-	read := v.during()
+	read := m.reading(v, i.ephemeral)
 	at := v.next(i.id.key, 0)
-	present := within(i.present, read.from, read.to)
+	present := m.has(v, i)
 	if at == len(v.listed) && (!present || !v.filter.Includes(i.id.key.Cluster)) {
 		return shown, ""
 	}
 	writes, _ := published.possible(read)
 	writes = slices.DeleteFunc(writes, func(w *action) bool { return w.call == model.Deregister })
-	overrides := m.overridesAt(i, read)
+	overrides := m.overridesAt(i, m.reading(v, false))
 	shown = listedInstance{id: i.id, health: m.healthOf(i, writes, present)}
 	if at < len(v.listed) {
 		shown.instance = &v.listed[at]
@@ -206,7 +219,7 @@ func (m *registryModel) protects(s *serviceModel, v view, listed []listedInstanc
 		}
 	}
 	must = !v.filter.HealthyOnly
-	for _, settings := range s.settingsAt(v.during()) {
+	for _, settings := range s.settingsAt(m.reading(v, false)) {
 		reached := func(count int) bool {
 			return settings != nil && float32(count)/float32(len(v.listed)) <= float32(settings.ProtectThreshold)
 		}
@@ -229,7 +242,7 @@ func filterText(filter model.Filter) string {
 }
 
 // writtenText describes the latest writes that a list should have shown.
-func writtenText(i *instanceModel, read span, writes, overrides []*action) string {
+func writtenText(i *instanceModel, read reading, writes, overrides []*action) string {
 	if len(writes) == 0 {
 		all, _ := i.published.possible(read)
 		if len(all) == 0 {

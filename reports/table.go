@@ -72,6 +72,9 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	for _, line := range lines {
 		below.WriteString(line + "\n")
 	}
+	if note := coverageNote(results); note != "" {
+		below.WriteString(wrapped(note))
+	}
 	for _, line := range omissionsOf(results...).lines() {
 		below.WriteString(wrapped(line))
 	}

@@ -56,8 +56,9 @@ const disksNote = "\n" +
 	"On both disks, a sync covers only what was written before it was called. `muster explore` and the hunts\n" +
 	"in etcd and NATS use `\"strict\"` in runs with an even seed.\n\n" +
 	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +
-	"wiped or restored. That does not end the run: the node counts as [gone](runs.md#nodes-that-are-gone). After a\n" +
-	"wipe or a restore, `running` [counts the exit](tolerances.md), and a panic violates it.\n"
+	"wiped or restored. That does not end the run: the node counts as\n" +
+	"[dead](obligations.md#faults-that-stay). After a wipe or a restore, `running`\n" +
+	"[counts the exit](tolerances.md), and a panic violates it.\n"
 
 const defectsHeading = `
 ## Defects that are built into the node

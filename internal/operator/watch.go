@@ -49,8 +49,8 @@ func settled(scenario scenarios.Scenario, stopped time.Duration, outages []outag
 	compare := 2*bounds.Sync + scenario.Load.ObserveInterval
 	end := stopped + scenario.Load.BeatInterval + compare
 	for _, o := range outages {
-		if o.open() { // the others get Converge to notice that a node is gone for good, and as long again to recover
-			end = max(end, stopped+patience, o.from+2*bounds.Converge+compare)
+		if o.open() { // the others need time to notice that a node is gone for good
+			end = max(end, stopped+patience, o.from+bounds.Detect+compare)
 		} else {
 			end = max(end, o.until+bounds.Converge+compare)
 		}

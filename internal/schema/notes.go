@@ -226,8 +226,12 @@ var notes = map[string]note{
 	"draw.kinds": {required: true, positive: true, values: drawable(),
 		says: "The kinds to choose from. At most one fault of each family is active at a time."},
 
-	"bounds.converge": withDefault("How long after the last fault the nodes' lists may still differ.", bounds.Converge),
-	"bounds.sync":     withDefault("How long a change may take to reach every node without faults.", bounds.Sync),
+	"bounds.converge": withDefault("How long nodes may take to agree after a start or a heal. A value above the "+
+		"default raises the defaults of `detect` and `elect` by as much.", bounds.Converge),
+	"bounds.detect": withDefault("How long nodes may take to notice a lost peer, and to take over its clients.",
+		bounds.Detect),
+	"bounds.elect": withDefault("How long a majority that has lost its leader may take to serve again.", bounds.Elect),
+	"bounds.sync":  withDefault("How long a change may take to reach every node of its group.", bounds.Sync),
 	"bounds.unhealthy_after": withDefault("The earliest time at which a silent instance may turn unhealthy.",
 		bounds.UnhealthyAfter),
 	"bounds.removed_after": withDefault("The earliest time at which a silent instance may be removed.",

@@ -85,7 +85,7 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 		// A client that does not know whether it registered does not deregister. If none does, there is nothing to
 		// judge.
 		return promises.Agrees && !promises.Breaks
-	case checker.NoLoss, checker.AsWritten:
+	case checker.NoLoss, checker.AsWritten, checker.Available:
 		return promises.Agrees
 	case checker.Converged:
 		return promises.Agrees || promises.Reconciles

@@ -1,0 +1,222 @@
+package checker
+
+import (
+	"time"
+
+	"muster/model/run"
+)
+
+// ages remembers when each link of a cluster last changed, and derives the epochs from that.
+type ages struct {
+	*cluster
+	bounds Bounds
+	// elections are the events of nodes that became leader, from the next one on. leader is the last such node, or -1.
+	elections []run.NodeEvent
+	leader    int
+	// seen is parallel to cluster.links, and starts to cluster.states.
+	seen   []linkAge
+	starts []int
+	// joined holds when each node became a member.
+	joined []time.Duration
+	// diskFaulty holds when each node's disk last had a fault, and scrambledAt when datagrams last did.
+	diskFaulty  []lastTime
+	scrambledAt lastTime
+	// voters are the members as of the last stable majority. A change of the members needs a majority of them too.
+	voters nodeSet
+	// previous is the last epoch.
+	previous epoch
+}
+
+// longAgo is a time before every run, from which all limits have ended.
+const longAgo = -never / 2
+
+// linkAge is the state of a link since its last change.
+type linkAge struct {
+	quality quality
+	since   time.Duration
+	// resets counts the resets of its connections.
+	resets int
+	// booted is set if the change was the start of a machine. healed is when the link was last healed, or longAgo.
+	booted bool
+	healed time.Duration
+	// leaderStayed is set if the link was severed while the leader stayed with the majority.
+	leaderStayed bool
+}
+
+// lastTime tracks when a condition last held.
+type lastTime struct {
+	holds bool
+	ended time.Duration
+}
+
+// within notes whether the condition holds now, and reports whether it has held in the last period of a length.
+func (l *lastTime) within(holds bool, now, length time.Duration) bool {
+	if l.holds && !holds {
+		l.ended = now
+	}
+	l.holds = holds
+	return holds || now < l.ended+length
+}
+
+func newAges(c *cluster, bounds Bounds, elections []run.NodeEvent) *ages {
+	a := &ages{
+		cluster: c, bounds: bounds, elections: elections, leader: -1, seen: make([]linkAge, len(c.links)),
+		starts: make([]int, c.machines), diskFaulty: make([]lastTime, len(c.nodes)),
+		scrambledAt: lastTime{ended: longAgo}, voters: c.members, joined: make([]time.Duration, len(c.nodes)),
+		previous: epoch{members: c.members},
+	}
+	for x := range c.machines {
+		for y := x; y < c.machines; y++ {
+			*a.age(x, y) = linkAge{quality: c.quality(x, y), since: longAgo, healed: longAgo}
+		}
+	}
+	for node := range c.nodes {
+		a.diskFaulty[node].ended, a.joined[node] = longAgo, longAgo
+	}
+	return a
+}
+
+func (a *ages) age(x, y int) *linkAge { return &a.seen[min(x, y)*a.machines+max(x, y)] }
+
+// epochAt returns the epoch that begins now. The cluster must be in its state of that time.
+func (a *ages) epochAt(now time.Duration) epoch {
+	for ; len(a.elections) > 0 && a.elections[0].T <= now; a.elections = a.elections[1:] {
+		a.leader = -1
+		if node := a.number(a.elections[0].Machine); node < len(a.nodes) {
+			a.leader = node
+		}
+	}
+	nodes, homes := len(a.nodes), a.machines-len(a.nodes)
+	e := epoch{
+		from: now, members: a.members, slowness: a.slowness(), horizons: make([]time.Duration, nodes),
+		reach: make([]nodeSet, nodes), linked: make([]nodeSet, nodes), settled: make([]nodeSet, nodes),
+		heard: make([]nodeSet, nodes), audible: make([]nodeSet, nodes), prompt: make([]nodeSet, nodes),
+		sources: make([]nodeSet, nodes),
+		reached: make([]nodeSet, homes), served: make([]nodeSet, homes), dropped: make([]nodeSet, homes),
+		scrambled: a.scrambledAt.within(a.scrambled > 0, now, a.bounds.Converge),
+	}
+	for node := range e.members.minus(a.previous.members).all() {
+		a.joined[node] = now
+	}
+	a.noteChanges(&e)
+	a.findLinks(&e)
+	a.findGroups(&e)
+	a.previous = e
+	return e
+}
+
+// noteChanges restarts the age of each link that has changed. A reset or a restart at either end is a change.
+func (a *ages) noteChanges(e *epoch) {
+	woke, booted := make([]bool, a.machines), make([]bool, a.machines)
+	for x, m := range a.states {
+		booted[x] = m.starts != a.starts[x]
+		woke[x] = booted[x] || a.age(x, x).quality == severed && a.quality(x, x) != severed
+		if x < len(a.nodes) {
+			e.started.set(x, booted[x] && !m.stopped)
+			e.forgetful.set(x, booted[x] || m.stopped)
+		}
+		a.starts[x] = m.starts
+	}
+	for x := range a.machines {
+		for y := x; y < a.machines; y++ {
+			age := a.age(x, y)
+			now := linkAge{
+				quality: a.quality(x, y), since: e.from, resets: a.link(x, y).resets, booted: booted[x] || booted[y],
+				healed: age.healed,
+			}
+			if age.quality > slow && !now.booted {
+				now.healed = e.from
+			}
+			broke := now.resets != age.resets || woke[x] || woke[y]
+			if age.resets = now.resets; now.quality != age.quality || now.quality != severed && broke {
+				*age = now
+			}
+		}
+	}
+}
+
+// findLinks sets what each node and each machine of the clients reaches.
+func (a *ages) findLinks(e *epoch) {
+	lasted := func(x, y int, length time.Duration) bool { return a.age(x, y).since+length <= e.from }
+	for node := range a.nodes {
+		e.running.set(node, a.age(node, node).quality != severed)
+		e.gone.set(node, a.states[node].stopped && !e.running.has(node) && lasted(node, node, a.detection(node)))
+		for peer := range a.nodes {
+			age := a.age(node, peer)
+			q := age.quality
+			e.reach[node].set(peer, q != severed)
+			e.linked[node].set(peer, q == good)
+			e.settled[node].set(peer, q == good && lasted(node, peer, a.bounds.Converge))
+			e.audible[node].set(peer, q <= slow)
+			e.heard[node].set(peer, q <= slow && (peer == node || age.healed+a.bounds.Converge <= e.from))
+			e.prompt[node].set(peer, e.settled[node].has(peer) ||
+				q == good && age.booted && age.since == a.age(peer, peer).since && a.age(peer, peer).booted)
+		}
+		for home := range e.reached {
+			age := a.age(node, len(a.nodes)+home)
+			e.reached[home].set(node, age.quality == good)
+			e.served[home].set(node, age.quality == good && lasted(node, len(a.nodes)+home, a.bounds.Converge))
+			e.dropped[home].set(node, age.since == e.from)
+		}
+	}
+}
+
+// detection returns the time in which the others must notice that they have lost a node. They are notified of a
+// member's removal.
+func (a *ages) detection(node int) time.Duration {
+	if a.members.has(node) {
+		return a.bounds.Detect
+	}
+	return min(a.bounds.Detect, a.bounds.Converge)
+}
+
+// findGroups sets which nodes are quiet, stable and in the majority.
+func (a *ages) findGroups(e *epoch) {
+	var closed, elected nodeSet
+	for node := range a.nodes {
+		e.faulty.set(node, a.diskFaulty[node].within(a.states[node].diskFaults > 0, e.from, a.bounds.Converge))
+	}
+	for node := range e.running.all() {
+		group := e.reach[node]
+		closed.set(node, true)
+		for peer := range group.all() {
+			closed.set(node, closed.has(node) && e.linked[peer] == group && e.reach[peer] == group)
+		}
+		if closed.has(node) && 2*group.size() > e.members.size() {
+			e.quorum = group
+		}
+	}
+	leaderStayed := a.leader >= 0 && e.quorum.has(a.leader) && a.previous.majority.contains(e.quorum)
+	for node := range e.running.all() {
+		quiet := e.settled[node] == e.reach[node]
+		ready := quiet
+		for peer := range a.nodes {
+			if age := a.age(node, peer); age.quality == severed {
+				age.leaderStayed = age.leaderStayed || age.since == e.from && leaderStayed
+				since := age.since
+				if a.members.has(peer) { // a node that starts, or gains a member, has to notice whom it cannot reach
+					since = max(since, a.age(node, node).since, a.joined[peer])
+				}
+				quiet = quiet && since+a.detection(peer) <= e.from
+				ready = ready && (age.leaderStayed || age.since+a.bounds.Elect <= e.from)
+			}
+		}
+		e.quiet.set(node, quiet)
+		elected.set(node, ready)
+	}
+	for node := range closed.all() {
+		e.stable.set(node, e.quiet.contains(e.reach[node]))
+	}
+	votes := e.quorum.intersection(a.voters)
+	if e.stable != e.members {
+		votes = votes.minus(a.novices)
+	}
+	if elected.contains(e.quorum) && e.faulty.intersection(e.quorum).empty() &&
+		2*votes.size() > a.voters.size() {
+		e.majority = e.quorum
+	}
+	if !e.majority.empty() && e.stable.contains(e.majority) {
+		a.voters, a.novices = e.members, a.novices.minus(e.majority)
+	}
+	e.calm = e.hasStableMajority() && e.running == e.majority && !e.scrambled
+}

@@ -1,0 +1,161 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// quality is the state of the link between two machines. TCP needs both directions, so a link is as bad as its worse
+// direction.
+type quality int
+
+const (
+	// good links deliver, at most slightly late.
+	good quality = iota
+	// slow links deliver in time to keep a lease alive, but perhaps not within Bounds.Sync.
+	slow
+	// impaired links may or may not deliver. So may those of a machine that is starved or has a defect switched on.
+	impaired
+	// severed links deliver nothing. So do those of a machine that is stopped or paused.
+	severed
+)
+
+// slightShare is how many times a delay must fit into Bounds.Sync to be slight. A call then has time for a dozen round
+// trips.
+const slightShare = 25
+
+// A link is slow rather than impaired up to a loss of slowLoss, and a delay that fits slowShare times into Bounds.Sync.
+// TCP then hardly ever needs longer than a failure detector waits.
+const (
+	slowLoss  = 0.1
+	slowShare = 5
+)
+
+// cluster holds the state of machines and links while the faults of a run are replayed; see cluster_changes.go.
+// Machines are numbered: the nodes first, and then the clients' machines.
+type cluster struct {
+	nodes   []string
+	numbers map[string]int
+	// machines counts the nodes and the clients' machines.
+	machines int
+	// slight and slow are the longest delays of a good link and of a slow one.
+	slight, slow time.Duration
+	// operated is set if a user's commands inject the faults.
+	operated bool
+
+	members nodeSet
+	states  []machineState
+	// links holds the faults in force on each link, at [a*machines+b] for a <= b.
+	links []linkState
+	// novices are the nodes that have joined, moved or lost their data, and that the others may not count on yet.
+	novices nodeSet
+	// scrambled counts the faults in force that duplicate or reorder datagrams, and healing the heals in progress.
+	scrambled, healing int
+}
+
+type machineState struct {
+	stopped, paused bool
+	// lingers is set while a machine that was asked to shut down is too slow to do so at once.
+	lingers bool
+	// changing counts the steps that are being injected into it.
+	changing int
+	// starts counts the starts of its program since the run began.
+	starts int
+	// impairments, slowdowns and diskFaults count the faults in force. syncDelay is the sum of the slight delays of its
+	// disk.
+	impairments, slowdowns, diskFaults int
+	syncDelay                          time.Duration
+}
+
+type linkState struct {
+	cuts, impairments, slowdowns, resets int
+	delay                                time.Duration
+}
+
+func newCluster(in Input) *cluster {
+	c := &cluster{numbers: map[string]int{}, slight: in.Bounds.Sync / slightShare, slow: in.Bounds.Sync / slowShare}
+	c.operated = in.Run.Options[optionTarget] != ""
+	first := firstMembers(in)
+	names := slices.Concat(first, in.Run.Nodes())
+	spare := map[string]bool{} // by the first change of the members that names a node
+	for _, s := range slices.Backward(in.Plan.Strikes) {
+		if s.Kind.Family() == run.MembershipFamily && s.Kind.Fault().Stays && s.Skipped == "" {
+			for i, name := range s.Machines {
+				names, spare[name] = append(names, name), joins(s, i)
+			}
+		}
+	}
+	for _, name := range names {
+		if _, known := c.numbers[name]; !known && len(c.nodes) < mostNodes {
+			c.members.set(len(c.nodes), slices.Contains(first, name) && !spare[name])
+			c.numbers[name], c.nodes = len(c.nodes), append(c.nodes, name)
+		}
+	}
+	c.machines = len(c.nodes)
+	for _, m := range in.Run.Machines {
+		if _, known := c.numbers[m.Name]; !known && m.Role == "workload" && c.machines < 2*mostNodes {
+			c.numbers[m.Name], c.machines = c.machines, c.machines+1
+		}
+	}
+	c.machines = max(c.machines, len(c.nodes)+1)
+	c.states, c.links = make([]machineState, c.machines), make([]linkState, c.machines*c.machines)
+	for node := range c.nodes {
+		c.states[node].stopped = !c.members.has(node)
+	}
+	return c
+}
+
+// firstMembers returns the members with which a run began.
+func firstMembers(in Input) []string {
+	if len(in.History.Header.Nodes) > 0 {
+		return in.History.Header.Nodes
+	}
+	return in.Run.Nodes()
+}
+
+// number returns the number of a machine. An unknown name stands for the first machine of the clients.
+func (c *cluster) number(name string) int {
+	if number, known := c.numbers[name]; known {
+		return number
+	}
+	return len(c.nodes)
+}
+
+func (c *cluster) link(a, b int) *linkState { return &c.links[min(a, b)*c.machines+max(a, b)] }
+
+// quality returns the present state of a link. That of a machine with itself is the state of the machine.
+func (c *cluster) quality(a, b int) quality {
+	link, q := c.link(a, b), good
+	switch {
+	case link.cuts > 0 && c.healing == 0:
+		return severed
+	case link.cuts > 0 || link.impairments > 0 || link.delay > c.slow:
+		q = impaired
+	case link.slowdowns > 0 || link.delay > c.slight:
+		q = slow
+	}
+	for _, m := range []machineState{c.states[a], c.states[b]} {
+		switch {
+		case m.changing == 0 && (m.paused || m.stopped && !m.lingers):
+			return severed
+		case m.changing > 0 || m.impairments > 0 || m.lingers:
+			q = impaired
+		case m.slowdowns > 0:
+			q = max(q, slow)
+		}
+	}
+	return q
+}
+
+// slowness returns the longest delay that a link or a disk adds at present.
+func (c *cluster) slowness() (longest time.Duration) {
+	for _, link := range c.links {
+		longest = max(longest, min(link.delay, c.slight))
+	}
+	for _, m := range c.states {
+		longest = max(longest, m.syncDelay)
+	}
+	return longest
+}

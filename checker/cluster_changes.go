@@ -1,0 +1,275 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// This file is the one place that says what each kind of fault does to a cluster.
+
+// change is a change of the cluster at one moment.
+type change struct {
+	at    time.Duration
+	apply func()
+}
+
+// changes returns the changes that a plan makes, in the order of time.
+func (c *cluster) changes(plan run.Plan) (all []change) {
+	steps := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Strike) bool { return s.Skipped != "" })
+	for i, s := range steps {
+		all = append(append(all, c.transition(s)...), c.changesOf(s, steps[i+1:])...)
+	}
+	for _, exit := range plan.Exits {
+		all = append(all, change{exit.At, func() { c.states[c.number(exit.Machine)].stopped = true }})
+	}
+	slices.SortStableFunc(all, func(a, b change) int { return cmp.Compare(a.at, b.at) })
+	return all
+}
+
+// transition returns the changes of a step that took more than a moment to inject. Until that is over, its targets or
+// the links that it heals may be in either state.
+func (c *cluster) transition(s run.Strike) []change {
+	if s.Began == 0 || s.At-s.Began <= c.slow || leavesRunning(s.Kind) {
+		return nil
+	}
+	meanwhile := run.Strike{At: s.Began, Until: s.At, Machines: s.Machines}
+	if s.Kind == run.KindHeal {
+		return whileInForce(meanwhile, func(n int) { c.healing += n })
+	}
+	return c.lasting(meanwhile, func(machine, n int) { c.states[machine].changing += n })
+}
+
+// changesOf returns the changes that one step makes. A kind that it does not know impairs its targets.
+func (c *cluster) changesOf(s run.Strike, later []run.Strike) []change {
+	fault := s.Kind.Fault()
+	switch {
+	case leavesRunning(s.Kind):
+		return nil
+	case s.Kind == run.KindWrongMembers:
+		return append(c.lasting(s, c.impair), c.each(s.At, s, c.restartRunning))
+	case s.Kind == run.KindRightMembers:
+		return []change{c.each(s.At, s, c.restartRunning)}
+	case fault.Family == run.MembershipFamily:
+		return []change{{s.At, func() { c.changeMembers(s) }}}
+	case s.Kind == run.KindMove:
+		return []change{c.each(s.At, s, c.start), c.each(s.At, s, c.makeNovice)}
+	case slices.Contains(s.Kind.Undoes(), run.KindKill):
+		return []change{c.each(s.At, s, c.start)}
+	case s.Kind == run.KindResume:
+		return []change{c.each(s.At, s, c.resume)}
+	case s.Ends():
+		return nil // the faults that it undoes record that
+	case fault.Stops:
+		return c.stops(s, later)
+	case fault.Family == run.NetworkFamily:
+		return append(c.linkChanges(s), c.sideEffects(s)...)
+	case fault.Family == run.DiskFamily:
+		return c.diskChanges(s, later)
+	case fault.Family == run.SchedulingFamily && s.Delay <= c.slow:
+		return c.lasting(s, func(machine, n int) { c.states[machine].slowdowns += n })
+	}
+	return c.lasting(s, c.impair)
+}
+
+// leavesRunning reports whether a kind of step neither delays nor stops anything.
+func leavesRunning(kind run.Kind) bool {
+	return kind.Fault().Harmless || kind.Family() == run.ClockFamily || kind == run.KindLyingDisk
+}
+
+// excusesNothing reports whether a fault is a normal state of a cluster: a wrong clock or a slight delay.
+func excusesNothing(s run.Strike, bounds Bounds) bool {
+	slows := s.Kind == run.KindSlowLink || s.Kind == run.KindSlowDisk
+	return leavesRunning(s.Kind) || slows && s.Delay > 0 && s.Delay <= bounds.Sync/slightShare
+}
+
+// each returns a change of every target of a step.
+func (c *cluster) each(at time.Duration, s run.Strike, apply func(machine int)) change {
+	return change{at, func() {
+		for _, name := range s.Machines {
+			apply(c.number(name))
+		}
+	}}
+}
+
+// lasting returns the changes that add 1 for every target when a fault begins, and -1 when it ends.
+func (c *cluster) lasting(s run.Strike, add func(machine, n int)) []change {
+	return whileInForce(s, func(n int) {
+		for _, name := range s.Machines {
+			add(c.number(name), n)
+		}
+	})
+}
+
+// whileInForce returns the changes that add 1 when a fault begins, and -1 when it ends.
+func whileInForce(s run.Strike, add func(n int)) []change {
+	changes := []change{{s.At, func() { add(1) }}}
+	if s.Until > 0 {
+		changes = append(changes, change{max(s.At+1, s.Until), func() { add(-1) }})
+	}
+	return changes
+}
+
+func (c *cluster) impair(machine, n int) { c.states[machine].impairments += n }
+
+func (c *cluster) resume(machine int) { c.states[machine].paused = false }
+
+func (c *cluster) start(machine int) {
+	m := &c.states[machine]
+	m.stopped, m.paused, m.lingers, m.starts = false, false, false, m.starts+1
+}
+
+func (c *cluster) restartRunning(machine int) {
+	if m := c.states[machine]; !m.stopped && !m.paused {
+		c.start(machine)
+	}
+}
+
+func (c *cluster) makeNovice(machine int) {
+	if machine < len(c.nodes) {
+		c.novices.set(machine, true)
+	}
+}
+
+// joins reports whether a change of the members adds its target with an index, as opposed to removing it.
+func joins(s run.Strike, target int) bool {
+	return s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode && target > 0
+}
+
+func (c *cluster) changeMembers(s run.Strike) {
+	for i, name := range s.Machines {
+		node := c.number(name)
+		if node >= len(c.nodes) {
+			continue
+		}
+		if c.members.set(node, joins(s, i)); joins(s, i) {
+			c.start(node)
+			c.makeNovice(node)
+		} else {
+			c.states[node].stopped = true
+		}
+	}
+}
+
+// stops returns the changes of a fault that stops or pauses machines. The steps that undo it bring them back, perhaps
+// one by one. An observed outage has no such step.
+func (c *cluster) stops(s run.Strike, later []run.Strike) []change {
+	stop, undo := func(machine int) {
+		m := &c.states[machine]
+		m.stopped, m.lingers = true, s.Kind == run.KindTerminate && !m.stopped && c.quality(machine, machine) != good
+	}, c.start
+	if s.Kind == run.KindPause {
+		stop, undo = func(machine int) { c.states[machine].paused = true }, c.resume
+	}
+	changes := []change{c.each(s.At, s, stop)}
+	undoes := func(step run.Strike) bool { return step.At == s.Until && slices.Contains(s.Kind.UndoneBy(), step.Kind) }
+	if s.Until > 0 && (s.Kind.Observed() || !slices.ContainsFunc(later, undoes)) {
+		changes = append(changes, c.each(max(s.At, s.Until), s, undo))
+	}
+	if s.Kind.Fault().Fells { // it has replaced the node's data
+		changes = append(append(changes, c.each(s.At, s, c.makeNovice)), c.unnoticedExits(s, later)...)
+	}
+	return changes
+}
+
+// diskChanges returns the changes of a disk's fault. It matters only to writes that need a disk, unless the node exits.
+func (c *cluster) diskChanges(s run.Strike, later []run.Strike) []change {
+	if s.Kind == run.KindSlowDisk && s.Delay > 0 && s.Delay <= c.slight {
+		return c.lasting(s, func(machine, n int) { c.states[machine].syncDelay += time.Duration(n) * s.Delay })
+	}
+	changes := c.lasting(s, func(machine, n int) { c.states[machine].diskFaults += n })
+	if s.Kind.Fault().Fells {
+		changes = append(changes, c.unnoticedExits(s, later)...)
+	}
+	return changes
+}
+
+// unnoticedExits impairs each target that may have exited under a fault of its disk. The plan has the time of such an
+// exit only if the node stayed a member and never ran again. Otherwise a later step starts the node although no step
+// stopped it, or removes it.
+func (c *cluster) unnoticedExits(s run.Strike, later []run.Strike) (changes []change) {
+	for _, name := range s.Machines {
+		suspect, stopped := run.Strike{At: s.At, Machines: []string{name}}, s.Kind.Fault().Stops
+		for _, step := range later {
+			if !slices.Contains(step.Machines, name) {
+				continue
+			}
+			starts := slices.Contains(step.Kind.Undoes(), run.KindKill)
+			removes := step.Kind == run.KindRemoveNode || step.Kind == run.KindReplaceNode
+			if starts && !stopped || removes || needsBoot(step.Kind) && step.At <= cmp.Or(s.Until, never) {
+				suspect.Until = step.At
+			}
+			stopped = needsBoot(step.Kind) || stopped && !starts
+		}
+		if suspect.Until > 0 {
+			changes = append(changes, c.lasting(suspect, c.impair)...)
+		}
+	}
+	return changes
+}
+
+// linkChanges returns the changes of a network fault.
+func (c *cluster) linkChanges(s run.Strike) []change {
+	links, exact := c.linksOf(s)
+	onLinks := func(add func(link *linkState, n int)) []change {
+		return whileInForce(s, func(n int) {
+			for _, link := range links {
+				add(link, n)
+			}
+		})
+	}
+	switch {
+	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink:
+		return whileInForce(s, func(n int) { c.scrambled += n })
+	case s.Kind == run.KindReset:
+		return onLinks(func(link *linkState, _ int) { link.resets++ })[:1]
+	case exact && s.Period == 0 && (s.Kind.Cuts() || s.Kind == run.KindCloggedLink):
+		return onLinks(func(link *linkState, n int) { link.cuts += n })
+	case exact && s.Kind == run.KindSlowLink:
+		return onLinks(func(link *linkState, n int) { link.delay += time.Duration(n) * s.Delay })
+	case exact && s.Kind == run.KindLossyLink && s.Share <= slowLoss,
+		exact && s.Kind == run.KindLongTail && s.Delay <= c.slow:
+		return onLinks(func(link *linkState, n int) { link.slowdowns += n })
+	}
+	return onLinks(func(link *linkState, n int) { link.impairments += n })
+}
+
+// sideEffects impairs the links from the clients to the targets of a network fault that a user's command injects. Such
+// a command may block more than the links between nodes.
+func (c *cluster) sideEffects(s run.Strike) []change {
+	if !c.operated {
+		return nil
+	}
+	return c.lasting(s, func(machine, n int) {
+		for home := len(c.nodes); home < c.machines && machine < len(c.nodes); home++ {
+			c.link(machine, home).impairments += n
+		}
+	})
+}
+
+// linksOf returns the links of a network fault, each once. exact is false if the plan does not record them; they are
+// then all that the fault can have affected.
+func (c *cluster) linksOf(s run.Strike) (links []*linkState, exact bool) {
+	affected := make([]bool, len(c.links))
+	for from, all := range s.Links {
+		for _, to := range all {
+			a, b := c.number(from), c.number(to)
+			affected[min(a, b)*c.machines+max(a, b)] = true
+		}
+	}
+	targets := make([]bool, c.machines)
+	for _, name := range s.Machines {
+		targets[c.number(name)] = true
+	}
+	onlyTargets := s.Kind.Fault().Names == "" // as opposed to sides, which may have left machines out
+	for a := range c.machines {
+		for b := a + 1; b < c.machines; b++ {
+			if affected[a*c.machines+b] || len(s.Links) == 0 && (targets[a] || targets[b] || !onlyTargets) {
+				links = append(links, c.link(a, b))
+			}
+		}
+	}
+	return links, len(s.Links) > 0
+}

@@ -1,0 +1,55 @@
+package checker
+
+import (
+	"fmt"
+
+	"muster/model"
+)
+
+// audit is what the checkers of lists have in common: it counts how many checks were owed, and applies the tolerances
+// of systems that owe less than the groups say.
+type audit struct {
+	Coverage
+	excused *excuses[view]
+}
+
+// newAudit returns an audit that counts checks in a unit, and applies some more tolerances first.
+func newAudit(in Input, unit string, more ...excuse[view]) *audit {
+	g := groupsOf(in)
+	return &audit{Coverage{Unit: unit}, newExcuses(in, "instance", append(more,
+		excuse[view]{NeedsMajority, "its node does not reach a majority, or its disk fails", func(v view) bool {
+			return !g.from(v, func(e *epoch) nodeSet { return e.quorum.minus(e.faulty) })
+		}},
+		excuse[view]{SlowFailover, "its node's group has not had time to notice a change", func(v view) bool {
+			return !g.stable(v)
+		}})...)}
+}
+
+// excuses reports whether a tolerance explains a wrong list, and then counts it.
+func (a *audit) excuses(v view, id instanceID, evidence Evidence) bool {
+	tolerance := a.excused.find(v)
+	if tolerance != "" {
+		a.excused.count(excusedCase{tolerance: tolerance, id: id}, evidence)
+	}
+	return tolerance != ""
+}
+
+// addTo adds the counts to a concluded verdict.
+func (a *audit) addTo(v Verdict) Verdict { return a.Coverage.addTo(a.excused.addTo(v)) }
+
+// withoutMajority is the rule of NeedsMajority for requests.
+func withoutMajority(in Input) excuse[*model.Operation] {
+	g := groupsOf(in)
+	when := "its node is not in a majority that has had time to elect a leader"
+	return excuse[*model.Operation]{NeedsMajority, when, func(o *model.Operation) bool {
+		v := view{node: nodeOf(o), asked: o.Invoked.T - g.bounds.Sync, answered: max(o.Invoked.T, o.Completed.T)}
+		return !g.current(v) || !g.stable(v)
+	}}
+}
+
+// whileOwed is the sentence of a guarantee that says how faults limit it.
+func whileOwed(bounds Bounds) string {
+	return fmt.Sprintf("During faults, each group of nodes that reach each other owes this for what it acknowledged. "+
+		"What a change of the groups affects is owed again %s after a loss, and %s after a start or a heal.",
+		bound(bounds.Detect), bound(bounds.Converge))
+}

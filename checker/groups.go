@@ -1,0 +1,277 @@
+package checker
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// groups says which nodes run and reach each other at each moment of a run. Every property asks it what a node owed.
+//
+// A group is a set of running nodes that all reach each other, and reach no other node. It owes its clients what a
+// cluster without faults owes, once it has had time to notice its last change:
+//
+//	n3 is cut off    |==============================|
+//	n1, n2 stable  ==|<- Detect ->|=================|<- Converge ->|== all three ==
+//	n3 stable      ==|<- Detect ->|=================|
+//	majority       ==|<- Elect ->|==================|<- Converge ->|===============
+//
+// Meanwhile, and where a bridge or an impaired link leaves no such groups, a node still owes what does not depend on
+// the change. See knowledge.go for writes, presence.go for live instances, and serving.go for clients.
+type groups struct {
+	bounds  Bounds
+	nodes   []string
+	numbers map[string]int
+	// epochs cover the run and the time after it. The first begins at 0.
+	epochs []epoch
+	// homes maps clients to their machine's index in epoch.reached. The default is 0.
+	homes map[string]int
+	// scripts says of each scripted client whether it uses a connection. The others speak protocol.
+	scripts  map[string]bool
+	protocol model.Protocol
+	// known caches knowledge.
+	known map[delivery][]nodeSet
+}
+
+// epoch is a period in which the cluster does not change, and no time limit ends. Its slices have an element per node.
+type epoch struct {
+	from time.Duration
+	// running are the members that are neither stopped nor paused. started have begun to run at from, with an empty
+	// memory. forgetful are those and the stopped nodes. gone have been stopped for Bounds.Detect.
+	members, running, started, forgetful, gone nodeSet
+	// reach holds the nodes that a node may reach, itself included. linked holds those that it certainly reaches, and
+	// settled those that it has reached for Bounds.Converge.
+	reach, linked, settled []nodeSet
+	// heard holds those that it has certainly heard of in time for a lease, over good or slow links, since they
+	// started or for Bounds.Converge. prompt holds those whose new writes reach it within Bounds.Sync: the settled
+	// ones, and any that started after it, and so cannot have given up on it.
+	heard, prompt []nodeSet
+	// audible is like heard, but includes links that have just healed.
+	audible []nodeSet
+	// quiet are the running nodes that have had time to notice the last change of each of their links. stable are the
+	// nodes of the groups in which all are quiet.
+	quiet, stable nodeSet
+	// quorum is the group that has a majority of the members, if there is one. majority is that group once it has had
+	// time to elect a leader, while its disks work.
+	quorum, majority nodeSet
+	// faulty are the nodes whose disks have a fault, or had one in the last Bounds.Converge.
+	faulty nodeSet
+	// horizons holds, for the nodes outside majority, when they last had all acknowledged persistent writes; 0 if that
+	// is unknown.
+	horizons []time.Duration
+	// sources holds, for each started node, the peers whose state it must show from its first answer.
+	sources []nodeSet
+	// reached has an element per machine of the clients: the nodes that it certainly reaches. served holds those that
+	// it has reached for Bounds.Converge. dropped holds those to which it has lost its connections at from.
+	reached, served, dropped []nodeSet
+	// scrambled is set while datagrams are duplicated or reordered, and for Bounds.Converge afterwards.
+	scrambled bool
+	// calm is set if there is a stable majority that serves all clients, and any other member is gone.
+	calm bool
+	// slowness is the longest of the slight delays in force.
+	slowness time.Duration
+}
+
+// hasStableMajority reports whether there is a majority that has noticed its last change, and that all clients reach.
+func (e *epoch) hasStableMajority() bool {
+	return !e.majority.empty() && e.stable.contains(e.majority) &&
+		!slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.contains(e.majority) })
+}
+
+// unimpaired returns the running nodes none of whose links is impaired.
+func (e *epoch) unimpaired() (nodes nodeSet) {
+	for node := range e.running.all() {
+		nodes.set(node, e.linked[node] == e.reach[node])
+	}
+	return nodes
+}
+
+// groupsOf returns the groups of a run. Copies of an indexed input share them.
+func groupsOf(in Input) *groups {
+	in.Bounds = in.Bounds.OrDefaults()
+	if in.index == nil {
+		return newGroups(in)
+	}
+	if in.index.groups == nil || in.index.groups.bounds != in.Bounds {
+		in.index.groups = newGroups(in)
+	}
+	return in.index.groups
+}
+
+func newGroups(in Input) *groups {
+	c := newCluster(in)
+	g := &groups{
+		bounds: in.Bounds, nodes: c.nodes, numbers: map[string]int{}, homes: map[string]int{},
+		scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]nodeSet{},
+	}
+	for number, name := range c.nodes {
+		g.numbers[name] = number
+	}
+	for machine, clients := range in.Run.Clients {
+		for _, client := range clients {
+			g.homes[client] = max(c.number(machine)-len(c.nodes), 0)
+		}
+	}
+	load, _ := loadOf(in)
+	for _, script := range load.Scripted {
+		g.scripts[script.Name] = script.Protocol == model.GRPC
+	}
+	changes := c.changes(in.Plan)
+	moments := []time.Duration{0}
+	for _, change := range changes {
+		at := min(max(change.at, 0), never/2)
+		moments = append(moments, at, at+g.bounds.Converge, at+g.bounds.Detect, at+g.bounds.Elect)
+	}
+	slices.Sort(moments)
+	ages := newAges(c, g.bounds, leaderEvents(in.Events))
+	for _, at := range slices.Compact(moments) {
+		for ; len(changes) > 0 && changes[0].at <= at; changes = changes[1:] {
+			changes[0].apply()
+		}
+		g.epochs = append(g.epochs, ages.epochAt(at))
+	}
+	if len(g.epochs) > 1 {
+		g.findSources(in)
+		g.findHorizons()
+	}
+	return g
+}
+
+// at returns the index of the epoch that contains a moment.
+func (g *groups) at(moment time.Duration) int {
+	return max(sort.Search(len(g.epochs), func(i int) bool { return g.epochs[i].from > moment })-1, 0)
+}
+
+// during returns the epochs that a period touches. There is at least one.
+func (g *groups) during(period span) []epoch {
+	first := g.at(period.from)
+	end := first + 1
+	for end < len(g.epochs) && g.epochs[end].from <= period.to {
+		end++
+	}
+	return g.epochs[first:end]
+}
+
+// always reports whether a condition holds in all epochs of a period.
+func (g *groups) always(period span, holds func(*epoch) bool) bool {
+	epochs := g.during(period)
+	for i := range epochs {
+		if !holds(&epochs[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// periods returns the maximal periods in which a condition holds, in order. The last may end at never.
+func (g *groups) periods(holds func(*epoch) bool) (all []span) {
+	for i := range g.epochs {
+		if !holds(&g.epochs[i]) {
+			continue
+		}
+		to := never
+		if i+1 < len(g.epochs) {
+			to = g.epochs[i+1].from
+		}
+		if n := len(all); n > 0 && all[n-1].to == g.epochs[i].from {
+			all[n-1].to = to
+		} else {
+			all = append(all, span{g.epochs[i].from, to})
+		}
+	}
+	return all
+}
+
+// since returns the moment from which a condition has held without a break. It must hold at the given moment.
+func (g *groups) since(moment time.Duration, holds func(*epoch) bool) time.Duration {
+	i := g.at(moment)
+	for i > 0 && holds(&g.epochs[i-1]) {
+		i--
+	}
+	return g.epochs[i].from
+}
+
+// calm reports whether the whole cluster owes everything throughout a period. It then has no fault, except for wrong
+// clocks, slight delays and a minority of members that are long dead.
+func (g *groups) calm(period span) bool {
+	return g.always(period, func(e *epoch) bool { return e.calm })
+}
+
+// undisturbed reports whether a node has had no fault of its own during a period, or Bounds.Converge before it.
+func (g *groups) undisturbed(name string, period span) bool {
+	node, known := g.numbers[name]
+	return !known || g.always(period, func(e *epoch) bool { return e.settled[node].has(node) })
+}
+
+// member reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a member.
+func (g *groups) member(v view) bool {
+	node, known := g.numbers[v.node]
+	return !known || g.epochs[g.at(v.answered)].members.has(node)
+}
+
+// troubled returns the periods that are not calm, in order.
+func (g *groups) troubled() []span { return g.periods(func(e *epoch) bool { return !e.calm }) }
+
+// named returns the names of some nodes.
+func (g *groups) named(set nodeSet) (names []string) {
+	for node := range set.all() {
+		names = append(names, g.nodes[node])
+	}
+	return names
+}
+
+// findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
+// its start to its first answer. Peers that are starting too do not count, because they have nothing to give.
+func (g *groups) findSources(in Input) {
+	answers := make([][]time.Duration, len(g.nodes))
+	for i := range in.History.Records {
+		r := &in.History.Records[i]
+		if node, known := g.numbers[r.Node]; known && r.Phase == model.OK {
+			answers[node] = append(answers[node], r.T)
+		}
+	}
+	ready := make([]time.Duration, len(g.nodes)) // when each node first answered after its last start
+	observed := slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool { return s.Kind.Observed() })
+	for i := range g.epochs {
+		e := &g.epochs[i]
+		for node := range e.started.all() {
+			ready[node] = never
+			if next, _ := slices.BinarySearch(answers[node], e.from); next < len(answers[node]) {
+				ready[node] = answers[node][next]
+			}
+		}
+		for node := range e.started.all() {
+			same := func(later *epoch) bool {
+				return later.linked[node] == e.reach[node] && later.reach[node] == e.reach[node] &&
+					(later == e || later.started.intersection(e.reach[node]).empty())
+			}
+			// An observed outage may have been a pause or a cut, after which a node may be behind.
+			if observed || ready[node] == never || !g.always(span{e.from, ready[node]}, same) {
+				continue
+			}
+			for peer := range e.reach[node].all() {
+				e.sources[node].set(peer, ready[peer] < e.from)
+			}
+		}
+	}
+}
+
+// findHorizons sets the horizons of all epochs. A node keeps the one that it had when it left the majority. A started
+// node gets the one of the majority that it joins.
+func (g *groups) findHorizons() {
+	for i := 1; i < len(g.epochs); i++ {
+		before, e := &g.epochs[i-1], &g.epochs[i]
+		for node := range g.nodes {
+			joins := !e.sources[node].empty() && e.sources[node] == before.majority
+			switch {
+			case joins || before.majority.has(node) && !e.forgetful.has(node):
+				e.horizons[node] = max(e.from-g.bounds.Sync, 0)
+			case !e.forgetful.has(node):
+				e.horizons[node] = before.horizons[node]
+			}
+		}
+	}
+}

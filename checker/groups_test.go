@@ -1,0 +1,243 @@
+package checker
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// onLinks adds a network fault of the links from one machine to others. It lasts for good if to is 0.
+func (s *story) onLinks(kind run.Kind, from, to float64, machine string, others ...string) *story {
+	s.fault(kind, from, to).on(append(others, machine)...)
+	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Links = map[string][]string{machine: others}
+	return s
+}
+
+// with changes the parameters of the story's last fault.
+func (s *story) with(change func(*run.Strike)) *story {
+	change(&s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1])
+	return s
+}
+
+func delayed(by time.Duration) func(*run.Strike) { return func(s *run.Strike) { s.Delay = by } }
+
+func TestGroupsOverTime(t *testing.T) {
+	plain := func() *story { return ephemeralStory(200) }
+	isolated := func() *story { return plain().onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2") }
+	leads := func(s *story, node string) *story {
+		return s.logs(1, node, run.EventRaftState, map[string]any{"state": "leader"})
+	}
+	const all = "n1 n2 n3"
+	for _, c := range []struct {
+		name             string
+		story            *story
+		at               float64
+		stable, majority string
+		calm             bool
+	}{
+		{"no fault", plain(), 0, all, all, true},
+		{"a wrong clock", plain().fault(run.KindClockOffset, 10, 0), 11, all, all, true},
+		{"a slightly slow link", plain().onLinks(run.KindSlowLink, 10, 0, "n1", "n2").
+			with(delayed(150 * time.Millisecond)), 11, all, all, true},
+		{"two slight delays add up", plain().onLinks(run.KindSlowLink, 10, 0, "n1", "n2").
+			with(delayed(150*time.Millisecond)).onLinks(run.KindSlowLink, 10, 0, "n2", "n1").
+			with(delayed(150 * time.Millisecond)), 99, "", "", false},
+		{"a cut is new", isolated(), 24, "", "", false},
+		{"a leader must be elected", isolated(), 25, "", "n1 n2", false},
+		{"the leader has stayed", leads(isolated(), "n1"), 10, "", "n1 n2", false},
+		{"the leader is cut off", leads(isolated(), "n3"), 10, "", "", false},
+		{"a cut has been noticed", isolated(), 35, all, "n1 n2", false},
+		{"a heal is new", isolated(), 119, "", "", false},
+		{"a heal is over", isolated(), 120, all, all, true},
+		{"a fault outside the group", isolated().fault(run.KindKill, 50, 55).on("n3").
+			fault(run.KindSlowCPU, 56, 90).on("n3"), 60, "n1 n2", "n1 n2", false},
+		{"one direction is cut", plain().onLinks(run.KindCut, 10, 0, "n3", "n1", "n2"), 35, all, "n1 n2", false},
+		{"a bridge", plain().onLinks(run.KindCut, 10, 0, "n3", "n1"), 99, "", "", false},
+		{"a flapping cut", isolated().with(func(s *run.Strike) { s.Period = time.Second }), 99, "", "", false},
+		{"a cut of an older build", plain().fault(run.KindPartition, 10, 100), 99, "", "", false},
+		{"a dead node", plain().step(run.KindCrash, 10, "n3"), 35, "n1 n2", "n1 n2", true},
+		{"two dead nodes", plain().step(run.KindCrash, 10, "n2", "n3"), 35, "n1", "", false},
+		{"one of two returns", plain().step(run.KindCrash, 10, "n2", "n3").step(run.KindRestart, 40, "n2"),
+			65, "n1 n2", "n1 n2", true},
+		{"a full disk", plain().fault(run.KindFullDisk, 10, 50), 20, all, "", false},
+		{"a full disk that stopped its node", plain().fault(run.KindFullDisk, 10, 50).step(run.KindRestart, 51, "n1"),
+			20, "", "", false},
+		{"a wiped node has no vote yet", plain().fault(run.KindWipeDisk, 10, 12).step(run.KindKill, 13, "n3"),
+			99, "n1 n2", "", false},
+		{"it has one later", plain().fault(run.KindWipeDisk, 10, 12).step(run.KindKill, 40, "n3"),
+			99, "n1 n2", "n1 n2", true},
+		{"a new member is unreachable", plain().onLinks(run.KindCut, 10, 0, "n4", "n1", "n2", "n3").
+			step(run.KindAddNode, 50, "n4"), 60, "", all, false},
+		{"a node is slow to start", plain().step(run.KindKill, 10, "n3").step(run.KindRestart, 90, "n3").
+			with(func(s *run.Strike) { s.Began = at(50) }), 60, "", "", false},
+		{"a heal is slow", isolated().step(run.KindHeal, 100).with(func(s *run.Strike) { s.Began = at(50) }),
+			60, "", "", false},
+		{"the clients are cut off", plain().onLinks(run.KindIsolate, 10, 50, "clients", "n1", "n2", "n3"),
+			20, all, all, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			g := groupsOf(c.story.input())
+			e := g.epochs[g.at(at(c.at))]
+			require.Equal(t, c.stable, strings.Join(g.named(e.stable), " "), "stable")
+			require.Equal(t, c.majority, strings.Join(g.named(e.majority), " "), "majority")
+			require.Equal(t, c.calm, e.calm, "calm")
+		})
+	}
+}
+
+// Whatever the faults were, everything is owed again Bounds.Converge after the last of them was undone.
+func TestEveryRunIsCalmAfterItsRecovery(t *testing.T) {
+	random := rand.New(rand.NewPCG(5, 6))
+	nodes := []string{"n1", "n2", "n3"}
+	var kinds []run.Kind
+	for _, kind := range run.Kinds() {
+		if kind.Lasts() {
+			kinds = append(kinds, kind)
+		}
+	}
+	for range 1000 {
+		s, last := ephemeralStory(200), 0.0
+		for from := 1.0; from < 60; from += float64(random.IntN(20)) {
+			kind, to, first := kinds[random.IntN(len(kinds))], from+1+float64(random.IntN(40)), random.IntN(3)
+			if last = max(last, to); kind.Family() == run.NetworkFamily {
+				s.onLinks(kind, from, to, nodes[first], nodes[(first+1)%3])
+			} else {
+				s.fault(kind, from, to).on(nodes[first])
+			}
+		}
+		g := groupsOf(s.input())
+		require.True(t, g.calm(span{at(last) + g.bounds.Converge, never}), "%+v", s.in.Plan)
+	}
+}
+
+func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
+	a := instance(1, "1")
+	// lacks has the instance's heartbeats acknowledged at n1. One node lacks it for a second, from a moment on.
+	lacks := func(node string, from float64) *story {
+		return ephemeralStory(130).registers("c1", a, 1, 1.1).beats("c1", a, 5, 130).
+			observes(node, from, from+1).allObserve(125, 130, a)
+	}
+	connected := func(s *story) *story {
+		s.in.Run.Protocol = string(model.GRPC)
+		return s
+	}
+	cut := func(s *story, one string, others ...string) *story {
+		return s.onLinks(run.KindCut, 20, 100, one, others...)
+	}
+	checkChapters(t, NoLoss, []chapter{
+		{"a wrong clock", lacks("n2", 30).fault(run.KindClockJump, 20, 0), Violated, "n2 does not list"},
+		{"a node outside the group has just died", lacks("n2", 22).fault(run.KindCrash, 20, 100).on("n3"),
+			Violated, "n2 does not list"},
+		{"it has just returned", lacks("n2", 102).fault(run.KindCrash, 20, 100).on("n3"), Violated, "n2 does not list"},
+		{"a cut has just healed", cut(lacks("n2", 110), "n3", "n1", "n2"), Violated, "n2 does not list"},
+		{"the other side, within the lease", cut(lacks("n3", 28), "n3", "n1", "n2"), Violated, "n3 does not list"},
+		{"the other side, of a connection", connected(cut(lacks("n3", 28), "n3", "n1", "n2")), Holds, ""},
+		{"the other side, later", cut(lacks("n3", 40), "n3", "n1", "n2"), Holds,
+			"; 30 of 32 listed instances judged, the others fell into a failover or a fault"},
+		{"the other side, soon after the heal", cut(lacks("n3", 115), "n3", "n1", "n2"), Holds, ""},
+		{"a bridge reaches all holders", cut(lacks("n2", 60), "n1", "n3"), Violated, "n2 does not list"},
+		{"the bridge may have forwarded the heartbeats", cut(lacks("n2", 60), "n2", "n3"), Holds, ""},
+		{"a little loss", lacks("n2", 60).onLinks(run.KindLossyLink, 20, 100, "n1", "n2").
+			with(func(s *run.Strike) { s.Share = 0.05 }), Violated, "n2 does not list"},
+		{"heavy loss", lacks("n2", 60).onLinks(run.KindLossyLink, 20, 100, "n1", "n2").
+			with(func(s *run.Strike) { s.Share = 0.5 }), Holds, ""},
+		{"the first answer after a restart", lacks("n3", 60.5).fault(run.KindKill, 20, 60).on("n3"),
+			Violated, "n3 does not list"},
+		{"a restart without a peer", cut(lacks("n3", 60.5), "n3", "n1", "n2").fault(run.KindKill, 30, 60).on("n3"),
+			Holds, ""},
+		{"a restart of all nodes", lacks("n3", 60.5).fault(run.KindKill, 59, 60).on("n1", "n2", "n3"), Holds, ""},
+		{"a violation needs no recovery", lacks("n2", 22).fault(run.KindSlowCPU, 50, 0), Violated, "n2 does not list"},
+	})
+}
+
+func TestWritesAreOwedDuringFaults(t *testing.T) {
+	a := instance(1, "1")
+	// gone has the instance deregistered at n1 at 30 s. One node lists it for a second, from a moment on.
+	gone := func(node string, from float64) *story {
+		return ephemeralStory(130).registers("c1", a, 25, 25.1).deregisters("c1", a, 30, 30.1).
+			observes(node, from, from+1, a).allObserve(125, 130).tolerating()
+	}
+	cut := func(s *story, from float64) *story { return s.onLinks(run.KindCut, from, 100, "n3", "n1", "n2") }
+	checkChapters(t, NoGhost, []chapter{
+		{"in the group", cut(gone("n2", 36), 20), Violated, "n2 lists"},
+		{"outside it", cut(gone("n3", 36), 20), Holds, ""},
+		{"a node that is cut off keeps what it knew", cut(gone("n3", 45), 40), Violated, "n3 lists"},
+		{"the write may be with the node that was cut off", cut(gone("n2", 36), 32), Holds, ""},
+		{"a restarted node shows what its peers knew", gone("n3", 50.5).fault(run.KindKill, 20, 50).on("n3"),
+			Violated, "n3 lists"},
+	})
+	lacks := func(node string, from float64) *story {
+		return persistentStory().registers("c1", a, 30, 30.1).observes(node, from, from+1).allObserve(95, 100, a)
+	}
+	checkChapters(t, Durable, []chapter{
+		{"in the majority", lacks("n2", 40).onLinks(run.KindCut, 20, 70, "n3", "n1", "n2"), Violated, "n2 does not"},
+		{"outside it", lacks("n3", 40).onLinks(run.KindCut, 20, 70, "n3", "n1", "n2"), Holds, ""},
+		{"a node restarts into a majority", lacks("n3", 50.5).fault(run.KindKill, 20, 50).on("n3"),
+			Violated, "n3 does not"},
+		{"all nodes restart", lacks("n3", 50.5).fault(run.KindKill, 45, 50).on("n1", "n2", "n3"), Holds, ""},
+	})
+}
+
+func TestAnswersAreOwedDuringFaults(t *testing.T) {
+	cut := func(s *story) *story { return s.onLinks(run.KindCut, 10, 0, "n3", "n1", "n2").allObserve(90, 100) }
+	operated := func(s *story) *story {
+		s.in.Run.Options = map[string]string{optionTarget: "n1,n2,n3"}
+		return s
+	}
+	// forwarded has each heartbeat of one instance fail, at one node after the other, while others succeed.
+	forwarded := func(from, to float64) *story {
+		s := ephemeralStory(100).step(run.KindCrash, 10, "n3").beats("c2", instance(2, "1"), 5, 95)
+		for second := from; second < to; second++ {
+			s.does("c1", model.Beat, []string{"n1", "n2"}[int(second)%2], second, second+0.5, model.Unknown,
+				func(invoked, _ *model.Record) { invoked.Instance = new(instance(1, "1")) })
+		}
+		return s.observes("n2", 90, 100)
+	}
+	checkChapters(t, Available, []chapter{
+		{"persistent writes in the majority", cut(persistentStory().failsEach("n2", model.Register, 36, 43)),
+			Violated, "at n2"},
+		{"while it notices the cut", cut(persistentStory().failsEach("n2", model.Register, 10, 39)), Holds, ""},
+		{"in the minority", cut(persistentStory().failsEach("n3", model.Register, 10, 99)), Holds, ""},
+		{"ephemeral writes in the minority", cut(ephemeralStory(100).failsEach("n3", model.Register, 36, 43)),
+			Violated, "at n3"},
+		{"of a system that needs a majority",
+			cut(ephemeralStory(100).failsEach("n3", model.Register, 36, 43)).tolerating(NeedsMajority),
+			Holds, "1 outage excused: needs-majority"},
+		{"which does not excuse the majority",
+			cut(ephemeralStory(100).failsEach("n2", model.Register, 42, 49)).tolerating(NeedsMajority),
+			Violated, "at n2"},
+		{"local reads at once", cut(ephemeralStory(100).failsEach("n3", model.Observe, 10, 17)), Violated, "at n3"},
+		{"unless the user's command may have cut off the clients",
+			operated(cut(ephemeralStory(100).failsEach("n3", model.Observe, 10, 17))).
+				with(func(s *run.Strike) { s.Until = at(60) }), Holds, ""},
+		{"one instance until the takeover", forwarded(10, 39), Holds, ""},
+		{"one instance for good", forwarded(10, 99), Violated, "no request for 10.0.0.1:80#DEFAULT succeeded"},
+	})
+}
+
+func TestSubscribersAreOwedPushesDuringFaults(t *testing.T) {
+	a := instance(1, "1")
+	// stale has a subscriber at n1 that misses a registration at 40 s for ten seconds.
+	stale := func() *story {
+		s := ephemeralStory(130).pushed("s1", 1).registers("c1", a, 40, 40.1).pushed("s1", 50, a).
+			observes("n1", 0, 40).observes("n1", 40.5, 130, a)
+		for i := range s.records {
+			if s.records[i].Call == model.Pushed {
+				s.records[i].Node = "n1"
+			}
+		}
+		s.in.Run.Protocol = string(model.GRPC)
+		return s.observes("n2", 120, 130, a).observes("n3", 120, 130, a)
+	}
+	checkChapters(t, Pushed, []chapter{
+		{"its node is cut off from its peers", stale().fault(run.KindIsolate, 35, 100), Violated, "s1"},
+		{"another node has died", stale().fault(run.KindKill, 35, 100).on("n3"), Violated, "s1"},
+		{"it is cut off from its node", stale().onLinks(run.KindCut, 35, 48, "clients", "n1"), Holds, ""},
+	})
+}

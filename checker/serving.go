@@ -1,0 +1,93 @@
+package checker
+
+import (
+	"slices"
+
+	"muster/model"
+)
+
+// This file says what nodes owe to the machines of the clients.
+
+// usesConnection reports whether a client keeps one gRPC connection, on which its instances and subscriptions depend.
+func (g *groups) usesConnection(client string) bool {
+	if connected, scripted := g.scripts[client]; scripted {
+		return connected
+	}
+	return g.protocol == model.GRPC
+}
+
+// origins returns the nodes whose state a view can show: the node that answered, or those that serve a subscriber. It
+// returns none if the view owes nothing, because that node was not a running member or the subscriber was not served.
+func (g *groups) origins(v view) nodeSet {
+	if v.pushed() {
+		epochs := g.during(v.during())
+		origins := g.publishers(&epochs[0], v)
+		if !g.always(v.during(), func(e *epoch) bool { return g.publishers(e, v) == origins }) {
+			return nodeSet{}
+		}
+		return origins
+	}
+	node, known := g.numbers[v.node]
+	if !known || !g.always(v.during(), func(e *epoch) bool { return e.running.has(node) }) {
+		return nodeSet{}
+	}
+	return setOf(node)
+}
+
+// publishers returns the nodes that keep a subscriber up to date in an epoch, given its last push; none if it is not
+// served. Over a connection that is the node which sent the push. Other subscribers poll any node, and are pushed by
+// all that they have polled.
+func (g *groups) publishers(e *epoch, push view) nodeSet {
+	served := e.served[g.homes[push.client]]
+	if node, known := g.numbers[push.sender]; known && g.usesConnection(push.client) && !e.calm {
+		return setOf(node).intersection(served)
+	}
+	if e.calm || !e.scrambled && served.contains(e.members.minus(e.gone)) {
+		return e.running
+	}
+	return nodeSet{}
+}
+
+// terms returns the periods in which a subscription is served and a condition holds, by the nodes that serve it.
+func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet) bool) map[nodeSet][]span {
+	terms := map[nodeSet][]span{}
+	for i := -1; i < len(s.pushes); i++ {
+		push := view{client: s.client, node: s.client, answered: s.span.from}
+		if i >= 0 {
+			push = s.pushes[i]
+		}
+		epochs := g.during(span{push.answered, s.until(i)})
+		for j := range epochs {
+			e, term := &epochs[j], span{max(push.answered, epochs[j].from), s.until(i)}
+			if j+1 < len(epochs) {
+				term.to = epochs[j+1].from
+			}
+			nodes := g.publishers(e, push)
+			switch all := terms[nodes]; {
+			case i < 0 && e.running != e.members: // its first request may wait for a dead node
+			case nodes.empty() || term.length() <= 0 || !holds(e, nodes):
+			case len(all) > 0 && all[len(all)-1].to == term.from:
+				all[len(all)-1].to = term.to
+			default:
+				terms[nodes] = append(all, term)
+			}
+		}
+	}
+	return terms
+}
+
+// answers reports whether a node owes a successful answer to an operation throughout a period:
+//
+//	a local read                 if it has run, and its client has reached it, for Bounds.Converge
+//	an ephemeral write           if its group is also stable, so that all agree who is responsible
+//	a linearizable read          if its group is the majority
+//	a persistent write           if both; Nacos forwards it to the responsible node first
+func (g *groups) answers(o *model.Operation, period span) bool {
+	node, known := g.numbers[nodeOf(o)]
+	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Beat}, o.Invoked.Call)
+	agreed := writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
+	return known && g.always(period, func(e *epoch) bool {
+		return e.served[g.homes[o.Invoked.Client]].has(node) &&
+			(!writes || e.stable.has(node)) && (!agreed || e.majority.has(node))
+	})
+}
