@@ -51,6 +51,7 @@ var sound = Expect{
 	checker.NoGhost:      checker.Holds,
 	checker.AsWritten:    checker.Holds,
 	checker.Scoped:       checker.Holds,
+	checker.Available:    checker.Holds,
 	checker.Exercised:    checker.Holds,
 }
 
@@ -65,7 +66,7 @@ var settled = checker.Bounds{Converge: 15 * time.Second}
 func Catalog() []Scenario {
 	all := slices.Concat(everydayScenarios(), networkScenarios(), clockScenarios(), machineScenarios(), diskScenarios(),
 		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),
-		drawnScenarios())
+		standingScenarios(), drawnScenarios())
 	for i := range all {
 		all[i] = usual(all[i])
 	}

@@ -11,6 +11,8 @@ import (
 // clientScenarios returns the scenarios that depend on the clients' protocol. For the others, see Scenario.Over.
 func clientScenarios() []Scenario {
 	over := func(s Scenario) Scenario { return usual(s).Over(model.GRPC) }
+	public := everyday(calmFrom)
+	public.Variety.Scopes = false // the clients' account has access to one namespace
 	return []Scenario{
 		{
 			Name: "accounts",
@@ -20,6 +22,7 @@ func clientScenarios() []Scenario {
 				"last tenth of a token's lifetime.",
 			Profiles:  both,
 			Cluster:   Nodes(3).WithAccounts(),
+			Load:      public,
 			Plan:      oneFault(Kill(Leader), 36*time.Second, Restart(Victims)),
 			Lasts:     58 * time.Second,
 			Bounds:    settled,

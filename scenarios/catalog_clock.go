@@ -13,10 +13,10 @@ func clockScenarios() []Scenario {
 		{
 			Name: "clock-storm",
 			Claim: "When clocks jump by up to an hour, stop, or jump back and forth, only dead instances expire, all " +
-				"of them do, and no write is lost.",
+				"of them do, and no write or push is lost.",
 			Source: "Leap seconds, ntpd's steps and resumed virtual machines; Nacos stamps heartbeats and revisions " +
 				"with System.currentTimeMillis().",
-			Load: silent(everyday(50*time.Second), model.Silence{Client: 1, From: 18 * time.Second},
+			Load: silent(subscribed(everyday(50*time.Second)), model.Silence{Client: 1, From: 18 * time.Second},
 				model.Silence{Client: 4, From: 20 * time.Second}),
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ClockJump(ResponsibleFor(firstInstance), time.Hour)),
@@ -27,7 +27,7 @@ func clockScenarios() []Scenario {
 			},
 			Lasts:     68 * time.Second,
 			Bounds:    settled,
-			Expect:    sound.With(Expect{checker.Expiry: checker.Holds}),
+			Expect:    sound.With(Expect{checker.Expiry: checker.Holds, checker.Pushed: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		},
 	}

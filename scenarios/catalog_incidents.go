@@ -14,6 +14,7 @@ func incidentScenarios() []Scenario {
 	late := load
 	late.Stop = 50 * time.Second
 	lost := Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}
+	mayRefuse := sound.Without(checker.Available) // a node that has lost data may refuse to start
 	return []Scenario{
 		{
 			Name:  "two-survivors",
@@ -34,6 +35,7 @@ func incidentScenarios() []Scenario {
 			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
 			Lasts:     62 * time.Second, // enough to judge the survivors if the node refuses to start
 			Bounds:    settled,
+			Expect:    mayRefuse,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
@@ -49,6 +51,7 @@ func incidentScenarios() []Scenario {
 			},
 			Lasts:  64 * time.Second, // likewise
 			Bounds: settled,
+			Expect: mayRefuse,
 		},
 		{
 			Name: "backup-outvotes",

@@ -9,8 +9,7 @@ import (
 )
 
 // serving holds the verdicts of a correct registry under a light load, in which no instance leaves.
-var serving = sound.Without(checker.NoGhost).
-	With(Expect{checker.Available: checker.Holds, checker.OneLeader: checker.Holds})
+var serving = sound.Without(checker.NoGhost).With(Expect{checker.OneLeader: checker.Holds})
 
 // light returns a load of three persistent clients, and one unchanging ephemeral instance for each of three nodes. The
 // instances' clients use only the first node.
@@ -34,6 +33,8 @@ func recoveryScenarios() []Scenario {
 	batches.OperationsPerSecond, batches.ReadShare = 20, 0.2
 	alone := served(everyday(20*time.Second), 2, model.Outage{Server: 1, From: 26 * time.Second, For: 14 * time.Second})
 	alone.OperationsPerSecond, alone.ObserveInterval = 10, 2*time.Second
+	polled := light(20 * time.Second)
+	polled.ObserveInterval = 250 * time.Millisecond
 	return []Scenario{
 		{
 			Name:    "single-node",
@@ -58,6 +59,23 @@ func recoveryScenarios() []Scenario {
 			},
 			Lasts:     40 * time.Second,
 			Bounds:    checker.Bounds{Converge: 2 * time.Second, Sync: promptSync, MinOperations: 10},
+			Expect:    serving,
+			Sometimes: []checker.Condition{checker.SnapshotLoaded},
+		},
+		{
+			Name:  "first-answers",
+			Claim: "A restarted node that is 150 ms away from its peers lists everything from its first answer.",
+			Source: "A load balancer sends clients to a node as soon as its port is open, and a consumer that gets " +
+				"an empty list drops all its providers.",
+			Profiles: both,
+			Load:     polled,
+			Plan: Plan{
+				Around(15*time.Second, time.Second/2, Kill(Node(3))),
+				At(17*time.Second, SlowLink(Node(3), Others, 150*time.Millisecond)),
+				At(18*time.Second, Restart(Victims)),
+			},
+			Lasts:     39 * time.Second,
+			Bounds:    bounds,
 			Expect:    serving,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},

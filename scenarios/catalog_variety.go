@@ -30,8 +30,7 @@ func quiet() model.Load {
 // whole holds the verdicts of a correct registry under a varied load, which has no linearizable reads. NoLoss
 // skips instances that were ever disabled, as most are here; AsWritten demands that they are listed.
 var whole = sound.With(Expect{
-	checker.Services: checker.Holds, checker.Pushed: checker.Holds, checker.Available: checker.Holds,
-	checker.Released: checker.Holds,
+	checker.Services: checker.Holds, checker.Pushed: checker.Holds, checker.Released: checker.Holds,
 }).
 	Without(checker.Linearizable).Without(checker.NoLoss)
 

@@ -115,6 +115,12 @@ func Defects() []Defect {
 			"Nacos 2.5.1: healing a cut of 60 s removed 4 to 6 of 9 live instances", "long-isolation: kept",
 		},
 		{
+			"distro/ageByWallClock",
+			"a node measures the age of a peer's message by the two wall clocks, and ignores what seems old",
+			"last-write-wins by timestamps, which Jepsen showed to lose writes under clock skew",
+			"standing-skew: converged, no-ghost",
+		},
+		{
 			"liveness/checkEverybody",
 			"a node expires instances that other nodes are responsible for and receive heartbeats from",
 			"Nacos 2.0.0", "calm (varied): no-loss",
@@ -138,6 +144,17 @@ func Defects() []Defect {
 			"for its first minute, a node neither sends nor answers member reports, but otherwise works",
 			"Nacos 2.5.1: 3 of 3 slow starts removed live instances from all nodes",
 			byExploring,
+		},
+		{
+			"membership/silentPeerNeverDown",
+			"only a refused connection marks a peer down, so requests for a dead host's instances keep failing",
+			"failure detectors that are tested by killing a process, which leaves its kernel to refuse connections",
+			"two-survivors: available",
+		},
+		{
+			"node/servesBeforeCatchUp", "a restarted node answers with empty lists while it catches up",
+			"Nacos answers 503 until it has loaded a snapshot (TrafficReviseFilter)",
+			"first-answers: no-loss, durable",
 		},
 		{
 			"openapi/versionTwoStaysLocal", "version 2 of the open API is not routed to the responsible node",

@@ -27,6 +27,9 @@ const (
 	OneQueue defect.Name = "distro/oneQueue"
 	// DeleteFromAnyone accepts a peer's removal of a client even if this node heard from the client later.
 	DeleteFromAnyone defect.Name = "distro/deleteFromAnyone"
+	// AgeByWallClock measures a message's delay with the wall clocks of its sender and its receiver. A node whose clock
+	// is ahead then takes all that it receives to be old.
+	AgeByWallClock defect.Name = "distro/ageByWallClock"
 )
 
 const (
@@ -208,6 +211,9 @@ func (d *Distro) call(
 ) (DistroDataResponse, error) {
 	request.Source, request.Boot = d.config.Membership.Self(), d.delays.boot()
 	request.RunningMillis = sent.Sub(d.delays.began).Milliseconds()
+	if defect.On(AgeByWallClock) {
+		request.RunningMillis = sent.UnixMilli()
+	}
 	for range 2 {
 		request.Ticket = d.delays.ticketOf(peer)
 		response, err := d.callOnce(ctx, peer, request)

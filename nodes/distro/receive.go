@@ -22,6 +22,9 @@ func (d *Distro) Handle(server *rpc.Server) {
 		}
 		response := DistroDataResponse{Result: rpc.OK()}
 		late, ticket := d.delays.of(request.Source, request.Boot, milliseconds(request.RunningMillis))
+		if defect.On(AgeByWallClock) {
+			late = max(time.Since(time.UnixMilli(request.RunningMillis)), 0)
+		}
 		if request.DataOperation != Snapshot && request.Ticket != 0 && request.Ticket != ticket {
 			response.Ticket = ticket
 			return response, nil

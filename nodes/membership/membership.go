@@ -36,6 +36,10 @@ const failuresAllowed = 3
 // starting" (GrpcRequestAcceptor) until it is fully up. It must be on at startup.
 const StartsSlowly defect.Name = "membership/startsSlowly"
 
+// SilentPeerNeverDown makes only refused connections mark a peer DOWN. A peer whose host has died keeps its share of
+// the clients, whose requests then fail.
+const SilentPeerNeverDown defect.Name = "membership/silentPeerNeverDown"
+
 const slowStart = time.Minute
 
 // Member is one member in a node's view.
@@ -280,7 +284,11 @@ func (m *Membership) failed(address string, cause error) {
 		if member.State != Down {
 			member.State = Suspicious
 		}
-		if member.Failures > failuresAllowed || m.config.DownWhenRefused && errors.Is(cause, rpc.ErrNotListening) {
+		refused := errors.Is(cause, rpc.ErrNotListening)
+		if !refused && defect.On(SilentPeerNeverDown) {
+			return
+		}
+		if member.Failures > failuresAllowed || m.config.DownWhenRefused && refused {
 			member.State = Down
 		}
 	})

@@ -4,7 +4,12 @@ import (
 	"context"
 	"log/slog"
 	"time"
+
+	"muster/nodes/defect"
 )
+
+// ServesBeforeCatchUp makes a starting node answer clients at once, with lists that are still empty.
+const ServesBeforeCatchUp defect.Name = "node/servesBeforeCatchUp"
 
 // catchUpTime is how long a starting node waits for unreachable peers. It then serves alone: ephemeral instances need
 // no majority.
@@ -26,6 +31,9 @@ type sources struct {
 // catchUp waits, without a limit, for the state of reachable peers. Serving earlier would show living instances as
 // gone. It waits for unreachable peers for catchUpTime, and at least until each was tried once.
 func catchUp(ctx context.Context, from sources, log *slog.Logger) {
+	if defect.On(ServesBeforeCatchUp) {
+		return
+	}
 	limit := time.Now().Add(catchUpTime)
 	patient := func() bool { return time.Now().Before(limit) }
 	warn := func() { log.Warn("not serving clients yet: still catching up with peers") }
