@@ -48,8 +48,10 @@ func (s Space) has(flag string) bool { return !slices.Contains(s.lacks, flag) }
 type Case struct {
 	Scenario scenarios.Scenario `json:"scenario"`
 	Seed     uint64             `json:"seed"`
-	// Until is when all faults are undone.
+	// Until is when all faults are undone, except for Standing.
 	Until time.Duration `json:"until_ns"`
+	// Standing is injected at Until and never undone. It may be nil.
+	Standing *scenarios.Fault `json:"standing,omitempty"`
 	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment. It is empty if none was.
@@ -92,6 +94,7 @@ func (s Space) draw(random *rand.Rand) Case {
 	if c.shares() && slices.Contains(s.Ignored, checker.Services) {
 		return s.draw(random) // the node need not offer what these clients use
 	}
+	c.drawStanding(random)
 	if random.IntN(4) == 0 || c.shares() && random.IntN(2) == 0 { // this costs up to five more simulated minutes
 		c.expect(checker.Released)
 	}
@@ -230,7 +233,12 @@ func (c *Case) before(at time.Duration) Case {
 }
 
 // settled returns when nodes must have recovered from all faults.
-func (c *Case) settled() time.Duration { return c.Until + checker.DefaultBounds().Converge }
+func (c *Case) settled() time.Duration {
+	if c.Standing != nil {
+		return c.Until + checker.DefaultBounds().Detect
+	}
+	return c.Until + checker.DefaultBounds().Converge
+}
 
 func (c *Case) writes() bool   { return c.Scenario.Load.PersistentClients > 0 || c.shares() }
 func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 || c.shares() }
@@ -264,10 +272,11 @@ func (c *Case) traffic() string {
 	return "beats"
 }
 
-// waits returns what makes a case long without making it busy: silences, a quiet phase, and work after the recovery.
-func (c *Case) waits() [3]bool {
+// waits returns what makes a case long without making it busy: silences, a quiet phase, work after the recovery,
+// and a fault that stays.
+func (c *Case) waits() [4]bool {
 	load := c.Scenario.Load
-	return [3]bool{len(load.Silences) > 0, load.Variety.QuietFor > 0, load.Stop > c.settled()}
+	return [4]bool{len(load.Silences) > 0, load.Variety.QuietFor > 0, load.Stop > c.settled(), c.Standing != nil}
 }
 
 // cost estimates the work of a run, in requests. Unlike a measured time, it is the same on every computer.

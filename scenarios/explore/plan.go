@@ -44,7 +44,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 // finish completes the plan starting at from, and returns the case. It has a spare node only if the plan starts one.
 func (p *planner) finish(from time.Duration) Case {
 	c := p.of
-	c.Scenario.Plan, c.Scenario.Cluster.Spares = p.Finish(from).With(p.preemption), 0
+	c.Scenario.Plan, c.Scenario.Cluster.Spares = c.withStanding(p.Finish(from)).With(p.preemption), 0
 	if slices.ContainsFunc(c.Scenario.Plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind == run.KindAddNode || s.Fault.Kind == run.KindReplaceNode
 	}) {

@@ -1,0 +1,46 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// standingEvery is the number of cases among which one has a fault that stays.
+const standingEvery = 5
+
+// drawStanding gives some cases a fault of one node that is never undone: a wrong clock, a death or a one-way cut. The
+// clients then work until the end, because the rest of the cluster must serve them.
+func (c *Case) drawStanding(random *rand.Rand) {
+	if random.IntN(standingEvery) > 0 {
+		return
+	}
+	node := scenarios.Side(scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes)))
+	others := scenarios.Side(scenarios.Others)
+	c.Standing = new(oneOf(random,
+		scenarios.ClockOffset(node[0], seconds(random, 1, 600)),
+		scenarios.ClockOffset(node[0], -seconds(random, 1, 600)),
+		scenarios.Crash(node...),
+		scenarios.Kill(node...),
+		scenarios.Fault{Kind: run.KindCut, Sides: scenarios.Between(node, others)},
+		scenarios.Fault{Kind: run.KindCut, Sides: scenarios.Between(others, node)},
+	))
+	load := &c.Scenario.Load
+	load.Stop = max(load.Stop, c.settled()+judgedFor)
+	c.Scenario.Lasts = max(c.Scenario.Lasts, load.Stop+judgedFor+time.Second)
+}
+
+// withStanding returns a plan that ends with the case's standing fault, after all others were undone. It returns the
+// plan as it is if that changes the members, because the rest might then be no majority.
+func (c *Case) withStanding(plan scenarios.Plan) scenarios.Plan {
+	endangers := func(s scenarios.Step) bool {
+		return s.Fault.Kind.Fault().Stays || s.Fault.Kind.Needs(run.NeedsMembersFile)
+	}
+	if c.Standing == nil || slices.ContainsFunc(plan, endangers) {
+		return plan
+	}
+	return append(plan, scenarios.At(c.Until, *c.Standing))
+}
