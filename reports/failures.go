@@ -33,21 +33,39 @@ type Sighting struct {
 // mostSightings limits Failure.Shortest.
 const mostSightings = 3
 
-// Failures groups the failures of many runs. The zero value is ready to use.
-type Failures struct{ all []*Failure }
+// Failures groups the failures of many runs. A failure without a cause, from an older build, joins the one that has
+// the same text, unless several do. The zero value is ready to use.
+type Failures struct {
+	all map[signature.Signature]*Failure
+	// causes maps a signature by text to the signatures by cause that were seen with that text.
+	causes map[signature.Signature]*[]signature.Signature
+}
 
 // Add records a run. It returns the failures not seen before, and whether the run is now in any Failure.Shortest.
 func (f *Failures) Add(r Result) (fresh []Failure, shortest bool) {
-	had := len(f.all)
 	for _, failure := range signature.Failures(r.Run, r.Judged, r.Verdicts) {
-		if f.add(failure.Signature, Sighting{failure.T, failure.Text, r}) {
-			shortest = true
+		s, causes := failure.Signature, entryOf(&f.causes, failure.ByText)
+		known := f.all[f.groupOf(s)] != nil || len(*causes) == 0 && f.all[failure.ByText] != nil
+		if s != failure.ByText && !slices.Contains(*causes, s) {
+			*causes = append(*causes, s)
+		}
+		have := entryOf(&f.all, s)
+		have.Property, have.Outcome, have.Kind = s.Property, s.Outcome, s.Kind
+		have.Runs++
+		shortest = have.keep(Sighting{failure.T, failure.Text, r}) || shortest
+		if !known {
+			fresh = append(fresh, *have)
 		}
 	}
-	for _, one := range f.all[had:] {
-		fresh = append(fresh, *one)
-	}
 	return fresh, shortest
+}
+
+// groupOf returns the signature under which List shows a failure.
+func (f *Failures) groupOf(s signature.Signature) signature.Signature {
+	if causes := f.causes[s]; causes != nil && len(*causes) == 1 {
+		return (*causes)[0]
+	}
+	return s
 }
 
 // firstEvidence returns the first evidence of a verdict.
@@ -56,22 +74,14 @@ func (r Result) firstEvidence(v checker.Verdict) Sighting {
 	return Sighting{at, text, r}
 }
 
-func (f *Failures) add(s signature.Signature, seen Sighting) (shortest bool) {
-	at := slices.IndexFunc(f.all, func(have *Failure) bool {
-		return s == signature.Signature{Property: have.Property, Outcome: have.Outcome, Kind: have.Kind}
-	})
-	if at < 0 {
-		at = len(f.all)
-		f.all = append(f.all, &Failure{Property: s.Property, Outcome: s.Outcome, Kind: s.Kind})
-	}
-	have := f.all[at]
-	have.Runs++
-	place, again := slices.BinarySearchFunc(have.Shortest, seen, compareSightings)
+// keep adds a sighting to Shortest if it belongs there, and reports whether it does.
+func (f *Failure) keep(seen Sighting) bool {
+	place, again := slices.BinarySearchFunc(f.Shortest, seen, compareSightings)
 	if again || place == mostSightings { // a run that was made twice must not push another one out
 		return again
 	}
-	have.Shortest = slices.Insert(have.Shortest, place, seen)
-	have.Shortest = have.Shortest[:min(len(have.Shortest), mostSightings)]
+	f.Shortest = slices.Insert(f.Shortest, place, seen)
+	f.Shortest = f.Shortest[:min(len(f.Shortest), mostSightings)]
 	return true
 }
 
@@ -82,8 +92,18 @@ func compareSightings(a, b Sighting) int {
 
 // List returns the failures, the most frequent first.
 func (f *Failures) List() []Failure {
+	var groups map[signature.Signature]*Failure
+	for s, one := range f.all {
+		s = f.groupOf(s)
+		group := entryOf(&groups, s)
+		group.Property, group.Outcome, group.Kind = s.Property, s.Outcome, s.Kind
+		group.Runs += one.Runs
+		for _, seen := range one.Shortest {
+			group.keep(seen)
+		}
+	}
 	var list []Failure
-	for _, one := range f.all {
+	for _, one := range groups {
 		list = append(list, *one)
 	}
 	slices.SortFunc(list, func(a, b Failure) int {

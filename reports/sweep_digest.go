@@ -25,7 +25,8 @@ type Digest struct {
 	Times map[string]float64 `json:"times,omitempty"`
 }
 
-// DigestVerdict is a verdict in a Digest. An unexpected one has the time and text of its first evidence.
+// DigestVerdict is a verdict in a Digest. An unexpected one has the time and text of its first evidence, and what
+// its signature needs. The digests of older builds have no Cause or Subject.
 type DigestVerdict struct {
 	Property checker.Property `json:"property"`
 	Outcome  checker.Outcome  `json:"outcome"`
@@ -33,6 +34,8 @@ type DigestVerdict struct {
 	T        time.Duration    `json:"t,omitempty"`
 	Says     string           `json:"says,omitempty"`
 	Wording  string           `json:"wording,omitempty"`
+	Cause    checker.Cause    `json:"cause,omitempty"`
+	Subject  string           `json:"subject,omitempty"`
 }
 
 // sweptTimes names the figures of a digest, in the order in which they are shown.
@@ -58,6 +61,7 @@ func (r Result) Digest() Digest {
 		if !v.AsExpected() {
 			seen := r.firstEvidence(v)
 			short.T, short.Says, short.Wording = seen.T, seen.Says, v.Wording
+			short.Cause, short.Subject = v.Cause, v.Subject
 		}
 		d.Verdicts = append(d.Verdicts, short)
 	}
@@ -79,6 +83,7 @@ func (d Digest) Result() Result {
 		v := checker.Verdict{Property: short.Property, Outcome: short.Outcome, Expected: short.Expected}
 		if !v.AsExpected() {
 			v.Evidence, v.Wording = []checker.Evidence{{T: short.T, Text: short.Says}}, short.Wording
+			v.Cause, v.Subject = short.Cause, short.Subject
 		}
 		r.Verdicts = append(r.Verdicts, v)
 	}

@@ -1,6 +1,7 @@
 package reports_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -77,4 +78,28 @@ func TestASweepShowsThreeDigits(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, string(text), strings.Repeat("| "+want+"\u00a0s ", 5))
 	}
+}
+
+func TestASweepGroupsFailuresByCause(t *testing.T) {
+	var sum reports.Sweep
+	add := func(stored []byte) {
+		var d reports.Digest
+		require.NoError(t, json.Unmarshal(stored, &d))
+		sum.Add(d)
+	}
+	for _, r := range []reports.Result{
+		failedBy(1, checker.CauseMissing, "a", "lost"), failedBy(2, checker.CauseMissing, "a", "reworded"),
+		failedBy(3, checker.CauseMissing, "b", "lost"),
+	} {
+		stored, err := json.Marshal(r.Digest())
+		require.NoError(t, err)
+		add(stored)
+	}
+	add([]byte(`{"scenario": "calm", "seed": 4, "judged": true, "verdicts": [
+		{"property": "no-loss", "outcome": "violated", "expected": "holds", "wording": "from an older build"}]}`))
+	runs := map[string]int{}
+	for _, f := range sum.Failures() {
+		runs[f.Kind] = f.Runs
+	}
+	require.Equal(t, map[string]int{"missing: a": 2, "missing: b": 1, "from an older build": 1}, runs)
 }

@@ -58,6 +58,8 @@ type Failure struct {
 	// T and Text are the true time and the full text of its first evidence.
 	T    time.Duration
 	Text string
+	// ByText is the signature that a build without causes gave it.
+	ByText Signature
 }
 
 // Failures returns what went wrong in a run: its unexpected verdicts, and an early end that no verdict explains.
@@ -74,10 +76,11 @@ func Failures(r run.Run, judged bool, verdicts []checker.Verdict) []Failure {
 			continue
 		}
 		at, text := FirstEvidence(r, v)
-		failures = append(failures, Failure{Of(v), at, text})
+		failures = append(failures, Failure{Of(v), at, text, OfText(v)})
 	}
 	if (early || !judged) && !explained {
-		return append([]Failure{{OfEarlyEnd(r), r.Lasted, r.Interrupted}}, failures...)
+		s := OfEarlyEnd(r)
+		return append([]Failure{{s, r.Lasted, r.Interrupted, s}}, failures...)
 	}
 	return failures
 }
