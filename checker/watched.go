@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -72,7 +73,7 @@ func watched(_ context.Context, in Input) Verdict {
 			if len(r.Data.Entries) == 0 && r.Data.Revision > 0 {
 				if r.Data.Revision < max(w.last, w.progress) {
 					complain(w, r, kv.Entry{Revision: r.Data.Revision},
-						breach{"progress", "a progress notification goes backwards"})
+						breach{"progress", "", "a progress notification goes backwards"})
 				}
 				w.progress = max(w.progress, r.Data.Revision)
 			}
@@ -91,19 +92,19 @@ func watched(_ context.Context, in Input) Verdict {
 	for _, s := range silentWatchesOf(in, order, writes) {
 		end := *s.watch.began
 		end.T = s.until
-		complain(s.watch, &end, s.owed.Entry, breach{"live", "a watch falls silent although there is no fault"})
+		complain(s.watch, &end, s.owed.Entry, breach{"live", "", "a watch falls silent although there is no fault"})
 	}
 	switch {
 	case len(broken) > 0:
 		slices.SortStableFunc(verdict.Evidence, func(a, b Evidence) int { return cmp.Compare(a.T, b.T) })
-		var texts, rules []string
+		var texts, subjects []string
 		for b := range broken {
-			texts, rules = append(texts, b.String()), append(rules, b.rule)
+			texts, subjects = append(texts, b.String()), append(subjects, b.subject())
 		}
 		slices.Sort(texts)
-		slices.Sort(rules)
+		slices.Sort(subjects)
 		return verdict.violated(CauseWrongData, "among %s delivered, "+listOf(texts), counted(told, "change")).
-			about(strings.Join(slices.Compact(rules), ", "))
+			about(strings.Join(slices.Compact(subjects), ", "))
 	case told == 0:
 		return verdict.undecided(CauseNothingToJudge, "no watch received any change")
 	}
@@ -114,7 +115,7 @@ func watched(_ context.Context, in Input) Verdict {
 const evidencePerRule = 3
 
 // earlyProgress describes a progress notification that covers an undelivered change.
-var earlyProgress = breach{"bookmarkable", "a progress notification overtakes a change"}
+var earlyProgress = breach{"bookmarkable", "", "a progress notification overtakes a change"}
 
 type watchKey struct {
 	client string
@@ -140,15 +141,15 @@ func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Ke
 func (w *watch) misplaced(e kv.Entry, earlier uint64) breach {
 	switch _, again := w.told.at(e.Revision, e.Key); {
 	case !w.covers(e.Key):
-		return breach{"filtered", "a key was not requested"}
+		return breach{"filtered", "", "a key was not requested"}
 	case e.Revision < w.asked.Revision:
-		return breach{"resumable", "a change precedes the start revision of its watch"}
+		return breach{"resumable", "too-old", "a change precedes the start revision of its watch"}
 	case again:
-		return breach{"unique", "a change is delivered twice"}
+		return breach{"unique", "", "a change is delivered twice"}
 	case e.Revision < w.last:
-		return breach{"ordered", "a change is delivered after a newer one"}
+		return breach{"ordered", "", "a change is delivered after a newer one"}
 	case e.Revision == earlier:
-		return breach{"atomic", "a revision is split across two responses"}
+		return breach{"atomic", "", "a revision is split across two responses"}
 	case e.Revision <= w.progress:
 		return earlyProgress
 	}
@@ -160,12 +161,12 @@ func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) breach {
 	happened, _ := log.at(e.Revision, e.Key)
 	switch before, known := log.before(e); {
 	case happened.Value != e.Value || happened.Deleted != e.Deleted:
-		return breach{"reliable", "a change differs from other records of it"}
+		return breach{"reliable", "altered", "a change differs from other records of it"}
 	case !w.asked.Detailed || !known:
 	case e.Created != before.Deleted:
-		return breach{"created", "a change is wrong about whether its key is new"}
+		return breach{"created", "", "a change is wrong about whether its key is new"}
 	case e.Previous != before.Value && (e.Previous != "" || e.Revision > compacted):
-		return breach{"previous", "a change names a wrong previous value"}
+		return breach{"previous", "", "a change names a wrong previous value"}
 	}
 	return breach{}
 }
@@ -179,11 +180,11 @@ func (w *watch) skipped(e kv.Entry) breach {
 	switch _, told := w.told.at(e.Revision, e.Key); {
 	case told || !w.covers(e.Key) || e.Revision < w.asked.Revision:
 	case e.Revision < w.first && e.Deleted:
-		return breach{"resumable", "a watch misses a deletion at its start"}
+		return breach{"resumable", "missed-deletion", "a watch misses a deletion at its start"}
 	case e.Revision < w.first:
-		return breach{"resumable", "a watch misses a write at its start"}
+		return breach{"resumable", "missed-write", "a watch misses a write at its start"}
 	case e.Revision <= w.last:
-		return breach{"reliable", what + " is skipped"}
+		return breach{"reliable", "skipped", what + " is skipped"}
 	case e.Revision <= w.progress:
 		return earlyProgress
 	}
@@ -203,11 +204,18 @@ func inventedChange(e kv.Entry, at time.Duration, writes *writeLog) breach {
 	if made {
 		return breach{}
 	}
-	return breach{"reliable", "no client made a delivered change"}
+	return breach{"reliable", "invented", "no client made a delivered change"}
 }
 
 // breach is one way to break a rule of watches. The zero value means that none is broken.
-type breach struct{ rule, text string }
+type breach struct {
+	// way is set if the rule can be broken in several ways. Findings and signatures depend on rule and way.
+	rule, way string
+	text      string
+}
+
+// subject identifies the breach in Verdict.Subject: "unique", "reliable/skipped".
+func (b breach) subject() string { return path.Join(b.rule, b.way) }
 
 func (b breach) String() string { return b.text + " (" + b.rule + ")" }
 

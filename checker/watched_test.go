@@ -3,6 +3,8 @@ package checker
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"muster/model"
 	"muster/model/kv"
 )
@@ -95,4 +97,20 @@ func TestWatchedInDetail(t *testing.T) {
 		{"another value than was written", told(of(k)).putsAt(5), Violated, "differs"},
 		{"a deletion is skipped", told(of(k, gone)).watches(6, []uint64{7}), Violated, "a deletion at its start"},
 	})
+}
+
+// Findings recognize their bugs by these subjects.
+func TestWatchedSubjects(t *testing.T) {
+	told := func(answers ...uint64) *story { return persistentStory().watches(5, answers) }
+	gone := kv.Data{Entries: []kv.Entry{{Key: "k", Revision: 6, Deleted: true}}}
+	deleted := persistentStory().hears(kv.Data{Revision: 6}, gone)
+	for subject, s := range map[string]*story{
+		"resumable/too-old":         told(4),
+		"resumable/missed-write":    told(7).putsAt(5),
+		"resumable/missed-deletion": deleted.watches(6, []uint64{7}),
+		"reliable/skipped":          told(5, 7).putsAt(6),
+		"ordered, unique":           told(5, 8, 8, 7),
+	} {
+		assert.Equal(t, subject, watched(t.Context(), s.input()).Subject)
+	}
 }

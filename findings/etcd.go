@@ -142,6 +142,7 @@ func etcdCompactedDeletion() Finding {
 		Lost: "a delete event: a watch misses it if the history was compacted at that revision",
 		Has:  Build{etcd{}, "v3.5.13", ""}, Mended: Build{etcd{}, "v3.6.2", ""},
 		Property: checker.Watched, Symptom: "misses a deletion at its start",
+		matches: breaks("resumable/missed-deletion"),
 	}.in(s)
 }
 
@@ -163,6 +164,7 @@ func etcdOldChanges() Finding {
 		Lost: "event order: a watch delivers changes that are older than its start revision",
 		Has:  Build{etcd{}, "v3.6.1", lagging}, Mended: Build{etcd{}, "v3.6.2", lagging},
 		Property: checker.Watched, Symptom: "precedes the start revision",
+		matches: breaks("resumable/too-old"),
 	}.in(s)
 }
 
@@ -223,6 +225,7 @@ func etcdSlowWatch() Finding {
 		Lost: "watch events: a watch that is slow while the history is compacted skips them, without an error",
 		Has:  Build{etcd{}, "v3.5.12", ""}, Mended: Build{etcd{}, "v3.5.30", ""},
 		Property: checker.Watched, Symptom: "is skipped (reliable)",
+		matches: breaks("reliable/skipped"),
 	}.in(s)
 }
 

@@ -1,12 +1,8 @@
 package findings_test
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -51,27 +47,14 @@ func TestFindings(t *testing.T) {
 	require.ErrorContains(t, err, "choose one of nats#7564")
 }
 
-// A finding that no cause identifies is recognised by a checker's words, so it would be lost if they changed. An exit
-// has the server's words, and a deadlock has its functions.
-func TestSymptomsAreWordsOfTheirCheckers(t *testing.T) {
+// No finding depends on a checker's words. An exit has the server's words, and a deadlock has its functions.
+func TestFindingsIgnoreTheWordsOfCheckers(t *testing.T) {
 	for _, f := range findings.All() {
 		if f.Property == checker.Running || f.Property == checker.Unblocked {
 			continue
 		}
 		worded := checker.Verdict{Property: f.Property, Outcome: checker.Violated, Cause: "other", Reason: f.Symptom}
-		if !f.Shows(worded) {
-			continue
-		}
-		file := strings.TrimSuffix(string(f.Property), "-linearizable") + ".go"
-		source, err := parser.ParseFile(token.NewFileSet(), "../checker/"+file, nil, 0)
-		require.NoError(t, err)
-		said := false
-		words, _, _ := strings.Cut(f.Symptom, " (") // the rule of a watch is a literal of its own
-		for node := range ast.Preorder(source) {
-			literal, ok := node.(*ast.BasicLit)
-			said = said || ok && strings.Contains(literal.Value, words)
-		}
-		require.True(t, said, "%s: the checker of %s never says %q", f.Name, f.Property, f.Symptom)
+		require.False(t, f.Shows(worded), f.Name)
 	}
 }
 
@@ -102,6 +85,12 @@ func TestShows(t *testing.T) {
 		{"etcd#15220", violated(checker.Watched, "a change comes twice (unique)", ""), false},
 		{"etcd#15271", caused(checker.Watched, checker.CauseWrongData, "ordered, unique", "reworded"), true},
 		{"etcd#15220", caused(checker.Watched, checker.CauseWrongData, "unique", "(bookmarkable)"), false},
+		{"etcd#18089", caused(checker.Watched, checker.CauseWrongData, "resumable/missed-deletion", "reworded"), true},
+		{"etcd#18089", caused(checker.Watched, checker.CauseWrongData, "resumable/missed-write", ""), false},
+		{"etcd#18089", violated(checker.Watched, "a watch misses a deletion at its start (resumable)", ""), true},
+		{"etcd#20221", caused(checker.Watched, checker.CauseWrongData, "resumable/too-old", "reworded"), true},
+		{"etcd#17529", caused(checker.Watched, checker.CauseWrongData, "live, reliable/skipped", "reworded"), true},
+		{"etcd#17529", caused(checker.Watched, checker.CauseWrongData, "reliable/altered", ""), false},
 		{"raft#612", caused(checker.Alike, checker.CauseStale, "", "reworded"), true},
 		{"raft#612", caused(checker.Alike, checker.CauseDiverged, "", "has not caught up"), false},
 		{"raft#612", violated(checker.Alike, "a replica has not caught up", ""), true},
@@ -136,6 +125,7 @@ func TestHunts(t *testing.T) {
 			require.Empty(t, s.Plan.InForce())
 			for _, step := range s.Plan {
 				kinds[step.Fault.Kind] = true
+				require.Equal(t, !step.Fault.Kind.Ends(), step.Fault.Optional, step)
 				require.True(t, step.Fault.Kind.Ends() || slices.Contains(undrawn.Draw.Kinds, step.Fault.Kind))
 				require.Less(t, step.At+s.Bounds.Converge, s.Lasts)
 			}

@@ -45,7 +45,7 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 	return f.in(s)
 }
 
-// plan draws the faults that a hunt's scenario allows.
+// plan draws the faults that a hunt's scenario allows. They are optional, like those of a scenarios.Draw.
 func (f Finding) plan(s scenarios.Scenario, random *rand.Rand) scenarios.Plan {
 	p := scenarios.Planner{
 		Random: random, Intensity: scenarios.Extreme, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,
@@ -54,7 +54,11 @@ func (f Finding) plan(s scenarios.Scenario, random *rand.Rand) scenarios.Plan {
 	if !f.leaderless && s.Cluster.Nodes > 1 {
 		p.Roles = []scenarios.Role{scenarios.Any, scenarios.Leader}
 	}
-	return p.Finish(s.Draw.From).With(f.preempting.Draw(random, p.Nodes, s.Draw.From, p.Until))
+	plan := p.Finish(s.Draw.From).With(f.preempting.Draw(random, p.Nodes, s.Draw.From, p.Until))
+	for i := range plan {
+		plan[i].Fault.Optional = !plan[i].Fault.Kind.Ends()
+	}
+	return plan
 }
 
 func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }

@@ -27,7 +27,7 @@ func causedBy(causes ...checker.Cause) func(checker.Verdict) bool {
 // lostWrites matches writes that no node has: they are missing, their store is, or their revisions were used again.
 var lostWrites = causedBy(checker.CauseMissing, checker.CauseWrongScope, checker.CauseWrongRevision)
 
-// breaks matches the verdicts on watches that broke a rule.
+// breaks matches the verdicts on watches that broke a rule, named as in their subject: "reliable/skipped".
 func breaks(rule string) func(checker.Verdict) bool {
 	return func(v checker.Verdict) bool { return slices.Contains(strings.Split(v.Subject, ", "), rule) }
 }
