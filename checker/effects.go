@@ -59,7 +59,12 @@ func idleSteps(in Input) (idle []run.Strike) {
 func excused(r run.Run, s run.Strike) bool { return s.Ends() || r.Stage == "live" && unsupported(s) }
 
 // unsupported reports whether a step was skipped because the stage has no means to inject it.
-func unsupported(s run.Strike) bool { return strings.Contains(s.Skipped, run.Unsupported) }
+func unsupported(s run.Strike) bool {
+	if s.SkipCause == "" { // an older build recorded only the text
+		return strings.Contains(s.Skipped, run.Unsupported)
+	}
+	return s.SkipCause == run.SkipUnsupported
+}
 
 // exposure returns the period in which a call meets a fault: while the fault is active. A fault that is instantaneous
 // or ends a program shows in the recovery after it, too, and a permanent one until the end.

@@ -76,6 +76,11 @@ func TestExercised(t *testing.T) {
 		s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = false, "no packet dropped"
 		return s
 	}
+	skippedLive := func(cause run.SkipCause, text string) *story {
+		s := on("live", skippedFor(busy(50).fault("clock-jump", 1, 2), text).fault("isolate", 3, 4))
+		s.in.Plan.Strikes[0].SkipCause = cause
+		return s
+	}
 	const firstOptional = `{"plan": [{"fault": {"optional": true}}, {}]}`
 	interrupted := busy(50)
 	interrupted.in.Run.Interrupted = "n2 ended with status 2"
@@ -113,6 +118,8 @@ func TestExercised(t *testing.T) {
 				skippedFor(busy(50).fault("clock-jump", 1, 2),
 					"this stage cannot strike it: all processes of a host share its clock").fault("isolate", 3, 4)),
 			Holds, "1 of 2 faults had an effect"},
+		{"the cause excuses a skipped fault", skippedLive(run.SkipUnsupported, "reworded"), Holds, "1 of 2 faults"},
+		{"its text does not", skippedLive(run.SkipNoTarget, run.Unsupported), Undecided, "was not injected"},
 		{"a stage could strike no fault", on("live", skippedFor(busy(50).fault("clock-jump", 1, 2),
 			"this stage cannot strike it: all processes of a host share its clock")),
 			Undecided, "none of the scenario's faults"},

@@ -241,7 +241,7 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 	switch {
 	case err != nil:
 		record.Text = describeUnresolved(fault)
-		record.Skipped = err.Error()
+		record.Skipped, record.SkipCause = err.Error(), run.SkipNoTarget
 	default:
 		p.gather(strike.Undone, true)
 		if p.stage.Name() != StageSimulated {
@@ -249,8 +249,10 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 		}
 		record.At, err = p.stage.Strike(ctx, strike)
 		switch {
-		case errors.Is(err, ErrUnsupported), errors.Is(err, ErrNoBackup):
-			record.At, record.Skipped = p.stage.Now(), err.Error()
+		case errors.Is(err, ErrUnsupported):
+			record.At, record.Skipped, record.SkipCause = p.stage.Now(), err.Error(), run.SkipUnsupported
+		case errors.Is(err, ErrNoBackup):
+			record.At, record.Skipped, record.SkipCause = p.stage.Now(), err.Error(), run.SkipNoTarget
 		case err != nil:
 			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrStrike, number, text, err)
 		default:

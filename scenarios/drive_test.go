@@ -138,6 +138,8 @@ func TestDriveSkipsUnsupportedFaults(t *testing.T) {
 	require.Equal(t, "there is no network fault to heal", plan.Strikes[1].Skipped)
 	require.Equal(t, "heal the network", plan.Strikes[1].Text)
 	require.Contains(t, plan.Strikes[2].Skipped, "it cannot set clocks")
+	require.Equal(t, run.SkipNoTarget, plan.Strikes[0].SkipCause)
+	require.Equal(t, run.SkipUnsupported, plan.Strikes[2].SkipCause)
 	require.Equal(t, "no node has a fault that this step undoes", plan.Strikes[3].Skipped)
 	require.Empty(t, stage.strikes)
 	require.Empty(t, stage.asked, "skipped faults need no evidence")

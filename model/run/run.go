@@ -40,8 +40,8 @@ const (
 // ViolationPicture returns the name of the file that draws the named violation of linearizability.
 func ViolationPicture(name string) string { return "porcupine-" + name + ".html" }
 
-// Unsupported appears in Strike.Skipped if the stage has no means to inject the fault. Checkers look for it, also in
-// old run folders, so the text must not change.
+// Unsupported appears in Strike.Skipped if the stage has no means to inject the fault. Checkers look for it in old
+// run folders, which have no Strike.SkipCause, so the text must not change.
 const Unsupported = "this stage cannot strike it"
 
 // ProgramEnded returns the text that precedes the time in Run.Interrupted if a machine's program exited unexpectedly.
@@ -242,12 +242,25 @@ type Strike struct {
 	Period time.Duration `json:"period_ns,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
+	// SkipCause says the same for programs. Older builds wrote none.
+	SkipCause SkipCause `json:"skip_cause,omitempty"`
 	// Bit reports whether the fault had an effect. It is false if no packet was dropped or the machine was already
 	// down.
 	Bit bool `json:"bit"`
 	// Evidence describes the effect: "312 packets dropped".
 	Evidence string `json:"evidence,omitempty"`
 }
+
+// SkipCause says why a step was not injected.
+type SkipCause string
+
+// The causes of skipped steps.
+const (
+	// SkipUnsupported: the stage has no means to inject the fault.
+	SkipUnsupported SkipCause = "unsupported"
+	// SkipNoTarget: there was nothing to apply the step to, such as a leader, a fault to undo or a backup to restore.
+	SkipNoTarget SkipCause = "no-target"
+)
 
 // Ends reports whether this step undoes faults rather than doing harm: a heal, a restart, a resume.
 func (s Strike) Ends() bool { return s.Kind.Ends() }
