@@ -12,7 +12,7 @@ import (
 // Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one
 // obstacle, so the changed scenario may get further advice. It returns nothing if no change is known to help.
 func Advise(in Input, v Verdict) []Edit {
-	in.Bounds = in.Bounds.OrDefaults()
+	in.Bounds = boundsOf(in)
 	return adviceOn(in, v).edits
 }
 

@@ -113,6 +113,7 @@ func (a *ages) noteChanges(e *epoch) {
 		woke[x] = booted[x] || a.age(x, x).quality == severed && a.quality(x, x) != severed
 		if x < len(a.nodes) {
 			e.started.set(x, booted[x] && !m.stopped)
+			e.returned.set(x, e.started.has(x) && m.returned)
 			e.forgetful.set(x, booted[x] || m.stopped)
 		}
 		a.starts[x] = m.starts
@@ -121,8 +122,8 @@ func (a *ages) noteChanges(e *epoch) {
 		for y := x; y < a.machines; y++ {
 			age := a.age(x, y)
 			now := linkAge{
-				quality: a.quality(x, y), since: e.from, resets: a.link(x, y).resets, booted: booted[x] || booted[y],
-				healed: age.healed,
+				quality: a.quality(x, y), since: e.from, resets: a.link(x, y).resets, healed: age.healed,
+				booted: booted[x] && !a.states[x].returned || booted[y] && !a.states[y].returned,
 			}
 			if age.quality > slow && !now.booted {
 				now.healed = e.from
@@ -207,6 +208,9 @@ func (a *ages) findGroups(e *epoch) {
 	for node := range closed.all() {
 		e.stable.set(node, e.quiet.contains(e.reach[node]))
 	}
+	if e.stable == e.members && a.committed > a.reconfigured+a.bounds.Converge {
+		a.voters = e.members // they have committed a write, so the change has succeeded
+	}
 	votes := e.quorum.intersection(a.voters)
 	if e.stable != e.members {
 		votes = votes.minus(a.novices)
@@ -219,4 +223,7 @@ func (a *ages) findGroups(e *epoch) {
 		a.voters, a.novices = e.members, a.novices.minus(e.majority)
 	}
 	e.calm = e.hasStableMajority() && e.running == e.majority && !e.scrambled
+	for node := range a.nodes { // the clients of a node that was outside the group need time to move
+		e.calm = e.calm && (e.running.has(node) || a.age(node, node).since+a.detection(node) <= e.from)
+	}
 }

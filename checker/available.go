@@ -31,6 +31,7 @@ func available(_ context.Context, in Input) Verdict {
 		coverage: Coverage{Unit: "call"},
 		excused:  newExcuses(in, "outage", withoutMajority(in)),
 	}
+	f.load, _ = loadOf(in)
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
 		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
@@ -90,6 +91,7 @@ func seriesOf(o *model.Operation) (all []series) {
 // failures follows the series of requests that fail although they are owed an answer.
 type failures struct {
 	*groups
+	load model.Load
 	// exited are the nodes that stopped on their own. They owe answers whenever the rest of the cluster is calm.
 	exited []string
 	// since holds when the first request was sent of each series that is failing.
@@ -100,33 +102,47 @@ type failures struct {
 	excused  *excuses[*model.Operation]
 }
 
-// impatience is how many slight delays a request must have waited for, if its timeout is to count.
-const impatience = 12
-
 func (f *failures) add(o *model.Operation) {
 	all, took := seriesOf(o), span{o.Invoked.T, max(o.Invoked.T, o.Completed.T)}
 	if len(all) == 0 {
 		return
 	}
-	owed := f.coverage.count(f.owes(o, took))
+	owed := f.coverage.count(f.owes(o, took) && !f.impatient(o, took))
 	// A node that does not know an instance answers its heartbeat correctly.
 	answered := o.Completed.Phase == model.OK ||
 		o.Invoked.Call == model.Beat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
-	patient := f.always(took, func(e *epoch) bool {
-		return o.Completed.Status != 0 || took.length() >= impatience*e.slowness
-	})
 	for _, s := range all {
 		since, failing := f.since[s]
 		switch period := (span{since, took.to}); {
 		case answered:
 			delete(f.since, s)
-		case !owed || !patient:
+		case !owed:
 		case !failing || !f.owes(o, period):
 			f.since[s] = took.from
 		case took.from-since >= f.bounds.Sync && !f.reported[s]:
 			f.report(s, o, period)
 		}
 	}
+}
+
+// impatient reports whether an operation failed because its timeout is too short for the slight delays in force.
+func (f *failures) impatient(o *model.Operation, took span) bool {
+	timeout := f.load.Timeout
+	if o.Invoked.Call == model.Observe {
+		timeout = min(timeout, f.load.ObserveInterval)
+	}
+	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && timeout > 0 &&
+		took.length() >= soonest(timeout) &&
+		!f.always(took, func(e *epoch) bool { return timeout >= roundTrips(o)*2*e.slowness })
+}
+
+// roundTrips returns how many round trips an operation may need: to connect and to ask, and unless it is a local read
+// also to be forwarded twice and committed.
+func roundTrips(o *model.Operation) time.Duration {
+	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {
+		return 2
+	}
+	return 6
 }
 
 func (f *failures) owes(o *model.Operation, period span) bool {

@@ -2,7 +2,10 @@ package checker
 
 import (
 	"cmp"
+	"slices"
 	"time"
+
+	"muster/model/run"
 )
 
 // DefaultBounds returns the limits for a registry with Nacos's timing. They derive from recordings of a three-node
@@ -57,4 +60,18 @@ func (b Bounds) OrDefaults() Bounds {
 		MinOperations:  cmp.Or(b.MinOperations, defaults.MinOperations),
 		Linearize:      cmp.Or(b.Linearize, defaults.Linearize),
 	}
+}
+
+// boundsOf returns the bounds of a run, with defaults. A short Converge also shortens the default time to notice a node
+// that is dead for good, so that such a run need not last longer than its scenario allows for.
+func boundsOf(in Input) Bounds {
+	b := in.Bounds.OrDefaults()
+	dies := len(in.Plan.Exits) > 0 || slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
+		return s.Skipped == "" && s.Kind.Fault().Stops && s.Until == 0
+	})
+	if dies {
+		b.Detect = cmp.Or(in.Bounds.Detect, min(b.Detect, 2*b.Converge))
+		b.Elect = cmp.Or(in.Bounds.Elect, min(b.Elect, 2*b.Converge))
+	}
+	return b
 }

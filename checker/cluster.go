@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -33,6 +34,9 @@ const (
 	slowShare = 5
 )
 
+// mostDrift is the drift, in parts per million, up to which a node's timers still meet the bounds.
+const mostDrift = 100_000
+
 // cluster holds the state of machines and links while the faults of a run are replayed; see cluster_changes.go.
 // Machines are numbered: the nodes first, and then the clients' machines.
 type cluster struct {
@@ -42,8 +46,15 @@ type cluster struct {
 	machines int
 	// slight and slow are the longest delays of a good link and of a slow one.
 	slight, slow time.Duration
-	// operated is set if a user's commands inject the faults.
-	operated bool
+	// operated is set if a user's commands inject the faults. vague is set if the plan has no parameters of faults,
+	// because an older build wrote it.
+	operated, vague bool
+	// answers holds the times at which each node answered successfully, in order. committed is when the last
+	// persistent registration was acknowledged.
+	answers   map[string][]time.Duration
+	committed time.Duration
+	// reconfigured is when the members last changed.
+	reconfigured time.Duration
 
 	members nodeSet
 	states  []machineState
@@ -63,6 +74,8 @@ type machineState struct {
 	changing int
 	// starts counts the starts of its program since the run began.
 	starts int
+	// returned is set if its last start is the end of an observed outage, which may have been a pause or a cut instead.
+	returned bool
 	// impairments, slowdowns and diskFaults count the faults in force. syncDelay is the sum of the slight delays of its
 	// disk.
 	impairments, slowdowns, diskFaults int
@@ -76,7 +89,10 @@ type linkState struct {
 
 func newCluster(in Input) *cluster {
 	c := &cluster{numbers: map[string]int{}, slight: in.Bounds.Sync / slightShare, slow: in.Bounds.Sync / slowShare}
-	c.operated = in.Run.Options[optionTarget] != ""
+	c.operated, c.vague = in.Run.Options[optionTarget] != "", in.Run.Options[optionRule] == ""
+	if len(in.Plan.Strikes) > 0 {
+		c.noteAnswers(in.History)
+	}
 	first := firstMembers(in)
 	names := slices.Concat(first, in.Run.Nodes())
 	spare := map[string]bool{} // by the first change of the members that names a node
@@ -105,6 +121,31 @@ func newCluster(in Input) *cluster {
 		c.states[node].stopped = !c.members.has(node)
 	}
 	return c
+}
+
+func (c *cluster) noteAnswers(h model.History) {
+	c.answers = map[string][]time.Duration{}
+	for i := range h.Records {
+		if r := &h.Records[i]; r.Phase == model.OK {
+			c.answers[r.Node] = append(c.answers[r.Node], r.T)
+			if r.Call == model.Register && !r.Ephemeral {
+				c.committed = r.T
+			}
+		}
+	}
+}
+
+// answersAround returns a node's last answer before a moment, or 0, and its next one, or never.
+func (c *cluster) answersAround(node string, moment time.Duration) span {
+	all, around := c.answers[node], span{0, never}
+	next, _ := slices.BinarySearch(all, moment)
+	if next > 0 {
+		around.from = all[next-1]
+	}
+	if next < len(all) {
+		around.to = all[next]
+	}
+	return around
 }
 
 // firstMembers returns the members with which a run began.

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -32,7 +33,7 @@ func (c *cluster) changes(plan run.Plan) (all []change) {
 // transition returns the changes of a step that took more than a moment to inject. Until that is over, its targets or
 // the links that it heals may be in either state.
 func (c *cluster) transition(s run.Strike) []change {
-	if s.Began == 0 || s.At-s.Began <= c.slow || leavesRunning(s.Kind) {
+	if s.Began == 0 || s.At-s.Began <= c.slow || leavesRunning(s) {
 		return nil
 	}
 	meanwhile := run.Strike{At: s.Began, Until: s.At, Machines: s.Machines}
@@ -46,7 +47,7 @@ func (c *cluster) transition(s run.Strike) []change {
 func (c *cluster) changesOf(s run.Strike, later []run.Strike) []change {
 	fault := s.Kind.Fault()
 	switch {
-	case leavesRunning(s.Kind):
+	case leavesRunning(s):
 		return nil
 	case s.Kind == run.KindWrongMembers:
 		return append(c.lasting(s, c.impair), c.each(s.At, s, c.restartRunning))
@@ -68,21 +69,22 @@ func (c *cluster) changesOf(s run.Strike, later []run.Strike) []change {
 		return append(c.linkChanges(s), c.sideEffects(s)...)
 	case fault.Family == run.DiskFamily:
 		return c.diskChanges(s, later)
-	case fault.Family == run.SchedulingFamily && s.Delay <= c.slow:
-		return c.lasting(s, func(machine, n int) { c.states[machine].slowdowns += n })
+	case fault.Family == run.SchedulingFamily && s.Delay <= c.slow && !c.vague:
+		return c.lasting(s, c.slowDown)
 	}
 	return c.lasting(s, c.impair)
 }
 
-// leavesRunning reports whether a kind of step neither delays nor stops anything.
-func leavesRunning(kind run.Kind) bool {
-	return kind.Fault().Harmless || kind.Family() == run.ClockFamily || kind == run.KindLyingDisk
+// leavesRunning reports whether a step neither delays nor stops anything.
+func leavesRunning(s run.Strike) bool {
+	return s.Kind.Fault().Harmless || s.Kind == run.KindLyingDisk ||
+		s.Kind.Family() == run.ClockFamily && math.Abs(s.Drift) <= mostDrift
 }
 
 // excusesNothing reports whether a fault is a normal state of a cluster: a wrong clock or a slight delay.
 func excusesNothing(s run.Strike, bounds Bounds) bool {
 	slows := s.Kind == run.KindSlowLink || s.Kind == run.KindSlowDisk
-	return leavesRunning(s.Kind) || slows && s.Delay > 0 && s.Delay <= bounds.Sync/slightShare
+	return leavesRunning(s) || slows && s.Delay > 0 && s.Delay <= bounds.Sync/slightShare
 }
 
 // each returns a change of every target of a step.
@@ -112,13 +114,27 @@ func whileInForce(s run.Strike, add func(n int)) []change {
 	return changes
 }
 
-func (c *cluster) impair(machine, n int) { c.states[machine].impairments += n }
+func (c *cluster) impair(machine, n int) {
+	c.states[machine].impairments += n
+	c.finishShutdown(machine)
+}
+
+func (c *cluster) slowDown(machine, n int) {
+	c.states[machine].slowdowns += n
+	c.finishShutdown(machine)
+}
+
+// finishShutdown ends a shutdown once no fault holds it up.
+func (c *cluster) finishShutdown(machine int) {
+	m := &c.states[machine]
+	m.lingers = m.lingers && m.impairments+m.slowdowns > 0
+}
 
 func (c *cluster) resume(machine int) { c.states[machine].paused = false }
 
 func (c *cluster) start(machine int) {
 	m := &c.states[machine]
-	m.stopped, m.paused, m.lingers, m.starts = false, false, false, m.starts+1
+	m.stopped, m.paused, m.lingers, m.returned, m.starts = false, false, false, false, m.starts+1
 }
 
 func (c *cluster) restartRunning(machine int) {
@@ -139,6 +155,7 @@ func joins(s run.Strike, target int) bool {
 }
 
 func (c *cluster) changeMembers(s run.Strike) {
+	c.reconfigured = s.At
 	for i, name := range s.Machines {
 		node := c.number(name)
 		if node >= len(c.nodes) {
@@ -158,10 +175,16 @@ func (c *cluster) changeMembers(s run.Strike) {
 func (c *cluster) stops(s run.Strike, later []run.Strike) []change {
 	stop, undo := func(machine int) {
 		m := &c.states[machine]
-		m.stopped, m.lingers = true, s.Kind == run.KindTerminate && !m.stopped && c.quality(machine, machine) != good
+		m.stopped, m.lingers = true, s.Kind == run.KindTerminate && !m.stopped && m.impairments+m.slowdowns > 0
 	}, c.start
 	if s.Kind == run.KindPause {
 		stop, undo = func(machine int) { c.states[machine].paused = true }, c.resume
+	}
+	if s.Kind.Observed() {
+		undo = func(machine int) {
+			c.start(machine)
+			c.states[machine].returned = true
+		}
 	}
 	changes := []change{c.each(s.At, s, stop)}
 	undoes := func(step run.Strike) bool { return step.At == s.Until && slices.Contains(s.Kind.UndoneBy(), step.Kind) }
@@ -186,25 +209,29 @@ func (c *cluster) diskChanges(s run.Strike, later []run.Strike) []change {
 	return changes
 }
 
-// unnoticedExits impairs each target that may have exited under a fault of its disk. The plan has the time of such an
-// exit only if the node stayed a member and never ran again. Otherwise a later step starts the node although no step
-// stopped it, or removes it.
+// unnoticedExits impairs each target that may have exited under a fault of its disk, from its last answer on. The plan
+// has the time of such an exit only if the node stayed a member and never ran again. Otherwise a later step starts the
+// node although no step stopped it, or stops or removes it.
 func (c *cluster) unnoticedExits(s run.Strike, later []run.Strike) (changes []change) {
+	exitsBy := cmp.Or(s.Until, never)
+	if s.Kind.Fault().Stays {
+		exitsBy = never
+	}
 	for _, name := range s.Machines {
-		suspect, stopped := run.Strike{At: s.At, Machines: []string{name}}, s.Kind.Fault().Stops
+		stopped := s.Kind.Fault().Stops
 		for _, step := range later {
 			if !slices.Contains(step.Machines, name) {
 				continue
 			}
-			starts := slices.Contains(step.Kind.Undoes(), run.KindKill)
-			removes := step.Kind == run.KindRemoveNode || step.Kind == run.KindReplaceNode
-			if starts && !stopped || removes || needsBoot(step.Kind) && step.At <= cmp.Or(s.Until, never) {
-				suspect.Until = step.At
+			last, starts := c.answersAround(name, step.At).from, slices.Contains(step.Kind.Undoes(), run.KindKill)
+			if last > exitsBy {
+				break
+			}
+			if !stopped && (starts || forgets(step.Kind)) {
+				suspect := run.Strike{At: max(s.At, last), Until: step.At, Machines: []string{name}}
+				changes = append(changes, c.lasting(suspect, c.impair)...)
 			}
 			stopped = needsBoot(step.Kind) || stopped && !starts
-		}
-		if suspect.Until > 0 {
-			changes = append(changes, c.lasting(suspect, c.impair)...)
 		}
 	}
 	return changes

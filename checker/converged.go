@@ -31,7 +31,8 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 	}
 	for _, d := range oddOneLast(in.registry().lasting(differences(observed, ephemeral.actions, 0, lookAll))) {
 		evidence := d.evidence()
-		evidence.T = d.owed // until then a correct registry may differ, too
+		evidence.T = d.owed                            // until then a correct registry may differ, too
+		d.owed = max(d.owed, d.span.to-in.Bounds.Sync) // an excuse must last as long as the difference
 		if tolerance := excused.find(d); tolerance != "" {
 			excused.count(excusedCase{tolerance: tolerance, id: d.id}, evidence)
 		} else if !slices.ContainsFunc(d.nodes[:], func(node string) bool {

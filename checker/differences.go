@@ -189,8 +189,8 @@ func stretchesOf(views []view, shown func(*view) string) []stretch {
 }
 
 // markGaps sets view.resumes for each observer's view that follows the last one by more than twice the
-// median interval and a second.
-func markGaps(views []view) {
+// median interval and a second, unless the cluster was calm meanwhile.
+func (g *groups) markGaps(views []view) {
 	type observer struct {
 		place
 		client string
@@ -209,7 +209,7 @@ func markGaps(views []view) {
 		slices.Sort(all)
 	}
 	for i, v := range views {
-		views[i].resumes = lengths[i] > 0 &&
+		views[i].resumes = lengths[i] > 0 && !g.calm(span{v.asked - lengths[i], v.asked}) &&
 			lengths[i] > 2*percentile(gaps[observer{place{v.service, v.node}, v.client}], 50)+time.Second
 	}
 }

@@ -17,8 +17,13 @@ type audit struct {
 func newAudit(in Input, unit string, more ...excuse[view]) *audit {
 	g := groupsOf(in)
 	return &audit{Coverage{Unit: unit}, newExcuses(in, "instance", append(more,
-		excuse[view]{NeedsMajority, "its node does not reach a majority, or its disk fails", func(v view) bool {
-			return !g.from(v, func(e *epoch) nodeSet { return e.quorum.minus(e.faulty) })
+		excuse[view]{NeedsMajority, "its node does not reach a majority whose disks work", func(v view) bool {
+			return !g.from(v, func(e *epoch) nodeSet {
+				if e.faulty.intersection(e.quorum).empty() {
+					return e.quorum
+				}
+				return nodeSet{}
+			})
 		}},
 		excuse[view]{SlowFailover, "its node's group has not had time to notice a change", func(v view) bool {
 			return !g.stable(v)
@@ -43,7 +48,7 @@ func withoutMajority(in Input) excuse[*model.Operation] {
 	when := "its node is not in a majority that has had time to elect a leader"
 	return excuse[*model.Operation]{NeedsMajority, when, func(o *model.Operation) bool {
 		v := view{node: nodeOf(o), asked: o.Invoked.T - g.bounds.Sync, answered: max(o.Invoked.T, o.Completed.T)}
-		return !g.current(v) || !g.stable(v)
+		return !g.current(v)
 	}}
 }
 

@@ -127,7 +127,7 @@ type Figure struct {
 // Measure returns the figures of a run. What did not happen is left out, not zero.
 func Measure(in Input) Figures {
 	in = in.indexed()
-	in.Bounds = in.Bounds.OrDefaults()
+	in.Bounds = boundsOf(in)
 	figures := Figures{Format: FiguresFormat, Failovers: failovers(in), Convergence: convergenceOf(in)}
 	operations := in.operations()
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)

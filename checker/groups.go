@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/model/run"
 )
 
 // groups says which nodes run and reach each other at each moment of a run. Every property asks it what a node owed.
@@ -42,6 +41,8 @@ type epoch struct {
 	// running are the members that are neither stopped nor paused. started have begun to run at from, with an empty
 	// memory. forgetful are those and the stopped nodes. gone have been stopped for Bounds.Detect.
 	members, running, started, forgetful, gone nodeSet
+	// returned are the started nodes that may have been paused or cut off instead, and so may be behind.
+	returned nodeSet
 	// reach holds the nodes that a node may reach, itself included. linked holds those that it certainly reaches, and
 	// settled those that it has reached for Bounds.Converge.
 	reach, linked, settled []nodeSet
@@ -69,7 +70,8 @@ type epoch struct {
 	reached, served, dropped []nodeSet
 	// scrambled is set while datagrams are duplicated or reordered, and for Bounds.Converge afterwards.
 	scrambled bool
-	// calm is set if there is a stable majority that serves all clients, and any other member is gone.
+	// calm is set if there is a stable majority that serves all clients, and any other member has been stopped or
+	// paused for Bounds.Detect.
 	calm bool
 	// slowness is the longest of the slight delays in force.
 	slowness time.Duration
@@ -81,6 +83,9 @@ func (e *epoch) hasStableMajority() bool {
 		!slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.contains(e.majority) })
 }
 
+// complete reports whether the cluster is calm, and no paused member can hold a write that the others lack.
+func (e *epoch) complete() bool { return e.calm && e.members.minus(e.gone) == e.running }
+
 // unimpaired returns the running nodes none of whose links is impaired.
 func (e *epoch) unimpaired() (nodes nodeSet) {
 	for node := range e.running.all() {
@@ -91,7 +96,7 @@ func (e *epoch) unimpaired() (nodes nodeSet) {
 
 // groupsOf returns the groups of a run. Copies of an indexed input share them.
 func groupsOf(in Input) *groups {
-	in.Bounds = in.Bounds.OrDefaults()
+	in.Bounds = boundsOf(in)
 	if in.index == nil {
 		return newGroups(in)
 	}
@@ -134,7 +139,7 @@ func newGroups(in Input) *groups {
 		g.epochs = append(g.epochs, ages.epochAt(at))
 	}
 	if len(g.epochs) > 1 {
-		g.findSources(in)
+		g.findSources(c)
 		g.findHorizons()
 	}
 	return g
@@ -225,31 +230,19 @@ func (g *groups) named(set nodeSet) (names []string) {
 
 // findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
 // its start to its first answer. Peers that are starting too do not count, because they have nothing to give.
-func (g *groups) findSources(in Input) {
-	answers := make([][]time.Duration, len(g.nodes))
-	for i := range in.History.Records {
-		r := &in.History.Records[i]
-		if node, known := g.numbers[r.Node]; known && r.Phase == model.OK {
-			answers[node] = append(answers[node], r.T)
-		}
-	}
+func (g *groups) findSources(c *cluster) {
 	ready := make([]time.Duration, len(g.nodes)) // when each node first answered after its last start
-	observed := slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool { return s.Kind.Observed() })
 	for i := range g.epochs {
 		e := &g.epochs[i]
 		for node := range e.started.all() {
-			ready[node] = never
-			if next, _ := slices.BinarySearch(answers[node], e.from); next < len(answers[node]) {
-				ready[node] = answers[node][next]
-			}
+			ready[node] = c.answersAround(g.nodes[node], e.from).to
 		}
 		for node := range e.started.all() {
 			same := func(later *epoch) bool {
 				return later.linked[node] == e.reach[node] && later.reach[node] == e.reach[node] &&
 					(later == e || later.started.intersection(e.reach[node]).empty())
 			}
-			// An observed outage may have been a pause or a cut, after which a node may be behind.
-			if observed || ready[node] == never || !g.always(span{e.from, ready[node]}, same) {
+			if e.returned.has(node) || ready[node] == never || !g.always(span{e.from, ready[node]}, same) {
 				continue
 			}
 			for peer := range e.reach[node].all() {

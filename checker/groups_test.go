@@ -74,6 +74,16 @@ func TestGroupsOverTime(t *testing.T) {
 			99, "n1 n2", "n1 n2", true},
 		{"a new member is unreachable", plain().onLinks(run.KindCut, 10, 0, "n4", "n1", "n2", "n3").
 			step(run.KindAddNode, 50, "n4"), 60, "", all, false},
+		{"an isolated node has just died", isolated().step(run.KindKill, 60, "n3"), 61, "n1 n2", "n1 n2", false},
+		{"a clock runs at half speed", plain().fault(run.KindClockDrift, 10, 0).
+			with(func(s *run.Strike) { s.Drift = -500_000 }), 99, "", "", false},
+		{"a starved node is shut down", plain().fault(run.KindSlowCPU, 5, 30).step(run.KindTerminate, 20, "n1"),
+			60, "n2 n3", "n2 n3", true},
+		{"a node answers between a full disk and its removal", plain().fault(run.KindFullDisk, 10, 20).
+			observes("n1", 100, 101).step(run.KindRemoveNode, 150, "n1"), 99, all, all, true},
+		{"two quick replacements", persistentStory().step(run.KindReplaceNode, 10, "n1", "n4").
+			step(run.KindReplaceNode, 25, "n2", "n5").does("p1", model.Register, "n3", 60, 61, model.OK,
+			func(_, _ *model.Record) {}), 50, "n3 n5 n4", "n3 n5 n4", true},
 		{"a node is slow to start", plain().step(run.KindKill, 10, "n3").step(run.KindRestart, 90, "n3").
 			with(func(s *run.Strike) { s.Began = at(50) }), 60, "", "", false},
 		{"a heal is slow", isolated().step(run.KindHeal, 100).with(func(s *run.Strike) { s.Began = at(50) }),
@@ -169,6 +179,7 @@ func TestWritesAreOwedDuringFaults(t *testing.T) {
 		{"outside it", cut(gone("n3", 36), 20), Holds, ""},
 		{"a node that is cut off keeps what it knew", cut(gone("n3", 45), 40), Violated, "n3 lists"},
 		{"the write may be with the node that was cut off", cut(gone("n2", 36), 32), Holds, ""},
+		{"or with one that was paused", gone("n2", 58).fault(run.KindPause, 31, 100).on("n3"), Holds, ""},
 		{"a restarted node shows what its peers knew", gone("n3", 50.5).fault(run.KindKill, 20, 50).on("n3"),
 			Violated, "n3 lists"},
 	})
@@ -216,6 +227,9 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 		{"unless the user's command may have cut off the clients",
 			operated(cut(ephemeralStory(100).failsEach("n3", model.Observe, 10, 17))).
 				with(func(s *run.Strike) { s.Until = at(60) }), Holds, ""},
+		{"a slight delay does not excuse a refusal", ephemeralStory(100).allObserve(90, 100).
+			onLinks(run.KindSlowLink, 10, 0, "n2", "n3").with(delayed(100*time.Millisecond)).
+			failsEach("n1", model.Observe, 30, 40), Violated, "at n1"},
 		{"one instance until the takeover", forwarded(10, 39), Holds, ""},
 		{"one instance for good", forwarded(10, 99), Violated, "no request for 10.0.0.1:80#DEFAULT succeeded"},
 	})
@@ -239,5 +253,18 @@ func TestSubscribersAreOwedPushesDuringFaults(t *testing.T) {
 		{"its node is cut off from its peers", stale().fault(run.KindIsolate, 35, 100), Violated, "s1"},
 		{"another node has died", stale().fault(run.KindKill, 35, 100).on("n3"), Violated, "s1"},
 		{"it is cut off from its node", stale().onLinks(run.KindCut, 35, 48, "clients", "n1"), Holds, ""},
+	})
+}
+
+func TestAnExcuseMustLastAsLongAsADivergence(t *testing.T) {
+	a := instance(1, "1")
+	diverged := func(until float64) *story {
+		return ephemeralStory(200).fault(run.KindClockJump, 20, 40).observes("n1", 0, 200, a).
+			observes("n3", 0, 200, a).observes("n2", 0, 30, a).observes("n2", 30, until).observes("n2", until, 200, a).
+			tolerating(WallClock)
+	}
+	checkChapters(t, Converged, []chapter{
+		{"within the recovery", diverged(55), Holds, "1 instance excused: wall-clock"},
+		{"for good", diverged(200), Violated, "n2 does not list it"},
 	})
 }

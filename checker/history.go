@@ -185,8 +185,9 @@ func (in Input) indexed() Input {
 			end: endOf(in), subscriptions: subscriptionsOf(in.History),
 		}
 		if slices.ContainsFunc(in.Plan.Strikes, run.Strike.Harms) {
-			markGaps(index.ephemeral.views)
-			markGaps(index.persistent.views)
+			index.groups = groupsOf(in)
+			index.groups.markGaps(index.ephemeral.views)
+			index.groups.markGaps(index.persistent.views)
 		}
 		index.ephemeral.views = append(index.ephemeral.views, subscriberViews(index.subscriptions)...)
 		in.index = index

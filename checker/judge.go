@@ -28,7 +28,7 @@ func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx
 // run of programs that use the Antithesis SDK always gets one on Asserted.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
 	in = in.indexed()
-	in.Bounds = in.Bounds.OrDefaults()
+	in.Bounds = boundsOf(in)
 	var verdicts []Verdict
 	known := map[Property]bool{}
 	effective, idle := faultsByEffect(in.Plan)

@@ -64,7 +64,7 @@ func (g *groups) shows(v view, write action, ephemeral bool) bool {
 		return false
 	case !ephemeral:
 		return write.returned < g.horizon(v)
-	case g.calm(v.during()):
+	case g.always(v.during(), (*epoch).complete):
 		return true
 	}
 	origins := g.origins(v)

@@ -53,7 +53,7 @@ const mostLives = 3
 //  4. The other faults and elections.
 func Tell(in Input, verdicts []Verdict) []Sentence {
 	in = in.indexed()
-	in.Bounds = in.Bounds.OrDefaults()
+	in.Bounds = boundsOf(in)
 	violated := slices.DeleteFunc(slices.Clone(verdicts), func(v Verdict) bool {
 		return v.Outcome != Violated || len(v.Evidence) == 0
 	})

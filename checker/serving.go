@@ -62,9 +62,11 @@ func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet)
 			if j+1 < len(epochs) {
 				term.to = epochs[j+1].from
 			}
+			if i < 0 && e.running != e.members { // its first requests may wait for nodes that are down
+				term.from = max(term.from, s.span.from+g.bounds.Converge)
+			}
 			nodes := g.publishers(e, push)
 			switch all := terms[nodes]; {
-			case i < 0 && e.running != e.members: // its first request may wait for a dead node
 			case nodes.empty() || term.length() <= 0 || !holds(e, nodes):
 			case len(all) > 0 && all[len(all)-1].to == term.from:
 				all[len(all)-1].to = term.to

@@ -49,7 +49,7 @@ type reading struct {
 
 // reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
 func (g *groups) reading(v view, ephemeral bool) reading {
-	if g.calm(v.during()) {
+	if g.always(v.during(), (*epoch).complete) {
 		return reading{span: v.during()}
 	}
 	return reading{v.during(), func(write action) bool { return g.shows(v, write, ephemeral) }}

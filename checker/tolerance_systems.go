@@ -121,8 +121,8 @@ func listTolerances(r run.Run) []Tolerance {
 		return []Tolerance{NeedsMajority, SlowFailover}
 	case "eureka", "eureka-preserving":
 		return []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}
-	case "nats": // a message's age is measured from its timestamp
-		return []Tolerance{WallClock, NeedsMajority}
+	case "nats": // a message's age is measured from its timestamp, and any replica may answer a read
+		return []Tolerance{WallClock, NeedsMajority, SlowFailover}
 	}
 	return nil
 }

@@ -196,9 +196,10 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"a finding":      {run.Run{Options: options{"server": "etcd v3.5.7"}}, nil},
 		"ZooKeeper":      {live("zookeeper", "3.9.3"), quorum},
 		"Consul":         {live("consul", "1.21.0"), []Tolerance{NeedsMajority, SlowFailover}},
-		"NATS":           {live("nats", "2.12.1"), []Tolerance{WallClock, NeedsMajority, FailedDiskCall}},
-		"a NATS hunt":    {run.Run{Options: options{"server": "nats-server v2.15.3"}}, []Tolerance{FailedDiskCall}},
-		"Eureka":         {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
+		"NATS": {live("nats", "2.12.1"),
+			[]Tolerance{WallClock, NeedsMajority, SlowFailover, FailedDiskCall}},
+		"a NATS hunt": {run.Run{Options: options{"server": "nats-server v2.15.3"}}, []Tolerance{FailedDiskCall}},
+		"Eureka":      {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.ElementsMatch(t, c.want, SystemTolerances(c.run))

@@ -42,7 +42,7 @@ type Verdict struct {
 	Wording string `json:"wording,omitempty"`
 	// Excused counts what would have been a violation without the run's tolerances. Reason says so, too.
 	Excused []Excuse `json:"excused,omitempty"`
-	// Coverage says how much was judged despite the faults. It is zero for a property that faults never suspend.
+	// Coverage says how much was judged despite the faults. It is zero for the properties that do not count.
 	Coverage Coverage `json:"coverage,omitzero"`
 }
 

@@ -256,7 +256,7 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 		case err != nil:
 			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrStrike, number, text, err)
 		default:
-			record.Sides, record.Links = strike.Sides, linksOf(strike.Ways)
+			record.Sides, record.Links, record.Drift = strike.Sides, linksOf(strike.Ways), strike.Drift
 			record.Delay, record.Share, record.Period = strike.Delay, strike.Share, strike.Period
 			p.recorder.injected(strike)
 			p.undo(&record, strike)

@@ -235,9 +235,10 @@ type Strike struct {
 	// to over an affected link. Runs of older builds have neither.
 	Sides [][]string          `json:"sides,omitempty"`
 	Links map[string][]string `json:"links,omitempty"`
-	// Delay and Share are the fault's parameters of those names, if it has them. Period is that of an intermittent
-	// fault.
+	// Delay, Drift and Share are the fault's parameters of those names, if it has them. Period is that of an
+	// intermittent fault.
 	Delay  time.Duration `json:"delay_ns,omitempty"`
+	Drift  float64       `json:"drift_ppm,omitempty"`
 	Share  float64       `json:"share,omitempty"`
 	Period time.Duration `json:"period_ns,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
