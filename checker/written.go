@@ -87,15 +87,18 @@ func (m *registryModel) explainedByLoss(at instanceInView) bool {
 	return why == ""
 }
 
-// explainedByConnection reports whether an instance was also registered at another node than its last, where its
-// connection may linger.
+// explainedByConnection reports whether an instance was registered over a connection that may linger at an earlier
+// node, or whose node cannot repair the view's copy because it is cut off.
 func (m *registryModel) explainedByConnection(at instanceInView) bool {
 	writes := at.published.writes[:sent(at.published.writes, at.view.answered)]
 	if !at.ephemeral || len(writes) == 0 {
 		return false
 	}
-	last := writes[len(writes)-1].node
-	return m.strandedIn(at.view, slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.node == last }))
+	last, origins := writes[len(writes)-1].node, m.origins(at.view)
+	if node, known := m.numbers[last]; known && m.epochs[m.at(at.view.asked)].reach[node].contains(origins) {
+		writes = slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.node == last })
+	}
+	return m.strandedIn(at.view, writes)
 }
 
 // health is the true health of an instance, as far as the history shows it.
