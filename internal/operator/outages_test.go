@@ -65,7 +65,8 @@ func TestWhenAWatchHasSettled(t *testing.T) {
 		"long ago":           {[]outage{{from: 10 * s, until: 20 * s}}, 16 * s},
 		"just over":          {[]outage{{from: 10 * s, until: stopped - 2*s}}, 29 * s},
 		"it lasts":           {[]outage{{from: 10 * s}}, 60 * s},
-		"it has just begun":  {[]outage{{from: stopped + 15*s}}, 66 * s},
+		"it began lately":    {[]outage{{from: stopped + 15*s}}, 60 * s},
+		"it has just begun":  {[]outage{{from: stopped + 30*s}}, 66 * s},
 		"it ends later":      {[]outage{{from: 10 * s, until: stopped + 50*s}}, 81 * s},
 		"they keep on going": {[]outage{{from: stopped + 90*s, until: stopped + 91*s}}, 96 * s},
 	} {
