@@ -71,6 +71,16 @@ func withFewerClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenari
 	return simpler
 }
 
+// withOneClientForLonger keeps one ephemeral client, and ends the run a little later. Clients start at random moments
+// within a second, so a run that endsSooner has cut to fit the earliest client is too short for another.
+func withOneClientForLonger(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+	if s.Load.EphemeralClients <= 1 {
+		return nil
+	}
+	s.Lasts += time.Second + s.Load.ObserveInterval
+	return []scenarios.Scenario{withLoad(s, func(l *model.Load) { ephemeral(l, 1) })}
+}
+
 // ephemeral sets the number of ephemeral clients. It keeps those that fall silent, and numbers them first.
 func ephemeral(l *model.Load, clients int) {
 	var silent []int

@@ -87,8 +87,8 @@ type simplification func(s scenarios.Scenario, at time.Duration) []scenarios.Sce
 // because under a high load a failure survives other changes.
 var simplifications = []simplification{
 	withoutKindsOfClients, endsSooner, inWholeSeconds, withFewerFaults, withFewerPauses, withFewerDefects,
-	withFewerVictims, withFewerNodes, withShorterWaits, withFewerClients, withFewerOperations, withCalmerFaults,
-	withPlainRoles, withoutSettings,
+	withFewerVictims, withFewerNodes, withShorterWaits, withFewerClients, withOneClientForLonger, withFewerOperations,
+	withCalmerFaults, withPlainRoles, withoutSettings,
 }
 
 // below returns up to four numbers in [least, n) that differ from n by a multiple of step: the smallest first, then
