@@ -129,6 +129,9 @@ func TestEveryFaultHasAnEffect(t *testing.T) {
 				require.LessOrEqual(t, delay.T, 4*time.Second)
 				ends = max(ends, delay.T+delay.For)
 			}
+			if c.fault.Kind == run.KindSlowCPU { // a computation that has begun stays slow; the node's are short
+				ends += time.Duration(float64(time.Millisecond) / c.fault.Share)
+			}
 			require.LessOrEqual(t, injected.LastFaultEnds(scenario.Lasts), ends, "nothing is in force at the end")
 
 			clocks, err := folder.ReadClocks()
