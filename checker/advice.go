@@ -100,6 +100,7 @@ func (a adviser) first(preconditions ...precondition) advice {
 var byCause = map[Cause][]precondition{
 	CauseFaultRemains:    {faultsEnd},
 	CauseNoMajority:      {faultsEnd},
+	CauseLoadStopped:     {loadOutlastsRecovery},
 	CauseTooManyOrders:   {searchable},
 	CauseFaultSkipped:    {faultsInjected},
 	CauseFaultIdle:       {faultsHaveEffect},
@@ -245,6 +246,14 @@ func outlastsRecovery(a adviser) advice {
 		return advice{}
 	}
 	return a.lasts(max(a.times.settled, a.load.WarmUp) + 2*a.Bounds.Sync)
+}
+
+func loadOutlastsRecovery(a adviser) advice {
+	stop := a.times.settled + 2*a.Bounds.Sync
+	if a.load.Stop == 0 {
+		return a.lasts(stop)
+	}
+	return advice{edits: append([]Edit{setTo("load.stop", stop)}, a.lasts(stop+a.quiet()).edits...)}
 }
 
 func outlastsElection(a adviser) advice { return a.lasts(a.Bounds.Converge) }

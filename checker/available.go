@@ -59,6 +59,12 @@ func available(_ context.Context, in Input) Verdict {
 		verdict = verdict.undecided(CauseUnobserved,
 			"%d of %s answered no request after %s", len(idle), counted(len(members), "node"),
 			seconds(times.settled))
+	case f.unrecovered() != nil:
+		last := f.unrecovered()
+		verdict = verdict.undecided(CauseLoadStopped, "writes were still failing at %s, and the clients stopped "+
+			"before the survivors owed them an answer", seconds(last.Invoked.T))
+	case len(members) == 1:
+		verdict = verdict.holds("%s served its clients", members[0])
 	default:
 		verdict = verdict.holds("all %s served their clients", counted(len(members), "node"))
 	}
@@ -100,6 +106,20 @@ type failures struct {
 	evidence []Evidence
 	coverage Coverage
 	excused  *excuses[*model.Operation]
+	// lastWrite is when the last write was sent, and lastFailure is the last one that failed. Both count only the
+	// registrations and deregistrations that would be owed an answer at the end of the run.
+	lastWrite   time.Duration
+	lastFailure *model.Operation
+}
+
+// unrecovered returns a write that failed just before the clients stopped, if a fault stays and they stopped during its
+// failover. Nothing then shows that the survivors ever serve writes again.
+func (f *failures) unrecovered() *model.Operation {
+	if o := f.lastFailure; o != nil && !f.final().calm && f.lastWrite < f.settled() &&
+		f.lastWrite-o.Invoked.T < f.bounds.Sync {
+		return o
+	}
+	return nil
 }
 
 func (f *failures) add(o *model.Operation) {
@@ -111,6 +131,12 @@ func (f *failures) add(o *model.Operation) {
 	// A node that does not know an instance answers its heartbeat correctly.
 	answered := o.Completed.Phase == model.OK ||
 		o.Invoked.Call == model.Beat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
+	if call, end := o.Invoked.Call, f.final().from; (call == model.Register || call == model.Deregister) &&
+		f.answers(o, span{end, end}) {
+		if f.lastWrite = took.from; !answered {
+			f.lastFailure = o
+		}
+	}
 	for _, s := range all {
 		since, failing := f.since[s]
 		switch period := (span{since, took.to}); {

@@ -46,6 +46,8 @@ const (
 const (
 	// CauseTooShort: the run ended before the cluster had to have recovered.
 	CauseTooShort Cause = "too-short"
+	// CauseLoadStopped: the clients stopped before the cluster had to have recovered.
+	CauseLoadStopped Cause = "load-stopped"
 	// CauseFaultRemains: a fault is never undone, so a longer run would not help.
 	CauseFaultRemains Cause = "fault-remains"
 	// CauseNoMajority: no majority of the nodes survives, so a longer run would not help.

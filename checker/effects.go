@@ -82,31 +82,44 @@ func exposure(in Input, s run.Strike) span {
 // observers matches the clients that only poll the nodes for the checkers, in the loads of registries and of stores.
 var observers = regexp.MustCompile(`^(observer|auditor|reader|inspector)`)
 
-// unmet returns a shortfall if no client's call overlapped any of the faults. Heartbeats count, and so does every step
-// of a script. Observers do not: they continue after the clients have stopped.
-func unmet(in Input, faults []run.Strike) []shortfall {
-	if len(faults) == 0 {
-		return nil
-	}
-	var periods []span
-	for _, s := range faults {
-		periods = append(periods, exposure(in, s))
-	}
+// unmet returns the faults that no client's call overlapped. Heartbeats count, and so does every step of a script.
+// Observers do not: they continue after the clients have stopped.
+func unmet(in Input, faults []run.Strike) []run.Strike {
 	scripted := map[string]bool{}
 	load, _ := loadOf(in)
 	for _, s := range load.Scripted {
 		scripted[s.Name] = true
 	}
-	for _, o := range in.operations() {
-		client := o.Invoked.Client
-		if slices.ContainsFunc(periods, func(p span) bool { return o.Invoked.T <= p.to && p.from <= o.Completed.T }) &&
-			(scripted[client] || o.Invoked.Call != model.Observe && !observers.MatchString(client)) {
-			return nil
-		}
+	return slices.DeleteFunc(slices.Clone(faults), func(s run.Strike) bool {
+		period := exposure(in, s)
+		return slices.ContainsFunc(in.operations(), func(o *model.Operation) bool {
+			client := o.Invoked.Client
+			return o.Invoked.T <= period.to && period.from <= o.Completed.T &&
+				(scripted[client] || o.Invoked.Call != model.Observe && !observers.MatchString(client))
+		})
+	})
+}
+
+// noneMet returns a shortfall if there are faults, and no client's call met any.
+func noneMet(faults, unmet []run.Strike) []shortfall {
+	if len(faults) == 0 || len(unmet) < len(faults) {
+		return nil
 	}
 	return []shortfall{shortfallf(CauseFaultUnmet, "", faults[0].At,
 		"no client call met a fault (the first was %s at %s); the observers' polls do not count",
 		faults[0].Text, seconds(faults[0].At))}
+}
+
+// unmetText names the faults that no call met, as the end of a reason.
+func unmetText(unmet []run.Strike) string {
+	if len(unmet) == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("; no client call met %s at %s", unmet[0].Text, seconds(unmet[0].At))
+	if len(unmet) > 1 {
+		text += ", or " + counted(len(unmet)-1, "later fault")
+	}
+	return text
 }
 
 // withSkipped keeps a verdict that holds from looking like a pass under faults that were not injected. It is undecided

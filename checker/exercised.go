@@ -75,7 +75,8 @@ func exercised(_ context.Context, in Input) Verdict {
 	case len(required) == 0:
 		report(CauseFaultIdle, "", 0, "none of the scenario's faults had an effect")
 	}
-	shortfalls = append(shortfalls, unmet(in, effective)...)
+	missedFaults := unmet(in, effective)
+	shortfalls = append(shortfalls, noneMet(effective, missedFaults)...)
 	for _, condition := range in.Sometimes {
 		if why := missed(condition, in); why != "" {
 			report(CauseConditionMissed, string(condition), end, "%s did not occur: %s", condition, why)
@@ -88,8 +89,8 @@ func exercised(_ context.Context, in Input) Verdict {
 	if len(idle) > 0 {
 		faults = fmt.Sprintf("%d of %s", len(effective), counted(len(effective)+len(idle), "fault"))
 	}
-	return verdict.holds("%s succeeded, %s had an effect, %s occurred",
-		counted(succeeded[""], "operation"), faults, counted(len(in.Sometimes), "condition"))
+	return verdict.holds("%s succeeded, %s had an effect, %s occurred%s",
+		counted(succeeded[""], "operation"), faults, counted(len(in.Sometimes), "condition"), unmetText(missedFaults))
 }
 
 // anyFaultEffective judges Exercised for a run whose scenario does not list that property. One fault with an effect is
@@ -108,10 +109,12 @@ func anyFaultEffective(_ context.Context, in Input) Verdict {
 		return verdict.undecided(first.cause, "no fault had an effect (%d planned), so the run cannot pass: %s",
 			len(idle), first.Text)
 	}
-	if shortfalls := unmet(in, effective); len(shortfalls) > 0 {
+	missedFaults := unmet(in, effective)
+	if shortfalls := noneMet(effective, missedFaults); len(shortfalls) > 0 {
 		return verdict.fallsShort(shortfalls)
 	}
-	return verdict.holds("%d of %s had an effect", len(effective), counted(len(effective)+len(idle), "fault"))
+	return verdict.holds("%d of %s had an effect%s", len(effective), counted(len(effective)+len(idle), "fault"),
+		unmetText(missedFaults))
 }
 
 // countOperations counts the operations of each kind. The empty kind has the total, excluding heartbeats and observers.

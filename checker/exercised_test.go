@@ -68,6 +68,8 @@ func TestACallMustMeetAFault(t *testing.T) {
 			assert.Equal(t, !c.met, v.Cause == CauseFaultUnmet, name)
 		}
 	}
+	one := busy(50).fault("isolate", 1, 2).fault("isolate", 10, 20)
+	assert.Contains(t, Judge(t.Context(), one.input(), nil)[0].Reason, "no client call met isolate n1 at 10.000 s")
 }
 
 func TestExercised(t *testing.T) {

@@ -214,6 +214,8 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 		{"persistent writes in the majority", cut(persistentStory().failsEach("n2", model.Register, 36, 43)),
 			Violated, "at n2"},
 		{"while it notices the cut", cut(persistentStory().failsEach("n2", model.Register, 10, 39)), Holds, ""},
+		{"until the clients stop", cut(persistentStory().failsEach("n2", model.Register, 10, 30)),
+			Undecided, "writes were still failing at 30.000 s"},
 		{"in the minority", cut(persistentStory().failsEach("n3", model.Register, 10, 99)), Holds, ""},
 		{"ephemeral writes in the minority", cut(ephemeralStory(100).failsEach("n3", model.Register, 36, 43)),
 			Violated, "at n3"},

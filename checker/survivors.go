@@ -61,8 +61,8 @@ func neverSettles(in Input) doubt {
 		stopsNodes := s.Kind.Fault().Stops && !hitsWorkload(in.Run, s)
 		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !stopsNodes && !excusesNothing(s, g.bounds) {
 			return doubtf(CauseFaultRemains,
-				"the fault of step %d (%s) is never undone; a longer run would not help, but a "+
-					"step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
+				"the fault of step %d (%s) is never undone and leaves no stable majority; a longer run would not help, "+
+					"but a step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
 		}
 	}
 	members := g.final().members.union(g.epochs[0].members)
@@ -89,9 +89,8 @@ func unsettled(in Input, from time.Duration) doubt {
 		return neverSettles(in)
 	case !lost.empty():
 		return doubtf(CauseTooShort,
-			"the run ended too early, at %s: the survivors have until %s to notice the loss of %s, so lasts must be "+
-				"at least %s", seconds(t.end), seconds(recovered), listOf(g.named(lost)),
-			seconds(recovered+in.Bounds.Sync))
+			"the run ended too early, at %s: the survivors have until %s to notice the loss of %s",
+			seconds(t.end), seconds(recovered), listOf(g.named(lost)))
 	}
 	return doubt{}
 }

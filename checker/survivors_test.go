@@ -61,9 +61,10 @@ func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 		{"two are dead and removed",
 			written(kept).step(run.KindCrash, 11, "n2", "n3").step(run.KindRemoveNode, 20, "n2", "n3"),
 			Undecided, noMajority},
-		{"it dies late", written(kept).step(run.KindCrash, 85, "n3"), Undecided, "lasts must be at least 115"},
+		{"it dies late", written(kept).step(run.KindCrash, 85, "n3"), Undecided, "have until 110.000 s"},
 		{"a cut stays", written(kept).step(run.KindCrash, 11, "n3").step(run.KindIsolate, 12, "n1"), Undecided,
-			"step 2 (isolate) is never undone; a longer run would not help, but a step of kind heal"},
+			"step 2 (isolate) is never undone and leaves no stable majority; a longer run would not help, " +
+				"but a step of kind heal"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			verdict := durability(t.Context(), c.story.input())
