@@ -145,6 +145,14 @@ func TestCatalog(t *testing.T) {
 			}
 		})
 	}
+	if *scenarioFlag == "" {
+		var judged, total int
+		for _, of := range verdicts {
+			judged, total = judged+of[checker.NoLoss].Coverage.Judged, total+of[checker.NoLoss].Coverage.Total
+		}
+		t.Logf("no-loss has judged %d of %d listed instances", judged, total)
+		require.Greater(t, float64(judged), 0.75*float64(total), "faults excuse too many listed instances")
+	}
 }
 
 func asExpected(t *testing.T, job scenarios.Job, verdicts map[checker.Property]checker.Verdict) {

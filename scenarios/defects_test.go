@@ -49,7 +49,7 @@ var defective = []struct {
 	{"registry/forgetLate", "calm", nil, []checker.Property{checker.Linearizable}},
 	{"registry/staleRevision", "defect-for-a-while", lastChangesUntold, []checker.Property{checker.Converged}},
 	{"registry/copiesAsNative", "connections-move", leavingWhileDown, []checker.Property{checker.NoGhost}},
-	{"connected/newestByClock", "clock-skew", overConnections, []checker.Property{checker.NoGhost}},
+	{"connected/newestByClock", "clock-skew", movedFromTheFuture, []checker.Property{checker.NoGhost}},
 	{"registry/pushAcrossNamespaces", "whole-registry", withoutFaults, []checker.Property{checker.Scoped}},
 	{"registry/changeDuringPush", "connections-whole-registry", withoutFaults, []checker.Property{checker.Pushed}},
 	{"registry/unsubscribeAll", "connections-whole-registry", withoutFaults, []checker.Property{checker.Pushed}},
@@ -146,6 +146,17 @@ func quietInNacos1(s *scenarios.Scenario) {
 
 // overConnections is the scenario with clients that have connections.
 func overConnections(s *scenarios.Scenario) { *s = s.Over(model.GRPC) }
+
+// movedFromTheFuture kills the node whose clock is ahead, so that its subscribers move to nodes with older timestamps.
+func movedFromTheFuture(s *scenarios.Scenario) {
+	overConnections(s)
+	ahead := scenarios.Node(1)
+	s.Plan = scenarios.Plan{
+		scenarios.At(12*time.Second, scenarios.ClockOffset(ahead, 5*time.Minute)),
+		scenarios.At(20*time.Second, scenarios.Kill(ahead)),
+		scenarios.At(30*time.Second, scenarios.Restart(ahead)),
+	}
+}
 
 // resetAfterLeaving ends all clients' connections once more, after some have deregistered for good.
 func resetAfterLeaving(s *scenarios.Scenario) {

@@ -71,7 +71,9 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []run.Strike{
 		{At: 2 * time.Second, Until: 4 * time.Second, Kind: "isolate", Text: "isolate n2 (leader)",
-			Machines: []string{"n2"}, Bit: true, Evidence: "bit 1 by 4s"},
+			Machines: []string{"n2"}, Sides: [][]string{{"n2"}, {"n1", "n3"}},
+			Links: map[string][]string{"n1": {"n2"}, "n2": {"n1", "n3"}, "n3": {"n2"}},
+			Bit:   true, Evidence: "bit 1 by 4s"},
 		{At: 4 * time.Second, Kind: "heal", Text: "heal the network", Bit: true,
 			Evidence: "ended: isolate n2 (leader)"},
 		{At: 6 * time.Second, Kind: "crash", Text: "crash n3", Machines: []string{"n3"}, Bit: true,

@@ -29,7 +29,13 @@ func TestSeedsKeepTheirPlans(t *testing.T) {
 	anything, err := Find("anything-goes")
 	require.NoError(t, err)
 	for want, plan := range map[string]func(uint64) Plan{
-		"9a8e44e45237e324": func(seed uint64) Plan { return anything.Drawn(seed).Plan },
+		"9a8e44e45237e324": func(seed uint64) Plan {
+			plan := anything.Drawn(seed).Plan
+			for i := range plan {
+				plan[i].Fault.Optional = false // not drawn, and it does not change the run
+			}
+			return plan
+		},
 		"42dacc473c3fbbcc": func(seed uint64) Plan {
 			return planned(Strong, 3+int(seed%3), seed, func(kind run.Kind) bool { return ClassOf(kind) != incident })
 		},

@@ -36,7 +36,6 @@ func TestViewsLagByTheDelay(t *testing.T) {
 	})
 }
 
-// service makes a registry whose hosts are given as "cluster:health:enabled" letters, for example "c1:H:E".
 func TestDroppedViewsAreComputedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := registry.New(registry.Options{Self: nodeA})
@@ -48,6 +47,7 @@ func TestDroppedViewsAreComputedAgain(t *testing.T) {
 	})
 }
 
+// viewOf makes a registry whose hosts are given as "cluster:health:enabled" letters, for example "c1:H:E".
 func viewOf(t *testing.T, hosts []string) *registry.View {
 	r := registry.New(registry.Options{Self: nodeA})
 	for i, text := range hosts {

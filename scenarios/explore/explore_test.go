@@ -53,17 +53,30 @@ func pretend(c Case, feature Feature) Entry {
 	}
 }
 
+// requireHealed requires that the plan undoes every fault, except for the case's standing one.
+func requireHealed(t *testing.T, c Case) {
+	t.Helper()
+	left := c.Scenario.Plan.InForce()
+	if c.Standing != nil && len(left) > 0 {
+		require.Equal(t, scenarios.At(c.Until, *c.Standing), left[len(left)-1])
+		left = left[:len(left)-1]
+	}
+	require.Empty(t, left)
+}
+
 func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
-	s, kinds := dry(Options{Unguided: true}), map[run.Kind]bool{}
+	s, kinds, standing := dry(Options{Unguided: true}), map[run.Kind]bool{}, 0
 	for number := range 1000 {
 		c := s.next(number).trunk
 		require.NoError(t, c.validate())
-		require.Empty(t, c.Scenario.Plan.InForce())
+		requireHealed(t, c)
+		standing += len(c.Scenario.Plan.InForce())
 		for _, step := range c.Scenario.Plan {
 			require.LessOrEqual(t, step.At, c.Until)
 			kinds[step.Fault.Kind] = true
 		}
 	}
+	require.InDelta(t, 1000/standingEvery, standing, 100)
 	for _, kind := range run.Kinds() {
 		require.True(t, kinds[kind] || scenarios.ClassOf(kind) == "", kind)
 	}

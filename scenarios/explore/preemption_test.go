@@ -63,7 +63,7 @@ func TestVariationsKeepTheirPreemption(t *testing.T) {
 			want, _ := parent.Scenario.Plan.SplitPreemption()
 			for _, b := range s.vary(read[0], rand.New(rand.NewPCG(1, 1))).branches {
 				require.NoError(t, b.validate())
-				require.Empty(t, b.Scenario.Plan.InForce())
+				requireHealed(t, b.Case)
 				got, _ := b.Scenario.Plan.SplitPreemption()
 				require.Equal(t, want, got)
 				if b.at > 9*time.Second {
