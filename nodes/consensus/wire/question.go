@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -145,8 +147,29 @@ func (t *Transport) keepLine(l *line) {
 	if kept {
 		t.lines[l.to] = append(t.lines[l.to], l)
 	}
+	if len(t.lines[l.to]) > 1 && !t.trimming {
+		t.trimming = true
+		time.AfterFunc(linesLinger, t.trimLines)
+	}
 	t.mu.Unlock()
 	if !kept {
+		l.Close()
+	}
+}
+
+// trimLines closes the idle lines to each address that has several.
+func (t *Transport) trimLines() {
+	var surplus []*line
+	t.mu.Lock()
+	t.trimming = false
+	for _, to := range slices.Sorted(maps.Keys(t.lines)) {
+		if len(t.lines[to]) > 1 {
+			surplus = append(surplus, t.lines[to]...)
+			delete(t.lines, to)
+		}
+	}
+	t.mu.Unlock()
+	for _, l := range surplus {
 		l.Close()
 	}
 }

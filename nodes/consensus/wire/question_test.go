@@ -152,6 +152,30 @@ func TestQuestionsAtOnce(t *testing.T) {
 	wait.Wait()
 }
 
+func TestTheLinesOfABurstAreTrimmed(t *testing.T) {
+	const burst = 4
+	var arrived, answered sync.WaitGroup
+	arrived.Add(burst)
+	asked, _ := listen(t, func(config *Config) {
+		config.Answer = func([]byte) []byte { arrived.Done(); arrived.Wait(); return nil }
+	})
+	asking, _ := listen(t, func(config *Config) { config.Addresses = at(asked.LocalAddr()) })
+	for range burst {
+		answered.Go(func() {
+			_, err := asking.Ask(t.Context(), "b", &Question{header, nil})
+			assert.NoError(t, err)
+		})
+	}
+	answered.Wait()
+	require.True(t, asking.trimming)
+	asking.trimLines()
+	require.Eventually(t, func() bool {
+		asked.mu.Lock()
+		defer asked.mu.Unlock()
+		return len(asked.incoming) == 0
+	}, patience, time.Millisecond)
+}
+
 // crowded is a stream that blocks its dials until it is released.
 type crowded struct {
 	*stream

@@ -43,6 +43,8 @@ const (
 	snapshotUnit = 256 << 10
 	// maxLines is the number of idle lines kept per address. Each carries one question at a time.
 	maxLines = 8
+	// linesLinger is how long the further lines that a burst of questions has opened stay in the pool.
+	linesLinger = time.Minute
 	// maxDials limits concurrent dials of lines per address. The peer limits concurrent handshakes, and a line often
 	// becomes idle during the wait.
 	maxDials = 8
@@ -63,6 +65,8 @@ type Transport struct {
 	idle map[string][]*connection
 	// lines holds the idle lines by address.
 	lines map[string][]*line
+	// trimming is true while a call of trimLines is scheduled.
+	trimming bool
 	// dials holds a semaphore for each address; see maxDials.
 	dials map[string]chan struct{}
 	// incoming holds the accepted connections.
