@@ -66,6 +66,7 @@ func varietyScenarios() []Scenario {
 	} {
 		s.Expect = whole
 		connected := usual(s).Over(model.GRPC)
+		connected.Load.Variety.Pace /= 2 // some seeds would otherwise have too few operations
 		s.Profiles, connected.Name = both, "connections-"+s.Name
 		all = append(all, s, connected)
 	}
