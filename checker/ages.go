@@ -208,7 +208,7 @@ func (a *ages) findGroups(e *epoch) {
 	for node := range closed.all() {
 		e.stable.set(node, e.quiet.contains(e.reach[node]))
 	}
-	if e.stable == e.members && a.committed > a.reconfigured+a.bounds.Converge {
+	if e.stable == e.members && a.committed > a.reconfigured+a.bounds.Sync {
 		a.voters = e.members // they have committed a write, so the change has succeeded
 	}
 	votes := e.quorum.intersection(a.voters)

@@ -140,7 +140,16 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 	cut := func(s *story, one string, others ...string) *story {
 		return s.onLinks(run.KindCut, 20, 100, one, others...)
 	}
+	// resumed has no heartbeat acknowledged from 20 s until a moment. n2 lacks the instance for a second.
+	resumed := func(beat, lacking float64) *story {
+		return cut(ephemeralStory(130).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).beats("c1", a, beat, 130).
+			observes("n2", lacking, lacking+1).allObserve(125, 130, a), "n3", "n1", "n2")
+	}
 	checkChapters(t, NoLoss, []chapter{
+		{"a late heartbeat while the group notices a cut", resumed(34, 36), Holds, ""},
+		{"once it is replicated", resumed(34, 40), Violated, "n2 does not list"},
+		{"a first heartbeat just before a heal", resumed(98, 104), Holds, ""},
+		{"one after the heal has settled", resumed(98, 128.5), Violated, "n2 does not list"},
 		{"a wrong clock", lacks("n2", 30).fault(run.KindClockJump, 20, 0), Violated, "n2 does not list"},
 		{"a node outside the group has just died", lacks("n2", 22).fault(run.KindCrash, 20, 100).on("n3"),
 			Violated, "n2 does not list"},

@@ -155,10 +155,13 @@ func (d *debts) begin(sign action, via int, now time.Duration) {
 	until, holders := sign.invoked+soonest(d.bounds.UnhealthyAfter), d.holders(sign)
 	for node := range holders.all() {
 		prompt := func(e *epoch) bool { return e.prompt[node].contains(holders) }
+		unjoined := func(e *epoch) bool { return holders.contains(e.reach[node]) }
 		switch owed := &d.open[node]; {
 		case until <= max(owed.to, now) || !d.covers(node, sign, via, now, prompt):
 		case owed.to >= now:
 			*owed = debt{span{owed.from, until}, sign.client, via}
+		case sign.call == model.Beat && !d.always(span{sign.invoked, now}, unjoined):
+			// Only the responsible node has heard it, and a returning node may have replaced that one meanwhile.
 		default:
 			d.end(node, now)
 			*owed = debt{span{now, until}, sign.client, via}
@@ -167,12 +170,17 @@ func (d *debts) begin(sign action, via int, now time.Duration) {
 }
 
 // extend prolongs what the nodes owe that hear of a sign of life. Unlike begin, it needs no time for replication,
-// because they have the instance already. A sign over another connection is a new registration, though.
+// because they have the instance already. A sign over another connection is a new registration, though. And while a
+// group notices a loss, two of its nodes may both think that they are responsible, so a sign is left to begin.
 func (d *debts) extend(sign action, via int) {
 	holders := d.holders(sign)
 	for node := range holders.all() {
 		owed := &d.open[node]
-		hears := func(e *epoch) bool { return e.heard[node].has(via) && e.audible[node].contains(holders) }
+		hears := func(e *epoch) bool {
+			noticing := !e.quiet.has(node) && e.prompt[node].contains(holders) && !e.reach[node].contains(e.members)
+			return e.heard[node].has(via) && e.audible[node].contains(holders) &&
+				(!noticing || d.usesConnection(sign.client))
+		}
 		if owed.to >= sign.returned && (owed.via == via || !d.usesConnection(sign.client)) &&
 			d.covers(node, sign, via, sign.returned, hears) {
 			*owed = debt{span{owed.from, max(owed.to, sign.invoked+soonest(d.bounds.UnhealthyAfter))}, sign.client, via}

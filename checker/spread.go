@@ -31,7 +31,7 @@ func judgeSpread(in Input, excused *excuses[undone]) Verdict {
 	actions, ids := ephemeral.byInstance()
 	// A subscriber hears nothing until it has noticed that its node is down.
 	views, _ := byService(slices.DeleteFunc(ephemeral.observed(), view.pushed))
-	g := groupsOf(in)
+	g, presence := groupsOf(in), in.presence()
 	looks, elsewhere, late := 0, false, wrongViews{verdict: &verdict}
 	for _, id := range ids {
 		if disabled(actions[id]) {
@@ -44,7 +44,8 @@ func judgeSpread(in Input, excused *excuses[undone]) Verdict {
 				continue
 			}
 			write := writes[due-1]
-			if !g.reduced(write.node, v.node, span{write.invoked, v.answered}) {
+			mayBeDropped := write.call == model.Register && g.usesConnection(write.client) && !presence.owes(v, id)
+			if mayBeDropped || !g.reduced(write.node, v.node, span{write.invoked, v.answered}) {
 				continue
 			}
 			if _, listed := v.find(id.key); listed != (write.call == model.Register) {

@@ -28,7 +28,11 @@ func TestSpread(t *testing.T) {
 		s.in.Run.Protocol, s.in.Plan.Strikes[0].Machines = string(protocol), []string{"n3"}
 		return s.deregisters("c1", a, 20, 20.1).observes("n2", 21, 30, a)
 	}
+	reset := down().observes("n2", 20, 25, a).observes("n2", 25, 27, a).observes("n2", 28, 30).
+		onLinks(run.KindReset, 27.5, 27.5, "clients", "n1")
+	reset.in.Run.Protocol = string(model.GRPC)
 	checkChapters(t, Spread, []chapter{
+		{"its connection is reset", reset, Holds, ""},
 		{"in time", down().observes("n2", 20, 25).observes("n2", 25, 30, a), Holds, "9 lists"},
 		{"late", down().observes("n2", 20, 27), Violated, "5.400 s after n1 acknowledged its registration"},
 		{"a late deregistration", down().deregisters("c1", a, 30, 30.1).observes("n2", 21, 37, a),
