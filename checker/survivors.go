@@ -61,8 +61,8 @@ func neverSettles(in Input) doubt {
 		stopsNodes := s.Kind.Fault().Stops && !hitsWorkload(in.Run, s)
 		if s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !stopsNodes && !excusesNothing(s, g.bounds) {
 			return doubtf(CauseFaultRemains,
-				"the fault of step %d (%s) is never undone and leaves no stable majority; a longer run would not help, "+
-					"but a step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
+				"the fault of step %d (%s) is never undone and leaves no stable majority; a longer run would "+
+					"not help, but a step of kind %s in the plan would", i+1, s.Text, s.Kind.UndoneBy()[0])
 		}
 	}
 	members := g.final().members.union(g.epochs[0].members)

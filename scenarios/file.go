@@ -11,6 +11,10 @@ import (
 	"muster/model/text"
 )
 
+// unreserved holds the names that the catalog has gained since the first release with scenario files. Users' files may
+// have them already, so add each new one here.
+var unreserved = []string{"first-answers", "standing-one-way-cut", "standing-skew"}
+
 // ReadFile reads a scenario, or a list of them, in the format of `muster scenarios --json`. The file is YAML, or JSON
 // with optional comments and trailing commas; see package document. A duration may be written "at": "15s" instead of
 // "at_ns": 15000000000.
@@ -55,7 +59,7 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 	}
 	inCatalog, named := map[string]bool{}, map[string]bool{}
 	for _, s := range Catalog() {
-		inCatalog[s.Name] = true
+		inCatalog[s.Name] = !slices.Contains(unreserved, s.Name)
 	}
 	errs := 0
 	for i := 0; i < len(found) && errs <= maxProblems; i++ {

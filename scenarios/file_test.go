@@ -53,6 +53,21 @@ func TestFilesOfEarlierReleases(t *testing.T) {
 	require.JSONEq(t, string(written), string(again))
 }
 
+// A new scenario of the catalog must not make a user's file of that name invalid.
+func TestTheCatalogReservesNoFurtherNames(t *testing.T) {
+	require.Len(t, Catalog(), 76+len(unreserved), "add the new name to unreserved")
+	for _, name := range unreserved {
+		own := small()
+		own.Name = name
+		text, err := own.JSON()
+		require.NoError(t, err)
+		path := filepath.Join(t.TempDir(), "own.json")
+		require.NoError(t, os.WriteFile(path, text, 0o666))
+		_, err = ReadFile(path)
+		require.NoError(t, err)
+	}
+}
+
 func TestWrongScenarioFiles(t *testing.T) {
 	whole, err := small(At(5*time.Second, Isolate(Leader))).JSON()
 	require.NoError(t, err)

@@ -65,7 +65,8 @@ func (c Comparison) Run(ctx context.Context) error {
 		return &exit.Error{Code: exit.Unexpected}
 	}
 	if comparison.Disjoint {
-		return exit.Failedf("nothing was compared: %s and %s have no scenario with the same stage, profile and protocol",
+		return exit.Failedf(
+			"nothing was compared: %s and %s have no scenario with the same stage, profile and protocol",
 			c.Baseline, c.Current)
 	}
 	return nil
