@@ -57,20 +57,20 @@ var packageRules = map[string][]string{
 	"muster/findings/clients/etcd": {"model"},
 	"muster/findings/clients/raft": {"model"},
 	// The engine runs and judges. Presentation is built on top of it.
-	"muster/internal/system":    {"model", "checker", "sim", "scenarios", "findings", "registries"},
-	"muster/internal/runner":    {"model", "checker", "sim", "scenarios"},
-	"muster/internal/signature": {"model", "checker"},
+	"muster/internal/engine/system":    {"model", "checker", "sim", "scenarios", "findings", "registries"},
+	"muster/internal/engine/runner":    {"model", "checker", "sim", "scenarios"},
+	"muster/internal/engine/signature": {"model", "checker"},
 	// checker imports it.
 	historyReader: {"model"},
 	// The bugs of registries' clients are provoked by a test, through the API that users have.
-	"muster/internal/discovery": {"model", "checker", "sim", "scenarios", "simtest"},
+	"muster/internal/command/find/discovery": {"model", "checker", "sim", "scenarios", "simtest"},
 }
 
 // slowSwitch is exempt from the rules, because any folder may have slow tests. It imports nothing of ours.
-const slowSwitch = "muster/internal/slow"
+const slowSwitch = "muster/internal/testing/slow"
 
 // historyReader may also be imported by checker and scenarios. It is a faster form of a function of model/run.
-const historyReader = "muster/internal/records"
+const historyReader = "muster/internal/engine/records"
 
 // TestImportRules checks the import rules, in tests too.
 func TestImportRules(t *testing.T) {
@@ -120,7 +120,7 @@ func TestOnlyMainParsesFlags(t *testing.T) {
 		"./...").
 		Output()
 	require.NoError(t, err, "go list")
-	require.Contains(t, string(output), "muster/internal/runner")
+	require.Contains(t, string(output), "muster/internal/engine/runner")
 	for line := range strings.Lines(string(output)) {
 		require.NotContains(t, line, "github.com/spf13/cobra")
 	}

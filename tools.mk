@@ -27,12 +27,12 @@ guests: $(fast)
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: sweep-examples
 
-# apidiff covers every package outside internal/. Those under cmd/ are programs, which nobody can import.
+# apidiff covers every package outside internal/. It also lists programs, which nobody can import.
 APIDIFF := GOFLAGS= $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the last release
 	$(APIDIFF) -m -w build/api $$($(GO) list -m)
 	$(APIDIFF) -m -incompatible $< build/api > build/api.txt
-	@! grep '^- ' build/api.txt | grep -Ev '^- (\./|package [^ ]*/)cmd/'
+	@! grep '^- ' build/api.txt | grep -Ev '^- (\./|package [^ ]*/)(cmd/|conformance/differential)'
 
 build/api-$(API_BASE):
 	@git cat-file -e '$(API_BASE)^{commit}' 2>/dev/null || \
@@ -60,7 +60,7 @@ conformance: $(fast) ## replay the Nacos recordings against the node, simulated 
 	$(slow_test) ./conformance $(if $(TARGET),-run TestTarget -target $(TARGET))
 
 differential: build/registry ## send the same random requests to Nacos and the node (SEED=7 FOR=1h TARGET=ip:port)
-	$(GO) run ./conformance/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
+	$(GO) run ./internal/tools/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
 
 examples: $(fast) ## test the examples, and released servers on simulated machines
 	$(slow_test) -run TestExamples ./cmd/muster
@@ -127,7 +127,7 @@ build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
 	rm build/without-points/guests/*.compiled.wasm && mv build/without-points/guests/raft-*.wasm $@ && rm -rf build/without-points
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
-	$(GO) run ./cmd/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
+	$(GO) run ./internal/tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
 
 bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)
 	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(call seeds,20)
@@ -155,7 +155,7 @@ registries: build/muster ## compare registries; updates docs/registries.md (REGI
 	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries \
 	  --page docs/registries.md
 
-benchexplore = $(GO) run ./cmd/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m)
+benchexplore = $(GO) run ./internal/tools/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m)
 defects: $(fast) ## search for each built-in defect; updates docs/explore.md (LIMIT=2m SEED=1)
 	$(slow_test) -run TestRareDefects ./scenarios
 	$(benchexplore) defects
@@ -164,10 +164,10 @@ bench-explore: $(fast) ## compare guided with random search; updates docs/explor
 	$(benchexplore) -searches $(or $(SEARCHES),20) guidance
 
 mutants: $(fast) ## count the mutants of the node that are caught; updates docs/mutants.md (LIMIT=10s ONLY=survivors JOBS=2)
-	$(GO) run ./internal/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
+	$(GO) run ./internal/tools/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
 
 programs: $(fast) ## compare widely used programs with their native runs; updates docs/programs.md (PROGRAM=pebble)
-	$(GO) run ./internal/compatibility -page docs/programs.md $(PROGRAM)
+	$(GO) run ./internal/tools/compatibility -page docs/programs.md $(PROGRAM)
 
 picture: build/muster ## redraw the pictures of the README and docs/runs.md; needs chromium
 	build/muster simulate leader-isolated --seed 7 --out build/picture

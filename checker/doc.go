@@ -9,5 +9,5 @@
 // checker judges what a node owed then. [Coverage] counts the rest.
 //
 // A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package imports
-// model and internal/records, and must not import the simulator, the node or scenarios.
+// model and internal/engine/records, and must not import the simulator, the node or scenarios.
 package checker

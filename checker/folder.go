@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"muster/internal/records"
+	"muster/internal/engine/records"
 	"muster/model/run"
 )
 

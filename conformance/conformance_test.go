@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/conformance"
-	"muster/internal/slow"
+	"muster/internal/testing/slow"
 	"muster/nodes/golden"
 	"muster/nodes/golden/goldentest"
 	"muster/scenarios"

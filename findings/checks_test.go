@@ -11,7 +11,7 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/slow"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/registries/etcd"
 	"muster/scenarios"

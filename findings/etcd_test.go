@@ -10,7 +10,7 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/slow"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/slow"
+	"muster/internal/testing/slow"
 )
 
 // shell runs a command in a folder, with additional environment variables, and requires it to succeed.

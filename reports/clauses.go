@@ -2,7 +2,7 @@ package reports
 
 import (
 	"muster/checker"
-	"muster/internal/narrative"
+	"muster/internal/story/narrative"
 )
 
 // shownClause is a clause of the story. Its number links it to its source.

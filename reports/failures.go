@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/signature"
+	"muster/internal/engine/signature"
 )
 
 // Failure groups the runs that failed in the same way: same property, outcome and kind.

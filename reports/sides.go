@@ -10,7 +10,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
-	"muster/internal/narrative"
+	"muster/internal/story/narrative"
 )
 
 // A summary has at most mostCuts tables of calls, each with at most mostSides rows.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/records"
+	"muster/internal/engine/records"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"

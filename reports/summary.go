@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/narrative"
-	"muster/internal/records"
+	"muster/internal/engine/records"
+	"muster/internal/story/narrative"
 )
 
 // wholeStory returns the run's story. Older builds did not say what clients suffered, so it derives that part from the

@@ -13,7 +13,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
-	"muster/internal/narrative"
+	"muster/internal/story/narrative"
 	"muster/model/run"
 )
 

@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"muster/checker"
-	"muster/internal/slow"
+	"muster/internal/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )

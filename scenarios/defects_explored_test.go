@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/runner"
-	"muster/internal/runner/runnertest"
-	"muster/internal/slow"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runner/runnertest"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"

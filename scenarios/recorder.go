@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/records"
+	"muster/internal/engine/records"
 	"muster/model"
 	"muster/model/run"
 )

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"muster/internal/assertions"
+	"muster/internal/engine/assertions"
 	"muster/model/run"
 )
 

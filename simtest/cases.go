@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 	"muster/model/text"
 )
 

@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"muster/checker"
-	"muster/internal/pool"
-	"muster/internal/runner"
-	"muster/internal/runs"
-	"muster/internal/system"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/internal/host/pool"
 	"muster/model/run"
 	"muster/scenarios"
 )

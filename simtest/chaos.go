@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/chaos"
-	"muster/internal/gotest"
+	"muster/internal/engine/chaos"
+	"muster/internal/engine/gotest"
 	"muster/model/run"
 )
 

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 )
 
 // pollEvery is the interval at which Always and Sometimes call their conditions.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 	"muster/sim/clock"
 )
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/gotest"
-	"muster/internal/runs"
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/runs"
 	"muster/model/run"
 )
 

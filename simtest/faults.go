@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/chaos"
+	"muster/internal/engine/chaos"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

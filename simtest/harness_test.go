@@ -18,7 +18,7 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

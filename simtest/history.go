@@ -8,7 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/internal/history"
+	"muster/internal/engine/history"
 	"muster/model"
 )
 

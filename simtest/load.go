@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/gotest"
-	"muster/internal/history"
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/history"
 	"muster/sim/random"
 )
 

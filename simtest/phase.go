@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/chaos"
-	"muster/internal/gotest"
+	"muster/internal/engine/chaos"
+	"muster/internal/engine/gotest"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

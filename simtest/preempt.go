@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/chaos"
-	"muster/internal/gotest"
+	"muster/internal/engine/chaos"
+	"muster/internal/engine/gotest"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"sync"
 
-	"muster/internal/assertions"
-	"muster/internal/programs"
+	"muster/internal/engine/assertions"
+	"muster/internal/host/programs"
 	"muster/model/run"
 	"muster/sim"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/programs"
+	"muster/internal/host/programs"
 	"muster/simtest"
 )
 

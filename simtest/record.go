@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/assertions"
-	"muster/internal/gotest"
+	"muster/internal/engine/assertions"
+	"muster/internal/engine/gotest"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/dependency"
+	"muster/internal/engine/dependency"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/disk"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/gotest"
-	"muster/internal/slow"
+	"muster/internal/engine/gotest"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/gotest"
-	"muster/internal/signature"
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/signature"
 )
 
 var (

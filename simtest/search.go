@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 )
 
 // search looks for a failure beyond the seeds that have run, and repeats the first that it finds as a subtest.

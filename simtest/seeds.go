@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"muster/internal/pool"
+	"muster/internal/host/pool"
 	"muster/model/text"
 	"muster/sim/disk"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 	"muster/model/run"
 )
 

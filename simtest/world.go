@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/gotest"
+	"muster/internal/engine/gotest"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"

@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/exit"
-	"muster/internal/slow"
+	"muster/internal/engine/exit"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/programs"
+	"muster/internal/host/programs"
 )
 
 func newBuildCommand() *cobra.Command {

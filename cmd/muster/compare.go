@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/compare"
-	"muster/internal/runs"
+	"muster/internal/command/compare"
+	"muster/internal/engine/runs"
 	"muster/reports"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/batch"
-	"muster/internal/exit"
+	"muster/internal/command/simulate"
+	"muster/internal/engine/exit"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -59,7 +59,7 @@ func TestCompareDecodesMessagesOfRunsOfUnequalLength(t *testing.T) {
 func TestCompareOfAPairDoesNotRepeatItself(t *testing.T) {
 	good, bad := brief(t, false), brief(t, false)
 	for outcome, folder := range map[checker.Outcome]run.Folder{checker.Holds: good, checker.Violated: bad} {
-		_, err := batch.Check(t.Context(), folder)
+		_, err := simulate.Check(t.Context(), folder)
 		require.NoError(t, err)
 		require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{
 			{Property: checker.Durable, Outcome: outcome, Expected: checker.Holds, Reason: "a write was lost"},

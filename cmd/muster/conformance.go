@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/conform"
+	"muster/internal/command/conformance"
 	"muster/scenarios"
 )
 
@@ -26,7 +26,7 @@ Exit codes: 0 the cluster passed; 1 fewer cases match than --strict or --compati
 difference that is not listed as deliberate; 2 the cases could not be replayed.`
 
 func newConformanceCommand() *cobra.Command {
-	var c conform.Check
+	var c conformance.Check
 	var login loginFlags
 	command := &cobra.Command{
 		Use:         "conformance",
@@ -55,7 +55,7 @@ func newConformanceCommand() *cobra.Command {
 			"nodes/golden/recordings/accounts); by default all, or nacos2 with --target")
 	flags.StringVar(&c.Only, "only", "", "replay only cases whose name (file/case) contains this `text`")
 	flags.StringVarP(&c.Out, "out", "o", "",
-		"`folder` for "+conform.TableFile+", "+conform.JUnitFile+" and "+conform.ResultsFile)
+		"`folder` for "+conformance.TableFile+", "+conformance.JUnitFile+" and "+conformance.ResultsFile)
 	seedFlag(command, &c.Seed, 1, "the seed of the simulation")
 	flags.Float64Var(&c.Strict, "strict", 0, "fail below this `percentage` of identical cases")
 	flags.Float64Var(&c.Compatible, "compatible", 0, "fail below this `percentage` of compatible cases")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
+	"muster/internal/engine/exit"
 	"muster/nodes/golden"
 	"muster/nodes/loopback"
 )

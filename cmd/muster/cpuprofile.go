@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/cpuprofile"
+	"muster/internal/host/cpuprofile"
 )
 
 // addCPUProfile adds --cpuprofile to a command that runs guests.

@@ -8,7 +8,7 @@ import (
 	"github.com/google/pprof/profile"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
+	"muster/internal/engine/exit"
 	"muster/sim/machine"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/runner/runnertest"
+	"muster/internal/engine/runner/runnertest"
 	"muster/scenarios"
 )
 

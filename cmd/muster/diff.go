@@ -3,11 +3,11 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/inspect"
+	"muster/internal/command/trace"
 )
 
 func newDiffCommand() *cobra.Command {
-	var d inspect.Diff
+	var d trace.Diff
 	command := &cobra.Command{
 		Use:         "diff RUN RUN",
 		Short:       "Explain the first difference between two simulated runs",

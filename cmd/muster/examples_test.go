@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/slow"
+	"muster/internal/engine/exit"
+	"muster/internal/testing/slow"
 )
 
 // command finds the commands in examples/README.md.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/search"
-	"muster/internal/sweeper"
+	"muster/internal/command/explore"
+	"muster/internal/command/sweep"
 )
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
@@ -28,9 +28,9 @@ picks a random one unless you give --seed.
 Exit codes: 0 no run failed; 1 a run failed; 2 the search was interrupted, could not run, or could judge no run.`
 
 func newExploreCommand() *cobra.Command {
-	var s search.Search
+	var s explore.Search
 	var seed uint64
-	var queue sweeper.Queue
+	var queue sweep.Queue
 	command := &cobra.Command{
 		Use:         "explore",
 		Short:       "Search for faults under which the system violates a property",

@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/batch"
-	"muster/internal/exit"
-	"muster/internal/runs"
+	"muster/internal/command/simulate"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runs"
 	"muster/scenarios/explore"
 )
 
@@ -34,7 +34,7 @@ func TestExploreFindsADefect(t *testing.T) {
 	require.Contains(t, stdout, "linearizable is violated")
 	require.NotContains(t, stdout, "muster's own node")
 	folder := foundIn(t, stdout)
-	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), batch.JUnitFile))
+	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), simulate.JUnitFile))
 	require.NoError(t, err)
 	require.Contains(t, string(junit), "operations have no valid order")
 	code, stdout, _ = invoke(t, "simulate", folder+runs.ScenarioExtension, "--out", t.TempDir())

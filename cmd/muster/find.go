@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/findings"
-	"muster/internal/discovery"
-	"muster/internal/find"
+	"muster/internal/command/find"
+	"muster/internal/command/find/discovery"
 )
 
 const findHelp = `Without an argument, lists the known bugs, and the servers in which muster can hunt for new ones.

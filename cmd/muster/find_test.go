@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/findings"
-	"muster/internal/discovery"
-	"muster/internal/exit"
-	"muster/internal/find"
-	"muster/internal/page"
-	"muster/internal/slow"
+	"muster/internal/command/find"
+	"muster/internal/command/find/discovery"
+	"muster/internal/engine/exit"
+	"muster/internal/host/page"
+	"muster/internal/testing/slow"
 )
 
 func TestFindingsAreListed(t *testing.T) {

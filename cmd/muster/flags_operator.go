@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/operator"
-	"muster/internal/runbook"
-	"muster/internal/terminal"
+	livecmd "muster/internal/command/live"
+	"muster/internal/command/live/runbook"
+	"muster/internal/host/terminal"
 	"muster/scenarios"
 	"muster/scenarios/live"
 )
@@ -20,7 +20,7 @@ type operatorFlags struct {
 	watch, allow, dryRun bool
 	length               time.Duration
 	commands             string
-	undo                 operator.Choice
+	undo                 livecmd.Choice
 }
 
 func (f *operatorFlags) register(command *cobra.Command) {
@@ -31,13 +31,13 @@ func (f *operatorFlags) register(command *cobra.Command) {
 	flags.BoolVar(&f.allow, "allow-faults", false, "run the commands of --commands, which harm the target")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "print the commands of --commands, and run nothing")
 	flags.Func("undo", "`run`, list or discard the undo commands that an earlier run has left", func(text string) error {
-		f.undo = operator.Choice(text)
-		if f.undo != operator.Run && f.undo != operator.List && f.undo != operator.Discard {
+		f.undo = livecmd.Choice(text)
+		if f.undo != livecmd.Run && f.undo != livecmd.List && f.undo != livecmd.Discard {
 			return errors.New("must be run, list or discard")
 		}
 		return nil
 	})
-	completeFlag(command, "undo", string(operator.Run), string(operator.List), string(operator.Discard))
+	completeFlag(command, "undo", string(livecmd.Run), string(livecmd.List), string(livecmd.Discard))
 }
 
 // selected reports whether the flags ask for a session.
@@ -52,11 +52,11 @@ func (f *operatorFlags) check(command *cobra.Command, target bool) error {
 		return errors.New("--watch and --commands need --target, the addresses of a running cluster")
 	case limited && !f.watch:
 		return errors.New("--for needs --watch; any other run lasts as long as its scenario")
-	case limited && (f.length < time.Second || f.length > operator.MaxWatch):
-		return fmt.Errorf("--for must be 1s to %.0fh, got %v", operator.MaxWatch.Hours(), f.length)
+	case limited && (f.length < time.Second || f.length > livecmd.MaxWatch):
+		return fmt.Errorf("--for must be 1s to %.0fh, got %v", livecmd.MaxWatch.Hours(), f.length)
 	case (f.allow || f.dryRun) && f.commands == "":
 		return errors.New("--allow-faults and --dry-run need --commands, a file with your commands for the faults")
-	case f.dryRun && f.undo != "" && f.undo != operator.List:
+	case f.dryRun && f.undo != "" && f.undo != livecmd.List:
 		return fmt.Errorf("--dry-run changes nothing, so it cannot be combined with --undo %s", f.undo)
 	case f.commands != "" && !f.allow && !f.dryRun:
 		return errors.New("--commands harms the target, so it needs --allow-faults; " +
@@ -67,13 +67,13 @@ func (f *operatorFlags) check(command *cobra.Command, target bool) error {
 
 // offerUndo deals with the undo commands that earlier runs have left. It refuses new faults on top of those.
 func (f *operatorFlags) offerUndo(command *cobra.Command, addresses string) error {
-	offer := operator.Offer{Choice: f.undo, Output: command.ErrOrStderr()}
+	offer := livecmd.Offer{Choice: f.undo, Output: command.ErrOrStderr()}
 	if addresses != "" {
 		urls, err := live.ParseTargets(addresses)
 		if err != nil {
 			return fmt.Errorf("--target: %w", err)
 		}
-		offer.Target = operator.Hosts(urls)
+		offer.Target = livecmd.Hosts(urls)
 	}
 	if in, is := command.InOrStdin().(*os.File); is && terminal.Is(in) && terminal.Is(offer.Output) && !f.dryRun {
 		offer.Answers = in
@@ -91,7 +91,7 @@ func (f *operatorFlags) offerUndo(command *cobra.Command, addresses string) erro
 
 // scenario returns the scenario that the arguments name. A watch has its own by default.
 func (f *operatorFlags) scenario(names []string) (scenarios.Scenario, error) {
-	if watch := operator.Watch(); f.watch && (len(names) == 0 || names[0] == watch.Name) {
+	if watch := livecmd.Watch(); f.watch && (len(names) == 0 || names[0] == watch.Name) {
 		return watch, nil
 	}
 	chosen, err := choose(names)
@@ -106,14 +106,14 @@ func (f *operatorFlags) scenario(names []string) (scenarios.Scenario, error) {
 }
 
 // run completes a session from the flags, and runs it. It contacts the cluster only if the session may run there.
-func (f *operatorFlags) run(command *cobra.Command, session operator.Session, addresses string) (err error) {
+func (f *operatorFlags) run(command *cobra.Command, session livecmd.Session, addresses string) (err error) {
 	ctx := command.Context()
 	session.For, session.Stdout, session.Stderr = f.length, command.OutOrStdout(), command.ErrOrStderr()
 	if session.Spec.Target, err = live.ParseTargets(addresses); err != nil {
 		return fmt.Errorf("--target: %w", err)
 	}
 	if f.commands != "" {
-		if session.Commands, err = runbook.Read(f.commands, operator.Hosts(session.Spec.Target)); err != nil {
+		if session.Commands, err = runbook.Read(f.commands, livecmd.Hosts(session.Spec.Target)); err != nil {
 			return fmt.Errorf("--commands: %w", err)
 		}
 	}

@@ -6,14 +6,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/sweeper"
+	"muster/internal/command/sweep"
 )
 
 // queueFlags adds the flags for the address and credentials of a queue.
-func queueFlags(command *cobra.Command, queue *sweeper.Queue, usage string) {
+func queueFlags(command *cobra.Command, queue *sweep.Queue, usage string) {
 	flags := command.Flags()
-	flags.StringVar(&queue.Address, "queue", os.Getenv(sweeper.QueueVariable),
-		usage+", as a `URL` such as nats://NAME:PASSWORD@HOST:PORT (default: $"+sweeper.QueueVariable+")")
+	flags.StringVar(&queue.Address, "queue", os.Getenv(sweep.QueueVariable),
+		usage+", as a `URL` such as nats://NAME:PASSWORD@HOST:PORT (default: $"+sweep.QueueVariable+")")
 	flags.Lookup("queue").DefValue = "" // keeps the password out of the help text
 	flags.StringVar(&queue.Login.Credentials, "queue-creds", "", "NATS credentials `file` for the queue")
 	flags.StringVar(&queue.Login.Authority, "queue-ca", "", "PEM `file` of the queue's certificate authority")
@@ -27,7 +27,7 @@ func queueFlags(command *cobra.Command, queue *sweeper.Queue, usage string) {
 		for _, name := range []string{"queue-creds", "queue-ca", "queue-cert"} {
 			if command.Flag(name).Value.String() != "" {
 				return fmt.Errorf("--%s needs the address of your NATS server in --queue or %s", name,
-					sweeper.QueueVariable)
+					sweep.QueueVariable)
 			}
 		}
 		return nil

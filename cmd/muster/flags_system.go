@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/findings"
-	"muster/internal/batch"
-	"muster/internal/runner"
-	"muster/internal/system"
+	"muster/internal/command/simulate"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/system"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -113,6 +113,6 @@ func given[T any](command *cobra.Command, name string, value *T) *T {
 }
 
 // newBatch returns a batch that writes to a command's output.
-func newBatch(command *cobra.Command, r runner.Runner) batch.Batch {
-	return batch.Batch{Runner: r, Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr()}
+func newBatch(command *cobra.Command, r runner.Runner) simulate.Batch {
+	return simulate.Batch{Runner: r, Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr()}
 }

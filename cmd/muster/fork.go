@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/replay"
-	"muster/internal/runner"
-	"muster/internal/runs"
+	"muster/internal/command/replay"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runs"
 	"muster/model/run"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/runner/runnertest"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
 )

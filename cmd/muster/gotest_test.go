@@ -12,10 +12,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/gotest"
-	"muster/internal/history"
-	"muster/internal/serve"
+	"muster/internal/command/serve"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/history"
 	"muster/model"
 	"muster/model/run"
 	"muster/sim"

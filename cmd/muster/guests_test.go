@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
+	"muster/internal/engine/exit"
 )
 
 func TestBuildingNeedsGo(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"muster/internal/exit"
+	"muster/internal/engine/exit"
 )
 
 // endAtSecondSignal makes a second Ctrl-C or SIGTERM exit the process, until stop is called. The first signal

@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
+	"muster/internal/engine/exit"
 	"muster/model/run"
 )
 

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/operator"
-	"muster/internal/runner"
-	"muster/internal/system"
-	"muster/internal/target"
+	livecmd "muster/internal/command/live"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/system"
+	"muster/internal/engine/target"
 	"muster/scenarios"
 	"muster/scenarios/live"
 )
@@ -79,7 +79,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 				return err
 			}
 			if operated.selected() {
-				session := operator.Session{Spec: spec, Scenario: scenario, Seed: seed, Out: out}
+				session := livecmd.Session{Spec: spec, Scenario: scenario, Seed: seed, Out: out}
 				return operated.run(command, session, addresses)
 			}
 			if addresses != "" {

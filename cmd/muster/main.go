@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"muster/internal/exit"
-	"muster/internal/fastengine"
-	"muster/internal/progress"
+	"muster/internal/engine/exit"
+	"muster/internal/host/fastengine"
+	"muster/internal/host/progress"
 	"muster/model/spelling"
 	"muster/scenarios"
 )

@@ -10,10 +10,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/replay"
-	"muster/internal/runner"
-	"muster/internal/runner/runnertest"
+	"muster/internal/command/replay"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runner/runnertest"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports"

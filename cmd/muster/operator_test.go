@@ -18,9 +18,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/programs"
-	"muster/internal/slow"
+	"muster/internal/engine/exit"
+	"muster/internal/host/programs"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/registries/etcd"
 	"muster/registries/fetch"

@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/exit"
-	"muster/internal/runner/runnertest"
-	"muster/internal/runs"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner/runnertest"
+	"muster/internal/engine/runs"
 	"muster/model/run"
 	"muster/scenarios"
 )

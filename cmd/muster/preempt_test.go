@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/exit"
-	"muster/internal/signature"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/signature"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/runs"
+	"muster/internal/engine/runs"
 )
 
 func newPruneCommand() *cobra.Command {

@@ -5,13 +5,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/sidebyside"
-	"muster/internal/system"
+	"muster/internal/command/registries"
+	"muster/internal/engine/system"
 	"muster/scenarios"
 )
 
 func newRegistriesCommand() *cobra.Command {
-	var c sidebyside.Comparison
+	var c registries.Comparison
 	command := &cobra.Command{
 		Use:         "registries [REGISTRY...]",
 		Short:       "Compare registries under the same faults",
@@ -37,7 +37,7 @@ A run whose fault was skipped or had no effect is shown as not measured, and the
 		RunE: func(command *cobra.Command, names []string) error {
 			defer outliveReaders()()
 			if c.Publish != "" && !command.Flags().Changed("seeds") {
-				c.Seeds = sidebyside.PublishedSeeds
+				c.Seeds = registries.PublishedSeeds
 			}
 			c.Registries, c.Stdout, c.Stderr = names, command.OutOrStdout(), command.ErrOrStderr()
 			return c.Run(command.Context())
@@ -47,7 +47,7 @@ A run whose fault was skipped or had no effect is shown as not measured, and the
 	seedFlag(command, &c.Seed, 1, "the first seed")
 	countFlag(command, &c.Seeds, "seeds", "", 1, "how many consecutive seeds")
 	countFlag(command, &c.Jobs, "jobs", "j", 1, "how many live runs to make in parallel; they slow each other down")
-	flags.StringSliceVar(&c.Scenarios, "scenario", sidebyside.Scenarios(), "the `SCENARIOS` to run")
+	flags.StringSliceVar(&c.Scenarios, "scenario", registries.Scenarios(), "the `SCENARIOS` to run")
 	flags.StringSliceVar(&c.Stages, "stage", []string{scenarios.StageLive, scenarios.StageSimulated},
 		"the `STAGES` to use: live (real processes) or simulated")
 	flags.StringVar(&c.Node, "node", "", "main `package` of your own registry, to compare with the named ones")

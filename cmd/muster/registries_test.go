@@ -8,11 +8,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/page"
-	"muster/internal/runs"
-	"muster/internal/sidebyside"
-	"muster/internal/slow"
+	"muster/internal/command/registries"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runs"
+	"muster/internal/host/page"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -21,7 +21,7 @@ func TestRegistriesWritesTableAndPage(t *testing.T) {
 	code, stdout, stderr := invoke(t, "registries", "muster", "--scenario", "leader-killed", "--out", out)
 	require.Equal(t, exit.OK, code, stderr)
 	require.Regexp(t, `\| muster's node, simulated \|.*\| nothing \|.*muster simulate leader-killed --seed 1`, stdout)
-	page, err := os.ReadFile(filepath.Join(out, sidebyside.PageFile))
+	page, err := os.ReadFile(filepath.Join(out, registries.PageFile))
 	require.NoError(t, err)
 	require.Contains(t, string(page), `href="leader-killed-seed1/report.html"`)
 	require.FileExists(t, filepath.Join(out, "leader-killed-seed1", "report.html"))
@@ -84,7 +84,7 @@ func TestSimulatedEtcd(t *testing.T) {
 func TestRegistriesPublishes(t *testing.T) {
 	out := t.TempDir()
 	file := filepath.Join(out, "page.md")
-	require.NoError(t, os.WriteFile(file, []byte(sidebyside.TableBegin+page.TableEnd), 0o600))
+	require.NoError(t, os.WriteFile(file, []byte(registries.TableBegin+page.TableEnd), 0o600))
 	publish := func(more ...string) (code int, stderr, text string) {
 		code, _, stderr = invoke(t, append(
 			[]string{"registries", "muster", "--scenario", "leader-killed", "--out", out, "--page", file}, more...)...)

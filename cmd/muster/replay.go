@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/inspect"
-	"muster/internal/replay"
-	"muster/internal/runs"
+	"muster/internal/command/replay"
+	tracecmd "muster/internal/command/trace"
+	"muster/internal/engine/runs"
 	"muster/model/run"
 	"muster/sim/trace"
 )
@@ -17,7 +17,7 @@ import (
 func newReplayCommand() *cobra.Command {
 	var keep, level string
 	var until runs.Moment
-	var selection inspect.Selection
+	var selection tracecmd.Selection
 	var checkpoints bool
 	command := &cobra.Command{
 		Use:         "replay RUN_FOLDER",
@@ -49,7 +49,7 @@ printed); 2 the run could not be repeated.`,
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			folder := run.Folder(filepath.Clean(arguments[0]))
-			visit := inspect.Visit{
+			visit := tracecmd.Visit{
 				Folder: folder, Trace: given(command, "from", &selection), Until: given(command, "until", &until),
 				Checkpoints: checkpoints, Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/exit"
-	"muster/internal/runner"
-	"muster/internal/system"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/system"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/batch"
-	"muster/internal/exit"
-	"muster/internal/inspect"
-	"muster/internal/runs"
+	"muster/internal/command/simulate"
+	"muster/internal/command/trace"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runs"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -27,8 +27,8 @@ folder of runs, it judges all of them and also rewrites the index page and the J
 		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
 			var results []reports.Result
-			failed := batch.EachRun(command.Context(), paths, func(folder run.Folder) error {
-				result, err := batch.Check(command.Context(), folder)
+			failed := simulate.EachRun(command.Context(), paths, func(folder run.Folder) error {
+				result, err := simulate.Check(command.Context(), folder)
 				if err == nil {
 					results = append(results, result)
 				}
@@ -37,7 +37,7 @@ folder of runs, it judges all of them and also rewrites the index page and the J
 			if len(results) == 0 {
 				return failed
 			}
-			code, err := batch.Table(command.OutOrStdout(), results)
+			code, err := simulate.Table(command.OutOrStdout(), results)
 			failed = errors.Join(failed, err)
 			return exit.With(exit.Worse(code, exit.Code(failed)), failed)
 		},
@@ -62,9 +62,9 @@ of runs, it rewrites all their reports, the index page and the JUnit file.`,
 			if markdown || linked != "" {
 				return writeMarkdown(command.OutOrStdout(), paths, linked)
 			}
-			return batch.EachRun(command.Context(), paths, func(folder run.Folder) error {
+			return simulate.EachRun(command.Context(), paths, func(folder run.Folder) error {
 				if messages || command.Flags().Changed("around") {
-					err := inspect.DecodeMessages(command.Context(), folder, around, command.ErrOrStderr())
+					err := trace.DecodeMessages(command.Context(), folder, around, command.ErrOrStderr())
 					if err != nil {
 						return fmt.Errorf("messages of %s: %w", folder, err)
 					}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/standalone"
+	"muster/internal/command/run"
 )
 
 const runHelp = `Builds a main package, boots it on simulated machines, and prints their output with the simulated time
@@ -66,7 +66,7 @@ Exit codes: 0 no program failed; 1 a program failed or, with --blocked fail, has
 2 the programs could not be built or run, or the run was interrupted.`
 
 func newRunCommand() *cobra.Command {
-	var s standalone.Simulation
+	var s run.Simulation
 	command := &cobra.Command{
 		Use:         "run PACKAGE [-- ARGUMENT...]",
 		Short:       "Run any Go program on simulated machines",
@@ -96,9 +96,9 @@ func newRunCommand() *cobra.Command {
 	flags.StringArrayVar(&s.Faults, "at", nil, "inject a fault: `TIME=FAULT`, such as 5s=kill:2 (repeatable)")
 	flags.BoolVar(&s.Preempt, "preempt", false, "delay goroutines on all machines, to expose races and deadlocks")
 	flags.BoolVar(&s.Delays, "delays", false, "print each delay of a goroutine among the programs' output")
-	flags.StringVar(&s.Blocked, "blocked", standalone.BlockedModes[0],
+	flags.StringVar(&s.Blocked, "blocked", run.BlockedModes[0],
 		"`what` to do about goroutines that are blocked for good at the end: report, fail or ignore")
-	completeFlag(command, "blocked", standalone.BlockedModes...)
+	completeFlag(command, "blocked", run.BlockedModes...)
 	flags.StringVar(&s.Trace, "trace", "", "write the full trace to this `file`, for muster trace and muster diff")
 	flags.DurationVar(&s.TraceLast, "trace-last", 0,
 		"with --trace: keep only the end of the trace, such as its last 10s; the hash still covers the whole run")

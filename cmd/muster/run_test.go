@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/standalone"
+	"muster/internal/command/run"
+	"muster/internal/engine/exit"
 )
 
 // ring returns a command line that boots machines which greet each other in turn.
@@ -59,7 +59,7 @@ func TestRunWarnsOfFaultsAfterItsEnd(t *testing.T) {
 
 func TestRunHelpListsEveryFault(t *testing.T) {
 	_, help, _ := invoke(t, "run", "--help")
-	for _, kind := range standalone.FaultKinds() {
+	for _, kind := range run.FaultKinds() {
 		require.Regexp(t, `(?m)^  (\S+, )?`+kind+`[: ]`, help)
 	}
 }

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/faultpage"
-	"muster/internal/runs"
-	"muster/internal/schema"
+	"muster/internal/command/scenarios/faultpage"
+	"muster/internal/command/scenarios/schema"
+	"muster/internal/engine/runs"
 	"muster/model/document"
 	"muster/registries/known"
 	"muster/scenarios"

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/serve"
+	"muster/internal/command/serve"
 )
 
 func newServeCommand() *cobra.Command {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/serve"
+	"muster/internal/command/serve"
+	"muster/internal/engine/exit"
 	"muster/model/run"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/checker"
-	"muster/internal/reduce"
+	shrinkcmd "muster/internal/command/shrink"
 	"muster/model/run"
 	"muster/scenarios/shrink"
 )
@@ -48,7 +48,7 @@ func newShrinkCommand() *cobra.Command {
 				return err
 			}
 			beside := filepath.Join(folder, "..", filepath.Base(absolute)+shrink.Suffix)
-			err = reduce.Request{
+			err = shrinkcmd.Request{
 				Folder: run.Folder(folder), Out: run.Folder(filepath.Clean(cmp.Or(out, beside))),
 				Property: checker.Property(property), Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}.Run(command.Context())

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/exit"
-	"muster/internal/runner/runnertest"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
 )

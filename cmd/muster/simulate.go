@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/runner"
-	"muster/internal/system"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/system"
 	"muster/scenarios"
 	"muster/sim/trace"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/sweeper"
+	"muster/internal/command/sweep"
 )
 
 const sweepHelp = `Runs scenarios with many seeds, on one computer or several, and counts each kind of failure.
@@ -22,7 +22,7 @@ With --listen, or your own NATS server in --queue, other computers can join with
 ` + verdictExitCodes
 
 func newSweepCommand() *cobra.Command {
-	var s sweeper.Sweep
+	var s sweep.Sweep
 	command := &cobra.Command{
 		Use:         "sweep [SCENARIO...]",
 		Short:       "Run scenarios with thousands of seeds, on one computer or many",

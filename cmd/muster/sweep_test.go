@@ -12,17 +12,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/runner/runnertest"
-	"muster/internal/sweeper"
+	"muster/internal/command/sweep"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner/runnertest"
 	"muster/model/run"
 	"muster/nodes/loopback"
 )
 
 // sweepWithAWorker runs a sweep of one seed, and leaves the run to a muster worker that starts before the queue.
 func sweepWithAWorker(t *testing.T, out string, arguments ...string) (code int, stdout, stderr string) {
-	t.Setenv(sweeper.QueueVariable, "")
-	t.Setenv(sweeper.PasswordVariable, "sesame")
+	t.Setenv(sweep.QueueVariable, "")
+	t.Setenv(sweep.PasswordVariable, "sesame")
 	addresses, err := loopback.Addresses(1)
 	require.NoError(t, err)
 	address := addresses[0]

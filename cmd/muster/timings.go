@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/stopwatch"
+	timingscmd "muster/internal/command/timings"
 	"muster/scenarios/timings"
 )
 
@@ -18,7 +18,7 @@ var asNacos = []string{
 }
 
 func newTimingsCommand() *cobra.Command {
-	var m stopwatch.Measurement
+	var m timingscmd.Measurement
 	var nacos bool
 	command := &cobra.Command{
 		Use:         "timings [EXPERIMENT...]",

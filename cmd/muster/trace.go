@@ -3,12 +3,12 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/inspect"
+	tracecmd "muster/internal/command/trace"
 	"muster/sim/trace"
 )
 
 func newTraceCommand() *cobra.Command {
-	var t inspect.Trace
+	var t tracecmd.Trace
 	command := &cobra.Command{
 		Use:   "trace RUN",
 		Short: "Show what happened in a simulated run",
@@ -48,7 +48,7 @@ any messages that were decoded earlier, in the folder and in its report.
 }
 
 // selectionFlags adds the flags that select and format trace records.
-func selectionFlags(command *cobra.Command, s *inspect.Selection) {
+func selectionFlags(command *cobra.Command, s *tracecmd.Selection) {
 	flags := command.Flags()
 	flags.StringSliceVar(&s.Machines, "machine", nil, "print only records that involve these `machines`")
 	flags.StringSliceVar(&s.Kinds, "kind", nil,

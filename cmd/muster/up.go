@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/progress"
-	"muster/internal/system"
+	"muster/internal/engine/system"
+	"muster/internal/host/progress"
 	"muster/registries/cluster"
 	"muster/registries/known"
 	"muster/scenarios/live"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
+	"muster/internal/engine/exit"
 	"muster/registries/etcd"
 	"muster/registries/fetch"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/sweeper"
+	"muster/internal/command/sweep"
 )
 
 const workerHelp = `Takes work from the queue of a muster sweep until that sweep is over. The worker must be the same
@@ -19,7 +19,7 @@ hands its unfinished work back at once.
 Exit codes: 0 the sweep is over; 2 no sweep appeared within --wait, or the worker failed.`
 
 func newWorkerCommand() *cobra.Command {
-	var queue sweeper.Queue
+	var queue sweep.Queue
 	var jobs int
 	var wait time.Duration
 	command := &cobra.Command{
@@ -35,7 +35,7 @@ func newWorkerCommand() *cobra.Command {
 				return errors.New("--queue is required: give the address that muster sweep --listen prints")
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
-			return sweeper.Join(command.Context(), queue, jobs, wait, version(), command.ErrOrStderr())
+			return sweep.Join(command.Context(), queue, jobs, wait, version(), command.ErrOrStderr())
 		},
 	}
 	queueFlags(command, &queue, "the sweep's queue")

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/programs"
+	"muster/internal/engine/exit"
+	"muster/internal/host/programs"
 	"muster/sweep"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/exit"
-	"muster/internal/runs"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runs"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -16,7 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/slow"
+	"muster/internal/testing/slow"
 )
 
 // trio is a cluster of three processes on loopback.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/slow"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/cluster"

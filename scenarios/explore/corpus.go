@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/assertions"
+	"muster/internal/engine/assertions"
 )
 
 // Entry is a case and the result of its run.

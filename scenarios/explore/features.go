@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/assertions"
-	"muster/internal/signature"
+	"muster/internal/engine/assertions"
+	"muster/internal/engine/signature"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"muster/checker"
-	"muster/internal/runner"
-	"muster/internal/signature"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/signature"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/pool"
+	"muster/internal/host/pool"
 	"muster/model"
 	"muster/model/spelling"
 	"muster/scenarios"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"muster/internal/postmortem"
+	"muster/internal/host/postmortem"
 	"muster/model/run"
 )
 

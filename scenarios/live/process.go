@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"muster/internal/postmortem"
+	"muster/internal/host/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"slices"
 
-	"muster/internal/executable"
+	"muster/internal/host/executable"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"muster/internal/postmortem"
+	"muster/internal/host/postmortem"
 	"muster/scenarios"
 	"muster/sim"
 )

@@ -9,7 +9,7 @@ import (
 	"io"
 	"slices"
 
-	"muster/internal/executable"
+	"muster/internal/host/executable"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"muster/internal/executable"
+	"muster/internal/host/executable"
 	"muster/model/run"
 	"muster/scenarios"
 )

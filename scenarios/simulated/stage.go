@@ -15,9 +15,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/assertions"
-	"muster/internal/executable"
-	"muster/internal/postmortem"
+	"muster/internal/engine/assertions"
+	"muster/internal/host/executable"
+	"muster/internal/host/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

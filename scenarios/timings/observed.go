@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/records"
+	"muster/internal/engine/records"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"

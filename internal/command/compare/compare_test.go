@@ -1,0 +1,52 @@
+package compare
+
+import (
+	"io"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/engine/exit"
+	"muster/model/run"
+)
+
+// passingRuns returns a folder with a run of each scenario, in which the given properties hold.
+func passingRuns(t *testing.T, properties map[string][]checker.Property) string {
+	out := t.TempDir()
+	for name, held := range properties {
+		var verdicts []checker.Verdict
+		for _, property := range held {
+			verdicts = append(verdicts,
+				checker.Verdict{Property: property, Outcome: checker.Holds, Expected: checker.Holds})
+		}
+		folder := run.Folder(filepath.Join(out, name))
+		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{Format: run.Format, Scenario: name, Stage: "live"}))
+		require.NoError(t, checker.WriteVerdicts(folder, verdicts))
+	}
+	return out
+}
+
+func TestWhatWasNotComparedIsInTheHeadline(t *testing.T) {
+	type runs = map[string][]checker.Property
+	both := []checker.Property{checker.Durable, checker.Kept}
+	baseline := passingRuns(t, runs{"calm": both, "split": both})
+	for _, c := range []struct {
+		current  runs
+		code     int
+		headline string
+	}{
+		{runs{"calm": both, "split": both}, exit.OK, "nothing got worse"},
+		{runs{"other": both}, exit.Failed, "nothing was compared: the two sides have no scenario in common"},
+		{runs{"calm": both[:1], "other": both}, exit.OK, "nothing got worse; not compared: 1 scenario without " +
+			"current runs, 1 scenario without a baseline, 1 verdict that is no longer judged"},
+	} {
+		var stdout strings.Builder
+		current := passingRuns(t, c.current)
+		comparison := Comparison{Baseline: baseline, Current: current, Stdout: &stdout, Stderr: io.Discard}
+		require.Equal(t, c.code, exit.Code(comparison.Run(t.Context())), c.headline)
+		require.Contains(t, stdout.String(), "## muster: "+c.headline+"\n")
+	}
+}

@@ -1,0 +1,189 @@
+// Package conformance replays the recordings of real Nacos clusters against muster's node or a running cluster, and scores
+// the answers.
+package conformance
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+
+	"muster/conformance"
+	"muster/internal/engine/target"
+	"muster/internal/host/pool"
+	"muster/internal/host/progress"
+	"muster/model/run"
+	"muster/nodes/golden"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+// Check is one replay of the recordings.
+type Check struct {
+	// Target lists the addresses of a running cluster, separated by commas. If it is empty, muster's node is simulated.
+	Target string
+	Login  scenarios.Login
+	// Profile selects one set of recordings. If it is empty, a target gets nacos2 and muster's node gets all.
+	Profile string
+	// Only selects the cases whose name contains it.
+	Only string
+	// Seed and Jobs apply to simulated clusters.
+	Seed uint64
+	Jobs int
+	// Strict and Compatible are the required percentages of identical and of compatible cases.
+	Strict, Compatible float64
+	// Out, if not empty, is the folder for TableFile, JUnitFile and ResultsFile.
+	Out            string
+	Stdout, Stderr io.Writer
+}
+
+// Run replays the cases and prints the score. The error has the code exit.Unexpected if too few cases match, or if
+// muster's node has a difference that is not listed as deliberate.
+func (c Check) Run(ctx context.Context) error {
+	profiles, err := c.profiles()
+	if err := cmp.Or(err, checkPercent("--strict", c.Strict), checkPercent("--compatible", c.Compatible)); err != nil {
+		return err
+	}
+	var results []golden.Result
+	var excused map[string]string // only muster's node may differ deliberately
+	if c.Target != "" {
+		if results, err = c.replayTarget(ctx, profiles[0]); err != nil {
+			return fmt.Errorf("--target: %w", err)
+		}
+	} else {
+		excused = golden.Meant()
+		if results, err = c.simulate(ctx, profiles); err != nil {
+			return err
+		}
+	}
+	if len(results) == 0 {
+		return fmt.Errorf("--only %q matches no case; cases have names such as v1-instance/register-defaults", c.Only)
+	}
+	if c.Out != "" {
+		if err := writeFiles(run.Folder(c.Out), results, excused); err != nil {
+			return err
+		}
+	}
+	return c.score(results, golden.Meant())
+}
+
+// profiles returns the profiles to replay. A target gets only the first.
+func (c Check) profiles() ([]string, error) {
+	all := []string{"nacos2", "nacos1", "auth"}
+	switch {
+	case c.Profile == "":
+		return all, nil
+	case slices.Contains(all, c.Profile):
+		return []string{c.Profile}, nil
+	}
+	return nil, fmt.Errorf("--profile must be nacos1, nacos2 or auth; got %q", c.Profile)
+}
+
+func checkPercent(flag string, value float64) error {
+	if value < 0 || value > 100 || math.IsNaN(value) {
+		return fmt.Errorf("%s must be a percentage from 0 to 100; got %g", flag, value)
+	}
+	return nil
+}
+
+// replayTarget replays a profile's cases against a running cluster.
+func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Result, error) {
+	urls, err := live.ParseTargets(c.Target)
+	if err != nil {
+		return nil, err
+	}
+	var cluster conformance.Target
+	for _, url := range urls {
+		node, plain := strings.CutPrefix(url, "http://")
+		if !plain {
+			return nil, errors.New("the recordings are replayed in plain text; give the nodes' ports without TLS")
+		}
+		cluster.Nodes = append(cluster.Nodes, node)
+	}
+	err = cluster.Reach(ctx)
+	if err == nil && (c.Login.Name != "" || profile != "auth") { // the authentication cases do their own login
+		err = target.CheckLogin(ctx, urls, c.Login)
+	}
+	if err != nil {
+		return nil, err
+	}
+	cluster.Login = c.Login
+	done := &counter{out: c.Stderr}
+	return cluster.Play(ctx, golden.Files(profile), c.Only, func(golden.Result) { done.add(1) })
+}
+
+// simulate replays the profiles' cases against muster's node on simulated machines.
+func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result, error) {
+	root, err := scenarios.ModuleRoot(".")
+	if err != nil {
+		return nil, err
+	}
+	stop := progress.IfSlow(c.Stderr, "building the programs for simulated machines …")
+	built, err := conformance.Build(ctx, root)
+	stop()
+	if err != nil {
+		return nil, err
+	}
+	var all []golden.Result
+	done := &counter{out: c.Stderr}
+	for _, profile := range profiles {
+		results, err := c.simulateProfile(ctx, built, profile, done)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, results...)
+	}
+	return all, nil
+}
+
+// simulateProfile replays the files of one profile, up to c.Jobs at a time. It stops at the first error.
+func (c Check) simulateProfile(
+	ctx context.Context, built *conformance.Programs, profile string, done *counter,
+) ([]golden.Result, error) {
+	cluster, err := built.BootContext(ctx, profile, c.Seed)
+	if err != nil {
+		return nil, err
+	}
+	defer cluster.Close()
+	type outcome struct {
+		results []golden.Result
+		err     error
+	}
+	replay := func(ctx context.Context, file string) outcome {
+		played, err := cluster.Play(ctx, file, c.Only, c.Seed)
+		done.add(len(played.Results))
+		return outcome{played.Results, err}
+	}
+	var results []golden.Result
+	files := golden.Files(profile)
+	for o := range pool.Ordered(ctx, min(c.Jobs, len(files)), len(files), slices.Values(files), replay) {
+		if o.err != nil {
+			return nil, o.err
+		}
+		results = append(results, o.results...)
+	}
+	return results, nil
+}
+
+// counter prints a progress line for every 100 cases replayed.
+type counter struct {
+	mutex sync.Mutex
+	out   io.Writer
+	done  int
+}
+
+func (c *counter) add(more int) {
+	const every = 100
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	before := c.done
+	c.done += more
+	if before/every != c.done/every {
+		fmt.Fprintf(c.out, "%d cases replayed\n", c.done)
+	}
+}

@@ -1,0 +1,94 @@
+package conformance
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"muster/internal/engine/exit"
+	"muster/nodes/golden"
+)
+
+// maxDifferences is the maximum number of incompatible cases printed in full.
+const maxDifferences = 10
+
+// differenceLists matches the files that list the deliberate differences of muster's node.
+const differenceLists = "nodes/golden/recordings/differences-*.md"
+
+// skipReason says why a case is skipped.
+const skipReason = "needs a different number of nodes than the cluster has"
+
+// score prints the results, and returns an error if they fall short. deliberate holds the reasons for the known
+// differences of muster's node, by case name.
+func (c Check) score(results []golden.Result, deliberate map[string]string) error {
+	var unlisted, listed []golden.Result
+	for _, r := range results {
+		if r.Outcome != golden.Different && r.Outcome != golden.Compatible {
+			continue
+		}
+		if _, ok := deliberate[r.Name()]; ok {
+			listed = append(listed, r)
+		} else {
+			unlisted = append(unlisted, r)
+		}
+	}
+	shown := unlisted
+	if c.Target != "" { // a target may run muster's node, so the reasons help, but they excuse nothing
+		shown = slices.Concat(unlisted, listed)
+	}
+	c.printIncompatible(shown, deliberate)
+	matrix := golden.MatrixOf(results)
+	fmt.Fprint(c.Stdout, matrix)
+	if matrix.All.Skipped > 0 {
+		fmt.Fprintf(c.Stdout, "not judged: %d of the cases (each %s)\n", matrix.All.Skipped, skipReason)
+	}
+	if len(listed) > 0 {
+		fmt.Fprintf(c.Stdout, "known differences of muster's node: %d (%s gives the reasons)\n",
+			len(listed), differenceLists)
+	}
+	if c.Out != "" {
+		fmt.Fprintln(c.Stdout, filepath.Join(c.Out, TableFile))
+	}
+	switch identical, compatible := matrix.All.Shares(); {
+	case matrix.All.Played() == 0:
+		return exit.Failedf("no case was judged: each %s", skipReason)
+	case identical < c.Strict:
+		return exit.Unexpectedf("%.1f %% of the cases are identical, but --strict requires %g %%", identical, c.Strict)
+	case compatible < c.Compatible:
+		return exit.Unexpectedf("%.1f %% of the cases are compatible, but --compatible requires %g %%",
+			compatible, c.Compatible)
+	case c.Target == "" && len(unlisted) > 0:
+		return exit.Unexpectedf("muster's node differs in %d of the cases that are not listed in %s",
+			len(unlisted), differenceLists)
+	}
+	return nil
+}
+
+// printIncompatible prints the first cases whose differences a client would notice.
+func (c Check) printIncompatible(results []golden.Result, deliberate map[string]string) {
+	count := 0
+	for _, r := range results {
+		if r.Outcome != golden.Different {
+			continue
+		}
+		if count++; count > maxDifferences {
+			continue
+		}
+		fmt.Fprintf(c.Stdout, "%s: %s\n", r.Name(), r.About)
+		if reason, ok := deliberate[r.Name()]; ok {
+			fmt.Fprintf(c.Stdout, "    a known difference of muster's node: %s (%s)\n", reason, differenceLists)
+		}
+		for _, d := range r.Differences {
+			if !d.Minor {
+				fmt.Fprintf(c.Stdout, "    %s\n", d.Text)
+			}
+		}
+	}
+	if count > maxDifferences {
+		where := "--out FOLDER saves them all"
+		if c.Out != "" {
+			where = "all of them are in " + filepath.Join(c.Out, TableFile)
+		}
+		fmt.Fprintf(c.Stdout, "and %d more that differ: %s\n", count-maxDifferences, where)
+	}
+}

@@ -1,0 +1,192 @@
+// Package explore implements muster explore. It decides when a search of package explore ends, and saves what it finds
+// as ordinary runs.
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/model"
+	"muster/scenarios"
+	"muster/scenarios/explore"
+	"muster/sweep"
+)
+
+// Search holds the options of muster explore.
+type Search struct {
+	Spec system.Spec
+	// Ignored names the properties that are not judged.
+	Ignored []string
+	// Seed seeds the search. If it is nil, it is 1, or random in a search that shares its corpus.
+	Seed *uint64
+	Jobs int
+	// The search ends after Limit, after Runs runs in total (if not 0), after Patience runs in a row that reach nothing
+	// new, or at StopAfter kinds of failure.
+	Limit                     time.Duration
+	Runs, Patience, StopAfter int
+	// Queue, if not empty, is the address of a NATS server through which searches share their corpus.
+	Queue string
+	Login sweep.Login
+	// ListReached prints every feature at the end.
+	ListReached bool
+	// Out receives the search's folder.
+	Out            string
+	Stdout, Stderr io.Writer
+}
+
+// Run searches, and reports what it found. Its error carries the exit code.
+func (s Search) Run(ctx context.Context) (err error) {
+	if s.Spec, err = s.Spec.Resolve(); err != nil {
+		return err
+	}
+	options, err := s.options()
+	if err != nil {
+		return err
+	}
+	on, err := system.Open(ctx, s.Spec, s.Stderr)
+	if err != nil {
+		return err
+	}
+	if s.Queue != "" {
+		queue, err := sweep.ConnectContext(ctx, s.Queue, s.Login)
+		if err != nil {
+			return err
+		}
+		defer queue.Close()
+		if err := s.share(ctx, queue, on, &options); err != nil {
+			return err
+		}
+	}
+	folder := filepath.Join(s.Out, s.name())
+	search, err := explore.OpenContext(ctx, folder, on.Programs, options)
+	if err != nil {
+		return err
+	}
+	defer search.Close()
+	return s.untilEnough(ctx, search, newReport(s, on, folder, search))
+}
+
+// options returns the options of package explore, or an error if nothing can be drawn.
+func (s Search) options() (explore.Options, error) {
+	space := explore.Space{
+		Defects: s.Spec.Defects, Protocol: model.Protocol(s.Spec.Protocol), Profile: scenarios.Profile(s.Spec.Profile),
+		Preempting: s.Spec.Preempting,
+	}
+	space.Registry, _ = s.Spec.Driver()
+	if finding, _, ok := s.Spec.Bug(); ok {
+		space.Hunt = finding.Undrawn
+	}
+	for _, name := range s.Ignored {
+		space.Ignored = append(space.Ignored, checker.Property(name))
+	}
+	options := explore.Options{Space: space, Seed: 1, Jobs: s.Jobs}
+	if s.Seed != nil {
+		options.Seed = *s.Seed
+	}
+	switch {
+	case s.Spec.Next != "":
+		return options, errors.New("--node-next has no effect on a search, which never upgrades nodes; " +
+			"use muster sweep rolling-upgrade")
+	case s.Limit <= 0:
+		return options, fmt.Errorf("--for must be positive, such as 10m; got %v", s.Limit)
+	}
+	return options, space.Validate()
+}
+
+// name returns the name of the search's folder. Searches with one name draw from the same cases.
+func (s Search) name() string {
+	words := []string{"explore", s.Spec.Slug()}
+	if s.Spec.Finding != "" {
+		words = []string{"explore", "hunt", s.Spec.Finding, s.Spec.Slug()}
+	}
+	if len(s.Ignored) > 0 {
+		words = append(append(words, "ignoring"), slices.Compact(slices.Sorted(slices.Values(s.Ignored)))...)
+	}
+	return runs.Name(words...)
+}
+
+// share makes a search exchange its corpus with the others of its build and name.
+func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System, options *explore.Options) error {
+	build, err := on.Programs.Build()
+	if err != nil {
+		return err
+	}
+	s.Spec.Node = "" // the build identifies it, wherever its sources are
+	board, err := queue.Board(ctx, sweep.Build{Hash: build}, sweep.Task(s.name()))
+	if err != nil {
+		return err
+	}
+	if options.Exchange = board.Exchange; s.Seed == nil {
+		options.Seed = rand.Uint64()
+	}
+	fmt.Fprintf(s.Stderr, "sharing with the searches of build %s, with seed %d\n", build, options.Seed)
+	return nil
+}
+
+func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *report) error {
+	limited, cancel := context.WithTimeout(ctx, s.Limit)
+	defer cancel()
+	var why string
+	var unsaved error
+	err := search.Run(limited, func(p explore.Progress) bool {
+		why, unsaved = s.enough(p), r.update(ctx, p)
+		return why == "" && unsaved == nil
+	})
+	switch err = errors.Join(err, unsaved); {
+	case ctx.Err() != nil:
+		why, err = "it was interrupted", exit.Failedf("interrupted: repeat the command to resume")
+	case limited.Err() != nil && errors.Is(err, limited.Err()):
+		why, err = fmt.Sprintf("the time limit of %v was reached (--for)", s.Limit), nil
+	case err != nil:
+		return err
+	}
+	p := search.Progress()
+	if err == nil {
+		err = r.update(ctx, p) // the time may have run out between a failure and its report
+	}
+	r.conclude(p, why)
+	fmt.Fprint(s.Stdout, r.on.Unreached(ctx, p.Assertions))
+	switch {
+	case slices.ContainsFunc(p.Findings, func(f explore.Finding) bool { return f.Failure.Property != "" }):
+		return exit.With(exit.Unexpected, err)
+	case len(p.Findings) > 0:
+		return exit.With(exit.Failed, err)
+	case err == nil && !judgedClients(p):
+		return errors.New("no run could judge what clients saw; allow more time, or see why with muster simulate calm")
+	}
+	return err
+}
+
+// enough returns why the search should end, or "" if it should continue.
+func (s Search) enough(p explore.Progress) string {
+	switch {
+	case len(p.Findings) >= s.StopAfter:
+		return fmt.Sprintf("a run failed (--stop-after %d looks for another kind of failure)", len(p.Findings)+1)
+	case p.Quiet >= s.Patience:
+		return fmt.Sprintf("no run after run %d reached anything new (--patience)", p.Runs-p.Quiet)
+	case s.Runs > 0 && p.Runs >= s.Runs:
+		return "the number of runs was reached (--runs)"
+	}
+	return ""
+}
+
+// judgedClients reports whether a property has held that is not read from the nodes alone.
+func judgedClients(p explore.Progress) bool {
+	ofNodes := []checker.Property{checker.OneLeader, checker.Running, checker.Asserted, checker.Unblocked}
+	for property, held := range p.Held {
+		if held > 0 && !slices.Contains(ofNodes, property) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,151 @@
+package find
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/findings"
+	"muster/internal/command/find/discovery"
+	"muster/internal/host/page"
+)
+
+// TableBegin is the line in a page that precedes the table of findings.
+const TableBegin = "<!-- table: muster find --table docs/findings.md -->\n"
+
+// Tabulate measures known bugs with a number of searches each, and rewrites their rows in the table of a page. It
+// measures all if names is empty. The other bugs keep their rows.
+func (f Finder) Tabulate(ctx context.Context, file string, searches int, names ...string) error {
+	if err := page.Check(file, TableBegin); err != nil {
+		return fmt.Errorf("--table: %w", err)
+	}
+	if len(names) == 0 {
+		for _, bug := range findings.All() {
+			names = append(names, bug.Name)
+		}
+		for _, bug := range discovery.All() {
+			names = append(names, bug.Name)
+		}
+	}
+	var verdict error
+	for _, name := range names {
+		if bug, ok := discovery.Find(name); ok {
+			verdict = errors.Join(verdict, f.tabulateClient(ctx, file, searches, bug))
+			continue
+		}
+		f, err := f.Select(name)
+		if err != nil {
+			return err
+		}
+		if f.Open() {
+			return fmt.Errorf("--table has rows only for known bugs, and %s is not one", name)
+		}
+		bug := f.finding()
+		m, err := f.measure(ctx, searches)
+		if err == nil {
+			err = page.Update(file, TableBegin, func(table string) string { return withRow(table, m.row(bug)) })
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", bug.Name, err)
+		}
+		err = errors.Join(checkControl(bug.Mended.String(), m.control, m.showed...),
+			checkControl(withoutPreemption(bug), m.unpreempted, m.showed...))
+		if err != nil {
+			verdict = errors.Join(verdict, fmt.Errorf("%s: %w", bug.Name, err))
+		}
+	}
+	return verdict
+}
+
+// withRow returns a table with one bug's row replaced or added.
+func withRow(old, row string) string {
+	table := "| `muster find` | what users lost | affected | fixed " +
+		"| searches | seeds | CPU s | failed when fixed |\n|---|---|---|---|--:|--:|--:|--:|\n"
+	for _, bug := range findings.All() {
+		table += rowOf(bug.Name, row+old)
+	}
+	return table
+}
+
+// rowOf returns the first of some rows that is about a bug, or "".
+func rowOf(bug, rows string) string {
+	for line := range strings.Lines(rows) {
+		if strings.HasPrefix(line, "| ["+bug+"](") {
+			return line
+		}
+	}
+	return ""
+}
+
+// measurement is the result of some searches for a bug.
+type measurement struct {
+	// seeds and costs are what each search took, and showed is the seed with which it ended.
+	seeds  []int
+	costs  []time.Duration
+	showed []uint64
+	// control holds the runs of all those seeds on the fixed build, and unpreempted those without preemption.
+	control, unpreempted []attempt
+}
+
+// measure searches for a bug. Each search begins where the last one ended; then all their seeds run on the fixed build.
+func (f Finder) measure(ctx context.Context, searches int) (m measurement, err error) {
+	on, err := f.build(ctx)
+	if err != nil {
+		return m, err
+	}
+	next := f
+	for range searches {
+		attempts, err := next.untilFound(ctx, on)
+		if err != nil {
+			return m, err
+		}
+		last := attempts[len(attempts)-1]
+		if !last.found {
+			return m, fmt.Errorf("not found: %s", effortOf(attempts))
+		}
+		m.seeds, m.costs = append(m.seeds, len(attempts)), append(m.costs, costOf(attempts))
+		m.showed, next.Seed = append(m.showed, last.Job.Seed), last.Job.Seed+1
+	}
+	seeds := int(next.Seed - f.Seed)
+	if f.preempts() {
+		m.unpreempted, err = f.controlUnpreempted(ctx, on, seeds)
+	}
+	if err == nil && f.finding().HasFix() {
+		m.control, err = f.control(ctx, seeds)
+	}
+	return m, err
+}
+
+// failures returns "0 of 20", which counts only the runs that passed or failed, and mentions any others.
+func failures(attempts []attempt) string {
+	n := count(attempts)
+	text := fmt.Sprintf("%d of %d", n.failed, n.failed+n.passed)
+	if n.unexercised > 0 {
+		text += fmt.Sprintf("; %d more not exercised", n.unexercised)
+	}
+	if n.undecided > 0 {
+		text += fmt.Sprintf("; %d more undecided", n.undecided)
+	}
+	return text
+}
+
+// row returns the bug's row of the table.
+func (m measurement) row(finding findings.Finding) string {
+	var fixed, control string
+	if finding.HasFix() {
+		control = failures(m.control)
+		if fixed = finding.Mended.Version; fixed == finding.Has.Version {
+			fixed = "`" + strings.TrimPrefix(finding.Mended.Settings, finding.Has.Settings+", ") + "`"
+		}
+	}
+	if len(m.unpreempted) > 0 {
+		control = strings.TrimSpace(control + " (without preemption: " + failures(m.unpreempted) + ")")
+	}
+	seeds, costs := slices.Sorted(slices.Values(m.seeds)), slices.Sorted(slices.Values(m.costs))
+	return fmt.Sprintf("| [%s](%s) | %s | %s | %s | %d | %d | %.1f | %s |\n",
+		finding.Name, finding.Source, finding.Lost, finding.Has.Version, fixed,
+		len(seeds), seeds[len(seeds)/2], costs[len(costs)/2].Seconds(), control)
+}

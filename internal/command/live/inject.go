@@ -1,0 +1,164 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"muster/internal/command/live/runbook"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// commandsLog is the name of the log with the commands and their output, as if it were a machine's.
+const commandsLog = "commands"
+
+// fault is a step that did harm.
+type fault struct {
+	scenarios.Strike
+	began  time.Duration
+	undone bool
+}
+
+// Strike runs the commands of a step. A fault begins when its commands start, and ends when the nodes serve again.
+//
+// No fault is injected into a cluster that should be healthy but is not: a rolling restart would take its majority.
+func (s *stage) Strike(ctx context.Context, strike scenarios.Strike) (at time.Duration, err error) {
+	due := s.Now()
+	defer func() { s.postponed += s.Now() - due }()
+	if strike.Kind.Ends() {
+		if err := s.injector.Inject(ctx, strike); err != nil {
+			return 0, err
+		}
+		for _, number := range strike.Undone {
+			s.faults[number].undone = true
+		}
+		err := s.awaitServing(ctx, s.Now())
+		return s.Now(), err
+	}
+	if err := s.awaitServing(ctx, due-pollEvery-pollTimeout); err != nil {
+		return 0, fmt.Errorf("the cluster is not healthy: %w", err)
+	}
+	began := s.Now()
+	if err := s.injector.Inject(ctx, strike); err != nil {
+		s.failed = []run.Strike{{
+			At: began, Kind: strike.Kind, Machines: strike.Machines, Evidence: "its command failed",
+			Text: fmt.Sprintf("%s %s", strike.Kind, strings.Join(strike.Machines, ", ")),
+		}}
+		return 0, err
+	}
+	s.faults[strike.Number] = &fault{Strike: strike, began: began}
+	return began, nil
+}
+
+// Toggle lifts or restores an intermittent cut.
+func (s *stage) Toggle(ctx context.Context, number int, there bool) error {
+	return s.injector.Toggle(ctx, number, there)
+}
+
+// awaitServing waits until every node has served since a time, unless a fault in force may prevent that.
+func (s *stage) awaitServing(ctx context.Context, since time.Duration) error {
+	for _, f := range s.faults {
+		kind := f.Kind.Fault()
+		if !f.undone && (kind.Stops || kind.Cuts || kind.Fells || f.Kind == run.KindCloggedLink) {
+			return nil
+		}
+	}
+	within := s.session.Commands.ReadyWithin
+	for limit := s.Now() + within; ; {
+		missing := s.tracker.notServing(since)
+		switch {
+		case len(missing) == 0:
+			return nil
+		case s.Now() >= limit:
+			return fmt.Errorf("%s did not serve within %v (ready_within)", strings.Join(missing, ", "), within)
+		}
+		if err := s.Target.Advance(ctx, s.Now()+pollEvery/5); err != nil {
+			return err
+		}
+	}
+}
+
+// execute runs a command, and records it with its output.
+func (s *stage) execute(ctx context.Context, c runbook.Command) error {
+	record := func(at time.Duration, text string) {
+		s.recorder.Printed(commandsLog, run.LogLine{T: at, Boot: 1, Stream: 1, Text: c.Machine + ": " + text})
+	}
+	shown, began := "$ "+s.secrets.Hide(c.String()), time.Now()
+	s.say("%s: %s", c.Machine, shown)
+	record(s.Now(), shown)
+	output, err := c.Execute(ctx, s.secrets)
+	for line := range strings.Lines(output) {
+		record(s.Now(), strings.TrimRight(line, "\r\n"))
+	}
+	if err != nil {
+		s.say("%s: failed: %v", c.Machine, err)
+		record(s.Now(), "failed: "+err.Error())
+		return err
+	}
+	record(s.Now(), fmt.Sprintf("succeeded after %.1f s", time.Since(began).Seconds()))
+	return nil
+}
+
+// Evidence reports what the polls saw of a fault. A command that exits with 0 may have done nothing, or have hit
+// another node, so a fault that polls can see has an effect only if they saw it.
+func (s *stage) Evidence(number int) scenarios.Evidence {
+	f := s.faults[number]
+	if f == nil {
+		return scenarios.Evidence{Text: "not injected"}
+	}
+	stops := f.Kind.Fault().Stops
+	var seen []string
+	unseen := slices.Clone(f.Machines)
+	for _, o := range s.tracker.all() {
+		if at := slices.Index(unseen, o.node); at >= 0 && (o.open() || o.until > f.began) && (o.silent || !stops) {
+			seen, unseen = append(seen, o.node+" "+o.why), slices.Delete(unseen, at, at+1)
+		}
+	}
+	switch {
+	case stops && len(unseen) > 0, len(seen) == 0 && f.Kind == run.KindIsolate && s.showsIsolation():
+		return scenarios.Evidence{Text: fmt.Sprintf("the commands succeeded, but polls saw no change at %s; "+
+			"check the commands and the nodes' names", strings.Join(unseen, ", "))}
+	case len(seen) == 0:
+		return scenarios.Evidence{Bit: true, Text: "the commands succeeded; polls saw no change"}
+	}
+	return scenarios.Evidence{Bit: true, Text: "the commands succeeded; " + strings.Join(seen, "; ")}
+}
+
+// showsIsolation reports whether the status of a node changes when it is isolated. Nacos keeps naming its last leader.
+func (s *stage) showsIsolation() bool {
+	return !slices.ContainsFunc(s.probes, func(p probe) bool {
+		return p.noStatus != nil || !p.registry.Facts().Own || !p.registry.Facts().Promises.Leads
+	})
+}
+
+// undoAll runs the pending undo commands at the end of a run. It then gives the nodes time to return, because the
+// clients' instances can be removed only from a cluster that works.
+func (s *stage) undoAll(ctx context.Context) error {
+	s.say("undoing the faults that are still in force")
+	if err := s.injector.UndoAll(); err != nil {
+		s.say("THE CLUSTER IS NOT RESTORED; repeat the failed commands with: muster live --undo run")
+		return fmt.Errorf("undoing the faults: %w", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.session.Commands.ReadyWithin)
+	defer cancel()
+	var waiting sync.WaitGroup
+	for _, p := range s.probes {
+		waiting.Go(func() {
+			for !closed(s.session.Hurry) {
+				if state, err := p.poll(ctx); err == nil && state.Serves {
+					return
+				}
+				if time.Sleep(pollEvery); ctx.Err() != nil {
+					s.say("%s does not serve, although all faults are undone", p.name)
+					return
+				}
+			}
+		})
+	}
+	waiting.Wait()
+	return nil
+}

@@ -1,0 +1,121 @@
+package live
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"muster/internal/command/live/runbook"
+)
+
+// Choice says what to do with the undo commands that earlier runs have left.
+type Choice string
+
+// The choices. The zero value asks the user, if there is one, and otherwise lists the commands.
+const (
+	List    Choice = "list"
+	Run     Choice = "run"
+	Discard Choice = "discard"
+)
+
+// Offer deals with the undo commands that a killed muster, or a failed command, has left.
+type Offer struct {
+	Choice Choice
+	// Target, if not empty, limits Choice to the cluster with these addresses. Commands for others are only listed.
+	Target []string
+	// Answers is where the user types. It is nil if there is nobody to ask.
+	Answers io.Reader
+	Output  io.Writer
+}
+
+// Make makes the offer. It returns how many commands there were, and how many for Target are left.
+func (o Offer) Make(ctx context.Context) (found, left int, _ error) {
+	journals, unreadable := runbook.Abandoned()
+	var failed []error
+	if o.Choice != "" {
+		failed = append(failed, unreadable)
+	} else if unreadable != nil {
+		fmt.Fprintln(o.Output, "muster:", unreadable)
+	}
+	secrets := runbook.SecretsOf(os.Environ())
+	var answers *bufio.Scanner
+	if o.Answers != nil {
+		answers = bufio.NewScanner(o.Answers)
+	}
+	for _, j := range journals {
+		found += len(j.Undo)
+		fmt.Fprintf(o.Output, "The run of %s on %s did not undo its faults. These commands are left:\n",
+			j.Began.Format(time.DateTime), strings.Join(j.Target, ","))
+		for _, c := range j.Undo {
+			fmt.Fprintf(o.Output, "  %s    # in %s\n", secrets.Hide(c.String()), c.Folder)
+		}
+		choice, concerned := o.Choice, len(o.Target) == 0 || j.Concerns(o.Target)
+		switch {
+		case choice == "" && answers != nil:
+			choice = o.ask(ctx, answers)
+		case !concerned:
+			choice = List
+		}
+		failed = append(failed, o.apply(ctx, choice, j, secrets))
+		if concerned {
+			left += len(j.Undo)
+		}
+		failed = append(failed, j.Close())
+	}
+	return found, left, errors.Join(append(failed, ctx.Err())...)
+}
+
+// ask returns the user's choice. Anything but a clear answer keeps the commands.
+func (o Offer) ask(ctx context.Context, answers *bufio.Scanner) Choice {
+	if ctx.Err() != nil {
+		return List
+	}
+	fmt.Fprint(o.Output, "Run them now? [y]es, [n]ot now, [d]iscard them: ")
+	typed := make(chan string, 1)
+	go func() {
+		answers.Scan()
+		typed <- strings.ToLower(strings.TrimSpace(answers.Text()))
+	}()
+	select {
+	case <-ctx.Done():
+		fmt.Fprintln(o.Output)
+	case answer := <-typed:
+		switch answer {
+		case "y", "yes":
+			return Run
+		case "d", "discard":
+			return Discard
+		}
+	}
+	return List
+}
+
+func (o Offer) apply(ctx context.Context, choice Choice, j *runbook.Journal, secrets runbook.Secrets) error {
+	switch choice {
+	case Discard:
+		fmt.Fprintln(o.Output, "Discarded.")
+		return j.Discard()
+	case Run:
+		err := j.Replay(ctx, func(c runbook.Command) error {
+			fmt.Fprintln(o.Output, "$", secrets.Hide(c.String()))
+			output, err := c.Execute(context.WithoutCancel(ctx), secrets)
+			for line := range strings.Lines(output) {
+				fmt.Fprintln(o.Output, strings.TrimRight(line, "\n"))
+			}
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("%w\nthe failed commands are kept; once the cluster is restored, "+
+				"remove them with: muster live --undo discard", err)
+		}
+		fmt.Fprintln(o.Output, "Undone.")
+		return nil
+	}
+	fmt.Fprintln(o.Output, "muster live --undo run runs them, and muster live --undo discard forgets them.")
+	return nil
+}

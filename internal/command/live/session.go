@@ -1,0 +1,229 @@
+// Package live tests the failover of a cluster that muster did not start. It either watches while the operator
+// works on the cluster by hand, or injects a scenario's faults through the operator's commands.
+//
+// In both cases it polls each node. A watch records the outages that it finds as the run's faults. With commands, the
+// polls resolve roles such as leader, show whether a fault had an effect, and hold back the next fault until the
+// cluster has recovered.
+package live
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"muster/checker"
+	"muster/internal/command/live/runbook"
+	"muster/internal/command/simulate"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/scenarios/live"
+	"muster/scenarios/simulated"
+)
+
+// Session is one run on a running cluster.
+type Session struct {
+	// Spec has the cluster in its Target.
+	Spec     system.Spec
+	Scenario scenarios.Scenario
+	Seed     uint64
+	// Out is the folder in which the run folder is created.
+	Out string
+	// Commands injects the scenario's faults. If it is nil, the session watches.
+	Commands *runbook.File
+	// For is how long the load of a watch lasts unless it is interrupted. 0 means MaxWatch.
+	For time.Duration
+	// Hurry, once closed, ends a watch without waiting for the cluster to settle.
+	Hurry <-chan struct{}
+	// Stdout gets the results, and Stderr the progress.
+	Stdout, Stderr io.Writer
+}
+
+// Hosts returns the host:port of each base URL.
+func Hosts(urls []string) (hosts []string) {
+	for _, url := range urls {
+		_, host, _ := strings.Cut(url, "://")
+		hosts = append(hosts, host)
+	}
+	return hosts
+}
+
+// Check returns an error if the scenario cannot run in this session. It contacts nothing and runs nothing.
+func (s Session) Check() error {
+	_, _, err := s.fit()
+	return err
+}
+
+// fit returns the resolved spec, and the scenario as it will run.
+func (s Session) fit() (system.Spec, scenarios.Scenario, error) {
+	scenario := s.Scenario
+	s.Spec.Operated = true
+	spec, err := s.Spec.Resolve()
+	if err != nil {
+		return spec, scenario, err
+	}
+	if why := s.misfit(); why != "" {
+		return spec, scenario, fmt.Errorf("%s %s", scenario.Name, why)
+	}
+	if s.Commands == nil {
+		scenario, err = spec.Fit(s.toFit())
+		scenario.Plan = nil
+		return spec, scenario, err
+	}
+	if scenario, err = spec.Fit(scenario); err != nil {
+		return spec, scenario, err
+	}
+	if err := scenario.Validate(); err != nil {
+		return spec, scenario, err
+	}
+	if err := s.Commands.Covers(scenario.Drawn(s.Seed).Plan); err != nil {
+		return spec, scenario, fmt.Errorf("%s cannot run: %w", scenario.Name, err)
+	}
+	return spec, scenario, nil
+}
+
+// toFit returns the scenario as it must be fitted to the cluster. A registry promises less under faults, and a watch
+// expects some. Fit knows that only from a plan, which the caller must remove again.
+func (s Session) toFit() scenarios.Scenario {
+	if s.Commands == nil {
+		s.Scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}
+	}
+	return s.Scenario
+}
+
+// misfit says why the scenario does not suit the session whatever the registry, or returns "".
+func (s Session) misfit() string {
+	cluster, load := s.Scenario.Cluster, s.Scenario.Load
+	switch hasFaults := len(s.Scenario.Plan) > 0 || s.Scenario.Draw != nil; {
+	case s.Commands == nil && hasFaults:
+		return "injects faults, but --watch injects none; leave out the scenario, or use --commands instead"
+	case s.Commands != nil && !hasFaults:
+		return "has no faults, so it needs no --commands; try leader-killed or node-paused"
+	case len(cluster.Arguments) > 0 || len(cluster.Failpoints) > 0:
+		return "starts its nodes with flags or defects of its own, so it cannot run on a cluster that already runs"
+	case load.Variety.Shares() || load.Servers > 0 || len(load.Scripted) > 0:
+		return "has servers, scripts or a varied load, which a run on your cluster does not support"
+	case hasFaults && cluster.Nodes > len(s.Spec.Target):
+		return fmt.Sprintf("is written for %d nodes, but --target has %d", cluster.Nodes, len(s.Spec.Target))
+	}
+	return ""
+}
+
+// Run runs the session, judges the run and prints the verdicts. Its error carries the exit code.
+//
+// When ctx ends, a watch stops its load, waits for the cluster to settle, and is judged. A run with commands is
+// abandoned instead. Whichever way it ends, its faults are undone.
+func (s Session) Run(ctx context.Context) (err error) {
+	spec, scenario, err := s.fit()
+	if err != nil {
+		return err
+	}
+	kinds := scenario.Drawn(s.Seed).Plan.Kinds()
+	log := &sharedWriter{to: s.Stderr}
+	st := &stage{
+		session: s, log: log, interrupted: ctx.Done(), faults: map[int]*fault{},
+		secrets: runbook.SecretsOf(append(os.Environ(),
+			run.EnvPassword+"="+spec.Access.Password, "MUSTER_TOKEN="+spec.Access.Token)),
+	}
+	if s.Commands != nil {
+		if err := s.Commands.FindPrograms(kinds); err != nil {
+			return err
+		}
+	}
+	st.probes = newProbes(ctx, spec, s.Commands)
+	noStatus, err := s.missingStatus(st.probes, scenario)
+	if err != nil {
+		return err
+	}
+	// Prepare fits the scenario again, since only then is it known what the cluster permits.
+	on, fitted, err := system.Prepare(ctx, spec, []scenarios.Scenario{s.toFit()}, log)
+	if err != nil {
+		return err
+	}
+	job := on.Job(s.Out, fitted[0], s.Seed)
+	if job.Scenario.Plan = scenario.Plan; noStatus {
+		job = withoutLeaderChange(job)
+	}
+	st.scenario = job.Scenario
+	for _, line := range reports.OmissionLines(job.Omitted) { // the verdicts may be hours away
+		fmt.Fprintln(log, line)
+	}
+	newTarget := on.NewStage
+	on.NewStage = func(options simulated.Options) scenarios.Stage {
+		st.Target = newTarget(options).(*live.Target)
+		return st
+	}
+	// A run on a real cluster cannot be repeated, so it must not replace an earlier one.
+	job.Folder = runs.Folder(s.Out, s.Seed, scenario.Name, spec.Slug(), time.Now().Format("20060102-150405"))
+	if s.Commands == nil {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		ctx = context.WithoutCancel(ctx)
+	} else {
+		journal, unusable := runbook.NewJournal(Hosts(spec.Target))
+		if unusable != nil {
+			return unusable
+		}
+		st.injector = &runbook.Injector{File: s.Commands, Run: st.execute, Journal: journal}
+		defer func() {
+			if failed := journal.Close(); failed != nil {
+				err = errors.Join(err, failed)
+			}
+		}()
+	}
+	b := simulate.Batch{Runner: runner.Runner{System: on}, Stdout: s.Stdout, Stderr: log}
+	return b.Report(ctx, s.Out, []scenarios.Job{job})
+}
+
+// missingStatus reports whether a node does not report its status. It returns an error if the plan then needs to know
+// the leader.
+func (s Session) missingStatus(probes []probe, scenario scenarios.Scenario) (bool, error) {
+	at := slices.IndexFunc(probes, func(p probe) bool { return p.noStatus != nil })
+	if at < 0 {
+		return false, nil
+	}
+	why := fmt.Errorf("%s does not report its status: %w", probes[at].address, probes[at].noStatus)
+	for _, step := range scenario.Drawn(s.Seed).Plan {
+		for _, role := range slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...)) {
+			if role == scenarios.Leader || role == scenarios.Follower {
+				return true, fmt.Errorf("%s needs to know the leader, but %w; "+
+					"choose a scenario with fixed nodes, such as rolling-restart", scenario.Name, why)
+			}
+		}
+	}
+	fmt.Fprintf(s.Stderr, "%v\nmuster cannot see who leads, and finds outages by connecting and listing\n", why)
+	return true, nil
+}
+
+// withoutLeaderChange returns a job that does not require the leader to change.
+func withoutLeaderChange(j scenarios.Job) scenarios.Job {
+	if at := slices.Index(j.Scenario.Sometimes, checker.LeaderChanged); at >= 0 {
+		j.Scenario.Sometimes = slices.Delete(slices.Clone(j.Scenario.Sometimes), at, at+1)
+		j.Omitted = append(slices.Clip(j.Omitted), run.Omission{
+			Kind: run.NotRequired, What: string(checker.LeaderChanged), Why: "the nodes do not report who leads",
+		})
+	}
+	return j
+}
+
+// sharedWriter serializes writes. It is no terminal, so no progress bar draws over the session's lines.
+type sharedWriter struct {
+	mutex sync.Mutex
+	to    io.Writer
+}
+
+func (w *sharedWriter) Write(p []byte) (int, error) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	return w.to.Write(p)
+}

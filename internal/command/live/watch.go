@@ -1,0 +1,59 @@
+package live
+
+import (
+	"errors"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/scenarios"
+)
+
+const (
+	// MaxWatch is the longest load of a watch. The checkers hold the whole history in memory.
+	MaxWatch = 12 * time.Hour
+	// patience is how long a watch waits for outages to end once its load has stopped.
+	patience = time.Minute
+)
+
+// Watch returns the scenario of a watch for which the user names none. Its load is light, since it may run for hours.
+func Watch() scenarios.Scenario {
+	return scenarios.Scenario{
+		Name:     "watch",
+		Claim:    "While an operator works on the cluster, no acknowledged write and no live instance is lost.",
+		Source:   "Rolling upgrades and failover drills on a cluster that already runs.",
+		Profiles: []scenarios.Profile{scenarios.Nacos2, scenarios.Nacos1},
+		Cluster:  scenarios.Nodes(3),
+		Load: model.Load{
+			EphemeralClients: 6, EphemeralServices: 2, PersistentClients: 1, PersistentServices: 1, Leaving: 2,
+			OperationsPerSecond: 10, ReadShare: 0.3, ReadModes: []model.ReadMode{model.ReadLocal},
+			Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second, WarmUp: time.Second,
+		},
+		Lasts: MaxWatch,
+		Expect: scenarios.Expect{
+			checker.Durable: checker.Holds, checker.Converged: checker.Holds, checker.NoLoss: checker.Holds,
+			checker.NoGhost: checker.Holds, checker.AsWritten: checker.Holds, checker.Scoped: checker.Holds,
+			checker.Exercised: checker.Holds,
+		},
+	}
+}
+
+// errHurried ends a watch that was interrupted twice.
+var errHurried = errors.New("interrupted before the cluster had settled")
+
+// settled returns when a watch whose load stopped at a time has seen enough to be judged. That may change while
+// outages begin and end.
+func settled(scenario scenarios.Scenario, stopped time.Duration, outages []outage) time.Duration {
+	bounds := scenario.Bounds.OrDefaults()
+	// The nodes are compared for longer than Sync, once the last change has had that long to spread.
+	compare := 2*bounds.Sync + scenario.Load.ObserveInterval
+	end := stopped + scenario.Load.BeatInterval + compare
+	for _, o := range outages {
+		if o.open() { // the others need time to notice that a node is gone for good
+			end = max(end, stopped+patience, o.from+bounds.Detect+compare)
+		} else {
+			end = max(end, o.until+bounds.Converge+compare)
+		}
+	}
+	return min(end, stopped+scenario.Load.BeatInterval+patience+bounds.Converge+compare)
+}

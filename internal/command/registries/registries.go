@@ -1,0 +1,224 @@
+// Package registries implements muster registries. It runs the same scenarios on several systems, and has package
+// compared measure what their clients saw.
+package registries
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"muster/internal/command/simulate"
+	"muster/internal/engine/exit"
+	"muster/internal/host/page"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/scenarios/compared"
+)
+
+// PageFile is the file in Comparison.Out that shows the tables.
+const PageFile = "registries.html"
+
+// Comparison holds the options of muster registries.
+type Comparison struct {
+	// Registries are NAME or NAME@VERSION, or Own. Node, if not empty, is a main package to compare with them. If both
+	// are empty, all registries are compared.
+	Registries []string
+	Node       string
+	// Tags are the build tags of Node.
+	Tags []string
+	// Stages and Scenarios name where and what to run.
+	Stages, Scenarios []string
+	// Seed is the first of Seeds seeds.
+	Seed  uint64
+	Seeds int
+	// Jobs is the number of concurrent live runs. Simulated runs use all processors.
+	Jobs int
+	// NoRun measures only the runs that are already in Out.
+	NoRun bool
+	// Publish, if not empty, is a page of the manual that receives the rows.
+	Publish        string
+	Out            string
+	Stdout, Stderr io.Writer
+}
+
+// Scenarios returns the names of the scenarios that have a table.
+func Scenarios() (names []string) {
+	for _, question := range compared.Questions() {
+		names = append(names, question.Scenario)
+	}
+	return names
+}
+
+func (c Comparison) check() error {
+	for _, stage := range c.Stages {
+		if stage != scenarios.StageLive && stage != scenarios.StageSimulated {
+			return fmt.Errorf("--stage must be %s or %s, got %q", scenarios.StageLive, scenarios.StageSimulated, stage)
+		}
+	}
+	for _, name := range c.Scenarios {
+		if !slices.Contains(Scenarios(), name) {
+			return fmt.Errorf("--scenario %q has no table; choose from %s", name, strings.Join(Scenarios(), ", "))
+		}
+	}
+	if c.Publish == "" {
+		return nil
+	}
+	if c.Seeds < PublishedSeeds && !c.NoRun {
+		return fmt.Errorf("--page needs at least %d seeds, got --seeds %d", PublishedSeeds, c.Seeds)
+	}
+	if err := page.Check(c.Publish, TableBegin); err != nil {
+		return fmt.Errorf("--page: %w", err)
+	}
+	return nil
+}
+
+// Run makes the missing runs, and writes the tables.
+func (c Comparison) Run(ctx context.Context) error {
+	if err := c.check(); err != nil {
+		return err
+	}
+	entries, err := c.entries(ctx)
+	if err != nil {
+		return err
+	}
+	var rows, published []compared.Row
+	var failed []error
+	for _, e := range entries {
+		measured, publishable, err := c.rows(ctx, e)
+		rows, published = append(rows, measured...), append(published, publishable...)
+		if err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", e.name, err))
+		}
+		if ctx.Err() != nil {
+			break
+		}
+	}
+	if len(rows) == 0 {
+		return errors.Join(append(failed, fmt.Errorf("%s holds no runs to compare", c.Out))...)
+	}
+	failed = append(failed, compared.Write(c.Stdout, rows), pageOf(rows).Write(run.Folder(c.Out), PageFile))
+	fmt.Fprintln(c.Stderr, filepath.Join(c.Out, PageFile))
+	if len(published) > 0 {
+		failed = append(failed, page.Update(c.Publish, TableBegin, func(table string) string {
+			return compared.Update(table, published) + "\n"
+		}))
+	}
+	return errors.Join(failed...)
+}
+
+// rows makes an entry's missing runs, and measures all that there are. It also returns the rows that may be published.
+// Its error says what is left out.
+func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []compared.Row, err error) {
+	var missing []scenarios.Job
+	byScenario := make([][]scenarios.Job, len(c.Scenarios))
+	for i, name := range c.Scenarios {
+		listed, err := scenarios.Find(name)
+		if err != nil {
+			return nil, nil, err
+		}
+		scenario, omitted, err := e.spec.Adapt(listed)
+		if err != nil {
+			return nil, nil, err
+		}
+		for n := range uint64(c.Seeds) {
+			j := e.spec.Job(c.Out, scenario, c.Seed+n)
+			j.Omitted = omitted
+			byScenario[i] = append(byScenario[i], j)
+			if !c.NoRun && !e.current(ctx, j, c.Publish != "") {
+				missing = append(missing, j)
+			}
+		}
+	}
+	failed := []error{c.run(ctx, e, missing)}
+	var absent []string
+	for i, jobs := range byScenario {
+		row := compared.Row{Scenario: c.Scenarios[i], Registry: e.name}
+		var measured []scenarios.Job
+		for _, j := range jobs {
+			if !measurable(j.Folder) {
+				continue
+			}
+			if err := row.Add(j.Folder); err != nil {
+				failed = append(failed, fmt.Errorf("%s: %w", j, err))
+				continue
+			}
+			measured = append(measured, j)
+		}
+		if len(measured)+len(row.Unmeasured) == 0 {
+			absent = append(absent, row.Scenario)
+			continue
+		}
+		if rows = append(rows, row); c.Publish == "" {
+			continue
+		}
+		if err := e.withheld(ctx, measured); err != nil {
+			failed = append(failed, fmt.Errorf("%s is not published: %w", row.Scenario, err))
+			continue
+		}
+		publishable = append(publishable, row)
+	}
+	// Without names, --no-run asks for whatever is there.
+	if len(absent) > 0 && (!c.NoRun || len(c.Registries) > 0 || c.Node != "") {
+		fmt.Fprintf(c.Stderr, "%s: not measured, because %s holds no complete run: %s\n",
+			e.name, c.Out, strings.Join(absent, ", "))
+	}
+	return rows, publishable, errors.Join(failed...)
+}
+
+// run runs jobs of an entry. Live ones start in groups, so that one cluster's start does not disturb another's run.
+func (c Comparison) run(ctx context.Context, e entry, jobs []scenarios.Job) error {
+	if len(jobs) == 0 {
+		return nil
+	}
+	r, err := e.runner()
+	if err == nil { // all compared scenarios start their nodes with the same flags
+		_, _, err = r.System.Supported(ctx, []scenarios.Scenario{jobs[0].Scenario}, c.Stderr)
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.Stderr, e.name)
+	b := simulate.Batch{Runner: r, InGroups: e.spec.Live, Stderr: c.Stderr}
+	results, full := b.Run(ctx, jobs)
+	failed := []error{full}
+	for _, result := range results {
+		if end := result.Run.Ending().Kind; result.Err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", result.Job, result.Err))
+		} else if end != run.Completed {
+			failed = append(failed,
+				exit.With(result.ExitCode(), fmt.Errorf("%s: %s", result.Job, result.Run.Interrupted)))
+		}
+	}
+	return errors.Join(failed...)
+}
+
+// measurable reports whether a folder holds a run that was completed and judged.
+func measurable(folder run.Folder) bool {
+	result, err := reports.ReadResult(folder)
+	return err == nil && result.Judged && result.Run.Ending().Kind == run.Completed
+}
+
+func pageOf(rows []compared.Row) reports.TablesPage {
+	tables := reports.TablesPage{Title: "Registries side by side", Notes: compared.Legend(),
+		Columns: compared.Columns()}
+	for _, question := range compared.Questions() {
+		table := reports.PageTable{Heading: question.Text}
+		for _, row := range rows {
+			if row.Scenario == question.Scenario {
+				table.Rows = append(table.Rows, reports.PageRow{
+					Name: row.Registry, Link: filepath.Base(string(row.Folder)) + "/" + run.ReportFile,
+					Cells: row.Cells(), Command: row.Command,
+				})
+			}
+		}
+		if len(table.Rows) > 0 {
+			tables.Tables = append(tables.Tables, table)
+		}
+	}
+	return tables
+}

@@ -1,0 +1,116 @@
+package replay
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"muster/internal/command/simulate"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// Fork continues a run from one moment with other seeds.
+type Fork struct {
+	Folder run.Folder
+	At     time.Duration
+	// Seed is the first of Seeds seeds. If it is nil, they follow the run's own.
+	Seed  *uint64
+	Seeds int
+	// Out receives the run folders.
+	Out string
+}
+
+// Run makes the forks, and reports them like any batch. It supplies b.Runner.Parent.
+func (f Fork) Run(ctx context.Context, b simulate.Batch) error {
+	before, err := Read(f.Folder, "fork")
+	switch {
+	case err != nil:
+		return err
+	case before.Fork != nil && f.At <= before.Fork.At:
+		return fmt.Errorf("%s was itself forked from seed %d at %s; choose a later --at, or fork that run",
+			f.Folder, before.Fork.Seed, runs.Seconds(before.Fork.At))
+	case f.At <= 0 || f.At >= before.Lasted:
+		return fmt.Errorf("--at must be after 0 and before %s, when %s ends; got %s",
+			runs.Seconds(before.Lasted), f.Folder, runs.Seconds(f.At))
+	}
+	jobs, err := f.jobs(before)
+	if err != nil {
+		return err
+	}
+	scratch, err := os.MkdirTemp("", "muster-fork-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	parent, err := f.parent(ctx, before, run.Folder(scratch), b.Stderr)
+	if err != nil {
+		return err
+	}
+	stage := parent.Stage().(*simulated.Stage)
+	defer stage.Close()
+	stage.Rest()
+	b.Runner.Parent = &runner.Parent{Play: parent}
+	return errors.Join(b.Report(ctx, f.Out, jobs), parent.Abandon())
+}
+
+// parent returns the original run, paused at the time of the fork.
+func (f Fork) parent(ctx context.Context, before run.Run, scratch run.Folder, log io.Writer) (*scenarios.Play, error) {
+	on, err := system.Reopen(ctx, before, log)
+	if err != nil {
+		return nil, err
+	}
+	traveller, err := simulated.NewTraveller(on.Programs, f.Folder)
+	switch {
+	case err == nil:
+		parent, journey, err := traveller.Relive(ctx, f.At, scratch)
+		WarnOfCheckpoints(log, journey)
+		return parent, err
+	case !errors.Is(err, simulated.ErrOtherBuild):
+		return nil, err
+	}
+	fmt.Fprintf(log, "%v; simulating the run again with the current build before forking it\n", err)
+	parent, err := simulated.Again(ctx, on.Programs, before,
+		simulated.Options{Trace: simulated.TraceLevelOf(before)}, scratch)
+	if err != nil {
+		return nil, err
+	}
+	parent.KnownAs(f.Folder)
+	if err := parent.To(ctx, f.At); err != nil {
+		return nil, errors.Join(err, parent.Stage().Close())
+	}
+	return parent, nil
+}
+
+// jobs returns one job for each seed.
+func (f Fork) jobs(before run.Run) (jobs []scenarios.Job, _ error) {
+	omitted, err := f.Folder.ReadOmissions(run.OmittedFile)
+	if err != nil {
+		return nil, err
+	}
+	scenario, err := scenarios.Parse(before.Details)
+	if err != nil {
+		return nil, err
+	}
+	absolute, err := filepath.Abs(string(f.Folder)) // resolves "." to a name
+	if err != nil {
+		return nil, err
+	}
+	first := before.Seed + 1
+	if f.Seed != nil {
+		first = *f.Seed
+	}
+	for i := range uint64(f.Seeds) {
+		folder := runs.Folder(f.Out, first+i, filepath.Base(absolute))
+		jobs = append(jobs, scenarios.Job{Scenario: scenario, Seed: first + i, Folder: folder, Omitted: omitted})
+	}
+	return jobs, nil
+}

@@ -1,0 +1,110 @@
+// Package replay repeats and forks the runs in run folders.
+package replay
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// Read reads a run and returns an error unless it can be repeated: it must be simulated, whole and undamaged. verb says
+// what the user asked for, such as "replay".
+func Read(folder run.Folder, verb string) (run.Run, error) {
+	before, err := runs.Read(folder)
+	if err == nil {
+		err = Repeatable(before)
+	}
+	if err != nil {
+		return before, fmt.Errorf("cannot %s %s: %w", verb, folder, err)
+	}
+	return before, folder.Intact(before)
+}
+
+// Repeatable returns an error if a run cannot be repeated. One in which a program exited repeats like a complete one.
+func Repeatable(before run.Run) error {
+	if err := cmp.Or(Simulated(before), runs.NotFromTest(before)); err != nil {
+		return err
+	}
+	if end := before.Ending().Kind; end != run.Completed && end != run.Exited {
+		return fmt.Errorf("the run is incomplete: %s", before.Interrupted)
+	}
+	_, err := scenarios.Parse(before.Details)
+	return err
+}
+
+// Simulated returns an error for a live run, which has no trace and cannot be repeated exactly.
+func Simulated(before run.Run) error {
+	if before.Stage == scenarios.StageSimulated {
+		return nil
+	}
+	return fmt.Errorf("this needs a simulated run, and the run was %s (to run it again: %s)", before.Stage,
+		before.Replay)
+}
+
+// Compare repeats a run with the current sources, and compares the two bit for bit. It keeps the new run in the folder
+// keep, unless that is empty.
+func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (run.Run, error) {
+	before, err := Read(original, "replay")
+	if err != nil {
+		return before, err
+	}
+	if runs.SameFolder(original, keep) {
+		return before, fmt.Errorf("--out %s would overwrite the original run; choose another folder", keep)
+	}
+	on, err := system.Open(ctx, system.Of(before), log)
+	if err != nil {
+		return before, err
+	}
+	again := keep
+	if keep == "" {
+		scratch, err := os.MkdirTemp("", "muster-replay-")
+		if err != nil {
+			return before, err
+		}
+		defer os.RemoveAll(scratch)
+		again = run.Folder(scratch)
+	}
+	err = Again(ctx, on, before, simulated.Options{Trace: simulated.TraceLevelOf(before)}, again)
+	switch {
+	case keep != "" && errors.Is(err, context.Canceled):
+		return before, exit.Failedf("interrupted: the partial run is kept in %s", keep)
+	case err != nil:
+		return before, err
+	}
+	return before, runner.SameRun(original, again)
+}
+
+// Again repeats a whole run into folder.
+func Again(ctx context.Context, on *system.System, before run.Run, options simulated.Options, folder run.Folder) error {
+	play, err := simulated.Again(ctx, on.Programs, before, options, folder)
+	if err != nil {
+		return err
+	}
+	if _, err = play.End(ctx); before.Ending().Kind == run.Exited && errors.Is(err, scenarios.ErrDied) {
+		err = nil
+	}
+	return errors.Join(err, play.Stage().Close())
+}
+
+// WarnOfCheckpoints explains on log why a journey could not use the latest checkpoint, if so.
+func WarnOfCheckpoints(log io.Writer, j simulated.Journey) {
+	if j.Refused == nil {
+		return
+	}
+	from := "the start"
+	if j.From > 0 {
+		from = runs.Seconds(j.From)
+	}
+	fmt.Fprintf(log, "simulated again from %s, because the later checkpoints are unusable: %v\n", from, j.Refused)
+}

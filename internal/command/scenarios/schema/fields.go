@@ -1,0 +1,64 @@
+// Package schema describes scenario files: as a JSON Schema for editors, and as a page of the manual. Both are derived
+// from the type scenarios.Scenario, its limits, and the descriptions in this package.
+package schema
+
+import (
+	"reflect"
+	"strings"
+	"time"
+
+	"muster/scenarios"
+)
+
+//go:generate sh -c "go run ../../../../cmd/muster scenarios --schema > new.tmp && mv new.tmp ../../../../docs/scenario.schema.json"
+//go:generate sh -c "go run ../../../../cmd/muster scenarios --fields > new.tmp && mv new.tmp ../../../../docs/fields.md"
+
+// nanoseconds is the suffix of the key under which a duration is a number.
+const nanoseconds = "_ns"
+
+// field is a field of a scenario file.
+type field struct {
+	// path has no indexes and no _ns: "plan.fault.delay".
+	path, key string
+	typ       reflect.Type
+	note
+}
+
+// fieldsOf returns the fields of a struct at a path.
+func fieldsOf(t reflect.Type, path string) (fields []field) {
+	for _, f := range reflect.VisibleFields(t) {
+		key, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if key == "" || key == "-" {
+			continue
+		}
+		key = strings.TrimSuffix(key, nanoseconds)
+		below, typ := strings.TrimPrefix(path+"."+key, "."), f.Type
+		if typ.Kind() == reflect.Pointer {
+			typ = typ.Elem()
+		}
+		if n := notes[below]; !n.internal {
+			fields = append(fields, field{below, key, typ, n})
+		}
+	}
+	return fields
+}
+
+func (f field) isDuration() bool { return f.typ == reflect.TypeFor[time.Duration]() }
+
+// element returns the field's type without its lists.
+func (f field) element() reflect.Type {
+	t := f.typ
+	for t.Kind() == reflect.Slice {
+		t = t.Elem()
+	}
+	return t
+}
+
+// limit returns the limit of the field, or of an element of type t.
+func (f field) limit(t reflect.Type) scenarios.Limit {
+	limit := scenarios.LimitOf(f.path, t)
+	if f.most > 0 {
+		limit.Most = f.most
+	}
+	return limit
+}

@@ -1,0 +1,95 @@
+package shrink
+
+import (
+	"bytes"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/engine/delays"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runner/runnertest"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+func TestScheduled(t *testing.T) {
+	const second = time.Second
+	at, some := scenarios.At, scenarios.Preempt(scenarios.Others)
+	some.Share, some.Delay = 0.5, second
+	narrow := some
+	narrow.Share, narrow.Site = 0, "a.go:1,b.go:2"
+	off, kill := scenarios.PreemptOff(scenarios.Victims), at(3*second, scenarios.Kill(scenarios.Node(1)))
+	plan := scenarios.Plan{at(second, some), kill, at(5*second, off)}
+	for name, c := range map[string]struct {
+		schedule delays.Schedule
+		want     scenarios.Plan
+	}{
+		"unchanged": {delays.Schedule{Preempt: true}, plan},
+		"none":      {delays.Schedule{}, scenarios.Plan{kill}},
+		"fewer sites for less time": {
+			delays.Schedule{Preempt: true, Sites: []string{"a.go:1", "b.go:2"}, Until: 2 * second},
+			scenarios.Plan{at(second, narrow), at(2*second, off), kill},
+		},
+		"single delays": {
+			delays.Schedule{Delays: []delays.Delay{
+				{At: 2 * second, For: 1, Machine: "n2", Site: "a.go:1"},
+				{At: 4 * second, For: 2, Machine: "workload", Site: "b.go:2"},
+			}},
+			scenarios.Plan{
+				at(2*second, scenarios.DelayAt(scenarios.Node(2), "a.go:1", 1)), kill,
+				at(4*second, scenarios.DelayAt(scenarios.Clients, "b.go:2", 2)),
+			},
+		},
+	} {
+		require.Equal(t, c.want, scheduled(scenarios.Scenario{Plan: plan}, c.schedule, []string{"n1", "n2"}).Plan, name)
+	}
+}
+
+func TestARaceIsReducedToItsLine(t *testing.T) {
+	on, scenario := runnertest.Own(t), runnertest.Brief()
+	scenario.Name, scenario.Cluster = "racy", scenarios.Nodes(1).With("registry/staleCacheFill")
+	scenario.Load = model.Load{
+		PersistentClients: 4, PersistentServices: 1, OperationsPerSecond: 40, ReadShare: 0.7,
+		Timeout: time.Second, WarmUp: 2 * time.Second, Lockstep: 100 * time.Millisecond,
+	}
+	scenario.Lasts, scenario.Expect = 8*time.Second, scenarios.Expect{checker.Linearizable: checker.Holds}
+	// The race also shows if a writer is delayed in the middle of its own Lock. No single delay repeats that, so the
+	// writers' file is left out.
+	preempt := scenarios.Preempt(scenarios.Others)
+	preempt.Site = "github.com/hashicorp/raft,muster/nodes/consensus,muster/nodes/httpapi,muster/nodes/node,defects.go"
+	scenario.Plan = scenarios.Plan{scenarios.At(2*time.Second, preempt)}
+	folder := run.Folder(filepath.Join(t.TempDir(), "racy"))
+	var before runner.Result
+	for seed, failed := uint64(1), false; !failed; seed++ {
+		require.LessOrEqual(t, seed, uint64(40), "no seed shows the race")
+		before = runner.Runner{System: on}.One(t.Context(),
+			scenarios.Job{Scenario: scenario, Seed: seed, Folder: folder})
+		require.NoError(t, before.Err)
+		verdict, _ := before.Verdict(checker.Linearizable)
+		failed = verdict.Outcome == checker.Violated
+	}
+	injected, err := folder.ReadPlan()
+	require.NoError(t, err)
+
+	var printed, progress bytes.Buffer
+	s := reduction{
+		Request: Request{Out: folder + "-shrunk", Property: checker.Linearizable, Stdout: &printed, Stderr: &progress},
+		before:  before.Run, on: on, scratch: run.Folder(t.TempDir()),
+	}
+	require.NoError(t, s.shrink(t.Context(), s.first(scenario, injected)))
+	t.Log(progress.String(), printed.String())
+	require.Contains(t, printed.String(), "Without its last fault, delay at ")
+	require.NotContains(t, printed.String(), "still violated")
+	small, err := scenarios.ReadFile(string(s.Out) + ".json")
+	require.NoError(t, err)
+	require.Equal(t, []run.Kind{run.KindDelay}, small[0].Plan.Kinds())
+	require.LessOrEqual(t, len(small[0].Plan), 2)
+	story, _, err := checker.ReadStory(s.Out)
+	require.NoError(t, err)
+	require.Regexp(t, "n1: a goroutine was delayed .* before `RWMutex.Lock\\(\\)` at defects.go:[0-9]+", story)
+}

@@ -1,0 +1,135 @@
+package shrink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"muster/checker"
+	"muster/internal/story/narrative"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/shrink"
+)
+
+// proven returns a scenario with its proof. It adds a fault-free ending if the proof needs one, so that the scenario
+// passes once the bug is fixed.
+func (s *reduction) proven(
+	ctx context.Context, smallest scenarios.Scenario, first checker.Verdict,
+) (scenarios.Scenario, []string, error) {
+	best, err := s.prove(ctx, smallest)
+	for _, longer := range shrink.CalmEndings(smallest) {
+		if err != nil || best.unproven == 0 {
+			break
+		}
+		var next proof
+		if next, err = s.prove(ctx, longer); outcomeOf(next.verdict, first).Fails && next.unproven < best.unproven {
+			smallest, best = longer, next
+		}
+	}
+	if err != nil {
+		return smallest, nil, err
+	}
+	seeds, err := s.withOtherSeeds(ctx, smallest)
+	return smallest, append(best.lines, seeds), err
+}
+
+// proof describes the run of a scenario, and the runs in which the property should hold.
+type proof struct {
+	lines []string
+	// verdict is that of the first run. unproven counts the others in which the property does not hold.
+	verdict  checker.Verdict
+	unproven int
+}
+
+// prove makes the runs of a proof.
+func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (proof, error) {
+	verdict, story, err := s.try(ctx, &s.forks, smallest)
+	if err != nil {
+		return proof{}, err
+	}
+	p := proof{verdict: verdict}
+	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.Property, verdict.Outcome, verdict.Reason)}
+	if story != nil {
+		for _, paragraph := range narrative.Paragraphs(story()) {
+			p.lines = append(p.lines, paragraph.Heading+": "+paragraph.Text())
+		}
+	}
+	type control struct {
+		what     string
+		forks    *shrink.Forks
+		scenario scenarios.Scenario
+	}
+	var controls []control
+	if fewer, what := shrink.WithoutLastFault(smallest); what != "" {
+		controls = append(controls, control{"Without its last fault, " + what, &s.forks, fewer})
+	}
+	healthy := smallest
+	healthy.Cluster.Failpoints = nil
+	if defects := smallest.Cluster.Defects(); len(defects) > 0 {
+		controls = append(controls, control{"Without the defect " + strings.Join(defects, ", "), &s.forks, healthy})
+	}
+	if s.own != nil {
+		own := forksOf(s.own, s.before.Seed)
+		defer own.Close()
+		controls = append(controls, control{"With muster's own node", &own, healthy})
+	}
+	for _, c := range controls {
+		verdict, _, err := s.try(ctx, c.forks, c.scenario)
+		if err != nil {
+			return proof{}, err
+		}
+		if verdict.Outcome != checker.Holds {
+			p.unproven++
+		}
+		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.Property, describe(verdict)))
+	}
+	return p, nil
+}
+
+// again returns the command that repeats the reduced run.
+func (s *reduction) again() string {
+	if s.on.Spec.Finding != "" {
+		return run.CommandLine("muster", "replay", string(s.Out))
+	}
+	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.before.Seed, 10)}
+	return run.CommandLine(append(words, s.on.Spec.Flags()...)...)
+}
+
+// describe returns the outcome of a verdict, with the reason if it is undecided.
+func describe(v checker.Verdict) string {
+	if v.Outcome == checker.Undecided {
+		return fmt.Sprintf("is undecided: %s", v.Reason)
+	}
+	if v.Outcome == checker.Violated {
+		return "is still violated"
+	}
+	return string(v.Outcome)
+}
+
+// otherSeeds is how many further seeds a reduced scenario is tried with, unless that takes a tenth of budget.
+const otherSeeds = 8
+
+// withOtherSeeds says how much the failure depends on the seed. Any change to a program changes its timing, so one
+// passing seed may not show that the bug is fixed.
+func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scenario) (string, error) {
+	tried, failed := 0, 0
+	for limit := s.records + budget/10; tried < otherSeeds && s.records < limit; {
+		tried++
+		forks := forksOf(s.on, s.before.Seed+uint64(tried))
+		verdict, _, err := s.try(ctx, &forks, smallest)
+		if err := errors.Join(err, forks.Close()); err != nil {
+			return "", err
+		}
+		if verdict.Outcome == checker.Violated {
+			failed++
+		}
+	}
+	line := fmt.Sprintf("With other seeds it is violated in %d of %d runs.", failed, tried)
+	if failed < tried {
+		line += " Another build may pass by chance: check a fix with many seeds, or by searching again."
+	}
+	return line, nil
+}

@@ -1,0 +1,113 @@
+package shrink
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runner/runnertest"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// A run with a defect is reduced to what the defect needs in order to show.
+func TestShrink(t *testing.T) {
+	on := runnertest.Own(t)
+	needless := []scenarios.Step{
+		scenarios.At(2*time.Second, scenarios.ClockOffset(scenarios.Any, 2*time.Second)),
+		scenarios.At(3*time.Second, scenarios.ClockReset(scenarios.Victims)),
+	}
+	for _, c := range []struct {
+		defect   string
+		nodes    int
+		property checker.Property
+		change   func(*scenarios.Scenario)
+		want     func(*testing.T, scenarios.Scenario)
+	}{
+		{
+			"distro/skipSync", 3, checker.Converged,
+			func(s *scenarios.Scenario) { s.Load.EphemeralClients, s.Load.EphemeralServices = 3, 1 },
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Empty(t, s.Plan)
+				require.Equal(t, 2, s.Cluster.Nodes, "one that should sync, and one that gets nothing")
+				require.Equal(t, 1, s.Load.EphemeralClients)
+			},
+		},
+		{
+			"storage/neverSync", 1, checker.Durable,
+			func(s *scenarios.Scenario) {
+				s.Load.EphemeralClients, s.Load.PersistentClients, s.Load.PersistentServices = 0, 1, 1
+				s.Load.ReadShare, s.Load.Stop, s.Lasts = 0, 6*time.Second, 20*time.Second
+				s.Plan = append(s.Plan, scenarios.At(7*time.Second, scenarios.Crash(scenarios.Any)),
+					scenarios.At(8*time.Second, scenarios.Restart(scenarios.Victims)))
+			},
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Len(t, s.Plan, 2)
+				require.Less(t, s.Lasts, 12*time.Second, "an address that is written once shows the loss at once")
+			},
+		},
+		{
+			"liveness/neverExpire", 1, checker.NoGhost,
+			func(s *scenarios.Scenario) {
+				s.Load.EphemeralClients, s.Load.Silences = 2, []model.Silence{{Client: 2, From: 4 * time.Second}}
+				s.Lasts = 46 * time.Second
+			},
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Empty(t, s.Plan)
+				require.Equal(t, 1, s.Load.EphemeralClients)
+				require.Len(t, s.Load.Silences, 1)
+			},
+		},
+	} {
+		t.Run(filepath.Base(c.defect), func(t *testing.T) {
+			scenario := runnertest.Brief()
+			scenario.Name, scenario.Plan = "broken", needless
+			scenario.Cluster = scenarios.Nodes(c.nodes).With(c.defect)
+			scenario.Bounds.Converge = time.Second
+			scenario.Load.ObserveInterval, scenario.Load.OperationsPerSecond = time.Second, 1
+			scenario.Lasts, scenario.Expect = 12*time.Second, scenarios.Expect{c.property: checker.Holds}
+			c.change(&scenario)
+			folder := run.Folder(filepath.Join(t.TempDir(), "broken-seed1"))
+			before := runner.Runner{System: on}.One(t.Context(),
+				scenarios.Job{Scenario: scenario, Seed: 1, Folder: folder})
+			require.NoError(t, before.Err)
+			injected, err := folder.ReadPlan()
+			require.NoError(t, err)
+
+			var printed, progress bytes.Buffer
+			s := reduction{
+				Request: Request{Out: folder + "-shrunk", Property: c.property, Stdout: &printed, Stderr: &progress},
+				before:  before.Run, on: on, own: on, scratch: run.Folder(t.TempDir()),
+			}
+			require.NoError(t, s.shrink(t.Context(), s.first(scenario, injected)))
+			t.Log(progress.String(), printed.String())
+			require.Contains(t, printed.String(),
+				"// muster simulate THIS_FILE --seed 1: "+string(c.property)+" is violated: ")
+			require.Contains(t, printed.String(),
+				"Without the defect "+c.defect+": "+string(c.property)+" holds.")
+			require.Contains(t, printed.String(), "With muster's own node: "+string(c.property)+" holds.")
+			require.Regexp(t, `With other seeds it is violated in [1-8] of 8 runs\.`, printed.String())
+			require.NotContains(t, printed.String(), "still violated")
+			file := filepath.Join(t.TempDir(), "small.json")
+			require.NoError(t, os.WriteFile(file, printed.Bytes(), 0o666))
+			small, err := scenarios.ReadFile(file)
+			require.NoError(t, err)
+			require.Equal(t, "broken-shrunk", small[0].Name)
+			require.Equal(t, new(uint64(1)), small[0].Seed)
+			c.want(t, small[0])
+
+			property, err := Request{Folder: s.Out}.property(before.Run)
+			require.NoError(t, err)
+			require.Equal(t, c.property, property, "the reduced run is kept and judged")
+			require.FileExists(t, s.Out.Path(run.ReportFile))
+			require.FileExists(t, string(s.Out)+".json")
+		})
+	}
+}

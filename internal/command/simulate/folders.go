@@ -1,0 +1,143 @@
+package simulate
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/google/renameio/v2"
+
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+// JUnitFile is written next to the index page.
+const JUnitFile = "junit.xml"
+
+// writeReport writes the page of a judged run, even if ctx has ended.
+func writeReport(ctx context.Context, result *runner.Result) {
+	if !result.Judged {
+		return
+	}
+	if err := reports.WriteRun(context.WithoutCancel(ctx), result.Job.Folder); err != nil {
+		result.Err = errors.Join(result.Err, fmt.Errorf("writing the report of %s: %w", result.Job.Folder, err))
+	}
+}
+
+// Check judges an existing run again and rewrites its report.
+func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
+	if r, err := folder.ReadRun(); err == nil && runs.NotFromTest(r) != nil {
+		return reports.Result{}, fmt.Errorf("cannot check %s: %w", folder, runs.NotFromTest(r))
+	}
+	result := runner.Judge(ctx, scenarios.Job{Folder: folder}, nil)
+	if writeReport(ctx, &result); result.Err != nil {
+		return reports.Result{}, result.Err
+	}
+	return reports.ReadResult(folder)
+}
+
+// Keep runs a scenario that a search produced, and leaves an ordinary run folder with its report. The scenario goes
+// into a file beside the folder, for muster simulate. A finding's needs none, since muster find takes the folder.
+func Keep(ctx context.Context, on *system.System, j scenarios.Job) runner.Result {
+	text, hasFile := j.Scenario.Text(), on.Spec.Finding == ""
+	if j.Scenario.File = string(j.Folder); hasFile {
+		j.Scenario.File, j.Scenario.Command = j.Scenario.File+runs.ScenarioExtension, "simulate"
+	}
+	result := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Done: writeReport}.One(ctx, j)
+	if result.Err == nil && hasFile {
+		result.Err = renameio.WriteFile(j.Scenario.File, []byte(text), 0o666)
+	}
+	return result
+}
+
+// EachRun calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that folder's
+// overview. It continues past missing and failing runs, and returns their errors. It stops when ctx ends.
+func EachRun(ctx context.Context, paths []string, do func(run.Folder) error) error {
+	folders, err := runs.Find(paths)
+	failed := []error{err}
+	var done []run.Folder
+	for i, folder := range folders {
+		if ctx.Err() != nil {
+			return errors.Join(append(failed, exit.Failedf("interrupted after %d of %d runs", i, len(folders)))...)
+		}
+		if err := do(folder); err != nil {
+			failed = append(failed, err)
+			continue
+		}
+		done = append(done, folder)
+	}
+	if len(paths) == 1 && len(done) > 0 && folders[0] != run.Folder(filepath.Clean(paths[0])) {
+		failed = append(failed, WriteOverview(ctx, paths[0], done))
+	}
+	return errors.Join(failed...)
+}
+
+// WriteOverview writes the index page and the JUnit file for folders and all other judged runs in out.
+func WriteOverview(ctx context.Context, out string, folders []run.Folder) error {
+	folders = withEarlier(out, folders)
+	if err := reports.WriteIndex(ctx, out, folders); err != nil {
+		return fmt.Errorf("writing the index page: %w", err)
+	}
+	var junit bytes.Buffer
+	err := reports.WriteJUnit(&junit, folders)
+	if err == nil {
+		err = renameio.WriteFile(filepath.Join(out, JUnitFile), junit.Bytes(), 0o666)
+	}
+	if err != nil {
+		return fmt.Errorf("writing the JUnit file: %w", err)
+	}
+	return nil
+}
+
+// recordNotRun lists in out the scenarios that were skipped or lack a judged run, for the overview. Like the overview,
+// it keeps what earlier commands left about other scenarios.
+func (b Batch) recordNotRun(out string, jobs []scenarios.Job, judged map[run.Folder]bool) error {
+	var notRun []run.Omission
+	if b.Runner.System != nil {
+		notRun = slices.Clone(b.Runner.System.NotRun)
+	}
+	asked := map[string]bool{}
+	for _, o := range notRun {
+		asked[o.What] = true
+	}
+	for _, j := range jobs {
+		missing := run.Omission{
+			Kind: run.NotRun, What: j.Scenario.Name, Why: "muster failed or was interrupted in at least one seed",
+		}
+		if asked[missing.What] = true; !judged[j.Folder] && !slices.Contains(notRun, missing) {
+			notRun = append(notRun, missing)
+		}
+	}
+	earlier, _ := run.Folder(out).ReadOmissions(run.NotRunFile) // a damaged file is replaced
+	earlier = slices.DeleteFunc(earlier, func(o run.Omission) bool { return asked[o.What] })
+	return run.Folder(out).WriteOmissions(run.NotRunFile, append(earlier, notRun...))
+}
+
+// withEarlier adds the judged runs that earlier commands left in out, so that the index and the JUnit file lose no
+// failure. It skips unreadable runs, since this command was not asked about them.
+func withEarlier(out string, folders []run.Folder) []run.Folder {
+	all := slices.Clone(folders)
+	found, err := run.Find(out)
+	if err != nil {
+		return all
+	}
+	for _, folder := range found {
+		if slices.Contains(folders, folder) {
+			continue
+		}
+		if earlier, err := reports.ReadResult(folder); err == nil && earlier.Judged {
+			all = append(all, folder)
+		}
+	}
+	return all
+}

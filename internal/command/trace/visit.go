@@ -1,0 +1,127 @@
+package trace
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"muster/internal/command/replay"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+// defaultSpan is how much of the trace a Visit prints if its Selection has no end.
+const defaultSpan = time.Second
+
+// Visit repeats part of a run, starting at the nearest checkpoint. It saves new checkpoints on the way.
+type Visit struct {
+	Folder run.Folder
+	// Trace, if not nil, selects the records to print, and Level is their detail. Until and Checkpoints are then
+	// ignored.
+	Trace *Selection
+	Level trace.Level
+	// Until is the moment whose state to print. If it is nil, the whole run is repeated and no state is printed.
+	Until *runs.Moment
+	// Checkpoints prints the number of checkpoints.
+	Checkpoints    bool
+	Stdout, Stderr io.Writer
+}
+
+// Run repeats the run and prints what v asks for.
+func (v Visit) Run(ctx context.Context) error {
+	before, err := runs.Read(v.Folder)
+	if err == nil {
+		err = cmp.Or(replay.Simulated(before), runs.NotFromTest(before))
+	}
+	if err != nil {
+		return fmt.Errorf("cannot inspect %s: %w", v.Folder, err)
+	}
+	scratch, err := os.MkdirTemp("", "muster-visit-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	if v.Trace != nil {
+		return v.printTrace(ctx, before, run.Folder(scratch))
+	}
+	return v.printState(ctx, before, run.Folder(scratch))
+}
+
+// open checks that the run is undamaged and includes the moment given in flag. It then loads the run's programs.
+func (v Visit) open(ctx context.Context, before run.Run, flag string, at runs.Moment) (*simulated.Traveller, error) {
+	if err := at.Within(flag, before.Lasted); err != nil {
+		return nil, fmt.Errorf("%s: %w", v.Folder, err)
+	}
+	if err := v.Folder.Intact(before); err != nil {
+		return nil, err
+	}
+	on, err := system.Reopen(ctx, before, v.Stderr)
+	if err != nil {
+		return nil, err
+	}
+	return simulated.NewTraveller(on.Programs, v.Folder)
+}
+
+func (v Visit) printTrace(ctx context.Context, before run.Run, scratch run.Folder) error {
+	selected, err := v.Trace.parse()
+	if err != nil {
+		return err
+	}
+	selected.filter.To = cmp.Or(selected.filter.To, selected.filter.From+defaultSpan)
+	traveller, err := v.open(ctx, before, "--from", selected.From)
+	if err != nil {
+		return err
+	}
+	// The new trace starts at the checkpoint before From, so it covers the whole range.
+	play, _, err := traveller.Visit(ctx, selected.filter.From, simulated.Options{Trace: v.Level}, scratch)
+	if err != nil {
+		return err
+	}
+	// Events at the end time are included, except those of a fault that is injected exactly then.
+	err = play.To(ctx, min(selected.filter.To, before.Lasted))
+	if err := errors.Join(err, abandon(play)); err != nil {
+		return err
+	}
+	file, err := simulated.OpenTrace(scratch)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return selected.print(v.Stdout, v.Stderr, file, string(v.Folder))
+}
+
+func (v Visit) printState(ctx context.Context, before run.Run, scratch run.Folder) (err error) {
+	at := *cmp.Or(v.Until, &runs.Moment{Duration: before.Lasted})
+	traveller, err := v.open(ctx, before, "--until", at)
+	if err != nil {
+		return err
+	}
+	play, journey, err := traveller.Visit(ctx, at.Duration, simulated.Options{}, scratch)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, abandon(play)) }()
+	replay.WarnOfCheckpoints(v.Stderr, journey)
+	if v.Checkpoints {
+		times, err := traveller.Checkpoints()
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(v.Stdout, "%d checkpoints up to %s\n", len(times), runs.Seconds(at.Duration))
+	}
+	if v.Until == nil {
+		return nil
+	}
+	return state{folder: v.Folder, before: before, play: play, at: at}.write(v.Stdout)
+}
+
+// abandon ends a paused run, completes its trace file and closes its stage.
+func abandon(play *scenarios.Play) error { return errors.Join(play.Abandon(), play.Stage().Close()) }

@@ -1,0 +1,113 @@
+package gotest
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/internal/engine/chaos"
+	"muster/internal/engine/history"
+	"muster/internal/engine/signature"
+	"muster/model/run"
+	"muster/sim"
+)
+
+// The properties of a test's own checks.
+const (
+	// Test is violated by any failure that the test reports itself, such as with Errorf.
+	Test       checker.Property = "test"
+	Always     checker.Property = "always"
+	Eventually checker.Property = "eventually"
+)
+
+// Never is the time of a condition that was not met.
+const Never = time.Duration(math.MaxInt64)
+
+// Result is what one execution of a test has recorded.
+type Result struct {
+	// Played has all phases and loads, whether they were given or drawn. FixedCalls is true if the loads were given.
+	Played     Case
+	FixedCalls bool
+	// SkippedFaults counts the faults of Played that could not be injected.
+	SkippedFaults int
+	// Spaces holds what each phase is drawn from.
+	Spaces []chaos.Space
+	// Verdicts includes those that hold.
+	Verdicts []checker.Verdict
+	// Sometimes maps the names of the test's conditions to when they were first met, or to Never.
+	Sometimes map[string]time.Duration
+	// Complete is true if the test's function has returned.
+	Complete, Skipped bool
+
+	// Closed is false if the world got stuck or never existed. The result then has only its verdicts.
+	Closed     bool
+	Lasted     time.Duration
+	Machines   []run.Machine
+	Strikes    []run.Strike
+	Histories  []*history.History
+	Lines      []sim.Line
+	Delays     []run.Delay
+	Assertions []run.Assertion
+	Clocks     []run.ClockSample
+	// Trace is in the compact format.
+	Trace                   []byte
+	TraceHash, TraceRecords uint64
+}
+
+// Case returns the case that repeats the execution. Clients that were running freely still do.
+func (r Result) Case() Case {
+	c := r.Played.clone()
+	if !r.FixedCalls {
+		c.Loads = nil
+	}
+	return c
+}
+
+// Misfit says why the execution of a case, which has passed, has not tested that case. It returns "" if it has.
+func (r Result) Misfit(given Case) string {
+	played := Case{
+		Phases: r.Played.Phases[:min(len(r.Played.Phases), len(given.Phases))],
+		Loads:  r.Played.Loads[:min(len(r.Played.Loads), len(given.Loads))],
+	}
+	faults, calls := given.size()
+	playedFaults, playedCalls := played.size()
+	allFaults, _ := r.Played.size()
+	switch {
+	case r.Skipped:
+	case faults > 0 && (playedFaults == 0 || r.SkippedFaults == allFaults):
+		return "none of its faults was injected"
+	case calls > 0 && playedCalls == 0:
+		return "none of its client calls was made"
+	}
+	return ""
+}
+
+// Failures returns the verdicts that fail the test, in order of time.
+func (r Result) Failures() []checker.Verdict {
+	failures := slices.DeleteFunc(slices.Clone(r.Verdicts), checker.Verdict.AsExpected)
+	slices.SortStableFunc(failures, func(a, b checker.Verdict) int { return cmp.Compare(r.timeOf(a), r.timeOf(b)) })
+	return failures
+}
+
+// Failed reports whether the execution fails the test.
+func (r Result) Failed() bool { return len(r.Failures()) > 0 }
+
+// Signature returns that of the first failure, which must exist.
+func (r Result) Signature() signature.Signature { return signature.Of(r.Failures()[0]) }
+
+// timeOf returns when a failure showed.
+func (r Result) timeOf(v checker.Verdict) time.Duration {
+	at, _ := signature.FirstEvidence(run.Run{Lasted: r.Lasted}, v)
+	return at
+}
+
+// ops returns the operations of all histories, in the order of invocation.
+func (r Result) ops() (all []*history.Op) {
+	for _, h := range r.Histories {
+		all = append(all, h.Ops...)
+	}
+	slices.SortFunc(all, func(a, b *history.Op) int { return cmp.Compare(a.From, b.From) })
+	return all
+}

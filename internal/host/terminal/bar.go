@@ -1,0 +1,106 @@
+// Package terminal adapts output to whether a person is watching it.
+package terminal
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/mattn/go-isatty"
+	"github.com/vbauerster/mpb/v8"
+	"github.com/vbauerster/mpb/v8/decor"
+
+	"muster/internal/host/progress"
+)
+
+// Is reports whether w is a terminal.
+func Is(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	return ok && isatty.IsTerminal(file.Fd())
+}
+
+// Bar shows the progress of runs. On a terminal it is a bar with an estimate. Otherwise it is a line per finished run,
+// and periodic lines with an estimate.
+type Bar struct {
+	mutex sync.Mutex
+	lines io.Writer
+	bars  *mpb.Progress
+	bar   *mpb.Bar
+	total int
+	meter *progress.Meter
+	// stop ends the periodic lines. It is nil on a terminal.
+	stop func()
+}
+
+// barSteps is the resolution of the bar.
+const barSteps = 1000
+
+// NewBar returns a display on w for total runs, each of which is made passes times.
+func NewBar(w io.Writer, total, passes int) *Bar {
+	b := &Bar{lines: w, total: total, meter: progress.NewMeter(total, passes)}
+	if Is(w) {
+		b.draw(w)
+	} else {
+		b.stop = b.meter.Report(lockedWriter{&b.mutex, w})
+	}
+	return b
+}
+
+type lockedWriter struct {
+	mutex *sync.Mutex
+	to    io.Writer
+}
+
+func (w lockedWriter) Write(text []byte) (int, error) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	return w.to.Write(text)
+}
+
+// draw starts the bar.
+func (b *Bar) draw(w io.Writer, options ...mpb.ContainerOption) {
+	b.bars = mpb.New(append(options, mpb.WithOutput(w), mpb.WithWidth(40),
+		mpb.WithRefreshRate(200*time.Millisecond))...)
+	count := func(decor.Statistics) string { return fmt.Sprintf("%d of %d runs", b.meter.Done(), b.total) }
+	b.bar = b.bars.AddBar(barSteps+1, // never complete, since a complete bar cannot be aborted
+		mpb.PrependDecorators(decor.Any(count, decor.WC{W: 18})),
+		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO),
+			decor.Any(func(decor.Statistics) string { return "  " + b.meter.Estimate() })),
+	)
+	b.lines = b.bars
+}
+
+// Advanced records that a run has reached the time now, of its length lasts.
+func (b *Bar) Advanced(name string, now, lasts time.Duration) {
+	b.meter.Advanced(name, now, lasts)
+	b.move()
+}
+
+func (b *Bar) move() {
+	if b.bar != nil {
+		b.bar.SetCurrent(int64(b.meter.Share() * barSteps))
+	}
+}
+
+// Finished counts a run. On a terminal it prints a line only if the run did not pass.
+func (b *Bar) Finished(name, outcome string, passed bool) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	b.meter.Finished(name)
+	if b.bar == nil || !passed {
+		fmt.Fprintf(b.lines, "[%*d/%d] %s: %s\n", len(fmt.Sprint(b.total)), b.meter.Done(), b.total, name, outcome)
+	}
+	b.move()
+}
+
+// Close removes the bar, or ends the periodic lines.
+func (b *Bar) Close() {
+	if b.bar == nil {
+		b.stop()
+		return
+	}
+	b.bar.Abort(true)
+	b.bars.Wait()
+}
