@@ -162,7 +162,7 @@ func faultsEnd(a adviser) advice {
 	if !blamed && a.recovers() {
 		return advice{}
 	}
-	i := slices.IndexFunc(a.Plan.Strikes, func(s run.Strike) bool {
+	i := slices.IndexFunc(a.Plan.Strikes, func(s run.Injection) bool {
 		return s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && !s.Kind.Observed() && !a.survives(s)
 	})
 	if i < 0 {
@@ -174,7 +174,7 @@ func faultsEnd(a adviser) advice {
 }
 
 // survives reports whether the property can be judged although a fault is never undone.
-func (a adviser) survives(s run.Strike) bool {
+func (a adviser) survives(s run.Injection) bool {
 	if a.verdict.Property == Released || a.verdict.Property == Unblocked {
 		return !outlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
 	}
@@ -191,14 +191,14 @@ func (a adviser) recovers() bool {
 }
 
 // targets returns the field of a step that undoes a fault on its machines, if the kind of step has one.
-func (a adviser) targets(undo run.Kind, s run.Strike) string {
+func (a adviser) targets(undo run.Kind, s run.Injection) string {
 	if undo.Fault().Names == run.NamesNobody {
 		return ""
 	}
 	var roles []string
 	for _, machine := range s.Machines {
 		role := "clients"
-		if hitsNode(a.Run, run.Strike{Machines: []string{machine}}) {
+		if hitsNode(a.Run, run.Injection{Machines: []string{machine}}) {
 			role = `"node:` + strings.TrimPrefix(machine, "n") + `"`
 		}
 		roles = append(roles, role)
@@ -221,7 +221,7 @@ func (a adviser) afterPlan() time.Duration {
 // losesNode asks for a node that is down while a client registers at another. Only a script does so for certain, and
 // released registries run none.
 func losesNode(a adviser) advice {
-	if slices.ContainsFunc(a.Plan.Strikes, func(s run.Strike) bool { return needsBoot(s.Kind) }) {
+	if slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool { return needsBoot(s.Kind) }) {
 		return advice{}
 	}
 	at, nodes := max(a.afterPlan(), a.times.settled), max(len(a.times.nodes), 3)

@@ -44,7 +44,7 @@ func callsMeetFaults(a adviser) advice {
 	case !a.paced():
 		return advice{edits: a.withClients("ephemeral", advisedClients, a.load.EphemeralServices)}
 	case a.load.Stop > 0 && a.load.Stop < stop:
-		last := slices.MaxFunc(faults, func(a, b run.Strike) int { return cmp.Compare(a.Until, b.Until) })
+		last := slices.MaxFunc(faults, func(a, b run.Injection) int { return cmp.Compare(a.Until, b.Until) })
 		stop = max(stop, last.Until)
 		return advice{edits: append([]Edit{setTo("load.stop", stop)}, a.lasts(stop+2*a.Bounds.Sync).edits...)}
 	case a.load.WarmUp > first.from:

@@ -13,7 +13,7 @@ import (
 )
 
 // ofLoad returns the input of a run of a minute that recorded nothing.
-func ofLoad(t *testing.T, load model.Load, faults ...run.Strike) Input {
+func ofLoad(t *testing.T, load model.Load, faults ...run.Injection) Input {
 	details, err := json.Marshal(map[string]any{"load": load})
 	require.NoError(t, err)
 	return Input{
@@ -46,13 +46,15 @@ func TestEveryUndecidedVerdictNamesAField(t *testing.T) {
 }
 
 func TestAdviceNamesWhatIsMissing(t *testing.T) {
-	cut := func(until time.Duration) []run.Strike {
-		return []run.Strike{{Kind: run.KindIsolate, At: time.Second, Until: until, Bit: true, Machines: []string{"n1"}}}
+	cut := func(until time.Duration) []run.Injection {
+		return []run.Injection{
+			{Kind: run.KindIsolate, At: time.Second, Until: until, Bit: true, Machines: []string{"n1"}},
+		}
 	}
 	for _, c := range []struct {
 		property Property
 		change   func(*model.Load)
-		faults   []run.Strike
+		faults   []run.Injection
 		want     string
 	}{
 		{Linearizable, func(l *model.Load) { l.PersistentClients = 0 }, nil, "set load.persistent_clients"},
@@ -85,8 +87,8 @@ func TestAdviceNamesWhatIsMissing(t *testing.T) {
 
 // A long run that meets all preconditions, or in which a fault never ends, gains nothing from being longer.
 func TestAdviceAsksForNoLongerRunInVain(t *testing.T) {
-	cut := run.Strike{Kind: run.KindIsolate, At: time.Second, Bit: true, Machines: []string{"n1"}}
-	for _, faults := range [][]run.Strike{nil, {cut}} {
+	cut := run.Injection{Kind: run.KindIsolate, At: time.Second, Bit: true, Machines: []string{"n1"}}
+	for _, faults := range [][]run.Injection{nil, {cut}} {
 		for _, property := range Properties {
 			in := ofLoad(t, usualLoad(), faults...)
 			in.Run.Lasted = time.Hour

@@ -66,7 +66,7 @@ func (b Bounds) OrDefaults() Bounds {
 // that is dead for good, so that such a run need not last longer than its scenario allows for.
 func boundsOf(in Input) Bounds {
 	b := in.Bounds.OrDefaults()
-	dies := len(in.Plan.Exits) > 0 || slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
+	dies := len(in.Plan.Exits) > 0 || slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
 		return s.Skipped == "" && s.Kind.Fault().Stops && s.Until == 0
 	})
 	if dies {

@@ -19,7 +19,7 @@ type change struct {
 
 // changes returns the changes that a plan makes, in the order of time.
 func (c *cluster) changes(plan run.Plan) (all []change) {
-	steps := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Strike) bool { return s.Skipped != "" })
+	steps := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Injection) bool { return s.Skipped != "" })
 	for i, s := range steps {
 		all = append(append(all, c.transition(s)...), c.changesOf(s, steps[i+1:])...)
 	}
@@ -32,11 +32,11 @@ func (c *cluster) changes(plan run.Plan) (all []change) {
 
 // transition returns the changes of a step that took more than a moment to inject. Until that is over, its targets or
 // the links that it heals may be in either state.
-func (c *cluster) transition(s run.Strike) []change {
+func (c *cluster) transition(s run.Injection) []change {
 	if s.Began == 0 || s.At-s.Began <= c.slow || leavesRunning(s) {
 		return nil
 	}
-	meanwhile := run.Strike{At: s.Began, Until: s.At, Machines: s.Machines}
+	meanwhile := run.Injection{At: s.Began, Until: s.At, Machines: s.Machines}
 	if s.Kind == run.KindHeal {
 		return whileInForce(meanwhile, func(n int) { c.healing += n })
 	}
@@ -44,7 +44,7 @@ func (c *cluster) transition(s run.Strike) []change {
 }
 
 // changesOf returns the changes that one step makes. A kind that it does not know impairs its targets.
-func (c *cluster) changesOf(s run.Strike, later []run.Strike) []change {
+func (c *cluster) changesOf(s run.Injection, later []run.Injection) []change {
 	fault := s.Kind.Fault()
 	switch {
 	case leavesRunning(s):
@@ -76,19 +76,19 @@ func (c *cluster) changesOf(s run.Strike, later []run.Strike) []change {
 }
 
 // leavesRunning reports whether a step neither delays nor stops anything.
-func leavesRunning(s run.Strike) bool {
+func leavesRunning(s run.Injection) bool {
 	return s.Kind.Fault().Harmless || s.Kind == run.KindLyingDisk ||
 		s.Kind.Family() == run.ClockFamily && math.Abs(s.Drift) <= mostDrift
 }
 
 // excusesNothing reports whether a fault is a normal state of a cluster: a wrong clock or a slight delay.
-func excusesNothing(s run.Strike, bounds Bounds) bool {
+func excusesNothing(s run.Injection, bounds Bounds) bool {
 	slows := s.Kind == run.KindSlowLink || s.Kind == run.KindSlowDisk
 	return leavesRunning(s) || slows && s.Delay > 0 && s.Delay <= bounds.Sync/slightShare
 }
 
 // each returns a change of every target of a step.
-func (c *cluster) each(at time.Duration, s run.Strike, apply func(machine int)) change {
+func (c *cluster) each(at time.Duration, s run.Injection, apply func(machine int)) change {
 	return change{at, func() {
 		for _, name := range s.Machines {
 			apply(c.number(name))
@@ -97,7 +97,7 @@ func (c *cluster) each(at time.Duration, s run.Strike, apply func(machine int)) 
 }
 
 // lasting returns the changes that add 1 for every target when a fault begins, and -1 when it ends.
-func (c *cluster) lasting(s run.Strike, add func(machine, n int)) []change {
+func (c *cluster) lasting(s run.Injection, add func(machine, n int)) []change {
 	return whileInForce(s, func(n int) {
 		for _, name := range s.Machines {
 			add(c.number(name), n)
@@ -106,7 +106,7 @@ func (c *cluster) lasting(s run.Strike, add func(machine, n int)) []change {
 }
 
 // whileInForce returns the changes that add 1 when a fault begins, and -1 when it ends.
-func whileInForce(s run.Strike, add func(n int)) []change {
+func whileInForce(s run.Injection, add func(n int)) []change {
 	changes := []change{{s.At, func() { add(1) }}}
 	if s.Until > 0 {
 		changes = append(changes, change{max(s.At+1, s.Until), func() { add(-1) }})
@@ -150,11 +150,11 @@ func (c *cluster) makeNovice(machine int) {
 }
 
 // joins reports whether a change of the members adds its target with an index, as opposed to removing it.
-func joins(s run.Strike, target int) bool {
+func joins(s run.Injection, target int) bool {
 	return s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode && target > 0
 }
 
-func (c *cluster) changeMembers(s run.Strike) {
+func (c *cluster) changeMembers(s run.Injection) {
 	c.reconfigured = s.At
 	for i, name := range s.Machines {
 		node := c.number(name)
@@ -172,7 +172,7 @@ func (c *cluster) changeMembers(s run.Strike) {
 
 // stops returns the changes of a fault that stops or pauses machines. The steps that undo it bring them back, perhaps
 // one by one. An observed outage has no such step.
-func (c *cluster) stops(s run.Strike, later []run.Strike) []change {
+func (c *cluster) stops(s run.Injection, later []run.Injection) []change {
 	stop, undo := func(machine int) {
 		m := &c.states[machine]
 		m.stopped, m.lingers = true, s.Kind == run.KindTerminate && !m.stopped && m.impairments+m.slowdowns > 0
@@ -187,7 +187,9 @@ func (c *cluster) stops(s run.Strike, later []run.Strike) []change {
 		}
 	}
 	changes := []change{c.each(s.At, s, stop)}
-	undoes := func(step run.Strike) bool { return step.At == s.Until && slices.Contains(s.Kind.UndoneBy(), step.Kind) }
+	undoes := func(step run.Injection) bool {
+		return step.At == s.Until && slices.Contains(s.Kind.UndoneBy(), step.Kind)
+	}
 	if s.Until > 0 && (s.Kind.Observed() || !slices.ContainsFunc(later, undoes)) {
 		changes = append(changes, c.each(max(s.At, s.Until), s, undo))
 	}
@@ -198,7 +200,7 @@ func (c *cluster) stops(s run.Strike, later []run.Strike) []change {
 }
 
 // diskChanges returns the changes of a disk's fault. It matters only to writes that need a disk, unless the node exits.
-func (c *cluster) diskChanges(s run.Strike, later []run.Strike) []change {
+func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []change {
 	if s.Kind == run.KindSlowDisk && s.Delay > 0 && s.Delay <= c.slight {
 		return c.lasting(s, func(machine, n int) { c.states[machine].syncDelay += time.Duration(n) * s.Delay })
 	}
@@ -212,7 +214,7 @@ func (c *cluster) diskChanges(s run.Strike, later []run.Strike) []change {
 // unnoticedExits impairs each target that may have exited under a fault of its disk, from its last answer on. The plan
 // has the time of such an exit only if the node stayed a member and never ran again. Otherwise a later step starts the
 // node although no step stopped it, or stops or removes it.
-func (c *cluster) unnoticedExits(s run.Strike, later []run.Strike) (changes []change) {
+func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (changes []change) {
 	exitsBy := cmp.Or(s.Until, never)
 	if s.Kind.Fault().Stays {
 		exitsBy = never
@@ -228,7 +230,7 @@ func (c *cluster) unnoticedExits(s run.Strike, later []run.Strike) (changes []ch
 				break
 			}
 			if !stopped && (starts || forgets(step.Kind)) {
-				suspect := run.Strike{At: max(s.At, last), Until: step.At, Machines: []string{name}}
+				suspect := run.Injection{At: max(s.At, last), Until: step.At, Machines: []string{name}}
 				changes = append(changes, c.lasting(suspect, c.impair)...)
 			}
 			stopped = needsBoot(step.Kind) || stopped && !starts
@@ -238,7 +240,7 @@ func (c *cluster) unnoticedExits(s run.Strike, later []run.Strike) (changes []ch
 }
 
 // linkChanges returns the changes of a network fault.
-func (c *cluster) linkChanges(s run.Strike) []change {
+func (c *cluster) linkChanges(s run.Injection) []change {
 	links, exact := c.linksOf(s)
 	onLinks := func(add func(link *linkState, n int)) []change {
 		return whileInForce(s, func(n int) {
@@ -265,7 +267,7 @@ func (c *cluster) linkChanges(s run.Strike) []change {
 
 // sideEffects impairs the links from the clients to the targets of a network fault that a user's command injects. Such
 // a command may block more than the links between nodes.
-func (c *cluster) sideEffects(s run.Strike) []change {
+func (c *cluster) sideEffects(s run.Injection) []change {
 	if !c.operated {
 		return nil
 	}
@@ -278,7 +280,7 @@ func (c *cluster) sideEffects(s run.Strike) []change {
 
 // linksOf returns the links of a network fault, each once. exact is false if the plan does not record them; they are
 // then all that the fault can have affected.
-func (c *cluster) linksOf(s run.Strike) (links []*linkState, exact bool) {
+func (c *cluster) linksOf(s run.Injection) (links []*linkState, exact bool) {
 	affected := make([]bool, len(c.links))
 	for from, all := range s.Links {
 		for _, to := range all {

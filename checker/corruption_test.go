@@ -78,7 +78,8 @@ var forbidden = map[Property][]corruption{
 			r.in.Run.Interrupted = run.ProgramEnded("n3")
 		}},
 		{"an added node exits", func(_ *testing.T, r *reference) {
-			r.in.Plan.Strikes = append(r.in.Plan.Strikes, run.Strike{Kind: run.KindAddNode, Machines: []string{"n4"}})
+			r.in.Plan.Strikes = append(r.in.Plan.Strikes,
+				run.Injection{Kind: run.KindAddNode, Machines: []string{"n4"}})
 			r.in.Run.Interrupted = run.ProgramEnded("n4")
 		}},
 	},

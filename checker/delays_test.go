@@ -18,7 +18,7 @@ func TestStoriesOfDelays(t *testing.T) {
 	}
 	n2 := []string{"n2"}
 	in := persistentStory().input()
-	in.Plan.Strikes = []run.Strike{
+	in.Plan.Strikes = []run.Injection{
 		{At: at(5), Until: at(9.05), Kind: run.KindPreempt, Text: "preempt the goroutines of n2",
 			Machines: n2, Bit: true},
 		{At: at(9), Kind: run.KindPreemptOff, Text: "stop preempting n2", Machines: n2, Bit: true},

@@ -13,7 +13,7 @@ import (
 
 // faultsByEffect splits a plan's faults into those that had an effect, and those that had none or were skipped. Steps
 // that undo or prepare a fault are in neither.
-func faultsByEffect(plan run.Plan) (effective, idle []run.Strike) {
+func faultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
 	for _, s := range plan.Strikes {
 		switch {
 		case !s.Harms():
@@ -27,7 +27,7 @@ func faultsByEffect(plan run.Plan) (effective, idle []run.Strike) {
 }
 
 // noEffect describes a step of the plan that was skipped or changed nothing.
-func noEffect(s run.Strike) shortfall {
+func noEffect(s run.Injection) shortfall {
 	if s.Skipped != "" {
 		return shortfallf(CauseFaultSkipped, string(s.Kind), s.At, "%s at %s was not injected: %s",
 			s.Text, seconds(s.At), s.Skipped)
@@ -38,7 +38,7 @@ func noEffect(s run.Strike) shortfall {
 
 // idleSteps returns the steps that had to have an effect and had none. An optional fault need not, and in a plan that
 // has one, an undo may find nothing to undo.
-func idleSteps(in Input) (idle []run.Strike) {
+func idleSteps(in Input) (idle []run.Injection) {
 	var optional []bool
 	for _, step := range scenarioOf(in).Plan {
 		optional = append(optional, step.Fault.Optional)
@@ -56,10 +56,10 @@ func idleSteps(in Input) (idle []run.Strike) {
 // excused reports whether skipping a fault leaves the run meaningful. The live stage may skip what it cannot do: its
 // processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is judged on
 // its own, and one that continues counts as lasting to the end.
-func excused(r run.Run, s run.Strike) bool { return s.Ends() || r.Stage == "live" && unsupported(s) }
+func excused(r run.Run, s run.Injection) bool { return s.Ends() || r.Stage == "live" && unsupported(s) }
 
 // unsupported reports whether a step was skipped because the stage has no means to inject it.
-func unsupported(s run.Strike) bool {
+func unsupported(s run.Injection) bool {
 	if s.SkipCause == "" { // an older build recorded only the text
 		return strings.Contains(s.Skipped, run.Unsupported)
 	}
@@ -68,7 +68,7 @@ func unsupported(s run.Strike) bool {
 
 // exposure returns the period in which a call meets a fault: while the fault is active. A fault that is instantaneous
 // or ends a program shows in the recovery after it, too, and a permanent one until the end.
-func exposure(in Input, s run.Strike) span {
+func exposure(in Input, s run.Injection) span {
 	during := span{s.At, cmp.Or(s.Until, never)}
 	switch {
 	case s.Until == 0 || s.Kind.Fault().Stays:
@@ -84,13 +84,13 @@ var observers = regexp.MustCompile(`^(observer|auditor|reader|inspector)`)
 
 // unmet returns the faults that no client's call overlapped. Heartbeats count, and so does every step of a script.
 // Observers do not: they continue after the clients have stopped.
-func unmet(in Input, faults []run.Strike) []run.Strike {
+func unmet(in Input, faults []run.Injection) []run.Injection {
 	scripted := map[string]bool{}
 	load, _ := loadOf(in)
 	for _, s := range load.Scripted {
 		scripted[s.Name] = true
 	}
-	return slices.DeleteFunc(slices.Clone(faults), func(s run.Strike) bool {
+	return slices.DeleteFunc(slices.Clone(faults), func(s run.Injection) bool {
 		period := exposure(in, s)
 		return slices.ContainsFunc(in.operations(), func(o *model.Operation) bool {
 			client := o.Invoked.Client
@@ -101,7 +101,7 @@ func unmet(in Input, faults []run.Strike) []run.Strike {
 }
 
 // noneMet returns a shortfall if there are faults, and no client's call met any.
-func noneMet(faults, unmet []run.Strike) []shortfall {
+func noneMet(faults, unmet []run.Injection) []shortfall {
 	if len(faults) == 0 || len(unmet) < len(faults) {
 		return nil
 	}
@@ -111,7 +111,7 @@ func noneMet(faults, unmet []run.Strike) []shortfall {
 }
 
 // unmetText names the faults that no call met, as the end of a reason.
-func unmetText(unmet []run.Strike) string {
+func unmetText(unmet []run.Injection) string {
 	if len(unmet) == 0 {
 		return ""
 	}
@@ -127,7 +127,7 @@ func unmetText(unmet []run.Strike) string {
 func withSkipped(plan run.Plan, v Verdict) Verdict {
 	effective, idle := faultsByEffect(plan)
 	var skipped []string
-	var first run.Strike
+	var first run.Injection
 	for _, s := range idle {
 		if s.Skipped == "" {
 			continue

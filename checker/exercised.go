@@ -68,7 +68,7 @@ func exercised(_ context.Context, in Input) Verdict {
 		shortfalls = append(shortfalls, noEffect(s))
 	}
 	effective, idle := faultsByEffect(in.Plan)
-	switch injected := func(s run.Strike) bool { return s.Skipped == "" }; {
+	switch injected := func(s run.Injection) bool { return s.Skipped == "" }; {
 	case len(effective) > 0 || len(idle) == 0:
 	case !slices.ContainsFunc(idle, injected):
 		report(CauseFaultSkipped, "", 0, "none of the scenario's faults was injected")

@@ -32,7 +32,7 @@ var faultPhrases = map[run.Kind]string{
 
 // describeFault describes one step: "n1 was cut off from the other nodes from 15.0 s to 36.0 s." booted says that
 // other sentences tell when its machines came back.
-func describeFault(r run.Run, s run.Strike, booted bool) string {
+func describeFault(r run.Run, s run.Injection, booted bool) string {
 	when := "at " + tenths(s.At)
 	switch phrased := faultPhrases[s.Kind] != "" && needsBoot(s.Kind) && !s.Kind.Observed(); {
 	case phrased && (booted || !s.Bit):
@@ -63,14 +63,14 @@ func describeFault(r run.Run, s run.Strike, booted bool) string {
 
 // beginsWithVerb reports whether a step's text begins with the verb of its kind's template, so that it can be
 // rephrased. That of another build, or of a step that muster only witnessed, may not.
-func beginsWithVerb(s run.Strike) bool {
+func beginsWithVerb(s run.Injection) bool {
 	verb, _, _ := strings.Cut(s.Kind.Fault().Words, " ")
 	return strings.HasPrefix(s.Text, verb+" ")
 }
 
 // describeReboot describes a fault that took machines down, and the step that booted the same machines: "n1 was killed
 // at 15.0 s and was restarted with another address at 20.0 s." ok is false if the two do not fit into one sentence.
-func describeReboot(r run.Run, s, boot run.Strike) (text string, ok bool) {
+func describeReboot(r run.Run, s, boot run.Injection) (text string, ok bool) {
 	if !s.Bit || !boot.Bit || !beginsWithVerb(boot) ||
 		!slices.Equal(sortedNames(s.Machines), sortedNames(boot.Machines)) {
 		return "", false
@@ -82,7 +82,7 @@ func describeReboot(r run.Run, s, boot run.Strike) (text string, ok bool) {
 }
 
 // withSubject puts a fault's targets before a phrase. ok is false if either is empty.
-func withSubject(r run.Run, s run.Strike, phrase string) (text string, ok bool) {
+func withSubject(r run.Run, s run.Injection, phrase string) (text string, ok bool) {
 	subject, number := targetsOf(r, s)
 	if !hitsNode(r, s) {
 		phrase = strings.Replace(phrase, "the other nodes", "the nodes", 1)
@@ -91,7 +91,7 @@ func withSubject(r run.Run, s run.Strike, phrase string) (text string, ok bool) 
 }
 
 // targetsOf names a fault's targets as the subject of a sentence, and returns its grammatical number.
-func targetsOf(r run.Run, s run.Strike) (subject string, number int) {
+func targetsOf(r run.Run, s run.Injection) (subject string, number int) {
 	switch {
 	case len(s.Machines) == 0 || hitsNode(r, s):
 		return listOf(s.Machines), len(s.Machines)
@@ -102,7 +102,7 @@ func targetsOf(r run.Run, s run.Strike) (subject string, number int) {
 }
 
 // afterTargets returns what follows the last target in a step's text: " with another address".
-func afterTargets(s run.Strike) string {
+func afterTargets(s run.Injection) string {
 	if len(s.Machines) == 0 {
 		return ""
 	}

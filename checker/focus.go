@@ -45,7 +45,7 @@ func (f focus) tell(in Input) (clients, cluster []Sentence) {
 	everyNode := !slices.ContainsFunc(nodes(in), func(node string) bool { return !slices.Contains(f.suspects, node) })
 	all := happeningsOf(in, func(node string) bool { return f.violated || slices.Contains(f.suspects, node) })
 	ofClients := func(h happening) bool {
-		return len(h.machines) > 0 && !hitsNode(in.Run, run.Strike{Machines: h.machines})
+		return len(h.machines) > 0 && !hitsNode(in.Run, run.Injection{Machines: h.machines})
 	}
 	told := f.choose(all, func(h happening) bool {
 		return len(f.suspects) == 0 || everyNode || f.suspected(h) || ofClients(h)

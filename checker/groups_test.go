@@ -20,12 +20,12 @@ func (s *story) onLinks(kind run.Kind, from, to float64, machine string, others 
 }
 
 // with changes the parameters of the story's last fault.
-func (s *story) with(change func(*run.Strike)) *story {
+func (s *story) with(change func(*run.Injection)) *story {
 	change(&s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1])
 	return s
 }
 
-func delayed(by time.Duration) func(*run.Strike) { return func(s *run.Strike) { s.Delay = by } }
+func delayed(by time.Duration) func(*run.Injection) { return func(s *run.Injection) { s.Delay = by } }
 
 func TestGroupsOverTime(t *testing.T) {
 	plain := func() *story { return ephemeralStory(200) }
@@ -59,7 +59,7 @@ func TestGroupsOverTime(t *testing.T) {
 			fault(run.KindSlowCPU, 56, 90).on("n3"), 60, "n1 n2", "n1 n2", false},
 		{"one direction is cut", plain().onLinks(run.KindCut, 10, 0, "n3", "n1", "n2"), 35, all, "n1 n2", false},
 		{"a bridge", plain().onLinks(run.KindCut, 10, 0, "n3", "n1"), 99, "", "", false},
-		{"a flapping cut", isolated().with(func(s *run.Strike) { s.Period = time.Second }), 99, "", "", false},
+		{"a flapping cut", isolated().with(func(s *run.Injection) { s.Period = time.Second }), 99, "", "", false},
 		{"a cut of an older build", plain().fault(run.KindPartition, 10, 100), 99, "", "", false},
 		{"a dead node", plain().step(run.KindCrash, 10, "n3"), 35, "n1 n2", "n1 n2", true},
 		{"two dead nodes", plain().step(run.KindCrash, 10, "n2", "n3"), 35, "n1", "", false},
@@ -76,7 +76,7 @@ func TestGroupsOverTime(t *testing.T) {
 			step(run.KindAddNode, 50, "n4"), 60, "", all, false},
 		{"an isolated node has just died", isolated().step(run.KindKill, 60, "n3"), 61, "n1 n2", "n1 n2", false},
 		{"a clock runs at half speed", plain().fault(run.KindClockDrift, 10, 0).
-			with(func(s *run.Strike) { s.Drift = -500_000 }), 99, "", "", false},
+			with(func(s *run.Injection) { s.Drift = -500_000 }), 99, "", "", false},
 		{"a starved node is shut down", plain().fault(run.KindSlowCPU, 5, 30).step(run.KindTerminate, 20, "n1"),
 			60, "n2 n3", "n2 n3", true},
 		{"a node answers between a full disk and its removal", plain().fault(run.KindFullDisk, 10, 20).
@@ -85,8 +85,8 @@ func TestGroupsOverTime(t *testing.T) {
 			step(run.KindReplaceNode, 25, "n2", "n5").does("p1", model.Register, "n3", 60, 61, model.OK,
 			func(_, _ *model.Record) {}), 50, "n3 n5 n4", "n3 n5 n4", true},
 		{"a node is slow to start", plain().step(run.KindKill, 10, "n3").step(run.KindRestart, 90, "n3").
-			with(func(s *run.Strike) { s.Began = at(50) }), 60, "", "", false},
-		{"a heal is slow", isolated().step(run.KindHeal, 100).with(func(s *run.Strike) { s.Began = at(50) }),
+			with(func(s *run.Injection) { s.Began = at(50) }), 60, "", "", false},
+		{"a heal is slow", isolated().step(run.KindHeal, 100).with(func(s *run.Injection) { s.Began = at(50) }),
 			60, "", "", false},
 		{"the clients are cut off", plain().onLinks(run.KindIsolate, 10, 50, "clients", "n1", "n2", "n3"),
 			20, all, all, false},
@@ -163,9 +163,9 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 		{"a bridge reaches all holders", cut(lacks("n2", 60), "n1", "n3"), Violated, "n2 does not list"},
 		{"the bridge may have forwarded the heartbeats", cut(lacks("n2", 60), "n2", "n3"), Holds, ""},
 		{"a little loss", lacks("n2", 60).onLinks(run.KindLossyLink, 20, 100, "n1", "n2").
-			with(func(s *run.Strike) { s.Share = 0.05 }), Violated, "n2 does not list"},
+			with(func(s *run.Injection) { s.Share = 0.05 }), Violated, "n2 does not list"},
 		{"heavy loss", lacks("n2", 60).onLinks(run.KindLossyLink, 20, 100, "n1", "n2").
-			with(func(s *run.Strike) { s.Share = 0.5 }), Holds, ""},
+			with(func(s *run.Injection) { s.Share = 0.5 }), Holds, ""},
 		{"the first answer after a restart", lacks("n3", 60.5).fault(run.KindKill, 20, 60).on("n3"),
 			Violated, "n3 does not list"},
 		{"a restart without a peer", cut(lacks("n3", 60.5), "n3", "n1", "n2").fault(run.KindKill, 30, 60).on("n3"),
@@ -237,7 +237,7 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 		{"local reads at once", cut(ephemeralStory(100).failsEach("n3", model.Observe, 10, 17)), Violated, "at n3"},
 		{"unless the user's command may have cut off the clients",
 			operated(cut(ephemeralStory(100).failsEach("n3", model.Observe, 10, 17))).
-				with(func(s *run.Strike) { s.Until = at(60) }), Holds, ""},
+				with(func(s *run.Injection) { s.Until = at(60) }), Holds, ""},
 		{"a slight delay does not excuse a refusal", ephemeralStory(100).allObserve(90, 100).
 			onLinks(run.KindSlowLink, 10, 0, "n2", "n3").with(delayed(100*time.Millisecond)).
 			failsEach("n1", model.Observe, 30, 40), Violated, "at n1"},

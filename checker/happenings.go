@@ -71,7 +71,7 @@ func elections(in Input) (all []happening) {
 
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.
 func wentDown(in Input, node string, from, to time.Duration) bool {
-	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool {
+	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
 		return s.Bit && from < s.At && s.At <= to && (needsBoot(s.Kind) || s.Kind == run.KindRestart) &&
 			slices.Contains(s.Machines, node)
 	})
@@ -84,7 +84,7 @@ func nodeHappenings(in Input, watched func(node string) bool) (all []happening) 
 		switch {
 		case e.Name == run.EventNodeStart:
 			last, again := started[e.Machine]
-			planned := func(s run.Strike) bool {
+			planned := func(s run.Injection) bool {
 				return s.Skipped == "" && last < s.At && s.At <= e.T && slices.Contains(s.Machines, e.Machine) &&
 					slices.ContainsFunc(s.Kind.Undoes(), needsBoot)
 			}
@@ -135,7 +135,7 @@ func faultHappenings(in Input) (all []happening) {
 	return all
 }
 
-func citeFault(s run.Strike) string {
+func citeFault(s run.Injection) string {
 	return fmt.Sprintf("fault at %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence"))
 }
 
@@ -165,7 +165,7 @@ func bootsAfter(plan run.Plan, i int) (boots []int) {
 
 // impliedByFaults reports whether a step only ends faults in the usual way, so that their own sentences say it all. A
 // boot is never implied, because the node starts afresh.
-func impliedByFaults(plan run.Plan, s run.Strike) bool {
+func impliedByFaults(plan run.Plan, s run.Injection) bool {
 	if !s.Ends() || s.Kind == run.KindHeal || slices.ContainsFunc(s.Kind.Undoes(), needsBoot) {
 		return s.Kind == run.KindHeal
 	}

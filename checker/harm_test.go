@@ -19,7 +19,7 @@ func (s *story) rejectsPolls(node string, from, to, interval float64) *story {
 
 func (s *story) pausesClients(from, to float64) *story {
 	s.in.Run.Machines = []run.Machine{{Name: "clients", Role: "workload"}}
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Strike{
+	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Injection{
 		At: at(from), Until: at(to), Kind: run.KindPause, Text: "pause clients", Machines: []string{"clients"},
 		Bit: true,
 	})
@@ -27,7 +27,7 @@ func (s *story) pausesClients(from, to float64) *story {
 }
 
 // hasSpare makes n3 a spare of a cluster of two nodes, with the given changes of membership.
-func (s *story) hasSpare(changes ...run.Strike) *story {
+func (s *story) hasSpare(changes ...run.Injection) *story {
 	for _, name := range s.in.History.Header.Nodes {
 		s.in.Run.Machines = append(s.in.Run.Machines, run.Machine{Name: name, Role: "node"})
 	}
@@ -68,12 +68,12 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 	}{
 		"a spare that is never added": {silent("n3").hasSpare(), ""},
 		"a spare whose addition was skipped": {
-			silent("n3").hasSpare(run.Strike{
+			silent("n3").hasSpare(run.Injection{
 				At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}, Skipped: run.Unsupported,
 			}), "",
 		},
 		"a spare that does not answer once it is added": {
-			silent("n3").hasSpare(run.Strike{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
+			silent("n3").hasSpare(run.Injection{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
 			"No call to n3 succeeded from 30.0 s to 59.0 s (30 failed or hung).",
 		},
 		"a member that never answers": {

@@ -184,7 +184,7 @@ func (in Input) indexed() Input {
 			operations: operations, ephemeral: recordOf(operations, true), persistent: recordOf(operations, false),
 			end: endOf(in), subscriptions: subscriptionsOf(in.History),
 		}
-		if slices.ContainsFunc(in.Plan.Strikes, run.Strike.Harms) {
+		if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 			index.groups = groupsOf(in)
 			index.groups.markGaps(index.ephemeral.views)
 			index.groups.markGaps(index.persistent.views)
@@ -394,23 +394,23 @@ func sortedKeys[K comparable, V any](m map[K]V, compare func(a, b K) int) []K {
 // nodes returns the cluster's members at the end of the run.
 func nodes(in Input) []string {
 	names := firstMembers(in)
-	for _, strike := range in.Plan.Strikes {
-		if strike.Skipped != "" {
+	for _, injection := range in.Plan.Strikes {
+		if injection.Skipped != "" {
 			continue
 		}
-		switch strike.Kind {
+		switch injection.Kind {
 		case run.KindAddNode:
-			names = append(slices.Clone(names), strike.Machines...)
+			names = append(slices.Clone(names), injection.Machines...)
 		case run.KindRemoveNode:
 			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-				return slices.Contains(strike.Machines, name)
+				return slices.Contains(injection.Machines, name)
 			})
 		case run.KindReplaceNode: // the old node, then the new one
-			goes := strike.Machines[:min(1, len(strike.Machines))]
+			goes := injection.Machines[:min(1, len(injection.Machines))]
 			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 				return slices.Contains(goes, name)
 			})
-			names = append(names, strike.Machines[len(goes):]...)
+			names = append(names, injection.Machines[len(goes):]...)
 		}
 	}
 	return names

@@ -40,30 +40,30 @@ func TestJudgeRunsWhatIsExpected(t *testing.T) {
 }
 
 func TestRunWhoseFaultsHadNoEffectNeverPasses(t *testing.T) {
-	hit := run.Strike{Kind: run.KindCrash, Text: "crash n1", Bit: true}
-	idle := run.Strike{Kind: run.KindIsolate, Text: "isolate n1", Evidence: "0 packets dropped"}
-	skipped := run.Strike{Kind: run.KindIsolate, Text: "isolate the leader", Skipped: "no node leads"}
-	heal := run.Strike{Kind: run.KindHeal, Text: "heal", Bit: true}
+	hit := run.Injection{Kind: run.KindCrash, Text: "crash n1", Bit: true}
+	idle := run.Injection{Kind: run.KindIsolate, Text: "isolate n1", Evidence: "0 packets dropped"}
+	skipped := run.Injection{Kind: run.KindIsolate, Text: "isolate the leader", Skipped: "no node leads"}
+	heal := run.Injection{Kind: run.KindHeal, Text: "heal", Bit: true}
 	for _, c := range []struct {
-		name    string
-		strikes []run.Strike
+		name       string
+		injections []run.Injection
 		// named is what the scenario expects of Exercised, if anything.
 		named  Outcome
 		passes bool
 		says   string
 	}{
 		{"no faults", nil, "", true, ""},
-		{"only an undo", []run.Strike{heal}, "", true, ""},
-		{"an effective fault", []run.Strike{hit}, "", true, "1 of 1 fault had an effect"},
-		{"one idle fault of two", []run.Strike{idle, hit, heal}, "", true, "1 of 2 faults had an effect"},
-		{"an idle fault", []run.Strike{idle, heal}, "", false, "isolate n1 at 0.000 s had no effect"},
-		{"a skipped fault", []run.Strike{skipped, idle}, "", false, "no fault had an effect (2 planned)"},
-		{"one idle fault of two, named", []run.Strike{idle, hit}, Holds, false, "had no effect"},
-		{"an idle fault that is expected", []run.Strike{idle}, Undecided, false, "had no effect"},
+		{"only an undo", []run.Injection{heal}, "", true, ""},
+		{"an effective fault", []run.Injection{hit}, "", true, "1 of 1 fault had an effect"},
+		{"one idle fault of two", []run.Injection{idle, hit, heal}, "", true, "1 of 2 faults had an effect"},
+		{"an idle fault", []run.Injection{idle, heal}, "", false, "isolate n1 at 0.000 s had no effect"},
+		{"a skipped fault", []run.Injection{skipped, idle}, "", false, "no fault had an effect (2 planned)"},
+		{"one idle fault of two, named", []run.Injection{idle, hit}, Holds, false, "had no effect"},
+		{"an idle fault that is expected", []run.Injection{idle}, Undecided, false, "had no effect"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, expected := busy(10), map[Property]Outcome{Linearizable: Holds} // too little traffic, if it counted
-			if s.in.Plan.Strikes = c.strikes; c.named != "" {
+			if s.in.Plan.Strikes = c.injections; c.named != "" {
 				s.in.Bounds.MinOperations, expected[Exercised] = 1, c.named
 			}
 			verdicts := Judge(t.Context(), s.input(), expected)
@@ -81,21 +81,22 @@ func TestRunWhoseFaultsHadNoEffectNeverPasses(t *testing.T) {
 }
 
 func TestVerdictsNameTheFaultsThatWereSkipped(t *testing.T) {
-	hit := run.Strike{Kind: run.KindIsolate, Text: "isolate n1", Bit: true}
-	skipped := run.Strike{Kind: run.KindCrash, Text: "crash the leader", Skipped: "no node leads"}
-	restart := run.Strike{Kind: run.KindRestart, Text: "restart the victims", Skipped: "there are none"}
+	hit := run.Injection{Kind: run.KindIsolate, Text: "isolate n1", Bit: true}
+	skipped := run.Injection{Kind: run.KindCrash, Text: "crash the leader", Skipped: "no node leads"}
+	restart := run.Injection{Kind: run.KindRestart, Text: "restart the victims", Skipped: "there are none"}
 	for _, c := range []struct {
-		strikes []run.Strike
-		want    Outcome
-		says    string
+		injections []run.Injection
+		want       Outcome
+		says       string
 	}{
-		{[]run.Strike{hit, restart}, Holds, `^[^;]*$`},
-		{[]run.Strike{skipped, restart}, Undecided, `^crash the leader at 0.000 s was not injected: no node leads; `},
-		{[]run.Strike{hit, skipped}, Holds, `; not injected, and so not judged: crash the leader at 0.000 s$`},
-		{[]run.Strike{hit, skipped, skipped, skipped, skipped, skipped}, Holds, ` and 2 other faults$`},
+		{[]run.Injection{hit, restart}, Holds, `^[^;]*$`},
+		{[]run.Injection{skipped, restart}, Undecided,
+			`^crash the leader at 0.000 s was not injected: no node leads; `},
+		{[]run.Injection{hit, skipped}, Holds, `; not injected, and so not judged: crash the leader at 0.000 s$`},
+		{[]run.Injection{hit, skipped, skipped, skipped, skipped, skipped}, Holds, ` and 2 other faults$`},
 	} {
 		s := under(`{}`, busy(10))
-		s.in.Plan.Strikes = c.strikes
+		s.in.Plan.Strikes = c.injections
 		v := s.judged(t, Linearizable)
 		require.Equal(t, c.want, v.Outcome, v)
 		require.Regexp(t, c.says, v.Reason)

@@ -224,7 +224,7 @@ func deregistrationAttempts(in Input) map[instanceID][]span {
 // that is paused or cut off is alive.
 func clientAbsences(in Input, end time.Duration) map[string][]span {
 	absent := silences(in.History, end)
-	stops := slices.DeleteFunc(workloadStops(in), func(s run.Strike) bool { return !needsBoot(s.Kind) })
+	stops := slices.DeleteFunc(workloadStops(in), func(s run.Injection) bool { return !needsBoot(s.Kind) })
 	if len(stops) == 0 {
 		return absent
 	}

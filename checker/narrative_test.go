@@ -239,10 +239,10 @@ func TestStoryHasTheEvidenceOfEveryViolation(t *testing.T) {
 }
 
 func TestStoryDescribesSteps(t *testing.T) {
-	step := func(from, to float64, kind run.Kind, text string, machines ...string) run.Strike {
-		return run.Strike{At: at(from), Until: at(to), Kind: kind, Text: text, Machines: machines, Bit: true}
+	step := func(from, to float64, kind run.Kind, text string, machines ...string) run.Injection {
+		return run.Injection{At: at(from), Until: at(to), Kind: kind, Text: text, Machines: machines, Bit: true}
 	}
-	for want, steps := range map[string][]run.Strike{
+	for want, steps := range map[string][]run.Injection{
 		"n1 was asked to shut down at 2.0 s and was restarted with another address at 7.0 s.": {
 			step(2, 7, run.KindTerminate, "terminate n1 (leader)", "n1"),
 			step(7, 0, run.KindMove, "restart n1 (leader) with another address", "n1"),
@@ -280,7 +280,7 @@ func TestPastTense(t *testing.T) {
 
 func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
 	s := persistentStory().allObserve(20, 100)
-	s.in.Plan.Strikes = []run.Strike{
+	s.in.Plan.Strikes = []run.Injection{
 		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Machines: []string{"n1", "n2"}, Bit: true},
 		{At: at(3), Until: at(5), Kind: run.KindPause, Text: "pause n3", Machines: []string{"n3"}, Bit: true},
 		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, Bit: true},
@@ -294,7 +294,7 @@ func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
 func TestEachClauseCitesItsSource(t *testing.T) {
 	s := persistentStory().registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(15.5, 100).
 		logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"})
-	s.in.Plan.Strikes = []run.Strike{{
+	s.in.Plan.Strikes = []run.Injection{{
 		At: at(2), Until: at(9), Kind: run.KindSlowLink, Text: "slow the links between n1 and n2 by 10ms",
 		Machines: []string{"n1", "n2"}, Bit: true, Evidence: "44 packets delayed",
 	}}
@@ -332,7 +332,7 @@ func TestEachClauseCitesItsSource(t *testing.T) {
 
 func TestFiguresOfThePartitionsSides(t *testing.T) {
 	s := persistentStory()
-	s.in.Plan.Strikes = []run.Strike{{
+	s.in.Plan.Strikes = []run.Injection{{
 		At: at(1), Kind: run.KindPartition, Text: "partition n3 (leader), n1 | n2, with resets", Bit: true,
 		Machines: []string{"n3", "n1", "n2"},
 	}}

@@ -135,14 +135,14 @@ func stalledClient(in Input) func(*model.Operation) bool {
 }
 
 // workloadStops returns the faults that stopped a machine of the clients.
-func workloadStops(in Input) []run.Strike {
-	return slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Strike) bool {
+func workloadStops(in Input) []run.Injection {
+	return slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
 		return s.Skipped != "" || !s.Kind.Fault().Stops || !hitsWorkload(in.Run, s)
 	})
 }
 
 // hitsClient reports whether a fault of a workload machine affects a client.
-func hitsClient(r run.Run, s run.Strike, client string) bool {
+func hitsClient(r run.Run, s run.Injection, client string) bool {
 	return len(r.Clients) == 0 || slices.ContainsFunc(s.Machines, func(machine string) bool {
 		return slices.Contains(r.Clients[machine], client)
 	})

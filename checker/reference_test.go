@@ -74,7 +74,7 @@ func newReference(seed uint64) *reference {
 		r.readers(c)
 	}
 	n3 := []string{"n3"}
-	r.in.Plan.Strikes = []run.Strike{
+	r.in.Plan.Strikes = []run.Injection{
 		{At: at(crashAt), Until: at(startAt), Kind: run.KindCrash, Text: "crash n3", Machines: n3, Bit: true},
 		{At: at(startAt), Kind: run.KindRestart, Text: "restart n3", Machines: n3, Bit: true},
 	}

@@ -72,7 +72,7 @@ func released(_ context.Context, in Input) Verdict {
 }
 
 // outlastsRun reports whether a fault that keeps nodes from becoming idle was never undone.
-func outlastsRun(s run.Strike) bool {
+func outlastsRun(s run.Injection) bool {
 	family := s.Kind.Family()
 	return s.Skipped == "" && s.Kind.Lasts() && s.Until == 0 && family != run.ClockFamily && family != run.DefectFamily
 }

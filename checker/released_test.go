@@ -25,7 +25,7 @@ func TestReleased(t *testing.T) {
 	left := func(change func(*run.Resources)) func(*input) {
 		return func(in *input) { change(&in.Run.Drain.Left[1]) }
 	}
-	fault := func(s run.Strike) func(*input) { return func(in *input) { in.Plan.Strikes = []run.Strike{s} } }
+	fault := func(s run.Injection) func(*input) { return func(in *input) { in.Plan.Strikes = []run.Injection{s} } }
 	for _, c := range []struct {
 		name    string
 		change  func(*input)
@@ -72,8 +72,8 @@ func TestReleased(t *testing.T) {
 			checker.Violated, "exited",
 		},
 		{"no samples", func(in *input) { in.Run.Drain = nil }, checker.Undecided, "no node was sampled"},
-		{"a lasting fault", fault(run.Strike{Kind: run.KindPause}), checker.Undecided, "still active"},
-		{"a past fault", fault(run.Strike{Kind: run.KindPause, Until: time.Second}), checker.Holds, ""},
+		{"a lasting fault", fault(run.Injection{Kind: run.KindPause}), checker.Undecided, "still active"},
+		{"a past fault", fault(run.Injection{Kind: run.KindPause, Until: time.Second}), checker.Holds, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := input{Run: run.Run{Drain: &run.Drain{Idle: cluster(), Left: cluster(), After: time.Minute}}}

@@ -77,7 +77,7 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 }
 
 // sidesOf returns the sides of a partition. Each other node is a side of its own.
-func sidesOf(s run.Strike, nodes []string) (sides []SideFigures) {
+func sidesOf(s run.Injection, nodes []string) (sides []SideFigures) {
 	nodes = slices.Clone(nodes)
 	if s.Kind == run.KindPartition {
 		recorded := s.Sides
@@ -99,7 +99,7 @@ func sidesOf(s run.Strike, nodes []string) (sides []SideFigures) {
 }
 
 // hitsWorkload reports whether a fault targets a workload machine.
-func hitsWorkload(r run.Run, s run.Strike) bool {
+func hitsWorkload(r run.Run, s run.Injection) bool {
 	return slices.ContainsFunc(r.Machines, func(m run.Machine) bool {
 		return m.Role == "workload" && slices.Contains(s.Machines, m.Name)
 	})

@@ -134,7 +134,7 @@ func (s *story) event(client string, call model.Call, t float64) *story {
 
 // fault adds a fault of n1 that is in force for a while, or for good if to is 0.
 func (s *story) fault(kind run.Kind, from, to float64) *story {
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Strike{
+	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Injection{
 		At: at(from), Until: at(to), Kind: kind, Text: string(kind) + " n1", Machines: []string{"n1"}, Bit: true,
 		Evidence: "12 packets dropped",
 	})

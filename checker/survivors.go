@@ -53,7 +53,7 @@ func survivors(in Input) []string {
 
 // neverSettles explains why no length of the run would show a majority that has recovered.
 func neverSettles(in Input) doubt {
-	if slices.ContainsFunc(in.Plan.Strikes, func(s run.Strike) bool { return s.Kind.Observed() }) {
+	if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return s.Kind.Observed() }) {
 		return doubt{} // the run has no plan to change, and what was observed may yet end
 	}
 	g := groupsOf(in)

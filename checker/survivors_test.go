@@ -11,11 +11,11 @@ import (
 
 // step adds a step on some nodes that no later one ends completely.
 func (s *story) step(kind run.Kind, t float64, nodes ...string) *story {
-	strike := run.Strike{At: at(t), Kind: kind, Text: string(kind), Machines: nodes, Bit: true}
+	injection := run.Injection{At: at(t), Kind: kind, Text: string(kind), Machines: nodes, Bit: true}
 	if !kind.Lasts() && !kind.Ends() {
-		strike.Until = strike.At
+		injection.Until = injection.At
 	}
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, strike)
+	s.in.Plan.Strikes = append(s.in.Plan.Strikes, injection)
 	return s
 }
 

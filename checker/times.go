@@ -26,7 +26,7 @@ type times struct {
 	// stalls are the periods in which a node was paused, slowed down or preempted. Requests wait meanwhile.
 	stalls []span
 	// forgetting are the faults in which nodes lost their memory.
-	forgetting []run.Strike
+	forgetting []run.Injection
 	// healed is when the last fault was undone, or began if it stays; 0 if there was none.
 	healed time.Duration
 	// settled is when the survivors must have recovered; 0 if no fault needs a recovery. agreed is the same if they are
@@ -56,7 +56,7 @@ func newTimes(in Input) times {
 	t := times{end: endOf(in), converge: in.Bounds.Converge, nodes: firstMembers(in)}
 	faults := slices.Clone(in.Plan.Strikes)
 	for _, exit := range in.Plan.Exits {
-		faults = append(faults, run.Strike{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
+		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
 	}
 	for _, s := range faults {
 		if s.Skipped == "" && forgets(s.Kind) && hitsNode(in.Run, s) {
@@ -80,7 +80,7 @@ func newTimes(in Input) times {
 }
 
 // add records the periods of one fault.
-func (t *times) add(in Input, s run.Strike) {
+func (t *times) add(in Input, s run.Injection) {
 	fault := t.periodOf(s)
 	if t.healed = max(t.healed, s.At, s.Until); excusesNothing(s, in.Bounds) {
 		return
@@ -110,10 +110,10 @@ func forgets(kind run.Kind) bool {
 }
 
 // periodOf returns when a fault was in force.
-func (t *times) periodOf(s run.Strike) span { return span{s.At, cmp.Or(s.Until, t.end)} }
+func (t *times) periodOf(s run.Injection) span { return span{s.At, cmp.Or(s.Until, t.end)} }
 
 // hitsNode reports whether a fault affects a machine other than the clients'.
-func hitsNode(r run.Run, s run.Strike) bool {
+func hitsNode(r run.Run, s run.Injection) bool {
 	return slices.ContainsFunc(s.Machines, func(name string) bool {
 		return !slices.ContainsFunc(r.Machines, func(m run.Machine) bool {
 			return m.Name == name && m.Role == "workload"
@@ -190,7 +190,7 @@ func (t *times) diedBeforeSpread(write action, bounds Bounds) (at time.Duration,
 // allDied reports whether each node lost its memory between two moments.
 func (t *times) allDied(from, to time.Duration) bool {
 	for _, node := range t.nodes {
-		died := func(s run.Strike) bool { return from <= s.At && s.At <= to && slices.Contains(s.Machines, node) }
+		died := func(s run.Injection) bool { return from <= s.At && s.At <= to && slices.Contains(s.Machines, node) }
 		if !slices.ContainsFunc(t.forgetting, died) {
 			return false
 		}

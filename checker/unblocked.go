@@ -30,7 +30,7 @@ func unblocked(_ context.Context, in Input) Verdict {
 	if tolerated {
 		verdict.Guarantee += fmt.Sprintf(" It is excused if it does not wait for a lock (%s).", GoroutineLeak)
 	}
-	active := slices.IndexFunc(in.Plan.Strikes, func(s run.Strike) bool {
+	active := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool {
 		return outlastsRun(s) || s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= endOf(in)
 	})
 	var deadlocked, leaked, excused, doubtful []run.Blocked

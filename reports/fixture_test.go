@@ -150,7 +150,7 @@ func (f fixture) run() run.Run {
 }
 
 func (f fixture) plan() run.Plan {
-	return run.Plan{Format: run.Format, Strikes: []run.Strike{
+	return run.Plan{Format: run.Format, Strikes: []run.Injection{
 		{At: isolated, Until: healed, Kind: "isolate", Text: "isolate n1 (leader)", Machines: []string{"n1"}, Bit: true,
 			Evidence: "312 packets dropped"},
 		{At: 15 * time.Second, Until: 35 * time.Second, Kind: "clock-offset", Text: "n3's clock 30 s ahead",

@@ -95,8 +95,8 @@ func (s *story) eventsOf(node string) (events []run.NodeEvent) {
 		return events
 	}
 	starts := []run.NodeEvent{{Name: run.EventNodeStart}}
-	for i, strike := range s.plan.Strikes {
-		if stops(strike, node) && strike.Kind != run.KindPause {
+	for i, injection := range s.plan.Strikes {
+		if stops(injection, node) && injection.Kind != run.KindPause {
 			starts = append(starts, run.NodeEvent{T: endOf(s.plan, i, s.timeline.Lasted), Name: run.EventNodeStart})
 		}
 	}
@@ -105,8 +105,8 @@ func (s *story) eventsOf(node string) (events []run.NodeEvent) {
 	return events
 }
 
-func stops(strike run.Strike, node string) bool {
-	return strike.Skipped == "" && strike.Kind.Fault().Stops && slices.Contains(strike.Machines, node)
+func stops(injection run.Injection, node string) bool {
+	return injection.Skipped == "" && injection.Kind.Fault().Stops && slices.Contains(injection.Machines, node)
 }
 
 // termOf returns "term N", or "" if the event has no term.
@@ -139,12 +139,12 @@ type absence struct {
 // absencesOf returns the faults that stopped a node.
 func (s *story) absencesOf(node string) []absence {
 	var all []absence
-	for i, strike := range s.plan.Strikes {
-		if !stops(strike, node) {
+	for i, injection := range s.plan.Strikes {
+		if !stops(injection, node) {
 			continue
 		}
-		stopped := absence{from: strike.At, state: plots.Down}
-		if strike.Kind == run.KindPause { // its end leaves no start in the node's log
+		stopped := absence{from: injection.At, state: plots.Down}
+		if injection.Kind == run.KindPause { // its end leaves no start in the node's log
 			stopped.until, stopped.state = endOf(s.plan, i, s.timeline.Lasted), plots.Paused
 		}
 		all = append(all, stopped)

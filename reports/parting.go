@@ -90,8 +90,8 @@ func unsharedEvents(a, b *story) (partings []Parting) {
 }
 
 func (s *story) faultActs() (acts []act) {
-	for _, strike := range s.plan.Strikes {
-		acts = append(acts, act{at: strike.At, gist: strike.Text})
+	for _, injection := range s.plan.Strikes {
+		acts = append(acts, act{at: injection.At, gist: injection.Text})
 	}
 	return acts
 }

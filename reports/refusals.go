@@ -111,13 +111,13 @@ func refusalsOf(operations []model.Operation) []refusal {
 // of every cut.
 func cutsSpareClients(r run.Run, plan run.Plan) bool {
 	cut := false
-	for _, strike := range plan.Strikes {
-		if !strike.Kind.Cuts() || strike.Skipped != "" {
+	for _, injection := range plan.Strikes {
+		if !injection.Kind.Cuts() || injection.Skipped != "" {
 			continue
 		}
 		cut = true
 		for _, m := range r.Machines {
-			if m.Role == "workload" && slices.Contains(strike.Machines, m.Name) {
+			if m.Role == "workload" && slices.Contains(injection.Machines, m.Name) {
 				return false
 			}
 		}

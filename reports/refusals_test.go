@@ -137,25 +137,27 @@ func TestRefusalsAreGrouped(t *testing.T) {
 }
 
 func TestCutsSpareClients(t *testing.T) {
-	strike := func(kind run.Kind, machines ...string) run.Strike { return run.Strike{Kind: kind, Machines: machines} }
-	skipped := strike(run.KindIsolate, "n1")
+	injection := func(kind run.Kind, machines ...string) run.Injection {
+		return run.Injection{Kind: kind, Machines: machines}
+	}
+	skipped := injection(run.KindIsolate, "n1")
 	skipped.Skipped = "this stage cannot"
 	for name, test := range map[string]struct {
-		strikes []run.Strike
-		want    bool
+		injections []run.Injection
+		want       bool
 	}{
 		"no fault":    {nil, false},
-		"no cut":      {[]run.Strike{strike(run.KindCrash, "n1"), strike(run.KindHeal)}, false},
-		"a node":      {[]run.Strike{strike(run.KindIsolate, "n1"), strike(run.KindHeal)}, true},
-		"two sides":   {[]run.Strike{strike(run.KindPartition, "n1", "n2", "n3")}, true},
-		"the clients": {[]run.Strike{strike(run.KindIsolate, "clients")}, false},
+		"no cut":      {[]run.Injection{injection(run.KindCrash, "n1"), injection(run.KindHeal)}, false},
+		"a node":      {[]run.Injection{injection(run.KindIsolate, "n1"), injection(run.KindHeal)}, true},
+		"two sides":   {[]run.Injection{injection(run.KindPartition, "n1", "n2", "n3")}, true},
+		"the clients": {[]run.Injection{injection(run.KindIsolate, "clients")}, false},
 		"a node, and later the clients": {
-			[]run.Strike{strike(run.KindIsolate, "n1"), strike(run.KindPartition, "n1", "clients")}, false,
+			[]run.Injection{injection(run.KindIsolate, "n1"), injection(run.KindPartition, "n1", "clients")}, false,
 		},
-		"a cut that was not made": {[]run.Strike{skipped}, false},
+		"a cut that was not made": {[]run.Injection{skipped}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, test.want, cutsSpareClients(newFixture(1).run(), run.Plan{Strikes: test.strikes}))
+			require.Equal(t, test.want, cutsSpareClients(newFixture(1).run(), run.Plan{Strikes: test.injections}))
 		})
 	}
 }

@@ -68,7 +68,7 @@ type runPage struct {
 	Refusals        shownRefusals
 	Pictures        []shownPicture
 	Violations      []violation
-	Strikes         []shownStrike
+	Strikes         []shownInjection
 	Delays          shownDelays
 	Members, Events []shownEvent
 	EventsLeftOut   int
@@ -114,8 +114,8 @@ type shownMark struct {
 	Style  template.CSS
 }
 
-type shownStrike struct {
-	run.Strike
+type shownInjection struct {
+	run.Injection
 	Until string
 }
 
@@ -132,8 +132,8 @@ func (s *story) page() (runPage, error) {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}
 	s.showVerdicts(&p)
-	for i, strike := range s.plan.Strikes {
-		p.Strikes = append(p.Strikes, shownStrike{strike, s.untilOf(i)})
+	for i, injection := range s.plan.Strikes {
+		p.Strikes = append(p.Strikes, shownInjection{injection, s.untilOf(i)})
 	}
 	p.Delays = showDelays(s.delays)
 	p.Members, p.Events, p.EventsLeftOut = s.tables()
@@ -211,8 +211,8 @@ func where(e checker.Evidence) string {
 
 // untilOf returns when the i-th injected fault ended.
 func (s *story) untilOf(i int) string {
-	strike := s.plan.Strikes[i]
-	if strike.Ends() || strike.Skipped != "" {
+	injection := s.plan.Strikes[i]
+	if injection.Ends() || injection.Skipped != "" {
 		return ""
 	}
 	until := endOf(s.plan, i, s.timeline.Lasted)

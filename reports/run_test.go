@@ -121,10 +121,10 @@ func TestRunPageShowsEverything(t *testing.T) {
 		}
 	}
 	faults := textOf(byID(t, root, "faults"))
-	for _, strike := range f.plan().Strikes {
-		require.Contains(t, faults, strike.Text)
-		require.Contains(t, faults, strike.Evidence)
-		require.Contains(t, faults, strike.Skipped)
+	for _, injection := range f.plan().Strikes {
+		require.Contains(t, faults, injection.Text)
+		require.Contains(t, faults, injection.Evidence)
+		require.Contains(t, faults, injection.Skipped)
 	}
 	require.Contains(t, faults, "crash n3 crash n3 45.000 s yes", "a crash lasts until the restart")
 	require.Contains(t, faults, "30.000 s yes 312 packets", "an isolation lasts until the heal")

@@ -139,17 +139,17 @@ func hostOf(address string) string {
 // windows returns the times in which faults were in force.
 func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 	var all []plots.Window
-	for i, strike := range plan.Strikes {
-		if strike.Ends() || strike.Skipped != "" {
+	for i, injection := range plan.Strikes {
+		if injection.Ends() || injection.Skipped != "" {
 			continue
 		}
 		w := plots.Window{
-			From: strike.At, Until: endOf(plan, i, lasted), Label: strike.Text, Family: strike.Kind.Family(),
+			From: injection.At, Until: endOf(plan, i, lasted), Label: injection.Text, Family: injection.Kind.Family(),
 		}
 		if w.Label == "" {
-			w.Label = string(strike.Kind)
+			w.Label = string(injection.Kind)
 		}
-		if !strike.Bit {
+		if !injection.Bit {
 			w.Label += " (no effect)"
 		}
 		all = append(all, w)
@@ -160,12 +160,12 @@ func windows(plan run.Plan, lasted time.Duration) []plots.Window {
 // endOf returns when the i-th injected fault ended. Without an Until, that is the next fault that undoes it, or the end
 // of the run.
 func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
-	strike := plan.Strikes[i]
-	if strike.Until > 0 {
-		return strike.Until
+	injection := plan.Strikes[i]
+	if injection.Until > 0 {
+		return injection.Until
 	}
 	for _, later := range plan.Strikes[i+1:] {
-		if later.Skipped == "" && undoes(later, strike) {
+		if later.Skipped == "" && undoes(later, injection) {
 			return later.At
 		}
 	}
@@ -173,7 +173,7 @@ func endOf(plan run.Plan, i int, lasted time.Duration) time.Duration {
 }
 
 // undoes reports whether one injected fault ends another.
-func undoes(later, earlier run.Strike) bool {
+func undoes(later, earlier run.Injection) bool {
 	if !slices.Contains(earlier.Kind.UndoneBy(), later.Kind) {
 		return false
 	}

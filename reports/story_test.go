@@ -13,42 +13,43 @@ import (
 func TestWindowsEndWhenTheyAreUndone(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {
-		strikes []run.Strike
-		want    [][2]time.Duration
+		injections []run.Injection
+		want       [][2]time.Duration
 	}{
 		"by itself": {
-			[]run.Strike{{At: s, Until: 3 * s, Kind: "cut"}, {At: 2 * s, Kind: "heal"}}, [][2]time.Duration{{s, 3 * s}},
+			[]run.Injection{{At: s, Until: 3 * s, Kind: "cut"}, {At: 2 * s, Kind: "heal"}},
+			[][2]time.Duration{{s, 3 * s}},
 		},
 		"by a heal": {
-			[]run.Strike{{At: s, Kind: "isolate"}, {At: 2 * s, Kind: "slow-link"}, {At: 4 * s, Kind: "heal"}},
+			[]run.Injection{{At: s, Kind: "isolate"}, {At: 2 * s, Kind: "slow-link"}, {At: 4 * s, Kind: "heal"}},
 			[][2]time.Duration{{s, 4 * s}, {2 * s, 4 * s}},
 		},
 		"by its machine's restart": {
-			[]run.Strike{{At: s, Kind: "crash", Machines: []string{"n1"}},
+			[]run.Injection{{At: s, Kind: "crash", Machines: []string{"n1"}},
 				{At: 2 * s, Kind: "restart", Machines: []string{"n2"}},
 				{At: 3 * s, Kind: "restart", Machines: []string{"n1"}}}, [][2]time.Duration{{s, 3 * s}},
 		},
 		"by a resume of all": {
-			[]run.Strike{{At: s, Kind: "pause", Machines: []string{"n1"}}, {At: 2 * s, Kind: "resume"}},
+			[]run.Injection{{At: s, Kind: "pause", Machines: []string{"n1"}}, {At: 2 * s, Kind: "resume"}},
 			[][2]time.Duration{{s, 2 * s}},
 		},
 		"by setting the clock right": {
-			[]run.Strike{{At: s, Kind: "clock-drift", Machines: []string{"n1"}},
+			[]run.Injection{{At: s, Kind: "clock-drift", Machines: []string{"n1"}},
 				{At: 2 * s, Kind: "clock-reset", Machines: []string{"n1"}}}, [][2]time.Duration{{s, 2 * s}},
 		},
 		"by nothing but the end": {
-			[]run.Strike{{At: s, Kind: "kill", Machines: []string{"n1"}}, {At: 2 * s, Kind: "heal"}},
+			[]run.Injection{{At: s, Kind: "kill", Machines: []string{"n1"}}, {At: 2 * s, Kind: "heal"}},
 			[][2]time.Duration{{s, 9 * s}},
 		},
 		"not by what was skipped": {
-			[]run.Strike{{At: s, Kind: "cut"}, {At: 2 * s, Kind: "heal", Skipped: "cannot"}},
+			[]run.Injection{{At: s, Kind: "cut"}, {At: 2 * s, Kind: "heal", Skipped: "cannot"}},
 			[][2]time.Duration{{s, 9 * s}},
 		},
-		"never if it was skipped": {[]run.Strike{{At: s, Kind: "cut", Skipped: "cannot"}}, nil},
+		"never if it was skipped": {[]run.Injection{{At: s, Kind: "cut", Skipped: "cannot"}}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got [][2]time.Duration
-			for _, w := range windows(run.Plan{Strikes: c.strikes}, 9*s) {
+			for _, w := range windows(run.Plan{Strikes: c.injections}, 9*s) {
 				got = append(got, [2]time.Duration{w.From, w.Until})
 			}
 			require.Equal(t, c.want, got)

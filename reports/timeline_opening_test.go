@@ -37,7 +37,7 @@ func keptInstance(t *testing.T) run.Folder {
 		}
 	}
 	folder := f.write(t, run.Folder(t.TempDir()))
-	require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format, Strikes: []run.Strike{
+	require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format, Strikes: []run.Injection{
 		{At: 2000 * ms, Until: 2000 * ms, Kind: "add-node", Text: "add n7 to the cluster", Bit: true},
 		{At: 59000 * ms, Until: 59100 * ms, Kind: "pause", Text: "pause n2 briefly", Bit: true},
 	}}))

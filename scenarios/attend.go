@@ -17,7 +17,7 @@ type visitor interface {
 	// Over reports whether the run may end. It takes the place of Scenario.Lasts.
 	Over() bool
 	// Unplanned returns the faults so far that are no completed step of the plan.
-	Unplanned() []run.Strike
+	Unplanned() []run.Injection
 }
 
 // postponed returns how much later than planned the next step comes.
@@ -31,8 +31,8 @@ func (p *Play) postponed() time.Duration {
 // attend advances the run until its stage ends it. It keeps plan.json up to date, so that a run that is killed is
 // judged with the outages that it saw.
 func (p *Play) attend(ctx context.Context, stage visitor) error {
-	var written []run.Strike
-	same := func(a, b run.Strike) bool { return a.At == b.At && a.Until == b.Until && a.Kind == b.Kind }
+	var written []run.Injection
+	same := func(a, b run.Injection) bool { return a.At == b.At && a.Until == b.Until && a.Kind == b.Kind }
 	for p.interruption == nil && (len(p.plan.Strikes) < len(p.scenario.Plan) || !stage.Over()) {
 		p.interruption = p.play(ctx, (p.Now()/tick+1)*tick)
 		if now := stage.Unplanned(); p.interruption == nil && !slices.EqualFunc(now, written, same) {
@@ -50,6 +50,6 @@ func (p *Play) wholePlan() run.Plan {
 	}
 	whole := p.plan
 	whole.Strikes = append(slices.Clone(whole.Strikes), stage.Unplanned()...)
-	slices.SortStableFunc(whole.Strikes, func(a, b run.Strike) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(whole.Strikes, func(a, b run.Injection) int { return cmp.Compare(a.At, b.At) })
 	return whole
 }

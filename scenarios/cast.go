@@ -33,7 +33,7 @@ type cast struct {
 	leader string
 	term   float64
 	// inForce holds the faults not yet undone, oldest first.
-	inForce []Strike
+	inForce []Injection
 	// afterDataLoss becomes checker.DataLoss.Exits.
 	afterDataLoss []checker.Exit
 }
@@ -73,8 +73,8 @@ func (c *cast) machines(machines []run.Machine) {
 // members returns the cluster's current members.
 func (c *cast) members() []string {
 	members := c.nodes
-	for _, strike := range c.inForce {
-		comes, goes := strike.Change()
+	for _, injection := range c.inForce {
+		comes, goes := injection.Change()
 		members = appendNew(without(members, goes), comes...)
 	}
 	return members
@@ -123,7 +123,7 @@ func (c *cast) moved(node, address string) {
 
 // down reports whether a fault has stopped a node.
 func (c *cast) down(node string) bool {
-	return slices.ContainsFunc(c.inForce, func(s Strike) bool {
+	return slices.ContainsFunc(c.inForce, func(s Injection) bool {
 		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node)
 	})
 }
@@ -131,18 +131,18 @@ func (c *cast) down(node string) bool {
 // excuseExit reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or
 // corrupts data. If so, it records the node as killed, so that a later restart starts it.
 func (c *cast) excuseExit(node string, at time.Duration, reason string) bool {
-	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Strike) bool {
+	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
 		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
 	})
 	if len(faults) == 0 {
 		return false
 	}
 	// A wipe or a restore stays in force as bit rot without a number; see injected.
-	damages := func(s Strike) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
+	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
 	if !slices.ContainsFunc(faults, damages) && !slices.Contains(c.workloads, node) {
 		c.afterDataLoss = append(c.afterDataLoss, checker.Exit{Exit: run.Exit{At: at, Machine: node}, Reason: reason})
 	}
-	c.inForce = append(c.inForce, Strike{Kind: run.KindKill, Machines: []string{node}, Exited: at})
+	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
 	return true
 }
 
@@ -159,27 +159,28 @@ func (c *cast) exits() (exits []run.Exit) {
 // mayEnd reports whether a node was terminated or removed from the cluster.
 func (c *cast) mayEnd(node string) bool {
 	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) ||
-		slices.ContainsFunc(c.inForce, func(s Strike) bool {
+		slices.ContainsFunc(c.inForce, func(s Injection) bool {
 			return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
 		})
 }
 
 // injected records a fault that was injected.
-func (c *cast) injected(strike Strike) {
+func (c *cast) injected(injection Injection) {
 	// Bit rot and membership changes are instantaneous, but their effect stays.
-	if strike.Kind.Lasts() || strike.Kind.Fault().Stays {
-		c.inForce = append(c.inForce, strike)
+	if injection.Kind.Lasts() || injection.Kind.Fault().Stays {
+		c.inForce = append(c.inForce, injection)
 	}
-	if strike.Kind.Lasts() && strike.Kind.Fault().Stays { // the restart ends the outage, but the files stay changed
-		c.inForce = append(c.inForce, Strike{Kind: run.KindBitRot, Machines: strike.Machines})
+	// The restart ends the outage, but the files stay changed.
+	if injection.Kind.Lasts() && injection.Kind.Fault().Stays {
+		c.inForce = append(c.inForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
 	}
-	undoes := strike.Kind.Undoes()
+	undoes := injection.Kind.Undoes()
 	for i, s := range c.inForce {
 		if slices.Contains(undoes, s.Kind) {
-			c.inForce[i].Machines = without(s.Machines, strike.Machines)
+			c.inForce[i].Machines = without(s.Machines, injection.Machines)
 		}
 	}
-	c.inForce = slices.DeleteFunc(c.inForce, func(s Strike) bool {
-		return slices.Contains(strike.Undone, s.Number) || s.Number == 0 && len(s.Machines) == 0
+	c.inForce = slices.DeleteFunc(c.inForce, func(s Injection) bool {
+		return slices.Contains(injection.Undone, s.Number) || s.Number == 0 && len(s.Machines) == 0
 	})
 }

@@ -96,20 +96,20 @@ func TestResolve(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.text, func(t *testing.T) {
-			strike, text, err := troupe(1, led...).resolve(1, c.fault)
+			injection, text, err := troupe(1, led...).resolve(1, c.fault)
 			require.NoError(t, err)
-			require.Equal(t, c.machines, strike.Machines)
-			require.Equal(t, c.sides, strike.Sides)
+			require.Equal(t, c.machines, injection.Machines)
+			require.Equal(t, c.sides, injection.Sides)
 			require.Equal(t, c.text, text)
 		})
 	}
 }
 
 func TestLinksOfCuts(t *testing.T) {
-	reached := func(strike Strike, from string) []string {
+	reached := func(injection Injection, from string) []string {
 		var others []string
 		for _, to := range []string{"n1", "n2", "n3", "n4", "n5"} {
-			if to != from && !slices.Contains(strike.Ways, Way{from, to}) {
+			if to != from && !slices.Contains(injection.Ways, Way{from, to}) {
 				others = append(others, to)
 			}
 		}
@@ -153,10 +153,10 @@ func TestFollowersAreDrawn(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := range uint64(40) {
 		c := troupe(seed, state("n2", "leader", 2))
-		c.injected(Strike{Number: 1, Kind: run.KindKill, Machines: []string{"n5"}})
-		strike, _, err := c.resolve(2, Partition(Side(Leader, Follower), Side(Follower), Side(Others)))
+		c.injected(Injection{Number: 1, Kind: run.KindKill, Machines: []string{"n5"}})
+		injection, _, err := c.resolve(2, Partition(Side(Leader, Follower), Side(Follower), Side(Others)))
 		require.NoError(t, err)
-		drawn := []string{strike.Sides[0][1], strike.Sides[1][0]}
+		drawn := []string{injection.Sides[0][1], injection.Sides[1][0]}
 		require.NotEqual(t, drawn[0], drawn[1], "two followers are two nodes")
 		for _, node := range drawn {
 			require.NotContains(t, []string{"n2", "n5"}, node, "neither the leader nor a node that is down")
@@ -164,7 +164,7 @@ func TestFollowersAreDrawn(t *testing.T) {
 		}
 		again, _, err := c.resolve(2, Partition(Side(Leader, Follower), Side(Follower), Side(Others)))
 		require.NoError(t, err)
-		require.Equal(t, strike, again)
+		require.Equal(t, injection, again)
 	}
 	require.Len(t, seen, 3, "every follower is drawn by some seed")
 }
@@ -172,9 +172,9 @@ func TestFollowersAreDrawn(t *testing.T) {
 func TestVictims(t *testing.T) {
 	c := troupe(1)
 	for i, fault := range []Fault{Crash(Node(1), Node(2)), Pause(Node(3)), Kill(Node(4))} {
-		strike, _, err := c.resolve(i+1, fault)
+		injection, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
-		c.injected(strike)
+		c.injected(injection)
 	}
 	one, _, err := c.resolve(4, Restart(Node(1)))
 	require.NoError(t, err)
@@ -197,10 +197,10 @@ func TestVictims(t *testing.T) {
 func TestResponsibleFor(t *testing.T) {
 	c := troupe(1)
 	// "10.1.0.1:8080".hashCode() is -1839857309 in Java; its absolute value modulo 5 is 4: the fifth address.
-	strike, text, err := c.resolve(1, Pause(ResponsibleFor("10.1.0.1:8080")))
+	injection, text, err := c.resolve(1, Pause(ResponsibleFor("10.1.0.1:8080")))
 	require.NoError(t, err)
-	require.Equal(t, "pause "+strike.Machines[0]+" (responsible for 10.1.0.1:8080)", text)
-	require.Equal(t, []string{"n5"}, strike.Machines)
+	require.Equal(t, "pause "+injection.Machines[0]+" (responsible for 10.1.0.1:8080)", text)
+	require.Equal(t, []string{"n5"}, injection.Machines)
 }
 
 func TestUnresolvableRoles(t *testing.T) {
@@ -239,12 +239,12 @@ func TestUnresolvableRoles(t *testing.T) {
 func TestRoleAll(t *testing.T) {
 	c := troupe(1, state("n2", "leader", 1))
 	number := 0
-	resolve := func(fault Fault) Strike {
+	resolve := func(fault Fault) Injection {
 		require.NoError(t, fault.validate(5, 0))
 		number++
-		strike, _, err := c.resolve(number, fault)
+		injection, _, err := c.resolve(number, fault)
 		require.NoError(t, err)
-		return strike
+		return injection
 	}
 	everyone := []string{"n1", "n2", "n3", "n4", "n5"}
 	require.Equal(t, everyone, resolve(Crash(All)).Machines)

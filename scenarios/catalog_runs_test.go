@@ -69,9 +69,9 @@ func verdictsOn(
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
 	require.Len(t, plan.Strikes, len(scenario.Drawn(seed).Plan))
-	for _, strike := range plan.Strikes {
-		require.Truef(t, strike.Skipped == "" || strike.Ends(),
-			"%s: simulated machines support every fault", strike.Text)
+	for _, injection := range plan.Strikes {
+		require.Truef(t, injection.Skipped == "" || injection.Ends(),
+			"%s: simulated machines support every fault", injection.Text)
 	}
 	events, err := folder.NodeEvents()
 	require.NoError(t, err)

@@ -1,6 +1,6 @@
 // Package scenarios defines scenarios, holds their [Catalog] and runs them. A [Scenario] is a value: a cluster, a load,
 // a plan of faults and the expected verdicts. The files fault_*.go build faults, whose kinds are defined in model/run.
-// A fault names its targets by [Role], such as the current leader. A [Strike] is one injection of a fault, with its
+// A fault names its targets by [Role], such as the current leader. An [Injection] is a fault with its
 // roles resolved to machines.
 //
 // [Drive] runs a scenario on a stage and writes a run folder. A run in progress is a [Play], which some stages can fork

@@ -47,7 +47,7 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 	for _, kind := range drawKinds() {
 		require.True(t, seen[kind], "%s is never drawn", kind)
 	}
-	require.Equal(t, 10*time.Second, FirstStrike(withDraw(run.KindKill), 1), "before anything is drawn")
+	require.Equal(t, 10*time.Second, FirstInjection(withDraw(run.KindKill), 1), "before anything is drawn")
 	require.NotEqual(t, withDraw(run.KindKill, run.KindPause).Drawn(1).Plan,
 		withDraw(run.KindKill, run.KindPause).Drawn(2).Plan)
 }

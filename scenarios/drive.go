@@ -73,7 +73,7 @@ func newPlay(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*P
 	if scenario.Tolerances != nil {
 		checker.RecordTolerances(&p.run, scenario.Tolerances)
 	}
-	p.plan = run.Plan{Format: run.Format, Strikes: []run.Strike{}}
+	p.plan = run.Plan{Format: run.Format, Strikes: []run.Injection{}}
 	return p, nil
 }
 
@@ -231,37 +231,37 @@ func (p *Play) isWorkload(name string) bool {
 	})
 }
 
-// ErrStrike is wrapped by the error of a run in which the stage failed to inject a fault.
-var ErrStrike = errors.New("injecting fault")
+// ErrInjection is wrapped by the error of a run in which the stage failed to inject a fault.
+var ErrInjection = errors.New("injecting fault")
 
 // inject resolves a fault's roles, injects it and records the result.
 func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
-	strike, text, err := p.recorder.resolve(number, fault)
-	record := run.Strike{At: p.stage.Now(), Kind: fault.Kind, Text: text, Machines: strike.Machines}
+	injection, text, err := p.recorder.resolve(number, fault)
+	record := run.Injection{At: p.stage.Now(), Kind: fault.Kind, Text: text, Machines: injection.Machines}
 	switch {
 	case err != nil:
 		record.Text = describeUnresolved(fault)
 		record.Skipped, record.SkipCause = err.Error(), run.SkipNoTarget
 	default:
-		p.gather(strike.Undone, true)
+		p.gather(injection.Undone, true)
 		if p.stage.Name() != StageSimulated {
 			record.Began = record.At
 		}
-		record.At, err = p.stage.Strike(ctx, strike)
+		record.At, err = p.stage.Strike(ctx, injection)
 		switch {
 		case errors.Is(err, ErrUnsupported):
 			record.At, record.Skipped, record.SkipCause = p.stage.Now(), err.Error(), run.SkipUnsupported
 		case errors.Is(err, ErrNoBackup):
 			record.At, record.Skipped, record.SkipCause = p.stage.Now(), err.Error(), run.SkipNoTarget
 		case err != nil:
-			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrStrike, number, text, err)
+			return fmt.Errorf("at %v: %w %d, %s: %w", p.stage.Now(), ErrInjection, number, text, err)
 		default:
-			record.Sides, record.Links, record.Drift = strike.Sides, linksOf(strike.Ways), strike.Drift
-			record.Delay, record.Share, record.Period = strike.Delay, strike.Share, strike.Period
-			p.recorder.injected(strike)
-			p.undo(&record, strike)
-			p.flap(record.At, strike)
-			if !strike.Kind.Lasts() && !strike.Kind.Ends() {
+			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
+			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
+			p.recorder.injected(injection)
+			p.undo(&record, injection)
+			p.flap(record.At, injection)
+			if !injection.Kind.Lasts() && !injection.Kind.Ends() {
 				record.Until = record.At
 			}
 		}
@@ -271,13 +271,13 @@ func (p *Play) inject(ctx context.Context, number int, fault Fault) error {
 	return nil
 }
 
-// undo records the end of the faults that strike undid.
-func (p *Play) undo(record *run.Strike, strike Strike) {
+// undo records the end of the faults that injection undid.
+func (p *Play) undo(record *run.Injection, injection Injection) {
 	if !record.Ends() {
 		return
 	}
 	var undone []string
-	for _, number := range strike.Undone {
+	for _, number := range injection.Undone {
 		earlier := &p.plan.Strikes[number-1]
 		earlier.Until = max(earlier.Until, record.At)
 		undone = append(undone, earlier.Text)
@@ -375,7 +375,7 @@ func endOf(interruption error, at time.Duration) (run.End, string) {
 		return run.End{Kind: run.Canceled}, fmt.Sprintf("canceled at %v", at)
 	case exited:
 		return run.End{Kind: run.Exited, Machine: e.machine, Reason: e.reason}, interruption.Error()
-	case errors.Is(interruption, ErrStrike):
+	case errors.Is(interruption, ErrInjection):
 		return run.End{Kind: run.Unplayable}, interruption.Error()
 	}
 	return run.End{Kind: run.Aborted}, interruption.Error()

@@ -69,7 +69,7 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
-	require.Equal(t, []run.Strike{
+	require.Equal(t, []run.Injection{
 		{At: 2 * time.Second, Until: 4 * time.Second, Kind: "isolate", Text: "isolate n2 (leader)",
 			Machines: []string{"n2"}, Sides: [][]string{{"n2"}, {"n1", "n3"}},
 			Links: map[string][]string{"n1": {"n2"}, "n2": {"n1", "n3"}, "n3": {"n2"}},
@@ -80,7 +80,7 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 			Evidence: "bit 3 by 10s"},
 	}, plan.Strikes)
 	require.Equal(t, []int{1, 3}, stage.asked, "each fault's evidence is asked for once, and a heal's never")
-	require.Equal(t, [][]string{{"n2"}, {"n1", "n3"}}, stage.strikes[0].Sides)
+	require.Equal(t, [][]string{{"n2"}, {"n1", "n3"}}, stage.injections[0].Sides)
 
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
@@ -105,9 +105,9 @@ func TestDriveLeavesARunFolder(t *testing.T) {
 // slowStage takes longer for a fault than any scenario of these tests lasts.
 type slowStage struct{ *fakeStage }
 
-func (s slowStage) Strike(ctx context.Context, strike Strike) (time.Duration, error) {
+func (s slowStage) Strike(ctx context.Context, injection Injection) (time.Duration, error) {
 	s.now += s.Delay()
-	return s.fakeStage.Strike(ctx, strike)
+	return s.fakeStage.Strike(ctx, injection)
 }
 
 func (slowStage) Delay() time.Duration { return time.Minute }
@@ -143,7 +143,7 @@ func TestDriveSkipsUnsupportedFaults(t *testing.T) {
 	require.Equal(t, run.SkipNoTarget, plan.Strikes[0].SkipCause)
 	require.Equal(t, run.SkipUnsupported, plan.Strikes[2].SkipCause)
 	require.Equal(t, "no node has a fault that this step undoes", plan.Strikes[3].Skipped)
-	require.Empty(t, stage.strikes)
+	require.Empty(t, stage.injections)
 	require.Empty(t, stage.asked, "skipped faults need no evidence")
 }
 

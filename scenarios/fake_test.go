@@ -12,15 +12,15 @@ import (
 
 // fakeStage runs scenarios without machines: it does what a test's script says at given times.
 type fakeStage struct {
-	name     string
-	now      time.Duration
-	recorder *Recorder
-	script   []scripted
-	booted   Deployment
-	strikes  []Strike
-	toggled  []string
-	asked    []int
-	finished bool
+	name       string
+	now        time.Duration
+	recorder   *Recorder
+	script     []scripted
+	booted     Deployment
+	injections []Injection
+	toggled    []string
+	asked      []int
+	finished   bool
 	// refuse says why a kind of fault cannot be injected.
 	refuse map[run.Kind]error
 }
@@ -59,11 +59,11 @@ func (s *fakeStage) Advance(ctx context.Context, until time.Duration) error {
 
 func (s *fakeStage) Now() time.Duration { return s.now }
 
-func (s *fakeStage) Strike(_ context.Context, strike Strike) (time.Duration, error) {
-	if err := s.refuse[strike.Kind]; err != nil {
+func (s *fakeStage) Strike(_ context.Context, injection Injection) (time.Duration, error) {
+	if err := s.refuse[injection.Kind]; err != nil {
 		return 0, err
 	}
-	s.strikes = append(s.strikes, strike)
+	s.injections = append(s.injections, injection)
 	return s.now, nil
 }
 

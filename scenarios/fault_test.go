@@ -145,13 +145,13 @@ func TestEveryKind(t *testing.T) {
 			if kind.Ends() {
 				injectUndoable(t, c, kind)
 			}
-			strike, text, err := c.resolve(7, fault)
+			injection, text, err := c.resolve(7, fault)
 			require.NoError(t, err)
 			require.Equal(t, wordsOf[kind], text)
-			require.Equal(t, fault.Measures, strike.Measures)
+			require.Equal(t, fault.Measures, injection.Measures)
 			require.NotEmpty(t, describeUnresolved(fault))
 
-			c.injected(strike)
+			c.injected(injection)
 			if kind.Fault().Stays && !kind.Lasts() {
 				return // it stays so: TestDiskFaultsExcuseExits, TestMembersComeAndGo
 			}
@@ -177,18 +177,18 @@ func TestEveryKind(t *testing.T) {
 func injectUndoable(t *testing.T, c *cast, undoing run.Kind) {
 	harm := samples[undoing.Undoes()[0]]
 	harm.On = []Role{Leader}
-	strike, _, err := c.resolve(1, harm)
+	injection, _, err := c.resolve(1, harm)
 	require.NoError(t, err)
-	c.injected(strike)
+	c.injected(injection)
 }
 
 func TestDiskFaultsExcuseExits(t *testing.T) {
 	c := troupe(1, state("n2", "leader", 2))
 	require.False(t, c.excuseExit("n1", time.Second, "exit status 1"), "nothing is wrong with its disk")
 	for i, fault := range []Fault{DiskErrors(Node(1), 0.5), BitRot(Node(3), 1), FullDisk(Node(4), 0)} {
-		strike, _, err := c.resolve(i+1, fault)
+		injection, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
-		c.injected(strike)
+		c.injected(injection)
 	}
 	require.False(t, c.excuseExit("n2", time.Second, "exit status 1"), "the other disks are sound")
 	require.True(t,
@@ -208,9 +208,9 @@ func TestDiskFaultsExcuseExits(t *testing.T) {
 func TestLostDataExcusesAnExitAfterTheRestart(t *testing.T) {
 	c := troupe(1, state("n2", "leader", 2))
 	for i, fault := range []Fault{WipeDisk(Node(1)), Restart(Victims)} {
-		strike, _, err := c.resolve(i+1, fault)
+		injection, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
-		c.injected(strike)
+		c.injected(injection)
 		require.Equal(t, i == 0, c.down("n1"))
 	}
 	require.Empty(t, c.exits())
@@ -239,9 +239,9 @@ func TestMembersComeAndGo(t *testing.T) {
 	}
 	c.machines(machines)
 	for i, fault := range []Fault{AddNode(Node(4)), RemoveNode(Node(1)), ReplaceNode(Node(2), Node(5))} {
-		strike, _, err := c.resolve(i+1, fault)
+		injection, _, err := c.resolve(i+1, fault)
 		require.NoError(t, err)
-		c.injected(strike)
+		c.injected(injection)
 	}
 	require.Equal(t, []string{"n3", "n4", "n5"}, c.members())
 	require.True(t, c.mayEnd("n1") && c.mayEnd("n2") && !c.mayEnd("n4"))

@@ -18,13 +18,13 @@ type flapping struct {
 }
 
 // flap updates the intermittent cuts after a fault was injected.
-func (p *Play) flap(at time.Duration, strike Strike) {
+func (p *Play) flap(at time.Duration, injection Injection) {
 	p.flapping = slices.DeleteFunc(p.flapping, func(f flapping) bool {
-		return slices.Contains(strike.Undone, f.Number)
+		return slices.Contains(injection.Undone, f.Number)
 	})
-	if strike.Period > 0 && strike.Kind.Cuts() {
-		half := strike.Period / 2
-		p.flapping = append(p.flapping, flapping{Number: strike.Number, Half: half, There: true, Next: at + half})
+	if injection.Period > 0 && injection.Kind.Cuts() {
+		half := injection.Period / 2
+		p.flapping = append(p.flapping, flapping{Number: injection.Number, Half: half, There: true, Next: at + half})
 	}
 }
 

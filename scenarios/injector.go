@@ -22,14 +22,14 @@ func NewInjector(stage Stage, seed uint64) *Injector {
 
 // Inject injects a fault now and returns its record. nodes and clients name all machines. It returns an error if the
 // fault is invalid, its roles cannot be resolved, or the stage fails.
-func (in *Injector) Inject(ctx context.Context, fault Fault, nodes, clients []string) (run.Strike, error) {
+func (in *Injector) Inject(ctx context.Context, fault Fault, nodes, clients []string) (run.Injection, error) {
 	p, c := &in.play, in.play.recorder.cast
 	c.nodes, c.workloads, c.named = nodes, clients, slices.Concat(nodes, clients)
 	if err := fault.validate(len(nodes), 0, c.named...); err != nil {
-		return run.Strike{}, err
+		return run.Injection{}, err
 	}
 	if err := p.inject(ctx, len(p.plan.Strikes)+1, fault); err != nil {
-		return run.Strike{}, err
+		return run.Injection{}, err
 	}
 	record := p.plan.Strikes[len(p.plan.Strikes)-1]
 	if record.Skipped != "" {
@@ -40,7 +40,7 @@ func (in *Injector) Inject(ctx context.Context, fault Fault, nodes, clients []st
 
 // Note adds the record of an instantaneous fault that the caller injects itself. It returns the number under which the
 // stage is asked for its evidence.
-func (in *Injector) Note(record run.Strike) int {
+func (in *Injector) Note(record run.Injection) int {
 	in.play.plan.Strikes = append(in.play.plan.Strikes, record)
 	return len(in.play.plan.Strikes)
 }
@@ -54,7 +54,7 @@ func (in *Injector) Toggle(ctx context.Context) (next time.Duration, ok bool, er
 }
 
 // Strikes returns the records of all faults, with their evidence so far.
-func (in *Injector) Strikes() []run.Strike {
+func (in *Injector) Strikes() []run.Injection {
 	in.play.gatherOpen()
 	return in.play.Strikes()
 }

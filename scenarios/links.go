@@ -8,49 +8,49 @@ import (
 	"muster/model/run"
 )
 
-// StrikeOn returns a fault to inject on named machines, for worlds without roles. The caller sets any parameters. all
-// lists every machine, number counts faults from 1, and seed decides random choices.
-func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Strike, error) {
+// InjectionOn returns a fault to inject on named machines, for worlds without roles. The caller sets any parameters.
+// all lists every machine, number counts faults from 1, and seed decides random choices.
+func InjectionOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Injection, error) {
 	c := newCast(all, seeding{seed, string(kind)})
-	strike := Strike{Number: number, Kind: kind, Machines: slices.Concat(sides...)}
+	injection := Injection{Number: number, Kind: kind, Machines: slices.Concat(sides...)}
 	if names := kind.Fault().Names; names != "" && names != run.NamesOne {
-		strike.Sides = sides
+		injection.Sides = sides
 	}
-	return strike, errors.Join(c.overlap(strike), c.resolveLinks(&strike))
+	return injection, errors.Join(c.overlap(injection), c.resolveLinks(&injection))
 }
 
 // resolveLinks fills in the sides and directed links that a network fault affects.
-func (c *cast) resolveLinks(strike *Strike) error {
-	switch strike.Kind {
+func (c *cast) resolveLinks(injection *Injection) error {
+	switch injection.Kind {
 	case run.KindIsolate, run.KindBlindBalancer:
-		for _, machine := range strike.Machines {
-			strike.Sides = append(strike.Sides, []string{machine})
+		for _, machine := range injection.Machines {
+			injection.Sides = append(injection.Sides, []string{machine})
 		}
-		if rest := without(c.members(), strike.Machines); len(rest) > 0 {
-			strike.Sides = append(strike.Sides, rest)
+		if rest := without(c.members(), injection.Machines); len(rest) > 0 {
+			injection.Sides = append(injection.Sides, rest)
 		}
-		strike.Ways = linksBetween(strike.Sides...)
+		injection.Ways = linksBetween(injection.Sides...)
 	case run.KindBridge:
-		rest := c.shuffled(strike.Number, without(c.members(), strike.Machines))
+		rest := c.shuffled(injection.Number, without(c.members(), injection.Machines))
 		if len(rest) < 2 {
-			return fmt.Errorf("a bridge at %s needs at least two other nodes", strike.Machines[0])
+			return fmt.Errorf("a bridge at %s needs at least two other nodes", injection.Machines[0])
 		}
-		strike.Sides = [][]string{rest[:len(rest)/2], rest[len(rest)/2:]}
-		strike.Machines = append(strike.Machines, rest...)
-		strike.Ways = linksBetween(strike.Sides...)
+		injection.Sides = [][]string{rest[:len(rest)/2], rest[len(rest)/2:]}
+		injection.Machines = append(injection.Machines, rest...)
+		injection.Ways = linksBetween(injection.Sides...)
 	case run.KindMajorityRing:
-		strike.Machines = c.shuffled(strike.Number, c.members())
-		strike.Ways = linksAcross(strike.Machines)
+		injection.Machines = c.shuffled(injection.Number, c.members())
+		injection.Ways = linksAcross(injection.Machines)
 	case run.KindCut:
-		for _, from := range strike.Sides[0] {
-			for _, to := range strike.Sides[1] {
-				strike.Ways = append(strike.Ways, Way{from, to})
+		for _, from := range injection.Sides[0] {
+			for _, to := range injection.Sides[1] {
+				injection.Ways = append(injection.Ways, Way{from, to})
 			}
 		}
 	case run.KindZone:
-		zone, rest := strike.Machines, without(c.members(), strike.Machines)
+		zone, rest := injection.Machines, without(c.members(), injection.Machines)
 		for _, workload := range c.workloads {
-			if slices.Contains(strike.Machines, c.beside[workload]) {
+			if slices.Contains(injection.Machines, c.beside[workload]) {
 				zone = append(zone, workload)
 			} else {
 				rest = append(rest, workload)
@@ -59,27 +59,27 @@ func (c *cast) resolveLinks(strike *Strike) error {
 		if len(c.beside) == 0 {
 			return errors.New("the clients on this stage are not assigned to zones")
 		}
-		strike.Machines, strike.Sides = zone, [][]string{zone, rest}
-		strike.Ways = linksBetween(strike.Sides...)
+		injection.Machines, injection.Sides = zone, [][]string{zone, rest}
+		injection.Ways = linksBetween(injection.Sides...)
 	default:
-		return c.resolveLinksBetween(strike)
+		return c.resolveLinksBetween(injection)
 	}
 	return nil
 }
 
 // resolveLinksBetween selects the links between a fault's sides, or all links if it has none.
-func (c *cast) resolveLinksBetween(strike *Strike) error {
-	switch names := strike.Kind.Fault().Names; {
-	case strike.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesNobody:
+func (c *cast) resolveLinksBetween(injection *Injection) error {
+	switch names := injection.Kind.Fault().Names; {
+	case injection.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesNobody:
 		return nil // it targets machines, or is a heal
-	case len(strike.Sides) == 0:
-		strike.Everywhere = true
-		strike.Machines = slices.Concat(c.members(), c.workloads)
-		for _, machine := range strike.Machines {
-			strike.Sides = append(strike.Sides, []string{machine})
+	case len(injection.Sides) == 0:
+		injection.Everywhere = true
+		injection.Machines = slices.Concat(c.members(), c.workloads)
+		for _, machine := range injection.Machines {
+			injection.Sides = append(injection.Sides, []string{machine})
 		}
 	}
-	strike.Ways = linksBetween(strike.Sides...)
+	injection.Ways = linksBetween(injection.Sides...)
 	return nil
 }
 
@@ -98,7 +98,7 @@ func linksBetween(sides ...[]string) []Way {
 	return ways
 }
 
-// linksOf returns directed links in the form of run.Strike.Links.
+// linksOf returns directed links in the form of run.Injection.Links.
 func linksOf(ways []Way) map[string][]string {
 	if len(ways) == 0 {
 		return nil

@@ -24,21 +24,21 @@ func requireMembersAsAsked(t *testing.T, scenario scenarios.Scenario, plan run.P
 	for name := range asked {
 		voters[name] = true
 	}
-	for _, strike := range plan.Strikes {
-		if strike.Kind.Family() != run.MembershipFamily {
+	for _, injection := range plan.Strikes {
+		if injection.Kind.Family() != run.MembershipFamily {
 			continue
 		}
 		changed = true
-		switch strike.Kind {
+		switch injection.Kind {
 		case run.KindAddNode:
-			for _, name := range strike.Machines {
+			for _, name := range injection.Machines {
 				asked[name] = true
 			}
 		case run.KindRemoveNode:
-			delete(asked, strike.Machines[0])
+			delete(asked, injection.Machines[0])
 		case run.KindReplaceNode:
-			delete(asked, strike.Machines[0])
-			asked[strike.Machines[1]] = true
+			delete(asked, injection.Machines[0])
+			asked[injection.Machines[1]] = true
 		}
 	}
 	if !changed {

@@ -81,7 +81,7 @@ func (p *Play) Now() time.Duration { return p.stage.Now() }
 func (p *Play) Folder() run.Folder { return p.folder }
 
 // Strikes returns the faults that have been injected or skipped so far.
-func (p *Play) Strikes() []run.Strike { return slices.Clone(p.plan.Strikes) }
+func (p *Play) Strikes() []run.Injection { return slices.Clone(p.plan.Strikes) }
 
 // Next returns when the next fault of the plan is due, or false if there is none left.
 func (p *Play) Next() (time.Duration, bool) {
@@ -218,8 +218,8 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 // Stage returns the play's stage.
 func (p *Play) Stage() Stage { return p.stage }
 
-// FirstStrike returns the time of a run's first fault, or its length if it has none.
-func FirstStrike(scenario Scenario, seed uint64) time.Duration {
+// FirstInjection returns the time of a run's first fault, or its length if it has none.
+func FirstInjection(scenario Scenario, seed uint64) time.Duration {
 	scenario = scenario.Drawn(seed)
 	if len(scenario.Plan) == 0 {
 		return scenario.Lasts
@@ -240,15 +240,15 @@ func samePlan(one, other Plan, steps int) bool {
 
 // checkpoint is a play's state apart from its stage.
 type checkpoint struct {
-	Machines []run.Machine `json:"machines"`
-	Strikes  []run.Strike  `json:"strikes"`
+	Machines []run.Machine   `json:"machines"`
+	Strikes  []run.Injection `json:"strikes"`
 	// Options holds the faults' drawn times and descriptions.
 	Options   map[string]string `json:"options"`
 	Names     map[string]string `json:"names"`
 	Serving   map[string]string `json:"serving"`
 	Leader    string            `json:"leader"`
 	Term      float64           `json:"term"`
-	Suffering []Strike          `json:"suffering"`
+	Suffering []Injection       `json:"suffering"`
 	Flapping  []flapping        `json:"flapping"`
 	Fork      *run.Fork         `json:"fork,omitempty"`
 	Taken     lineCounts        `json:"taken"`

@@ -267,17 +267,17 @@ func (r *Recorder) clientsOf(machine string) []string {
 }
 
 // resolve calls cast.resolve under the mutex.
-func (r *Recorder) resolve(number int, fault Fault) (strike Strike, text string, err error) {
+func (r *Recorder) resolve(number int, fault Fault) (injection Injection, text string, err error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.cast.resolve(number, fault)
 }
 
 // injected calls cast.injected under the mutex.
-func (r *Recorder) injected(strike Strike) {
+func (r *Recorder) injected(injection Injection) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.cast.injected(strike)
+	r.cast.injected(injection)
 }
 
 func (r *Recorder) sampled(samples []run.ClockSample) {

@@ -12,48 +12,48 @@ import (
 )
 
 // resolve resolves a fault's roles to the machines that have them now. It also returns a description.
-func (c *cast) resolve(number int, fault Fault) (strike Strike, text string, err error) {
-	strike = Strike{Number: number, Kind: fault.Kind, Measures: fault.Measures}
+func (c *cast) resolve(number int, fault Fault) (injection Injection, text string, err error) {
+	injection = Injection{Number: number, Kind: fault.Kind, Measures: fault.Measures}
 	named := resolution{cast: c, number: number, kind: fault.Kind, words: map[string]string{}}
 	if err := named.take(fault.roles()); err != nil {
-		return strike, "", err
+		return injection, "", err
 	}
 	for _, role := range fault.On {
-		strike.Machines = appendNew(strike.Machines, named.next(role)...)
+		injection.Machines = appendNew(injection.Machines, named.next(role)...)
 	}
 	for _, roles := range fault.Sides {
 		var side []string
 		for _, role := range roles {
 			side = appendNew(side, named.next(role)...)
 		}
-		strike.Sides = append(strike.Sides, side)
-		strike.Machines = appendNew(strike.Machines, side...)
+		injection.Sides = append(injection.Sides, side)
+		injection.Machines = appendNew(injection.Machines, side...)
 	}
-	if err := c.overlap(strike); err != nil {
-		return strike, "", err
+	if err := c.overlap(injection); err != nil {
+		return injection, "", err
 	}
-	if err := c.resolveLinks(&strike); err != nil {
-		return strike, "", err
+	if err := c.resolveLinks(&injection); err != nil {
+		return injection, "", err
 	}
-	if err := c.needed(strike); err != nil {
-		return strike, "", err
+	if err := c.needed(injection); err != nil {
+		return injection, "", err
 	}
-	strike.Undone = c.undone(strike)
-	for _, machine := range strike.Machines {
+	injection.Undone = c.undone(injection)
+	for _, machine := range injection.Machines {
 		if c.down(machine) {
-			strike.Down = append(strike.Down, machine)
+			injection.Down = append(injection.Down, machine)
 		}
 	}
-	return strike, describe(strike, named.words), nil
+	return injection, describe(injection, named.words), nil
 }
 
 // overlap returns an error if two sides share a machine.
-func (c *cast) overlap(strike Strike) error {
+func (c *cast) overlap(injection Injection) error {
 	seen := map[string]bool{}
-	for _, side := range strike.Sides {
+	for _, side := range injection.Sides {
 		for _, machine := range side {
 			if seen[machine] {
-				return fmt.Errorf("%s is on two sides of the %s", machine, strike.Kind)
+				return fmt.Errorf("%s is on two sides of the %s", machine, injection.Kind)
 			}
 			seen[machine] = true
 		}
@@ -62,38 +62,38 @@ func (c *cast) overlap(strike Strike) error {
 }
 
 // needed returns an error if a step has nothing to undo, for example because the stage skipped the fault.
-func (c *cast) needed(strike Strike) error {
-	undoes := strike.Kind.Undoes()
+func (c *cast) needed(injection Injection) error {
+	undoes := injection.Kind.Undoes()
 	if len(undoes) == 0 || c.named != nil { // an Injector does not know all faults
 		return nil
 	}
 	affected := func(machine string) bool {
-		return slices.ContainsFunc(c.inForce, func(s Strike) bool {
+		return slices.ContainsFunc(c.inForce, func(s Injection) bool {
 			return slices.Contains(undoes, s.Kind) && (machine == "" || slices.Contains(s.Machines, machine))
 		})
 	}
-	if strike.Kind == run.KindHeal && !affected("") {
+	if injection.Kind == run.KindHeal && !affected("") {
 		return errors.New("there is no network fault to heal")
 	}
-	for _, machine := range strike.Machines {
+	for _, machine := range injection.Machines {
 		if !affected(machine) {
-			return fmt.Errorf("%s has no fault that %s undoes", machine, strike.Kind)
+			return fmt.Errorf("%s has no fault that %s undoes", machine, injection.Kind)
 		}
 	}
 	return nil
 }
 
-// undone returns the numbers of the faults that strike ends completely. A heal ends all network faults.
-func (c *cast) undone(strike Strike) []int {
+// undone returns the numbers of the faults that injection ends completely. A heal ends all network faults.
+func (c *cast) undone(injection Injection) []int {
 	var numbers []int
 	for _, s := range c.inForce {
-		if !slices.Contains(strike.Kind.Undoes(), s.Kind) {
+		if !slices.Contains(injection.Kind.Undoes(), s.Kind) {
 			continue
 		}
 		if s.Number == 0 {
 			continue // an exit caused by a disk fault, not a step of the plan
 		}
-		if strike.Kind == run.KindHeal || len(without(s.Machines, strike.Machines)) == 0 {
+		if injection.Kind == run.KindHeal || len(without(s.Machines, injection.Machines)) == 0 {
 			numbers = append(numbers, s.Number)
 		}
 	}
@@ -212,9 +212,9 @@ func (r *resolution) find(role Role) ([]string, error) {
 
 // victims returns the machines that have a fault which this one undoes.
 func (r *resolution) victims() (victims []string) {
-	for _, strike := range r.cast.inForce {
-		if slices.Contains(r.kind.Undoes(), strike.Kind) {
-			victims = appendNew(victims, strike.Machines...)
+	for _, injection := range r.cast.inForce {
+		if slices.Contains(r.kind.Undoes(), injection.Kind) {
+			victims = appendNew(victims, injection.Machines...)
 		}
 	}
 	return victims
@@ -239,7 +239,7 @@ func (r *resolution) all() ([]string, error) {
 
 // off reports whether a node is stopped so that the fault cannot stop it again. A paused node can still be killed.
 func (r *resolution) off(node string) bool {
-	return slices.ContainsFunc(r.cast.inForce, func(s Strike) bool {
+	return slices.ContainsFunc(r.cast.inForce, func(s Injection) bool {
 		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node) &&
 			(s.Kind != run.KindPause || r.kind == run.KindPause)
 	})

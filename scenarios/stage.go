@@ -36,7 +36,7 @@ type Stage interface {
 	Now() time.Duration
 	// Strike injects a fault and returns the true time at which it did. The error wraps ErrUnsupported if the stage
 	// cannot inject it.
-	Strike(ctx context.Context, strike Strike) (at time.Duration, err error)
+	Strike(ctx context.Context, injection Injection) (at time.Duration, err error)
 	// Toggle switches an intermittent cut (Measures.Period) on or off.
 	Toggle(ctx context.Context, number int, there bool) error
 	// Evidence reports a fault's effect so far. The play asks once per fault: just before it is undone, or at the end
@@ -147,8 +147,8 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 // workloadName is the name of the clients' machine, or its prefix if there are several.
 const workloadName = "clients"
 
-// Strike is one injection of a fault: the fault with its roles resolved to machines.
-type Strike struct {
+// Injection is one injection of a fault: the fault with its roles resolved to machines.
+type Injection struct {
 	// Number counts the faults of a run from 1. It identifies them in Evidence and Toggle.
 	Number int
 	Kind   run.Kind
@@ -171,7 +171,7 @@ type Strike struct {
 }
 
 // Change returns the nodes that a membership change adds and removes. Both are nil for other kinds.
-func (s Strike) Change() (comes, goes []string) {
+func (s Injection) Change() (comes, goes []string) {
 	switch s.Kind {
 	case run.KindAddNode:
 		return s.Machines, nil

@@ -22,7 +22,7 @@ type Job struct {
 
 func (j Job) String() string { return fmt.Sprintf("%s seed %d", j.Scenario.Name, j.Seed) }
 
-func (j Job) firstFault() time.Duration { return FirstStrike(j.Scenario, j.Seed) }
+func (j Job) firstFault() time.Duration { return FirstInjection(j.Scenario, j.Seed) }
 
 // Family holds the indexes of jobs whose runs are identical until their first fault, sorted by the time of that fault.
 type Family []int

@@ -22,7 +22,7 @@ func roleWord(role Role) string {
 }
 
 // describe fills in the template of a fault's kind: "isolate n2 (leader)". words maps machines to role labels.
-func describe(strike Strike, words map[string]string) string {
+func describe(injection Injection, words map[string]string) string {
 	list := func(machines []string) string {
 		var texts []string
 		for _, machine := range machines {
@@ -34,7 +34,7 @@ func describe(strike Strike, words map[string]string) string {
 		return strings.Join(texts, ", ")
 	}
 	var sides []string
-	for _, side := range strike.Sides {
+	for _, side := range injection.Sides {
 		sides = append(sides, list(side))
 	}
 	from, to := "", ""
@@ -42,23 +42,24 @@ func describe(strike Strike, words map[string]string) string {
 		from, to = sides[0], sides[1]
 	}
 	links := fmt.Sprintf(" between %s and %s", from, to)
-	if strike.Everywhere {
+	if injection.Everywhere {
 		links = " everywhere"
 	}
 	return strings.NewReplacer(
-		"{machines}", list(strike.Machines), "{first}", list(strike.Machines[:min(1, len(strike.Machines))]),
-		"{sides}", strings.Join(sides, " | "), "{from}", from, "{to}", to, "{links}", links, "{manner}", manner(strike),
-		"{offset}", offsetWords(strike.Offset), "{drift}", fmt.Sprintf("%+g", strike.Drift),
-		"{delay}", strike.Delay.String(),
-		"{share}", percent(strike.Share), "{rate}", fmt.Sprint(strike.Rate),
-		"{room}", fmt.Sprint(strike.Room),
-		"{bits}", fmt.Sprint(strike.Bits), "{period}", strike.Period.String(), "{failpoint}", strike.Failpoint,
-		"{site}", strike.Site, "{preemption}", preemptionWords(strike.Measures),
-	).Replace(strike.Kind.Fault().Words)
+		"{machines}", list(injection.Machines), "{first}", list(injection.Machines[:min(1, len(injection.Machines))]),
+		"{sides}", strings.Join(sides, " | "), "{from}", from, "{to}", to, "{links}", links,
+		"{manner}", manner(injection),
+		"{offset}", offsetWords(injection.Offset), "{drift}", fmt.Sprintf("%+g", injection.Drift),
+		"{delay}", injection.Delay.String(),
+		"{share}", percent(injection.Share), "{rate}", fmt.Sprint(injection.Rate),
+		"{room}", fmt.Sprint(injection.Room),
+		"{bits}", fmt.Sprint(injection.Bits), "{period}", injection.Period.String(), "{failpoint}", injection.Failpoint,
+		"{site}", injection.Site, "{preemption}", preemptionWords(injection.Measures),
+	).Replace(injection.Kind.Fault().Words)
 }
 
 // manner describes a cut's flapping and rejecting.
-func manner(s Strike) string {
+func manner(s Injection) string {
 	text := ""
 	if s.Rejects {
 		text += ", with resets"
@@ -99,7 +100,7 @@ func offsetWords(offset time.Duration) string {
 // describeUnresolved describes a fault whose roles could not be resolved.
 func describeUnresolved(fault Fault) string {
 	if len(fault.roles()) == 0 {
-		return describe(Strike{Kind: fault.Kind, Everywhere: true, Measures: fault.Measures}, nil)
+		return describe(Injection{Kind: fault.Kind, Everywhere: true, Measures: fault.Measures}, nil)
 	}
 	var roles []string
 	for _, role := range fault.roles() {

@@ -151,7 +151,7 @@ func (w *World) inject(fault scenarios.Fault, text string, instead func() error)
 	}
 	w.stage.instead, w.stage.err = instead, nil
 	w.unlogged(func() {
-		var record run.Strike
+		var record run.Injection
 		if record, err = w.injector.Inject(context.Background(), fault, nodes, clients); err == nil {
 			w.note(cmp.Or(text, record.Text))
 		}
@@ -205,23 +205,23 @@ type stage struct {
 	single map[int]bool
 }
 
-func (s *stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
+func (s *stage) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
 	targets := slices.DeleteFunc(slices.Clone(s.world.machines), func(m *Machine) bool {
-		return strike.Kind.Family() != run.MachineFamily || !slices.Contains(strike.Machines, m.Name())
+		return injection.Kind.Family() != run.MachineFamily || !slices.Contains(injection.Machines, m.Name())
 	})
 	for _, m := range targets {
 		m.reportFailure() // before a crash or restart erases it
 	}
-	if strike.Kind == run.KindDelay {
-		s.single[strike.Number] = true
+	if injection.Kind == run.KindDelay {
+		s.single[injection.Number] = true
 	}
 	if s.instead != nil {
 		s.err = s.instead()
 	} else {
-		_, s.err = s.Stage.Strike(ctx, strike)
+		_, s.err = s.Stage.Strike(ctx, injection)
 	}
 	for _, m := range targets {
-		if strike.Kind == run.KindTerminate {
+		if injection.Kind == run.KindTerminate {
 			m.expected = m.machine.BootNumber()
 		}
 	}

@@ -197,7 +197,7 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 	})
 	require.Empty(t, r.Failures(), log)
 	for _, kind := range run.Kinds() {
-		if slices.ContainsFunc(r.Strikes, func(s run.Strike) bool { return s.Kind == kind }) {
+		if slices.ContainsFunc(r.Strikes, func(s run.Injection) bool { return s.Kind == kind }) {
 			continue
 		}
 		r, _ := execute(t, gotest.Case{Seed: 1}, func(w *World) { w.Inject(scenarios.Fault{Kind: kind}) })

@@ -129,7 +129,7 @@ func (w *World) injectOwn(f chaos.Fault, running *sync.WaitGroup) error {
 	}
 	text := fmt.Sprintf("inject %s on %s", f.Kind, strings.Join(machines, ", "))
 	w.note(text)
-	number := w.injector.Note(run.Strike{At: w.Now(), Until: w.Now(), Kind: f.Kind, Text: text, Machines: machines})
+	number := w.injector.Note(run.Injection{At: w.Now(), Until: w.Now(), Kind: f.Kind, Text: text, Machines: machines})
 	w.stage.evidence[number] = scenarios.Evidence{Text: "its function has not returned"}
 	inject, what := w.clusters[i].ownFault(f.Kind), fmt.Sprintf("fault %09d", number)
 	running.Add(1)

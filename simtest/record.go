@@ -63,7 +63,7 @@ func (w *World) changed(r trace.Record) {
 	}
 	text := strings.TrimSpace(r.Machine + " " + r.Describe())
 	w.note(text)
-	number := w.injector.Note(run.Strike{
+	number := w.injector.Note(run.Injection{
 		At: r.At, Until: r.At, Kind: "sim", Text: "use Sim: " + text, Machines: strings.Fields(
 			r.Machine + " " + r.Peer),
 	})
@@ -121,7 +121,7 @@ func (w *World) noteIneffective(all bool) {
 		over := s.Kind.Lasts() && s.Until > 0
 		if !s.Bit && s.Skipped == "" && (all || over) && !w.ineffective[i] {
 			w.ineffective[i] = true
-			w.note(gotest.DescribeStrike(s))
+			w.note(gotest.DescribeInjection(s))
 		}
 	}
 }

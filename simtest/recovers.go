@@ -154,7 +154,7 @@ func (r *Registry) compare(s Service) (listed []*Machine, _ *discrepancy) {
 // compactionHint explains a stale list if Chaos has compacted etcd.
 func (r *Registry) compactionHint() string {
 	r.world.Sim()
-	compacted := func(s run.Strike) bool { return s.Kind == compaction && s.Bit }
+	compacted := func(s run.Injection) bool { return s.Kind == compaction && s.Bit }
 	if !slices.ContainsFunc(r.world.injector.Strikes(), compacted) {
 		return ""
 	}

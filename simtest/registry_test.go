@@ -134,7 +134,8 @@ func TestRegistryEtcd(t *testing.T) {
 	first, log := execute(t, gotest.Case{Seed: 1}, f)
 	require.Len(t, first.Failures(), 1, log)
 	require.Contains(t, first.Failures()[0].Reason, "the registry fails: etcd1")
-	require.True(t, slices.ContainsFunc(first.Strikes, func(s run.Strike) bool { return s.Kind == "compact" && s.Bit }))
+	require.True(t, slices.ContainsFunc(first.Strikes,
+		func(s run.Injection) bool { return s.Kind == "compact" && s.Bit }))
 
 	saved, err := gotest.Decode(first.Case().Encode(), 1)
 	require.NoError(t, err)

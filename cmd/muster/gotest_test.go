@@ -39,8 +39,10 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 	}
 	r := gotest.Result{
 		Lasted: 3 * time.Second, Trace: traced.Bytes(), Machines: []run.Machine{{Name: "n1", Role: "node"}},
-		Lines:   []sim.Line{{Machine: "n1", Text: "ready"}},
-		Strikes: []run.Strike{{At: 1500 * time.Millisecond, Kind: run.KindCrash, Machines: []string{"n1"}, Bit: true}},
+		Lines: []sim.Line{{Machine: "n1", Text: "ready"}},
+		Strikes: []run.Injection{
+			{At: 1500 * time.Millisecond, Kind: run.KindCrash, Machines: []string{"n1"}, Bit: true},
+		},
 		Histories: []*history.History{
 			{Check: history.Registers, Ops: []*history.Op{op(1, history.Write, "x"), op(2, history.Read, "")}},
 		},

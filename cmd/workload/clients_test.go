@@ -257,7 +257,7 @@ func TestLeaving(t *testing.T) {
 
 // A client whose node dies heartbeats through another one, soon enough for its instance to live on.
 func TestHeartbeatsFailOver(t *testing.T) {
-	for name, strike := range map[string]func(s *stage){
+	for name, injection := range map[string]func(s *stage){
 		"killed": func(s *stage) { s.Stop(nodeAddress(0)) },
 		"silent": func(s *stage) { s.Silence(nodeAddress(0)) },
 		"500s": func(s *stage) {
@@ -272,7 +272,7 @@ func TestHeartbeatsFailOver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newStage(t)
-				s.strikes[20100*time.Millisecond] = func() { strike(s) }
+				s.injections[20100*time.Millisecond] = func() { injection(s) }
 				load := standard()
 				load.OperationsPerSecond = 0
 				beats := map[string]time.Duration{}

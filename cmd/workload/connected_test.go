@@ -90,7 +90,7 @@ func TestConnectionsRegisterElsewhere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		servers := connectable(t, s)
-		s.strikes[20*time.Second] = func() { end(servers[0]) }
+		s.injections[20*time.Second] = func() { end(servers[0]) }
 		load := overGRPC()
 		load.OperationsPerSecond = 0 // ephemeral clients register and send heartbeats, no more
 		history := s.run(t, load, 7, time.Minute)
@@ -144,7 +144,7 @@ func requireUnserved(t *testing.T, history model.History, node string, from time
 func TestSubscribersReportWhenNobodyAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.strikes[20*time.Second] = func() {
+		s.injections[20*time.Second] = func() {
 			s.registry.goWrong(func(int, *http.Request) disturbance { return notDone })
 		}
 		load := standard()

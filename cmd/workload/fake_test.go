@@ -152,8 +152,8 @@ func (f *fakeRegistry) do(r *http.Request) string {
 type stage struct {
 	*clienttest.Network
 	registry *fakeRegistry
-	// strike is called at its time with the network, to break it.
-	strikes map[time.Duration]func()
+	// injection is called at its time with the network, to break it.
+	injections map[time.Duration]func()
 	// listen is that of the play.
 	listen func(ctx context.Context, node string, port int) (net.Listener, error)
 	// stopped is that of the play.
@@ -163,7 +163,7 @@ type stage struct {
 func newStage(t *testing.T) *stage {
 	s := &stage{
 		Network: clienttest.New(t), registry: &fakeRegistry{services: map[string]map[string]*fakeInstance{}},
-		strikes: map[time.Duration]func(){},
+		injections: map[time.Duration]func(){},
 	}
 	for number := range 3 {
 		s.Serve(nodeAddress(number), s.registry.node(number))
@@ -186,8 +186,8 @@ func (s *stage) run(t *testing.T, load model.Load, seed uint64, length time.Dura
 	require.NoError(t, load.Validate())
 	ctx, cancel := context.WithTimeout(t.Context(), length)
 	defer cancel()
-	for at, strike := range s.strikes {
-		time.AfterFunc(at, strike)
+	for at, injection := range s.injections {
+		time.AfterFunc(at, injection)
 	}
 	var printed stamping
 	printed.began = time.Now()

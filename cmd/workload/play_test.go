@@ -161,8 +161,8 @@ func TestSeed(t *testing.T) {
 		var lines map[string][]string
 		synctest.Test(t, func(t *testing.T) {
 			s := newStage(t)
-			s.strikes[10100*time.Millisecond] = func() { s.Stop(nodeAddress(0)) }
-			s.strikes[20100*time.Millisecond] = func() { s.Silence(nodeAddress(1)) }
+			s.injections[10100*time.Millisecond] = func() { s.Stop(nodeAddress(0)) }
+			s.injections[20100*time.Millisecond] = func() { s.Silence(nodeAddress(1)) }
 			lines = linesOf(t, s.run(t, standard(), seed, 39900*time.Millisecond))
 		})
 		return lines
@@ -251,8 +251,8 @@ func TestEndsInTheMiddle(t *testing.T) {
 func TestObserverOfADeadNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
-		s.strikes[8100*time.Millisecond] = func() { s.Stop(nodeAddress(0)); s.Silence(nodeAddress(1)) }
-		s.strikes[12100*time.Millisecond] = func() { s.Serve(nodeAddress(1), s.registry.node(1)) }
+		s.injections[8100*time.Millisecond] = func() { s.Stop(nodeAddress(0)); s.Silence(nodeAddress(1)) }
+		s.injections[12100*time.Millisecond] = func() { s.Serve(nodeAddress(1), s.registry.node(1)) }
 		rounds := map[string][]time.Duration{}
 		failed := map[string]int{}
 		for _, o := range s.run(t, standard(), 7, 19900*time.Millisecond).Operations() {

@@ -16,7 +16,7 @@ func TestStopOnRequest(t *testing.T) {
 		const asked = 20 * time.Second
 		load, s := standard(), newStage(t)
 		load.Stop, load.Leaving = 0, 1
-		s.strikes[asked] = func() { s.stopped.Store(true) }
+		s.injections[asked] = func() { s.stopped.Store(true) }
 		history := s.run(t, load, 1, 40*time.Second)
 
 		stopped := map[string]time.Duration{}

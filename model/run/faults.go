@@ -7,7 +7,7 @@ type Fault struct {
 	Family Family
 	// Does is the description for the manual.
 	Does string
-	// Words is the template for Strike.Text. Package scenarios fills in the placeholders in braces.
+	// Words is the template for Injection.Text. Package scenarios fills in the placeholders in braces.
 	Words string
 	// Names is the form of its targets. Empty means NamesMachines.
 	Names Naming

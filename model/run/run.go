@@ -40,8 +40,8 @@ const (
 // ViolationPicture returns the name of the file that draws the named violation of linearizability.
 func ViolationPicture(name string) string { return "porcupine-" + name + ".html" }
 
-// Unsupported appears in Strike.Skipped if the stage has no means to inject the fault. Checkers look for it in old
-// run folders, which have no Strike.SkipCause, so the text must not change.
+// Unsupported appears in Injection.Skipped if the stage has no means to inject the fault. Checkers look for it in old
+// run folders, which have no Injection.SkipCause, so the text must not change.
 const Unsupported = "this stage cannot strike it"
 
 // ProgramEnded returns the text that precedes the time in Run.Interrupted if a machine's program exited unexpectedly.
@@ -204,8 +204,8 @@ func (r Run) Nodes() []string {
 
 // Plan is plan.json: the faults as they were injected.
 type Plan struct {
-	Format  int      `json:"format"`
-	Strikes []Strike `json:"strikes"`
+	Format  int         `json:"format"`
+	Strikes []Injection `json:"strikes"`
 	// Exits lists the members that exited because of a fault of their disk, and did not run again.
 	Exits []Exit `json:"exits,omitempty"`
 }
@@ -216,8 +216,11 @@ type Exit struct {
 	Machine string        `json:"machine"`
 }
 
-// Strike is one injected fault of a run.
-type Strike struct {
+// Strike is the former name of Injection.
+type Strike = Injection
+
+// Injection is one injected fault of a run.
+type Injection struct {
 	// At is when the fault began. Until is when it was undone, or zero if it lasted to the end. A crash lasts until the
 	// restart. For an instantaneous fault, such as reset-connections, Until equals At. A fault that delays goroutines
 	// lasts until the last of them has resumed, and a slow processor until its last slow computation is over.
@@ -264,10 +267,10 @@ const (
 )
 
 // Ends reports whether this step undoes faults rather than doing harm: a heal, a restart, a resume.
-func (s Strike) Ends() bool { return s.Kind.Ends() }
+func (s Injection) Ends() bool { return s.Kind.Ends() }
 
 // Harms reports whether this step is a fault, rather than the end or the preparation of one.
-func (s Strike) Harms() bool { return !s.Ends() && !s.Kind.Fault().Harmless }
+func (s Injection) Harms() bool { return !s.Ends() && !s.Kind.Fault().Harmless }
 
 // LastFaultEnds returns when the last fault ended, or zero if there was none. A fault that is never undone ends at
 // lasted.

@@ -85,13 +85,13 @@ func (r *Row) Add(folder run.Folder) error {
 
 // missedFault returns why a run does not answer its question, or "": a fault was skipped, or none had an effect.
 func missedFault(plan run.Plan) string {
-	faults := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Strike) bool { return !s.Harms() })
+	faults := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Injection) bool { return !s.Harms() })
 	for _, fault := range faults {
 		if fault.Skipped != "" {
 			return fmt.Sprintf("%s was not injected: %s", fault.Text, fault.Skipped)
 		}
 	}
-	if len(faults) > 0 && !slices.ContainsFunc(faults, func(s run.Strike) bool { return s.Bit }) {
+	if len(faults) > 0 && !slices.ContainsFunc(faults, func(s run.Injection) bool { return s.Bit }) {
 		return fmt.Sprintf("%s had no effect: %s", faults[0].Text, faults[0].Evidence)
 	}
 	return ""

@@ -91,7 +91,7 @@ func observe(in checker.Input, from, until time.Duration) ([]Feature, []Moment, 
 
 // leaving reports whether a node has been asked to shut down.
 func leaving(plan run.Plan, node string, at time.Duration) bool {
-	return slices.ContainsFunc(plan.Strikes, func(s run.Strike) bool {
+	return slices.ContainsFunc(plan.Strikes, func(s run.Injection) bool {
 		ends := s.Kind == run.KindRemoveNode || s.Kind == run.KindReplaceNode ||
 			s.Kind == run.KindTerminate && at < s.Until
 		return ends && s.Skipped == "" && s.At <= at && s.Machines[0] == node
@@ -103,25 +103,25 @@ func (r reached) atNode(node string, events []Moment, plan run.Plan) {
 	for i := 1; i < len(events); i++ {
 		r.add(eventOrder, "%s, then %s", events[i-1].Label, events[i].Label)
 	}
-	for _, strike := range plan.Strikes {
-		if !strike.Bit || strike.Ends() || !slices.Contains(strike.Machines, node) {
+	for _, injection := range plan.Strikes {
+		if !injection.Bit || injection.Ends() || !slices.Contains(injection.Machines, node) {
 			continue
 		}
 		state := "node"
 		for _, event := range events {
-			if event.At > strike.At {
+			if event.At > injection.At {
 				break
 			}
 			if now, changed := strings.CutPrefix(event.Label, run.EventRaftState+" "); changed {
 				state = now
 			}
-			if strike.At-event.At <= justAfter {
-				r.add(faultInState, "%s just after %s", classOf(strike.Kind), event.Label)
+			if injection.At-event.At <= justAfter {
+				r.add(faultInState, "%s just after %s", classOf(injection.Kind), event.Label)
 			}
 		}
-		r.add(faultInState, "%s at a %s", strike.Kind, state)
-		for _, other := range classesAt(plan, strike.At) {
-			r.add(faultInState, "%s at a %s during a %s", classOf(strike.Kind), state, other)
+		r.add(faultInState, "%s at a %s", injection.Kind, state)
+		for _, other := range classesAt(plan, injection.At) {
+			r.add(faultInState, "%s at a %s during a %s", classOf(injection.Kind), state, other)
 		}
 	}
 }
@@ -155,9 +155,9 @@ func classOf(kind run.Kind) string {
 // classesAt returns the classes of the faults that were in force just before a time.
 func classesAt(plan run.Plan, at time.Duration) []string {
 	var names []string
-	for _, strike := range plan.Strikes {
-		if strike.At < at && at <= strike.Until {
-			names = append(names, classOf(strike.Kind))
+	for _, injection := range plan.Strikes {
+		if injection.At < at && at <= injection.Until {
+			names = append(names, classOf(injection.Kind))
 		}
 	}
 	return names

@@ -83,7 +83,7 @@ func (s *Stage) setClocks() error {
 // skewing implements the clock faults.
 var skewing = translation{
 	whole: func(_ context.Context, s *Stage, now *injected) error {
-		for _, name := range now.strike.Machines {
+		for _, name := range now.injection.Machines {
 			if s.clocks[name] != nil {
 				continue
 			}
@@ -93,8 +93,8 @@ var skewing = translation{
 			}
 			return fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 		}
-		for _, name := range now.strike.Machines {
-			if err := s.clocks[name].inject(int64(s.Now()), now.strike); err != nil {
+		for _, name := range now.injection.Machines {
+			if err := s.clocks[name].inject(int64(s.Now()), now.injection); err != nil {
 				return err
 			}
 		}
@@ -103,7 +103,7 @@ var skewing = translation{
 	evidence: func(s *Stage, now *injected) scenarios.Evidence {
 		var texts []string
 		lied := false
-		for _, name := range now.strike.Machines {
+		for _, name := range now.injection.Machines {
 			c := s.clocks[name]
 			lied = lied || c.lied
 			skew := c.skew.Round(time.Millisecond)
@@ -113,18 +113,18 @@ var skewing = translation{
 	},
 }
 
-func (c *fakeClock) inject(now int64, strike scenarios.Strike) error {
-	switch strike.Kind {
+func (c *fakeClock) inject(now int64, injection scenarios.Injection) error {
+	switch injection.Kind {
 	case run.KindClockOffset:
-		c.SetSkew(now, strike.Offset)
+		c.SetSkew(now, injection.Offset)
 	case run.KindClockJump:
-		c.Jump(now, strike.Offset)
+		c.Jump(now, injection.Offset)
 	case run.KindClockDrift:
-		return c.SetDrift(now, strike.Drift)
+		return c.SetDrift(now, injection.Drift)
 	case run.KindClockFreeze:
 		c.Freeze(now)
 	case run.KindClockStrobe:
-		return c.Strobe(now, strike.Offset, strike.Period/2)
+		return c.Strobe(now, injection.Offset, injection.Period/2)
 	case run.KindClockReset:
 		c.Reset(now)
 		c.lied = false

@@ -32,7 +32,7 @@ func TestClocksOfJavaServersLie(t *testing.T) {
 		{run.KindClockJump, -3 * time.Hour, -2 * time.Hour},
 		{run.KindClockReset, 0, 0},
 	} {
-		_, err := stage.Strike(t.Context(), scenarios.Strike{
+		_, err := stage.Strike(t.Context(), scenarios.Injection{
 			Number: i + 1, Kind: step.kind, Machines: []string{"n1"}, Measures: scenarios.Measures{Offset: step.offset},
 		})
 		require.NoError(t, err)
@@ -46,6 +46,6 @@ func TestClocksOfJavaServersLie(t *testing.T) {
 		require.Equal(t, step.skew, stage.Clocks()[0].Offset)
 	}
 	_, err := stage.Strike(t.Context(),
-		scenarios.Strike{Number: 4, Kind: run.KindClockFreeze, Machines: []string{"clients"}})
+		scenarios.Injection{Number: 4, Kind: run.KindClockFreeze, Machines: []string{"clients"}})
 	require.ErrorIs(t, err, scenarios.ErrUnsupported)
 }

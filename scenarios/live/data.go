@@ -41,7 +41,7 @@ const stopsWithin = 200 * time.Millisecond
 
 // backUp copies a node's data folder. The node is paused meanwhile, so that the copy is of one moment.
 func backUp(s *Stage, now *injected, p *process) (err error) {
-	if !slices.Contains(now.strike.Down, p.name) && p.running() {
+	if !slices.Contains(now.injection.Down, p.name) && p.running() {
 		if p.stopThrottling != nil {
 			return fmt.Errorf("%w: a throttled process cannot be paused for a backup", scenarios.ErrUnsupported)
 		}
@@ -66,7 +66,7 @@ func backUp(s *Stage, now *injected, p *process) (err error) {
 // replaceData returns a translation that kills nodes and replaces their data folders by a copy.
 func replaceData(name, evidence string) translation {
 	return translation{evidence: done(evidence), each: func(s *Stage, now *injected, p *process) error {
-		for _, node := range now.strike.Machines { // before the first is touched
+		for _, node := range now.injection.Machines { // before the first is touched
 			if _, err := os.Stat(s.copyFolder(node, name)); err != nil && name == backup {
 				return fmt.Errorf("%w %s", scenarios.ErrNoBackup, node)
 			}

@@ -16,7 +16,8 @@ func TestRepairWithoutADiskDeletesNothing(t *testing.T) {
 	require.NoError(t, os.WriteFile("filler", nil, 0o666))
 	stage := New(Options{})
 	stage.host, stage.processes["n1"] = &loopback{}, &process{name: "n1"}
-	_, err := stage.Strike(t.Context(), scenarios.Strike{Number: 1, Kind: run.KindDiskRepair, Machines: []string{"n1"}})
+	_, err := stage.Strike(t.Context(),
+		scenarios.Injection{Number: 1, Kind: run.KindDiskRepair, Machines: []string{"n1"}})
 	require.NoError(t, err)
 	require.FileExists(t, "filler")
 }

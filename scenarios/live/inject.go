@@ -64,7 +64,7 @@ var degrading = translation{
 		return err
 	},
 	evidence: func(s *Stage, now *injected) scenarios.Evidence {
-		return s.host.traffic().since(now.trafficBefore).evidence(now.strike.Kind)
+		return s.host.traffic().since(now.trafficBefore).evidence(now.injection.Kind)
 	},
 }
 
@@ -75,7 +75,7 @@ var changing = translation{whole: changeMembers, evidence: done("%d nodes in the
 var translations = map[run.Kind]translation{
 	run.KindReset: {
 		whole: func(ctx context.Context, s *Stage, now *injected) (err error) {
-			now.done, err = s.host.reset(ctx, now.strike.Ways)
+			now.done, err = s.host.reset(ctx, now.injection.Ways)
 			return err
 		},
 		evidence: done("%d sockets were destroyed"),
@@ -105,7 +105,7 @@ var translations = map[run.Kind]translation{
 	},
 	run.KindSlowCPU: {
 		each: func(_ *Stage, now *injected, p *process) error {
-			p.throttle(now.strike.Share)
+			p.throttle(now.injection.Share)
 			return nil
 		},
 		unseen: ", and was throttled from then on; this host does not report how much CPU time it lost",
@@ -115,13 +115,13 @@ var translations = map[run.Kind]translation{
 		return p.resume()
 	}},
 	run.KindFullDisk: {
-		each:   func(s *Stage, now *injected, p *process) error { return s.disks[p.name].fill(now.strike.Room) },
+		each:   func(s *Stage, now *injected, p *process) error { return s.disks[p.name].fill(now.injection.Room) },
 		unseen: ", and its disk was filled; it is unknown whether a write failed",
 	},
 	run.KindDiskRepair: {each: func(s *Stage, _ *injected, p *process) error { return s.disks[p.name].empty() }},
 	run.KindBitRot: {
 		each: func(s *Stage, now *injected, p *process) error {
-			turned, err := rot(s.dataFolder(p.name), now.strike.Bits, uint64(now.strike.Number))
+			turned, err := rot(s.dataFolder(p.name), now.injection.Bits, uint64(now.injection.Number))
 			now.done += turned
 			return err
 		},
@@ -162,7 +162,7 @@ func Cannot(kind run.Kind) string {
 
 // injected is the record of an injected fault, from which its evidence is computed.
 type injected struct {
-	strike scenarios.Strike
+	injection scenarios.Injection
 	// lostBefore and trafficBefore are the packet counters at the time of the injection.
 	lostBefore    uint64
 	trafficBefore traffic
@@ -180,49 +180,49 @@ type injected struct {
 
 // Strike injects a fault and returns the true time at which it took effect. The error wraps scenarios.ErrUnsupported if
 // this host cannot inject it.
-func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
-	if why := Cannot(strike.Kind); why != "" {
+func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+	if why := Cannot(injection.Kind); why != "" {
 		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 	}
-	if err := foreign.Takes(strike.Kind); err != nil && s.options.Release != nil {
+	if err := foreign.Takes(injection.Kind); err != nil && s.options.Release != nil {
 		return 0, err
 	}
-	if strike.Rejects {
+	if injection.Rejects {
 		return 0, fmt.Errorf("%w: live cuts can only drop packets, not reject them", scenarios.ErrUnsupported)
 	}
-	now := &injected{strike: strike, ran: true}
+	now := &injected{injection: injection, ran: true}
 	var err error
 	if now.lostBefore, err = s.host.dropped(ctx); err != nil {
-		return 0, fmt.Errorf("%s: reading the count of dropped packets: %w", strike.Kind, err)
+		return 0, fmt.Errorf("%s: reading the count of dropped packets: %w", injection.Kind, err)
 	}
-	for _, name := range strike.Machines {
+	for _, name := range injection.Machines {
 		p := s.processes[name]
 		if p == nil {
-			return 0, fmt.Errorf("%s: there is no machine %q on this stage", strike.Kind, name)
+			return 0, fmt.Errorf("%s: there is no machine %q on this stage", injection.Kind, name)
 		}
 		now.ran = now.ran && p.running()
 	}
-	now.holds = s.note(strike)
+	now.holds = s.note(injection)
 	before := s.inForce
-	s.injected[strike.Number] = now
-	s.inForce = slices.DeleteFunc(slices.Clone(before), func(other scenarios.Strike) bool {
-		return slices.Contains(strike.Undone, other.Number)
+	s.injected[injection.Number] = now
+	s.inForce = slices.DeleteFunc(slices.Clone(before), func(other scenarios.Injection) bool {
+		return slices.Contains(injection.Undone, other.Number)
 	})
-	if strike.Kind.Lasts() {
-		s.inForce = append(s.inForce, strike)
+	if injection.Kind.Lasts() {
+		s.inForce = append(s.inForce, injection)
 	}
 	if err := s.do(ctx, now); err != nil {
-		delete(s.injected, strike.Number)
+		delete(s.injected, injection.Number)
 		s.inForce = before
-		if strike.Kind.Family() == run.NetworkFamily && !strike.Kind.Cuts() {
+		if injection.Kind.Family() == run.NetworkFamily && !injection.Kind.Cuts() {
 			// Roll back a partial change.
 			err = errors.Join(err, s.host.shape(ctx, s.shapes()))
 		}
 		return 0, err
 	}
-	if s.options.Release != nil && strike.Kind.Ends() && len(s.inForce) == 0 {
+	if s.options.Release != nil && injection.Kind.Ends() && len(s.inForce) == 0 {
 		if err := s.recover(ctx); err != nil {
-			return 0, fmt.Errorf("%s: %w", strike.Kind, err)
+			return 0, fmt.Errorf("%s: %w", injection.Kind, err)
 		}
 	}
 	return s.Now(), nil
@@ -245,16 +245,16 @@ func (s *Stage) recover(ctx context.Context) error {
 
 // do applies the translation of the fault's kind.
 func (s *Stage) do(ctx context.Context, now *injected) error {
-	t, known := translate(now.strike.Kind)
+	t, known := translate(now.injection.Kind)
 	if !known {
-		return fmt.Errorf("%w: %s is unknown to the live stage", scenarios.ErrUnsupported, now.strike.Kind)
+		return fmt.Errorf("%w: %s is unknown to the live stage", scenarios.ErrUnsupported, now.injection.Kind)
 	}
 	if t.whole != nil {
 		return t.whole(ctx, s, now)
 	}
-	for _, name := range now.strike.Machines {
+	for _, name := range now.injection.Machines {
 		if err := t.each(s, now, s.processes[name]); err != nil {
-			return fmt.Errorf("%s %s: %w", now.strike.Kind, name, err)
+			return fmt.Errorf("%s %s: %w", now.injection.Kind, name, err)
 		}
 	}
 	return nil
@@ -266,7 +266,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	if !known {
 		return scenarios.Evidence{Text: "not injected"}
 	}
-	t, _ := translate(now.strike.Kind)
+	t, _ := translate(now.injection.Kind)
 	switch {
 	case now.final != nil:
 		return *now.final
@@ -295,13 +295,13 @@ func simply(do func(*process) error) func(*Stage, *injected, *process) error {
 // shapes returns the combined shape of each directed link under the faults in force.
 func (s *Stage) shapes() map[scenarios.Way]shape {
 	shapes := map[scenarios.Way]shape{}
-	for _, strike := range s.inForce {
-		if strike.Kind.Family() != run.NetworkFamily || strike.Kind.Cuts() {
+	for _, injection := range s.inForce {
+		if injection.Kind.Family() != run.NetworkFamily || injection.Kind.Cuts() {
 			continue
 		}
-		for _, way := range strike.Ways {
+		for _, way := range injection.Ways {
 			bad := shapes[way]
-			bad.degrade(strike)
+			bad.degrade(injection)
 			shapes[way] = bad
 		}
 	}
@@ -311,9 +311,9 @@ func (s *Stage) shapes() map[scenarios.Way]shape {
 // cuts returns the directed links that are cut now. It omits flapping cuts that are lifted.
 func (s *Stage) cuts() []scenarios.Way {
 	var cuts []scenarios.Way
-	for _, strike := range s.inForce {
-		if strike.Kind.Cuts() && !s.injected[strike.Number].away {
-			cuts = append(cuts, strike.Ways...)
+	for _, injection := range s.inForce {
+		if injection.Kind.Cuts() && !s.injected[injection.Number].away {
+			cuts = append(cuts, injection.Ways...)
 		}
 	}
 	return cuts
@@ -322,7 +322,7 @@ func (s *Stage) cuts() []scenarios.Way {
 // Toggle lifts or restores a flapping cut.
 func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 	now := s.injected[number]
-	if now == nil || !now.strike.Kind.Cuts() {
+	if now == nil || !now.injection.Kind.Cuts() {
 		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
 	now.away = !there
@@ -332,9 +332,9 @@ func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 // switchFailpoints writes the failpoints in force to a node's file and makes the node reload it.
 func switchFailpoints(s *Stage, _ *injected, p *process) error {
 	text := ""
-	for _, strike := range s.inForce {
-		if strike.Kind == run.KindFailpoint && slices.Contains(strike.Machines, p.name) {
-			text += strike.Failpoint + "=" + strike.Term + "\n"
+	for _, injection := range s.inForce {
+		if injection.Kind == run.KindFailpoint && slices.Contains(injection.Machines, p.name) {
+			text += injection.Failpoint + "=" + injection.Term + "\n"
 		}
 	}
 	if err := replaceFile(s.failpointsFile(p.name), text); err != nil {
@@ -345,7 +345,7 @@ func switchFailpoints(s *Stage, _ *injected, p *process) error {
 
 // changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
 func changeMembers(_ context.Context, s *Stage, now *injected) error {
-	comes, goes := now.strike.Change()
+	comes, goes := now.injection.Change()
 	members := slices.Clone(s.members)
 	for _, name := range goes {
 		members = slices.DeleteFunc(members, func(member string) bool { return member == s.host.address(name) })
@@ -375,14 +375,14 @@ func changeMembers(_ context.Context, s *Stage, now *injected) error {
 // mislead gives a node a wrong member list, or the right one again.
 func mislead(s *Stage, now *injected, p *process) error {
 	now.done++
-	restarts := p.running() && !slices.Contains(now.strike.Down, p.name)
+	restarts := p.running() && !slices.Contains(now.injection.Down, p.name)
 	if restarts {
 		if err := p.kill(); err != nil {
 			return err
 		}
 	}
-	if delete(s.misled, p.name); now.strike.Kind == run.KindWrongMembers {
-		for _, name := range now.strike.Machines {
+	if delete(s.misled, p.name); now.injection.Kind == run.KindWrongMembers {
+		for _, name := range now.injection.Machines {
 			s.misled[p.name] = append(s.misled[p.name], s.host.address(name))
 		}
 	}

@@ -126,21 +126,21 @@ func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 	require.NoError(t, err)
 	apart := !strings.HasPrefix(ran.Options["network"], "loopback")
 	seen := map[run.Kind]bool{}
-	for _, strike := range plan.Strikes {
-		seen[strike.Kind] = true
-		t.Logf("%s: %s%s", strike.Text, strike.Evidence, strike.Skipped)
-		switch why := Cannot(strike.Kind); {
-		case strike.Skipped != "" && strike.Ends(): // what it would end was skipped
-		case strike.Kind.Family() == run.ClockFamily:
-			require.Contains(t, strike.Skipped, sharedClock, strike.Text)
+	for _, injection := range plan.Strikes {
+		seen[injection.Kind] = true
+		t.Logf("%s: %s%s", injection.Text, injection.Evidence, injection.Skipped)
+		switch why := Cannot(injection.Kind); {
+		case injection.Skipped != "" && injection.Ends(): // what it would end was skipped
+		case injection.Kind.Family() == run.ClockFamily:
+			require.Contains(t, injection.Skipped, sharedClock, injection.Text)
 		case why != "":
-			require.Contains(t, strike.Skipped, scenarios.ErrUnsupported.Error(), strike.Text)
-			require.Contains(t, strike.Skipped, why, strike.Text)
-		case mayBeMissing(strike.Kind, apart) && strike.Skipped != "":
-			require.Contains(t, strike.Skipped, scenarios.ErrUnsupported.Error(), strike.Text)
+			require.Contains(t, injection.Skipped, scenarios.ErrUnsupported.Error(), injection.Text)
+			require.Contains(t, injection.Skipped, why, injection.Text)
+		case mayBeMissing(injection.Kind, apart) && injection.Skipped != "":
+			require.Contains(t, injection.Skipped, scenarios.ErrUnsupported.Error(), injection.Text)
 		default:
-			require.Empty(t, strike.Skipped, strike.Text)
-			require.True(t, strike.Bit, "%s: %s", strike.Text, strike.Evidence)
+			require.Empty(t, injection.Skipped, injection.Text)
+			require.True(t, injection.Bit, "%s: %s", injection.Text, injection.Evidence)
 		}
 	}
 	for _, kind := range run.Kinds() {

@@ -53,12 +53,12 @@ func (p *patient) Advance(ctx context.Context, until time.Duration) error {
 	return p.Stage.Advance(ctx, p.Stage.Now()+step)
 }
 
-func (p *patient) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
-	if strike.Kind == run.KindReset {
-		await(func() bool { return slices.ContainsFunc(strike.Ways, p.connected) })
+func (p *patient) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+	if injection.Kind == run.KindReset {
+		await(func() bool { return slices.ContainsFunc(injection.Ways, p.connected) })
 	}
-	_, err := p.Stage.Strike(ctx, strike)
-	if err == nil && strike.Kind == run.KindRestart {
+	_, err := p.Stage.Strike(ctx, injection)
+	if err == nil && injection.Kind == run.KindRestart {
 		err = p.recover(ctx)
 	}
 	return p.now, err

@@ -68,12 +68,12 @@ type hold struct {
 }
 
 // note returns the baselines of the programs that a fault pauses or throttles.
-func (s *Stage) note(strike scenarios.Strike) map[string]hold {
-	if strike.Kind != run.KindPause && strike.Kind != run.KindSlowCPU {
+func (s *Stage) note(injection scenarios.Injection) map[string]hold {
+	if injection.Kind != run.KindPause && injection.Kind != run.KindSlowCPU {
 		return nil
 	}
 	holds := map[string]hold{}
-	for _, name := range strike.Machines {
+	for _, name := range injection.Machines {
 		p := s.processes[name]
 		if now, err := p.procStat(); err == nil {
 			holds[name] = hold{s.Now(), now.used, p.stops.Load()}
@@ -86,7 +86,7 @@ func (s *Stage) note(strike scenarios.Strike) map[string]hold {
 func (s *Stage) holdEvidence(now *injected) scenarios.Evidence {
 	var evidence scenarios.Evidence
 	var said []string
-	for _, name := range now.strike.Machines {
+	for _, name := range now.injection.Machines {
 		before, noted := now.holds[name]
 		stat, err := s.processes[name].procStat()
 		if err != nil || !noted {
@@ -98,7 +98,7 @@ func (s *Stage) holdEvidence(now *injected) scenarios.Evidence {
 		}
 		got := fmt.Sprintf("%v of CPU time in %v",
 			stat.used-before.used, (s.Now() - before.at).Round(time.Millisecond))
-		if now.strike.Kind == run.KindSlowCPU {
+		if now.injection.Kind == run.KindSlowCPU {
 			stops := s.processes[name].stops.Load() - before.stops
 			evidence.Bit = evidence.Bit || stops > 0
 			said = append(said, fmt.Sprintf("%s was stopped %d times and got %s", name, stops, got))

@@ -172,9 +172,11 @@ func TestAFaultLastsUntilNodesServeAgain(t *testing.T) {
 	node := w.process(t, "ready-then-sleep")
 	stage.processes["n1"] = node
 	require.NoError(t, node.start())
-	for number, strike := range []scenarios.Strike{{Kind: run.KindKill}, {Kind: run.KindRestart, Undone: []int{1}}} {
-		strike.Number, strike.Machines = number+1, []string{"n1"}
-		_, err := stage.Strike(t.Context(), strike)
+	for number, injection := range []scenarios.Injection{
+		{Kind: run.KindKill}, {Kind: run.KindRestart, Undone: []int{1}},
+	} {
+		injection.Number, injection.Machines = number+1, []string{"n1"}
+		_, err := stage.Strike(t.Context(), injection)
 		require.NoError(t, err)
 	}
 	select {

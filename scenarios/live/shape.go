@@ -26,20 +26,20 @@ type shape struct {
 }
 
 // degrade applies a fault to the shape.
-func (w *shape) degrade(strike scenarios.Strike) {
-	switch strike.Kind {
+func (w *shape) degrade(injection scenarios.Injection) {
+	switch injection.Kind {
 	case run.KindSlowLink:
-		w.delay += strike.Delay
+		w.delay += injection.Delay
 	case run.KindLongTail:
-		w.tail, w.tailTime = strike.Share, strike.Delay
+		w.tail, w.tailTime = injection.Share, injection.Delay
 	case run.KindLossyLink:
-		w.loss = strike.Share
+		w.loss = injection.Share
 	case run.KindDuplicatingLink:
-		w.duplicate = strike.Share
+		w.duplicate = injection.Share
 	case run.KindReorderingLink:
-		w.reorder = strike.Share
+		w.reorder = injection.Share
 	case run.KindNarrowLink:
-		w.rate = strike.Rate
+		w.rate = injection.Rate
 	}
 }
 

@@ -53,7 +53,7 @@ type Stage struct {
 	// waited is the total time spent waiting for nodes to recover from faults.
 	waited time.Duration
 	// inForce lists the faults that have not been undone. injected holds all injected faults by number.
-	inForce  []scenarios.Strike
+	inForce  []scenarios.Injection
 	injected map[int]*injected
 	// members lists the addresses of the current members. disks holds the mounted disks by machine.
 	members []string
@@ -278,8 +278,8 @@ func (s *Stage) Delay() time.Duration {
 func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	s.news.release()
 	host := s.load.end()
-	for _, strike := range s.inForce {
-		s.injected[strike.Number].final = new(s.Evidence(strike.Number))
+	for _, injection := range s.inForce {
+		s.injected[injection.Number].final = new(s.Evidence(injection.Number))
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*orderlyEnd)
 	defer cancel()

@@ -201,7 +201,7 @@ func (t *Target) Advance(ctx context.Context, until time.Duration) error {
 }
 
 // Strike returns scenarios.ErrUnsupported: a target must not be harmed.
-func (t *Target) Strike(context.Context, scenarios.Strike) (time.Duration, error) {
+func (t *Target) Strike(context.Context, scenarios.Injection) (time.Duration, error) {
 	return 0, fmt.Errorf("%w: faults are never injected into an existing cluster", scenarios.ErrUnsupported)
 }
 

@@ -12,9 +12,9 @@ import (
 func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scenario {
 	s = s.Drawn(seed)
 	var plan scenarios.Plan
-	for i, strike := range actual.Strikes[:min(len(actual.Strikes), len(s.Plan))] {
-		if strike.Skipped == "" {
-			plan = append(plan, scenarios.At(strike.At, settledFault(s.Plan[i].Fault, strike.Machines)))
+	for i, injection := range actual.Strikes[:min(len(actual.Strikes), len(s.Plan))] {
+		if injection.Skipped == "" {
+			plan = append(plan, scenarios.At(injection.At, settledFault(s.Plan[i].Fault, injection.Machines)))
 		}
 	}
 	s.Plan = plan

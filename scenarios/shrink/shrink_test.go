@@ -127,7 +127,7 @@ func TestSettled(t *testing.T) {
 		scenarios.At(16*time.Second, scenarios.Bridge(scenarios.Any)),
 		scenarios.At(17*time.Second, scenarios.Kill(scenarios.Leader)),
 	}
-	settled := shrink.Settled(scenario, 1, run.Plan{Strikes: []run.Strike{
+	settled := shrink.Settled(scenario, 1, run.Plan{Strikes: []run.Injection{
 		{At: 10300 * time.Millisecond, Machines: []string{"n3"}},
 		{At: 12 * time.Second},
 		{At: 13 * time.Second, Skipped: "nobody suffers"},

@@ -14,7 +14,7 @@ func TestEarlierFailpointsAreNoEvidence(t *testing.T) {
 	s := New(nil, Options{})
 	s.enabled["n1"] = 1
 	later := &injected{
-		strike: scenarios.Strike{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0},
+		injection: scenarios.Injection{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0},
 	}
 	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes enabled the defect"}, switchedOn(s, later))
 	s.enabled["n2"]++

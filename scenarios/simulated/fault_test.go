@@ -112,9 +112,9 @@ func TestEveryFaultHasAnEffect(t *testing.T) {
 			injected, err := folder.ReadPlan()
 			require.NoError(t, err)
 			require.Len(t, injected.Strikes, len(plan))
-			for _, strike := range injected.Strikes {
-				require.Empty(t, strike.Skipped, strike.Text)
-				require.True(t, strike.Bit, "%s: %s", strike.Text, strike.Evidence)
+			for _, injection := range injected.Strikes {
+				require.Empty(t, injection.Skipped, injection.Text)
+				require.True(t, injection.Bit, "%s: %s", injection.Text, injection.Evidence)
 			}
 			evidence := injected.Strikes[0].Evidence
 			if strings.Contains(c.evidence, "#") {

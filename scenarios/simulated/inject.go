@@ -49,7 +49,7 @@ func translate(kind run.Kind) (translation, bool) {
 
 // injected is the record of an injected fault, from which its evidence is computed. It must be plain data; see memory.
 type injected struct {
-	strike scenarios.Strike
+	injection scenarios.Injection
 	// ran is the number of target machines that were running.
 	ran int
 	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed, files
@@ -77,19 +77,19 @@ func On(world *sim.World) *Stage {
 }
 
 // Strike injects a fault and returns the virtual time at which it took effect.
-func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
-	if err := s.programs.takes(strike.Kind); err != nil {
+func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+	if err := s.programs.takes(injection.Kind); err != nil {
 		return 0, err
 	}
-	if err := s.requireBackups(strike); err != nil {
+	if err := s.requireBackups(injection); err != nil {
 		return 0, err
 	}
 	s.resume(ctx)
-	now := &injected{strike: strike}
-	for _, name := range strike.Machines {
+	now := &injected{injection: injection}
+	for _, name := range injection.Machines {
 		m := s.world.Machine(name)
 		if m == nil {
-			return 0, fmt.Errorf("%s: there is no machine %s", strike.Kind, name)
+			return 0, fmt.Errorf("%s: there is no machine %s", injection.Kind, name)
 		}
 		if m.Status() == sim.Running {
 			now.ran++
@@ -98,12 +98,12 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 		now.questions = append(now.questions, m.ResolverCounters())
 		now.enabled = append(now.enabled, s.enabled[name])
 	}
-	for _, way := range strike.Ways {
+	for _, way := range injection.Ways {
 		now.before = append(now.before, s.world.Counters(s.ends(way)))
 	}
-	s.injected[strike.Number] = now // programs may run during the injection
+	s.injected[injection.Number] = now // programs may run during the injection
 	if err := s.do(ctx, now); err != nil {
-		s.disarm(strike.Number)
+		s.disarm(injection.Number)
 		return 0, err
 	}
 	return s.world.Now(), nil
@@ -111,7 +111,7 @@ func (s *Stage) Strike(ctx context.Context, strike scenarios.Strike) (time.Durat
 
 // disarm forgets a fault that could not be injected.
 func (s *Stage) disarm(number int) {
-	for _, name := range s.injected[number].strike.Machines {
+	for _, name := range s.injected[number].injection.Machines {
 		s.armed[name] = slices.DeleteFunc(s.armed[name], func(other int) bool { return other == number })
 	}
 	delete(s.injected, number)
@@ -119,19 +119,19 @@ func (s *Stage) disarm(number int) {
 
 // do applies the translation of the fault's kind.
 func (s *Stage) do(ctx context.Context, now *injected) error {
-	t, known := translate(now.strike.Kind)
+	t, known := translate(now.injection.Kind)
 	switch {
 	case !known:
-		return fmt.Errorf("%w: unknown kind of fault %q", scenarios.ErrUnsupported, now.strike.Kind)
+		return fmt.Errorf("%w: unknown kind of fault %q", scenarios.ErrUnsupported, now.injection.Kind)
 	case t.whole != nil:
 		return t.whole(s, now)
 	case t.way != nil:
-		for _, way := range now.strike.Ways {
+		for _, way := range now.injection.Ways {
 			t.way(s, now, way)
 		}
 		return nil
 	}
-	for _, name := range now.strike.Machines {
+	for _, name := range now.injection.Machines {
 		if err := t.each(ctx, s, now, s.world.Machine(name)); err != nil {
 			return err
 		}
@@ -149,7 +149,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	if !known {
 		return scenarios.Evidence{Text: "not injected"}
 	}
-	if t, _ := translate(now.strike.Kind); t.evidence != nil {
+	if t, _ := translate(now.injection.Kind); t.evidence != nil {
 		return t.evidence(s, now)
 	}
 	return ranEvidence(now)
@@ -158,7 +158,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 // ranEvidence reports how many of a fault's targets were running.
 func ranEvidence(now *injected) scenarios.Evidence {
 	return scenarios.Evidence{
-		Bit: now.ran > 0, Text: fmt.Sprintf("%d of %d programs were running", now.ran, len(now.strike.Machines)),
+		Bit: now.ran > 0, Text: fmt.Sprintf("%d of %d programs were running", now.ran, len(now.injection.Machines)),
 	}
 }
 

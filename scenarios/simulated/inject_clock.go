@@ -14,16 +14,16 @@ var clockFaults = map[run.Kind]translation{
 	run.KindClockOffset: {
 		evidence: skews,
 		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-			m.Clock().Offset(now.strike.Offset)
+			m.Clock().Offset(now.injection.Offset)
 			return nil
 		},
 	},
 	run.KindClockJump: {evidence: skews, each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-		m.Clock().Jump(now.strike.Offset)
+		m.Clock().Jump(now.injection.Offset)
 		return nil
 	}},
 	run.KindClockDrift: {evidence: skews, each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-		return m.Clock().Drift(now.strike.Drift)
+		return m.Clock().Drift(now.injection.Drift)
 	}},
 	run.KindClockFreeze: {evidence: skews, each: func(_ context.Context, _ *Stage, _ *injected, m *sim.Machine) error {
 		m.Clock().Freeze()
@@ -32,7 +32,7 @@ var clockFaults = map[run.Kind]translation{
 	run.KindClockStrobe: {
 		evidence: hits("%d clocks jumped back and forth"),
 		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-			if err := m.Clock().Strobe(now.strike.Offset, now.strike.Period/2); err != nil {
+			if err := m.Clock().Strobe(now.injection.Offset, now.injection.Period/2); err != nil {
 				return err
 			}
 			if m.Clock().Skew() != 0 {
@@ -50,7 +50,7 @@ var clockFaults = map[run.Kind]translation{
 // skews reports the skew of each target's clock.
 func skews(s *Stage, now *injected) scenarios.Evidence {
 	var found scenarios.Evidence
-	for _, name := range now.strike.Machines {
+	for _, name := range now.injection.Machines {
 		skew := s.world.Machine(name).Clock().Skew()
 		found.Bit = found.Bit || skew != 0
 		if found.Text != "" {

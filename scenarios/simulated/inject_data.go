@@ -45,9 +45,9 @@ func countFiles(c folderCopy) (files int) {
 }
 
 // requireBackups returns an error unless each machine that a fault restores has a backup.
-func (s *Stage) requireBackups(strike scenarios.Strike) error {
-	for _, name := range strike.Machines {
-		if _, saved := s.backups[name]; !saved && strike.Kind == run.KindRestoreDisk {
+func (s *Stage) requireBackups(injection scenarios.Injection) error {
+	for _, name := range injection.Machines {
+		if _, saved := s.backups[name]; !saved && injection.Kind == run.KindRestoreDisk {
 			return fmt.Errorf("%w %s", scenarios.ErrNoBackup, name)
 		}
 	}

@@ -18,7 +18,8 @@ const failpointsFile = "/failpoints"
 var defectFaults = map[run.Kind]translation{
 	run.KindFailpoint: {evidence: switchedOn,
 		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			return s.setFailpoints(m, append(s.failpoints[m.Name()], now.strike.Failpoint+"="+now.strike.Term+"\n"))
+			line := now.injection.Failpoint + "=" + now.injection.Term + "\n"
+			return s.setFailpoints(m, append(s.failpoints[m.Name()], line))
 		}},
 	run.KindFailpointOff: {each: func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
 		return s.setFailpoints(m, nil)
@@ -51,12 +52,12 @@ func (s *Stage) listen(line sim.Line) {
 // switchedOn reports how many of the target nodes have enabled a failpoint since the injection.
 func switchedOn(s *Stage, now *injected) scenarios.Evidence {
 	said := 0
-	for i, name := range now.strike.Machines {
+	for i, name := range now.injection.Machines {
 		if s.enabled[name] > now.enabled[i] {
 			said++
 		}
 	}
 	return scenarios.Evidence{
-		Bit: said > 0, Text: fmt.Sprintf("%d of %d nodes enabled the defect", said, len(now.strike.Machines)),
+		Bit: said > 0, Text: fmt.Sprintf("%d of %d nodes enabled the defect", said, len(now.injection.Machines)),
 	}
 }

@@ -13,26 +13,26 @@ import (
 // diskFaults implements the disk faults. They accumulate until a repair.
 var diskFaults = map[run.Kind]translation{
 	run.KindLyingDisk: {
-		each:     worse(func(f *disk.Faults, _ scenarios.Strike) { f.SyncLies = 1 }),
+		each:     worse(func(f *disk.Faults, _ scenarios.Injection) { f.SyncLies = 1 }),
 		evidence: onDisks("%d syncs did nothing", func(c disk.Counters) uint64 { return c.Lied }),
 	},
 	run.KindDiskErrors: {
-		each:     worse(func(f *disk.Faults, s scenarios.Strike) { f.WriteFails, f.SyncFails = s.Share, s.Share }),
+		each:     worse(func(f *disk.Faults, s scenarios.Injection) { f.WriteFails, f.SyncFails = s.Share, s.Share }),
 		evidence: onDisks("%d calls failed", func(c disk.Counters) uint64 { return c.Failed }),
 	},
 	run.KindFullDisk: {
 		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-			return m.SetDiskCapacity(max(m.Disk().Used()+now.strike.Room, 1)) // 0 would mean unlimited
+			return m.SetDiskCapacity(max(m.Disk().Used()+now.injection.Room, 1)) // 0 would mean unlimited
 		},
 		evidence: onDisks("%d writes failed for lack of space", func(c disk.Counters) uint64 { return c.Full }),
 	},
 	run.KindSlowDisk: {
-		each:     worse(func(f *disk.Faults, s scenarios.Strike) { f.SyncTakes = s.Delay }),
+		each:     worse(func(f *disk.Faults, s scenarios.Injection) { f.SyncTakes = s.Delay }),
 		evidence: onDisks("%d syncs were slow", func(c disk.Counters) uint64 { return c.Slowed }),
 	},
 	run.KindBitRot: {
 		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-			damage, err := m.RotDisk(now.strike.Bits, dataFolder)
+			damage, err := m.RotDisk(now.injection.Bits, dataFolder)
 			now.hits += len(damage)
 			return err
 		},
@@ -47,10 +47,10 @@ var diskFaults = map[run.Kind]translation{
 }
 
 // worse returns a translation.each that adds to a disk's faults.
-func worse(add func(*disk.Faults, scenarios.Strike)) func(context.Context, *Stage, *injected, *sim.Machine) error {
+func worse(add func(*disk.Faults, scenarios.Injection)) func(context.Context, *Stage, *injected, *sim.Machine) error {
 	return func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
 		faults := m.Disk().Faults()
-		add(&faults, now.strike)
+		add(&faults, now.injection)
 		return m.SetDiskFaults(faults)
 	}
 }
@@ -59,7 +59,7 @@ func worse(add func(*disk.Faults, scenarios.Strike)) func(context.Context, *Stag
 func onDisks(text string, what func(disk.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
 	return func(s *Stage, now *injected) scenarios.Evidence {
 		var sum uint64
-		for i, name := range now.strike.Machines {
+		for i, name := range now.injection.Machines {
 			sum += what(s.world.Machine(name).Disk().Counters()) - what(now.disks[i])
 		}
 		return scenarios.Evidence{Bit: sum > 0, Text: fmt.Sprintf(text, sum)}

@@ -32,7 +32,7 @@ var machineFaults = map[run.Kind]translation{
 	}},
 	run.KindPause: {each: simply((*sim.Machine).Pause)},
 	run.KindSlowCPU: {each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-		return m.SetSlowdown(1 / now.strike.Share)
+		return m.SetSlowdown(1 / now.injection.Share)
 	}, evidence: starved},
 	run.KindResume: {each: func(_ context.Context, _ *Stage, _ *injected, m *sim.Machine) error {
 		if err := m.SetSlowdown(0); err != nil || m.Status() != sim.Paused {
@@ -45,7 +45,7 @@ var machineFaults = map[run.Kind]translation{
 // starved reports that a slow processor has its effect until the computations that it has slowed are over.
 func starved(s *Stage, now *injected) scenarios.Evidence {
 	evidence := ranEvidence(now)
-	for _, name := range now.strike.Machines {
+	for _, name := range now.injection.Machines {
 		evidence.Until = max(evidence.Until, s.world.Machine(name).BusyUntil())
 	}
 	return evidence

@@ -47,13 +47,13 @@ func (s *Stage) writeMembers(m *sim.Machine) error {
 var misleading = translation{evidence: hits("%d nodes got the list"),
 	each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
 		now.hits++
-		if delete(s.misled, m.Name()); now.strike.Kind == run.KindWrongMembers {
-			s.misled[m.Name()] = now.strike.Machines
+		if delete(s.misled, m.Name()); now.injection.Kind == run.KindWrongMembers {
+			s.misled[m.Name()] = now.injection.Machines
 		}
 		if err := s.writeMembers(m); err != nil {
 			return err
 		}
-		if m.Status() != sim.Running || slices.Contains(now.strike.Down, m.Name()) {
+		if m.Status() != sim.Running || slices.Contains(now.injection.Down, m.Name()) {
 			return nil
 		}
 		if err := m.Kill(); err != nil {
@@ -70,7 +70,7 @@ const startWakes = 20
 func (s *Stage) started(m *sim.Machine) bool {
 	delayable := false
 	for _, now := range s.injected {
-		delayable = delayable || now.strike.Kind.Family() == run.SchedulingFamily
+		delayable = delayable || now.injection.Kind.Family() == run.SchedulingFamily
 	}
 	return m.Status() == sim.Running && (!delayable || len(m.LastWords()) > 0 || m.Wakes() > startWakes)
 }
@@ -80,7 +80,7 @@ var changing = translation{whole: changeMembers, evidence: hits("%d nodes in the
 
 // changeMembers updates the member list, terminates the leaving nodes and starts the joining ones.
 func changeMembers(s *Stage, now *injected) error {
-	comes, goes := now.strike.Change()
+	comes, goes := now.injection.Change()
 	members := slices.Clone(s.members)
 	for _, name := range goes {
 		members = slices.DeleteFunc(members, func(member string) bool {

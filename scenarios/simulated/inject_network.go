@@ -14,12 +14,12 @@ import (
 // cut implements all kinds that stop packets.
 var cut = translation{
 	whole: func(s *Stage, now *injected) error {
-		s.cut(now.strike)
-		s.cutting = append(s.cutting, now.strike.Number)
+		s.cut(now.injection)
+		s.cutting = append(s.cutting, now.injection.Number)
 		return nil
 	},
 	evidence: func(s *Stage, now *injected) scenarios.Evidence {
-		if now.strike.Rejects {
+		if now.injection.Rejects {
 			return onLinks("%d packets answered with a reset", func(c network.Counters) uint64 {
 				return c.Rejected
 			})(s, now)
@@ -39,32 +39,32 @@ var networkFaults = map[run.Kind]translation{
 		evidence: onLinks("%d packets held back", func(c network.Counters) uint64 { return c.Clogged }),
 	},
 	run.KindSlowLink: {
-		way: link(func(l *network.Link, s scenarios.Strike) {
+		way: link(func(l *network.Link, s scenarios.Injection) {
 			l.Latency.Min += s.Delay
 			l.Latency.Mean += s.Delay
 		}),
 		evidence: onLinks("%d packets sent over slow links", func(c network.Counters) uint64 { return c.Sent }),
 	},
 	run.KindLongTail: {
-		way: link(func(l *network.Link, s scenarios.Strike) {
+		way: link(func(l *network.Link, s scenarios.Injection) {
 			l.Latency.TailShare, l.Latency.Tail = s.Share, s.Delay
 		}),
 		evidence: onLinks("%d packets delayed", func(c network.Counters) uint64 { return c.Delayed }),
 	},
 	run.KindNarrowLink: {
-		way:      link(func(l *network.Link, s scenarios.Strike) { l.Bandwidth = s.Rate }),
+		way:      link(func(l *network.Link, s scenarios.Injection) { l.Bandwidth = s.Rate }),
 		evidence: onLinks("%d packets queued", func(c network.Counters) uint64 { return c.Queued }),
 	},
 	run.KindLossyLink: {
-		way:      link(func(l *network.Link, s scenarios.Strike) { l.Loss = s.Share }),
+		way:      link(func(l *network.Link, s scenarios.Injection) { l.Loss = s.Share }),
 		evidence: onLinks("%d packets lost", func(c network.Counters) uint64 { return c.Lost }),
 	},
 	run.KindDuplicatingLink: {
-		way:      link(func(l *network.Link, s scenarios.Strike) { l.Duplicate = s.Share }),
+		way:      link(func(l *network.Link, s scenarios.Injection) { l.Duplicate = s.Share }),
 		evidence: onLinks("%d datagrams delivered twice", func(c network.Counters) uint64 { return c.Duplicated }),
 	},
 	run.KindReorderingLink: {
-		way: link(func(l *network.Link, s scenarios.Strike) { l.Reorder = s.Share }),
+		way: link(func(l *network.Link, s scenarios.Injection) { l.Reorder = s.Share }),
 		evidence: onLinks("%d datagrams reordered", func(c network.Counters) uint64 {
 			return c.Reordered
 		}),
@@ -90,11 +90,11 @@ var networkFaults = map[run.Kind]translation{
 }
 
 // link returns a translation.way that modifies a link. Changes accumulate until a heal.
-func link(change func(*network.Link, scenarios.Strike)) func(*Stage, *injected, scenarios.Way) {
+func link(change func(*network.Link, scenarios.Injection)) func(*Stage, *injected, scenarios.Way) {
 	return func(s *Stage, now *injected, way scenarios.Way) {
 		from, to := s.ends(way)
 		link := s.world.Link(from, to)
-		change(&link, now.strike)
+		change(&link, now.injection)
 		s.world.SetLink(from, to, link)
 		if !slices.Contains(s.changed, way) {
 			s.changed = append(s.changed, way)
@@ -114,9 +114,9 @@ func resolver(mode network.ResolverMode) func(context.Context, *Stage, *injected
 }
 
 // cut stops packets on the links of a fault.
-func (s *Stage) cut(strike scenarios.Strike) {
-	for _, way := range strike.Ways {
-		if strike.Rejects {
+func (s *Stage) cut(injection scenarios.Injection) {
+	for _, way := range injection.Ways {
+		if injection.Rejects {
 			s.world.Reject(s.ends(way))
 		} else {
 			s.world.Cut(s.ends(way))
@@ -133,15 +133,15 @@ func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 	}
 	now.away = !there
 	if there {
-		s.cut(now.strike)
+		s.cut(now.injection)
 		return nil
 	}
-	for _, way := range now.strike.Ways {
+	for _, way := range now.injection.Ways {
 		s.world.Uncut(s.ends(way))
 	}
 	for _, other := range s.cutting {
 		if !s.injected[other].away {
-			s.cut(s.injected[other].strike)
+			s.cut(s.injected[other].injection)
 		}
 	}
 	return nil
@@ -151,7 +151,7 @@ func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 func onLinks(text string, what func(network.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
 	return func(s *Stage, now *injected) scenarios.Evidence {
 		var sum uint64
-		for i, way := range now.strike.Ways {
+		for i, way := range now.injection.Ways {
 			sum += what(s.world.Counters(s.ends(way))) - what(now.before[i])
 		}
 		return scenarios.Evidence{Bit: sum > 0, Text: fmt.Sprintf(text, sum)}
@@ -166,7 +166,7 @@ var unresolved = onResolvers("%d DNS queries failed or went unanswered",
 func onResolvers(text string, what func(network.ResolverCounters) uint64) func(*Stage, *injected) scenarios.Evidence {
 	return func(s *Stage, now *injected) scenarios.Evidence {
 		var sum uint64
-		for i, name := range now.strike.Machines {
+		for i, name := range now.injection.Machines {
 			sum += what(s.world.Machine(name).ResolverCounters()) - what(now.questions[i])
 		}
 		return scenarios.Evidence{Bit: sum > 0, Text: fmt.Sprintf(text, sum)}

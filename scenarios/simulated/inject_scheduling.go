@@ -15,15 +15,15 @@ import (
 var schedulingFaults = map[run.Kind]translation{
 	run.KindPreempt: {evidence: preempted,
 		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			s.armed[m.Name()] = append(s.armed[m.Name()], now.strike.Number)
+			s.armed[m.Name()] = append(s.armed[m.Name()], now.injection.Number)
 			return m.Preempt(sim.Preemption{
-				Share: now.strike.Share, Longest: now.strike.Delay, Sites: now.strike.Sites(),
+				Share: now.injection.Share, Longest: now.injection.Delay, Sites: now.injection.Sites(),
 			})
 		}},
 	run.KindDelay: {evidence: delayedOnce,
 		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
-			s.armed[m.Name()] = append(s.armed[m.Name()], now.strike.Number)
-			return m.DelayAt(strings.TrimSpace(now.strike.Site), now.strike.Delay)
+			s.armed[m.Name()] = append(s.armed[m.Name()], now.injection.Number)
+			return m.DelayAt(strings.TrimSpace(now.injection.Site), now.injection.Delay)
 		}},
 	run.KindPreemptOff: {each: func(_ context.Context, s *Stage, _ *injected, m *sim.Machine) error {
 		delete(s.armed, m.Name())
@@ -55,7 +55,7 @@ func (s *Stage) recordDelay(d sim.Delay) { s.recorder.Delayed(s.Delayed(d)) }
 // up, or else the latest preempt. It returns 0 if there is neither.
 func (s *Stage) causeOf(d sim.Delay) (cause int) {
 	for i, number := range s.armed[d.Machine] {
-		switch fault := s.injected[number].strike; {
+		switch fault := s.injected[number].injection; {
 		case fault.Kind == run.KindPreempt:
 			cause = number
 		case fault.Delay == d.For && d.Matches(strings.TrimSpace(fault.Site)):
@@ -76,8 +76,8 @@ func preempted(_ *Stage, now *injected) scenarios.Evidence {
 		}
 	case now.hits == 1:
 		return scenarios.Evidence{Bit: true, Until: now.until, Text: now.longest.String()}
-	case now.strike.Site != "":
-		return scenarios.Evidence{Text: "no goroutine was delayed at " + now.strike.Site}
+	case now.injection.Site != "":
+		return scenarios.Evidence{Text: "no goroutine was delayed at " + now.injection.Site}
 	}
 	return scenarios.Evidence{Text: "no goroutine was delayed"}
 }
@@ -85,7 +85,7 @@ func preempted(_ *Stage, now *injected) scenarios.Evidence {
 // delayedOnce reports whether a goroutine has reached the site of a delay.
 func delayedOnce(s *Stage, now *injected) scenarios.Evidence {
 	if now.hits == 0 {
-		return scenarios.Evidence{Text: "no goroutine reached " + now.strike.Site}
+		return scenarios.Evidence{Text: "no goroutine reached " + now.injection.Site}
 	}
 	return preempted(s, now)
 }

@@ -65,8 +65,8 @@ func TestEveryValidParameterIsInjected(t *testing.T) {
 			require.NoError(t, err)
 			injected, err := folder.ReadPlan()
 			require.NoError(t, err)
-			for _, strike := range injected.Strikes {
-				require.Empty(t, strike.Skipped, strike.Text)
+			for _, injection := range injected.Strikes {
+				require.Empty(t, injection.Skipped, injection.Text)
 			}
 		})
 	}

@@ -22,14 +22,14 @@ func TestFaultTargetsTheNodeOfAClient(t *testing.T) {
 	require.NoError(t, err)
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)
-	for _, strike := range plan.Strikes {
+	for _, injection := range plan.Strikes {
 		var last string
 		for _, r := range history.Records {
-			if r.Client == "p1" && r.Call == model.Register && r.Phase == model.OK && r.T <= strike.At {
+			if r.Client == "p1" && r.Call == model.Register && r.Phase == model.OK && r.T <= injection.At {
 				last = r.Node
 			}
 		}
-		require.Contains(t, strike.Text, last+" (node of p1)")
+		require.Contains(t, injection.Text, last+" (node of p1)")
 	}
 	require.NotEqual(t, plan.Strikes[0].Machines, plan.Strikes[1].Machines)
 

@@ -334,7 +334,7 @@ func (s *Stage) Clocks() []run.ClockSample {
 // guests returns the programs that have run.
 func (s *Stage) guests() []run.Guest {
 	for _, now := range s.injected {
-		if now.strike.Kind == run.KindUpgrade {
+		if now.injection.Kind == run.KindUpgrade {
 			return append(s.programs.Guests(), s.programs.next.guest)
 		}
 	}

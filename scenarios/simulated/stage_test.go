@@ -82,9 +82,9 @@ func TestUnknownFaultIsRefused(t *testing.T) {
 		Cluster: scenarios.Nodes(1), Load: short().Load, Folder: run.Folder(t.TempDir()),
 	}, nil)
 	require.NoError(t, err)
-	_, err = stage.Strike(t.Context(), scenarios.Strike{Kind: "flood", Machines: []string{"n1"}})
+	_, err = stage.Strike(t.Context(), scenarios.Injection{Kind: "flood", Machines: []string{"n1"}})
 	require.ErrorIs(t, err, scenarios.ErrUnsupported)
-	_, err = stage.Strike(t.Context(), scenarios.Strike{Kind: run.KindKill, Machines: []string{"n9"}})
+	_, err = stage.Strike(t.Context(), scenarios.Injection{Kind: run.KindKill, Machines: []string{"n9"}})
 	require.ErrorContains(t, err, "there is no machine n9")
 }
 

@@ -80,8 +80,8 @@ func isLate(c model.Scripted) bool { return strings.HasPrefix(c.Name, latePrefix
 
 // cutOff returns the target, start and end of the fault at an index.
 func (o *observed) cutOff(number int) (node string, cut, heal time.Duration) {
-	strike := o.strikes[number]
-	return strike.Machines[0], strike.At, strike.Until
+	injection := o.injections[number]
+	return injection.Machines[0], injection.At, injection.Until
 }
 
 func measureIsolation(o *observed, m *meter, number int) {
@@ -89,8 +89,8 @@ func measureIsolation(o *observed, m *meter, number int) {
 	majority := o.others(isolated)
 	before := o.led(cut)
 	end := o.end
-	if number+2 < len(o.strikes) {
-		end = o.strikes[number+2].At
+	if number+2 < len(o.injections) {
+		end = o.injections[number+2].At
 	}
 	for _, node := range majority {
 		seen := func(state string, from, until time.Duration, quantity string) {

@@ -36,7 +36,7 @@ func killScenario(shift time.Duration) scenarios.Scenario {
 }
 
 func measureKill(o *observed, m *meter) {
-	dead, killed := o.strikes[0].Machines[0], o.strikes[0].At
+	dead, killed := o.injections[0].Machines[0], o.injections[0].At
 	survivors := o.others(dead)
 	measureSuccession(o, m, dead, killed, o.end)
 	for _, node := range survivors {

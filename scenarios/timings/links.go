@@ -47,7 +47,7 @@ const (
 )
 
 func measureLink(o *observed, m *meter) {
-	ends, cut, heal := o.strikes[0].Machines, o.strikes[0].At, o.strikes[0].Until
+	ends, cut, heal := o.injections[0].Machines, o.injections[0].At, o.injections[0].Until
 	part := parts(thirdNode, map[string]string{ends[0]: cutEnd, ends[1]: cutEnd})
 	for _, node := range o.nodes {
 		for _, peer := range o.others(node) {
@@ -125,7 +125,7 @@ func pause() Experiment {
 }
 
 func measurePause(o *observed, m *meter) {
-	paused, stop, resume := o.strikes[0].Machines[0], o.strikes[0].At, o.strikes[0].Until
+	paused, stop, resume := o.injections[0].Machines[0], o.injections[0].At, o.injections[0].Until
 	part := parts("others", map[string]string{paused: "paused"})
 	for _, node := range o.others(paused) {
 		m.took("member suspicious", "others of paused", o.saw(node, paused, "SUSPICIOUS", stop, resume))

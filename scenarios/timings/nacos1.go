@@ -190,7 +190,7 @@ func nacos1Kill(shift time.Duration) scenarios.Scenario {
 }
 
 func measureNacos1Kill(o *observed, m *meter) {
-	dead, killed, back := o.strikes[0].Machines[0], o.strikes[0].At, o.strikes[0].Until
+	dead, killed, back := o.injections[0].Machines[0], o.injections[0].At, o.injections[0].Until
 	survivors := o.others(dead)
 	for _, node := range survivors {
 		m.took("member down", "survivor", o.saw(node, dead, "DOWN", killed, back))

@@ -16,7 +16,7 @@ import (
 
 // observed is a run, indexed for measuring.
 type observed struct {
-	strikes    []run.Strike
+	injections []run.Injection
 	operations []model.Operation
 	// made are the operations of each client, by call.
 	made    map[caller][]model.Operation
@@ -67,9 +67,9 @@ func observe(folder run.Folder) (*observed, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, strike := range plan.Strikes {
-		if strike.Skipped != "" {
-			return nil, fmt.Errorf("%s was not injected: %s", strike.Text, strike.Skipped)
+	for _, injection := range plan.Strikes {
+		if injection.Skipped != "" {
+			return nil, fmt.Errorf("%s was not injected: %s", injection.Text, injection.Skipped)
 		}
 	}
 	history, err := records.Read(folder)
@@ -77,7 +77,7 @@ func observe(folder run.Folder) (*observed, error) {
 		return nil, err
 	}
 	o := &observed{
-		strikes: plan.Strikes, operations: history.Operations(), made: map[caller][]model.Operation{},
+		injections: plan.Strikes, operations: history.Operations(), made: map[caller][]model.Operation{},
 		scripts: map[string]model.Scripted{}, looks: map[place][]look{},
 		names: map[string]string{}, nodes: history.Header.Nodes, end: r.Lasted, silent: map[string]time.Duration{},
 	}

@@ -38,7 +38,7 @@ func restartOne() Experiment {
 }
 
 func measureRestartOne(o *observed, m *meter) {
-	dead, killed, started := o.strikes[0].Machines[0], o.strikes[0].At, o.strikes[0].Until
+	dead, killed, started := o.injections[0].Machines[0], o.injections[0].At, o.injections[0].Until
 	for _, kind := range restarted(o, killed) {
 		m.firstAnswers(o, kind, dead, started)
 	}
@@ -127,7 +127,7 @@ func subscribed(clients []model.Scripted) []model.Scripted {
 }
 
 func measureRestartAll(o *observed, m *meter) {
-	killed, started := o.strikes[0].At, o.strikes[0].Until
+	killed, started := o.injections[0].At, o.injections[0].Until
 	for _, node := range o.nodes {
 		for _, kind := range restarted(o, killed) {
 			m.firstAnswers(o, kind, node, started)

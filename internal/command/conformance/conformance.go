@@ -1,5 +1,5 @@
-// Package conformance replays the recordings of real Nacos clusters against muster's node or a running cluster, and scores
-// the answers.
+// Package conformance implements muster conformance. It replays the recordings of real Nacos clusters against muster's
+// node or a running cluster, and scores the answers.
 package conformance
 
 import (

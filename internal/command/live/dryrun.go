@@ -111,14 +111,14 @@ func (r *rehearsal) Advance(ctx context.Context, until time.Duration) error {
 	return ctx.Err()
 }
 
-func (r *rehearsal) Strike(ctx context.Context, strike scenarios.Strike) (time.Duration, error) {
-	if r.step = strike.Number; strike.Kind.Fault().Stops {
-		r.stopped = append(r.stopped, strike.Machines...)
-	} else if strike.Kind.Ends() {
+func (r *rehearsal) Strike(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+	if r.step = injection.Number; injection.Kind.Fault().Stops {
+		r.stopped = append(r.stopped, injection.Machines...)
+	} else if injection.Kind.Ends() {
 		r.stopped = slices.DeleteFunc(r.stopped,
-			func(name string) bool { return slices.Contains(strike.Machines, name) })
+			func(name string) bool { return slices.Contains(injection.Machines, name) })
 	}
-	return r.now, r.injector.Inject(ctx, strike)
+	return r.now, r.injector.Inject(ctx, injection)
 }
 
 func (r *rehearsal) Toggle(ctx context.Context, number int, there bool) error {

@@ -18,7 +18,7 @@ const commandsLog = "commands"
 
 // fault is a step that did harm.
 type fault struct {
-	scenarios.Strike
+	scenarios.Injection
 	began  time.Duration
 	undone bool
 }
@@ -26,14 +26,14 @@ type fault struct {
 // Strike runs the commands of a step. A fault begins when its commands start, and ends when the nodes serve again.
 //
 // No fault is injected into a cluster that should be healthy but is not: a rolling restart would take its majority.
-func (s *stage) Strike(ctx context.Context, strike scenarios.Strike) (at time.Duration, err error) {
+func (s *stage) Strike(ctx context.Context, injection scenarios.Injection) (at time.Duration, err error) {
 	due := s.Now()
 	defer func() { s.postponed += s.Now() - due }()
-	if strike.Kind.Ends() {
-		if err := s.injector.Inject(ctx, strike); err != nil {
+	if injection.Kind.Ends() {
+		if err := s.injector.Inject(ctx, injection); err != nil {
 			return 0, err
 		}
-		for _, number := range strike.Undone {
+		for _, number := range injection.Undone {
 			s.faults[number].undone = true
 		}
 		err := s.awaitServing(ctx, s.Now())
@@ -43,14 +43,14 @@ func (s *stage) Strike(ctx context.Context, strike scenarios.Strike) (at time.Du
 		return 0, fmt.Errorf("the cluster is not healthy: %w", err)
 	}
 	began := s.Now()
-	if err := s.injector.Inject(ctx, strike); err != nil {
-		s.failed = []run.Strike{{
-			At: began, Kind: strike.Kind, Machines: strike.Machines, Evidence: "its command failed",
-			Text: fmt.Sprintf("%s %s", strike.Kind, strings.Join(strike.Machines, ", ")),
+	if err := s.injector.Inject(ctx, injection); err != nil {
+		s.failed = []run.Injection{{
+			At: began, Kind: injection.Kind, Machines: injection.Machines, Evidence: "its command failed",
+			Text: fmt.Sprintf("%s %s", injection.Kind, strings.Join(injection.Machines, ", ")),
 		}}
 		return 0, err
 	}
-	s.faults[strike.Number] = &fault{Strike: strike, began: began}
+	s.faults[injection.Number] = &fault{Injection: injection, began: began}
 	return began, nil
 }
 

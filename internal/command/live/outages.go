@@ -148,9 +148,9 @@ func (t *tracker) notServing(since time.Duration) (names []string) {
 
 // faultsOf returns outages as the faults of a plan. It omits the elections that a node's absence causes: they are the
 // cluster's reaction, and must not excuse the other nodes.
-func faultsOf(outages []outage) (faults []run.Strike) {
+func faultsOf(outages []outage) (faults []run.Injection) {
 	for _, o := range outages {
-		fault := run.Strike{
+		fault := run.Injection{
 			At: o.from, Until: o.until, Kind: run.KindOutage, Text: "outage of " + o.node, Machines: []string{o.node},
 			Bit: true, Evidence: fmt.Sprintf("seen by muster's polls: %s %s", o.node, o.why),
 		}

@@ -144,7 +144,7 @@ func (r *rig) await(text string) {
 }
 
 // result returns the only run folder, with its run and its faults.
-func (r *rig) result() (run.Folder, run.Run, []run.Strike) {
+func (r *rig) result() (run.Folder, run.Run, []run.Injection) {
 	folders, err := run.Find(r.Out)
 	require.NoError(r.t, err, r.output())
 	require.Len(r.t, folders, 1)

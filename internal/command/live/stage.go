@@ -43,7 +43,7 @@ type stage struct {
 	injector *runbook.Injector
 	// faults holds the steps that did harm, by number. failed is the one whose command failed, if any.
 	faults    map[int]*fault
-	failed    []run.Strike
+	failed    []run.Injection
 	postponed time.Duration
 }
 
@@ -193,7 +193,7 @@ func (s *stage) Over() bool {
 
 // Unplanned returns the outages of a watch. With commands the faults are known, so an outage excuses nothing; only a
 // command that failed may have done harm that the plan does not show.
-func (s *stage) Unplanned() []run.Strike {
+func (s *stage) Unplanned() []run.Injection {
 	if s.watches() {
 		return faultsOf(s.tracker.all())
 	}

@@ -173,7 +173,7 @@ func (f fault) inject(ctx context.Context, stage *simulated.Stage, number int, s
 	for _, m := range stage.World().Machines() {
 		all = append(all, m.Name())
 	}
-	resolved, err := scenarios.StrikeOn(f.kind, f.sides, all, number, seed)
+	resolved, err := scenarios.InjectionOn(f.kind, f.sides, all, number, seed)
 	if err != nil {
 		return err
 	}

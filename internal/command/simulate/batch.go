@@ -1,5 +1,5 @@
-// Package simulate presents what a runner does: progress, a report for each run, the table of verdicts, the index page and
-// the JUnit file.
+// Package simulate implements muster simulate. Its Batch presents what a runner does, for other commands too: progress,
+// a report for each run, the table of verdicts, the index page and the JUnit file.
 package simulate
 
 import (

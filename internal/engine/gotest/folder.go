@@ -51,7 +51,7 @@ func (r Result) WriteFolder(folder run.Folder, test, replay string) error {
 // input returns the execution as checkers and reports see a run.
 func (r Result) input(test, replay string) checker.Input {
 	const profile = "go test"
-	in := checker.Input{Plan: run.Plan{Format: run.Format, Strikes: append([]run.Strike{}, r.Strikes...)}}
+	in := checker.Input{Plan: run.Plan{Format: run.Format, Strikes: append([]run.Injection{}, r.Strikes...)}}
 	in.History.Records, in.Delays = history.Records(r.ops()), r.Delays
 	in.Run = run.Run{
 		Format: run.Format, Scenario: test, Claim: "A test with package simtest.", Seed: r.Played.Seed,

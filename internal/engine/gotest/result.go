@@ -45,7 +45,7 @@ type Result struct {
 	Closed     bool
 	Lasted     time.Duration
 	Machines   []run.Machine
-	Strikes    []run.Strike
+	Strikes    []run.Injection
 	Histories  []*history.History
 	Lines      []sim.Line
 	Delays     []run.Delay

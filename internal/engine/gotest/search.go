@@ -156,7 +156,7 @@ func (r Result) events() (all []event) {
 func (r Result) observe() (features []string, moments []moment) {
 	reached := map[string]bool{}
 	add := func(format string, arguments ...any) { reached[fmt.Sprintf(format, arguments...)] = true }
-	faults := slices.DeleteFunc(slices.Clone(r.Strikes), func(s run.Strike) bool { return !s.Bit || s.Ends() })
+	faults := slices.DeleteFunc(slices.Clone(r.Strikes), func(s run.Injection) bool { return !s.Bit || s.Ends() })
 	previous := map[string]string{}
 	for _, e := range r.events() {
 		reached[e.label] = true

@@ -63,7 +63,7 @@ func (r Result) Story() string {
 	few := len(r.Delays) <= mostDelays
 	for _, s := range r.Strikes {
 		if s.Kind != run.KindDelay || !s.Bit || !few { // otherwise the delay says it all
-			lines = append(lines, line{s.At, DescribeStrike(s)})
+			lines = append(lines, line{s.At, DescribeInjection(s)})
 		}
 	}
 	for _, d := range r.Delays {
@@ -92,8 +92,8 @@ func (r Result) Story() string {
 	return text.String()
 }
 
-// DescribeStrike returns the text of a step, and says so if it had no effect.
-func DescribeStrike(s run.Strike) string {
+// DescribeInjection returns the text of a step, and says so if it had no effect.
+func DescribeInjection(s run.Injection) string {
 	switch {
 	case s.Skipped != "":
 		return fmt.Sprintf("%s was skipped: %s", s.Text, s.Skipped)

@@ -28,7 +28,7 @@ func openModule() (module, error) {
 	if err != nil {
 		return module{}, err
 	}
-	m := module{folder: filepath.Join(root, "internal", "tools", "compatibility", "programs"), versions: map[string]string{}}
+	m := module{folder: filepath.Join(root, "internal/tools/compatibility/programs"), versions: map[string]string{}}
 	if m.build, err = scenarios.BuildFolder(root); err != nil {
 		return module{}, err
 	}

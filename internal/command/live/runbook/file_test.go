@@ -98,7 +98,7 @@ func TestPlaceholders(t *testing.T) {
 	} {
 		f, err := read(t, pausing(command))
 		require.NoError(t, err)
-		actions := (&Injector{File: f}).actions(scenarios.Strike{Kind: run.KindPause, Machines: []string{"n1"}})
+		actions := (&Injector{File: f}).actions(scenarios.Injection{Kind: run.KindPause, Machines: []string{"n1"}})
 		require.Len(t, actions, 1)
 		require.Equal(t, want, actions[0].run.Arguments)
 	}
@@ -147,7 +147,7 @@ func FuzzRead(f *testing.F) {
 		for kind, e := range file.Faults {
 			for _, n := range file.Nodes {
 				written := slices.Concat(e.Run, e.Undo)
-				for i, argument := range written.expand(valuesOf(scenarios.Strike{Kind: kind}, n, n)) {
+				for i, argument := range written.expand(valuesOf(scenarios.Injection{Kind: kind}, n, n)) {
 					if argument != written[i] && !strings.ContainsAny(written[i], "$") &&
 						!strings.Contains(written[i], "{{") {
 						require.Regexp(t, plainWord, argument)

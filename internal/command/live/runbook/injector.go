@@ -28,7 +28,7 @@ type Injector struct {
 	Journal *Journal
 
 	// injected holds the steps so far, by number.
-	injected map[int]scenarios.Strike
+	injected map[int]scenarios.Injection
 	mutex    sync.Mutex
 	pending  []*action
 }
@@ -41,16 +41,16 @@ type action struct {
 }
 
 // Inject runs the commands of a step of a plan that the file covers. Even if it fails, UndoAll must be called.
-func (in *Injector) Inject(ctx context.Context, strike scenarios.Strike) error {
+func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) error {
 	if in.injected == nil {
-		in.injected = map[int]scenarios.Strike{}
+		in.injected = map[int]scenarios.Injection{}
 	}
-	in.injected[strike.Number] = strike
+	in.injected[injection.Number] = injection
 	ends := func(a *action) bool {
-		return slices.Contains(strike.Kind.Undoes(), a.kind) &&
-			(strike.Kind == run.KindHeal || slices.Contains(strike.Machines, a.run.Machine))
+		return slices.Contains(injection.Kind.Undoes(), a.kind) &&
+			(injection.Kind == run.KindHeal || slices.Contains(injection.Machines, a.run.Machine))
 	}
-	if onlyUndoes(strike.Kind) {
+	if onlyUndoes(injection.Kind) {
 		return in.undo(ends)
 	}
 	patient, stop := context.WithCancelCause(context.WithoutCancel(ctx))
@@ -58,7 +58,7 @@ func (in *Injector) Inject(ctx context.Context, strike scenarios.Strike) error {
 	defer context.AfterFunc(ctx, func() {
 		time.AfterFunc(grace, func() { stop(errors.New("was interrupted")) })
 	})()
-	return in.perNode(in.actions(strike), false, func(a *action) error {
+	return in.perNode(in.actions(injection), false, func(a *action) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -71,7 +71,7 @@ func (in *Injector) Inject(ctx context.Context, strike scenarios.Strike) error {
 		switch {
 		case errors.Is(err, errNotStarted):
 			return errors.Join(err, in.forget(func(other *action) bool { return other == a }))
-		case err == nil && strike.Kind.Ends(): // an upgrade has started the node
+		case err == nil && injection.Kind.Ends(): // an upgrade has started the node
 			return in.forget(func(other *action) bool { return other.run.Machine == a.run.Machine && ends(other) })
 		}
 		return err
@@ -114,16 +114,16 @@ func (in *Injector) undo(selects func(*action) bool) error {
 }
 
 // actions returns a step's commands: one for each node, or for each directed link if the command names a peer.
-func (in *Injector) actions(strike scenarios.Strike) (actions []*action) {
+func (in *Injector) actions(injection scenarios.Injection) (actions []*action) {
 	nodes := map[string]Node{}
 	for i, n := range in.File.Nodes {
 		nodes[scenarios.NodeName(i+1)] = n
 	}
-	e := in.File.Faults[strike.Kind]
-	ways := strike.Ways
+	e := in.File.Faults[injection.Kind]
+	ways := injection.Ways
 	if !e.Run.usesPeer() {
 		ways = nil
-		for _, machine := range strike.Machines {
+		for _, machine := range injection.Machines {
 			ways = append(ways, scenarios.Way{From: machine, To: machine})
 		}
 	}
@@ -135,11 +135,11 @@ func (in *Injector) actions(strike scenarios.Strike) (actions []*action) {
 		}
 		command := func(t template) Command {
 			return Command{
-				Machine: way.From, Arguments: t.expand(valuesOf(strike, node, peer)), Folder: in.File.folder,
+				Machine: way.From, Arguments: t.expand(valuesOf(injection, node, peer)), Folder: in.File.folder,
 				Timeout: cmp.Or(e.Timeout, in.File.Timeout),
 			}
 		}
-		actions = append(actions, &action{strike.Number, strike.Kind, command(e.Run), command(e.Undo)})
+		actions = append(actions, &action{injection.Number, injection.Kind, command(e.Run), command(e.Undo)})
 	}
 	return actions
 }

@@ -49,14 +49,14 @@ func newBench(t *testing.T) *bench {
 	return b
 }
 
-func (b *bench) inject(strike scenarios.Strike) error {
+func (b *bench) inject(injection scenarios.Injection) error {
 	b.steps++
-	strike.Number = b.steps
-	return b.Inject(b.t.Context(), strike)
+	injection.Number = b.steps
+	return b.Inject(b.t.Context(), injection)
 }
 
-func on(kind run.Kind, machines ...string) scenarios.Strike {
-	return scenarios.Strike{Kind: kind, Machines: machines}
+func on(kind run.Kind, machines ...string) scenarios.Injection {
+	return scenarios.Injection{Kind: kind, Machines: machines}
 }
 
 // journaled returns the commands in the journal's file.
@@ -70,13 +70,13 @@ func (b *bench) journaled() (commands []string) {
 }
 
 func TestStepsRunTheirCommands(t *testing.T) {
-	cut := scenarios.Strike{Kind: run.KindCut, Ways: []scenarios.Way{{From: "n1", To: "n2"}, {From: "n1", To: "n3"}}}
+	cut := scenarios.Injection{Kind: run.KindCut, Ways: []scenarios.Way{{From: "n1", To: "n2"}, {From: "n1", To: "n3"}}}
 	cut.Rejects = true
 	lossy := on(run.KindLossyLink, "n1", "n2", "clients")
 	lossy.Share = 0.07
 	b := newBench(t)
 	for _, c := range []struct {
-		step      scenarios.Strike
+		step      scenarios.Injection
 		ran, left []string
 	}{
 		{on(run.KindKill, "n1", "n2"), []string{"kill one", "kill two"}, []string{"start two", "start one"}},
@@ -99,7 +99,7 @@ func TestStepsRunTheirCommands(t *testing.T) {
 
 func TestToggle(t *testing.T) {
 	b := newBench(t)
-	require.NoError(t, b.inject(scenarios.Strike{Kind: run.KindCut, Ways: []scenarios.Way{{From: "n2", To: "n1"}}}))
+	require.NoError(t, b.inject(scenarios.Injection{Kind: run.KindCut, Ways: []scenarios.Way{{From: "n2", To: "n1"}}}))
 	for _, there := range []bool{false, true, false} {
 		require.NoError(t, b.Toggle(t.Context(), 1, there))
 	}

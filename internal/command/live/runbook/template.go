@@ -68,32 +68,32 @@ func peerValues(n Node) map[string]string {
 }
 
 // valuesOf returns the placeholders that a fault's commands may use, with their values for one node or link.
-func valuesOf(strike scenarios.Strike, node, peer Node) map[string]string {
+func valuesOf(injection scenarios.Injection, node, peer Node) map[string]string {
 	values := nodeValues(node)
-	if strike.Kind.Family() == run.NetworkFamily {
+	if injection.Kind.Family() == run.NetworkFamily {
 		maps.Copy(values, peerValues(peer))
 	}
-	if strike.Kind.Cuts() {
-		values["action"] = map[bool]string{false: "DROP", true: "REJECT"}[strike.Rejects]
+	if injection.Kind.Cuts() {
+		values["action"] = map[bool]string{false: "DROP", true: "REJECT"}[injection.Rejects]
 	}
 	number := func(value float64) string { return strconv.FormatFloat(value, 'f', -1, 32) }
 	milliseconds := func(d time.Duration) string { return number(float64(d) / float64(time.Millisecond)) }
-	for _, measure := range strike.Kind.Fault().Measures {
+	for _, measure := range injection.Kind.Fault().Measures {
 		switch measure {
 		case run.MeasureDelay:
-			values["delay_ms"] = milliseconds(strike.Delay)
+			values["delay_ms"] = milliseconds(injection.Delay)
 		case run.MeasurePeriod:
-			values["period_ms"] = milliseconds(strike.Period)
+			values["period_ms"] = milliseconds(injection.Period)
 		case run.MeasureOffset:
-			values["offset_seconds"] = number(strike.Offset.Seconds())
+			values["offset_seconds"] = number(injection.Offset.Seconds())
 		case run.MeasureShare:
-			values["percent"] = number(100 * strike.Share)
+			values["percent"] = number(100 * injection.Share)
 		case run.MeasureDrift:
-			values[string(measure)] = number(strike.Drift)
+			values[string(measure)] = number(injection.Drift)
 		case run.MeasureRate:
-			values[string(measure)] = strconv.FormatInt(strike.Rate, 10)
+			values[string(measure)] = strconv.FormatInt(injection.Rate, 10)
 		case run.MeasureRoom:
-			values[string(measure)] = strconv.FormatInt(strike.Room, 10)
+			values[string(measure)] = strconv.FormatInt(injection.Room, 10)
 		}
 	}
 	return values
@@ -125,7 +125,7 @@ const scriptHint = `pass it as an argument of its own, as in ["sh", "-c", "stop 
 
 // check validates the template at a path of a file, as a command of a kind.
 func (t template) check(d *document.Document, path string, kind run.Kind) {
-	known := slices.Sorted(maps.Keys(valuesOf(scenarios.Strike{Kind: kind}, Node{}, Node{})))
+	known := slices.Sorted(maps.Keys(valuesOf(scenarios.Injection{Kind: kind}, Node{}, Node{})))
 	for i, argument := range t {
 		at, names := fmt.Sprintf("%s[%d]", path, i), placeholders(argument)
 		unknown := slices.IndexFunc(names, func(name string) bool { return !slices.Contains(known, name) })

@@ -64,7 +64,9 @@ func (s *Stage) Now() time.Duration { return s.now }
 func (s *Stage) Toggle(context.Context, int, bool) error { return nil }
 
 // Strike does nothing.
-func (s *Stage) Strike(context.Context, scenarios.Strike) (time.Duration, error) { return s.now, nil }
+func (s *Stage) Strike(context.Context, scenarios.Injection) (time.Duration, error) {
+	return s.now, nil
+}
 
 // Evidence reports that the fault had no effect.
 func (s *Stage) Evidence(int) scenarios.Evidence { return scenarios.Evidence{} }

@@ -1,0 +1,23 @@
+package scenarios
+
+import (
+	"time"
+
+	"muster/model/run"
+)
+
+// This file keeps the released names that have a plainer one.
+
+// Strike is the former name of Injection.
+type Strike = Injection
+
+// ErrStrike is the former name of ErrInjection.
+var ErrStrike = ErrInjection
+
+// StrikeOn is the former name of InjectionOn.
+func StrikeOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Injection, error) {
+	return InjectionOn(kind, sides, all, number, seed)
+}
+
+// FirstStrike is the former name of FirstInjection.
+func FirstStrike(scenario Scenario, seed uint64) time.Duration { return FirstInjection(scenario, seed) }
