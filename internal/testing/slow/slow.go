@@ -1,4 +1,9 @@
-// Package slow is the one switch for slow tests: the environment variable MUSTER_SLOW.
+// Package slow sorts tests into three tiers. Each tier's command also runs the tiers above it.
+//
+//	tier   the test calls   the command that runs it
+//	short  nothing          go test -short ./...
+//	long   Long             make test
+//	slow   Test             make test-slow, which sets MUSTER_SLOW=1, and CI
 package slow
 
 import (
@@ -6,6 +11,15 @@ import (
 	"strconv"
 	"testing"
 )
+
+// Long skips a test under go test -short. Call it in a test that builds a guest or a program, or that takes more than
+// about a second.
+func Long(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long; run it without -short")
+	}
+}
 
 // Enabled reports whether slow tests are to run.
 func Enabled() bool {

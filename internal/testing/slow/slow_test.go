@@ -1,6 +1,8 @@
 package slow
 
 import (
+	"flag"
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,5 +17,18 @@ func TestSwitch(t *testing.T) {
 			ran = true
 		})
 		require.Equal(t, runs, ran, "MUSTER_SLOW=%s", value)
+	}
+}
+
+func TestShortSkipsLongTests(t *testing.T) {
+	defer flag.Set("test.short", strconv.FormatBool(testing.Short()))
+	for _, short := range []bool{false, true} {
+		require.NoError(t, flag.Set("test.short", strconv.FormatBool(short)))
+		ran := false
+		t.Run("short="+strconv.FormatBool(short), func(t *testing.T) {
+			Long(t)
+			ran = true
+		})
+		require.Equal(t, !short, ran)
 	}
 }
