@@ -69,6 +69,9 @@ var packageRules = map[string][]string{
 // slowSwitch is exempt from the rules, because any folder may have slow tests. It imports nothing of ours.
 const slowSwitch = "muster/internal/testing/slow"
 
+// saltSwitch is exempt too, because any folder may turn a seed into random numbers. It imports nothing of ours.
+const saltSwitch = "muster/internal/testing/salt"
+
 // historyReader may also be imported by checker and scenarios. It is a faster form of a function of model/run.
 const historyReader = "muster/internal/engine/records"
 
@@ -98,7 +101,7 @@ func TestImportRules(t *testing.T) {
 			"its external test imports": p.XTestImports} {
 			for _, imported := range imports {
 				to := folderOf(imported)
-				if to == "" || imported == slowSwitch ||
+				if to == "" || imported == slowSwitch || imported == saltSwitch ||
 					imported == historyReader && (folder == "checker" || folder == "scenarios") ||
 					to == folder && (folder != "scenarios" || kind != "imports" || p.ImportPath != "muster/scenarios") {
 					continue

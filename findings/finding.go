@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/testing/salt"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/shrink"
@@ -156,7 +157,7 @@ func (f Finding) Preempting(runs scenarios.Preempting) Finding {
 
 // On returns the scenario for a build and a seed. It expects a violation only on the build known to have the bug.
 func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
-	random := rand.New(rand.NewPCG(seed, 0))
+	random := rand.New(rand.NewPCG(salt.Mix(seed), 0))
 	s := f.undrawn(seed, random)
 	if f.vary != nil {
 		s.Plan, s.Draw = f.plan(s, random), nil
@@ -170,7 +171,7 @@ func (f Finding) On(build Build, seed uint64) scenarios.Scenario {
 // Undrawn returns a hunt's cluster, load and expectations for a seed. The scenario has no plan; its Draw says when
 // faults may occur, and of which kinds.
 func (f Finding) Undrawn(seed uint64) scenarios.Scenario {
-	return f.undrawn(seed, rand.New(rand.NewPCG(seed, 0)))
+	return f.undrawn(seed, rand.New(rand.NewPCG(salt.Mix(seed), 0)))
 }
 
 func (f Finding) undrawn(seed uint64, random *rand.Rand) scenarios.Scenario {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/testing/salt"
 	"muster/model"
 	"muster/model/run"
 )
@@ -133,7 +134,8 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 		return nil, fmt.Errorf("load as JSON: %w", err)
 	}
 	arguments := []string{
-		"--nodes", strings.Join(nodes, ","), "--load", string(load), "--seed", strconv.FormatUint(d.Seed, 10),
+		"--nodes", strings.Join(nodes, ","), "--load", string(load),
+		"--seed", strconv.FormatUint(salt.Mix(d.Seed), 10),
 	}
 	if clients.Beside != "" {
 		arguments = append(arguments, "--beside", clients.Beside)

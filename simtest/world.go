@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/internal/engine/gotest"
+	"muster/internal/testing/salt"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -76,7 +77,7 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 	w.scheduler = newScheduler(world, t, w.sampleClocks)
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
-	w.random = rand.New(rand.NewPCG(a.seed, 0))
+	w.random = rand.New(rand.NewPCG(salt.Mix(a.seed), 0))
 	return w
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/testing/salt"
 	"muster/scenarios"
 )
 
@@ -35,7 +36,7 @@ const (
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
 func (s *Search) next(number int) round {
-	random := rand.New(rand.NewPCG(s.options.Seed, uint64(number)))
+	random := rand.New(rand.NewPCG(salt.Mix(s.options.Seed), uint64(number)))
 	first := s.fresh(random)
 	switch {
 	case number < len(s.corpus.Inherited):
