@@ -18,19 +18,19 @@ const (
 )
 
 // scripts reports whether a scripted client has a step that matches.
-func (a adviser) scripts(matches func(model.Scripted, model.Deed) bool) bool {
+func (a adviser) scripts(matches func(model.Scripted, model.Action) bool) bool {
 	return slices.ContainsFunc(a.load.Scripted, func(s model.Scripted) bool {
-		return slices.ContainsFunc(s.Deeds, func(d model.Deed) bool { return matches(s, d) })
+		return slices.ContainsFunc(s.Deeds, func(d model.Action) bool { return matches(s, d) })
 	})
 }
 
 func (a adviser) scriptsCall(call model.Call) bool {
-	return a.scripts(func(_ model.Scripted, d model.Deed) bool { return d.Do == call })
+	return a.scripts(func(_ model.Scripted, d model.Action) bool { return d.Do == call })
 }
 
 // registers reports whether a scripted or varied client registers instances of one kind.
 func (a adviser) registers(ephemeral bool) bool {
-	return a.load.Variety.Shares() || a.scripts(func(s model.Scripted, d model.Deed) bool {
+	return a.load.Variety.Shares() || a.scripts(func(s model.Scripted, d model.Action) bool {
 		return s.Ephemeral == ephemeral && d.Do == model.Register
 	})
 }

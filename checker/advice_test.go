@@ -118,7 +118,7 @@ func TestMissedRate(t *testing.T) {
 		load.OperationsPerSecond = c.asked
 		in := ofLoad(t, load)
 		for at := time.Duration(0); at < c.until; at += c.every {
-			for _, r := range []model.Record{{Client: "p1", Call: model.Query}, {Client: "e1", Call: model.Beat}} {
+			for _, r := range []model.Record{{Client: "p1", Call: model.Query}, {Client: "e1", Call: model.Heartbeat}} {
 				r.T, r.Op, r.Phase = at, 1+int64(at/c.every), model.Invoke
 				in.History.Records = append(in.History.Records, r)
 				r.Phase = model.OK

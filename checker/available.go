@@ -130,7 +130,7 @@ func (f *failures) add(o *model.Operation) {
 	owed := f.coverage.count(f.owes(o, took) && !f.impatient(o, took))
 	// A node that does not know an instance answers its heartbeat correctly.
 	answered := o.Completed.Phase == model.OK ||
-		o.Invoked.Call == model.Beat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
+		o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
 	if call, end := o.Invoked.Call, f.final().from; (call == model.Register || call == model.Deregister) &&
 		f.answers(o, span{end, end}) {
 		if f.lastWrite = took.from; !answered {

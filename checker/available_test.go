@@ -25,7 +25,7 @@ func TestAvailable(t *testing.T) {
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
 		{"some requests succeed", healed().failsEach("n1", model.Register, 70, 73).
 			registers("c1", instance(1, "1"), 73.5, 73.6).failsEach("n1", model.Register, 74, 77), Holds, ""},
-		{"heartbeats may be refused", healed().failsEach("n2", model.Beat, 60, 90), Holds, ""},
+		{"heartbeats may be refused", healed().failsEach("n2", model.Heartbeat, 60, 90), Holds, ""},
 		{"a node never answers again", persistentStory().fault("kill", 10, 40).observes("n2", 0, 100).
 			observes("n3", 0, 100).failsEach("n1", model.Observe, 10, 99), Violated,
 			"no observe request succeeded at n1"},

@@ -157,7 +157,7 @@ func compared(in Input, observed []view, actions []action, from time.Duration) (
 func changingTimes(actions []action, after time.Duration) map[instanceID][]span {
 	changing := map[instanceID][]span{}
 	for _, a := range actions {
-		if a.call != model.Beat {
+		if a.call != model.Heartbeat {
 			changing[a.id] = append(changing[a.id], span{a.invoked, a.returned + after})
 		}
 	}

@@ -92,7 +92,7 @@ var forbidden = map[Property][]corruption{
 			end := at(r.about(120))
 			r.records = slices.DeleteFunc(r.records, func(record model.Record) bool { return record.T > end })
 		}},
-		refuse(model.Register, model.Deregister), refuse(model.Query), refuse(model.Beat),
+		refuse(model.Register, model.Deregister), refuse(model.Query), refuse(model.Heartbeat),
 	},
 }
 

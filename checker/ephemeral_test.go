@@ -154,7 +154,7 @@ func TestNoGhost(t *testing.T) {
 		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22)
 	}
-	lostBeat := func() *story { return off(50).writes("c1", model.Beat, a, 11, 11.5, model.Unknown) }
+	lostBeat := func() *story { return off(50).writes("c1", model.Heartbeat, a, 11, 11.5, model.Unknown) }
 	changed := instance(1, "2")
 	updated := func(lasts float64, outcome model.Phase) *story {
 		s := off(lasts).writes("c1", model.Update, changed, 11, 11.5, outcome)
@@ -180,7 +180,7 @@ func TestNoGhost(t *testing.T) {
 		{"registered again", off(50).registers("c1", a, 14, 14.1).registers("c2", b, 1, 1.1).
 			deregisters("c2", b, 3, 3.1).allObserve(2, 50, a), Holds, "1 deregistered"},
 		{"a beat on its way revives nothing", ephemeralStory(40).registers("c1", a, 1, 1.1).
-			writes("c1", model.Beat, a, 11.9, 12.05, model.OK).deregisters("c1", a, 12, 12.1).
+			writes("c1", model.Heartbeat, a, 11.9, 12.05, model.OK).deregisters("c1", a, 12, 12.1).
 			allObserve(2, 40, a), Violated, "should be gone"},
 		{"unless it waits in a paused node", lostBeat().fault("pause", 10.5, 14).allObserve(2, 50, a), Undecided, ""},
 		{"a pause before the deregistration is no excuse", lostBeat().fault("pause", 10.5, 11.8).allObserve(2, 50, a),
@@ -251,7 +251,7 @@ func TestExpiry(t *testing.T) {
 		{"a live client's instance is removed",
 			silent(80).allObserve(2, 30, a, b).allObserve(30, 31, a).allObserve(31, 36, a, b).
 				allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Violated, "does not list 10.0.0.2:80#DEFAULT"},
-		{"an unanswered beat may have arrived", silent(80).writes("c1", model.Beat, a, 25, 26, model.Unknown).
+		{"an unanswered beat may have arrived", silent(80).writes("c1", model.Heartbeat, a, 25, 26, model.Unknown).
 			allObserve(2, 46, a, b).allObserve(46, 51, sick(a), b).allObserve(51, 80, b), Holds, ""},
 		{"a cut does not shorten a lease", silent(100).fault("isolate", 24, 26).allObserve(2, 25, a, b).
 			allObserve(25, 46, b).allObserve(46, 75, sick(a), b).allObserve(75, 100, b), Violated, "at 25.010 s"},
@@ -281,7 +281,7 @@ func TestExpiry(t *testing.T) {
 // shortly before.
 func TestExpiryOfADeregisteredInstance(t *testing.T) {
 	one := instance(1, "1")
-	s := ephemeralStory(60).registers("e1", one, 1, 1.1).writes("e1", model.Beat, one, 21, 21.1, model.OK).
+	s := ephemeralStory(60).registers("e1", one, 1, 1.1).writes("e1", model.Heartbeat, one, 21, 21.1, model.OK).
 		deregisters("e1", one, 22, 22.1)
 	verdict := s.allObserve(2, 22, one).allObserve(23, 60).judged(t, Expiry)
 	require.Equal(t, Undecided, verdict.Outcome, verdict.Evidence)

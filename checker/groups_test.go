@@ -214,7 +214,7 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 	forwarded := func(from, to float64) *story {
 		s := ephemeralStory(100).step(run.KindCrash, 10, "n3").beats("c2", instance(2, "1"), 5, 95)
 		for second := from; second < to; second++ {
-			s.does("c1", model.Beat, []string{"n1", "n2"}[int(second)%2], second, second+0.5, model.Unknown,
+			s.does("c1", model.Heartbeat, []string{"n1", "n2"}[int(second)%2], second, second+0.5, model.Unknown,
 				func(invoked, _ *model.Record) { invoked.Instance = new(instance(1, "1")) })
 		}
 		return s.observes("n2", 90, 100)

@@ -144,7 +144,7 @@ type record struct {
 // acknowledgedWrites counts the acknowledged actions other than heartbeats.
 func (r record) acknowledgedWrites() (n int) {
 	for _, a := range r.actions {
-		if a.acknowledged() && a.call != model.Beat {
+		if a.acknowledged() && a.call != model.Heartbeat {
 			n++
 		}
 	}
@@ -248,7 +248,7 @@ func recordOf(operations []*model.Operation, ephemeral bool) record {
 			if o.Completed.Phase == model.OK {
 				r.selections = append(r.selections, viewOf(o))
 			}
-		case model.Register, model.Deregister, model.Update, model.Beat:
+		case model.Register, model.Deregister, model.Update, model.Heartbeat:
 			if o.Completed.Phase != model.Fail && o.Invoked.Instance != nil {
 				r.actions = append(r.actions, actionOf(o))
 			}

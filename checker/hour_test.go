@@ -34,14 +34,14 @@ func hour(random *rand.Rand) Input {
 		random: random, op: map[string]int64{}, listed: map[instanceID]model.Instance{},
 		beat: map[instanceID]time.Duration{},
 	}
-	type deed struct {
+	type action struct {
 		at time.Duration
 		do func(now time.Duration)
 	}
-	var deeds []deed
+	var actions []action
 	every := func(interval time.Duration, do func(now time.Duration)) {
 		for at := time.Duration(1 + random.Int64N(int64(interval))); at < s.in.Run.Lasted-time.Second; at += interval {
-			deeds = append(deeds, deed{at, do})
+			actions = append(actions, action{at, do})
 		}
 	}
 	for number := range hourEphemeral + hourPersistent {
@@ -56,7 +56,7 @@ func hour(random *rand.Rand) Input {
 		if ephemeral {
 			every(hourBeats, func(now time.Duration) {
 				if _, registered := h.listed[id]; registered && !silence.holds(now) {
-					h.write(now, client, model.Beat, id)
+					h.write(now, client, model.Heartbeat, id)
 				}
 			})
 		}
@@ -67,8 +67,8 @@ func hour(random *rand.Rand) Input {
 			every(hourObserves, func(now time.Duration) { h.list(now, "observer-"+node, model.Observe, node, service) })
 		}
 	}
-	slices.SortStableFunc(deeds, func(a, b deed) int { return cmp.Compare(a.at, b.at) })
-	for _, d := range deeds {
+	slices.SortStableFunc(actions, func(a, b action) int { return cmp.Compare(a.at, b.at) })
+	for _, d := range actions {
 		d.do(d.at)
 	}
 	slices.SortStableFunc(h.records, func(a, b model.Record) int { return cmp.Compare(a.T, b.T) })
@@ -116,7 +116,7 @@ func (h *hourOf) write(now time.Duration, client string, call model.Call, id ins
 	case model.Register:
 		i.Metadata = map[string]string{"version": fmt.Sprint(h.op[client])}
 		h.listed[id], h.beat[id] = i, now
-	case model.Beat:
+	case model.Heartbeat:
 		h.beat[id] = now
 	case model.Deregister:
 		delete(h.listed, id)

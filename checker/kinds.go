@@ -39,7 +39,7 @@ func KindOf(invoked model.Record) (kind Kind, ok bool) {
 			return LinearizableRead, true
 		}
 		return LocalRead, true
-	case model.Beat:
+	case model.Heartbeat:
 		return Heartbeat, true
 	case model.Put, model.Swap, model.Delete, model.Publish:
 		return StoreWrite, true

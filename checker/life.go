@@ -33,7 +33,7 @@ func lifeOf(in Input, ephemeral bool, property Property, e Evidence) (life []Cla
 		if a.invoked > e.T {
 			break
 		}
-		if a.call != model.Beat && a.acknowledged() && (list < 0 || a.returned < r.views[list].asked) {
+		if a.call != model.Heartbeat && a.acknowledged() && (list < 0 || a.returned < r.views[list].asked) {
 			write = a
 		}
 		if signOfLife(*a) {
@@ -126,7 +126,8 @@ func lastGap(actions []action, from, to time.Duration, bounds Bounds) (clauses [
 		if !signOfLife(a) || !a.acknowledged() {
 			continue
 		}
-		if last != nil && a.call == model.Beat && a.invoked >= from && a.invoked-last.invoked > bounds.UnhealthyAfter {
+		if last != nil && a.call == model.Heartbeat && a.invoked >= from &&
+			a.invoked-last.invoked > bounds.UnhealthyAfter {
 			clauses = []Clause{{
 				fmt.Sprintf("none of its heartbeats was acknowledged from %s until %s",
 					tenths(last.returned), tenths(a.returned)),
@@ -159,7 +160,7 @@ func (e Evidence) operation() string {
 // nouns names the calls on an instance.
 var nouns = map[model.Call]string{
 	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
-	model.Beat: "heartbeat",
+	model.Heartbeat: "heartbeat",
 }
 
 // listings describes when each node listed an instance after since. Nodes with the same description share a clause.

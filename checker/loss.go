@@ -155,7 +155,7 @@ func heardAgain(actions []action, after time.Duration) time.Duration {
 }
 
 // signOfLife reports whether an action shows the registry that the instance is alive: a registration or a heartbeat.
-func signOfLife(a action) bool { return a.call == model.Register || a.call == model.Beat }
+func signOfLife(a action) bool { return a.call == model.Register || a.call == model.Heartbeat }
 
 // alive reports whether a sign of life was sent within Bounds.UnhealthyAfter before at.
 func alive(actions []action, at time.Duration, bounds Bounds) bool {

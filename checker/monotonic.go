@@ -64,7 +64,7 @@ func statesOf(actions []action) map[string][]span {
 	for _, a := range actions {
 		state := ""
 		switch a.call {
-		case model.Beat:
+		case model.Heartbeat:
 			continue
 		case model.Register, model.Update:
 			state = model.NewListing([]model.Instance{a.instance}).Shows(a.id.key)

@@ -160,7 +160,7 @@ func (d *debts) begin(sign action, via int, now time.Duration) {
 		case until <= max(owed.to, now) || !d.covers(node, sign, via, now, prompt):
 		case owed.to >= now:
 			*owed = debt{span{owed.from, until}, sign.client, via}
-		case sign.call == model.Beat && !d.always(span{sign.invoked, now}, unjoined):
+		case sign.call == model.Heartbeat && !d.always(span{sign.invoked, now}, unjoined):
 			// Only the responsible node has heard it, and a returning node may have replaced that one meanwhile.
 		default:
 			d.end(node, now)

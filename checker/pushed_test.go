@@ -24,7 +24,7 @@ func TestPushesAreJudged(t *testing.T) {
 	registered := func() *story {
 		s := ephemeralStory(60).registers("e1", one, 1, 1.1)
 		for beat := 5.0; beat < 60; beat += 5 {
-			s.writes("e1", model.Beat, one, beat, beat+0.1, model.OK)
+			s.writes("e1", model.Heartbeat, one, beat, beat+0.1, model.OK)
 		}
 		return s.allObserve(3, 60, one)
 	}

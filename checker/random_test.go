@@ -270,7 +270,7 @@ func garbage(random *rand.Rand, length int) Input {
 		return time.Duration(random.Int64N(int64(2 * time.Minute)))
 	}
 	calls := []model.Call{
-		model.Register, model.Deregister, model.Update, model.Beat, model.Query, model.Observe, model.ClientSilent,
+		model.Register, model.Deregister, model.Update, model.Heartbeat, model.Query, model.Observe, model.ClientSilent,
 		model.ClientResumed, model.ClientStopped, "", "?",
 	}
 	phases := []model.Phase{

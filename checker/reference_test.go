@@ -110,7 +110,7 @@ func (r *reference) newCast(service model.Service, ephemeral bool, scope int) *c
 func (r *reference) write(c *cast, call model.Call, i model.Instance, t float64) float64 {
 	r.service, r.story.ephemeral = c.service, c.ephemeral
 	r.does(c.client(i), call, c.home, t, t+0.02, model.OK, func(invoked, _ *model.Record) { invoked.Instance = &i })
-	if call != model.Beat {
+	if call != model.Heartbeat {
 		c.changes = append(c.changes, listChange{t + 0.01, i, call == model.Register && i.Enabled})
 	}
 	return t + 0.01
@@ -122,7 +122,7 @@ func (c *cast) client(i model.Instance) string { return c.service.String() + " "
 func (r *reference) live(c *cast, i model.Instance, from, until float64) float64 {
 	last := r.write(c, model.Register, i, from)
 	for t := from + 3; c.ephemeral && t < until; t += 3 {
-		last = r.write(c, model.Beat, i, t)
+		last = r.write(c, model.Heartbeat, i, t)
 	}
 	return last
 }

@@ -123,7 +123,7 @@ func (m *registryModel) instanceOf(
 			published = append(published, a)
 		case a.call == model.Update:
 			overrides = append(overrides, a)
-		case a.call != model.Beat:
+		case a.call != model.Heartbeat:
 			published = append(published, a)
 		}
 	}

@@ -50,7 +50,7 @@ func TestIndexesFindWhatScansFind(t *testing.T) {
 func randomActions(random *rand.Rand) []action {
 	var actions []action
 	for now := time.Duration(0); now < time.Minute; now += time.Duration(random.Int64N(int64(3 * time.Second))) {
-		a := action{call: model.Beat, node: fmt.Sprintf("n%d", random.IntN(2)), invoked: now, phase: model.OK}
+		a := action{call: model.Heartbeat, node: fmt.Sprintf("n%d", random.IntN(2)), invoked: now, phase: model.OK}
 		a.returned = now + time.Duration(random.Int64N(int64(2*time.Second)))
 		switch random.IntN(12) {
 		case 0:

@@ -154,7 +154,7 @@ func (m *registryModel) ended(s *serviceModel, during span) string {
 	}
 	busy := func(actions []action, since time.Duration) bool {
 		for _, a := range slices.Backward(actions[:sent(actions, idle.to)]) { // the latest usually decides
-			if a.returned >= since || !a.acknowledged() && a.call != model.Beat {
+			if a.returned >= since || !a.acknowledged() && a.call != model.Heartbeat {
 				return true
 			}
 		}

@@ -86,7 +86,7 @@ func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet)
 //	a persistent write           if both; Nacos forwards it to the responsible node first
 func (g *groups) answers(o *model.Operation, period span) bool {
 	node, known := g.numbers[nodeOf(o)]
-	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Beat}, o.Invoked.Call)
+	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
 	agreed := writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
 	return known && g.always(period, func(e *epoch) bool {
 		return e.served[g.homes[o.Invoked.Client]].has(node) &&

@@ -88,7 +88,7 @@ func dueWrites(actions []action, bounds Bounds) []dueWrite {
 	open := 0                             // all[open:] have not been followed by their opposite yet
 	effective := map[bool]time.Duration{} // of the writes so far, by whether they remove
 	for _, a := range actions {
-		if a.call == model.Beat {
+		if a.call == model.Heartbeat {
 			continue
 		}
 		removes := a.call == model.Deregister // in Nacos 1.x even an update registers

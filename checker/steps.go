@@ -31,7 +31,7 @@ type step struct {
 func stepsOf(r record, service model.Service, judged func(view) bool) []step {
 	var steps []step
 	for _, a := range r.actions {
-		if a.id.service == service && a.call != model.Beat {
+		if a.id.service == service && a.call != model.Heartbeat {
 			steps = append(steps, step{
 				write: model.NewWrite(a.call, a.instance), invoked: a.invoked, returned: a.effective(),
 				client: a.client, op: a.op, node: a.node,

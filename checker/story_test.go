@@ -122,7 +122,7 @@ func (s *story) allObserve(from, to float64, listed ...model.Instance) *story {
 // heartbeats has a client heartbeat every 5 s, answered at once.
 func (s *story) beats(client string, i model.Instance, from, to float64) *story {
 	for t := from; t <= to; t += 5 {
-		s.writes(client, model.Beat, i, t, t+0.01, model.OK)
+		s.writes(client, model.Heartbeat, i, t, t+0.01, model.OK)
 	}
 	return s
 }

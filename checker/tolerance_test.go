@@ -79,7 +79,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{UnreplicatedWrite, Expiry, ephemeralStory(26).registers("c1", subject, 1, 1.1).fault(run.KindKill, 2, 3).
 			allObserve(24, 26), Undecided, "1 instance", 12},
 		{MemoryOnly, Expiry, vanished(12, "n1", "n2", "n3"), Undecided, "1 instance", 6},
-		{LateHeartbeat, NoGhost, leaving(40).writes("c1", model.Beat, subject, 11, 11.5, model.Unknown).
+		{LateHeartbeat, NoGhost, leaving(40).writes("c1", model.Heartbeat, subject, 11, 11.5, model.Unknown).
 			fault(run.KindPause, 10.5, 14).allObserve(35, 40, subject), Holds, "1 deregistration", 30},
 		{LateUpdate, NoGhost, leaving(40).writes("c1", model.Update, changed, 11, 11.5, model.Unknown).
 			allObserve(20, 25, changed), Holds, "1 deregistration", 30},
@@ -135,7 +135,7 @@ func TestTolerancesAreNarrow(t *testing.T) {
 			fault(run.KindKill, 20, 25).on("n2").allObserve(46, 50, subject)},
 		"only clients died": {NoGhost, ofClients(leaving(40).fault(run.KindCrash, 13, 14))},
 		"only clients were paused": {NoGhost, ofClients(leaving(40).
-			writes("c1", model.Beat, subject, 11, 11.5, model.Unknown).fault(run.KindPause, 10.5, 14))},
+			writes("c1", model.Heartbeat, subject, 11, 11.5, model.Unknown).fault(run.KindPause, 10.5, 14))},
 		"a lost deregistration is no reason never to expire": {NoGhost,
 			leaving(90).fault(run.KindCrash, 13, 14).allObserve(80, 90, subject)},
 		"an earlier heartbeat had spread":    {Expiry, vanished(12, "n1")},

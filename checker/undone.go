@@ -62,7 +62,7 @@ func lateHeartbeat(t times) excuse[undone] {
 	return excuse[undone]{LateHeartbeat, when, func(u undone) bool {
 		return slices.ContainsFunc(t.stalls, func(stall span) bool {
 			waits := func(a action) bool {
-				return a.call == model.Beat && !a.acknowledged() && stall.from <= a.returned
+				return a.call == model.Heartbeat && !a.acknowledged() && stall.from <= a.returned
 			}
 			return stall.from <= u.off.returned && u.off.invoked <= stall.to && slices.ContainsFunc(u.earlier(), waits)
 		})

@@ -59,7 +59,7 @@ func TestSimulated(t *testing.T) {
 				begun := time.Now()
 				played, err := cluster.Play(t.Context(), file, *onlyFlag, *seedFlag)
 				require.NoError(t, err)
-				goldentest.Demand(t, played.Results, golden.Meant())
+				goldentest.Demand(t, played.Results, golden.Intended())
 				t.Logf("%v of simulated time in %v", played.Lasted.Round(time.Second),
 					time.Since(begun).Round(time.Millisecond))
 				simulated.Lock()
@@ -105,7 +105,7 @@ func TestSwitches(t *testing.T) {
 		require.NoError(t, err)
 		defer cluster.Close()
 		for _, name := range cases {
-			require.Contains(t, golden.Meant(), name)
+			require.Contains(t, golden.Intended(), name)
 			file, _, _ := strings.Cut(name, "/")
 			played, err := cluster.Play(t.Context(), file, name, *seedFlag)
 			require.NoError(t, err)
@@ -145,7 +145,7 @@ func TestNative(t *testing.T) {
 	} {
 		t.Run(profile, func(t *testing.T) {
 			results := goldentest.Test(t, goldentest.StartCluster(t, arguments...), golden.Files(profile)...)
-			compared, meant := 0, golden.Meant()
+			compared, meant := 0, golden.Intended()
 			for _, r := range results {
 				if other, played := simulated.by[r.Name()]; played && !golden.Sometimes(meant[r.Name()]) {
 					compared++

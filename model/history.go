@@ -47,10 +47,10 @@ const (
 	Deregister Call = "deregister"
 	// Update writes operator metadata over an instance (PUT /nacos/v1/ns/instance).
 	Update Call = "update"
-	// Beat is a heartbeat, which keeps an ephemeral instance alive (PUT /nacos/v1/ns/instance/beat). It is what Nacos
-	// calls a light beat: it registers nothing, and fails for an unknown instance. Over gRPC it is a HealthCheckRequest
-	// on the connection that registered the instance.
-	Beat Call = "beat"
+	// Heartbeat keeps an ephemeral instance alive (PUT /nacos/v1/ns/instance/beat). It is what Nacos calls a light
+	// beat: it registers nothing, and fails for an unknown instance. Over gRPC it is a HealthCheckRequest on the
+	// connection that registered the instance.
+	Heartbeat Call = "beat"
 	// Query lists a service (GET /nacos/v1/ns/instance/list, ServiceQueryRequest), at whichever node the client
 	// prefers.
 	Query Call = "query"
@@ -182,7 +182,7 @@ type Record struct {
 	Service Service `json:"service,omitzero"`
 	// Ephemeral marks an operation on ephemeral instances.
 	Ephemeral bool `json:"ephemeral,omitempty"`
-	// Instance is the argument of Register, Deregister, Update and Beat; present at Invoke.
+	// Instance is the argument of Register, Deregister, Update and Heartbeat; present at Invoke.
 	Instance *Instance `json:"instance,omitempty"`
 	// Read is the mode of a Query; present at Invoke.
 	Read ReadMode `json:"read,omitempty"`

@@ -15,8 +15,8 @@ func validLoad() Load {
 	}
 }
 
-func script(deeds ...Deed) Scripted {
-	return Scripted{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Protocol: HTTP, Deeds: deeds}
+func script(actions ...Action) Scripted {
+	return Scripted{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Protocol: HTTP, Deeds: actions}
 }
 
 func TestLoadValidate(t *testing.T) {
@@ -78,19 +78,20 @@ func TestLoadValidate(t *testing.T) {
 			l.Silences = []Silence{{Client: 1, From: -time.Second}}
 		}, "times must not be negative"},
 		{"a script alone", func(l *Load) {
-			*l = Load{Timeout: time.Second, BeatInterval: time.Second, Scripted: []Scripted{script(Deed{Do: Observe})}}
+			*l = Load{Timeout: time.Second, BeatInterval: time.Second}
+			l.Scripted = []Scripted{script(Action{Do: Observe})}
 		}, ""},
 		{"a script that does what cannot be", func(l *Load) {
-			l.Scripted = []Scripted{script(Deed{Do: Update})}
+			l.Scripted = []Scripted{script(Action{Do: Update})}
 		}, `deed 1 is "update"; it must be one of [register`},
 		{"a script out of order", func(l *Load) {
-			l.Scripted = []Scripted{script(Deed{At: 2, Do: Observe}, Deed{At: 1, Do: Observe})}
+			l.Scripted = []Scripted{script(Action{At: 2, Do: Observe}, Action{At: 1, Do: Observe})}
 		}, "deed 2 is at 1ns"},
 		{"a script without end", func(l *Load) {
-			l.Scripted = []Scripted{script(Deed{Do: Observe, Every: 1})}
+			l.Scripted = []Scripted{script(Action{Do: Observe, Every: 1})}
 		}, "the end must be after the start"},
 		{"a script without an instance", func(l *Load) {
-			l.Scripted = []Scripted{script(Deed{Do: Register})}
+			l.Scripted = []Scripted{script(Action{Do: Register})}
 		}, "needs a number"},
 		{"a script for no node", func(l *Load) {
 			l.Scripted = []Scripted{{Name: "a", Service: "b"}}

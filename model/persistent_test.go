@@ -71,7 +71,7 @@ func TestPersistentService(t *testing.T) {
 				{model.Register, at(1, "b")},
 			},
 			[]model.Instance{at(1, "z")}, true},
-		{"other calls change nothing", []write{{model.Beat, at(1, "a")}}, nil, true},
+		{"other calls change nothing", []write{{model.Heartbeat, at(1, "a")}}, nil, true},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

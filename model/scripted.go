@@ -28,17 +28,17 @@ type Scripted struct {
 	// are chosen accordingly. 0 means any node.
 	Owner int `json:"owner,omitempty"`
 	// Deeds are the steps of its script, in chronological order.
-	Deeds []Deed `json:"deeds"`
+	Deeds []Action `json:"deeds"`
 }
 
-// Deed is one step of a script, possibly repeated.
-type Deed struct {
+// Action is one step of a script, possibly repeated.
+type Action struct {
 	// At is the time of the step, counted from the start of the workload.
 	At time.Duration `json:"at_ns"`
-	// Do is Register, Deregister, Beat, Observe, Pushed, ClientSilent, DeleteService or an operation on namespaces.
-	// Pushed subscribes; over HTTP only UDP pushes are recorded, not polls. ClientSilent is permanent. Registering an
-	// ephemeral instance over HTTP starts its heartbeats. So it does over gRPC, if the load has observers and the
-	// script has no Beat: only heartbeats show the checkers that the client is alive.
+	// Do is Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService or an operation on
+	// namespaces. Pushed subscribes; over HTTP only UDP pushes are recorded, not polls. ClientSilent is permanent.
+	// Registering an ephemeral instance over HTTP starts its heartbeats. So it does over gRPC, if the load has
+	// observers and the script has no Heartbeat: only heartbeats show the checkers that the client is alive.
 	Do Call `json:"do"`
 	// Weight, Version and Disabled describe the instance of a Register. A Weight of 0 means 1. Version, if not empty,
 	// goes into the metadata.
@@ -56,7 +56,7 @@ type Deed struct {
 
 // scriptable is what a scripted client can do.
 var scriptable = []Call{
-	Register, Deregister, Beat, Observe, Pushed, ClientSilent, DeleteService, CreateNamespace, DeleteNamespace,
+	Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService, CreateNamespace, DeleteNamespace,
 	ListNamespaces,
 }
 
@@ -75,20 +75,20 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 	if s.Protocol != "" && s.Protocol != HTTP && s.Protocol != GRPC {
 		complain(".protocol", "protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
 	}
-	for i, deed := range s.Deeds {
+	for i, action := range s.Deeds {
 		switch field := fmt.Sprintf(".deeds[%d]", i); {
-		case !slices.Contains(scriptable, deed.Do):
-			complain(field+".do", "deed %d is %q; it must be one of %v", i+1, deed.Do, scriptable)
-		case (deed.Do == Register || deed.Do == Deregister || deed.Do == Beat) && s.Number == 0:
+		case !slices.Contains(scriptable, action.Do):
+			complain(field+".do", "deed %d is %q; it must be one of %v", i+1, action.Do, scriptable)
+		case (action.Do == Register || action.Do == Deregister || action.Do == Heartbeat) && s.Number == 0:
 			complain(".number", "deed %d writes an instance, so the client needs a number of 1 or more", i+1)
-		case deed.Weight < 0:
-			complain(field+".weight", "deed %d has the weight %v; it must be 0 or more", i+1, deed.Weight)
-		case deed.At < 0 || deed.Every < 0 || i > 0 && deed.At < s.Deeds[i-1].At:
+		case action.Weight < 0:
+			complain(field+".weight", "deed %d has the weight %v; it must be 0 or more", i+1, action.Weight)
+		case action.At < 0 || action.Every < 0 || i > 0 && action.At < s.Deeds[i-1].At:
 			complain(field, "deed %d is at %v, every %v: times must be in order and not negative",
-				i+1, deed.At, deed.Every)
-		case deed.Every > 0 && deed.Until <= deed.At:
+				i+1, action.At, action.Every)
+		case action.Every > 0 && action.Until <= action.At:
 			complain(field+".until", "deed %d repeats every %v from %v until %v: the end must be after the start",
-				i+1, deed.Every, deed.At, deed.Until)
+				i+1, action.Every, action.At, action.Until)
 		}
 	}
 	return wrong

@@ -215,7 +215,7 @@ func (f fixture) history() model.History {
 	for i := range 10 {
 		for at := time.Duration(i) * 300 * time.Millisecond; at < lasted; at += 5 * time.Second {
 			add(at, latency(), fmt.Sprintf("e%d", i), model.OK,
-				model.Record{Call: model.Beat, Ephemeral: true, Node: "n2", Service: f.service(0)}, model.Record{})
+				model.Record{Call: model.Heartbeat, Ephemeral: true, Node: "n2", Service: f.service(0)}, model.Record{})
 		}
 	}
 	f.observe(add)

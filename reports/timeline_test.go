@@ -51,7 +51,7 @@ func droppedInstance(t *testing.T) run.Folder {
 	}
 	add(5, model.Record{Client: "c1", Call: model.Register, Node: "n1", Service: orders, Instance: &instance},
 		model.Record{})
-	add(6, model.Record{Client: "c1", Call: model.Beat, Node: "n1", Service: orders, Instance: &instance},
+	add(6, model.Record{Client: "c1", Call: model.Heartbeat, Node: "n1", Service: orders, Instance: &instance},
 		model.Record{})
 	h.Records = append(h.Records,
 		model.Record{T: 6 * time.Second, Client: "c1", Phase: model.Event, Call: model.ClientSilent})

@@ -84,7 +84,7 @@ func (c adviceCase) follow(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, text, 0o666))
 		read, err := scenarios.ReadFile(path)
 		require.NoError(t, err, "%s", text)
-		_, folder := play(t, read[0], *seedFlag, trace.None)
+		_, folder := runOnce(t, read[0], *seedFlag, trace.None)
 		in, expected, err := checker.ReadInput(folder)
 		require.NoError(t, err)
 		verdicts := checker.Judge(t.Context(), in, expected)

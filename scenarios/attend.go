@@ -21,8 +21,8 @@ type visitor interface {
 }
 
 // postponed returns how much later than planned the next step comes.
-func (p *Play) postponed() time.Duration {
-	if stage, visits := p.stage.(visitor); visits {
+func (e *Execution) postponed() time.Duration {
+	if stage, visits := e.stage.(visitor); visits {
 		return stage.Postponed()
 	}
 	return 0
@@ -30,25 +30,25 @@ func (p *Play) postponed() time.Duration {
 
 // attend advances the run until its stage ends it. It keeps plan.json up to date, so that a run that is killed is
 // judged with the outages that it saw.
-func (p *Play) attend(ctx context.Context, stage visitor) error {
+func (e *Execution) attend(ctx context.Context, stage visitor) error {
 	var written []run.Injection
 	same := func(a, b run.Injection) bool { return a.At == b.At && a.Until == b.Until && a.Kind == b.Kind }
-	for p.interruption == nil && (len(p.plan.Strikes) < len(p.scenario.Plan) || !stage.Over()) {
-		p.interruption = p.play(ctx, (p.Now()/tick+1)*tick)
-		if now := stage.Unplanned(); p.interruption == nil && !slices.EqualFunc(now, written, same) {
-			written, p.interruption = now, p.writeState()
+	for e.interruption == nil && (len(e.plan.Strikes) < len(e.scenario.Plan) || !stage.Over()) {
+		e.interruption = e.runUntil(ctx, (e.Now()/tick+1)*tick)
+		if now := stage.Unplanned(); e.interruption == nil && !slices.EqualFunc(now, written, same) {
+			written, e.interruption = now, e.writeState()
 		}
 	}
-	return p.interruption
+	return e.interruption
 }
 
 // wholePlan returns the content of plan.json: the steps so far, and any unplanned faults.
-func (p *Play) wholePlan() run.Plan {
-	stage, visits := p.stage.(visitor)
+func (e *Execution) wholePlan() run.Plan {
+	stage, visits := e.stage.(visitor)
 	if !visits {
-		return p.plan
+		return e.plan
 	}
-	whole := p.plan
+	whole := e.plan
 	whole.Strikes = append(slices.Clone(whole.Strikes), stage.Unplanned()...)
 	slices.SortStableFunc(whole.Strikes, func(a, b run.Injection) int { return cmp.Compare(a.At, b.At) })
 	return whole

@@ -153,11 +153,12 @@ func recoveryScenarios() []Scenario {
 // a third. Each node is asked for its namespaces until end.
 func namespaceClients(at, end time.Duration) []model.Scripted {
 	created := does(warmUp, model.CreateNamespace)
-	operator := func(namespace string, deeds ...model.Deed) model.Scripted {
-		return model.Scripted{Name: "operator-" + namespace, Node: 1, Service: namespace, Deeds: deeds}
+	operator := func(namespace string, actions ...model.Action) model.Scripted {
+		return model.Scripted{Name: "operator-" + namespace, Node: 1, Service: namespace, Deeds: actions}
 	}
 	return append(
-		atEachNode("auditor", 4, model.Deed{At: warmUp, Do: model.ListNamespaces, Every: 2 * time.Second, Until: end}),
+		atEachNode("auditor", 4,
+			model.Action{At: warmUp, Do: model.ListNamespaces, Every: 2 * time.Second, Until: end}),
 		operator("kept", created),
 		operator("deleted", created, does(at, model.DeleteNamespace)),
 		operator("created", does(at, model.CreateNamespace)))

@@ -41,15 +41,15 @@ func replicationScenarios() []Scenario {
 // lostChanges returns the scenario in which each kind of change is a client's last, and its sync is lost.
 func lostChanges(protocol model.Protocol) Scenario {
 	const at, lasts = 32 * time.Second, 55 * time.Second
-	changes := func(change model.Deed) model.Deed {
+	changes := func(change model.Action) model.Action {
 		change.At, change.Do = at, model.Register
 		return change
 	}
 	clients := slices.Concat(
-		atEachNode("weight", 1, arrives, changes(model.Deed{Weight: 2})),
-		atEachNode("metadata", 4, model.Deed{At: warmUp, Do: model.Register, Version: "1"},
-			changes(model.Deed{Version: "2"})),
-		atEachNode("disabled", 7, arrives, changes(model.Deed{Disabled: true})),
+		atEachNode("weight", 1, arrives, changes(model.Action{Weight: 2})),
+		atEachNode("metadata", 4, model.Action{At: warmUp, Do: model.Register, Version: "1"},
+			changes(model.Action{Version: "2"})),
+		atEachNode("disabled", 7, arrives, changes(model.Action{Disabled: true})),
 		atEachNode("new", 10, does(at, model.Register)),
 		atEachNode("gone", 13, arrives, does(at, model.Deregister)))
 	s := Scenario{
@@ -175,11 +175,11 @@ func serviceRecreated() Scenario {
 	// No change comes near the subscribers' polls, at 13 and 23 s. The history has only their pushes.
 	const at = 18 * time.Second
 	clients := []model.Scripted{
-		script("provider", 1, 1, 1, arrives, model.Deed{At: 14 * time.Second, Do: model.Register, Version: "2"},
+		script("provider", 1, 1, 1, arrives, model.Action{At: 14 * time.Second, Do: model.Register, Version: "2"},
 			does(at, model.Deregister),
 			does(at+time.Second/5, model.DeleteService),
-			model.Deed{At: at + time.Second/2, Do: model.Register, Version: "3"},
-			model.Deed{At: 24 * time.Second, Do: model.Register, Version: "4"}),
+			model.Action{At: at + time.Second/2, Do: model.Register, Version: "3"},
+			model.Action{At: 24 * time.Second, Do: model.Register, Version: "4"}),
 	}
 	for node := 1; node <= 3; node++ {
 		clients = append(clients, script("subscriber", node, 1, 0, does(12*time.Second, model.Pushed)))

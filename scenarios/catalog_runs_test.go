@@ -39,8 +39,8 @@ var guests = sync.OnceValues(func() (*simulated.Programs, error) {
 	return simulated.BuildPrograms(context.Background(), root)
 })
 
-// play executes one run on the simulated stage.
-func play(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) (run.Run, run.Folder) {
+// runOnce executes one run on the simulated stage.
+func runOnce(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) (run.Run, run.Folder) {
 	t.Helper()
 	programs, err := guests()
 	require.NoError(t, err)
@@ -55,7 +55,7 @@ func play(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Le
 // judged executes one run and returns its verdicts by property.
 func judged(t *testing.T, scenario scenarios.Scenario, seed uint64) map[checker.Property]checker.Verdict {
 	t.Helper()
-	_, folder := play(t, scenario, seed, trace.Normal)
+	_, folder := runOnce(t, scenario, seed, trace.Normal)
 	return verdictsOn(t, scenario, seed, folder)
 }
 

@@ -29,18 +29,18 @@ func scriptedLoad(stop time.Duration, clients ...[]model.Scripted) model.Load {
 const fewOperations = 3
 
 // script returns a client of a node that uses an ephemeral service, both counted from 1. number gives it its address.
-func script(name string, node, service, number int, deeds ...model.Deed) model.Scripted {
+func script(name string, node, service, number int, actions ...model.Action) model.Scripted {
 	return model.Scripted{
 		Name: fmt.Sprintf("%s-%d", name, node), Node: node, Service: fmt.Sprintf("ephemeral-%d", service),
-		Ephemeral: true, Number: number, Deeds: deeds,
+		Ephemeral: true, Number: number, Deeds: actions,
 	}
 }
 
 // atEachNode returns a client for each of three nodes. They have a service each, and the numbers from first on. In the
 // profile nacos2, each node is responsible for its own client.
-func atEachNode(name string, first int, deeds ...model.Deed) (clients []model.Scripted) {
+func atEachNode(name string, first int, actions ...model.Action) (clients []model.Scripted) {
 	for node := 1; node <= 3; node++ {
-		client := script(name, node, node, first+node-1, deeds...)
+		client := script(name, node, node, first+node-1, actions...)
 		client.Owner = node
 		clients = append(clients, client)
 	}
@@ -53,28 +53,30 @@ func overConnections(end time.Duration, clients ...model.Scripted) []model.Scrip
 	for i := range clients {
 		c := &clients[i]
 		c.Protocol, c.Pinned = model.GRPC, true
-		var deeds []model.Deed
-		for j, deed := range c.Deeds {
+		var actions []model.Action
+		for j, action := range c.Deeds {
 			until := end
 			if j+1 < len(c.Deeds) {
 				until = c.Deeds[j+1].At
 			}
-			deeds = append(deeds, deed)
-			if first := deed.At + heartbeatEvery; deed.Do == model.Register && first < until {
-				deeds = append(deeds, model.Deed{At: first, Do: model.Beat, Every: heartbeatEvery, Until: until})
+			actions = append(actions, action)
+			if first := action.At + heartbeatEvery; action.Do == model.Register && first < until {
+				actions = append(actions, model.Action{
+					At: first, Do: model.Heartbeat, Every: heartbeatEvery, Until: until,
+				})
 			}
 		}
-		c.Deeds = deeds
+		c.Deeds = actions
 	}
 	return clients
 }
 
 // does returns a step that needs no arguments.
-func does(at time.Duration, call model.Call) model.Deed { return model.Deed{At: at, Do: call} }
+func does(at time.Duration, call model.Call) model.Action { return model.Action{At: at, Do: call} }
 
 // hangsUp returns the step in which a client's process dies.
-func hangsUp(at time.Duration) model.Deed {
-	return model.Deed{At: at, Do: model.ClientSilent, HangUp: true}
+func hangsUp(at time.Duration) model.Action {
+	return model.Action{At: at, Do: model.ClientSilent, HangUp: true}
 }
 
 // arrives is the first step of most scripts.

@@ -112,7 +112,7 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 			require.NoError(t, err)
 			scenario.Plan, scenario.Load.Stop, scenario.Lasts = nil, stop, settled+5*time.Second
 			scenario.Expect = scenario.Expect.Without(checker.Released)
-			_, folder := play(t, scenario, 1, trace.None)
+			_, folder := runOnce(t, scenario, 1, trace.None)
 			passing, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
 			judge := func(property checker.Property, records []model.Record) checker.Verdict {
@@ -210,7 +210,7 @@ func TestCorruptedScriptsAreViolated(t *testing.T) {
 			t.Parallel()
 			scenario, err := scenarios.Find(name)
 			require.NoError(t, err)
-			_, folder := play(t, scenario, 1, trace.None)
+			_, folder := runOnce(t, scenario, 1, trace.None)
 			in, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
 			expect, records := scenarios.Expect{c.property: checker.Holds}, in.History.Records

@@ -22,7 +22,7 @@ func TestRareDefectsAreNoticed(t *testing.T) {
 	for _, broken := range all {
 		t.Run(broken.Name, func(t *testing.T) {
 			outcome := func(s scenarios.Scenario, seed uint64) checker.Outcome {
-				_, folder := play(t, s, seed, trace.None)
+				_, folder := runOnce(t, s, seed, trace.None)
 				verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 				require.NoError(t, err)
 				return verdicts[0].Outcome

@@ -46,12 +46,12 @@ func busy(t *testing.T) {
 }
 
 func TestSameSeedSameRun(t *testing.T) {
-	first, quiet := play(t, brief(), 7, trace.Full)
+	first, quiet := runOnce(t, brief(), 7, trace.Full)
 	// The second run is made from what the first left, as a replay is, and on a busy host.
 	again, err := scenarios.Parse(first.Details)
 	require.NoError(t, err)
 	busy(t)
-	second, loaded := play(t, again, first.Seed, trace.Full)
+	second, loaded := runOnce(t, again, first.Seed, trace.Full)
 
 	difference, err := simulated.FirstDifference(quiet, loaded)
 	require.NoError(t, err)
@@ -71,8 +71,8 @@ func TestSameSeedSameRun(t *testing.T) {
 
 func TestOtherSeedOtherRun(t *testing.T) {
 	t.Parallel()
-	one, oneFolder := play(t, brief(), 1, trace.Normal)
-	other, otherFolder := play(t, brief(), 2, trace.Normal)
+	one, oneFolder := runOnce(t, brief(), 1, trace.Normal)
+	other, otherFolder := runOnce(t, brief(), 2, trace.Normal)
 	require.NotEqual(t, one.TraceHash, other.TraceHash)
 	difference, err := simulated.FirstDifference(oneFolder, otherFolder)
 	require.NoError(t, err)

@@ -3,8 +3,8 @@
 // A fault names its targets by [Role], such as the current leader. An [Injection] is a fault with its
 // roles resolved to machines.
 //
-// [Drive] runs a scenario on a stage and writes a run folder. A run in progress is a [Play], which some stages can fork
-// or checkpoint. [Together] uses forks to simulate a shared beginning only once.
+// [Drive] runs a scenario on a stage and writes a run folder. A run in progress is an [Execution], which some stages
+// can fork or checkpoint. [Together] uses forks to simulate a shared beginning only once.
 //
 // A [Stage] is where a scenario runs: scenarios/simulated on simulated machines, scenarios/live on real processes. This
 // package imports model and checker. It must not import a stage, the simulator, the node or reports.

@@ -34,7 +34,7 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for seed := uint64(1); seed <= c.seeds; seed++ {
-				_, folder := play(t, c.scenario, seed, trace.None)
+				_, folder := runOnce(t, c.scenario, seed, trace.None)
 				in, _, err := checker.ReadInput(folder)
 				require.NoError(t, err)
 				in.Folder = ""

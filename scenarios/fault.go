@@ -27,8 +27,8 @@ type Fault struct {
 	Measures
 }
 
-// Measures are a fault's parameters. The kind decides which apply.
-type Measures struct {
+// Parameters are a fault's parameters. The kind decides which apply.
+type Parameters struct {
 	// Offset is the shift of a clock-offset, clock-jump or clock-strobe.
 	Offset time.Duration `json:"offset_ns,omitempty"`
 	// Drift is the rate of a clock-drift in parts per million. At 1000 a clock gains a millisecond a second.
@@ -143,7 +143,7 @@ func (f Fault) validateNames(names run.Naming) error {
 		return fmt.Errorf("%s has %v in \"on\", but takes only \"sides\"", f.Kind, f.On)
 	case names == run.NamesSides && sides < 2:
 		return fmt.Errorf("%s must have at least 2 sides, got %d", f.Kind, sides)
-	case names == run.NamesWay && sides != 2:
+	case names == run.NamesDirection && sides != 2:
 		return fmt.Errorf("%s must have 2 sides, source and destination, got %d", f.Kind, sides)
 	case names == run.NamesLinks && sides != 0 && sides != 2:
 		return fmt.Errorf("%s must have 2 sides, or none for all links, got %d", f.Kind, sides)
@@ -158,7 +158,7 @@ func (f Fault) validateNames(names run.Naming) error {
 
 // validateParameters returns an error unless the fault has the parameters that its kind takes.
 func (f Fault) validateParameters(kind run.Fault) error {
-	if f.Period != 0 && !kind.Cuts && !slices.Contains(kind.Measures, run.MeasurePeriod) {
+	if f.Period != 0 && !kind.Cuts && !slices.Contains(kind.Measures, run.ParameterPeriod) {
 		return fmt.Errorf("%s cannot have a period; only cuts can be intermittent", f.Kind)
 	}
 	if f.Period < 0 || f.Period%2 != 0 {
@@ -167,12 +167,12 @@ func (f Fault) validateParameters(kind run.Fault) error {
 	if f.Rejects && !kind.Cuts {
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)
 	}
-	if f.Site != "" && !slices.Contains(slices.Concat(kind.Measures, kind.Optional), run.MeasureSite) {
+	if f.Site != "" && !slices.Contains(slices.Concat(kind.Measures, kind.Optional), run.ParameterSite) {
 		return fmt.Errorf("%s cannot have a site; only %s and %s can", f.Kind, run.KindPreempt, run.KindDelay)
 	}
 	var wrong []error
-	for _, measure := range slices.Concat(kind.Measures, slices.DeleteFunc(slices.Clone(kind.Optional), f.omits)) {
-		if err := f.check(measure); err != nil {
+	for _, parameter := range slices.Concat(kind.Measures, slices.DeleteFunc(slices.Clone(kind.Optional), f.omits)) {
+		if err := f.check(parameter); err != nil {
 			wrong = append(wrong, fmt.Errorf("%s: %w", f.Kind, err))
 		}
 	}
@@ -180,42 +180,42 @@ func (f Fault) validateParameters(kind run.Fault) error {
 }
 
 // omits reports whether an optional parameter is left out.
-func (f Fault) omits(measure run.Measure) bool {
-	return measure == run.MeasureShare && f.Share == 0 || measure == run.MeasureDelay && f.Delay == 0 ||
-		measure == run.MeasureSite && f.Site == ""
+func (f Fault) omits(parameter run.Parameter) bool {
+	return parameter == run.ParameterShare && f.Share == 0 || parameter == run.ParameterDelay && f.Delay == 0 ||
+		parameter == run.ParameterSite && f.Site == ""
 }
 
 // failpointName matches the name of a defect.
 var failpointName = regexp.MustCompile(`^[a-z]+/[A-Za-z]+$`)
 
 // check validates one parameter.
-func (f Fault) check(measure run.Measure) error {
+func (f Fault) check(parameter run.Parameter) error {
 	switch {
-	case measure == run.MeasureOffset && f.Offset == 0:
+	case parameter == run.ParameterOffset && f.Offset == 0:
 		return errors.New("offset must not be 0")
-	case measure == run.MeasureDrift && (f.Drift == 0 || !(f.Drift > -1e6)):
+	case parameter == run.ParameterDrift && (f.Drift == 0 || !(f.Drift > -1e6)):
 		return fmt.Errorf("drift_ppm must be above -1000000 and not 0, got %v", f.Drift)
-	case measure == run.MeasureDelay && f.Delay <= 0:
+	case parameter == run.ParameterDelay && f.Delay <= 0:
 		return fmt.Errorf("delay must be above 0, got %v", f.Delay)
-	case measure == run.MeasureDelay && f.Delay > time.Hour && f.Kind.Family() == run.SchedulingFamily:
+	case parameter == run.ParameterDelay && f.Delay > time.Hour && f.Kind.Family() == run.SchedulingFamily:
 		return fmt.Errorf("delay must be at most 1h, got %v", f.Delay)
-	case measure == run.MeasureShare && !(f.Share > 0 && f.Share <= 1):
+	case parameter == run.ParameterShare && !(f.Share > 0 && f.Share <= 1):
 		return fmt.Errorf("share must be above 0 and at most 1, got %v", f.Share)
-	case measure == run.MeasureShare && f.Share < 1e-6 && f.Kind == run.KindSlowCPU:
+	case parameter == run.ParameterShare && f.Share < 1e-6 && f.Kind == run.KindSlowCPU:
 		return fmt.Errorf("share must be at least 0.000001, got %v", f.Share)
-	case measure == run.MeasureRate && f.Rate <= 0:
+	case parameter == run.ParameterRate && f.Rate <= 0:
 		return fmt.Errorf("rate_bytes_per_second must be above 0, got %d", f.Rate)
-	case measure == run.MeasureRoom && f.Room < 0:
+	case parameter == run.ParameterRoom && f.Room < 0:
 		return fmt.Errorf("room_bytes must be 0 or more, got %d", f.Room)
-	case measure == run.MeasureBits && f.Bits <= 0:
+	case parameter == run.ParameterBits && f.Bits <= 0:
 		return fmt.Errorf("bits must be at least 1, got %d", f.Bits)
-	case measure == run.MeasurePeriod && f.Period <= 0:
+	case parameter == run.ParameterPeriod && f.Period <= 0:
 		return fmt.Errorf("period must be above 0, got %v", f.Period)
-	case measure == run.MeasureFailpoint && !failpointName.MatchString(f.Failpoint):
+	case parameter == run.ParameterFailpoint && !failpointName.MatchString(f.Failpoint):
 		return fmt.Errorf("invalid failpoint %q; use a name such as liveness/neverExpire", f.Failpoint)
-	case measure == run.MeasureTerm && f.Term == "":
+	case parameter == run.ParameterTerm && f.Term == "":
 		return fmt.Errorf("%s needs a term, such as return(true)", f.Failpoint)
-	case measure == run.MeasureSite:
+	case parameter == run.ParameterSite:
 		return f.checkSites()
 	}
 	return nil

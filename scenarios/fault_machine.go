@@ -27,8 +27,8 @@ func BackUpDisk(roles ...Role) Fault { return Fault{Kind: run.KindBackUpDisk, On
 // RestoreDisk kills the program on machines, if it runs, and replaces each data folder by its latest backup.
 func RestoreDisk(roles ...Role) Fault { return Fault{Kind: run.KindRestoreDisk, On: roles} }
 
-// ErrNoBackup is wrapped by a stage's error for a RestoreDisk of a machine without a backup. The play records the fault
-// as skipped and continues.
+// ErrNoBackup is wrapped by a stage's error for a RestoreDisk of a machine without a backup. The execution records the
+// fault as skipped and continues.
 var ErrNoBackup = errors.New("no earlier " + string(run.KindBackUpDisk) + " names the machine")
 
 // Restart boots machines again.
@@ -45,7 +45,7 @@ func Pause(roles ...Role) Fault { return Fault{Kind: run.KindPause, On: roles} }
 
 // SlowCPU leaves a machine's program a share of the processor.
 func SlowCPU(role Role, share float64) Fault {
-	return Fault{Kind: run.KindSlowCPU, On: []Role{role}, Measures: Measures{Share: share}}
+	return Fault{Kind: run.KindSlowCPU, On: []Role{role}, Measures: Parameters{Share: share}}
 }
 
 // Resume undoes Pause and SlowCPU.

@@ -49,7 +49,7 @@ func ResetConnections(one, other []Role) Fault {
 
 // SlowLink adds a delay between two roles, in both directions.
 func SlowLink(one, other Role, delay time.Duration) Fault {
-	return Fault{Kind: run.KindSlowLink, Sides: [][]Role{{one}, {other}}, Measures: Measures{Delay: delay}}
+	return Fault{Kind: run.KindSlowLink, Sides: [][]Role{{one}, {other}}, Measures: Parameters{Delay: delay}}
 }
 
 // Everywhere selects all links of a run, including those of the clients.
@@ -60,12 +60,12 @@ func Between(one, other []Role) [][]Role { return [][]Role{one, other} }
 
 // LongTail delays a share of the packets. delay is the mean.
 func LongTail(links [][]Role, share float64, delay time.Duration) Fault {
-	return Fault{Kind: run.KindLongTail, Sides: links, Measures: Measures{Share: share, Delay: delay}}
+	return Fault{Kind: run.KindLongTail, Sides: links, Measures: Parameters{Share: share, Delay: delay}}
 }
 
 // NarrowLink limits the bandwidth of links in each direction.
 func NarrowLink(links [][]Role, bytesPerSecond int64) Fault {
-	return Fault{Kind: run.KindNarrowLink, Sides: links, Measures: Measures{Rate: bytesPerSecond}}
+	return Fault{Kind: run.KindNarrowLink, Sides: links, Measures: Parameters{Rate: bytesPerSecond}}
 }
 
 // CloggedLink holds all packets and delivers them at the heal.
@@ -73,17 +73,17 @@ func CloggedLink(links [][]Role) Fault { return Fault{Kind: run.KindCloggedLink,
 
 // LossyLink loses a share of the packets.
 func LossyLink(links [][]Role, share float64) Fault {
-	return Fault{Kind: run.KindLossyLink, Sides: links, Measures: Measures{Share: share}}
+	return Fault{Kind: run.KindLossyLink, Sides: links, Measures: Parameters{Share: share}}
 }
 
 // DuplicatingLink delivers a share of the datagrams twice. It does not affect TCP.
 func DuplicatingLink(links [][]Role, share float64) Fault {
-	return Fault{Kind: run.KindDuplicatingLink, Sides: links, Measures: Measures{Share: share}}
+	return Fault{Kind: run.KindDuplicatingLink, Sides: links, Measures: Parameters{Share: share}}
 }
 
 // ReorderingLink delays a share of the datagrams so that later ones overtake them. It does not affect TCP.
 func ReorderingLink(links [][]Role, share float64) Fault {
-	return Fault{Kind: run.KindReorderingLink, Sides: links, Measures: Measures{Share: share}}
+	return Fault{Kind: run.KindReorderingLink, Sides: links, Measures: Parameters{Share: share}}
 }
 
 // SilentResolver leaves the DNS queries of machines unanswered. In scenarios that use it, clients address nodes by

@@ -174,7 +174,7 @@ func TestEveryKind(t *testing.T) {
 }
 
 // injectUndoable injects a fault that undoing undoes into the leader.
-func injectUndoable(t *testing.T, c *cast, undoing run.Kind) {
+func injectUndoable(t *testing.T, c *roster, undoing run.Kind) {
 	harm := samples[undoing.Undoes()[0]]
 	harm.On = []Role{Leader}
 	injection, _, err := c.resolve(1, harm)
@@ -232,7 +232,7 @@ func TestRestoreNeedsABackup(t *testing.T) {
 }
 
 func TestMembersComeAndGo(t *testing.T) {
-	c := newCast([]string{"n1", "n2", "n3"}, seeding{1, "test"})
+	c := newRoster([]string{"n1", "n2", "n3"}, seeding{1, "test"})
 	var machines []run.Machine
 	for _, name := range []string{"n1", "n2", "n3", "n4", "n5"} {
 		machines = append(machines, run.Machine{Name: name, Address: name + ":8848", Role: "node"})

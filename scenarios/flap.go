@@ -18,35 +18,35 @@ type flapping struct {
 }
 
 // flap updates the intermittent cuts after a fault was injected.
-func (p *Play) flap(at time.Duration, injection Injection) {
-	p.flapping = slices.DeleteFunc(p.flapping, func(f flapping) bool {
+func (e *Execution) flap(at time.Duration, injection Injection) {
+	e.flapping = slices.DeleteFunc(e.flapping, func(f flapping) bool {
 		return slices.Contains(injection.Undone, f.Number)
 	})
 	if injection.Period > 0 && injection.Kind.Cuts() {
 		half := injection.Period / 2
-		p.flapping = append(p.flapping, flapping{Number: injection.Number, Half: half, There: true, Next: at + half})
+		e.flapping = append(e.flapping, flapping{Number: injection.Number, Half: half, There: true, Next: at + half})
 	}
 }
 
 // nextToggle returns when the next intermittent cut switches.
-func (p *Play) nextToggle() time.Duration {
+func (e *Execution) nextToggle() time.Duration {
 	next := time.Duration(math.MaxInt64)
-	for _, f := range p.flapping {
+	for _, f := range e.flapping {
 		next = min(next, f.Next)
 	}
 	return next
 }
 
 // toggle switches the intermittent cuts that are due.
-func (p *Play) toggle(ctx context.Context) error {
-	for i := range p.flapping {
-		f := &p.flapping[i]
-		if f.Next > p.stage.Now() {
+func (e *Execution) toggle(ctx context.Context) error {
+	for i := range e.flapping {
+		f := &e.flapping[i]
+		if f.Next > e.stage.Now() {
 			continue
 		}
 		f.There = !f.There
 		f.Next += f.Half
-		if err := p.stage.Toggle(ctx, f.Number, f.There); err != nil {
+		if err := e.stage.Toggle(ctx, f.Number, f.There); err != nil {
 			return err
 		}
 	}

@@ -200,9 +200,9 @@ func (s Scenario) tooManyCalls() []problem {
 		sources = append(sources, source{"load.variety.pace", times(busy, cmp.Or(variety.Pace, model.DefaultPace))})
 	}
 	for i, client := range l.Scripted {
-		for j, deed := range client.Deeds {
+		for j, action := range client.Deeds {
 			sources = append(sources, source{fmt.Sprintf("load.scripted[%d].deeds[%d].every", i, j),
-				times(min(deed.Until, s.Lasts)-deed.At, deed.Every)})
+				times(min(action.Until, s.Lasts)-action.At, action.Every)})
 		}
 	}
 	total := 0.0

@@ -11,7 +11,7 @@ import (
 // InjectionOn returns a fault to inject on named machines, for worlds without roles. The caller sets any parameters.
 // all lists every machine, number counts faults from 1, and seed decides random choices.
 func InjectionOn(kind run.Kind, sides [][]string, all []string, number int, seed uint64) (Injection, error) {
-	c := newCast(all, seeding{seed, string(kind)})
+	c := newRoster(all, seeding{seed, string(kind)})
 	injection := Injection{Number: number, Kind: kind, Machines: slices.Concat(sides...)}
 	if names := kind.Fault().Names; names != "" && names != run.NamesOne {
 		injection.Sides = sides
@@ -20,7 +20,7 @@ func InjectionOn(kind run.Kind, sides [][]string, all []string, number int, seed
 }
 
 // resolveLinks fills in the sides and directed links that a network fault affects.
-func (c *cast) resolveLinks(injection *Injection) error {
+func (c *roster) resolveLinks(injection *Injection) error {
 	switch injection.Kind {
 	case run.KindIsolate, run.KindBlindBalancer:
 		for _, machine := range injection.Machines {
@@ -44,7 +44,7 @@ func (c *cast) resolveLinks(injection *Injection) error {
 	case run.KindCut:
 		for _, from := range injection.Sides[0] {
 			for _, to := range injection.Sides[1] {
-				injection.Ways = append(injection.Ways, Way{from, to})
+				injection.Ways = append(injection.Ways, Link{from, to})
 			}
 		}
 	case run.KindZone:
@@ -68,7 +68,7 @@ func (c *cast) resolveLinks(injection *Injection) error {
 }
 
 // resolveLinksBetween selects the links between a fault's sides, or all links if it has none.
-func (c *cast) resolveLinksBetween(injection *Injection) error {
+func (c *roster) resolveLinksBetween(injection *Injection) error {
 	switch names := injection.Kind.Fault().Names; {
 	case injection.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesNobody:
 		return nil // it targets machines, or is a heal
@@ -84,51 +84,51 @@ func (c *cast) resolveLinksBetween(injection *Injection) error {
 }
 
 // linksBetween returns all directed links between machines on different sides.
-func linksBetween(sides ...[]string) []Way {
-	var ways []Way
+func linksBetween(sides ...[]string) []Link {
+	var links []Link
 	for i, side := range sides {
 		for _, other := range sides[i+1:] {
 			for _, one := range side {
 				for _, another := range other {
-					ways = append(ways, Way{one, another}, Way{another, one})
+					links = append(links, Link{one, another}, Link{another, one})
 				}
 			}
 		}
 	}
-	return ways
+	return links
 }
 
 // linksOf returns directed links in the form of run.Injection.Links.
-func linksOf(ways []Way) map[string][]string {
-	if len(ways) == 0 {
+func linksOf(directed []Link) map[string][]string {
+	if len(directed) == 0 {
 		return nil
 	}
 	links := map[string][]string{}
-	for _, way := range ways {
-		links[way.From] = append(links[way.From], way.To)
+	for _, link := range directed {
+		links[link.From] = append(links[link.From], link.To)
 	}
 	return links
 }
 
 // linksAcross returns the links to cut in a ring. Each machine keeps enough neighbours on both sides to form a majority
 // with them.
-func linksAcross(ring []string) []Way {
+func linksAcross(ring []string) []Link {
 	n := len(ring)
 	majority := n/2 + 1
 	perSide := majority / 2 // neighbours on each side: half of the other majority-1, rounded up
-	var ways []Way
+	var links []Link
 	for i := range ring {
 		for j := i + 1; j < n; j++ {
 			if distance := min(j-i, n-(j-i)); distance > perSide {
-				ways = append(ways, Way{ring[i], ring[j]}, Way{ring[j], ring[i]})
+				links = append(links, Link{ring[i], ring[j]}, Link{ring[j], ring[i]})
 			}
 		}
 	}
-	return ways
+	return links
 }
 
 // shuffled returns machines in an order drawn for one fault.
-func (c *cast) shuffled(number int, machines []string) []string {
+func (c *roster) shuffled(number int, machines []string) []string {
 	order := slices.Clone(machines)
 	random := c.seeding.stream(fmt.Sprintf("strike %d: order", number))
 	random.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })

@@ -25,9 +25,9 @@ func TestOver(t *testing.T) {
 	require.Equal(t, killed.Plan, over.Plan)
 	require.Contains(t, ReplayCommand(StageSimulated, over, 7), "leader-killed --seed 7 --protocol grpc")
 	for protocol, want := range map[model.Protocol]string{"": "", model.HTTP: "", model.GRPC: "grpc"} {
-		play, err := newPlay(&fakeStage{}, killed.Over(protocol), 7, run.Folder(t.TempDir()))
+		execution, err := newExecution(&fakeStage{}, killed.Over(protocol), 7, run.Folder(t.TempDir()))
 		require.NoError(t, err)
-		require.Equal(t, want, play.run.Protocol)
+		require.Equal(t, want, execution.run.Protocol)
 	}
 	details, err := over.JSON()
 	require.NoError(t, err)

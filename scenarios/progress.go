@@ -14,11 +14,11 @@ func WithProgress(ctx context.Context, advanced func(run string, now, lasts time
 }
 
 // reportProgress calls the function of WithProgress, if ctx has one.
-func (p *Play) reportProgress(ctx context.Context) {
-	if _, visits := p.stage.(visitor); visits {
+func (e *Execution) reportProgress(ctx context.Context) {
+	if _, visits := e.stage.(visitor); visits {
 		return // nobody knows when the run ends
 	}
 	if advanced, ok := ctx.Value(progressKey{}).(func(string, time.Duration, time.Duration)); ok {
-		advanced(Job{Scenario: p.scenario, Seed: p.seed}.String(), p.stage.Now(), p.scenario.Lasts)
+		advanced(Job{Scenario: e.scenario, Seed: e.seed}.String(), e.stage.Now(), e.scenario.Lasts)
 	}
 }

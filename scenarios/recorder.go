@@ -23,7 +23,7 @@ type Recorder struct {
 	workloads map[string]bool
 	// clients holds the sorted names of the clients seen so far, by workload machine.
 	clients map[string][]string
-	cast    *cast
+	roster  *roster
 	history *lineWriter
 	clocks  *lineWriter
 	logs    map[string]*lineWriter
@@ -32,7 +32,7 @@ type Recorder struct {
 	exits    []exit
 	// recorded is how many records the history has.
 	recorded int
-	// failed is the first write error. The play collects it, because a stage could not act on it.
+	// failed is the first write error. The execution collects it, because a stage could not act on it.
 	failed error
 }
 
@@ -51,7 +51,7 @@ func newRecorder(folder run.Folder, header model.Header) (*Recorder, error) {
 		folder:    folder,
 		workloads: map[string]bool{},
 		clients:   map[string][]string{},
-		cast:      newCast(header.Nodes, seeding{header.Seed, header.Scenario}),
+		roster:    newRoster(header.Nodes, seeding{header.Seed, header.Scenario}),
 		logs:      map[string]*lineWriter{},
 		optional:  map[string]*lineWriter{},
 	}
@@ -79,7 +79,7 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	}
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	f.workloads, f.cast = maps.Clone(r.workloads), r.cast.clone(seeding{header.Seed, header.Scenario})
+	f.workloads, f.roster = maps.Clone(r.workloads), r.roster.clone(seeding{header.Seed, header.Scenario})
 	f.exits = slices.Clone(r.exits)
 	for machine, names := range r.clients {
 		f.clients[machine] = slices.Clone(names)
@@ -140,9 +140,9 @@ func (r *Recorder) resume(before lineCounts, past run.Folder) error {
 func (r *Recorder) keep(state *checkpoint) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	state.Names, state.Serving = r.cast.names, r.cast.serving
-	state.Leader, state.Term, state.Suffering = r.cast.leader, r.cast.term, r.cast.inForce
-	state.Taken, state.Clients, state.DataLoss.Exits = r.lineCounts(), r.clients, r.cast.afterDataLoss
+	state.Names, state.Serving = r.roster.names, r.roster.serving
+	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
+	state.Taken, state.Clients, state.DataLoss.Exits = r.lineCounts(), r.clients, r.roster.afterDataLoss
 }
 
 // restore loads a checkpoint into a new recorder; see resume.
@@ -150,12 +150,12 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	r.machines(state.Machines)
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	clear(r.cast.names)
-	maps.Copy(r.cast.names, state.Names)
-	maps.Copy(r.cast.serving, state.Serving)
+	clear(r.roster.names)
+	maps.Copy(r.roster.names, state.Names)
+	maps.Copy(r.roster.serving, state.Serving)
 	maps.Copy(r.clients, state.Clients)
-	r.cast.leader, r.cast.term, r.cast.inForce = state.Leader, state.Term, state.Suffering
-	r.cast.afterDataLoss = state.DataLoss.Exits
+	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
+	r.roster.afterDataLoss = state.DataLoss.Exits
 	return r.resume(state.Taken, past)
 }
 
@@ -168,7 +168,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 		if record, ok := parseRecord(line.Text); ok {
 			record.T = line.T
 			r.recorded++
-			r.cast.recorded(record)
+			r.roster.recorded(record)
 			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
 				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
 			}
@@ -177,7 +177,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 		}
 	}
 	if event, ok := run.ParseNodeEvent(machine, line); ok {
-		r.cast.logged(event)
+		r.roster.logged(event)
 	}
 	log, ok := r.logs[machine]
 	if !ok {
@@ -226,7 +226,7 @@ func (r *Recorder) optionalFile(name string) (*lineWriter, error) {
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.cast.mayEnd(machine) || r.cast.excuseExit(machine, t, reason) {
+	if r.roster.mayEnd(machine) || r.roster.excuseExit(machine, t, reason) {
 		return
 	}
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
@@ -256,7 +256,7 @@ func (r *Recorder) machines(machines []run.Machine) {
 			r.workloads[machine.Name] = true
 		}
 	}
-	r.cast.machines(machines)
+	r.roster.machines(machines)
 }
 
 // clientsOf returns the clients seen so far on a workload machine.
@@ -266,18 +266,18 @@ func (r *Recorder) clientsOf(machine string) []string {
 	return slices.Clone(r.clients[machine])
 }
 
-// resolve calls cast.resolve under the mutex.
+// resolve calls roster.resolve under the mutex.
 func (r *Recorder) resolve(number int, fault Fault) (injection Injection, text string, err error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.cast.resolve(number, fault)
+	return r.roster.resolve(number, fault)
 }
 
-// injected calls cast.injected under the mutex.
+// injected calls roster.injected under the mutex.
 func (r *Recorder) injected(injection Injection) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.cast.injected(injection)
+	r.roster.injected(injection)
 }
 
 func (r *Recorder) sampled(samples []run.ClockSample) {
@@ -295,18 +295,18 @@ func (r *Recorder) ended() []exit {
 	return slices.Clone(r.exits)
 }
 
-// excused calls cast.exits under the mutex.
+// excused calls roster.exits under the mutex.
 func (r *Recorder) excused() []run.Exit {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.cast.exits()
+	return r.roster.exits()
 }
 
 // dataLoss returns the exits after a wipe or a restore so far.
 func (r *Recorder) dataLoss() checker.DataLoss {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return checker.DataLoss{Exits: slices.Clone(r.cast.afterDataLoss)}
+	return checker.DataLoss{Exits: slices.Clone(r.roster.afterDataLoss)}
 }
 
 // records returns how many records the history has so far.

@@ -12,9 +12,9 @@ import (
 )
 
 // resolve resolves a fault's roles to the machines that have them now. It also returns a description.
-func (c *cast) resolve(number int, fault Fault) (injection Injection, text string, err error) {
+func (c *roster) resolve(number int, fault Fault) (injection Injection, text string, err error) {
 	injection = Injection{Number: number, Kind: fault.Kind, Measures: fault.Measures}
-	named := resolution{cast: c, number: number, kind: fault.Kind, words: map[string]string{}}
+	named := resolution{roster: c, number: number, kind: fault.Kind, words: map[string]string{}}
 	if err := named.take(fault.roles()); err != nil {
 		return injection, "", err
 	}
@@ -48,7 +48,7 @@ func (c *cast) resolve(number int, fault Fault) (injection Injection, text strin
 }
 
 // overlap returns an error if two sides share a machine.
-func (c *cast) overlap(injection Injection) error {
+func (c *roster) overlap(injection Injection) error {
 	seen := map[string]bool{}
 	for _, side := range injection.Sides {
 		for _, machine := range side {
@@ -62,7 +62,7 @@ func (c *cast) overlap(injection Injection) error {
 }
 
 // needed returns an error if a step has nothing to undo, for example because the stage skipped the fault.
-func (c *cast) needed(injection Injection) error {
+func (c *roster) needed(injection Injection) error {
 	undoes := injection.Kind.Undoes()
 	if len(undoes) == 0 || c.named != nil { // an Injector does not know all faults
 		return nil
@@ -84,7 +84,7 @@ func (c *cast) needed(injection Injection) error {
 }
 
 // undone returns the numbers of the faults that injection ends completely. A heal ends all network faults.
-func (c *cast) undone(injection Injection) []int {
+func (c *roster) undone(injection Injection) []int {
 	var numbers []int
 	for _, s := range c.inForce {
 		if !slices.Contains(injection.Kind.Undoes(), s.Kind) {
@@ -102,7 +102,7 @@ func (c *cast) undone(injection Injection) []int {
 
 // resolution finds the machines of one fault's roles, so that no machine is drawn twice.
 type resolution struct {
-	cast   *cast
+	roster *roster
 	number int
 	kind   run.Kind
 	// taken holds the machines resolved so far. Others and drawn roles exclude them.
@@ -155,7 +155,7 @@ func (r *resolution) next(role Role) []string {
 }
 
 func (r *resolution) find(role Role) ([]string, error) {
-	c := r.cast
+	c := r.roster
 	if slices.Contains(c.named, string(role)) {
 		return []string{string(role)}, nil
 	}
@@ -212,7 +212,7 @@ func (r *resolution) find(role Role) ([]string, error) {
 
 // victims returns the machines that have a fault which this one undoes.
 func (r *resolution) victims() (victims []string) {
-	for _, injection := range r.cast.inForce {
+	for _, injection := range r.roster.inForce {
 		if slices.Contains(r.kind.Undoes(), injection.Kind) {
 			victims = appendNew(victims, injection.Machines...)
 		}
@@ -222,7 +222,7 @@ func (r *resolution) victims() (victims []string) {
 
 // all returns the members that the fault does not name otherwise, and to which it can apply.
 func (r *resolution) all() ([]string, error) {
-	rest, problem := without(r.cast.members(), r.taken), "there are no other nodes"
+	rest, problem := without(r.roster.members(), r.taken), "there are no other nodes"
 	fault := r.kind.Fault()
 	switch {
 	case len(r.kind.Undoes()) > 0:
@@ -239,7 +239,7 @@ func (r *resolution) all() ([]string, error) {
 
 // off reports whether a node is stopped so that the fault cannot stop it again. A paused node can still be killed.
 func (r *resolution) off(node string) bool {
-	return slices.ContainsFunc(r.cast.inForce, func(s Injection) bool {
+	return slices.ContainsFunc(r.roster.inForce, func(s Injection) bool {
 		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node) &&
 			(s.Kind != run.KindPause || r.kind == run.KindPause)
 	})
@@ -248,14 +248,14 @@ func (r *resolution) off(node string) bool {
 // responsible returns the node responsible for an instance while all are up. Nacos takes the Java hash of "ip:port"
 // modulo the number of healthy members, sorted by address as text (DistroMapper.mapSrv).
 func (r *resolution) responsible(instance string) ([]string, error) {
-	members := r.cast.members()
-	addresses := slices.DeleteFunc(slices.Sorted(maps.Keys(r.cast.names)), func(address string) bool {
-		return !slices.Contains(members, r.cast.names[address])
+	members := r.roster.members()
+	addresses := slices.DeleteFunc(slices.Sorted(maps.Keys(r.roster.names)), func(address string) bool {
+		return !slices.Contains(members, r.roster.names[address])
 	})
 	if len(addresses) == 0 {
 		return nil, errors.New("the nodes' addresses are not known")
 	}
-	return []string{r.cast.names[addresses[Responsible(instance, len(addresses))]]}, nil
+	return []string{r.roster.names[addresses[Responsible(instance, len(addresses))]]}, nil
 }
 
 // Responsible returns the index of the member that Nacos's hash picks for a tag, among members sorted by address as
@@ -274,7 +274,7 @@ func Responsible(tag string, members int) int {
 
 // running returns the nodes that run and that the fault does not name yet.
 func (r *resolution) running() []string {
-	return slices.DeleteFunc(without(r.cast.members(), r.taken), r.cast.down)
+	return slices.DeleteFunc(without(r.roster.members(), r.taken), r.roster.down)
 }
 
 // draw picks one machine, from a random stream specific to this fault and mention.
@@ -282,7 +282,7 @@ func (r *resolution) draw(role Role, from []string) ([]string, error) {
 	if len(from) == 0 {
 		return nil, fmt.Errorf("no running node is left for the role %s", role)
 	}
-	random := r.cast.seeding.stream(fmt.Sprintf("strike %d: %s %d", r.number, role, len(r.found)+1))
+	random := r.roster.seeding.stream(fmt.Sprintf("strike %d: %s %d", r.number, role, len(r.found)+1))
 	return []string{from[random.IntN(len(from))]}, nil
 }
 

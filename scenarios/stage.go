@@ -16,12 +16,12 @@ import (
 	"muster/model/run"
 )
 
-// ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The play records the fault as skipped
-// and continues.
+// ErrUnsupported is wrapped by a stage's error for a fault that it cannot inject. The execution records the fault as
+// skipped and continues.
 var ErrUnsupported = errors.New(run.Unsupported)
 
-// Stage is where a scenario runs. A play calls Boot, then Advance, Strike, Toggle, Evidence and Clocks as needed, then
-// Finish. The stage's creator calls Close. All calls come from one goroutine.
+// Stage is where a scenario runs. An execution calls Boot, then Advance, Strike, Toggle, Evidence and Clocks as needed,
+// then Finish. The stage's creator calls Close. All calls come from one goroutine.
 //
 // A stage reports every line of output and every program exit to the Recorder. It stamps them with true time: virtual
 // time, or the time since Boot began.
@@ -38,10 +38,10 @@ type Stage interface {
 	// Strike injects a fault and returns the true time at which it did. The error wraps ErrUnsupported if the stage
 	// cannot inject it.
 	Strike(ctx context.Context, injection Injection) (at time.Duration, err error)
-	// Toggle switches an intermittent cut (Measures.Period) on or off.
+	// Toggle switches an intermittent cut (Parameters.Period) on or off.
 	Toggle(ctx context.Context, number int, there bool) error
-	// Evidence reports a fault's effect so far. The play asks once per fault: just before it is undone, or at the end
-	// of the run.
+	// Evidence reports a fault's effect so far. The execution asks once per fault: just before it is undone, or at the
+	// end of the run.
 	Evidence(number int) Evidence
 	// Clocks returns the current error of each machine's wall clock, or nil if that is unknown.
 	Clocks() []run.ClockSample
@@ -100,7 +100,8 @@ type Deployment struct {
 	Faults []run.Kind
 	// Lasts is the planned length of the run.
 	Lasts time.Duration
-	// Folder is the run folder. The stage may put files of its own there, such as a trace; the play writes the rest.
+	// Folder is the run folder. The stage may put files of its own there, such as a trace; the execution writes the
+	// rest.
 	Folder run.Folder
 	// Past is the original folder of a restored run. The stage copies its earlier records from there, unless Past is
 	// empty.
@@ -160,14 +161,14 @@ type Injection struct {
 	// target, and a last one for all other nodes.
 	Sides [][]string
 	// Ways are the directed links that a network fault affects.
-	Ways []Way
+	Ways []Link
 	// Everywhere is true if Ways holds all links.
 	Everywhere bool
 	// Undone holds the numbers of the faults that this one undoes.
 	Undone []int
 	// Down holds the targets that an earlier fault has stopped or paused.
 	Down []string
-	// Exited is set only in the play's record of a node that has exited under a disk fault. It is when that was.
+	// Exited is set only in the execution's record of a node that has exited under a disk fault. It is when that was.
 	Exited time.Duration
 	Measures
 }
@@ -185,8 +186,8 @@ func (s Injection) Change() (comes, goes []string) {
 	return nil, nil
 }
 
-// Way is a directed link between two machines.
-type Way struct{ From, To string }
+// Link is a directed link between two machines.
+type Link struct{ From, To string }
 
 // Evidence records whether a fault had an effect. Bit is true if it did.
 type Evidence struct {

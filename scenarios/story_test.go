@@ -29,7 +29,7 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 	for _, scenario := range all {
 		t.Run(scenario.Name, func(t *testing.T) {
 			t.Parallel()
-			_, folder := play(t, scenario, *seedFlag, trace.None)
+			_, folder := runOnce(t, scenario, *seedFlag, trace.None)
 			_, _, err := checker.JudgeFolder(t.Context(), folder)
 			require.NoError(t, err)
 			story, _, err := checker.ReadStory(folder)

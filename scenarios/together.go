@@ -80,7 +80,7 @@ func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Fam
 }
 
 // branch forks a job's run from the trunk. It returns nil if it cannot.
-func branch(ctx context.Context, trunk *Play, j Job) *Play {
+func branch(ctx context.Context, trunk *Execution, j Job) *Execution {
 	if trunk == nil || trunk.To(ctx, min(j.firstFault(), j.Scenario.Lasts)) != nil {
 		return nil
 	}

@@ -48,7 +48,7 @@ func TestTheNodeNeedsItsTolerances(t *testing.T) {
 
 // excusedBy makes a run and returns how many cases a tolerance excuses in it.
 func excusedBy(t *testing.T, tolerance checker.Tolerance, s scenarios.Scenario, seed uint64) (count int) {
-	_, folder := play(t, s, seed, trace.None)
+	_, folder := runOnce(t, s, seed, trace.None)
 	in, expected, err := checker.ReadInput(folder)
 	require.NoError(t, err)
 	with := checker.Judge(t.Context(), in, expected)

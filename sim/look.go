@@ -7,19 +7,19 @@ import (
 	"muster/sim/network"
 )
 
-// Way is a directed link between two machines.
-type Way struct{ From, To *Machine }
+// Direction is a directed link between two machines.
+type Direction struct{ From, To *Machine }
 
 // Cuts returns the directions that are cut or rejected, oldest first.
-func (w *World) Cuts() []Way { return w.ways(w.cuts) }
+func (w *World) Cuts() []Direction { return w.ways(w.cuts) }
 
 // Clogs returns the clogged directions.
-func (w *World) Clogs() []Way { return w.ways(w.clogs) }
+func (w *World) Clogs() []Direction { return w.ways(w.clogs) }
 
-func (w *World) ways(of []way) []Way {
-	var found []Way
+func (w *World) ways(of []way) []Direction {
+	var found []Direction
 	for _, c := range of {
-		found = append(found, Way{w.machineOf(c.from), w.machineOf(c.to)})
+		found = append(found, Direction{w.machineOf(c.from), w.machineOf(c.to)})
 	}
 	return found
 }

@@ -16,8 +16,8 @@ import (
 	"muster/sim/trace"
 )
 
-// story is a world and what happens to it.
-type story struct {
+// script is a world and what happens to it.
+type script struct {
 	name  string
 	boot  func(l *lab)
 	until time.Duration
@@ -28,7 +28,7 @@ func to(machine string, do func(m *sim.Machine) error) func(w *sim.World) error 
 	return func(w *sim.World) error { return do(w.Machine(machine)) }
 }
 
-func (s story) tell(t testing.TB, w *sim.World, until time.Duration) {
+func (s script) run(t testing.TB, w *sim.World, until time.Duration) {
 	for _, step := range s.steps {
 		if step.At >= w.Now() && step.At < until {
 			require.NoError(t, w.Run(step.At-w.Now()))
@@ -38,7 +38,7 @@ func (s story) tell(t testing.TB, w *sim.World, until time.Duration) {
 	require.NoError(t, w.Run(until-w.Now()))
 }
 
-var stories = []story{
+var scripts = []script{
 	{"raft under load with faults", func(l *lab) { bootRaft(l, "20ms") }, 12 * time.Second, []sim.Step{
 		{3 * time.Second, func(w *sim.World) error { w.Isolate(w.Machine("n1")); return nil }},
 		{5 * time.Second, to("n2", (*sim.Machine).Crash)},
@@ -71,14 +71,14 @@ var stories = []story{
 	}},
 }
 
-// TestForksResumeExactly forks every story at random points, and forks the forks.
+// TestForksResumeExactly forks every script at random points, and forks the forks.
 func TestForksResumeExactly(t *testing.T) {
-	for _, s := range stories {
+	for _, s := range scripts {
 		t.Run(s.name, func(t *testing.T) {
 			for seed := range uint64(4) {
 				whole := newLab(t, sim.Options{Seed: seed})
 				s.boot(whole)
-				s.tell(t, whole.World, s.until)
+				s.run(t, whole.World, s.until)
 
 				parted := newLab(t, sim.Options{Seed: seed})
 				s.boot(parted)
@@ -88,7 +88,7 @@ func TestForksResumeExactly(t *testing.T) {
 					if parts == 0 && seed == 0 {
 						at = 0 // before anything runs
 					}
-					s.tell(t, parted.World, at)
+					s.run(t, parted.World, at)
 					past, err := parted.Snapshot()
 					require.NoError(t, err)
 					require.Equal(t, at, past.Now())
@@ -99,7 +99,7 @@ func TestForksResumeExactly(t *testing.T) {
 					require.NoError(t, err)
 					past.Close()
 					require.Equal(t, parted.TraceHash(), fork.TraceHash())
-					s.tell(t, fork, s.until)
+					s.run(t, fork, s.until)
 					require.Equal(t, whole.TraceRecords(), fork.TraceRecords(), "seed %d forked at %v", seed, at)
 					require.Equal(t, whole.TraceHash(), fork.TraceHash(), "seed %d forked at %v", seed, at)
 					for i, m := range fork.Machines() {
@@ -109,7 +109,7 @@ func TestForksResumeExactly(t *testing.T) {
 					}
 					require.NoError(t, fork.Close())
 				}
-				s.tell(t, parted.World, s.until)
+				s.run(t, parted.World, s.until)
 				require.Equal(t, whole.TraceHash(), parted.TraceHash(),
 					"taking snapshots does not affect the world")
 			}

@@ -13,7 +13,7 @@ import (
 
 // TestVisitsShowPastStates visits moments of a run in any order and compares them with a run that nobody looked at.
 func TestVisitsShowPastStates(t *testing.T) {
-	s := stories[0]
+	s := scripts[0]
 	past := newLab(t, sim.Options{Seed: 5})
 	s.boot(past)
 	line, err := sim.NewTimeline(past.World, 6, s.steps...)
@@ -29,13 +29,13 @@ func TestVisitsShowPastStates(t *testing.T) {
 	for _, at := range moments {
 		original := newLab(t, sim.Options{Seed: 5})
 		s.boot(original)
-		s.tell(t, original.World, at)
+		s.run(t, original.World, at)
 		w, err := line.Visit(at)
 		require.NoError(t, err)
 		require.Equal(t, at, w.Now())
 		require.Equal(t, original.TraceHash(), w.TraceHash(), "at %v, from one of %v", at, line.Snapshots())
 		require.NoError(t, line.Run(w, at+time.Second))
-		s.tell(t, original.World, at+time.Second)
+		s.run(t, original.World, at+time.Second)
 		require.Equal(t, original.TraceHash(), w.TraceHash(), "a second after %v", at)
 		require.NoError(t, w.Close())
 		require.NoError(t, original.Close())

@@ -101,7 +101,7 @@ func (m *Machine) isFelled() bool {
 		return false
 	}
 	at := m.machine.Exit().At
-	return slices.ContainsFunc(m.world.injector.Strikes(), func(s run.Injection) bool {
+	return slices.ContainsFunc(m.world.injector.Injections(), func(s run.Injection) bool {
 		fault := s.Kind.Fault()
 		return fault.Fells && slices.Contains(s.Machines, m.Name()) && s.At <= at &&
 			(s.Until == 0 || at <= s.Until || fault.Stays)

@@ -45,7 +45,7 @@ func (w *World) CheckBlocked(machines ...*Machine) {
 		return !slices.ContainsFunc(b.Machines, chosen)
 	})
 	in := checker.Input{Run: run.Run{Blockage: found, Lasted: w.Now()}}
-	in.Plan.Strikes = slices.DeleteFunc(w.injector.Strikes(), func(s run.Injection) bool {
+	in.Plan.Strikes = slices.DeleteFunc(w.injector.Injections(), func(s run.Injection) bool {
 		return w.preempting && s.Kind.Family() == run.SchedulingFamily // it never ends, and its delays are short
 	})
 	if v := gotest.JudgeOne(context.Background(), in, checker.Unblocked); !v.AsExpected() {

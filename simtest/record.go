@@ -93,7 +93,7 @@ func (w *World) close() {
 	}
 	w.noteIneffective(true)
 	r := w.record
-	r.Closed, r.Lasted, r.Strikes = true, w.Now(), w.injector.Strikes()
+	r.Closed, r.Lasted, r.Strikes = true, w.Now(), w.injector.Injections()
 	r.TraceHash, r.TraceRecords = world.TraceHash(), world.TraceRecords()
 	for _, m := range world.Machines() {
 		machine := run.Machine{Name: m.Name(), Address: m.Address().String(), Role: "workload"}
@@ -117,7 +117,7 @@ func (w *World) close() {
 
 // noteIneffective logs the faults that are over, or else all, if they had no effect. It logs each once.
 func (w *World) noteIneffective(all bool) {
-	for i, s := range w.injector.Strikes() {
+	for i, s := range w.injector.Injections() {
 		over := s.Kind.Lasts() && s.Until > 0
 		if !s.Bit && s.Skipped == "" && (all || over) && !w.ineffective[i] {
 			w.ineffective[i] = true
@@ -128,7 +128,7 @@ func (w *World) noteIneffective(all bool) {
 
 // calm returns the time of the last step that injected or undid a fault.
 func (w *World) calm() (at time.Duration) {
-	for _, s := range w.injector.Strikes() {
+	for _, s := range w.injector.Injections() {
 		at = max(at, s.At)
 	}
 	return at

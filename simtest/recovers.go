@@ -155,7 +155,7 @@ func (r *Registry) compare(s Service) (listed []*Machine, _ *discrepancy) {
 func (r *Registry) compactionHint() string {
 	r.world.Sim()
 	compacted := func(s run.Injection) bool { return s.Kind == compaction && s.Bit }
-	if !slices.ContainsFunc(r.world.injector.Strikes(), compacted) {
+	if !slices.ContainsFunc(r.world.injector.Injections(), compacted) {
 		return ""
 	}
 	return " (etcd's client does not resume a compacted watch: its caller must read the list again)"

@@ -145,7 +145,7 @@ func TestNothingIsLostNorCountedTwice(t *testing.T) {
 		}
 		all.Go(func() {
 			for ctx.Err() == nil {
-				said, err := play(ctx, role, address, &victims[i], made)
+				said, err := runRole(ctx, role, address, &victims[i], made)
 				if err == nil && role == "sweep" {
 					over <- said
 					return
@@ -182,8 +182,8 @@ func TestNothingIsLostNorCountedTwice(t *testing.T) {
 	}
 }
 
-// play runs this test's program in a role to its end and returns what it said.
-func play(
+// runRole runs this test's program in a role to its end and returns what it said.
+func runRole(
 	ctx context.Context, role, address string, as *atomic.Pointer[os.Process], made chan<- struct{},
 ) (string, error) {
 	command := exec.CommandContext(ctx, os.Args[0])

@@ -23,7 +23,7 @@ import (
 )
 
 // readAccess takes the TLS settings and the login from the environment.
-func (p *play) readAccess(registry string) (err error) {
+func (p *process) readAccess(registry string) (err error) {
 	scheme, _, _ := strings.Cut(p.nodes[0].URL, "://")
 	if p.access, err = access.Read(registry, access.Addresses{Scheme: scheme}, os.Getenv); err != nil {
 		return err
@@ -45,7 +45,7 @@ const (
 )
 
 // check makes a client's calls once at each node, and prints a line of JSON for each node at which one fails.
-func (p play) check(ctx context.Context, protocol model.Protocol, persistent bool, output io.Writer) error {
+func (p process) check(ctx context.Context, protocol model.Protocol, persistent bool, output io.Writer) error {
 	p.load = model.Load{Protocol: protocol, Timeout: checkTimeout, Namespace: checkNamespace}
 	answers := make([]client.Answer, len(p.nodes))
 	var checking sync.WaitGroup
@@ -73,7 +73,7 @@ func (p play) check(ctx context.Context, protocol model.Protocol, persistent boo
 }
 
 // checkNode returns the first answer that is an error.
-func (p play) checkNode(ctx context.Context, node int, persistent bool) client.Answer {
+func (p process) checkNode(ctx context.Context, node int, persistent bool) client.Answer {
 	w, err := p.worker(newHistory(io.Discard, func(error) {}), time.Now(), "check", checkTimeout)
 	if err != nil {
 		return client.Answer{Err: err}

@@ -11,13 +11,13 @@ import (
 )
 
 // readAccess takes the login from the environment. Simulated clusters have no TLS, so guests leave that code out.
-func (p *play) readAccess(string) error {
+func (p *process) readAccess(string) error {
 	if p.access.Username = os.Getenv(run.EnvUsername); p.access.Username != "" {
 		p.access.Password = os.Getenv(run.EnvPassword)
 	}
 	return nil
 }
 
-func (play) check(context.Context, model.Protocol, bool, io.Writer) error {
+func (process) check(context.Context, model.Protocol, bool, io.Writer) error {
 	return errors.New("--check is for running clusters, which simulated machines cannot reach")
 }

@@ -20,7 +20,7 @@ type balancer struct {
 
 // balancer returns a client's balancer, or nil if it has none. A client with a connection or a session has none: a
 // balancer leaves it with its node for as long as that answers, as the client itself does.
-func (p play) balancer(w *worker) *balancer {
+func (p process) balancer(w *worker) *balancer {
 	if !p.balanced || p.load.Protocol == model.GRPC || p.driver != nil {
 		return nil
 	}

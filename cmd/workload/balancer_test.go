@@ -14,7 +14,7 @@ import (
 
 func TestBalancerKeepsNodesThatAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := play{nodes: make([]node, 3)}
+		p := process{nodes: make([]node, 3)}
 		require.Nil(t, p.balancer(&worker{}))
 		p.balanced = true
 		b := p.balancer(&worker{})

@@ -22,7 +22,7 @@ const (
 
 // clean removes all instances and services of the default group in a namespace. It refuses the default namespace, which
 // never belongs to a run.
-func (p play) clean(ctx context.Context, namespace string, log *slog.Logger) error {
+func (p process) clean(ctx context.Context, namespace string, log *slog.Logger) error {
 	if namespace == model.DefaultNamespace {
 		return fmt.Errorf("--clean %s: refusing to empty the shared default namespace; name the namespace that the "+
 			"run used", namespace)

@@ -18,7 +18,7 @@ type namespaceRemover interface {
 
 // cleanWithDriver removes the instances of the load's persistent services in a namespace. They have no lease, so it
 // keeps trying for a while, and returns an error if some may be left.
-func (p play) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) error {
+func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) error {
 	p.load.Namespace = namespace
 	services, removed := p.services("persistent", p.load.PersistentServices), map[string]bool{}
 	for deadline := time.Now().Add(cleanRounds * cleanPause); ; {
@@ -40,7 +40,7 @@ func (p play) cleanWithDriver(ctx context.Context, namespace string, log *slog.L
 
 // cleanOnce removes what each node lists for services of the load's namespace. A majority of the nodes must succeed,
 // since a minority may not know every instance. removed holds those that are gone, which a stale node may still list.
-func (p play) cleanOnce(ctx context.Context, services []model.Service, removed map[string]bool) error {
+func (p process) cleanOnce(ctx context.Context, services []model.Service, removed map[string]bool) error {
 	driven, err := p.connectDriver(cleanTimeout)
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func (p play) cleanOnce(ctx context.Context, services []model.Service, removed m
 	return errors.Join(failed...)
 }
 
-func (p play) cleanNode(
+func (p process) cleanNode(
 	ctx context.Context, driven registries.Client, node int, services []model.Service, removed map[string]bool,
 ) error {
 	limited := func(call func(context.Context) error) error {

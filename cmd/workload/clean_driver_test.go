@@ -46,7 +46,7 @@ func TestCleanWithDriver(t *testing.T) {
 			driver := &storingDriver{down: down, stored: map[model.Service][]model.Instance{
 				mine: {{Port: 1}, {Port: 2}}, theirs: {{Port: 1}},
 			}}
-			p := play{nodes: make([]node, 3), driver: driver, load: model.Load{PersistentServices: 2}}
+			p := process{nodes: make([]node, 3), driver: driver, load: model.Load{PersistentServices: 2}}
 			if err := p.clean(t.Context(), "mine", slog.New(slog.DiscardHandler)); failure == "" {
 				require.NoError(t, err)
 			} else {

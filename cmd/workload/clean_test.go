@@ -11,14 +11,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// leftovers returns a stage on which a run has left something, and the play that is to clean it up.
-func leftovers(t *testing.T) (*stage, play) {
+// leftovers returns a stage on which a run has left something, and the process that is to clean it up.
+func leftovers(t *testing.T) (*stage, process) {
 	s := newStage(t)
 	load := standard()
 	load.Namespace = "a-run-of-its-own"
 	s.run(t, load, 7, 20*time.Second)
 	require.Len(t, s.registry.services, 4)
-	p := play{dial: s.Dial}
+	p := process{dial: s.Dial}
 	for number := range 3 {
 		p.nodes = append(p.nodes, node{"n", "http://" + nodeAddress(number)})
 	}
@@ -59,7 +59,7 @@ func TestCleanSaysWhatIsLeft(t *testing.T) {
 }
 
 func TestCleanKeepsOffTheDefaultNamespace(t *testing.T) {
-	err := play{nodes: []node{{"n1", "http://10.0.0.1:8848"}}}.clean(t.Context(), "public",
+	err := process{nodes: []node{{"n1", "http://10.0.0.1:8848"}}}.clean(t.Context(), "public",
 		slog.New(slog.DiscardHandler))
 	require.ErrorContains(t, err, "refusing to empty the shared default namespace")
 }

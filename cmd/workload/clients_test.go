@@ -210,7 +210,7 @@ func TestSilence(t *testing.T) {
 		require.Equal(t, []string{"event resumed", "invoke beat", "fail beat", "invoke register", "ok register"}, after)
 		beats := 0
 		for _, r := range of["e1"] {
-			if r.Call == model.Beat && r.Phase == model.OK && r.T > 81*time.Second {
+			if r.Call == model.Heartbeat && r.Phase == model.OK && r.T > 81*time.Second {
 				beats++
 			}
 		}
@@ -237,7 +237,7 @@ func TestLeaving(t *testing.T) {
 		asked := map[string]bool{}
 		for _, o := range s.run(t, load, 7, time.Minute).Operations() {
 			last[o.Invoked.Client] = o
-			if o.Invoked.Call == model.Beat {
+			if o.Invoked.Call == model.Heartbeat {
 				beat[o.Invoked.Client] = o.Invoked.T
 			}
 			if o.Invoked.Client == "e4" && o.Invoked.Call == model.Deregister && o.Invoked.T >= 40*time.Second {
@@ -286,7 +286,7 @@ func TestHeartbeatsFailOver(t *testing.T) {
 						continue
 					}
 					require.Condition(t, func() bool {
-						return o.Invoked.Call == model.Beat || o.Invoked.T < 6*time.Second
+						return o.Invoked.Call == model.Heartbeat || o.Invoked.T < 6*time.Second
 					}, "nobody has to register again: %+v", o)
 					if before, ok := beats[o.Invoked.Client]; ok {
 						require.Less(t, o.Completed.T-before, 10*time.Second, "%s", o.Invoked.Client)

@@ -76,7 +76,7 @@ func TestOverConnections(t *testing.T) {
 				require.NotEmpty(t, r.Node)
 			}
 		}
-		for _, call := range []model.Call{model.Register, model.Deregister, model.Beat, model.Query} {
+		for _, call := range []model.Call{model.Register, model.Deregister, model.Heartbeat, model.Query} {
 			require.Greater(t, succeeded[call], 10, call)
 		}
 		require.Zero(t, succeeded[model.Update], "what is updated is registered again")
@@ -105,7 +105,7 @@ func TestConnectionsRegisterElsewhere(t *testing.T) {
 				switch o.Invoked.Call {
 				case model.Register:
 					nodes = append(nodes, o.Invoked.Node)
-				case model.Beat:
+				case model.Heartbeat:
 					beaten = o.Completed.T
 				}
 				if o.Invoked.T > 26*time.Second {

@@ -213,7 +213,7 @@ func (c *ephemeralClient) stayAlive(ctx context.Context) {
 		c.register(ctx)
 		return
 	}
-	answer := c.ask(ctx, c.preferred, c.operation(model.Beat))
+	answer := c.ask(ctx, c.preferred, c.operation(model.Heartbeat))
 	switch {
 	case answer.Outcome == model.OK:
 		c.aliveAt = time.Now().Add(c.interval)

@@ -147,16 +147,16 @@ func (f *fakeRegistry) do(r *http.Request) string {
 	return "ok"
 }
 
-// stage runs a play on three nodes in memory, and stamps what it prints as a stage does. It must run in a synctest
+// stage runs a process on three nodes in memory, and stamps what it prints as a stage does. It must run in a synctest
 // bubble.
 type stage struct {
 	*clienttest.Network
 	registry *fakeRegistry
 	// injection is called at its time with the network, to break it.
 	injections map[time.Duration]func()
-	// listen is that of the play.
+	// listen is that of the process.
 	listen func(ctx context.Context, node string, port int) (net.Listener, error)
-	// stopped is that of the play.
+	// stopped is that of the process.
 	stopped atomic.Bool
 }
 
@@ -176,7 +176,7 @@ func nodeAddress(number int) string { return fmt.Sprintf("10.0.0.%d:8848", numbe
 // run runs the workload for the given time and returns the history.
 func (s *stage) run(t *testing.T, load model.Load, seed uint64, length time.Duration) model.History {
 	t.Helper()
-	p := play{load: load, seed: seed, dial: s.Dial, listen: s.listen, stopped: &s.stopped}
+	p := process{load: load, seed: seed, dial: s.Dial, listen: s.listen, stopped: &s.stopped}
 	header := model.Header{Format: model.HistoryFormat, End: length}
 	for number := range 3 {
 		n := node{fmt.Sprintf("n%d", number+1), "http://" + nodeAddress(number)}

@@ -53,7 +53,7 @@ func (f *foreign) do(ctx context.Context, node int, operation model.Record) ([]m
 		err = f.Register(ctx, node, operation.Service, *operation.Instance)
 	case model.Deregister:
 		err = f.Deregister(ctx, node, operation.Service, *operation.Instance)
-	case model.Beat:
+	case model.Heartbeat:
 		err = f.Renew(ctx, node, operation.Service, *operation.Instance)
 	default:
 		lost = model.Fail

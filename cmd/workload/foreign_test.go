@@ -48,7 +48,7 @@ func TestOutcomesOfDrivers(t *testing.T) {
 	} {
 		f := &foreign{Client: answering{err: c.err}, timeout: time.Second}
 		for call, want := range map[model.Call]model.Phase{
-			model.Register: c.write, model.Update: c.write, model.Deregister: c.write, model.Beat: c.write,
+			model.Register: c.write, model.Update: c.write, model.Deregister: c.write, model.Heartbeat: c.write,
 			model.Query: c.read, model.Observe: c.read,
 		} {
 			_, answer := f.do(t.Context(), 2, model.Record{Call: call, Instance: &model.Instance{}})

@@ -32,7 +32,7 @@ const (
 // command runs the program and returns its exit status.
 func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
 	log := slog.New(slog.NewJSONHandler(stderr, nil))
-	order, err := parse(arguments, stderr)
+	given, err := parse(arguments, stderr)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 		return statusDone
@@ -40,27 +40,27 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 		log.Error("workload.usage", "error", err.Error())
 		return statusUsage
 	}
-	if order.length > 0 {
+	if given.length > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, order.length)
+		ctx, cancel = context.WithTimeout(ctx, given.length)
 		defer cancel()
 	}
-	play := order.play
-	if order.clean != "" || order.check != "" {
-		if order.check != "" {
-			err = play.check(ctx, order.check, order.persistent, stdout)
+	p := given.process
+	if given.clean != "" || given.check != "" {
+		if given.check != "" {
+			err = p.check(ctx, given.check, given.persistent, stdout)
 		} else {
-			err = play.clean(ctx, order.clean, log)
+			err = p.clean(ctx, given.clean, log)
 		}
 		if err != nil {
-			log.Error("workload.failed", "error", play.redacted(err.Error()))
+			log.Error("workload.failed", "error", p.redacted(err.Error()))
 			return statusFailed
 		}
 		return statusDone
 	}
-	play.stopped = stopSignal(ctx)
-	log.Info("workload.start", "seed", play.seed, "nodes", play.nodes, "load", play.load)
-	operations, err := play.run(ctx, stdout)
+	p.stopped = stopSignal(ctx)
+	log.Info("workload.start", "seed", p.seed, "nodes", p.nodes, "load", p.load)
+	operations, err := p.run(ctx, stdout)
 	if err != nil {
 		log.Error("workload.failed", "error", err.Error(), "operations", operations)
 		return statusFailed
@@ -75,9 +75,9 @@ type node struct {
 	URL  string `json:"url"`
 }
 
-// order is the parsed command line.
-type order struct {
-	play play
+// options is the parsed command line.
+type options struct {
+	process process
 	// length is how long to run; 0 means until a signal arrives.
 	length time.Duration
 	// clean is a namespace to empty instead of running the load.
@@ -89,7 +89,7 @@ type order struct {
 }
 
 // parse parses and validates the command line and the login variables.
-func parse(arguments []string, usage io.Writer) (order, error) {
+func parse(arguments []string, usage io.Writer) (options, error) {
 	flags := flag.NewFlagSet("workload", flag.ContinueOnError)
 	flags.SetOutput(usage)
 	nodes := flags.String("nodes", "",
@@ -105,47 +105,47 @@ func parse(arguments []string, usage io.Writer) (order, error) {
 	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	if err := flags.Parse(arguments); err != nil {
-		return order{}, err
+		return options{}, err
 	}
 	if flags.NArg() > 0 {
-		return order{}, fmt.Errorf("unexpected argument %q; only flags are accepted", flags.Arg(0))
+		return options{}, fmt.Errorf("unexpected argument %q; only flags are accepted", flags.Arg(0))
 	}
 	if *length < 0 {
-		return order{}, fmt.Errorf("--for %v: must not be negative", *length)
+		return options{}, fmt.Errorf("--for %v: must not be negative", *length)
 	}
-	p := play{
+	p := process{
 		seed: *seed, beside: *beside, balanced: *balanced, pushes: new(pushPorts).open, listen: listenFor,
 		withdraws: *withdraws,
 	}
 	var err error
 	if *driver != "" {
 		if p.driver, err = driverOf(*driver); err != nil {
-			return order{}, fmt.Errorf("--registry: %w", err)
+			return options{}, fmt.Errorf("--registry: %w", err)
 		}
 	}
 	if p.nodes, err = parseNodes(*nodes); err != nil {
-		return order{}, fmt.Errorf("--nodes: %w", err)
+		return options{}, fmt.Errorf("--nodes: %w", err)
 	}
 	if p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool { return n.Name == p.beside }) {
-		return order{}, fmt.Errorf("--beside %s: must be the name of a node, such as %s",
+		return options{}, fmt.Errorf("--beside %s: must be the name of a node, such as %s",
 			p.beside, p.nodes[0].Name)
 	}
 	if err := p.readAccess(*driver); err != nil {
-		return order{}, err
+		return options{}, err
 	}
 	if *check != "" {
-		return order{play: p, length: *length, check: model.Protocol(*check), persistent: *persistent}, nil
+		return options{process: p, length: *length, check: model.Protocol(*check), persistent: *persistent}, nil
 	}
 	if *cleaned != "" && p.driver == nil { // a driver cannot list services, so it needs the load
 		if *load != "" {
-			return order{}, errors.New("--load and --clean cannot be used together")
+			return options{}, errors.New("--load and --clean cannot be used together")
 		}
-		return order{play: p, length: *length, clean: *cleaned}, nil
+		return options{process: p, length: *length, clean: *cleaned}, nil
 	}
 	if p.load, err = parseLoad(*load); err != nil {
-		return order{}, fmt.Errorf("--load: %w", err)
+		return options{}, fmt.Errorf("--load: %w", err)
 	}
-	return order{play: p, length: *length, clean: *cleaned}, nil
+	return options{process: p, length: *length, clean: *cleaned}, nil
 }
 
 func parseNodes(text string) ([]node, error) {

@@ -101,7 +101,7 @@ func (b *brokenPipe) Write(line []byte) (int, error) {
 // What cannot be put on record must not be done.
 func TestEndsWithItsOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := play{nodes: []node{{"n1", "http://10.0.0.1:8848"}}, load: standard(), dial: clienttest.New(t).Dial}
+		p := process{nodes: []node{{"n1", "http://10.0.0.1:8848"}}, load: standard(), dial: clienttest.New(t).Dial}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		began := time.Now()

@@ -23,7 +23,7 @@ func newObserver(w *worker, load model.Load, ephemeral, persistent []model.Servi
 }
 
 // withScripted adds the services in which scripted clients register instances of one kind.
-func (p play) withScripted(services []model.Service, ephemeral bool) []model.Service {
+func (p process) withScripted(services []model.Service, ephemeral bool) []model.Service {
 	services = slices.Clone(services)
 	for _, script := range p.load.Scripted {
 		service := p.named(script.Service)

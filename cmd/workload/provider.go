@@ -136,7 +136,7 @@ func (p *provider) maintain(ctx context.Context, o *offer) {
 		p.write(ctx, o, o.owed)
 		return
 	}
-	switch answer := p.send(ctx, o, model.Beat, o.instance); {
+	switch answer := p.send(ctx, o, model.Heartbeat, o.instance); {
 	case answer.Outcome == model.OK:
 		o.due = time.Now().Add(p.shared.load.BeatInterval)
 	case errors.Is(answer.Err, client.ErrNotRegistered):
@@ -227,7 +227,7 @@ func (p *provider) write(ctx context.Context, o *offer, call model.Call) {
 // send performs an operation on an instance. After a failure the provider prefers the next node.
 func (p *provider) send(ctx context.Context, o *offer, call model.Call, instance model.Instance) client.Answer {
 	answer := p.ask(ctx, p.preferred, o.operation(call, instance))
-	if answer.Outcome == model.Unknown && call != model.Beat {
+	if answer.Outcome == model.Unknown && call != model.Heartbeat {
 		o.settled = time.Now().Add(settling)
 	}
 	if answer.Outcome != model.OK && !errors.Is(answer.Err, client.ErrNotRegistered) {

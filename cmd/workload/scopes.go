@@ -12,7 +12,7 @@ var clusters = []string{model.DefaultCluster, "east", "east-2"}
 
 // scopes returns four scopes, as services without a name. The first is the load's own. The second and the third differ
 // from it only in the namespace or only in the group, in an order that the seed chooses.
-func (p play) scopes() [4]model.Service {
+func (p process) scopes() [4]model.Service {
 	random, own := p.stream("scopes"), p.named("")
 	namespace := oneOf(random, "staging", own.Namespace+"-2")
 	if namespace == own.Namespace {
@@ -27,7 +27,7 @@ func (p play) scopes() [4]model.Service {
 }
 
 // services returns the services of the ephemeral or the persistent clients. With scopes, up to four share a name.
-func (p play) services(kind string, count int) []model.Service {
+func (p process) services(kind string, count int) []model.Service {
 	services := make([]model.Service, count)
 	for i := range services {
 		services[i] = p.service(kind, i)
@@ -39,7 +39,7 @@ func (p play) services(kind string, count int) []model.Service {
 }
 
 // inScope returns the service of the same name in one of the scopes.
-func (p play) inScope(service model.Service, scope int) model.Service {
+func (p process) inScope(service model.Service, scope int) model.Service {
 	moved := p.scopes()[scope]
 	moved.Name = service.Name
 	return moved

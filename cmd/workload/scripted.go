@@ -44,7 +44,7 @@ type scriptedClient struct {
 	working sync.WaitGroup
 }
 
-func (p play) scripted(printer *history, began time.Time, script model.Scripted) (*scriptedClient, error) {
+func (p process) scripted(printer *history, began time.Time, script model.Scripted) (*scriptedClient, error) {
 	if script.Node > len(p.nodes) || script.Owner > len(p.nodes) {
 		return nil, fmt.Errorf("scripted client %q: node %d, owner %d: the cluster has only %d nodes",
 			script.Name, script.Node, script.Owner, len(p.nodes))
@@ -60,7 +60,8 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 	w.preferred = script.Node - 1
 	c := &scriptedClient{worker: w, script: script, service: p.named(script.Service)}
 	// A connection needs no heartbeats, but the checkers need them to know that a listed instance is alive.
-	if script.Ephemeral && (script.Protocol != model.GRPC || p.load.ObserveInterval > 0 && !does(script, model.Beat)) {
+	forCheckers := p.load.ObserveInterval > 0 && !does(script, model.Heartbeat)
+	if script.Ephemeral && (script.Protocol != model.GRPC || forCheckers) {
 		c.interval = cmp.Or(p.load.BeatInterval, defaultBeatInterval)
 	}
 	if c.ports, err = p.portsOf(script); err != nil {
@@ -87,11 +88,11 @@ func (p play) scripted(printer *history, began time.Time, script model.Scripted)
 
 // does reports whether a script has a step of a kind.
 func does(script model.Scripted, call model.Call) bool {
-	return slices.ContainsFunc(script.Deeds, func(d model.Deed) bool { return d.Do == call })
+	return slices.ContainsFunc(script.Deeds, func(d model.Action) bool { return d.Do == call })
 }
 
 // portsOf returns enough ports for a script's instances, chosen so that script.Owner is responsible for each.
-func (p play) portsOf(script model.Scripted) ([]int, error) {
+func (p process) portsOf(script model.Scripted) ([]int, error) {
 	if script.Number == 0 {
 		return nil, nil
 	}
@@ -102,9 +103,9 @@ func (p play) portsOf(script model.Scripted) ([]int, error) {
 	}
 	slices.Sort(members)
 	wanted := 1
-	for _, deed := range script.Deeds {
-		if deed.Do == model.Register && deed.Every > 0 {
-			wanted += int((deed.Until-deed.At)/deed.Every) + 1
+	for _, action := range script.Deeds {
+		if action.Do == model.Register && action.Every > 0 {
+			wanted += int((action.Until-action.At)/action.Every) + 1
 		}
 	}
 	var ports []int
@@ -133,16 +134,16 @@ func (c *scriptedClient) work(ctx context.Context) {
 			return
 		}
 	}
-	for _, deed := range c.script.Deeds {
-		for moment := c.at(deed.At); c.until(ctx, moment); {
-			c.do(ctx, deed)
-			if deed.Every == 0 {
+	for _, action := range c.script.Deeds {
+		for moment := c.at(action.At); c.until(ctx, moment); {
+			c.do(ctx, action)
+			if action.Every == 0 {
 				break
 			}
 			for now := time.Now(); !moment.After(now); { // skip missed repetitions
-				moment = moment.Add(deed.Every)
+				moment = moment.Add(action.Every)
 			}
-			if !moment.Before(c.at(deed.Until)) {
+			if !moment.Before(c.at(action.Until)) {
 				break
 			}
 		}
@@ -151,11 +152,11 @@ func (c *scriptedClient) work(ctx context.Context) {
 }
 
 // do performs a step once.
-func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
-	switch deed.Do {
+func (c *scriptedClient) do(ctx context.Context, action model.Action) {
+	switch action.Do {
 	case model.Register:
-		operation := c.operation(model.Register, deed)
-		if deed.Every > 0 {
+		operation := c.operation(model.Register, action)
+		if action.Every > 0 {
 			c.ports = c.ports[1:]
 			c.working.Go(func() { c.ask(ctx, c.preferred, operation) })
 			return
@@ -165,15 +166,15 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 		if c.interval > 0 {
 			var beats context.Context
 			beats, c.beating = context.WithCancel(ctx)
-			c.working.Go(func() { c.sendHeartbeats(beats, deed, registered) })
+			c.working.Go(func() { c.sendHeartbeats(beats, action, registered) })
 		}
 	case model.Deregister:
 		c.stopBeating()
-		c.ask(ctx, c.preferred, c.operation(model.Deregister, deed))
-	case model.Beat:
-		c.ask(ctx, c.preferred, c.operation(model.Beat, deed))
+		c.ask(ctx, c.preferred, c.operation(model.Deregister, action))
+	case model.Heartbeat:
+		c.ask(ctx, c.preferred, c.operation(model.Heartbeat, action))
 	case model.DeleteService, model.CreateNamespace, model.DeleteNamespace, model.ListNamespaces:
-		c.administer(ctx, deed.Do)
+		c.administer(ctx, action.Do)
 	case model.Observe:
 		c.ask(ctx, c.preferred, model.Record{Call: model.Observe, Service: c.service, Ephemeral: c.script.Ephemeral})
 	case model.Pushed:
@@ -194,7 +195,7 @@ func (c *scriptedClient) do(ctx context.Context, deed model.Deed) {
 		switch {
 		case c.connection == nil:
 			c.registry.HangUp()
-		case deed.HangUp:
+		case action.HangUp:
 			c.connection.Close()
 		default:
 			c.connection.Suspend()
@@ -226,10 +227,10 @@ func (c *scriptedClient) administer(ctx context.Context, call model.Call) {
 }
 
 // sendHeartbeats sends a heartbeat every interval, and registers the instance again if the registry has lost it.
-func (c *scriptedClient) sendHeartbeats(ctx context.Context, registration model.Deed, registered bool) {
+func (c *scriptedClient) sendHeartbeats(ctx context.Context, registration model.Action, registered bool) {
 	for moment := time.Now().Add(c.interval); c.until(ctx, moment); moment = moment.Add(c.interval) {
 		if registered {
-			answer := c.ask(ctx, c.preferred, c.operation(model.Beat, registration))
+			answer := c.ask(ctx, c.preferred, c.operation(model.Heartbeat, registration))
 			registered = !errors.Is(answer.Err, client.ErrNotRegistered)
 		}
 		if !registered && ctx.Err() == nil {
@@ -246,13 +247,13 @@ func (c *scriptedClient) stopBeating() {
 }
 
 // operation returns a record of a call on the current instance, with the content that a step gives it.
-func (c *scriptedClient) operation(call model.Call, deed model.Deed) model.Record {
+func (c *scriptedClient) operation(call model.Call, action model.Action) model.Record {
 	instance := model.Instance{
 		IP: addressOf(scriptedNetwork, c.script.Number), Port: c.ports[0], Cluster: model.DefaultCluster,
-		Weight: cmp.Or(deed.Weight, 1), Healthy: true, Enabled: !deed.Disabled, Ephemeral: c.script.Ephemeral,
+		Weight: cmp.Or(action.Weight, 1), Healthy: true, Enabled: !action.Disabled, Ephemeral: c.script.Ephemeral,
 	}
-	if deed.Version != "" {
-		instance.Metadata = map[string]string{versionKey: deed.Version}
+	if action.Version != "" {
+		instance.Metadata = map[string]string{versionKey: action.Version}
 	}
 	return model.Record{Call: call, Service: c.service, Ephemeral: c.script.Ephemeral, Instance: &instance}
 }

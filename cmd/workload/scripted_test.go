@@ -25,13 +25,13 @@ func byClient(history model.History, client string, call model.Call) (all []mode
 func TestScript(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{
-			{Name: "web", Node: 2, Owner: 3, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Deed{
+			{Name: "web", Node: 2, Owner: 3, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Action{
 				{At: 2 * time.Second, Do: model.Register}, {At: 20 * time.Second, Do: model.ClientSilent}}},
-			{Name: "brief", Node: 1, Number: 2, Service: "web", Ephemeral: true, Deeds: []model.Deed{
+			{Name: "brief", Node: 1, Number: 2, Service: "web", Ephemeral: true, Deeds: []model.Action{
 				{At: 3 * time.Second, Do: model.Register}, {At: 9 * time.Second, Do: model.Deregister}}},
-			{Name: "writer", Node: 3, Owner: 1, Number: 3, Service: "durable", Deeds: []model.Deed{
+			{Name: "writer", Node: 3, Owner: 1, Number: 3, Service: "durable", Deeds: []model.Action{
 				{At: time.Second, Do: model.Register, Every: time.Second, Until: 6 * time.Second}}},
-			{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Deeds: []model.Deed{
+			{Name: "poll", Node: 1, Service: "web", Ephemeral: true, Deeds: []model.Action{
 				{At: 1500 * time.Millisecond, Do: model.Observe, Every: time.Second, Until: 30 * time.Second}}},
 		}}
 		require.NoError(t, load.Validate())
@@ -44,13 +44,13 @@ func TestScript(t *testing.T) {
 		members := []string{nodeAddress(0), nodeAddress(1), nodeAddress(2)}
 		require.Equal(t, nodeAddress(2), membership.OwnerAmong(register[0].Invoked.Instance.Address(), members))
 		var beats []time.Duration
-		for _, o := range byClient(history, "web", model.Beat) {
+		for _, o := range byClient(history, "web", model.Heartbeat) {
 			beats = append(beats, o.Invoked.T)
 		}
 		require.Equal(t, []time.Duration{7 * time.Second, 12 * time.Second, 17 * time.Second}, beats)
 		require.Equal(t, []string{"web"}, clientsOf(history, model.ClientSilent))
 		require.Len(t, byClient(history, "brief", model.Deregister), 1)
-		require.Len(t, byClient(history, "brief", model.Beat), 1)
+		require.Len(t, byClient(history, "brief", model.Heartbeat), 1)
 
 		written := map[string]bool{}
 		for i, o := range byClient(history, "writer", model.Register) {
@@ -75,7 +75,7 @@ func TestScriptedWritesDoNotWait(t *testing.T) {
 			return nothing
 		}
 		load := model.Load{Timeout: 3 * time.Second,
-			Scripted: []model.Scripted{{Name: "writer", Node: 1, Number: 1, Service: "durable", Deeds: []model.Deed{
+			Scripted: []model.Scripted{{Name: "writer", Node: 1, Number: 1, Service: "durable", Deeds: []model.Action{
 				{At: time.Second, Do: model.Register, Every: time.Second, Until: 6 * time.Second}}}}}
 		writes := byClient(s.run(t, load, 7, 20*time.Second), "writer", model.Register)
 		require.Len(t, writes, 5)
@@ -101,7 +101,7 @@ func TestScriptedClientComesBack(t *testing.T) {
 		}
 		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{{
 			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true,
-			Deeds: []model.Deed{{At: time.Second, Do: model.Register}}}}}
+			Deeds: []model.Action{{At: time.Second, Do: model.Register}}}}}
 		var came []time.Duration
 		for _, o := range byClient(s.run(t, load, 7, 20*time.Second), "web", model.Register) {
 			came = append(came, o.Invoked.T)
@@ -114,10 +114,10 @@ func TestScriptedClientComesBack(t *testing.T) {
 func TestScriptedChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		load := model.Load{Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, Scripted: []model.Scripted{{
-			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Deed{
+			Name: "web", Node: 1, Number: 1, Service: "web", Ephemeral: true, Deeds: []model.Action{
 				{At: time.Second, Do: model.Register},
 				{At: 3 * time.Second, Do: model.Register, Weight: 2, Version: "new", Disabled: true},
-				{At: 4 * time.Second, Do: model.Beat},
+				{At: 4 * time.Second, Do: model.Heartbeat},
 			}}}}
 		history := newStage(t).run(t, load, 7, 10*time.Second)
 		changed := byClient(history, "web", model.Register)[1].Invoked.Instance
@@ -125,7 +125,7 @@ func TestScriptedChange(t *testing.T) {
 		require.Equal(t, map[string]string{versionKey: "new"}, changed.Metadata)
 		require.False(t, changed.Enabled)
 		var beats []time.Duration
-		for _, o := range byClient(history, "web", model.Beat) {
+		for _, o := range byClient(history, "web", model.Heartbeat) {
 			beats = append(beats, o.Invoked.T)
 		}
 		require.Equal(t, []time.Duration{4 * time.Second, 8 * time.Second}, beats)
@@ -136,10 +136,10 @@ func TestScriptsThatCannotRun(t *testing.T) {
 	for want, script := range map[string]model.Scripted{
 		"the cluster has only 3 nodes": {Name: "far", Node: 4, Service: "web"},
 		"owner 9":                      {Name: "far", Node: 1, Owner: 9, Service: "web"},
-		"found": {Name: "busy", Node: 1, Owner: 1, Number: 1, Service: "web", Deeds: []model.Deed{
+		"found": {Name: "busy", Node: 1, Owner: 1, Number: 1, Service: "web", Deeds: []model.Action{
 			{Do: model.Register, Every: time.Millisecond, Until: 100 * time.Second}}},
 	} {
-		p := play{nodes: []node{
+		p := process{nodes: []node{
 			{"n1", "http://10.0.0.1:8848"}, {"n2", "http://10.0.0.2:8848"}, {"n3", "http://10.0.0.3:8848"},
 		},
 			load: model.Load{Timeout: time.Second}}

@@ -13,15 +13,15 @@ import (
 // outage it stops listening, as if its process had died.
 type server struct {
 	*worker
-	play     play
+	process  process
 	instance model.Instance
 	services []model.Service
 	outages  []model.Outage
 	listener net.Listener
 }
 
-func newServer(w *worker, p play, number int) *server {
-	s := &server{worker: w, play: p, services: p.probed()}
+func newServer(w *worker, p process, number int) *server {
+	s := &server{worker: w, process: p, services: p.probed()}
 	s.instance = model.Instance{Cluster: model.DefaultCluster, Weight: 1, Healthy: true, Enabled: true}
 	for _, outage := range p.load.OutagesInOrder() {
 		if outage.Server == number {
@@ -33,7 +33,7 @@ func newServer(w *worker, p play, number int) *server {
 
 // work listens, registers, and then goes through the outages.
 func (s *server) work(ctx context.Context) {
-	if !s.until(ctx, s.at(s.play.load.WarmUp)) || !s.start(ctx) || !s.register(ctx) {
+	if !s.until(ctx, s.at(s.process.load.WarmUp)) || !s.start(ctx) || !s.register(ctx) {
 		return
 	}
 	for _, outage := range s.outages {
@@ -54,8 +54,8 @@ func (s *server) work(ctx context.Context) {
 // port is taken. It returns false if ctx ends first.
 func (s *server) start(ctx context.Context) bool {
 	for {
-		node := s.play.nodes[s.preferred]
-		listener, err := s.play.listen(ctx, node.URL, s.instance.Port)
+		node := s.process.nodes[s.preferred]
+		listener, err := s.process.listen(ctx, node.URL, s.instance.Port)
 		if err == nil {
 			s.listener = listener
 			break

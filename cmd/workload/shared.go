@@ -15,7 +15,7 @@ import (
 // Each client derives both from the seed, so that clients act together without talking to each other, even from
 // different machines.
 type shared struct {
-	play
+	process
 	services []sharedService
 }
 
@@ -27,7 +27,7 @@ type sharedService struct {
 }
 
 // shared draws the shared services. Services of one name differ only in their namespace or their group.
-func (p play) shared() shared {
+func (p process) shared() shared {
 	random := p.stream("shared services")
 	order := random.Perm(4)
 	orders, stock := p.named("orders"), p.named("orders-stock")
@@ -66,7 +66,7 @@ func (s shared) in(namespace string) []sharedService {
 	})
 }
 
-// newActors creates the clients of the shared services; see play.newActors.
+// newActors creates the clients of the shared services; see process.newActors.
 func (s shared) newActors(
 	join func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)),
 ) {

@@ -35,8 +35,8 @@ func TestStopOnRequest(t *testing.T) {
 			}
 		}
 		require.Equal(t, []string{"e4"}, later[model.Deregister])
-		require.NotContains(t, later[model.Beat], "e4")
-		require.Contains(t, later[model.Beat], "e1")
+		require.NotContains(t, later[model.Heartbeat], "e4")
+		require.Contains(t, later[model.Heartbeat], "e1")
 		require.NotEmpty(t, later[model.Observe])
 		require.Len(t, later, 3)
 	})

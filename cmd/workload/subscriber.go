@@ -21,18 +21,18 @@ func newSubscriber(w *worker, load model.Load, service model.Service) *subscribe
 	return &subscriber{worker: w, service: service, first: w.at(load.WarmUp)}
 }
 
-func (s *subscriber) overHTTP(p play) (err error) {
+func (s *subscriber) overHTTP(p process) (err error) {
 	s.asking, err = p.subscription(s.worker)
 	return err
 }
 
 // subscription returns an HTTP subscription client, which polls and also receives UDP pushes if they are enabled.
-func (p play) subscription(w *worker) (*beating.Client, error) {
+func (p process) subscription(w *worker) (*beating.Client, error) {
 	return p.polling(w, beating.Options{Draw: w.random.IntN})
 }
 
 // polling returns an HTTP subscription client that chooses nodes and times as options say.
-func (p play) polling(w *worker, options beating.Options) (*beating.Client, error) {
+func (p process) polling(w *worker, options beating.Options) (*beating.Client, error) {
 	if p.pushes != nil {
 		var err error
 		if options.Pushes, err = p.pushes(); err != nil {

@@ -43,7 +43,7 @@ type worker struct {
 	began    time.Time
 	// lockstep is model.Load.Lockstep.
 	lockstep time.Duration
-	// stopped is play.stopped.
+	// stopped is process.stopped.
 	stopped *atomic.Bool
 
 	// operations counts invocations, including redos. numbering is held while one is numbered and printed, so that the
@@ -201,7 +201,7 @@ func overHTTP(
 		return nil, registry.Deregister(ctx, route, operation.Service, *operation.Instance)
 	case model.Update:
 		return nil, registry.Update(ctx, route, operation.Service, *operation.Instance)
-	case model.Beat:
+	case model.Heartbeat:
 		return nil, registry.Beat(ctx, route, operation.Service, *operation.Instance)
 	case model.Query:
 		return registry.List(ctx, route, operation.Service, operation.Read)
@@ -226,7 +226,7 @@ func overConnection(
 			return nil, connection.DeregisterPersistent(ctx, operation.Service, *operation.Instance)
 		}
 		return nil, connection.Deregister(ctx, operation.Service)
-	case model.Beat:
+	case model.Heartbeat:
 		return nil, connection.Beat(ctx, operation.Service)
 	case model.Select:
 		listing, answer := connection.Select(ctx, operation.Service, operation.Filter)

@@ -24,13 +24,13 @@ import (
 const attempts = 3
 
 func main() {
-	if err := play(os.Args[1:], os.Stdout, os.Stderr); err != nil {
+	if err := run(os.Args[1:], os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintf(os.Stderr, "player: %v\n", err)
 		os.Exit(2)
 	}
 }
 
-func play(arguments []string, stdout, stderr io.Writer) error {
+func run(arguments []string, stdout, stderr io.Writer) error {
 	flags := flag.NewFlagSet("player", flag.ContinueOnError)
 	flags.SetOutput(stderr)
 	nodes := flags.String("nodes", "", "the cluster's nodes: `ip:port,ip:port,ip:port`")
@@ -48,7 +48,7 @@ func play(arguments []string, stdout, stderr io.Writer) error {
 	}
 	encoder := json.NewEncoder(stdout)
 	var unwritten error
-	order := replay.Order{Files: strings.Split(*files, ","), Only: *only, Plays: attempts, Meant: golden.Meant(),
+	order := replay.Order{Files: strings.Split(*files, ","), Only: *only, Plays: attempts, Meant: golden.Intended(),
 		Done: func(r golden.Result) { unwritten = errors.Join(unwritten, encoder.Encode(r)) }}
 	_, err = player.PlayAll(context.Background(), order)
 	return errors.Join(err, unwritten)

@@ -17,7 +17,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"--node x": "flag provided but not defined",
 	} {
 		var out, log strings.Builder
-		require.ErrorContains(t, play(strings.Fields(arguments), &out, &log), want, arguments)
+		require.ErrorContains(t, run(strings.Fields(arguments), &out, &log), want, arguments)
 		require.Empty(t, out.String())
 	}
 }

@@ -16,8 +16,8 @@ const (
 	Exited EndKind = "exited"
 	// Canceled means that the user stopped the run.
 	Canceled EndKind = "canceled"
-	// Unplayable means that a fault of the plan could not be injected.
-	Unplayable EndKind = "unplayable"
+	// InjectionFailed means that a fault of the plan could not be injected.
+	InjectionFailed EndKind = "unplayable"
 	// Aborted means that the stage or the host failed.
 	Aborted EndKind = "aborted"
 	// Unfinished means that the run is in progress, or that muster was killed.

@@ -19,6 +19,6 @@ func TestEndingOfOlderRuns(t *testing.T) {
 	} {
 		require.Equal(t, want, Run{Interrupted: sentence}.Ending(), sentence)
 	}
-	typed := End{Kind: Unplayable}
+	typed := End{Kind: InjectionFailed}
 	require.Equal(t, typed, Run{Interrupted: ProgramEnded("n1"), End: typed}.Ending(), "the sentence is not parsed")
 }

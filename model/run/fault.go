@@ -106,29 +106,29 @@ const (
 	NamesMachines Naming = "machines"
 	NamesOne      Naming = "one machine"
 	NamesNobody   Naming = "nobody"
-	// NamesSides is two sides or more. NamesWay is a source and a destination.
-	NamesSides Naming = "sides"
-	NamesWay   Naming = "from, to"
+	// NamesSides is two sides or more. NamesDirection is a source and a destination.
+	NamesSides     Naming = "sides"
+	NamesDirection Naming = "from, to"
 	// NamesLinks is two sides, or none for all links.
 	NamesLinks Naming = "two sides, or none"
 )
 
-// Measure is a parameter of a fault. Its value is the key in a scenario file.
-type Measure string
+// Parameter is a parameter of a fault. Its value is the key in a scenario file.
+type Parameter string
 
 // The parameters. The key of a duration may end in _ns; its value is then a number.
 const (
-	MeasureOffset    Measure = "offset"
-	MeasureDrift     Measure = "drift_ppm"
-	MeasureDelay     Measure = "delay"
-	MeasureShare     Measure = "share"
-	MeasureRate      Measure = "rate_bytes_per_second"
-	MeasureRoom      Measure = "room_bytes"
-	MeasureBits      Measure = "bits"
-	MeasurePeriod    Measure = "period"
-	MeasureFailpoint Measure = "failpoint"
-	MeasureTerm      Measure = "term"
-	MeasureSite      Measure = "site"
+	ParameterOffset    Parameter = "offset"
+	ParameterDrift     Parameter = "drift_ppm"
+	ParameterDelay     Parameter = "delay"
+	ParameterShare     Parameter = "share"
+	ParameterRate      Parameter = "rate_bytes_per_second"
+	ParameterRoom      Parameter = "room_bytes"
+	ParameterBits      Parameter = "bits"
+	ParameterPeriod    Parameter = "period"
+	ParameterFailpoint Parameter = "failpoint"
+	ParameterTerm      Parameter = "term"
+	ParameterSite      Parameter = "site"
 )
 
 // Need is something that must be set up at boot for a fault to work.

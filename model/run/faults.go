@@ -12,7 +12,7 @@ type Fault struct {
 	// Names is the form of its targets. Empty means NamesMachines.
 	Names Naming
 	// Measures are the parameters that it requires, and Optional those that it may have.
-	Measures, Optional []Measure
+	Measures, Optional []Parameter
 	// UndoneBy are the kinds that undo it, the usual one first.
 	UndoneBy []Kind
 	// Needs are what machines must be booted with.
@@ -85,31 +85,31 @@ var faults = []Fault{
 		Kind: KindCut, Family: NetworkFamily,
 		Does:  "Blocks packets from one side to the other. The opposite direction stays open.",
 		Words: "cut what {from} sends to {to}{manner}",
-		Names: NamesWay, UndoneBy: byHeal, Cuts: true,
+		Names: NamesDirection, UndoneBy: byHeal, Cuts: true,
 	},
 	{
 		Kind: KindReset, Family: NetworkFamily,
 		Does:  "Resets the connections between two sides at both ends. New connections can be opened immediately.",
 		Words: "reset the connections{links}",
-		Names: NamesWay,
+		Names: NamesDirection,
 	},
 	{
 		Kind: KindSlowLink, Family: NetworkFamily,
 		Does:  "Delays all packets, in both directions.",
 		Words: "slow the links{links} by {delay}",
-		Names: NamesLinks, Measures: []Measure{MeasureDelay}, UndoneBy: byHeal,
+		Names: NamesLinks, Measures: []Parameter{ParameterDelay}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindLongTail, Family: NetworkFamily,
 		Does:  "Delays a share of the packets by a long time. The delay parameter is the mean.",
 		Words: "delay {share} of the packets{links} by {delay} on average",
-		Names: NamesLinks, Measures: []Measure{MeasureShare, MeasureDelay}, UndoneBy: byHeal,
+		Names: NamesLinks, Measures: []Parameter{ParameterShare, ParameterDelay}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindNarrowLink, Family: NetworkFamily,
 		Does:  "Limits the bandwidth in each direction. Excess packets are queued.",
 		Words: "narrow the links{links} to {rate} bytes a second",
-		Names: NamesLinks, Measures: []Measure{MeasureRate}, UndoneBy: byHeal,
+		Names: NamesLinks, Measures: []Parameter{ParameterRate}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindCloggedLink, Family: NetworkFamily,
@@ -121,19 +121,19 @@ var faults = []Fault{
 		Kind: KindLossyLink, Family: NetworkFamily,
 		Does:  "Drops a share of the packets.",
 		Words: "lose {share} of the packets{links}",
-		Names: NamesLinks, Measures: []Measure{MeasureShare}, UndoneBy: byHeal,
+		Names: NamesLinks, Measures: []Parameter{ParameterShare}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindDuplicatingLink, Family: NetworkFamily,
 		Does:  "Delivers a share of the datagrams twice. TCP hides duplicates from programs.",
 		Words: "deliver {share} of the datagrams{links} twice",
-		Names: NamesLinks, Measures: []Measure{MeasureShare}, UndoneBy: byHeal,
+		Names: NamesLinks, Measures: []Parameter{ParameterShare}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindReorderingLink, Family: NetworkFamily,
 		Does:  "Delays a share of the datagrams, so that later ones overtake them. TCP hides reordering from programs.",
 		Words: "reorder {share} of the datagrams{links}",
-		Names: NamesLinks, Measures: []Measure{MeasureShare}, UndoneBy: byHeal,
+		Names: NamesLinks, Measures: []Parameter{ParameterShare}, UndoneBy: byHeal,
 	},
 	{
 		Kind: KindSilentResolver, Family: NetworkFamily,
@@ -165,19 +165,19 @@ var faults = []Fault{
 		Kind: KindClockOffset, Family: ClockFamily,
 		Does:     "Sets wall clocks ahead of true time by the offset, or behind if it is negative.",
 		Words:    "set the clock of {machines} {offset}",
-		Measures: []Measure{MeasureOffset}, UndoneBy: byClockReset,
+		Measures: []Parameter{ParameterOffset}, UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockDrift, Family: ClockFamily,
 		Does:     "Makes wall and monotonic clocks run fast, or slow if the drift is negative.",
 		Words:    "let the clock of {machines} drift by {drift} ppm",
-		Measures: []Measure{MeasureDrift}, UndoneBy: byClockReset,
+		Measures: []Parameter{ParameterDrift}, UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockJump, Family: ClockFamily,
 		Does:     "Moves wall clocks forward by the offset, or back if it is negative.",
 		Words:    "move the clock of {machines} {offset}",
-		Measures: []Measure{MeasureOffset}, UndoneBy: byClockReset,
+		Measures: []Parameter{ParameterOffset}, UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockFreeze, Family: ClockFamily,
@@ -189,7 +189,7 @@ var faults = []Fault{
 		Kind: KindClockStrobe, Family: ClockFamily,
 		Does:     "Moves wall clocks by the offset and back again, once per period.",
 		Words:    "toggle the clock of {machines} between {offset} and true time every {period}",
-		Measures: []Measure{MeasurePeriod, MeasureOffset}, UndoneBy: byClockReset,
+		Measures: []Parameter{ParameterPeriod, ParameterOffset}, UndoneBy: byClockReset,
 	},
 	{
 		Kind: KindClockReset, Family: ClockFamily,
@@ -267,7 +267,7 @@ var faults = []Fault{
 		Kind: KindSlowCPU, Family: MachineFamily,
 		Does:     "Limits programs to a share of the processor.",
 		Words:    "limit {machines} to {share} of the processor",
-		Measures: []Measure{MeasureShare}, UndoneBy: byResume,
+		Measures: []Parameter{ParameterShare}, UndoneBy: byResume,
 	},
 	{
 		Kind: KindResume, Family: MachineFamily,
@@ -280,13 +280,13 @@ var faults = []Fault{
 		Does: "Delays goroutines where they synchronize or make system calls, and shuffles the order in which they " +
 			"run. It continues through pauses and restarts.",
 		Words:    "preempt the goroutines of {machines}{preemption}",
-		Optional: []Measure{MeasureShare, MeasureDelay, MeasureSite}, UndoneBy: []Kind{KindPreemptOff},
+		Optional: []Parameter{ParameterShare, ParameterDelay, ParameterSite}, UndoneBy: []Kind{KindPreemptOff},
 	},
 	{
 		Kind: KindDelay, Family: SchedulingFamily,
 		Does:     "Delays the next goroutine that reaches the site, once on each machine.",
 		Words:    "delay a goroutine of {machines} by {delay} at {site}",
-		Measures: []Measure{MeasureSite, MeasureDelay},
+		Measures: []Parameter{ParameterSite, ParameterDelay},
 	},
 	{
 		Kind: KindPreemptOff, Family: SchedulingFamily,
@@ -304,25 +304,25 @@ var faults = []Fault{
 		Kind: KindDiskErrors, Family: DiskFamily,
 		Does:     "Fails a share of the writes and syncs with EIO.",
 		Words:    "fail {share} of the writes to the disk of {machines}",
-		Measures: []Measure{MeasureShare}, UndoneBy: byRepair, Fells: true,
+		Measures: []Parameter{ParameterShare}, UndoneBy: byRepair, Fells: true,
 	},
 	{
 		Kind: KindFullDisk, Family: DiskFamily,
 		Does:     "Limits the free space on the disk; a write that needs more fails with ENOSPC.",
 		Words:    "fill the disk of {machines} until {room} bytes are free",
-		Measures: []Measure{MeasureRoom}, UndoneBy: byRepair, Fells: true,
+		Measures: []Parameter{ParameterRoom}, UndoneBy: byRepair, Fells: true,
 	},
 	{
 		Kind: KindSlowDisk, Family: DiskFamily,
 		Does:     "Adds a delay to every fsync, and to every write to an os.File with O_SYNC.",
 		Words:    "slow each fsync of {machines} by {delay}",
-		Measures: []Measure{MeasureDelay}, UndoneBy: byRepair,
+		Measures: []Parameter{ParameterDelay}, UndoneBy: byRepair,
 	},
 	{
 		Kind: KindBitRot, Family: DiskFamily,
 		Does:     "Flips bits in files on the disk, permanently.",
 		Words:    "flip {bits} bits on the disk of {machines}",
-		Measures: []Measure{MeasureBits}, Stays: true, Fells: true,
+		Measures: []Parameter{ParameterBits}, Stays: true, Fells: true,
 	},
 	{
 		Kind: KindDiskRepair, Family: DiskFamily,
@@ -346,7 +346,7 @@ var faults = []Fault{
 		Kind: KindReplaceNode, Family: MembershipFamily,
 		Does:  "Removes one node and starts a spare in its place.",
 		Words: "replace {from} by {to}",
-		Names: NamesWay, Stays: true, Needs: []Need{NeedsMembersFile},
+		Names: NamesDirection, Stays: true, Needs: []Need{NeedsMembersFile},
 	},
 	{
 		Kind: KindWrongMembers, Family: MembershipFamily,
@@ -365,7 +365,7 @@ var faults = []Fault{
 		Kind: KindFailpoint, Family: DefectFamily,
 		Does:     "Enables a defect that is built into the program.",
 		Words:    "switch on {failpoint} in {machines}",
-		Measures: []Measure{MeasureFailpoint, MeasureTerm},
+		Measures: []Parameter{ParameterFailpoint, ParameterTerm},
 		UndoneBy: []Kind{KindFailpointOff}, Needs: []Need{NeedsFailpointsFile},
 	},
 	{

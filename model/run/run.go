@@ -216,9 +216,6 @@ type Exit struct {
 	Machine string        `json:"machine"`
 }
 
-// Strike is the former name of Injection.
-type Strike = Injection
-
 // Injection is one injected fault of a run.
 type Injection struct {
 	// At is when the fault began. Until is when it was undone, or zero if it lasted to the end. A crash lasts until the

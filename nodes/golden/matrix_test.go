@@ -50,7 +50,7 @@ func TestRecordings(t *testing.T) {
 	}
 	require.Equal(t, map[string]int{"nacos2": 983, nacos1: 148, withAccounts: 12 + 150},
 		count)
-	for name, reason := range Meant() {
+	for name, reason := range Intended() {
 		require.True(t, known[name], "%s is not a recorded case", name)
 		require.NotEmpty(t, reason, name)
 	}

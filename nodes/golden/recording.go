@@ -104,8 +104,8 @@ func Read(file string) ([]Case, error) {
 // Sometimes reports whether a reason marks its difference as dependent on timing.
 func Sometimes(reason string) bool { return strings.HasPrefix(reason, "Sometimes") }
 
-// Meant returns the reasons for the node's deliberate differences, by "file/case".
-func Meant() map[string]string {
+// Intended returns the reasons for the node's deliberate differences, by "file/case".
+func Intended() map[string]string {
 	entries, err := recordings.ReadDir(folder)
 	if err != nil {
 		panic(err) // the recordings are embedded

@@ -13,10 +13,10 @@ import (
 	"muster/nodes/intake"
 )
 
-// door is a listener in memory, before which connections from any address can stand.
-type door struct{ waiting chan net.Conn }
+// memoryListener is a listener in memory, before which connections from any address can stand.
+type memoryListener struct{ waiting chan net.Conn }
 
-func (d door) Accept() (net.Conn, error) {
+func (d memoryListener) Accept() (net.Conn, error) {
 	connection, open := <-d.waiting
 	if !open {
 		return nil, net.ErrClosed
@@ -24,8 +24,8 @@ func (d door) Accept() (net.Conn, error) {
 	return connection, nil
 }
 
-func (d door) Close() error   { close(d.waiting); return nil }
-func (d door) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(10, 0, 0, 1), Port: 8848} }
+func (d memoryListener) Close() error   { close(d.waiting); return nil }
+func (d memoryListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(10, 0, 0, 1), Port: 8848} }
 
 type visitor struct {
 	net.Conn
@@ -36,7 +36,7 @@ func (v visitor) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.ParseIP(v.f
 
 func TestListener(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := door{make(chan net.Conn, 99)}
+		d := memoryListener{make(chan net.Conn, 99)}
 		var refused atomic.Uint64
 		listener := intake.Listen(d, intake.Limits{All: 3, PerAddress: 2},
 			func(c net.Conn) { _, _ = io.WriteString(c, "too many") }, &refused)

@@ -124,13 +124,13 @@ func nativeLoad50(b *testing.B) {
 	require.NoError(b, err)
 	endless := load50
 	endless.Lasts, endless.Load.Stop = time.Hour, time.Hour
-	begin := func(stage scenarios.Stage) *scenarios.Play {
+	begin := func(stage scenarios.Stage) *scenarios.Execution {
 		folder := run.Folder(b.TempDir())
 		b.Cleanup(func() { require.NoError(b, stage.Close()) })
-		play, err := scenarios.Begin(b.Context(), stage, endless, 1, folder)
+		execution, err := scenarios.Begin(b.Context(), stage, endless, 1, folder)
 		require.NoError(b, err)
-		require.NoError(b, play.To(b.Context(), play.Now()+settle))
-		return play
+		require.NoError(b, execution.To(b.Context(), execution.Now()+settle))
+		return execution
 	}
 	simulation := begin(simulated.New(guests, simulated.Options{}))
 	likeGuests(b)
@@ -142,8 +142,8 @@ func nativeLoad50(b *testing.B) {
 
 	canceled, cancel := context.WithCancel(b.Context())
 	cancel()
-	rate := func(play *scenarios.Play) float64 {
-		ran, err := play.End(canceled)
+	rate := func(execution *scenarios.Execution) float64 {
+		ran, err := execution.End(canceled)
 		require.ErrorIs(b, err, context.Canceled)
 		return float64(ran.HistoryRecords) / (ran.Lasted - endless.Load.WarmUp).Seconds()
 	}

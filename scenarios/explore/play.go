@@ -62,13 +62,15 @@ func (s *Search) play(ctx context.Context, r round) ([]Entry, error) {
 	return entries, nil
 }
 
-func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Play, error) {
+func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
 	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
 	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
 }
 
 // fork advances the trunk to the branch's fork point, and returns the branch's run.
-func (s *Search) fork(ctx context.Context, trunk *scenarios.Play, b branch, to run.Folder) (*scenarios.Play, error) {
+func (s *Search) fork(
+	ctx context.Context, trunk *scenarios.Execution, b branch, to run.Folder,
+) (*scenarios.Execution, error) {
 	if err := trunk.To(ctx, b.at); err != nil {
 		return nil, err
 	}
@@ -79,7 +81,7 @@ func (s *Search) fork(ctx context.Context, trunk *scenarios.Play, b branch, to r
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
-func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) {
+func conclude(ctx context.Context, play *scenarios.Execution, c Case) (Entry, error) {
 	entry := Entry{Case: c}
 	job := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: play.Folder()}
 	result, in := runner.Evaluate(ctx, job, runner.Finish(ctx, play))
@@ -104,7 +106,7 @@ func conclude(ctx context.Context, play *scenarios.Play, c Case) (Entry, error) 
 			entry.Failure = failure(v)
 		}
 		return entry, nil
-	case run.Unplayable:
+	case run.InjectionFailed:
 		entry.Unplayable = result.Run.Interrupted
 		return entry, nil
 	default:

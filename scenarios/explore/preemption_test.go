@@ -105,7 +105,7 @@ func TestANodeIsStoppedWhileAGoroutineSleeps(t *testing.T) {
 	defer play.Stage().Close()
 	_, err = play.End(t.Context())
 	require.NoError(t, err)
-	stop := play.Strikes()[1]
+	stop := play.Injections()[1]
 	require.Contains(t, []run.Kind{run.KindCrash, run.KindKill}, stop.Kind)
 	delays, err := folder.Delays()
 	require.NoError(t, err)

@@ -33,7 +33,8 @@ func TestClocksOfJavaServersLie(t *testing.T) {
 		{run.KindClockReset, 0, 0},
 	} {
 		_, err := stage.Strike(t.Context(), scenarios.Injection{
-			Number: i + 1, Kind: step.kind, Machines: []string{"n1"}, Measures: scenarios.Measures{Offset: step.offset},
+			Number: i + 1, Kind: step.kind, Machines: []string{"n1"},
+			Measures: scenarios.Parameters{Offset: step.offset},
 		})
 		require.NoError(t, err)
 		date := exec.Command("date", "+%s")

@@ -24,11 +24,11 @@ type host interface {
 	// command returns the command line that runs a program on a machine.
 	command(machine string, arguments []string) []string
 	// cut drops packets in exactly these directions, and restores all others.
-	cut(ctx context.Context, cuts []scenarios.Way) error
+	cut(ctx context.Context, cuts []scenarios.Link) error
 	// shape degrades exactly these directions, and restores all others. It may return scenarios.ErrUnsupported.
-	shape(ctx context.Context, ways map[scenarios.Way]shape) error
+	shape(ctx context.Context, links map[scenarios.Link]shape) error
 	// reset destroys the sockets on these links and returns their number. It may return scenarios.ErrUnsupported.
-	reset(ctx context.Context, ways []scenarios.Way) (int, error)
+	reset(ctx context.Context, links []scenarios.Link) (int, error)
 	// traffic returns the packet counters of the shaped links.
 	traffic() traffic
 	// dropped returns the number of packets that cuts have dropped.
@@ -190,21 +190,21 @@ func (l *loopback) unsupported() error {
 	return fmt.Errorf("%w: all processes share the loopback interface (%s)", scenarios.ErrUnsupported, l.reason)
 }
 
-func (l *loopback) cut(_ context.Context, cuts []scenarios.Way) error {
+func (l *loopback) cut(_ context.Context, cuts []scenarios.Link) error {
 	if len(cuts) == 0 {
 		return nil
 	}
 	return l.unsupported()
 }
 
-func (l *loopback) shape(_ context.Context, ways map[scenarios.Way]shape) error {
-	if len(ways) == 0 {
+func (l *loopback) shape(_ context.Context, links map[scenarios.Link]shape) error {
+	if len(links) == 0 {
 		return nil
 	}
 	return l.unsupported()
 }
 
-func (l *loopback) reset(context.Context, []scenarios.Way) (int, error) { return 0, l.unsupported() }
+func (l *loopback) reset(context.Context, []scenarios.Link) (int, error) { return 0, l.unsupported() }
 
 func (l *loopback) traffic() traffic                        { return traffic{} }
 func (l *loopback) dropped(context.Context) (uint64, error) { return 0, nil }

@@ -293,24 +293,24 @@ func simply(do func(*process) error) func(*Stage, *injected, *process) error {
 }
 
 // shapes returns the combined shape of each directed link under the faults in force.
-func (s *Stage) shapes() map[scenarios.Way]shape {
-	shapes := map[scenarios.Way]shape{}
+func (s *Stage) shapes() map[scenarios.Link]shape {
+	shapes := map[scenarios.Link]shape{}
 	for _, injection := range s.inForce {
 		if injection.Kind.Family() != run.NetworkFamily || injection.Kind.Cuts() {
 			continue
 		}
-		for _, way := range injection.Ways {
-			bad := shapes[way]
+		for _, link := range injection.Ways {
+			bad := shapes[link]
 			bad.degrade(injection)
-			shapes[way] = bad
+			shapes[link] = bad
 		}
 	}
 	return shapes
 }
 
 // cuts returns the directed links that are cut now. It omits flapping cuts that are lifted.
-func (s *Stage) cuts() []scenarios.Way {
-	var cuts []scenarios.Way
+func (s *Stage) cuts() []scenarios.Link {
+	var cuts []scenarios.Link
 	for _, injection := range s.inForce {
 		if injection.Kind.Cuts() && !s.injected[injection.Number].away {
 			cuts = append(cuts, injection.Ways...)

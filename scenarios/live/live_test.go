@@ -293,7 +293,7 @@ func TestLoopbackNamesWhyTheNetworkCannotBeCut(t *testing.T) {
 		require.NotEqual(t, l.address("n1"), other.address("n1"), "runs beside each other share no address")
 	}
 	require.NoError(t, l.cut(t.Context(), nil))
-	err = l.cut(t.Context(), []scenarios.Way{{From: "n1", To: "n2"}})
+	err = l.cut(t.Context(), []scenarios.Link{{From: "n1", To: "n2"}})
 	require.ErrorIs(t, err, scenarios.ErrUnsupported)
 	require.ErrorContains(t, err, "need root")
 }

@@ -41,10 +41,10 @@ type namespaces struct {
 	subnet   string
 	nodePort string
 	// cuts are the links that are cut, and bad those that go through the relay. relay is created on first use.
-	cuts, bad []scenarios.Way
+	cuts, bad []scenarios.Link
 	relay     *relay
 	// arp holds the MAC address of each static ARP entry in force.
-	arp map[scenarios.Way]string
+	arp map[scenarios.Link]string
 }
 
 // No interface has these MAC addresses, so the kernel drops their frames and only the relay's raw socket sees them. The
@@ -75,7 +75,7 @@ func newNamespaces(ctx context.Context, token string, nodes, workloads []string,
 		nodes:    nodes,
 		subnet:   fmt.Sprintf("10.%d.%d", 64+rand.IntN(128), rand.IntN(250)),
 		nodePort: nodePort,
-		arp:      map[scenarios.Way]string{},
+		arp:      map[scenarios.Link]string{},
 	}
 	if err := n.build(ctx); err != nil {
 		return nil, errors.Join(err, n.close())
@@ -146,7 +146,7 @@ func (n *namespaces) command(machine string, arguments []string) []string {
 	return append([]string{"ip", "netns", "exec", n.space(machine)}, arguments...)
 }
 
-func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Way) error {
+func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Link) error {
 	n.cuts = slices.Clone(cuts)
 	return n.updateARP(ctx)
 }
@@ -154,18 +154,18 @@ func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Way) error {
 // updateARP updates the static ARP entries: cut links lead to the sink, shaped links to the relay, and others have
 // none.
 func (n *namespaces) updateARP(ctx context.Context) error {
-	entries := map[scenarios.Way]string{}
-	for _, way := range n.bad {
-		entries[way] = relayAddress
+	entries := map[scenarios.Link]string{}
+	for _, link := range n.bad {
+		entries[link] = relayAddress
 	}
-	for _, way := range n.cuts {
-		entries[way] = sinkAddress
+	for _, link := range n.cuts {
+		entries[link] = sinkAddress
 	}
 	for _, from := range n.machines {
 		for _, to := range n.machines {
-			way := scenarios.Way{From: from, To: to}
-			mac := entries[way]
-			if n.arp[way] == mac {
+			link := scenarios.Link{From: from, To: to}
+			mac := entries[link]
+			if n.arp[link] == mac {
 				continue
 			}
 			change := []string{"del", n.ip(to), "dev", "eth0"}
@@ -175,7 +175,7 @@ func (n *namespaces) updateARP(ctx context.Context) error {
 			if err := execute(ctx, append([]string{"ip", "-n", n.space(from), "neigh"}, change...)...); err != nil {
 				return err
 			}
-			n.arp[way] = mac
+			n.arp[link] = mac
 		}
 	}
 	return nil

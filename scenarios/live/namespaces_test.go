@@ -131,7 +131,7 @@ func TestCutsLastUntilHealedAndGoOneWay(t *testing.T) {
 	ctx := context.Background()
 	before, err := n.dropped(ctx)
 	require.NoError(t, err)
-	require.NoError(t, n.cut(ctx, []scenarios.Way{{From: "n1", To: "n2"}}))
+	require.NoError(t, n.cut(ctx, []scenarios.Link{{From: "n1", To: "n2"}}))
 	require.False(t, reaches("n1", "n2"), "the way there is cut")
 	require.False(t, reaches("n2", "n1"), "answers take the way that is cut")
 	reach("clients", "n1", "it is not cut")

@@ -66,12 +66,12 @@ func (p *patient) Strike(ctx context.Context, injection scenarios.Injection) (ti
 
 // connected reports whether a node has an established connection to a port of another. It reports true if that cannot
 // be known, so that nobody waits for it.
-func (p *patient) connected(way scenarios.Way) bool {
-	sockets, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/tcp", p.processes[way.From].command.Process.Pid))
+func (p *patient) connected(link scenarios.Link) bool {
+	sockets, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/tcp", p.processes[link.From].command.Process.Pid))
 	if err != nil {
 		return true
 	}
-	host := netip.MustParseAddrPort(p.host.address(way.To)).Addr().AsSlice()
+	host := netip.MustParseAddrPort(p.host.address(link.To)).Addr().AsSlice()
 	const established = "01"
 	remote := fmt.Sprintf(`%08X:\w{4} %s `, binary.NativeEndian.Uint32(host), established)
 	return regexp.MustCompile(remote).Match(sockets)

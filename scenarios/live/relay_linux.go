@@ -22,7 +22,7 @@ type relay struct {
 	mutex sync.Mutex
 	// places maps IP addresses to MAC addresses. ways holds the shaped links by source and destination.
 	places map[address]net.HardwareAddr
-	ways   map[[2]address]*shapedLink
+	links  map[[2]address]*shapedLink
 	counts traffic
 	held   frames
 	// timer fires when the first held frame is due.
@@ -49,7 +49,7 @@ const (
 
 // newRelay listens on the sink's second interface.
 func (n *namespaces) newRelay() (*relay, error) {
-	r := &relay{places: map[address]net.HardwareAddr{}, ways: map[[2]address]*shapedLink{}}
+	r := &relay{places: map[address]net.HardwareAddr{}, links: map[[2]address]*shapedLink{}}
 	for i, machine := range n.machines {
 		place, err := net.ParseMAC(hardwareAddress(i))
 		if err != nil {
@@ -96,12 +96,12 @@ func listenTo(name string) (*os.File, error) {
 }
 
 // degrade replaces the set of shaped links.
-func (r *relay) degrade(n *namespaces, ways map[scenarios.Way]shape) {
+func (r *relay) degrade(n *namespaces, links map[scenarios.Link]shape) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	clear(r.ways)
-	for way, bad := range ways {
-		r.ways[[2]address{n.addressOf(way.From), n.addressOf(way.To)}] = &shapedLink{shape: bad}
+	clear(r.links)
+	for link, bad := range links {
+		r.links[[2]address{n.addressOf(link.From), n.addressOf(link.To)}] = &shapedLink{shape: bad}
 	}
 }
 
@@ -131,8 +131,8 @@ func (r *relay) take(frame []byte, now time.Time) {
 	copy(frame[offloadLength:], place)
 	copy(frame[hardwareFrom:], relayHardware)
 	due := []time.Time{now} // the link may have been healed in the meantime
-	if way := r.ways[[2]address{from, to}]; way != nil {
-		due = way.pass(now, len(frame)-packetFrom, &r.counts)
+	if link := r.links[[2]address{from, to}]; link != nil {
+		due = link.pass(now, len(frame)-packetFrom, &r.counts)
 	}
 	for _, at := range due {
 		if len(r.held) == heldMaximum {

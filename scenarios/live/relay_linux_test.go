@@ -47,16 +47,16 @@ func TestRelay(t *testing.T) {
 		return time.Since(began)
 	}
 	echo(1 << 20)
-	way := scenarios.Way{From: "n1", To: "n2"}
+	link := scenarios.Link{From: "n1", To: "n2"}
 	const delay = 40 * time.Millisecond
-	require.NoError(t, n.shape(t.Context(), map[scenarios.Way]shape{way: {delay: delay, duplicate: 0.1}}))
+	require.NoError(t, n.shape(t.Context(), map[scenarios.Link]shape{link: {delay: delay, duplicate: 0.1}}))
 	require.GreaterOrEqual(t, echo(1<<20), 2*delay, "it connects, and sends")
 	counted := n.traffic()
 	require.True(t, counted.evidence(run.KindSlowLink).Bit)
 
-	require.NoError(t, n.cut(t.Context(), []scenarios.Way{way}))
+	require.NoError(t, n.cut(t.Context(), []scenarios.Link{link}))
 	require.NoError(t, n.shape(t.Context(), nil))
-	require.Equal(t, sinkAddress, n.arp[way], "it is cut, whatever else it was")
+	require.Equal(t, sinkAddress, n.arp[link], "it is cut, whatever else it was")
 	require.NoError(t, n.cut(t.Context(), nil))
 	echo(8)
 	after := n.traffic()

@@ -49,8 +49,8 @@ func TestStagesLeaveTheSameHistory(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.NoError(t, guests.UseWorkload(ctx, script))
-	want := lines(t, story(t, simulated.New(guests, simulated.Options{}), scripted()))
-	real := story(t, awaitsClients{New(Options{Programs: binaries, Loopback: true})}, scripted())
+	want := lines(t, historyOn(t, simulated.New(guests, simulated.Options{}), scripted()))
+	real := historyOn(t, awaitsClients{New(Options{Programs: binaries, Loopback: true})}, scripted())
 	require.Equal(t, want, lines(t, real))
 
 	calls := map[string]int{}
@@ -80,8 +80,8 @@ func lines(t *testing.T, records []model.Record) []string {
 // addresses of nodes and of connections, which differ from stage to stage.
 var addresses = regexp.MustCompile(`(127\.\d+\.\d+\.\d+|10\.0\.0\.\d+)(:\d+)?`)
 
-// story runs the script on a stage and returns its history without times and addresses.
-func story(t testing.TB, stage scenarios.Stage, scenario scenarios.Scenario) []model.Record {
+// historyOn runs the script on a stage and returns its history without times and addresses.
+func historyOn(t testing.TB, stage scenarios.Stage, scenario scenarios.Scenario) []model.Record {
 	folder := run.Folder(t.TempDir())
 	_, err := scenarios.Drive(t.Context(), stage, scenario, 1, folder)
 	require.NoError(t, errors.Join(err, stage.Close()))

@@ -82,16 +82,16 @@ func (w *shapedLink) pass(now time.Time, bytes int, counts *traffic) []time.Time
 }
 
 // shape routes the given links through the relay.
-func (n *namespaces) shape(ctx context.Context, ways map[scenarios.Way]shape) (err error) {
-	if n.relay == nil && len(ways) > 0 {
+func (n *namespaces) shape(ctx context.Context, links map[scenarios.Link]shape) (err error) {
+	if n.relay == nil && len(links) > 0 {
 		if n.relay, err = n.newRelay(); err != nil {
 			return err
 		}
 	}
 	if n.relay != nil {
-		n.relay.degrade(n, ways)
+		n.relay.degrade(n, links)
 	}
-	n.bad = slices.Collect(maps.Keys(ways))
+	n.bad = slices.Collect(maps.Keys(links))
 	return n.updateARP(ctx)
 }
 
@@ -103,10 +103,11 @@ func (n *namespaces) traffic() traffic {
 }
 
 // reset destroys, for each directed link, the sender's sockets that are connected to the receiver.
-func (n *namespaces) reset(ctx context.Context, ways []scenarios.Way) (int, error) {
+func (n *namespaces) reset(ctx context.Context, links []scenarios.Link) (int, error) {
 	destroyed := 0
-	for _, way := range ways {
-		command := exec.CommandContext(ctx, "ip", "netns", "exec", n.space(way.From), "ss", "-KH", "dst", n.ip(way.To))
+	for _, link := range links {
+		command := exec.CommandContext(ctx, "ip", "netns", "exec", n.space(link.From),
+			"ss", "-KH", "dst", n.ip(link.To))
 		output, err := command.CombinedOutput()
 		// Without kernel support, ss prints an error but exits with 0.
 		if err != nil || strings.Contains(string(output), "RTNETLINK answers") {

@@ -17,6 +17,6 @@ type relay struct{}
 
 func (n *namespaces) newRelay() (*relay, error) { return nil, scenarios.ErrUnsupported }
 
-func (*relay) degrade(*namespaces, map[scenarios.Way]shape) {}
-func (*relay) traffic() traffic                             { return traffic{} }
-func (*relay) close() error                                 { return nil }
+func (*relay) degrade(*namespaces, map[scenarios.Link]shape) {}
+func (*relay) traffic() traffic                              { return traffic{} }
+func (*relay) close() error                                  { return nil }

@@ -29,7 +29,7 @@ type Forks struct {
 
 // trunk is a paused run.
 type trunk struct {
-	*scenarios.Play
+	*scenarios.Execution
 	scenario scenarios.Scenario
 }
 
@@ -50,11 +50,11 @@ func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Fold
 }
 
 // begin forks the latest trunk that a scenario shares, or else starts a new run.
-func (f *Forks) begin(ctx context.Context, s scenarios.Scenario, folder run.Folder) (*scenarios.Play, error) {
-	var latest *scenarios.Play
+func (f *Forks) begin(ctx context.Context, s scenarios.Scenario, folder run.Folder) (*scenarios.Execution, error) {
+	var latest *scenarios.Execution
 	for _, t := range f.trunks {
 		if t.Now() <= divergence(t.scenario, s) && (latest == nil || t.Now() > latest.Now()) {
-			latest = t.Play
+			latest = t.Execution
 		}
 	}
 	if latest != nil {
@@ -69,7 +69,7 @@ func (f *Forks) begin(ctx context.Context, s scenarios.Scenario, folder run.Fold
 }
 
 // keep adds a copy of a run to the trunks, in place of the oldest if there are too many.
-func (f *Forks) keep(play *scenarios.Play, s scenarios.Scenario) error {
+func (f *Forks) keep(play *scenarios.Execution, s scenarios.Scenario) error {
 	folder, err := os.MkdirTemp("", "muster-shrink-")
 	if err != nil {
 		return err

@@ -140,30 +140,30 @@ func withCalmerFaults(s scenarios.Scenario, _ time.Duration) []scenarios.Scenari
 }
 
 // calmer returns variants of a fault's parameters, each milder in one respect.
-func calmer(m scenarios.Measures) []scenarios.Measures {
-	var all []scenarios.Measures
-	add := func(change func(*scenarios.Measures)) {
+func calmer(m scenarios.Parameters) []scenarios.Parameters {
+	var all []scenarios.Parameters
+	add := func(change func(*scenarios.Parameters)) {
 		milder := m
 		if change(&milder); milder != m {
 			all = append(all, milder)
 		}
 	}
-	add(func(m *scenarios.Measures) { m.Rejects = false })
-	add(func(m *scenarios.Measures) { m.Period = 0 }) // valid only for a cut; a clock-strobe needs a period
+	add(func(m *scenarios.Parameters) { m.Rejects = false })
+	add(func(m *scenarios.Parameters) { m.Period = 0 }) // valid only for a cut; a clock-strobe needs a period
 	for _, delay := range below(m.Delay, 10*time.Millisecond, 10*time.Millisecond) {
-		add(func(m *scenarios.Measures) { m.Delay = delay })
+		add(func(m *scenarios.Parameters) { m.Delay = delay })
 	}
 	for _, offset := range below(m.Offset.Abs(), time.Second, time.Second) {
-		add(func(m *scenarios.Measures) { m.Offset = m.Offset / m.Offset.Abs() * offset })
+		add(func(m *scenarios.Parameters) { m.Offset = m.Offset / m.Offset.Abs() * offset })
 	}
 	for _, drift := range below(int(math.Abs(m.Drift)), 100, 100) {
-		add(func(m *scenarios.Measures) { m.Drift = math.Copysign(float64(drift), m.Drift) })
+		add(func(m *scenarios.Parameters) { m.Drift = math.Copysign(float64(drift), m.Drift) })
 	}
 	for _, percent := range below(int(m.Share*100), 1, 1) {
-		add(func(m *scenarios.Measures) { m.Share = float64(percent) / 100 })
+		add(func(m *scenarios.Parameters) { m.Share = float64(percent) / 100 })
 	}
 	for _, bits := range below(m.Bits, 1, 1) {
-		add(func(m *scenarios.Measures) { m.Bits = bits })
+		add(func(m *scenarios.Parameters) { m.Bits = bits })
 	}
 	return all
 }

@@ -4,7 +4,7 @@
 // The nodes n1, n2, … are the first machines, at 10.0.0.1, 10.0.0.2, …, where muster's node listens on port 8848. The
 // clients' machines follow. All boot at true time zero.
 //
-// A stage can be forked and saved, because its state is a world and plain data. A Traveller replays a run up to a given
+// A stage can be forked and saved, because its state is a world and plain data. A Replayer replays a run up to a given
 // time, and saves checkpoints in the run folder to speed up later replays.
 //
 // The package translates scenarios into operations on worlds. It knows registries only by their command lines and logs,

@@ -63,7 +63,7 @@ var faultCases = []faultCase{
 	{scenarios.SlowCPU(two, 0.01), "# of # programs were running"},
 	{scenarios.Fault{
 		Kind: run.KindPreempt, On: []scenarios.Role{one},
-		Measures: scenarios.Measures{Share: 1, Delay: time.Microsecond},
+		Measures: scenarios.Parameters{Share: 1, Delay: time.Microsecond},
 	}, "goroutines were delayed # times, for up to # µs"},
 	{scenarios.Pause(one), "# of # programs were running"},
 	{scenarios.Kill(two), "# of # programs were running"},

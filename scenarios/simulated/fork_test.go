@@ -40,20 +40,20 @@ func relatedScenarios() []scenarios.Scenario {
 	return all
 }
 
-func begin(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) *scenarios.Play {
+func begin(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) *scenarios.Execution {
 	programs, err := guests()
 	require.NoError(t, err)
 	stage := simulated.New(programs, simulated.Options{Trace: level})
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
-	play, err := scenarios.Begin(t.Context(), stage, scenario, seed, run.Folder(t.TempDir()))
+	execution, err := scenarios.Begin(t.Context(), stage, scenario, seed, run.Folder(t.TempDir()))
 	require.NoError(t, err)
-	return play
+	return execution
 }
 
-func end(t *testing.T, play *scenarios.Play) run.Run {
-	r, err := play.End(t.Context())
+func end(t *testing.T, execution *scenarios.Execution) run.Run {
+	r, err := execution.End(t.Context())
 	require.NoError(t, err)
-	require.NoError(t, play.Stage().Close())
+	require.NoError(t, execution.Stage().Close())
 	return r
 }
 
@@ -185,12 +185,12 @@ func TestCheckpointsResumeExactly(t *testing.T) {
 	for i, scenario := range relatedScenarios()[1:] {
 		seed := uint64(i + 1)
 		whole := end(t, begin(t, scenario, seed, trace.Normal))
-		play := begin(t, scenario, seed, trace.Normal)
+		execution := begin(t, scenario, seed, trace.Normal)
 		moments := []time.Duration{time.Second, 4250 * time.Millisecond, 6100 * time.Millisecond, 9 * time.Second}
 		for _, at := range moments[i : i+2] {
-			require.NoError(t, play.To(t.Context(), at))
+			require.NoError(t, execution.To(t.Context(), at))
 			var kept bytes.Buffer
-			require.NoError(t, play.Keep(&kept))
+			require.NoError(t, execution.Keep(&kept))
 			stage := simulated.New(programs, simulated.Options{Trace: trace.Full})
 			restored, err := scenarios.Restore(bufio.NewReader(&kept), stage, scenario, seed,
 				run.Folder(t.TempDir()), "")
@@ -201,16 +201,16 @@ func TestCheckpointsResumeExactly(t *testing.T) {
 			require.Equal(t, whole.Options["strike-1"], r.Options["strike-1"])
 			require.NoError(t, stage.Close())
 		}
-		require.Equal(t, whole.TraceHash, end(t, play).TraceHash, "a checkpoint does not affect the run")
+		require.Equal(t, whole.TraceHash, end(t, execution).TraceHash, "a checkpoint does not affect the run")
 	}
 }
 
 func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
 	programs, err := guests()
 	require.NoError(t, err)
-	play := begin(t, short(), 1, trace.Normal)
+	execution := begin(t, short(), 1, trace.Normal)
 	var kept bytes.Buffer
-	require.NoError(t, play.Keep(&kept))
+	require.NoError(t, execution.Keep(&kept))
 	other := strings.Replace(kept.String(), `"build":"`, `"build":"00`, 1)
 	for text, want := range map[string]string{
 		other:                        "the checkpoint was written by build 00",
@@ -224,5 +224,5 @@ func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
 		require.ErrorContains(t, err, want)
 		require.NoError(t, stage.Close())
 	}
-	require.NoError(t, play.Stage().Close())
+	require.NoError(t, execution.Stage().Close())
 }

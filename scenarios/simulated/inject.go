@@ -17,8 +17,8 @@ import (
 type translation struct {
 	// each is called for every target machine.
 	each func(ctx context.Context, s *Stage, now *injected, m *sim.Machine) error
-	// way is called for every affected directed link.
-	way func(s *Stage, now *injected, way scenarios.Way)
+	// link is called for every affected directed link.
+	link func(s *Stage, now *injected, link scenarios.Link)
 	// whole is called once.
 	whole func(s *Stage, now *injected) error
 	// evidence reports the fault's effect. If it is nil, the evidence is whether the programs were running.
@@ -98,8 +98,8 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 		now.questions = append(now.questions, m.ResolverCounters())
 		now.enabled = append(now.enabled, s.enabled[name])
 	}
-	for _, way := range injection.Ways {
-		now.before = append(now.before, s.world.Counters(s.ends(way)))
+	for _, link := range injection.Ways {
+		now.before = append(now.before, s.world.Counters(s.ends(link)))
 	}
 	s.injected[injection.Number] = now // programs may run during the injection
 	if err := s.do(ctx, now); err != nil {
@@ -125,9 +125,9 @@ func (s *Stage) do(ctx context.Context, now *injected) error {
 		return fmt.Errorf("%w: unknown kind of fault %q", scenarios.ErrUnsupported, now.injection.Kind)
 	case t.whole != nil:
 		return t.whole(s, now)
-	case t.way != nil:
-		for _, way := range now.injection.Ways {
-			t.way(s, now, way)
+	case t.link != nil:
+		for _, link := range now.injection.Ways {
+			t.link(s, now, link)
 		}
 		return nil
 	}
@@ -139,8 +139,8 @@ func (s *Stage) do(ctx context.Context, now *injected) error {
 	return nil
 }
 
-func (s *Stage) ends(way scenarios.Way) (from, to *sim.Machine) {
-	return s.world.Machine(way.From), s.world.Machine(way.To)
+func (s *Stage) ends(link scenarios.Link) (from, to *sim.Machine) {
+	return s.world.Machine(link.From), s.world.Machine(link.To)
 }
 
 // Evidence returns the effect of a fault so far.

@@ -31,40 +31,40 @@ var cut = translation{
 // networkFaults implements the other network faults, and heal.
 var networkFaults = map[run.Kind]translation{
 	run.KindReset: {
-		way:      func(s *Stage, now *injected, way scenarios.Way) { now.hits += s.world.Reset(s.ends(way)) },
+		link:     func(s *Stage, now *injected, link scenarios.Link) { now.hits += s.world.Reset(s.ends(link)) },
 		evidence: hits("%d sockets reset"),
 	},
 	run.KindCloggedLink: {
-		way:      func(s *Stage, _ *injected, way scenarios.Way) { s.world.Clog(s.ends(way)) },
+		link:     func(s *Stage, _ *injected, link scenarios.Link) { s.world.Clog(s.ends(link)) },
 		evidence: onLinks("%d packets held back", func(c network.Counters) uint64 { return c.Clogged }),
 	},
 	run.KindSlowLink: {
-		way: link(func(l *network.Link, s scenarios.Injection) {
+		link: changeLink(func(l *network.Link, s scenarios.Injection) {
 			l.Latency.Min += s.Delay
 			l.Latency.Mean += s.Delay
 		}),
 		evidence: onLinks("%d packets sent over slow links", func(c network.Counters) uint64 { return c.Sent }),
 	},
 	run.KindLongTail: {
-		way: link(func(l *network.Link, s scenarios.Injection) {
+		link: changeLink(func(l *network.Link, s scenarios.Injection) {
 			l.Latency.TailShare, l.Latency.Tail = s.Share, s.Delay
 		}),
 		evidence: onLinks("%d packets delayed", func(c network.Counters) uint64 { return c.Delayed }),
 	},
 	run.KindNarrowLink: {
-		way:      link(func(l *network.Link, s scenarios.Injection) { l.Bandwidth = s.Rate }),
+		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Bandwidth = s.Rate }),
 		evidence: onLinks("%d packets queued", func(c network.Counters) uint64 { return c.Queued }),
 	},
 	run.KindLossyLink: {
-		way:      link(func(l *network.Link, s scenarios.Injection) { l.Loss = s.Share }),
+		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Loss = s.Share }),
 		evidence: onLinks("%d packets lost", func(c network.Counters) uint64 { return c.Lost }),
 	},
 	run.KindDuplicatingLink: {
-		way:      link(func(l *network.Link, s scenarios.Injection) { l.Duplicate = s.Share }),
+		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Duplicate = s.Share }),
 		evidence: onLinks("%d datagrams delivered twice", func(c network.Counters) uint64 { return c.Duplicated }),
 	},
 	run.KindReorderingLink: {
-		way: link(func(l *network.Link, s scenarios.Injection) { l.Reorder = s.Share }),
+		link: changeLink(func(l *network.Link, s scenarios.Injection) { l.Reorder = s.Share }),
 		evidence: onLinks("%d datagrams reordered", func(c network.Counters) uint64 {
 			return c.Reordered
 		}),
@@ -81,23 +81,23 @@ var networkFaults = map[run.Kind]translation{
 				m.SetResolver(network.ResolverAnswers)
 			}
 		}
-		for _, way := range s.changed {
-			s.world.UnsetLink(s.ends(way))
+		for _, link := range s.changed {
+			s.world.UnsetLink(s.ends(link))
 		}
 		s.cutting, s.changed = nil, nil
 		return nil
 	}},
 }
 
-// link returns a translation.way that modifies a link. Changes accumulate until a heal.
-func link(change func(*network.Link, scenarios.Injection)) func(*Stage, *injected, scenarios.Way) {
-	return func(s *Stage, now *injected, way scenarios.Way) {
-		from, to := s.ends(way)
-		link := s.world.Link(from, to)
-		change(&link, now.injection)
-		s.world.SetLink(from, to, link)
-		if !slices.Contains(s.changed, way) {
-			s.changed = append(s.changed, way)
+// changeLink returns a translation.link that modifies a link. Changes accumulate until a heal.
+func changeLink(change func(*network.Link, scenarios.Injection)) func(*Stage, *injected, scenarios.Link) {
+	return func(s *Stage, now *injected, link scenarios.Link) {
+		from, to := s.ends(link)
+		settings := s.world.Link(from, to)
+		change(&settings, now.injection)
+		s.world.SetLink(from, to, settings)
+		if !slices.Contains(s.changed, link) {
+			s.changed = append(s.changed, link)
 		}
 	}
 }
@@ -115,11 +115,11 @@ func resolver(mode network.ResolverMode) func(context.Context, *Stage, *injected
 
 // cut stops packets on the links of a fault.
 func (s *Stage) cut(injection scenarios.Injection) {
-	for _, way := range injection.Ways {
+	for _, link := range injection.Ways {
 		if injection.Rejects {
-			s.world.Reject(s.ends(way))
+			s.world.Reject(s.ends(link))
 		} else {
-			s.world.Cut(s.ends(way))
+			s.world.Cut(s.ends(link))
 		}
 	}
 }
@@ -136,8 +136,8 @@ func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 		s.cut(now.injection)
 		return nil
 	}
-	for _, way := range now.injection.Ways {
-		s.world.Uncut(s.ends(way))
+	for _, link := range now.injection.Ways {
+		s.world.Uncut(s.ends(link))
 	}
 	for _, other := range s.cutting {
 		if !s.injected[other].away {
@@ -151,8 +151,8 @@ func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 func onLinks(text string, what func(network.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
 	return func(s *Stage, now *injected) scenarios.Evidence {
 		var sum uint64
-		for i, way := range now.injection.Ways {
-			sum += what(s.world.Counters(s.ends(way))) - what(now.before[i])
+		for i, link := range now.injection.Ways {
+			sum += what(s.world.Counters(s.ends(link))) - what(now.before[i])
 		}
 		return scenarios.Evidence{Bit: sum > 0, Text: fmt.Sprintf(text, sum)}
 	}

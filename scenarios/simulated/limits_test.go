@@ -13,24 +13,24 @@ import (
 )
 
 // extremes returns copies of a fault with a parameter at, near and beyond its limits.
-func extremes(f scenarios.Fault, measure run.Measure) []scenarios.Fault {
+func extremes(f scenarios.Fault, measure run.Parameter) []scenarios.Fault {
 	const year = 365 * 24 * time.Hour
 	switch measure {
-	case run.MeasureOffset:
+	case run.ParameterOffset:
 		return varied(&f, &f.Offset, 1, -200*year, 200*year, 201*year)
-	case run.MeasureDrift:
+	case run.ParameterDrift:
 		return varied(&f, &f.Drift, math.NaN(), -1e6-1, -999_999.9999, 1e-9, 1e6, 1e6+1)
-	case run.MeasureDelay:
+	case run.ParameterDelay:
 		return varied(&f, &f.Delay, 1, time.Hour, time.Hour+1, year, year+1)
-	case run.MeasureShare:
+	case run.ParameterShare:
 		return varied(&f, &f.Share, math.NaN(), math.SmallestNonzeroFloat64, 0.999e-6, 1e-6, 1, 1.001)
-	case run.MeasureRate:
+	case run.ParameterRate:
 		return varied(&f, &f.Rate, 1, 1e15, 1e15+1)
-	case run.MeasureRoom:
+	case run.ParameterRoom:
 		return varied(&f, &f.Room, -1, 0, 1e15, 1e15+1)
-	case run.MeasureBits:
+	case run.ParameterBits:
 		return varied(&f, &f.Bits, 0, 1, 1e6+1) // flipping a million takes seconds
-	case run.MeasurePeriod:
+	case run.ParameterPeriod:
 		return varied(&f, &f.Period, 2, time.Millisecond, year, year+2)
 	}
 	return nil

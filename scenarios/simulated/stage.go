@@ -69,7 +69,7 @@ type memory struct {
 	// reported holds, by machine, the boot number of the last exit reported to the recorder.
 	reported map[string]int
 	// changed lists the degraded links. cutting lists the numbers of the cuts in force.
-	changed []scenarios.Way
+	changed []scenarios.Link
 	cutting []int
 	// nodes is the number of nodes, including spares. They are the first machines.
 	nodes int

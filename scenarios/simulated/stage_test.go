@@ -99,14 +99,14 @@ func TestFlappingCutsKeepTheirOwnPeriods(t *testing.T) {
 	)
 	stage := simulated.New(programs, simulated.Options{})
 	defer stage.Close()
-	play, err := scenarios.Begin(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
+	execution, err := scenarios.Begin(t.Context(), stage, scenario, 1, run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	for i, cuts := range []int{0, 1, 2, 1, 0, 1, 2} {
 		at := time.Duration(50+100*i) * ms
-		require.NoError(t, play.To(t.Context(), at))
+		require.NoError(t, execution.To(t.Context(), at))
 		require.Equal(t, cuts, len(stage.World().Cuts()), "at %v", at)
 	}
-	require.NoError(t, play.Abandon())
+	require.NoError(t, execution.Abandon())
 }
 
 func TestDefectsSurviveAnUpgrade(t *testing.T) {

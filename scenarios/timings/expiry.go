@@ -33,14 +33,14 @@ func expiryScenario(shift time.Duration) scenarios.Scenario {
 			at := from + time.Duration(2*node+i)*730*time.Millisecond
 			silent := at + 20*time.Second + time.Duration(2*node+i)*410*time.Millisecond
 			end = max(end, silent+expiredWithin)
-			deeds := []model.Deed{{At: at, Do: model.Register}, {At: silent, Do: model.ClientSilent}}
+			actions := []model.Action{{At: at, Do: model.Register}, {At: silent, Do: model.ClientSilent}}
 			web = append(web, model.Scripted{
 				Name: fmt.Sprintf("web-%d-%d", node, i), Node: node, Owner: node, Number: 1, Service: webService,
-				Ephemeral: true, Deeds: deeds,
+				Ephemeral: true, Deeds: actions,
 			})
 			rpc = append(rpc, model.Scripted{
 				Name: fmt.Sprintf("rpc-%d-%d", node, i), Node: node, Protocol: model.GRPC, Pinned: true, Number: 1,
-				Service: rpcService, Ephemeral: true, Deeds: deeds,
+				Service: rpcService, Ephemeral: true, Deeds: actions,
 			})
 		}
 	}
@@ -75,7 +75,7 @@ func measureExpiry(o *observed, m *meter) {
 // lastSign returns when a client's last heartbeat, or its registration, was answered.
 func (o *observed) lastSign(client string) time.Duration {
 	last := time.Duration(0)
-	for _, call := range []model.Call{model.Register, model.Beat} {
+	for _, call := range []model.Call{model.Register, model.Heartbeat} {
 		for _, op := range o.calls(client, call) {
 			if op.Completed.Phase == model.OK {
 				last = max(last, op.Completed.T)

@@ -84,15 +84,15 @@ func nacos1Visibility(shift time.Duration) scenarios.Scenario {
 			ephemeral := kind == webService
 			first := model.Scripted{
 				Name: s.service + "-first", Node: s.owner, Number: 1, Service: s.service, Ephemeral: ephemeral,
-				Deeds: []model.Deed{{At: at, Do: model.Register}},
+				Deeds: []model.Action{{At: at, Do: model.Register}},
 			}
 			until := at + visibleWithin
 			clients = append(clients, first)
 			if ephemeral {
 				second := first
 				second.Name, second.Node = s.service+"-second", s.other
-				second.Deeds = []model.Deed{{At: at + nacos1Step, Do: model.Register}}
-				clients[len(clients)-1].Deeds = append(clients[len(clients)-1].Deeds, model.Deed{
+				second.Deeds = []model.Action{{At: at + nacos1Step, Do: model.Register}}
+				clients[len(clients)-1].Deeds = append(clients[len(clients)-1].Deeds, model.Action{
 					At: at + 2*nacos1Step, Do: model.Deregister,
 				})
 				clients = append(clients, second)
@@ -135,10 +135,10 @@ func nacos1Expiry(shift time.Duration) scenarios.Scenario {
 		// phases.
 		clients = append(clients, model.Scripted{
 			Name: s.service + "-creator", Node: s.owner, Number: 1, Service: s.service, Ephemeral: true,
-			Deeds: []model.Deed{{At: at - time.Duration(s.place+1)*510*time.Millisecond, Do: model.Register}},
+			Deeds: []model.Action{{At: at - time.Duration(s.place+1)*510*time.Millisecond, Do: model.Register}},
 		}, model.Scripted{
 			Name: s.service + "-client", Node: s.owner, Number: 1, Service: s.service, Ephemeral: true,
-			Deeds: []model.Deed{{At: at, Do: model.Register}, {At: at + time.Second, Do: model.ClientSilent}},
+			Deeds: []model.Action{{At: at, Do: model.Register}, {At: at + time.Second, Do: model.ClientSilent}},
 		})
 		clients = append(clients, polls(s.service, true, expiryPoll, at+13*time.Second, end)...)
 	}
@@ -177,7 +177,7 @@ func nacos1Kill(shift time.Duration) scenarios.Scenario {
 			clients = append(clients, model.Scripted{
 				Name: fmt.Sprintf("%s-%d", s.service, through), Node: through, Number: 1,
 				Service: s.service, Ephemeral: true,
-				Deeds: []model.Deed{
+				Deeds: []model.Action{
 					{At: registerFrom + shift + time.Duration(len(clients)%9)*550*time.Millisecond, Do: model.Register},
 				},
 			})
@@ -268,8 +268,8 @@ func (o *observed) missing(node, owner string, from, until time.Duration) (insta
 // lastHeartbeatFailed returns the time until the last failed heartbeat at the given nodes.
 func (o *observed) lastHeartbeatFailed(at []string, from, until time.Duration) (l lag) {
 	for _, op := range o.operations {
-		if op.Invoked.Call == model.Beat && op.Completed.Phase != model.OK && slices.Contains(at, op.Invoked.Node) &&
-			op.Invoked.T >= from && op.Completed.T <= until {
+		if op.Invoked.Call == model.Heartbeat && op.Completed.Phase != model.OK &&
+			slices.Contains(at, op.Invoked.Node) && op.Invoked.T >= from && op.Completed.T <= until {
 			l = lag{max(l.after, op.Completed.T-from), true}
 		}
 	}

@@ -42,12 +42,12 @@ func pushScenario(shift time.Duration) scenarios.Scenario {
 		end = at + pushedWithin
 		clients = append(clients, model.Scripted{
 			Name: s.service + "-client", Node: s.owner, Owner: s.owner, Number: 1, Service: s.service, Ephemeral: true,
-			Deeds: []model.Deed{{At: at, Do: model.Register}},
+			Deeds: []model.Action{{At: at, Do: model.Register}},
 		})
 		for node := 1; node <= nodes; node++ {
 			listeners = append(listeners, model.Scripted{
 				Name: fmt.Sprintf("subscriber-%s-%d", s.service, node), Node: node, Service: s.service, Ephemeral: true,
-				Deeds: []model.Deed{{At: at - subscribedBefore, Do: model.Pushed}},
+				Deeds: []model.Action{{At: at - subscribedBefore, Do: model.Pushed}},
 			})
 		}
 	}

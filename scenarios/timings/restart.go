@@ -119,7 +119,7 @@ func restartAll() Experiment {
 // subscribed makes clients subscribe to their own service.
 func subscribed(clients []model.Scripted) []model.Scripted {
 	for i, c := range clients {
-		clients[i].Deeds = append(c.Deeds, model.Deed{
+		clients[i].Deeds = append(c.Deeds, model.Action{
 			At: c.Deeds[len(c.Deeds)-1].At + 100*time.Millisecond, Do: model.Pushed,
 		})
 	}

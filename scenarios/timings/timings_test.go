@@ -35,8 +35,8 @@ var guests = sync.OnceValues(func() (*simulated.Programs, error) {
 	return simulated.BuildPrograms(context.Background(), root)
 })
 
-// played runs an experiment once and measures it.
-func played(t *testing.T, name string, seed uint64, defects ...string) []timing.Row {
+// measureOnce runs an experiment once and measures it.
+func measureOnce(t *testing.T, name string, seed uint64, defects ...string) []timing.Row {
 	t.Helper()
 	experiment := named(t, name)
 	return playedAs(t, experiment.Profile, experiment, seed, defects...)
@@ -132,18 +132,18 @@ func TestSurprises(t *testing.T) {
 		const experiment, caughtUp, removed, refused = "isolate-follower-60s",
 			"after the heal: persistent instances caught up",
 			"after the heal: living HTTP instances removed", "refused writes that are listed in the end"
-		right := played(t, experiment, 1)
+		right := measureOnce(t, experiment, 1)
 		require.Less(t, value(t, right, caughtUp, "isolated"), 15.0,
 			"raft tries a peer that has failed often every 10 s")
 		require.Zero(t, value(t, right, removed, "any node"))
 		require.Zero(t, value(t, right, refused, "all nodes"))
 
-		broken := played(t, experiment, 1, kept, forwarded)
+		broken := measureOnce(t, experiment, 1, kept, forwarded)
 		require.Greater(t, value(t, broken, caughtUp, "isolated"), 35.0, "a healed cut is not healed for raft")
 		require.Greater(t, value(t, broken, refused, "all nodes"), 100.0, "refused writes come true")
 		require.Zero(t, value(t, broken, "acknowledged writes missing in the end", "all nodes"))
 
-		broken = played(t, experiment, 1, believing...)
+		broken = measureOnce(t, experiment, 1, believing...)
 		require.NotZero(t, value(t, broken, removed, "any node"), "a heal removes the living")
 	})
 	t.Run("a follower of nodes like those of 1.x is cut off for 60 s", func(t *testing.T) {
@@ -168,14 +168,14 @@ func TestSurprises(t *testing.T) {
 	t.Run("a leader is cut off for 20 s", func(t *testing.T) {
 		t.Parallel()
 		const experiment, unhealthy = "isolate-leader-20s", "after the heal: living HTTP instances turned unhealthy"
-		require.Zero(t, value(t, played(t, experiment, 1), unhealthy, "any node"))
-		require.NotZero(t, value(t, played(t, experiment, 1, believing...), unhealthy, "any node"),
+		require.Zero(t, value(t, measureOnce(t, experiment, 1), unhealthy, "any node"))
+		require.NotZero(t, value(t, measureOnce(t, experiment, 1, believing...), unhealthy, "any node"),
 			"a heal turns the living unhealthy")
 	})
 	t.Run("a link is cut for 60 s", func(t *testing.T) {
 		t.Parallel()
 		removed := func(defects ...string) int {
-			return find(t, played(t, "one-way", 1, defects...), "removed: living HTTP instance",
+			return find(t, measureOnce(t, "one-way", 1, defects...), "removed: living HTTP instance",
 				"third node").Simulated.Summary().N
 		}
 		require.Zero(t, removed())
@@ -184,8 +184,8 @@ func TestSurprises(t *testing.T) {
 	t.Run("an owner of nodes like those of 1.x is killed", func(t *testing.T) {
 		t.Parallel()
 		removed := func(defects ...string) int {
-			return find(t, played(t, "nacos1-kill-leader", 1, defects...), "beating instance of dead owner removed",
-				"survivor").Simulated.Summary().N
+			return find(t, measureOnce(t, "nacos1-kill-leader", 1, defects...),
+				"beating instance of dead owner removed", "survivor").Simulated.Summary().N
 		}
 		require.Zero(t, removed())
 		require.NotZero(t, removed("liveness/takeOverLastBeats"), "its heirs remove whom they have not heard")
@@ -194,7 +194,7 @@ func TestSurprises(t *testing.T) {
 		t.Parallel()
 		const experiment = "isolate-leader-20s-soon-after-60s"
 		known := func(defects ...string) timing.Samples {
-			return find(t, played(t, experiment, 1, defects...), "new leader known", "follower").Simulated
+			return find(t, measureOnce(t, experiment, 1, defects...), "new leader known", "follower").Simulated
 		}
 		right := known()
 		require.Zero(t, right.Never)
@@ -204,7 +204,7 @@ func TestSurprises(t *testing.T) {
 	t.Run("a node starts slowly", func(t *testing.T) {
 		t.Parallel()
 		removed := func(defects ...string) timing.Samples {
-			return find(t, played(t, "restart-one", 1, append(defects, "membership/startsSlowly")...),
+			return find(t, measureOnce(t, "restart-one", 1, append(defects, "membership/startsSlowly")...),
 				"after the start: living HTTP instances removed", "others").Simulated
 		}
 		require.Zero(t, removed().Summary().Greatest)

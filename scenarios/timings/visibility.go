@@ -61,22 +61,22 @@ func visibilityScenario(shift time.Duration) scenarios.Scenario {
 		first := model.Scripted{
 			Name: s.service + "-first", Protocol: s.protocol, Node: s.through, Pinned: true, Owner: s.owner,
 			Number: 1, Service: s.service,
-			Ephemeral: s.ephemeral, Deeds: []model.Deed{{At: s.at, Do: model.Register}},
+			Ephemeral: s.ephemeral, Deeds: []model.Action{{At: s.at, Do: model.Register}},
 		}
 		second := first
 		second.Name = s.service + "-second"
-		second.Deeds = []model.Deed{
+		second.Deeds = []model.Action{
 			{At: s.at + visibilityStep, Do: model.Register}, {At: s.at + 2*visibilityStep, Do: model.Deregister},
 		}
 		if !s.ephemeral {
 			// Create the service first: an unknown one cannot be listed.
-			first.Deeds = []model.Deed{
+			first.Deeds = []model.Action{
 				{At: s.at - emptiedBefore, Do: model.Register},
 				{At: s.at - emptiedBefore/2, Do: model.Deregister}, first.Deeds[0],
 			}
 		}
 		if s.protocol == model.GRPC {
-			first.Deeds = append(first.Deeds, model.Deed{
+			first.Deeds = append(first.Deeds, model.Action{
 				At: s.at + 3*visibilityStep, Do: model.ClientSilent, HangUp: true,
 			})
 		}
@@ -110,7 +110,7 @@ func subscribers(service string, from time.Duration) []model.Scripted {
 		all = append(all, model.Scripted{
 			Name: fmt.Sprintf("subscriber-%s-%d", service, node), Protocol: model.GRPC, Node: node, Pinned: true,
 			Service: service, Ephemeral: true,
-			Deeds: []model.Deed{{At: from, Do: model.Pushed}},
+			Deeds: []model.Action{{At: from, Do: model.Pushed}},
 		})
 	}
 	return all

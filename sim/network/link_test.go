@@ -275,9 +275,9 @@ func TestNotesDescribeAConnection(t *testing.T) {
 	w.connect(b, "10.0.0.3:1")
 	w.pass(time.Second)
 
-	var story []string
+	var described []string
 	for _, note := range w.TakeNotes() {
-		story = append(story, fmt.Sprintf("%d>%d %s %d", note.From, note.To, note.Kind, note.Size))
+		described = append(described, fmt.Sprintf("%d>%d %s %d", note.From, note.To, note.Kind, note.Size))
 		if note.Kind == network.NoteDelivered {
 			require.Equal(t, uint32(0x9a71bb4c), note.Sum, "CRC-32C of hello")
 			require.Equal(t, at("10.0.0.2:80"), note.Destination)
@@ -289,7 +289,7 @@ func TestNotesDescribeAConnection(t *testing.T) {
 		"1>2 cut 5", "1>2 retransmit 0", "1>2 cut 5", "1>2 retransmit 0", "1>2 delivered 5",
 		"2>1 finished 0", "1>2 finished 0",
 		"2>3 connect 0", "2>3 refused 0",
-	}, story)
+	}, described)
 	require.Empty(t, w.TakeNotes())
 	w.SetNotes(network.Set(network.NoteCut))
 	w.connect(b, "10.0.0.3:1")

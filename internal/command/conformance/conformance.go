@@ -56,7 +56,7 @@ func (c Check) Run(ctx context.Context) error {
 			return fmt.Errorf("--target: %w", err)
 		}
 	} else {
-		excused = golden.Meant()
+		excused = golden.Intended()
 		if results, err = c.simulate(ctx, profiles); err != nil {
 			return err
 		}
@@ -69,7 +69,7 @@ func (c Check) Run(ctx context.Context) error {
 			return err
 		}
 	}
-	return c.score(results, golden.Meant())
+	return c.score(results, golden.Intended())
 }
 
 // profiles returns the profiles to replay. A target gets only the first.

@@ -48,7 +48,7 @@ func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
 			case 'u':
 				v.Outcome = checker.Undecided
 			case 'x':
-				result.Run.Interrupted, result.Run.End.Kind = "no leader", run.Unplayable
+				result.Run.Interrupted, result.Run.End.Kind = "no leader", run.InjectionFailed
 			case 'E':
 				result.Run.Interrupted, result.Run.End.Kind = "the clients exited", run.Exited
 			}

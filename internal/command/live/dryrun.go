@@ -58,8 +58,8 @@ func (s Session) DryRun(ctx context.Context) error {
 	return nil
 }
 
-// rehearsal is a stage without machines. It lets a play resolve roles and times as in a real run, and collects the
-// commands.
+// rehearsal is a stage without machines. It lets an execution resolve roles and times as in a real run, and collects
+// the commands.
 type rehearsal struct {
 	addresses []string
 	injector  *runbook.Injector

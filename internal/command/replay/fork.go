@@ -58,27 +58,29 @@ func (f Fork) Run(ctx context.Context, b simulate.Batch) error {
 	stage := parent.Stage().(*simulated.Stage)
 	defer stage.Close()
 	stage.Rest()
-	b.Runner.Parent = &runner.Parent{Play: parent}
+	b.Runner.Parent = &runner.Parent{Execution: parent}
 	return errors.Join(b.Report(ctx, f.Out, jobs), parent.Abandon())
 }
 
 // parent returns the original run, paused at the time of the fork.
-func (f Fork) parent(ctx context.Context, before run.Run, scratch run.Folder, log io.Writer) (*scenarios.Play, error) {
+func (f Fork) parent(
+	ctx context.Context, before run.Run, scratch run.Folder, log io.Writer,
+) (*scenarios.Execution, error) {
 	on, err := system.Reopen(ctx, before, log)
 	if err != nil {
 		return nil, err
 	}
-	traveller, err := simulated.NewTraveller(on.Programs, f.Folder)
+	replayer, err := simulated.NewReplayer(on.Programs, f.Folder)
 	switch {
 	case err == nil:
-		parent, journey, err := traveller.Relive(ctx, f.At, scratch)
-		WarnOfCheckpoints(log, journey)
+		parent, start, err := replayer.ReplayForFork(ctx, f.At, scratch)
+		WarnOfCheckpoints(log, start)
 		return parent, err
 	case !errors.Is(err, simulated.ErrOtherBuild):
 		return nil, err
 	}
 	fmt.Fprintf(log, "%v; simulating the run again with the current build before forking it\n", err)
-	parent, err := simulated.Again(ctx, on.Programs, before,
+	parent, err := simulated.Replay(ctx, on.Programs, before,
 		simulated.Options{Trace: simulated.TraceLevelOf(before)}, scratch)
 	if err != nil {
 		return nil, err

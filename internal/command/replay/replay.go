@@ -87,14 +87,14 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (run
 
 // Again repeats a whole run into folder.
 func Again(ctx context.Context, on *system.System, before run.Run, options simulated.Options, folder run.Folder) error {
-	play, err := simulated.Again(ctx, on.Programs, before, options, folder)
+	execution, err := simulated.Replay(ctx, on.Programs, before, options, folder)
 	if err != nil {
 		return err
 	}
-	if _, err = play.End(ctx); before.Ending().Kind == run.Exited && errors.Is(err, scenarios.ErrDied) {
+	if _, err = execution.End(ctx); before.Ending().Kind == run.Exited && errors.Is(err, scenarios.ErrDied) {
 		err = nil
 	}
-	return errors.Join(err, play.Stage().Close())
+	return errors.Join(err, execution.Stage().Close())
 }
 
 // WarnOfCheckpoints explains on log why a journey could not use the latest checkpoint, if so.

@@ -24,7 +24,7 @@ type fault struct {
 	// sides are groups of machine names: two for a kind with sides, none for a kind without a target, and otherwise
 	// one.
 	sides    [][]string
-	measures scenarios.Measures
+	measures scenarios.Parameters
 }
 
 // supported reports whether a kind works without a scenario: it needs no knowledge of the program, and no parameters
@@ -41,7 +41,7 @@ func supported(kind run.Kind) bool {
 // hasSides reports whether a kind acts between groups of machines.
 func hasSides(kind run.Kind) bool {
 	switch kind.Fault().Names {
-	case run.NamesSides, run.NamesWay, run.NamesLinks:
+	case run.NamesSides, run.NamesDirection, run.NamesLinks:
 		return true
 	}
 	return false
@@ -128,7 +128,7 @@ func parseFault(text string, machines []machine) (fault, error) {
 }
 
 // parseScheduling parses what follows the machines: DURATION:SITE for a delay, and any sites for a preempt.
-func parseScheduling(kind run.Kind, text string) (m scenarios.Measures, err error) {
+func parseScheduling(kind run.Kind, text string) (m scenarios.Parameters, err error) {
 	if m.Site = text; kind == run.KindDelay {
 		var length string
 		length, m.Site, _ = strings.Cut(text, ":")

@@ -19,14 +19,14 @@ func TestParseFaults(t *testing.T) {
 		"2s=partition:1,client-2/n2", "1s=cut:1/3", "1s=heal", "3s=delay:1,2:12ms:a/b.go:88", "4s=preempt:2:a.go:1,b",
 	}, machines)
 	require.NoError(t, err)
-	var none scenarios.Measures
+	var none scenarios.Parameters
 	require.Equal(t, []fault{
 		{time.Second, "cut:1/3", "cut", [][]string{{"n1"}, {"client-2"}}, none},
 		{time.Second, "heal", "heal", nil, none},
 		{2 * time.Second, "partition:1,client-2/n2", "partition", [][]string{{"n1", "client-2"}, {"n2"}}, none},
 		{3 * time.Second, "delay:1,2:12ms:a/b.go:88", "delay", [][]string{{"n1", "n2"}},
-			scenarios.Measures{Delay: 12 * time.Millisecond, Site: "a/b.go:88"}},
-		{4 * time.Second, "preempt:2:a.go:1,b", "preempt", [][]string{{"n2"}}, scenarios.Measures{Site: "a.go:1,b"}},
+			scenarios.Parameters{Delay: 12 * time.Millisecond, Site: "a/b.go:88"}},
+		{4 * time.Second, "preempt:2:a.go:1,b", "preempt", [][]string{{"n2"}}, scenarios.Parameters{Site: "a.go:1,b"}},
 	}, faults)
 
 	world, err := sim.New(sim.Options{})

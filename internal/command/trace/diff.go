@@ -122,12 +122,12 @@ func repeatInFull(ctx context.Context, before run.Run, until time.Duration, fold
 			return fmt.Errorf("the run used a different build of the guest %s", guest.Name)
 		}
 	}
-	play, err := simulated.Again(ctx, on.Programs, before, simulated.Options{Trace: trace.Full}, folder)
+	execution, err := simulated.Replay(ctx, on.Programs, before, simulated.Options{Trace: trace.Full}, folder)
 	if err != nil {
 		return err
 	}
-	err = play.To(ctx, until)
-	return errors.Join(err, abandon(play))
+	err = execution.To(ctx, until)
+	return errors.Join(err, abandon(execution))
 }
 
 // checkComparable returns an error if two run folders are of different scenarios, or if one is damaged.

@@ -23,10 +23,10 @@ import (
 
 // state prints the state of a run that is paused at one moment.
 type state struct {
-	folder run.Folder
-	before run.Run
-	play   *scenarios.Play
-	at     runs.Moment
+	folder    run.Folder
+	before    run.Run
+	execution *scenarios.Execution
+	at        runs.Moment
 }
 
 // linesShown is the number of output lines shown per machine. maxLineLength is their maximum length in bytes.
@@ -36,7 +36,7 @@ const (
 )
 
 func (s state) write(to io.Writer) error {
-	stage, ok := s.play.Stage().(*simulated.Stage)
+	stage, ok := s.execution.Stage().(*simulated.Stage)
 	if !ok {
 		return errors.New("only simulated runs can be inspected")
 	}
@@ -121,7 +121,7 @@ func (s state) clusterViews(out io.Writer, events []run.NodeEvent) {
 func (s state) faults(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nActive faults")
 	listed := false
-	for _, fault := range s.play.Strikes() {
+	for _, fault := range s.execution.Injections() {
 		if fault.Skipped == "" && fault.Until == 0 && !fault.Ends() {
 			fmt.Fprintf(out, "  %s, since %s\n", fault.Text, runs.Seconds(fault.At))
 			listed = true
@@ -129,7 +129,7 @@ func (s state) faults(out io.Writer, world *sim.World) {
 	}
 	for _, each := range []struct {
 		what  string
-		links []sim.Way
+		links []sim.Direction
 	}{{"cut", world.Cuts()}, {"clogged", world.Clogs()}} {
 		var links []string
 		for _, link := range each.links {
@@ -143,7 +143,7 @@ func (s state) faults(out io.Writer, world *sim.World) {
 	if !listed {
 		fmt.Fprintln(out, "  none")
 	}
-	if next, more := s.play.Next(); more {
+	if next, more := s.execution.Next(); more {
 		fmt.Fprintf(out, "  the next fault is injected at %s\n", runs.Seconds(next))
 	}
 }

@@ -56,7 +56,7 @@ func (v Visit) Run(ctx context.Context) error {
 }
 
 // open checks that the run is undamaged and includes the moment given in flag. It then loads the run's programs.
-func (v Visit) open(ctx context.Context, before run.Run, flag string, at runs.Moment) (*simulated.Traveller, error) {
+func (v Visit) open(ctx context.Context, before run.Run, flag string, at runs.Moment) (*simulated.Replayer, error) {
 	if err := at.Within(flag, before.Lasted); err != nil {
 		return nil, fmt.Errorf("%s: %w", v.Folder, err)
 	}
@@ -67,7 +67,7 @@ func (v Visit) open(ctx context.Context, before run.Run, flag string, at runs.Mo
 	if err != nil {
 		return nil, err
 	}
-	return simulated.NewTraveller(on.Programs, v.Folder)
+	return simulated.NewReplayer(on.Programs, v.Folder)
 }
 
 func (v Visit) printTrace(ctx context.Context, before run.Run, scratch run.Folder) error {
@@ -76,18 +76,18 @@ func (v Visit) printTrace(ctx context.Context, before run.Run, scratch run.Folde
 		return err
 	}
 	selected.filter.To = cmp.Or(selected.filter.To, selected.filter.From+defaultSpan)
-	traveller, err := v.open(ctx, before, "--from", selected.From)
+	replayer, err := v.open(ctx, before, "--from", selected.From)
 	if err != nil {
 		return err
 	}
 	// The new trace starts at the checkpoint before From, so it covers the whole range.
-	play, _, err := traveller.Visit(ctx, selected.filter.From, simulated.Options{Trace: v.Level}, scratch)
+	execution, _, err := replayer.ReplayTo(ctx, selected.filter.From, simulated.Options{Trace: v.Level}, scratch)
 	if err != nil {
 		return err
 	}
 	// Events at the end time are included, except those of a fault that is injected exactly then.
-	err = play.To(ctx, min(selected.filter.To, before.Lasted))
-	if err := errors.Join(err, abandon(play)); err != nil {
+	err = execution.To(ctx, min(selected.filter.To, before.Lasted))
+	if err := errors.Join(err, abandon(execution)); err != nil {
 		return err
 	}
 	file, err := simulated.OpenTrace(scratch)
@@ -100,18 +100,18 @@ func (v Visit) printTrace(ctx context.Context, before run.Run, scratch run.Folde
 
 func (v Visit) printState(ctx context.Context, before run.Run, scratch run.Folder) (err error) {
 	at := *cmp.Or(v.Until, &runs.Moment{Duration: before.Lasted})
-	traveller, err := v.open(ctx, before, "--until", at)
+	replayer, err := v.open(ctx, before, "--until", at)
 	if err != nil {
 		return err
 	}
-	play, journey, err := traveller.Visit(ctx, at.Duration, simulated.Options{}, scratch)
+	execution, start, err := replayer.ReplayTo(ctx, at.Duration, simulated.Options{}, scratch)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, abandon(play)) }()
-	replay.WarnOfCheckpoints(v.Stderr, journey)
+	defer func() { err = errors.Join(err, abandon(execution)) }()
+	replay.WarnOfCheckpoints(v.Stderr, start)
 	if v.Checkpoints {
-		times, err := traveller.Checkpoints()
+		times, err := replayer.Checkpoints()
 		if err != nil {
 			return err
 		}
@@ -120,8 +120,10 @@ func (v Visit) printState(ctx context.Context, before run.Run, scratch run.Folde
 	if v.Until == nil {
 		return nil
 	}
-	return state{folder: v.Folder, before: before, play: play, at: at}.write(v.Stdout)
+	return state{folder: v.Folder, before: before, execution: execution, at: at}.write(v.Stdout)
 }
 
 // abandon ends a paused run, completes its trace file and closes its stage.
-func abandon(play *scenarios.Play) error { return errors.Join(play.Abandon(), play.Stage().Close()) }
+func abandon(execution *scenarios.Execution) error {
+	return errors.Join(execution.Abandon(), execution.Stage().Close())
+}

@@ -157,21 +157,21 @@ func (r Runner) drive(ctx context.Context, options simulated.Options, j scenario
 
 // driveWithCheckpoints is like drive, but saves checkpoints in the run folder. The stage must be a simulated one.
 func driveWithCheckpoints(ctx context.Context, stage scenarios.Stage, j scenarios.Job) error {
-	play, err := scenarios.Begin(ctx, stage, j.Scenario, j.Seed, j.Folder)
+	execution, err := scenarios.Begin(ctx, stage, j.Scenario, j.Seed, j.Folder)
 	if err != nil {
 		return errors.Join(notStarted{err}, closeStage(stage))
 	}
-	unsaved := simulated.LeaveCheckpoints(ctx, play, j.Scenario.Lasts)
-	if _, err = play.End(ctx); err == nil {
+	unsaved := simulated.LeaveCheckpoints(ctx, execution, j.Scenario.Lasts)
+	if _, err = execution.End(ctx); err == nil {
 		err = unsaved // otherwise End has reported the cause
 	}
 	return errors.Join(err, closeStage(stage))
 }
 
-// Finish runs a play to its end and closes its stage. Pass the error to Judge or Evaluate.
-func Finish(ctx context.Context, play *scenarios.Play) error {
-	_, err := play.End(ctx)
-	return errors.Join(err, closeStage(play.Stage()))
+// Finish runs an execution to its end and closes its stage. Pass the error to Judge or Evaluate.
+func Finish(ctx context.Context, execution *scenarios.Execution) error {
+	_, err := execution.End(ctx)
+	return errors.Join(err, closeStage(execution.Stage()))
 }
 
 func closeStage(stage scenarios.Stage) error {
@@ -183,17 +183,17 @@ func closeStage(stage scenarios.Stage) error {
 
 // Parent is a paused run that several workers fork.
 type Parent struct {
-	Play  *scenarios.Play
-	mutex sync.Mutex
+	Execution *scenarios.Execution
+	mutex     sync.Mutex
 }
 
 // fork forks the run for a job, and runs the fork to its end.
 func (p *Parent) fork(ctx context.Context, j scenarios.Job) error {
 	p.mutex.Lock()
-	play, err := p.Play.Fork(j.Scenario, j.Seed, j.Folder)
+	execution, err := p.Execution.Fork(j.Scenario, j.Seed, j.Folder)
 	p.mutex.Unlock()
 	if err != nil {
 		return notStarted{err}
 	}
-	return Finish(ctx, play)
+	return Finish(ctx, execution)
 }

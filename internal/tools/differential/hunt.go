@@ -105,11 +105,11 @@ func (h *hunt) differ(s sequence) ([]found, int, error) {
 	}
 	var differences []found
 	meant, parted := map[int]string{}, ""
-	played, texts := h.ours.Play(golden.Case{Steps: recorded}), map[int]string{}
-	for _, d := range played {
+	replayed, texts := h.ours.Play(golden.Case{Steps: recorded}), map[int]string{}
+	for _, d := range replayed {
 		texts[d.Step] += " " + d.Text
 	}
-	for _, d := range played {
+	for _, d := range replayed {
 		step := string(recorded[d.Step])
 		f := found{Difference: d, Kind: masked(d.Text), Recorded: recorded[:d.Step+1]}
 		f.Reason = cmp.Or(reason(h.known, f.Kind, step+texts[d.Step], recorded[:d.Step]), parted)
@@ -142,14 +142,14 @@ func (h *hunt) run(ctx context.Context, first, count uint64) {
 				if number >= count {
 					return
 				}
-				h.play(ctx, first+number)
+				h.try(ctx, first+number)
 			}
 		})
 	}
 	all.Wait()
 }
 
-func (h *hunt) play(ctx context.Context, number uint64) {
+func (h *hunt) try(ctx context.Context, number uint64) {
 	drawn := h.draw(number)
 	differences, answers, err := h.differ(drawn)
 	suspect := slices.ContainsFunc(differences, found.unknown)

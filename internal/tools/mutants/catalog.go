@@ -65,12 +65,12 @@ func (a *attempt) simulate(ctx context.Context, scenario scenarios.Scenario) (er
 		Scenario: scenario, Seed: a.seed, Folder: run.Folder(filepath.Join(a.trials.folder(a.name), "run")),
 	}
 	var judged runner.Result
-	result := playing{Printed: map[string]bool{}}
+	result := outcome{Printed: map[string]bool{}}
 	result.CPU = a.measure(name, a.control.Simulated[name].CPU, &a.Catalog, func() {
-		var play *scenarios.Play
+		var execution *scenarios.Execution
 		stage := simulated.New(a.programs, simulated.Options{Trace: trace.None})
-		if play, err = scenarios.Begin(ctx, stage, job.Scenario, job.Seed, job.Folder); err == nil {
-			judged, _ = runner.Evaluate(ctx, job, runner.Finish(ctx, play))
+		if execution, err = scenarios.Begin(ctx, stage, job.Scenario, job.Seed, job.Folder); err == nil {
+			judged, _ = runner.Evaluate(ctx, job, runner.Finish(ctx, execution))
 		}
 	})
 	if err = cmp.Or(ctx.Err(), err, judged.Err); err != nil {
@@ -95,7 +95,7 @@ func (a *attempt) simulate(ctx context.Context, scenario scenarios.Scenario) (er
 		fmt.Fprintf(os.Stderr, "not used: %s fails without a mutant: %s\n", name, result.Failed[0])
 	}
 	if a.Simulated == nil {
-		a.Simulated = map[string]playing{}
+		a.Simulated = map[string]outcome{}
 	}
 	a.Simulated[name] = result
 	if a.Caught != "" {

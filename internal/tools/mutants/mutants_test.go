@@ -156,8 +156,8 @@ func TestUnnoticeableMutantsComeLast(t *testing.T) {
 
 func TestScenariosThatCanCatchAMutant(t *testing.T) {
 	changed := map[string]bool{mutant.Changed + "m": true}
-	a := attempt{name: "m", trial: trial{Simulated: map[string]playing{"done nacos2": {}}}}
-	a.control.Simulated = map[string]playing{
+	a := attempt{name: "m", trial: trial{Simulated: map[string]outcome{"done nacos2": {}}}}
+	a.control.Simulated = map[string]outcome{
 		"slow nacos2":      {CPU: 2, Printed: changed},
 		"quick nacos2":     {CPU: 1, Printed: changed},
 		"done nacos2":      {Printed: changed},

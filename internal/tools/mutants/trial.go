@@ -21,9 +21,9 @@ type trial struct {
 	// Build identifies the programs and the seed. A trial of another build starts again.
 	Build string `json:"build"`
 	// Played holds the recordings that have been played.
-	Played map[string]playing `json:"played,omitempty"`
+	Played map[string]outcome `json:"played,omitempty"`
 	// Simulated holds the scenarios of the catalog that have been run, by name and profile.
-	Simulated map[string]playing `json:"simulated,omitempty"`
+	Simulated map[string]outcome `json:"simulated,omitempty"`
 	// Runs counts the runs of the search, and Dismissed its findings that fail without the mutant too.
 	Runs      int `json:"runs"`
 	Dismissed int `json:"dismissed,omitempty"`
@@ -40,8 +40,8 @@ type trial struct {
 	Searched map[string]bool `json:"searched,omitempty"`
 }
 
-// playing is the result of playing one file of recordings, or of running one scenario.
-type playing struct {
+// outcome is the result of replaying one file of recordings, or of running one scenario.
+type outcome struct {
 	CPU time.Duration `json:"cpu_ns"`
 	// Failed lists the cases that did not match, or what went wrong in the run.
 	Failed []string `json:"failed,omitempty"`
@@ -50,7 +50,7 @@ type playing struct {
 }
 
 // note keeps a line of a node's output if package mutant printed it.
-func (p playing) note(line string) {
+func (p outcome) note(line string) {
 	if strings.HasPrefix(line, mutant.Reached) || strings.HasPrefix(line, mutant.Changed) {
 		p.Printed[line] = true
 	}
@@ -66,7 +66,7 @@ func (t trial) over(limit time.Duration) bool { return t.Caught != "" || t.cpu()
 
 // printed reports whether package mutant printed a line during a recording, a scenario or the search.
 func (t trial) printed(line string) bool {
-	for _, all := range []map[string]playing{t.Played, t.Simulated} {
+	for _, all := range []map[string]outcome{t.Played, t.Simulated} {
 		for _, played := range all {
 			if played.Printed[line] {
 				return true

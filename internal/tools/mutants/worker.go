@@ -84,7 +84,7 @@ func (w *worker) try(ctx context.Context, name string) (err error) {
 		case !isControl && a.over(w.limit):
 			return nil
 		case len(left) > 0 && (isControl || a.Recordings <= a.Search && (len(unrun) == 0 || a.Recordings <= a.Catalog)):
-			err = a.play(ctx, left[0])
+			err = a.replay(ctx, left[0])
 		case len(unrun) > 0 && (isControl || a.Catalog <= a.Search):
 			err = a.simulate(ctx, unrun[0])
 		case isControl && a.Search >= w.limit:
@@ -160,11 +160,11 @@ func (a *attempt) measure(what string, usual time.Duration, account *time.Durati
 	}
 }
 
-// play plays a file of recordings. It catches the mutant if a case fails that passes without it.
-func (a *attempt) play(ctx context.Context, r recording) error {
+// replay replays a file of recordings. It catches the mutant if a case fails that passes without it.
+func (a *attempt) replay(ctx context.Context, r recording) error {
 	var played conformance.Played
 	var err error
-	result, control := playing{Printed: map[string]bool{}}, a.control.Played[r.file]
+	result, control := outcome{Printed: map[string]bool{}}, a.control.Played[r.file]
 	a.recordings.Output = func(line sim.Line) { result.note(line.Text) }
 	result.CPU = a.measure(r.file, control.CPU, &a.Recordings, func() {
 		if a.clusters[r.profile] == nil {
@@ -185,7 +185,7 @@ func (a *attempt) play(ctx context.Context, r recording) error {
 	case err != nil:
 		a.Caught, a.Evidence = "recording "+r.file, err.Error()
 	}
-	meant := golden.Meant()
+	meant := golden.Intended()
 	for _, each := range played.Results {
 		if _, listed := meant[each.Name()]; listed || each.Outcome == golden.Strict || each.Outcome == golden.Skipped {
 			continue
@@ -196,7 +196,7 @@ func (a *attempt) play(ctx context.Context, r recording) error {
 		}
 	}
 	if a.Played == nil {
-		a.Played = map[string]playing{}
+		a.Played = map[string]outcome{}
 	}
 	a.Played[r.file] = result
 	return nil

@@ -15,15 +15,15 @@ import (
 	"muster/nodes/client/login"
 )
 
-// door gives out tokens token-1, token-2 and so on.
-type door struct {
+// tokenServer gives out tokens token-1, token-2 and so on.
+type tokenServer struct {
 	mu     sync.Mutex
 	given  int
 	status int
 	body   string
 }
 
-func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (d *tokenServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch {
@@ -40,7 +40,7 @@ func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (d *door) answer(status int, body string) {
+func (d *tokenServer) answer(status int, body string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.status, d.body = status, body
@@ -59,7 +59,7 @@ func newSession(t *testing.T, network *clienttest.Network, password string) *log
 
 func TestTokensAreReplacedBeforeTheyExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, node := clienttest.New(t), &door{}
+		network, node := clienttest.New(t), &tokenServer{}
 		network.Serve(one, node)
 		s := newSession(t, network, "pass")
 		token := func() string {
@@ -88,7 +88,7 @@ func TestTokensAreReplacedBeforeTheyExpire(t *testing.T) {
 
 func TestRefusedTokens(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, node := clienttest.New(t), &door{}
+		network, node := clienttest.New(t), &tokenServer{}
 		network.Serve(one, node)
 		s := newSession(t, network, "pass")
 		token, err := s.Token(t.Context())
@@ -105,7 +105,7 @@ func TestRefusedTokens(t *testing.T) {
 
 func TestLoggingInElsewhereOrNotAtAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, first, second := clienttest.New(t), &door{status: 503}, &door{}
+		network, first, second := clienttest.New(t), &tokenServer{status: 503}, &tokenServer{}
 		network.Serve(one, first)
 		network.Serve(two, second)
 		token, err := newSession(t, network, "pass").Token(t.Context())
@@ -147,7 +147,7 @@ func TestAnonymousAndInvalidOptions(t *testing.T) {
 // While one caller logs in, the others wait for its token, each only until its own deadline.
 func TestLoggingInTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		network, node := clienttest.New(t), &door{}
+		network, node := clienttest.New(t), &tokenServer{}
 		network.Serve(one, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			time.Sleep(2 * time.Second)
 			node.ServeHTTP(w, r)

@@ -21,7 +21,7 @@ const (
 func Test(t *testing.T, nodes []string, files ...string) []golden.Result {
 	player, err := replay.NewPlayer(nodes)
 	require.NoError(t, err)
-	meant := golden.Meant()
+	meant := golden.Intended()
 	results, err := player.PlayAll(t.Context(), replay.Order{
 		Files: files, SideBySide: concurrency, Plays: attempts, Meant: meant,
 	})

@@ -87,7 +87,7 @@ func dialOnce(address, here string) (*connection, error) {
 }
 
 // open runs a step that connects.
-func (p *play) open(s step, raw []byte) []golden.Difference {
+func (p *attempt) open(s step, raw []byte) []golden.Difference {
 	c, err := dialOnce(p.player.node(s.Node), p.player.here)
 	if err != nil {
 		return failed(err)
@@ -315,7 +315,7 @@ func (c *connection) take(limit time.Duration, matches func(*rpc.Payload) bool) 
 }
 
 // push takes the next message of a type.
-func (p *play) push(c *connection, s step) []golden.Difference {
+func (p *attempt) push(c *connection, s step) []golden.Difference {
 	got := c.take(milliseconds(s.Until), ofType(s.Push.Type))
 	if got == nil {
 		return differ("no push arrived")

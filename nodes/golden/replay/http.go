@@ -14,7 +14,7 @@ import (
 const authorization = "Authorization"
 
 // ask sends a step's HTTP request once and compares the answer.
-func (p *play) ask(s step) []golden.Difference {
+func (p *attempt) ask(s step) []golden.Difference {
 	response, body, err := p.fetch(s)
 	if err != nil {
 		return failed(err)
@@ -23,7 +23,7 @@ func (p *play) ask(s step) []golden.Difference {
 }
 
 // fetch sends a step's HTTP request once and reads the body.
-func (p *play) fetch(s step) (*http.Response, []byte, error) {
+func (p *attempt) fetch(s step) (*http.Response, []byte, error) {
 	request, err := s.Request.on(p.player.node(s.Node))
 	if err != nil {
 		return nil, nil, err

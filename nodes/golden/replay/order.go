@@ -70,16 +70,16 @@ func (p *Player) judge(r *golden.Result, c golden.Case, o Order) {
 	if c.Members != "" && len(p.nodes) != members {
 		return
 	}
-	plays := max(o.Plays, 1)
+	attempts := max(o.Plays, 1)
 	if _, known := o.Meant[r.Name()]; known {
-		plays = 1
+		attempts = 1
 	}
 	defer func() {
 		if r.Outcome != golden.Strict && c.Nodes() > len(p.nodes) {
 			r.Outcome = golden.Skipped
 		}
 	}()
-	for range plays {
+	for range attempts {
 		r.Plays++
 		r.Differences = p.Play(c)
 		switch {

@@ -27,7 +27,7 @@ const gatherKey = "gather_ms"
 // Record runs steps and returns them with the cluster's answers and the rules for comparing those. A step {"conn": "a",
 // "gather_ms": 900} becomes the pushes that arrive before 900 ms of silence.
 func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
-	run := p.newPlay()
+	run := p.newAttempt()
 	defer run.end()
 	var recorded []json.RawMessage
 	for number, raw := range steps {
@@ -45,7 +45,7 @@ func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 }
 
 // record runs one step and returns its recorded form.
-func (p *play) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
+func (p *attempt) record(s step, raw json.RawMessage) ([]json.RawMessage, error) {
 	var written map[string]any
 	if err := decodeNumbers(raw, &written); err != nil {
 		return nil, err
@@ -98,7 +98,7 @@ func (c *connection) registered() {
 	}
 }
 
-func (p *play) recordHTTP(s step, written map[string]any) error {
+func (p *attempt) recordHTTP(s step, written map[string]any) error {
 	response, body, err := p.fetch(s)
 	if err != nil {
 		return err
@@ -114,7 +114,7 @@ func (p *play) recordHTTP(s step, written map[string]any) error {
 	return nil
 }
 
-func (p *play) recordCall(s step, written map[string]any) error {
+func (p *attempt) recordCall(s step, written map[string]any) error {
 	got, err := p.connections[s.Connection].invoke(*s.Call)
 	if err != nil {
 		written["response"] = map[string]any{"code": codeName(status.Code(err))}
@@ -127,7 +127,7 @@ func (p *play) recordCall(s step, written map[string]any) error {
 }
 
 // gather records each arriving push as a step.
-func (p *play) gather(s step, written map[string]any) ([]json.RawMessage, error) {
+func (p *attempt) gather(s step, written map[string]any) ([]json.RawMessage, error) {
 	c := p.connections[s.Connection]
 	most, _ := written[gatherKey].(json.Number)
 	limit, err := most.Int64()
@@ -155,7 +155,7 @@ func (p *play) gather(s step, written map[string]any) ([]json.RawMessage, error)
 }
 
 // value stores a JSON body in into, and its comparison rules in step. It returns false if the body is not JSON.
-func (p *play) value(body []byte, into, step map[string]any) bool {
+func (p *attempt) value(body []byte, into, step map[string]any) bool {
 	var value any
 	text := bytes.TrimSpace([]byte(p.withPlaceholders(string(body))))
 	if len(text) == 0 || text[0] != '{' && text[0] != '[' || decodeNumbers(text, &value) != nil {
@@ -205,7 +205,7 @@ func (p *play) value(body []byte, into, step map[string]any) bool {
 }
 
 // isPort reports whether a value is a connection's own port.
-func (p *play) isPort(value any) bool {
+func (p *attempt) isPort(value any) bool {
 	number, isNumber := value.(json.Number)
 	for name, is := range p.names {
 		if isNumber && strings.HasPrefix(name, "port:") && is == number.String() {
@@ -216,7 +216,7 @@ func (p *play) isPort(value any) bool {
 }
 
 // withPlaceholders replaces the values of this replay with their ${…} placeholders.
-func (p *play) withPlaceholders(text string) string {
+func (p *attempt) withPlaceholders(text string) string {
 	var ports []string
 	for name, value := range p.names {
 		switch {

@@ -50,7 +50,7 @@ type udpSocket struct {
 }
 
 // datagramStep is like step, for a UDP socket.
-func (p *play) datagramStep(s step) (what string, differences []golden.Difference) {
+func (p *attempt) datagramStep(s step) (what string, differences []golden.Difference) {
 	d, name := s.Datagrams, s.UDP
 	if d.Open {
 		return name + " open", failed(p.openUDP(name))
@@ -73,7 +73,7 @@ func (p *play) datagramStep(s step) (what string, differences []golden.Differenc
 }
 
 // openUDP opens a socket at the client's address.
-func (p *play) openUDP(name string) error {
+func (p *attempt) openUDP(name string) error {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.ParseIP(p.player.here)})
 	if err != nil {
 		return err
@@ -85,7 +85,7 @@ func (p *play) openUDP(name string) error {
 }
 
 // takeDatagram waits for the next push and compares it.
-func (p *play) takeDatagram(socket *udpSocket, s step) []golden.Difference {
+func (p *attempt) takeDatagram(socket *udpSocket, s step) []golden.Difference {
 	d, before := s.Datagrams, socket.last
 	if err := socket.receive(p.stepped.Add(milliseconds(d.Until))); err != nil {
 		return failed(err)

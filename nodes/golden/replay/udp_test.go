@@ -24,7 +24,7 @@ func TestParsePush(t *testing.T) {
 
 // Two sockets of a case: one pushes to the other as a registry would.
 func TestDatagramSteps(t *testing.T) {
-	p := &play{
+	p := &attempt{
 		player: &Player{here: recordedHost}, names: names{}, sockets: map[string]*udpSocket{}, stepped: time.Now(),
 	}
 	run := func(text string) []golden.Difference {

@@ -120,22 +120,22 @@ func (in *Injector) actions(injection scenarios.Injection) (actions []*action) {
 		nodes[scenarios.NodeName(i+1)] = n
 	}
 	e := in.File.Faults[injection.Kind]
-	ways := injection.Ways
+	links := injection.Ways
 	if !e.Run.usesPeer() {
-		ways = nil
+		links = nil
 		for _, machine := range injection.Machines {
-			ways = append(ways, scenarios.Way{From: machine, To: machine})
+			links = append(links, scenarios.Link{From: machine, To: machine})
 		}
 	}
-	for _, way := range ways {
-		node, isNode := nodes[way.From]
-		peer, isPeer := nodes[way.To]
+	for _, link := range links {
+		node, isNode := nodes[link.From]
+		peer, isPeer := nodes[link.To]
 		if !isNode || !isPeer { // a fault of all links also names the clients
 			continue
 		}
 		command := func(t template) Command {
 			return Command{
-				Machine: way.From, Arguments: t.expand(valuesOf(injection, node, peer)), Folder: in.File.folder,
+				Machine: link.From, Arguments: t.expand(valuesOf(injection, node, peer)), Folder: in.File.folder,
 				Timeout: cmp.Or(e.Timeout, in.File.Timeout),
 			}
 		}

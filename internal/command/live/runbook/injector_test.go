@@ -70,7 +70,9 @@ func (b *bench) journaled() (commands []string) {
 }
 
 func TestStepsRunTheirCommands(t *testing.T) {
-	cut := scenarios.Injection{Kind: run.KindCut, Ways: []scenarios.Way{{From: "n1", To: "n2"}, {From: "n1", To: "n3"}}}
+	cut := scenarios.Injection{
+		Kind: run.KindCut, Ways: []scenarios.Link{{From: "n1", To: "n2"}, {From: "n1", To: "n3"}},
+	}
 	cut.Rejects = true
 	lossy := on(run.KindLossyLink, "n1", "n2", "clients")
 	lossy.Share = 0.07
@@ -99,7 +101,7 @@ func TestStepsRunTheirCommands(t *testing.T) {
 
 func TestToggle(t *testing.T) {
 	b := newBench(t)
-	require.NoError(t, b.inject(scenarios.Injection{Kind: run.KindCut, Ways: []scenarios.Way{{From: "n2", To: "n1"}}}))
+	require.NoError(t, b.inject(scenarios.Injection{Kind: run.KindCut, Ways: []scenarios.Link{{From: "n2", To: "n1"}}}))
 	for _, there := range []bool{false, true, false} {
 		require.NoError(t, b.Toggle(t.Context(), 1, there))
 	}

@@ -80,19 +80,19 @@ func valuesOf(injection scenarios.Injection, node, peer Node) map[string]string 
 	milliseconds := func(d time.Duration) string { return number(float64(d) / float64(time.Millisecond)) }
 	for _, measure := range injection.Kind.Fault().Measures {
 		switch measure {
-		case run.MeasureDelay:
+		case run.ParameterDelay:
 			values["delay_ms"] = milliseconds(injection.Delay)
-		case run.MeasurePeriod:
+		case run.ParameterPeriod:
 			values["period_ms"] = milliseconds(injection.Period)
-		case run.MeasureOffset:
+		case run.ParameterOffset:
 			values["offset_seconds"] = number(injection.Offset.Seconds())
-		case run.MeasureShare:
+		case run.ParameterShare:
 			values["percent"] = number(100 * injection.Share)
-		case run.MeasureDrift:
+		case run.ParameterDrift:
 			values[string(measure)] = number(injection.Drift)
-		case run.MeasureRate:
+		case run.ParameterRate:
 			values[string(measure)] = strconv.FormatInt(injection.Rate, 10)
-		case run.MeasureRoom:
+		case run.ParameterRoom:
 			values[string(measure)] = strconv.FormatInt(injection.Room, 10)
 		}
 	}

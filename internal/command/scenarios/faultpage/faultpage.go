@@ -128,7 +128,7 @@ func targets(fault run.Fault) string {
 		return "`sides`: two or more"
 	case run.NamesLinks:
 		return "`sides`: two, or none for all links"
-	case run.NamesWay:
+	case run.NamesDirection:
 		switch {
 		case fault.Cuts:
 			return "`sides`: sender, then receiver"

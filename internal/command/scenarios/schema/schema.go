@@ -166,7 +166,7 @@ func faultRules(fields []field) (rules []object) {
 		{run.NamesOne, count(1, 1), none, []string{"on"}},
 		{run.NamesNobody, none, none, []string{}},
 		{run.NamesSides, none, object{"minItems": 2}, []string{"sides"}},
-		{run.NamesWay, none, count(2, 2), []string{"sides"}},
+		{run.NamesDirection, none, count(2, 2), []string{"sides"}},
 		{run.NamesLinks, none, object{"anyOf": []object{none, count(2, 2)}}, []string{}},
 	} {
 		rule(func(kind run.Fault) bool {
@@ -174,9 +174,9 @@ func faultRules(fields []field) (rules []object) {
 		}, object{"required": form.required, "properties": object{"on": form.on, "sides": form.sides}})
 	}
 	for _, f := range fields {
-		measure := run.Measure(f.key)
-		if measure != run.MeasureRoom { // its default, 0, is valid
-			rule(func(kind run.Fault) bool { return slices.Contains(kind.Measures, measure) }, requiring(f))
+		parameter := run.Parameter(f.key)
+		if parameter != run.ParameterRoom { // its default, 0, is valid
+			rule(func(kind run.Fault) bool { return slices.Contains(kind.Measures, parameter) }, requiring(f))
 		}
 	}
 	rule(func(kind run.Fault) bool { return !kind.Cuts },

@@ -107,7 +107,7 @@ func (s *script) ephemeral() {
 	s.everywhere(model.Record{Call: model.Observe, Service: carts, Ephemeral: true})
 	s.do(1, model.Record{Call: model.Register, Service: carts, Ephemeral: true, Instance: &second})
 	s.await(carts, 2)
-	s.everywhere(model.Record{Call: model.Beat, Service: carts, Ephemeral: true, Instance: &second})
+	s.everywhere(model.Record{Call: model.Heartbeat, Service: carts, Ephemeral: true, Instance: &second})
 	changed := second
 	changed.Weight, changed.Metadata = 3, map[string]string{"by": "operator"}
 	s.do(2, model.Record{Call: model.Update, Service: carts, Ephemeral: true, Instance: &changed})
@@ -116,7 +116,7 @@ func (s *script) ephemeral() {
 	s.do(2, model.Record{Call: model.Deregister, Service: carts, Ephemeral: true, Instance: &first})
 	s.await(carts, 1)
 	s.everywhere(model.Record{Call: model.Observe, Service: carts, Ephemeral: true})
-	s.do(0, model.Record{Call: model.Beat, Service: carts, Ephemeral: true, Instance: &first})
+	s.do(0, model.Record{Call: model.Heartbeat, Service: carts, Ephemeral: true, Instance: &first})
 	s.do(1, model.Record{Call: model.Deregister, Service: carts, Ephemeral: true, Instance: &second})
 	s.await(carts, 0)
 	s.everywhere(model.Record{Call: model.Observe, Service: carts, Ephemeral: true})
@@ -193,7 +193,7 @@ func (s *script) ask(node int, o model.Record) ([]model.Instance, client.Answer)
 		return nil, s.registry.Update(ctx, route, o.Service, *o.Instance)
 	case model.Deregister:
 		return nil, s.registry.Deregister(ctx, route, o.Service, *o.Instance)
-	case model.Beat:
+	case model.Heartbeat:
 		return nil, s.registry.Beat(ctx, route, o.Service, *o.Instance)
 	case createService:
 		return nil, s.registry.CreateService(ctx, route, o.Service)

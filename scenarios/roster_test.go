@@ -11,9 +11,9 @@ import (
 	"muster/model/run"
 )
 
-// troupe returns a cast of five nodes and a workload that has heard the given events.
-func troupe(seed uint64, events ...run.NodeEvent) *cast {
-	c := newCast([]string{"n1", "n2", "n3", "n4", "n5"}, seeding{seed, "test"})
+// troupe returns a roster of five nodes and a workload that has heard the given events.
+func troupe(seed uint64, events ...run.NodeEvent) *roster {
+	c := newRoster([]string{"n1", "n2", "n3", "n4", "n5"}, seeding{seed, "test"})
 	machines := []run.Machine{{Name: "w1", Address: "10.0.1.1", Role: "workload"}}
 	for number := 1; number <= 5; number++ {
 		machines = append(machines, run.Machine{
@@ -109,7 +109,7 @@ func TestLinksOfCuts(t *testing.T) {
 	reached := func(injection Injection, from string) []string {
 		var others []string
 		for _, to := range []string{"n1", "n2", "n3", "n4", "n5"} {
-			if to != from && !slices.Contains(injection.Ways, Way{from, to}) {
+			if to != from && !slices.Contains(injection.Ways, Link{from, to}) {
 				others = append(others, to)
 			}
 		}
@@ -118,11 +118,11 @@ func TestLinksOfCuts(t *testing.T) {
 	c := troupe(1)
 	cut, _, err := c.resolve(1, Cut(Node(1), Node(2)))
 	require.NoError(t, err)
-	require.Equal(t, []Way{{"n1", "n2"}}, cut.Ways)
+	require.Equal(t, []Link{{"n1", "n2"}}, cut.Ways)
 
 	split, _, err := c.resolve(1, Partition(Side(Node(1)), Side(Node(2), Clients)))
 	require.NoError(t, err)
-	require.ElementsMatch(t, []Way{{"n1", "n2"}, {"n1", "w1"}, {"n2", "n1"}, {"w1", "n1"}}, split.Ways)
+	require.ElementsMatch(t, []Link{{"n1", "n2"}, {"n1", "w1"}, {"n2", "n1"}, {"w1", "n1"}}, split.Ways)
 
 	bridge, text, err := c.resolve(1, Bridge(Node(3)))
 	require.NoError(t, err)
@@ -206,8 +206,8 @@ func TestResponsibleFor(t *testing.T) {
 func TestUnresolvableRoles(t *testing.T) {
 	led := state("n2", "leader", 2)
 	cases := map[string]struct {
-		cast  *cast
-		fault Fault
+		roster *roster
+		fault  Fault
 	}{
 		"no node reports being the leader": {troupe(1), Isolate(Leader)},
 		"so the followers are unknown":     {troupe(1), Isolate(Follower)},
@@ -222,15 +222,15 @@ func TestUnresolvableRoles(t *testing.T) {
 		"n1 has no fault that restart undoes":       {troupe(1), Restart(Node(1))},
 		"n2 is on two sides of the cut":             {troupe(1, led), Cut(Leader, Node(2))},
 		"this stage has no client machines": {
-			newCast([]string{"n1"}, seeding{}), Cut(Clients, Node(1)),
+			newRoster([]string{"n1"}, seeding{}), Cut(Clients, Node(1)),
 		},
 		"the nodes' addresses are not known": {
-			newCast([]string{"n1"}, seeding{}), Kill(ResponsibleFor("10.1.0.1:80")),
+			newRoster([]string{"n1"}, seeding{}), Kill(ResponsibleFor("10.1.0.1:80")),
 		},
 	}
 	for want, c := range cases {
 		t.Run(want, func(t *testing.T) {
-			_, _, err := c.cast.resolve(1, c.fault)
+			_, _, err := c.roster.resolve(1, c.fault)
 			require.ErrorContains(t, err, want)
 		})
 	}

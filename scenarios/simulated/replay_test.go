@@ -17,19 +17,21 @@ import (
 	"muster/sim/trace"
 )
 
-// visit goes to a moment, and returns the play and how it got there.
-func visit(t *testing.T, folder run.Folder, at time.Duration) (*scenarios.Play, simulated.Journey) {
+// visit goes to a moment, and returns the execution and how it got there.
+func visit(t *testing.T, folder run.Folder, at time.Duration) (*scenarios.Execution, simulated.ReplayStart) {
 	programs, err := guests()
 	require.NoError(t, err)
-	traveller, err := simulated.NewTraveller(programs, folder)
+	replayer, err := simulated.NewReplayer(programs, folder)
 	require.NoError(t, err)
-	play, journey, err := traveller.Visit(t.Context(), at, simulated.Options{}, run.Folder(t.TempDir()))
+	execution, start, err := replayer.ReplayTo(t.Context(), at, simulated.Options{}, run.Folder(t.TempDir()))
 	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, play.Stage().Close()) })
-	return play, journey
+	t.Cleanup(func() { require.NoError(t, execution.Stage().Close()) })
+	return execution, start
 }
 
-func worldOf(play *scenarios.Play) uint64 { return play.Stage().(*simulated.Stage).World().TraceHash() }
+func worldOf(execution *scenarios.Execution) uint64 {
+	return execution.Stage().(*simulated.Stage).World().TraceHash()
+}
 
 // TestVisitsAreExact visits moments of a run in any order, and completes the run from there.
 func TestVisitsAreExact(t *testing.T) {
@@ -45,16 +47,16 @@ func TestVisitsAreExact(t *testing.T) {
 	for i, at := range moments {
 		alone := begin(t, scenario, 3, trace.Normal)
 		require.NoError(t, alone.To(t.Context(), at))
-		play, journey := visit(t, original.Folder(), at)
-		require.NoError(t, journey.Refused)
-		require.Equal(t, at, play.Now())
-		require.Equal(t, worldOf(alone), worldOf(play), "at %v, from %v", at, journey.From)
+		execution, start := visit(t, original.Folder(), at)
+		require.NoError(t, start.Refused)
+		require.Equal(t, at, execution.Now())
+		require.Equal(t, worldOf(alone), worldOf(execution), "at %v, from %v", at, start.From)
 		if i%2 == 1 {
-			require.Equal(t, whole.TraceHash, end(t, play).TraceHash)
+			require.Equal(t, whole.TraceHash, end(t, execution).TraceHash)
 		}
 	}
-	_, journey := visit(t, original.Folder(), 9*time.Second)
-	require.Equal(t, 8*time.Second, journey.From)
+	_, start := visit(t, original.Folder(), 9*time.Second)
+	require.Equal(t, 8*time.Second, start.From)
 }
 
 // TestForksFromCheckpoints forks a run, and one of its forks, from boot and from a checkpoint: what is left is the
@@ -71,12 +73,12 @@ func TestForksFromCheckpoints(t *testing.T) {
 		var forkedRun run.Run
 		next := run.Folder(filepath.Join(t.TempDir(), "future"))
 		for _, from := range []time.Duration{0, at / (2 * time.Second) * (2 * time.Second)} {
-			traveller, err := simulated.NewTraveller(programs, folder)
+			replayer, err := simulated.NewReplayer(programs, folder)
 			require.NoError(t, err)
-			trunk, journey, err := traveller.Relive(t.Context(), at, run.Folder(t.TempDir()))
+			trunk, start, err := replayer.ReplayForFork(t.Context(), at, run.Folder(t.TempDir()))
 			require.NoError(t, err)
-			require.NoError(t, journey.Refused)
-			require.Equal(t, from, journey.From)
+			require.NoError(t, start.Refused)
+			require.Equal(t, from, start.From)
 			fork, err := trunk.Fork(scenario, uint64(4+i), next)
 			require.NoError(t, err)
 			forkedRun = end(t, fork)
@@ -92,7 +94,7 @@ func TestForksFromCheckpoints(t *testing.T) {
 		require.Equal(t, string(folder), forkedRun.Fork.Folder)
 		require.Equal(t, fmt.Sprintf("muster fork %s --at %v --seed %d", folder, at, 4+i), forkedRun.Replay)
 
-		again, err := simulated.Again(t.Context(), programs, forkedRun, simulated.Options{}, run.Folder(t.TempDir()))
+		again, err := simulated.Replay(t.Context(), programs, forkedRun, simulated.Options{}, run.Folder(t.TempDir()))
 		require.NoError(t, err)
 		repeated := end(t, again)
 		require.Equal(t, forkedRun.TraceHash, repeated.TraceHash)
@@ -119,13 +121,13 @@ func TestCheckpointsBesideTheEndOfATrace(t *testing.T) {
 	checkpoint := original.Folder().Path(run.CheckpointsFolder, "4s.checkpoint")
 	before, err := os.Stat(checkpoint)
 	require.NoError(t, err)
-	traveller, err := simulated.NewTraveller(programs, original.Folder())
+	replayer, err := simulated.NewReplayer(programs, original.Folder())
 	require.NoError(t, err)
-	trunk, journey, err := traveller.Relive(t.Context(), 4*time.Second, run.Folder(t.TempDir()))
+	trunk, start, err := replayer.ReplayForFork(t.Context(), 4*time.Second, run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.NoError(t, trunk.Stage().Close())
-	require.Zero(t, journey.From)
-	require.ErrorContains(t, journey.Refused, "holds only the end of the trace")
+	require.Zero(t, start.From)
+	require.ErrorContains(t, start.Refused, "holds only the end of the trace")
 	after, err := os.Stat(checkpoint)
 	require.NoError(t, err)
 	require.True(t, os.SameFile(before, after), "it is the same")
@@ -139,11 +141,11 @@ func TestCheckpointsOfNoUse(t *testing.T) {
 	content, err := os.ReadFile(last)
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(last, content[:len(content)/2], 0o666))
-	_, journey := visit(t, original.Folder(), 4500*time.Millisecond)
-	require.Equal(t, 2*time.Second, journey.From)
-	require.Error(t, journey.Refused)
-	_, journey = visit(t, original.Folder(), 4500*time.Millisecond)
-	require.Equal(t, 4*time.Second, journey.From, "it was written again")
+	_, start := visit(t, original.Folder(), 4500*time.Millisecond)
+	require.Equal(t, 2*time.Second, start.From)
+	require.Error(t, start.Refused)
+	_, start = visit(t, original.Folder(), 4500*time.Millisecond)
+	require.Equal(t, 4*time.Second, start.From, "it was written again")
 }
 
 func TestInvalidVisits(t *testing.T) {
@@ -151,21 +153,21 @@ func TestInvalidVisits(t *testing.T) {
 	r := end(t, original)
 	programs, err := guests()
 	require.NoError(t, err)
-	traveller, err := simulated.NewTraveller(programs, original.Folder())
+	replayer, err := simulated.NewReplayer(programs, original.Folder())
 	require.NoError(t, err)
-	_, _, err = traveller.Visit(t.Context(), 11*time.Second, simulated.Options{}, run.Folder(t.TempDir()))
+	_, _, err = replayer.ReplayTo(t.Context(), 11*time.Second, simulated.Options{}, run.Folder(t.TempDir()))
 	require.ErrorContains(t, err, "must be between 0 and the run's end at 10s")
 
 	r.Fork = &run.Fork{Seed: 4, At: 5 * time.Second}
 	require.NoError(t, original.Folder().WriteJSON(run.RunFile, r))
-	traveller, err = simulated.NewTraveller(programs, original.Folder())
+	replayer, err = simulated.NewReplayer(programs, original.Folder())
 	require.NoError(t, err)
-	_, _, err = traveller.Visit(t.Context(), time.Second, simulated.Options{}, run.Folder(t.TempDir()))
+	_, _, err = replayer.ReplayTo(t.Context(), time.Second, simulated.Options{}, run.Folder(t.TempDir()))
 	require.ErrorContains(t, err, "was forked from seed 4")
 
 	r.Guests[1].SHA256 = "ab"
 	require.NoError(t, original.Folder().WriteJSON(run.RunFile, r))
-	_, err = simulated.NewTraveller(programs, original.Folder())
+	_, err = simulated.NewReplayer(programs, original.Folder())
 	require.ErrorIs(t, err, simulated.ErrOtherBuild)
 	require.ErrorContains(t, err, "a different build of the guest workload")
 }

@@ -58,8 +58,8 @@ func (p *Player) token() (string, error) {
 // node returns the address of a recorded node number, which counts from 0.
 func (p *Player) node(number int) string { return p.nodes[number%len(p.nodes)] }
 
-// play is the state of one replay.
-type play struct {
+// attempt is the state of one replay.
+type attempt struct {
 	player      *Player
 	names       names
 	connections map[string]*connection
@@ -68,8 +68,8 @@ type play struct {
 	stepped time.Time
 }
 
-func (p *Player) newPlay() *play {
-	return &play{
+func (p *Player) newAttempt() *attempt {
+	return &attempt{
 		player: p, names: p.newNames(), stepped: time.Now(),
 		connections: map[string]*connection{}, sockets: map[string]*udpSocket{},
 	}
@@ -77,7 +77,7 @@ func (p *Player) newPlay() *play {
 
 // Play replays a case once and returns how the answers differ from the recorded ones.
 func (p *Player) Play(c golden.Case) []golden.Difference {
-	run := p.newPlay()
+	run := p.newAttempt()
 	defer run.end()
 	var found []golden.Difference
 	for number, recorded := range c.Steps {
@@ -96,7 +96,7 @@ func (p *Player) Play(c golden.Case) []golden.Difference {
 	return found
 }
 
-func (p *play) end() {
+func (p *attempt) end() {
 	for _, c := range p.connections {
 		c.close()
 	}
@@ -106,7 +106,7 @@ func (p *play) end() {
 }
 
 // step runs one step. what describes it for messages.
-func (p *play) step(s step, raw []byte) (what string, differences []golden.Difference) {
+func (p *attempt) step(s step, raw []byte) (what string, differences []golden.Difference) {
 	switch {
 	case s.UDP != "":
 		return p.datagramStep(s)

@@ -18,11 +18,11 @@ import (
 	"muster/model/run"
 )
 
-// Play is a run in progress. It can be advanced (To), forked (Fork) and checkpointed (Keep, Restore). End completes its
-// run folder. The caller closes the stage.
+// Execution is a run in progress. It can be advanced (To), forked (Fork) and checkpointed (Keep, Restore). End
+// completes its run folder. The caller closes the stage.
 //
-// A Play is not safe for concurrent use, but forks are independent of each other.
-type Play struct {
+// An Execution is not safe for concurrent use, but forks are independent of each other.
+type Execution struct {
 	stage    Stage
 	scenario Scenario
 	seed     uint64
@@ -46,97 +46,97 @@ type Play struct {
 
 // Begin starts a run and boots its machines. It fails if the scenario is invalid or the folder is unusable. A failure
 // to boot interrupts the run instead, and To and End return it. See Drive.
-func Begin(ctx context.Context, stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
-	p, err := prepare(stage, scenario, seed, folder)
+func Begin(ctx context.Context, stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
+	e, err := prepare(stage, scenario, seed, folder)
 	if err != nil {
 		return nil, err
 	}
-	if p.recorder, err = newRecorder(folder, p.header); err != nil {
+	if e.recorder, err = newRecorder(folder, e.header); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
 	}
-	p.interruption = p.boot(ctx)
-	return p, nil
+	e.interruption = e.boot(ctx)
+	return e, nil
 }
 
-// prepare makes a play without a recorder, in an empty folder.
-func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
-	p, err := newPlay(stage, scenario, seed, folder)
+// prepare makes an execution without a recorder, in an empty folder.
+func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
+	e, err := newExecution(stage, scenario, seed, folder)
 	if err != nil {
 		return nil, err
 	}
 	if err := clearFolder(folder); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
 	}
-	return p, nil
+	return e, nil
 }
 
-// KnownAs sets the original folder of a run that this play repeats elsewhere. The replay commands of its forks name
-// that folder.
-func (p *Play) KnownAs(folder run.Folder) { p.known = folder }
+// KnownAs sets the original folder of a run that this execution repeats elsewhere. The replay commands of its forks
+// name that folder.
+func (e *Execution) KnownAs(folder run.Folder) { e.known = folder }
 
 // Now returns the true time that has been reached.
-func (p *Play) Now() time.Duration { return p.stage.Now() }
+func (e *Execution) Now() time.Duration { return e.stage.Now() }
 
 // Folder returns the run folder.
-func (p *Play) Folder() run.Folder { return p.folder }
+func (e *Execution) Folder() run.Folder { return e.folder }
 
-// Strikes returns the faults that have been injected or skipped so far.
-func (p *Play) Strikes() []run.Injection { return slices.Clone(p.plan.Strikes) }
+// Injections returns the faults that have been injected or skipped so far.
+func (e *Execution) Injections() []run.Injection { return slices.Clone(e.plan.Strikes) }
 
 // Next returns when the next fault of the plan is due, or false if there is none left.
-func (p *Play) Next() (time.Duration, bool) {
-	done := len(p.plan.Strikes)
-	if done >= len(p.scenario.Plan) {
+func (e *Execution) Next() (time.Duration, bool) {
+	done := len(e.plan.Strikes)
+	if done >= len(e.scenario.Plan) {
 		return 0, false
 	}
-	return p.draw(done+1, p.scenario.Plan[done]), true
+	return e.draw(done+1, e.scenario.Plan[done]), true
 }
 
 // To advances the run to until, injecting the faults due strictly before it. It returns the error that interrupted the
 // run, now or earlier.
-func (p *Play) To(ctx context.Context, until time.Duration) error {
-	if p.interruption == nil {
-		p.interruption = p.play(ctx, min(until, p.scenario.Lasts))
+func (e *Execution) To(ctx context.Context, until time.Duration) error {
+	if e.interruption == nil {
+		e.interruption = e.runUntil(ctx, min(until, e.scenario.Lasts))
 	}
-	return p.interruption
+	return e.interruption
 }
 
 // End advances the run to its end, completes its folder, and returns what it wrote to run.json.
-func (p *Play) End(ctx context.Context) (run.Run, error) {
+func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	var interruption error
-	if stage, visits := p.stage.(visitor); visits {
-		interruption = p.attend(ctx, stage)
+	if stage, visits := e.stage.(visitor); visits {
+		interruption = e.attend(ctx, stage)
 	} else {
-		interruption = p.To(ctx, p.scenario.Lasts)
+		interruption = e.To(ctx, e.scenario.Lasts)
 	}
-	if stage, may := p.stage.(Delayer); may && interruption == nil {
-		interruption = p.advance(ctx, p.scenario.Lasts+stage.Delay())
-	}
-	if interruption == nil {
-		interruption = p.drain(ctx)
+	if stage, may := e.stage.(Delayer); may && interruption == nil {
+		interruption = e.advance(ctx, e.scenario.Lasts+stage.Delay())
 	}
 	if interruption == nil {
-		interruption = p.examine(ctx)
+		interruption = e.drain(ctx)
+	}
+	if interruption == nil {
+		interruption = e.examine(ctx)
 	}
 	// Complete the folder even after an error or cancellation.
-	ending, err := p.stage.Finish(context.WithoutCancel(ctx))
+	ending, err := e.stage.Finish(context.WithoutCancel(ctx))
 	if err != nil && interruption == nil {
 		interruption = fmt.Errorf("ending the run: %w", err)
 	}
-	if err := p.complete(ending, time.Since(p.began), interruption); err != nil {
-		return p.run, errors.Join(interruption, fmt.Errorf("run folder: %w", err))
+	if err := e.complete(ending, time.Since(e.began), interruption); err != nil {
+		return e.run, errors.Join(interruption, fmt.Errorf("run folder: %w", err))
 	}
-	return p.run, interruption
+	return e.run, interruption
 }
 
 // drain records what checker.Released needs, if the scenario expects a verdict on it and the stage can measure it.
-func (p *Play) drain(ctx context.Context) (err error) {
-	stage, can := p.stage.(drainer)
-	if _, expected := p.scenario.Expect[checker.Released]; !can || !expected {
+func (e *Execution) drain(ctx context.Context) (err error) {
+	stage, can := e.stage.(drainer)
+	if _, expected := e.scenario.Expect[checker.Released]; !can || !expected {
 		return nil
 	}
-	p.run.Drain, err = stage.Drain(ctx, p.deployment(), func(sample *run.Drain) bool {
-		in := checker.Input{Run: run.Run{Drain: sample}, Plan: p.plan}
+	e.run.Drain, err = stage.Drain(ctx, e.deployment(), func(sample *run.Drain) bool {
+		in := checker.Input{Run: run.Run{Drain: sample}, Plan: e.plan}
 		return checker.Judge(ctx, in, Expect{checker.Released: checker.Holds})[0].Outcome != checker.Violated
 	})
 	if err != nil {
@@ -146,67 +146,67 @@ func (p *Play) drain(ctx context.Context) (err error) {
 }
 
 // examine records what checker.Unblocked needs, if the scenario expects a verdict on it and the stage can see it.
-func (p *Play) examine(ctx context.Context) (err error) {
-	stage, can := p.stage.(examiner)
-	if _, expected := p.scenario.Expect[checker.Unblocked]; !can || !expected {
+func (e *Execution) examine(ctx context.Context) (err error) {
+	stage, can := e.stage.(examiner)
+	if _, expected := e.scenario.Expect[checker.Unblocked]; !can || !expected {
 		return nil
 	}
-	p.run.Blockage, err = stage.Blockage(ctx)
+	e.run.Blockage, err = stage.Blockage(ctx)
 	return err
 }
 
 // Abandon closes the run's files without completing its folder.
-func (p *Play) Abandon() error { return p.recorder.close() }
+func (e *Execution) Abandon() error { return e.recorder.close() }
 
-// Fork returns a copy of the run with its own folder and stage. The caller must close that stage (see [Play.Stage]).
-// The scenario may differ only in what is still to come. Another seed changes all later random choices, including the
-// times and targets of faults.
-func (p *Play) Fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
-	f, err := p.fork(scenario, seed, folder)
+// Fork returns a copy of the run with its own folder and stage. The caller must close that stage (see
+// [Execution.Stage]). The scenario may differ only in what is still to come. Another seed changes all later random
+// choices, including the times and targets of faults.
+func (e *Execution) Fork(scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
+	f, err := e.fork(scenario, seed, folder)
 	if err != nil {
-		return nil, fmt.Errorf("forking %s with seed %d at %v: %w", p.scenario.Name, p.seed, p.Now(), err)
+		return nil, fmt.Errorf("forking %s with seed %d at %v: %w", e.scenario.Name, e.seed, e.Now(), err)
 	}
 	return f, nil
 }
 
-func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, error) {
-	forker, can := p.stage.(Forker)
+func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Execution, error) {
+	forker, can := e.stage.(Forker)
 	if !can {
-		return nil, fmt.Errorf("runs on the %s stage cannot be forked", p.stage.Name())
+		return nil, fmt.Errorf("runs on the %s stage cannot be forked", e.stage.Name())
 	}
-	if p.interruption != nil {
-		return nil, fmt.Errorf("the run was interrupted: %w", p.interruption)
+	if e.interruption != nil {
+		return nil, fmt.Errorf("the run was interrupted: %w", e.interruption)
 	}
-	done := len(p.plan.Strikes)
-	if !SameBeginning(p.scenario, scenario) || !samePlan(p.scenario.Plan, scenario.Plan, done) {
+	done := len(e.plan.Strikes)
+	if !SameBeginning(e.scenario, scenario) || !samePlan(e.scenario.Plan, scenario.Plan, done) {
 		return nil, fmt.Errorf(
 			"%s must have the same cluster, load, profile and past faults as the original run",
 			scenario.Name)
 	}
-	f, err := prepare(p.stage, scenario, seed, folder)
+	f, err := prepare(e.stage, scenario, seed, folder)
 	if err != nil {
 		return nil, err
 	}
-	f.run.Machines, f.seen, f.flapping = slices.Clone(p.run.Machines), p.seen, slices.Clone(p.flapping)
-	f.plan.Strikes = slices.Clone(p.plan.Strikes)
+	f.run.Machines, f.seen, f.flapping = slices.Clone(e.run.Machines), e.seen, slices.Clone(e.flapping)
+	f.plan.Strikes = slices.Clone(e.plan.Strikes)
 	for i := range f.plan.Strikes {
 		f.plan.Strikes[i].Machines = slices.Clone(f.plan.Strikes[i].Machines)
 		for _, option := range []string{faultOption(i + 1), faultTimeOption(i + 1)} {
-			if value, there := p.run.Options[option]; there {
+			if value, there := e.run.Options[option]; there {
 				f.run.Options[option] = value
 			}
 		}
 	}
-	f.run.Fork = p.run.Fork
-	if seed != p.seed {
-		f.run.Fork = &run.Fork{Seed: p.seed, At: p.Now(), Folder: string(p.known), Of: p.run.Fork}
-		f.run.Replay = run.CommandLine("muster", "fork", string(p.known), "--at", p.Now().String(), "--seed",
+	f.run.Fork = e.run.Fork
+	if seed != e.seed {
+		f.run.Fork = &run.Fork{Seed: e.seed, At: e.Now(), Folder: string(e.known), Of: e.run.Fork}
+		f.run.Replay = run.CommandLine("muster", "fork", string(e.known), "--at", e.Now().String(), "--seed",
 			strconv.FormatUint(seed, 10))
-	} else if at, more := f.Next(); more && at < p.Now() {
+	} else if at, more := f.Next(); more && at < e.Now() {
 		return nil, fmt.Errorf("%s has an earlier fault, at %v", scenario.Name, at)
 	}
 	// Clean up on failure, so that another run can use the folder.
-	if f.recorder, err = p.recorder.fork(folder, f.header); err != nil {
+	if f.recorder, err = e.recorder.fork(folder, f.header); err != nil {
 		return nil, errors.Join(err, emptyFolder(folder))
 	}
 	if f.stage, err = forker.Fork(seed, folder, f.recorder); err != nil {
@@ -215,8 +215,8 @@ func (p *Play) fork(scenario Scenario, seed uint64, folder run.Folder) (*Play, e
 	return f, f.writeState()
 }
 
-// Stage returns the play's stage.
-func (p *Play) Stage() Stage { return p.stage }
+// Stage returns the execution's stage.
+func (e *Execution) Stage() Stage { return e.stage }
 
 // FirstInjection returns the time of a run's first fault, or its length if it has none.
 func FirstInjection(scenario Scenario, seed uint64) time.Duration {
@@ -238,7 +238,7 @@ func samePlan(one, other Plan, steps int) bool {
 	return min(len(one), len(other)) >= steps && (steps == 0 || reflect.DeepEqual(one[:steps], other[:steps]))
 }
 
-// checkpoint is a play's state apart from its stage.
+// checkpoint is an execution's state apart from its stage.
 type checkpoint struct {
 	Machines []run.Machine   `json:"machines"`
 	Strikes  []run.Injection `json:"strikes"`
@@ -258,19 +258,19 @@ type checkpoint struct {
 }
 
 // Keep writes a checkpoint for Restore. It fails if the stage is not a Keeper or the run was interrupted.
-func (p *Play) Keep(w io.Writer) error {
-	keeper, can := p.stage.(Keeper)
+func (e *Execution) Keep(w io.Writer) error {
+	keeper, can := e.stage.(Keeper)
 	if !can {
-		return fmt.Errorf("runs on the %s stage do not support checkpoints", p.stage.Name())
+		return fmt.Errorf("runs on the %s stage do not support checkpoints", e.stage.Name())
 	}
-	if p.interruption != nil {
-		return fmt.Errorf("cannot checkpoint an interrupted run: %w", p.interruption)
+	if e.interruption != nil {
+		return fmt.Errorf("cannot checkpoint an interrupted run: %w", e.interruption)
 	}
 	state := checkpoint{
-		Machines: p.run.Machines, Strikes: p.plan.Strikes, Options: p.run.Options,
-		Flapping: p.flapping, Fork: p.run.Fork,
+		Machines: e.run.Machines, Strikes: e.plan.Strikes, Options: e.run.Options,
+		Flapping: e.flapping, Fork: e.run.Fork,
 	}
-	p.recorder.keep(&state)
+	e.recorder.keep(&state)
 	if err := json.NewEncoder(w).Encode(state); err != nil {
 		return fmt.Errorf("writing a checkpoint: %w", err)
 	}
@@ -279,7 +279,9 @@ func (p *Play) Keep(w io.Writer) error {
 
 // Restore resumes a run from a checkpoint and records into folder. It copies the earlier records from past, the
 // original run folder, unless that is "". If it fails, it leaves no files of the new run.
-func Restore(r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, folder, past run.Folder) (*Play, error) {
+func Restore(
+	r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, folder, past run.Folder,
+) (*Execution, error) {
 	line, err := r.ReadBytes('\n')
 	if err != nil {
 		return nil, fmt.Errorf("restoring a run: %w", err)
@@ -288,7 +290,7 @@ func Restore(r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, fold
 	if err := json.Unmarshal(line, &state); err != nil {
 		return nil, fmt.Errorf("restoring a run: %w", err)
 	}
-	p, err := prepare(stage, scenario, seed, folder)
+	e, err := prepare(stage, scenario, seed, folder)
 	if err != nil {
 		return nil, err
 	}
@@ -296,19 +298,19 @@ func Restore(r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, fold
 		return nil, fmt.Errorf("restoring a run: %d faults were injected, but %s has only %d",
 			len(state.Strikes), scenario.Name, len(scenario.Plan))
 	}
-	if p.recorder, err = newRecorder(folder, p.header); err != nil {
+	if e.recorder, err = newRecorder(folder, e.header); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
 	}
-	p.run.Machines, p.run.Fork, p.plan.Strikes, p.flapping = state.Machines, state.Fork, state.Strikes, state.Flapping
-	maps.Copy(p.run.Options, state.Options)
-	deployment := p.deployment()
+	e.run.Machines, e.run.Fork, e.plan.Strikes, e.flapping = state.Machines, state.Fork, state.Strikes, state.Flapping
+	maps.Copy(e.run.Options, state.Options)
+	deployment := e.deployment()
 	deployment.Past = past
-	err = p.recorder.restore(state, past)
+	err = e.recorder.restore(state, past)
 	if err == nil {
-		err = stage.Restore(r, deployment, p.recorder)
+		err = stage.Restore(r, deployment, e.recorder)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("restoring a run: %w", err), p.recorder.close(), emptyFolder(folder))
+		return nil, errors.Join(fmt.Errorf("restoring a run: %w", err), e.recorder.close(), emptyFolder(folder))
 	}
-	return p, nil
+	return e, nil
 }

@@ -57,7 +57,7 @@ func polls(service string, ephemeral bool, every time.Duration, from, until time
 		turn := every * time.Duration(node-1) / nodes
 		all = append(all, model.Scripted{
 			Name: fmt.Sprintf("poll-%s-%d", service, node), Node: node, Service: service, Ephemeral: ephemeral,
-			Deeds: []model.Deed{{At: from + turn, Do: model.Observe, Every: every, Until: until}},
+			Deeds: []model.Action{{At: from + turn, Do: model.Observe, Every: every, Until: until}},
 		})
 	}
 	return all
@@ -72,7 +72,7 @@ func webClients(from time.Duration) []model.Scripted {
 			all = append(all, model.Scripted{
 				Name: fmt.Sprintf("web-%d-%d", owner, through), Node: through, Owner: owner, Number: 1,
 				Service: webService, Ephemeral: true,
-				Deeds: []model.Deed{{At: from + time.Duration(len(all))*550*time.Millisecond, Do: model.Register}},
+				Deeds: []model.Action{{At: from + time.Duration(len(all))*550*time.Millisecond, Do: model.Register}},
 			})
 		}
 	}
@@ -86,7 +86,7 @@ func rpcClients(name string, pinned bool, from time.Duration) []model.Scripted {
 		all = append(all, model.Scripted{
 			Name: fmt.Sprintf("%s-%d", name, node), Protocol: model.GRPC, Node: node, Pinned: pinned, Number: 1,
 			Service: rpcService, Ephemeral: true,
-			Deeds: []model.Deed{{At: from + time.Duration(node)*300*time.Millisecond, Do: model.Register}},
+			Deeds: []model.Action{{At: from + time.Duration(node)*300*time.Millisecond, Do: model.Register}},
 		})
 	}
 	return all
@@ -106,7 +106,7 @@ func writers(every time.Duration, when ...span) []model.Scripted {
 			}
 			for _, w := range when {
 				turn := every * time.Duration(len(all)) / (nodes * nodes)
-				s.Deeds = append(s.Deeds, model.Deed{
+				s.Deeds = append(s.Deeds, model.Action{
 					At: w.from + turn, Do: model.Register, Every: every, Until: w.until,
 				})
 			}

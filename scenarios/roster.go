@@ -16,8 +16,8 @@ const (
 	roleWorkload = "workload"
 )
 
-// cast tracks which machine has which role, from the nodes' logs and the faults injected so far.
-type cast struct {
+// roster tracks which machine has which role, from the nodes' logs and the faults injected so far.
+type roster struct {
 	seeding   seeding
 	nodes     []string
 	workloads []string
@@ -38,15 +38,15 @@ type cast struct {
 	afterDataLoss []checker.Exit
 }
 
-func newCast(nodes []string, seeding seeding) *cast {
-	return &cast{
+func newRoster(nodes []string, seeding seeding) *roster {
+	return &roster{
 		seeding: seeding, nodes: slices.Clone(nodes),
 		names: map[string]string{}, beside: map[string]string{}, serving: map[string]string{},
 	}
 }
 
 // clone returns a copy that draws from another seeding.
-func (c *cast) clone(seeding seeding) *cast {
+func (c *roster) clone(seeding seeding) *roster {
 	other := *c
 	other.seeding, other.serving = seeding, maps.Clone(c.serving)
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
@@ -56,7 +56,7 @@ func (c *cast) clone(seeding seeding) *cast {
 }
 
 // machines records the machines of the run.
-func (c *cast) machines(machines []run.Machine) {
+func (c *roster) machines(machines []run.Machine) {
 	for _, machine := range machines {
 		switch machine.Role {
 		case roleNode:
@@ -71,7 +71,7 @@ func (c *cast) machines(machines []run.Machine) {
 }
 
 // members returns the cluster's current members.
-func (c *cast) members() []string {
+func (c *roster) members() []string {
 	members := c.nodes
 	for _, injection := range c.inForce {
 		comes, goes := injection.Change()
@@ -80,9 +80,9 @@ func (c *cast) members() []string {
 	return members
 }
 
-// logged updates the cast from a node's event. Events of older terms are ignored, because an isolated leader claims to
-// lead long after it was replaced.
-func (c *cast) logged(event run.NodeEvent) {
+// logged updates the roster from a node's event. Events of older terms are ignored, because an isolated leader claims
+// to lead long after it was replaced.
+func (c *roster) logged(event run.NodeEvent) {
 	if event.Name == run.EventNodeStart {
 		c.moved(event.Machine, event.Text("node"))
 	}
@@ -105,15 +105,15 @@ func (c *cast) logged(event run.NodeEvent) {
 	}
 }
 
-// recorded updates the cast from a record of the history.
-func (c *cast) recorded(r model.Record) {
-	if r.Phase == model.OK && (r.Call == model.Register || r.Call == model.Beat) && r.Node != "" {
+// recorded updates the roster from a record of the history.
+func (c *roster) recorded(r model.Record) {
+	if r.Phase == model.OK && (r.Call == model.Register || r.Call == model.Heartbeat) && r.Node != "" {
 		c.serving[r.Client] = r.Node
 	}
 }
 
 // moved records the address that a node reports for itself.
-func (c *cast) moved(node, address string) {
+func (c *roster) moved(node, address string) {
 	if address == "" || c.names[address] == node {
 		return
 	}
@@ -122,7 +122,7 @@ func (c *cast) moved(node, address string) {
 }
 
 // down reports whether a fault has stopped a node.
-func (c *cast) down(node string) bool {
+func (c *roster) down(node string) bool {
 	return slices.ContainsFunc(c.inForce, func(s Injection) bool {
 		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node)
 	})
@@ -130,7 +130,7 @@ func (c *cast) down(node string) bool {
 
 // excuseExit reports whether a disk fault explains a node's exit: nodes stop rather than use a disk that loses or
 // corrupts data. If so, it records the node as killed, so that a later restart starts it.
-func (c *cast) excuseExit(node string, at time.Duration, reason string) bool {
+func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
 		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
 	})
@@ -147,7 +147,7 @@ func (c *cast) excuseExit(node string, at time.Duration, reason string) bool {
 }
 
 // exits returns the excused exits of the members that have not been restarted since.
-func (c *cast) exits() (exits []run.Exit) {
+func (c *roster) exits() (exits []run.Exit) {
 	for _, s := range c.inForce {
 		if s.Number == 0 && s.Kind == run.KindKill && slices.Contains(c.members(), s.Machines[0]) {
 			exits = append(exits, run.Exit{At: s.Exited, Machine: s.Machines[0]})
@@ -157,7 +157,7 @@ func (c *cast) exits() (exits []run.Exit) {
 }
 
 // mayEnd reports whether a node was terminated or removed from the cluster.
-func (c *cast) mayEnd(node string) bool {
+func (c *roster) mayEnd(node string) bool {
 	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) ||
 		slices.ContainsFunc(c.inForce, func(s Injection) bool {
 			return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
@@ -165,7 +165,7 @@ func (c *cast) mayEnd(node string) bool {
 }
 
 // injected records a fault that was injected.
-func (c *cast) injected(injection Injection) {
+func (c *roster) injected(injection Injection) {
 	// Bit rot and membership changes are instantaneous, but their effect stays.
 	if injection.Kind.Lasts() || injection.Kind.Fault().Stays {
 		c.inForce = append(c.inForce, injection)

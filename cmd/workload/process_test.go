@@ -26,7 +26,7 @@ func standard() model.Load {
 
 // isLoad distinguishes operations of the load from heartbeats and observers.
 func isLoad(o model.Operation) bool {
-	return o.Invoked.Call != model.Beat && o.Invoked.Call != model.Observe
+	return o.Invoked.Call != model.Heartbeat && o.Invoked.Call != model.Observe
 }
 
 func TestCalm(t *testing.T) {
@@ -90,7 +90,7 @@ func TestCalm(t *testing.T) {
 		require.InEpsilon(t, 1500, load, 0.05)
 		require.InEpsilon(t, 750, calls[model.Query], 0.1)
 		require.InEpsilon(t, reads[model.ReadLocal], reads[model.ReadLinearizable], 0.25)
-		require.InDelta(t, 4*55/5, calls[model.Beat], 8, "four clients beat to the end")
+		require.InDelta(t, 4*55/5, calls[model.Heartbeat], 8, "four clients beat to the end")
 		require.InDelta(t, 3*4*55, calls[model.Observe], 12)
 		for _, call := range []model.Call{model.Register, model.Deregister, model.Update} {
 			require.Greater(t, calls[call], 20, "%s", call)
@@ -133,7 +133,7 @@ func clientsOf(history model.History, event model.Call) []string {
 func TestPreferredNodes(t *testing.T) {
 	load := standard()
 	load.EphemeralClients, load.EphemeralServices = 9, 3
-	p := play{load: load}
+	p := process{load: load}
 	for _, name := range []string{"n1", "n2", "n3"} {
 		p.nodes = append(p.nodes, node{name, "http://10.0.0.1:8848"})
 	}
@@ -157,7 +157,7 @@ func TestPreferredNodes(t *testing.T) {
 
 // Given the same answers, a seed decides everything: what each client does, when, and where.
 func TestSeed(t *testing.T) {
-	play := func(seed uint64) map[string][]string {
+	record := func(seed uint64) map[string][]string {
 		var lines map[string][]string
 		synctest.Test(t, func(t *testing.T) {
 			s := newStage(t)
@@ -167,7 +167,7 @@ func TestSeed(t *testing.T) {
 		})
 		return lines
 	}
-	first, again, other := play(7), play(7), play(8)
+	first, again, other := record(7), record(7), record(8)
 	require.Len(t, first, 4+6+3)
 	for client, lines := range first {
 		require.Equal(t, len(lines), len(again[client]), client)
@@ -194,7 +194,7 @@ func linesOf(t *testing.T, history model.History) map[string][]string {
 }
 
 func TestObserversChangeNobodyElse(t *testing.T) {
-	play := func(observe time.Duration) []string {
+	record := func(observe time.Duration) []string {
 		var lines []string
 		synctest.Test(t, func(t *testing.T) {
 			load := standard()
@@ -203,7 +203,7 @@ func TestObserversChangeNobodyElse(t *testing.T) {
 		})
 		return lines
 	}
-	require.Equal(t, play(0), play(300*time.Millisecond))
+	require.Equal(t, record(0), record(300*time.Millisecond))
 }
 
 func TestIdleLoadOnlySendsHeartbeats(t *testing.T) {
@@ -217,7 +217,7 @@ func TestIdleLoadOnlySendsHeartbeats(t *testing.T) {
 				require.Less(t, o.Invoked.T, 6*time.Second)
 			}
 		}
-		require.Equal(t, map[model.Call]int{model.Register: 4, model.Beat: 4 * 5}, calls)
+		require.Equal(t, map[model.Call]int{model.Register: 4, model.Heartbeat: 4 * 5}, calls)
 	})
 }
 

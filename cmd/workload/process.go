@@ -22,8 +22,8 @@ import (
 	"muster/registries/access"
 )
 
-// play holds the configuration of a workload: the cluster, the load and the seed.
-type play struct {
+// process holds the configuration of a workload: the cluster, the load and the seed.
+type process struct {
 	nodes []node
 	load  model.Load
 	seed  uint64
@@ -58,7 +58,7 @@ type actor interface {
 
 // run runs the clients until parent ends, and returns the number of operations invoked. It returns only its own errors;
 // those of the registry go into the history.
-func (p play) run(parent context.Context, output io.Writer) (operations int, err error) {
+func (p process) run(parent context.Context, output io.Writer) (operations int, err error) {
 	ctx, fail := context.WithCancelCause(parent)
 	defer fail(nil)
 	printer := newHistory(output, fail)
@@ -97,7 +97,7 @@ func (p play) run(parent context.Context, output io.Writer) (operations int, err
 
 // newActors creates all clients. It assigns services and nodes round robin, so that the clients of one service prefer
 // different nodes.
-func (p play) newActors(printer *history) (actors []actor, err error) {
+func (p process) newActors(printer *history) (actors []actor, err error) {
 	began := time.Now()
 	clients := p.load.EphemeralClients + p.load.PersistentClients
 	// join creates a worker, passes it to become, and adds the resulting actor. It does nothing after an error, or if
@@ -188,7 +188,7 @@ func (p play) newActors(printer *history) (actors []actor, err error) {
 }
 
 // unserved records the failure of a background request. It ignores the warm-up, when nodes may not be up yet.
-func (p play) unserved(w *worker, node int, service model.Service, err error) {
+func (p process) unserved(w *worker, node int, service model.Service, err error) {
 	if time.Now().Before(w.at(p.load.WarmUp)) {
 		return
 	}
@@ -196,10 +196,12 @@ func (p play) unserved(w *worker, node int, service model.Service, err error) {
 }
 
 // runsClientsOf reports whether this process runs the clients that prefer the node with this index.
-func (p play) runsClientsOf(node int) bool { return p.beside == "" || p.nodes[node].Name == p.beside }
+func (p process) runsClientsOf(node int) bool {
+	return p.beside == "" || p.nodes[node].Name == p.beside
+}
 
 // connect gives a worker its own gRPC connection to a namespace, if the load uses gRPC.
-func (p play) connect(w *worker, namespace string, onRedo func(connected.Redo) func(client.Answer)) error {
+func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo) func(client.Answer)) error {
 	if p.load.Protocol != model.GRPC {
 		return nil
 	}
@@ -217,12 +219,12 @@ func (p play) connect(w *worker, namespace string, onRedo func(connected.Redo) f
 	return err
 }
 
-func (p play) service(kind string, i int) model.Service {
+func (p process) service(kind string, i int) model.Service {
 	return p.named(fmt.Sprintf("%s-%d", kind, i+1))
 }
 
 // probed returns the services in which servers register their instances.
-func (p play) probed() []model.Service {
+func (p process) probed() []model.Service {
 	services := []model.Service{p.service("probed", 0)}
 	if also := p.load.ServersAlsoIn; also != "" {
 		services = append(services, services[0])
@@ -232,7 +234,7 @@ func (p play) probed() []model.Service {
 }
 
 // named returns the service with the load's namespace and prefix.
-func (p play) named(name string) model.Service {
+func (p process) named(name string) model.Service {
 	return model.Service{
 		Namespace: cmp.Or(p.load.Namespace, model.DefaultNamespace), Group: model.DefaultGroup,
 		Name: p.load.Prefix + name,
@@ -241,7 +243,7 @@ func (p play) named(name string) model.Service {
 
 // worker creates the state common to all clients. Each has its own connections, like a separate process. Each also has
 // its own random stream, so that one client never affects the draws of another.
-func (p play) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
+func (p process) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
 	registry, session, err := p.client(timeout)
 	if err != nil {
 		return nil, err
@@ -262,21 +264,21 @@ func (p play) worker(printer *history, began time.Time, name string, timeout tim
 }
 
 // connectDriver returns a new client of the driver.
-func (p play) connectDriver(timeout time.Duration) (registries.Client, error) {
+func (p process) connectDriver(timeout time.Duration) (registries.Client, error) {
 	return p.driver.Connect(registries.Options{
 		Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout, Access: p.access,
 	})
 }
 
 // stream returns the random stream with a name. It is the same in every process of a run.
-func (p play) stream(name string) *rand.Rand {
+func (p process) stream(name string) *rand.Rand {
 	hash := fnv.New64a()
 	io.WriteString(hash, name)
 	return rand.New(rand.NewPCG(p.seed, hash.Sum64()))
 }
 
 // client returns a new HTTP client of the Nacos protocols, and its login session.
-func (p play) client(timeout time.Duration) (*client.Client, *login.Session, error) {
+func (p process) client(timeout time.Duration) (*client.Client, *login.Session, error) {
 	session, err := login.New(login.Options{
 		Nodes: p.urls(), Name: p.access.Username, Password: p.access.Password, Timeout: loginTimeout, Dial: p.dial,
 		TLS: p.access.TLS,
@@ -291,7 +293,7 @@ func (p play) client(timeout time.Duration) (*client.Client, *login.Session, err
 }
 
 // redacted returns the text of an error without secrets.
-func (p play) redacted(text string) string {
+func (p process) redacted(text string) string {
 	if p.redact == nil {
 		return text
 	}
@@ -302,7 +304,7 @@ func (p play) redacted(text string) string {
 const loginTimeout = 5 * time.Second
 
 // hosts returns the "host:port" of each node.
-func (p play) hosts() []string {
+func (p process) hosts() []string {
 	hosts := p.urls()
 	for i, at := range hosts {
 		if base, err := url.Parse(at); err == nil && base.Host != "" { // else client.New has refused it
@@ -313,7 +315,7 @@ func (p play) hosts() []string {
 }
 
 // urls returns the base URL of each node.
-func (p play) urls() []string {
+func (p process) urls() []string {
 	urls := make([]string, len(p.nodes))
 	for i, n := range p.nodes {
 		urls[i] = n.URL
