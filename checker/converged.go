@@ -29,7 +29,8 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 	for _, v := range observed {
 		audit.count(g.calm(v.during()) || !v.pushed() && g.stable(v))
 	}
-	for _, d := range oddOneLast(in.registry().lasting(differences(observed, ephemeral.actions, 0, lookAll))) {
+	found := in.registry().withoutProtection(differences(observed, ephemeral.actions, 0, lookAll), ephemeral.actions)
+	for _, d := range oddOneLast(in.registry().lasting(found)) {
 		evidence := d.evidence()
 		evidence.T = d.owed                            // until then a correct registry may differ, too
 		d.owed = max(d.owed, d.span.to-in.Bounds.Sync) // an excuse must last as long as the difference
@@ -73,6 +74,44 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 	return verdict.holds("%s listed identically by %s, starting %s after the last fault",
 		counted(instances, "instance"), counted(len(survivors(in)), "node"),
 		seconds(in.convergedAt(observed, times)-times.healed))
+}
+
+// withoutProtection cuts the differences that the protect threshold may explain at each write to their service. The
+// threshold lists all instances as healthy when too few are. So a write of another instance, or of the threshold,
+// changes the health that this instance is listed with:
+//
+//	b is registered   ====  ====  ====
+//	n1 lists a            ↑     ↑        as healthy, because no instance is
+//	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
+func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
+	writes := map[model.Service][]span{}
+	for _, d := range all {
+		if !d.protected {
+			found = append(found, d)
+			continue
+		}
+		changing, cached := writes[d.id.service]
+		if !cached {
+			var settings []action
+			if service := m.services[d.id.service]; service != nil {
+				settings = service.settings.writes
+			}
+			for _, a := range settings {
+				changing = append(changing, span{a.invoked, a.returned})
+			}
+			for _, a := range actions {
+				if a.id.service == d.id.service && a.call != model.Beat {
+					changing = append(changing, span{a.invoked, a.returned})
+				}
+			}
+			changing = joined(changing)
+			writes[d.id.service] = changing
+		}
+		for _, d.span = range d.span.without(changing) {
+			found = append(found, d)
+		}
+	}
+	return found
 }
 
 // lasting returns the differences that lasted longer than Bounds.Sync, and into a period in which their nodes were in

@@ -20,6 +20,8 @@ type difference struct {
 	span span
 	// owed is when the nodes first had to agree. Only lasting sets it.
 	owed time.Duration
+	// protected is true if only the health differs, and one node listed all instances of the service as healthy.
+	protected bool
 }
 
 // oddOneLast orders each difference's nodes so that the second is the one that differs from more others.
@@ -58,6 +60,9 @@ func (d difference) evidence() Evidence {
 type stretch struct {
 	shows string
 	span  span
+	// first is its first view. allHealthy is true if none of its views lists an unhealthy instance.
+	first      *view
+	allHealthy bool
 }
 
 // differences returns the periods in which two nodes certainly disagreed on what shown returns for an instance. It
@@ -120,8 +125,14 @@ func pairDifferences(id instanceID, names [2]string, stretches map[string][]stre
 		if a.shows == b.shows {
 			continue
 		}
+		one, inOne := a.first.find(id.key)
+		other, inOther := b.first.find(id.key)
+		one.Healthy = !one.Healthy
+		protected := (a.allHealthy || b.allHealthy) && inOne && inOther && sameInstance(one, other)
 		for _, piece := range a.span.without(changing) {
-			found = append(found, difference{id: id, nodes: names, shows: [2]string{a.shows, b.shows}, span: piece})
+			found = append(found, difference{
+				id: id, nodes: names, shows: [2]string{a.shows, b.shows}, span: piece, protected: protected,
+			})
 		}
 	}
 	return found
@@ -132,7 +143,8 @@ func overlapping(a, b []stretch) iter.Seq2[stretch, stretch] {
 	return func(yield func(stretch, stretch) bool) {
 		for i, j := 0, 0; i < len(a) && j < len(b); {
 			overlap := span{max(a[i].span.from, b[j].span.from), min(a[i].span.to, b[j].span.to)}
-			if overlap.length() > 0 && !yield(stretch{a[i].shows, overlap}, stretch{b[j].shows, overlap}) {
+			one, other := a[i], b[j]
+			if one.span, other.span = overlap, overlap; overlap.length() > 0 && !yield(one, other) {
 				return
 			}
 			if a[i].span.to < b[j].span.to {
@@ -179,11 +191,12 @@ func stretchesOf(views []view, shown func(*view) string) []stretch {
 	for i := range views {
 		v := &views[i]
 		shows := shown(v)
+		allHealthy := !slices.ContainsFunc(v.listed, func(i model.Instance) bool { return !i.Healthy })
 		if n := len(all); n > 0 && all[n-1].shows == shows && !v.resumes {
-			all[n-1].span.to = max(all[n-1].span.to, v.asked)
+			all[n-1].span.to, all[n-1].allHealthy = max(all[n-1].span.to, v.asked), all[n-1].allHealthy && allHealthy
 			continue
 		}
-		all = append(all, stretch{shows, span{v.answered, v.asked}})
+		all = append(all, stretch{shows, span{v.answered, v.asked}, v, allHealthy})
 	}
 	return all
 }

@@ -45,6 +45,15 @@ func TestConverged(t *testing.T) {
 			observes("n3", 0, 50, instance(1, "2")), Violated, "version: \"2\""},
 		{"other health", ephemeralStory(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50, sick(a)), Violated, "unhealthy"},
+		{"the protect threshold, whenever n3 is observed", ephemeralStory(50).
+			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
+			observes("n1", 0, 50, sick(a), b).observes("n2", 0, 50, sick(a), b).observes("n3", 0, 20, sick(a), b).
+			observes("n3", 20, 30, a, b).observes("n3", 30, 50, sick(a), b), Holds, ""},
+		{"other health beside an unhealthy instance", ephemeralStory(50).
+			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
+			observes("n1", 0, 50, sick(a), sick(b)).observes("n2", 0, 50, sick(a), sick(b)).
+			observes("n3", 0, 20, sick(a), sick(b)).observes("n3", 20, 30, a, sick(b)).
+			observes("n3", 30, 50, sick(a), sick(b)), Violated, "unhealthy"},
 		{"a change is on its way", ephemeralStory(50).registers("c1", a, 20, 20.1).
 			observes("n1", 0, 20).observes("n2", 0, 24).observes("n3", 0, 24).
 			observes("n1", 20, 50, a).observes("n2", 24, 50, a).observes("n3", 24, 50, a), Holds, ""},

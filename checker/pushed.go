@@ -203,14 +203,14 @@ const noList = "nothing, because it has received no list"
 func (s *subscription) compared(
 	key model.InstanceKey, shows func(view, model.InstanceKey) string, agreed []stretch, excluded []span,
 ) (all []difference) {
-	held := []stretch{{noList, span{s.span.from, s.until(-1)}}}
+	held := []stretch{{shows: noList, span: span{s.span.from, s.until(-1)}}}
 	describe := describing(key, shows)
 	for i := range s.pushes {
 		push := &s.pushes[i]
 		if last, text := &held[len(held)-1], describe(push); last.shows == text {
 			last.span.to = s.until(i)
 		} else {
-			held = append(held, stretch{text, span{push.answered, s.until(i)}})
+			held = append(held, stretch{shows: text, span: span{push.answered, s.until(i)}})
 		}
 	}
 	first := sort.Search(len(agreed), func(i int) bool { return agreed[i].span.to >= s.span.from })
