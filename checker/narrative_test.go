@@ -2,7 +2,6 @@ package checker
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -269,15 +268,6 @@ func TestStoryHasRestartsThatNobodyPlanned(t *testing.T) {
 	require.Equal(t, "n2 started again at 30.0 s.", narrativeOf(s, OneLeader))
 }
 
-func TestPastTense(t *testing.T) {
-	for verb, want := range map[string]string{
-		"stop": "stopped", "wipe": "wiped", "copy": "copied", "delay": "delayed", "slow": "slowed", "keep": "kept",
-		"limit": "limited", "fail": "failed",
-	} {
-		require.Equal(t, want+" it", past(verb+" it"))
-	}
-}
-
 func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
 	s := persistentStory().allObserve(20, 100)
 	s.in.Plan.Strikes = []run.Injection{
@@ -321,13 +311,6 @@ func TestEachClauseCitesItsSource(t *testing.T) {
 			"0 of 169 lists from n1 show it; 0 of 169 lists from n2 show it; 0 of 169 lists from n3 show it",
 		},
 	})
-	for _, fault := range run.Faults() {
-		verb, _, _ := strings.Cut(past(fault.Words), " ")
-		if !slices.Contains(slices.Collect(maps.Values(pasts)), verb) {
-			require.Regexp(t, `^[a-z]+ed$`, verb, fault.Words)
-		}
-		require.NotRegexp(t, `(oped|oged|eted)$`, verb, fault.Words)
-	}
 }
 
 func TestFiguresOfThePartitionsSides(t *testing.T) {

@@ -21,3 +21,17 @@ func TestWhatLastsIsUndoneByItsOwnFamily(t *testing.T) {
 	require.False(t, Kind("flood").Known())
 	require.Empty(t, Kind("flood").Family())
 }
+
+func TestEveryKindHasItsPhrases(t *testing.T) {
+	for _, f := range Faults() {
+		const place = "set %s in the row of %s in model/run/faults.go"
+		require.NotEmptyf(t, f.Does, place, "Does", f.Kind)
+		require.NotEmptyf(t, f.Words, place, "Words", f.Kind)
+		require.Regexpf(t, `^`+f.Words[:1]+`[a-z]+$`, f.Past, place, "Past, the past tense of the verb of Words,",
+			f.Kind)
+		require.NotRegexpf(t, `(oped|oged|eted)$`, f.Past, place, "Past with a doubled consonant", f.Kind)
+	}
+	for _, f := range outages {
+		require.NotEmptyf(t, f.Passive, "set Passive in the row of %s in model/run/outage.go", f.Kind)
+	}
+}

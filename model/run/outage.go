@@ -13,10 +13,13 @@ const (
 // that does not answer may have been killed, paused or cut off.
 var outages = []Fault{
 	{
-		Kind: KindOutage, Family: MachineFamily, Words: "outage of {machines}",
+		Kind: KindOutage, Family: MachineFamily, Words: "outage of {machines}", Passive: "was out of service",
 		UndoneBy: []Kind{KindRestart, KindResume, KindHeal}, Stops: true,
 	},
-	{Kind: KindNoLeader, Family: NetworkFamily, Words: "no leader at {machines}", UndoneBy: byHeal},
+	{
+		Kind: KindNoLeader, Family: NetworkFamily, Words: "no leader at {machines}",
+		Passive: "did not follow a current leader", UndoneBy: byHeal,
+	},
 }
 
 // Observed reports whether the kind is an outage that muster saw but did not cause.
