@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,6 +76,9 @@ const saltSwitch = "muster/internal/testing/salt"
 // historyReader may also be imported by checker and scenarios. It is a faster form of a function of model/run.
 const historyReader = "muster/internal/engine/records"
 
+// belowChecker are the internal packages that checker may import.
+var belowChecker = []string{"muster/internal/engine/linearizability", "muster/internal/engine/minimize"}
+
 // TestImportRules checks the import rules, in tests too.
 func TestImportRules(t *testing.T) {
 	output, err := exec.Command("go", "list", "-json=ImportPath,Imports,TestImports,XTestImports", "./...").Output()
@@ -102,6 +106,7 @@ func TestImportRules(t *testing.T) {
 			for _, imported := range imports {
 				to := folderOf(imported)
 				if to == "" || imported == slowSwitch || imported == saltSwitch ||
+					folder == "checker" && slices.Contains(belowChecker, imported) ||
 					imported == historyReader && (folder == "checker" || folder == "scenarios") ||
 					to == folder && (folder != "scenarios" || kind != "imports" || p.ImportPath != "muster/scenarios") {
 					continue

@@ -25,7 +25,7 @@ import (
 //	ProbedUp 18 s          three checks 5 s apart at most, and the same
 //	MinOperations 100      fewer say nothing about a cluster
 //	Linearize 60 s         typical services take milliseconds; a search that explodes is stopped by its number of
-//	                       steps long before (see maximumSteps), so that slow machines reach the same verdict
+//	                       steps long before (a million), so that slow machines reach the same verdict
 func DefaultBounds() Bounds {
 	return Bounds{
 		Converge:       20 * time.Second,

@@ -8,6 +8,6 @@
 // Faults switch no property off. One table says which nodes reach each other at each moment (groups.go), and each
 // checker judges what a node owed then. [Coverage] counts the rest.
 //
-// A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package imports
-// model and internal/engine/records, and must not import the simulator, the node or scenarios.
+// A subscriber's last push is judged like a node's list, so a lost push counts like a stale node. The package must not
+// import the simulator, the node or scenarios.
 package checker

@@ -11,6 +11,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"muster/internal/engine/linearizability"
 	"muster/model"
 )
 
@@ -33,11 +34,11 @@ func keys(ctx context.Context, in Input) Verdict {
 		for _, t := range of {
 			all[t.Operation] = true
 		}
-		b := newBudget(ctx, maximumSteps, time.Now().Add(in.Bounds.Linearize))
+		b := searchBudget(ctx, in.Bounds)
 		switch orderOf(of, b) {
-		case gaveUp:
+		case linearizability.GaveUp:
 			exhausted = append(exhausted, key)
-		case unordered:
+		case linearizability.Unordered:
 			wrong = append(wrong, key)
 			if e, ok := unexplainedRead(of, b); ok {
 				verdict.Evidence = append(verdict.Evidence, e)
@@ -247,13 +248,10 @@ func (s keyState) meet(t *keyOp) (keyState, bool) {
 const unseenValue = "\x00"
 
 // orderOf searches for a linearization of the operations on one key.
-func orderOf(ops []keyOp, b *budget) answer {
+func orderOf(ops []keyOp, b *linearizability.Budget) linearizability.Result {
 	register := porcupine.Model{
 		Init: func() any { return keyState{} },
 		Step: func(state, input, _ any) (bool, any) {
-			if !b.spend() {
-				return false, state
-			}
 			t := input.(*keyOp)
 			next, ok := state.(keyState).meet(t)
 			if !ok {
@@ -276,39 +274,31 @@ func orderOf(ops []keyOp, b *budget) answer {
 			ClientId: clients[t.Invoked.Client], Input: t, Call: int64(t.from), Return: int64(t.returned()),
 		})
 	}
-	ok := porcupine.CheckOperations(register, operations)
-	switch {
-	case b.spent:
-		return gaveUp
-	case ok:
-		return ordered
-	}
-	return unordered
+	return linearizability.Search(register, operations, b)
 }
 
 // unexplainedRead returns evidence for the first answer that makes the history non-linearizable.
-func unexplainedRead(ops []keyOp, b *budget) (Evidence, bool) {
+func unexplainedRead(ops []keyOp, b *linearizability.Budget) (Evidence, bool) {
 	answered := slices.DeleteFunc(slices.Clone(ops), func(t keyOp) bool { return t.returned() == never })
 	slices.SortStableFunc(answered, func(a, b keyOp) int { return cmp.Compare(a.returned(), b.returned()) })
-	at := sort.Search(len(answered), func(i int) bool {
+	t, ok := linearizability.Culprit(answered, func(last keyOp) linearizability.Result {
 		var until []keyOp
 		for _, t := range ops {
 			switch {
-			case t.returned() <= answered[i].returned():
+			case t.returned() <= last.returned():
 				until = append(until, t)
-			case t.writes && t.Invoked.T <= answered[i].returned(): // it may have taken effect by then
+			case t.writes && t.Invoked.T <= last.returned(): // it may have taken effect by then
 				open := *t.Operation
 				open.Completed.Phase = model.Unknown
 				t.Operation = &open
 				until = append(until, t)
 			}
 		}
-		return orderOf(until, b) != ordered
+		return orderOf(until, b)
 	})
-	if b.spent || at == len(answered) {
+	if !ok {
 		return Evidence{}, false
 	}
-	t := answered[at]
 	return Evidence{
 		T: t.Completed.T, Client: t.Invoked.Client, Op: t.Invoked.Op, Node: t.Completed.Node,
 		Text: fmt.Sprintf("%s %s, %s: no order of the operations up to then explains this",

@@ -8,15 +8,16 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/linearizability"
 	"muster/model"
 )
 
-// linearizability judges whether persistent services behave as if one machine executed their operations one at a time,
+// serviceOrder judges whether persistent services behave as if one machine executed their operations one at a time,
 // each between its invocation and its response. Linearizable and LocalReads differ only in which lists they check.
 //
 // A write of unknown outcome may take effect at any time after its invocation, or never. Failed writes, unanswered
 // lists and observers are left out.
-type linearizability struct {
+type serviceOrder struct {
 	property  Property
 	guarantee string
 	// judged selects the queries to check.
@@ -28,7 +29,7 @@ type linearizability struct {
 
 func newLinearizable() Checker {
 	linearizable := func(v view) bool { return v.read == model.ReadLinearizable }
-	return linearizability{
+	return serviceOrder{
 		property: Linearizable,
 		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine executed them " +
 			"one at a time, each between its invocation and its response.",
@@ -37,7 +38,7 @@ func newLinearizable() Checker {
 }
 
 func newLocalReads() Checker {
-	return linearizability{
+	return serviceOrder{
 		property:  LocalReads,
 		guarantee: "Local reads of persistent services are as fresh as linearizable ones.",
 		judged:    func(view) bool { return true },
@@ -46,10 +47,10 @@ func newLocalReads() Checker {
 }
 
 // Property returns Linearizable or LocalReads.
-func (c linearizability) Property() Property { return c.property }
+func (c serviceOrder) Property() Property { return c.property }
 
 // Check searches for a linearization of each service's operations.
-func (c linearizability) Check(ctx context.Context, in Input) Verdict {
+func (c serviceOrder) Check(ctx context.Context, in Input) Verdict {
 	verdict := Verdict{Property: c.property, Guarantee: c.guarantee}
 	persistent := in.record(false)
 	lists, writes := 0, persistent.acknowledgedWrites()
@@ -68,13 +69,13 @@ func (c linearizability) Check(ctx context.Context, in Input) Verdict {
 	for _, service := range persistent.services() {
 		steps := stepsOf(persistent, service, c.judged)
 		operations += len(steps)
-		evidence, violations, answer := c.service(ctx, in, service, steps)
-		switch answer {
-		case unordered:
+		evidence, violations, result := c.service(ctx, in, service, steps)
+		switch result {
+		case linearizability.Unordered:
 			wrong = append(wrong, service.String())
 			wrongLists += violations
 			found = append(found, evidence...)
-		case gaveUp:
+		case linearizability.GaveUp:
 			exhausted = append(exhausted, service.String())
 		}
 	}
@@ -101,55 +102,57 @@ type wrongList struct {
 }
 
 // service judges one service. It returns evidence and the number of lists known to be wrong if there is no order.
-func (c linearizability) service(
+func (c serviceOrder) service(
 	ctx context.Context, in Input, service model.Service, steps []step,
-) ([]wrongList, int, answer) {
+) ([]wrongList, int, linearizability.Result) {
 	deadline := time.Now().Add(in.Bounds.Linearize)
+	budget := func(steps int) *linearizability.Budget { return linearizability.NewBudget(ctx, steps, deadline) }
 	narrowed := narrow(steps)
 	// Direct contradictions need no search and make the clearest evidence.
 	if found := contradictions(narrowed); len(found) > 0 {
-		return c.contradicted(ctx, in, service, steps, found), len(found), unordered
+		return c.contradicted(ctx, in, service, steps, found), len(found), linearizability.Unordered
 	}
 	// Most histories linearize at once, which saves a search per instance.
-	if searchNarrowed(narrowed, newBudget(ctx, min(maximumSteps, briefSteps*len(steps)), deadline)) == ordered {
-		return nil, 0, ordered
+	brief := budget(min(linearizability.MaxSteps, briefSteps*len(steps)))
+	if searchNarrowed(narrowed, brief) == linearizability.Ordered {
+		return nil, 0, linearizability.Ordered
 	}
 	// Searching each instance separately keeps unknown outcomes from multiplying.
 	exhausted := false
 	for _, key := range keysOf(steps) {
 		of := only(steps, key)
-		switch search(of, newBudget(ctx, maximumSteps, deadline)) {
-		case unordered:
-			return c.disordered(ctx, in, service, of, "of "+key.String()), 1, unordered
-		case gaveUp:
+		switch search(of, budget(linearizability.MaxSteps)) {
+		case linearizability.Unordered:
+			return c.disordered(ctx, in, service, of, "of "+key.String()), 1, linearizability.Unordered
+		case linearizability.GaveUp:
 			exhausted = true
 		}
 	}
 	if exhausted {
-		return nil, 0, gaveUp
+		return nil, 0, linearizability.GaveUp
 	}
 	// A list shows all instances at one moment, so they must fit together too.
-	switch searchNarrowed(narrowed, newBudget(ctx, maximumSteps, deadline)) {
-	case ordered:
-		return nil, 0, ordered
-	case unordered:
-		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, unordered
+	switch searchNarrowed(narrowed, budget(linearizability.MaxSteps)) {
+	case linearizability.Ordered:
+		return nil, 0, linearizability.Ordered
+	case linearizability.Unordered:
+		return c.disordered(ctx, in, service, steps, "of all instances together"), 1, linearizability.Unordered
 	}
 	// The search is too large. Try without most writes of unknown outcome: success is a proof, failure is not.
 	spare := map[stepID]bool{}
 	for _, key := range keysOf(steps) {
-		for _, id := range spared(only(steps, key), newBudget(ctx, maximumSteps, deadline)) {
+		for _, id := range spared(only(steps, key), budget(linearizability.MaxSteps)) {
 			spare[id] = true
 		}
 	}
-	if search(without(steps, spare), newBudget(ctx, maximumSteps, deadline)) == ordered {
-		return nil, 0, ordered
+	if search(without(steps, spare), budget(linearizability.MaxSteps)) == linearizability.Ordered {
+		return nil, 0, linearizability.Ordered
 	}
-	return nil, 0, gaveUp
+	return nil, 0, linearizability.GaveUp
 }
 
 // contradicted returns evidence of contradictions, the stalest first. The earliest gets a picture.
-func (c linearizability) contradicted(
+func (c serviceOrder) contradicted(
 	ctx context.Context, in Input, service model.Service, steps []step, found []contradiction,
 ) []wrongList {
 	var evidence []wrongList
@@ -162,7 +165,7 @@ func (c linearizability) contradicted(
 		e := evidenceOf(f.read, service, text)
 		e.Instance = f.key.String()
 		if i == 0 && f.behind > 0 {
-			e.Orders = f.orders(steps, newBudget(ctx, maximumSteps, time.Now().Add(in.Bounds.Linearize)))
+			e.Orders = f.orders(steps, searchBudget(ctx, in.Bounds))
 		}
 		if i == drawn {
 			e = c.pictured(ctx, in, e, until(only(steps, f.key), f.read.returned), service)
@@ -173,10 +176,10 @@ func (c linearizability) contradicted(
 }
 
 // disordered returns evidence for the first list that makes the steps non-linearizable.
-func (c linearizability) disordered(
+func (c serviceOrder) disordered(
 	ctx context.Context, in Input, service model.Service, steps []step, of string,
 ) []wrongList {
-	b := newBudget(ctx, maximumSteps, time.Now().Add(in.Bounds.Linearize))
+	b := searchBudget(ctx, in.Bounds)
 	culprit, ok := unexplained(steps, b)
 	if !ok {
 		return []wrongList{
@@ -194,11 +197,11 @@ func (c linearizability) disordered(
 }
 
 // pictured adds a picture to a piece of evidence.
-func (c linearizability) pictured(
+func (c serviceOrder) pictured(
 	ctx context.Context, in Input, e Evidence, steps []step, service model.Service,
 ) Evidence {
 	file, err := draw(in, pictureName(c.property, service), steps,
-		newBudget(ctx, pictureSteps, time.Now().Add(pictureDeadline)))
+		linearizability.NewBudget(ctx, pictureSteps, time.Now().Add(pictureDeadline)))
 	if err != nil {
 		e.Text += fmt.Sprintf(" (no picture: %v)", err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/engine/linearizability"
 	"muster/model"
 	"muster/model/run"
 )
@@ -207,7 +208,7 @@ func TestSearchStopsByItsSteps(t *testing.T) {
 		record(false), s.service, func(view) bool {
 		return true
 	})
-	small := newBudget(context.Background(), 1000, time.Now().Add(time.Hour))
-	require.Equal(t, gaveUp, search(steps, small))
-	require.True(t, small.spent)
+	small := linearizability.NewBudget(context.Background(), 1000, time.Now().Add(time.Hour))
+	require.Equal(t, linearizability.GaveUp, search(steps, small))
+	require.False(t, small.Spend(1))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/linearizability"
 	"muster/model"
 )
 
@@ -16,7 +17,7 @@ const (
 
 // whyNoOrder reduces non-linearizable steps to a minimal set and explains why each of its orders fails. It returns ""
 // if the set is too large to follow.
-func whyNoOrder(steps []step, b *budget) string {
+func whyNoOrder(steps []step, b *linearizability.Budget) string {
 	if steps = smallest(steps, b); len(steps) > mostOrdered || len(steps) < 2 {
 		return ""
 	}

@@ -8,13 +8,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/engine/linearizability"
 	"muster/model"
 )
 
 // TestFewOperationsProveAViolation damages one list of a correct history. The few operations must have no order, must
 // need each of their lists, and must include the damaged one: leaving out made no violation up.
 func TestFewOperationsProveAViolation(t *testing.T) {
-	ample := func() *budget { return newBudget(t.Context(), maximumSteps, time.Now().Add(time.Hour)) }
+	ample := func() *linearizability.Budget { return searchBudget(t.Context(), Bounds{Linearize: time.Hour}) }
 	violated, explained := 0, 0
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 3))
@@ -30,16 +31,17 @@ func TestFewOperationsProveAViolation(t *testing.T) {
 		at := 3 + random.IntN(len(lists)-3)
 		right := *lists[at]
 		lists[at].listing = lists[at-1-random.IntN(3)].listing
-		if search(steps, ample()) != unordered {
+		if search(steps, ample()) != linearizability.Unordered {
 			continue
 		}
 		violated++
 		few := smallest(steps, ample())
-		require.Equal(t, unordered, plainSearch(few, ample()), "seed %d", seed)
+		require.Equal(t, linearizability.Unordered, plainSearch(few, ample()), "seed %d", seed)
 		require.True(t, slices.ContainsFunc(few, func(s step) bool { return s.op == right.op }), "seed %d", seed)
 		for i, s := range few {
 			if s.reads {
-				require.Equal(t, ordered, plainSearch(slices.Concat(few[:i], few[i+1:]), ample()), "seed %d", seed)
+				require.Equal(t, linearizability.Ordered, plainSearch(slices.Concat(few[:i], few[i+1:]), ample()),
+					"seed %d", seed)
 			}
 		}
 		if whyNoOrder(steps, ample()) != "" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"muster/internal/engine/linearizability"
 	"muster/model/run"
 )
 
@@ -28,7 +29,7 @@ func pictureName(property Property, service fmt.Stringer) string {
 
 // draw writes porcupine's visualization of non-linearizable steps into the run folder, as a self-contained page. It
 // returns the file name, or "" if there is no folder.
-func draw(in Input, name string, steps []step, b *budget) (string, error) {
+func draw(in Input, name string, steps []step, b *linearizability.Budget) (string, error) {
 	if in.Folder == "" {
 		return "", nil
 	}
@@ -38,10 +39,10 @@ func draw(in Input, name string, steps []step, b *budget) (string, error) {
 		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("%s, operation %d at %s, %s",
 			s.client, s.op, s.node, between(s.invoked, s.returned)))
 	}
-	_, info := porcupine.CheckOperationsVerbose(specification(b), drawn, 0)
+	info := linearizability.PartialOrders(specification(), drawn, b)
 	info.AddAnnotations(faultAnnotations(in, steps))
 	var page bytes.Buffer
-	if err := porcupine.Visualize(specification(nil), info, &page); err != nil {
+	if err := porcupine.Visualize(specification(), info, &page); err != nil {
 		return "", fmt.Errorf("drawing %s: %w", name, err)
 	}
 	if err := in.Folder.WriteFile(name, page.Bytes()); err != nil {

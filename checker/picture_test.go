@@ -11,5 +11,5 @@ import (
 // The picture's script puts a state into the page as HTML.
 func TestStatesInPicturesAreText(t *testing.T) {
 	state := model.PersistentService{}.After(model.NewWrite(model.Register, model.Instance{IP: "<img src=x>"}))
-	require.Contains(t, specification(nil).DescribeState(state), "&lt;img src=x&gt;")
+	require.Contains(t, specification().DescribeState(state), "&lt;img src=x&gt;")
 }

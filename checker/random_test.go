@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/engine/linearizability"
 	"muster/model"
 	"muster/model/run"
 )
@@ -189,23 +189,27 @@ func TestNarrowingChangesNothing(t *testing.T) {
 				steps[i].listing, steps[j].listing = steps[j].listing, steps[i].listing
 			}
 		}
-		unlimited := func() *budget { return newBudget(context.Background(), 1<<40, time.Now().Add(time.Hour)) }
+		unlimited := func() *linearizability.Budget {
+			return linearizability.NewBudget(context.Background(), 1<<40, time.Now().Add(time.Hour))
+		}
 		plain := plainSearch(steps, unlimited())
 		require.Equal(t, plain, search(steps, unlimited()), "seed %d", seed)
 		if found := contradictions(narrow(steps)); len(found) > 0 {
-			require.Equal(t, unordered, plain, "seed %d: %s", seed, found[0].why)
+			require.Equal(t, linearizability.Unordered, plain, "seed %d: %s", seed, found[0].why)
 		}
 		for _, key := range keysOf(steps) {
-			if search(only(steps, key), unlimited()) == unordered {
-				require.Equal(t, unordered, plain, "seed %d: %s", seed, key)
+			if search(only(steps, key), unlimited()) == linearizability.Unordered {
+				require.Equal(t, linearizability.Unordered, plain, "seed %d: %s", seed, key)
 			}
 		}
-		if plain == unordered {
+		if plain == linearizability.Unordered {
 			wrong++
 			culprit, ok := unexplained(steps, unlimited())
 			require.True(t, ok)
-			require.Equal(t, unordered, plainSearch(until(steps, culprit.returned), unlimited()), "seed %d", seed)
-			require.Equal(t, ordered, plainSearch(until(steps, culprit.returned-1), unlimited()), "seed %d", seed)
+			require.Equal(t, linearizability.Unordered, plainSearch(until(steps, culprit.returned), unlimited()),
+				"seed %d", seed)
+			require.Equal(t, linearizability.Ordered, plainSearch(until(steps, culprit.returned-1), unlimited()),
+				"seed %d", seed)
 		}
 	}
 	require.Greater(t, wrong, 60)
@@ -225,15 +229,15 @@ func TestSpared(t *testing.T) {
 	for _, key := range keysOf(steps) {
 		of := only(steps, key)
 		spare := map[stepID]bool{}
-		for _, id := range spared(of, newBudget(context.Background(), maximumSteps, time.Now().Add(time.Hour))) {
+		for _, id := range spared(of, searchBudget(t.Context(), Bounds{Linearize: time.Hour})) {
 			spare[id] = true
 			left++
 		}
 		for _, s := range of {
 			require.True(t, !spare[s.id()] || s.returned == never, "only unknown writes are left out")
 		}
-		require.Equal(t, ordered,
-			search(without(of, spare), newBudget(context.Background(), maximumSteps, time.Now().Add(time.Hour))))
+		require.Equal(t, linearizability.Ordered,
+			search(without(of, spare), searchBudget(t.Context(), Bounds{Linearize: time.Hour})))
 	}
 	require.Greater(t, left, 10)
 }
@@ -348,9 +352,6 @@ func BenchmarkLinearizable(b *testing.B) {
 }
 
 // plainSearch returns the search without any shortcut.
-func plainSearch(steps []step, b *budget) answer {
-	if porcupine.CheckOperations(specification(b), operations(steps)) {
-		return ordered
-	}
-	return unordered
+func plainSearch(steps []step, b *linearizability.Budget) linearizability.Result {
+	return linearizability.Search(specification(), operations(steps), b)
 }

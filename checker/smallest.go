@@ -1,47 +1,54 @@
 package checker
 
-import "slices"
+import (
+	"slices"
+
+	"muster/internal/engine/linearizability"
+	"muster/internal/engine/minimize"
+	"muster/model"
+)
 
 // smallest reduces non-linearizable steps to a minimal non-linearizable subset, as far as the budget allows.
 //
 // It removes only what cannot create a violation: a list, a whole instance, or a write that no remaining list may have
-// seen. So the subset proves that the full history is not linearizable.
-func smallest(steps []step, b *budget) []step {
-	try := func(fewer []step) bool {
-		if search(fewer, b) != unordered {
-			return false
+// seen.
+func smallest(steps []step, b *linearizability.Budget) []step {
+	searchFewer := func(fewer []step) linearizability.Result { return search(fewer, b) }
+	// Reduce removes from the end. Mirroring its ranges removes early steps first, so that the subset stays close to
+	// the list that failed.
+	withoutSteps := func(steps []step, from, to int) []step {
+		if !b.Spend(len(steps)) { // an attempt goes over all steps, even if it needs no search
+			return steps
 		}
-		steps = fewer
-		return true
+		return thinned(steps, len(steps)-to, len(steps)-from)
 	}
-	afford := func() bool { // an attempt goes over all steps, even if it needs no search
-		b.steps -= len(steps)
-		return b.spend()
-	}
-	for progress := true; progress; {
-		progress = false
-		for size := len(steps) / 2; size > 0; size /= 2 {
-			for from := 0; from < len(steps) && afford(); {
-				to := min(from+size, len(steps))
-				fewer := thinned(steps, from, to)
-				if gone := len(steps) - len(fewer); gone > 0 && try(fewer) {
-					to, progress = to-gone, true
-				}
-				from = to
-			}
+	for {
+		before := len(steps)
+		steps = linearizability.Reduce(steps, withoutSteps, searchFewer)
+		keys := keysOf(steps)
+		needed := minimize.List(keys, func(kept []model.InstanceKey) bool {
+			return b.Spend(len(steps)) && searchFewer(onInstances(steps, kept)) == linearizability.Unordered
+		})
+		if len(steps) == before && len(needed) == len(keys) {
+			return steps
 		}
-		for _, key := range keysOf(steps) {
-			if !afford() {
-				return steps
-			}
-			fewer := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.write.Key() == key })
+		steps = onInstances(steps, needed)
+	}
+}
+
+// onInstances returns the steps without the writes and the listed entries of the instances that are not among kept.
+func onInstances(steps []step, kept []model.InstanceKey) []step {
+	fewer := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		return !s.reads && !slices.Contains(kept, s.write.Key())
+	})
+	for _, key := range keysOf(steps) {
+		if !slices.Contains(kept, key) {
 			for i := range fewer {
 				fewer[i].listing = fewer[i].listing.Without(key)
 			}
-			progress = try(fewer) || progress
 		}
 	}
-	return steps
+	return fewer
 }
 
 // thinned returns the steps without the lists in steps[from:to], and without the writes there that no other list may

@@ -1,6 +1,10 @@
 package checker
 
-import "slices"
+import (
+	"slices"
+
+	"muster/internal/engine/linearizability"
+)
 
 type stepID struct {
 	client string
@@ -16,7 +20,7 @@ func without(steps []step, spare map[stepID]bool) []step {
 
 // spared returns a set of unknown writes without which the steps still linearize. Such a write may never have happened,
 // and dropping one halves the search. The steps must be ordered.
-func spared(steps []step, b *budget) []stepID {
+func spared(steps []step, b *linearizability.Budget) []stepID {
 	var open []stepID
 	spare := map[stepID]bool{}
 	for _, s := range steps {
@@ -25,14 +29,14 @@ func spared(steps []step, b *budget) []stepID {
 			spare[s.id()] = true
 		}
 	}
-	if len(open) == 0 || search(without(steps, spare), b) == ordered {
+	if len(open) == 0 || search(without(steps, spare), b) == linearizability.Ordered {
 		return open
 	}
 	clear(spare)
 	var found []stepID
 	for _, id := range open {
 		spare[id] = true
-		if search(without(steps, spare), b) == ordered {
+		if search(without(steps, spare), b) == linearizability.Ordered {
 			found = append(found, id)
 		} else {
 			delete(spare, id)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/linearizability"
 	"muster/model"
 )
 
@@ -87,12 +88,12 @@ func (of *writesOn) lastShowing(s observation) (last *step) {
 
 // orders explains a contradiction order by order. It includes other lists only if they are needed to show when a write
 // took effect.
-func (c contradiction) orders(steps []step, b *budget) string {
+func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
 	steps = only(steps, c.key)
 	alone := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
 		return s.invoked > c.read.returned || s.reads && (s.client != c.read.client || s.op != c.read.op)
 	})
-	if search(alone, b) == unordered {
+	if search(alone, b) == linearizability.Unordered {
 		steps = alone
 	}
 	return whyNoOrder(steps, b)

@@ -1,16 +1,17 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
+	"time"
 
 	"github.com/anishathalye/porcupine"
 
 	"muster/checker"
-	"muster/internal/engine/minimize"
+	"muster/internal/engine/linearizability"
 	"muster/model"
 )
 
@@ -50,7 +51,7 @@ func judgeModel(ctx context.Context, m porcupine.Model, ops []*Op) (first *viola
 	}()
 	for _, part := range partition(m, those(ops, func(o *Op) bool { return o.Phase != model.Fail })) {
 		s := &search{ctx: ctx, model: m, changed: map[*Op]bool{}}
-		if !s.unordered(part, never) {
+		if s.until(part, never) != linearizability.Unordered {
 			err = errors.Join(err, s.err)
 		} else if found := s.explain(part); first == nil || found.culprit.To < first.culprit.To {
 			first = found
@@ -80,9 +81,6 @@ func partition(m porcupine.Model, ops []*Op) (parts [][]*Op) {
 	return parts
 }
 
-// maximumSteps limits one search. Unlike a timeout, it gives the same verdict on every machine.
-const maximumSteps = 1_000_000
-
 // search looks for orders of one partition's operations.
 type search struct {
 	ctx   context.Context
@@ -93,9 +91,14 @@ type search struct {
 	err error
 }
 
-// unordered reports whether the operations certainly have no valid order, as far as they were known at the event until.
-func (s *search) unordered(ops []*Op, until int64) bool {
+// until searches for an order of the operations, as far as they were known at the event until.
+func (s *search) until(ops []*Op, until int64) (result linearizability.Result) {
 	s.err = nil
+	defer func() {
+		if problem := recover(); problem != nil {
+			result, s.err = linearizability.GaveUp, panicError(problem)
+		}
+	}()
 	var operations []porcupine.Operation
 	for _, o := range ops {
 		operation := porcupine.Operation{Input: o, Call: o.From, Return: o.end()}
@@ -104,45 +107,21 @@ func (s *search) unordered(ops []*Op, until int64) bool {
 		}
 		operations = append(operations, operation)
 	}
-	initial, steps := s.model.Init(), 0
-	guarded := porcupine.Model{
-		Init: func() any { return initial },
-		Equal: func(a, b any) bool {
-			defer func() { s.catch(recover()) }()
-			return s.equal(a, b)
-		},
-		Step: func(state, input, _ any) (bool, any) {
-			defer func() { s.catch(recover()) }()
-			if steps++; steps > maximumSteps && s.err == nil {
-				s.err = errTooHard
-			}
-			if s.err != nil {
-				return false, state
-			}
-			o := input.(*Op)
-			ok, next := s.step(state, o)
-			if !ok {
-				return o.end() == never || o.end() > until, state // it need not have happened
-			}
-			s.changed[o] = s.changed[o] || !s.equal(state, next)
-			return true, next
-		},
-	}
-	if s.model.Hash != nil {
-		guarded.Hash = func(state any) uint64 {
-			defer func() { s.catch(recover()) }()
-			return s.model.Hash(state)
+	step := func(state, input, _ any) (bool, any) {
+		o := input.(*Op)
+		ok, next := s.step(state, o)
+		if !ok {
+			return o.end() == never || o.end() > until, state // it need not have happened
 		}
+		s.changed[o] = s.changed[o] || !s.equal(state, next)
+		return true, next
 	}
-	return !porcupine.CheckOperations(guarded, operations) && s.err == nil
-}
-
-// catch ends the search after a panic of the model. Porcupine calls the model in a goroutine of its own, where that
-// would end the process.
-func (s *search) catch(problem any) {
-	if problem != nil {
-		s.err = panicError(problem)
+	result = linearizability.Search(porcupine.Model{Init: s.model.Init, Step: step, Equal: s.equal, Hash: s.model.Hash},
+		operations, linearizability.NewBudget(s.ctx, linearizability.MaxSteps, time.Time{}))
+	if result == linearizability.GaveUp {
+		s.err = cmp.Or(s.ctx.Err(), errTooHard)
 	}
+	return result
 }
 
 func panicError(problem any) error {
@@ -163,19 +142,20 @@ func (s *search) equal(a, b any) bool {
 	return a == b
 }
 
-// explain reduces operations without a valid order. It keeps all that change the state, because it cannot know which of
-// them the others depend on.
+// explain reduces operations without a valid order. It keeps all that change the state, because it cannot know which
+// changes the remaining operations depend on.
 func (s *search) explain(ops []*Op) *violation {
 	before := func(last *Op) []*Op { return those(ops, func(o *Op) bool { return o.From < last.To }) }
-	answered := byReturn(those(ops, (*Op).ok))
-	culprit := answered[sort.Search(len(answered)-1, func(i int) bool {
-		return s.unordered(before(answered[i]), answered[i].To)
-	})]
+	culprit, _ := linearizability.Culprit(byReturn(those(ops, (*Op).ok)), func(last *Op) linearizability.Result {
+		return s.until(before(last), last.To)
+	})
 	without := func(ops []*Op, from, to int) []*Op {
 		return slices.Concat(ops[:from], those(ops[from:to], func(o *Op) bool { return s.changed[o] || o == culprit }),
 			ops[to:])
 	}
-	ops = minimize.ListBy(before(culprit), without, func(fewer []*Op) bool { return s.unordered(fewer, culprit.To) })
+	ops = linearizability.Reduce(before(culprit), without, func(fewer []*Op) linearizability.Result {
+		return s.until(fewer, culprit.To)
+	})
 	found := violated(checker.CauseNoOrder, ops, "these operations have no valid order")
 	found.culprit = culprit
 	return found
