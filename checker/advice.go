@@ -229,7 +229,7 @@ func losesNode(a adviser) advice {
 	edits = append(edits, addTo("plan", `{at: %s, fault: {kind: kill, on: ["node:%d"]}}`, wholeSeconds(at), nodes))
 	if a.Run.Registry() == "" {
 		edits = append(append(edits, a.withBeats()...), addTo("load.scripted",
-			"{name: late, node: 1, service: late, ephemeral: true, number: %d, deeds: [{at: %s, do: register}]}",
+			"{name: late, node: 1, service: late, ephemeral: true, number: %d, actions: [{at: %s, do: register}]}",
 			model.MaxClients, wholeSeconds(at+time.Second)))
 	}
 	return advice{edits: append(edits, a.lasts(at+a.quiet()).edits...)}

@@ -54,7 +54,7 @@ func (a adviser) withClients(kind string, count, services int) []Edit {
 }
 
 func (a adviser) withBeats() []Edit {
-	return unless(a.load.BeatInterval > 0, setTo("load.beat_interval", advisedBeatInterval)).edits
+	return unless(a.load.BeatInterval > 0, setTo("load.heartbeat_interval", advisedBeatInterval)).edits
 }
 
 // hasPersistent accepts scripted and varied clients only for Durable, because they make no queries.

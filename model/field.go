@@ -4,7 +4,8 @@ import "fmt"
 
 // FieldError is an invalid field of a Load.
 type FieldError struct {
-	// Field is the path of JSON keys within the load, without the suffix _ns: "timeout", "scripted[0].deeds[2].at".
+	// Field is the path within the load, in the keys of scenario files without the suffix _ns: "timeout",
+	// "scripted[0].actions[2].at".
 	Field string
 	// Message says what is wrong, and what would be right.
 	Message string

@@ -44,7 +44,7 @@ type Load struct {
 	// Timeout limits each request. The outcome of a write that times out is unknown.
 	Timeout time.Duration `json:"timeout_ns"`
 	// BeatInterval is the time between heartbeats. Nacos's clients use 5 s.
-	BeatInterval time.Duration `json:"beat_interval_ns"`
+	BeatInterval time.Duration `json:"beat_interval_ns" key:"heartbeat_interval"`
 	// ObserveInterval is how often the observer of each node lists each service. 0: no observers.
 	ObserveInterval time.Duration `json:"observe_interval_ns"`
 	// WarmUp is how long after the start of the workload all clients wait before their first operation.
@@ -203,7 +203,7 @@ func (l Load) Validate() error {
 		wrong.add("timeout", "timeout_ns is %v; it must be positive, for example 3s = 3000000000", l.Timeout)
 	}
 	if l.EphemeralClients > 0 && l.BeatInterval <= 0 {
-		wrong.add("beat_interval", "beat_interval_ns is %v; it must be positive (Nacos's clients use 5s = 5000000000)",
+		wrong.add("heartbeat_interval", "heartbeat_interval is %v; it must be positive (Nacos's clients use 5s)",
 			l.BeatInterval)
 	}
 	for _, span := range []struct {
@@ -220,8 +220,8 @@ func (l Load) Validate() error {
 	for i, scripted := range l.Scripted {
 		wrong = append(wrong, scripted.problems(fmt.Sprintf("scripted[%d]", i))...)
 		if scripted.Ephemeral && scripted.Protocol != GRPC && l.BeatInterval <= 0 {
-			wrong.add("beat_interval",
-				"beat_interval_ns is %v; it must be positive, because scripted client %q sends heartbeats",
+			wrong.add("heartbeat_interval",
+				"heartbeat_interval is %v; it must be positive, because scripted client %q sends heartbeats",
 				l.BeatInterval, scripted.Name)
 		}
 	}

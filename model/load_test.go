@@ -56,7 +56,7 @@ func TestLoadValidate(t *testing.T) {
 			l.ReadModes = []ReadMode{"fresh"}
 		}, `read mode "fresh": must be "local" or "linearizable"`},
 		{"no time-out", func(l *Load) { l.Timeout = 0 }, "timeout_ns is 0s"},
-		{"no heartbeats", func(l *Load) { l.BeatInterval = 0 }, "beat_interval_ns is 0s"},
+		{"no heartbeats", func(l *Load) { l.BeatInterval = 0 }, "heartbeat_interval is 0s"},
 		{"no heartbeats needed", func(l *Load) { l.BeatInterval, l.EphemeralClients = 0, 0 }, ""},
 		{"stops before it begins", func(l *Load) { l.Stop = -1 }, "stop_ns is -1ns"},
 		{"silence of nobody", func(l *Load) {
@@ -83,10 +83,10 @@ func TestLoadValidate(t *testing.T) {
 		}, ""},
 		{"a script that does what cannot be", func(l *Load) {
 			l.Scripted = []Scripted{script(Action{Do: Update})}
-		}, `deed 1 is "update"; it must be one of [register`},
+		}, `action 1 is "update"; it must be one of [register`},
 		{"a script out of order", func(l *Load) {
 			l.Scripted = []Scripted{script(Action{At: 2, Do: Observe}, Action{At: 1, Do: Observe})}
-		}, "deed 2 is at 1ns"},
+		}, "action 2 is at 1ns"},
 		{"a script without end", func(l *Load) {
 			l.Scripted = []Scripted{script(Action{Do: Observe, Every: 1})}
 		}, "the end must be after the start"},

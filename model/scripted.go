@@ -27,8 +27,8 @@ type Scripted struct {
 	// Owner is the number of the node that must be responsible for its instances while all nodes are up. Their ports
 	// are chosen accordingly. 0 means any node.
 	Owner int `json:"owner,omitempty"`
-	// Deeds are the steps of its script, in chronological order.
-	Deeds []Action `json:"deeds"`
+	// Deeds are the actions of its script, in chronological order.
+	Deeds []Action `json:"deeds" key:"actions"`
 }
 
 // Action is one step of a script, possibly repeated.
@@ -76,18 +76,18 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 		complain(".protocol", "protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
 	}
 	for i, action := range s.Deeds {
-		switch field := fmt.Sprintf(".deeds[%d]", i); {
+		switch field := fmt.Sprintf(".actions[%d]", i); {
 		case !slices.Contains(scriptable, action.Do):
-			complain(field+".do", "deed %d is %q; it must be one of %v", i+1, action.Do, scriptable)
+			complain(field+".do", "action %d is %q; it must be one of %v", i+1, action.Do, scriptable)
 		case (action.Do == Register || action.Do == Deregister || action.Do == Heartbeat) && s.Number == 0:
-			complain(".number", "deed %d writes an instance, so the client needs a number of 1 or more", i+1)
+			complain(".number", "action %d writes an instance, so the client needs a number of 1 or more", i+1)
 		case action.Weight < 0:
-			complain(field+".weight", "deed %d has the weight %v; it must be 0 or more", i+1, action.Weight)
+			complain(field+".weight", "action %d has the weight %v; it must be 0 or more", i+1, action.Weight)
 		case action.At < 0 || action.Every < 0 || i > 0 && action.At < s.Deeds[i-1].At:
-			complain(field, "deed %d is at %v, every %v: times must be in order and not negative",
+			complain(field, "action %d is at %v, every %v: times must be in order and not negative",
 				i+1, action.At, action.Every)
 		case action.Every > 0 && action.Until <= action.At:
-			complain(field+".until", "deed %d repeats every %v from %v until %v: the end must be after the start",
+			complain(field+".until", "action %d repeats every %v from %v until %v: the end must be after the start",
 				i+1, action.Every, action.At, action.Until)
 		}
 	}

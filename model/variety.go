@@ -77,7 +77,8 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		complain("canary_at", "must be 0 or more, got %v", v.CanaryAt)
 	}
 	if v.Shares() && l.BeatInterval <= 0 {
-		wrong.add("beat_interval", "variety.providers send heartbeats, so beat_interval must be above 0, got %v",
+		wrong.add("heartbeat_interval",
+			"variety.providers send heartbeats, so heartbeat_interval must be above 0, got %v",
 			l.BeatInterval)
 	}
 	return wrong

@@ -109,11 +109,11 @@ func (c adviceCase) follow(t *testing.T) {
 const (
 	calling   = "load.operations_per_second=10; load.read_share=0.5; "
 	observed  = "load.observe_interval=1s; "
-	ephemeral = "load.ephemeral_clients=1; load.ephemeral_services=1; load.beat_interval=1s; "
+	ephemeral = "load.ephemeral_clients=1; load.ephemeral_services=1; load.heartbeat_interval=1s; "
 	paused    = `plan[]={at: 5s, fault: {kind: pause, on: [any]}}; lasts=7s; `
 	resumed   = paused + `plan[]={at: 6s, fault: {kind: resume, on: [victims]}}; `
 	provider  = `load.persistent_clients=0; load.persistent_services=0; load.scripted[]={name: provider, node: 1, ` +
-		`protocol: grpc, service: orders, ephemeral: true, number: 1, deeds: [{at: 3s, do: register}]}; `
+		`protocol: grpc, service: orders, ephemeral: true, number: 1, actions: [{at: 3s, do: register}]}; `
 )
 
 func followAll(t *testing.T, cases []adviceCase) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/document"
 )
 
 // MaxNodes limits the nodes of a cluster, including spares. Every node talks to every other, so the processor time and
@@ -36,32 +37,32 @@ var interval = Limit{float64(time.Millisecond), year}
 // limits holds the limits that differ from the default for their type, by path. Numbers have no default: those that are
 // missing here are bounded by another field, or are shares.
 var limits = map[string]Limit{
-	"name":                       {Most: 200},
-	"lasts":                      {Most: 30 * day},
-	"cluster.nodes":              {Most: MaxNodes},
-	"cluster.spares":             {Most: MaxNodes - 1},
-	"cluster.accounts.file":      {Most: 1 << 20},
-	"load.ephemeral_clients":     {Most: model.MaxClients},
-	"load.ephemeral_services":    {Most: model.MaxClients},
-	"load.persistent_clients":    {Most: model.MaxClients},
-	"load.persistent_services":   {Most: model.MaxClients},
-	"load.subscribers":           {Most: model.MaxClients},
-	"load.servers":               {Most: model.MaxClients},
-	"load.variety.providers":     {Most: model.MaxClients},
-	"load.variety.consumers":     {Most: model.MaxClients},
-	"load.variety.operators":     {Most: model.MaxClients},
-	"load.operations_per_second": {0.0001, 1_000_000},
-	"load.timeout":               interval,
-	"load.beat_interval":         interval,
-	"load.observe_interval":      interval,
-	"load.watch_for":             interval,
-	"load.compact_interval":      interval,
-	"load.scripted.number":       {Most: model.MaxClients},
-	"load.scripted.node":         {Most: MaxNodes},
-	"load.scripted.owner":        {Most: MaxNodes},
-	"load.scripted.deeds.every":  interval,
-	"load.scripted.deeds.weight": {Most: 1e9},
-	"bounds.min_operations":      {Most: 1e9},
+	"name":                         {Most: 200},
+	"lasts":                        {Most: 30 * day},
+	"cluster.nodes":                {Most: MaxNodes},
+	"cluster.spares":               {Most: MaxNodes - 1},
+	"cluster.accounts.file":        {Most: 1 << 20},
+	"load.ephemeral_clients":       {Most: model.MaxClients},
+	"load.ephemeral_services":      {Most: model.MaxClients},
+	"load.persistent_clients":      {Most: model.MaxClients},
+	"load.persistent_services":     {Most: model.MaxClients},
+	"load.subscribers":             {Most: model.MaxClients},
+	"load.servers":                 {Most: model.MaxClients},
+	"load.variety.providers":       {Most: model.MaxClients},
+	"load.variety.consumers":       {Most: model.MaxClients},
+	"load.variety.operators":       {Most: model.MaxClients},
+	"load.operations_per_second":   {0.0001, 1_000_000},
+	"load.timeout":                 interval,
+	"load.heartbeat_interval":      interval,
+	"load.observe_interval":        interval,
+	"load.watch_for":               interval,
+	"load.compact_interval":        interval,
+	"load.scripted.number":         {Most: model.MaxClients},
+	"load.scripted.node":           {Most: MaxNodes},
+	"load.scripted.owner":          {Most: MaxNodes},
+	"load.scripted.actions.every":  interval,
+	"load.scripted.actions.weight": {Most: 1e9},
+	"bounds.min_operations":        {Most: 1e9},
 
 	"plan":                             {Most: 50_000},
 	"plan.fault.offset":                {Most: 200 * year}, // a wall clock in nanoseconds ends in 2262
@@ -116,11 +117,13 @@ func beyondLimits(v reflect.Value, path, field string) (wrong []problem) {
 		return beyondLimits(v.Elem(), path, field)
 	case v.Kind() == reflect.Struct:
 		for i := range v.NumField() {
-			key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ",")
-			if key != "" && path != "" { // an embedded struct has no key
+			key := "" // an embedded struct has none
+			if keys := document.Keys(v.Type().Field(i)); keys != nil {
+				key = keys[0]
+			}
+			if key != "" && path != "" {
 				key = "." + key
 			}
-			key = strings.TrimSuffix(key, nanoseconds)
 			wrong = append(wrong, beyondLimits(v.Field(i), path+key, field+key)...)
 		}
 		return wrong
@@ -193,7 +196,7 @@ func (s Scenario) tooManyCalls() []problem {
 	observed := max(1, l.EphemeralServices+l.PersistentServices+len(scripted))
 	sources := []source{
 		{"load.operations_per_second", l.OperationsPerSecond * times(busy, time.Second)},
-		{"load.beat_interval", float64(l.EphemeralClients+variety.Providers) * times(running, l.BeatInterval)},
+		{"load.heartbeat_interval", float64(l.EphemeralClients+variety.Providers) * times(running, l.BeatInterval)},
 		{"load.observe_interval", float64(s.Cluster.Nodes*observed) * times(running, l.ObserveInterval)},
 	}
 	if variety.Shares() {
@@ -201,7 +204,7 @@ func (s Scenario) tooManyCalls() []problem {
 	}
 	for i, client := range l.Scripted {
 		for j, action := range client.Deeds {
-			sources = append(sources, source{fmt.Sprintf("load.scripted[%d].deeds[%d].every", i, j),
+			sources = append(sources, source{fmt.Sprintf("load.scripted[%d].actions[%d].every", i, j),
 				times(min(action.Until, s.Lasts)-action.At, action.Every)})
 		}
 	}

@@ -10,10 +10,9 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
-)
 
-// nanoseconds is the suffix of the keys of durations.
-const nanoseconds = "_ns"
+	"muster/model/document"
+)
 
 // textWidth is the line width of Scenario.Text.
 const textWidth = 120
@@ -119,16 +118,13 @@ func membersOf(object reflect.Value) []member {
 		return members
 	}
 	for _, field := range reflect.VisibleFields(object.Type()) {
-		key, omits, _ := strings.Cut(field.Tag.Get("json"), ",")
-		value := object.FieldByIndex(field.Index)
-		empty := value.Kind() == reflect.Slice && value.Len() == 0
-		if key == "" || value.IsZero() || empty && omits != "omitzero" { // with omitzero, [] differs from no list
-			continue
+		keys, value := document.Keys(field), object.FieldByIndex(field.Index)
+		// With omitzero, [] differs from no list.
+		empty := value.Kind() == reflect.Slice && value.Len() == 0 &&
+			!strings.HasSuffix(field.Tag.Get("json"), ",omitzero")
+		if keys != nil && !value.IsZero() && !empty {
+			members = append(members, member{quoted(keys[0]), value})
 		}
-		if value.Type() == reflect.TypeFor[time.Duration]() {
-			key = strings.TrimSuffix(key, nanoseconds)
-		}
-		members = append(members, member{quoted(key), value})
 	}
 	return members
 }

@@ -23,6 +23,7 @@ const (
 // string keys, slices, pointers, strings, numbers and booleans.
 //
 //   - Keys are the names in json tags, in any letter case. An unknown or repeated key is an error, except "$schema".
+//   - A tag such as key:"actions" gives a field a second key, which errors use. Only one of the two may be set.
 //   - A time.Duration is text such as "15s". If its tag ends in _ns, that key takes nanoseconds, and the key without
 //     the suffix takes text.
 //   - An encoding.TextUnmarshaler gets strings. If it is a slice, it accepts a list as well.
@@ -193,18 +194,35 @@ func (d *Document) decodeList(from *value, into reflect.Value, path string) {
 // below returns the path of an object's member.
 func below(path, key string) string { return strings.TrimPrefix(path+"."+key, ".") }
 
-// field is a field of a struct with its name in JSON.
+// Keys returns the keys that set a struct's field, without the suffix _ns. The first is the one to show and to write.
+// It returns nil for a field without a name in its json tag.
+func Keys(f reflect.StructField) []string {
+	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+	if name == "" || name == "-" {
+		return nil
+	}
+	name = strings.TrimSuffix(name, nanoseconds)
+	if preferred := f.Tag.Get("key"); preferred != "" {
+		return []string{preferred, name}
+	}
+	return []string{name}
+}
+
+// field is a field of a struct with its Keys.
 type field struct {
-	name  string
-	index []int
+	keys []string
+	// numeric is true if a key may have the suffix _ns.
+	numeric bool
+	index   []int
 }
 
 // fieldsOf returns the tagged fields of a struct, including embedded ones.
 func fieldsOf(t reflect.Type) []field {
 	var fields []field
 	for _, f := range reflect.VisibleFields(t) {
-		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
-			fields = append(fields, field{name, f.Index})
+		if keys := Keys(f); keys != nil {
+			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+			fields = append(fields, field{keys, strings.HasSuffix(name, nanoseconds), f.Index})
 		}
 	}
 	return fields
@@ -220,24 +238,24 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 	for _, m := range from.members {
 		written := below(path, m.key)
 		d.at[written] = m.position
-		f, found := fieldFor(fields, m.key)
+		f, suffixed, found := fieldFor(fields, m.key)
 		if !found {
 			if m.key != schemaKey {
 				d.unknown(fields, written, m.key)
 			}
 			continue
 		}
-		if before, twice := seen[f.name]; twice {
+		key := f.keys[0]
+		if before, twice := seen[key]; twice {
 			d.Errorf(written, "%s and %s set the same field; remove one", below(path, before), written)
 			continue
 		}
-		seen[f.name] = m.key
-		short, numeric := strings.CutSuffix(f.name, nanoseconds)
-		switch at, target := below(path, short), into.FieldByIndex(f.index); {
-		case !numeric:
+		seen[key] = m.key
+		switch at, target := below(path, key), into.FieldByIndex(f.index); {
+		case !f.numeric:
 			d.decode(m.value, target, at)
-		case strings.EqualFold(m.key, short):
-			d.decodeDuration(m.value, target, at, f.name)
+		case !suffixed:
+			d.decodeDuration(m.value, target, at, key+nanoseconds)
 		case m.value.kind == kindNumber:
 			d.at[at] = m.value.position
 			d.decodeNumber(m.value, target, at)
@@ -249,14 +267,17 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 	}
 }
 
-// fieldFor returns the field that a key sets.
-func fieldFor(fields []field, key string) (field, bool) {
+// fieldFor returns the field that a key sets, and whether the key has the suffix _ns.
+func fieldFor(fields []field, key string) (_ field, suffixed, found bool) {
 	for _, f := range fields {
-		if strings.EqualFold(f.name, key) || strings.EqualFold(strings.TrimSuffix(f.name, nanoseconds), key) {
-			return f, true
+		for _, name := range f.keys {
+			suffixed := f.numeric && strings.EqualFold(name+nanoseconds, key)
+			if suffixed || strings.EqualFold(name, key) {
+				return f, suffixed, true
+			}
 		}
 	}
-	return field{}, false
+	return field{}, false, false
 }
 
 // unknown records the error for a key that is none of the fields.
@@ -267,7 +288,7 @@ func (d *Document) unknown(fields []field, path, key string) {
 	}
 	var keys []string
 	for _, f := range fields {
-		keys = append(keys, strings.TrimSuffix(f.name, nanoseconds))
+		keys = append(keys, f.keys[0])
 	}
 	key = shortened(key, 100)
 	hint := spelling.Hint(key, keys)

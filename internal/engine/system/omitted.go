@@ -53,7 +53,7 @@ func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission)
 const (
 	fieldPersistent = "load.persistent_clients"
 	fieldReadModes  = "load.read_modes"
-	fieldBeats      = "load.beat_interval"
+	fieldHeartbeats = "load.heartbeat_interval"
 	fieldVariety    = "load.variety"
 	fieldRoles      = "the roles leader and follower"
 )
@@ -64,7 +64,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 	return map[string]bool{
 		fieldPersistent: after.Load.PersistentClients < before.Load.PersistentClients,
 		fieldReadModes:  after.Load.PersistentClients > 0 && readsLinearizably(before) && !readsLinearizably(after),
-		fieldBeats:      before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
+		fieldHeartbeats: before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
 		fieldVariety:    after.Load.Variety != before.Load.Variety,
 		fieldRoles:      aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by those of the system.
@@ -116,7 +116,7 @@ func registryReasons(facts registries.Facts) reasons {
 		"":              Unpromised(facts),
 		fieldPersistent: facts.Name + " stores no data, so these clients register ephemeral instances",
 		fieldReadModes:  facts.Name + " offers no linearizable reads",
-		fieldBeats:      fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
+		fieldHeartbeats: fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
 		fieldVariety:    "it needs muster's own node",
 		fieldRoles:      facts.Name + " has no leader, so any node takes their place",
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/document"
 	"muster/scenarios"
 )
 
@@ -20,30 +21,41 @@ const nanoseconds = "_ns"
 type field struct {
 	// path has no indexes and no _ns: "plan.fault.delay".
 	path, key string
-	typ       reflect.Type
+	// former holds the older keys that files may use instead.
+	former []string
+	typ    reflect.Type
 	note
 }
 
 // fieldsOf returns the fields of a struct at a path.
 func fieldsOf(t reflect.Type, path string) (fields []field) {
 	for _, f := range reflect.VisibleFields(t) {
-		key, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if key == "" || key == "-" {
+		keys := document.Keys(f)
+		if keys == nil {
 			continue
 		}
-		key = strings.TrimSuffix(key, nanoseconds)
-		below, typ := strings.TrimPrefix(path+"."+key, "."), f.Type
+		below, typ := strings.TrimPrefix(path+"."+keys[0], "."), f.Type
 		if typ.Kind() == reflect.Pointer {
 			typ = typ.Elem()
 		}
 		if n := notes[below]; !n.internal {
-			fields = append(fields, field{below, key, typ, n})
+			fields = append(fields, field{below, keys[0], keys[1:], typ, n})
 		}
 	}
 	return fields
 }
 
 func (f field) isDuration() bool { return f.typ == reflect.TypeFor[time.Duration]() }
+
+// spellings returns all keys that set the field.
+func (f field) spellings() (keys []string) {
+	for _, key := range append([]string{f.key}, f.former...) {
+		if keys = append(keys, key); f.isDuration() {
+			keys = append(keys, key+nanoseconds)
+		}
+	}
+	return keys
+}
 
 // element returns the field's type without its lists.
 func (f field) element() reflect.Type {

@@ -40,7 +40,11 @@ func writeSection(page *strings.Builder, title string, fields []field) {
 		if f.required {
 			name = "**" + name + "**"
 		}
-		fmt.Fprintf(page, "| %s | %s | %s |\n", name, f.describe(), f.says)
+		says := f.says
+		for _, former := range f.former {
+			says += " Its former key, `" + former + "`, works too, and `--json` prints that key."
+		}
+		fmt.Fprintf(page, "| %s | %s | %s |\n", name, f.describe(), says)
 	}
 	for _, f := range fields {
 		if f.element().Kind() == reflect.Struct {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"reflect"
 	"slices"
+	"strings"
 
 	"muster/model/run"
 	"muster/scenarios"
@@ -44,12 +45,37 @@ func Write(w io.Writer) error {
 
 func reference(name string) object { return object{"$ref": "#/definitions/" + name} }
 
-// requiring returns a schema that requires a key. A duration may have either of its keys.
-func requiring(f field) object {
-	if f.isDuration() {
-		return object{"anyOf": []object{{"required": []string{f.key}}, {"required": []string{f.key + nanoseconds}}}}
+// requiring returns a schema that requires one of the keys.
+func requiring(keys []string) object {
+	var choices []object
+	for _, key := range keys {
+		choices = append(choices, object{"required": []string{key}})
 	}
-	return object{"required": []string{f.key}}
+	if len(choices) == 1 {
+		return choices[0]
+	}
+	return object{"anyOf": choices}
+}
+
+// keySchema returns the schema of a field's value under one of its spellings.
+func keySchema(f field, key string) object {
+	schema, says := valueSchema(f, f.typ), f.says
+	short, numeric := strings.CutSuffix(key, nanoseconds)
+	if short != f.key {
+		says = "The former name of " + f.key + "."
+	}
+	if numeric {
+		says = "Like " + short + ", in nanoseconds."
+	} else if f.isDuration() {
+		sign := `^\+?`
+		if f.signed {
+			sign = `^[-+]?`
+		}
+		says += ` A duration such as "15s", "1m30s" or "250ms".`
+		schema = object{"anyOf": []object{{"type": "string", "pattern": sign + duration}, {"const": 0}}}
+	}
+	schema["description"] = says
+	return schema
 }
 
 func structSchema(t reflect.Type, path string) object {
@@ -57,23 +83,15 @@ func structSchema(t reflect.Type, path string) object {
 	var rules []object
 	fields := fieldsOf(t, path)
 	for _, f := range fields {
-		schema := valueSchema(f, f.typ)
-		schema["description"] = f.says
-		if properties[f.key] = schema; f.isDuration() {
-			sign := `^\+?`
-			if f.signed {
-				sign = `^[-+]?`
+		keys := f.spellings()
+		for i, key := range keys {
+			properties[key] = keySchema(f, key)
+			if others := keys[i+1:]; len(others) > 0 {
+				dependencies[key] = object{"not": requiring(others)}
 			}
-			schema["description"] = "Like " + f.key + ", in nanoseconds."
-			properties[f.key+nanoseconds] = schema
-			properties[f.key] = object{
-				"description": f.says + ` A duration such as "15s", "1m30s" or "250ms".`,
-				"anyOf":       []object{{"type": "string", "pattern": sign + duration}, {"const": 0}},
-			}
-			dependencies[f.key] = object{"not": object{"required": []string{f.key + nanoseconds}}}
 		}
 		if f.required {
-			rules = append(rules, requiring(f))
+			rules = append(rules, requiring(f.spellings()))
 		}
 	}
 	if t == reflect.TypeFor[scenarios.Fault]() {
@@ -176,7 +194,8 @@ func faultRules(fields []field) (rules []object) {
 	for _, f := range fields {
 		parameter := run.Parameter(f.key)
 		if parameter != run.ParameterRoom { // its default, 0, is valid
-			rule(func(kind run.Fault) bool { return slices.Contains(kind.Measures, parameter) }, requiring(f))
+			rule(func(kind run.Fault) bool { return slices.Contains(kind.Measures, parameter) },
+				requiring(f.spellings()))
 		}
 	}
 	rule(func(kind run.Fault) bool { return !kind.Cuts },

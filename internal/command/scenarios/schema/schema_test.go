@@ -3,6 +3,7 @@ package schema
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"maps"
 	"os"
@@ -154,5 +155,49 @@ func TestSchemaAndMusterRefuseTheSame(t *testing.T) {
 		bySchema, byMuster := judge(".json", strings.Replace(valid, change[0], change[1], 1))
 		assert.Error(t, byMuster, "muster accepts %s", change[1])
 		assert.Error(t, bySchema, "the schema accepts %s", change[1])
+	}
+}
+
+func TestFormerKeys(t *testing.T) {
+	const (
+		file = `name: own
+claim: It works.
+profiles: [nacos2]
+cluster: {nodes: 3}
+lasts: 1m
+expect: {kept: holds}
+load: {timeout: 1s, %s, scripted: [{name: s, service: s, node: 1, %s}]}
+`
+		heartbeats, actions = "heartbeat_interval: 2s", "actions: [{at: 1s, do: observe}]"
+		deeds               = "deeds: [{at: 1s, do: observe}]"
+	)
+	judge, path := judges(t), filepath.Join(t.TempDir(), "own.yaml")
+	for _, c := range []struct{ interval, script, refusal string }{
+		{heartbeats, actions, ""},
+		{"heartbeat_interval_ns: 2000000000", actions, ""},
+		{"beat_interval: 2s", deeds, ""},
+		{"beat_interval_ns: 2000000000", deeds, ""},
+		{heartbeats, actions + ", " + deeds,
+			"load.scripted[0].actions and load.scripted[0].deeds set the same field; remove one"},
+		{"beat_interval_ns: 2000000000, " + heartbeats, actions,
+			"load.beat_interval_ns and load.heartbeat_interval set the same field; remove one"},
+	} {
+		text := fmt.Sprintf(file, c.interval, c.script)
+		bySchema, byMuster := judge(".yaml", text)
+		if c.refusal != "" {
+			assert.Error(t, bySchema, text)
+			assert.ErrorContains(t, byMuster, c.refusal)
+			continue
+		}
+		require.NoError(t, bySchema, text)
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
+		read, err := scenarios.ReadFile(path)
+		require.NoError(t, err)
+		assert.Contains(t, read[0].YAML(), heartbeats, "files get the plain keys")
+		assert.Contains(t, read[0].YAML(), actions)
+		stored, err := json.Marshal(read[0])
+		require.NoError(t, err)
+		assert.Contains(t, string(stored), `"beat_interval_ns":2000000000`, "run folders keep the former keys")
+		assert.Contains(t, string(stored), `"deeds":[{"at_ns":1000000000,`)
 	}
 }
