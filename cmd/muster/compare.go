@@ -2,13 +2,10 @@ package main
 
 import (
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/compare"
-	"muster/internal/engine/runs"
-	"muster/reports"
 )
 
 func newCompareCommand() *cobra.Command {
@@ -49,7 +46,7 @@ could not be read (they are listed, and the rest are compared), or the sets have
 		},
 		RunE: func(command *cobra.Command, arguments []string) error {
 			if write != "" {
-				return writeBaseline(command.OutOrStdout(), write, arguments)
+				return compare.WriteBaseline(command.OutOrStdout(), write, arguments)
 			}
 			c.Baseline, c.Current = arguments[0], arguments[1]
 			c.Stdout, c.Stderr = command.OutOrStdout(), command.ErrOrStderr()
@@ -61,21 +58,4 @@ could not be read (they are listed, and the rest are compared), or the sets have
 		"for two runs of one seed: also decode and compare their messages")
 	command.MarkFlagsMutuallyExclusive("write", "messages")
 	return command
-}
-
-// writeBaseline saves the runs at paths as a baseline file, and prints their number.
-func writeBaseline(out io.Writer, file string, paths []string) error {
-	folders, err := runs.Find(paths)
-	if err != nil {
-		return err
-	}
-	if err := reports.WriteBaseline(file, folders); err != nil {
-		return err
-	}
-	count := "1 run"
-	if len(folders) != 1 {
-		count = fmt.Sprintf("%d runs", len(folders))
-	}
-	_, err = fmt.Fprintf(out, "%s: baseline of %s\n", file, count)
-	return err
 }

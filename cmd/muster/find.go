@@ -3,9 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
 	"math"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -79,7 +77,7 @@ func newFindCommand() *cobra.Command {
 			case len(arguments) == 0 && (f.Spec.Fixed || f.Spec.Release != ""):
 				return errors.New("--fixed and --release need a BUG or a SERVER; muster find lists them")
 			case len(arguments) == 0 && table == "":
-				return listFindings(f.Stdout)
+				return find.List(f.Stdout)
 			case f.Limit > 0 && !command.Flags().Changed("seeds"):
 				f.Seeds = math.MaxInt
 			}
@@ -98,7 +96,7 @@ func newFindCommand() *cobra.Command {
 				return err
 			case f.Spec.Fixed:
 				return selected.Confirm(ctx, 1)
-			case selected.Open():
+			case selected.OpenEnded():
 				return selected.Hunt(ctx)
 			default:
 				return selected.Reproduce(ctx)
@@ -124,21 +122,4 @@ func newFindCommand() *cobra.Command {
 	refuseFlag(command, "node", "it has clients only for released servers; use muster explore --node")
 	refuseFlag(command, "target", "it injects faults, which a running cluster must not get; use muster live --target")
 	return command
-}
-
-// listFindings prints the bugs, two lines each, and the hunts.
-func listFindings(w io.Writer) error {
-	var text strings.Builder
-	for _, f := range findings.All() {
-		fmt.Fprintf(&text, "%-12s %s loses %s\n%12s fixed: %s; %s\n", f.Name, f.Has, f.Lost, "", f.Mended, f.Source)
-	}
-	for _, b := range discovery.All() {
-		fmt.Fprintf(&text, "%-12s %s %s loses %s\n%12s control: %s; %s\n",
-			b.Name, b.Library.Name, b.Affected, b.Lost, "", b.Control(), b.Source)
-	}
-	for _, f := range findings.Hunts() {
-		fmt.Fprintf(&text, "%-12s hunts for any bug of %s\n", f.Name, f.Has)
-	}
-	_, err := io.WriteString(w, text.String())
-	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	livecmd "muster/internal/command/live"
 	"muster/internal/command/live/runbook"
+	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/host/terminal"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -20,7 +21,7 @@ type operatorFlags struct {
 	watch, allow, dryRun bool
 	length               time.Duration
 	commands             string
-	undo                 livecmd.Choice
+	undo                 livecmd.UndoChoice
 }
 
 func (f *operatorFlags) register(command *cobra.Command) {
@@ -31,13 +32,13 @@ func (f *operatorFlags) register(command *cobra.Command) {
 	flags.BoolVar(&f.allow, "allow-faults", false, "run the commands of --commands, which harm the target")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "print the commands of --commands, and run nothing")
 	flags.Func("undo", "`run`, list or discard the undo commands that an earlier run has left", func(text string) error {
-		f.undo = livecmd.Choice(text)
-		if f.undo != livecmd.Run && f.undo != livecmd.List && f.undo != livecmd.Discard {
+		f.undo = livecmd.UndoChoice(text)
+		if f.undo != livecmd.UndoRun && f.undo != livecmd.UndoList && f.undo != livecmd.UndoDiscard {
 			return errors.New("must be run, list or discard")
 		}
 		return nil
 	})
-	completeFlag(command, "undo", string(livecmd.Run), string(livecmd.List), string(livecmd.Discard))
+	completeFlag(command, "undo", string(livecmd.UndoRun), string(livecmd.UndoList), string(livecmd.UndoDiscard))
 }
 
 // selected reports whether the flags ask for a session.
@@ -56,7 +57,7 @@ func (f *operatorFlags) check(command *cobra.Command, target bool) error {
 		return fmt.Errorf("--for must be 1s to %.0fh, got %v", livecmd.MaxWatch.Hours(), f.length)
 	case (f.allow || f.dryRun) && f.commands == "":
 		return errors.New("--allow-faults and --dry-run need --commands, a file with your commands for the faults")
-	case f.dryRun && f.undo != "" && f.undo != livecmd.List:
+	case f.dryRun && f.undo != "" && f.undo != livecmd.UndoList:
 		return fmt.Errorf("--dry-run changes nothing, so it cannot be combined with --undo %s", f.undo)
 	case f.commands != "" && !f.allow && !f.dryRun:
 		return errors.New("--commands harms the target, so it needs --allow-faults; " +
@@ -67,7 +68,7 @@ func (f *operatorFlags) check(command *cobra.Command, target bool) error {
 
 // offerUndo deals with the undo commands that earlier runs have left. It refuses new faults on top of those.
 func (f *operatorFlags) offerUndo(command *cobra.Command, addresses string) error {
-	offer := livecmd.Offer{Choice: f.undo, Output: command.ErrOrStderr()}
+	offer := livecmd.UndoOffer{Choice: f.undo, Output: command.ErrOrStderr()}
 	if addresses != "" {
 		urls, err := live.ParseTargets(addresses)
 		if err != nil {
@@ -91,10 +92,10 @@ func (f *operatorFlags) offerUndo(command *cobra.Command, addresses string) erro
 
 // scenario returns the scenario that the arguments name. A watch has its own by default.
 func (f *operatorFlags) scenario(names []string) (scenarios.Scenario, error) {
-	if watch := livecmd.Watch(); f.watch && (len(names) == 0 || names[0] == watch.Name) {
+	if watch := livecmd.WatchScenario(); f.watch && (len(names) == 0 || names[0] == watch.Name) {
 		return watch, nil
 	}
-	chosen, err := choose(names)
+	chosen, err := scenarioscmd.Choose(names)
 	if err != nil {
 		return scenarios.Scenario{}, err
 	}
@@ -124,7 +125,7 @@ func (f *operatorFlags) run(command *cobra.Command, session livecmd.Session, add
 		return err
 	}
 	session.Spec.Operated = true
-	if session.Spec, err = withTarget(ctx, session.Spec, addresses, session.Scenario); err != nil {
+	if session.Spec, err = livecmd.WithTarget(ctx, session.Spec, addresses, session.Scenario); err != nil {
 		return err
 	}
 	hurry, stop := secondSignal()

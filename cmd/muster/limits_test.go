@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/engine/exit"
 	"muster/scenarios"
 )
@@ -61,7 +62,7 @@ func TestFoldersAndSyntaxesOfScenarios(t *testing.T) {
 	for path, want := range map[string][]string{
 		folder: {"own-calm", "own-split", "commented"}, filepath.Join(folder, "b.jsonc"): {"commented"},
 	} {
-		chosen, err := choose([]string{path})
+		chosen, err := scenarioscmd.Choose([]string{path})
 		require.NoError(t, err)
 		var names []string
 		for _, s := range chosen {
@@ -70,6 +71,6 @@ func TestFoldersAndSyntaxesOfScenarios(t *testing.T) {
 		require.Equal(t, want, names)
 	}
 	write("c.json", s.Text())
-	_, err := choose([]string{folder})
+	_, err := scenarioscmd.Choose([]string{folder})
 	require.ErrorContains(t, err, "c.json both define a scenario commented")
 }

@@ -1,17 +1,12 @@
 package main
 
 import (
-	"context"
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	livecmd "muster/internal/command/live"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/system"
-	"muster/internal/engine/target"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 func newLiveCommand() *cobra.Command {
@@ -83,7 +78,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 				return operated.run(command, session, addresses)
 			}
 			if addresses != "" {
-				if spec, err = withTarget(ctx, spec, addresses, scenario); err != nil {
+				if spec, err = livecmd.WithTarget(ctx, spec, addresses, scenario); err != nil {
 					return err
 				}
 			}
@@ -105,28 +100,4 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 	command.Flags().BoolVar(&spec.Loopback, "loopback", false,
 		"use the loopback interface even if network namespaces are available")
 	return command
-}
-
-// withTarget adds --target to a spec. It contacts the cluster only if the scenario may run there.
-func withTarget(
-	ctx context.Context, spec system.Spec, addresses string, s scenarios.Scenario,
-) (_ system.Spec, err error) {
-	if spec.Target, err = live.ParseTargets(addresses); err != nil {
-		return spec, fmt.Errorf("--target: %w", err)
-	}
-	if spec, err = spec.Resolve(); err == nil {
-		_, err = spec.Fit(s)
-	}
-	if err != nil {
-		return spec, err
-	}
-	cluster, err := target.Parse(spec.Registry, addresses, spec.Login)
-	if err == nil {
-		cluster, err = cluster.Contact(ctx)
-	}
-	if err != nil {
-		return spec, fmt.Errorf("--target: %w", err)
-	}
-	spec.Target, spec.Access = cluster.URLs, cluster.Access
-	return spec, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/command/replay"
+	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/runner/runnertest"
@@ -48,7 +49,7 @@ func ownScenario(t *testing.T, names ...string) string {
 }
 
 func TestScenariosOfFilesAreChosen(t *testing.T) {
-	chosen, err := choose([]string{"split", ownScenario(t, "mine", "yours"), "split"})
+	chosen, err := scenarioscmd.Choose([]string{"split", ownScenario(t, "mine", "yours"), "split"})
 	require.NoError(t, err)
 	var names []string
 	for _, s := range chosen {

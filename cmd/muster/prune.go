@@ -1,12 +1,9 @@
 package main
 
 import (
-	"errors"
-	"fmt"
-
 	"github.com/spf13/cobra"
 
-	"muster/internal/engine/runs"
+	"muster/internal/command/prune"
 )
 
 func newPruneCommand() *cobra.Command {
@@ -22,16 +19,7 @@ Given a folder of runs, it prunes all of them.`,
   muster prune runs`,
 		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
-			folders, err := runs.Find(paths)
-			errs := []error{err}
-			files, bytes := 0, int64(0)
-			for _, folder := range folders {
-				removed, freed, err := folder.RemoveCheckpoints()
-				files, bytes = files+removed, bytes+freed
-				errs = append(errs, err)
-			}
-			fmt.Fprintf(command.OutOrStdout(), "checkpoints deleted: %d (%.1f MB)\n", files, float64(bytes)/1e6)
-			return errors.Join(errs...)
+			return prune.Run(paths, command.OutOrStdout())
 		},
 	}
 }

@@ -49,16 +49,16 @@ printed); 2 the run could not be repeated.`,
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			folder := run.Folder(filepath.Clean(arguments[0]))
-			visit := tracecmd.Visit{
+			inspection := tracecmd.Inspection{
 				Folder: folder, Trace: given(command, "from", &selection), Until: given(command, "until", &until),
 				Checkpoints: checkpoints, Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}
-			if visit.Trace != nil || visit.Until != nil || checkpoints {
+			if inspection.Trace != nil || inspection.Until != nil || checkpoints {
 				var err error
-				if visit.Level, err = trace.ParseLevel(level); err != nil {
+				if inspection.Level, err = trace.ParseLevel(level); err != nil {
 					return fmt.Errorf("--trace: %w", err)
 				}
-				return visit.Run(command.Context())
+				return inspection.Run(command.Context())
 			}
 			before, err := replay.Compare(command.Context(), folder, run.Folder(keep), command.ErrOrStderr())
 			if err == nil {

@@ -1,48 +1,11 @@
 package main
 
 import (
-	"errors"
-	"fmt"
-	"io"
-	"path/filepath"
-
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/simulate"
-	"muster/internal/command/trace"
-	"muster/internal/engine/exit"
+	"muster/internal/command/report"
 	"muster/internal/engine/runs"
-	"muster/model/run"
-	"muster/reports"
 )
-
-func newCheckCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "check RUN_FOLDER...",
-		Short: "Judge existing runs again",
-		Long: `Judges existing runs, simulated or live, with the current checkers and rewrites their reports. Given a
-folder of runs, it judges all of them and also rewrites the index page and the JUnit file.`,
-		Example: `  muster check runs/leader-isolated-seed7
-  muster check runs`,
-		Args: needs(1, 0, "run folders, or folders of runs"),
-		RunE: func(command *cobra.Command, paths []string) error {
-			var results []reports.Result
-			failed := simulate.EachRun(command.Context(), paths, func(folder run.Folder) error {
-				result, err := simulate.Check(command.Context(), folder)
-				if err == nil {
-					results = append(results, result)
-				}
-				return err
-			})
-			if len(results) == 0 {
-				return failed
-			}
-			code, err := simulate.Table(command.OutOrStdout(), results)
-			failed = errors.Join(failed, err)
-			return exit.With(exit.Worse(code, exit.Code(failed)), failed)
-		},
-	}
-}
 
 func newReportCommand() *cobra.Command {
 	var markdown, messages bool
@@ -60,21 +23,13 @@ of runs, it rewrites all their reports, the index page and the JUnit file.`,
 		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
 			if markdown || linked != "" {
-				return writeMarkdown(command.OutOrStdout(), paths, linked)
+				return report.WriteMarkdown(command.OutOrStdout(), paths, linked)
 			}
-			return simulate.EachRun(command.Context(), paths, func(folder run.Folder) error {
-				if messages || command.Flags().Changed("around") {
-					err := trace.DecodeMessages(command.Context(), folder, around, command.ErrOrStderr())
-					if err != nil {
-						return fmt.Errorf("messages of %s: %w", folder, err)
-					}
-				}
-				if err := reports.WriteRun(command.Context(), folder); err != nil {
-					return fmt.Errorf("report of %s: %w", folder, err)
-				}
-				fmt.Fprintln(command.OutOrStdout(), folder.Path(run.ReportFile))
-				return nil
-			})
+			decoded := given(command, "around", &around)
+			if messages {
+				decoded = &around
+			}
+			return report.Rewrite(command.Context(), paths, decoded, command.OutOrStdout(), command.ErrOrStderr())
 		},
 	}
 	command.Flags().BoolVar(&markdown, "markdown", false, "print a Markdown table of the runs instead")
@@ -85,15 +40,4 @@ of runs, it rewrites all their reports, the index page and the JUnit file.`,
 	command.MarkFlagsMutuallyExclusive("markdown", "messages")
 	command.MarkFlagsMutuallyExclusive("markdown", "around")
 	return command
-}
-
-// writeMarkdown writes a table of the runs at paths. Links are relative to the parent folder of the first run.
-// Unreadable runs are left out and named in the error.
-func writeMarkdown(w io.Writer, paths []string, linked string) error {
-	folders, missing := runs.Find(paths)
-	results, unread := reports.ReadResults(folders)
-	if len(results) == 0 {
-		return errors.Join(missing, unread)
-	}
-	return errors.Join(reports.WriteMarkdown(w, results, filepath.Dir(string(folders[0])), linked), missing, unread)
 }

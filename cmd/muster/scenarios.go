@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -10,11 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/command/scenarios/faultpage"
 	"muster/internal/command/scenarios/schema"
-	"muster/internal/engine/runs"
 	"muster/model/document"
-	"muster/registries/known"
 	"muster/scenarios"
 )
 
@@ -62,42 +60,24 @@ or as nanoseconds ("at_ns": 15000000000). With the file that --schema prints, ed
 			if asYAML && (asJSON || listDefects) {
 				return errors.New("--yaml prints scenarios, and cannot be used with --json or --defects")
 			}
-			chosen, err := choose(names)
+			chosen, err := scenarioscmd.Choose(names)
 			if len(names) == 0 {
 				chosen = scenarios.Catalog()
 			}
-			switch {
+			switch out := command.OutOrStdout(); {
 			case err != nil:
 				return err
 			case listDefects && asJSON:
-				return writeIndented(command.OutOrStdout(), scenarios.Defects())
+				return scenarioscmd.WriteJSON(out, scenarios.Defects())
 			case listDefects:
-				for _, d := range scenarios.Defects() {
-					fmt.Fprintf(command.OutOrStdout(), "%s\n  %s\n  source      %s\n  found by    %s\n", d.Name,
-						d.Does, d.Source, d.Noticed)
-				}
-				_, err := fmt.Fprintln(command.OutOrStdout(),
-					"\n(varied): only with the changed times or load in scenarios/defects_test.go;",
-					"the scenario in the catalog may miss the defect")
-				return err
+				return scenarioscmd.ListDefects(out)
 			case asJSON:
-				return writeIndented(command.OutOrStdout(), chosen)
+				return scenarioscmd.WriteJSON(out, chosen)
 			case asYAML:
-				var documents []string
-				for _, s := range chosen {
-					documents = append(documents, s.YAML())
-				}
-				_, err := io.WriteString(command.OutOrStdout(), strings.Join(documents, "---\n"))
-				return err
+				return scenarioscmd.WriteYAML(out, chosen)
+			default:
+				return scenarioscmd.List(out, chosen)
 			}
-			width := 0
-			for _, s := range chosen {
-				width = max(width, len(s.Name))
-			}
-			for _, s := range chosen {
-				fmt.Fprintf(command.OutOrStdout(), "%-*s  %s\n", width, s.Name, s.Claim)
-			}
-			return nil
 		},
 	}
 	command.Flags().BoolVar(&asJSON, "json", false, "print the complete scenarios as JSON")
@@ -107,53 +87,6 @@ or as nanoseconds ("at_ns": 15000000000). With the file that --schema prints, ed
 	command.Flags().BoolVar(&listDefects, "defects", false, "list the defects that --defect can switch on")
 	command.Flags().BoolVar(&listFaults, "faults", false, "print the reference of all faults and defects, as Markdown")
 	return command
-}
-
-func writeIndented(w io.Writer, value any) error {
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(value)
-}
-
-// choose returns the scenarios given by name or file, without duplicates. It returns none for no names.
-func choose(names []string) ([]scenarios.Scenario, error) {
-	var chosen []scenarios.Scenario
-	from := map[string]string{}
-	for _, name := range names {
-		found, err := named(name)
-		if err != nil {
-			return nil, err
-		}
-		for _, s := range found {
-			if other, there := from[s.Name]; there && other != name {
-				return nil, fmt.Errorf("%s and %s both define a scenario %s; rename one", other, name, s.Name)
-			} else if !there {
-				chosen = append(chosen, s)
-			}
-			from[s.Name] = name
-		}
-	}
-	return chosen, nil
-}
-
-// named returns the catalog's scenario with that name, or the scenarios in that file or folder.
-func named(name string) ([]scenarios.Scenario, error) {
-	if _, err := scenarios.Find(name); err != nil && runs.HoldsScenarios(name) {
-		return runs.ReadScenarios(name)
-	}
-	if document.HasExtension(name) {
-		return scenarios.ReadFile(name)
-	}
-	if strings.ContainsAny(name, "./") {
-		return nil, fmt.Errorf("unknown scenario %q; give a name from the catalog, a folder of scenario files, or a "+
-			"file that ends in %s", name, strings.Join(document.Extensions(), ", "))
-	}
-	if _, _, err := known.Find(name); err == nil {
-		return nil, fmt.Errorf("%s is a registry, not a scenario; try leader-killed --registry %[1]s", name)
-	}
-	s, err := scenarios.Find(name)
-	return []scenarios.Scenario{s}, err
 }
 
 // completeScenarios offers the catalog's names, with their claims, to the shell.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/system"
 	"muster/scenarios"
@@ -70,7 +71,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate calm --node ../other/registry    # your own registry`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
-			chosen, err := choose(names)
+			chosen, err := scenarioscmd.Choose(names)
 			if err != nil {
 				return err
 			}

@@ -1,4 +1,5 @@
-// Package compare checks whether a set of runs is worse than a baseline, and shows where two runs of one seed diverge.
+// Package compare implements muster compare. It checks whether a set of runs is worse than a baseline, and shows where
+// two runs of one seed diverge.
 package compare
 
 import (
@@ -90,4 +91,21 @@ func linkFailures(w io.Writer, path string) {
 	if len(links) > 0 {
 		fmt.Fprintf(w, "\nReports of failing runs: %s\n", strings.Join(links, ", "))
 	}
+}
+
+// WriteBaseline saves the runs at paths as a baseline file, and prints their number.
+func WriteBaseline(out io.Writer, file string, paths []string) error {
+	folders, err := runs.Find(paths)
+	if err != nil {
+		return err
+	}
+	if err := reports.WriteBaseline(file, folders); err != nil {
+		return err
+	}
+	count := "1 run"
+	if len(folders) != 1 {
+		count = fmt.Sprintf("%d runs", len(folders))
+	}
+	_, err = fmt.Fprintf(out, "%s: baseline of %s\n", file, count)
+	return err
 }

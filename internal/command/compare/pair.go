@@ -84,7 +84,7 @@ func shortenForPair(c *reports.Comparison) {
 // for equal traces and for live runs.
 func traceDivergence(pair [2]run.Folder) (divergences []reports.Parting, remark string) {
 	for _, folder := range pair {
-		if r, err := folder.ReadRun(); err != nil || replay.Simulated(r) != nil {
+		if r, err := folder.ReadRun(); err != nil || replay.CheckSimulated(r) != nil {
 			return nil, ""
 		}
 	}

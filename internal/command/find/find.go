@@ -92,9 +92,9 @@ func (f Finder) finding() findings.Finding {
 	return finding
 }
 
-// Open reports whether the search has no expected result: it is a hunt, or continues past the first failure, or tries
-// another scenario or release.
-func (f Finder) Open() bool {
+// OpenEnded reports whether the search has no expected result: it is a hunt, or continues past the first failure, or
+// tries another scenario or release.
+func (f Finder) OpenEnded() bool {
 	return f.finding().IsHunt() || f.Scenario.File != "" || f.versioned || f.KeepGoing
 }
 
@@ -148,4 +148,21 @@ func (f Finder) explain(ctx context.Context, folder run.Folder, verdict checker.
 		verdict.Guarantee, f.finding().Source, folder.Path(run.ReportFile),
 		run.CommandLine("muster", "replay", string(folder)), run.CommandLine("muster", "shrink", string(folder)))
 	return reports.WriteRun(ctx, folder)
+}
+
+// List prints the bugs, two lines each, and the hunts.
+func List(w io.Writer) error {
+	var text strings.Builder
+	for _, f := range findings.All() {
+		fmt.Fprintf(&text, "%-12s %s loses %s\n%12s fixed: %s; %s\n", f.Name, f.Has, f.Lost, "", f.Mended, f.Source)
+	}
+	for _, b := range discovery.All() {
+		fmt.Fprintf(&text, "%-12s %s %s loses %s\n%12s control: %s; %s\n",
+			b.Name, b.Library.Name, b.Affected, b.Lost, "", b.Control(), b.Source)
+	}
+	for _, f := range findings.Hunts() {
+		fmt.Fprintf(&text, "%-12s hunts for any bug of %s\n", f.Name, f.Has)
+	}
+	_, err := io.WriteString(w, text.String())
+	return err
 }

@@ -40,7 +40,7 @@ func (f Finder) Tabulate(ctx context.Context, file string, searches int, names .
 		if err != nil {
 			return err
 		}
-		if f.Open() {
+		if f.OpenEnded() {
 			return fmt.Errorf("--table has rows only for known bugs, and %s is not one", name)
 		}
 		bug := f.finding()

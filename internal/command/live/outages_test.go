@@ -70,6 +70,6 @@ func TestWhenAWatchHasSettled(t *testing.T) {
 		"it ends later":      {[]outage{{from: 10 * s, until: stopped + 50*s}}, 81 * s},
 		"they keep on going": {[]outage{{from: stopped + 90*s, until: stopped + 91*s}}, 96 * s},
 	} {
-		require.Equal(t, c.want, settled(Watch(), stopped, c.outages)-stopped, name)
+		require.Equal(t, c.want, settled(WatchScenario(), stopped, c.outages)-stopped, name)
 	}
 }

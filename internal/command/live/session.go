@@ -1,5 +1,6 @@
-// Package live tests the failover of a cluster that muster did not start. It either watches while the operator
-// works on the cluster by hand, or injects a scenario's faults through the operator's commands.
+// Package live implements muster live for a cluster that muster did not start; package simulate presents every other
+// live run. A [Session] tests the cluster's failover. It either watches while the operator works on the cluster by
+// hand, or injects a scenario's faults through the operator's commands.
 //
 // In both cases it polls each node. A watch records the outages that it finds as the run's faults. With commands, the
 // polls resolve roles such as leader, show whether a fault had an effect, and hold back the next fault until the

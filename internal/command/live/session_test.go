@@ -68,7 +68,7 @@ func newRig(t *testing.T, nodes int) *rig {
 	addresses, err := loopback.Addresses(nodes)
 	require.NoError(t, err)
 	r := &rig{t: t, folder: t.TempDir(), lines: make(chan string, 1000)}
-	r.Session = Session{Spec: system.Spec{Live: true}, Scenario: Watch(), Seed: 1, Out: t.TempDir()}
+	r.Session = Session{Spec: system.Spec{Live: true}, Scenario: WatchScenario(), Seed: 1, Out: t.TempDir()}
 	r.Stdout, r.Stderr, r.printed = r, r, &sharedWriter{to: new(strings.Builder)}
 	for _, address := range addresses {
 		node := exec.CommandContext(t.Context(), made.Registry, "--addr", address, "--members",
@@ -156,8 +156,8 @@ func (r *rig) result() (run.Folder, run.Run, []run.Injection) {
 }
 
 // left returns the number of undo commands that are left for the cluster, after a choice.
-func (r *rig) left(choice Choice) int {
-	_, left, err := Offer{Choice: choice, Target: Hosts(r.Spec.Target), Output: io.Discard}.Make(r.t.Context())
+func (r *rig) left(choice UndoChoice) int {
+	_, left, err := UndoOffer{Choice: choice, Target: Hosts(r.Spec.Target), Output: io.Discard}.Make(r.t.Context())
 	require.NoError(r.t, err)
 	return left
 }
@@ -187,7 +187,7 @@ func TestCommandsInjectAPlan(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(log), ": logged in with $OPERATOR_TOKEN\"")
 	require.NotContains(t, string(log)+r.output(), token)
-	require.Zero(t, r.left(List))
+	require.Zero(t, r.left(UndoList))
 }
 
 func TestACommandThatDoesNothingCannotPass(t *testing.T) {
@@ -210,7 +210,7 @@ func TestFaultsAreUndoneAtAnInterrupt(t *testing.T) {
 	interrupt()
 	require.Equal(t, exit.Failed, wait())
 	require.True(t, r.serves(), r.output())
-	require.Zero(t, r.left(List))
+	require.Zero(t, r.left(UndoList))
 }
 
 func TestFaultsAreUndoneAtAnError(t *testing.T) {
@@ -235,9 +235,9 @@ func TestAFailedUndoIsOfferedAgain(t *testing.T) {
 	require.Equal(t, exit.Failed, wait())
 	require.Contains(t, r.output(), "THE CLUSTER IS NOT RESTORED")
 	require.Equal(t, 1, strings.Count(r.output(), "$ sh -c true"), "no further fault is injected")
-	require.Equal(t, 1, r.left(List))
+	require.Equal(t, 1, r.left(UndoList))
 	require.NoError(t, os.WriteFile(filepath.Join(r.folder, "fixed"), nil, 0o666))
-	require.Zero(t, r.left(Run))
+	require.Zero(t, r.left(UndoRun))
 	require.FileExists(t, filepath.Join(r.folder, "undone"))
 }
 

@@ -16,8 +16,9 @@ const (
 	patience = time.Minute
 )
 
-// Watch returns the scenario of a watch for which the user names none. Its load is light, since it may run for hours.
-func Watch() scenarios.Scenario {
+// WatchScenario returns the scenario of a watch for which the user names none. Its load is light, since it may run for
+// hours.
+func WatchScenario() scenarios.Scenario {
 	return scenarios.Scenario{
 		Name:     "watch",
 		Claim:    "While an operator works on the cluster, no acknowledged write and no live instance is lost.",

@@ -18,8 +18,8 @@ import (
 	"muster/sim/trace"
 )
 
-// Own is the name of muster's own node among the registries.
-const Own = "muster"
+// OwnNode is the name of muster's own node among the registries.
+const OwnNode = "muster"
 
 // PublishedSeeds is the least number of runs in a published row.
 const PublishedSeeds = 3
@@ -42,7 +42,7 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		return nil, errors.New("--tags applies to your own package, so it needs --node")
 	}
 	if len(names) == 0 && c.Node == "" {
-		names = []string{Own}
+		names = []string{OwnNode}
 		for _, registry := range known.All() {
 			for _, version := range registry.Facts().Versions {
 				names = append(names, registry.Facts().Name+"@"+version)
@@ -52,7 +52,7 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	var candidates []entry
 	var offStage []string
 	for _, name := range names {
-		if name == Own {
+		if name == OwnNode {
 			if !slices.Contains(c.Stages, scenarios.StageSimulated) {
 				offStage = append(offStage, name)
 			}
@@ -99,7 +99,7 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	}
 	if len(all) == 0 {
 		return nil, fmt.Errorf("--stage leaves nothing to run: %s is only simulated, some run on both stages (%s), "+
-			"and the others only live", Own, strings.Join(system.SimulatedRegistries(), ", "))
+			"and the others only live", OwnNode, strings.Join(system.SimulatedRegistries(), ", "))
 	}
 	if len(offStage) > 0 && len(c.Registries) > 0 {
 		fmt.Fprintf(c.Stderr, "not measured, because --stage excludes their only stage: %s\n",

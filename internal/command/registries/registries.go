@@ -25,8 +25,8 @@ const PageFile = "registries.html"
 
 // Comparison holds the options of muster registries.
 type Comparison struct {
-	// Registries are NAME or NAME@VERSION, or Own. Node, if not empty, is a main package to compare with them. If both
-	// are empty, all registries are compared.
+	// Registries are NAME or NAME@VERSION, or OwnNode. Node, if not empty, is a main package to compare with them. If
+	// both are empty, all registries are compared.
 	Registries []string
 	Node       string
 	// Tags are the build tags of Node.

@@ -69,7 +69,7 @@ func TestPageNeedsThreeSeeds(t *testing.T) {
 }
 
 func TestNoRunBuildsNothing(t *testing.T) {
-	entries, err := Comparison{Registries: []string{Own}, Stages: []string{scenarios.StageSimulated}, NoRun: true}.
+	entries, err := Comparison{Registries: []string{OwnNode}, Stages: []string{scenarios.StageSimulated}, NoRun: true}.
 		entries(t.Context())
 	require.NoError(t, err)
 	require.Nil(t, entries[0].runner)
@@ -86,7 +86,7 @@ func TestARunWithoutItsFaultIsNotMeasured(t *testing.T) {
 	} {
 		var stdout bytes.Buffer
 		c := Comparison{
-			Registries: []string{Own}, Stages: []string{scenarios.StageSimulated}, Scenarios: []string{scenario},
+			Registries: []string{OwnNode}, Stages: []string{scenarios.StageSimulated}, Scenarios: []string{scenario},
 			Seed: 1, Seeds: 1, NoRun: true, Out: t.TempDir(), Stdout: &stdout, Stderr: io.Discard,
 		}
 		listed, err := scenarios.Find(scenario)
@@ -108,7 +108,7 @@ func TestARunWithoutItsFaultIsNotMeasured(t *testing.T) {
 func TestNamedRegistriesWithoutARowAreNamed(t *testing.T) {
 	var stderr bytes.Buffer
 	c := Comparison{
-		Registries: []string{Own, "eureka"}, Stages: []string{scenarios.StageSimulated},
+		Registries: []string{OwnNode, "eureka"}, Stages: []string{scenarios.StageSimulated},
 		Scenarios: []string{"node-paused"}, Seeds: 1, NoRun: true, Out: t.TempDir(), Stderr: &stderr,
 	}
 	require.Error(t, c.Run(t.Context()))

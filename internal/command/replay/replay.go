@@ -1,4 +1,4 @@
-// Package replay repeats and forks the runs in run folders.
+// Package replay implements muster replay and muster fork. It repeats and forks the runs in run folders.
 package replay
 
 import (
@@ -33,7 +33,7 @@ func Read(folder run.Folder, verb string) (run.Run, error) {
 
 // Repeatable returns an error if a run cannot be repeated. One in which a program exited repeats like a complete one.
 func Repeatable(before run.Run) error {
-	if err := cmp.Or(Simulated(before), runs.NotFromTest(before)); err != nil {
+	if err := cmp.Or(CheckSimulated(before), runs.NotFromTest(before)); err != nil {
 		return err
 	}
 	if end := before.Ending().Kind; end != run.Completed && end != run.Exited {
@@ -43,8 +43,8 @@ func Repeatable(before run.Run) error {
 	return err
 }
 
-// Simulated returns an error for a live run, which has no trace and cannot be repeated exactly.
-func Simulated(before run.Run) error {
+// CheckSimulated returns an error for a live run, which has no trace and cannot be repeated exactly.
+func CheckSimulated(before run.Run) error {
 	if before.Stage == scenarios.StageSimulated {
 		return nil
 	}
@@ -75,7 +75,7 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (run
 		defer os.RemoveAll(scratch)
 		again = run.Folder(scratch)
 	}
-	err = Again(ctx, on, before, simulated.Options{Trace: simulated.TraceLevelOf(before)}, again)
+	err = Repeat(ctx, on, before, simulated.Options{Trace: simulated.TraceLevelOf(before)}, again)
 	switch {
 	case keep != "" && errors.Is(err, context.Canceled):
 		return before, exit.Failedf("interrupted: the partial run is kept in %s", keep)
@@ -85,8 +85,10 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (run
 	return before, runner.SameRun(original, again)
 }
 
-// Again repeats a whole run into folder.
-func Again(ctx context.Context, on *system.System, before run.Run, options simulated.Options, folder run.Folder) error {
+// Repeat repeats a whole run into folder.
+func Repeat(
+	ctx context.Context, on *system.System, before run.Run, options simulated.Options, folder run.Folder,
+) error {
 	execution, err := simulated.Replay(ctx, on.Programs, before, options, folder)
 	if err != nil {
 		return err
@@ -97,14 +99,14 @@ func Again(ctx context.Context, on *system.System, before run.Run, options simul
 	return errors.Join(err, execution.Stage().Close())
 }
 
-// WarnOfCheckpoints explains on log why a journey could not use the latest checkpoint, if so.
-func WarnOfCheckpoints(log io.Writer, j simulated.Journey) {
-	if j.Refused == nil {
+// WarnOfCheckpoints explains on log why a replay did not start at the latest checkpoint, if it did not.
+func WarnOfCheckpoints(log io.Writer, start simulated.ReplayStart) {
+	if start.Refused == nil {
 		return
 	}
 	from := "the start"
-	if j.From > 0 {
-		from = runs.Seconds(j.From)
+	if start.From > 0 {
+		from = runs.Seconds(start.From)
 	}
-	fmt.Fprintf(log, "simulated again from %s, because the later checkpoints are unusable: %v\n", from, j.Refused)
+	fmt.Fprintf(log, "simulated again from %s, because the later checkpoints are unusable: %v\n", from, start.Refused)
 }

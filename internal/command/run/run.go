@@ -1,5 +1,5 @@
-// Package run runs any Go programs on simulated machines, without a scenario, clients or checkers. It prints
-// their output and injects faults at given times.
+// Package run implements muster run. It runs any Go programs on simulated machines, without a scenario, clients or
+// checkers. It prints their output and injects faults at given times.
 package run
 
 import (

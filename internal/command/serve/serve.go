@@ -1,4 +1,5 @@
-// Package serve shows run folders in a browser, and runs the muster commands that their timelines request.
+// Package serve implements muster serve. It shows run folders in a browser, and runs the muster commands that their
+// timelines request.
 package serve
 
 import (

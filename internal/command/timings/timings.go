@@ -1,5 +1,5 @@
-// Package timings implements muster timings. It runs the experiments of package timings, and compares the results
-// with measurements of real Nacos clusters.
+// Package timings implements muster timings. It runs the experiments of package scenarios/timings, and compares the
+// results with measurements of real Nacos clusters.
 package timings
 
 import (

@@ -91,7 +91,7 @@ func captureMessages(ctx context.Context, before run.Run, capture *trace.Capture
 	}
 	defer os.RemoveAll(scratch)
 	options := simulated.Options{Trace: trace.None, Capture: capture}
-	if err := replay.Again(ctx, on, before, options, run.Folder(scratch)); err != nil {
+	if err := replay.Repeat(ctx, on, before, options, run.Folder(scratch)); err != nil {
 		return err
 	}
 	now, err := run.Folder(scratch).ReadRun()

@@ -66,7 +66,7 @@ func openTrace(path string) (io.ReadCloser, error) {
 		before, err := folder.ReadRun()
 		switch {
 		case err == nil:
-			err = replay.Simulated(before)
+			err = replay.CheckSimulated(before)
 		case errors.Is(err, fs.ErrNotExist):
 			err = runs.NotAParent(folder)
 		default:

@@ -117,7 +117,9 @@ var notes = map[string]note{
 			"`local-reads-linearizable` needs `local`."},
 	"load.timeout": {required: true, positive: true,
 		says: "The time limit of each request. The outcome of a write that times out is unknown."},
-	"load.heartbeat_interval": {says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it."},
+	"load.heartbeat_interval": {
+		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
+	},
 	"load.observe_interval": {says: "How often an observer at each node lists each service. At 0 there are no " +
 		"observers, which most properties need."},
 	"load.warm_up": {says: "How long clients wait before their first operation."},

@@ -35,18 +35,18 @@ func abandon(t *testing.T) (undone string) {
 func TestOffer(t *testing.T) {
 	typed := strings.NewReader
 	for name, c := range map[string]struct {
-		offer      Offer
+		offer      UndoOffer
 		runs, kept bool
 	}{
-		"nobody to ask":   {Offer{}, false, true},
-		"yes":             {Offer{Answers: typed("Y\n")}, true, false},
-		"only Enter":      {Offer{Answers: typed("\n")}, false, true},
-		"end of input":    {Offer{Answers: typed("")}, false, true},
-		"discard":         {Offer{Answers: typed("d\n")}, false, false},
-		"--undo run":      {Offer{Choice: Run, Target: []string{"b:1", "a:1"}}, true, false},
-		"--undo list":     {Offer{Choice: List, Answers: typed("y\n")}, false, true},
-		"--undo discard":  {Offer{Choice: Discard}, false, false},
-		"another cluster": {Offer{Choice: Run, Target: []string{"b:1"}}, false, true},
+		"nobody to ask":   {UndoOffer{}, false, true},
+		"yes":             {UndoOffer{Answers: typed("Y\n")}, true, false},
+		"only Enter":      {UndoOffer{Answers: typed("\n")}, false, true},
+		"end of input":    {UndoOffer{Answers: typed("")}, false, true},
+		"discard":         {UndoOffer{Answers: typed("d\n")}, false, false},
+		"--undo run":      {UndoOffer{Choice: UndoRun, Target: []string{"b:1", "a:1"}}, true, false},
+		"--undo list":     {UndoOffer{Choice: UndoList, Answers: typed("y\n")}, false, true},
+		"--undo discard":  {UndoOffer{Choice: UndoDiscard}, false, false},
+		"another cluster": {UndoOffer{Choice: UndoRun, Target: []string{"b:1"}}, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			undone := abandon(t)
@@ -59,7 +59,7 @@ func TestOffer(t *testing.T) {
 				"on a:1 did not undo its faults. These commands are left:\n  touch undone")
 			_, err = os.Stat(undone)
 			require.Equal(t, c.runs, err == nil)
-			_, left, err := Offer{Output: io.Discard}.Make(t.Context())
+			_, left, err := UndoOffer{Output: io.Discard}.Make(t.Context())
 			require.NoError(t, err)
 			require.Equal(t, c.kept, left == 1)
 		})

@@ -13,19 +13,19 @@ import (
 	"muster/internal/command/live/runbook"
 )
 
-// Choice says what to do with the undo commands that earlier runs have left.
-type Choice string
+// UndoChoice says what to do with the undo commands that earlier runs have left.
+type UndoChoice string
 
 // The choices. The zero value asks the user, if there is one, and otherwise lists the commands.
 const (
-	List    Choice = "list"
-	Run     Choice = "run"
-	Discard Choice = "discard"
+	UndoList    UndoChoice = "list"
+	UndoRun     UndoChoice = "run"
+	UndoDiscard UndoChoice = "discard"
 )
 
-// Offer deals with the undo commands that a killed muster, or a failed command, has left.
-type Offer struct {
-	Choice Choice
+// UndoOffer deals with the undo commands that a killed muster, or a failed command, has left.
+type UndoOffer struct {
+	Choice UndoChoice
 	// Target, if not empty, limits Choice to the cluster with these addresses. Commands for others are only listed.
 	Target []string
 	// Answers is where the user types. It is nil if there is nobody to ask.
@@ -34,7 +34,7 @@ type Offer struct {
 }
 
 // Make makes the offer. It returns how many commands there were, and how many for Target are left.
-func (o Offer) Make(ctx context.Context) (found, left int, _ error) {
+func (o UndoOffer) Make(ctx context.Context) (found, left int, _ error) {
 	journals, unreadable := runbook.Abandoned()
 	var failed []error
 	if o.Choice != "" {
@@ -59,7 +59,7 @@ func (o Offer) Make(ctx context.Context) (found, left int, _ error) {
 		case choice == "" && answers != nil:
 			choice = o.ask(ctx, answers)
 		case !concerned:
-			choice = List
+			choice = UndoList
 		}
 		failed = append(failed, o.apply(ctx, choice, j, secrets))
 		if concerned {
@@ -71,9 +71,9 @@ func (o Offer) Make(ctx context.Context) (found, left int, _ error) {
 }
 
 // ask returns the user's choice. Anything but a clear answer keeps the commands.
-func (o Offer) ask(ctx context.Context, answers *bufio.Scanner) Choice {
+func (o UndoOffer) ask(ctx context.Context, answers *bufio.Scanner) UndoChoice {
 	if ctx.Err() != nil {
-		return List
+		return UndoList
 	}
 	fmt.Fprint(o.Output, "Run them now? [y]es, [n]ot now, [d]iscard them: ")
 	typed := make(chan string, 1)
@@ -87,20 +87,20 @@ func (o Offer) ask(ctx context.Context, answers *bufio.Scanner) Choice {
 	case answer := <-typed:
 		switch answer {
 		case "y", "yes":
-			return Run
+			return UndoRun
 		case "d", "discard":
-			return Discard
+			return UndoDiscard
 		}
 	}
-	return List
+	return UndoList
 }
 
-func (o Offer) apply(ctx context.Context, choice Choice, j *runbook.Journal, secrets runbook.Secrets) error {
+func (o UndoOffer) apply(ctx context.Context, choice UndoChoice, j *runbook.Journal, secrets runbook.Secrets) error {
 	switch choice {
-	case Discard:
+	case UndoDiscard:
 		fmt.Fprintln(o.Output, "Discarded.")
 		return j.Discard()
-	case Run:
+	case UndoRun:
 		err := j.Replay(ctx, func(c runbook.Command) error {
 			fmt.Fprintln(o.Output, "$", secrets.Hide(c.String()))
 			output, err := c.Execute(context.WithoutCancel(ctx), secrets)

@@ -18,11 +18,11 @@ import (
 	"muster/sim/trace"
 )
 
-// defaultSpan is how much of the trace a Visit prints if its Selection has no end.
+// defaultSpan is how much of the trace an Inspection prints if its Selection has no end.
 const defaultSpan = time.Second
 
-// Visit repeats part of a run, starting at the nearest checkpoint. It saves new checkpoints on the way.
-type Visit struct {
+// Inspection repeats part of a run, starting at the nearest checkpoint. It saves new checkpoints on the way.
+type Inspection struct {
 	Folder run.Folder
 	// Trace, if not nil, selects the records to print, and Level is their detail. Until and Checkpoints are then
 	// ignored.
@@ -35,53 +35,55 @@ type Visit struct {
 	Stdout, Stderr io.Writer
 }
 
-// Run repeats the run and prints what v asks for.
-func (v Visit) Run(ctx context.Context) error {
-	before, err := runs.Read(v.Folder)
+// Run repeats the run and prints what the fields ask for.
+func (in Inspection) Run(ctx context.Context) error {
+	before, err := runs.Read(in.Folder)
 	if err == nil {
-		err = cmp.Or(replay.Simulated(before), runs.NotFromTest(before))
+		err = cmp.Or(replay.CheckSimulated(before), runs.NotFromTest(before))
 	}
 	if err != nil {
-		return fmt.Errorf("cannot inspect %s: %w", v.Folder, err)
+		return fmt.Errorf("cannot inspect %s: %w", in.Folder, err)
 	}
 	scratch, err := os.MkdirTemp("", "muster-visit-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	if v.Trace != nil {
-		return v.printTrace(ctx, before, run.Folder(scratch))
+	if in.Trace != nil {
+		return in.printTrace(ctx, before, run.Folder(scratch))
 	}
-	return v.printState(ctx, before, run.Folder(scratch))
+	return in.printState(ctx, before, run.Folder(scratch))
 }
 
 // open checks that the run is undamaged and includes the moment given in flag. It then loads the run's programs.
-func (v Visit) open(ctx context.Context, before run.Run, flag string, at runs.Moment) (*simulated.Replayer, error) {
+func (in Inspection) open(
+	ctx context.Context, before run.Run, flag string, at runs.Moment,
+) (*simulated.Replayer, error) {
 	if err := at.Within(flag, before.Lasted); err != nil {
-		return nil, fmt.Errorf("%s: %w", v.Folder, err)
+		return nil, fmt.Errorf("%s: %w", in.Folder, err)
 	}
-	if err := v.Folder.Intact(before); err != nil {
+	if err := in.Folder.Intact(before); err != nil {
 		return nil, err
 	}
-	on, err := system.Reopen(ctx, before, v.Stderr)
+	on, err := system.Reopen(ctx, before, in.Stderr)
 	if err != nil {
 		return nil, err
 	}
-	return simulated.NewReplayer(on.Programs, v.Folder)
+	return simulated.NewReplayer(on.Programs, in.Folder)
 }
 
-func (v Visit) printTrace(ctx context.Context, before run.Run, scratch run.Folder) error {
-	selected, err := v.Trace.parse()
+func (in Inspection) printTrace(ctx context.Context, before run.Run, scratch run.Folder) error {
+	selected, err := in.Trace.parse()
 	if err != nil {
 		return err
 	}
 	selected.filter.To = cmp.Or(selected.filter.To, selected.filter.From+defaultSpan)
-	replayer, err := v.open(ctx, before, "--from", selected.From)
+	replayer, err := in.open(ctx, before, "--from", selected.From)
 	if err != nil {
 		return err
 	}
 	// The new trace starts at the checkpoint before From, so it covers the whole range.
-	execution, _, err := replayer.ReplayTo(ctx, selected.filter.From, simulated.Options{Trace: v.Level}, scratch)
+	execution, _, err := replayer.ReplayTo(ctx, selected.filter.From, simulated.Options{Trace: in.Level}, scratch)
 	if err != nil {
 		return err
 	}
@@ -95,12 +97,12 @@ func (v Visit) printTrace(ctx context.Context, before run.Run, scratch run.Folde
 		return err
 	}
 	defer file.Close()
-	return selected.print(v.Stdout, v.Stderr, file, string(v.Folder))
+	return selected.print(in.Stdout, in.Stderr, file, string(in.Folder))
 }
 
-func (v Visit) printState(ctx context.Context, before run.Run, scratch run.Folder) (err error) {
-	at := *cmp.Or(v.Until, &runs.Moment{Duration: before.Lasted})
-	replayer, err := v.open(ctx, before, "--until", at)
+func (in Inspection) printState(ctx context.Context, before run.Run, scratch run.Folder) (err error) {
+	at := *cmp.Or(in.Until, &runs.Moment{Duration: before.Lasted})
+	replayer, err := in.open(ctx, before, "--until", at)
 	if err != nil {
 		return err
 	}
@@ -109,18 +111,18 @@ func (v Visit) printState(ctx context.Context, before run.Run, scratch run.Folde
 		return err
 	}
 	defer func() { err = errors.Join(err, abandon(execution)) }()
-	replay.WarnOfCheckpoints(v.Stderr, start)
-	if v.Checkpoints {
+	replay.WarnOfCheckpoints(in.Stderr, start)
+	if in.Checkpoints {
 		times, err := replayer.Checkpoints()
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(v.Stdout, "%d checkpoints up to %s\n", len(times), runs.Seconds(at.Duration))
+		fmt.Fprintf(in.Stdout, "%d checkpoints up to %s\n", len(times), runs.Seconds(at.Duration))
 	}
-	if v.Until == nil {
+	if in.Until == nil {
 		return nil
 	}
-	return state{folder: v.Folder, before: before, execution: execution, at: at}.write(v.Stdout)
+	return state{folder: in.Folder, before: before, execution: execution, at: at}.write(in.Stdout)
 }
 
 // abandon ends a paused run, completes its trace file and closes its stage.

@@ -1,0 +1,22 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"muster/internal/command/check"
+)
+
+func newCheckCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "check RUN_FOLDER...",
+		Short: "Judge existing runs again",
+		Long: `Judges existing runs, simulated or live, with the current checkers and rewrites their reports. Given a
+folder of runs, it judges all of them and also rewrites the index page and the JUnit file.`,
+		Example: `  muster check runs/leader-isolated-seed7
+  muster check runs`,
+		Args: needs(1, 0, "run folders, or folders of runs"),
+		RunE: func(command *cobra.Command, paths []string) error {
+			return check.Run(command.Context(), paths, command.OutOrStdout())
+		},
+	}
+}

@@ -1,0 +1,51 @@
+package scenarios
+
+import (
+	"fmt"
+	"strings"
+
+	"muster/internal/engine/runs"
+	"muster/model/document"
+	"muster/registries/known"
+	"muster/scenarios"
+)
+
+// Choose returns the scenarios given by name or file, without duplicates. It returns none for no names.
+func Choose(names []string) ([]scenarios.Scenario, error) {
+	var chosen []scenarios.Scenario
+	from := map[string]string{}
+	for _, name := range names {
+		found, err := named(name)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range found {
+			if other, there := from[s.Name]; there && other != name {
+				return nil, fmt.Errorf("%s and %s both define a scenario %s; rename one", other, name, s.Name)
+			} else if !there {
+				chosen = append(chosen, s)
+			}
+			from[s.Name] = name
+		}
+	}
+	return chosen, nil
+}
+
+// named returns the catalog's scenario with that name, or the scenarios in that file or folder.
+func named(name string) ([]scenarios.Scenario, error) {
+	if _, err := scenarios.Find(name); err != nil && runs.HoldsScenarios(name) {
+		return runs.ReadScenarios(name)
+	}
+	if document.HasExtension(name) {
+		return scenarios.ReadFile(name)
+	}
+	if strings.ContainsAny(name, "./") {
+		return nil, fmt.Errorf("unknown scenario %q; give a name from the catalog, a folder of scenario files, or a "+
+			"file that ends in %s", name, strings.Join(document.Extensions(), ", "))
+	}
+	if _, _, err := known.Find(name); err == nil {
+		return nil, fmt.Errorf("%s is a registry, not a scenario; try leader-killed --registry %[1]s", name)
+	}
+	s, err := scenarios.Find(name)
+	return []scenarios.Scenario{s}, err
+}
