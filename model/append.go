@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// AppendJSON appends the record as one history line, without the newline. The bytes equal those of encoding/json with
+// AppendJSON appends the record as one history line, without the newline. The bytes are what encoding/json writes with
 // HTML escaping off. It fails on a weight that JSON cannot represent.
 //
 // It is written by hand because a workload writes two records per operation, and reflection costs as much as the

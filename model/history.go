@@ -331,7 +331,7 @@ type listedInstance struct {
 	key     InstanceKey
 }
 
-// share makes the record's list use the strings and metadata of the latest equal instances, and updates those.
+// share makes the record's list use the strings and metadata of equal instances in latest, and updates latest.
 func (r *Record) share(latest map[listedInstance]Instance) {
 	r.Instances = slices.Clone(r.Instances) // decoding leaves spare capacity
 	for i := range r.Instances {

@@ -205,7 +205,7 @@ func (l Listing) Only(key InstanceKey) Listing { return l.part(key, true) }
 // Without returns the listing with one instance removed.
 func (l Listing) Without(key InstanceKey) Listing { return l.part(key, false) }
 
-// part returns the entries that have a key, or those that do not.
+// part returns the entries with the key if have is set, and otherwise all other entries.
 func (l Listing) part(key InstanceKey, have bool) (part Listing) {
 	for _, e := range l.entries {
 		if n := len(part.entries); (e.key == key) == have {

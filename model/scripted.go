@@ -37,7 +37,7 @@ type Action struct {
 	At time.Duration `json:"at_ns"`
 	// Do is Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService or an operation on
 	// namespaces. Pushed subscribes; over HTTP only UDP pushes are recorded, not polls. ClientSilent is permanent.
-	// Registering an ephemeral instance over HTTP starts its heartbeats. So it does over gRPC, if the load has
+	// Registering an ephemeral instance over HTTP starts its heartbeats. Over gRPC it starts them too, if the load has
 	// observers and the script has no Heartbeat: only heartbeats show the checkers that the client is alive.
 	Do Call `json:"do"`
 	// Weight, Version and Disabled describe the instance of a Register. A Weight of 0 means 1. Version, if not empty,

@@ -28,12 +28,12 @@ const (
 	firstService = "DEFAULT_GROUP@@ephemeral-1"
 )
 
-// both lists both profiles, as most scenarios do.
-var both = []Profile{Nacos2, Nacos1}
+// bothProfiles is for the scenarios that suit both generations of Nacos.
+var bothProfiles = []Profile{Nacos2, Nacos1}
 
-// everyday returns the default load: six ephemeral and four persistent clients. They stop at the given time, and two of
-// the ephemeral ones deregister then. Their services have equal names in different scopes.
-func everyday(stop time.Duration) model.Load {
+// defaultLoad returns the default load: six ephemeral and four persistent clients. They stop at the given time, and two
+// ephemeral clients deregister then. The services have equal names in different scopes.
+func defaultLoad(stop time.Duration) model.Load {
 	return model.Load{
 		EphemeralClients: 6, PersistentClients: 4, EphemeralServices: 3, PersistentServices: 2,
 		OperationsPerSecond: 40, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
@@ -42,8 +42,8 @@ func everyday(stop time.Duration) model.Load {
 	}
 }
 
-// sound holds the verdicts of a correct registry that has a majority in the end.
-var sound = Expect{
+// expectCorrect holds the verdicts of a correct registry that has a majority in the end.
+var expectCorrect = Expect{
 	checker.Linearizable: checker.Holds,
 	checker.Durable:      checker.Holds,
 	checker.Converged:    checker.Holds,
@@ -55,12 +55,12 @@ var sound = Expect{
 	checker.Exercised:    checker.Holds,
 }
 
-// spared also demands that live instances stay listed during the faults.
-var spared = sound.With(Expect{checker.Kept: checker.Holds})
+// expectKept also demands that live instances stay listed during the faults.
+var expectKept = expectCorrect.With(Expect{checker.Kept: checker.Holds})
 
-// settled is tighter than the default bounds, so that more of a run's end is judged. Lists of a Nacos 2.5.1 cluster
+// tightBounds is tighter than the default bounds, so that more of a run's end is judged. Lists of a Nacos 2.5.1 cluster
 // converged 5.6 to 11.2 s after a heal, and were complete 6.2 to 14.8 s after a restart.
-var settled = checker.Bounds{Converge: 15 * time.Second}
+var tightBounds = checker.Bounds{Converge: 15 * time.Second}
 
 // Catalog returns all scenarios, in the order in which they are listed and run.
 func Catalog() []Scenario {
@@ -68,13 +68,13 @@ func Catalog() []Scenario {
 		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),
 		standingScenarios(), drawnScenarios())
 	for i := range all {
-		all[i] = usual(all[i])
+		all[i] = withDefaults(all[i])
 	}
 	return all
 }
 
-// usual fills in the catalog's defaults: three nacos2 nodes, the everyday load and sound verdicts.
-func usual(s Scenario) Scenario {
+// withDefaults fills in the catalog's defaults: three nacos2 nodes, defaultLoad and expectCorrect.
+func withDefaults(s Scenario) Scenario {
 	if s.Profiles == nil {
 		s.Profiles = []Profile{Nacos2}
 	}
@@ -82,10 +82,10 @@ func usual(s Scenario) Scenario {
 		s.Cluster = Nodes(3)
 	}
 	if s.Load.Timeout == 0 {
-		s.Load = everyday(calmFrom)
+		s.Load = defaultLoad(calmFrom)
 	}
 	if s.Expect == nil {
-		s.Expect = sound
+		s.Expect = expectCorrect
 	}
 	return s
 }
@@ -97,7 +97,7 @@ func everydayScenarios() []Scenario {
 			Name:     "calm",
 			Claim:    "With no faults, nothing is lost, no live instance expires and all nodes agree.",
 			Source:   "The baseline that all other scenarios are compared with.",
-			Profiles: both,
+			Profiles: bothProfiles,
 			Lasts:    55 * time.Second,
 		},
 		{
@@ -105,10 +105,10 @@ func everydayScenarios() []Scenario {
 			Claim: "A leader cut off from its followers acknowledges nothing; the others elect a new one and continue.",
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 6.2: a deposed leader must stop answering. A " +
 				"Nacos node reports itself as leader until it hears of another.",
-			Profiles:  both,
+			Profiles:  bothProfiles,
 			Plan:      oneFault(Isolate(Leader), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.WriteRefused, checker.MemberDown},
 		},
 		{
@@ -117,12 +117,12 @@ func everydayScenarios() []Scenario {
 				"writes; after the heal all five agree.",
 			Source: "alibaba/nacos#10808: Distro's views differ during a partition by design, but must converge " +
 				"afterwards.",
-			Profiles: both,
+			Profiles: bothProfiles,
 			Cluster:  Nodes(5),
 			Plan:     oneFault(Partition(Side(Leader, Follower), Side(Others)), 36*time.Second, Heal()),
 			Lasts:    58 * time.Second,
-			Bounds:   settled,
-			Expect:   spared,
+			Bounds:   tightBounds,
+			Expect:   expectKept,
 			Sometimes: []checker.Condition{
 				checker.LeaderChanged, checker.WriteRefused, checker.MemberDown, checker.ViewsDiffered,
 			},
@@ -133,11 +133,11 @@ func everydayScenarios() []Scenario {
 				"instance is lost.",
 			Source: "alibaba/nacos#5020 and #10808: nodes that see each other differently forward requests in " +
 				"circles; Cloudflare's outage of 2020-11-02 was such a cut.",
-			Profiles:  both,
+			Profiles:  bothProfiles,
 			Plan:      oneFault(Cut(Leader, Follower), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
-			Expect:    spared,
+			Bounds:    tightBounds,
+			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
 		},
 		{
@@ -146,11 +146,11 @@ func everydayScenarios() []Scenario {
 				"live instance.",
 			Source: "Healing a cut of 60 s removed 4 to 6 of 9 live instances from all nodes of a Nacos 2.5.1 " +
 				"cluster for up to 8.6 s: each side had expired the other's.",
-			Profiles:  both,
-			Load:      everyday(72 * time.Second),
+			Profiles:  bothProfiles,
+			Load:      defaultLoad(72 * time.Second),
 			Plan:      oneFault(Isolate(Follower), 58*time.Second, Heal()),
 			Lasts:     85 * time.Second,
-			Expect:    spared,
+			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.WriteRefused, checker.MemberDown, checker.ViewsDiffered},
 		},
 		{
@@ -159,8 +159,8 @@ func everydayScenarios() []Scenario {
 				"ones.",
 			Source: "Each node times heartbeats by its own clock; nacos-sdk-go drops pushes whose lastRefTime is " +
 				"older than its list.",
-			Profiles: both,
-			Load: silent(everyday(50*time.Second),
+			Profiles: bothProfiles,
+			Load: silent(defaultLoad(50*time.Second),
 				model.Silence{Client: 1, From: 18 * time.Second},
 				model.Silence{Client: 4, From: 18 * time.Second, For: 21 * time.Second}),
 			Plan: Plan{
@@ -169,8 +169,8 @@ func everydayScenarios() []Scenario {
 				At(44*time.Second, ClockReset(Victims)),
 			},
 			Lasts:     68 * time.Second,
-			Bounds:    settled,
-			Expect:    sound.With(Expect{checker.Expiry: checker.Holds}),
+			Bounds:    tightBounds,
+			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		},
 		{
@@ -178,21 +178,21 @@ func everydayScenarios() []Scenario {
 			Claim: "A node that loses power under load and restarts loses no acknowledged write, and catches up.",
 			Source: "alibaba/nacos#12012 and #15857: a restarted node stays inconsistent with its peers, or removes " +
 				"the instances of live clients.",
-			Profiles:  both,
+			Profiles:  bothProfiles,
 			Plan:      oneFault(Crash(Follower), 27*time.Second, Restart(Victims)),
 			Lasts:     57 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
 		{
 			Name:      "rolling-restart",
 			Claim:     "A rolling restart, as in an upgrade, loses no acknowledged write and no live instance.",
 			Source:    "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their services.",
-			Profiles:  both,
-			Load:      everyday(62 * time.Second),
+			Profiles:  bothProfiles,
+			Load:      defaultLoad(62 * time.Second),
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
 			Lasts:     75 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
@@ -201,11 +201,11 @@ func everydayScenarios() []Scenario {
 				"and what was acknowledged is still there.",
 			Source: "A killed leader of a Nacos 2.5.1 cluster was replaced after 5.6 to 8.4 s; " +
 				"alibaba/nacos#11950: clusters that never found a leader again.",
-			Profiles:  both,
+			Profiles:  bothProfiles,
 			Plan:      oneFault(Kill(Leader), 36*time.Second, Restart(Victims)),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
-			Expect:    spared,
+			Bounds:    tightBounds,
+			Expect:    expectKept,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown, checker.SnapshotLoaded},
 		},
 		{
@@ -214,13 +214,13 @@ func everydayScenarios() []Scenario {
 				"resumes believing that it still leads.",
 			Source: "Kleppmann, How to do distributed locking (2016); alibaba/nacos#10209: " +
 				"a node's long pause made it push empty lists.",
-			Profiles: both,
+			Profiles: bothProfiles,
 			Plan: Plan{
 				Around(injectFrom, injectWithin, Pause(Leader)),
 				Around(28*time.Second, injectWithin, Resume(Victims)),
 			},
 			Lasts:     57 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged},
 		},
 		{
@@ -229,12 +229,12 @@ func everydayScenarios() []Scenario {
 				"run stay correct.",
 			Source: "An isolated node of a Nacos 2.5.1 cluster kept listing 21 instances, with status 200, while the " +
 				"majority had 307.",
-			Profiles:  both,
-			Load:      staleReads(everyday(calmFrom)),
+			Profiles:  bothProfiles,
+			Load:      withLocalReads(defaultLoad(calmFrom)),
 			Plan:      oneFault(Isolate(Follower), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
-			Expect:    sound.With(Expect{checker.LocalReads: checker.Violated}),
+			Bounds:    tightBounds,
+			Expect:    expectCorrect.With(Expect{checker.LocalReads: checker.Violated}),
 			Sometimes: []checker.Condition{checker.WriteRefused, checker.MemberDown},
 		},
 		{
@@ -243,13 +243,13 @@ func everydayScenarios() []Scenario {
 				"every node, and no sooner.",
 			Source: "Nacos's own guarantee (preserved.heart.beat.timeout, preserved.ip.delete.timeout); " +
 				"alibaba/nacos#5169: nodes expired instances that they did not own.",
-			Profiles: both,
-			Load: silent(everyday(50*time.Second),
+			Profiles: bothProfiles,
+			Load: silent(defaultLoad(50*time.Second),
 				model.Silence{Client: 1, From: 14 * time.Second},
 				model.Silence{Client: 2, From: 16 * time.Second},
 				model.Silence{Client: 3, From: 15 * time.Second, For: 21 * time.Second}),
 			Lasts:     62 * time.Second,
-			Expect:    sound.With(Expect{checker.Expiry: checker.Holds}),
+			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		},
 	}
@@ -266,8 +266,8 @@ func silent(load model.Load, silences ...model.Silence) model.Load {
 	return load
 }
 
-// staleReads returns the load with mostly persistent clients, which read in both modes.
-func staleReads(load model.Load) model.Load {
+// withLocalReads returns the load with mostly persistent clients, which read in both modes.
+func withLocalReads(load model.Load) model.Load {
 	load.EphemeralClients, load.PersistentClients = 3, 7
 	load.ReadModes = []model.ReadMode{model.ReadLocal, model.ReadLinearizable}
 	return load

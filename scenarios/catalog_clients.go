@@ -8,10 +8,11 @@ import (
 	"muster/model/run"
 )
 
-// clientScenarios returns the scenarios that depend on the clients' protocol. For the others, see Scenario.Over.
+// clientScenarios returns the scenarios that depend on the clients' protocol. Scenario.Over adapts the other scenarios
+// to a protocol.
 func clientScenarios() []Scenario {
-	over := func(s Scenario) Scenario { return usual(s).Over(model.GRPC) }
-	public := everyday(calmFrom)
+	over := func(s Scenario) Scenario { return withDefaults(s).Over(model.GRPC) }
+	public := defaultLoad(calmFrom)
 	public.Variety.Scopes = false // the clients' account has access to one namespace
 	return []Scenario{
 		{
@@ -20,12 +21,12 @@ func clientScenarios() []Scenario {
 				"restarted node still accepts them.",
 			Source: "nacos.core.auth.enabled; NacosAuthPluginService, SecurityProxy: clients log in again in the " +
 				"last tenth of a token's lifetime.",
-			Profiles:  both,
+			Profiles:  bothProfiles,
 			Cluster:   Nodes(3).WithAccounts(),
 			Load:      public,
 			Plan:      oneFault(Kill(Leader), 36*time.Second, Restart(Victims)),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown},
 		},
 		over(Scenario{
@@ -34,12 +35,12 @@ func clientScenarios() []Scenario {
 				"removed from every node, and no sooner.",
 			Source: "NacosRuntimeConnectionEjector; alibaba/nacos#10909, #11876, #12095: from 2.2.0 to 2.2.4 such " +
 				"instances stayed forever.",
-			Load: silent(everyday(50*time.Second),
+			Load: silent(defaultLoad(50*time.Second),
 				model.Silence{Client: 1, From: 14 * time.Second},
 				model.Silence{Client: 2, From: 16 * time.Second},
 				model.Silence{Client: 3, From: 15 * time.Second, For: 33 * time.Second}),
 			Lasts:     62 * time.Second,
-			Expect:    sound.With(Expect{checker.Expiry: checker.Holds}),
+			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}),
 		over(Scenario{
@@ -50,7 +51,7 @@ func clientScenarios() []Scenario {
 				"some were never registered again.",
 			Plan:      oneFault(Kill(Follower), 36*time.Second, Restart(Victims)),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.SnapshotLoaded},
 		}),
 		over(Scenario{
@@ -58,10 +59,10 @@ func clientScenarios() []Scenario {
 			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update.",
 			Source: "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their " +
 				"services; #6384, #7219: clients that did not reconnect.",
-			Load:      everyday(62 * time.Second),
+			Load:      defaultLoad(62 * time.Second),
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
 			Lasts:     75 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		}),
 		over(Scenario{
@@ -70,13 +71,13 @@ func clientScenarios() []Scenario {
 				"the heal.",
 			Source: "alibaba/nacos#11984 and #15812: a client silently stops reconnecting; nacos-sdk-go#587: it " +
 				"reconnects but registers nothing.",
-			Load:   everyday(62 * time.Second),
+			Load:   defaultLoad(62 * time.Second),
 			Plan:   oneFault(Isolate(Clients), 50*time.Second, Heal()),
 			Lasts:  75 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 			// Whether clients deregister in the end depends on their last request before the cut, so no-ghost may have
 			// nothing to judge.
-			Expect:    sound.Without(checker.NoGhost),
+			Expect:    expectCorrect.Without(checker.NoGhost),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		}),
 		{
@@ -85,26 +86,26 @@ func clientScenarios() []Scenario {
 				"server's death, and healthy when it returns.",
 			Source: "TcpHealthCheckProcessor and HealthCheckCommonV2: one refused connection marks it unhealthy, " +
 				"three successful ones healthy; only the responsible node probes.",
-			Profiles: both,
-			Load: served(everyday(60*time.Second), 3,
+			Profiles: bothProfiles,
+			Load: withServers(defaultLoad(60*time.Second), 3,
 				model.Outage{Server: 1, From: 14 * time.Second, For: 14 * time.Second},
 				model.Outage{Server: 2, From: 30 * time.Second, For: 14 * time.Second},
 				model.Outage{Server: 3, From: 50 * time.Second}),
 			Lasts:  70 * time.Second,
-			Expect: sound.With(Expect{checker.Probed: checker.Holds}),
+			Expect: expectCorrect.With(Expect{checker.Probed: checker.Holds}),
 		},
 		{
 			Name:   "pushes-over-udp",
 			Claim:  "Subscribers of 1.x poll only every 10 s, but learn of changes within seconds through UDP pushes.",
 			Source: "UdpConnector and HostReactor; alibaba/nacos#10386: the handling of unacknowledged pushes.",
-			Load:   subscribed(everyday(35 * time.Second)),
+			Load:   withSubscribers(defaultLoad(35 * time.Second)),
 			Lasts:  45 * time.Second,
 		},
 	}
 }
 
-// served returns the load with servers and their outages.
-func served(load model.Load, servers int, outages ...model.Outage) model.Load {
+// withServers returns the load with servers and their outages.
+func withServers(load model.Load, servers int, outages ...model.Outage) model.Load {
 	load.Servers, load.Outages = servers, outages
 	return load
 }

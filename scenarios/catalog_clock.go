@@ -16,7 +16,7 @@ func clockScenarios() []Scenario {
 				"of them do, and no write or push is lost.",
 			Source: "Leap seconds, ntpd's steps and resumed virtual machines; Nacos stamps heartbeats and revisions " +
 				"with System.currentTimeMillis().",
-			Load: silent(subscribed(everyday(50*time.Second)), model.Silence{Client: 1, From: 18 * time.Second},
+			Load: silent(withSubscribers(defaultLoad(50*time.Second)), model.Silence{Client: 1, From: 18 * time.Second},
 				model.Silence{Client: 4, From: 20 * time.Second}),
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ClockJump(ResponsibleFor(firstInstance), time.Hour)),
@@ -26,8 +26,8 @@ func clockScenarios() []Scenario {
 				At(44*time.Second, ClockReset(Victims)),
 			},
 			Lasts:     68 * time.Second,
-			Bounds:    settled,
-			Expect:    sound.With(Expect{checker.Expiry: checker.Holds, checker.Pushed: checker.Holds}),
+			Bounds:    tightBounds,
+			Expect:    expectCorrect.With(Expect{checker.Expiry: checker.Holds, checker.Pushed: checker.Holds}),
 			Sometimes: []checker.Condition{checker.InstanceExpired},
 		},
 	}

@@ -16,7 +16,7 @@ func diskScenarios() []Scenario {
 				"disk latency).",
 			Plan:   oneFault(SlowDisk(Leader, 400*time.Millisecond), 30*time.Second, DiskRepair(Victims)),
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "full-disk",
@@ -30,7 +30,7 @@ func diskScenarios() []Scenario {
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "disk-errors",
@@ -43,7 +43,7 @@ func diskScenarios() []Scenario {
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name:  "lying-disk",
@@ -57,7 +57,7 @@ func diskScenarios() []Scenario {
 				At(29*time.Second, DiskRepair(Victims)),
 			},
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "lying-disks",
@@ -72,8 +72,9 @@ func diskScenarios() []Scenario {
 				At(31*time.Second, DiskRepair(Victims)),
 			},
 			Lasts:  57 * time.Second,
-			Bounds: settled,
-			Expect: sound.With(Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}).
+			Bounds: tightBounds,
+			Expect: expectCorrect.
+				With(Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}).
 				Without(checker.AsWritten),
 		},
 		{
@@ -90,7 +91,7 @@ func diskScenarios() []Scenario {
 				At(28*time.Second, ReplaceNode(Node(2), Node(4))),
 			},
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "defect-for-a-while",
@@ -102,7 +103,7 @@ func diskScenarios() []Scenario {
 				At(28*time.Second, FailpointOff(Victims)),
 			},
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 	}
 }

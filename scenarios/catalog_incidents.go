@@ -9,12 +9,12 @@ import (
 // incidentScenarios returns the scenarios of mistakes and losses in operation.
 func incidentScenarios() []Scenario {
 	// A light load keeps these runs cheap. They depend on the order of the faults, not on races with requests.
-	load := everyday(36 * time.Second)
+	load := defaultLoad(36 * time.Second)
 	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
 	late := load
 	late.Stop = 50 * time.Second
 	lost := Expect{checker.Linearizable: checker.Violated, checker.Durable: checker.Violated}
-	mayRefuse := sound.Without(checker.Available) // a node that has lost data may refuse to start
+	mayRefuse := expectCorrect.Without(checker.Available) // a node that has lost data may refuse to start
 	return []Scenario{
 		{
 			Name:  "two-survivors",
@@ -34,7 +34,7 @@ func incidentScenarios() []Scenario {
 			Load:      load,
 			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
 			Lasts:     62 * time.Second, // enough to judge the survivors if the node refuses to start
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Expect:    mayRefuse,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
@@ -50,7 +50,7 @@ func incidentScenarios() []Scenario {
 				At(24*time.Second, Restart(Victims)),
 			},
 			Lasts:  64 * time.Second, // likewise
-			Bounds: settled,
+			Bounds: tightBounds,
 			Expect: mayRefuse,
 		},
 		{
@@ -69,7 +69,7 @@ func incidentScenarios() []Scenario {
 				At(27*time.Second, Restart(Node(2))),
 			},
 			Lasts:  46 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 			Expect: lost.With(Expect{checker.Exercised: checker.Holds}),
 		},
 		{
@@ -81,7 +81,7 @@ func incidentScenarios() []Scenario {
 			Load:   load,
 			Plan:   oneFault(WrongMembers(Leader), 26*time.Second, RightMembers(Victims)),
 			Lasts:  48 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "alone-then-refused",
@@ -96,7 +96,7 @@ func incidentScenarios() []Scenario {
 				At(28*time.Second, RightMembers(Victims)),
 			},
 			Lasts:  68 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 			Expect: lost.With(Expect{checker.Converged: checker.Holds, checker.Exercised: checker.Holds}),
 		},
 		{
@@ -112,7 +112,7 @@ func incidentScenarios() []Scenario {
 				At(30*time.Second, Heal()),
 			},
 			Lasts:  52 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "blind-balancer",
@@ -120,11 +120,11 @@ func incidentScenarios() []Scenario {
 				"lose no acknowledged persistent write.",
 			Source: "A health check that asks only whether the node answers. An isolated node of a Nacos 2.5.1 " +
 				"cluster kept answering lists with status 200.",
-			Load:      staleReads(load),
+			Load:      withLocalReads(load),
 			Plan:      oneFault(BlindBalancer(Follower), 30*time.Second, Heal()),
 			Lasts:     52 * time.Second,
-			Bounds:    settled,
-			Expect:    sound.With(Expect{checker.LocalReads: checker.Violated}),
+			Bounds:    tightBounds,
+			Expect:    expectCorrect.With(Expect{checker.LocalReads: checker.Violated}),
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
 	}

@@ -30,10 +30,10 @@ func machineScenarios() []Scenario {
 			Claim: "A rolling upgrade with graceful shutdowns loses no acknowledged write and no live instance.",
 			Source: "The usual way to upgrade a cluster (kubectl rollout); alibaba/nacos#15857: clients lose " +
 				"services when several nodes restart.",
-			Load:      everyday(58 * time.Second),
+			Load:      defaultLoad(58 * time.Second),
 			Plan:      rolling(run.KindTerminate, run.KindUpgrade, 14*time.Second, 4*time.Second),
 			Lasts:     72 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
@@ -44,7 +44,7 @@ func machineScenarios() []Scenario {
 				"a node whose address changed needs its protocol folder deleted before it finds its group again.",
 			Plan:      oneFault(Kill(Follower), 22*time.Second, Move(Victims)),
 			Lasts:     56 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
 		{
@@ -59,7 +59,7 @@ func machineScenarios() []Scenario {
 				Around(30*time.Second, injectWithin, RemoveNode(Leader)),
 			},
 			Lasts:     57 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
@@ -69,7 +69,7 @@ func machineScenarios() []Scenario {
 			Source: "Ongaro's 2015 bug in single-server changes needed a leader to fail during one; " +
 				"alibaba/nacos#11950: groups that never found a leader again.",
 			Cluster: Nodes(3).WithSpares(2),
-			Load:    everyday(56 * time.Second),
+			Load:    defaultLoad(56 * time.Second),
 			Plan: Plan{
 				At(15*time.Second, AddNode(Node(4))),
 				Around(15100*time.Millisecond, 3*time.Second, Crash(Leader)),
@@ -82,7 +82,7 @@ func machineScenarios() []Scenario {
 				At(51*time.Second, Restart(Victims)),
 			},
 			Lasts:     78 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
@@ -92,7 +92,7 @@ func machineScenarios() []Scenario {
 				"be considered dead.",
 			Plan:   oneFault(SlowCPU(Leader, 0.005), 32*time.Second, Resume(Victims)),
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "preempted",
@@ -109,8 +109,8 @@ func machineScenarios() []Scenario {
 				At(32*time.Second, PreemptOff(Victims)),
 			},
 			Lasts:  56 * time.Second,
-			Bounds: settled,
-			Expect: sound.With(Expect{checker.Unblocked: checker.Holds}),
+			Bounds: tightBounds,
+			Expect: expectCorrect.With(Expect{checker.Unblocked: checker.Holds}),
 		},
 		{
 			Name: "power-cut",
@@ -120,7 +120,7 @@ func machineScenarios() []Scenario {
 				"acknowledged.",
 			Plan:      oneFault(Crash(Leader, Others), 22*time.Second, Restart(Victims)),
 			Lasts:     56 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
 		{
@@ -131,7 +131,7 @@ func machineScenarios() []Scenario {
 				"or an operator who restarts a cluster that is stuck.",
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
 			Lasts:     56 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
 		{
@@ -162,7 +162,7 @@ func machineScenarios() []Scenario {
 				At(35*time.Second, Restart(Victims)),
 			},
 			Lasts:  57 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 	}
 }

@@ -18,7 +18,7 @@ func networkScenarios() []Scenario {
 				"cannot fail over to other nodes.",
 			Plan:      oneFault(Zone(Leader), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown, checker.WriteRefused},
 		},
 		{
@@ -30,7 +30,7 @@ func networkScenarios() []Scenario {
 			Cluster:   Nodes(5),
 			Plan:      oneFault(Bridge(Any), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
 		{
@@ -42,7 +42,7 @@ func networkScenarios() []Scenario {
 			Cluster:   Nodes(5),
 			Plan:      oneFault(MajorityRing(), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown},
 		},
 		{
@@ -52,7 +52,7 @@ func networkScenarios() []Scenario {
 			Source:    "A loose cable or a failing switch; alibaba/nacos#11950: clusters that elect over and over.",
 			Plan:      oneFault(Flapping(Isolate(Leader), 6*time.Second), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged},
 		},
 		{
@@ -63,7 +63,7 @@ func networkScenarios() []Scenario {
 				"clients of a node behind it must still get correct answers.",
 			Plan:      oneFault(Rejecting(Isolate(Follower)), 36*time.Second, Heal()),
 			Lasts:     58 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
 		},
 		{
@@ -77,7 +77,7 @@ func networkScenarios() []Scenario {
 				Around(26*time.Second, injectWithin, ResetConnections(Side(Follower), Side(Others, Clients))),
 			},
 			Lasts:  56 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "bad-network",
@@ -92,7 +92,7 @@ func networkScenarios() []Scenario {
 				At(36*time.Second, Heal()),
 			},
 			Lasts:  58 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "far-leader",
@@ -107,7 +107,7 @@ func networkScenarios() []Scenario {
 				At(34*time.Second, Heal()),
 			},
 			Lasts:     57 * time.Second,
-			Bounds:    settled,
+			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged},
 		},
 		{
@@ -124,7 +124,7 @@ func networkScenarios() []Scenario {
 				At(36*time.Second, Heal()),
 			},
 			Lasts:  58 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "datagrams",
@@ -132,7 +132,7 @@ func networkScenarios() []Scenario {
 				"poll.",
 			Source: "Nacos 1.x pushes over UDP and repeats unacknowledged pushes (UdpPushService, after 10 s); " +
 				"clients drop pushes that are older than their list.",
-			Load: subscribed(everyday(42 * time.Second)),
+			Load: withSubscribers(defaultLoad(42 * time.Second)),
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ReorderingLink(Everywhere, 0.3)),
 				Around(15*time.Second, injectWithin, DuplicatingLink(Everywhere, 0.3)),
@@ -140,13 +140,13 @@ func networkScenarios() []Scenario {
 				At(30*time.Second, Heal()),
 			},
 			Lasts:  58 * time.Second,
-			Bounds: settled,
+			Bounds: tightBounds,
 		},
 	}
 }
 
-// subscribed returns the load with subscribers.
-func subscribed(load model.Load) model.Load {
+// withSubscribers returns the load with subscribers.
+func withSubscribers(load model.Load) model.Load {
 	load.Subscribers = subscribersOver
 	return load
 }

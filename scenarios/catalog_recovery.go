@@ -8,13 +8,14 @@ import (
 	"muster/model/run"
 )
 
-// serving holds the verdicts of a correct registry under a light load, in which no instance leaves.
-var serving = sound.Without(checker.NoGhost).With(Expect{checker.OneLeader: checker.Holds})
+// expectUnderLightLoad holds the verdicts of a correct registry under lightLoad. No instance leaves there, so no-ghost
+// has nothing to judge.
+var expectUnderLightLoad = expectCorrect.Without(checker.NoGhost).With(Expect{checker.OneLeader: checker.Holds})
 
-// light returns a load of three persistent clients, and one unchanging ephemeral instance for each of three nodes. The
-// instances' clients use only the first node.
-func light(stop time.Duration, more ...model.Scripted) model.Load {
-	steady := atEachNode("steady", 1, arrives)
+// lightLoad returns a load of three persistent clients, and one unchanging ephemeral instance for each of three nodes.
+// The instances' clients use only the first node.
+func lightLoad(stop time.Duration, more ...model.Scripted) model.Load {
+	steady := atEachNode("steady", 1, registers)
 	for i := range steady {
 		steady[i].Node = 1
 	}
@@ -27,13 +28,14 @@ func light(stop time.Duration, more ...model.Scripted) model.Load {
 // recoveryScenarios returns the scenarios of nodes that start, or catch up, in unusual circumstances.
 func recoveryScenarios() []Scenario {
 	snapshotting := []string{"--snapshot-every", "16"}
-	bounds := checker.Bounds{Converge: settled.Converge, MinOperations: 10}
-	batches := light(26 * time.Second)
+	bounds := checker.Bounds{Converge: tightBounds.Converge, MinOperations: 10}
+	batches := lightLoad(26 * time.Second)
 	batches.PersistentClients, batches.PersistentServices = 8, 2
 	batches.OperationsPerSecond, batches.ReadShare = 20, 0.2
-	alone := served(everyday(20*time.Second), 2, model.Outage{Server: 1, From: 26 * time.Second, For: 14 * time.Second})
+	alone := withServers(defaultLoad(20*time.Second), 2,
+		model.Outage{Server: 1, From: 26 * time.Second, For: 14 * time.Second})
 	alone.OperationsPerSecond, alone.ObserveInterval = 10, 2*time.Second
-	polled := light(20 * time.Second)
+	polled := lightLoad(20 * time.Second)
 	polled.ObserveInterval = 250 * time.Millisecond
 	return []Scenario{
 		{
@@ -44,22 +46,22 @@ func recoveryScenarios() []Scenario {
 			Load:    alone,
 			Lasts:   64 * time.Second,
 			Bounds:  checker.Bounds{MinOperations: 10},
-			Expect:  sound.With(Expect{checker.Probed: checker.Holds}),
+			Expect:  expectCorrect.With(Expect{checker.Probed: checker.Holds}),
 		},
 		{
 			Name:  "prompt-restart",
 			Claim: "Two seconds after a node has returned from a long outage, it serves requests and lists everything.",
 			Source: "A starting node loads a snapshot from a peer (DistroLoadDataTask). Raft's retries back off to " +
 				"10 s during an outage.",
-			Profiles: both,
-			Load:     light(35 * time.Second),
+			Profiles: bothProfiles,
+			Load:     lightLoad(35 * time.Second),
 			Plan: Plan{
 				Around(12*time.Second, time.Second/2, Kill(Node(3))),
 				At(25500*time.Millisecond, Restart(Victims)),
 			},
 			Lasts:     40 * time.Second,
 			Bounds:    checker.Bounds{Converge: 2 * time.Second, Sync: promptSync, MinOperations: 10},
-			Expect:    serving,
+			Expect:    expectUnderLightLoad,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
 		{
@@ -67,7 +69,7 @@ func recoveryScenarios() []Scenario {
 			Claim: "A restarted node that is 150 ms away from its peers lists everything from its first answer.",
 			Source: "A load balancer sends clients to a node as soon as its port is open, and a consumer that gets " +
 				"an empty list drops all its providers.",
-			Profiles: both,
+			Profiles: bothProfiles,
 			Load:     polled,
 			Plan: Plan{
 				Around(15*time.Second, time.Second/2, Kill(Node(3))),
@@ -76,19 +78,19 @@ func recoveryScenarios() []Scenario {
 			},
 			Lasts:     39 * time.Second,
 			Bounds:    bounds,
-			Expect:    serving,
+			Expect:    expectUnderLightLoad,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},
 		},
 		{
 			Name:      "cut-from-the-start",
 			Claim:     "A new cluster with one unreachable node forms as soon as all three reach each other.",
 			Source:    "Machines and firewall rules of a new deployment come up in any order.",
-			Profiles:  both,
-			Load:      light(33 * time.Second),
+			Profiles:  bothProfiles,
+			Load:      lightLoad(33 * time.Second),
 			Plan:      Plan{At(0, Rejecting(Isolate(Node(3)))), Around(12*time.Second, injectWithin, Heal())},
 			Lasts:     38 * time.Second,
 			Bounds:    bounds,
-			Expect:    serving,
+			Expect:    expectUnderLightLoad,
 			Sometimes: []checker.Condition{checker.WriteRefused},
 		},
 		{
@@ -97,7 +99,7 @@ func recoveryScenarios() []Scenario {
 				"of their own.",
 			Source:  "Nacos bootstraps a Raft group with any majority of the listed members.",
 			Cluster: Nodes(1).WithSpares(2),
-			Load:    light(40 * time.Second),
+			Load:    lightLoad(40 * time.Second),
 			Plan: Plan{
 				At(11*time.Second, Rejecting(Partition(Side(Node(1)), Side(Node(2), Node(3))))),
 				At(12*time.Second, Fault{Kind: run.KindAddNode, On: []Role{Node(2), Node(3)}}),
@@ -105,7 +107,7 @@ func recoveryScenarios() []Scenario {
 			},
 			Lasts:  48 * time.Second,
 			Bounds: bounds,
-			Expect: serving,
+			Expect: expectUnderLightLoad,
 		},
 		{
 			Name: "all-moved",
@@ -113,11 +115,11 @@ func recoveryScenarios() []Scenario {
 				"write and accept new ones.",
 			Source:  "A cluster that is restored from its volumes in another network.",
 			Cluster: Cluster{Nodes: 3, Arguments: append([]string{"--reset-members"}, snapshotting...)},
-			Load:    light(36 * time.Second),
+			Load:    lightLoad(36 * time.Second),
 			Plan:    oneFault(Kill(Leader, Others), 18*time.Second, Move(Victims)),
 			Lasts:   41 * time.Second,
 			Bounds:  bounds,
-			Expect:  serving,
+			Expect:  expectUnderLightLoad,
 		},
 		{
 			Name: "snapshot-installed",
@@ -125,13 +127,13 @@ func recoveryScenarios() []Scenario {
 				"gains what was created.",
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 5.1: a snapshot replaces a follower's state. " +
 				"Unlike a restart, this starts from a state that is not empty.",
-			Profiles: both,
+			Profiles: bothProfiles,
 			Cluster:  Cluster{Nodes: 3, Arguments: snapshotting},
-			Load:     light(30*time.Second, namespaceClients(16*time.Second, 45*time.Second)...),
+			Load:     lightLoad(30*time.Second, namespaceClients(16*time.Second, 45*time.Second)...),
 			Plan:     Plan{At(11*time.Second, Rejecting(Isolate(Node(3)))), At(24*time.Second, Heal())},
 			Lasts:    46 * time.Second,
 			Bounds:   bounds,
-			Expect:   serving.With(Expect{checker.Services: checker.Holds}),
+			Expect:   expectUnderLightLoad.With(Expect{checker.Services: checker.Holds}),
 		},
 		{
 			Name: "torn-batches",
@@ -144,13 +146,13 @@ func recoveryScenarios() []Scenario {
 			Plan:    tornRepeatedly(Node(3), 10*time.Second, 6),
 			Lasts:   48 * time.Second,
 			Bounds:  bounds,
-			Expect:  serving,
+			Expect:  expectUnderLightLoad,
 		},
 	}
 }
 
-// namespaceClients returns operators at the first node who delete one namespace and create another at a time, and keep
-// a third. Each node is asked for its namespaces until end.
+// namespaceClients returns operators at the first node who, at the given time, delete one namespace and create another.
+// They keep a third namespace. Each node is asked for its namespaces until end.
 func namespaceClients(at, end time.Duration) []model.Scripted {
 	created := does(warmUp, model.CreateNamespace)
 	operator := func(namespace string, actions ...model.Action) model.Scripted {

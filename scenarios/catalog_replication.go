@@ -8,8 +8,8 @@ import (
 	"muster/model"
 )
 
-// replicated holds the verdicts of a correct registry whose clients have only ephemeral instances.
-var replicated = sound.Without(checker.Linearizable).Without(checker.Durable)
+// expectEphemeral holds the verdicts of a correct registry whose clients have only ephemeral instances.
+var expectEphemeral = expectCorrect.Without(checker.Linearizable).Without(checker.Durable)
 
 // promptSync is a tight Bounds.Sync. It is below the interval of verifications, which therefore cannot make up for a
 // sync that was not sent. A Nacos 2.5.1 cluster listed a change everywhere within 2 s.
@@ -24,14 +24,14 @@ func replicationScenarios() []Scenario {
 		Name:   "prompt-changes",
 		Claim:  "With no faults, every kind of change reaches all nodes and subscribers within 3 s.",
 		Source: "Verification repairs a change that was never sent within 5 s, which hides it from looser bounds.",
-		Load:   varied(22 * time.Second),
+		Load:   variedLoad(22 * time.Second),
 		Lasts:  29 * time.Second,
 		Bounds: checker.Bounds{Sync: promptSync, MinOperations: 20},
-		Expect: whole.Without(checker.Released).Without(checker.NoGhost),
+		Expect: expectUnderVariedLoad.Without(checker.Released).Without(checker.NoGhost),
 	}
 	prompt.Load.Variety.Pace = time.Second / 2
-	promptConnections := usual(prompt).Over(model.GRPC)
-	prompt.Profiles, promptConnections.Name = both, "connections-"+prompt.Name
+	promptConnections := withDefaults(prompt).Over(model.GRPC)
+	prompt.Profiles, promptConnections.Name = bothProfiles, "connections-"+prompt.Name
 	return []Scenario{
 		lostChanges(model.HTTP), lostChanges(model.GRPC), writesOnBothSides(), prompt, promptConnections,
 		connectionsClose(), pushedOnce(), serviceRecreated(),
@@ -46,54 +46,55 @@ func lostChanges(protocol model.Protocol) Scenario {
 		return change
 	}
 	clients := slices.Concat(
-		atEachNode("weight", 1, arrives, changes(model.Action{Weight: 2})),
+		atEachNode("weight", 1, registers, changes(model.Action{Weight: 2})),
 		atEachNode("metadata", 4, model.Action{At: warmUp, Do: model.Register, Version: "1"},
 			changes(model.Action{Version: "2"})),
-		atEachNode("disabled", 7, arrives, changes(model.Action{Disabled: true})),
+		atEachNode("disabled", 7, registers, changes(model.Action{Disabled: true})),
 		atEachNode("new", 10, does(at, model.Register)),
-		atEachNode("gone", 13, arrives, does(at, model.Deregister)))
+		atEachNode("gone", 13, registers, does(at, model.Deregister)))
 	s := Scenario{
 		Name:  "lost-changes",
 		Claim: "A change whose replication is lost reaches all nodes, although no later change follows it.",
 		Source: "Distro's verification compares revisions, or in 1.x checksums. They must cover every field " +
 			"(DistroUtils.hash leaves out health).",
-		Profiles: both,
+		Profiles: bothProfiles,
 		Plan: Plan{
 			At(at-time.Second, Failpoint(skipSync, Node(1), Node(2), Node(3))),
 			At(at+3*time.Second, FailpointOff(Victims)),
 		},
 		Lasts:     lasts,
 		Bounds:    checker.Bounds{Converge: 13 * time.Second, MinOperations: fewOperations},
-		Expect:    replicated,
+		Expect:    expectEphemeral,
 		Sometimes: []checker.Condition{checker.ViewsDiffered},
 	}
 	if protocol == model.GRPC {
-		clients = append(clients, atEachNode("dies", 16, arrives, hangsUp(at))...)
+		clients = append(clients, atEachNode("dies", 16, registers, hangsUp(at))...)
 		s.Name, s.Profiles = "connections-"+s.Name, nil
 		s.Load = scriptedLoad(at, overConnections(lasts, clients...))
 		s.Load.Protocol = model.GRPC
 		return s
 	}
-	// One address leaves one of its two services. Another is unhealthy by then, and recovers.
-	leaves, stays := script("leaves", 1, 1, 16, arrives, does(at, model.Deregister)), script("stays", 1, 2, 16, arrives)
+	// One address leaves one of its two services. Another address is unhealthy by then, and recovers.
+	leaves := script("leaves", 1, 1, 16, registers, does(at, model.Deregister))
+	stays := script("stays", 1, 2, 16, registers)
 	s.Load = scriptedLoad(at, clients, []model.Scripted{leaves, stays},
-		atEachNode("fades", 17, arrives, does(warmUp+time.Second/2, model.ClientSilent)),
+		atEachNode("fades", 17, registers, does(warmUp+time.Second/2, model.ClientSilent)),
 		atEachNode("recovers", 17, does(at, model.Register)))
 	return s
 }
 
-// writesOnBothSides returns the scenario in which the responsible node is cut off while the others take writes, and
-// learns of them only by verification.
+// writesOnBothSides returns the scenario in which the responsible node is cut off while the other nodes take writes,
+// and learns of these writes only by verification.
 func writesOnBothSides() Scenario {
 	const at = 26 * time.Second // by then each side considers the other DOWN
 	clients := []model.Scripted{
 		// An address leaves one of its services on one side, and keeps the other alive on the other side.
-		script("leaves", 1, 1, 1, arrives, does(at-time.Second, model.ClientSilent)),
+		script("leaves", 1, 1, 1, registers, does(at-time.Second, model.ClientSilent)),
 		script("leaves", 2, 1, 1, does(at, model.Deregister)),
-		script("stays", 1, 2, 1, arrives),
+		script("stays", 1, 2, 1, registers),
 		script("dies", 2, 1, 2, does(at, model.Register), does(50*time.Second, model.ClientSilent)),
 	}
-	// No heartbeat makes these register again at the responsible node.
+	// These clients send no heartbeat that would make them register again at the responsible node.
 	for service, name := range []string{"brief-a", "brief-b", "brief-c"} {
 		clients = append(clients,
 			script(name, 2, service+1, 3+service, does(at, model.Register), does(at+time.Second, model.ClientSilent)))
@@ -107,8 +108,8 @@ func writesOnBothSides() Scenario {
 			"missed, and instances still expire on time.",
 		Source: "alibaba/nacos#10808: each side of a partition takes over the other's clients, so both have changes " +
 			"to merge.",
-		Profiles: both,
-		Load:     scriptedLoad(50*time.Second, clients, atEachNode("steady", 6, arrives)),
+		Profiles: bothProfiles,
+		Load:     scriptedLoad(50*time.Second, clients, atEachNode("steady", 6, registers)),
 		Plan: Plan{
 			At(10*time.Second, Rejecting(Isolate(Node(1)))),
 			At(at-time.Second, Failpoint(skipSync, Node(2), Node(3))),
@@ -117,7 +118,7 @@ func writesOnBothSides() Scenario {
 		},
 		Lasts:     92 * time.Second,
 		Bounds:    checker.Bounds{MinOperations: fewOperations},
-		Expect:    replicated.With(Expect{checker.Expiry: checker.Holds}),
+		Expect:    expectEphemeral.With(Expect{checker.Expiry: checker.Holds}),
 		Sometimes: []checker.Condition{checker.MemberDown, checker.ViewsDiffered},
 	}
 }
@@ -131,11 +132,11 @@ func connectionsClose() Scenario {
 		clients = append(clients, script("closes-"+name, 1+i%3, 1, 1+i,
 			does(warmUp+later, model.Register), hangsUp(warmUp+8*time.Second+later)))
 	}
-	// Two live connections publish each of these instances. Either the later or the earlier one closes.
+	// Two live connections publish each of these instances. Either the later or the earlier connection closes.
 	clients = append(clients,
-		script("outlives", 1, 2, 6, arrives),
+		script("outlives", 1, 2, 6, registers),
 		script("overlaps", 2, 2, 6, does(13*time.Second, model.Register), hangsUp(21*time.Second)),
-		script("precedes", 2, 3, 7, arrives, hangsUp(21*time.Second)),
+		script("precedes", 2, 3, 7, registers, hangsUp(21*time.Second)),
 		script("succeeds", 3, 3, 7, does(13*time.Second, model.Register)))
 	s := Scenario{
 		Name: "connections-close",
@@ -145,7 +146,7 @@ func connectionsClose() Scenario {
 		Load:   scriptedLoad(21*time.Second, overConnections(lasts, clients...)),
 		Lasts:  lasts,
 		Bounds: checker.Bounds{Sync: promptSync, MinOperations: fewOperations},
-		Expect: replicated.Without(checker.NoGhost),
+		Expect: expectEphemeral.Without(checker.NoGhost),
 	}
 	s.Load.Protocol, s.Load.ObserveInterval = model.GRPC, time.Second/2
 	return s
@@ -159,12 +160,12 @@ func pushedOnce() Scenario {
 		Claim:  "Subscribers are pushed each step of an instance's expiry, and no unchanged lists in between.",
 		Source: "A node checks heartbeats every 5 s. A push at every check would multiply by the subscribers.",
 		Load: scriptedLoad(warmUp+2*time.Second,
-			atEachNode("steady", 1, arrives),
-			atEachNode("dies", 4, arrives, does(warmUp+time.Second, model.ClientSilent)),
+			atEachNode("steady", 1, registers),
+			atEachNode("dies", 4, registers, does(warmUp+time.Second, model.ClientSilent)),
 			overConnections(lasts, atEachNode("subscriber", 7, does(warmUp+time.Second, model.Pushed))...)),
 		Lasts:  lasts,
 		Bounds: checker.Bounds{MinOperations: fewOperations},
-		Expect: replicated.With(Expect{
+		Expect: expectEphemeral.With(Expect{
 			checker.Expiry: checker.Holds, checker.Pushed: checker.Holds, checker.NoRepeat: checker.Holds,
 		}),
 	}
@@ -172,10 +173,10 @@ func pushedOnce() Scenario {
 
 // serviceRecreated returns the scenario in which a service is deleted while a push of it is pending.
 func serviceRecreated() Scenario {
-	// No change comes near the subscribers' polls, at 13 and 23 s. The history has only their pushes.
+	// No change comes near the subscribers' polls, at 13 and 23 s. The history has only the pushes.
 	const at = 18 * time.Second
 	clients := []model.Scripted{
-		script("provider", 1, 1, 1, arrives, model.Action{At: 14 * time.Second, Do: model.Register, Version: "2"},
+		script("provider", 1, 1, 1, registers, model.Action{At: 14 * time.Second, Do: model.Register, Version: "2"},
 			does(at, model.Deregister),
 			does(at+time.Second/5, model.DeleteService),
 			model.Action{At: at + time.Second/2, Do: model.Register, Version: "3"},
@@ -188,10 +189,10 @@ func serviceRecreated() Scenario {
 		Name:     "service-recreated",
 		Claim:    "Subscribers of a service that is deleted and at once used again are pushed its later changes.",
 		Source:   "A deployment that removes its service and starts again. Nacos 1.x does not push the deletion.",
-		Profiles: both,
+		Profiles: bothProfiles,
 		Load:     scriptedLoad(24*time.Second, clients),
 		Lasts:    32 * time.Second,
 		Bounds:   checker.Bounds{MinOperations: fewOperations},
-		Expect:   replicated.Without(checker.NoGhost).With(Expect{checker.Pushed: checker.Holds}),
+		Expect:   expectEphemeral.Without(checker.NoGhost).With(Expect{checker.Pushed: checker.Holds}),
 	}
 }

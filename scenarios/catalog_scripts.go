@@ -28,7 +28,8 @@ func scriptedLoad(stop time.Duration, clients ...[]model.Scripted) model.Load {
 // fewOperations is the Bounds.MinOperations of a scripted load.
 const fewOperations = 3
 
-// script returns a client of a node that uses an ephemeral service, both counted from 1. number gives it its address.
+// script returns a client that asks one node and uses one ephemeral service; both are counted from 1. number determines
+// the client's address.
 func script(name string, node, service, number int, actions ...model.Action) model.Scripted {
 	return model.Scripted{
 		Name: fmt.Sprintf("%s-%d", name, node), Node: node, Service: fmt.Sprintf("ephemeral-%d", service),
@@ -36,8 +37,8 @@ func script(name string, node, service, number int, actions ...model.Action) mod
 	}
 }
 
-// atEachNode returns a client for each of three nodes. They have a service each, and the numbers from first on. In the
-// profile nacos2, each node is responsible for its own client.
+// atEachNode returns a client for each of three nodes. Each client has its own service. Their Numbers are first,
+// first+1 and first+2. In the profile nacos2, each node is responsible for its own client.
 func atEachNode(name string, first int, actions ...model.Action) (clients []model.Scripted) {
 	for node := 1; node <= 3; node++ {
 		client := script(name, node, node, first+node-1, actions...)
@@ -47,7 +48,7 @@ func atEachNode(name string, first int, actions ...model.Action) (clients []mode
 	return clients
 }
 
-// overConnections returns the clients with gRPC connections. Those that stay registered send heartbeats until end.
+// overConnections returns the clients with gRPC connections. A client that stays registered sends heartbeats until end.
 func overConnections(end time.Duration, clients ...model.Scripted) []model.Scripted {
 	clients = slices.Clone(clients)
 	for i := range clients {
@@ -71,13 +72,13 @@ func overConnections(end time.Duration, clients ...model.Scripted) []model.Scrip
 	return clients
 }
 
-// does returns a step that needs no arguments.
+// does returns an action that needs no arguments.
 func does(at time.Duration, call model.Call) model.Action { return model.Action{At: at, Do: call} }
 
-// hangsUp returns the step in which a client's process dies.
+// hangsUp returns the action in which a client's process dies.
 func hangsUp(at time.Duration) model.Action {
 	return model.Action{At: at, Do: model.ClientSilent, HangUp: true}
 }
 
-// arrives is the first step of most scripts.
-var arrives = does(warmUp, model.Register)
+// registers is the first action of most scripts.
+var registers = does(warmUp, model.Register)

@@ -10,14 +10,14 @@ import (
 // standingScenarios returns the scenarios of faults that are never undone. The rest of the cluster must serve.
 func standingScenarios() []Scenario {
 	// A light load keeps these runs cheap. They depend on the state of the cluster, not on races with requests.
-	load := everyday(50 * time.Second)
+	load := defaultLoad(50 * time.Second)
 	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
 	return []Scenario{
 		{
 			Name:     "standing-skew",
 			Claim:    "A cluster in which one clock stays a minute ahead works as if all clocks were right.",
 			Source:   "A host without NTP. Nobody notices, so the skew is the cluster's normal state.",
-			Profiles: both,
+			Profiles: bothProfiles,
 			Load:     load,
 			Plan:     Plan{Around(10*time.Second, injectWithin, ClockOffset(Node(2), time.Minute))},
 			Lasts:    60 * time.Second,
@@ -28,7 +28,7 @@ func standingScenarios() []Scenario {
 				"and lose nothing.",
 			Source: "A wrong outbound firewall rule. TigerBeetle's liveness mode: faults outside a core stay, and " +
 				"the core must work.",
-			Profiles: both,
+			Profiles: bothProfiles,
 			Load:     load,
 			Plan: Plan{Around(injectFrom, injectWithin,
 				Fault{Kind: run.KindCut, Sides: Between(Side(Follower), Side(Others))})},

@@ -10,8 +10,8 @@ import (
 // LongQuiet outlasts every lease and timer of a Nacos node. The longest, for copies and tombstones, is three minutes.
 const LongQuiet = 200 * time.Second
 
-// varied returns a load whose clients use all features of the registry. They stop at the given time.
-func varied(stop time.Duration) model.Load {
+// variedLoad returns a load whose clients use all features of the registry. They stop at the given time.
+func variedLoad(stop time.Duration) model.Load {
 	return model.Load{
 		Variety: model.Variety{Providers: 6, Consumers: 6, Operators: 2, Pace: time.Second},
 		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second,
@@ -19,17 +19,17 @@ func varied(stop time.Duration) model.Load {
 	}
 }
 
-// quiet returns a varied load that does nothing new for LongQuiet.
-func quiet() model.Load {
+// quietLoad returns a varied load that does nothing new for LongQuiet.
+func quietLoad() model.Load {
 	const from = 40 * time.Second
-	load := varied(from + LongQuiet + 20*time.Second)
+	load := variedLoad(from + LongQuiet + 20*time.Second)
 	load.Variety.QuietFrom, load.Variety.QuietFor, load.ObserveInterval = from, LongQuiet, 4*time.Second
 	return load
 }
 
-// whole holds the verdicts of a correct registry under a varied load, which has no linearizable reads. NoLoss
-// skips instances that were ever disabled, as most are here; AsWritten demands that they are listed.
-var whole = sound.With(Expect{
+// expectUnderVariedLoad holds the verdicts of a correct registry under a varied load, which has no linearizable reads.
+// NoLoss skips instances that were ever disabled, as most are here; AsWritten demands that they are listed.
+var expectUnderVariedLoad = expectCorrect.With(Expect{
 	checker.Services: checker.Holds, checker.Pushed: checker.Holds, checker.Released: checker.Holds,
 }).
 	Without(checker.Linearizable).Without(checker.NoLoss)
@@ -45,7 +45,7 @@ func varietyScenarios() []Scenario {
 				"in its own scope, also after each node has restarted.",
 			Source:  "Each data path has its own encoding: replication, snapshots, lists and pushes.",
 			Cluster: snapshotting,
-			Load:    varied(85 * time.Second),
+			Load:    variedLoad(85 * time.Second),
 			Plan: Plan{
 				At(30*time.Second, Kill(Node(1))), At(32*time.Second, Restart(Victims)),
 				At(38*time.Second, Kill(Node(2))), At(40*time.Second, Restart(Victims)),
@@ -60,14 +60,14 @@ func varietyScenarios() []Scenario {
 				"overrides of departed instances expire.",
 			Source: "Nacos's leases and cleaners: 30 s for UDP subscriptions, " +
 				"60 s for empty services and overrides, 180 s for copies of clients.",
-			Load:  quiet(),
+			Load:  quietLoad(),
 			Lasts: 292 * time.Second,
 		},
 	} {
-		s.Expect = whole
-		connected := usual(s).Over(model.GRPC)
+		s.Expect = expectUnderVariedLoad
+		connected := withDefaults(s).Over(model.GRPC)
 		connected.Load.Variety.Pace /= 2 // some seeds would otherwise have too few operations
-		s.Profiles, connected.Name = both, "connections-"+s.Name
+		s.Profiles, connected.Name = bothProfiles, "connections-"+s.Name
 		all = append(all, s, connected)
 	}
 	return all

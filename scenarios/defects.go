@@ -22,8 +22,8 @@ type Defect struct {
 	Noticed string `json:"noticed"`
 }
 
-// Violates reports whether the defect can violate a property by itself. The others show in timings, in conformance or
-// in a test of their package.
+// Violates reports whether the defect can violate a property by itself. Any other defect shows in timings, in
+// conformance or in a test of its package.
 func (d Defect) Violates() bool {
 	first, _, _ := strings.Cut(d.Noticed, " ")
 	_, err := Find(strings.TrimSuffix(first, ":"))

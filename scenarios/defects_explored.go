@@ -1,6 +1,6 @@
 package scenarios
 
-// The Noticed of defects that violate a property, but in no scenario of the catalog.
+// The values of Defect.Noticed for defects that violate a property only outside the catalog.
 const (
 	byExploring = "muster explore"
 	// byRareScenario marks the defects that a short search misses.

@@ -1,6 +1,6 @@
 package scenarios
 
-// varietyDefects are those that only the clients of a model.Variety can notice.
+// varietyDefects are the defects that only the clients of a model.Variety can notice.
 var varietyDefects = []Defect{
 	{
 		"registry/pushAcrossNamespaces", "a push also goes to the subscribers of that name in other namespaces",

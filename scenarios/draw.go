@@ -28,8 +28,8 @@ func DrawFault(kind run.Kind, random *rand.Rand) (Fault, bool) {
 	return row.fault(aim{Rand: random, role: Any}), true
 }
 
-// drawKinds returns the kinds that a Draw supports, sorted. Changes of membership would need another cluster, and
-// incidents other expectations.
+// drawKinds returns the kinds that a Draw supports, sorted. It omits changes of membership, which need another cluster,
+// and incidents, which need other expectations.
 func drawKinds() (kinds []run.Kind) {
 	for _, d := range drawings {
 		if d.kind.Family() != run.MembershipFamily && d.class != incident {

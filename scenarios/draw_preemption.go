@@ -14,7 +14,7 @@ type Preempting string
 
 // The choices.
 const (
-	// PreemptSome draws it for one run in three.
+	// PreemptSome draws preemption for one run in three.
 	PreemptSome Preempting = ""
 	PreemptAll  Preempting = "preempt"
 	PreemptNone Preempting = "no-preempt"
@@ -41,7 +41,7 @@ func (p Preempting) Draw(random *rand.Rand, nodes int, from, until time.Duration
 			fault.On = append(fault.On, Node(index+1))
 		}
 	}
-	// Short delays leave the timing almost normal. Long ones outlast timeouts.
+	// Short delays leave the timing almost normal. Long delays outlast timeouts.
 	fault.Delay = oneOf(random, 0, 0, 0, 0, 10*time.Millisecond, time.Second)
 	if third := (until - from) / 3; third > 0 && random.IntN(4) == 0 {
 		from += time.Duration(random.Int64N(int64(third))).Truncate(time.Millisecond)
@@ -50,14 +50,15 @@ func (p Preempting) Draw(random *rand.Rand, nodes int, from, until time.Duration
 	return Plan{At(from, fault), At(until, PreemptOff(Victims))}
 }
 
-// With returns a copy of the plan with more steps, all in order of time. At equal times the plan's own come first.
+// With returns a copy of the plan with more steps, all in order of time. At equal times the plan's own steps come
+// first.
 func (p Plan) With(more Plan) Plan {
 	merged := slices.Concat(p, more)
 	slices.SortStableFunc(merged, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	return merged
 }
 
-// SplitPreemption separates the steps that switch preemption on and off from the others.
+// SplitPreemption separates the steps that switch preemption on and off from the other steps.
 func (p Plan) SplitPreemption() (preemption, others Plan) {
 	for _, step := range p {
 		if kind := step.Fault.Kind; kind == run.KindPreempt || kind == run.KindPreemptOff {

@@ -11,15 +11,15 @@ import (
 // drawing is how a Planner draws the faults of one kind. The kind's row in run.Faults says how they are undone.
 type drawing struct {
 	kind run.Kind
-	// class names a set of kinds with similar effects. A swarm takes only kinds that have one.
+	// class names a set of kinds with similar effects. Swarm selects only kinds that have a class.
 	class string
 	// draw returns a fault with its targets and parameters. If it is nil, the fault has one target and no parameters.
 	draw func(aim) Fault
 }
 
-// drawings has a row for each kind that can be drawn. Lying disks, bit rot and restored backups have none, because Raft
-// guarantees nothing once a voter has silently lost data. The rows of a class are adjacent, and their order decides
-// what a seed draws.
+// drawings has a row for each kind that can be drawn. Lying disks, bit rot and restored backups have no row, because
+// Raft guarantees nothing once a voter has silently lost data. The rows of a class are adjacent, and their order
+// decides what a seed draws.
 var drawings = []drawing{
 	{run.KindIsolate, "cut", func(a aim) Fault {
 		if a.intensity == Extreme && a.IntN(2) == 0 {

@@ -40,7 +40,7 @@ type Execution struct {
 	began time.Time
 	// interruption is the error that ended the run early.
 	interruption error
-	// known is the folder by which commands find the run.
+	// known is the folder that the replay commands of forks name; see KnownAs.
 	known run.Folder
 }
 
@@ -104,8 +104,8 @@ func (e *Execution) To(ctx context.Context, until time.Duration) error {
 // End advances the run to its end, completes its folder, and returns what it wrote to run.json.
 func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	var interruption error
-	if stage, visits := e.stage.(visitor); visits {
-		interruption = e.attend(ctx, stage)
+	if stage, external := e.stage.(externalStage); external {
+		interruption = e.runUntilOver(ctx, stage)
 	} else {
 		interruption = e.To(ctx, e.scenario.Lasts)
 	}

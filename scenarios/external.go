@@ -9,28 +9,28 @@ import (
 	"muster/model/run"
 )
 
-// visitor is a stage whose cluster muster does not control. Faults there take as long as they take, and others may
-// happen, so the stage decides when the run ends.
-type visitor interface {
+// externalStage is a stage whose cluster muster does not control. Injecting a fault there takes an unknown time, and
+// unplanned faults may happen, so the stage decides when the run ends.
+type externalStage interface {
 	// Postponed returns how long the steps so far took to inject. Each later step comes that much later.
 	Postponed() time.Duration
 	// Over reports whether the run may end. It takes the place of Scenario.Lasts.
 	Over() bool
-	// Unplanned returns the faults so far that are no completed step of the plan.
+	// Unplanned returns the faults so far that are not completed steps of the plan.
 	Unplanned() []run.Injection
 }
 
 // postponed returns how much later than planned the next step comes.
 func (e *Execution) postponed() time.Duration {
-	if stage, visits := e.stage.(visitor); visits {
+	if stage, external := e.stage.(externalStage); external {
 		return stage.Postponed()
 	}
 	return 0
 }
 
-// attend advances the run until its stage ends it. It keeps plan.json up to date, so that a run that is killed is
+// runUntilOver advances the run until its stage ends it. It keeps plan.json up to date, so that a run that is killed is
 // judged with the outages that it saw.
-func (e *Execution) attend(ctx context.Context, stage visitor) error {
+func (e *Execution) runUntilOver(ctx context.Context, stage externalStage) error {
 	var written []run.Injection
 	same := func(a, b run.Injection) bool { return a.At == b.At && a.Until == b.Until && a.Kind == b.Kind }
 	for e.interruption == nil && (len(e.plan.Strikes) < len(e.scenario.Plan) || !stage.Over()) {
@@ -44,8 +44,8 @@ func (e *Execution) attend(ctx context.Context, stage visitor) error {
 
 // wholePlan returns the content of plan.json: the steps so far, and any unplanned faults.
 func (e *Execution) wholePlan() run.Plan {
-	stage, visits := e.stage.(visitor)
-	if !visits {
+	stage, external := e.stage.(externalStage)
+	if !external {
 		return e.plan
 	}
 	whole := e.plan

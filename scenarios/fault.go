@@ -24,7 +24,7 @@ type Fault struct {
 	// Optional lets checker.Exercised hold although this fault is skipped or has no effect, as long as another has one.
 	// The faults of a Draw are optional.
 	Optional bool `json:"optional,omitempty"`
-	Measures
+	Measures      // an alias of Parameters
 }
 
 // Parameters are a fault's parameters. The kind decides which apply.
@@ -33,8 +33,8 @@ type Parameters struct {
 	Offset time.Duration `json:"offset_ns,omitempty"`
 	// Drift is the rate of a clock-drift in parts per million. At 1000 a clock gains a millisecond a second.
 	Drift float64 `json:"drift_ppm,omitempty"`
-	// Delay is added in each direction by a slow-link or long-tail, and to each fsync by a slow-disk. It is also
-	// the length of a delay, and the longest of a preempt.
+	// Delay is added in each direction by a slow-link or long-tail, and to each fsync by a slow-disk. For the kind
+	// delay it is the goroutine's wait, and for a preempt the longest wait.
 	Delay time.Duration `json:"delay_ns,omitempty"`
 	// Share is a fraction from 0 to 1: of the packets for link faults, of the calls for disk-errors, of the
 	// processor that a slow-cpu leaves, and of the sites that a preempt makes slow at a time.
@@ -61,7 +61,7 @@ type Parameters struct {
 // roles returns all roles that a fault names.
 func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides...)) }
 
-// validate checks the fault against a cluster's size. names are valid roles too.
+// validate checks the fault against a cluster's size. The machines in names count as valid roles too.
 func (f Fault) validate(nodes, spares int, names ...string) error {
 	kind := f.Kind.Fault()
 	if !f.Kind.Known() {

@@ -52,7 +52,7 @@ func SlowLink(one, other Role, delay time.Duration) Fault {
 	return Fault{Kind: run.KindSlowLink, Sides: [][]Role{{one}, {other}}, Measures: Parameters{Delay: delay}}
 }
 
-// Everywhere selects all links of a run, including those of the clients.
+// Everywhere selects all links of a run, including the clients' links.
 var Everywhere [][]Role
 
 // Between selects the links between two sides, in both directions.

@@ -23,7 +23,7 @@ type lineWriter struct {
 	file     *os.File
 	buffered *bufio.Writer
 	encoder  *json.Encoder
-	// lines counts the run's lines, including those before a checkpoint that were not copied.
+	// lines counts the run's lines, including lines before a checkpoint that were not copied.
 	lines int
 }
 

@@ -34,8 +34,8 @@ const (
 // interval is the limit of a time after which something repeats.
 var interval = Limit{float64(time.Millisecond), year}
 
-// limits holds the limits that differ from the default for their type, by path. Numbers have no default: those that are
-// missing here are bounded by another field, or are shares.
+// limits holds the limits that differ from the default for their type, by path. Numbers have no default limit: a number
+// that is missing here is a share, or is bounded by another field.
 var limits = map[string]Limit{
 	"name":                         {Most: 200},
 	"lasts":                        {Most: 30 * day},

@@ -21,7 +21,7 @@ func TestOver(t *testing.T) {
 	require.Equal(t, model.GRPC, over.Load.Protocol)
 	require.Positive(t, over.Load.Subscribers)
 	require.Equal(t, over.Bounds.UnhealthyAfter, over.Bounds.RemovedAfter, "its instances are never unhealthy: they go")
-	require.Equal(t, settled.Converge, over.Bounds.Converge)
+	require.Equal(t, tightBounds.Converge, over.Bounds.Converge)
 	require.Equal(t, killed.Plan, over.Plan)
 	require.Contains(t, ReplayCommand(StageSimulated, over, 7), "leader-killed --seed 7 --protocol grpc")
 	for protocol, want := range map[model.Protocol]string{"": "", model.HTTP: "", model.GRPC: "grpc"} {

@@ -24,9 +24,10 @@ const (
 	Extreme
 )
 
-// parameters are those of the planner's loop.
+// parameters control the planner's loop.
 type parameters struct {
-	// overlap is the maximum number of faults in force, apart from those of Planner.Inject. 0 means one per family.
+	// overlap is the maximum number of faults in force, not counting the faults from Planner.Inject. 0 means one per
+	// family.
 	overlap int
 	// grace is how long a terminated node gets to shut down before it is restarted.
 	grace time.Duration
@@ -216,7 +217,8 @@ func changes(s Step) bool {
 	return kind.Family() == run.MembershipFamily || kind == run.KindWipeDisk || kind == run.KindStaleResolver
 }
 
-// undo ends the faults of a kind, and all that have the same remedy. It may do nothing while a node is shutting down.
+// undo ends the faults of a kind, and all faults that have the same remedy. It may do nothing while a node is shutting
+// down.
 func (p *Planner) undo(at time.Duration, kind run.Kind) {
 	remedy := Fault{Kind: remedyOf(kind)}
 	if remedy.Kind != run.KindHeal {
@@ -270,7 +272,8 @@ func (p *Planner) hungFor() (longest time.Duration) {
 	return longest
 }
 
-// repairHungDisks repairs them if they cannot wait until now. A sync in progress stays slow, and must end by Until.
+// repairHungDisks repairs the hung disks if their repair cannot wait until now. A sync in progress stays slow, and must
+// end by Until.
 func (p *Planner) repairHungDisks(now time.Duration) {
 	if hung := p.hungFor(); hung > 0 && now > p.Until-hung {
 		p.undo(max(p.Until-hung, p.Plan[len(p.Plan)-1].At), run.KindSlowDisk)
@@ -280,7 +283,7 @@ func (p *Planner) repairHungDisks(now time.Duration) {
 // mayExit reports whether a step is a disk fault under which its node may exit.
 func mayExit(s Step) bool { return s.Fault.Kind.Fault().Fells }
 
-// remedyOf returns the kind that usually undoes one that lasts.
+// remedyOf returns the kind that usually undoes a lasting kind.
 func remedyOf(kind run.Kind) run.Kind { return kind.Fault().UndoneBy[0] }
 
 // InForce returns the faults of a generated plan that no later step undoes. In such a plan, a step undoes its kinds on

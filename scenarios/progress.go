@@ -15,7 +15,7 @@ func WithProgress(ctx context.Context, advanced func(run string, now, lasts time
 
 // reportProgress calls the function of WithProgress, if ctx has one.
 func (e *Execution) reportProgress(ctx context.Context) {
-	if _, visits := e.stage.(visitor); visits {
+	if _, external := e.stage.(externalStage); external {
 		return // nobody knows when the run ends
 	}
 	if advanced, ok := ctx.Value(progressKey{}).(func(string, time.Duration, time.Duration)); ok {

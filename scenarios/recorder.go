@@ -90,7 +90,7 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	return f, nil
 }
 
-// lineCounts holds the lengths of a recorder's files. The history's includes its header.
+// lineCounts holds the lengths of a recorder's files. The history's length includes its header.
 type lineCounts struct {
 	History  int            `json:"history"`
 	Clocks   int            `json:"clocks"`
@@ -111,8 +111,8 @@ func (r *Recorder) lineCounts() lineCounts {
 	return t
 }
 
-// resume makes a new recorder continue after the given line counts. It copies those lines from past, except the header.
-// If past is "", it only adopts the counts. The caller must have exclusive access.
+// resume makes a new recorder continue after the given line counts. It copies the earlier lines from past, except the
+// header. If past is "", it only adopts the counts. The caller must have exclusive access.
 func (r *Recorder) resume(before lineCounts, past run.Folder) error {
 	r.recorded = before.History - r.history.lines
 	err := errors.Join(r.history.follow(past, run.HistoryFile, before.History),

@@ -117,7 +117,7 @@ type found struct {
 	machines []string
 }
 
-// take resolves all roles of a fault: the fixed ones, then the drawn ones, then Others and All.
+// take resolves all roles of a fault: fixed roles, then drawn roles, then Others and All.
 func (r *resolution) take(roles []Role) error {
 	order := slices.Clone(roles)
 	rank := func(role Role) int {
@@ -237,7 +237,8 @@ func (r *resolution) all() ([]string, error) {
 	return rest, nil
 }
 
-// off reports whether a node is stopped so that the fault cannot stop it again. A paused node can still be killed.
+// off reports whether a node is already stopped in a way that this fault cannot add to. A paused node can still be
+// killed.
 func (r *resolution) off(node string) bool {
 	return slices.ContainsFunc(r.roster.inForce, func(s Injection) bool {
 		return s.Kind.Fault().Stops && slices.Contains(s.Machines, node) &&

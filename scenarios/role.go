@@ -26,8 +26,8 @@ const (
 	Any Role = "any"
 	// Others are all nodes that the fault does not name otherwise.
 	Others Role = "others"
-	// All are all members of the cluster, apart from those on another side. A step that undoes faults affects those
-	// that have such a fault, and one that stops nodes those that run.
+	// All are all members of the cluster, apart from those on another side. A step that undoes faults affects only the
+	// members that have such a fault. A step that stops nodes affects only the running members.
 	All Role = "all"
 	// Victims are the nodes affected by the faults that this one undoes: Restart(Victims) boots whatever was crashed.
 	Victims Role = "victims"

@@ -51,8 +51,8 @@ type Scenario struct {
 	Bounds checker.Bounds `json:"bounds,omitzero"`
 	// Sometimes lists conditions that must occur at least once, or the run has tested too little.
 	Sometimes []checker.Condition `json:"sometimes,omitempty"`
-	// Tolerances are the weaknesses that checkers excuse. Nil means those of the system under test, and an empty list
-	// means none.
+	// Tolerances are the weaknesses that checkers excuse. Nil means the tolerances of the system under test, and an
+	// empty list means none.
 	Tolerances []checker.Tolerance `json:"tolerances,omitzero"`
 }
 
@@ -72,12 +72,12 @@ const (
 type Cluster struct {
 	// Nodes is how many registry nodes there are, named n1, n2, ….
 	Nodes int `json:"nodes"`
-	// Spares counts further nodes that start only when added to the cluster. They are numbered after the others.
+	// Spares counts further nodes that start only when added to the cluster. They are numbered after the members.
 	Spares int `json:"spares,omitempty"`
 	// Failpoints maps the defects enabled in all nodes and clients to their pingcap/failpoint terms, for example
 	// "muster/nodes/distro/skipSync": "return(true)".
 	Failpoints map[string]string `json:"failpoints,omitempty"`
-	// Arguments are given to every node after those that the stage gives it (address, members, data folder).
+	// Arguments are given to every node after the stage's own arguments (address, members, data folder).
 	Arguments []string `json:"arguments,omitempty"`
 	// Disk is the mode of the machines' disks. Real processes ignore it, since they cannot lose power.
 	Disk Disk `json:"disk,omitempty"`
@@ -105,7 +105,7 @@ func (c Cluster) FailpointEnvironment() []string {
 	return []string{"GO_FAILPOINTS=" + strings.Join(terms, ";")}
 }
 
-// failpointPrefix turns a defect's name into its failpoint's.
+// failpointPrefix turns a defect's name into the name of its failpoint.
 const failpointPrefix = "muster/nodes/"
 
 // With returns the cluster with defects enabled, such as "consensus/ackBeforeCommit".
@@ -200,7 +200,8 @@ func Around(at, within time.Duration, fault Fault) Step {
 	return Step{At: at, Within: within, Fault: fault}
 }
 
-// JSON encodes the scenario for the details in run.json. That suffices to repeat and judge the run without the catalog.
+// JSON encodes the scenario for the details in run.json. These details suffice to repeat and judge the run without the
+// catalog.
 func (s Scenario) JSON() (json.RawMessage, error) {
 	text, err := json.Marshal(s)
 	if err != nil {

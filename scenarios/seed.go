@@ -15,8 +15,8 @@ type seeding struct {
 	scenario string
 }
 
-// stream returns an independent random source for one purpose. Adding a fault to a plan does not change what others
-// draw.
+// stream returns an independent random source for one purpose. Adding a fault to a plan does not change what the other
+// faults draw.
 func (s seeding) stream(purpose string) *rand.Rand {
 	text := binary.LittleEndian.AppendUint64(nil, salt.Mix(s.seed))
 	sum := sha256.Sum256(append(text, s.scenario+"/"+purpose...))

@@ -39,7 +39,7 @@ type Stage interface {
 	// cannot inject it.
 	Strike(ctx context.Context, injection Injection) (at time.Duration, err error)
 	// Toggle switches an intermittent cut (Parameters.Period) on or off.
-	Toggle(ctx context.Context, number int, there bool) error
+	Toggle(ctx context.Context, number int, active bool) error
 	// Evidence reports a fault's effect so far. The execution asks once per fault: just before it is undone, or at the
 	// end of the run.
 	Evidence(number int) Evidence
@@ -64,7 +64,7 @@ type Keeper interface {
 	Stage
 	// Keep writes the stage's state.
 	Keep(w io.Writer) error
-	// Restore replaces Boot. It fails unless the programs and the build are those that wrote the state.
+	// Restore replaces Boot. It fails unless the same programs and the same build wrote the state.
 	Restore(r io.Reader, deployment Deployment, recorder *Recorder) error
 }
 
@@ -155,7 +155,7 @@ type Injection struct {
 	// Number counts the faults of a run from 1. It identifies them in Evidence and Toggle.
 	Number int
 	Kind   run.Kind
-	// Machines are the targets, including those of all sides.
+	// Machines are the targets, including the machines of all sides.
 	Machines []string
 	// Sides are the groups that are separated. Machines on no side reach everyone. An isolation has a side for each
 	// target, and a last one for all other nodes.
@@ -168,9 +168,10 @@ type Injection struct {
 	Undone []int
 	// Down holds the targets that an earlier fault has stopped or paused.
 	Down []string
-	// Exited is set only in the execution's record of a node that has exited under a disk fault. It is when that was.
-	Exited time.Duration
-	Measures
+	// Exited is set only in the execution's record of a node that has exited under a disk fault. It is the time of the
+	// exit.
+	Exited   time.Duration
+	Measures // an alias of Parameters
 }
 
 // Change returns the nodes that a membership change adds and removes. Both are nil for other kinds.
@@ -204,7 +205,7 @@ type Ending struct {
 	Guests []run.Guest
 	// Versions holds the versions of tools: "go", "wazero", ….
 	Versions map[string]string
-	// Options are those that the stage drew from the seed or was given.
+	// Options are the settings that the stage drew from the seed or was given.
 	Options map[string]string
 	// Flags are the replay command's arguments beyond scenario, seed and defects, such as "--node", "./registry".
 	Flags []string

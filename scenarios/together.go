@@ -51,8 +51,8 @@ func Families(jobs []Job, largest int) []Family {
 }
 
 // Together runs a family's jobs, with the same results as if each ran alone, and calls done for each. The job with the
-// latest first fault runs from the start. The others fork from it just before their own first fault, or run alone if
-// that fails.
+// latest first fault runs from the start. Each other job forks from it just before its own first fault, or runs alone
+// if the fork fails.
 func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Family, done func(i int, err error)) {
 	last := family[len(family)-1]
 	stage := newStage()

@@ -15,7 +15,7 @@ const subscribersOver = 3
 
 // Over returns the scenario with clients that speak another protocol. It adapts bounds and expectations to that
 // protocol. For gRPC it also adds subscribers and drops the faults that affect only datagrams. Scripted clients
-// keep their own protocol, so a scenario that has no others is returned as it is.
+// keep their own protocol, so a scenario with only scripted clients is returned as it is.
 func (s Scenario) Over(protocol model.Protocol) Scenario {
 	if s.Load.OnlyScripted() {
 		return s
@@ -34,8 +34,8 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 			return step.Fault.Kind == run.KindDuplicatingLink || step.Fault.Kind == run.KindReorderingLink
 		})
 		if slices.ContainsFunc(s.Plan, s.crashesAll) {
-			// After such a crash, a client with a redo of unknown outcome does not deregister in the end. If none does,
-			// no-ghost has nothing to judge.
+			// After such a crash, a client with a redo of unknown outcome does not deregister in the end. If no client
+			// does, no-ghost has nothing to judge.
 			s.Expect = s.Expect.Without(checker.NoGhost)
 		}
 	}

@@ -51,11 +51,11 @@ func NewTimeline(w *World, limit int, steps ...Step) (*Timeline, error) {
 // Trace. The caller owns it and must close it. [Timeline.Run] continues it.
 func (t *Timeline) Visit(at time.Duration) (*World, error) {
 	if t.closed {
-		return nil, errors.New("visit: the timeline is closed")
+		return nil, errors.New("cannot restore a world: the timeline is closed")
 	}
 	beginning := t.past[0]
 	if at < beginning.Now() {
-		return nil, fmt.Errorf("visit %v: the timeline begins at %v", at, beginning.Now())
+		return nil, fmt.Errorf("cannot restore the world at %v: the timeline begins at %v", at, beginning.Now())
 	}
 	nearest := beginning
 	for _, s := range t.past {
@@ -65,10 +65,10 @@ func (t *Timeline) Visit(at time.Duration) (*World, error) {
 	}
 	w, err := nearest.Fork(beginning.Seed())
 	if err != nil {
-		return nil, fmt.Errorf("visit %v: %w", at, err)
+		return nil, fmt.Errorf("restoring the world at %v: %w", at, err)
 	}
 	if err := t.advance(w, at); err != nil {
-		return nil, errors.Join(fmt.Errorf("visit %v: %w", at, err), w.Close())
+		return nil, errors.Join(fmt.Errorf("restoring the world at %v: %w", at, err), w.Close())
 	}
 	return w, nil
 }

@@ -18,8 +18,8 @@ type balancer struct {
 	ejected []time.Time
 }
 
-// balancer returns a client's balancer, or nil if it has none. A client with a connection or a session has none: a
-// balancer leaves it with its node for as long as that answers, as the client itself does.
+// balancer returns a client's balancer, or nil if it has none. A client with a connection or a session needs no
+// balancer: with or without one, it stays with its node while that node answers.
 func (p process) balancer(w *worker) *balancer {
 	if !p.balanced || p.load.Protocol == model.GRPC || p.driver != nil {
 		return nil
@@ -27,7 +27,7 @@ func (p process) balancer(w *worker) *balancer {
 	return &balancer{p.stream(w.name + " balancer"), make([]time.Time, len(p.nodes))}
 }
 
-// choose returns the node for the next request. If all are ejected, it is any of them.
+// choose returns the node for the next request. If all nodes are ejected, it returns any node.
 func (b *balancer) choose() int {
 	var up []int
 	for node, until := range b.ejected {

@@ -8,7 +8,7 @@ import (
 )
 
 // canary shows whether one node takes part in the cluster. It registers a persistent instance there, and then reads
-// the service. It repeats each until it succeeds.
+// the service. It repeats each call until it succeeds.
 type canary struct {
 	*worker
 	service model.Service

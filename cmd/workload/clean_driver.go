@@ -39,7 +39,8 @@ func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slo
 }
 
 // cleanOnce removes what each node lists for services of the load's namespace. A majority of the nodes must succeed,
-// since a minority may not know every instance. removed holds those that are gone, which a stale node may still list.
+// since a minority may not know every instance. removed holds the instances that are gone, which a stale node may still
+// list.
 func (p process) cleanOnce(ctx context.Context, services []model.Service, removed map[string]bool) error {
 	driven, err := p.connectDriver(cleanTimeout)
 	if err != nil {

@@ -9,5 +9,5 @@ import (
 	"muster/registries/nats/natsclient"
 )
 
-// drivers are those of the registries that run on simulated machines.
+// drivers are the clients of the registries that run on simulated machines.
 var drivers = []registries.Connector{etcdclient.Registry{}, consulclient.Registry{}, natsclient.Registry{}}

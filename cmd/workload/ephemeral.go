@@ -47,7 +47,7 @@ type ephemeralClient struct {
 	hasStopped bool // it only sends heartbeats
 	// unknown is the number of the write of unknown outcome that is being retried, or 0.
 	unknown int64
-	// A restless client deregisters no earlier than stays, and registers again no earlier than back.
+	// A restless client deregisters no earlier than the time stays, and registers again no earlier than the time back.
 	restless    bool
 	stays, back time.Time
 	// comes is the time until which a registration of unknown outcome may still take effect. redone is the same for the

@@ -22,7 +22,7 @@ import (
 	"muster/registries/access"
 )
 
-// process holds the configuration of a workload: the cluster, the load and the seed.
+// process holds the configuration of one workload process: the cluster, the load and the seed.
 type process struct {
 	nodes []node
 	load  model.Load
@@ -57,7 +57,7 @@ type actor interface {
 }
 
 // run runs the clients until parent ends, and returns the number of operations invoked. It returns only its own errors;
-// those of the registry go into the history.
+// the registry's errors go into the history.
 func (p process) run(parent context.Context, output io.Writer) (operations int, err error) {
 	ctx, fail := context.WithCancelCause(parent)
 	defer fail(nil)
@@ -241,8 +241,8 @@ func (p process) named(name string) model.Service {
 	}
 }
 
-// worker creates the state common to all clients. Each has its own connections, like a separate process. Each also has
-// its own random stream, so that one client never affects the draws of another.
+// worker creates the state common to all clients. Each client has its own connections, like a separate process. It also
+// has its own random stream, so that one client never affects the draws of another.
 func (p process) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
 	registry, session, err := p.client(timeout)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// withdrawTimeout limits the withdrawal of all instances. Those that remain expire.
+// withdrawTimeout limits the withdrawal of all instances. Any remaining instance expires.
 const withdrawTimeout = 5 * time.Second
 
 // withdraw deregisters the instances of a driver's ephemeral clients once the run is over. It records nothing.

@@ -113,7 +113,7 @@ func (w *worker) happened(event model.Call) {
 }
 
 // ask performs an operation at a node, and records its invocation and completion. Over gRPC it uses the connected node
-// instead, and behind a load balancer the node that this chooses.
+// instead, and behind a load balancer the node that the balancer chooses.
 func (w *worker) ask(ctx context.Context, node int, operation model.Record) client.Answer {
 	if w.connection != nil {
 		node, _ = w.connection.Server()
@@ -241,7 +241,7 @@ func (w *worker) moveOn() { w.preferred = (w.preferred + 1) % len(w.nodes) }
 
 // query lists a service. Half of the reads go to the preferred node, so that the client reads its own writes. The rest
 // go to a random node, so that nodes that accept no writes are still read. A client with a session reads at the
-// session's node, and fails over if that does not answer.
+// session's node, and fails over if that node does not answer.
 func (w *worker) query(ctx context.Context, service model.Service, ephemeral bool, read model.ReadMode) {
 	operation := model.Record{Call: model.Query, Service: service, Ephemeral: ephemeral, Read: read}
 	if w.foreign != nil && w.foreign.session {

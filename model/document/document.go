@@ -103,7 +103,7 @@ type member struct {
 	value *value
 }
 
-// ReadFile reads and parses a file. Its errors name the file; those of the Document do not.
+// ReadFile reads and parses a file. Its errors name the file; the errors of the Document do not.
 func ReadFile(path string) (*Document, error) {
 	content, err := text.ReadAtMost(path, MaxSize)
 	if err != nil {

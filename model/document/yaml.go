@@ -110,7 +110,7 @@ func (e *expansion) convert(node *yaml.Node, depth int) (*value, error) {
 	return v, nil
 }
 
-// convertMembers fills an object. Its own keys override merged ones, and earlier merged ones override later ones.
+// convertMembers fills an object. Its own keys override merged keys, and an earlier merge overrides a later one.
 func (e *expansion) convertMembers(node *yaml.Node, object *value, depth int) error {
 	var merged []member
 	has := map[string]bool{}

@@ -18,12 +18,12 @@ type Data struct {
 	// Old replaces Expect in a store that compares values. It is "" if the key must not exist.
 	Old *string `json:"old,omitempty"`
 	// Revision is, for a write, the store's new revision or the stream's sequence number. A delete that found nothing
-	// has none. For a get it is the key's revision. For a range it is the store's, if the server reports that.
+	// has none. For a get it is the key's revision. For a range it is the store's revision, if the server reports it.
 	Revision uint64 `json:"revision,omitempty"`
 	// Current is the store's revision at which a get, a delete that found nothing or a failed compare took effect, if
 	// the server reports it.
 	Current uint64 `json:"current,omitempty"`
-	// Found: a delete removed its key. Blind: the server does not report whether it did.
+	// Found is set if a delete removed its key. Blind is set if the server does not report whether it did.
 	Found bool `json:"found,omitempty"`
 	Blind bool `json:"blind,omitempty"`
 	// Mismatch: a swap failed because its key was not at the expected revision.
@@ -44,7 +44,7 @@ type Data struct {
 type Entry struct {
 	Key   string `json:"key,omitempty"`
 	Value string `json:"value,omitempty"`
-	// Revision is that of the write that produced the entry.
+	// Revision is the revision of the write that produced the entry.
 	Revision uint64 `json:"revision,omitempty"`
 	// Deleted marks a watch event for a deletion.
 	Deleted bool `json:"deleted,omitempty"`

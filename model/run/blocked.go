@@ -9,7 +9,7 @@ import (
 // Blockage records which goroutines were blocked for good at the end of a run. It is measured in a fork, so it is not
 // part of the history or the trace.
 type Blockage struct {
-	// Machines are those that were examined: the nodes that were running.
+	// Machines are the examined machines: the nodes that were running.
 	Machines []string `json:"machines"`
 	// Patience is how long a goroutine had to wait for one lock to count as blocked.
 	Patience time.Duration `json:"patience_ns"`
@@ -39,7 +39,7 @@ type Frame struct {
 	Line     int    `json:"line"`
 }
 
-// Deadlocked reports whether the goroutines wait for a lock. The others have leaked: they wait for a channel, a
+// Deadlocked reports whether the goroutines wait for a lock. Otherwise they have leaked: they wait for a channel, a
 // WaitGroup or a Cond.
 func (b Blocked) Deadlocked() bool { return !b.Unreachable || strings.Contains(b.Reason, "Mutex") }
 

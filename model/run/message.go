@@ -22,14 +22,14 @@ type Messages struct {
 	TraceHash string        `json:"trace_hash"`
 	From      time.Duration `json:"from_ns"`
 	Until     time.Duration `json:"until_ns"`
-	// Around is the requested time. A page that cannot show all messages shows those nearest to it.
+	// Around is the requested time. A page that cannot show all messages shows the messages nearest to that time.
 	Around   time.Duration `json:"around_ns"`
 	Messages []Message     `json:"messages"`
 }
 
 // Message is a request, an answer or a datagram, decoded.
 type Message struct {
-	// Sent is when its last byte was written. Arrived is when that reached the receiver's socket; 0: never.
+	// Sent is when its last byte was written. Arrived is when that byte reached the receiver's socket; 0: never.
 	Sent    time.Duration `json:"sent_ns"`
 	Arrived time.Duration `json:"arrived_ns,omitempty"`
 	From    string        `json:"from"`

@@ -9,8 +9,8 @@ const (
 	KindNoLeader Kind = "no-leader"
 )
 
-// outages describes those kinds. Their cause is unknown, so checkers allow for each fault that looks the same: a node
-// that does not answer may have been killed, paused or cut off.
+// outages describes the kinds of outages. Their cause is unknown, so checkers allow for each fault that looks the same:
+// a node that does not answer may have been killed, paused or cut off.
 var outages = []Fault{
 	{
 		Kind: KindOutage, Family: MachineFamily, Words: "outage of {machines}", Passive: "was out of service",

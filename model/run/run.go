@@ -55,7 +55,7 @@ const (
 	// OptionNode and OptionNext name the package that replaced muster's node, and the one that nodes were upgraded to.
 	OptionNode = "node"
 	OptionNext = "node-next"
-	// OptionTags lists the build tags of those two packages, separated by commas.
+	// OptionTags lists the build tags of the packages in OptionNode and OptionNext, separated by commas.
 	OptionTags = "tags"
 	// OptionRegistry names a simulated third-party registry. Use Run.Registry, which also covers live runs.
 	OptionRegistry = "registry"
@@ -80,7 +80,8 @@ type Run struct {
 	Began time.Time `json:"began,omitzero"`
 	// Lasted is the run's length in true time.
 	Lasted time.Duration `json:"lasted_ns"`
-	// Interrupted says why the run ended early, if it did. End says so to programs; read it with Ending.
+	// Interrupted says why the run ended early, if it did. End has the same information for programs; read it with
+	// Ending.
 	Interrupted string    `json:"interrupted,omitempty"`
 	End         End       `json:"end,omitzero"`
 	Machines    []Machine `json:"machines"`
@@ -164,7 +165,7 @@ type HostLoad struct {
 
 // Usage is a number of busy processors.
 type Usage struct {
-	// Mean is the average over the run, and Peak that over its busiest ten seconds.
+	// Mean is the average over the run, and Peak the average over its busiest ten seconds.
 	Mean float64 `json:"mean"`
 	Peak float64 `json:"peak"`
 }
@@ -205,7 +206,7 @@ func (r Run) Nodes() []string {
 // Plan is plan.json: the faults as they were injected.
 type Plan struct {
 	Format  int         `json:"format"`
-	Strikes []Injection `json:"strikes"`
+	Strikes []Injection `json:"strikes"` // the injections, skipped ones included
 	// Exits lists the members that exited because of a fault of their disk, and did not run again.
 	Exits []Exit `json:"exits,omitempty"`
 }
@@ -231,19 +232,18 @@ type Injection struct {
 	Text string `json:"text"`
 	// Machines are the resolved targets.
 	Machines []string `json:"machines,omitempty"`
-	// Sides are the sets of machines that a network fault separates. Links maps each machine to those that it sends
-	// to over an affected link. Runs of older builds have neither.
+	// Sides are the sets of machines that a network fault separates. Links maps each machine to the machines that it
+	// sends to over an affected link. Runs of older builds have neither.
 	Sides [][]string          `json:"sides,omitempty"`
 	Links map[string][]string `json:"links,omitempty"`
-	// Delay, Drift and Share are the fault's parameters of those names, if it has them. Period is that of an
-	// intermittent fault.
+	// Delay, Drift and Share are the fault's parameters, if it has them. Period is the cycle of an intermittent fault.
 	Delay  time.Duration `json:"delay_ns,omitempty"`
 	Drift  float64       `json:"drift_ppm,omitempty"`
 	Share  float64       `json:"share,omitempty"`
 	Period time.Duration `json:"period_ns,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
-	// SkipCause says the same for programs. Older builds wrote none.
+	// SkipCause classifies Skipped for programs. Older builds wrote none.
 	SkipCause SkipCause `json:"skip_cause,omitempty"`
 	// Bit reports whether the fault had an effect. It is false if no packet was dropped or the machine was already
 	// down.

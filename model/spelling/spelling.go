@@ -35,7 +35,7 @@ func Guess(typed string, names []string) string {
 // longestName bounds the cost of comparing names.
 const longestName = 256
 
-// near returns the names that resemble typed, ignoring case. It prefers those within a small edit distance, then those
+// near returns the names that resemble typed, ignoring case. It prefers names within a small edit distance, then names
 // that share a word with it.
 func near(typed string, names []string) []string {
 	if len(typed) > longestName {

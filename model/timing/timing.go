@@ -40,7 +40,7 @@ type Spread struct {
 	Greatest float64 `json:"greatest"`
 }
 
-// Count returns how many samples there are, those that never happened included.
+// Count returns how many samples there are, including the samples in Never.
 func (s Samples) Count() int { return s.Summary().N + s.Never }
 
 // Summary returns the spread of the values, or zero if there are none.
@@ -204,7 +204,7 @@ func (r Row) Unexplained() bool { return r.Differs() && r.Reason == "" }
 
 // Tally counts rows.
 type Tally struct {
-	// Compared counts the rows with samples on both sides. Within counts those that agree.
+	// Compared counts the rows with samples on both sides. Within counts the rows that agree.
 	Compared, Within int
 	// Explained counts the rows that differ with a reason, by kind.
 	Explained map[Kind]int

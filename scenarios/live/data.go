@@ -36,7 +36,7 @@ func (s *Stage) keepInstalled(nodes []string, faults []run.Kind) error {
 	return nil
 }
 
-// stopsWithin limits the wait for a process to obey SIGSTOP. Without /proc all of it is spent.
+// stopsWithin limits the wait for a process to obey SIGSTOP. Without /proc the full time is always spent.
 const stopsWithin = 200 * time.Millisecond
 
 // backUp copies a node's data folder. The node is paused meanwhile, so that the copy is of one moment.
@@ -94,8 +94,8 @@ func filesBelow(folder string) (files []string, err error) {
 	return files, err
 }
 
-// replaceFiles makes a folder a copy of another, which need not exist, and returns how many of its files that deleted
-// or changed. It keeps the folder itself, which may be a mount point.
+// replaceFiles makes a folder a copy of a source folder, which need not exist. It returns how many files it deleted or
+// changed. It keeps the folder itself, which may be a mount point.
 func replaceFiles(folder, from string) (lost int, err error) {
 	had, err := filesBelow(folder)
 	if err != nil {

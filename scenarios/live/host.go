@@ -136,7 +136,7 @@ func newLoopback(nodes []string, reason string) (*loopback, error) {
 }
 
 // ownLoopback returns a random loopback address, so that no other program takes a node's ports while it restarts. It
-// returns 127.0.0.1 on systems that have no other, such as macOS.
+// returns 127.0.0.1 on systems that have no other loopback address, such as macOS.
 func ownLoopback() string {
 	host := fmt.Sprintf("127.%d.%d.%d", 1+rand.IntN(254), rand.IntN(256), 1+rand.IntN(254))
 	listener, err := net.Listen("tcp", net.JoinHostPort(host, "0"))

@@ -170,8 +170,8 @@ type injected struct {
 	ran bool
 	// holds has the baselines of paused or throttled programs.
 	holds map[string]hold
-	// away is set while a flapping cut is lifted.
-	away bool
+	// lifted is set while a flapping cut is lifted.
+	lifted bool
 	// done counts immediate effects: bits flipped, members listed, files replaced or sockets destroyed.
 	done int
 	// final is the evidence of a fault that lasted to the end. It is taken while the programs still run.
@@ -312,7 +312,7 @@ func (s *Stage) shapes() map[scenarios.Link]shape {
 func (s *Stage) cuts() []scenarios.Link {
 	var cuts []scenarios.Link
 	for _, injection := range s.inForce {
-		if injection.Kind.Cuts() && !s.injected[injection.Number].away {
+		if injection.Kind.Cuts() && !s.injected[injection.Number].lifted {
 			cuts = append(cuts, injection.Ways...)
 		}
 	}
@@ -320,12 +320,12 @@ func (s *Stage) cuts() []scenarios.Link {
 }
 
 // Toggle lifts or restores a flapping cut.
-func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
+func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 	now := s.injected[number]
 	if now == nil || !now.injection.Kind.Cuts() {
 		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
-	now.away = !there
+	now.lifted = !active
 	return s.host.cut(ctx, s.cuts())
 }
 

@@ -31,8 +31,8 @@ const (
 	sampleEvery = time.Second
 	// peakWindow is the period over which a peak is averaged. It is about as long as a failover.
 	peakWindow = 10 * time.Second
-	// A host is overloaded if others use more than othersLimit of its processors in any peakWindow, or if more than
-	// totalLimit of them are busy over the whole run.
+	// A host is overloaded if other programs use more than othersLimit of its processors in any peakWindow, or if more
+	// than totalLimit of them are busy over the whole run.
 	othersLimit = 0.5
 	totalLimit  = 0.9
 )

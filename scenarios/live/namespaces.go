@@ -40,9 +40,9 @@ type namespaces struct {
 	// subnet is the first three octets of all addresses. Runs have separate bridges, so their subnets may coincide.
 	subnet   string
 	nodePort string
-	// cuts are the links that are cut, and bad those that go through the relay. relay is created on first use.
-	cuts, bad []scenarios.Link
-	relay     *relay
+	// cuts are the links that are cut, and shaped the links that go through the relay. relay is created on first use.
+	cuts, shaped []scenarios.Link
+	relay        *relay
 	// arp holds the MAC address of each static ARP entry in force.
 	arp map[scenarios.Link]string
 }
@@ -155,7 +155,7 @@ func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Link) error {
 // none.
 func (n *namespaces) updateARP(ctx context.Context) error {
 	entries := map[scenarios.Link]string{}
-	for _, link := range n.bad {
+	for _, link := range n.shaped {
 		entries[link] = relayAddress
 	}
 	for _, link := range n.cuts {

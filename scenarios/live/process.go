@@ -89,12 +89,12 @@ func (p *process) start() error {
 	p.command, p.done, p.expected, p.output = command, make(chan struct{}), false, output{}
 	p.spoke, p.spokeOnce = make(chan struct{}), new(sync.Once)
 	p.ready, p.readyOnce = make(chan struct{}), new(sync.Once)
-	go p.attend(command, p.boot, stdout, stderr, p.done)
+	go p.supervise(command, p.boot, stdout, stderr, p.done)
 	return nil
 }
 
-// attend records the output and the exit of one boot of the program.
-func (p *process) attend(command *exec.Cmd, boot int, stdout, stderr io.Reader, done chan struct{}) {
+// supervise records the output and the exit of one boot of the program.
+func (p *process) supervise(command *exec.Cmd, boot int, stdout, stderr io.Reader, done chan struct{}) {
 	defer close(done)
 	ctx, gone := context.WithCancel(context.Background())
 	var pumps, probe sync.WaitGroup

@@ -119,7 +119,8 @@ func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (sce
 }
 
 // allowance returns the time for restarts that a scenario from ForRegistry has to spare. If the registry converges
-// slowly, that time overlaps with the time to converge, and the run is extended by what the restarts really take.
+// slowly, that time overlaps with the time to converge, and the run is extended by the time that the restarts really
+// take.
 func allowance(facts registries.Facts) time.Duration {
 	if facts.Promises.Converges > 0 {
 		return 0

@@ -20,7 +20,7 @@ type relay struct {
 	done   sync.WaitGroup
 
 	mutex sync.Mutex
-	// places maps IP addresses to MAC addresses. ways holds the shaped links by source and destination.
+	// places maps IP addresses to MAC addresses. links holds the shaped links by source and destination.
 	places map[address]net.HardwareAddr
 	links  map[[2]address]*shapedLink
 	counts traffic

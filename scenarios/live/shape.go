@@ -91,7 +91,7 @@ func (n *namespaces) shape(ctx context.Context, links map[scenarios.Link]shape) 
 	if n.relay != nil {
 		n.relay.degrade(n, links)
 	}
-	n.bad = slices.Collect(maps.Keys(links))
+	n.shaped = slices.Collect(maps.Keys(links))
 	return n.updateARP(ctx)
 }
 

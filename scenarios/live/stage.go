@@ -133,7 +133,7 @@ func (s *Stage) Boot(
 	return machines, nil
 }
 
-// startNodes prepares all nodes, starts those that are not spares, and waits until they are ready.
+// startNodes prepares all nodes, starts all but the spares, and waits until they are ready.
 func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment, names []string) error {
 	for _, name := range names {
 		if err := s.writeMembers(name); err != nil {

@@ -58,7 +58,8 @@ func ParseTargets(text string) ([]string, error) {
 }
 
 // ForTarget adapts a scenario to a running cluster that speaks the Nacos protocols, as OnRunningNodes does. Nacos
-// offers only local reads, so linearizability is not judged. Only a scenario file can ask for that of local reads.
+// offers only local reads, so linearizability is not judged. Only a scenario file can ask for the linearizability of
+// local reads.
 func ForTarget(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
 	if scenario.Expect = scenario.Expect.Without(checker.Linearizable); scenario.File == "" {
@@ -244,7 +245,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}, errors.Join(append(failed, err)...)
 }
 
-// environment returns a workload's environment. It has the given login, and none of the user's.
+// environment returns a workload's environment. It has the given login instead of any login in the user's environment.
 func environment(login scenarios.Login) []string {
 	return append(access.Without(os.Environ()), run.EnvUsername+"="+login.Name, run.EnvPassword+"="+login.Password)
 }

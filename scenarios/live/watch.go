@@ -30,7 +30,7 @@ func (w *watches) end() {
 }
 
 // watch polls a node's state until ctx ends. It records changes as the events that muster's node would log, since roles
-// and reports are derived from those.
+// and reports are derived from these events.
 func watch(ctx context.Context, release Release, p *process, member registries.Member, dial registries.Dial) {
 	var boot int
 	var last *registries.State // nil until the node first serves after a start

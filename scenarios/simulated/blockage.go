@@ -11,10 +11,10 @@ import (
 )
 
 // patience is how long a goroutine must wait for one lock to count as deadlocked. A program may hold a lock across a
-// request, and after a cut TCP can take as long as the cut lasted to deliver that.
+// request, and after a cut TCP can take as long as the cut lasted to deliver the request.
 const patience = time.Minute
 
-// glance is a first, short patience. It spares the long one if goroutines merely contend for a lock.
+// glance is a first, short wait. It saves the wait for patience if goroutines merely contend for a lock.
 const glance = time.Second
 
 // Blockage returns the goroutines of the running nodes that are blocked for good. It looks at a fork, so the run does
@@ -42,7 +42,8 @@ func (s *Stage) Blockage(ctx context.Context) (*run.Blockage, error) {
 	return found, nil
 }
 
-// groupBlocked groups goroutines with the same stack. Deadlocks come first, and then the order is that of the source.
+// groupBlocked groups goroutines with the same stack. Deadlocks come first, and otherwise the groups are in source
+// order.
 func groupBlocked(goroutines []sim.Blocked) (groups []run.Blocked) {
 	for _, g := range goroutines {
 		one := run.Blocked{Reason: g.Reason, Unreachable: g.Leaked}

@@ -13,7 +13,7 @@ import (
 	"muster/sim/network"
 )
 
-// translation implements one kind of fault on a simulated world. Exactly one of each, way and whole is set.
+// translation implements one kind of fault on a simulated world. Exactly one of each, link and whole is set.
 type translation struct {
 	// each is called for every target machine.
 	each func(ctx context.Context, s *Stage, now *injected, m *sim.Machine) error
@@ -55,13 +55,13 @@ type injected struct {
 	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed, files
 	// copied or replaced, or goroutines delayed.
 	hits int
-	// longest is the longest of those delays, and until is when the last ends.
+	// longest is the longest delay of a goroutine, and until is when the last delay ends.
 	longest run.Delay
 	until   time.Duration
-	// away is set while a flapping cut is lifted.
-	away bool
+	// lifted is set while a flapping cut is lifted.
+	lifted bool
 
-	// The counters at the time of the injection: before has one entry per link, the others one per machine.
+	// The counters at the time of the injection: before has one entry per link, the other slices one per machine.
 	before    []network.Counters
 	questions []network.ResolverCounters
 	disks     []disk.Counters

@@ -54,7 +54,7 @@ func (s *Stage) requireBackups(injection scenarios.Injection) error {
 	return nil
 }
 
-// withoutFaults calls do while a disk's faults are lifted. They are meant for the program, not for its operator.
+// withoutFaults calls do while a disk's faults are lifted. The faults are meant for the program, not for its operator.
 func withoutFaults(d *disk.Disk, do func() disk.Errno) disk.Errno {
 	defer d.SetFaults(d.Faults())
 	d.SetFaults(disk.Faults{})

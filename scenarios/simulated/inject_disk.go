@@ -13,11 +13,11 @@ import (
 // diskFaults implements the disk faults. They accumulate until a repair.
 var diskFaults = map[run.Kind]translation{
 	run.KindLyingDisk: {
-		each:     worse(func(f *disk.Faults, _ scenarios.Injection) { f.SyncLies = 1 }),
+		each:     degrade(func(f *disk.Faults, _ scenarios.Injection) { f.SyncLies = 1 }),
 		evidence: onDisks("%d syncs did nothing", func(c disk.Counters) uint64 { return c.Lied }),
 	},
 	run.KindDiskErrors: {
-		each:     worse(func(f *disk.Faults, s scenarios.Injection) { f.WriteFails, f.SyncFails = s.Share, s.Share }),
+		each:     degrade(func(f *disk.Faults, s scenarios.Injection) { f.WriteFails, f.SyncFails = s.Share, s.Share }),
 		evidence: onDisks("%d calls failed", func(c disk.Counters) uint64 { return c.Failed }),
 	},
 	run.KindFullDisk: {
@@ -27,7 +27,7 @@ var diskFaults = map[run.Kind]translation{
 		evidence: onDisks("%d writes failed for lack of space", func(c disk.Counters) uint64 { return c.Full }),
 	},
 	run.KindSlowDisk: {
-		each:     worse(func(f *disk.Faults, s scenarios.Injection) { f.SyncTakes = s.Delay }),
+		each:     degrade(func(f *disk.Faults, s scenarios.Injection) { f.SyncTakes = s.Delay }),
 		evidence: onDisks("%d syncs were slow", func(c disk.Counters) uint64 { return c.Slowed }),
 	},
 	run.KindBitRot: {
@@ -46,8 +46,8 @@ var diskFaults = map[run.Kind]translation{
 	}},
 }
 
-// worse returns a translation.each that adds to a disk's faults.
-func worse(add func(*disk.Faults, scenarios.Injection)) func(context.Context, *Stage, *injected, *sim.Machine) error {
+// degrade returns a translation.each that adds to a disk's faults.
+func degrade(add func(*disk.Faults, scenarios.Injection)) func(context.Context, *Stage, *injected, *sim.Machine) error {
 	return func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
 		faults := m.Disk().Faults()
 		add(&faults, now.injection)

@@ -42,7 +42,7 @@ var machineFaults = map[run.Kind]translation{
 	}},
 }
 
-// starved reports that a slow processor has its effect until the computations that it has slowed are over.
+// starved is the evidence of a slow processor. Its effect lasts until the slowed computations are over.
 func starved(s *Stage, now *injected) scenarios.Evidence {
 	evidence := ranEvidence(now)
 	for _, name := range now.injection.Machines {
@@ -75,7 +75,7 @@ func crashWriting(_ context.Context, s *Stage, now *injected, m *sim.Machine) er
 		if err := s.world.Run(time.Millisecond); err != nil {
 			return err
 		}
-		s.reportExits() // the next step may end the fault that excuses them
+		s.reportExits() // the next step may end the fault that excuses the exits
 	}
 	now.hits += int(m.Disk().Unsynced())
 	tail := disk.GarbleTail

@@ -62,7 +62,7 @@ var misleading = translation{evidence: hits("%d nodes got the list"),
 		return m.Restart()
 	}}
 
-// startWakes is more than the number of times that delays can interrupt a program before it handles signals.
+// startWakes exceeds the number of times that delays can interrupt a program before it handles signals.
 const startWakes = 20
 
 // started reports whether a node's program runs and can have installed its signal handlers. Preemption can delay it

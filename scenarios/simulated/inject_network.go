@@ -125,14 +125,14 @@ func (s *Stage) cut(injection scenarios.Injection) {
 }
 
 // Toggle lifts or restores a flapping cut. Links that another cut covers stay cut.
-func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
+func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 	s.resume(ctx)
 	now := s.injected[number]
 	if now == nil || !slices.Contains(s.cutting, number) {
 		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
-	now.away = !there
-	if there {
+	now.lifted = !active
+	if active {
 		s.cut(now.injection)
 		return nil
 	}
@@ -140,7 +140,7 @@ func (s *Stage) Toggle(ctx context.Context, number int, there bool) error {
 		s.world.Uncut(s.ends(link))
 	}
 	for _, other := range s.cutting {
-		if !s.injected[other].away {
+		if !s.injected[other].lifted {
 			s.cut(s.injected[other].injection)
 		}
 	}

@@ -54,7 +54,8 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	return slices.Equal(r.Guests, guests)
 }
 
-// optionsOf returns the options of a run that are stage settings: the usual ones, and those that are also in more.
+// optionsOf returns the options of a run that are stage settings: the standard options, and any option that is a key of
+// more.
 func optionsOf(r run.Run, more map[string]string) map[string]string {
 	given := map[string]string{}
 	usual := []string{optionTrace, run.OptionNode, run.OptionNext, run.OptionTags, run.OptionRegistry}

@@ -51,7 +51,7 @@ func Replay(
 }
 
 // interval is the simulated time between checkpoints. Restoring one takes about 0.5 s, and simulating two seconds under
-// load 0.2 s. Saving one of three nodes takes 2 MB and 0.1 s, which about doubles the cost of a run.
+// load 0.2 s. Saving a checkpoint of three nodes takes 2 MB and 0.1 s, which about doubles the cost of a run.
 const interval = 2 * time.Second
 
 // extension follows the time in a checkpoint's file name: "35s.checkpoint".
@@ -68,8 +68,7 @@ type Replayer struct {
 // ErrOtherBuild means that a run used different builds of the guests.
 var ErrOtherBuild = errors.New("the run used a different build of the guest")
 
-// NewReplayer returns a Replayer for the run in folder. The error wraps ErrOtherBuild if programs are not those of
-// the run.
+// NewReplayer returns a Replayer for the run in folder. The error wraps ErrOtherBuild if the run used other programs.
 func NewReplayer(programs *Programs, folder run.Folder) (*Replayer, error) {
 	before, err := folder.ReadRun()
 	if err != nil {

@@ -21,9 +21,10 @@ type Server struct {
 	// Port and Scheme, such as "nats", form the URL that clients connect to.
 	Port   int
 	Scheme string
-	// Start returns a node's arguments, and the initial files on its disk by path. A Server from ServerOf needs none.
+	// Start returns a node's arguments, and the initial files on its disk by path. A Server from ServerOf needs no
+	// Start.
 	Start func(node run.Machine, all []run.Machine) (arguments []string, files map[string]string)
-	// Arguments are added to those of every node.
+	// Arguments are added to every node's command line.
 	Arguments []string
 	// Options are recorded in run.json.
 	Options map[string]string
@@ -34,7 +35,7 @@ type Server struct {
 	launch func(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error)
 	// parseLog is a registries.Guest.Hear, or nil if the server logs muster's own events or none.
 	parseLog func(line string) (registries.State, bool)
-	// clientArguments are added to those of the workload.
+	// clientArguments are added to the workload's command line.
 	clientArguments []string
 }
 

@@ -54,7 +54,7 @@ func isolation(name, claim string, whom scenarios.Role, length time.Duration) Ex
 	}
 }
 
-// isolationLoad returns clients of all kinds, and new ones 5 s into the cut.
+// isolationLoad returns clients of all kinds, and further clients that arrive 5 s into the cut.
 func isolationLoad(cut, end time.Duration, writes ...span) model.Load {
 	return load(webClients(registerFrom), rpcClients("rpc", false, registerFrom), late(webClients(0), cut),
 		late(rpcClients("rpc", true, 0), cut),
@@ -133,7 +133,8 @@ func side(isolated bool) string {
 	return "majority"
 }
 
-// measureSuccession times the loss of a leader: when each survivor knows the next, and when writes succeed again.
+// measureSuccession times the loss of a leader: when each survivor knows the next leader, and when writes succeed
+// again.
 func measureSuccession(o *observed, m *meter, gone string, from, until time.Duration) {
 	survivors := o.others(gone)
 	next := ""
@@ -242,7 +243,7 @@ func countOutcomes(o *observed, m *meter, living []string) {
 }
 
 // betweenCuts is the time from the heal of a 60 s cut to the next cut. TCP retransmits the first cut's data no sooner
-// than 42 s after its heal, when the second is over.
+// than 42 s after its heal, when the second cut is over.
 const betweenCuts = 22 * time.Second
 
 func isolatedAgain(shift time.Duration) scenarios.Scenario {

@@ -194,7 +194,7 @@ func (o *observed) pushed(at place, from, until time.Duration, shows func(model.
 	return lag{}
 }
 
-// listing matches pushes that show an instance, and without those that do not.
+// listing matches the pushes that show an instance. without matches the other pushes.
 func listing(instance string) func(model.Record) bool {
 	return func(push model.Record) bool {
 		return slices.ContainsFunc(push.Instances, func(i model.Instance) bool { return i.Address() == instance })
@@ -238,7 +238,8 @@ func allListed(instances []string) func(look) bool {
 	}
 }
 
-// healthyAt returns the healthy instances in the last poll before a moment. listedAt returns all of them.
+// healthyAt returns the healthy instances in the last poll before a moment. listedAt returns all instances in that
+// poll.
 func (o *observed) healthyAt(at place, moment time.Duration) []string {
 	return o.lastListed(at, moment, func(healthy bool) bool { return healthy })
 }
@@ -351,8 +352,8 @@ func (o *observed) wrote(client string, from, until time.Duration) lag {
 	return lag{first - from, ok}
 }
 
-// outcomes counts the unacknowledged persistent writes that all living nodes list in the end, and the acknowledged ones
-// that any of them lacks.
+// outcomes counts the unacknowledged persistent writes that all living nodes list in the end, and the acknowledged
+// writes that any living node lacks.
 func (o *observed) outcomes(living []string) (refusedListed, acknowledgedMissing int) {
 	for _, s := range o.clients(durableService) {
 		for _, op := range o.registrations(s.Name) {

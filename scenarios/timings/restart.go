@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// deadBeforeRestart is how long a node is down: about as long as the measured ones took to start, and long enough
+	// deadBeforeRestart is how long a node is down: about as long as the measured nodes took to start, and long enough
 	// to be DOWN.
 	deadBeforeRestart = 20 * time.Second
 	// restartLooked is how long to observe after a start. A slow node begins to report after a minute.

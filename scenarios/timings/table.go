@@ -115,7 +115,7 @@ func unitOf(key timing.Key) string {
 	return ""
 }
 
-// reasonFor returns the first reason that matches a row that needs one, and its kind.
+// reasonFor returns the first reason that matches a row that needs a reason, and its kind.
 func (m measurements) reasonFor(row timing.Row) (because string, kind timing.Kind) {
 	if !row.Differs() {
 		return "", ""
@@ -128,7 +128,7 @@ func (m measurements) reasonFor(row timing.Row) (because string, kind timing.Kin
 	return "", ""
 }
 
-// Merge adds the samples of one run to those of others.
+// Merge adds the samples of one run to the samples of earlier runs.
 func Merge(into, more map[timing.Key]timing.Samples) {
 	for key, samples := range more {
 		all := into[key]

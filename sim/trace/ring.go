@@ -29,8 +29,8 @@ type piece struct {
 	content []byte
 }
 
-// NewRingWriter begins a compact trace file for the end of a long run. It buffers the records of at least the last
-// keep, and Finish writes them. Marks of the dropped part are written too; see Reader.Marks.
+// NewRingWriter begins a compact trace file for the end of a long run. It buffers the latest records, which cover at
+// least the duration keep, and Finish writes them. Marks of the dropped part are written too; see Reader.Marks.
 func NewRingWriter(w io.Writer, level Level, seed uint64, keep time.Duration) *Writer {
 	writer := &Writer{level: level, ring: &ring{keep: keep, to: w, seed: seed}}
 	writer.beginPiece(Mark{})

@@ -151,7 +151,7 @@ func (c *client) read(
 		}
 		if pending -= got; pending > 0 {
 			err := errors.Join(batch.Error(), ctx.Err())
-			return answer, node, fmt.Errorf("%d messages did not come: %w", pending, err)
+			return answer, node, fmt.Errorf("%d pending messages were not delivered: %w", pending, err)
 		}
 	}
 	_ = c.js.DeleteConsumer(ctx, stream, info.Name) // if this fails, the consumer expires

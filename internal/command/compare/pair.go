@@ -40,8 +40,8 @@ func findPair(baseline, current string) (pair [2]run.Folder, ok bool) {
 	return pair, both[0].Scenario == both[1].Scenario && both[0].Seed == both[1].Seed
 }
 
-// decodePair decodes the messages that two runs lack. If one run already has some, it decodes around the same time,
-// or around the end of the shorter run if that is earlier.
+// decodePair decodes the messages of each run that has none yet. If one run already has messages, it decodes the other
+// around the same time, or around the end of the shorter run if that is earlier.
 func decodePair(ctx context.Context, pair [2]run.Folder, log io.Writer) error {
 	var around runs.Moment
 	shorter := time.Duration(math.MaxInt64)

@@ -33,7 +33,7 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 		}
 	}
 	shown := unlisted
-	if c.Target != "" { // a target may run muster's node, so the reasons help, but they excuse nothing
+	if c.Target != "" { // a target may run muster's node, so show the reasons, but excuse no case
 		shown = slices.Concat(unlisted, listed)
 	}
 	c.printIncompatible(shown, deliberate)

@@ -27,8 +27,8 @@ func (f Finder) build(ctx context.Context) (*system.System, error) {
 	return system.Open(ctx, f.Spec, f.Stderr)
 }
 
-// attempts runs the seeds until they or the time are used up. It prints and yields them in order. An error is the last
-// thing that it yields.
+// attempts runs the seeds until none is left or the time is up. It prints and yields the results in order. An error is
+// the last thing that it yields.
 func (f Finder) attempts(ctx context.Context, on *system.System) iter.Seq2[attempt, error] {
 	jobs := func(yield func(scenarios.Job) bool) {
 		for i := 0; i < f.Seeds && yield(f.job(f.Seed+uint64(i))); i++ {
@@ -67,7 +67,7 @@ func (f Finder) untilFound(ctx context.Context, on *system.System) (done []attem
 	return done, nil
 }
 
-// attempt is a result, as a search for one finding sees it.
+// attempt is the result of one seed in the search for a finding.
 type attempt struct {
 	runner.Result
 	// worst is the verdict that shows the finding if found is set, and otherwise the most serious one.
@@ -128,7 +128,7 @@ func costOf(attempts []attempt) (cost time.Duration) {
 	return cost
 }
 
-// counts counts runs by how they ended. Each is in one count.
+// counts holds the numbers of runs by how they ended. Each run is counted once.
 type counts struct{ failed, passed, unexercised, undecided int }
 
 func count(attempts []attempt) (n counts) {

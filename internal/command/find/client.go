@@ -15,10 +15,10 @@ import (
 	"muster/reports"
 )
 
-// shrinkLimit is how long the failure of a client is shrunk.
+// shrinkLimit limits the time for shrinking a client's failure.
 const shrinkLimit = time.Minute
 
-// InClient does for a bug of a client library what Reproduce, Confirm or Hunt do for one of a server.
+// InClient searches for a bug of a client library, as Reproduce, Confirm and Hunt do for a server's bug.
 func (f Finder) InClient(ctx context.Context, bug discovery.Bug) error {
 	switch {
 	case f.Spec.Fixed && f.Spec.Release != "":
@@ -62,7 +62,7 @@ func (f Finder) buildClient(ctx context.Context, search discovery.Search) (disco
 	return search, err
 }
 
-// runClient runs and prints seeds until they or the time are used up, or a result is the last.
+// runClient runs and prints seeds until none is left, the time is up, or isLast accepts a result.
 func (f Finder) runClient(
 	ctx context.Context, search discovery.Search, isLast func(discovery.Result) bool,
 ) (results []discovery.Result, _ error) {
@@ -117,7 +117,7 @@ func (f Finder) explainClient(ctx context.Context, search discovery.Search, seed
 	return nil
 }
 
-// controlClient runs a number of seeds in the bug's control, and returns those that fail.
+// controlClient runs seeds in the bug's control, and returns the results that fail.
 func (f Finder) controlClient(ctx context.Context, bug discovery.Bug, seeds int) ([]discovery.Result, error) {
 	f.Seeds, f.Limit = seeds, 0
 	search, err := f.buildClient(ctx, discovery.Search{Bug: bug, Control: true})
@@ -159,7 +159,7 @@ func (f Finder) tabulateClient(ctx context.Context, file string, searches int, b
 	if err != nil {
 		return err
 	}
-	// Each search begins where the last one has ended, and may take as many seeds as a single one.
+	// Each search continues with the next unused seed, and gets the full limit of seeds.
 	lengths, length, limit := []int{}, 0, f.Seeds
 	f.Seeds *= searches
 	results, err := f.runClient(ctx, search, func(r discovery.Result) bool {

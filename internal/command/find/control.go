@@ -21,7 +21,7 @@ func (f Finder) control(ctx context.Context, seeds int) ([]attempt, error) {
 	return f.first(ctx, on, seeds)
 }
 
-// first runs a number of seeds, however long that takes.
+// first runs the given number of seeds, without a time limit.
 func (f Finder) first(ctx context.Context, on *system.System, seeds int) (done []attempt, _ error) {
 	f.Seeds, f.Limit = seeds, 0
 	for a, err := range f.attempts(ctx, on) {
@@ -33,7 +33,7 @@ func (f Finder) first(ctx context.Context, on *system.System, seeds int) (done [
 	return done, nil
 }
 
-// Confirm runs a number of seeds on the fixed build, the last of which showed the bug, and reports the result.
+// Confirm runs seeds on the fixed build, and reports the result. The last seed is the one that showed the bug.
 func (f Finder) Confirm(ctx context.Context, seeds int) error {
 	attempts, err := f.control(ctx, seeds)
 	if err != nil {
@@ -42,7 +42,7 @@ func (f Finder) Confirm(ctx context.Context, seeds int) error {
 	return f.conclude(ctx, f.finding().Mended.String(), attempts)
 }
 
-// conclude reports the runs of a control, whose last seed showed the bug. name says what they ran on.
+// conclude reports the runs of a control, whose last seed showed the bug. name describes the control.
 func (f Finder) conclude(ctx context.Context, name string, attempts []attempt) error {
 	for _, a := range attempts {
 		if err := reports.WriteRun(ctx, a.Job.Folder); err != nil {
@@ -84,7 +84,7 @@ func checkControl(name string, attempts []attempt, showed ...uint64) error {
 	return unconfirmed
 }
 
-// describeControl says what the runs of a control show, if none of them failed.
+// describeControl summarizes a control in which no run failed.
 func describeControl(attempts []attempt) string {
 	switch n := count(attempts); {
 	case n.unexercised > 0:

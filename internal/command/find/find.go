@@ -99,7 +99,7 @@ func (f Finder) OpenEnded() bool {
 }
 
 // Reproduce searches for a known bug, and then runs the same seeds on the build that fixes it. If the scenario preempts
-// goroutines, they also run without that.
+// goroutines, the seeds also run without preemption.
 func (f Finder) Reproduce(ctx context.Context) error {
 	on, err := f.build(ctx)
 	if err != nil {

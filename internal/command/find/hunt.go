@@ -78,14 +78,14 @@ func (f Finder) Hunt(ctx context.Context) error {
 
 // group holds the runs whose violations have one signature.
 type group struct {
-	// folder and verdict are those of the first run.
+	// folder and verdict come from the group's first run.
 	folder  run.Folder
 	verdict checker.Verdict
 	seeds   []uint64
 }
 
-// groupViolations groups all violations, in the order of their first seeds. It includes those that are not the bug
-// which was searched for, since such a run has failed too.
+// groupViolations groups all violations, in the order of their first seeds. It includes violations other than the bug
+// that was searched for, since their runs have failed too.
 func groupViolations(attempts []attempt) (groups []group) {
 	index := map[signature.Signature]int{}
 	for _, a := range attempts {

@@ -70,7 +70,7 @@ func withRow(old, row string) string {
 	return table
 }
 
-// rowOf returns the first of some rows that is about a bug, or "".
+// rowOf returns a bug's first row in a table, or "".
 func rowOf(bug, rows string) string {
 	for line := range strings.Lines(rows) {
 		if strings.HasPrefix(line, "| ["+bug+"](") {
@@ -80,17 +80,18 @@ func rowOf(bug, rows string) string {
 	return ""
 }
 
-// measurement is the result of some searches for a bug.
+// measurement is the result of several searches for one bug.
 type measurement struct {
 	// seeds and costs are what each search took, and showed is the seed with which it ended.
 	seeds  []int
 	costs  []time.Duration
 	showed []uint64
-	// control holds the runs of all those seeds on the fixed build, and unpreempted those without preemption.
+	// control holds the runs of all tried seeds on the fixed build, and unpreempted their runs without preemption.
 	control, unpreempted []attempt
 }
 
-// measure searches for a bug. Each search begins where the last one ended; then all their seeds run on the fixed build.
+// measure searches for a bug. Each search continues with the next unused seed. Then all tried seeds run on the fixed
+// build.
 func (f Finder) measure(ctx context.Context, searches int) (m measurement, err error) {
 	on, err := f.build(ctx)
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"muster/scenarios"
 )
 
-// withoutPreemption names the control of a bug that needs a goroutine switch: the affected build, with all faults but
-// those of scheduling.
+// withoutPreemption names the control of a bug that needs a goroutine switch: the affected build, without the
+// scheduling faults.
 func withoutPreemption(bug findings.Finding) string { return bug.Has.String() + " without preemption" }
 
 func schedules(step scenarios.Step) bool { return step.Fault.Kind.Family() == run.SchedulingFamily }
@@ -40,7 +40,7 @@ func (f Finder) controlUnpreempted(ctx context.Context, on *system.System, seeds
 	return f.first(ctx, on, seeds)
 }
 
-// confirmSwitch checks that a number of seeds, the last of which showed the bug, pass without preemption.
+// confirmSwitch checks that seeds pass without preemption. The last seed is the one that showed the bug.
 func (f Finder) confirmSwitch(ctx context.Context, on *system.System, seeds int) error {
 	attempts, err := f.controlUnpreempted(ctx, on, seeds)
 	if err != nil {

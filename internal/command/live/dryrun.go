@@ -66,11 +66,12 @@ type rehearsal struct {
 	recorder  *scenarios.Recorder
 	load      model.Load
 	now       time.Duration
-	// stopped holds the nodes that a fault has stopped. leader is the one that leads in term.
+	// stopped holds the nodes that a fault has stopped. leader is the node that leads in term.
 	stopped []string
 	leader  string
 	term    uint64
-	// commands holds the lines of each step by number, and at 0 those of the end. step is the current one.
+	// commands holds the lines of each step by number, and under 0 the lines that end the run. step is the current
+	// step.
 	commands map[int][]string
 	step     int
 }
@@ -121,9 +122,9 @@ func (r *rehearsal) Strike(ctx context.Context, injection scenarios.Injection) (
 	return r.now, r.injector.Inject(ctx, injection)
 }
 
-func (r *rehearsal) Toggle(ctx context.Context, number int, there bool) error {
+func (r *rehearsal) Toggle(ctx context.Context, number int, active bool) error {
 	r.step = number
-	return r.injector.Toggle(ctx, number, there)
+	return r.injector.Toggle(ctx, number, active)
 }
 
 func (r *rehearsal) Finish(context.Context) (scenarios.Ending, error) {

@@ -55,8 +55,8 @@ func (s *stage) Strike(ctx context.Context, injection scenarios.Injection) (at t
 }
 
 // Toggle lifts or restores an intermittent cut.
-func (s *stage) Toggle(ctx context.Context, number int, there bool) error {
-	return s.injector.Toggle(ctx, number, there)
+func (s *stage) Toggle(ctx context.Context, number int, active bool) error {
+	return s.injector.Toggle(ctx, number, active)
 }
 
 // awaitServing waits until every node has served since a time, unless a fault in force may prevent that.

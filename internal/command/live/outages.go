@@ -62,8 +62,8 @@ func newTracker(names []string, say func(string, ...any)) *tracker {
 	return t
 }
 
-// observed records a list of a node's observer, which failed unless failure is "". A paused node still accepts
-// connections, so for a node without a status only this shows that it does not answer.
+// observed records the outcome of a list by a node's observer; failure is "" for a success. A paused node still accepts
+// connections, so if a node reports no status, only a failed list shows that it does not answer.
 func (t *tracker) observed(name string, at time.Duration, failure string) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()

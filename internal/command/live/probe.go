@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// pollEvery is the pause between two polls of a node, and pollTimeout the least time that it gets to answer.
+	// pollEvery is the pause between two polls of a node, and pollTimeout the minimum time that a node gets to answer.
 	pollEvery   = 250 * time.Millisecond
 	pollTimeout = time.Second
 	// firstTimeout limits the request that shows whether a node reports its status.
@@ -65,8 +65,8 @@ func newProbes(ctx context.Context, spec system.Spec, file *runbook.File) []prob
 	return probes
 }
 
-// choose selects the first candidate whose request for the status the node answers. A distant node gets a longer
-// timeout, so that its usual latency does not count as an outage.
+// choose selects the first candidate that can read the node's status. A distant node gets a longer timeout, so that its
+// usual latency does not count as an outage.
 func (p *probe) choose(ctx context.Context, candidates []registries.Registry) {
 	var first error
 	p.timeout = firstTimeout

@@ -93,7 +93,8 @@ func (s Session) fit() (system.Spec, scenarios.Scenario, error) {
 }
 
 // toFit returns the scenario as it must be fitted to the cluster. A registry promises less under faults, and a watch
-// expects some. Fit knows that only from a plan, which the caller must remove again.
+// expects faults. Fit recognizes them only by the plan, so a watch gets a placeholder plan, which the caller must
+// remove again.
 func (s Session) toFit() scenarios.Scenario {
 	if s.Commands == nil {
 		s.Scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}

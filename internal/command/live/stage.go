@@ -41,7 +41,7 @@ type stage struct {
 
 	// injector is nil in a watch.
 	injector *runbook.Injector
-	// faults holds the steps that did harm, by number. failed is the one whose command failed, if any.
+	// faults holds the steps that did harm, by number. failed is the step whose command failed, if any.
 	faults    map[int]*fault
 	failed    []run.Injection
 	postponed time.Duration
@@ -68,7 +68,7 @@ func (s *stage) Boot(
 	}
 	s.recorder, s.tracker = recorder, newTracker(names, s.say)
 	if slices.ContainsFunc(s.probes, func(p probe) bool { return p.noStatus != nil }) {
-		s.Listen(s.hear)
+		s.Listen(s.trackObservers)
 	}
 	deployment.Load.Stop = 0 // see Advance
 	machines, err := s.Target.Boot(ctx, deployment, recorder)
@@ -86,8 +86,8 @@ func (s *stage) Boot(
 	return machines, nil
 }
 
-// poll polls a node until ctx ends. It logs changes of its role as muster's own node would, since roles and reports are
-// derived from those.
+// poll polls a node until ctx ends. It logs changes of the node's role as muster's own node would, since roles and
+// reports are derived from these events.
 func (s *stage) poll(ctx context.Context, p probe) {
 	var last *registries.State // nil while the node does not answer
 	for {
@@ -121,8 +121,8 @@ func (s *stage) poll(ctx context.Context, p probe) {
 	}
 }
 
-// hear passes the outcomes of the observers' lists to the tracker, for the nodes that have no status.
-func (s *stage) hear(line run.LogLine) {
+// trackObservers passes the outcomes of the observers' lists to the tracker, for the nodes that have no status.
+func (s *stage) trackObservers(line run.LogLine) {
 	var record struct {
 		Phase       model.Phase
 		Call        model.Call
@@ -148,7 +148,8 @@ func (s *stage) stopAt() time.Duration {
 	return s.scenario.Load.Stop + s.postponed
 }
 
-// Advance sleeps until a true time. It stops the load when that is due, which the clients cannot know in advance.
+// Advance sleeps until a true time. It also stops the load when the time has come, because the clients cannot know that
+// time in advance.
 func (s *stage) Advance(ctx context.Context, until time.Duration) error {
 	if err := s.Target.Advance(ctx, until); err != nil {
 		return err

@@ -26,14 +26,16 @@ const (
 // UndoOffer deals with the undo commands that a killed muster, or a failed command, has left.
 type UndoOffer struct {
 	Choice UndoChoice
-	// Target, if not empty, limits Choice to the cluster with these addresses. Commands for others are only listed.
+	// Target, if not empty, limits Choice to the cluster with these addresses. Commands for other clusters are only
+	// listed.
 	Target []string
 	// Answers is where the user types. It is nil if there is nobody to ask.
 	Answers io.Reader
 	Output  io.Writer
 }
 
-// Make makes the offer. It returns how many commands there were, and how many for Target are left.
+// Make lists the commands and applies the choice. It returns how many commands there were, and how many for Target are
+// left.
 func (o UndoOffer) Make(ctx context.Context) (found, left int, _ error) {
 	journals, unreadable := runbook.Abandoned()
 	var failed []error

@@ -42,15 +42,15 @@ func WatchScenario() scenarios.Scenario {
 // errHurried ends a watch that was interrupted twice.
 var errHurried = errors.New("interrupted before the cluster had settled")
 
-// settled returns when a watch whose load stopped at a time has seen enough to be judged. That may change while
-// outages begin and end.
+// settled returns when a watch has seen enough to be judged, given the time at which its load stopped. The result
+// changes as outages begin and end.
 func settled(scenario scenarios.Scenario, stopped time.Duration, outages []outage) time.Duration {
 	bounds := scenario.Bounds.OrDefaults()
-	// The nodes are compared for longer than Sync, once the last change has had that long to spread.
+	// The nodes are compared for longer than Sync, after the last change has had Sync to spread.
 	compare := 2*bounds.Sync + scenario.Load.ObserveInterval
 	end := stopped + scenario.Load.BeatInterval + compare
 	for _, o := range outages {
-		if o.open() { // the others need time to notice that a node is gone for good
+		if o.open() { // the other nodes need time to notice that a node is gone for good
 			end = max(end, stopped+patience, o.from+bounds.Detect+compare)
 		} else {
 			end = max(end, o.until+bounds.Converge+compare)

@@ -108,8 +108,8 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	return all, nil
 }
 
-// current reports whether a job's folder holds its finished run by this build. With publishable, the run must also be
-// fit for a page.
+// current reports whether a job's folder holds its finished run by this build. With publishable, the run must also
+// qualify for the manual.
 func (e entry) current(ctx context.Context, j scenarios.Job, publishable bool) bool {
 	if !measurable(j.Folder) {
 		return false

@@ -111,8 +111,8 @@ func (c Comparison) Run(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
-// rows makes an entry's missing runs, and measures all that there are. It also returns the rows that may be published.
-// Its error says what is left out.
+// rows makes an entry's missing runs, and measures all of its runs. It also returns the rows that may be published. Its
+// error says what is left out.
 func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []compared.Row, err error) {
 	var missing []scenarios.Job
 	byScenario := make([][]scenarios.Job, len(c.Scenarios))
@@ -162,7 +162,7 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 		}
 		publishable = append(publishable, row)
 	}
-	// Without names, --no-run asks for whatever is there.
+	// Without names, --no-run measures whichever runs exist, so none is missing.
 	if len(absent) > 0 && (!c.NoRun || len(c.Registries) > 0 || c.Node != "") {
 		fmt.Fprintf(c.Stderr, "%s: not measured, because %s holds no complete run: %s\n",
 			e.name, c.Out, strings.Join(absent, ", "))
@@ -170,7 +170,7 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 	return rows, publishable, errors.Join(failed...)
 }
 
-// run runs jobs of an entry. Live ones start in groups, so that one cluster's start does not disturb another's run.
+// run runs jobs of an entry. Live runs start in groups, so that one cluster's start does not disturb another's run.
 func (c Comparison) run(ctx context.Context, e entry, jobs []scenarios.Job) error {
 	if len(jobs) == 0 {
 		return nil

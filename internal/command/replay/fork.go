@@ -22,7 +22,7 @@ import (
 type Fork struct {
 	Folder run.Folder
 	At     time.Duration
-	// Seed is the first of Seeds seeds. If it is nil, they follow the run's own.
+	// Seed is the first of Seeds seeds. If it is nil, the seeds follow the original run's seed.
 	Seed  *uint64
 	Seeds int
 	// Out receives the run folders.

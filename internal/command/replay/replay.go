@@ -31,7 +31,7 @@ func Read(folder run.Folder, verb string) (run.Run, error) {
 	return before, folder.Intact(before)
 }
 
-// Repeatable returns an error if a run cannot be repeated. One in which a program exited repeats like a complete one.
+// Repeatable returns an error if a run cannot be repeated. A run that ended because a program exited can be repeated.
 func Repeatable(before run.Run) error {
 	if err := cmp.Or(CheckSimulated(before), runs.NotFromTest(before)); err != nil {
 		return err

@@ -107,7 +107,7 @@ func (c *console) addExits(world *sim.World) {
 // leaves millions.
 const lastLines = 1000
 
-// flush prints the buffered lines, or only the last if ctx ends.
+// flush prints the buffered lines, or only the last lastLines if ctx ends.
 func (c *console) flush(ctx context.Context) error {
 	slices.SortStableFunc(c.pending, func(a, b consoleLine) int { return cmp.Compare(a.at, b.at) })
 	for i := 0; i < len(c.pending); i++ {

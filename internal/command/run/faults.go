@@ -28,7 +28,7 @@ type fault struct {
 }
 
 // supported reports whether a kind works without a scenario: it needs no knowledge of the program, and no parameters
-// but those of parseScheduling.
+// except what parseScheduling parses.
 func supported(kind run.Kind) bool {
 	needs := slices.DeleteFunc(slices.Clone(kind.Fault().Needs), func(need run.Need) bool {
 		return need == run.NeedsNames

@@ -39,9 +39,10 @@ func (s Simulation) reportDelays(stage *simulated.Stage, faults []fault) {
 	}
 }
 
-// reportBlocked prints the goroutines that are blocked for good, and returns those that fail the run.
+// reportBlocked prints the goroutines that are blocked for good, and returns the ones that fail the run.
 //
-// By default none does. A program may leak by design, and a lock may be held because a fault is still active.
+// By default no goroutine fails the run. A program may leak by design, and a lock may be held because a fault is still
+// active.
 func (s Simulation) reportBlocked(ctx context.Context, stage *simulated.Stage) (failed []string, err error) {
 	if s.Blocked == ignoreBlocked {
 		return nil, nil

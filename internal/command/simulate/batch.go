@@ -22,7 +22,7 @@ import (
 	"muster/scenarios"
 )
 
-// Batch runs a list of jobs for a person who watches.
+// Batch runs a list of jobs, and shows their progress and results.
 type Batch struct {
 	Runner runner.Runner
 	// Resume skips the jobs whose runs are already finished.

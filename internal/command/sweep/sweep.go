@@ -31,7 +31,7 @@ type Sweep struct {
 	// Seed is the first of Seeds seeds.
 	Seed  uint64
 	Seeds int
-	// Jobs is the number of concurrent runs on this computer. With 0, workers do all of them.
+	// Jobs is the number of concurrent runs on this computer. With 0, workers make all runs.
 	Jobs int
 	// StopAfter is the number of new unexpected runs that ends the sweep; 0 means no limit.
 	StopAfter int
@@ -89,7 +89,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return fmt.Errorf("--out %s: %w", s.Out, err)
 	}
 	defer release()
-	// Runs in progress are kept next to the queue's data. Remove those that a killed sweep left.
+	// Runs in progress are kept next to the queue's data. Remove any runs that a killed sweep left there.
 	scratch := filepath.Join(s.Out, "queue", "making")
 	if err := errors.Join(os.RemoveAll(scratch), os.MkdirAll(scratch, 0o777)); err != nil {
 		return err
@@ -154,8 +154,8 @@ func claimFolder(folder string) (release func() error, err error) {
 	return held.Unlock, err
 }
 
-// Join works for the sweep on a queue until that is over, with up to jobs concurrent runs. It waits up to wait for the
-// queue and for a sweep, since workers may start first. version is as in Sweep.
+// Join works for the sweep on a queue until the sweep is over, with up to jobs concurrent runs. It waits up to wait for
+// the queue and for a sweep, since workers may start first. version is as in Sweep.
 func Join(ctx context.Context, at Queue, jobs int, wait time.Duration, version string, log io.Writer) error {
 	queue, err := at.await(ctx, wait, log)
 	if err != nil {

@@ -40,7 +40,8 @@ type tally struct {
 	folders map[runKey]run.Folder
 }
 
-// runKey identifies a run of a sweep. Its replay command does not: one file may hold several scenarios.
+// runKey identifies a run of a sweep. The replay command would not identify it, because one file may hold several
+// scenarios.
 type runKey struct {
 	scenario string
 	seed     uint64

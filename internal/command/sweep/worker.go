@@ -45,7 +45,7 @@ type worker struct {
 	finished int
 }
 
-// newWorker returns a worker whose build is identified by own, muster's node.
+// newWorker returns a worker. own is muster's own node, which identifies the worker's build.
 func newWorker(own *system.System, version string, queue *sweep.Queue, scratch string, log io.Writer) (*worker, error) {
 	hash, err := own.Programs.Build()
 	if err != nil {
@@ -104,7 +104,7 @@ func (w *worker) do(ctx context.Context, queued []sweep.Job, submit func(int, []
 }
 
 // persist runs a family and passes each result to done. Runs that hit a host error are retried after a pause. If all
-// retries fail, the error ends the worker and leaves those runs to others.
+// retries fail, the error ends the worker and leaves the remaining runs to other workers.
 func (w *worker) persist(
 	ctx context.Context, r runner.Runner, jobs []scenarios.Job, family scenarios.Family,
 	done func(int, runner.Result) error,

@@ -30,7 +30,7 @@ import (
 // Measurement holds the options of muster timings.
 type Measurement struct {
 	Spec system.Spec
-	// Experiments is empty for all of them.
+	// Experiments names the experiments to run; empty means all.
 	Experiments []string
 	// Seed is the first of Seeds seeds.
 	Seed        uint64

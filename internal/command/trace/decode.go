@@ -57,8 +57,8 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 	return folder.WriteMessages(kept)
 }
 
-// Messages returns a run's decoded messages. If the run folder lacks some between from and until, it first decodes the
-// messages around from and rewrites the run's report.
+// Messages returns a run's decoded messages. If the run folder lacks messages between from and until, it first decodes
+// the messages around from and rewrites the run's report.
 func Messages(
 	ctx context.Context, folder run.Folder, from runs.Moment, until time.Duration, log io.Writer,
 ) (run.Messages, error) {

@@ -79,8 +79,8 @@ func FirstDifference(one, other string) (*trace.Difference, error) {
 // diffContext is how far runs are repeated past their divergence, to show what each does next.
 const diffContext = time.Second
 
-// compareInFull repeats two runs with full traces until just after they diverge, and compares those traces. It returns
-// nil for trace files and for traces that are already full.
+// compareInFull repeats two runs with full traces until just after they diverge, and compares the new traces. It
+// returns nil for trace files and for traces that are already full.
 func compareInFull(
 	ctx context.Context, one, other run.Folder, seen *trace.Difference, log io.Writer,
 ) (*trace.Difference, error) {

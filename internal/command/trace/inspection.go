@@ -87,7 +87,7 @@ func (in Inspection) printTrace(ctx context.Context, before run.Run, scratch run
 	if err != nil {
 		return err
 	}
-	// Events at the end time are included, except those of a fault that is injected exactly then.
+	// Events at the end time are included, but not the events of a fault that is injected exactly then.
 	err = execution.To(ctx, min(selected.filter.To, before.Lasted))
 	if err := errors.Join(err, abandon(execution)); err != nil {
 		return err

@@ -148,8 +148,8 @@ func (s state) faults(out io.Writer, world *sim.World) {
 	}
 }
 
-// connections prints the number of connections per pair of machines. It lists those that are still connecting or have
-// unacknowledged data.
+// connections prints the number of connections per pair of machines. It also lists the connections that are still
+// connecting or have unacknowledged data.
 func (s state) connections(out io.Writer, world *sim.World) {
 	fmt.Fprintln(out, "\nConnections")
 	open := map[string]int{}

@@ -1,7 +1,7 @@
 // Package assertions finds the assertions of the Antithesis SDK that no run has reached. Such an assertion writes
 // nothing, so [Declared] reads the calls from a program's sources, and a [Coverage] collects what runs reported.
 //
-// Failed assertions are a matter of one run, and are judged by checker.Asserted.
+// checker.Asserted judges the failed assertions of each run.
 package assertions
 
 import (
@@ -23,8 +23,8 @@ func Record(a sim.Assertion) run.Assertion {
 	}
 }
 
-// Feature returns what an assertion has reached, for a search. A comparison has a new one each time that its margin has
-// halved, so that the search keeps the runs that came closer to the other outcome.
+// Feature returns what an assertion has reached, for a search. A comparison yields a new feature each time its margin
+// halves, so that the search keeps the runs that came closer to the other outcome.
 func Feature(a run.Assertion) string {
 	switch _, exponent := math.Frexp(a.Margin); {
 	case a.Kind != string(sim.Guidance):
@@ -100,7 +100,7 @@ func (c *Coverage) Merge(other Coverage) {
 // Report returns lines of text about the calls that the runs have not reached or met. It returns "" if there is no call
 // to reach.
 func (c Coverage) Report(declared []Call) string {
-	// A run may report calls that the sources do not show, such as those of assert.AssertRaw.
+	// A run may report calls that the sources do not show, such as calls of assert.AssertRaw.
 	calls := slices.Clone(declared)
 	for _, visit := range c {
 		calls = append(calls, visit.Call)

@@ -16,8 +16,8 @@ import (
 
 const sdkPackage = "github.com/antithesishq/antithesis-sdk-go/assert"
 
-// Declared returns the calls in the sources of programs, including their dependencies. That parses the packages that
-// import the SDK: skip programs for which sim.Program.Asserts is false.
+// Declared returns the calls in the sources of programs, including their dependencies. It parses every package that
+// imports the SDK, so callers should skip programs for which sim.Program.Asserts is false.
 func Declared(ctx context.Context, programs ...guest.Program) (calls []Call, _ error) {
 	for _, program := range programs {
 		packages, err := program.Importers(ctx, sdkPackage)

@@ -12,15 +12,15 @@ import (
 	"muster/registries/etcd"
 )
 
-// Etcd returns etcd. A service's entries are the keys that have its name between slashes, with their values. That is
-// true of etcd's own naming package, go-micro, go-zero, Kitex and Kratos.
+// Etcd returns etcd. A service's entries are the keys that have its name between slashes, with their values. That
+// layout is used by etcd's own naming package, go-micro, go-zero, Kitex and Kratos.
 func Etcd() Registry {
 	r := released(etcd.Registry{})
 	r.Entries = etcdEntries
 	return r
 }
 
-// etcdRequest has the fields that are used here of all requests to etcd's JSON gateway.
+// etcdRequest is any request to etcd's JSON gateway, with only the fields that this file uses.
 type etcdRequest struct {
 	Key      []byte `json:"key,omitempty"`
 	End      []byte `json:"range_end,omitempty"`

@@ -40,7 +40,7 @@ func Nacos() Registry {
 	}
 }
 
-// buildNode builds the node in muster's own module, whose requirements then do not concern the user's.
+// buildNode builds the node in muster's own module, so that its requirements do not affect the user's module.
 func buildNode(ctx context.Context) (guest.Program, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {

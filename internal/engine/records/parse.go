@@ -11,7 +11,7 @@ import (
 	"muster/model"
 )
 
-// Parse decodes one history line. Its result and its error are those of encoding/json.
+// Parse decodes one history line. It returns the same result and error as encoding/json.
 func Parse(line []byte) (model.Record, error) {
 	var p parser
 	return p.parse(line)
@@ -24,7 +24,8 @@ type parser struct {
 	rest []byte
 	// list is a buffer for the instances of one record.
 	list []model.Instance
-	// These hold earlier values by their JSON text, for later records to share. A nil map turns that off.
+	// These maps hold earlier values by their JSON text, so that later records can share them. A nil map turns sharing
+	// off.
 	texts    map[string]string
 	services map[string]model.Service
 	metadata map[string]map[string]string

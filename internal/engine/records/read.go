@@ -22,7 +22,8 @@ func Read(folder run.Folder) (model.History, error) {
 }
 
 const (
-	// maxSize is the limit of run.Folder.ReadHistory, in bytes. TestTheLimitIsThatOfReadHistory keeps them equal.
+	// maxSize is the limit of run.Folder.ReadHistory, in bytes. TestTheLimitIsThatOfReadHistory keeps the two limits
+	// equal.
 	maxSize = 4 << 30
 	// shareFrom is the number of listed instances from which a history is worth compacting. In a long run, most of the
 	// memory would go to copies of metadata that has not changed.

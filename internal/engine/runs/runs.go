@@ -18,8 +18,8 @@ import (
 // ScenarioExtension ends the scenario files that muster writes. Scenario names contain no dot, so the two cannot clash.
 const ScenarioExtension = ".json"
 
-// Folder returns the run folder OUT/WORDS-seedN, without empty words. The first word is the scenario's name. The others
-// keep a variant from overwriting the ordinary run.
+// Folder returns the run folder OUT/WORDS-seedN, without empty words. The first word is the scenario's name. The other
+// words keep a variant from overwriting the ordinary run.
 func Folder(out string, seed uint64, words ...string) run.Folder {
 	return run.Folder(filepath.Join(out, fmt.Sprintf("%s-seed%d", Name(words...), seed)))
 }

@@ -38,7 +38,7 @@ func HoldsScenarios(path string) bool {
 	return err == nil && info.IsDir() && len(scenarioFiles(path)) > 0
 }
 
-// ReadScenarios reads the scenario files in a folder, but not those in its subfolders.
+// ReadScenarios reads the scenario files in a folder, without its subfolders.
 func ReadScenarios(folder string) (all []scenarios.Scenario, _ error) {
 	paths := scenarioFiles(folder)
 	if len(paths) > maxScenarioFiles {

@@ -18,7 +18,7 @@ import (
 type Bundle struct {
 	Node Module `json:"node,omitzero"`
 	Next Module `json:"next,omitzero"`
-	// Tags are the build tags of both, for the commands that replay a run.
+	// Tags are the build tags of the node and its next version, for the commands that replay a run.
 	Tags string `json:"tags,omitempty"`
 
 	Registry string `json:"registry,omitempty"`

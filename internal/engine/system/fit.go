@@ -23,8 +23,9 @@ var ErrUnknownFlag = errors.New("does not accept the flag")
 var simulatedOnly = []checker.Property{checker.Released, checker.Unblocked}
 
 // Prepare resolves a spec, fits scenarios to it, and builds it. Whatever can be refused without a build is refused
-// first. If chosen is empty, Prepare returns those of the catalog that the system supports, or a hunt's own scenario.
-// It writes what it skips, and the progress of slow builds, to log. System.Job makes the jobs of these scenarios.
+// first. If chosen is empty, Prepare returns the catalog's scenarios that the system supports, or a hunt's own
+// scenario. It writes what it skips, and the progress of slow builds, to log. System.Job makes the jobs of these
+// scenarios.
 func Prepare(
 	ctx context.Context, spec Spec, chosen []scenarios.Scenario, log io.Writer,
 ) (*System, []scenarios.Scenario, error) {
@@ -63,7 +64,7 @@ func upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds()
 // selection holds the scenarios that fit a system.
 type selection struct {
 	scenarios []scenarios.Scenario
-	// omitted holds what was removed from each, by its name. notRun names those that do not fit.
+	// omitted holds what was removed from each scenario, by name. notRun names the scenarios that do not fit.
 	omitted map[string][]run.Omission
 	notRun  []run.Omission
 }
@@ -120,7 +121,7 @@ func printSkipped(log io.Writer, notRun []run.Omission) {
 	}
 }
 
-// Fit is like Adapt, for callers that have no use for what it removes.
+// Fit is like Adapt, but does not return what it removes.
 func (s Spec) Fit(scenario scenarios.Scenario) (scenarios.Scenario, error) {
 	scenario, _, err := s.Adapt(scenario)
 	return scenario, err
@@ -212,8 +213,8 @@ func forRealProcesses(s scenarios.Scenario) (scenarios.Scenario, error) {
 	return s, nil
 }
 
-// withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. Those
-// of a file stay, and are undecided.
+// withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. The
+// expectations of a scenario file stay, and their verdicts are undecided.
 func withoutPersistent(s scenarios.Scenario) (scenarios.Scenario, error) {
 	s.Load.EphemeralClients += s.Load.PersistentClients
 	s.Load.EphemeralServices = max(s.Load.EphemeralServices, 1)
@@ -237,8 +238,8 @@ func faultless() (names []string) {
 	return names
 }
 
-// Supported returns the scenarios whose flags the node accepts. It names the others in notRun, and writes them to log.
-// If none is left, the error wraps ErrUnknownFlag.
+// Supported returns the scenarios whose flags the node accepts. It names the other scenarios in notRun and on log. If
+// none is left, the error wraps ErrUnknownFlag.
 func (s *System) Supported(
 	ctx context.Context, chosen []scenarios.Scenario, log io.Writer,
 ) (able []scenarios.Scenario, notRun []run.Omission, _ error) {

@@ -58,7 +58,7 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 }
 
 // tryTarget checks that a running cluster lets the clients of a scenario in. If it denies only their persistent writes,
-// tryTarget returns that as a reason to run without them.
+// tryTarget returns the denial as a reason to run without persistent clients.
 func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) (denied string, err error) {
 	cluster := target.Cluster{Registry: s.Spec.Registry, URLs: s.Spec.Target, Access: s.Spec.Access}
 	err = cluster.TryClients(ctx, s.workload, scenario.Load.Protocol, log)
@@ -71,7 +71,7 @@ func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log
 	return denied, nil
 }
 
-// buildLive builds the clients, and the nodes unless they are a registry's or a target's.
+// buildLive builds the clients, and also the nodes unless a third-party registry or a target provides them.
 func buildLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (built live.Programs, err error) {
 	root, into, err := programs.SourceTree()
 	if err != nil {
@@ -125,7 +125,7 @@ func Fetch(ctx context.Context, registry registries.Registry, version string, lo
 	return release, err
 }
 
-// RemoveLeftovers removes the processes and networks of any killed muster on this host, and writes them to log.
+// RemoveLeftovers removes the processes and networks of any killed muster on this host, and lists them on log.
 func RemoveLeftovers(log io.Writer) {
 	removed, err := leftovers.Remove()
 	for _, what := range removed {

@@ -19,7 +19,7 @@ import (
 type reasons map[string]string
 
 // omitted compares a scenario before and after a step of fitting, and returns what the step left out. The steps do not
-// report that themselves, so a new rule in one of them cannot remove anything unnoticed.
+// report their own omissions, so a new rule in a step cannot remove anything unnoticed.
 func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission) {
 	add := func(kind run.OmissionKind, what string) {
 		all = append(all, run.Omission{Kind: kind, What: what, Why: cmp.Or(why[what], why[""])})
@@ -67,7 +67,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldHeartbeats: before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
 		fieldVariety:    after.Load.Variety != before.Load.Variety,
 		fieldRoles:      aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
-		// The catalog's bounds describe muster's node, and are meant to be replaced by those of the system.
+		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.
 		"bounds":             before.File != "" && overridden(before.Bounds, after.Bounds),
 		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
 		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),

@@ -27,9 +27,9 @@ import (
 // Spec says what is under test. The zero value is muster's own node on simulated machines.
 type Spec struct {
 	Variant
-	// Node is a main package that replaces muster's node. Next is the one that nodes are upgraded to.
+	// Node is a main package that replaces muster's node. Next is the package that nodes are upgraded to.
 	Node, Next string
-	// Tags are the build tags of both, from programs.ParseTags.
+	// Tags are the build tags of Node and Next, from programs.ParseTags.
 	Tags []string
 	// Registry is NAME or NAME@VERSION of a third-party registry.
 	Registry string
@@ -47,7 +47,7 @@ type Spec struct {
 	Target []string
 	Access access.Access
 	Login  scenarios.Login
-	// Operated allows scenarios with faults on a Target. Package operator then injects or observes them.
+	// Operated allows scenarios with faults on a Target. Package command/live then injects or observes them.
 	Operated bool
 
 	// persistentDenied, if not empty, says why the clients may not write persistent instances to the Target.

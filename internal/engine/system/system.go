@@ -14,7 +14,7 @@ type System struct {
 	Spec Spec
 	// NewStage returns the stage for one run. Live stages ignore the options.
 	NewStage func(simulated.Options) scenarios.Stage
-	// Made reports whether a finished run is what this build would make of a job. It is nil if that cannot be known.
+	// Made reports whether this build would repeat a finished run if it ran the job. It is nil if that cannot be known.
 	Made func(context.Context, run.Run, scenarios.Job, simulated.Options) bool
 	// Programs are the guests of a simulated system, and nil for a live one.
 	Programs *simulated.Programs

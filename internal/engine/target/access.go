@@ -21,7 +21,7 @@ import (
 	"muster/scenarios/live"
 )
 
-// Cluster is a running cluster, and how to get in.
+// Cluster is a running cluster with its TLS settings and credentials.
 type Cluster struct {
 	// Registry is the name of its driver. It is empty for the Nacos protocols.
 	Registry string
@@ -30,8 +30,8 @@ type Cluster struct {
 	Access access.Access
 }
 
-// Parse returns the cluster at a list of addresses, with the TLS settings and the login from the environment. A login
-// that is not empty replaces that. Parse contacts nothing.
+// Parse returns the cluster at a list of addresses, with the TLS settings and the login from the environment. The
+// argument login, if not empty, replaces the environment's. Parse contacts nothing.
 func Parse(registry, addresses string, who scenarios.Login) (Cluster, error) {
 	nodes, err := access.ParseAddresses(addresses)
 	if err != nil {
@@ -86,8 +86,8 @@ func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) erro
 }
 
 // TryClients makes each kind of call once at each node, with the clients in the program workload. It returns an error
-// if TLS, the login or a permission is wrong, since a run would blame the cluster for that. It writes other failures
-// to log: those are for the run to judge.
+// if TLS, the login or a permission is wrong, since a run would blame the cluster for that. It only writes other
+// failures to log, because the run judges them.
 func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
 	grpc := c.Registry == "" && protocol == model.GRPC
 	if grpc && c.Access.GRPC != nil {

@@ -20,8 +20,8 @@ const period = 10 * time.Millisecond
 // ErrEmpty means that no program ran long enough to be sampled.
 var ErrEmpty = errors.New("no program ran long enough to be sampled, so no profile was written")
 
-// Start checks that a file can be written, and starts to sample. finish stops that and writes the profile, in which
-// each sample has the label "machine". If there is none, it leaves the file as it was and returns ErrEmpty.
+// Start checks that a file can be written, and starts to sample. finish stops sampling and writes the profile, in which
+// each sample has the label "machine". If there is no sample, it leaves the file as it was and returns ErrEmpty.
 func Start(path string) (finish func() error, err error) {
 	r := &recorder{
 		locations: map[machine.Frame]*profile.Location{},

@@ -22,7 +22,7 @@ func Replace(file, name, table string) error {
 // TableEnd is the line that ends a table whose first line names the command that writes it.
 const TableEnd = "<!-- end of table -->\n"
 
-// Update replaces the text between the lines begin and TableEnd of a Markdown file with what change makes of it.
+// Update replaces the text between the lines begin and TableEnd of a Markdown file with the result of change.
 func Update(file, begin string, change func(table string) string) error {
 	before, table, after, err := split(file, begin, TableEnd)
 	if err != nil {

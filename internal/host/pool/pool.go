@@ -10,8 +10,8 @@ import (
 // Ordered calls do for each input on up to workers goroutines, and yields the results in the order of the inputs.
 //
 // It takes an input only when fewer than 1 + ahead × (workers − 1) results are outstanding, and yields a result only
-// when that many are, or when the inputs have ended. So which results an input may depend on is a function of workers
-// and ahead, never of timing.
+// when that limit is reached, or when the inputs have ended. So which results an input may depend on is a function of
+// workers and ahead, never of timing.
 //
 // When the loop over the results ends, Ordered cancels the context of the running calls and waits for them.
 func Ordered[In, Out any](

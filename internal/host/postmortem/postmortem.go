@@ -37,14 +37,14 @@ var notASite = regexp.MustCompile(`^(\s|panic\(|runtime[./]|internal/|log\.|crea
 var (
 	// refuses matches the messages of common flag packages about an unknown flag.
 	refuses = regexp.MustCompile(`(?i)\b(not defined|unknown|unrecogni[sz]ed|undefined|invalid|unexpected|no such)\b`)
-	// aboutFlags tells such a message from others, such as "open /data/log: no such file or directory".
+	// aboutFlags distinguishes such a message from other errors, such as "open /data/log: no such file or directory".
 	aboutFlags = regexp.MustCompile(`(?i)\b(flag|option|argument|switch)|(^|\W)--?[a-z]`)
 	// flagNames matches possible flag names, without leading hyphens.
 	flagNames = regexp.MustCompile(`[a-zA-Z0-9]+([-_.][a-zA-Z0-9]+)*`)
 )
 
 // RefusedFlag returns the flag among a failed program's arguments that its output rejects, as --NAME, and the line that
-// does so. Both are empty if there is none.
+// rejects it. Both are empty if there is none.
 func RefusedFlag(arguments, output []string) (flag, line string) {
 	for _, line := range output {
 		if !refuses.MatchString(line) || !aboutFlags.MatchString(line) {

@@ -29,8 +29,8 @@ import (
 	"muster/sim/guest/release"
 )
 
-// noFlags overrides the go command's default flags. Those of make name muster's module, and -mod=mod would let it edit
-// a go.mod. An empty value would not override go env -w.
+// noFlags overrides the go command's default flags. The flags that make sets name muster's module, and -mod=mod would
+// let the go command edit a go.mod. An empty value would not override go env -w.
 const noFlags = "GOFLAGS=-buildvcs=false"
 
 // SourceTree returns the root of muster's sources and the folder for the programs built from them.

@@ -25,7 +25,7 @@ type Meter struct {
 // passage is how far a run has got.
 type passage struct {
 	now, lasts time.Duration
-	// pass counts from 0. began is when it was first heard of, and heard when last.
+	// pass counts from 0. began and heard are the times of the run's first and latest report.
 	pass         int
 	began, heard time.Time
 }
@@ -36,7 +36,7 @@ func NewMeter(total, passes int) *Meter {
 	return &Meter{total: total, passes: passes, began: time.Now(), running: map[string]*passage{}}
 }
 
-// Advanced records that a run has reached the time now, of its length lasts.
+// Advanced records that a run of length lasts has reached the time now.
 func (m *Meter) Advanced(name string, now, lasts time.Duration) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
@@ -137,7 +137,7 @@ func (m *Meter) line() string {
 	return fmt.Sprintf("… %v so far: %s", time.Since(m.began).Round(time.Second), strings.Join(parts, "; "))
 }
 
-// Report prints a line of progress every 10 s at first, and every minute after the first, until stop is called.
+// Report prints a line of progress every 10 s for a minute, and then once a minute, until stop is called.
 func (m *Meter) Report(to io.Writer) (stop func()) {
 	stopped, done := make(chan struct{}), make(chan struct{})
 	go func() {

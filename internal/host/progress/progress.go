@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A cached build ends within slowAfter and prints nothing. Others may take minutes, and report every repeatEvery.
+// A cached build ends within slowAfter and prints nothing. Other builds may take minutes, and report every repeatEvery.
 const (
 	slowAfter   = time.Second
 	repeatEvery = 20 * time.Second

@@ -72,7 +72,7 @@ func (b *Bar) draw(w io.Writer, options ...mpb.ContainerOption) {
 	b.lines = b.bars
 }
 
-// Advanced records that a run has reached the time now, of its length lasts.
+// Advanced records that a run of length lasts has reached the time now.
 func (b *Bar) Advanced(name string, now, lasts time.Duration) {
 	b.meter.Advanced(name, now, lasts)
 	b.move()

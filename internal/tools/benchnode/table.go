@@ -42,7 +42,7 @@ func (f figure) String() string {
 	return fmt.Sprintf("%.0f µs (%.0f/s)", f.Processor, f.Rate)
 }
 
-// writeTable writes the figures beside those of others.
+// writeTable writes the figures beside the figures of Nacos and r-nacos.
 func writeTable(out io.Writer, figures []figure) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "node CPU time per operation (rate)\tmuster\tNacos 2.5.1\tr-nacos 0.8.8")

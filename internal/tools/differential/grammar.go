@@ -22,7 +22,7 @@ type draw struct {
 	routes []string
 	// oddPercent is the percentage of unusual values.
 	oddPercent int
-	// open names the open connections, and pushed those that have subscribed.
+	// open names the open connections, and pushed the connections that have subscribed.
 	open, pushed []string
 	// wrote is set after a write that lists may not show yet.
 	wrote bool
@@ -105,7 +105,7 @@ const settleMillis = 700
 func (d *draw) request(route string) {
 	fields := strings.Fields(route)
 	method, path := fields[0], fields[1]
-	if d.chance(d.oddPercent/4) && path != "/v1/console/namespaces" { // a plain GET there lists those of all sequences
+	if d.chance(d.oddPercent/4) && path != "/v1/console/namespaces" { // a plain GET there lists all namespaces
 		method = pick(d, []string{"GET", "POST", "PUT", "DELETE", "PATCH"})
 	}
 	given := d.parameters(fields[2:])
@@ -155,7 +155,7 @@ func own(value any) bool { return strings.Contains(fmt.Sprint(value), "${run}") 
 var namespaceID = regexp.MustCompile(`^ ?[\w-]+ ?$`)
 
 // isolate keeps a request away from the state of other sequences, which reach the two servers in different orders. It
-// reports whether the service's name alone does that, in any namespace.
+// reports whether the service's name alone isolates the request, in any namespace.
 func isolate(path string, given map[string]string) bool {
 	if strings.Contains(path, "/console/") {
 		for _, name := range []string{"namespace", "namespaceId", "customNamespaceId"} {

@@ -40,13 +40,13 @@ func newHunt(jobs int, known []knownDifference, draw func(number uint64) sequenc
 
 // tally holds the totals of a run.
 type tally struct {
-	// Sequences includes those that could not be run.
+	// Sequences includes the sequences that could not be run.
 	Sequences int
 	// Whole counts the sequences without unknown differences.
 	Whole int
 	// Transient counts the sequences whose unknown differences did not recur in a second run.
 	Transient int
-	// Answers counts all answers, Alike the identical ones, and Meant those that differ for a known reason.
+	// Answers counts all answers, Alike the identical answers, and Meant the answers that differ for a known reason.
 	Answers, Alike, Meant int
 }
 
@@ -61,7 +61,7 @@ type kind struct {
 	// Step is the index of the differing step in the recording, which includes pushes.
 	Step int
 	Text string
-	// Recorded holds the steps up to that one, with the answers of Nacos.
+	// Recorded holds the steps up to the differing step, with the answers of Nacos.
 	Recorded sequence
 	// Again is set if the difference recurred during reduction.
 	Again bool
@@ -89,7 +89,7 @@ type found struct {
 	golden.Difference
 	// Kind is the text without its variable parts.
 	Kind string
-	// Recorded holds the steps up to that one, with the answers of Nacos.
+	// Recorded holds the steps up to the differing step, with the answers of Nacos.
 	Recorded sequence
 	// Reason is empty for an unknown difference.
 	Reason string

@@ -6,7 +6,8 @@
 //	make differential TARGET=127.0.0.1:8848               # any other disposable Nacos
 //
 // The requests come from a seeded grammar (grammar.go, messages.go), with mostly ordinary values. known.go lists the
-// deliberate differences. Fixed ones become recorded cases of package golden; package replay runs and compares them.
+// deliberate differences. Fixed differences become recorded cases of package golden; package replay runs and compares
+// them.
 package main
 
 import (
@@ -100,7 +101,8 @@ func run() error {
 	return nil
 }
 
-// startMissing starts the servers whose addresses are empty and fills those in. It disables the health checks of both.
+// startMissing starts the servers whose addresses are empty and fills in their addresses. It disables the health checks
+// of both.
 func startMissing(ctx context.Context, folder, registry, profile string, target, node *string) error {
 	addresses, err := loopback.Addresses(2)
 	if err != nil {

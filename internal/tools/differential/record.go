@@ -26,7 +26,7 @@ type recordedCase struct {
 // readTime is how long, in ms, a replay may retry a read. In a cluster the write may have gone to another node.
 const readTime = 3000
 
-// record replaces the answers in a file of cases with those of Nacos.
+// record replaces the answers in a file of cases with Nacos's answers.
 func (h *hunt) record(path string) error {
 	text, err := os.ReadFile(path)
 	if err != nil {

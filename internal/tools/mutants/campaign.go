@@ -48,8 +48,8 @@ func (c *campaign) buildGuests(ctx context.Context) (*simulated.Programs, *confo
 	return programs, recordings, err
 }
 
-// choose returns the names of the mutants that arguments ask for: all, some by name, the survivors so far, or those
-// that may be noticeable. The ones labelled unnoticeable come last, because the figure hardly depends on them.
+// choose returns the names of the mutants that arguments ask for: all, some by name, the survivors so far, or the
+// mutants that may be noticeable. Mutants labelled unnoticeable come last, because the figure hardly depends on them.
 func (c *campaign) choose(mutants []site, reasons map[string]reason, arguments []string) ([]string, error) {
 	var names, last []string
 	for _, m := range mutants {

@@ -17,8 +17,9 @@ import (
 	"muster/sim/trace"
 )
 
-// catalog returns each scenario of the catalog in each of its profiles. Those with the everyday clients, which are
-// expensive and which the search also draws, get only their first. It leaves out upgrades, which need a second build.
+// catalog returns each scenario of the catalog in each of its profiles. A scenario with the default clients gets only
+// its first profile, because these clients are expensive and the search also draws them. It leaves out upgrades, which
+// need a second build.
 func catalog() (all []scenarios.Scenario, _ error) {
 	for _, scenario := range scenarios.Catalog() {
 		if slices.Contains(scenario.Plan.Kinds(), run.KindUpgrade) {
@@ -42,8 +43,8 @@ func catalog() (all []scenarios.Scenario, _ error) {
 // title returns a scenario's key in trial.Simulated.
 func title(s scenarios.Scenario) string { return s.Name + " " + string(s.Profiles[0]) }
 
-// scenariosLeft returns the scenarios that are still to be run, cheapest first. It leaves out those in which the mutant
-// would change no value, and those that fail without it.
+// scenariosLeft returns the scenarios that are still to be run, cheapest first. It leaves out a scenario if the mutant
+// would change no value in it, or if it fails without the mutant.
 func (a *attempt) scenariosLeft(all []scenarios.Scenario) []scenarios.Scenario {
 	left := slices.DeleteFunc(slices.Clone(all), func(s scenarios.Scenario) bool {
 		_, done := a.Simulated[title(s)]

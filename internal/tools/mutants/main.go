@@ -37,8 +37,8 @@ const (
 	reasonsFile   = "internal/tools/mutants/survivors.txt"
 	// tablesFile is the file in the trials' folder that lists all mutants.
 	tablesFile = "mutants.md"
-	// As arguments of run, survivors stands for the mutants that have not been caught, and noticeable for those that
-	// are not labelled unnoticeable.
+	// As arguments of run, survivors stands for the mutants that have not been caught, and noticeable for the mutants
+	// that are not labelled unnoticeable.
 	survivors, noticeable = "survivors", "noticeable"
 )
 

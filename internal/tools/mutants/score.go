@@ -47,8 +47,8 @@ type score struct {
 	// catches, noticeable and unnoticeable are rows of Markdown tables. A survivor without a reason is noticeable.
 	catches, noticeable, unnoticeable []string
 	unexplained                       []string
-	// unfinished counts the mutants whose trial is of another build, or ended before the full limit. Uncaught ones that
-	// are labelled unnoticeable count as waived instead: catching them could only raise the figure.
+	// unfinished counts the mutants whose trial is of another build, or ended before the full limit. Uncaught mutants
+	// that are labelled unnoticeable count as waived instead: catching them could only raise the figure.
 	unfinished, waived int
 }
 

@@ -20,15 +20,15 @@ import (
 type trial struct {
 	// Build identifies the programs and the seed. A trial of another build starts again.
 	Build string `json:"build"`
-	// Played holds the recordings that have been played.
+	// Played holds the recordings that have been replayed.
 	Played map[string]outcome `json:"played,omitempty"`
 	// Simulated holds the scenarios of the catalog that have been run, by name and profile.
 	Simulated map[string]outcome `json:"simulated,omitempty"`
 	// Runs counts the runs of the search, and Dismissed its findings that fail without the mutant too.
 	Runs      int `json:"runs"`
 	Dismissed int `json:"dismissed,omitempty"`
-	// Recordings, Catalog and Search are the CPU time spent on each. LongestRound is that of the search's longest
-	// round.
+	// Recordings, Catalog and Search are the CPU time spent on each. LongestRound is the CPU time of the search's
+	// longest round.
 	Recordings   time.Duration `json:"recordings_ns"`
 	Catalog      time.Duration `json:"catalog_ns"`
 	Search       time.Duration `json:"search_ns"`

@@ -111,8 +111,8 @@ func (a *attempt) close() {
 // recording is a file of recordings.
 type recording struct{ profile, file string }
 
-// recordingsLeft returns the recordings that are still to be played, cheapest first. It leaves out those in which the
-// mutant would change no value.
+// recordingsLeft returns the recordings that are still to be replayed, cheapest first. It leaves out the recordings in
+// which the mutant would change no value.
 func (a *attempt) recordingsLeft() []recording {
 	var left []recording
 	for _, profile := range []string{"nacos2", "nacos1", "auth"} {

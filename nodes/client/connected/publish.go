@@ -70,7 +70,7 @@ func (c *Client) turnOf(ctx context.Context, service model.Service) (*publicatio
 	}
 	p := c.publicationOf(service)
 	if err := p.takeTurn(ctx); err != nil {
-		return nil, fmt.Errorf("%s: wait for an earlier request for this service: %w", service, err)
+		return nil, fmt.Errorf("%s: gave up waiting for an earlier request for this service: %w", service, err)
 	}
 	return p, nil
 }

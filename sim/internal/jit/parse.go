@@ -21,7 +21,7 @@ type parser struct {
 	// conventional is true if the body is assumed to look like compiled Go: local 1 is a copy of the stack pointer, and
 	// the outermost block is left only to unwind.
 	conventional bool
-	unwinds      bool // a call relies on the latter
+	unwinds      bool // a call assumes that leaving the outermost block means unwinding
 
 	wide variables // the locals of 64 bits
 
@@ -30,7 +30,7 @@ type parser struct {
 	current blockID
 	loops   int
 
-	// temporaries holds those of 32 and 64 bits. All are free whenever the stack is empty.
+	// temporaries holds two pools of variables, of 32 and of 64 bits. All are free whenever the stack is empty.
 	temporaries [2][]variable
 	taken       [2]int
 }

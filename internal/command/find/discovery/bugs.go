@@ -19,7 +19,8 @@ import (
 
 // Bug is a known bug of a released client library.
 type Bug struct {
-	// Name is the library and the number of the report or the fix, or a word if there is neither: "kitex#11".
+	// Name consists of the library and the number of the bug's report or fix: "kitex#11". A word replaces a missing
+	// number.
 	Name string
 	// Lost names what users lose, as the object of "loses".
 	Lost string
@@ -28,15 +29,15 @@ type Bug struct {
 	// Library is the client, and Affected a version that has the bug.
 	Library  Library
 	Affected string
-	// One of these is the control: the version Fixed, the affected version with the environment variable Workaround, or
-	// the affected version without the kind of fault Trigger.
+	// Exactly one of these fields defines the control: the version Fixed, the affected version with the environment
+	// variable Workaround, or the affected version without the kind of fault Trigger.
 	Fixed, Workaround string
 	Trigger           run.Kind
 	// Cause distinguishes this bug's failure of simtest.Registry.Recovers from others.
 	Cause checker.Cause
 	// Env holds the settings of the library, as NAME=value.
 	Env []string
-	// Chaos is for how long faults are injected. Outages makes them few and long.
+	// Chaos is the length of the phase with faults. Outages makes the faults few and long.
 	Chaos   time.Duration
 	Outages bool
 	// Only limits the faults to some kinds, for a bug that is rare otherwise.
@@ -79,7 +80,7 @@ func (l Library) Build(ctx context.Context, version string, notes io.Writer) (gu
 	}
 	imports := strings.Join(pinned, " ")
 	if l == etcdNaming {
-		imports = "" // each version has its own requirements, and the pinned ones are those of v3.6.16
+		imports = "" // each version has its own requirements, and pinned lists what v3.6.16 requires
 	}
 	r := release.Release{Name: l.Name, Module: l.Module, Version: version, Main: string(main), Imports: imports}
 	return release.Build(ctx, r, cache, notes)

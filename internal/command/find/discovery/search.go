@@ -42,7 +42,8 @@ type Search struct {
 	// Out receives the run folders of failures.
 	Out string
 
-	// Build sets these: the library's program as an exported module, the test's executable, and where that may write.
+	// Build sets these: the library's program as an exported module, the test's executable, and the folder that the
+	// test may write to.
 	program    []byte
 	test, work string
 }

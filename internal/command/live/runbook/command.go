@@ -64,14 +64,15 @@ func (c Command) execute(ctx context.Context, secrets Secrets) (string, error) {
 	defer cancel()
 	command := exec.CommandContext(ctx, c.Arguments[0], c.Arguments[1:]...)
 	command.Dir, command.Stdout, command.Stderr = c.Folder, printed, printed
-	// A session of its own keeps Ctrl-C from the command, and makes a prompt for a password fail instead of hang.
+	// In its own session, the command does not receive Ctrl-C. The session also makes a prompt for a password fail
+	// instead of hang.
 	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGTERM) }
 	command.WaitDelay = killDelay
 	if err := command.Start(); err != nil {
 		return "", fmt.Errorf("%w: %v", errNotStarted, err)
 	}
-	// The errors are not wrapped, because those of package exec mean elsewhere that muster's host has failed.
+	// The errors are not wrapped, because other code takes an error of package exec for a failure of muster's host.
 	if err = command.Wait(); err != nil && ctx.Err() != nil {
 		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL) // no child may be left
 		err = errors.New(context.Cause(ctx).Error())

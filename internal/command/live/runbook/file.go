@@ -67,7 +67,7 @@ type entry struct {
 }
 
 // Read reads the commands file for the cluster with the given addresses, each as host:port. The file must list exactly
-// those nodes, so that it is never used on the wrong cluster. Errors name the line and the column.
+// these nodes, so that it is never used on the wrong cluster. Errors name the line and the column.
 func Read(path string, addresses []string) (*File, error) {
 	d, err := document.ReadFile(path)
 	if err != nil {

@@ -79,8 +79,8 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 }
 
 // Toggle lifts or restores the intermittent cut with a number.
-func (in *Injector) Toggle(ctx context.Context, number int, there bool) error {
-	if there {
+func (in *Injector) Toggle(ctx context.Context, number int, active bool) error {
+	if active {
 		return in.Inject(ctx, in.injected[number])
 	}
 	return in.undo(func(a *action) bool { return a.number == number })
@@ -89,11 +89,11 @@ func (in *Injector) Toggle(ctx context.Context, number int, there bool) error {
 // Pending reports whether anything is left to undo.
 func (in *Injector) Pending() bool { return len(in.pending) > 0 }
 
-// UndoAll runs all pending undo commands. Those that fail stay in the journal.
+// UndoAll runs all pending undo commands. A command that fails stays in the journal.
 func (in *Injector) UndoAll() error { return in.undo(func(*action) bool { return true }) }
 
-// undo runs the selected undo commands, those of the latest fault first. Only their time limits end them, and one that
-// fails does not stop the others.
+// undo runs the selected undo commands, starting with the latest fault. Only its time limit ends a command, and a
+// failed command does not stop the others.
 func (in *Injector) undo(selects func(*action) bool) error {
 	byFault := map[int][]*action{}
 	for _, a := range slices.Backward(in.pending) {
@@ -144,8 +144,8 @@ func (in *Injector) actions(injection scenarios.Injection) (actions []*action) {
 	return actions
 }
 
-// perNode calls do for the actions of each node in order. After a failure it skips the rest of that node's, unless
-// persists is set.
+// perNode calls do for the actions of each node in order. After a failure it skips that node's remaining actions,
+// unless persists is set.
 func (in *Injector) perNode(actions []*action, persists bool, do func(*action) error) error {
 	failed := make([]error, len(in.File.Nodes))
 	var working sync.WaitGroup

@@ -84,7 +84,7 @@ func NewJournal(target []string) (*Journal, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("creating the journal of undo commands: %w", err), j.Close())
 	}
-	// Look only now, so that two runs that start together cannot both miss the other.
+	// Look for other journals only now, so that two runs that start together cannot miss each other.
 	for _, folder := range journalFolders(parent) {
 		if other, err := readJournal(folder); err == nil && folder != j.folder && other.Concerns(target) {
 			return nil, errors.Join(fmt.Errorf("another muster has been injecting faults into %s since %s; "+
@@ -123,7 +123,7 @@ func readJournal(folder string) (*Journal, error) {
 }
 
 // Abandoned returns the journals with undo commands whose muster has exited, latest first. The caller must close them.
-// The error is about those that cannot be read.
+// The error names the journals that cannot be read.
 func Abandoned() (journals []*Journal, _ error) {
 	parent, err := journalsFolder()
 	if err != nil {
@@ -163,7 +163,7 @@ func (j *Journal) Concerns(addresses []string) bool {
 	return slices.ContainsFunc(addresses, func(address string) bool { return slices.Contains(j.Target, address) })
 }
 
-// Replay passes each command to run, and removes those that succeed. It starts none after ctx has ended.
+// Replay passes each command to run, and removes the commands that succeed. It starts no command after ctx has ended.
 func (j *Journal) Replay(ctx context.Context, run func(Command) error) error {
 	var failed []error
 	for i := 0; i < len(j.Undo) && ctx.Err() == nil; {

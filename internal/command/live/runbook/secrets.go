@@ -12,8 +12,8 @@ type Secrets []secret
 type secret struct{ variable, value string }
 
 var (
-	// secretName matches the variables that hold secrets of any length. Others may hold one too, so their values are
-	// hidden unless they are short or the variable is public.
+	// secretName matches the variables whose values are hidden whatever their length. Other variables may hold a secret
+	// too, so their values are hidden unless they are short or the variable is public.
 	secretName = regexp.MustCompile(`(?i)PASS|SECRET|TOKEN|KEY|CRED|AUTH|_USER$|_PWD$`)
 	publicName = regexp.MustCompile(`^(PATH|HOME|PWD|OLDPWD|SHELL|TMPDIR|USER|LOGNAME|HOSTNAME|TERM|LANG|LC_.*|XDG_.*|_)$`)
 	// embedded captures the password in user:password, or in a URL.

@@ -32,7 +32,7 @@ func WritePage(w io.Writer) error {
 	return err
 }
 
-// writeSection writes the table of an object, and then those of the objects in it.
+// writeSection writes the table of an object, and then the tables of the objects in it.
 func writeSection(page *strings.Builder, title string, fields []field) {
 	fmt.Fprintf(page, "\n## %s\n\n| field | value | meaning |\n|---|---|---|\n", title)
 	for _, f := range fields {

@@ -18,7 +18,7 @@ const (
 	// Watch is a name that switches no mutant on. Instead the program prints a line for each mutant whose site it
 	// reaches, and another when the mutant would first have changed a value.
 	Watch = "watch"
-	// Reached and Changed begin those lines. The mutant's name follows.
+	// Reached and Changed begin the lines that Watch prints. The mutant's name follows.
 	Reached, Changed = "mutant reached ", "mutant changed "
 )
 
@@ -67,8 +67,8 @@ func Nil(name string, err error) error {
 	return nil
 }
 
-// Logic evaluates "a && b()" or "a || b()", or else the other of the two. The mutant counts as a change whenever it
-// would evaluate b and the original does not.
+// Logic evaluates "a && b()" or "a || b()", or with the mutant on, the other operator. The mutant counts as a change
+// whenever it would evaluate b and the original does not.
 func Logic(name string, a bool, operator string, b func() bool) bool {
 	decided := a == (operator == "||")
 	switch {
