@@ -26,7 +26,7 @@ var (
 )
 
 // hunt completes a hunt whose vary function draws the cluster and the load. It allows the kinds of faults that all
-// hunts use, and those in more.
+// hunts use, and the kinds in more.
 func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 	s.Claim = "The server keeps its guarantees under random faults."
 	s.Expect = s.Expect.With(holding(checker.Stored, checker.Running, checker.Unblocked))
@@ -45,7 +45,7 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 	return f.in(s)
 }
 
-// plan draws the faults that a hunt's scenario allows. They are optional, like those of a scenarios.Draw.
+// plan draws the faults that a hunt's scenario allows. They are optional, like the faults of a scenarios.Draw.
 func (f Finding) plan(s scenarios.Scenario, random *rand.Rand) scenarios.Plan {
 	p := scenarios.Planner{
 		Random: random, Intensity: scenarios.Extreme, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,

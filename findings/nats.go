@@ -12,7 +12,7 @@ import (
 	"muster/sim/guest/release"
 )
 
-// nats is nats-server with JetStream, in a cluster. Settings are those of the jetstream block of its configuration.
+// nats is nats-server with JetStream, in a cluster. Settings go into the jetstream block of its configuration.
 type nats struct{}
 
 func (nats) Release(version string) release.Release {

@@ -73,7 +73,7 @@ type Guest struct {
 	// Oldest is the first version that works with the driver and its clients. Every later one can be tested too.
 	// If it is empty, only Facts.Versions can.
 	Oldest string
-	// Arguments and Environment are added to those of Command.
+	// Arguments and Environment are added to what Command returns.
 	Arguments, Environment []string
 	// NodeArguments, if not nil, returns further arguments for the node with index self. If version is empty, they must
 	// suit every version.

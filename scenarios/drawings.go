@@ -127,8 +127,8 @@ func (d drawing) fault(a aim) Fault {
 	return d.draw(a)
 }
 
-// ClassOf names the set of faults whose effects are similar to those of a kind, such as "cut" or "power loss". It
-// returns "" for a kind that Swarm never selects.
+// ClassOf names the set of faults whose effects resemble a kind's effects, such as "cut" or "power loss". It returns ""
+// for a kind that Swarm never selects.
 func ClassOf(kind run.Kind) string {
 	d, _ := drawingOf(kind)
 	return d.class

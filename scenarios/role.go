@@ -26,7 +26,7 @@ const (
 	Any Role = "any"
 	// Others are all nodes that the fault does not name otherwise.
 	Others Role = "others"
-	// All are all members of the cluster, apart from those on another side. A step that undoes faults affects only the
+	// All are all members of the cluster, except members on another side. A step that undoes faults affects only the
 	// members that have such a fault. A step that stops nodes affects only the running members.
 	All Role = "all"
 	// Victims are the nodes affected by the faults that this one undoes: Restart(Victims) boots whatever was crashed.

@@ -20,7 +20,7 @@ type Blocked struct {
 	// Leaked is true if no goroutine that could run again can reach what it waits for. Otherwise it waited for one lock
 	// for as long as World.Blocked watched it.
 	Leaked bool
-	// Stack holds its frames, the innermost first, without those of the runtime.
+	// Stack holds its frames, the innermost first, without the runtime's frames.
 	Stack []Frame
 }
 

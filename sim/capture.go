@@ -12,7 +12,7 @@ func (w *World) SetCapture(capture *trace.Capture) {
 	w.trace = w.trace.Clone(sink)
 }
 
-// tap is a sink that feeds all records to a capture and forwards those within the next sink's level.
+// tap is a sink that feeds all records to a capture and forwards the records within the next sink's level.
 type tap struct {
 	world   *World
 	capture *trace.Capture

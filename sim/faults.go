@@ -128,8 +128,8 @@ func (w *World) UnsetLink(from, to *Machine) {
 // DefaultLink returns the parameters of links that SetLink has not set.
 func (w *World) DefaultLink() network.Link { return w.network.DefaultLink() }
 
-// SetDefaultLink sets the parameters of all links that SetLink has not set, including those of future machines. Use it
-// to give a fork a different network.
+// SetDefaultLink sets the parameters of all links that SetLink has not set, including the links of future machines. Use
+// it to give a fork a different network.
 func (w *World) SetDefaultLink(l network.Link) {
 	w.record(trace.Record{Kind: trace.DefaultLink, Text: describe(l)})
 	w.network.SetDefaultLink(&w.queue, l)

@@ -64,8 +64,8 @@ func (s *Snapshot) write(w io.Writer) error {
 	return errors.Join(out.Flush(), compressor.Close())
 }
 
-// ReadSnapshot reads what Snapshot.Write wrote. It needs the same builds of all machines' programs, including those of
-// stopped machines.
+// ReadSnapshot reads what Snapshot.Write wrote. It needs the same builds of all machines' programs, even for stopped
+// machines.
 func ReadSnapshot(r io.Reader, programs ...Program) (*Snapshot, error) {
 	s, err := readSnapshot(r, programs)
 	if err != nil {

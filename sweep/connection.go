@@ -29,7 +29,7 @@ type Queue struct {
 	cut  context.CancelFunc
 }
 
-// Login holds optional credentials in addition to those in the queue's address.
+// Login holds optional credentials in addition to any in the queue's address.
 type Login struct {
 	// Credentials is a credentials file as written by nsc.
 	Credentials string
@@ -101,8 +101,8 @@ func escapeCommas(addresses string) string {
 }
 
 var (
-	// withPassword matches the NAME:PASSWORD after a scheme. withPort matches those that are rather a HOST:PORT and the
-	// login of the next address.
+	// withPassword matches the NAME:PASSWORD after a scheme. withPort recognizes a false match: a HOST:PORT followed by
+	// the login of the next address.
 	withPassword = regexp.MustCompile(`://[^:@/,]+:[^@/]*@`)
 	withPort     = regexp.MustCompile(`^://[^:]+:\d+,`)
 )

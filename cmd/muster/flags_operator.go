@@ -66,7 +66,7 @@ func (f *operatorFlags) check(command *cobra.Command, target bool) error {
 	return nil
 }
 
-// offerUndo deals with the undo commands that earlier runs have left. It refuses new faults on top of those.
+// offerUndo deals with the undo commands that earlier runs have left. It refuses new faults while any are left.
 func (f *operatorFlags) offerUndo(command *cobra.Command, addresses string) error {
 	offer := livecmd.UndoOffer{Choice: f.undo, Output: command.ErrOrStderr()}
 	if addresses != "" {

@@ -18,7 +18,7 @@ import (
 )
 
 // systemFlags adds the flags that select what is under test. Every command that runs scenarios has all of them, so that
-// it can say why one cannot work. Those named in unsupported are hidden from its help.
+// it can say why one cannot work. The flags named in unsupported are hidden from its help.
 func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...string) {
 	flags := command.Flags()
 	registries := system.SimulatedRegistries()

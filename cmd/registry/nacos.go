@@ -25,7 +25,7 @@ type nacosSetting struct {
 	// properties are its names in application.properties and after -D, newest first. As in Spring, each is also an
 	// environment variable.
 	properties []string
-	// variables are those of Nacos's Docker image.
+	// variables are the environment variables of Nacos's Docker image.
 	variables []string
 	// flag names the flag that overrides it, if any.
 	flag string

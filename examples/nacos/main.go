@@ -49,7 +49,7 @@ func main() {
 		os.Exit(2)
 	}
 	log.SetOutput(io.Discard) // the SDK prints its log path here, which varies
-	if err := s.play(); err != nil {
+	if err := s.run(); err != nil {
 		fmt.Println("the end, too early:", err)
 		os.Exit(1)
 	}

@@ -21,7 +21,7 @@ func Key(store string, number int) string { return fmt.Sprintf("%s.%d", store, n
 type worker struct {
 	*workload
 	name   string
-	number int // among those of its role
+	number int // among the workers of its role
 	at     int // the server that it prefers
 	client Client
 	random *rand.Rand

@@ -19,7 +19,7 @@ type Resources struct {
 	Node       string `json:"node"`
 	Goroutines int    `json:"goroutines"`
 	// PeerSockets counts the sockets that are or were connected to a node, and PeerLinks the sockets that still are.
-	// Descriptors counts open files and all other sockets, except those that are still connecting.
+	// Descriptors counts open files and all other sockets, except sockets that are still connecting.
 	PeerSockets int `json:"peer_sockets"`
 	PeerLinks   int `json:"peer_links"`
 	Descriptors int `json:"descriptors"`

@@ -25,7 +25,7 @@ func (l *raftLog) reconcile(request any) (response any) {
 			return &raft.InstallSnapshotResponse{Term: request.Term, Success: true}
 		}
 	case *raft.AppendEntriesRequest:
-		// Local entries after those of the request may be left over from a deposed leader.
+		// Local entries after the request's entries may be left over from a deposed leader.
 		count := uint64(len(request.Entries))
 		request.LeaderCommitIndex = min(request.LeaderCommitIndex, request.PrevLogEntry+count)
 		// Raft refuses entries that it cannot compare with its log. But compacted entries are committed, so they are

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The test plays the leaders of one follower. In the end that has applied commands 1 to 16, and no others.
+// The test acts as the leaders of one follower. In the end the follower has applied commands 1 to 16, and no others.
 func TestSnapshotsThatOverlapTheLog(t *testing.T) {
 	t.Parallel()
 	const deposed, term = 2, 3

@@ -75,7 +75,7 @@ func newTransport(
 	t.config = wire.Config{
 		Stream: t.stream,
 		Idle:   idleConnections,
-		// Addresses are derived from names. Those in a configuration are one node's view from the past.
+		// Addresses are derived from names. A configuration's addresses are one node's view from the past.
 		Addresses: gate,
 		Timeout:   timeout,
 		Admit:     t.admit,

@@ -33,8 +33,8 @@ const maxFileBytes = 1 << 20
 // nameForm matches "package/defect".
 var nameForm = regexp.MustCompile(`^[a-z][a-z0-9]*/[A-Za-z][A-Za-z0-9]*$`)
 
-// Load reads the file, enables the failpoints in it, and disables those no longer in it. It returns both sets of
-// changes, sorted. An invalid file changes nothing.
+// Load reads the file, enables the failpoints in it, and disables the ones that it no longer lists. It returns both
+// sets of changes, sorted. An invalid file changes nothing.
 func (f *File) Load() (on, off []string, err error) {
 	content, err := text.ReadAtMost(f.Path, maxFileBytes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

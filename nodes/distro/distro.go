@@ -131,7 +131,7 @@ func New(config Config) *Distro {
 	return d
 }
 
-// retarget starts targets for new members and stops those of former members. A new member catches up at the next
+// retarget starts targets for new members and stops the targets of former members. A new member catches up at the next
 // verification.
 func (d *Distro) retarget() {
 	d.mu.Lock()

@@ -23,7 +23,7 @@ type delays struct {
 	mu      sync.Mutex
 	began   time.Time
 	senders map[string]sender
-	// issued counts this node's tickets. tickets holds those that peers have issued to it.
+	// issued counts this node's tickets. tickets holds the tickets that peers have issued to it.
 	issued  int64
 	tickets map[string]int64
 }

@@ -13,11 +13,11 @@ type Operation string
 
 // The operations.
 const (
-	// Change replaces the clients in Changed and removes those in Removed.
+	// Change replaces the clients in Changed and removes the clients in Removed.
 	Change Operation = "CHANGE"
 	// Verify lists all clients that the sender is responsible for. The response's Unknown must be sent in full.
 	Verify Operation = "VERIFY"
-	// Snapshot asks for all clients, a page at a time: those after the id After.
+	// Snapshot asks for all clients, a page at a time, starting after the id After.
 	Snapshot Operation = "SNAPSHOT"
 )
 

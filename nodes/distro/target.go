@@ -207,8 +207,8 @@ func (t *target) send(ctx context.Context, now time.Time, request DistroDataRequ
 	return err
 }
 
-// verify sends the revisions of this node's clients and schedules a sync of those that differ. Each message covers a
-// range of ids. It does nothing before the node has loaded, since the list would be incomplete.
+// verify sends the revisions of this node's clients and schedules a sync of each client that differs. Each message
+// covers a range of ids. It does nothing before the node has loaded, since the list would be incomplete.
 func (t *target) verify(ctx context.Context) {
 	if !t.distro.hasLoaded() || !t.up() || t.distro.skipped(t.peer) {
 		return

@@ -14,7 +14,7 @@ type Count struct{ Strict, Compatible, Different, Skipped int }
 // Played returns the number of cases that were not skipped.
 func (c Count) Played() int { return c.Strict + c.Compatible + c.Different }
 
-// Shares returns percentages of the played cases. compatible includes strict.
+// Shares returns percentages of the replayed cases. compatible includes strict.
 func (c Count) Shares() (strict, compatible float64) {
 	played := float64(max(c.Played(), 1))
 	return 100 * float64(c.Strict) / played, 100 * float64(c.Strict+c.Compatible) / played

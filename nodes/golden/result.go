@@ -26,7 +26,7 @@ type Result struct {
 	Outcome Outcome `json:"outcome"`
 	// Plays is the number of attempts.
 	Plays int `json:"plays"`
-	// Differences are those of the last attempt.
+	// Differences come from the last attempt.
 	Differences []Difference `json:"differences,omitempty"`
 }
 

@@ -26,7 +26,7 @@ type Options struct {
 	// Barrier returns when this node has applied everything that was acknowledged before the call. Nil: no linearizable
 	// reads.
 	Barrier func(context.Context) error
-	// Most limits all connections, MostPerIP those from one address. 0 means no limit.
+	// Most limits all connections, MostPerIP the connections from one address. 0 means no limit.
 	Most, MostPerIP int
 }
 

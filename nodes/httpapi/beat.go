@@ -79,8 +79,8 @@ func (s *Server) registerBeat(r *request, service model.Service, b beatInfo) *fa
 	return s.publish(r, service, p, true)
 }
 
-// beatInterval returns the heartbeat interval in ms. The operator's metadata win over the instance's, and those over
-// the default.
+// beatInterval returns the heartbeat interval in ms. It comes from the operator's metadata, else the instance's
+// metadata, else the default.
 func (s *Server) beatInterval(service model.Service, ip string, port int, otherwise int64) int64 {
 	p, known := s.options.Registry.Published(service, registry.ClientID(ip, port, true))
 	if !known {

@@ -102,7 +102,7 @@ func (s *Server) keepClients(r *request) (answer, *failure) {
 	return "success", nil
 }
 
-// balance handles GET /v2/core/loader/smartReloadCluster: members with many clients send some to those with few.
+// balance handles GET /v2/core/loader/smartReloadCluster: members with many clients send some to members with few.
 func (s *Server) balance(r *request) (answer, *failure) {
 	factor, failed := r.loaderFactor()
 	if failed != nil {

@@ -145,8 +145,8 @@ var plainInTarget = func() (plain [256]bool) {
 	return plain
 }()
 
-// readsForm reports whether a form in the body is parsed. Tomcat parses that of a POST; Spring's FormContentFilter
-// those of PUT, PATCH and DELETE. Nacos 1.x ignores that of a POST to the naming API.
+// readsForm reports whether a form in the body is parsed. Tomcat parses it for POST, and Spring's FormContentFilter for
+// PUT, PATCH and DELETE. Nacos 1.x ignores the form of a POST to the naming API.
 func (s *Server) readsForm(r *request) bool {
 	switch r.Method {
 	case http.MethodPost:

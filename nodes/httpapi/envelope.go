@@ -70,8 +70,8 @@ func (f *failure) bySpring() *failure {
 	return f
 }
 
-// inResult converts a controller's failure to the format of version 2, and leaves those of filters alone. A client that
-// rejects JSON gets a 500.
+// inResult converts a controller's failure to the format of version 2, and leaves a filter's failure alone. A client
+// that rejects JSON gets a 500.
 func (f *failure) inResult() *failure {
 	if f != nil && f.form == formPlain {
 		converted := *f

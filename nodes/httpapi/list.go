@@ -39,7 +39,7 @@ func (s *Server) list(r *request) (answer, *failure) {
 // pooledJSON is an encoded answer whose buffer returns to the pool after it is written.
 type pooledJSON struct{ text []byte }
 
-// lists pools those buffers: a list of 100 instances is 35 kB, and there may be thousands a second.
+// lists pools the JSON buffers: a list of 100 instances is 35 kB, and there may be thousands a second.
 var lists = sync.Pool{New: func() any { return new(pooledJSON) }}
 
 // appendList appends the selected instances of a view as JSON.

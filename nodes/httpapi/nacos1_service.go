@@ -47,7 +47,7 @@ func (s *Server) allNamesNacos1(r *request) (answer, *failure) {
 }
 
 // namesNacos1 returns the bare names of a namespace's matching services, in the order of a Java HashSet.
-// responsibleOnly keeps those that this node owns.
+// responsibleOnly keeps the services that this node owns.
 func (s *Server) namesNacos1(r *request, namespace string, matches func(string) bool) []string {
 	names := []string{}
 	for _, info := range s.options.Registry.Services(namespace) {

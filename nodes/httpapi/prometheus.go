@@ -16,8 +16,8 @@ import (
 )
 
 // The metrics have the names that Nacos 2.5.0 exports (naming/monitor/MetricsMonitor, core/monitor/MetricsMonitor).
-// Most are computed on each scrape. Those of Nacos's queues, executors and JVM are missing; muster_refused_total is an
-// addition.
+// Most are computed on each scrape. The metrics of Nacos's queues, executors and JVM are missing; muster_refused_total
+// is an addition.
 var (
 	monitored    = prometheus.NewDesc("nacos_monitor", "", []string{"module", "name"}, nil)
 	publishing   = prometheus.NewDesc("nacos_naming_publisher", "", []string{"version"}, nil)

@@ -81,7 +81,7 @@ type Member struct {
 	Refreshed time.Time
 }
 
-// RaftGroup is what this node knows of its Raft group; addresses are those of the members' Raft ports.
+// RaftGroup is what this node knows of its Raft group; addresses name the members' Raft ports.
 type RaftGroup struct {
 	// Leader is empty if there is none.
 	Leader  string

@@ -87,7 +87,7 @@ func (s *Server) subscribersPaged(r *request) (answer, *failure) {
 	return shown, nil
 }
 
-// tableAdminV3 returns the routes under /v3/admin, except those of tableCoreV3.
+// tableAdminV3 returns the routes under /v3/admin, except the routes of tableCoreV3.
 func (s *Server) tableAdminV3() routeTable {
 	const ns = "/v3/admin/ns/"
 	return merge(s.commonV2("/v3/admin"), routeTable{

@@ -87,7 +87,7 @@ type Membership struct {
 	config Config
 
 	mu sync.RWMutex
-	// members are sorted by address; servers are the addresses of those that are not DOWN.
+	// members are sorted by address; servers are the addresses of the members that are not DOWN.
 	members  []Member
 	servers  []string
 	onChange []func(listed []string)

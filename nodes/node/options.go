@@ -69,8 +69,8 @@ type Options struct {
 	Metrics bool
 	// Connections limits the connections at each port. Default: see intake.Limits.
 	Connections intake.Limits
-	// SDKConnections bounds clients' gRPC connections, SDKConnectionsPerAddress those from one IP address. Default: as
-	// many as the port takes.
+	// SDKConnections bounds clients' gRPC connections, SDKConnectionsPerAddress the connections from one IP address.
+	// Default: as many as the port takes.
 	SDKConnections, SDKConnectionsPerAddress int
 	// DataMiB bounds the memory, in MiB, that clients' data may take. Default: registry.DefaultBytes.
 	DataMiB int64

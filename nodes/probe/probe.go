@@ -56,7 +56,7 @@ type Prober struct {
 	// arrived queues new clients, and wake signals them.
 	arrived []string
 	wake    chan struct{}
-	// checks counts those that were made, by kind.
+	// checks counts the probes that were made, by kind.
 	checks map[string]int
 }
 

@@ -29,7 +29,7 @@ func Takes(agent string, switches registry.Switches) bool {
 	return false
 }
 
-// KnowsGroups reports whether the agent is a Java client of 1.0.0 or later. Nacos 1.x sends those grouped names
+// KnowsGroups reports whether the agent is a Java client of 1.0.0 or later. Nacos 1.x sends such clients grouped names
 // (InstanceController.doSrvIpxt).
 func KnowsGroups(agent string) bool {
 	return strings.HasPrefix(agent, javaAgent) && atLeast(agent, "1.0.0")

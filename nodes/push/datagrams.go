@@ -62,7 +62,7 @@ type Format func(*registry.View, registry.Subscriber) json.RawMessage
 
 // State counts pushes over UDP.
 type State struct {
-	// Total counts pushes, without resends. Failed counts those never acknowledged.
+	// Total counts pushes, without resends. Failed counts the pushes never acknowledged.
 	Total, Failed int
 	// Waiting holds the uncompressed text of the unacknowledged pushes.
 	Waiting []string

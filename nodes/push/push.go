@@ -40,7 +40,7 @@ type Pusher struct {
 
 // Tally counts pushes over connections.
 type Tally struct {
-	// Empty counts pushes without instances. Failed counts those refused or not acknowledged in time.
+	// Empty counts pushes without instances. Failed counts the pushes refused or not acknowledged in time.
 	Total, Empty, Failed, Acknowledged int
 	// Took and Longest are the sum and the maximum of the acknowledgement latencies.
 	Took, Longest time.Duration

@@ -6,7 +6,7 @@ func (r *Registry) PersistentClients() int {
 }
 
 // Entries returns the sizes of the tables that drain once no client is left. clients counts the ephemeral clients,
-// except those that publish over HTTP, whose instances choose their own lifetime.
+// except clients that publish over HTTP, whose instances choose their own lifetime.
 func (r *Registry) Entries() (clients, subscriptions int) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

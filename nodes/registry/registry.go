@@ -80,7 +80,7 @@ type service struct {
 	takes int64
 	// publishers holds the clients with an instance of the service, by id.
 	publishers map[string]*client
-	// clusters are those that have had instances.
+	// clusters are the clusters that have had instances.
 	clusters map[string]bool
 	// left records when instances with operators' metadata left, by metadata id.
 	left map[string]time.Time

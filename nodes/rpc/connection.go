@@ -175,7 +175,7 @@ func (c *Connection) answered(body []byte) {
 	}
 }
 
-// IsSDK reports whether the client is labelled as an SDK. Only those can be redirected.
+// IsSDK reports whether the client is labelled as an SDK. Only SDKs can be redirected.
 func (c *Connection) IsSDK() bool { return c.Labels["source"] == "sdk" }
 
 // Heard returns the time of the client's last message.

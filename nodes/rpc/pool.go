@@ -109,7 +109,7 @@ func (p *Pool) Call(ctx context.Context, to string, request any, response Respon
 	return nil
 }
 
-// contextError converts gRPC's deadline and cancellation errors to those of package context.
+// contextError converts gRPC's deadline and cancellation errors to the errors of package context.
 func contextError(err error) error {
 	switch status.Code(err) {
 	case codes.DeadlineExceeded:

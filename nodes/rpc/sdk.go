@@ -53,8 +53,8 @@ type SDKOptions struct {
 	// Opened is called after a connection's setup, before its first request. Closed is called when an opened connection
 	// ends.
 	Opened, Closed func(*Connection)
-	// Most limits the set-up connections, and MostPerIP those from one address. Zero means no limit (Nacos: countLimit
-	// and countLimitPerClientIpDefault).
+	// Most limits the set-up connections, and MostPerIP the connections from one address. Zero means no limit (Nacos:
+	// countLimit and countLimitPerClientIpDefault).
 	Most, MostPerIP int
 }
 

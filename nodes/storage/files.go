@@ -58,7 +58,7 @@ func removeFile(path string) error {
 	return syncFolder(filepath.Dir(path))
 }
 
-// makeFolder creates a folder and its parents durably. It also syncs those that exist, because the process that created
+// makeFolder creates a folder and its parents durably. It also syncs existing folders, because the process that created
 // them may have been killed before it could. It skips parents that are unreadable or cannot be synced.
 func makeFolder(path string) error {
 	path, err := filepath.Abs(path)

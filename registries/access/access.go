@@ -29,12 +29,12 @@ type Access struct {
 	Token string
 	// Credentials and NKey are the paths of a NATS credentials file and of an NKey seed.
 	Credentials, NKey string
-	// Namespace and Partition are those of Consul Enterprise.
+	// Namespace and Partition apply to Consul Enterprise.
 	Namespace, Partition string
 	// Session supplies the tokens of a Nacos login. It may be nil.
 	Session Session
 
-	// registry selects the variables. given holds those that were set.
+	// registry selects the variables. given holds the variables that were set.
 	registry string
 	given    [settings]variable
 }

@@ -51,8 +51,8 @@ type variable struct {
 	value           string
 }
 
-// own lists the variables that only one registry has. They take precedence over common. The names without MUSTER_ are
-// those of etcdctl, consul and nats.
+// own lists the variables that only one registry has. They take precedence over common. The names without MUSTER_ come
+// from etcdctl, consul and nats.
 var own = map[string][]variable{
 	etcd: {
 		{name: "ETCDCTL_INSECURE_TRANSPORT", setting: useTLS, negated: true},

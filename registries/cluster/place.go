@@ -12,7 +12,7 @@ import (
 const step = 10
 
 // Place chooses loopback addresses for nodes n1, n2, …. Each gets its own host in a network "127.x.y", with the
-// registry's usual ports. If those are not available, nodes get free ports of 127.0.0.1.
+// registry's usual ports. If these addresses are not available, nodes get free ports of 127.0.0.1.
 func Place(facts registries.Facts, count int, network string) ([]registries.Member, error) {
 	var members []registries.Member
 	for number := 1; number <= count; number++ {

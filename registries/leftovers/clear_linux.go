@@ -77,7 +77,7 @@ func (m *Mark) killOne(number string) bool {
 }
 
 // RemoveNetwork removes the network namespaces and interfaces of a mark, and returns the number of namespaces. It
-// removes interfaces by name, since the kernel frees those of a deleted namespace only later.
+// removes interfaces by name, since the kernel frees a deleted namespace's interfaces only later.
 func RemoveNetwork(mark string) int {
 	if len(mark) != nameLength { // a shorter prefix could match unrelated networks
 		return 0

@@ -26,7 +26,7 @@ const (
 	grpcPort
 )
 
-// Facts describes r-nacos. Its timing guarantees are those of Nacos.
+// Facts describes r-nacos. It has Nacos's timing guarantees.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "r-nacos",
@@ -66,7 +66,7 @@ func (Registry) Command(
 		fmt.Sprint("RNACOS_HTTP_PORT=", own.Ports[httpPort]), fmt.Sprint("RNACOS_GRPC_PORT=", own.Ports[grpcPort]),
 		fmt.Sprint("RNACOS_RAFT_NODE_ID=", self+1), "RNACOS_RAFT_NODE_ADDR=" + own.Address(grpcPort),
 		"RNACOS_HTTP_CONSOLE_PORT=0", "RNACOS_NAMING_PERPETUAL_INSTANCE_PROBE_INTERVAL_SECOND=0", "RUST_LOG=warn",
-		// With persistence, an instance's first metadata override those of all later registrations.
+		// With persistence, an instance's first metadata override the metadata of all later registrations.
 		"RNACOS_NAMING_INSTANCE_METADATA_PERSISTENCE_ENABLE=false",
 	}
 	if self > 0 {

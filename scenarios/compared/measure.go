@@ -29,8 +29,7 @@ type Outage struct {
 	MissingTime time.Duration
 	// Lost is the outcome of checker.Durable; empty if it was not judged.
 	Lost checker.Outcome
-	// Back counts the stale Reads: those that showed an older version of an instance than the same client had read
-	// before.
+	// Back counts the stale Reads, which showed an older version of an instance than the same client had read before.
 	Back, Reads int
 }
 

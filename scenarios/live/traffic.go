@@ -9,7 +9,7 @@ import (
 
 // traffic holds the packet counters of shaped links.
 type traffic struct {
-	// sent counts forwarded packets, waited those queued by a rate limit, and lost the dropped ones.
+	// sent counts forwarded packets, waited the packets that a rate limit queued, and lost the dropped packets.
 	sent, waited, lost uint64
 }
 

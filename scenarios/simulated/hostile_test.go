@@ -95,11 +95,11 @@ func requireHarmDone(t *testing.T, folder run.Folder) {
 		require.NoError(t, json.Unmarshal([]byte(printed.Text), &tallies), printed.Text)
 	}
 	require.Len(t, tallies, 39, "%v", tallies)
-	for deed, tally := range tallies {
-		require.NotZero(t, tally.Done, deed)
-		require.Zero(t, tally.Borne, "%s: not cut off: %+v", deed, tally)
-		if strings.HasPrefix(deed, "a crowd") {
-			require.Greater(t, tally.CutOff, tally.Done/10, deed)
+	for abuse, tally := range tallies {
+		require.NotZero(t, tally.Done, abuse)
+		require.Zero(t, tally.Borne, "%s: not cut off: %+v", abuse, tally)
+		if strings.HasPrefix(abuse, "a crowd") {
+			require.Greater(t, tally.CutOff, tally.Done/10, abuse)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 package disk
 
-// Event is a kind of Change. The values are those of inotify(7).
+// Event is a kind of Change. The values come from inotify(7).
 type Event uint32
 
 // The events of a file. They are also reported to the directories that list it.

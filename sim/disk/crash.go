@@ -8,8 +8,8 @@ import (
 )
 
 // Tail selects what a power loss leaves of a file's unsynced writes. TearTail, KeepTail and GarbleTail apply only to
-// files that were just appended to, and to those that Allocate has made longer. The latter tear between sectors, and
-// keep their old content from there on.
+// files that were just appended to, and to files that Allocate has made longer. These allocated files tear between
+// sectors, and keep their old content from there on.
 type Tail uint8
 
 // The kinds of Tail.

@@ -97,9 +97,10 @@ func (d *Disk) fails(probability float64) bool {
 
 // Counters shows whether the faults had any effect.
 type Counters struct {
-	// Calls counts the operations that can fail, Failed those that did, and Full the writes beyond the capacity.
+	// Calls counts the operations that can fail, Failed the operations that failed, and Full the writes beyond the
+	// capacity.
 	Calls, Failed, Full uint64
-	// Lied counts syncs that were acknowledged and did nothing, Slowed those that took longer.
+	// Lied counts syncs that were acknowledged and did nothing, Slowed the syncs that took longer.
 	Lied, Slowed uint64
 }
 

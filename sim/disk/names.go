@@ -38,7 +38,7 @@ func (d *Disk) pathIsDurable(n *node) bool {
 		!slices.ContainsFunc(n.now, func(at place) bool { return !d.pathIsDurable(d.nodes[at.parent]) })
 }
 
-// syncNamesOf makes those names in s durable that a sync of n covers.
+// syncNamesOf makes durable the names in s that a sync of n covers.
 func (d *Disk) syncNamesOf(s namespace, n *node) {
 	if d.mode == Ext4 {
 		d.syncPath(s, n)

@@ -10,8 +10,8 @@ type SyncID uint64
 
 // flush is a sync in progress. It holds the state at its beginning, which clones share and nobody modifies.
 //
-// Durable state never goes back. So a sync that ends first completes the older ones that it overlaps with: those of the
-// same file's content, and, if it writes names, all names.
+// Durable state never goes back. So a sync that ends first completes the older syncs that it overlaps with: every sync
+// of the same file's content and, if it writes names, every sync of names.
 type flush struct {
 	id      SyncID
 	inode   Inode

@@ -2,8 +2,8 @@
 //
 // A program is compiled unchanged for GOOS=wasip1 with the user's own Go, but from the files that each package has for
 // Linux: a plan selects them, and an overlay presents them to the go command. Only Go's runtime is wasip1's. Package
-// graft replaces some declarations of the standard library with those in _library. As a result, system calls reach the
-// simulator, clocks read memory that the simulator writes, and an idle program returns to the simulator.
+// graft replaces some declarations of the standard library with declarations from _library. As a result, system calls
+// reach the simulator, clocks read memory that the simulator writes, and an idle program returns to the simulator.
 // docs/machines.md has the rules of selection.
 //
 // A receipt records the inputs of each build. While they stay the same, the go command is not run at all.

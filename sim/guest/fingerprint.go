@@ -63,7 +63,7 @@ func newFingerprint(start time.Time) *fingerprint {
 	return &fingerprint{Hash: sha256.New(), touches: sha256.New(), start: start}
 }
 
-// stamp adds a file or folder by its stamp. That suits those that are numerous or large, and rarely change.
+// stamp adds a file or folder by its stamp. That suits files that are numerous or large, and rarely change.
 func (f *fingerprint) stamp(file string) {
 	s := stampOf(file)
 	s.writeTo(f, file)

@@ -93,7 +93,7 @@ func (j *job) fingerprint(in inputs, start time.Time) *fingerprint {
 	return f
 }
 
-// sourceExtensions are those of the files that go build compiles, includes or links without cgo.
+// sourceExtensions identify the files that go build compiles, includes or links without cgo.
 var sourceExtensions = []string{".go", ".s", ".h", ".hh", ".hpp", ".hxx", ".syso"}
 
 // isSource reports whether a file of a package is built for some system.

@@ -278,7 +278,7 @@ func (t toolchain) library(cache string, plain bool) (string, error) {
 // libraryLives is how long an unused grafted library is kept.
 const libraryLives = 7 * 24 * time.Hour
 
-// dropLibraries marks one library as used, and removes those unused for libraryLives. It ignores errors.
+// dropLibraries marks one library as used, and removes the libraries unused for libraryLives. It ignores errors.
 func dropLibraries(cache, inUse string, now time.Time) {
 	_ = os.Chtimes(inUse, now, now)
 	entries, _ := os.ReadDir(cache)

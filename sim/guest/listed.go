@@ -20,7 +20,7 @@ type listed struct {
 	EmbedPatterns []string `json:",omitempty"`
 	Module        module
 
-	// Rank is the position of the selected files among those that systemsFor offers.
+	// Rank is the position of the selected files among the choices that systemsFor offers.
 	Rank int
 	// System names what they are for. It is empty if the package has no files that could be built.
 	System   string

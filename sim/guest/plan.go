@@ -217,8 +217,8 @@ func (j *job) hashModules(all packages) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// edited reports whether a package's files differ from those that its plan was made from. The overlay holds copies of
-// some of them, so times of modification would not be safe enough.
+// edited reports whether a package's files differ from the files that its plan was made from. The overlay holds copies
+// of some of them, so times of modification would not be safe enough.
 func (p *listed) edited() bool {
 	if p.Sources == "" {
 		return false

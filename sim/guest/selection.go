@@ -8,8 +8,8 @@ import (
 	"muster/sim/internal/port"
 )
 
-// The go command builds guests for wasm. Their files are those for linux: few packages have assembly for riscv64, and
-// its system calls are Linux's generic ones.
+// The go command builds guests for wasm. Their files are selected for linux: few packages have assembly for riscv64,
+// and its system calls are Linux's generic ones.
 var (
 	wasm  = port.System{OS: "wasip1", Arch: "wasm"}
 	linux = port.System{OS: "linux", Arch: "riscv64"}
@@ -65,7 +65,7 @@ func (j *job) distinguishesGuests(files port.Files) bool {
 
 func sameNames(a, b port.Files) bool { return slices.Equal(a.Names(), b.Names()) }
 
-// asOnLinux returns the files with "linux" in place of runtime.GOOS, except for those that contain one of the texts.
+// asOnLinux returns the files with "linux" in place of runtime.GOOS, except for files that contain one of the texts.
 func asOnLinux(files port.Files, except ...string) port.Files {
 	files = maps.Clone(files)
 	for name, source := range files {

@@ -39,7 +39,7 @@ func settingOf(dir, named string) setting {
 	f.read(os.Getenv("GOENV"))
 	f.read(os.Getenv("GOWORK"))
 	command := exec.Cmd{Env: toolchain{named: named}.environment()}
-	for _, variable := range slices.Sorted(slices.Values(command.Environ())) { // without those that are overridden
+	for _, variable := range slices.Sorted(slices.Values(command.Environ())) { // without overridden variables
 		if name, _, _ := strings.Cut(variable, "="); affectsBuilds(name) {
 			fmt.Fprintf(f, "%q\n", variable)
 		}

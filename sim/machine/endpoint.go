@@ -20,7 +20,7 @@ type endpoint struct {
 	listening               bool
 	backlog                 int
 	waiting                 []objectID // connections to accept
-	senders                 []objectID // those that wait for room in the inbox; replaced instead of changed
+	senders                 []objectID // the senders that wait for room in the inbox; replaced instead of changed
 }
 
 func (e endpoint) clone() *endpoint {

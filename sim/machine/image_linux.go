@@ -79,7 +79,7 @@ const (
 	pageOfFile  = 1 << 61 // it belongs to a file
 )
 
-// writtenPages returns the pages written since they were mapped: those that exist and are no longer file-backed.
+// writtenPages returns the pages written since they were mapped: they exist and are no longer file-backed.
 func writtenPages(memory []byte) ([]span, error) {
 	pageMap, err := openPageMap()
 	if err != nil {

@@ -10,7 +10,7 @@ type counter struct {
 	value     uint64
 	semaphore bool // a read takes 1 instead of all
 
-	wall     bool  // absolute times are those of the wall clock
+	wall     bool  // absolute times refer to the wall clock
 	due      int64 // by the monotonic clock; 0 if the timer is stopped
 	interval int64 // in nanoseconds
 }

@@ -101,7 +101,7 @@ func linuxDup3(p *Process, r *request) (int64, errno) {
 	return int64(to), ok
 }
 
-// statusFlags pairs the flags of F_GETFL with those of a descriptor. F_SETFL changes only the first two.
+// statusFlags pairs the flags of F_GETFL with a descriptor's flags. F_SETFL changes only the first two.
 var statusFlags = [...]struct {
 	linux int32
 	own   uint16

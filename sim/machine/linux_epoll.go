@@ -27,7 +27,7 @@ const (
 // poller is an epoll instance.
 type poller struct {
 	watches map[interest]epollWatch
-	queue   []interest // those that may have events, in the order in which they got them
+	queue   []interest // the interests that may have events, in the order in which they got them
 }
 
 func (e poller) clone() *poller { return &poller{maps.Clone(e.watches), slices.Clone(e.queue)} }

@@ -119,8 +119,8 @@ func (p *Process) putLock(at uint64, l recordLock) {
 	p.putUint32(at+24, uint32(pid))
 }
 
-// replaceLocks gives an owner's range a new mode. It splits the locks of another mode, and merges with those of the
-// same.
+// replaceLocks gives an owner's range a new mode. It splits the locks of another mode, and merges with locks of the
+// same mode.
 func (p *Process) replaceLocks(wanted recordLock) {
 	var locks []recordLock
 	for _, held := range p.files.locks {

@@ -60,7 +60,7 @@ func defineStatCalls(t linuxTable) {
 	})
 }
 
-// numberOf returns a file's inode number. Those of other files lie above the disk's.
+// numberOf returns a file's inode number. Files that are not on the disk get higher numbers.
 func (p *Process) numberOf(n node) uint64 {
 	switch {
 	case n.inode != 0:

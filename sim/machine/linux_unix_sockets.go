@@ -218,7 +218,7 @@ func (e *endpoint) await(sender objectID) {
 	}
 }
 
-// wakeSenders resumes those that wait for room in the inbox of e.
+// wakeSenders resumes the senders that wait for room in the inbox of e.
 func (p *Process) wakeSenders(e *endpoint) {
 	senders := e.senders
 	e.senders = nil

@@ -142,7 +142,7 @@ func (p *Process) announce(fd int32, happened events) {
 }
 
 // recheck passes a change of an original descriptor on to the runtime's poller and to epoll instances. It reports
-// whether the former has something to take.
+// whether the poller has something to take.
 func (p *Process) recheck(fd int32, happened events) (queued bool) {
 	d := &p.table[fd]
 	p.checkReady(fd)

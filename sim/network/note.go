@@ -68,7 +68,7 @@ type Note struct {
 	// From and Source are a packet's sender. In a note on a connection they are the socket concerned.
 	From, To            Host
 	Source, Destination netip.AddrPort
-	// Size and Sum are those of the payload; Sum is its CRC-32C. Zero in notes on connections.
+	// Size is the payload's size, and Sum its CRC-32C. Both are zero in notes on connections.
 	Size int
 	Sum  uint32
 }

@@ -16,7 +16,7 @@ const (
 	IPv6             // it takes nothing, and shares its port with an IPv4 socket
 )
 
-// Options are the settings of a socket from OpenTCP or OpenUDP. Connections inherit those of their listener.
+// Options are the settings of a socket from OpenTCP or OpenUDP. Connections inherit their listener's options.
 type Options struct {
 	Family Family
 	// ReuseAddress lets sockets that all have it bind one address, unless one of them listens (SO_REUSEADDR).

@@ -33,7 +33,7 @@ type ResolverCounters struct {
 	Asked uint64 `json:"asked"`
 	// Answered includes NXDOMAIN.
 	Answered uint64 `json:"answered"`
-	// Unanswered counts malformed queries and those dropped by ResolverSilent.
+	// Unanswered counts malformed queries and queries dropped by ResolverSilent.
 	Unanswered uint64 `json:"unanswered"`
 	// Failed counts SERVFAIL answers.
 	Failed uint64 `json:"failed"`

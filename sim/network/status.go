@@ -58,7 +58,7 @@ type Status struct {
 	State                     TCPState
 	SendBuffer, ReceiveBuffer int
 	Unread                    int // for UDP, of the next datagram
-	Unsent, Unacknowledged    int // the latter includes the former
+	Unsent, Unacknowledged    int // Unacknowledged includes Unsent
 	Acknowledged, Received    uint64
 
 	Waiting, Backlog int // connections, of a listener

@@ -23,7 +23,7 @@ type entry struct {
 
 // To removes the least recently used files below folder until at most limit bytes remain. It keeps files used within
 // spare, which may be about to be read, and skips folders that start with an underscore. Use is the later of
-// modification and access time; many systems update the latter only daily.
+// modification and access time; many systems update the access time only daily.
 func To(folder string, limit int64, spare time.Duration, now time.Time) error {
 	files, total, err := list(folder)
 	if err != nil {

@@ -90,7 +90,7 @@ func (k *Kind) UnmarshalText(text []byte) error {
 // Level selects the records that are written. The hash covers all records at every level.
 type Level int8
 
-// The levels, each including those before it. The zero value is Normal.
+// The levels, each including the levels before it. The zero value is Normal.
 const (
 	// None writes only the hash and the record count.
 	None Level = iota - 2
@@ -104,7 +104,7 @@ const (
 
 var levelNames = [...]string{"none", "faults", "normal", "full"}
 
-// Levels returns all levels, each including those before it.
+// Levels returns all levels, each including the levels before it.
 func Levels() []Level { return []Level{None, Faults, Normal, Full} }
 
 // LevelNames lists the levels' names, for usage texts and errors.

@@ -73,7 +73,7 @@ func (q queues) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 	return answer, "", err
 }
 
-// drain takes the waiting messages from all consumers, and returns them after those that were taken before.
+// drain takes the waiting messages from all consumers, and returns them after the messages that were taken before.
 func drain(ctx context.Context) ([]kv.Entry, error) {
 	const most = 1000
 	consumed.Lock()

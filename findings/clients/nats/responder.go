@@ -60,7 +60,7 @@ func (r responder) replace(subject, value string) (err error) {
 	return err
 }
 
-// askAll sends a request to each service, and returns the answers of those that the server knows.
+// askAll sends a request to each service, and returns the answers of the services that the server knows.
 func (r responder) askAll(ctx context.Context, store string) ([]kv.Entry, error) {
 	entries := []kv.Entry{}
 	for number := range r.keys {

@@ -3,8 +3,8 @@
 //	mutants list               print the drawn mutants
 //	mutants run                try all, continuing earlier trials, and report
 //	mutants run NAME...        try some
-//	mutants run survivors      try those that no trial has caught, even one of an earlier build
-//	mutants run noticeable     try all but those labelled unnoticeable, which is enough for the figure
+//	mutants run survivors      try the mutants that no trial has caught, even one of an earlier build
+//	mutants run noticeable     skip the mutants labelled unnoticeable; the rest is enough for the figure
 //	mutants report             report the trials so far
 //
 // The exit code is 1 if the target is missed or a survivor has no reason, and 2 for any other error.

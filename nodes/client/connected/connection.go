@@ -139,7 +139,7 @@ func (n *connection) setUp(ctx context.Context) error {
 	return nil
 }
 
-// call sends a request and reads its response. Errors are those of rpc.Pool.Call.
+// call sends a request and reads its response. It fails as rpc.Pool.Call does.
 func (n *connection) call(ctx context.Context, request any, response rpc.Response) error {
 	return n.callWith(ctx, "", request, response)
 }

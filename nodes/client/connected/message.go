@@ -52,7 +52,7 @@ func describe(service model.Service, i model.Instance) instance {
 	return described
 }
 
-// InstanceRequest registers or deregisters an ephemeral instance. The names of these types are those of the wire.
+// InstanceRequest registers or deregisters an ephemeral instance. These types have their names on the wire.
 type InstanceRequest struct {
 	named
 	Type     string   `json:"type"`

@@ -28,7 +28,7 @@ func Recorded() []string {
 	return addresses
 }
 
-// rewriter replaces recorded addresses with those of the cluster and client under test.
+// rewriter replaces recorded addresses with the addresses of the cluster and client under test.
 type rewriter struct {
 	patterns []pattern
 	// nodes replaces the members' addresses; all also replaces the client's.

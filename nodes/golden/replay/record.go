@@ -24,8 +24,8 @@ var (
 // gatherKey marks a step that only Record accepts.
 const gatherKey = "gather_ms"
 
-// Record runs steps and returns them with the cluster's answers and the rules for comparing those. A step {"conn": "a",
-// "gather_ms": 900} becomes the pushes that arrive before 900 ms of silence.
+// Record runs steps and returns them with the cluster's answers and the rules for comparing answers. A step {"conn":
+// "a", "gather_ms": 900} becomes the pushes that arrive before 900 ms of silence.
 func (p *Player) Record(steps []json.RawMessage) ([]json.RawMessage, error) {
 	run := p.newAttempt()
 	defer run.end()

@@ -67,7 +67,8 @@ func TestMeterLeavesTheRest(t *testing.T) {
 		original := assemble(version, function.body(), callee)
 		metered, err := Meter(original)
 		require.NoError(t, err)
-		require.Equal(t, play(t, runtime, original, 0, uint32(seed)), play(t, runtime, metered, 0, uint32(seed)))
+		require.Equal(t, runModule(t, runtime, original, 0, uint32(seed)),
+			runModule(t, runtime, metered, 0, uint32(seed)))
 	}
 }
 

@@ -24,8 +24,8 @@ type outcome struct {
 	resumed []uint32 // each PC_B at which it resumed after unwinding
 }
 
-// play enters a module's function, and enters it again as long as it unwinds, as Go's wasm_pc_f_loop does.
-func play(t *testing.T, runtime wazero.Runtime, content []byte, pcB int, seed uint32) outcome {
+// runModule enters a module's function, and enters it again as long as it unwinds, as Go's wasm_pc_f_loop does.
+func runModule(t *testing.T, runtime wazero.Runtime, content []byte, pcB int, seed uint32) outcome {
 	ctx := context.Background()
 	module, err := runtime.InstantiateWithConfig(ctx, content, wazero.NewModuleConfig().WithName(""))
 	require.NoError(t, err)
@@ -70,8 +70,8 @@ func requireSame(t *testing.T, runtime wazero.Runtime, data []byte) {
 	require.Equal(t, Stats{Functions: 2, Structured: 1, Straight: 1}, stats, "%v", function)
 	for _, pcB := range function.ways {
 		for seed := range uint32(6) {
-			want := play(t, runtime, original, pcB, seed*0x9e3779b9)
-			require.Equal(t, want, play(t, runtime, structured, pcB, seed*0x9e3779b9),
+			want := runModule(t, runtime, original, pcB, seed*0x9e3779b9)
+			require.Equal(t, want, runModule(t, runtime, structured, pcB, seed*0x9e3779b9),
 				"%v, entered at %d", function, pcB)
 		}
 	}
@@ -108,7 +108,7 @@ func TestRandomFunctionsAreWorthIt(t *testing.T) {
 			data[i] = byte(source.Uint32())
 		}
 		function := draw(&random{data})
-		seen := play(t, runtime, assemble(version, function.body(), callee), 0, 1)
+		seen := runModule(t, runtime, assemble(version, function.body(), callee), 0, 1)
 		resumed += min(len(seen.resumed), 1)
 		if seen.trapped {
 			trapped++
@@ -170,8 +170,8 @@ func TestLoop(t *testing.T) {
 	require.Less(t, len(module.Bodies[0]), len(countdown().body()))
 
 	runtime := interpreter(t)
-	require.Equal(t, play(t, runtime, original, 0, 1), play(t, runtime, structured, 0, 1))
-	require.Equal(t, uint32(0), binary.LittleEndian.Uint32([]byte(play(t, runtime, structured, 0, 1).memory[4:])))
+	require.Equal(t, runModule(t, runtime, original, 0, 1), runModule(t, runtime, structured, 0, 1))
+	require.Equal(t, uint32(0), binary.LittleEndian.Uint32([]byte(runModule(t, runtime, structured, 0, 1).memory[4:])))
 }
 
 // TestUnexpectedEntryPoint checks that resuming at an unexpected entry point traps instead of resuming somewhere else.
@@ -183,9 +183,9 @@ func TestUnexpectedEntryPoint(t *testing.T) {
 	structured, _, err := Module(assemble(version, s.body(), callee))
 	require.NoError(t, err)
 	runtime := interpreter(t)
-	require.False(t, play(t, runtime, structured, 1, 1).trapped)
-	require.True(t, play(t, runtime, structured, 2, 1).trapped)
-	require.True(t, play(t, runtime, structured, 9, 1).trapped)
+	require.False(t, runModule(t, runtime, structured, 1, 1).trapped)
+	require.True(t, runModule(t, runtime, structured, 2, 1).trapped)
+	require.True(t, runModule(t, runtime, structured, 9, 1).trapped)
 }
 
 func TestLeftAlone(t *testing.T) {

@@ -49,7 +49,7 @@ type simplifier struct {
 	scratch bool // it uses locals of its own: two addresses and a vector
 }
 
-// declarations returns the body's declarations of locals, followed by those that simplify needs.
+// declarations returns the body's declarations of locals, followed by the locals that simplify needs.
 func (s *simplifier) declarations() []byte {
 	if !s.scratch {
 		return s.body[:s.start:s.start]

@@ -154,7 +154,7 @@ func TestNilPointer(t *testing.T) {
 			structured, stats, err := Module(assemble(version, s.body(), sigpanic(test.result)))
 			require.NoError(t, err)
 			require.Equal(t, 1, stats.Structured)
-			seen := play(t, runtime, structured, 0, test.seed)
+			seen := runModule(t, runtime, structured, 0, test.seed)
 			require.Equal(t, test.traps, seen.trapped)
 			require.Equal(t, test.resumes, len(seen.resumed) > 0)
 		})

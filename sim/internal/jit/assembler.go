@@ -34,7 +34,7 @@ const (
 	scratch    = registers(1<<rax | 1<<rcx | 1<<rdx)
 )
 
-// variableRegisters begins with those that have the shortest encodings. A call overwrites all of them.
+// variableRegisters begins with the registers that have the shortest encodings. A call overwrites all of them.
 var variableRegisters = [...]register{rbx, rsi, rdi, r8, r9, r10, r11, r12, r13, r14}
 
 // registers is a set.
@@ -109,7 +109,7 @@ func inContext(offset int32) operand { return at(memoryBase, offset) }
 // rest returns the registers of a set that the operand does not occupy.
 func (o operand) rest(free registers) registers { return free.without(o.base).without(o.index) }
 
-// Opcodes. Those of several bytes are written as one number. A mandatory prefix is in the highest byte.
+// Opcodes. An opcode of several bytes is written as one number. A mandatory prefix is in the highest byte.
 const (
 	movStore8    = 0x88
 	movStore     = 0x89

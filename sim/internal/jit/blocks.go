@@ -13,7 +13,7 @@ type statement struct {
 	a, b, c *expression
 
 	// For calls:
-	forgets variables // those that are zero afterwards
+	forgets variables // the variables that are zero afterwards
 	entry   entry
 	catches bool // the result says whether the callee unwound; otherwise its unwinding skips this function
 }
@@ -60,7 +60,7 @@ type block struct {
 	first, end int // its statements
 	exit       exitKind
 	value      *expression // the comparison, the index or the result, if the exit has one
-	// The successors are in graph.targets. Those of a branch are for true and false.
+	// The successors are in graph.targets. A branch has one for true and one for false.
 	firstTarget, endTarget int
 	loops                  int // around it
 

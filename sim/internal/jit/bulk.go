@@ -72,8 +72,8 @@ func (b bulk) check(address register, outside label) {
 	b.apply(8, add, in(address), in(memoryBase))
 }
 
-// loop handles the pieces each, and takes them off the range, until only the pieces last are left. It reads those
-// first, because the ranges may overlap.
+// loop handles the pieces in each, and takes them off the range, until only the pieces in last are left. It reads the
+// pieces in last beforehand, because the ranges may overlap.
 func (b bulk) loop(each, last []piece) {
 	const step = 2 * wasm.VectorSize
 	b.read(wasm.VectorSize, 2, last...)

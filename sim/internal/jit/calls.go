@@ -8,7 +8,7 @@ import (
 	"muster/sim/internal/wasm"
 )
 
-// entry is a way into a function. Only those with wasm.GoSignature have two.
+// entry is a way into a function. Only functions with wasm.GoSignature have two entries.
 type entry uint8
 
 const (
@@ -59,7 +59,7 @@ func (p *parser) call(index int) {
 	p.callGuest(statement{kind: callDirect, value: int64(index)}, callee.signature)
 }
 
-// pass stores an argument. No operand on the stack reads those.
+// pass stores an argument. No operand on the stack reads the stored arguments.
 func (p *parser) pass(offset int32, e *expression) {
 	p.emit(statement{kind: setContext, variable: noVariable, value: int64(offset), a: e})
 }

@@ -37,9 +37,9 @@ func (g *graph) visit(id blockID, enter func(*block) bool) {
 	}
 }
 
-// findHot marks the blocks that an ordinary call may run. The others are placed apart, so that more of the code that
-// runs fits into the processor's caches. Cold blocks trap, unwind or resume, or lead only to cold blocks, which
-// includes those that panic or grow the stack.
+// findHot marks the blocks that an ordinary call may run. The other blocks are placed apart, so that more of the code
+// that runs fits into the processor's caches. Cold blocks trap, unwind or resume, or lead only to cold blocks, which
+// include the blocks that panic or grow the stack.
 func (g *graph) findHot() {
 	for _, id := range slices.Backward(g.order) {
 		b := &g.blocks[id]

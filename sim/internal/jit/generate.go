@@ -6,8 +6,7 @@ import (
 	"muster/sim/internal/wasm"
 )
 
-// generator selects the instructions of one function at a time. Labels below the number of blocks are those of the
-// blocks.
+// generator selects the instructions of one function at a time. Labels below the number of blocks belong to the blocks.
 type generator struct {
 	assembler
 	frame

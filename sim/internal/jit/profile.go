@@ -13,8 +13,8 @@ import (
 type Sample struct {
 	// Host is that of the instance.
 	Host any
-	// Functions holds the active functions, from the innermost on, by their index among those with a body. A goroutine
-	// that has blocked since it called them has more: their frames are only on its stack in Memory.
+	// Functions holds the active functions, from the innermost on, by their index among the functions with a body. A
+	// goroutine that has blocked since it called them has more: their frames are only on its stack in Memory.
 	Functions []int
 	// ResumedAt is the PC_B with which the outermost Go function was entered, and ResumedSP the stack pointer then.
 	ResumedAt, ResumedSP uint32

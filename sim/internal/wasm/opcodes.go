@@ -10,7 +10,7 @@ const (
 	NoType = 0x40 // of a block without parameters and results
 )
 
-// Opcodes. Those of a group that are left out lie between the ones that are named.
+// Opcodes. The unnamed opcodes of a group lie between its named ones.
 const (
 	Unreachable  = 0x00
 	Nop          = 0x01

@@ -25,7 +25,8 @@ type Import struct {
 	Type         uint32
 }
 
-// Imports returns the imported functions, whose indices come before those of the others. Other imports are an error.
+// Imports returns the imported functions, whose indices are below the indices of all other functions. Other imports are
+// an error.
 func (m *Module) Imports() (all []Import, err error) {
 	err = m.each(ImportSection, func(r *Reader) {
 		i := Import{Module: string(r.Sized()), Name: string(r.Sized())}

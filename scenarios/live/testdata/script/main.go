@@ -55,7 +55,7 @@ func main() {
 	if s.registry, err = client.New(client.Config{Nodes: urls, Timeout: 10 * time.Second}); err != nil {
 		log.Fatal(err)
 	}
-	s.play()
+	s.run()
 }
 
 func service(name string) model.Service {
@@ -69,8 +69,8 @@ func instance(number int, ephemeral bool) model.Instance {
 	}
 }
 
-// play does it all.
-func (s *script) play() {
+// run runs the whole script.
+func (s *script) run() {
 	s.awaitCluster()
 	s.persistent()
 	s.ephemeral()
@@ -243,7 +243,7 @@ func (s *script) awaitCluster() {
 	})
 }
 
-// await waits until all nodes list so many instances.
+// await waits until all nodes list the given number of instances.
 func (s *script) await(which model.Service, count int) {
 	s.awaitView(which, func(listed []model.Instance) bool { return len(listed) == count })
 }
@@ -269,7 +269,7 @@ func (s *script) awaitView(which model.Service, right func([]model.Instance) boo
 	}
 }
 
-// awaitServices waits until all nodes know of so many services in the group of one.
+// awaitServices waits until all nodes know the given number of services in a service's group.
 func (s *script) awaitServices(of model.Service, count int) {
 	for node := range len(s.nodes) - 1 {
 		s.until(func() bool {

@@ -30,14 +30,14 @@ const (
 const (
 	// patience is how long it waits to be cut off.
 	patience = 8 * time.Second
-	// pause is how long it rests between two deeds of a kind.
+	// pause is the time between two abuses of one kind.
 	pause = time.Second
 	// crowd is how many connections it opens to a port at once.
 	crowd = 120
 )
 
-// deed is something that it does again and again, each time over a connection of its own.
-type deed struct {
+// abuse is a misuse of a port that the program repeats, each time over a new connection.
+type abuse struct {
 	name  string
 	ports []int
 	does  func(net.Conn) error
@@ -45,8 +45,8 @@ type deed struct {
 	stays bool
 }
 
-// deeds are what it does. When they are done they wait to be cut off.
-var deeds = []deed{
+// abuses lists what the program does. After each it waits to be cut off.
+var abuses = []abuse{
 	{"half a request line", []int{http}, say("POST /nacos/v1/ns/inst"), false},
 	{"half a body", []int{http}, say(request("POST", "/nacos/v1/ns/instance?"+instance(), 1000) + "ip=10."), true},
 	{"a giant header", []int{http},
@@ -184,7 +184,7 @@ func main() {
 	time.Sleep(3 * time.Second) // the nodes start
 	c := &culprit{nodes: strings.Split(*nodes, ","), until: time.Now().Add(*length), tallies: map[string]*tally{}}
 	var wait sync.WaitGroup
-	for i, d := range deeds {
+	for i, d := range abuses {
 		for _, port := range d.ports {
 			wait.Go(func() { c.persist(d, port, i) })
 		}
@@ -215,8 +215,8 @@ func (c *culprit) note(what string, port int, change func(*tally)) {
 	change(c.tallies[key])
 }
 
-// persist does a deed to one node after the other, from one of them on.
-func (c *culprit) persist(d deed, port, first int) {
+// persist repeats an abuse at one node after the other, starting with first.
+func (c *culprit) persist(d abuse, port, first int) {
 	for turn := first; time.Now().Before(c.until); turn++ {
 		connection, err := net.DialTimeout("tcp", c.address(c.nodes[turn%len(c.nodes)], port), pause)
 		if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-// play runs the whole script. Each step ends once its expected result has been observed.
-func (s *script) play() error {
+// run runs the whole script. Each step ends once its expected result has been observed.
+func (s *script) run() error {
 	publisher, err := s.client(1)
 	if err != nil {
 		return err
@@ -20,9 +20,9 @@ func (s *script) play() error {
 		return err
 	}
 	defer reader.CloseClient()
-	for _, act := range []struct {
+	for _, step := range []struct {
 		name string
-		play func(publisher, reader naming_client.INamingClient) error
+		run  func(publisher, reader naming_client.INamingClient) error
 	}{
 		{"one instance, registered at node 1, subscribed at node 2", s.single},
 		{"a batch", s.batch},
@@ -30,8 +30,8 @@ func (s *script) play() error {
 		{"persistent instances", s.persistent},
 		{"node 1 dies", s.death},
 	} {
-		fmt.Println("—", act.name)
-		if err := act.play(publisher, reader); err != nil {
+		fmt.Println("—", step.name)
+		if err := step.run(publisher, reader); err != nil {
 			return err
 		}
 	}
