@@ -27,12 +27,19 @@ guests: $(fast)
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: sweep-examples
 
-# apidiff covers every package outside internal/. It also lists programs, which nobody can import.
+# apidiff covers every package outside internal/. It also lists programs, which nobody can import. It does not
+# follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and the
+# former path of an internal type that exported fields have. A line whose two sides are then equal is no change.
 APIDIFF := GOFLAGS= $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the last release
 	$(APIDIFF) -m -w build/api $$($(GO) list -m)
 	$(APIDIFF) -m -incompatible $< build/api > build/api.txt
-	@! grep '^- ' build/api.txt | grep -Ev '^- (\./|package [^ ]*/)(cmd/|conformance/differential)'
+	@git grep '^type .* = ' -- '*/former_names.go' | sed -E \
+	  's,^(.*)/former_names.go:type (.*) = (.*),s;(muster/\1\\.|[ (*])\2([^[:alnum:]]|$$);\\1\3\\2;g,' > build/api.sed
+	@echo 's;muster/internal/assertions;muster/internal/engine/assertions;g' >> build/api.sed
+	@sed -E -f build/api.sed build/api.txt > build/api-renamed.txt
+	@! grep '^- ' build/api-renamed.txt | grep -v ': changed from \(.*\) to \1$$' | \
+	  grep -Ev '^- (\./|package [^ ]*/)(cmd/|conformance/differential)'
 
 build/api-$(API_BASE):
 	@git cat-file -e '$(API_BASE)^{commit}' 2>/dev/null || \
