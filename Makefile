@@ -25,17 +25,19 @@ ifeq ($(ENGINE),wazero)
 export MUSTER_ENGINE := wazero
 endif
 ifeq ($(filter wazero,$(ENGINE))$(shell $(GO) env GOOS GOARCH),linux amd64)
-fast_flags = $(lean) -tags=minimal
+fast_flags = $(stock_flags)
 else
 fast       := $(patched)
 fast_flags  = $(patched_flags)
 endif
 endif
-build/muster test test-slow: export GOFLAGS += $(fast_flags)
+build/muster test test-slow test-race: export GOFLAGS += $(fast_flags)
 install dist: export GOFLAGS += $(patched_flags)
 
 # Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
+# The go command compiles every package again for other flags, so the tools and the other modules use these too.
+stock_flags := $(lean) -tags=minimal
 
 # The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach,
 # and does not optimize the packages in which no simulation spends time. On two cores, compilers with several threads
@@ -53,7 +55,7 @@ cold  := archive crypto debug encoding/asn1 encoding/xml go image log math/big m
 build/muster: unoptimized := $(foreach tree,$(cold),'-gcflags=$(tree)/...=-dwarf=false -N -l')
 
 .DEFAULT_GOAL := help
-.PHONY: simulate scenarios live verify test test-slow lint build install clean help
+.PHONY: simulate scenarios live verify test test-slow test-race lint build install clean help
 .PHONY: build/muster build/registry build/workload
 
 simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
@@ -71,11 +73,18 @@ verify: build/muster ## simulate each scenario twice, and compare the traces
 test: $(fast) ## run the tests, including every scenario (PACKAGES=./sim/...)
 	$(GO) test -timeout 30m $(PACKAGES)
 
-# The drivers' tests come first, because they fetch the servers that other tests use.
-test-slow: PACKAGES = ./registries/... ./...
 test-slow: $(fast) ## run the tests, including the slow ones
 	MUSTER_SLOW=1 $(GO) test -p 1 -timeout 2h $(PACKAGES)
 
+# The node, and the engine that runs cases in parallel. .ci/run reads these lines.
+RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/engine/... ./internal/host/pool
+RACE_PACKAGES += ./scenarios/explore ./scenarios/shrink ./internal/command/explore ./internal/command/shrink
+# The race detector needs cgo. The programs that the tests build do not.
+test-race: PACKAGES = $(RACE_PACKAGES)
+test-race: $(fast) ## run the tests of the node and the engine with the race detector; needs a C compiler
+	CGO_ENABLED=1 $(GO) test -race -exec 'env CGO_ENABLED=0' -timeout 30m $(PACKAGES)
+
+lint: export GOFLAGS += $(stock_flags)
 lint: api ## check formatting, run go vet and staticcheck, and compare the API with the last release
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }

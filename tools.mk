@@ -5,7 +5,7 @@ RELEASE  := 8c016d2b
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
-conformance examples doors fuzz bench bench-explore bench-sweep defects mutants programs guests: export GOFLAGS += $(fast_flags)
+conformance examples doors simulate-releases upgrade fuzz bench bench-explore bench-sweep defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
@@ -25,12 +25,12 @@ guests: $(fast)
 # Checks
 
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
-.PHONY: sweep-examples
+.PHONY: sweep-examples test-modules list-modules build/skips
 
 # apidiff covers every package outside internal/. It also lists programs, which nobody can import. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and the
 # former path of an internal type that exported fields have. A line whose two sides are then equal is no change.
-APIDIFF := GOFLAGS= $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
+APIDIFF := GOFLAGS='$(stock_flags)' $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the last release
 	$(APIDIFF) -m -w build/api $$($(GO) list -m)
 	$(APIDIFF) -m -incompatible $< build/api > build/api.txt
@@ -73,15 +73,28 @@ examples: $(fast) ## test the examples, and released servers on simulated machin
 	$(slow_test) -run TestExamples ./cmd/muster
 	$(slow_test) -run 'TestEtcdIsDeterministic|TestSimulated(Etcd|Consul)' ./findings ./cmd/muster
 	$(slow_test) -run 'TestRegistry(Etcd|NATS|Consul)' ./simtest
-	for example in echo orders upgrade/test registries store/test; do \
-	  (cd examples/$$example && GOFLAGS= $(GO) test -count=1 -timeout 30m -v .) || exit 1; \
-	done
+	$(MAKE) test-modules MODULES='$(filter examples/%,$(MODULES))' PACKAGES='-count=1 -v .'
 
 doors: $(fast) ## test every way to install muster
 	$(slow_test) ./packaging
 
 mysql: ## test the MySQL health check against an embedded server, and against a real one if installed
-	cd nodes/probe/mysqltest && CGO_ENABLED= GOFLAGS= $(GO) test -count=1 -v ./...
+	$(MAKE) test-modules MODULES=nodes/probe/mysqltest PACKAGES='-count=1 -v .'
+
+# The other modules that have tests, in their top folder. The modules under testdata are the input of other tests.
+MODULES = $(foreach file,$(shell git ls-files '*/go.mod' ':!*/testdata/*'),\
+  $(if $(wildcard $(dir $(file))*_test.go),$(file:/go.mod=)))
+list-modules:
+	@echo $(MODULES)
+
+test-modules: PACKAGES = .
+test-modules: ## run the tests of the other modules in this repository (MODULES=examples/echo)
+	status=0; for module in $(MODULES); do \
+	  GOFLAGS='$(stock_flags)' $(GO) -C $$module test -timeout 30m $(PACKAGES) || status=1; \
+	done; exit $$status
+
+build/skips:
+	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./internal/tools/skips
 
 # All other tests already use the installed release.
 RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
@@ -97,7 +110,7 @@ simulate-releases: build/muster
 	done
 
 .PHONY: upgrade
-upgrade: ## upgrade a cluster of the last release's node, one process at a time, and downgrade it again
+upgrade: $(fast) ## upgrade a cluster of the last release's node, one process at a time, and downgrade it again
 	$(slow_test) -run TestRollingUpgrade ./cmd/registry
 
 fuzz: $(fast) ## run every fuzz test (FUZZTIME=60s)

@@ -1,4 +1,4 @@
-# Runs .ci/run on the Go releases that the Go team supports.
+# Runs each part of .ci/run as a job, on the Go releases that the Go team supports.
 name: ci
 on:
   push:
@@ -9,11 +9,12 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         go: [oldstable, stable]
+        part: [lint, drivers, live, race, commands, rest, modules, engines]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -21,7 +22,10 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: ${{ matrix.go }}
-      - run: .ci/run
+          cache: false # root has caches of its own
+      # Root may create network namespaces for the live partition tests, and mount the archive for its test.
+      - run: sudo git config --system --add safe.directory '*'
+      - run: sudo env PATH="$PATH:/usr/sbin" CI=true .ci/run ${{ matrix.part }}
 
   # Tests action.yml, the way other projects use it.
   catalog:

@@ -8,15 +8,21 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// recorder notes a skip instead of ending the test.
+type recorder struct {
+	testing.TB
+	skipped bool
+}
+
+func (r *recorder) Skip(...any)          { r.skipped = true }
+func (r *recorder) Skipf(string, ...any) { r.skipped = true }
+
 func TestSwitch(t *testing.T) {
-	for value, runs := range map[string]bool{"": false, "0": false, "1": true} {
+	for value, skipped := range map[string]bool{"": true, "0": true, "1": false} {
 		t.Setenv("MUSTER_SLOW", value)
-		ran := false
-		t.Run("MUSTER_SLOW="+value, func(t *testing.T) {
-			Test(t, "this tests the switch")
-			ran = true
-		})
-		require.Equal(t, runs, ran, "MUSTER_SLOW=%s", value)
+		r := &recorder{TB: t}
+		Test(r, "this tests the switch")
+		require.Equal(t, skipped, r.skipped, "MUSTER_SLOW=%s", value)
 	}
 }
 
@@ -24,11 +30,8 @@ func TestShortSkipsLongTests(t *testing.T) {
 	defer flag.Set("test.short", strconv.FormatBool(testing.Short()))
 	for _, short := range []bool{false, true} {
 		require.NoError(t, flag.Set("test.short", strconv.FormatBool(short)))
-		ran := false
-		t.Run("short="+strconv.FormatBool(short), func(t *testing.T) {
-			Long(t)
-			ran = true
-		})
-		require.Equal(t, !short, ran)
+		r := &recorder{TB: t}
+		Long(r)
+		require.Equal(t, short, r.skipped)
 	}
 }
