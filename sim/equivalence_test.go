@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/guest"
 	"muster/sim/machine"
@@ -26,6 +27,7 @@ func slowest(t testing.TB, name string) sim.Program {
 }
 
 func loadChecked(t testing.TB, o guest.Options) sim.Program {
+	slow.Long(t)
 	built, err := guest.Build(context.Background(), o)
 	require.NoError(t, err)
 	cache, err := machine.DefaultCache()

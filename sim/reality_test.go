@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 )
 
@@ -137,6 +138,7 @@ func TestReality(t *testing.T) {
 
 // buildReality builds the programs for this machine.
 func buildReality(t *testing.T) string {
+	slow.Long(t)
 	binary := filepath.Join(t.TempDir(), "reality")
 	build := exec.Command("go", "build", "-o", binary, "./testdata/reality")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // or names would be looked up by the C library

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 )
 
@@ -157,6 +158,7 @@ func TestPreferredNodes(t *testing.T) {
 
 // Given the same answers, a seed decides everything: what each client does, when, and where.
 func TestSeed(t *testing.T) {
+	slow.Long(t)
 	record := func(seed uint64) map[string][]string {
 		var lines map[string][]string
 		synctest.Test(t, func(t *testing.T) {

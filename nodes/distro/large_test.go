@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
@@ -41,6 +42,7 @@ func requireSame(t *testing.T, connection string, from, to *node) {
 }
 
 func TestClientsBeyondAMessageComeInParts(t *testing.T) {
+	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)
@@ -145,6 +147,7 @@ func TestMentionLimit(t *testing.T) {
 // A verification of many clients takes several messages, each about some ids: what one does not mention of the others'
 // stays.
 func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
+	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)
@@ -178,6 +181,7 @@ func TestManyClientsAreVerifiedPieceByPiece(t *testing.T) {
 
 // A list larger than a message is sent in several. The peer gains its missing instances and drops its extra ones.
 func TestManyListsAreVerifiedPieceByPiece(t *testing.T) {
+	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		c.profile = registry.Nacos1
@@ -210,6 +214,7 @@ func TestManyListsAreVerifiedPieceByPiece(t *testing.T) {
 }
 
 func TestListsBeyondAMessage(t *testing.T) {
+	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, owner, other := listed(t)
 		from, to := c.nodes[owner].registry, c.nodes[other].registry

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/nodes/auth"
 	"muster/nodes/balancer"
 	"muster/nodes/liveness"
@@ -192,6 +193,7 @@ func TestRaftFailuresAreErrors(t *testing.T) {
 }
 
 func TestForwarding(t *testing.T) {
+	slow.Long(t)
 	owner := newNode(t, nil)
 	responsible := owner.address
 	n := newNode(t, func(o *Options) { o.Owner = func(string) string { return responsible } })
@@ -309,6 +311,7 @@ func TestHostileClients(t *testing.T) {
 
 // FuzzServe sends anything to every path. The node answers, and no handler panics.
 func FuzzServe(f *testing.F) {
+	slow.Long(f)
 	profiles := []registry.Profile{registry.Nacos1, registry.Nacos2}
 	for _, profile := range profiles {
 		for path, verbs := range New(optionsFor("127.0.0.1:8848", profile, io.Discard)).routes {

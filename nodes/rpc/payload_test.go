@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
+
+	"muster/internal/testing/slow"
 )
 
 func TestCodecWritesWhatProtobufWrites(t *testing.T) {
@@ -100,6 +102,7 @@ func TestSharedFieldsAreSentWithoutCopies(t *testing.T) {
 }
 
 func TestSlowClientsHaveLittleWaiting(t *testing.T) {
+	slow.Long(t)
 	send := func(size int) outgoing {
 		l, err := newOutgoing(shared{"n", make([]byte, size)})
 		require.NoError(t, err)

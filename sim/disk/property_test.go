@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/disk"
 	"muster/sim/random"
 )
@@ -294,6 +295,7 @@ func step(t *testing.T, random *rand.Rand, d *disk.Disk, r *reference) {
 // TestDiskIsAsTheModelSays does random things to a disk and to a simple model of it, and compares them, also after
 // losses of power.
 func TestDiskIsAsTheModelSays(t *testing.T) {
+	slow.Long(t)
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

@@ -47,7 +47,7 @@ func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			test.far["way/way.go"] = way
-			options := guest.Options{Package: ".", Dir: program(t, test.far), Cache: t.TempDir()}
+			options := guest.Options{Package: ".", Dir: program(t, test.far), Cache: newCache(t)}
 			_, err := guest.Build(t.Context(), options)
 			require.Error(t, err)
 			explained := guest.Explain(t.Context(), options, err)
@@ -68,7 +68,7 @@ func TestOrdinaryMistakesAreLeftAlone(t *testing.T) {
 		{Package: "./nowhere", Dir: module(t, hello)},
 		{Package: ".", Dir: "/no/such/folder"},
 	} {
-		options.Cache = t.TempDir()
+		options.Cache = newCache(t)
 		_, err := guest.Build(t.Context(), options)
 		require.Error(t, err)
 		require.Equal(t, err, guest.Explain(t.Context(), options, err))
@@ -82,7 +82,7 @@ func TestDoubts(t *testing.T) {
 		"c/go.go": "//go:build !cgo\n\npackage c\n\nfunc Name() string { return \"\" }\n",
 		"c/c.go":  "package c\n\nimport \"C\"\n\nfunc Name() string { return \"\" }\n",
 	})
-	options := guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
+	options := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
 	_, err := guest.Build(t.Context(), options)
 	require.NoError(t, err)
 	doubts, err := guest.Doubts(t.Context(), options)

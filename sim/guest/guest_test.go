@@ -1,6 +1,8 @@
 package guest_test
 
 import (
+	"context"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/guest"
 	"muster/sim/guest/restructure"
 )
@@ -20,10 +23,34 @@ func writeSource(t *testing.T, dir, name, source string) {
 
 // module writes a small module and returns its folder.
 func module(t *testing.T, source string) string {
+	slow.Long(t)
 	dir := t.TempDir()
 	writeSource(t, dir, "go.mod", "module example/hello\n\ngo 1.26\n")
 	writeSource(t, dir, "main.go", source)
 	return dir
+}
+
+// sharedCache is the cache of the other packages' tests.
+const sharedCache = "../../build/guests"
+
+var graftOnce = sync.OnceValue(func() error {
+	_, err := guest.Inputs(context.Background(), guest.Options{Package: "../testdata/hello", Cache: sharedCache})
+	return err
+})
+
+// newCache returns a cache without programs. It refers to the standard library of sharedCache, because grafting takes
+// longer than building a small program.
+func newCache(t *testing.T) string {
+	slow.Long(t)
+	require.NoError(t, graftOnce())
+	overlays, err := fs.Glob(os.DirFS(sharedCache), "_library-*/whole.json")
+	require.NoError(t, err)
+	require.NotEmpty(t, overlays)
+	cache := t.TempDir()
+	for _, name := range overlays {
+		writeTree(t, cache, map[string]string{name: string(contentOf(t, filepath.Join(sharedCache, name)))})
+	}
+	return cache
 }
 
 const hello = "package main\n\nfunc main() { println(\"hello\", extra) }\n\nvar extra = \"\"\n"
@@ -67,7 +94,7 @@ func TestSameBytesAnywhere(t *testing.T) {
 func TestTags(t *testing.T) {
 	dir := module(t, hello)
 	writeSource(t, dir, "tagged.go", "//go:build special\n\npackage main\n\nfunc init() { extra = \"special\" }\n")
-	cache := t.TempDir()
+	cache := newCache(t)
 	plain, err := guest.Build(t.Context(), guest.Options{Package: ".", Dir: dir, Cache: cache})
 	require.NoError(t, err)
 	special, err := guest.Build(t.Context(),
@@ -96,7 +123,7 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 			if o.Dir == "" {
 				o.Dir = module(t, test.source)
 			}
-			o.Cache = t.TempDir()
+			o.Cache = newCache(t)
 			_, err := guest.Build(t.Context(), o)
 			require.ErrorContains(t, err, test.want)
 			require.ErrorContains(t, err, "building the guest "+o.Package)
@@ -105,7 +132,7 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 }
 
 func TestRestructuredOnce(t *testing.T) {
-	dir, cache := module(t, hello), t.TempDir()
+	dir, cache := module(t, hello), newCache(t)
 	build := func(asCompiled bool) guest.Program {
 		options := guest.Options{Package: ".", Dir: dir, Cache: cache, AsCompiled: asCompiled}
 		built, err := guest.Build(t.Context(), options)
@@ -142,9 +169,6 @@ func read(t *testing.T, p guest.Program) []byte {
 
 // TestBuildsWithFetchedGo: a Go that the go command fetched lies in the module cache, where no file may be replaced.
 func TestBuildsWithFetchedGo(t *testing.T) {
-	if testing.Short() {
-		t.Skip("fetches a toolchain: run it without -short")
-	}
 	t.Setenv("GOTOOLCHAIN", "go1.27.3")
 	built := settledBuild(t, guest.Options{Package: ".", Dir: module(t, hello), Cache: t.TempDir()})
 	require.Contains(t, string(read(t, built)), "go1.27.3")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/graft"
 )
 
@@ -20,13 +21,12 @@ var accept = flag.String("accept", "", "releases of Go for which releases.txt is
 // TestReleases shows that our part of the standard library fits each accepted release, which is fetched for it. With
 // -accept, it shows what has changed from one release to the next, and accepts that.
 func TestReleases(t *testing.T) {
+	slow.Long(t)
 	known, err := graft.ParseAccepted(releasesText)
 	require.NoError(t, err)
 	releases := known.Releases()
 	if *accept != "" {
 		known, releases = graft.Accepted{}, strings.Split(*accept, ",")
-	} else if testing.Short() {
-		t.Skip("fetches toolchains: run it without -short")
 	}
 	var before graft.Result
 	for _, release := range releases {
@@ -52,9 +52,7 @@ func TestReleases(t *testing.T) {
 // TestAnotherGoIsFetched: a release whose library is not as ours need it is refused at once, by what has changed, and
 // one that fits builds.
 func TestAnotherGoIsFetched(t *testing.T) {
-	if testing.Short() {
-		t.Skip("fetches a toolchain: run it without -short")
-	}
+	slow.Long(t)
 	own, err := findToolchain(t.Context(), ".", "")
 	require.NoError(t, err)
 	known, err := graft.ParseAccepted(releasesText)
@@ -94,6 +92,7 @@ func TestALibraryThatCannotBeGraftedDoesNotFit(t *testing.T) {
 
 // TestPlainLibrary: what is there only for speed can be left out, and nothing else is.
 func TestPlainLibrary(t *testing.T) {
+	slow.Long(t)
 	tools, err := findToolchain(t.Context(), ".", "")
 	require.NoError(t, err)
 	replaced := func(plain bool) map[string]string {
@@ -117,6 +116,7 @@ func TestPlainLibrary(t *testing.T) {
 }
 
 func TestLibrariesThatNobodyUsesGo(t *testing.T) {
+	slow.Long(t)
 	tools, err := findToolchain(t.Context(), ".", "")
 	require.NoError(t, err)
 	cache := t.TempDir()

@@ -33,7 +33,7 @@ func disturbedBuild(t *testing.T, o guest.Options, script string) error {
 func TestAnEditDuringABuildTakesEffectInTheNext(t *testing.T) {
 	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
 	writeTree(t, dir, map[string]string{"far/a_linux.go": saying("", "old"), "edited": saying("", "new")})
-	options := guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
+	options := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
 	// The second listing comes after the file was copied into the overlay.
 	require.NoError(t, disturbedBuild(t, options,
 		`[ "$1" = list ] && if [ -e listed ]; then cp edited far/a_linux.go; else touch listed; fi`))
@@ -56,7 +56,7 @@ func TestModulesThatAreNotImportedAreInputs(t *testing.T) {
 	})
 	goIn(t, dir, "mod", "edit", "-replace", "example/replaced=./replaced")
 	goIn(t, dir, "work", "init", ".", "./used")
-	inputs, err := guest.Inputs(t.Context(), guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()})
+	inputs, err := guest.Inputs(t.Context(), guest.Options{Package: ".", Dir: dir, Cache: newCache(t)})
 	require.NoError(t, err)
 	require.Subset(t, inputs, []string{filepath.Join(dir, "used", "go.mod"), filepath.Join(dir, "replaced", "go.mod")})
 }

@@ -225,7 +225,7 @@ func TestEachInputIsWatched(t *testing.T) {
 func TestEditsThatNeedNoListing(t *testing.T) {
 	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
 	writeTree(t, dir, map[string]string{"far/a_linux.go": saying("", "first"), "more/a_linux.go": saying("", "more")})
-	o := guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
+	o := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
 	require.Equal(t, []string{"<<first>>"}, markers(t, o))
 	const importing = "package far\n\nimport more \"example/hello/more\"\n\nfunc Go() { more.Go() }\n"
 	const asking = "package far\n\nimport \"runtime\"\n\nfunc Go() { println(\"<<\" + runtime.%s + \">>\") }\n"
@@ -266,7 +266,7 @@ func TestAnAvoidedPackageIsAnInput(t *testing.T) {
 	t.Run("own importer", func(t *testing.T) {
 		dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
 		writeTree(t, filepath.Join(dir, "far"), importer("example/hello/more"))
-		check(t, guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}, filepath.Join(dir, "more"))
+		check(t, guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}, filepath.Join(dir, "more"))
 	})
 	t.Run("downloaded importer", func(t *testing.T) {
 		more := t.TempDir()
@@ -275,7 +275,7 @@ func TestAnAvoidedPackageIsAnInput(t *testing.T) {
 }
 
 func TestReadMapsAModuleOnce(t *testing.T) {
-	o := guest.Options{Package: ".", Dir: module(t, emptyMain), Cache: t.TempDir(), AsCompiled: true}
+	o := guest.Options{Package: ".", Dir: module(t, emptyMain), Cache: newCache(t), AsCompiled: true}
 	first := read(t, settledBuild(t, o))
 	again, err := guest.Build(withoutGo(t), o)
 	require.NoError(t, err)
@@ -285,7 +285,7 @@ func TestReadMapsAModuleOnce(t *testing.T) {
 const emptyMain = "package main\n\nfunc main() {}\n"
 
 func TestABuildNeedsNeitherReceiptNorSetting(t *testing.T) {
-	o := guest.Options{Package: ".", Dir: module(t, emptyMain), Cache: t.TempDir(), AsCompiled: true}
+	o := guest.Options{Package: ".", Dir: module(t, emptyMain), Cache: newCache(t), AsCompiled: true}
 	settledBuild(t, o)
 	for _, pattern := range []string{"*.receipt", "go-*.env"} {
 		files, err := filepath.Glob(filepath.Join(o.Cache, pattern))
@@ -299,7 +299,7 @@ func TestABuildNeedsNeitherReceiptNorSetting(t *testing.T) {
 }
 
 func TestABuildOutsideAModuleGetsNoReceipt(t *testing.T) {
-	o := guest.Options{Package: "main.go", Dir: t.TempDir(), Cache: t.TempDir(), AsCompiled: true}
+	o := guest.Options{Package: "main.go", Dir: t.TempDir(), Cache: newCache(t), AsCompiled: true}
 	writeTree(t, o.Dir, map[string]string{"main.go": emptyMain})
 	time.Sleep(tick)
 	_, err := guest.Build(t.Context(), o)

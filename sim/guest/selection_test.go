@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/guest"
 )
 
@@ -48,6 +49,7 @@ const (
 // downloading returns a program that requires a module example.com/far with these files, from a proxy in a folder. The
 // test gets a module cache of its own. Replacements have the form MODULE=FOLDER.
 func downloading(t *testing.T, files map[string]string, replacements ...string) guest.Options {
+	slow.Long(t)
 	var archive bytes.Buffer
 	w := zip.NewWriter(&archive)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -76,7 +78,7 @@ func downloading(t *testing.T, files map[string]string, replacements ...string) 
 		goIn(t, dir, "mod", "edit", "-replace="+replacement)
 	}
 	goIn(t, dir, "mod", "tidy")
-	return guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
+	return guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
 }
 
 func goIn(t *testing.T, dir string, arguments ...string) {
@@ -203,7 +205,7 @@ func TestAPortedProgramIsTheSameInEveryCache(t *testing.T) {
 
 func TestEditsOfOwnFilesTakeEffect(t *testing.T) {
 	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
-	options := guest.Options{Package: ".", Dir: dir, Cache: t.TempDir()}
+	options := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
 	for _, step := range []struct {
 		files  map[string]string
 		marker string

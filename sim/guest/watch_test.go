@@ -8,10 +8,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
 )
 
 // TestWatch changes files between the two looks that surround go build, which may then have read either version.
 func TestWatch(t *testing.T) {
+	slow.Long(t)
 	const source = "package main\n\nfunc main() {}\n"
 	dir := t.TempDir()
 	write := func(name, content string) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/guest"
 	"muster/sim/internal/wasm"
 )
@@ -42,6 +43,7 @@ func skipWithoutTranslation(t *testing.T) {
 }
 
 func TestTranslatedCodeIsCached(t *testing.T) {
+	slow.Long(t)
 	skipWithoutTranslation(t)
 	cache, module := t.TempDir(), helloModule(t)
 	run := func() (string, os.FileInfo) {

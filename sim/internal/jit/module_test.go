@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/guest"
 	"muster/sim/internal/wasm"
 )
@@ -31,6 +32,7 @@ func translateAll(t testing.TB, m *Module) {
 
 // TestAllFunctionsTranslate covers the functions that no run calls.
 func TestAllFunctionsTranslate(t *testing.T) {
+	slow.Long(t)
 	m := load(t, realModule(t))
 	translateAll(t, m)
 	require.Greater(t, len(m.order), 5000)

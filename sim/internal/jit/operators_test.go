@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tetratelabs/wazero"
 
+	"muster/internal/testing/slow"
 	"muster/sim/internal/wasm"
 )
 
@@ -76,6 +77,7 @@ func storeOf(typ byte, offset int) []byte { return withOffset(wasm.I32Store+wasm
 
 // TestOperators compares with wazero's compiler, down to the bits of each NaN that Go's compiler can produce.
 func TestOperators(t *testing.T) {
+	slow.Long(t)
 	compiler := newReference(t, wazero.NewRuntimeConfigCompiler())
 	trapped := 0
 	for _, n := range numerics() {

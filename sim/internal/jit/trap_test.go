@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tetratelabs/wazero"
 
+	"muster/internal/testing/slow"
 	"muster/sim/internal/wasm"
 )
 
@@ -108,6 +109,7 @@ func TestInvalidFunctionsAreNotRun(t *testing.T) {
 
 // Calls are patched while other threads run them.
 func TestInstancesShareCode(t *testing.T) {
+	slow.Long(t)
 	for seed := range uint64(100) {
 		module := randomProgram(seed).encode()
 		alone, shared := load(t, module), load(t, module)
@@ -147,6 +149,7 @@ func translateDamaged(t *testing.T, module []byte) (translated int) {
 }
 
 func TestDamagedModules(t *testing.T) {
+	slow.Long(t)
 	translated := 0
 	for seed := range uint64(60) {
 		module, random := randomProgram(seed).encode(), rand.New(rand.NewPCG(seed, 1))
