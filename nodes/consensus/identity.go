@@ -115,7 +115,7 @@ func within(connection net.Conn, timeout time.Duration, do func() error) error {
 
 // guard wraps an incoming connection so that its first Read performs the handshake; the accept loop must not block. It
 // returns nil if too many handshakes are in progress.
-func (s stream) guard(connection net.Conn) net.Conn {
+func (s *stream) guard(connection net.Conn) net.Conn {
 	if s.gate.identity == "" {
 		return connection
 	}

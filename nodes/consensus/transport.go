@@ -220,7 +220,7 @@ type stream struct {
 }
 
 // Accept waits for a connection from a host that may be a member's, and drops others.
-func (s stream) Accept() (net.Conn, error) {
+func (s *stream) Accept() (net.Conn, error) {
 	for {
 		connection, err := s.Listener.Accept()
 		if err != nil {
@@ -239,10 +239,10 @@ func (s stream) Accept() (net.Conn, error) {
 }
 
 // Addr returns the advertised address.
-func (s stream) Addr() net.Addr { return s.advertised }
+func (s *stream) Addr() net.Addr { return s.advertised }
 
 // Dial connects to a peer.
-func (s stream) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+func (s *stream) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	return s.dial(string(to), timeout)
 }
 
