@@ -107,7 +107,8 @@ faults: {pause: {run: [touch, "ran-{node}"], undo: [touch, "ran-{node}"]}}`), 0o
 
 // upEtcd runs muster up etcd until the test ends, and returns the addresses and process IDs that it prints.
 func upEtcd(t *testing.T) (addresses, processes []string) {
-	if version := (etcd.Registry{}).Facts().Versions[0]; !fetch.Done(etcd.Registry{}, version) {
+	version := etcd.Registry{}.Facts().Versions[0]
+	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
 		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
 	}
 	out, printed := io.Pipe()

@@ -13,13 +13,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/exit"
+	"muster/internal/testing/slow"
 	"muster/registries/etcd"
 	"muster/registries/fetch"
 )
 
 // A cluster is there when muster up says so, and gone with all it left when it is interrupted.
 func TestUp(t *testing.T) {
-	if version := (etcd.Registry{}).Facts().Versions[0]; !fetch.Done(etcd.Registry{}, version) {
+	version := etcd.Registry{}.Facts().Versions[0]
+	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
 		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
 	}
 	left := t.TempDir()

@@ -134,6 +134,7 @@ func TestRollingUpgrade(t *testing.T) {
 	// Without snapshots the cluster gets its ID while older members still run, and with them only afterwards.
 	for name, every := range map[string]string{"whole logs": "2048", "snapshots": "4"} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			c := newTrio(t)
 			for i := range c.nodes {
 				c.start(i, released, "--snapshot-every", every)

@@ -19,7 +19,7 @@ func (c *cluster) forge() *wire.Transport {
 	at := address(listener.Addr().String())
 	logger := newRaftLogger(slog.New(slog.DiscardHandler))
 	transport := wire.New(wire.Config{
-		Stream:  stream{listener, at, newGate("", nil, nil), caller{t.Context(), "", c.network.dial}.dial, logger},
+		Stream:  &stream{listener, at, newGate("", nil, nil), caller{t.Context(), "", c.network.dial}.dial, logger},
 		Timeout: patience, Logger: logger,
 	})
 	t.Cleanup(func() { transport.Close() })
@@ -181,8 +181,8 @@ func TestStreamDropsConnectionsOfStrangers(t *testing.T) {
 	stranger, far := net.Pipe()
 	waiting <- from{stranger, "10.0.0.3"}
 	waiting <- from{nil, "10.0.0.1"}
-	accepted, err := stream{offered{nil, waiting}, "", openGate("10.0.0.1:8848"), nil,
-		newRaftLogger(slog.New(slog.DiscardHandler))}.Accept()
+	accepted, err := (&stream{offered{nil, waiting}, "", openGate("10.0.0.1:8848"), nil,
+		newRaftLogger(slog.New(slog.DiscardHandler))}).Accept()
 	require.NoError(t, err)
 	require.Equal(t, "10.0.0.1:5000", accepted.RemoteAddr().String())
 	_, err = far.Read(make([]byte, 1))

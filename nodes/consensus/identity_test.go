@@ -44,7 +44,7 @@ func called(t *testing.T) (caller net.Conn, heard <-chan error) {
 	t.Cleanup(func() { near.Close() })
 	gate := openGate("10.0.0.1:8848")
 	gate.identity = "s"
-	taken := stream{gate: gate, logger: newRaftLogger(slog.New(slog.DiscardHandler))}.guard(far)
+	taken := (&stream{gate: gate, logger: newRaftLogger(slog.New(slog.DiscardHandler))}).guard(far)
 	done := make(chan error, 1)
 	go func() {
 		_, err := taken.Read(make([]byte, 1))

@@ -151,6 +151,7 @@ func TestFollowAddsThisNode(t *testing.T) {
 		synctest.Wait()
 		require.NoError(t, os.WriteFile(path, []byte("a:2001\n"), 0o666))
 		time.Sleep(5 * time.Second)
+		synctest.Wait()
 		require.Equal(t, [][]string{{"b:2002", "a:1"}, {"a:2001", "a:1"}}, changes)
 	})
 }

@@ -21,6 +21,7 @@ type crowd struct {
 	t        *testing.T
 	server   *SDK
 	listener pipes
+	clients  int // how many have come
 }
 
 // guest is a connection with a chosen remote address.
@@ -34,7 +35,7 @@ func (g guest) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.ParseIP(g.ip)
 
 func newCrowd(t *testing.T, options SDKOptions) *crowd {
 	options.Log = slog.New(slog.DiscardHandler)
-	c := &crowd{t, NewSDK(options), pipes{make(chan net.Conn), make(chan struct{})}}
+	c := &crowd{t: t, server: NewSDK(options), listener: pipes{make(chan net.Conn), make(chan struct{})}}
 	handleEcho(c.server.Server)
 	go c.server.Serve(c.listener)
 	t.Cleanup(func() {
@@ -47,7 +48,8 @@ func newCrowd(t *testing.T, options SDKOptions) *crowd {
 
 // comes connects a client from an address.
 func (c *crowd) comes(ip string) *sdkClient {
-	port := 5000 + len(c.server.sockets)
+	port := 5000 + c.clients
+	c.clients++
 	transport, err := grpc.NewClient("passthrough:///pipe",
 		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithContextDialer(
 			func(context.Context, string) (net.Conn, error) {

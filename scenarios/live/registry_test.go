@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -81,14 +82,13 @@ func TestForRegistry(t *testing.T) {
 // A scenario runs on a real cluster of etcd as on muster's own nodes: the leader is found, killed and replaced.
 func TestRealRegistry(t *testing.T) {
 	version := etcd.Registry{}.Facts().Versions[0]
-	if !fetch.Done(etcd.Registry{}, version) {
+	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
 		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
 	}
 	t.Parallel()
 	fetched, err := fetch.Registry(t.Context(), etcd.Registry{}, version, func(string) {})
 	require.NoError(t, err)
-	programs, err := programsForTest()
-	require.NoError(t, err)
+	programs := programsForTest(t)
 	programs.Registry = ""
 	scenario := brief()
 	scenario.Plan = scenarios.Plan{
@@ -130,8 +130,7 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	t.Parallel()
 	addresses, err := ParseTargets(strings.Join(registrytest.Cluster(t, etcd.Registry{}), ","))
 	require.NoError(t, err)
-	programs, err := programsForTest()
-	require.NoError(t, err)
+	programs := programsForTest(t)
 	scenario := brief()
 	scenario.Plan = nil
 	scenario.Expect = scenarios.Expect{checker.NoLoss: checker.Holds, checker.Durable: checker.Holds}
