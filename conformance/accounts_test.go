@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/nodes/golden"
 	"muster/scenarios"
 	simulation "muster/scenarios/simulated"
@@ -101,6 +102,7 @@ func (a *accountsWorld) logsIn(status, name, password string, nodes ...int) {
 // A user created at one node can log in at all of them, even after that node dies or all nodes lose power at once. The
 // users in the file are loaded only once.
 func TestAccountsAreReplicated(t *testing.T) {
+	slow.Long(t)
 	a := bootAccounts(t)
 	const admin = "accessToken=&username=nacos&password=nacos"
 	token := strings.SplitN(a.ask("1 POST /v1/auth/login?" + admin)[0], `"accessToken":"`, 2)

@@ -29,13 +29,21 @@ var (
 	seedFlag   = flag.Uint64("seed", 1, "the seed of simulated worlds")
 )
 
-var guests = sync.OnceValues(func() (*conformance.Programs, error) {
+var buildGuests = sync.OnceValues(func() (*conformance.Programs, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return nil, err
 	}
 	return conformance.Build(context.Background(), root)
 })
+
+// guests returns the programs for simulated machines, which are built once for all tests.
+func guests(t *testing.T) *conformance.Programs {
+	slow.Long(t)
+	programs, err := buildGuests()
+	require.NoError(t, err)
+	return programs
+}
 
 var profiles = []string{"nacos2", "nacos1", "auth"}
 
@@ -47,8 +55,7 @@ var simulated = struct {
 
 // TestSimulated replays every recording against three nodes on simulated machines.
 func TestSimulated(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	for _, profile := range profiles {
 		cluster, err := programs.Boot(profile, *seedFlag)
 		require.NoError(t, err)
@@ -75,8 +82,7 @@ func TestSimulated(t *testing.T) {
 // TestSameSeedSameReplay replays one file twice. The same seed gives a bit-identical replay, and another seed gives the
 // same results.
 func TestSameSeedSameReplay(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	cluster, err := programs.Boot("nacos2", *seedFlag)
 	require.NoError(t, err)
 	defer cluster.Close()
@@ -96,8 +102,7 @@ func TestSameSeedSameReplay(t *testing.T) {
 // TestSwitches replays cases that differ deliberately because Nacos has a defect there. They match once that defect is
 // switched on.
 func TestSwitches(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	for defect, cases := range map[string][]string{
 		"openapi/versionTwoStaysLocal": {"v2-instance/defect-no-beat-check-elsewhere"},
 	} {
@@ -118,8 +123,7 @@ func TestSwitches(t *testing.T) {
 
 // TestDefectsOfMetadata switches on defects of earlier Nacos releases. A recording of 2.5.0 detects each.
 func TestDefectsOfMetadata(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	for defect, lost := range map[string]string{
 		"registry/metadataExpireAtPeers": "weight", "registry/dropsServiceMetadata": "protectThreshold",
 	} {

@@ -18,20 +18,28 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/leftovers"
 	"muster/scenarios"
 )
 
-// programsForTest builds the node and the workload, once for all tests.
-var programsForTest = sync.OnceValues(func() (Programs, error) {
+var buildForTest = sync.OnceValues(func() (Programs, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return Programs{}, err
 	}
 	return BuildPrograms(context.Background(), root, filepath.Join(root, "build", "live-test"))
 })
+
+// programsForTest returns the node and the workload, which are built once for all tests.
+func programsForTest(t *testing.T) Programs {
+	slow.Long(t)
+	programs, err := buildForTest()
+	require.NoError(t, err)
+	return programs
+}
 
 // brief returns a short scenario: real time passes in it.
 func brief() scenarios.Scenario {
@@ -81,8 +89,7 @@ func harms() []scenarios.Fault {
 // Each kind is injected into real processes, or skipped with a reason.
 func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 	t.Parallel()
-	programs, err := programsForTest()
-	require.NoError(t, err)
+	programs := programsForTest(t)
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
 	programs, err = programs.BuildNext(t.Context(), root, t.TempDir())
@@ -192,8 +199,7 @@ func TestNobodyIsProbedOnTheHostsNetwork(t *testing.T) {
 
 func TestTargetIsLeftAsItWas(t *testing.T) {
 	t.Parallel()
-	programs, err := programsForTest()
-	require.NoError(t, err)
+	programs := programsForTest(t)
 	cluster := New(Options{Programs: programs, Loopback: true})
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	accounts := scenarios.Nodes(3).WithAccounts().Accounts

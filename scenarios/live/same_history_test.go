@@ -36,8 +36,7 @@ func TestStagesLeaveTheSameHistory(t *testing.T) {
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
 
-	binaries, err := programsForTest()
-	require.NoError(t, err)
+	binaries := programsForTest(t)
 	binaries.Workload = filepath.Join(t.TempDir(), "script")
 	out, err := exec.CommandContext(ctx, "go", "build", "-o", binaries.Workload, "./testdata/script").CombinedOutput()
 	require.NoError(t, err, "%s", out)

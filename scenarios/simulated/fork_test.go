@@ -41,8 +41,7 @@ func relatedScenarios() []scenarios.Scenario {
 }
 
 func begin(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) *scenarios.Execution {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{Trace: level})
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
 	execution, err := scenarios.Begin(t.Context(), stage, scenario, seed, run.Folder(t.TempDir()))
@@ -180,8 +179,7 @@ func TestInvalidForks(t *testing.T) {
 
 // TestCheckpointsResumeExactly checkpoints runs before, between and after faults, and resumes from there.
 func TestCheckpointsResumeExactly(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	for i, scenario := range relatedScenarios()[1:] {
 		seed := uint64(i + 1)
 		whole := end(t, begin(t, scenario, seed, trace.Normal))
@@ -206,8 +204,7 @@ func TestCheckpointsResumeExactly(t *testing.T) {
 }
 
 func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	execution := begin(t, short(), 1, trace.Normal)
 	var kept bytes.Buffer
 	require.NoError(t, execution.Keep(&kept))

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -43,6 +44,7 @@ func (b besieged) Boot(
 
 // Whatever a client sends to a node's ports, the node serves the others as it should, and lives.
 func TestNodesServeOthersUnderAttack(t *testing.T) {
+	slow.Long(t)
 	ctx := t.Context()
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)

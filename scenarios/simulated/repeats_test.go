@@ -19,8 +19,7 @@ func TestAFinishedRunIsKnownAgain(t *testing.T) {
 	scenario.Lasts = time.Second
 	folder, err := drive(t.Context(), t, scenario)
 	require.NoError(t, err)
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	written, err := folder.ReadRun()
 	require.NoError(t, err)
 	_, named := written.Versions["wazero"]

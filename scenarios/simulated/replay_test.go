@@ -19,8 +19,7 @@ import (
 
 // visit goes to a moment, and returns the execution and how it got there.
 func visit(t *testing.T, folder run.Folder, at time.Duration) (*scenarios.Execution, simulated.ReplayStart) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	replayer, err := simulated.NewReplayer(programs, folder)
 	require.NoError(t, err)
 	execution, start, err := replayer.ReplayTo(t.Context(), at, simulated.Options{}, run.Folder(t.TempDir()))
@@ -62,8 +61,7 @@ func TestVisitsAreExact(t *testing.T) {
 // TestForksFromCheckpoints forks a run, and one of its forks, from boot and from a checkpoint: what is left is the
 // same.
 func TestForksFromCheckpoints(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	scenario := relatedScenarios()[1]
 	original := begin(t, scenario, 3, trace.Normal)
 	end(t, original)
@@ -116,8 +114,7 @@ func TestCheckpointsBesideTheEndOfATrace(t *testing.T) {
 	rest := trace.NewCompactWriter(file, trace.Full, 1)
 	rest.Record(5000, trace.Record{Kind: trace.Connect, At: 9 * time.Second, Machine: "n1"})
 	require.NoError(t, rest.Finish(new(trace.Recorder)))
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	checkpoint := original.Folder().Path(run.CheckpointsFolder, "4s.checkpoint")
 	before, err := os.Stat(checkpoint)
 	require.NoError(t, err)
@@ -151,8 +148,7 @@ func TestCheckpointsOfNoUse(t *testing.T) {
 func TestInvalidVisits(t *testing.T) {
 	original := begin(t, short(), 1, trace.Normal)
 	r := end(t, original)
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	replayer, err := simulated.NewReplayer(programs, original.Folder())
 	require.NoError(t, err)
 	_, _, err = replayer.ReplayTo(t.Context(), 11*time.Second, simulated.Options{}, run.Folder(t.TempDir()))

@@ -84,8 +84,7 @@ func TestDelaysAreRecorded(t *testing.T) {
 
 	end(t, fork)
 	require.Equal(t, left(t, trunk.Folder()), left(t, fork.Folder()))
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{Trace: trace.Normal})
 	restored, err := scenarios.Restore(
 		bufio.NewReader(&checkpoint), stage, scenario, 1, run.Folder(t.TempDir()), trunk.Folder())

@@ -9,19 +9,28 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 )
 
-var guests = sync.OnceValues(func() (*simulated.Programs, error) {
+var buildGuests = sync.OnceValues(func() (*simulated.Programs, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return nil, err
 	}
 	return simulated.BuildPrograms(context.Background(), root)
 })
+
+// guests returns the programs for simulated machines, which are built once for all tests.
+func guests(t *testing.T) *simulated.Programs {
+	slow.Long(t)
+	programs, err := buildGuests()
+	require.NoError(t, err)
+	return programs
+}
 
 // short returns a run of ten seconds.
 func short(plan ...scenarios.Step) scenarios.Scenario {
@@ -40,11 +49,10 @@ func short(plan ...scenarios.Step) scenarios.Scenario {
 // drive makes a run with seed 1.
 func drive(ctx context.Context, t *testing.T, scenario scenarios.Scenario) (run.Folder, error) {
 	t.Helper()
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	folder := run.Folder(t.TempDir())
 	stage := simulated.New(programs, simulated.Options{})
-	_, err = scenarios.Drive(ctx, stage, scenario, 1, folder)
+	_, err := scenarios.Drive(ctx, stage, scenario, 1, folder)
 	require.NoError(t, stage.Close())
 	require.NoError(t, stage.Close(), "closing twice does no harm")
 	return folder, err
@@ -74,11 +82,10 @@ func TestInterruptedRunIsWhole(t *testing.T) {
 }
 
 func TestUnknownFaultIsRefused(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{})
 	defer stage.Close()
-	_, err = stage.Boot(t.Context(), scenarios.Deployment{
+	_, err := stage.Boot(t.Context(), scenarios.Deployment{
 		Cluster: scenarios.Nodes(1), Load: short().Load, Folder: run.Folder(t.TempDir()),
 	}, nil)
 	require.NoError(t, err)
@@ -89,8 +96,7 @@ func TestUnknownFaultIsRefused(t *testing.T) {
 }
 
 func TestFlappingCutsKeepTheirOwnPeriods(t *testing.T) {
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	const ms = time.Millisecond
 	scenario := short(
 		scenarios.At(100*ms, scenarios.Flapping(scenarios.Cut(one, two), 400*ms)),   // lifted from 300 to 500 ms

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/model/timing"
 	"muster/scenarios"
@@ -26,14 +27,21 @@ var (
 	experimentFlag = flag.String("experiment", "", "run this experiment instead of those that stand for all")
 )
 
-// guests are built once for all tests.
-var guests = sync.OnceValues(func() (*simulated.Programs, error) {
+var buildGuests = sync.OnceValues(func() (*simulated.Programs, error) {
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		return nil, err
 	}
 	return simulated.BuildPrograms(context.Background(), root)
 })
+
+// guests returns the programs for simulated machines, which are built once for all tests.
+func guests(t *testing.T) *simulated.Programs {
+	slow.Long(t)
+	programs, err := buildGuests()
+	require.NoError(t, err)
+	return programs
+}
 
 // measureOnce runs an experiment once and measures it.
 func measureOnce(t *testing.T, name string, seed uint64, defects ...string) []timing.Row {
@@ -64,14 +72,13 @@ func sampled(
 	t *testing.T, experiment timings.Experiment, seed uint64, defects ...string,
 ) map[timing.Key]timing.Samples {
 	t.Helper()
-	programs, err := guests()
-	require.NoError(t, err)
+	programs := guests(t)
 	folder := run.Folder(filepath.Join(t.TempDir(), "run"))
 	stage := simulated.New(programs, simulated.Options{Trace: trace.Normal})
 	defer func() { require.NoError(t, stage.Close()) }()
 	scenario := experiment.Scenario(seed)
 	scenario.Cluster = scenario.Cluster.With(defects...)
-	_, err = scenarios.Drive(t.Context(), stage, scenario, seed, folder)
+	_, err := scenarios.Drive(t.Context(), stage, scenario, seed, folder)
 	require.NoError(t, err)
 	samples, err := experiment.Measure(folder)
 	require.NoError(t, err)

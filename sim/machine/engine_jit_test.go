@@ -17,6 +17,7 @@ import (
 )
 
 func helloModule(t *testing.T) []byte {
+	slow.Long(t)
 	built, err := guest.Build(t.Context(), guest.Options{Package: "../testdata/hello", Cache: "../../build/guests"})
 	require.NoError(t, err)
 	module, err := built.Read()
@@ -43,7 +44,6 @@ func skipWithoutTranslation(t *testing.T) {
 }
 
 func TestTranslatedCodeIsCached(t *testing.T) {
-	slow.Long(t)
 	skipWithoutTranslation(t)
 	cache, module := t.TempDir(), helloModule(t)
 	run := func() (string, os.FileInfo) {
