@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -170,36 +171,47 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 			}
 		}
 	}
-	// keys returns what each node says about the number of its keys, or an error.
-	keys := func() (answers string, _ error) {
+	// keys returns the keys of all nodes, or an error if a node does not answer.
+	keys := func() (all []string, _ error) {
 		for _, address := range addresses {
 			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 			defer cancel()
 			request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address+"/v3/kv/range",
-				strings.NewReader(`{"key": "AA==", "range_end": "AA==", "count_only": true}`))
+				strings.NewReader(`{"key": "AA==", "range_end": "AA==", "keys_only": true}`))
 			require.NoError(t, err)
 			answer, err := http.DefaultClient.Do(request)
 			if err != nil {
-				return "", err
+				return nil, err
 			}
-			body, _ := io.ReadAll(answer.Body)
-			answer.Body.Close()
-			answers += string(body)
+			defer answer.Body.Close()
+			require.Equal(t, http.StatusOK, answer.StatusCode)
+			var listed struct{ Kvs []struct{ Key []byte } }
+			require.NoError(t, json.NewDecoder(answer.Body).Decode(&listed))
+			for _, pair := range listed.Kvs {
+				all = append(all, string(pair.Key))
+			}
 		}
-		return answers, nil
+		return all, nil
 	}
+	// abandoned is the namespace of the run that gets SIGKILL. Only that run leaves instances behind.
+	abandoned := ""
 	requireRestored := func() {
-		answers, err := keys()
+		left, err := keys()
 		require.NoError(t, err)
-		require.Equal(t, 3, strings.Count(answers, "revision"), answers)
-		require.NotContains(t, answers, "count", "the clients' instances are gone")
+		require.Equal(t, abandoned != "", len(left) > 0, "the keys: %v", left)
+		for _, key := range left {
+			require.Contains(t, key, abandoned)
+		}
 	}
 
 	code, output := runLive(paused, duringTheFault(syscall.SIGTERM))
 	require.Equal(t, exit.Failed, code, output)
 	requireRestored()
 
-	runLive(paused, duringTheFault(os.Kill))
+	_, output = runLive(paused, duringTheFault(os.Kill))
+	_, abandoned, _ = strings.Cut(output, "the clients write to the namespace ")
+	abandoned, _, _ = strings.Cut(abandoned, "\n")
+	require.NotEmpty(t, abandoned, output)
 	_, err = keys()
 	require.Error(t, err, "a node is still paused")
 	code, _, output = invoke(t, paused...)
