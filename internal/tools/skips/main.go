@@ -99,7 +99,7 @@ func check(events io.Reader, out io.Writer, allowed []entry) error {
 		case event.Action == "output":
 			running[t] = append(running[t], event.Output...)
 		case event.Action == "skip" && !slices.ContainsFunc(allowed, func(e entry) bool { return e.allows(t) }):
-			problems = append(problems, fmt.Errorf("%s skipped %s: make it run, or add it to the list with a reason\n%s",
+			problems = append(problems, fmt.Errorf("%s skipped %s: make it run, or list it with a reason\n%s",
 				t.Package, t.Name, running[t]))
 			delete(running, t)
 		case event.Action == "fail":
