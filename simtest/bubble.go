@@ -23,15 +23,15 @@ type bubble struct {
 	outer      *testing.T
 	inner      *testing.T // synctest's, which ends with the execution
 
-	ctx     context.Context
-	errands chan func() // to be run outside the bubble
+	ctx          context.Context
+	outsideCalls chan func() // to be run outside the bubble
 
-	id      atomic.Int64 // the runtime's number for the bubble
-	current atomic.Int64 // the goroutine of the test's function or of a cleanup
-	turns   atomic.Int64 // the scheduler's rounds
-	waits   atomic.Int64 // the waits for the world that have ended
-	waiting atomic.Int64 // and those that have not
-	away    atomic.Int64 // the errands that are running
+	id             atomic.Int64 // the runtime's number for the bubble
+	current        atomic.Int64 // the goroutine of the test's function or of a cleanup
+	rounds         atomic.Int64 // the scheduler's rounds
+	endedWaits     atomic.Int64 // the waits for the world that have ended
+	openWaits      atomic.Int64 // the waits for the world that are in progress
+	runningOutside atomic.Int64 // the outside calls in progress
 
 	returned atomic.Bool // the test's function has ended
 	cleaned  atomic.Bool // so have its cleanups
@@ -63,7 +63,7 @@ func contain(outer *testing.T, report testing.TB, body func(*bubble)) (skipped b
 	prepareProcess()
 	// A context makes its channel on first use. Closing one that the bubble has made would be a fatal error.
 	outer.Context().Done()
-	b := &bubble{TB: report, outer: outer, errands: make(chan func())}
+	b := &bubble{TB: report, outer: outer, outsideCalls: make(chan func())}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -149,15 +149,15 @@ func (b *bubble) complainOfPanic(problem any) {
 func (b *bubble) outside(f func()) {
 	var done sync.Mutex // unlike a channel, it works across the bubble's border
 	done.Lock()
-	b.away.Add(1)
-	defer b.away.Add(-1)
+	b.runningOutside.Add(1)
+	defer b.runningOutside.Add(-1)
 	var problem any
-	errand := func() {
+	call := func() {
 		defer done.Unlock()
 		defer func() { problem = recover() }()
 		f()
 	}
-	if !b.use(func() { b.errands <- errand }) {
+	if !b.use(func() { b.outsideCalls <- call }) {
 		b.Fatal(errAfterTest)
 	}
 	done.Lock()

@@ -49,7 +49,7 @@ func (a *attempt) saveCase(c gotest.Case) (string, error) {
 	file := a.file() + ".json"
 	for number := 2; ; number++ {
 		if _, err := os.Stat(file); err != nil {
-			return file, os.WriteFile(file, c.Encode(), 0o644)
+			return file, os.WriteFile(file, gotest.Encode(c), 0o644)
 		}
 		file = fmt.Sprintf("%s.%d.json", a.file(), number)
 	}

@@ -46,9 +46,9 @@ func Catalog(t *testing.T, program string, names ...string) {
 			defer all.count(t)
 			s := fit(t, registry, s)
 			var seeds skips
-			each(t, ".", func(t *testing.T, a *attempt) {
+			each(t, ".", newFailureKinds(), func(t *testing.T, a *attempt) {
 				defer seeds.count(t)
-				judge(t, registry, a.onDisk(s), a.seed, &asserted)
+				judge(t, registry, a.onDisk(s), a, &asserted)
 			})
 			seeds.skipIfAll(t)
 		})
@@ -139,8 +139,8 @@ func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.
 
 // judge runs one scenario with one seed. The test fails where muster simulate would exit with 1, and if the run
 // cannot finish.
-func judge(t *testing.T, registry *system.System, s scenarios.Scenario, seed uint64, asserted *coverage) {
-	job := scenarios.Job{Scenario: s, Seed: seed, Folder: runs.Folder(t.ArtifactDir(), seed, s.Name)}
+func judge(t *testing.T, registry *system.System, s scenarios.Scenario, a *attempt, asserted *coverage) {
+	job := scenarios.Job{Scenario: s, Seed: a.seed, Folder: runs.Folder(t.ArtifactDir(), a.seed, s.Name)}
 	result := runner.Runner{System: registry}.One(t.Context(), job)
 	if result.Err != nil {
 		t.Fatal(result.Err)
@@ -156,6 +156,8 @@ func judge(t *testing.T, registry *system.System, s scenarios.Scenario, seed uin
 		case v.AsExpected():
 		case v.Outcome == checker.Undecided:
 			undecided = append(undecided, fmt.Sprintf("%s: %s", v.Property, v.Reason))
+		case !t.Failed() && !a.claim(t, v):
+			return
 		default:
 			t.Errorf("%s is %s: %s\n%s%s", v.Property, v.Outcome, v.Reason, v.Guarantee, evidence(v))
 		}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/cases"
 	"muster/internal/engine/chaos"
-	"muster/internal/engine/gotest"
 	"muster/model/run"
 )
 
@@ -61,25 +61,25 @@ func (w *World) Chaos(d time.Duration, options ...ChaosOption) {
 	if err != nil {
 		w.Fatalf("chaos for %v: %v", d, err)
 	}
-	phase := w.beginPhase(space, func(number int) []chaos.Fault {
-		return space.Draw(w.stream(fmt.Sprint("chaos/", number)))
+	phase := w.beginPhase(d, func(number int) []cases.Fault {
+		return w.execution.draw.Faults(number, space, w.stream(fmt.Sprint("chaos/", number)))
 	})
-	if !w.play(phase) {
+	if !w.runPhase(phase) {
 		w.Fatalf("chaos for %v: %v", d, errOver)
 	}
 }
 
 // beginPhase records and returns the next phase of faults: the one that was given, or else a new one.
-func (w *World) beginPhase(space chaos.Space, draw func(number int) []chaos.Fault) gotest.Phase {
-	phase, played := gotest.Phase{Lasts: space.Lasts}, &w.record.Played
-	if number, given := len(played.Phases), w.execution.given.Phases; number < len(given) {
+func (w *World) beginPhase(lasts time.Duration, draw func(number int) []cases.Fault) cases.Phase {
+	phase, actual := cases.Phase{Lasts: lasts}, &w.record.Actual
+	if number, given := len(actual.Phases), w.execution.given.Phases; number < len(given) {
 		phase = given[number]
 		phase.Faults = slices.Clone(phase.Faults)
 	} else {
 		phase.Faults = draw(number)
 	}
 	phase.Began = w.Now()
-	played.Phases, w.record.Spaces = append(played.Phases, phase), append(w.record.Spaces, space)
+	actual.Phases = append(actual.Phases, phase)
 	w.drive(phase.Began + phase.Lasts)
 	return phase
 }

@@ -19,8 +19,10 @@ import (
 // execution is one call of a test's function. It receives that call's messages, and keeps its failures as verdicts.
 type execution struct {
 	testing.TB
+	// given replaces what the seed would draw, and draw varies the rest.
 	given gotest.Case
-	// quiet is set while shrinking and searching. The real test then hears nothing.
+	draw  gotest.Draw
+	// quiet keeps all messages and failures from the real test.
 	quiet bool
 	// coverage holds the assertions that its programs declare.
 	coverage coverage
@@ -41,7 +43,7 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) gotest
 	})
 	e.mutex.Lock()
 	r := e.recorded
-	r.Played.Seed, r.Skipped, r.Verdicts = a.seed, skipped, slices.Clone(e.verdicts)
+	r.Actual.Seed, r.Skipped, r.Verdicts = a.seed, skipped, slices.Clone(e.verdicts)
 	e.mutex.Unlock()
 	for _, v := range r.Judge(outer.Context()) {
 		if r.Verdicts = append(r.Verdicts, v); !v.AsExpected() && !e.quiet {

@@ -1,52 +1,68 @@
 package simtest
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"muster/checker"
 	"muster/internal/engine/gotest"
 	"muster/internal/engine/runs"
+	"muster/internal/engine/signature"
 	"muster/model/run"
 )
 
 // lastRun is the real time that is left for the execution in progress when go test's timeout is near.
 const lastRun = 15 * time.Second
 
-// shrink shrinks, saves and shows a failure. Only one seed is shrunk for each kind of failure.
+// failureKinds holds, for one test, the seed that first had each kind of failure. Only that seed is shown and saved.
+type failureKinds struct {
+	mutex sync.Mutex
+	first map[signature.Signature]uint64
+}
+
+// claim reports whether the seed is the first with a kind of failure. If it is not, claim fails the seed with one line.
+func (a *attempt) claim(t *testing.T, failure checker.Verdict) bool {
+	t.Helper()
+	a.kinds.mutex.Lock()
+	defer a.kinds.mutex.Unlock()
+	first, claimed := a.kinds.first[signature.Of(failure)]
+	if a.repeats = claimed && first != a.seed; a.repeats {
+		reason, _, _ := strings.Cut(failure.Reason, "\n")
+		t.Errorf("fails in the same way as seed %d: %s", first, reason)
+		return false
+	}
+	a.kinds.first[signature.Of(failure)] = a.seed
+	return true
+}
+
+func newFailureKinds() *failureKinds { return &failureKinds{first: map[signature.Signature]uint64{}} }
+
+// shrink shrinks, saves and shows a failure.
 func (s *session) shrink(t *testing.T, a *attempt, failed gotest.Result) {
 	t.Helper()
-	if a.blameless || len(failed.Played.Phases)+len(failed.Played.Loads) == 0 {
-		s.show(t, a, failed, "")
-		return
-	}
-	if first := s.claim(failed); first != a.seed {
-		t.Logf("seed %d fails in the same way, so this one is not shrunk", first)
+	if a.blameless || len(failed.Actual.Phases)+len(failed.Actual.Load) == 0 {
 		s.show(t, a, failed, "")
 		return
 	}
 	_ = a.save() // in case the process is interrupted; keep reports an error
-	shrunk := gotest.Shrink(failed, func(c gotest.Case) gotest.Result { return s.execute(t, a, c, true) },
-		s.budget(*shrinkFor, lastRun))
+	ctx, cancel := context.WithDeadline(t.Context(), s.deadline(*shrinkFor, lastRun))
+	defer cancel()
+	shrunk := gotest.Shrink(ctx, failed, func(c gotest.Case) gotest.Result {
+		return s.execute(a, &execution{TB: t, given: c, quiet: true})
+	})
 	s.show(t, a, shrunk.Result, shrunk.Summary(failed))
 	if file, err := a.saveCase(shrunk.Case()); err != nil {
 		t.Logf("saving the case: %v", err)
 	} else {
 		t.Log("its faults and calls are saved in " + file)
 	}
-}
-
-// claim returns the seed that first failed like an execution.
-func (s *session) claim(failed gotest.Result) uint64 {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if _, claimed := s.shrunk[failed.Signature()]; !claimed {
-		s.shrunk[failed.Signature()] = failed.Played.Seed
-	}
-	return s.shrunk[failed.Signature()]
 }
 
 // show writes the run folder of a failure. If there is a heading, it also logs the story.
@@ -75,9 +91,15 @@ func (a *attempt) runFolder(t *testing.T) (run.Folder, error) {
 	if artifacts := flag.Lookup("test.artifacts"); artifacts != nil && artifacts.Value.String() == "true" {
 		return runs.Folder(t.ArtifactDir(), a.seed, runs.Word(a.test)), nil
 	}
-	cache, err := os.UserCacheDir()
+	cache, err := cacheFolder("runs")
 	if err != nil {
 		return "", fmt.Errorf("finding a place for the run folder: %w; use go test -artifacts", err)
 	}
-	return runs.Folder(filepath.Join(cache, "muster", "runs", runs.Word(a.pack)), a.seed, runs.Word(a.test)), nil
+	return runs.Folder(filepath.Join(cache, runs.Word(a.pack)), a.seed, runs.Word(a.test)), nil
+}
+
+// cacheFolder returns one of muster's folders in the user's cache.
+func cacheFolder(name string) (string, error) {
+	cache, err := os.UserCacheDir()
+	return filepath.Join(cache, "muster", name), err
 }

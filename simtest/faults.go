@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/cases"
 	"muster/internal/engine/chaos"
 	"muster/model/run"
 	"muster/scenarios"
@@ -71,7 +72,7 @@ func (w *World) must(fault scenarios.Fault, text string, instead func() error) {
 // the time latest.
 func (w *World) injectAny(fault scenarios.Fault, latest time.Duration) error {
 	w.Helper()
-	for _, name := range (chaos.Fault{Fault: fault}).Machines() {
+	for _, name := range (cases.Fault{Fault: fault}).Machines() {
 		general := []scenarios.Role{scenarios.Any, scenarios.Others, scenarios.Victims, scenarios.Clients}
 		if w.scheduler.sim.Machine(name) == nil && !slices.Contains(general, scenarios.Role(name)) {
 			return w.unknown(name)

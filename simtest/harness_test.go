@@ -55,9 +55,9 @@ func shrunk(t *testing.T, f func(*World)) gotest.Shrunk {
 	quietly := func(c gotest.Case) gotest.Result {
 		return (&execution{TB: t, given: c, quiet: true}).execute(t, &attempt{seed: c.Seed, disk: disk.Ext4}, f)
 	}
-	for seed := uint64(1); seed <= 10; seed++ {
+	for seed := uint64(1); seed <= 200; seed++ {
 		if r := quietly(gotest.Case{Seed: seed}); r.Failed() {
-			s := gotest.Shrink(r, quietly, func() bool { return false })
+			s := gotest.Shrink(t.Context(), r, quietly)
 			t.Logf("seed %d %s:\n%s", seed, s.Summary(r), s.Story())
 			return s
 		}
@@ -106,7 +106,7 @@ func TestCorrectProgramPassesAndRepeats(t *testing.T) {
 		again, _ := execute(t, gotest.Case{Seed: seed}, f)
 		require.Equal(t, first.TraceHash, again.TraceHash)
 
-		saved, err := gotest.Decode(first.Case().Encode(), seed)
+		saved, err := gotest.Decode(gotest.Encode(first.Case()), seed)
 		require.NoError(t, err)
 		again, _ = execute(t, saved, f)
 		require.Equal(t, first.TraceHash, again.TraceHash, "explicit faults give the same run")
@@ -119,9 +119,9 @@ func TestCorrectProgramPassesAndRepeats(t *testing.T) {
 func TestLostWriteIsShrunk(t *testing.T) {
 	s := shrunk(t, journalTest([]string{"no-sync"}, Only("crash", "network", "clock")))
 	require.True(t, s.Thorough)
-	require.Len(t, s.Played.Phases[0].Faults, 1)
-	require.Equal(t, run.KindCrash, s.Played.Phases[0].Faults[0].Kind)
-	require.Len(t, s.Played.Loads[0].Calls, 2)
+	require.Len(t, s.Actual.Phases[0].Faults, 1)
+	require.Equal(t, run.KindCrash, s.Actual.Phases[0].Faults[0].Kind)
+	require.Len(t, s.Actual.Load[0].Calls, 2)
 	require.Regexp(t, `(?s)at n1: Add\("log", "c.-\d+"\) → ok.*crash n1.*restart n1.*List\("log"\) → \[\].*has lost 1`,
 		s.Story())
 

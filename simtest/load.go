@@ -61,11 +61,11 @@ func (w *World) Clients(n int, f func(c *Client)) (stop func()) {
 		clients = append(clients, c)
 	}
 	g.index = len(w.loads)
-	if given := w.execution.given.Loads; g.index < len(given) {
+	if given := w.execution.given.Load; g.index < len(given) {
 		g.fixed, g.calls, w.record.FixedCalls = true, given[g.index].Calls, true
 	}
 	w.loads = append(w.loads, g)
-	w.record.Played.Loads = append(w.record.Played.Loads, gotest.Load{Began: g.began})
+	w.record.Actual.Load = append(w.record.Actual.Load, gotest.Load{Began: g.began})
 	w.drive(g.began)
 	g.running.Add(int64(n))
 	for _, c := range clients {
@@ -94,8 +94,8 @@ func (g *clientGroup) run(c *Client, f func(*Client)) {
 			return
 		}
 		call.At = w.Now() - g.began
-		played := &w.record.Played.Loads[g.index]
-		played.Calls = append(played.Calls, call)
+		actual := &w.record.Actual.Load[g.index]
+		actual.Calls = append(actual.Calls, call)
 		c.round, c.values, c.random = call.Round, 0, w.stream(fmt.Sprintf("call/%s/%d", name, call.Round))
 		f(c)
 	}
@@ -121,13 +121,13 @@ func (w *World) stop(g *clientGroup) {
 
 // finish lets the system recover after the test's function has returned, and then stops what runs in the background.
 func (w *World) finish() {
-	if len(w.loads)+len(w.record.Played.Phases)+len(w.watchers) == 0 {
+	if len(w.loads)+len(w.record.Actual.Phases)+len(w.watchers) == 0 {
 		w.Sim()
 		w.record.Complete = true
 		return
 	}
 	began := w.Now()
-	if len(w.loads)+len(w.record.Played.Phases) > 0 {
+	if len(w.loads)+len(w.record.Actual.Phases) > 0 {
 		w.Run(leastRecovery)
 	}
 	lacking := func(h *history.History) bool {

@@ -7,17 +7,17 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/engine/cases"
 	"muster/internal/engine/chaos"
-	"muster/internal/engine/gotest"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
 )
 
-// play injects and undoes the faults of a phase, each at its time. It returns false if the test ends first.
+// runPhase injects and undoes the faults of a phase, each at its time. It returns false if the test ends first.
 //
 // A fault that does not fit is skipped, because the test or its programs may have changed since it was saved.
-func (w *World) play(phase gotest.Phase) bool {
+func (w *World) runPhase(phase cases.Phase) bool {
 	w.Helper()
 	times := []time.Duration{phase.Lasts}
 	for _, f := range phase.Faults {
@@ -25,7 +25,7 @@ func (w *World) play(phase gotest.Phase) bool {
 	}
 	slices.Sort(times)
 	times = slices.Compact(times)
-	var inForce []chaos.Fault
+	var inForce []cases.Fault
 	var own sync.WaitGroup
 	for i, at := range times {
 		// A fault that waits must not delay the next step.
@@ -33,7 +33,7 @@ func (w *World) play(phase gotest.Phase) bool {
 		if !w.until("chaos", phase.Began+at, nil) {
 			return false
 		}
-		w.undo(slices.DeleteFunc(slices.Clone(inForce), func(f chaos.Fault) bool { return f.Until != at }))
+		w.undo(slices.DeleteFunc(slices.Clone(inForce), func(f cases.Fault) bool { return f.Until != at }))
 		for _, f := range phase.Faults {
 			if f.At != at {
 				continue
@@ -57,7 +57,7 @@ func (w *World) play(phase gotest.Phase) bool {
 }
 
 // spareStopped removes the machines that are not running from a fault that would stop them.
-func (w *World) spareStopped(f *chaos.Fault) error {
+func (w *World) spareStopped(f *cases.Fault) error {
 	if !f.Kind.Fault().Stops {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (w *World) spareStopped(f *chaos.Fault) error {
 }
 
 // undo ends faults, with one step for each remedy. Restarts come last, so that programs find their disks repaired.
-func (w *World) undo(faults []chaos.Fault) {
+func (w *World) undo(faults []cases.Fault) {
 	w.Helper()
 	var steps []scenarios.Fault
 	var stopped []*Machine
@@ -119,7 +119,7 @@ func (m *Machine) makeWay(kind run.Kind) bool {
 }
 
 // injectOwn starts a fault that was added to a cluster.
-func (w *World) injectOwn(f chaos.Fault, running *sync.WaitGroup) error {
+func (w *World) injectOwn(f cases.Fault, running *sync.WaitGroup) error {
 	machines := f.Machines()
 	i := slices.IndexFunc(w.clusters, func(c *Cluster) bool {
 		return c.ownFault(f.Kind) != nil && len(machines) > 0 && slices.Contains(c.Names(), machines[0])

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/engine/cases"
 	"muster/internal/engine/chaos"
 	"muster/internal/engine/gotest"
 	"muster/model/run"
@@ -22,10 +23,10 @@ func (w *World) Preempt(machines ...*Machine) {
 	w.Sim()
 	names := w.namesOrAll("Preempt", machines)
 	w.preempting = true
-	phase := w.beginPhase(chaos.Space{}, func(int) []chaos.Fault {
-		return []chaos.Fault{{Fault: scenarios.Preempt(chaos.Roles(names...)...)}}
+	phase := w.beginPhase(0, func(int) []cases.Fault {
+		return []cases.Fault{{Fault: scenarios.Preempt(chaos.Roles(names...)...)}}
 	})
-	w.Go(func() { w.play(phase) })
+	w.Go(func() { w.runPhase(phase) })
 }
 
 // CheckBlocked fails the test if goroutines of the given machines, or else of all, are blocked for good, and prints

@@ -50,6 +50,7 @@ func (w *World) load(program string) sim.Program {
 		return err
 	})
 	w.execution.coverage.declare(loaded.declared)
+	w.record.Programs = append(w.record.Programs, loaded.SHA256)
 	loaded.Env = w.environment
 	return loaded.Program
 }

@@ -137,7 +137,7 @@ func TestRegistryEtcd(t *testing.T) {
 	require.True(t, slices.ContainsFunc(first.Strikes,
 		func(s run.Injection) bool { return s.Kind == "compact" && s.Bit }))
 
-	saved, err := gotest.Decode(first.Case().Encode(), 1)
+	saved, err := gotest.Decode(gotest.Encode(first.Case()), 1)
 	require.NoError(t, err)
 	again, _ := execute(t, saved, f)
 	require.Equal(t, first.TraceHash, again.TraceHash)

@@ -3,6 +3,7 @@ package simtest
 import (
 	"cmp"
 	"flag"
+	"fmt"
 	"maps"
 	"reflect"
 	"runtime"
@@ -13,7 +14,6 @@ import (
 	"time"
 
 	"muster/internal/engine/gotest"
-	"muster/internal/engine/signature"
 )
 
 var (
@@ -25,9 +25,10 @@ var (
 // -muster.seeds seeds from -muster.seed on; both default to 1, and -short limits the count to 1. If they pass,
 // -muster.for searches further. Up to -parallel seeds run at once, so calls of f must not share state.
 //
-// A failing seed is saved in testdata/simtest, and leaves a run folder for muster report. If f has used [World.Chaos],
-// [World.Clients] or [World.Preempt], Run calls it again with fewer faults and calls, for up to -muster.shrink. It
-// prints the smallest case that still fails, and saves it beside the seed. Commit both with the fix.
+// The first seed with each kind of failure is saved in testdata/simtest, and leaves a run folder for muster report. If
+// f has used [World.Chaos], [World.Clients] or [World.Preempt], Run calls it again with fewer faults and calls, for up
+// to -muster.shrink. It prints the smallest case that still fails, and saves it beside the seed. Commit both with the
+// fix. Further seeds with that kind of failure print only their reason and the command that repeats them.
 //
 // A seed also fails if a program fails an assertion of the Antithesis SDK. After the last seed, Run logs the assertions
 // that none has reached. -muster.tags gives the programs build tags.
@@ -35,8 +36,8 @@ func Run(t *testing.T, f func(w *World)) {
 	t.Helper()
 	refuseNesting(t, "simtest.Run")
 	failed := t.Failed()
-	s := &session{outer: t, f: f, pack: packageOf(f), shrunk: map[signature.Signature]uint64{}, met: map[string]bool{}}
-	each(t, s.pack, func(seed *testing.T, a *attempt) { s.runSeed(seed, a, nil) })
+	s := &session{outer: t, f: f, pack: packageOf(f), kinds: newFailureKinds(), met: map[string]bool{}}
+	each(t, s.pack, s.kinds, func(seed *testing.T, a *attempt) { s.runSeed(seed, a, nil) })
 	if *searchFor > 0 && !t.Failed() && !picksSeeds() {
 		s.search()
 	}
@@ -54,11 +55,12 @@ type session struct {
 	pack  string
 	// coverage holds what the runs have reached of the programs' assertions.
 	coverage coverage
+	kinds    *failureKinds
 
 	mutex sync.Mutex
-	// shrunk holds the seed that each kind of failure is shrunk with.
-	shrunk map[signature.Signature]uint64
-	// met holds the conditions of Sometimes, after that many runs.
+	// build identifies the programs and their behaviour, by the run of the seed -muster.seed.
+	build string
+	// met holds the conditions of Sometimes, and runs counts the runs that have checked them.
 	met  map[string]bool
 	runs int
 	// explained is set once a seed has failed.
@@ -77,10 +79,11 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 	}
 	for _, c := range saved {
 		t.Log("replaying " + c.file)
-		r := s.execute(t, a, c.Case, false)
-		if r.Failed() {
-			s.claim(r)
+		r, first := s.executeSeed(t, a, c.Case)
+		if first {
 			s.show(t, a, r, c.file+" still fails")
+		}
+		if r.Failed() {
 			return
 		}
 		if misfit := r.Misfit(c.Case); misfit != "" && testing.Short() { // the test may leave out steps then
@@ -90,25 +93,44 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 			t.Errorf("%s no longer fits the test: %s; correct or delete that file", c.file, misfit)
 		}
 	}
-	r := s.execute(t, a, *cmp.Or(found, &gotest.Case{Seed: a.seed}), false)
+	r, first := s.executeSeed(t, a, *cmp.Or(found, &gotest.Case{Seed: a.seed}))
 	switch s.count(r); {
-	case r.Failed():
+	case first:
 		s.shrink(t, a, r)
-	case r.Skipped:
+	case r.Skipped && !r.Failed():
 		t.SkipNow()
 	}
 }
 
-// execute calls the test's function with a case.
-func (s *session) execute(t *testing.T, a *attempt, c gotest.Case, quiet bool) gotest.Result {
+// executeSeed executes a case for a seed's subtest. It reports whether that is the first with a kind of failure.
+//
+// A log cannot be taken back. So without -v, seeds other than -muster.seed run quietly, and only a new kind of failure
+// is executed again for its log.
+func (s *session) executeSeed(t *testing.T, a *attempt, c gotest.Case) (r gotest.Result, first bool) {
 	t.Helper()
-	e := &execution{TB: t, given: c, quiet: quiet}
+	quiet := !testing.Verbose() && !picksSeeds() && a.seed != *firstSeed
+	if r = s.execute(a, &execution{TB: t, given: c, quiet: quiet}); !r.Failed() {
+		return r, false
+	}
+	s.explain()
+	if !a.claim(t, r.Failures()[0]) {
+		return r, false
+	}
+	// A world that got stuck would cost the same real time again.
+	if quiet && (!r.Closed || !s.execute(a, &execution{TB: t, given: c}).Failed()) {
+		for _, v := range r.Failures() {
+			t.Error(gotest.Describe(v))
+		}
+	}
+	return r, true
+}
+
+// execute calls the test's function.
+func (s *session) execute(a *attempt, e *execution) gotest.Result {
+	e.Helper()
 	r := e.execute(s.outer, a, s.f)
 	s.coverage.declare(e.coverage.calls())
 	s.coverage.add(r.Assertions)
-	if r.Failed() && !quiet {
-		s.explain()
-	}
 	return r
 }
 
@@ -118,11 +140,13 @@ func (s *session) explain() {
 	s.explained = true
 }
 
-// count notes which conditions of Sometimes an execution has met.
+// count notes an execution's build, and which conditions of Sometimes it has met.
 func (s *session) count(r gotest.Result) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.runs++
+	if s.runs++; r.Actual.Seed == *firstSeed && s.build == "" {
+		s.build = fmt.Sprint(r.Programs, r.TraceHash)
+	}
 	for name, at := range r.Sometimes {
 		s.met[name] = s.met[name] || at != gotest.Never
 	}
@@ -144,13 +168,13 @@ func (s *session) reportUnmet() {
 	}
 }
 
-// budget returns a function that reports whether the time d has passed, or go test's timeout is less than reserve away.
-func (s *session) budget(d, reserve time.Duration) (over func() bool) {
+// deadline returns when the time d will have passed, or else when go test's timeout will be only reserve away.
+func (s *session) deadline(d, reserve time.Duration) time.Time {
 	end := time.Now().Add(d)
 	if deadline, ok := s.outer.Deadline(); ok && deadline.Add(-reserve).Before(end) {
 		end = deadline.Add(-reserve)
 	}
-	return func() bool { return !time.Now().Before(end) }
+	return end
 }
 
 // packageOf returns the import path of the package that a test function is in.

@@ -68,7 +68,7 @@ func (s *scheduler) run() {
 	defer alarm.Stop()
 	for {
 		synctest.Wait()
-		s.bubble.turns.Add(1)
+		s.bubble.rounds.Add(1)
 		now := time.Since(s.began)
 		s.sim.Skip(now)
 		s.observe(now)
@@ -112,9 +112,9 @@ func (s *scheduler) wait(t turn) error {
 		s.mutex.Unlock()
 		return s.refuse()
 	}
-	s.bubble.waiting.Add(1)
-	defer s.bubble.waiting.Add(-1)
-	defer s.bubble.waits.Add(1)
+	s.bubble.openWaits.Add(1)
+	defer s.bubble.openWaits.Add(-1)
+	defer s.bubble.endedWaits.Add(1)
 	s.waiting, s.heard = append(s.waiting, &t), time.Since(s.began)
 	s.mutex.Unlock()
 	s.poke()

@@ -1,53 +1,74 @@
 package simtest
 
 import (
-	"slices"
+	"context"
+	"flag"
+	"fmt"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"muster/internal/engine/gotest"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/search"
+	"muster/internal/host/executable"
 )
+
+var corpusFolder = flag.String("muster.corpus", "",
+	"the `folder` from which -muster.for resumes its searches, or off (default: in your cache folder)")
 
 // search looks for a failure beyond the seeds that have run, and repeats the first that it finds as a subtest.
 func (s *session) search() {
 	t := s.outer
 	t.Helper()
-	taken, err := keptSeeds(t.Name())
+	corpus, err := s.openCorpus()
 	if err != nil {
-		t.Fatal(err)
+		t.Logf("the search starts from scratch and cannot be resumed: %v", err)
+		corpus = gotest.NewSearch()
 	}
-	taken = choose(taken, "")
-	next, began := *first, time.Now()
-	search := gotest.Search{
-		Workers: parallel(), Stop: s.budget(*searchFor, min(*shrinkFor, time.Minute)+lastRun),
-		Seeds: func() uint64 {
-			for slices.Contains(taken, next) {
-				next++
-			}
-			next++
-			return next - 1
-		},
-		Execute: func(c gotest.Case) gotest.Result {
-			defer takeSlot()()
-			a := &attempt{pack: s.pack, test: t.Name(), seed: c.Seed}
-			_ = a.chooseDisk() // it can fail only for a saved seed
-			return s.execute(t, a, c, true)
-		},
-	}
-	failed, found := search.Run(t.Context(), s.count)
+	defer corpus.Close()
+	began, earlier := time.Now(), corpus.Runs
+	ctx, cancel := context.WithDeadline(t.Context(), s.deadline(*searchFor, min(*shrinkFor, time.Minute)+lastRun))
+	defer cancel()
+	failed, err := gotest.Search(ctx, corpus, *firstSeed+seedCount(), parallel(), func(d gotest.Draw) gotest.Result {
+		defer takeSlot()()
+		a := &attempt{pack: s.pack, test: t.Name(), seed: d.Seed}
+		_ = a.chooseDisk() // it can fail only for a saved seed, and those have passed
+		r := s.execute(a, &execution{TB: t, draw: d, quiet: true})
+		s.count(r)
+		return r
+	})
 	took := time.Since(began)
-	t.Logf("searched for %v; runs: %d, of those variations: %d, features reached: %d",
-		took.Round(time.Second), search.Runs, search.Varied, search.Features())
-	if !found {
-		if took < *searchFor {
-			t.Logf("go test's timeout has ended the search before %v; give -timeout=0", *searchFor)
+	t.Logf("searched for %v; runs: %d, earlier runs: %d, features reached: %d",
+		took.Round(time.Second), corpus.Runs-earlier, earlier, len(corpus.Reached))
+	switch {
+	case err != nil:
+		t.Errorf("the search has ended early: %v; choose another -muster.corpus", err)
+	case failed == nil && took < *searchFor:
+		t.Logf("go test's timeout has ended the search before %v; give -timeout=0", *searchFor)
+	case failed != nil:
+		c := failed.Case()
+		if runSeed(t, s.pack, c.Seed, s.kinds, func(seed *testing.T, a *attempt) { s.runSeed(seed, a, &c) }) {
+			s.explain()
+			t.Errorf("seed %d has failed in the search but not again, so the test is not deterministic:\n%s",
+				c.Seed, failed.Story())
 		}
-		return
 	}
-	c := failed.Case()
-	if runSeed(t, s.pack, c.Seed, func(seed *testing.T, a *attempt) { s.runSeed(seed, a, &c) }) {
-		s.explain()
-		t.Errorf("seed %d has failed in the search but not again, so the test is not deterministic:\n%s",
-			c.Seed, failed.Story())
+}
+
+// openCorpus returns the test's search, as an earlier go test has left it.
+func (s *session) openCorpus() (*search.Search[gotest.Draw, gotest.Entry], error) {
+	corpus, folder := gotest.NewSearch(), *corpusFolder
+	if folder == "off" {
+		return corpus, nil
 	}
+	binary, err := executable.Hash()
+	if folder == "" && err == nil {
+		folder, err = cacheFolder("corpus")
+	}
+	if err != nil {
+		return nil, err
+	}
+	folder = filepath.Join(folder, runs.Word(s.pack), runs.Word(s.outer.Name()))
+	return corpus, corpus.Open(folder, fmt.Sprint(binary, " ", s.build))
 }

@@ -19,8 +19,8 @@ import (
 )
 
 var (
-	first = flag.Uint64("muster.seed", 1, "the first `seed` of simulated tests")
-	count = flag.Int("muster.seeds", 1, "the `number` of seeds to simulate each test with")
+	firstSeed = flag.Uint64("muster.seed", 1, "the first `seed` of simulated tests")
+	count     = flag.Int("muster.seeds", 1, "the `number` of seeds to simulate each test with")
 	// forcedDisk is the value of -muster.disk, or nil.
 	forcedDisk *disk.Mode
 )
@@ -42,13 +42,15 @@ type attempt struct {
 	disk      disk.Mode
 	chosen    bool // disk was set by chooseDisk
 	blameless bool // the test failed before the seed mattered
+	kinds     *failureKinds
+	repeats   bool // another seed has failed in the same way
 }
 
 // maxSeeds limits -muster.seeds. Package testing keeps every subtest in memory.
 const maxSeeds = 10_000_000
 
 // each runs a subtest per seed, up to -parallel at a time, and waits for all.
-func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
+func each(t *testing.T, pack string, kinds *failureKinds, simulate func(*testing.T, *attempt)) {
 	t.Helper()
 	if *count > maxSeeds {
 		t.Fatalf("-muster.seeds must be at most %d, got %d; split the seeds with -muster.seed", maxSeeds, *count)
@@ -57,16 +59,18 @@ func each(t *testing.T, pack string, simulate func(*testing.T, *attempt)) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pool.Each(parallel(), choose(kept, flag.Lookup("test.run").Value.String()), func(seed uint64) {
-		runSeed(t, pack, seed, simulate)
-	})
+	// The saved seeds finish first, so that no other seed is saved for one of their failures.
+	seeds := choose(kept, flag.Lookup("test.run").Value.String())
+	for _, group := range [][]uint64{seeds[:len(kept)], seeds[len(kept):]} {
+		pool.Each(parallel(), group, func(seed uint64) { runSeed(t, pack, seed, kinds, simulate) })
+	}
 }
 
 // runSeed runs the subtest of a seed, and reports whether it has passed.
-func runSeed(t *testing.T, pack string, seed uint64, simulate func(*testing.T, *attempt)) bool {
+func runSeed(t *testing.T, pack string, seed uint64, kinds *failureKinds, simulate func(*testing.T, *attempt)) bool {
 	return t.Run(fmt.Sprintf("seed=%d", seed), func(inner *testing.T) {
 		defer takeSlot()()
-		a := &attempt{pack: pack, test: t.Name(), seed: seed}
+		a := &attempt{pack: pack, test: t.Name(), seed: seed, kinds: kinds}
 		defer func() {
 			if inner.Failed() && !a.blameless {
 				a.keep(inner)
@@ -117,14 +121,18 @@ func choose(kept []uint64, pattern string) []uint64 {
 			add(seed)
 		}
 	}
-	n := *count
-	if testing.Short() {
-		n = min(n, 1)
-	}
-	for i := range uint64(max(n, 0)) {
-		add(*first + i)
+	for i := range seedCount() {
+		add(*firstSeed + i)
 	}
 	return seeds
+}
+
+// seedCount returns how many seeds run from -muster.seed on.
+func seedCount() uint64 {
+	if testing.Short() {
+		return uint64(min(max(*count, 0), 1))
+	}
+	return uint64(max(*count, 0))
 }
 
 // diskFlag precedes the disk's mode in the command that repeats a seed.
@@ -178,9 +186,12 @@ func (a *attempt) save() error {
 	return os.WriteFile(a.file(), []byte(a.command()+"\n"), 0o644)
 }
 
-// keep saves a failing seed and logs the command that repeats it.
+// keep logs the command that repeats a failing seed, and saves the seed unless its kind of failure has one.
 func (a *attempt) keep(t *testing.T) {
 	t.Log("repeat it with: " + a.command())
+	if a.repeats {
+		return
+	}
 	if err := a.save(); err != nil {
 		t.Logf("saving the seed: %v", err)
 	} else {

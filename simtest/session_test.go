@@ -70,10 +70,12 @@ func TestSession(t *testing.T) {
 	require.Contains(t, test("unmet", false), `"seed 2" must sometimes be true, but never was`)
 	require.Contains(t, test("unmet", true, "-test.short"), "must sometimes be true")
 	require.NotContains(t, test("unmet", true, "-muster.seeds=2"), "must sometimes be true")
-	require.Contains(t, test("fixed", true, "-muster.for=100ms"), "searched for")
+	require.Contains(t, test("fixed", true, "-muster.for=100ms"), "earlier runs: 0,")
+	require.Regexp(t, "earlier runs: [1-9]", test("fixed", true, "-muster.for=100ms"))
+	require.Contains(t, test("fixed", true, "-muster.for=100ms", "-muster.corpus=off"), "earlier runs: 0,")
 	require.Empty(t, saved())
 
-	output := test("loses", false, "-muster.for=1m")
+	output := test("loses", false, "-muster.for=1m", "-muster.corpus="+t.TempDir())
 	require.Contains(t, output, "--- FAIL: TestSession/seed=3")
 	require.Regexp(t, `shrunk in \d+ runs from 0 faults and \d+ client calls to 0 faults and 2 client calls`, output)
 	require.Equal(t, 2, strings.Count(output, "the function was called"), "searching and shrinking are quiet")
@@ -88,23 +90,31 @@ func TestSession(t *testing.T) {
 
 	output = test("loses", false, "-muster.seeds=4", "-test.artifacts", "-test.outputdir="+cache)
 	require.Contains(t, output, "3.json still fails")
-	require.Contains(t, output, "seed 3 fails in the same way, so this one is not shrunk")
+	require.Contains(t, output, "fails in the same way as seed 3: ")
 	require.Contains(t, output, "muster report "+filepath.Join(cache, "_artifacts"))
-	require.Equal(t, []string{"3", "3.json", "4"}, saved())
+	require.Equal(t, []string{"3", "3.json"}, saved())
 	require.Contains(t, test("fixed", true), "replaying "+filepath.Join(seedFolder(t.Name()), "3.json"))
 
 	// A seed that fails although its case passes gets another case.
 	file := filepath.Join(folder, seedFolder(t.Name()), "3.json")
-	require.NoError(t, os.WriteFile(file, gotest.Case{Loads: make([]gotest.Load, 1)}.Encode(), 0o666))
+	require.NoError(t, os.WriteFile(file, gotest.Encode(gotest.Case{Load: make(gotest.Loads, 1)}), 0o666))
 	require.Contains(t, test("loses", false, "-muster.shrink=0"), "not shrunk: there was no time")
-	require.Equal(t, []string{"3", "3.2.json", "3.json", "4"}, saved())
+	require.Equal(t, []string{"3", "3.2.json", "3.json"}, saved())
 
-	stranger := gotest.Case{Loads: []gotest.Load{{Calls: []gotest.Call{{Client: "c9", Round: 1}}}}}
-	require.NoError(t, os.WriteFile(file, stranger.Encode(), 0o666))
+	stranger := gotest.Case{Load: []gotest.Load{{Calls: []gotest.Call{{Client: "c9", Round: 1}}}}}
+	require.NoError(t, os.WriteFile(file, gotest.Encode(stranger), 0o666))
 	require.Contains(t, test("fixed", false), "3.json no longer fits the test: none of its client calls was made")
 
 	require.NoError(t, os.WriteFile(file, []byte("{"), 0o666))
 	require.Contains(t, test("fixed", false), "3.json: unexpected EOF; correct or delete that file")
+
+	// One bug is shown and saved once, however many seeds have it.
+	require.NoError(t, os.RemoveAll(filepath.Join(folder, "testdata")))
+	output = test("loses", false, "-muster.seeds=20", "-test.v=false")
+	require.Equal(t, 18, strings.Count(output, "--- FAIL: TestSession/seed="))
+	require.Equal(t, 1, strings.Count(output, "the function was called"))
+	require.Equal(t, []string{"3", "3.json"}, saved())
+	require.NoError(t, os.RemoveAll(filepath.Join(folder, "testdata")))
 
 	test("moves", false)
 	require.Contains(t, saved(), "1", "the seed is saved beside the test, whatever its working directory was")

@@ -23,34 +23,34 @@ const (
 // waiting for a timer, which no stack shows. If programs are running, so much time is expensive, and waitLimit applies.
 const quietLimit = 30 * 24 * time.Hour
 
-// watch runs errands and is the real-time watchdog outside the bubble. It returns when ended is closed, or after it has
+// watch runs the outside calls, and is the real-time watchdog outside the bubble. It returns when ended is closed, or after it has
 // complained that the bubble is stuck. Nothing can end such a bubble; it stays behind with its world.
 func (b *bubble) watch(ended <-chan struct{}) {
 	const interval = time.Second
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	deadline, limited := b.outer.Deadline()
-	var turns int64
+	var rounds int64
 	var ran, stalled time.Duration // counted in ticks, so that a suspended process is not stuck
 	for {
 		select {
 		case <-ended:
 			return
-		case errand := <-b.errands:
-			go errand()
+		case call := <-b.outsideCalls:
+			go call()
 			continue
 		case <-ticker.C:
 		}
-		if b.away.Load() > 0 {
+		if b.runningOutside.Load() > 0 {
 			stalled = 0
 			continue
 		}
 		ran += interval
 		var culprit goroutine
-		if before := turns; b.turns.Load() == before {
+		if before := rounds; b.rounds.Load() == before {
 			culprit = b.stalling()
 		}
-		if turns, stalled = b.turns.Load(), stalled+interval; culprit.id == 0 {
+		if rounds, stalled = b.rounds.Load(), stalled+interval; culprit.id == 0 {
 			stalled = 0
 		}
 		switch hint, limit := stallHint(culprit); {
@@ -71,15 +71,15 @@ func (b *bubble) watch(ended <-chan struct{}) {
 	}
 }
 
-// abandon serves an errand that was requested just as watch gave up.
+// abandon serves an outside call that was requested just as watch gave up.
 func (b *bubble) abandon(ended <-chan struct{}) {
 	go func() {
 		for {
 			select {
 			case <-ended:
 				return
-			case errand := <-b.errands:
-				errand()
+			case call := <-b.outsideCalls:
+				call()
 			}
 		}
 	}()
@@ -111,18 +111,18 @@ func (b *bubble) await(done <-chan struct{}) {
 	ticker := time.NewTicker(waitLimit)
 	defer ticker.Stop()
 	for quiet := time.Duration(0); ; {
-		waits, turns := b.waits.Load(), b.turns.Load()
+		waits, rounds := b.endedWaits.Load(), b.rounds.Load()
 		select {
 		case <-done:
 			return
 		case <-ticker.C:
 		}
-		if quiet += waitLimit; b.waiting.Load() > 0 || b.waits.Load() != waits {
+		if quiet += waitLimit; b.openWaits.Load() > 0 || b.endedWaits.Load() != waits {
 			quiet = 0
 			continue
 		}
 		const few = 60 // rounds in waitLimit that cost next to nothing
-		if quiet < quietLimit && b.turns.Load()-turns <= few {
+		if quiet < quietLimit && b.rounds.Load()-rounds <= few {
 			continue
 		}
 		all := b.goroutines()

@@ -24,13 +24,14 @@ Preemption is reduced to the one or two delays that matter, each with its source
 To confirm the cause, it also prints the verdicts of control runs: without the last fault, without any --defect, with
 muster's own node in place of --node, and with other seeds.
 
-The result is deterministic. Shrinking takes about 50 runs, most of them short, and a few CPU minutes at most. Ctrl-C
-ends the search and prints the smallest scenario so far.
+The result is deterministic, whatever --jobs is. Shrinking takes about 50 runs, most of them short, and a few CPU
+minutes at most; --runs sets another limit. Ctrl-C ends the search and prints the smallest scenario so far.
 
 Exit codes: 0 the scenario was printed; 2 there is nothing to reduce, or the search was interrupted.`
 
 func newShrinkCommand() *cobra.Command {
 	var property, out string
+	var jobs, runs int
 	command := &cobra.Command{
 		Use:         "shrink RUN_FOLDER",
 		Short:       "Reduce a failing run to the smallest scenario that still fails",
@@ -50,7 +51,8 @@ func newShrinkCommand() *cobra.Command {
 			beside := filepath.Join(folder, "..", filepath.Base(absolute)+shrink.Suffix)
 			err = shrinkcmd.Request{
 				Folder: run.Folder(folder), Out: run.Folder(filepath.Clean(cmp.Or(out, beside))),
-				Property: checker.Property(property), Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
+				Property: checker.Property(property), Jobs: jobs, Runs: runs,
+				Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}.Run(command.Context())
 			if err != nil {
 				return fmt.Errorf("%s: %w", folder, err)
@@ -61,6 +63,8 @@ func newShrinkCommand() *cobra.Command {
 	command.Flags().StringVar(&property, "property", "",
 		"the `PROPERTY` that must stay violated (default: the first that was violated unexpectedly)")
 	command.Flags().StringVarP(&out, "out", "o", "", "`folder` for the reduced run (default: RUN_FOLDER-shrunk)")
+	jobsFlag(command, &jobs)
+	countFlag(command, &runs, "runs", "", 0, "end the search after this many runs (default: after a few CPU minutes)")
 	var names []string
 	for _, known := range checker.Properties {
 		names = append(names, string(known))

@@ -2,10 +2,10 @@ package explore
 
 import (
 	"math/rand/v2"
-	"slices"
 
 	"muster/checker"
 	"muster/internal/engine/assertions"
+	"muster/internal/engine/search"
 )
 
 // Entry is a case and the result of its run.
@@ -74,108 +74,64 @@ type Progress struct {
 	Assertions assertions.Coverage
 }
 
-// corpus is the whole state of a search. It is determined by the entries and their order.
+// corpus is the engine's corpus, with the statistics that only this search keeps.
 type corpus struct {
-	Progress
-	header
-	rounds int
-	// kept holds the entries that reached a new feature and can be varied. Their Features list only the new ones.
-	kept []Entry
+	*search.Search[Case, Entry]
+	// counted holds the fields of Progress that the engine does not count.
+	counted Progress
 	// unshared holds this search's novel entries until they are sent to other searches.
 	unshared []Entry
-	// tried counts the runs with each trait.
-	tried map[string]int
 	// gained and spent sum the new features and the cost of the runs, by kind of traffic.
 	gained, spent map[string]float64
 }
 
-func newCorpus(h header) *corpus {
-	return &corpus{
-		Progress: Progress{
-			Reached: map[Feature]int{}, Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{},
-		},
-		header: h, tried: map[string]int{}, gained: map[string]float64{}, spent: map[string]float64{},
+func newCorpus() *corpus {
+	c := &corpus{
+		Search: search.New(domain{}), gained: map[string]float64{}, spent: map[string]float64{},
+		counted: Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}},
 	}
+	c.Adding = c.count
+	return c
 }
 
-// add adds the entries of a round, or one entry imported from another search.
-func (c *corpus) add(entries []Entry) {
-	if len(entries) == 1 && entries[0].Taken {
-		c.Taken++
-	} else {
-		c.rounds++
-	}
-	for _, e := range entries {
-		c.count(e)
-		news := !e.Taken && c.lacks(e)
-		var novel []Feature
-		for _, feature := range e.Features {
-			if c.Reached[feature]++; c.Reached[feature] == 1 {
-				novel = append(novel, feature)
-			}
-		}
-		if !e.preemptsAlone() { // it says nothing about what faults reach with this traffic
-			c.gained[e.traffic()] += float64(len(novel))
-			c.spent[e.traffic()] += e.cost()
-		}
-		if e.Features = novel; len(novel) > 0 {
-			c.Novel, c.Quiet = c.Novel+1, 0
-		}
-		if news {
-			c.unshared = append(c.unshared, e)
-		}
-		switch {
-		case e.Failure != nil:
-			c.fail(e)
-		case len(novel) > 0 && len(e.Moments) > 0:
-			c.kept = append(c.kept, e)
-		}
-	}
-}
-
-func (c *corpus) count(e Entry) {
-	c.Runs, c.Quiet = c.Runs+1, c.Quiet+1
+// count adds an entry to the statistics.
+func (c *corpus) count(e Entry, novel []Feature) {
+	p := &c.counted
 	if e.Aim != "" {
-		c.Aimed++
+		p.Aimed++
 	}
 	if e.Unplayable != "" {
-		c.Unplayable++
-	}
-	for _, trait := range traitsOf(e.Case) {
-		c.tried[trait]++
+		p.Unplayable++
 	}
 	for tolerance, count := range e.Excused {
-		c.Excused[tolerance] += count
+		p.Excused[tolerance] += count
 	}
-	c.Assertions.Merge(e.Assertions)
+	p.Assertions.Merge(e.Assertions)
 	if e.Idle != "" {
-		c.Idle++
-		return
-	}
-	for _, property := range e.Held {
-		c.Held[property]++
-	}
-}
-
-// findingLike returns the index of the finding with the same kind of failure, or -1.
-func (c *corpus) findingLike(failure *Failure) int {
-	return slices.IndexFunc(c.Findings, func(f Finding) bool { return f.Failure.sameKind(failure) })
-}
-
-// sameKind compares two failures by their causes if both have one, and otherwise by their text.
-func (f *Failure) sameKind(other *Failure) bool {
-	if f.Cause != "" && other.Cause != "" {
-		return f.Property == other.Property && f.Cause == other.Cause
-	}
-	return f.Property == other.Property && f.Wording == other.Wording
-}
-
-func (c *corpus) fail(e Entry) {
-	if at := c.findingLike(e.Failure); at < 0 {
-		c.Findings = append(c.Findings, Finding{Entry: e, Run: c.Runs, Count: 1})
+		p.Idle++
 	} else {
-		c.Findings[at].Count++
+		for _, property := range e.Held {
+			p.Held[property]++
+		}
 	}
+	if !e.preemptsAlone() { // it says nothing about what faults reach with this traffic
+		c.gained[e.traffic()] += float64(len(novel))
+		c.spent[e.traffic()] += e.cost()
+	}
+	if !e.Taken && c.Lacks(e) {
+		e.Features = novel
+		c.unshared = append(c.unshared, e)
+	}
+}
+
+func (c *corpus) progress() Progress {
+	p := c.counted
+	p.Runs, p.Novel, p.Taken, p.Quiet, p.Reached = c.Runs, c.Novel, c.Imported, c.Quiet, c.Reached
+	for _, f := range c.Findings {
+		f.Entry.Features = f.Novel
+		p.Findings = append(p.Findings, Finding{f.Entry, f.Run, f.Count})
+	}
+	return p
 }
 
 // yield returns the new features per unit of cost for a kind of traffic. It is high before the first such run.
@@ -183,34 +139,12 @@ func (c *corpus) yield(traffic string) float64 {
 	return (c.gained[traffic] + 1) / (c.spent[traffic] + 1)
 }
 
-// parent draws an entry with the given traffic to vary, or returns an empty one if there is none. It prefers cheap
-// entries with rarely reached features.
-func (c *corpus) parent(traffic string, random *rand.Rand) (drawn Entry) {
-	total := 0.0
-	for _, e := range c.kept {
+// parent draws an entry with the given traffic to vary, or returns an empty one if there is none.
+func (c *corpus) parent(traffic string, random *rand.Rand) Entry {
+	return c.Parent(random, func(e Entry) float64 {
 		if e.traffic() != traffic {
-			continue
+			return 0
 		}
-		weight := 0.0
-		for _, feature := range e.Features {
-			weight += 1 / float64(c.Reached[feature]) / e.cost()
-		}
-		if total += weight; random.Float64() < weight/total {
-			drawn = e
-		}
-	}
-	return drawn
-}
-
-// legacy returns the cases that are worth running on another build, failed ones first.
-func (c *corpus) legacy() []Case {
-	var cases []Case
-	for _, finding := range c.Findings {
-		cases = append(cases, finding.Case)
-	}
-	cases = append(cases, c.Inherited[min(c.rounds, len(c.Inherited)):]...)
-	for _, e := range c.kept {
-		cases = append(cases, e.Case)
-	}
-	return cases
+		return e.cost()
+	})
 }

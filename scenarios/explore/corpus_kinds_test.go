@@ -16,11 +16,11 @@ func TestFailuresAreComparedByCauseOrElseByText(t *testing.T) {
 		`{"property":"durable","wording":"… are gone"}`:                    1,
 		`{"property":"durable","wording":"… differ"}`:                      2,
 	} {
-		c := newCorpus(header{})
+		c := newCorpus()
 		for _, text := range []string{stored, current} {
 			var e Entry
 			require.NoError(t, json.Unmarshal([]byte(text), &e.Failure))
-			c.fail(e)
+			require.NoError(t, c.Record([]Entry{e}))
 		}
 		require.Len(t, c.Findings, want, stored)
 	}

@@ -24,7 +24,7 @@ func TestRunWithoutEffectiveFaultIsCountedApart(t *testing.T) {
 	require.Contains(t, entry.Held, checker.Linearizable)
 	require.Contains(t, entry.Idle, "no fault had an effect")
 
-	require.NoError(t, search.record([]Entry{entry}))
+	require.NoError(t, search.corpus.Record([]Entry{entry}))
 	require.Equal(t, 1, search.Progress().Idle)
 	require.Empty(t, search.Progress().Held)
 }

@@ -21,7 +21,7 @@ func TestASearchCountsWhatWasExcused(t *testing.T) {
 		}
 	}
 	require.Nil(t, entry.Failure)
-	search.corpus.count(entry)
-	search.corpus.count(entry)
+	search.corpus.count(entry, nil)
+	search.corpus.count(entry, nil)
 	require.Equal(t, map[checker.Tolerance]int{checker.MemoryOnly: 2}, search.Progress().Excused)
 }

@@ -1,9 +1,9 @@
 package explore
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/engine/search"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/consul"
@@ -43,12 +44,17 @@ func opened(t *testing.T, folder string) *Search {
 }
 
 // dry returns a search that can plan rounds, but not run them.
-func dry(options Options) *Search { return &Search{options: options, corpus: newCorpus(header{})} }
+func dry(options Options) *Search { return &Search{options: options, corpus: newCorpus()} }
+
+// planned returns the round with a number.
+func (s *Search) planned(number int) round {
+	return s.next(number, search.Random(s.options.Seed, number))
+}
 
 // pretend returns the entry of a run that reached a feature and had an election.
 func pretend(c Case, feature Feature) Entry {
 	return Entry{
-		Case: c, Features: []Feature{logLine + ": " + elected, feature},
+		Case: c, Features: []Feature{"log line: " + elected, feature},
 		Moments: []Moment{{At: 7 * time.Second, Node: 2, Label: elected}},
 	}
 }
@@ -67,7 +73,7 @@ func requireHealed(t *testing.T, c Case) {
 func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 	s, kinds, standing := dry(Options{Unguided: true}), map[run.Kind]bool{}, 0
 	for number := range 1000 {
-		c := s.next(number).trunk
+		c := s.planned(number).trunk
 		require.NoError(t, c.validate())
 		requireHealed(t, c)
 		standing += len(c.Scenario.Plan.InForce())
@@ -121,7 +127,7 @@ func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
 		space.lacks = []string{profileFlag, snapshotFlag, membersFlag}
 		s := dry(Options{Unguided: true, Space: space})
 		for number := range 100 {
-			c := s.next(number).trunk
+			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			fitted, err := foreign.Fit(c.Scenario, space.Registry)
 			require.NoError(t, err)
@@ -135,9 +141,9 @@ func TestCasesStayInTheirSpace(t *testing.T) {
 		Protocol: model.HTTP, Ignored: []checker.Property{checker.Kept},
 		lacks: []string{profileFlag, snapshotFlag, membersFlag},
 	}})
-	s.corpus.add([]Entry{{Case: s.next(0).trunk}}) // nobody logged who leads
+	require.NoError(t, s.corpus.Record([]Entry{{Case: s.planned(0).trunk}})) // nobody logged who leads
 	for number := range 200 {
-		require.NotRegexp(t, `grpc|"kept"|"--|-node"|"leader"|"follower"`, s.next(number).trunk.Scenario.Text())
+		require.NotRegexp(t, `grpc|"kept"|"--|-node"|"leader"|"follower"`, s.planned(number).trunk.Scenario.Text())
 	}
 }
 
@@ -145,15 +151,15 @@ func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 	tried := func(unguided bool) (traits, aimed int) {
 		s := dry(Options{Unguided: unguided, Space: Space{Preempting: scenarios.PreemptNone}}) // that is not guided
 		for work := 0.0; work < 30_000; {
-			r := s.next(s.corpus.rounds)
+			r := s.planned(s.corpus.Rounds)
 			if len(r.branches) > 0 {
 				r.trunk = r.branches[0].Case
 			}
 			require.NoError(t, r.trunk.validate())
-			s.corpus.add([]Entry{pretend(r.trunk, Feature(r.trunk.traffic()))})
+			require.NoError(t, s.corpus.Record([]Entry{pretend(r.trunk, Feature(r.trunk.traffic()))}))
 			work += r.trunk.cost()
 		}
-		return len(s.corpus.tried), s.corpus.Aimed
+		return len(s.corpus.Tried), s.Progress().Aimed
 	}
 	guided, aimed := tried(false)
 	random, _ := tried(true)
@@ -190,7 +196,7 @@ func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 		b.Scenario.Plan[1].Fault.Kind != run.KindKill || len(b.Scenario.Plan) > 4; {
 		b, possible = s.aim(parent.Case, parent.Moments[at], random)
 	}
-	forked, err := s.play(t.Context(), round{parent.Case, []branch{b}})
+	forked, err := s.run(t.Context(), round{parent.Case, []branch{b}})
 	require.NoError(t, err)
 	require.Contains(t, forked[0].Features, Feature("fault in a state: stop just after raft.state leader"))
 	alone, err := s.Try(t.Context(), b.Case)
@@ -201,7 +207,7 @@ func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 func TestAKilledSearchResumesExactly(t *testing.T) {
 	folder := t.TempDir()
 	path := filepath.Join(folder, JournalFile)
-	search := func(from int) []byte {
+	resume := func(from int) []byte {
 		s := opened(t, folder)
 		require.Equal(t, from, s.Progress().Runs)
 		require.NoError(t, s.Run(t.Context(), func(p Progress) bool { return p.Runs < 2 }))
@@ -210,28 +216,26 @@ func TestAKilledSearchResumesExactly(t *testing.T) {
 		require.NoError(t, err)
 		return text
 	}
-	whole := search(0)
+	whole := resume(0)
 	require.NoError(t, os.Truncate(path, int64(len(whole)-100)))
-	require.Equal(t, string(whole), string(search(1)))
+	require.Equal(t, string(whole), string(resume(1)))
 }
 
 func TestAnotherBuildInheritsFailuresFirst(t *testing.T) {
 	folder, s := t.TempDir(), dry(Options{Unguided: true})
-	novel, dull, failed := pretend(s.next(0).trunk, "a"), pretend(s.next(1).trunk, "a"), pretend(s.next(2).trunk, "a")
+	novel, dull, failed := pretend(s.planned(0).trunk, "a"), pretend(s.planned(1).trunk, "a"), pretend(s.planned(2).trunk, "a")
 	failed.Failure = &Failure{Property: checker.Durable}
-	j, _, err := openJournal(folder, "first")
-	require.NoError(t, err)
-	require.NoError(t, j.write([]Entry{novel, dull, failed}))
-	_, _, err = openJournal(folder, "first")
-	require.ErrorContains(t, err, "another search is using")
-	require.NoError(t, j.close())
+	require.NoError(t, s.corpus.Open(folder, "first"))
+	require.NoError(t, s.corpus.Record([]Entry{novel, dull, failed}))
+	require.ErrorContains(t, newCorpus().Open(folder, "first"), "another search is using")
+	require.NoError(t, s.Close())
 	for _, build := range []string{"second", "third"} {
-		j, s.corpus, err = openJournal(folder, build)
-		require.NoError(t, err)
-		require.NoError(t, j.close())
+		s := dry(Options{})
+		require.NoError(t, s.corpus.Open(folder, build))
+		require.NoError(t, s.Close())
 		require.Empty(t, s.Progress().Findings)
 		require.Equal(t, 2, s.Inherited())
-		require.Equal(t, []Case{failed.Case, novel.Case}, []Case{s.next(0).trunk, s.next(1).trunk})
+		require.Equal(t, []Case{failed.Case, novel.Case}, s.corpus.Inherited)
 	}
 }
 
@@ -242,9 +246,9 @@ func TestSearchesShareWhatIsNew(t *testing.T) {
 		return board, nil
 	}
 	one, other := opened(t, t.TempDir()), opened(t, t.TempDir())
-	c := one.next(0).trunk
-	require.NoError(t, one.record([]Entry{pretend(c, "a"), pretend(c, "a")}))
-	require.NoError(t, other.record([]Entry{pretend(c, "b"), {Case: c, Failure: &Failure{Property: checker.Durable}}}))
+	c := one.planned(0).trunk
+	require.NoError(t, one.corpus.Record([]Entry{pretend(c, "a"), pretend(c, "a")}))
+	require.NoError(t, other.corpus.Record([]Entry{pretend(c, "b"), {Case: c, Failure: &Failure{Property: checker.Durable}}}))
 	for _, s := range []*Search{one, other, one, other} {
 		s.options.Exchange = exchange
 		require.NoError(t, s.Run(t.Context(), func(Progress) bool { return false }))
@@ -252,10 +256,17 @@ func TestSearchesShareWhatIsNew(t *testing.T) {
 	require.Len(t, board, 3, "nothing that is known, and nothing twice")
 	for s, taken := range map[*Search]int{one: 2, other: 1} {
 		require.Equal(t, taken, s.Progress().Taken)
-		require.Len(t, s.corpus.kept, 2)
+		require.Len(t, s.corpus.Kept, 2)
 		require.Len(t, s.Progress().Findings, 1)
-		require.Equal(t, 1, s.corpus.rounds)
+		require.Equal(t, 1, s.corpus.Rounds)
 	}
+}
+
+// stored opens a journal of the build "".
+func stored(t *testing.T, journal string) (*corpus, error) {
+	folder, c := t.TempDir(), newCorpus()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, JournalFile), []byte(journal), 0o666))
+	return c, errors.Join(c.Open(folder, ""), c.Close())
 }
 
 func TestDamagedJournalsAreRefused(t *testing.T) {
@@ -265,24 +276,23 @@ func TestDamagedJournalsAreRefused(t *testing.T) {
 		"{\"format\":1}\n[]\nno\n": "line 3: invalid character",
 		"{\"format\":1}\n[{}]\n":   "line 2: faults end at 0s",
 	} {
-		_, _, err := readJournal(bytes.NewBufferString(text))
+		_, err := stored(t, text)
 		require.ErrorContains(t, err, want)
 	}
 }
 
-// Whatever is taken for a journal can be searched on from.
+// A search can continue from every journal that it accepts.
 func FuzzJournal(f *testing.F) {
-	line, err := json.Marshal([]Entry{pretend(dry(Options{}).next(0).trunk, "a")})
+	line, err := json.Marshal([]Entry{pretend(dry(Options{}).planned(0).trunk, "a")})
 	require.NoError(f, err)
 	f.Add("{\"format\":1}\n" + string(line) + "\n")
 	f.Fuzz(func(t *testing.T, text string) {
-		c, whole, err := readJournal(bytes.NewBufferString(text))
+		c, err := stored(t, text)
 		if err != nil {
 			return
 		}
-		require.EqualValues(t, '\n', text[whole-1])
-		for _, parent := range c.kept {
-			(&Search{corpus: c}).vary(parent, rand.New(rand.NewPCG(1, 1)))
+		for _, parent := range c.Kept {
+			(&Search{corpus: c}).vary(parent.Entry, rand.New(rand.NewPCG(1, 1)))
 		}
 	})
 }

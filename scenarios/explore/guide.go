@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/testing/salt"
+	"muster/internal/engine/search"
 	"muster/scenarios"
 )
 
@@ -35,12 +35,9 @@ const (
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
-func (s *Search) next(number int) round {
-	random := rand.New(rand.NewPCG(salt.Mix(s.options.Seed), uint64(number)))
+func (s *Search) next(number int, random *rand.Rand) round {
 	first := s.fresh(random)
 	switch {
-	case number < len(s.corpus.Inherited):
-		return round{trunk: s.corpus.Inherited[number]}
 	case s.options.Space.racesAlone(number, first):
 		return round{trunk: preemptAlone(first, random)}
 	case s.options.Unguided:
@@ -88,7 +85,7 @@ func (s *Search) fresh(random *rand.Rand) Case {
 // planner returns a planner that targets leaders and followers, unless the nodes do not log who leads.
 func (s *Search) planner(c Case, random *rand.Rand) *planner {
 	roles := []scenarios.Role{scenarios.Any}
-	if c.Scenario.Cluster.Nodes > 1 && (s.corpus.Runs == 0 || s.corpus.Reached[logLine+": "+elected] > 0) {
+	if c.Scenario.Cluster.Nodes > 1 && (s.corpus.Runs == 0 || s.corpus.Reached[search.Event{Label: elected}.Feature()] > 0) {
 		roles = append(roles, scenarios.Leader, scenarios.Leader, scenarios.Follower)
 	}
 	return s.options.Space.planner(c, roles, random)

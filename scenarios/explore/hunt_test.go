@@ -67,10 +67,10 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 		}
 		line, err := json.Marshal([]Entry{parent})
 		require.NoError(t, err)
-		read, err := decodeEntries(line)
+		read, err := newCorpus().Decode(line)
 		require.NoError(t, err)
 		require.Equal(t, parent.Case, read[0].Case)
-		_, err = decodeEntries(bytes.ReplaceAll(line, []byte(`"kinds":["kill"`), []byte(`"kinds":["bit-rot"`)))
+		_, err = newCorpus().Decode(bytes.ReplaceAll(line, []byte(`"kinds":["kill"`), []byte(`"kinds":["bit-rot"`)))
 		require.Error(t, err)
 	}
 }

@@ -18,9 +18,9 @@ import (
 func TestPreemptionChangesNoOtherDraw(t *testing.T) {
 	preempted, alone := map[scenarios.Preempting]int{}, 0
 	for number := range 300 {
-		plain := dry(Options{Unguided: true, Space: Space{Preempting: scenarios.PreemptNone}}).next(number).trunk
+		plain := dry(Options{Unguided: true, Space: Space{Preempting: scenarios.PreemptNone}}).planned(number).trunk
 		for _, runs := range []scenarios.Preempting{scenarios.PreemptSome, scenarios.PreemptAll} {
-			c := dry(Options{Unguided: true, Space: Space{Preempting: runs}}).next(number).trunk
+			c := dry(Options{Unguided: true, Space: Space{Preempting: runs}}).planned(number).trunk
 			require.NoError(t, c.validate())
 			preemption, others := c.Scenario.Plan.SplitPreemption()
 			if len(preemption) == 0 {
@@ -53,12 +53,12 @@ func TestVariationsKeepTheirPreemption(t *testing.T) {
 		space.Preempting = scenarios.PreemptAll
 		s, atDelays := dry(Options{Unguided: true, Space: space}), 0
 		for number := range 10 {
-			parent := pretend(s.next(number).trunk, "a")
+			parent := pretend(s.planned(number).trunk, "a")
 			parent.Moments = []Moment{{At: 7 * time.Second, Node: 1, Label: "a"}, {At: 8 * time.Second, Node: 1}}
 			parent.Delays = []Moment{{At: 9 * time.Second, For: 8 * time.Millisecond, Node: 1, Label: "store.go:88"}}
 			line, err := json.Marshal([]Entry{parent})
 			require.NoError(t, err)
-			read, err := decodeEntries(line)
+			read, err := newCorpus().Decode(line)
 			require.NoError(t, err)
 			want, _ := parent.Scenario.Plan.SplitPreemption()
 			for _, b := range s.vary(read[0], rand.New(rand.NewPCG(1, 1))).branches {
@@ -93,19 +93,19 @@ func TestANodeIsStoppedWhileAGoroutineSleeps(t *testing.T) {
 	for random, possible := rand.New(rand.NewPCG(1, 1)), false; !possible; {
 		b, possible = s.aimAtDelay(parent.Case, m, random)
 	}
-	forked, err := s.play(t.Context(), round{parent.Case, []branch{b}})
+	forked, err := s.run(t.Context(), round{parent.Case, []branch{b}})
 	require.NoError(t, err)
 	alone, err := s.Try(t.Context(), b.Case)
 	require.NoError(t, err)
 	require.Equal(t, alone, forked[0])
 
 	folder := run.Folder(filepath.Join(t.TempDir(), "run"))
-	play, err := s.begin(t.Context(), b.Case, folder)
+	running, err := s.begin(t.Context(), b.Case, folder)
 	require.NoError(t, err)
-	defer play.Stage().Close()
-	_, err = play.End(t.Context())
+	defer running.Stage().Close()
+	_, err = running.End(t.Context())
 	require.NoError(t, err)
-	stop := play.Injections()[1]
+	stop := running.Injections()[1]
 	require.Contains(t, []run.Kind{run.KindCrash, run.KindKill}, stop.Kind)
 	delays, err := folder.Delays()
 	require.NoError(t, err)

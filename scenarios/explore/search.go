@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 
 	"muster/checker"
-	"muster/internal/host/pool"
+	"muster/internal/engine/search"
 	"muster/model"
 	"muster/model/spelling"
 	"muster/scenarios"
@@ -32,7 +33,6 @@ type Search struct {
 	programs *simulated.Programs
 	options  Options
 	corpus   *corpus
-	journal  *journal
 }
 
 // Open starts a search in a folder, or resumes the one there, which must have the same Space. If that search used other
@@ -59,9 +59,9 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 	if options.Space.Profile == scenarios.Nacos1 && !options.Space.has(profileFlag) {
 		return nil, fmt.Errorf("the node does not know the flag %s, which %s needs", profileFlag, scenarios.Nacos1)
 	}
-	s := &Search{programs: programs, options: options}
-	if s.journal, s.corpus, err = openJournal(folder, build); err != nil {
-		return nil, fmt.Errorf("corpus: %w", err)
+	s := &Search{programs: programs, options: options, corpus: newCorpus()}
+	if err := s.corpus.Open(folder, build); err != nil {
+		return nil, err
 	}
 	return s, nil
 }
@@ -112,10 +112,10 @@ func lacking(ctx context.Context, programs *simulated.Programs) (flags []string,
 }
 
 // Close releases the folder.
-func (s *Search) Close() error { return s.journal.close() }
+func (s *Search) Close() error { return s.corpus.Close() }
 
 // Progress returns the search's statistics. They are valid until the search continues.
-func (s *Search) Progress() Progress { return s.corpus.Progress }
+func (s *Search) Progress() Progress { return s.corpus.progress() }
 
 // Lacks returns the optional flags that the node does not know. The search leaves out what needs them.
 func (s *Search) Lacks() []string {
@@ -126,7 +126,7 @@ func (s *Search) Lacks() []string {
 }
 
 // Inherited returns how many cases of an earlier build are still to be run again.
-func (s *Search) Inherited() int { return max(len(s.corpus.Inherited)-s.corpus.rounds, 0) }
+func (s *Search) Inherited() int { return max(len(s.corpus.Inherited)-s.corpus.Rounds, 0) }
 
 // planAhead is how many rounds are planned for each job beyond the first.
 const planAhead = 3
@@ -134,45 +134,16 @@ const planAhead = 3
 // Run searches while more returns true, and calls it before each round. It returns the context's error if that ends
 // first. Rounds still in progress are dropped, and the next call runs them again.
 func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
-	type result struct {
-		entries []Entry
-		err     error
+	running := func(r round) search.Round[Entry] {
+		return func(ctx context.Context) ([]Entry, error) { return s.run(ctx, r) }
 	}
-	proceed := func() (bool, error) {
-		err := s.share(ctx)
-		return err == nil && more(s.Progress()), err
-	}
-	if ok, err := proceed(); !ok {
-		return err
-	}
-	rounds := func(yield func(round) bool) {
-		for number := s.corpus.rounds; yield(s.next(number)); number++ {
-		}
-	}
-	play := func(ctx context.Context, r round) result {
-		entries, err := s.play(ctx, r)
-		return result{entries, err}
-	}
-	// Rounds are planned and recorded in a fixed order, so it does not matter which finishes first.
-	for played := range pool.Ordered(ctx, s.options.Jobs, planAhead, rounds, play) {
-		if played.err != nil {
-			return played.err
-		}
-		if err := s.record(played.entries); err != nil {
-			return err
-		}
-		if ok, err := proceed(); !ok {
-			return err
-		}
-	}
-	return nil
-}
-
-// record adds entries to the corpus, on disk first.
-func (s *Search) record(entries []Entry) error {
-	if err := s.journal.write(entries); err != nil {
-		return fmt.Errorf("corpus: %w", err)
-	}
-	s.corpus.add(entries)
-	return nil
+	return s.corpus.Run(ctx, search.Plan[Case, Entry]{
+		Seed: s.options.Seed, Jobs: s.options.Jobs, Ahead: planAhead,
+		Next:   func(number int, random *rand.Rand) search.Round[Entry] { return running(s.next(number, random)) },
+		Repeat: func(c Case) search.Round[Entry] { return running(round{trunk: c}) },
+		More: func() (bool, error) {
+			err := s.share(ctx)
+			return err == nil && more(s.Progress()), err
+		},
+	})
 }

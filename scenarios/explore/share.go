@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 )
 
 // Exchange sends notes to the other searches with the same build and space, and returns their notes. It may return
@@ -31,24 +30,18 @@ func (s *Search) share(ctx context.Context) error {
 	}
 	s.corpus.unshared = nil
 	for _, note := range notes {
-		entries, err := decodeEntries(note)
+		entries, err := s.corpus.Decode(note)
 		if err != nil {
 			return fmt.Errorf("decoding an entry from another search: %w", err)
 		}
 		for _, e := range entries {
-			if e.Taken = true; !s.corpus.lacks(e) {
+			if e.Taken = true; !s.corpus.Lacks(e) {
 				continue
 			}
-			if err := s.record([]Entry{e}); err != nil {
+			if err := s.corpus.Record([]Entry{e}); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
-}
-
-// lacks reports whether an entry has a feature or a kind of failure that is new here.
-func (c *corpus) lacks(e Entry) bool {
-	return slices.ContainsFunc(e.Features, func(f Feature) bool { return c.Reached[f] == 0 }) ||
-		e.Failure != nil && c.findingLike(e.Failure) < 0
 }

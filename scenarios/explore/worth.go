@@ -21,7 +21,7 @@ func (c *corpus) worth(of Case) float64 {
 // rarity scores traits; rarely tried ones score higher.
 func (c *corpus) rarity(traits []string) (sum float64) {
 	for _, trait := range traits {
-		times := 1 + c.tried[trait]
+		times := 1 + c.Tried[trait]
 		sum += 1 / float64(times*times)
 	}
 	return sum

@@ -1,13 +1,22 @@
+// Package shrink reduces a failing scenario while it fails in the same way: fewer, shorter and milder faults, fewer
+// clients, operations and nodes, and a shorter run. It offers the shrinker of muster shrink to other programs.
+//
+// Like delta debugging, it tries one simplification after another, the largest first, and continues from each that
+// still fails. The caller runs and judges them; Forks avoids repeating the beginnings that they share.
 package shrink
 
 import (
+	"context"
 	"time"
 
+	"muster/internal/engine/cases"
+	"muster/internal/engine/shrink"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
 // Suffix ends the name of a reduced scenario.
-const Suffix = "-shrunk"
+const Suffix = shrink.Suffix
 
 // Outcome is the result of running a scenario.
 type Outcome struct {
@@ -20,95 +29,40 @@ type Outcome struct {
 // Run runs a scenario, always with the same seed, and judges it. An error ends the search.
 type Run func(scenarios.Scenario) (Outcome, error)
 
+// Forks runs Settled scenarios that resemble each other, and forks each from a paused run with the same beginning. Set
+// its fields NewStage and Seed, call Drive for each scenario, and then Close.
+type Forks = shrink.Forks
+
 // Smallest reduces a failing scenario, which must be Settled, given its outcome. It calls found with each smaller one
 // that fails. If run returns an error, Smallest returns it with the best scenario so far.
 func Smallest(
 	failing scenarios.Scenario, outcome Outcome, run Run, found func(scenarios.Scenario),
 ) (scenarios.Scenario, error) {
-	s := search{run: run, found: found, tried: map[string]bool{}, best: failing, outcome: outcome}
-	for better := true; better; {
-		better = false
-		for _, simpler := range simplifications {
-			for {
-				found, err := s.first(simpler(s.best, s.outcome.At))
-				if err != nil {
-					return s.best, err
-				}
-				if !found {
-					break
-				}
-				better = true
-			}
-		}
+	type trial = shrink.Trial[cases.Setup, struct{}]
+	s := shrink.Shrinker[cases.Setup, struct{}]{
+		Run: func(_ context.Context, c cases.Case[cases.Setup]) (trial, error) {
+			outcome, err := run(cases.Scenario(c))
+			return trial{Case: c, Fails: outcome.Fails, At: outcome.At}, err
+		},
+		Key: shrink.ScenarioKey, Adopted: func(t trial) { found(cases.Scenario(t.Case)) },
+		Best: trial{Case: cases.Of(failing, 0), At: outcome.At},
 	}
-	return s.best, nil
+	err := shrink.Scenario(context.Background(), &s)
+	return cases.Scenario(s.Best.Case), err
 }
 
-// search is the state of Smallest.
-type search struct {
-	run   Run
-	found func(scenarios.Scenario)
-	// tried are the scenarios that have been run, as JSON.
-	tried map[string]bool
-	// best is the smallest failing scenario so far, with its outcome.
-	best    scenarios.Scenario
-	outcome Outcome
+// Settled returns a run's scenario with the times and victims that its faults really had. They then stay the same when
+// other faults are removed.
+func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scenario {
+	return shrink.Settled(s, seed, actual)
 }
 
-// first adopts the first candidate that fails, and reports whether there was one.
-func (s *search) first(simpler []scenarios.Scenario) (bool, error) {
-	for _, candidate := range simpler {
-		text, err := candidate.JSON()
-		if err != nil {
-			return false, err
-		}
-		if s.tried[string(text)] || candidate.Validate() != nil {
-			continue
-		}
-		s.tried[string(text)] = true
-		outcome, err := s.run(candidate)
-		if err != nil {
-			return false, err
-		}
-		if outcome.Fails {
-			s.best, s.outcome = candidate, outcome
-			s.found(candidate)
-			return true, nil
-		}
-	}
-	return false, nil
+// WithoutLastFault returns a Settled scenario without its last fault, silence or outage, and a description of that.
+// The description is empty if there is none.
+func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
+	return shrink.WithoutLastFault(s)
 }
 
-// simplification returns scenarios that are simpler than s in one respect, the largest reduction first. at is when the
-// failure showed.
-type simplification func(s scenarios.Scenario, at time.Duration) []scenarios.Scenario
-
-// simplifications are tried in this order. Those that make later runs cheaper come early. The load is reduced late,
-// because under a high load a failure survives other changes.
-var simplifications = []simplification{
-	withoutKindsOfClients, endsSooner, inWholeSeconds, withFewerFaults, withFewerPauses, withFewerDefects,
-	withFewerVictims, withFewerNodes, withShorterWaits, withFewerClients, withOneClientForLonger, withFewerOperations,
-	withCalmerFaults, withPlainRoles, withoutSettings,
-}
-
-// below returns up to four numbers in [least, n) that differ from n by a multiple of step: the smallest first, then
-// ever closer to n.
-func below[N int | time.Duration](n, least, step N) []N {
-	const most = 4
-	var numbers []N
-	for less := (n - least) / step * step; less > 0 && len(numbers) < most; less = less / 2 / step * step {
-		numbers = append(numbers, n-less)
-	}
-	return numbers
-}
-
-// stretches returns the index ranges to try removing from a list: all of it, its halves, and so on to single items.
-func stretches(length int) [][2]int {
-	var all [][2]int
-	for size := length; size > 0; size /= 2 {
-		for from := 0; from < length; from += size {
-			all = append(all, [2]int{from, min(from+size, length)})
-		}
-	}
-	return all
-}
+// CalmEndings returns variants of the scenario with increasingly long final periods in which clients do not write. A
+// violation can show at once, but a property may need such a period to hold.
+func CalmEndings(s scenarios.Scenario) []scenarios.Scenario { return shrink.CalmEndings(s) }

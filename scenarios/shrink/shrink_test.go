@@ -126,6 +126,7 @@ func TestSettled(t *testing.T) {
 		scenarios.At(15*time.Second, scenarios.Partition(any, others)),
 		scenarios.At(16*time.Second, scenarios.Bridge(scenarios.Any)),
 		scenarios.At(17*time.Second, scenarios.Kill(scenarios.Leader)),
+		scenarios.At(18*time.Second, scenarios.BlindBalancer(scenarios.Any)), // the run has ended before
 	}
 	settled := shrink.Settled(scenario, 1, run.Plan{Strikes: []run.Injection{
 		{At: 10300 * time.Millisecond, Machines: []string{"n3"}},
@@ -140,10 +141,12 @@ func TestSettled(t *testing.T) {
 	require.Equal(t, scenarios.Plan{
 		scenarios.At(10300*time.Millisecond, scenarios.Isolate(three)),
 		scenarios.At(12*time.Second, scenarios.Heal()),
+		scenarios.At(13*time.Second, scenarios.Resume(scenarios.Victims)),
 		scenarios.At(14*time.Second, scenarios.Cut(scenarios.Others, two)),
 		scenarios.At(15*time.Second, scenarios.Partition(scenarios.Side(two), others)),
 		scenarios.At(16*time.Second, scenarios.Partition(scenarios.Side(two), scenarios.Side(one))),
 		scenarios.At(17*time.Second, scenarios.Kill(scenarios.Leader)),
+		scenarios.At(18*time.Second, scenarios.BlindBalancer(scenarios.Any)),
 	}, settled.Plan)
 	require.Equal(t, scenarios.Follower, scenario.Plan[0].Fault.On[0], "the scenario itself stays as it is")
 }

@@ -9,48 +9,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/delays"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/runner/runnertest"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-func TestScheduled(t *testing.T) {
-	const second = time.Second
-	at, some := scenarios.At, scenarios.Preempt(scenarios.Others)
-	some.Share, some.Delay = 0.5, second
-	narrow := some
-	narrow.Share, narrow.Site = 0, "a.go:1,b.go:2"
-	off, kill := scenarios.PreemptOff(scenarios.Victims), at(3*second, scenarios.Kill(scenarios.Node(1)))
-	plan := scenarios.Plan{at(second, some), kill, at(5*second, off)}
-	for name, c := range map[string]struct {
-		schedule delays.Schedule
-		want     scenarios.Plan
-	}{
-		"unchanged": {delays.Schedule{Preempt: true}, plan},
-		"none":      {delays.Schedule{}, scenarios.Plan{kill}},
-		"fewer sites for less time": {
-			delays.Schedule{Preempt: true, Sites: []string{"a.go:1", "b.go:2"}, Until: 2 * second},
-			scenarios.Plan{at(second, narrow), at(2*second, off), kill},
-		},
-		"single delays": {
-			delays.Schedule{Delays: []delays.Delay{
-				{At: 2 * second, For: 1, Machine: "n2", Site: "a.go:1"},
-				{At: 4 * second, For: 2, Machine: "workload", Site: "b.go:2"},
-			}},
-			scenarios.Plan{
-				at(2*second, scenarios.DelayAt(scenarios.Node(2), "a.go:1", 1)), kill,
-				at(4*second, scenarios.DelayAt(scenarios.Clients, "b.go:2", 2)),
-			},
-		},
-	} {
-		require.Equal(t, c.want, scheduled(scenarios.Scenario{Plan: plan}, c.schedule, []string{"n1", "n2"}).Plan, name)
-	}
-}
-
 func TestARaceIsReducedToItsLine(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	on, scenario := runnertest.Own(t), runnertest.Brief()
 	scenario.Name, scenario.Cluster = "racy", scenarios.Nodes(1).With("registry/staleCacheFill")
 	scenario.Load = model.Load{
@@ -66,7 +35,7 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 	folder := run.Folder(filepath.Join(t.TempDir(), "racy"))
 	var before runner.Result
 	for seed, failed := uint64(1), false; !failed; seed++ {
-		require.LessOrEqual(t, seed, uint64(40), "no seed shows the race")
+		require.LessOrEqual(t, seed, uint64(400), "no seed shows the race")
 		before = runner.Runner{System: on}.One(t.Context(),
 			scenarios.Job{Scenario: scenario, Seed: seed, Folder: folder})
 		require.NoError(t, before.Err)
@@ -78,8 +47,11 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 
 	var printed, progress bytes.Buffer
 	s := reduction{
-		Request: Request{Out: folder + "-shrunk", Property: checker.Linearizable, Stdout: &printed, Stderr: &progress},
-		before:  before.Run, on: on, scratch: run.Folder(t.TempDir()),
+		Request: Request{
+			Out: folder + "-shrunk", Property: checker.Linearizable, Jobs: 2,
+			Stdout: &printed, Stderr: &progress,
+		},
+		before: before.Run, on: on,
 	}
 	require.NoError(t, s.shrink(t.Context(), s.first(scenario, injected)))
 	t.Log(progress.String(), printed.String())

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/engine/shrink"
 	"muster/internal/story/narrative"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/shrink"
 )
 
 // proven returns a scenario with its proof. It adds a fault-free ending if the proof needs one, so that the scenario
@@ -25,7 +25,7 @@ func (s *reduction) proven(
 			break
 		}
 		var next proof
-		if next, err = s.prove(ctx, longer); outcomeOf(next.verdict, first).Fails && next.unproven < best.unproven {
+		if next, err = s.prove(ctx, longer); sameFailure(next.verdict, first) && next.unproven < best.unproven {
 			smallest, best = longer, next
 		}
 	}
@@ -46,10 +46,11 @@ type proof struct {
 
 // prove makes the runs of a proof.
 func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (proof, error) {
-	verdict, story, err := s.try(ctx, &s.forks, smallest)
+	r, err := s.try(ctx, s.main, smallest)
 	if err != nil {
 		return proof{}, err
 	}
+	verdict, story := r.verdict, r.story
 	p := proof{verdict: verdict}
 	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.Property, verdict.Outcome, verdict.Reason)}
 	if story != nil {
@@ -59,32 +60,35 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	}
 	type control struct {
 		what     string
-		forks    *shrink.Forks
+		worker   *worker
 		scenario scenarios.Scenario
 	}
 	var controls []control
 	if fewer, what := shrink.WithoutLastFault(smallest); what != "" {
-		controls = append(controls, control{"Without its last fault, " + what, &s.forks, fewer})
+		controls = append(controls, control{"Without its last fault, " + what, s.main, fewer})
 	}
 	healthy := smallest
 	healthy.Cluster.Failpoints = nil
 	if defects := smallest.Cluster.Defects(); len(defects) > 0 {
-		controls = append(controls, control{"Without the defect " + strings.Join(defects, ", "), &s.forks, healthy})
+		controls = append(controls, control{"Without the defect " + strings.Join(defects, ", "), s.main, healthy})
 	}
 	if s.own != nil {
-		own := forksOf(s.own, s.before.Seed)
-		defer own.Close()
-		controls = append(controls, control{"With muster's own node", &own, healthy})
-	}
-	for _, c := range controls {
-		verdict, _, err := s.try(ctx, c.forks, c.scenario)
+		own, err := newWorker(s.own, s.before.Seed)
 		if err != nil {
 			return proof{}, err
 		}
-		if verdict.Outcome != checker.Holds {
+		defer own.close()
+		controls = append(controls, control{"With muster's own node", own, healthy})
+	}
+	for _, c := range controls {
+		r, err := s.try(ctx, c.worker, c.scenario)
+		if err != nil {
+			return proof{}, err
+		}
+		if r.verdict.Outcome != checker.Holds {
 			p.unproven++
 		}
-		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.Property, describe(verdict)))
+		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.Property, describe(r.verdict)))
 	}
 	return p, nil
 }
@@ -116,14 +120,17 @@ const otherSeeds = 8
 // passing seed may not show that the bug is fixed.
 func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scenario) (string, error) {
 	tried, failed := 0, 0
-	for limit := s.records + budget/10; tried < otherSeeds && s.records < limit; {
+	for records := uint64(0); tried < otherSeeds && records < budget/10; {
 		tried++
-		forks := forksOf(s.on, s.before.Seed+uint64(tried))
-		verdict, _, err := s.try(ctx, &forks, smallest)
-		if err := errors.Join(err, forks.Close()); err != nil {
+		w, err := newWorker(s.on, s.before.Seed+uint64(tried))
+		if err != nil {
 			return "", err
 		}
-		if verdict.Outcome == checker.Violated {
+		r, err := s.try(ctx, w, smallest)
+		if err := errors.Join(err, w.close()); err != nil {
+			return "", err
+		}
+		if records += r.records; r.verdict.Outcome == checker.Violated {
 			failed++
 		}
 	}

@@ -2,86 +2,102 @@ package shrink
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"muster/checker"
+	"muster/internal/engine/cases"
 	"muster/internal/engine/delays"
+	"muster/internal/engine/shrink"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/shrink"
 )
 
-// budget limits a search, in trace records. A CPU second makes about 14,000. Unlike a time limit, it gives the same
-// result on every computer.
+// budget is the default limit of a search in trace records, and half of the limit with preemption. Unlike a time limit,
+// it gives the same result on every computer.
 const budget = 1_500_000
 
-// errBudget ends a search that has used its budget.
-var errBudget = errors.New("the budget is used up; a smaller scenario may exist")
+type (
+	candidate = cases.Case[cases.Setup]
+	trial     = shrink.Trial[cases.Setup, struct{}]
+)
 
-// search holds the smallest failing scenario so far.
-type search struct {
-	*reduction
-	// first is the verdict of the original scenario.
-	first   checker.Verdict
-	best    scenarios.Scenario
-	outcome shrink.Outcome
-	// limit is the number of trace records at which the current phase ends.
-	limit uint64
-}
-
-// smallest reduces a scenario that failed with a verdict. It returns the best result even with an error.
-func (r *reduction) smallest(
+// smallest reduces a scenario that has just failed with a verdict. It returns the best result even with an error.
+func (s *reduction) smallest(
 	ctx context.Context, failing scenarios.Scenario, first checker.Verdict,
-) (_ scenarios.Scenario, ended error) {
-	s := &search{reduction: r, first: first, best: failing, outcome: outcomeOf(first, first), limit: budget}
-	if !preempts(failing) {
-		ended = s.simplify(ctx)
-		return s.best, ended
+) (scenarios.Scenario, error) {
+	original, err := s.trialOf(cases.Of(failing, s.before.Seed), first, first, s.main.scratch)
+	if err != nil {
+		return failing, err
 	}
-	// A race at a slow site survives changes to the rest of the scenario. A race at a fixed time rarely does.
-	for _, step := range []reducer{delays.Narrow, delays.Pin} {
-		s.limit = s.records + budget/2
-		if ended = s.reschedule(ctx, step); ended != nil && !errors.Is(ended, errBudget) {
-			break
+	idle := make(chan *worker, max(s.Jobs, 1))
+	idle <- s.main
+	for len(idle) < cap(idle) {
+		w, err := newWorker(s.on, s.before.Seed)
+		if err != nil {
+			return failing, err
 		}
-		s.limit = s.records + budget/2
-		if ended = s.simplify(ctx); ended != nil && !errors.Is(ended, errBudget) {
-			break
+		defer w.close()
+		idle <- w
+	}
+	size := sizeOf(failing)
+	s.shrinker = shrink.Shrinker[cases.Setup, struct{}]{
+		Jobs: s.Jobs, Budget: budget, Best: original,
+		Run: func(ctx context.Context, c candidate) (trial, error) {
+			w := <-idle
+			defer func() { idle <- w }()
+			r, err := s.try(ctx, w, cases.Scenario(c))
+			if err != nil {
+				return trial{}, err
+			}
+			t, err := s.trialOf(c, r.verdict, first, w.scratch)
+			if t.Cost = r.records; s.Runs > 0 {
+				t.Cost = 1
+			}
+			return t, err
+		},
+		Key: func(c candidate) string {
+			if c.Load.Bounds != failing.Bounds && s.on.Spec.Finding+s.on.Spec.Registry != "" {
+				return "" // the default bounds are what Nacos promises, not this server
+			}
+			return shrink.ScenarioKey(c)
+		},
+		Adopted: func(t trial) {
+			if now := sizeOf(cases.Scenario(t.Case)); now != size {
+				size = now
+				s.progress(size)
+			}
+		},
+	}
+	if s.Runs > 0 {
+		s.shrinker.Budget = uint64(s.Runs)
+	} else if shrink.Preempts(original.Case) {
+		s.shrinker.Budget *= 2
+	}
+	err = shrink.Scenario(ctx, &s.shrinker)
+	return cases.Scenario(s.shrinker.Best.Case), err
+}
+
+// trialOf compares the verdict on a case with the first verdict. folder holds the case's run.
+func (s *reduction) trialOf(c candidate, verdict, first checker.Verdict, folder run.Folder) (trial, error) {
+	scenario := cases.Scenario(c)
+	t := trial{Case: cases.Of(scenario, c.Seed), Fails: sameFailure(verdict, first)}
+	for i, e := range verdict.Evidence {
+		if i == 0 || e.T < t.At {
+			t.At = e.T
 		}
 	}
-	return s.best, ended
-}
-
-// run runs a candidate, unless the budget is used up.
-func (s *search) run(ctx context.Context, candidate scenarios.Scenario) (shrink.Outcome, error) {
-	if s.records > s.limit {
-		return shrink.Outcome{}, errBudget
+	if !t.Fails || !shrink.Preempts(c) {
+		return t, nil
 	}
-	if candidate.Bounds != s.best.Bounds && s.on.Spec.Finding+s.on.Spec.Registry != "" {
-		return shrink.Outcome{}, nil // the default bounds are what Nacos promises, not this server
+	recorded, err := folder.Delays()
+	for _, d := range recorded {
+		if d.Fault > 0 && scenario.Plan[d.Fault-1].Fault.Kind == run.KindPreempt {
+			role := scenarios.Clients
+			if index := slices.Index(s.before.Nodes(), d.Machine); index >= 0 {
+				role = scenarios.Node(index + 1)
+			}
+			t.Delays = append(t.Delays, delays.Delay{At: d.T, For: d.For, Machine: string(role), Site: d.Site()})
+		}
 	}
-	verdict, _, err := s.try(ctx, &s.forks, candidate)
-	outcome := outcomeOf(verdict, s.first)
-	if outcome.Fails {
-		s.outcome = outcome
-	}
-	return outcome, err
+	return t, err
 }
-
-// adopt makes a failing scenario the best, and reports its size if that has changed.
-func (s *search) adopt(smaller scenarios.Scenario) {
-	if size := sizeOf(smaller); size != sizeOf(s.best) {
-		s.progress(size)
-	}
-	s.best = smaller
-}
-
-// simplify reduces the faults, the load, the cluster and the time.
-func (s *search) simplify(ctx context.Context) error {
-	_, err := shrink.Smallest(s.best, s.outcome,
-		func(candidate scenarios.Scenario) (shrink.Outcome, error) { return s.run(ctx, candidate) }, s.adopt)
-	return err
-}
-
-func preempts(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds(), run.KindPreempt) }

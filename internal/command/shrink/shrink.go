@@ -1,5 +1,5 @@
-// Package shrink implements muster shrink. Package shrink proposes smaller scenarios; this one decides whether they
-// fail with the same signature, and proves the result with control runs.
+// Package shrink implements muster shrink. It runs the scenarios that the engine's shrinker proposes, and proves the
+// result with control runs.
 package shrink
 
 import (
@@ -8,10 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jedib0t/go-pretty/v6/text"
@@ -19,17 +19,15 @@ import (
 	"muster/checker"
 	"muster/internal/command/replay"
 	"muster/internal/command/simulate"
+	"muster/internal/engine/cases"
 	"muster/internal/engine/exit"
-	"muster/internal/engine/runner"
 	"muster/internal/engine/runs"
+	"muster/internal/engine/shrink"
 	"muster/internal/engine/signature"
 	"muster/internal/engine/system"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/scenarios/shrink"
-	"muster/scenarios/simulated"
-	"muster/sim/trace"
 )
 
 // Request holds the options of muster shrink.
@@ -37,7 +35,9 @@ type Request struct {
 	// Folder holds the failing run, and Out receives the reduced one.
 	Folder, Out run.Folder
 	// Property must stay violated. If it is empty, it is the first that was violated unexpectedly.
-	Property       checker.Property
+	Property checker.Property
+	// Jobs is how many runs are made at a time. Runs limits the runs of the search; with 0, their cost is limited.
+	Jobs, Runs     int
 	Stdout, Stderr io.Writer
 }
 
@@ -67,12 +67,6 @@ func (r Request) Run(ctx context.Context) error {
 			return err
 		}
 	}
-	scratch, err := os.MkdirTemp("", "muster-shrink-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(scratch)
-	s.scratch = run.Folder(scratch)
 	return s.shrink(ctx, s.first(scenario, injected))
 }
 
@@ -136,13 +130,11 @@ type reduction struct {
 	before run.Run
 	// on is the run's system. own is muster's node, if the run had another node in its place.
 	on, own *system.System
-	forks   shrink.Forks
-	// scratch is the folder of each candidate.
-	scratch run.Folder
-	// runs counts the runs so far, with their trace records and CPU time.
-	runs    int
-	records uint64
-	cpu     time.Duration
+	// main makes the first run and the runs of the proof.
+	main     *worker
+	shrinker shrink.Shrinker[cases.Setup, struct{}]
+	// cpu is the CPU time of all runs so far, in nanoseconds.
+	cpu atomic.Int64
 }
 
 // first returns the first scenario of the search: the run's own, renamed, with the faults as they were injected.
@@ -158,28 +150,24 @@ func (s *reduction) first(scenario scenarios.Scenario, injected run.Plan) scenar
 	return scenario
 }
 
-// forksOf returns what runs scenarios on a system with one seed.
-func forksOf(on *system.System, seed uint64) shrink.Forks {
-	return shrink.Forks{Seed: seed, NewStage: func() scenarios.Stage {
-		return on.NewStage(simulated.Options{Trace: trace.None})
-	}}
-}
-
 // shrink reduces a scenario and prints the result.
-func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) error {
-	s.forks = forksOf(s.on, s.before.Seed)
-	defer s.forks.Close()
-	first, _, err := s.try(ctx, &s.forks, scenario)
+func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (err error) {
+	if s.main, err = newWorker(s.on, s.before.Seed); err != nil {
+		return err
+	}
+	defer s.main.close()
+	original, err := s.try(ctx, s.main, scenario)
 	if err != nil {
 		return err
 	}
+	first := original.verdict
 	if first.Outcome != checker.Violated {
 		return fmt.Errorf("the failure did not reproduce: %s %s (muster replay shows whether the run has changed)",
 			s.Property, describe(first))
 	}
 	scenario.Claim = first.Guarantee
 	smallest, ended := s.smallest(ctx, scenario, first)
-	if ended != nil && !errors.Is(ended, errBudget) && ctx.Err() == nil {
+	if ended != nil && !errors.Is(ended, shrink.ErrBudget) && ctx.Err() == nil {
 		return ended
 	}
 	var comments []string
@@ -194,7 +182,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) err
 		return err
 	}
 	if ended != nil {
-		s.progress(ended.Error())
+		s.progress("the budget is used up; more runs (--runs) may find a smaller scenario")
 	}
 	for _, line := range comments {
 		for wrapped := range strings.Lines(text.WrapSoft(line, 116)) {
@@ -227,44 +215,11 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error
 
 // progress prints a line of progress.
 func (s *reduction) progress(what string) {
-	fmt.Fprintf(s.Stderr, "%3d runs, %3.0f s: %s\n", s.runs, s.cpu.Seconds(), what)
+	fmt.Fprintf(s.Stderr, "%3d runs, %3.0f s: %s\n", s.shrinker.Runs, time.Duration(s.cpu.Load()).Seconds(), what)
 }
 
-// try runs a scenario and returns the property's verdict, and a function that tells the run's story. A run that ends
-// early is undecided and has no story, unless a program exited in it and in the original. A run without a violation in
-// which no fault had an effect is undecided, too.
-func (s *reduction) try(
-	ctx context.Context, forks *shrink.Forks, scenario scenarios.Scenario,
-) (verdict checker.Verdict, story func() []checker.Sentence, _ error) {
-	made, ended := forks.Drive(ctx, scenario, s.scratch)
-	s.runs, s.records, s.cpu = s.runs+1, s.records+made.TraceRecords, s.cpu+made.Cost.CPU-made.Cost.Shared
-	switch {
-	case ctx.Err() != nil || runner.IsHostError(ended):
-		return verdict, nil, ended
-	case ended != nil && (made.Ending().Kind != run.Exited || s.before.Ending().Kind != run.Exited):
-		return checker.Verdict{Outcome: checker.Undecided, Reason: ended.Error()}, nil, nil
-	}
-	result, in := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: forks.Seed, Folder: s.scratch}, ended)
-	if result.Err != nil {
-		return verdict, nil, result.Err
-	}
-	verdict, _ = result.Verdict(s.Property)
-	exercised, judged := result.Verdict(checker.Exercised)
-	if judged && verdict.Outcome == checker.Holds && exercised.Outcome != checker.Holds {
-		verdict = exercised
-	}
-	return verdict, func() []checker.Sentence { return checker.Tell(in, result.Verdicts) }, nil
-}
-
-// outcomeOf compares a verdict with the first one, and finds its earliest evidence.
-func outcomeOf(verdict, first checker.Verdict) shrink.Outcome {
-	outcome := shrink.Outcome{Fails: signature.Of(verdict) == signature.Of(first)}
-	if len(verdict.Evidence) > 0 {
-		outcome.At = slices.MinFunc(verdict.Evidence,
-			func(a, b checker.Evidence) int { return cmp.Compare(a.T, b.T) }).T
-	}
-	return outcome
-}
+// sameFailure reports whether two verdicts have the same signature.
+func sameFailure(a, b checker.Verdict) bool { return signature.Of(a) == signature.Of(b) }
 
 // sizeOf describes a scenario's size.
 func sizeOf(s scenarios.Scenario) string {

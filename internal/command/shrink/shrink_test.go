@@ -12,6 +12,8 @@ import (
 	"muster/checker"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/runner/runnertest"
+	"muster/internal/engine/shrink"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -19,6 +21,8 @@ import (
 
 // A run with a defect is reduced to what the defect needs in order to show.
 func TestShrink(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	on := runnertest.Own(t)
 	needless := []scenarios.Step{
 		scenarios.At(2*time.Second, scenarios.ClockOffset(scenarios.Any, 2*time.Second)),
@@ -83,8 +87,11 @@ func TestShrink(t *testing.T) {
 
 			var printed, progress bytes.Buffer
 			s := reduction{
-				Request: Request{Out: folder + "-shrunk", Property: c.property, Stdout: &printed, Stderr: &progress},
-				before:  before.Run, on: on, own: on, scratch: run.Folder(t.TempDir()),
+				Request: Request{
+					Out: folder + "-shrunk", Property: c.property, Jobs: 2,
+					Stdout: &printed, Stderr: &progress,
+				},
+				before: before.Run, on: on, own: on,
 			}
 			require.NoError(t, s.shrink(t.Context(), s.first(scenario, injected)))
 			t.Log(progress.String(), printed.String())
@@ -110,4 +117,24 @@ func TestShrink(t *testing.T) {
 			require.FileExists(t, string(s.Out)+".json")
 		})
 	}
+}
+
+// A blind-balancer puts a balancer in front of the nodes from the start, even if its step is skipped.
+func TestTheFirstScenarioRepeatsTheRun(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
+	scenario, on := runnertest.Brief(), runnertest.Own(t)
+	scenario.Cluster = scenarios.Nodes(1)
+	scenario.Plan = scenarios.Plan{scenarios.At(2*time.Second, scenarios.BlindBalancer(scenarios.Follower))}
+	folder := run.Folder(t.TempDir())
+	before := runner.Runner{System: on}.One(t.Context(), scenarios.Job{Scenario: scenario, Seed: 1, Folder: folder})
+	require.NoError(t, before.Err)
+	injected, err := folder.ReadPlan()
+	require.NoError(t, err)
+	require.Equal(t, run.SkipNoTarget, injected.Strikes[0].SkipCause)
+
+	first := shrink.Settled(scenario, 1, injected)
+	again := runner.Runner{System: on}.One(t.Context(), scenarios.Job{Scenario: first, Seed: 1, Folder: folder})
+	require.NoError(t, again.Err)
+	require.Equal(t, before.Run.TraceHash, again.Run.TraceHash)
 }

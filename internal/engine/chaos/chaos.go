@@ -10,27 +10,11 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/cases"
 	"muster/model/run"
 	"muster/model/spelling"
 	"muster/scenarios"
 )
-
-// Fault is a fault whose roles are the names of machines. Its times count from the beginning of its phase.
-type Fault struct {
-	// Until is when it is undone. It is 0 if it is instantaneous, or stays in force.
-	At, Until time.Duration
-	scenarios.Fault
-	// Targets are the machines that count towards Group.Most. Only drawing needs them.
-	Targets []string
-}
-
-// Machines returns the machines that the fault names.
-func (f Fault) Machines() (names []string) {
-	for _, role := range slices.Concat(f.On, slices.Concat(f.Sides...)) {
-		names = append(names, string(role))
-	}
-	return names
-}
 
 // Roles returns the roles that name machines.
 func Roles(machines ...string) (roles []scenarios.Role) {
@@ -98,7 +82,7 @@ type Aim struct {
 }
 
 // Draw returns the faults of a phase, in order of time. All end within it.
-func (s Space) Draw(random *rand.Rand) []Fault {
+func (s Space) Draw(random *rand.Rand) []cases.Fault {
 	d := &drawing{Space: s, random: random}
 	d.plan(nil)
 	d.preempt()
@@ -106,9 +90,9 @@ func (s Space) Draw(random *rand.Rand) []Fault {
 }
 
 // Vary keeps the faults that begin before aim, injects one there if it can, and draws the rest again.
-func (s Space) Vary(random *rand.Rand, faults []Fault, aim Aim) []Fault {
+func (s Space) Vary(random *rand.Rand, faults []cases.Fault, aim Aim) []cases.Fault {
 	d := &drawing{Space: s, random: random}
-	d.faults = slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.At >= aim.At })
+	d.faults = slices.DeleteFunc(slices.Clone(faults), func(f cases.Fault) bool { return f.At >= aim.At })
 	d.plan(&aim)
 	return d.finish(aim.At)
 }
@@ -117,7 +101,7 @@ func (s Space) Vary(random *rand.Rand, faults []Fault, aim Aim) []Fault {
 type drawing struct {
 	Space
 	random *rand.Rand
-	faults []Fault
+	faults []cases.Fault
 }
 
 // round is the length of a phase in which a planner makes a handful of steps.
@@ -152,7 +136,7 @@ func (d *drawing) plan(aim *Aim) {
 	}
 	plan := p.Finish(from)
 	for i, step := range plan {
-		f := Fault{At: step.At * pace, Fault: step.Fault}
+		f := cases.Fault{At: step.At * pace, Fault: step.Fault}
 		if end := slices.IndexFunc(plan[i:], func(later scenarios.Step) bool {
 			return slices.Contains(f.Kind.UndoneBy(), later.Fault.Kind)
 		}); end >= 0 {
@@ -182,7 +166,7 @@ func (d *drawing) preempt() {
 	if plan == nil {
 		return
 	}
-	f := Fault{At: plan[0].At, Until: plan[1].At, Fault: plan[0].Fault}
+	f := cases.Fault{At: plan[0].At, Until: plan[1].At, Fault: plan[0].Fault}
 	f.On = nil
 	for i, name := range targets {
 		if on := plan[0].Fault.On; on[0] == scenarios.Others || slices.Contains(on, scenarios.Node(i+1)) {
@@ -193,7 +177,7 @@ func (d *drawing) preempt() {
 }
 
 // finish adds the groups' own faults from a time on, and returns all.
-func (d *drawing) finish(from time.Duration) []Fault {
+func (d *drawing) finish(from time.Duration) []cases.Fault {
 	planned := slices.Clone(d.faults)
 	between := func(from, until time.Duration) time.Duration {
 		return from + time.Duration(d.random.Int64N(int64(max(until-from, 1)))).Truncate(time.Millisecond)
@@ -204,16 +188,16 @@ func (d *drawing) finish(from time.Duration) []Fault {
 				continue
 			}
 			own := scenarios.Fault{Kind: kind, On: Roles(g.Machines...)}
-			d.faults = append(d.faults, Fault{At: between(from, d.Lasts), Fault: own})
+			d.faults = append(d.faults, cases.Fault{At: between(from, d.Lasts), Fault: own})
 			// Such a fault matters most if somebody misses it, so it often comes late in another fault.
 			for _, f := range planned {
 				if f.At >= from && f.Until > 0 && d.random.IntN(2) == 0 {
-					d.faults = append(d.faults, Fault{At: between((f.At+f.Until)/2, f.Until), Fault: own})
+					d.faults = append(d.faults, cases.Fault{At: between((f.At+f.Until)/2, f.Until), Fault: own})
 				}
 			}
 		}
 	}
-	slices.SortStableFunc(d.faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(d.faults, func(a, b cases.Fault) int { return cmp.Compare(a.At, b.At) })
 	return d.faults
 }
 

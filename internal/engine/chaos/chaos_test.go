@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/engine/cases"
 	"muster/model/run"
 )
 
@@ -57,7 +58,7 @@ func TestLongOutagesLastForMinutes(t *testing.T) {
 	s.Lasts, s.Long, s.Kinds = 5*time.Minute, true, []run.Kind{run.KindIsolate}
 	for seed := range uint64(100) {
 		faults := s.Draw(rand.New(rand.NewPCG(seed, 0)))
-		if slices.ContainsFunc(faults, func(f Fault) bool { return f.Until-f.At > time.Minute }) {
+		if slices.ContainsFunc(faults, func(f cases.Fault) bool { return f.Until-f.At > time.Minute }) {
 			long++
 		}
 	}
@@ -67,7 +68,7 @@ func TestLongOutagesLastForMinutes(t *testing.T) {
 func TestVaryAims(t *testing.T) {
 	s := space(5)
 	s.Kinds = []run.Kind{run.KindPause}
-	before := []Fault{{At: time.Second, Until: 2 * time.Second}, {At: 4 * time.Second, Until: 5 * time.Second}}
+	before := []cases.Fault{{At: time.Second, Until: 2 * time.Second}, {At: 4 * time.Second, Until: 5 * time.Second}}
 	faults := s.Vary(rand.New(rand.NewPCG(1, 0)), before, Aim{3 * time.Second, "n4"})
 	require.Equal(t, before[0], faults[0])
 	require.Equal(t, 3*time.Second, faults[1].At)

@@ -3,12 +3,13 @@ package chaos
 import (
 	"slices"
 
+	"muster/internal/engine/cases"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
 // place replaces the roles of a planned fault by machines. It reports whether there were any to choose.
-func (d *drawing) place(f *Fault) bool {
+func (d *drawing) place(f *cases.Fault) bool {
 	if f.Kind.Fault().Names == run.NamesLinks && len(f.Sides) == 0 {
 		if d.isEverywhere() {
 			return true
@@ -52,7 +53,7 @@ func (d *drawing) isEverywhere() bool {
 
 // targets draws up to one machine for each role, all from one group. It spares those that are stopped, and keeps to the
 // group's limit.
-func (d *drawing) targets(f Fault, roles []scenarios.Role) (chosen []string) {
+func (d *drawing) targets(f cases.Fault, roles []scenarios.Role) (chosen []string) {
 	faulty, stopped := d.affected(f)
 	candidates := func(g Group) []string {
 		sick := slices.DeleteFunc(slices.Clone(g.Machines), func(name string) bool { return !faulty[name] })
@@ -86,7 +87,7 @@ func (d *drawing) targets(f Fault, roles []scenarios.Role) (chosen []string) {
 }
 
 // affected returns the targets of the faults that are in force when f begins, and those among them that are stopped.
-func (d *drawing) affected(f Fault) (faulty, stopped map[string]bool) {
+func (d *drawing) affected(f cases.Fault) (faulty, stopped map[string]bool) {
 	faulty, stopped = map[string]bool{}, map[string]bool{}
 	for _, other := range d.faults {
 		if other.Until <= f.At {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"muster/internal/engine/minimize"
 )
 
 // search is the state of Narrow and Pin. After an error it tries nothing more.
@@ -77,16 +79,7 @@ func prefixes[T any](items []T) (all [][]T) {
 	return all
 }
 
-// fewest removes ever shorter stretches of items, as long as adopt accepts the rest. At least one item stays.
+// fewest removes items as long as adopt accepts the rest. At least one item stays.
 func fewest[T any](items []T, adopt func([]T) bool) {
-	for size := len(items) / 2; size > 0; size /= 2 {
-		for from := 0; from < len(items); {
-			rest := slices.Delete(slices.Clone(items), from, min(from+size, len(items)))
-			if len(rest) > 0 && adopt(rest) {
-				items = rest
-			} else {
-				from += size
-			}
-		}
-	}
+	minimize.List(items, func(rest []T) bool { return len(rest) > 0 && adopt(rest) })
 }

@@ -54,14 +54,14 @@ func (r Result) input(test, replay string) checker.Input {
 	in := checker.Input{Plan: run.Plan{Format: run.Format, Strikes: append([]run.Injection{}, r.Strikes...)}}
 	in.History.Records, in.Delays = history.Records(r.ops()), r.Delays
 	in.Run = run.Run{
-		Format: run.Format, Scenario: test, Claim: "A test with package simtest.", Seed: r.Played.Seed,
+		Format: run.Format, Scenario: test, Claim: "A test with package simtest.", Seed: r.Actual.Seed,
 		Stage: scenarios.StageSimulated, Profile: profile, Lasted: r.Lasted, Machines: r.Machines,
 		Versions: map[string]string{"go": runtime.Version()}, Options: map[string]string{run.OptionTest: test},
 		Replay: replay, TraceHash: trace.FormatHash(r.TraceHash), TraceRecords: r.TraceRecords,
 		HistoryRecords: len(in.History.Records), Expect: map[string]string{},
 	}
 	in.History.Header = model.Header{
-		Format: model.HistoryFormat, Scenario: test, Seed: r.Played.Seed, Stage: scenarios.StageSimulated,
+		Format: model.HistoryFormat, Scenario: test, Seed: r.Actual.Seed, Stage: scenarios.StageSimulated,
 		Profile: profile, Nodes: in.Run.Nodes(), End: r.Lasted,
 	}
 	return in

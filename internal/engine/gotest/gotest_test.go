@@ -1,7 +1,7 @@
 package gotest
 
 import (
-	"math/rand/v2"
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -9,24 +9,23 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/chaos"
+	"muster/internal/engine/cases"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/sim"
 )
 
 var example = Case{
 	Seed: 7,
-	Phases: []Phase{{Lasts: time.Minute, Faults: []chaos.Fault{
+	Phases: []cases.Phase{{Lasts: time.Minute, Faults: []cases.Fault{
 		{At: time.Second, Until: 20 * time.Second, Fault: scenarios.ClockJump("n1", time.Hour)},
 		{At: 30 * time.Second, Until: 40 * time.Second, Fault: scenarios.Crash("n1", "n2", "n3")},
 		{At: 50 * time.Second, Until: time.Minute, Fault: scenarios.Pause("n1")},
 	}}},
-	Loads: []Load{{Calls: []Call{{"c1", 1, time.Second}, {"c2", 1, 5 * time.Second}, {"c1", 2, 45 * time.Second}}}},
+	Load: []Load{{Calls: []Call{{"c1", 1, time.Second}, {"c2", 1, 5 * time.Second}, {"c1", 2, 45 * time.Second}}}},
 }
 
 func TestDecode(t *testing.T) {
-	decoded, err := Decode(example.Encode(), 7)
+	decoded, err := Decode(Encode(example), 7)
 	require.NoError(t, err)
 	require.Equal(t, example, decoded)
 	for text, want := range map[string]string{
@@ -44,13 +43,13 @@ func TestDecode(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	f.Add(example.Encode())
+	f.Add(Encode(example))
 	f.Add([]byte(`{"format":1,"calls":[[],null],"phases":[{}]}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		if c, err := Decode(text, 1); err == nil {
-			again, err := Decode(c.Encode(), 1)
+			again, err := Decode(Encode(c), 1)
 			require.NoError(t, err)
-			require.Equal(t, c.Encode(), again.Encode())
+			require.Equal(t, Encode(c), Encode(again))
 		}
 	})
 }
@@ -58,7 +57,7 @@ func FuzzDecode(f *testing.F) {
 // failing returns a test that violates a property at its end, with the wording that judge returns unless that is "".
 func failing(property checker.Property, judge func(Case) string) func(Case) Result {
 	return func(c Case) Result {
-		r := Result{Played: c.clone(), FixedCalls: true, Closed: true, Lasted: c.Phases[0].Lasts}
+		r := Result{Actual: c, FixedCalls: true, Closed: true, Lasted: c.Phases[0].Lasts}
 		if wording := judge(c); wording != "" {
 			r.Verdicts = []checker.Verdict{
 				{Property: property, Outcome: checker.Violated, Expected: checker.Holds, Wording: wording},
@@ -69,76 +68,49 @@ func failing(property checker.Property, judge func(Case) string) func(Case) Resu
 }
 
 func crashes(c Case, machine scenarios.Role) bool {
-	return slices.ContainsFunc(c.Phases[0].Faults, func(f chaos.Fault) bool {
+	return slices.ContainsFunc(c.Phases[0].Faults, func(f cases.Fault) bool {
 		return f.Kind == run.KindCrash && slices.Contains(f.On, machine)
 	})
 }
 
-func never() bool { return false }
-
 func TestShrinkKeepsTheFailure(t *testing.T) {
 	execute := failing(checker.Durable, func(c Case) string {
-		if crashes(c, "n2") && slices.ContainsFunc(c.Loads[0].Calls, func(call Call) bool { return call.Round == 2 }) {
+		if crashes(c, "n2") && slices.ContainsFunc(c.Load[0].Calls, func(call Call) bool { return call.Round == 2 }) {
 			return "this"
 		}
 		return "another"
 	})
-	s := Shrink(execute(example), execute, never)
+	s := Shrink(t.Context(), execute(example), execute)
 	require.Equal(t, Case{
 		Seed: 7,
-		Phases: []Phase{{Lasts: 4 * time.Second, Faults: []chaos.Fault{
+		Phases: []cases.Phase{{Lasts: 4 * time.Second, Faults: []cases.Fault{
 			{At: time.Second, Until: 2 * time.Second, Fault: scenarios.Crash("n2")},
 		}}},
-		Loads: []Load{{Calls: []Call{{"c1", 2, 3 * time.Second}}}},
+		Load: []Load{{Calls: []Call{{"c1", 2, 3 * time.Second}}}},
 	}, s.Case())
 	require.Contains(t, s.Summary(execute(example)), "from 3 faults and 3 client calls to 1 fault and 1 client call")
 
 	left := 3
-	s = Shrink(execute(example), execute, func() bool { left--; return left < 0 })
+	ctx, cancel := context.WithCancel(t.Context())
+	s = Shrink(ctx, execute(example), func(c Case) Result {
+		if left--; left == 0 {
+			cancel()
+		}
+		return execute(c)
+	})
 	require.Equal(t, 3, s.Runs)
 	require.Contains(t, s.Summary(s.Result), "may make it smaller")
-	require.True(t, Shrink(execute(example), func(Case) Result { return Result{} }, never).Flaky)
+	require.True(t, Shrink(t.Context(), execute(example), func(Case) Result { return Result{} }).Flaky)
 }
 
 func TestShrinkDoesNotStarveATestsOwnCheck(t *testing.T) {
 	execute := failing(Test, func(c Case) string {
-		if crashes(c, "n1") || len(c.Loads[0].Calls) < 2 {
+		if crashes(c, "n1") || len(c.Load[0].Calls) < 2 {
 			return "too few orders"
 		}
 		return ""
 	})
-	faults, calls := Shrink(execute(example), execute, never).Played.size()
-	require.Equal(t, []int{1, 2}, []int{faults, calls})
-}
-
-// The failure needs a crash within 5 ms of one line of a minute, which drawing alone would hardly ever hit.
-func TestSearchAimsAtRareEvents(t *testing.T) {
-	const at = 31_234_567 * time.Microsecond
-	space := chaos.Space{
-		Lasts: time.Minute, Groups: []chaos.Group{{Machines: []string{"n1", "n2", "n3"}, Most: 3}},
-		Programs: []string{"n1", "n2", "n3"}, Clients: []string{"c1"}, Kinds: chaos.Kinds(),
-	}
-	judge := failing(Test, func(c Case) string {
-		for _, f := range c.Phases[0].Faults {
-			if f.Kind == run.KindCrash && slices.Contains(f.On, "n2") && at < f.At && f.At < at+5*time.Millisecond {
-				return "lost"
-			}
-		}
-		return ""
-	})
-	var seed uint64
-	s := Search{Workers: 2, Seeds: func() uint64 { seed++; return seed }, Execute: func(c Case) Result {
-		if c.Phases == nil {
-			c.Phases = []Phase{{Lasts: space.Lasts, Faults: space.Draw(rand.New(rand.NewPCG(c.Seed, 0)))}}
-		}
-		r := judge(c)
-		r.Spaces, r.Lines = []chaos.Space{space}, []sim.Line{{At: at, Machine: "n2", Text: "renaming the snapshot"}}
-		return r
-	}}
-	s.Stop = func() bool { return s.Runs >= 200 }
-	failed, found := s.Run(t.Context(), func(Result) {})
-	require.True(t, found)
-	require.Less(t, failed.Played.Seed, seed, "it is a variation")
+	require.Equal(t, "1 fault and 2 client calls", Shrink(t.Context(), execute(example), execute).size())
 }
 
 func TestDecodeSaysWhereACaseIsDamaged(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 // LeastSuccesses returns how many operations of a history must succeed.
 func (r Result) LeastSuccesses() int {
-	if len(r.Played.Loads) == 0 {
+	if len(r.Actual.Load) == 0 {
 		return 1
 	}
 	return 20

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/chaos"
 	"muster/internal/engine/history"
 	"muster/internal/engine/signature"
 	"muster/model/run"
@@ -27,13 +26,13 @@ const Never = time.Duration(math.MaxInt64)
 
 // Result is what one execution of a test has recorded.
 type Result struct {
-	// Played has all phases and loads, whether they were given or drawn. FixedCalls is true if the loads were given.
-	Played     Case
+	// Actual has all phases and loads, whether they were given or drawn. FixedCalls is true if the loads were given.
+	Actual     Case
 	FixedCalls bool
-	// SkippedFaults counts the faults of Played that could not be injected.
+	// SkippedFaults counts the faults of Actual that could not be injected.
 	SkippedFaults int
-	// Spaces holds what each phase is drawn from.
-	Spaces []chaos.Space
+	// Programs holds the hashes of the programs that were booted.
+	Programs []string
 	// Verdicts includes those that hold.
 	Verdicts []checker.Verdict
 	// Sometimes maps the names of the test's conditions to when they were first met, or to Never.
@@ -58,27 +57,24 @@ type Result struct {
 
 // Case returns the case that repeats the execution. Clients that were running freely still do.
 func (r Result) Case() Case {
-	c := r.Played.clone()
+	c := r.Actual
 	if !r.FixedCalls {
-		c.Loads = nil
+		c.Load = nil
 	}
 	return c
 }
 
 // Misfit says why the execution of a case, which has passed, has not tested that case. It returns "" if it has.
 func (r Result) Misfit(given Case) string {
-	played := Case{
-		Phases: r.Played.Phases[:min(len(r.Played.Phases), len(given.Phases))],
-		Loads:  r.Played.Loads[:min(len(r.Played.Loads), len(given.Loads))],
+	tested := Case{
+		Phases: r.Actual.Phases[:min(len(r.Actual.Phases), len(given.Phases))],
+		Load:   r.Actual.Load[:min(len(r.Actual.Load), len(given.Load))],
 	}
-	faults, calls := given.size()
-	playedFaults, playedCalls := played.size()
-	allFaults, _ := r.Played.size()
 	switch {
 	case r.Skipped:
-	case faults > 0 && (playedFaults == 0 || r.SkippedFaults == allFaults):
+	case len(given.Faults()) > 0 && (len(tested.Faults()) == 0 || r.SkippedFaults == len(r.Actual.Faults())):
 		return "none of its faults was injected"
-	case calls > 0 && playedCalls == 0:
+	case given.Load.calls() > 0 && tested.Load.calls() == 0:
 		return "none of its client calls was made"
 	}
 	return ""

@@ -3,183 +3,170 @@ package gotest
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"muster/internal/engine/assertions"
+	"muster/internal/engine/cases"
 	"muster/internal/engine/chaos"
+	"muster/internal/engine/search"
 	"muster/internal/engine/signature"
-	"muster/internal/host/pool"
-	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// Search looks for a failing case. It alternates between new seeds and variations of the executions that reached
-// something new. A variation repeats one of those up to a rare event, injects a fault there, and continues with new
-// faults. The cases depend only on Seeds, Workers and the test.
-type Search struct {
-	// Seeds returns the next new seed.
-	Seeds   func() uint64
-	Workers int
-	Execute func(Case) Result
-	// Stop is asked before each execution.
-	Stop func() bool
-
-	// Runs counts the executions, and Varied those of variations.
-	Runs, Varied int
-	// reached counts, by feature, the executions that had it. aimed counts, by label, the variations.
-	reached, aimed map[string]int
-	corpus         []entry
+// Draw says how an execution draws its faults: from a seed, and then again from each aim on. It holds no faults, so a
+// stored Draw keeps to the options of a test that has changed.
+type Draw struct {
+	Seed uint64 `json:"seed"`
+	Aims []Aim  `json:"aims,omitempty"`
 }
 
-// entry is an execution that reached something new.
-type entry struct {
-	Case
-	spaces  []chaos.Space
-	moments []moment
-	// novel are the features that it reached first.
-	novel []string
+// Aim is a moment of a phase at which a fault is injected.
+type Aim struct {
+	Phase   int           `json:"phase"`
+	At      time.Duration `json:"at_ns"`
+	Machine string        `json:"machine"`
+	// Label is that of the event just before the moment.
+	Label string `json:"label"`
+	// Seed decides the faults from the moment on.
+	Seed uint64 `json:"seed,omitempty"`
 }
 
-// moment is an event within a phase.
-type moment struct {
-	label string
-	phase int
-	chaos.Aim
+// Faults returns the faults of a phase. random is the phase's stream of the seed.
+func (d Draw) Faults(phase int, space chaos.Space, random *rand.Rand) []cases.Fault {
+	faults := space.Draw(random)
+	for _, aim := range d.Aims {
+		if aim.Phase == phase && aim.At < space.Lasts {
+			faults = space.Vary(search.Random(aim.Seed, 0), faults, chaos.Aim{At: aim.At, Machine: aim.Machine})
+		}
+	}
+	return faults
 }
+
+// Entry is a Draw with what its execution reached.
+type Entry struct {
+	Draw
+	Features []search.Feature `json:"features,omitempty"`
+	// Moments holds the first event of each kind that a fault could follow.
+	Moments []Aim `json:"moments,omitempty"`
+	// Failure is the signature of the first failure, or nil.
+	Failure *signature.Signature `json:"failure,omitempty"`
+	// failed is the execution if it has failed. It is not stored.
+	failed *Result
+}
+
+// NewSearch returns a search for the failures of a test.
+func NewSearch() *search.Search[Draw, Entry] { return search.New(domain{}) }
 
 // firstRuns is how many new seeds run before the first variation.
 const firstRuns = 8
 
-// Run searches, and calls each with each result. It returns the first failure, or false if it was stopped.
-func (s *Search) Run(ctx context.Context, each func(Result)) (Result, bool) {
-	s.reached, s.aimed = map[string]int{}, map[string]int{}
-	cases := func(yield func(Case) bool) {
-		for number := uint64(0); !s.Stop() && yield(s.next(number)); number++ {
+// Search looks for a failing execution until ctx ends, and returns the first or nil. It alternates between new seeds,
+// from firstSeed on, and variations of the executions that reached something new. A variation repeats one of them up to
+// a rare event, injects a fault there, and continues with new faults. An error means that the corpus cannot be written.
+func Search(
+	ctx context.Context, s *search.Search[Draw, Entry], firstSeed uint64, jobs int, execute func(Draw) Result,
+) (failed *Result, err error) {
+	for _, earlier := range s.Findings {
+		if r := execute(earlier.Entry.Draw); r.Failed() {
+			return &r, nil
 		}
 	}
-	execute := func(_ context.Context, c Case) Result { return s.Execute(c) }
-	for r := range pool.Ordered(ctx, s.Workers, 1, cases, execute) {
-		s.Runs++
-		if each(r); r.Failed() {
-			return r, true
-		}
-		s.learn(r)
+	round := func(d Draw) search.Round[Entry] {
+		return func(context.Context) ([]Entry, error) { return []Entry{execute(d).entry(d)}, nil }
 	}
-	return Result{}, false
+	s.Adding = func(e Entry, _ []search.Feature) { failed = e.failed }
+	err = s.Run(ctx, search.Plan[Draw, Entry]{
+		Seed: firstSeed, Jobs: jobs, Ahead: 1, Repeat: round,
+		Next: func(number int, random *rand.Rand) search.Round[Entry] {
+			if number < firstRuns || number%2 == 0 || len(s.Kept) == 0 {
+				return round(Draw{Seed: firstSeed + uint64(number)})
+			}
+			return round(vary(s.Corpus, random))
+		},
+		More: func() (bool, error) { return failed == nil && ctx.Err() == nil, nil },
+	})
+	return failed, err
 }
 
-// Features returns how many different things the executions have reached.
-func (s *Search) Features() int { return len(s.reached) }
-
-func (s *Search) next(number uint64) Case {
-	if number < firstRuns || number%2 == 0 || len(s.corpus) == 0 {
-		return Case{Seed: s.Seeds()}
-	}
-	s.Varied++
-	random := rand.New(rand.NewPCG(number, s.corpus[0].Seed))
-	parent := weighted(random, s.corpus, func(e entry) (weight float64) {
-		for _, feature := range e.novel {
-			weight = max(weight, 1/float64(s.reached[feature]))
-		}
-		return weight
+// vary returns a variation of an entry of the corpus.
+func vary(corpus *search.Corpus[Draw, Entry], random *rand.Rand) Draw {
+	parent := corpus.Parent(random, func(Entry) float64 { return 1 })
+	aim := search.Weighted(random, parent.Moments, func(m Aim) float64 {
+		return 1 / float64(max(corpus.Reached[search.Event{Label: m.Label}.Feature()], 1)*(1+corpus.Tried[m.Label]))
 	})
-	m := weighted(random, parent.moments, func(m moment) float64 {
-		return 1 / float64(s.reached[m.label]*(1+s.aimed[m.label]))
-	})
-	s.aimed[m.label]++
 	// The event may be followed by others that the fault must not prevent, or by a sync that it should.
 	lags := []time.Duration{time.Microsecond, time.Millisecond, 3 * time.Millisecond, 30 * time.Millisecond}
-	m.At += lags[random.IntN(len(lags))]
-	c := parent.clone()
-	c.Phases = c.Phases[:m.phase+1]
-	c.Phases[m.phase].Faults = parent.spaces[m.phase].Vary(random, c.Phases[m.phase].Faults, m.Aim)
-	return c
+	aim.At, aim.Seed = aim.At+lags[random.IntN(len(lags))], random.Uint64()
+	earlier := slices.DeleteFunc(slices.Clone(parent.Aims), func(a Aim) bool { return a.Phase > aim.Phase })
+	return Draw{parent.Seed, append(earlier, aim)}
 }
 
-func weighted[T any](random *rand.Rand, choices []T, weight func(T) float64) (chosen T) {
-	total := 0.0
-	for _, choice := range choices {
-		w := weight(choice)
-		if total += w; random.Float64()*total < w {
-			chosen = choice
-		}
+// entry returns the execution of a Draw as an entry of the corpus.
+func (r Result) entry(d Draw) Entry {
+	in, events := r.input("", ""), r.events()
+	in.Assertions = r.Assertions
+	e := Entry{Draw: d, Features: search.Features(in, events)}
+	phaseOf := func(e search.Event) int {
+		return slices.IndexFunc(r.Actual.Phases, func(p cases.Phase) bool {
+			return p.Began < e.At && e.At+search.JustAfter < p.Began+p.Lasts
+		})
 	}
-	return chosen
-}
-
-// learn counts an execution's features, and keeps it if one of them is new.
-func (s *Search) learn(r Result) {
-	features, moments := r.observe()
-	e := entry{Case: r.Case(), spaces: r.Spaces, moments: moments}
-	for _, feature := range features {
-		if s.reached[feature]++; s.reached[feature] == 1 {
-			e.novel = append(e.novel, feature)
-		}
+	for _, event := range search.FirstEvents(events, func(e search.Event) bool { return phaseOf(e) >= 0 }) {
+		phase := phaseOf(event)
+		e.Moments = append(e.Moments,
+			Aim{Phase: phase, At: event.At - r.Actual.Phases[phase].Began, Machine: event.Machine, Label: event.Label})
 	}
-	if len(e.novel) > 0 && len(moments) > 0 {
-		s.corpus = append(s.corpus, e)
+	if r.Failed() {
+		e.Failure, e.failed = new(r.Signature()), &r
 	}
+	return e
 }
 
-// justAfter is how long after an event a fault still counts as coinciding with it.
-const justAfter = 100 * time.Millisecond
-
-// event is something that a machine reported, or a condition of the test that was met.
-type event struct {
-	at             time.Duration
-	machine, label string
-}
-
-func (r Result) events() (all []event) {
+// events returns what the machines reported, and the test's conditions that were met.
+func (r Result) events() (all []search.Event) {
+	add := func(at time.Duration, machine, label string) {
+		all = append(all, search.Event{At: at, Machine: machine, Label: label, Notable: true})
+	}
 	for _, line := range r.Lines {
-		all = append(all, event{line.At, line.Machine, signature.Label(run.LogLine{Text: line.Text})})
+		add(line.At, line.Machine, signature.Label(run.LogLine{Text: line.Text}))
 	}
 	for _, a := range r.Assertions {
-		all = append(all, event{a.T, a.Machine, assertions.Feature(a)})
+		add(a.T, a.Machine, assertions.Feature(a))
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Sometimes)) {
 		if at := r.Sometimes[name]; at != Never {
-			all = append(all, event{at, string(scenarios.Any), "sometimes " + name})
+			add(at, string(scenarios.Any), "sometimes "+name)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(all, func(a, b search.Event) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 
-// observe returns an execution's features, which name no machine and no time. It also returns, for each kind of event,
-// the first moment at which a fault could follow it.
-func (r Result) observe() (features []string, moments []moment) {
-	reached := map[string]bool{}
-	add := func(format string, arguments ...any) { reached[fmt.Sprintf(format, arguments...)] = true }
-	faults := slices.DeleteFunc(slices.Clone(r.Strikes), func(s run.Injection) bool { return !s.Bit || s.Ends() })
-	previous := map[string]string{}
-	for _, e := range r.events() {
-		reached[e.label] = true
-		add("%s, then %s", previous[e.machine], e.label)
-		previous[e.machine] = e.label
-		for _, s := range faults {
-			if e.at <= s.At && s.At <= e.at+justAfter && slices.Contains(s.Machines, e.machine) {
-				add("%s just after %s", scenarios.ClassOf(s.Kind), e.label)
-			}
-		}
-		for i, p := range r.Played.Phases {
-			if at := e.at - p.Began; at > 0 && at+justAfter < p.Lasts &&
-				!slices.ContainsFunc(moments, func(m moment) bool { return m.label == e.label }) {
-				moments = append(moments, moment{e.label, i, chaos.Aim{At: at, Machine: e.machine}})
-			}
-		}
+// domain implements search.Domain.
+type domain struct{}
+
+func (domain) Summarize(e Entry) search.Summary[Draw] {
+	s := search.Summary[Draw]{Case: e.Draw, Features: e.Features, Failed: e.Failure != nil, Variable: len(e.Moments) > 0}
+	if len(e.Aims) > 0 {
+		s.Traits = []string{e.Aims[len(e.Aims)-1].Label}
 	}
-	for _, o := range r.ops() {
-		for _, s := range faults {
-			if o.Phase != model.OK && s.At < o.Returned && o.Invoked < s.Until {
-				add("%s is %s during a %s", o.Call, o.Phase, scenarios.ClassOf(s.Kind))
-			}
-		}
+	return s
+}
+
+func (domain) SameFailure(a, b Entry) bool { return *a.Failure == *b.Failure }
+
+func (domain) CheckCase(d Draw) error {
+	if slices.ContainsFunc(d.Aims, func(a Aim) bool { return a.At < 0 || a.At > longest }) {
+		return errors.New("the time of an aim must be from 0 to ten years")
 	}
-	return slices.Sorted(maps.Keys(reached)), moments
+	return nil
+}
+
+func (d domain) CheckEntry(e Entry) error {
+	return d.CheckCase(Draw{Aims: slices.Concat(e.Aims, e.Moments)})
 }

@@ -38,8 +38,8 @@ func (s Shrunk) Summary(original Result) string {
 }
 
 func (r Result) size() string {
-	faults, calls := r.Played.size()
-	if len(r.Played.Loads) == 0 {
+	faults, calls := len(r.Actual.Faults()), r.Actual.Load.calls()
+	if len(r.Actual.Load) == 0 {
 		return counted(faults, "fault")
 	}
 	return counted(faults, "fault") + " and " + counted(calls, "client call")

@@ -11,14 +11,21 @@ import (
 //
 // It takes an input only when fewer than 1 + ahead × (workers − 1) results are outstanding, and yields a result only
 // when that limit is reached, or when the inputs have ended. So which results an input may depend on is a function of
-// workers and ahead, never of timing.
+// workers and ahead, never of timing. With at most one worker, do runs on the caller's goroutine.
 //
 // When the loop over the results ends, Ordered cancels the context of the running calls and waits for them.
 func Ordered[In, Out any](
 	ctx context.Context, workers, ahead int, inputs iter.Seq[In], do func(context.Context, In) Out,
 ) iter.Seq[Out] {
 	return func(yield func(Out) bool) {
-		workers := max(workers, 1)
+		if workers <= 1 {
+			for input := range inputs {
+				if !yield(do(ctx, input)) {
+					break
+				}
+			}
+			return
+		}
 		queue, stopped := make(chan func(), 1+ahead*(workers-1)), make(chan struct{})
 		ctx, cancel := context.WithCancel(ctx)
 		var running sync.WaitGroup

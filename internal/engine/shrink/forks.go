@@ -35,18 +35,18 @@ type trunk struct {
 
 // Drive is like scenarios.Drive.
 func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Folder) (run.Run, error) {
-	play, err := f.begin(ctx, s, folder)
+	running, err := f.begin(ctx, s, folder)
 	if err != nil {
 		return run.Run{}, err
 	}
 	if f.last != nil {
-		if at := divergence(*f.last, s); at > play.Now() && play.To(ctx, at) == nil { // End repeats an error of To
-			_ = f.keep(play, s) // without the copy, later runs only take longer
+		if at := divergence(*f.last, s); at > running.Now() && running.To(ctx, at) == nil { // End repeats an error of To
+			_ = f.keep(running, s) // without the copy, later runs only take longer
 		}
 	}
 	f.last = &s
-	made, ended := play.End(ctx)
-	return made, errors.Join(ended, play.Stage().Close())
+	made, ended := running.End(ctx)
+	return made, errors.Join(ended, running.Stage().Close())
 }
 
 // begin forks the latest trunk that a scenario shares, or else starts a new run.
@@ -61,20 +61,20 @@ func (f *Forks) begin(ctx context.Context, s scenarios.Scenario, folder run.Fold
 		return latest.Fork(s, f.Seed, folder)
 	}
 	stage := f.NewStage()
-	play, err := scenarios.Begin(ctx, stage, s, f.Seed, folder)
+	running, err := scenarios.Begin(ctx, stage, s, f.Seed, folder)
 	if err != nil {
 		return nil, errors.Join(err, stage.Close())
 	}
-	return play, nil
+	return running, nil
 }
 
 // keep adds a copy of a run to the trunks, in place of the oldest if there are too many.
-func (f *Forks) keep(play *scenarios.Execution, s scenarios.Scenario) error {
+func (f *Forks) keep(running *scenarios.Execution, s scenarios.Scenario) error {
 	folder, err := os.MkdirTemp("", "muster-shrink-")
 	if err != nil {
 		return err
 	}
-	paused, err := play.Fork(s, f.Seed, run.Folder(folder))
+	paused, err := running.Fork(s, f.Seed, run.Folder(folder))
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(folder))
 	}

@@ -12,13 +12,12 @@ import (
 // withLoad returns the scenario with a load that has been changed.
 func withLoad(s scenarios.Scenario, change func(*model.Load)) scenarios.Scenario {
 	s.Load.Silences, s.Load.Outages = slices.Clone(s.Load.Silences), slices.Clone(s.Load.Outages)
-	s.Load.Scripted = slices.Clone(s.Load.Scripted)
 	change(&s.Load)
 	return s
 }
 
 // withoutKindsOfClients leaves out all clients of a kind.
-func withoutKindsOfClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 	return []scenarios.Scenario{
 		withLoad(s, func(l *model.Load) { ephemeral(l, 0) }),
 		withLoad(s, func(l *model.Load) { persistent(l, 0) }),
@@ -36,7 +35,7 @@ func withoutKindsOfClients(s scenarios.Scenario, _ time.Duration) []scenarios.Sc
 }
 
 // withFewerClients removes some clients of each kind, and their services.
-func withFewerClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+func withFewerClients(s scenarios.Scenario) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	add := func(change func(*model.Load)) { simpler = append(simpler, withLoad(s, change)) }
 	for _, clients := range below(s.Load.EphemeralClients, 1, 1) {
@@ -72,8 +71,8 @@ func withFewerClients(s scenarios.Scenario, _ time.Duration) []scenarios.Scenari
 }
 
 // withOneClientForLonger keeps one ephemeral client, and ends the run a little later. Clients start at random moments
-// within a second, so a run that endsSooner has cut to fit the earliest client is too short for another.
-func withOneClientForLonger(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+// within a second, so a run that EndSooner has cut to fit the earliest client is too short for another.
+func withOneClientForLonger(s scenarios.Scenario) []scenarios.Scenario {
 	if s.Load.EphemeralClients <= 1 {
 		return nil
 	}
@@ -107,31 +106,10 @@ func persistent(l *model.Load, clients int) {
 }
 
 // withFewerOperations lowers the rate of operations.
-func withFewerOperations(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
+func withFewerOperations(s scenarios.Scenario) []scenarios.Scenario {
 	var simpler []scenarios.Scenario
 	for _, rate := range below(int(math.Ceil(s.Load.OperationsPerSecond)), 0, 1) {
 		simpler = append(simpler, withLoad(s, func(l *model.Load) { l.OperationsPerSecond = float64(rate) }))
-	}
-	return simpler
-}
-
-// withFewerPauses removes silences, outages and scripted clients.
-func withFewerPauses(s scenarios.Scenario, _ time.Duration) []scenarios.Scenario {
-	var simpler []scenarios.Scenario
-	for _, without := range stretches(len(s.Load.Silences)) {
-		simpler = append(simpler, withLoad(s, func(l *model.Load) {
-			l.Silences = slices.Delete(l.Silences, without[0], without[1])
-		}))
-	}
-	for _, without := range stretches(len(s.Load.Outages)) {
-		simpler = append(simpler, withLoad(s, func(l *model.Load) {
-			l.Outages = slices.Delete(l.Outages, without[0], without[1])
-		}))
-	}
-	for _, without := range stretches(len(s.Load.Scripted)) {
-		simpler = append(simpler, withLoad(s, func(l *model.Load) {
-			l.Scripted = slices.Delete(l.Scripted, without[0], without[1])
-		}))
 	}
 	return simpler
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/engine/shrink"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/shrink"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )

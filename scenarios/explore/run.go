@@ -18,15 +18,15 @@ import (
 
 // Try runs one case without changing the corpus.
 func (s *Search) Try(ctx context.Context, c Case) (Entry, error) {
-	entries, err := s.play(ctx, round{trunk: c})
+	entries, err := s.run(ctx, round{trunk: c})
 	if err != nil {
 		return Entry{}, err
 	}
 	return entries[0], nil
 }
 
-// play executes the runs of a round, up to the first that fails.
-func (s *Search) play(ctx context.Context, r round) ([]Entry, error) {
+// run makes the runs of a round, up to the first that fails.
+func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -47,11 +47,11 @@ func (s *Search) play(ctx context.Context, r round) ([]Entry, error) {
 	defer trunk.Abandon()
 	var entries []Entry
 	for _, b := range r.branches {
-		play, err := s.fork(ctx, trunk, b, run.Folder(filepath.Join(scratch, "branch")))
+		running, err := s.fork(ctx, trunk, b, run.Folder(filepath.Join(scratch, "branch")))
 		if err != nil {
 			return nil, err
 		}
-		entry, err := conclude(ctx, play, b.Case)
+		entry, err := conclude(ctx, running, b.Case)
 		if err != nil {
 			return nil, err
 		}
@@ -81,10 +81,10 @@ func (s *Search) fork(
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
-func conclude(ctx context.Context, play *scenarios.Execution, c Case) (Entry, error) {
+func conclude(ctx context.Context, running *scenarios.Execution, c Case) (Entry, error) {
 	entry := Entry{Case: c}
-	job := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: play.Folder()}
-	result, in := runner.Evaluate(ctx, job, runner.Finish(ctx, play))
+	job := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: running.Folder()}
+	result, in := runner.Evaluate(ctx, job, runner.Finish(ctx, running))
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return entry, err
 	}

@@ -2,20 +2,27 @@ package shrink
 
 import (
 	"strings"
+	"time"
 
 	"muster/model/run"
 	"muster/scenarios"
 )
 
 // Settled returns a run's scenario with the times and victims that its faults really had. They then stay the same when
-// other faults are removed.
+// other faults are removed. A step that was skipped or never reached stays, because it may change the whole run: a
+// blind-balancer puts a balancer in front of the nodes from the start.
 func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scenario {
 	s = s.Drawn(seed)
 	var plan scenarios.Plan
-	for i, injection := range actual.Strikes[:min(len(actual.Strikes), len(s.Plan))] {
-		if injection.Skipped == "" {
-			plan = append(plan, scenarios.At(injection.At, settledFault(s.Plan[i].Fault, injection.Machines)))
+	var at time.Duration
+	for i, step := range s.Plan {
+		at = max(at, step.At)
+		if i < len(actual.Strikes) {
+			if at = actual.Strikes[i].At; actual.Strikes[i].Skipped == "" {
+				step.Fault = settledFault(step.Fault, actual.Strikes[i].Machines)
+			}
 		}
+		plan = append(plan, scenarios.At(at, step.Fault))
 	}
 	s.Plan = plan
 	return s

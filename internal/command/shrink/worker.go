@@ -1,0 +1,64 @@
+package shrink
+
+import (
+	"context"
+	"errors"
+	"os"
+
+	"muster/checker"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/shrink"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+// worker runs one scenario at a time, on one system with one seed.
+type worker struct {
+	forks shrink.Forks
+	// scratch is the folder of its latest run.
+	scratch run.Folder
+}
+
+func newWorker(on *system.System, seed uint64) (*worker, error) {
+	scratch, err := os.MkdirTemp("", "muster-shrink-")
+	return &worker{scratch: run.Folder(scratch), forks: shrink.Forks{Seed: seed, NewStage: func() scenarios.Stage {
+		return on.NewStage(simulated.Options{Trace: trace.None})
+	}}}, err
+}
+
+func (w *worker) close() error { return errors.Join(w.forks.Close(), os.RemoveAll(string(w.scratch))) }
+
+// judged is the result of a run.
+type judged struct {
+	// verdict is that of the property that must stay violated.
+	verdict checker.Verdict
+	// story returns the run's story until the worker's next run. It is nil if the run ended early.
+	story   func() []checker.Sentence
+	records uint64
+}
+
+// try runs a scenario and judges it. A run that ends early is undecided, unless a program exited in it and in the
+// original. A run without a violation in which no fault had an effect is undecided, too.
+func (s *reduction) try(ctx context.Context, w *worker, scenario scenarios.Scenario) (judged, error) {
+	made, ended := w.forks.Drive(ctx, scenario, w.scratch)
+	s.cpu.Add(int64(made.Cost.CPU - made.Cost.Shared))
+	r := judged{records: made.TraceRecords}
+	switch {
+	case ctx.Err() != nil || runner.IsHostError(ended):
+		return r, errors.Join(ctx.Err(), ended)
+	case ended != nil && (made.Ending().Kind != run.Exited || s.before.Ending().Kind != run.Exited):
+		r.verdict = checker.Verdict{Outcome: checker.Undecided, Reason: ended.Error()}
+		return r, nil
+	}
+	result, in := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: w.forks.Seed, Folder: w.scratch}, ended)
+	r.verdict, _ = result.Verdict(s.Property)
+	exercised, judged := result.Verdict(checker.Exercised)
+	if judged && r.verdict.Outcome == checker.Holds && exercised.Outcome != checker.Holds {
+		r.verdict = exercised
+	}
+	r.story = func() []checker.Sentence { return checker.Tell(in, result.Verdicts) }
+	return r, result.Err
+}

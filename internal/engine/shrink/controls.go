@@ -1,0 +1,55 @@
+package shrink
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/internal/engine/cases"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// WithoutLastFault returns the scenario without its last fault, silence or outage, and a description of that. The
+// description is empty if there is none. The scenario must be Settled.
+func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
+	for i, step := range slices.Backward(s.Plan) {
+		if !step.Fault.Kind.Ends() {
+			c := cases.Of(s, 0)
+			c.Phases[0].Faults = withoutFaults(c.Phases[0].Faults, i, i+1)
+			return cases.Scenario(c), fmt.Sprintf("%s at %v", step.Fault.Kind, step.At)
+		}
+	}
+	if last := len(s.Load.Silences) - 1; last >= 0 {
+		silence := s.Load.Silences[last]
+		return withLoad(s, func(l *model.Load) { l.Silences = l.Silences[:last] }),
+			fmt.Sprintf("the silence of client %d %s", silence.Client, during(silence.From, silence.For))
+	}
+	if last := len(s.Load.Outages) - 1; last >= 0 {
+		outage := s.Load.Outages[last]
+		return withLoad(s, func(l *model.Load) { l.Outages = l.Outages[:last] }),
+			fmt.Sprintf("the outage of server %d %s", outage.Server, during(outage.From, outage.For))
+	}
+	return s, ""
+}
+
+// during describes the time of a silence or an outage. One that lasts 0 has no end.
+func during(from, lasts time.Duration) string {
+	if lasts == 0 {
+		return fmt.Sprintf("from %v on", from)
+	}
+	return fmt.Sprintf("from %v to %v", from, from+lasts)
+}
+
+// CalmEndings returns variants of the scenario with increasingly long final periods in which clients do not write. A
+// violation can show at once, but a property may need such a period to hold.
+func CalmEndings(s scenarios.Scenario) []scenarios.Scenario {
+	var longer []scenarios.Scenario
+	for _, calm := range []time.Duration{8 * time.Second, 32 * time.Second} {
+		ending := withLoad(s, func(l *model.Load) { l.Stop = cmp.Or(l.Stop, s.Lasts) })
+		ending.Lasts += calm
+		longer = append(longer, ending)
+	}
+	return longer
+}

@@ -1,0 +1,68 @@
+package explore
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/internal/engine/search"
+)
+
+// JournalFile holds the corpus in a search's folder: a header, then the entries of each round on a line.
+const JournalFile = search.JournalFile
+
+// domain implements search.Domain.
+type domain struct{}
+
+func (domain) Summarize(e Entry) search.Summary[Case] {
+	return search.Summary[Case]{
+		Case: e.Case, Features: e.Features, Traits: traitsOf(e.Case), Failed: e.Failure != nil,
+		Variable: len(e.Moments) > 0, Imported: e.Taken,
+	}
+}
+
+// SameFailure compares two failures by their causes if both have one, and otherwise by their text.
+func (domain) SameFailure(a, b Entry) bool {
+	f, other := a.Failure, b.Failure
+	if f.Cause != "" && other.Cause != "" {
+		return f.Property == other.Property && f.Cause == other.Cause
+	}
+	return f.Property == other.Property && f.Wording == other.Wording
+}
+
+func (domain) CheckCase(c Case) error { return c.validate() }
+
+func (domain) CheckEntry(e Entry) error {
+	if err := e.validate(); err != nil {
+		return err
+	}
+	for _, m := range slices.Concat(e.Moments, e.Delays) {
+		if m.At < 0 || m.For < 0 || m.At > e.Until-search.JustAfter-m.For || m.Node < 1 ||
+			m.Node > e.Scenario.Cluster.Nodes+e.Scenario.Cluster.Spares {
+			return fmt.Errorf("invalid moment of node %d at %v; the node must be in the cluster and the time before %v",
+				m.Node, m.At, e.Until)
+		}
+	}
+	return nil
+}
+
+// validate returns an error for a case that a search could not vary.
+func (c *Case) validate() error {
+	s, fewest := c.Scenario, 3
+	if c.Hunt != nil {
+		if err := c.validateHunt(); err != nil {
+			return err
+		}
+		fewest = 1
+	}
+	switch {
+	case c.Until <= c.from() || c.Until >= min(s.Lasts, 10*time.Minute):
+		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before 10m", c.Until, c.from())
+	case s.Cluster.Nodes < fewest || s.Cluster.Nodes > 5:
+		return fmt.Errorf("nodes must be %d to 5, got %d", fewest, s.Cluster.Nodes)
+	case s.Load.ObserveInterval <= 0 || s.Load.Stop <= s.Load.WarmUp:
+		return errors.New("the load must have observers and a stop time")
+	}
+	return s.Validate()
+}
