@@ -13,12 +13,12 @@ import (
 func requireAssertions(t *testing.T, test string, seeds ...string) {
 	program, err := filepath.Abs("../cmd/muster/testdata/asserts")
 	require.NoError(t, err)
-	said := project(t)("go test -v -muster.tags leaky -run "+test, "PROGRAM="+program)
+	output := project(t)("go test -v -muster.tags leaky -run "+test, "PROGRAM="+program)
 	for _, want := range append(seeds,
 		`Always "few files are open" failed on n1`, "$' -muster.tags=leaky",
 		`never true: Sometimes "a file is closed twice"`, `never reached: Reachable "it has arguments"`,
 	) {
-		require.Contains(t, said, want)
+		require.Contains(t, output, want)
 	}
 }
 

@@ -76,9 +76,9 @@ func TestMistakesFailOneSeed(t *testing.T) {
 		"TestUsedAfterwards":  at + "has used the World of TestUsedAfterwards/seed=1 after its test: run for 1s",
 		"TestGoroutinePanics": `goroutine \d+ \[running.*"test": "TestGoroutinePanics/seed=1"`,
 	} {
-		said := run("./project.test -test.run " + test)
-		require.Regexp(t, want, said)
-		require.Equal(t, test == "TestGoroutinePanics", strings.Contains(said, "panic"), said)
+		output := run("./project.test -test.run " + test)
+		require.Regexp(t, want, output)
+		require.Equal(t, test == "TestGoroutinePanics", strings.Contains(output, "panic"), output)
 	}
 }
 

@@ -12,12 +12,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/host/programs"
+	"muster/internal/testing/slow"
 	"muster/simtest"
 )
 
 const teller = "./testdata/service/cmd/teller"
 
 func TestBootFromAnotherModuleAndFromAFile(t *testing.T) {
+	slow.Long(t)
 	_, file, err := programs.Export(t.Context(), io.Discard, teller, t.TempDir())
 	require.NoError(t, err)
 	simtest.Run(t, func(w *simtest.World) {
@@ -30,6 +32,7 @@ func TestBootFromAnotherModuleAndFromAFile(t *testing.T) {
 }
 
 func TestBootARelease(t *testing.T) {
+	slow.Long(t)
 	// muster requires this module, so the module cache can serve it.
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Version}}", "github.com/cespare/xxhash/v2").Output()
 	require.NoError(t, err)
@@ -46,6 +49,7 @@ func TestBootARelease(t *testing.T) {
 }
 
 func TestRestartWithAnotherProgram(t *testing.T) {
+	slow.Long(t)
 	simtest.Run(t, func(w *simtest.World) {
 		w.Setenv("SIZE", "large")
 		m := w.Boot("n1", "./testdata/echo", ":7")
@@ -65,6 +69,7 @@ func TestRestartWithAnotherProgram(t *testing.T) {
 
 // With -mod=mod in its configuration file, the go command would add the missing requirement.
 func TestBuildNeverEditsGoMod(t *testing.T) {
+	slow.Long(t)
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(folder, os.DirFS("testdata/service")))
 	const untidy = "module example.com/service\n\ngo 1.26.0\n\nreplace example.com/tea => ./tea\n"
@@ -80,6 +85,7 @@ func TestBuildNeverEditsGoMod(t *testing.T) {
 
 // go test by itself ignores the files outside the test's module.
 func TestResultsAreKeptUntilAnotherModuleChanges(t *testing.T) {
+	slow.Long(t)
 	t.Parallel()
 	run := project(t)
 	service := t.TempDir()

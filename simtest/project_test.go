@@ -8,17 +8,24 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/simtest"
 )
 
-// project copies testdata/project, a module of its own that requires this one, to where its tests may leave what they
-// like.
+// project copies testdata/project, a module that requires this one, to a temporary folder. run runs a command there.
 func project(t *testing.T) (run func(command string, environment ...string) string) {
 	t.Helper()
+	slow.Long(t)
+	// With the flags of this build, muster is not compiled again. But its -modfile does not suit another module.
+	flags := os.Getenv("GOFLAGS")
+	if strings.Contains(flags, "-modfile") {
+		flags = ""
+	}
 	folder := t.TempDir()
 	require.NoError(t, os.CopyFS(folder, os.DirFS("testdata/project")))
 	root, err := filepath.Abs("..")
@@ -26,9 +33,9 @@ func project(t *testing.T) (run func(command string, environment ...string) stri
 	run = func(command string, environment ...string) string {
 		c := exec.Command("sh", "-c", command)
 		c.Dir = folder
-		c.Env = append(append(os.Environ(), "GOFLAGS=-mod=mod"), environment...) // not those of our own module
-		said, _ := c.CombinedOutput()
-		return string(said)
+		c.Env = append(append(os.Environ(), "GOFLAGS=-mod=mod -vet=off "+flags), environment...)
+		output, _ := c.CombinedOutput()
+		return string(output)
 	}
 	ours := path.Dir(reflect.TypeFor[simtest.World]().PkgPath())
 	require.Empty(t, run("go mod edit -replace '"+ours+"="+root+"' && cp '"+root+"/go.sum' ."))
@@ -36,36 +43,38 @@ func project(t *testing.T) (run func(command string, environment ...string) stri
 }
 
 // results finds what go test -v says of subtests, in order.
-func results(said string) []string {
-	return regexp.MustCompile(`--- \w+: \w+/seed=\d+`).FindAllString(said, -1)
+func results(output string) []string {
+	return regexp.MustCompile(`--- \w+: \w+/seed=\d+`).FindAllString(output, -1)
 }
 
 func TestFailingSeedIsKeptAndComesFirst(t *testing.T) {
+	t.Parallel()
 	run := project(t)
 
-	said := run("go test -v -parallel 1 -run TestSeedTwoFails -muster.seeds 3")
+	output := run("go test -v -parallel 1 -run TestSeedTwoFails -muster.seeds 3")
 	require.Equal(t, []string{
 		"--- PASS: TestSeedTwoFails/seed=1", "--- FAIL: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=3",
 	},
-		results(said), said)
-	again := regexp.MustCompile(`repeat it with: (.*)`).FindStringSubmatch(said)
-	require.NotNil(t, again, said)
+		results(output), output)
+	again := regexp.MustCompile(`repeat it with: (.*)`).FindStringSubmatch(output)
+	require.NotNil(t, again, output)
 	require.Equal(t, "go test example.com/project -run '^TestSeedTwoFails$/^seed=2$' -muster.disk=strict", again[1])
 	require.Equal(t, again[1]+"\n", run("cat testdata/simtest/TestSeedTwoFails/2"))
 	require.Equal(t, []string{"--- FAIL: TestSeedTwoFails/seed=2"}, results(run(again[1]+" -v")))
 
-	said = run("go test -v -short -parallel 1 -run TestSeedTwoFails -muster.seeds 3", "MENDED=yes")
+	output = run("go test -v -short -parallel 1 -run TestSeedTwoFails -muster.seeds 3", "FIXED=yes")
 	require.Equal(t,
-		[]string{"--- PASS: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=1"}, results(said), said)
+		[]string{"--- PASS: TestSeedTwoFails/seed=2", "--- PASS: TestSeedTwoFails/seed=1"}, results(output), output)
 
-	said = run("go test -v -count 2 -run 'TestSeedTwoFails/seed=7$'")
-	require.Equal(t, slices.Repeat([]string{"--- PASS: TestSeedTwoFails/seed=7"}, 2), results(said), said)
+	output = run("go test -v -count 2 -run 'TestSeedTwoFails/seed=7$'")
+	require.Equal(t, slices.Repeat([]string{"--- PASS: TestSeedTwoFails/seed=7"}, 2), results(output), output)
 
 	run("go test -run TestOddName")
 	require.Contains(t, run("sh testdata/simtest/TestOddName/*/1"), "found again", "the command quotes the name")
 }
 
 func TestWhatFailsIsNamed(t *testing.T) {
+	t.Parallel()
 	run := project(t)
 	run("go test -c -o project.test") // linked once
 	for _, c := range []struct {
@@ -88,17 +97,18 @@ func TestWhatFailsIsNamed(t *testing.T) {
 		}, false}, // its seeds are saved by scenario
 	} {
 		t.Run(c.test, func(t *testing.T) {
-			said := run("./project.test -test.v -test.timeout 10m -test.run '^" + c.test + "$' || echo FAIL")
+			output := run("./project.test -test.v -test.timeout 10m -test.run '^" + c.test + "$' || echo FAIL")
 			for _, want := range c.want {
-				require.Contains(t, said, want)
+				require.Contains(t, output, want)
 			}
-			require.Equal(t, c.kept, run("ls testdata/simtest/"+c.test) == "1\n", said)
+			require.Equal(t, c.kept, run("ls testdata/simtest/"+c.test) == "1\n", output)
 		})
 	}
 }
 
 // The result of a test depends on the programs that it boots, which go test cannot know by itself.
 func TestResultsAreKeptUntilAProgramChanges(t *testing.T) {
+	t.Parallel()
 	run := project(t)
 	const command = "go test -run TestProgramWaits"
 	// go test keeps no result that depends on a file of the last two seconds, and its first run may write go.mod.
@@ -107,7 +117,7 @@ func TestResultsAreKeptUntilAProgramChanges(t *testing.T) {
 	require.Contains(t, run(command+" ."), "ok")
 	require.Contains(t, run(command+" ."), "(cached)")
 	run("sed -i 's/out of tea/out of milk/' panics/main.go")
-	said := run(command + " .")
-	require.Contains(t, said, "ok")
-	require.NotContains(t, said, "(cached)")
+	output := run(command + " .")
+	require.Contains(t, output, "ok")
+	require.NotContains(t, output, "(cached)")
 }

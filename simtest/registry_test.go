@@ -20,6 +20,7 @@ import (
 const listed = "./testdata/listed"
 
 func TestRecovers(t *testing.T) {
+	slow.Long(t)
 	for name, test := range map[string]struct {
 		providers          int
 		provider, consumer string // a flag
@@ -66,6 +67,7 @@ func TestRecovers(t *testing.T) {
 }
 
 func TestRecoversNeedsARunningConsumer(t *testing.T) {
+	slow.Long(t)
 	_, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
 		nacos := w.Nacos(1)
 		shops := w.Cluster(1, listed, "-nacos", nacos.Endpoints(), "-register", "{ip}")
@@ -79,6 +81,7 @@ func TestRecoversNeedsARunningConsumer(t *testing.T) {
 }
 
 func TestNacosCluster(t *testing.T) {
+	slow.Long(t)
 	Run(t, func(w *World) {
 		w.Boot("nacos2", listed) // the cluster must find other names and addresses
 		nacos := w.Nacos(3)

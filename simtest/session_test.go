@@ -13,6 +13,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/gotest"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -44,6 +45,7 @@ func countTest(w *World, loses bool) {
 }
 
 func TestSession(t *testing.T) {
+	slow.Long(t)
 	if subject := subjects[os.Getenv("SIMTEST_SUBJECT")]; subject != nil {
 		Run(t, subject)
 		return

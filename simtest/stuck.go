@@ -23,8 +23,8 @@ const (
 // waiting for a timer, which no stack shows. If programs are running, so much time is expensive, and waitLimit applies.
 const quietLimit = 30 * 24 * time.Hour
 
-// watch runs the outside calls, and is the real-time watchdog outside the bubble. It returns when ended is closed, or after it has
-// complained that the bubble is stuck. Nothing can end such a bubble; it stays behind with its world.
+// watch serves outsideCalls, and is the real-time watchdog outside the bubble. It returns when ended is closed, or
+// after it has complained that the bubble is stuck. Nothing can end such a bubble; it stays behind with its world.
 func (b *bubble) watch(ended <-chan struct{}) {
 	const interval = time.Second
 	ticker := time.NewTicker(interval)

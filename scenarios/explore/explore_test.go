@@ -16,6 +16,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/search"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/consul"
@@ -35,6 +36,7 @@ var built = sync.OnceValues(func() (*simulated.Programs, error) {
 
 func opened(t *testing.T, folder string) *Search {
 	t.Helper()
+	slow.Long(t)
 	programs, err := built()
 	require.NoError(t, err)
 	s, err := Open(folder, programs, Options{Seed: 1})
@@ -223,7 +225,8 @@ func TestAKilledSearchResumesExactly(t *testing.T) {
 
 func TestAnotherBuildInheritsFailuresFirst(t *testing.T) {
 	folder, s := t.TempDir(), dry(Options{Unguided: true})
-	novel, dull, failed := pretend(s.planned(0).trunk, "a"), pretend(s.planned(1).trunk, "a"), pretend(s.planned(2).trunk, "a")
+	novel, dull := pretend(s.planned(0).trunk, "a"), pretend(s.planned(1).trunk, "a")
+	failed := pretend(s.planned(2).trunk, "a")
 	failed.Failure = &Failure{Property: checker.Durable}
 	require.NoError(t, s.corpus.Open(folder, "first"))
 	require.NoError(t, s.corpus.Record([]Entry{novel, dull, failed}))
@@ -248,7 +251,8 @@ func TestSearchesShareWhatIsNew(t *testing.T) {
 	one, other := opened(t, t.TempDir()), opened(t, t.TempDir())
 	c := one.planned(0).trunk
 	require.NoError(t, one.corpus.Record([]Entry{pretend(c, "a"), pretend(c, "a")}))
-	require.NoError(t, other.corpus.Record([]Entry{pretend(c, "b"), {Case: c, Failure: &Failure{Property: checker.Durable}}}))
+	failed := Entry{Case: c, Failure: &Failure{Property: checker.Durable}}
+	require.NoError(t, other.corpus.Record([]Entry{pretend(c, "b"), failed}))
 	for _, s := range []*Search{one, other, one, other} {
 		s.options.Exchange = exchange
 		require.NoError(t, s.Run(t.Context(), func(Progress) bool { return false }))

@@ -85,7 +85,8 @@ func (s *Search) fresh(random *rand.Rand) Case {
 // planner returns a planner that targets leaders and followers, unless the nodes do not log who leads.
 func (s *Search) planner(c Case, random *rand.Rand) *planner {
 	roles := []scenarios.Role{scenarios.Any}
-	if c.Scenario.Cluster.Nodes > 1 && (s.corpus.Runs == 0 || s.corpus.Reached[search.Event{Label: elected}.Feature()] > 0) {
+	logsLeader := s.corpus.Runs == 0 || s.corpus.Reached[search.Event{Label: elected}.Feature()] > 0
+	if c.Scenario.Cluster.Nodes > 1 && logsLeader {
 		roles = append(roles, scenarios.Leader, scenarios.Leader, scenarios.Follower)
 	}
 	return s.options.Space.planner(c, roles, random)

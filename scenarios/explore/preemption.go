@@ -83,7 +83,8 @@ func sampleDelays(in checker.Input, from, until time.Duration) []Moment {
 	index, seen := map[string]int{}, map[string]int{}
 	for _, d := range in.Delays {
 		m := Moment{At: d.T, For: d.For, Node: slices.Index(nodes, d.Machine) + 1, Label: d.Site()}
-		if m.Node == 0 || m.At < from || m.At+m.For+search.JustAfter >= until || leaving(in.Plan, d.Machine, m.At+m.For) {
+		if m.Node == 0 || m.At < from || m.At+m.For+search.JustAfter >= until ||
+			leaving(in.Plan, d.Machine, m.At+m.For) {
 			continue
 		}
 		if seen[m.Label]++; seen[m.Label] == 1 {

@@ -40,7 +40,8 @@ func Scenario(c Case[Setup]) scenarios.Scenario {
 func (s Setup) Moved(to func(time.Duration) time.Duration) Setup {
 	pause := func(from, lasts *time.Duration) { *from, *lasts = to(*from), to(*from+*lasts)-to(*from) }
 	l := &s.Load
-	l.WarmUp, l.Stop, l.Silences, l.Outages = to(l.WarmUp), to(l.Stop), slices.Clone(l.Silences), slices.Clone(l.Outages)
+	l.WarmUp, l.Stop = to(l.WarmUp), to(l.Stop)
+	l.Silences, l.Outages = slices.Clone(l.Silences), slices.Clone(l.Outages)
 	for i := range l.Silences {
 		pause(&l.Silences[i].From, &l.Silences[i].For)
 	}

@@ -151,7 +151,9 @@ func (r Result) events() (all []search.Event) {
 type domain struct{}
 
 func (domain) Summarize(e Entry) search.Summary[Draw] {
-	s := search.Summary[Draw]{Case: e.Draw, Features: e.Features, Failed: e.Failure != nil, Variable: len(e.Moments) > 0}
+	s := search.Summary[Draw]{
+		Case: e.Draw, Features: e.Features, Failed: e.Failure != nil, Variable: len(e.Moments) > 0,
+	}
 	if len(e.Aims) > 0 {
 		s.Traits = []string{e.Aims[len(e.Aims)-1].Label}
 	}

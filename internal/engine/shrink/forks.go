@@ -40,7 +40,8 @@ func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Fold
 		return run.Run{}, err
 	}
 	if f.last != nil {
-		if at := divergence(*f.last, s); at > running.Now() && running.To(ctx, at) == nil { // End repeats an error of To
+		// End repeats an error of To.
+		if at := divergence(*f.last, s); at > running.Now() && running.To(ctx, at) == nil {
 			_ = f.keep(running, s) // without the copy, later runs only take longer
 		}
 	}

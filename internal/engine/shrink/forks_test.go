@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/shrink"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -15,6 +16,7 @@ import (
 )
 
 func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
+	slow.Long(t)
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)
 	programs, err := simulated.BuildPrograms(t.Context(), root)

@@ -53,7 +53,8 @@ func TestJobsChangeNothing(t *testing.T) {
 	require.NoError(t, err)
 	s.Plan = nil
 	for i := range time.Duration(12) {
-		s.Plan = append(s.Plan, scenarios.At((10+i)*time.Second, scenarios.ClockJump(scenarios.Node(1), (1+i)*time.Hour)))
+		jump := scenarios.ClockJump(scenarios.Node(1), (1+i)*time.Hour)
+		s.Plan = append(s.Plan, scenarios.At((10+i)*time.Second, jump))
 	}
 	s.Plan[7].Fault = scenarios.Kill(scenarios.Node(1), scenarios.Node(2))
 	type trial = Trial[cases.Setup, int]

@@ -12,7 +12,7 @@ import (
 func TestSeedTwoFails(t *testing.T) {
 	simtest.Run(t, func(w *simtest.World) {
 		w.Run(time.Second)
-		if w.Seed() == 2 && os.Getenv("MENDED") == "" {
+		if w.Seed() == 2 && os.Getenv("FIXED") == "" {
 			w.Fatal("two is bad luck")
 		}
 	})
