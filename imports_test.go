@@ -114,8 +114,9 @@ func TestImportRules(t *testing.T) {
 		for _, path := range p.Imports {
 			imported, ours := strings.CutPrefix(path, "muster/")
 			if ours && imported != pack && !within(imported, support) {
-				assert.True(t, slices.ContainsFunc(allowed, func(folder string) bool { return within(imported, folder) }),
-					"%s imports %s, but may import only %v", pack, imported, allowed)
+				permits := func(folder string) bool { return within(imported, folder) }
+				assert.True(t, slices.ContainsFunc(allowed, permits), "%s imports %s, but may import only %v",
+					pack, imported, allowed)
 			}
 		}
 	}
