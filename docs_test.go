@@ -87,3 +87,15 @@ func TestArchitectureListsEveryFolder(t *testing.T) {
 			"docs/architecture.md has no row for %s", folder)
 	}
 }
+
+func TestArchitectureListsTheEngineAndTheCommands(t *testing.T) {
+	architecture := readText(t, "docs/architecture.md")
+	for _, folder := range []string{engine, command} {
+		packages, err := os.ReadDir(folder)
+		require.NoError(t, err)
+		for _, p := range packages {
+			assert.True(t, strings.Contains(architecture, "](../"+folder+"/"+p.Name()+")"),
+				"docs/architecture.md does not name %s/%s", folder, p.Name())
+		}
+	}
+}

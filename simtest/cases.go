@@ -44,7 +44,7 @@ func (a *attempt) savedCases() (cases []savedCase, err error) {
 	return cases, nil
 }
 
-// saveCase saves a case beside those that the seed has already, which guard against other bugs. It returns the file.
+// saveCase saves a case beside the seed's earlier cases, which guard against other bugs. It returns the file.
 func (a *attempt) saveCase(c gotest.Case) (string, error) {
 	file := a.file() + ".json"
 	for number := 2; ; number++ {

@@ -85,8 +85,8 @@ func (s *session) show(t *testing.T, a *attempt, failed gotest.Result, heading s
 	t.Log("for a report with a timeline: " + run.CommandLine("muster", "report", string(folder)))
 }
 
-// runFolder returns where a failure is left: among the test's artifacts if go test keeps those, and otherwise in the
-// user's cache, where it replaces that of the last time.
+// runFolder returns where a failure is left: among the test's artifacts if go test keeps them, and otherwise in the
+// user's cache, where it replaces the previous folder.
 func (a *attempt) runFolder(t *testing.T) (run.Folder, error) {
 	if artifacts := flag.Lookup("test.artifacts"); artifacts != nil && artifacts.Value.String() == "true" {
 		return runs.Folder(t.ArtifactDir(), a.seed, runs.Word(a.test)), nil

@@ -22,7 +22,7 @@ import (
 //	w.Inject(scenarios.Partition(scenarios.Side("n1", "c1"), scenarios.Side(scenarios.Others)))
 //	w.Inject(scenarios.ClockReset(scenarios.Victims))
 //
-// scenarios.Any and Others stand for machines with a program, and Clients for those without. The test's log shows each
+// scenarios.Any and Others stand for machines with a program, and Clients for all others. The test's log shows each
 // fault, and says so if it had no effect. An invalid fault fails the test.
 //
 // A TornCrash waits up to two seconds for an append to a file, and is a plain crash if none comes. A program that exits

@@ -49,7 +49,7 @@ func dumpStacks(all bool) string {
 // self returns the calling goroutine.
 func self() goroutine { return parseGoroutine(dumpStacks(false)) }
 
-// goroutines returns the bubble's goroutines, the oldest first, without those that only run the bubble.
+// goroutines returns the bubble's goroutines, the oldest first, without the ones that only run the bubble.
 func (b *bubble) goroutines() (found []goroutine) {
 	for dump := range strings.SplitSeq(dumpStacks(true), "\n\n") {
 		g := parseGoroutine(dump)

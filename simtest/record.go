@@ -40,7 +40,7 @@ func (w *World) asserted(a sim.Assertion) {
 	}
 }
 
-// delayed records the delay of a goroutine. The log shows only those that were ordered one by one.
+// delayed records the delay of a goroutine. The log shows only the delays that were ordered one by one.
 func (w *World) delayed(d sim.Delay) {
 	delay := w.stage.Delayed(d)
 	if w.record.Delays = append(w.record.Delays, delay); w.stage.single[delay.Fault] {

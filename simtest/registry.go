@@ -181,7 +181,7 @@ func (r *Registry) Compact() error {
 	return err
 }
 
-// running returns those of the machines whose program runs.
+// running returns the machines whose program runs.
 func (w *World) running(machines []*Machine) []*Machine {
 	w.Sim()
 	return slices.DeleteFunc(slices.Clone(machines), func(m *Machine) bool { return m.machine.Status() != sim.Running })

@@ -33,7 +33,7 @@ func (s *session) search() {
 	failed, err := gotest.Search(ctx, corpus, *firstSeed+seedCount(), parallel(), func(d gotest.Draw) gotest.Result {
 		defer takeSlot()()
 		a := &attempt{pack: s.pack, test: t.Name(), seed: d.Seed}
-		_ = a.chooseDisk() // it can fail only for a saved seed, and those have passed
+		_ = a.chooseDisk() // it can fail only for a saved seed, and the saved seeds have passed
 		r := s.execute(a, &execution{TB: t, draw: d, quiet: true})
 		s.count(r)
 		return r

@@ -206,7 +206,7 @@ func TestOnlyWholeSimulatedRunsAreReplayed(t *testing.T) {
 	broken.Interrupted = "canceled at 3s"
 	bare.Details = nil
 
-	require.NoError(t, replay.Repeatable(simulated))
+	require.NoError(t, replay.CheckRepeatable(simulated))
 	for want, r := range map[string]run.Run{
 		"this needs a simulated run, and the run was live (to run it again: muster live calm --seed 7)": live,
 		"the run is incomplete: canceled at 3s":                                                         broken,

@@ -147,7 +147,7 @@ func (s Space) drawGeneration(c *Case, random *rand.Rand) {
 // clients adds a kind of client to a case, with suitable times and the properties that such clients test.
 type clients func(*Case, *rand.Rand)
 
-// Properties are those that a search judges.
+// Properties lists the properties that a search judges.
 var Properties = []checker.Property{
 	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.Spread,
 	checker.NoGhost, checker.Expiry, checker.Probed, checker.AsWritten, checker.Scoped, checker.Services,

@@ -15,12 +15,12 @@ type Entry struct {
 	Moments  []Moment  `json:"moments,omitempty"`
 	// Delays is a sample of the moments at which a goroutine was delayed.
 	Delays []Moment `json:"delays,omitempty"`
-	// Held are the properties that hold, and Undecided those for which the run had nothing to check.
+	// Held are the properties that hold, and Undecided are the properties with nothing to check.
 	Held      []checker.Property `json:"held,omitempty"`
 	Undecided []checker.Property `json:"undecided,omitempty"`
 	// Excused counts the cases that each tolerance excused.
 	Excused map[checker.Tolerance]int `json:"excused,omitempty"`
-	// Assertions holds the assertions that the run reached, of those that some run must.
+	// Assertions holds the Sometimes and Reachable assertions that the run reached.
 	Assertions assertions.Coverage `json:"assertions,omitempty"`
 	// Failure is the run's failure, or nil.
 	Failure *Failure `json:"failure,omitempty"`
@@ -55,8 +55,8 @@ type Finding struct {
 
 // Progress holds the statistics of a search, including its earlier sessions.
 type Progress struct {
-	// Runs counts all runs. Aimed counts those with a fault aimed at a moment, Unplayable those whose plan could not be
-	// carried out, and Novel those that reached a new feature.
+	// Runs counts all runs. Aimed counts the runs with a fault aimed at a moment, Unplayable the runs whose plan could
+	// not be carried out, and Novel the runs that reached a new feature.
 	Runs, Aimed, Unplayable, Novel int
 	// Idle is the number of runs in which no fault had an effect. Held does not count them.
 	Idle int

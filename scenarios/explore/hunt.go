@@ -38,7 +38,7 @@ func (s Space) ignorable() []checker.Property {
 	}
 	return slices.DeleteFunc(slices.Clone(checker.Properties), func(p checker.Property) bool {
 		_, judged := expected[p]
-		return !judged || p == checker.Exercised || p == checker.Running // those two are judged in every run
+		return !judged || p == checker.Exercised || p == checker.Running // both are judged in every run
 	})
 }
 
@@ -50,7 +50,7 @@ func (c *Case) from() time.Duration {
 	return faultsFrom
 }
 
-// allows reports whether a kind of fault is among those of the case's hunt. Other cases allow all.
+// allows reports whether the case's hunt lists a kind of fault. Other cases allow all.
 func (c *Case) allows(kind run.Kind) bool {
 	return c.Hunt == nil || slices.Contains(c.Hunt.Kinds, kind)
 }

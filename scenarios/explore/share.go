@@ -10,7 +10,7 @@ import (
 // duplicates, and the caller's own notes.
 type Exchange func(ctx context.Context, notes [][]byte) ([][]byte, error)
 
-// share sends this search's novel entries to the others, and imports those of theirs that are new here. Imported
+// share sends this search's novel entries to the others, and imports their entries that are new here. Imported
 // entries are not run again, because the same build would give the same run.
 func (s *Search) share(ctx context.Context) error {
 	if s.options.Exchange == nil {

@@ -78,7 +78,7 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 	for _, property := range finding.Undecided { // the file should pass once the bug is fixed
 		scenario.Expect = scenario.Expect.Without(property)
 	}
-	result := simulate.Keep(ctx, r.on, scenarios.Job{Scenario: scenario, Seed: finding.Seed, Folder: folder})
+	result := simulate.RunAndSave(ctx, r.on, scenarios.Job{Scenario: scenario, Seed: finding.Seed, Folder: folder})
 	if result.Err != nil {
 		return result.Err
 	}

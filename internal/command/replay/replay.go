@@ -23,7 +23,7 @@ import (
 func Read(folder run.Folder, verb string) (run.Run, error) {
 	before, err := runs.Read(folder)
 	if err == nil {
-		err = Repeatable(before)
+		err = CheckRepeatable(before)
 	}
 	if err != nil {
 		return before, fmt.Errorf("cannot %s %s: %w", verb, folder, err)
@@ -31,8 +31,8 @@ func Read(folder run.Folder, verb string) (run.Run, error) {
 	return before, folder.Intact(before)
 }
 
-// Repeatable returns an error if a run cannot be repeated. A run that ended because a program exited can be repeated.
-func Repeatable(before run.Run) error {
+// CheckRepeatable returns an error if a run cannot be repeated. A run that ended because a program exited can be.
+func CheckRepeatable(before run.Run) error {
 	if err := cmp.Or(CheckSimulated(before), runs.NotFromTest(before)); err != nil {
 		return err
 	}

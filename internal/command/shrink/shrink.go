@@ -77,7 +77,7 @@ func (r Request) read() (run.Run, error) {
 	}
 	before, err := runs.Read(r.Folder)
 	if err == nil {
-		err = replay.Repeatable(before)
+		err = replay.CheckRepeatable(before)
 	}
 	if err == nil && before.Fork != nil {
 		err = fmt.Errorf("the run was forked from seed %d at %s, but shrinking needs one seed from the start",
@@ -197,7 +197,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 
 // keep leaves the reduced run in Out.
 func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error {
-	result := simulate.Keep(ctx, s.on, scenarios.Job{Scenario: scenario, Seed: s.before.Seed, Folder: s.Out})
+	result := simulate.RunAndSave(ctx, s.on, scenarios.Job{Scenario: scenario, Seed: s.before.Seed, Folder: s.Out})
 	if result.Err != nil {
 		return result.Err
 	}

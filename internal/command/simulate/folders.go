@@ -46,10 +46,10 @@ func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
 	return reports.ReadResult(folder)
 }
 
-// Keep runs a scenario that a search produced, and leaves an ordinary run folder with its report. The scenario goes
+// RunAndSave runs a scenario from a search, and leaves an ordinary run folder with its report. The scenario goes
 // into a file beside the folder, for muster simulate. A finding's scenario needs no file, since muster find takes the
 // folder.
-func Keep(ctx context.Context, on *system.System, j scenarios.Job) runner.Result {
+func RunAndSave(ctx context.Context, on *system.System, j scenarios.Job) runner.Result {
 	text, hasFile := j.Scenario.Text(), on.Spec.Finding == ""
 	if j.Scenario.File = string(j.Folder); hasFile {
 		j.Scenario.File, j.Scenario.Command = j.Scenario.File+runs.ScenarioExtension, "simulate"

@@ -33,7 +33,7 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(replay.Repeatable(before), folder.Intact(before)); err != nil {
+	if err := errors.Join(replay.CheckRepeatable(before), folder.Intact(before)); err != nil {
 		return err
 	}
 	if err := around.Within("--around", before.Lasted); err != nil {

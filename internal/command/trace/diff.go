@@ -95,7 +95,7 @@ func compareInFull(
 		if err != nil || simulated.TraceLevelOf(before) == trace.Full {
 			return nil, nil
 		}
-		if err := replay.Repeatable(before); err != nil {
+		if err := replay.CheckRepeatable(before); err != nil {
 			return nil, fmt.Errorf("%s: %w", folder, err)
 		}
 		until := before.Lasted

@@ -39,9 +39,9 @@ type Group struct {
 type Space struct {
 	Lasts  time.Duration
 	Groups []Group
-	// Programs are all machines with a program, and Clients those that call them.
+	// Programs are all machines with a program, and Clients are the machines that call them.
 	Programs, Clients []string
-	// Kinds are the allowed kinds, among those that Kinds returns and the groups' own.
+	// Kinds are the allowed kinds. Each is a kind that the function Kinds returns, or a group's own.
 	Kinds []run.Kind
 	// Long makes faults last for a good part of the phase.
 	Long bool
@@ -55,7 +55,7 @@ func Kinds() []run.Kind {
 	})
 }
 
-// Select returns those of the kinds that names mention, by kind or by family.
+// Select returns the kinds that names mention, by kind or by family.
 func Select(kinds, names []run.Kind) ([]run.Kind, error) {
 	var selected, known []run.Kind
 	for _, kind := range kinds {

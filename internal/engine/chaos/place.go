@@ -51,7 +51,7 @@ func (d *drawing) isEverywhere() bool {
 	return most >= len(d.Programs)
 }
 
-// targets draws up to one machine for each role, all from one group. It spares those that are stopped, and keeps to the
+// targets draws up to one machine for each role, all from one group. It spares stopped machines, and keeps to the
 // group's limit.
 func (d *drawing) targets(f cases.Fault, roles []scenarios.Role) (chosen []string) {
 	faulty, stopped := d.affected(f)
@@ -86,7 +86,7 @@ func (d *drawing) targets(f cases.Fault, roles []scenarios.Role) (chosen []strin
 	return chosen
 }
 
-// affected returns the targets of the faults that are in force when f begins, and those among them that are stopped.
+// affected returns the targets of the faults that are in force when f begins, and which of them are stopped.
 func (d *drawing) affected(f cases.Fault) (faulty, stopped map[string]bool) {
 	faulty, stopped = map[string]bool{}, map[string]bool{}
 	for _, other := range d.faults {

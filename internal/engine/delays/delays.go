@@ -116,7 +116,7 @@ const (
 )
 
 // replacements returns the lists of delays to try in place of preemption, the short ones first. all holds the delays
-// of the run, including those after the suspects.
+// of the run, including the delays after the suspects.
 func replacements(suspects, all []Delay) (lists [][]Delay) {
 	if len(suspects) == 0 {
 		return nil

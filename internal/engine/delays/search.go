@@ -44,7 +44,7 @@ func (s *search) adopt(schedule Schedule) bool {
 }
 
 // suspects finds how early the best run's preemption can end. It returns that run, and its delays with the likeliest
-// causes first: the last one, those that were in progress then, and the others by how recently they had ended.
+// causes first: the last delay, the delays in progress then, and the others by how recently they had ended.
 func (s *search) suspects() (shortest Run, ranked []Delay) {
 	shortest = s.best
 	var times []time.Duration

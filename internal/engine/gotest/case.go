@@ -7,7 +7,7 @@ import (
 	"muster/internal/engine/cases"
 )
 
-// Case is a seed, together with faults and calls that replace what it would draw. Phases and loads beyond those listed
+// Case is a seed, together with faults and calls that replace what it would draw. Further phases and loads
 // are drawn. The roles of its faults are the names of machines.
 type Case = cases.Case[Loads]
 

@@ -33,7 +33,7 @@ type Result struct {
 	SkippedFaults int
 	// Programs holds the hashes of the programs that were booted.
 	Programs []string
-	// Verdicts includes those that hold.
+	// Verdicts includes the verdicts that hold.
 	Verdicts []checker.Verdict
 	// Sometimes maps the names of the test's conditions to when they were first met, or to Never.
 	Sometimes map[string]time.Duration

@@ -49,7 +49,7 @@ func (r Runner) One(ctx context.Context, j scenarios.Job) Result {
 	return r.conclude(ctx, j, r.drive(ctx, r.Options, j))
 }
 
-// All runs jobs until all are done, ctx ends or the disk is full. It returns the results of those that started, in the
+// All runs jobs until all are done, ctx ends or the disk is full. It returns the results of the started jobs, in the
 // order of jobs. The error is a full disk.
 func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error) {
 	ctx, stop := context.WithCancelCause(ctx)

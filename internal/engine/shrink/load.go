@@ -80,7 +80,7 @@ func withOneClientForLonger(s scenarios.Scenario) []scenarios.Scenario {
 	return []scenarios.Scenario{withLoad(s, func(l *model.Load) { ephemeral(l, 1) })}
 }
 
-// ephemeral sets the number of ephemeral clients. It keeps those that fall silent, and numbers them first.
+// ephemeral sets the number of ephemeral clients. It keeps the clients that fall silent, and numbers them first.
 func ephemeral(l *model.Load, clients int) {
 	var silent []int
 	for _, s := range l.Silences {

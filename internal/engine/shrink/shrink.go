@@ -50,7 +50,7 @@ type Shrinker[L cases.Load[L], R any] struct {
 	Adopted func(Trial[L, R])
 	// Best is the smallest failing case so far. The caller sets it to the original.
 	Best Trial[L, R]
-	// Runs counts the runs, except those that were started ahead and not needed.
+	// Runs counts the runs. A run that was started ahead and not needed does not count.
 	Runs int
 
 	ctx context.Context
