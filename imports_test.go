@@ -23,11 +23,14 @@ const (
 
 // importRules lists, for each folder, the folders that it may import besides itself. A folder includes its subfolders.
 var importRules = map[string][]string{
-	"model":     {},
-	"sim":       {},
-	"nodes":     {"model"},
-	"checker":   {"model", engine + "/records", engine + "/linearizability", engine + "/minimize"},
-	"reports":   {"model", "checker", story, engine + "/records", engine + "/signature"},
+	"model": {},
+	"sim":   {},
+	"nodes": {"model"},
+	"checker": {
+		"model", story, engine + "/facts", engine + "/linearizability", engine + "/minimize", engine + "/records",
+		engine + "/verdict", engine + "/words",
+	},
+	"reports":   {"model", "checker", story, engine + "/records", engine + "/signature", engine + "/words"},
 	"scenarios": {"model", "checker", "sim", "registries", engine, host},
 	"cmd": {
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
@@ -48,7 +51,7 @@ var importRules = map[string][]string{
 	// The engine runs and judges. It knows no command and no report.
 	engine: {"model", "nodes/client", "checker", "sim", "scenarios", "findings", "registries", host},
 	// Stories read verdicts. They run nothing.
-	story: {"model", "checker"},
+	story: {"model", "checker", engine + "/facts", engine + "/verdict", engine + "/words"},
 	command: {
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
 		engine, story, host,

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -19,13 +20,13 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Alike, Guarantee: fmt.Sprintf(
 		"Replicas at the same revision hold identical data: exactly what was written up to that revision. From %s "+
 			"after the last fault, no replica lags another by more than "+
-			"%s.", bound(in.Bounds.Converge), bound(in.Bounds.Sync))}
+			"%s.", words.Bound(in.Bounds.Converge), words.Bound(in.Bounds.Sync))}
 	complain := func(read *model.Operation, format string, arguments ...any) {
 		node := read.Invoked.Node
 		verdict.Evidence = append(verdict.Evidence, Evidence{
 			T: read.Completed.T, Client: read.Invoked.Client, Op: read.Invoked.Op, Node: node,
 			Text: fmt.Sprintf("%s is at revision %d at %s, ", node, read.Completed.Data.Revision,
-				seconds(read.Completed.T)) + fmt.Sprintf(format, arguments...),
+				words.Seconds(read.Completed.T)) + fmt.Sprintf(format, arguments...),
 		})
 	}
 	settled := timesOf(in).agreed
@@ -45,7 +46,7 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 			first[found.Revision] = read
 		} else if !slices.Equal(found.Entries, other.Completed.Data.Entries) {
 			complain(read, "but its entries differ from those that %s had at that revision at %s",
-				other.Invoked.Node, seconds(other.Completed.T))
+				other.Invoked.Node, words.Seconds(other.Completed.T))
 		}
 	}
 	if len(verdict.Evidence) > 0 {
@@ -71,7 +72,7 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 			if ahead > read.Completed.Data.Revision && other.Completed.T+in.Bounds.Sync <= read.Invoked.T {
 				behind = append(behind, node)
 				complain(read, "although %s had reached revision %d at "+
-					"%s", other.Invoked.Node, ahead, seconds(other.Completed.T))
+					"%s", other.Invoked.Node, ahead, words.Seconds(other.Completed.T))
 				break
 			}
 		}
@@ -79,14 +80,14 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 	switch all := len(survivors(in)); {
 	case len(behind) > 0:
 		return verdict.violated(CauseStale,
-			"a replica has not caught up, although all faults have ended: %s", listOf(behind))
+			"a replica has not caught up, although all faults have ended: %s", words.ListOf(behind))
 	case len(nodes) < max(all, 2) && unsettled(in, timesOf(in).agreed).exists():
 		return verdict.undecidedBy(unsettled(in, timesOf(in).agreed))
 	case len(nodes) < max(all, 2):
 		return verdict.undecided(CauseUnobserved,
 			"only %d of %s answered a read of their replica after %s, when recovery must be "+
 				"complete",
-			len(nodes), counted(all, "node"), seconds(settled))
+			len(nodes), words.Counted(all, "node"), words.Seconds(settled))
 	}
-	return verdict.holds("%s hold identical data in %s", listOf(nodes), counted(len(reads), "read"))
+	return verdict.holds("%s hold identical data in %s", words.ListOf(nodes), words.Counted(len(reads), "read"))
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // inspects adds a read of a node's replica, which has one key.
-func (s *story) inspects(node string, from float64, revision uint64, value string) *story {
+func (s *sketch) inspects(node string, from float64, revision uint64, value string) *sketch {
 	return s.does("inspector", model.Inspect, node, from, from+0.1, model.OK, func(_, completed *model.Record) {
 		completed.Data = &kv.Data{Revision: revision, Entries: []kv.Entry{{Key: "k", Value: value}}}
 	})
@@ -16,10 +16,10 @@ func (s *story) inspects(node string, from float64, revision uint64, value strin
 
 // Faults last from 10 s to 20 s and have settled by 40 s.
 func TestAlike(t *testing.T) {
-	two := func() *story {
-		return persistentStory().fault("crash", 10, 20).inspects("n1", 50, 9, "b").inspects("n2", 50, 9, "b")
+	two := func() *sketch {
+		return persistentSketch().fault("crash", 10, 20).inspects("n1", 50, 9, "b").inspects("n2", 50, 9, "b")
 	}
-	checkChapters(t, Alike, []chapter{
+	checkExamples(t, Alike, []example{
 		{"all hold the same", two().inspects("n3", 50, 9, "b"), Holds, "n1, n2 and n3"},
 		{"one holds something else", two().inspects("n3", 50, 9, "c"), Violated, "differ at the same revision"},
 		{"one stays behind", two().inspects("n3", 60, 7, "a"), Violated, "n3 is at revision 7"},

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -46,7 +47,8 @@ func asserted(_ context.Context, in Input) Verdict {
 		failed, verdict.Evidence = append(failed, a), append(verdict.Evidence, evidence)
 	}
 	if len(failed) == 0 {
-		return excuses.addTo(verdict.holds("%s reached, and none is violated", counted(len(reached), "assertion")))
+		return excuses.addTo(verdict.holds("%s reached, and none is violated",
+			words.Counted(len(reached), "assertion")))
 	}
 	verdict = verdict.violated(CauseAssertion, "%s failed on %s", failed[0].Name(), failed[0].Machine)
 	if len(failed) > 1 {

@@ -11,14 +11,14 @@ import (
 const writeError = "Filestore encountered write error"
 
 // asserting returns a story whose server has its assertions switched on.
-func asserting() *story {
-	s := persistentStory()
+func asserting() *sketch {
+	s := persistentSketch()
 	s.in.Run.Guests = []run.Guest{{Name: "server", Asserts: true}}
 	return s
 }
 
 // fails adds a failed assertion on n1.
-func (s *story) fails(t float64, message string) *story {
+func (s *sketch) fails(t float64, message string) *sketch {
 	s.in.Assertions = append(s.in.Assertions, run.Assertion{
 		T: at(t), Machine: "n1", Kind: "Unreachable", Message: message, Failed: true, File: "server/raft.go",
 		Line: int(t), Details: `{"index":7}`,
@@ -29,12 +29,12 @@ func (s *story) fails(t float64, message string) *story {
 func TestAsserted(t *testing.T) {
 	unmet := asserting()
 	unmet.in.Assertions = []run.Assertion{{Kind: "Sometimes", Message: "a log is truncated"}}
-	faulty := func(kind run.Kind, until float64) *story {
+	faulty := func(kind run.Kind, until float64) *sketch {
 		return asserting().tolerating(FailedDiskCall).fault(kind, 10, until)
 	}
 	const excused = "1 failed assertion excused: failed-disk-call"
-	checkChapters(t, Asserted, []chapter{
-		{"no SDK", persistentStory(), Undecided, "Antithesis SDK"},
+	checkExamples(t, Asserted, []example{
+		{"no SDK", persistentSketch(), Undecided, "Antithesis SDK"},
 		{"nothing is reached", asserting(), Holds, "0 assertions reached"},
 		{"a Sometimes is false", unmet, Holds, "1 assertion reached"},
 		{"one fails", asserting().fails(5, "lost commits"), Violated,
@@ -55,10 +55,10 @@ func TestAsserted(t *testing.T) {
 }
 
 func TestAssertedIsJudgedWithoutBeingAsked(t *testing.T) {
-	judge := func(s *story, stored Outcome) []Verdict {
+	judge := func(s *sketch, stored Outcome) []Verdict {
 		return Judge(t.Context(), s.input(), map[Property]Outcome{Stored: stored})[1:]
 	}
-	require.Empty(t, judge(persistentStory(), Holds))
+	require.Empty(t, judge(persistentSketch(), Holds))
 	require.Equal(t, Holds, judge(asserting(), Holds)[0].Outcome)
 	s := asserting().fails(5, "lost commits")
 	require.False(t, judge(s, Holds)[0].AsExpected())
@@ -72,7 +72,7 @@ func TestAssertedIsJudgedWithoutBeingAsked(t *testing.T) {
 }
 
 func TestAssertedIsIdentifiedByItsFirstMessage(t *testing.T) {
-	wording := func(s *story) string { return s.judged(t, Asserted).Wording }
+	wording := func(s *sketch) string { return s.judged(t, Asserted).Wording }
 	require.Equal(t, wording(asserting().fails(5, "step 1")), wording(asserting().fails(8, "step 1").fails(9, "more")))
 	require.NotEqual(t, wording(asserting().fails(5, "step 1")), wording(asserting().fails(5, "step 2")))
 }

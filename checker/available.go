@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -24,7 +25,8 @@ func available(_ context.Context, in Input) Verdict {
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node owes local reads "+
 			"while it runs, ephemeral writes %s after its group has lost a node, and linearizable reads %s after "+
 			"that if the group is a majority. Persistent writes need both. After a start or a heal it has %s.",
-		bound(in.Bounds.Sync), bound(in.Bounds.Detect), bound(in.Bounds.Elect), bound(in.Bounds.Converge))}
+		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Elect),
+		words.Bound(in.Bounds.Converge))}
 	times, members := timesOf(in), survivors(in)
 	f := failures{
 		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
@@ -52,21 +54,21 @@ func available(_ context.Context, in Input) Verdict {
 	switch {
 	case len(f.evidence) > 0:
 		verdict = verdict.violated(CauseRefused, "nodes keep failing requests that they owe an answer, in %s",
-			counted(len(f.evidence), "case"))
+			words.Counted(len(f.evidence), "case"))
 	case len(idle) > 0 && unsettled(in, times.settled).exists():
 		verdict = verdict.undecidedBy(unsettled(in, times.settled))
 	case len(idle) > 0 || len(members) == 0:
 		verdict = verdict.undecided(CauseUnobserved,
-			"%d of %s answered no request after %s", len(idle), counted(len(members), "node"),
-			seconds(times.settled))
+			"%d of %s answered no request after %s", len(idle), words.Counted(len(members), "node"),
+			words.Seconds(times.settled))
 	case f.unrecovered() != nil:
 		last := f.unrecovered()
 		verdict = verdict.undecided(CauseLoadStopped, "writes were still failing at %s, and the clients stopped "+
-			"before the survivors owed them an answer", seconds(last.Invoked.T))
+			"before the survivors owed them an answer", words.Seconds(last.Invoked.T))
 	case len(members) == 1:
 		verdict = verdict.holds("%s served its clients", members[0])
 	default:
-		verdict = verdict.holds("all %s served their clients", counted(len(members), "node"))
+		verdict = verdict.holds("all %s served their clients", words.Counted(len(members), "node"))
 	}
 	return f.coverage.addTo(f.excused.addTo(verdict))
 }
@@ -89,7 +91,8 @@ func seriesOf(o *model.Operation) (all []series) {
 		all = append(all, series{node: nodeOf(o), call: call, ephemeral: o.Invoked.Ephemeral, read: o.Invoked.Read})
 	}
 	if o.Invoked.Ephemeral && o.Invoked.Instance != nil && o.Invoked.Call != model.Update {
-		all = append(all, series{instance: instanceID{o.Invoked.Service, inCluster(*o.Invoked.Instance).Key()}})
+		all = append(all,
+			series{instance: instanceID{Service: o.Invoked.Service, Key: inCluster(*o.Invoked.Instance).Key()}})
 	}
 	return all
 }
@@ -123,7 +126,7 @@ func (f *failures) unrecovered() *model.Operation {
 }
 
 func (f *failures) add(o *model.Operation) {
-	all, took := seriesOf(o), span{o.Invoked.T, max(o.Invoked.T, o.Completed.T)}
+	all, took := seriesOf(o), span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
 	if len(all) == 0 {
 		return
 	}
@@ -132,20 +135,20 @@ func (f *failures) add(o *model.Operation) {
 	answered := o.Completed.Phase == model.OK ||
 		o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
 	if call, end := o.Invoked.Call, f.final().from; (call == model.Register || call == model.Deregister) &&
-		f.answers(o, span{end, end}) {
-		if f.lastWrite = took.from; !answered {
+		f.answers(o, span{From: end, To: end}) {
+		if f.lastWrite = took.From; !answered {
 			f.lastFailure = o
 		}
 	}
 	for _, s := range all {
 		since, failing := f.since[s]
-		switch period := (span{since, took.to}); {
+		switch period := (span{From: since, To: took.To}); {
 		case answered:
 			delete(f.since, s)
 		case !owed:
 		case !failing || !f.owes(o, period):
-			f.since[s] = took.from
-		case took.from-since >= f.bounds.Sync && !f.reported[s]:
+			f.since[s] = took.From
+		case took.From-since >= f.bounds.Sync && !f.reported[s]:
 			f.report(s, o, period)
 		}
 	}
@@ -158,7 +161,7 @@ func (f *failures) impatient(o *model.Operation, took span) bool {
 		timeout = min(timeout, f.load.ObserveInterval)
 	}
 	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && timeout > 0 &&
-		took.length() >= soonest(timeout) &&
+		took.Length() >= soonest(timeout) &&
 		!f.always(took, func(e *epoch) bool { return timeout >= roundTrips(o)*2*e.slowness })
 }
 
@@ -177,13 +180,14 @@ func (f *failures) owes(o *model.Operation, period span) bool {
 
 // report records that a series has failed for too long, up to an operation.
 func (f *failures) report(s series, o *model.Operation, period span) {
-	e := Evidence{T: period.to, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o)}
+	e := Evidence{T: period.To, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o)}
 	what := fmt.Sprintf("no %s request succeeded at %s", s.call, s.node)
 	if s.node == "" {
-		e.Service, e.Instance = &s.instance.service, s.instance.key.String()
+		e.Service, e.Instance = &s.instance.Service, s.instance.Key.String()
 		what = fmt.Sprintf("no request for %s succeeded", e.Instance)
 	}
-	e.Text = fmt.Sprintf("%s from %s to %s: %s", what, seconds(period.from), seconds(period.to), o.Completed.Error)
+	e.Text = fmt.Sprintf("%s from %s to %s: %s", what, words.Seconds(period.From), words.Seconds(period.To),
+		o.Completed.Error)
 	if tolerance := f.excused.find(o); tolerance != "" {
 		f.excused.count(excusedCase{tolerance: tolerance, id: s.instance, client: s.node}, e)
 		delete(f.since, s) // the tolerance does not excuse the beginning of a later outage

@@ -8,7 +8,7 @@ import (
 )
 
 // failsEach has a node fail a request every second.
-func (s *story) failsEach(node string, call model.Call, from, to float64) *story {
+func (s *sketch) failsEach(node string, call model.Call, from, to float64) *sketch {
 	for t := from; t <= to; t++ {
 		s.does("c1", call, node, t, t+0.1, model.Unknown, func(_, completed *model.Record) {
 			completed.Error = "no leader is known"
@@ -18,19 +18,19 @@ func (s *story) failsEach(node string, call model.Call, from, to float64) *story
 }
 
 func TestAvailable(t *testing.T) {
-	healed := func() *story { return persistentStory().fault("isolate", 10, 40).allObserve(0, 100) }
-	checkChapters(t, Available, []chapter{
+	healed := func() *sketch { return persistentSketch().fault("isolate", 10, 40).allObserve(0, 100) }
+	checkExamples(t, Available, []example{
 		{"it recovers in time", healed().failsEach("n2", model.Register, 10, 63), Holds, "all 3 nodes"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
 		{"some requests succeed", healed().failsEach("n1", model.Register, 70, 73).
 			registers("c1", instance(1, "1"), 73.5, 73.6).failsEach("n1", model.Register, 74, 77), Holds, ""},
 		{"heartbeats may be refused", healed().failsEach("n2", model.Heartbeat, 60, 90), Holds, ""},
-		{"a node never answers again", persistentStory().fault("kill", 10, 40).observes("n2", 0, 100).
+		{"a node never answers again", persistentSketch().fault("kill", 10, 40).observes("n2", 0, 100).
 			observes("n3", 0, 100).failsEach("n1", model.Observe, 10, 99), Violated,
 			"no observe request succeeded at n1"},
-		{"nobody asked", persistentStory().observes("n1", 0, 100), Undecided, "2 of 3 nodes answered no request"},
-		{"a spare does not run before it joins", persistentStory().fault(run.KindAddNode, 30, 30).
+		{"nobody asked", persistentSketch().observes("n1", 0, 100), Undecided, "2 of 3 nodes answered no request"},
+		{"a spare does not run before it joins", persistentSketch().fault(run.KindAddNode, 30, 30).
 			failsEach("n1", model.Register, 1, 29).allObserve(31, 100), Holds, ""},
 	})
 }

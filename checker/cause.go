@@ -1,77 +1,81 @@
 package checker
 
-import "fmt"
+import (
+	"fmt"
+
+	"muster/internal/engine/verdict"
+)
 
 // Cause says why a verdict is Violated or Undecided. Programs decide by it, because a Reason may be reworded. A cause
 // is read together with the property: different kinds of violation of one property have different causes.
-type Cause string
+type Cause = verdict.Cause
 
 // The causes of violations.
 const (
 	// CauseMissing: an instance or a write is absent, or unhealthy, although it must be there.
-	CauseMissing Cause = "missing"
+	CauseMissing = verdict.CauseMissing
 	// CauseLingering: an instance or a key is still there, although it must be gone.
-	CauseLingering Cause = "lingering"
+	CauseLingering = verdict.CauseLingering
 	// CauseRevived: something came back after it had ended.
-	CauseRevived Cause = "revived"
+	CauseRevived = verdict.CauseRevived
 	// CauseStale: an answer shows an older state than it may.
-	CauseStale Cause = "stale"
+	CauseStale = verdict.CauseStale
 	// CauseWrongData: an answer contradicts what was written or what happened.
-	CauseWrongData Cause = "wrong-data"
+	CauseWrongData = verdict.CauseWrongData
 	// CauseWrongScope: a whole namespace or store is missing or wrong, or shows the data of another.
-	CauseWrongScope Cause = "wrong-scope"
+	CauseWrongScope = verdict.CauseWrongScope
 	// CauseDiverged: nodes disagree with each other.
-	CauseDiverged Cause = "diverged"
+	CauseDiverged = verdict.CauseDiverged
 	// CauseNoOrder: no sequential order of the operations explains their results.
-	CauseNoOrder Cause = "no-order"
+	CauseNoOrder = verdict.CauseNoOrder
 	// CauseWrongRevision: a revision was used twice, or out of order.
-	CauseWrongRevision Cause = "wrong-revision"
+	CauseWrongRevision = verdict.CauseWrongRevision
 	// CauseMistimed: an instance expired too early or too late.
-	CauseMistimed Cause = "mistimed"
+	CauseMistimed = verdict.CauseMistimed
 	// CauseRepeated: the same notification was sent again and again.
-	CauseRepeated Cause = "repeated"
+	CauseRepeated = verdict.CauseRepeated
 	// CauseRefused: a node failed requests that it must serve.
-	CauseRefused Cause = "refused"
+	CauseRefused = verdict.CauseRefused
 	// CauseExited: a program exited unexpectedly.
-	CauseExited Cause = "exited"
+	CauseExited = verdict.CauseExited
 	// CauseAssertion: an assertion of a program or a test failed.
-	CauseAssertion Cause = "assertion"
+	CauseAssertion = verdict.CauseAssertion
 	// CauseDeadlock: goroutines wait for a lock for ever.
-	CauseDeadlock Cause = "deadlock"
+	CauseDeadlock = verdict.CauseDeadlock
 	// CauseLeak: a node keeps goroutines or other resources that it no longer needs.
-	CauseLeak Cause = "leak"
+	CauseLeak = verdict.CauseLeak
 )
 
 // The causes of undecided verdicts.
 const (
 	// CauseTooShort: the run ended before the cluster had to have recovered.
-	CauseTooShort Cause = "too-short"
+	CauseTooShort = verdict.CauseTooShort
 	// CauseLoadStopped: the clients stopped before the cluster had to have recovered.
-	CauseLoadStopped Cause = "load-stopped"
+	CauseLoadStopped = verdict.CauseLoadStopped
 	// CauseFaultRemains: a fault is never undone, so a longer run would not help.
-	CauseFaultRemains Cause = "fault-remains"
+	CauseFaultRemains = verdict.CauseFaultRemains
 	// CauseNoMajority: no majority of the nodes survives, so a longer run would not help.
-	CauseNoMajority Cause = "no-majority"
+	CauseNoMajority = verdict.CauseNoMajority
 	// CauseUnobserved: a node was observed too little.
-	CauseUnobserved Cause = "unobserved"
+	CauseUnobserved = verdict.CauseUnobserved
 	// CauseNothingToJudge: the run has too few of the operations or events that the property is about.
-	CauseNothingToJudge Cause = "nothing-to-judge"
+	CauseNothingToJudge = verdict.CauseNothingToJudge
 	// CauseTooManyOrders: the search for a sequential order reached its limit.
-	CauseTooManyOrders Cause = "too-many-orders"
+	CauseTooManyOrders = verdict.CauseTooManyOrders
 	// CauseUnsupported: the stage, the program or this build cannot provide what the property needs.
-	CauseUnsupported Cause = "unsupported"
+	CauseUnsupported = verdict.CauseUnsupported
 	// CauseFaultSkipped: a fault of the plan was not injected.
-	CauseFaultSkipped Cause = "fault-skipped"
+	CauseFaultSkipped = verdict.CauseFaultSkipped
 	// CauseFaultIdle: a fault was injected, but had no effect.
-	CauseFaultIdle Cause = "fault-idle"
+	CauseFaultIdle = verdict.CauseFaultIdle
 	// CauseFaultUnmet: no client's call met a fault.
-	CauseFaultUnmet Cause = "fault-unmet"
+	CauseFaultUnmet = verdict.CauseFaultUnmet
 	// CauseConditionMissed: a Condition that the scenario requires did not occur.
-	CauseConditionMissed Cause = "condition-missed"
+	CauseConditionMissed = verdict.CauseConditionMissed
 	// CauseInterrupted: the run was interrupted.
-	CauseInterrupted Cause = "interrupted"
+	CauseInterrupted = verdict.CauseInterrupted
 	// CauseCheckerFailed: the checker panicked.
-	CauseCheckerFailed Cause = "checker-failed"
+	CauseCheckerFailed = verdict.CauseCheckerFailed
 )
 
 // doubt is why a verdict cannot be decided. The zero value means that nothing stands in the way.

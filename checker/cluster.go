@@ -137,13 +137,13 @@ func (c *cluster) noteAnswers(h model.History) {
 
 // answersAround returns a node's last answer before a moment, or 0, and its next one, or never.
 func (c *cluster) answersAround(node string, moment time.Duration) span {
-	all, around := c.answers[node], span{0, never}
+	all, around := c.answers[node], span{From: 0, To: never}
 	next, _ := slices.BinarySearch(all, moment)
 	if next > 0 {
-		around.from = all[next-1]
+		around.From = all[next-1]
 	}
 	if next < len(all) {
-		around.to = all[next]
+		around.To = all[next]
 	}
 	return around
 }

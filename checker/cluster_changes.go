@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model/run"
 )
 
@@ -225,7 +226,7 @@ func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (change
 			if !slices.Contains(step.Machines, name) {
 				continue
 			}
-			last, starts := c.answersAround(name, step.At).from, slices.Contains(step.Kind.Undoes(), run.KindKill)
+			last, starts := c.answersAround(name, step.At).From, slices.Contains(step.Kind.Undoes(), run.KindKill)
 			if last > exitsBy {
 				break
 			}
@@ -233,7 +234,7 @@ func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (change
 				suspect := run.Injection{At: max(s.At, last), Until: step.At, Machines: []string{name}}
 				changes = append(changes, c.lasting(suspect, c.impair)...)
 			}
-			stopped = needsBoot(step.Kind) || stopped && !starts
+			stopped = facts.NeedsBoot(step.Kind) || stopped && !starts
 		}
 	}
 	return changes

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -22,33 +24,33 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 	verdict := Verdict{Property: Converged, Guarantee: fmt.Sprintf(
 		"Nodes that reach each other list the same ephemeral instances, and a change reaches all of them within %s. "+
 			"This applies from %s after their group has lost a node, and %s after a start or a heal.",
-		bound(in.Bounds.Sync), bound(in.Bounds.Detect), bound(in.Bounds.Converge))}
+		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Converge))}
 	times, g := timesOf(in), groupsOf(in)
 	ephemeral := in.record(true)
-	observed := ephemeral.observed()
+	observed := ephemeral.Observed()
 	for _, v := range observed {
-		audit.count(g.calm(v.during()) || !v.pushed() && g.stable(v))
+		audit.count(g.calm(v.During()) || !v.Pushed() && g.stable(v))
 	}
-	found := in.registry().withoutProtection(differences(observed, ephemeral.actions, 0, lookAll), ephemeral.actions)
+	found := in.registry().withoutProtection(differences(observed, ephemeral.Actions, 0, lookAll), ephemeral.Actions)
 	for _, d := range oddOneLast(in.registry().lasting(found)) {
 		evidence := d.evidence()
 		evidence.T = d.owed                            // until then a correct registry may differ, too
-		d.owed = max(d.owed, d.span.to-in.Bounds.Sync) // an excuse must last as long as the difference
+		d.owed = max(d.owed, d.span.To-in.Bounds.Sync) // an excuse must last as long as the difference
 		if tolerance := excused.find(d); tolerance != "" {
 			excused.count(excusedCase{tolerance: tolerance, id: d.id}, evidence)
 		} else if !slices.ContainsFunc(d.nodes[:], func(node string) bool {
-			return audit.excuses(view{node: node, asked: d.owed, answered: d.owed}, d.id, evidence)
+			return audit.excuses(view{Node: node, Asked: d.owed, Answered: d.owed}, d.id, evidence)
 		}) {
 			verdict.Evidence = append(verdict.Evidence, evidence)
 		}
 	}
-	observed = slices.DeleteFunc(observed, func(v view) bool { return v.asked < min(times.healed, times.settled) })
-	instances, listed := compared(in, observed, ephemeral.actions, times.settled)
+	observed = slices.DeleteFunc(observed, func(v view) bool { return v.Asked < min(times.healed, times.settled) })
+	instances, listed := compared(in, observed, ephemeral.Actions, times.settled)
 	switch why := unobserved(in, observed, times.settled); {
 	case len(verdict.Evidence) > 0:
 		return verdict.violated(CauseDiverged,
 			"nodes disagree for longer than %s although they reach each other, in %s",
-			in.Bounds.Sync, counted(len(verdict.Evidence), "case"))
+			in.Bounds.Sync, words.Counted(len(verdict.Evidence), "case"))
 	case why.exists():
 		return verdict.undecidedBy(why)
 	case !g.final().stable.contains(g.survivors()):
@@ -57,23 +59,23 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 		return verdict.undecidedBy(unsettled(in, times.settled))
 	case listed == 0:
 		return verdict.undecided(CauseNothingToJudge,
-			"no node listed any ephemeral instance after %s", seconds(times.healed))
+			"no node listed any ephemeral instance after %s", words.Seconds(times.healed))
 	case instances == 0:
 		return verdict.undecided(CauseNothingToJudge,
 			"nothing can be compared: of %s listed, none went unchanged for more than %s while all nodes were "+
 				"observed after %s",
-			counted(listed, "instance"), in.Bounds.Sync, seconds(times.settled))
+			words.Counted(listed, "instance"), in.Bounds.Sync, words.Seconds(times.settled))
 	case times.settled == 0:
 		return verdict.holds("%s listed identically by "+
-			"%s", counted(instances, "instance"), counted(len(survivors(in)), "node"))
+			"%s", words.Counted(instances, "instance"), words.Counted(len(survivors(in)), "node"))
 	}
 	if g.survivors() != g.final().members {
-		return verdict.holds("%s listed identically by the survivors, %s", counted(instances, "instance"),
-			listOf(survivors(in)))
+		return verdict.holds("%s listed identically by the survivors, %s", words.Counted(instances, "instance"),
+			words.ListOf(survivors(in)))
 	}
 	return verdict.holds("%s listed identically by %s, starting %s after the last fault",
-		counted(instances, "instance"), counted(len(survivors(in)), "node"),
-		seconds(in.convergedAt(observed, times)-times.healed))
+		words.Counted(instances, "instance"), words.Counted(len(survivors(in)), "node"),
+		words.Seconds(in.convergedAt(observed, times)-times.healed))
 }
 
 // withoutProtection cuts the differences that the protect threshold may explain at each write to their service. The
@@ -90,24 +92,24 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 			found = append(found, d)
 			continue
 		}
-		changing, cached := writes[d.id.service]
+		changing, cached := writes[d.id.Service]
 		if !cached {
 			var settings []action
-			if service := m.services[d.id.service]; service != nil {
+			if service := m.services[d.id.Service]; service != nil {
 				settings = service.settings.writes
 			}
 			for _, a := range settings {
-				changing = append(changing, span{a.invoked, a.returned})
+				changing = append(changing, span{From: a.Invoked, To: a.Returned})
 			}
 			for _, a := range actions {
-				if a.id.service == d.id.service && a.call != model.Beat {
-					changing = append(changing, span{a.invoked, a.returned})
+				if a.ID.Service == d.id.Service && a.Call != model.Beat {
+					changing = append(changing, span{From: a.Invoked, To: a.Returned})
 				}
 			}
 			changing = joined(changing)
-			writes[d.id.service] = changing
+			writes[d.id.Service] = changing
 		}
-		for _, d.span = range d.span.without(changing) {
+		for _, d.span = range d.span.Without(changing) {
 			found = append(found, d)
 		}
 	}
@@ -124,7 +126,7 @@ func (m *registryModel) lasting(all []difference) (found []difference) {
 	}
 	g, together := m.groups, map[pair][]span{}
 	for _, d := range all {
-		if d.span.length() <= g.bounds.Sync {
+		if d.span.Length() <= g.bounds.Sync {
 			continue
 		}
 		p := pair{d.nodes, m.dependsOnCommits(d.id)}
@@ -138,11 +140,11 @@ func (m *registryModel) lasting(all []difference) (found []difference) {
 				return e.calm && (!knownA || e.running.has(a)) && (!knownB || e.running.has(b))
 			})
 		}
-		for _, period := range d.span.among(together[p]) {
+		for _, period := range d.span.Among(together[p]) {
 			part := d
-			part.span = span{max(d.span.from, period.from-g.bounds.Converge), min(d.span.to, period.to)}
-			part.owed = max(part.span.from, period.from)
-			if part.span.length() > g.bounds.Sync && part.span.to > part.owed {
+			part.span = span{From: max(d.span.From, period.From-g.bounds.Converge), To: min(d.span.To, period.To)}
+			part.owed = max(part.span.From, period.From)
+			if part.span.Length() > g.bounds.Sync && part.span.To > part.owed {
 				found = append(found, part)
 			}
 		}
@@ -155,9 +157,9 @@ func (m *registryModel) lasting(all []difference) (found []difference) {
 func (in Input) convergedAt(observed []view, t times) time.Duration {
 	if in = in.indexed(); in.index.converged == 0 {
 		in.index.converged = t.healed
-		for _, d := range differences(observed, in.record(true).actions, in.Bounds.Sync, look) {
-			if d.span.from <= t.settled || d.span.length() > in.Bounds.Sync {
-				in.index.converged = max(in.index.converged, d.span.to)
+		for _, d := range differences(observed, in.record(true).Actions, in.Bounds.Sync, look) {
+			if d.span.From <= t.settled || d.span.Length() > in.Bounds.Sync {
+				in.index.converged = max(in.index.converged, d.span.To)
 			}
 		}
 	}
@@ -171,19 +173,19 @@ func compared(in Input, observed []view, actions []action, from time.Duration) (
 	changing := changingTimes(actions, 0)
 	ofService, services := byService(observed)
 	for _, service := range services {
-		common := span{from, never}
-		ofNode, _ := byNode(ofService[service])
+		common := span{From: from, To: never}
+		ofNode, _ := facts.ByNode(ofService[service])
 		for _, node := range survivors(in) {
 			first, last := never, time.Duration(0)
 			for _, v := range ofNode[node] {
-				first, last = min(first, v.answered), max(last, v.asked)
+				first, last = min(first, v.Answered), max(last, v.Asked)
 			}
-			common = span{max(common.from, first), min(common.to, last)}
+			common = span{From: max(common.From, first), To: min(common.To, last)}
 		}
 		for _, key := range listedKeys(ofService[service]) {
 			listed++
-			if slices.ContainsFunc(common.without(changing[instanceID{service, key}]), func(s span) bool {
-				return s.length() > in.Bounds.Sync
+			if slices.ContainsFunc(common.Without(changing[instanceID{Service: service, Key: key}]), func(s span) bool {
+				return s.Length() > in.Bounds.Sync
 			}) {
 				instances++
 			}
@@ -196,8 +198,8 @@ func compared(in Input, observed []view, actions []action, from time.Duration) (
 func changingTimes(actions []action, after time.Duration) map[instanceID][]span {
 	changing := map[instanceID][]span{}
 	for _, a := range actions {
-		if a.call != model.Heartbeat {
-			changing[a.id] = append(changing[a.id], span{a.invoked, a.returned + after})
+		if a.Call != model.Heartbeat {
+			changing[a.ID] = append(changing[a.ID], span{From: a.Invoked, To: a.Returned + after})
 		}
 	}
 	for id, spans := range changing {
@@ -212,9 +214,9 @@ func unobserved(in Input, observed []view, from time.Duration) doubt {
 	looks := map[place]int{}
 	services := map[model.Service]bool{}
 	for _, v := range observed {
-		if v.asked >= from {
-			looks[place{v.service, v.node}]++
-			services[v.service] = true
+		if v.Asked >= from {
+			looks[place{v.Service, v.Node}]++
+			services[v.Service] = true
 		}
 	}
 	if len(nodes(in)) == 0 {
@@ -222,14 +224,14 @@ func unobserved(in Input, observed []view, from time.Duration) doubt {
 	}
 	if len(services) == 0 {
 		return cmp.Or(unsettled(in, from),
-			doubtf(CauseUnobserved, "no observer listed a relevant service after %s", seconds(from)))
+			doubtf(CauseUnobserved, "no observer listed a relevant service after %s", words.Seconds(from)))
 	}
 	for _, service := range sortedKeys(services, model.Service.Compare) {
 		for _, node := range survivors(in) {
 			if n := looks[place{service, node}]; n < 2 {
 				return cmp.Or(unsettled(in, from), doubtf(CauseUnobserved,
 					"%s listed %s to its observer %s after %s; at least 2 lists are needed",
-					node, service, counted(n, "time"), seconds(from)))
+					node, service, words.Counted(n, "time"), words.Seconds(from)))
 			}
 		}
 	}

@@ -25,7 +25,7 @@ var promisedBy = map[dialect][]Property{
 func TestCorrectStoresHold(t *testing.T) {
 	for d, properties := range promisedBy {
 		for seed := range uint64(30) {
-			told := newReferenceStore(d, seed).story()
+			told := newReferenceStore(d, seed).sketch()
 			for _, property := range properties {
 				verdict := told.judged(t, property)
 				require.Equal(t, Holds, verdict.Outcome, "%s, seed %d: %v %v", d, seed, verdict, verdict.Evidence)
@@ -59,7 +59,7 @@ func TestCorruptedStoresAreViolations(t *testing.T) {
 						if done == places || !c.apply(s, &s.ops[i]) {
 							continue
 						}
-						verdict := s.story().judged(t, c.property)
+						verdict := s.sketch().judged(t, c.property)
 						require.Equal(t, Violated, verdict.Outcome, "seed %d, %+v: %v", seed, s.ops[i], verdict)
 						require.NotEmpty(t, verdict.Evidence)
 						s, done, all = correct.clone(), done+1, all+1

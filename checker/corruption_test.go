@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -133,13 +134,13 @@ func (r *reference) verdict(t *testing.T, property Property) Verdict {
 
 // clone returns a copy to corrupt. It shares the source of random numbers, so each copy gets other draws.
 func (r *reference) clone() *reference {
-	clone, s := *r, *r.story
+	clone, s := *r, *r.sketch
 	s.records, s.in.Plan.Strikes = slices.Clone(s.records), slices.Clone(s.in.Plan.Strikes)
 	s.in.Events = slices.Clone(s.in.Events)
 	for i, e := range s.in.Events {
 		s.in.Events[i].Attributes = maps.Clone(e.Attributes)
 	}
-	clone.story = &s
+	clone.sketch = &s
 	return &clone
 }
 
@@ -178,24 +179,27 @@ func readsIn(mode model.ReadMode) func(*cast, model.Record) bool {
 func (l lists) with(edits ...edit) []corruption {
 	var all []corruption
 	for _, e := range edits {
-		all = append(all, corruption{e.name + ", " + between(at(l.from), at(l.to)), func(t *testing.T, r *reference) {
-			casts := l.of(r)
-			scope := r.random.IntN(len(casts))
-			c := casts[scope]
-			answers := r.answers(c, at(l.from), at(l.to), func(invoked model.Record) bool { return l.by(c, invoked) })
-			require.NotEmpty(t, answers)
-			drawn := answers[r.random.IntN(len(answers))]
-			// Scope 0 differs from 1 in its namespace, and from 2 in its group.
-			namespace, group := casts[[]int{1, 0, 1}[scope]], casts[[]int{2, 2, 0}[scope]]
-			for _, answer := range answers {
-				if answer == drawn || l.all && answer.Node == drawn.Node {
-					list := editedList{c, namespace, group, slices.Clone(answer.Instances)}
-					e.apply(&list)
-					require.NotEqual(t, answer.Instances, list.listed, "%s changes nothing", e.name)
-					answer.Instances = list.listed
+		all = append(all,
+			corruption{e.name + ", " + facts.Between(at(l.from), at(l.to)), func(t *testing.T, r *reference) {
+				casts := l.of(r)
+				scope := r.random.IntN(len(casts))
+				c := casts[scope]
+				answers := r.answers(c, at(l.from), at(l.to), func(invoked model.Record) bool {
+					return l.by(c, invoked)
+				})
+				require.NotEmpty(t, answers)
+				drawn := answers[r.random.IntN(len(answers))]
+				// Scope 0 differs from 1 in its namespace, and from 2 in its group.
+				namespace, group := casts[[]int{1, 0, 1}[scope]], casts[[]int{2, 2, 0}[scope]]
+				for _, answer := range answers {
+					if answer == drawn || l.all && answer.Node == drawn.Node {
+						list := editedList{c, namespace, group, slices.Clone(answer.Instances)}
+						e.apply(&list)
+						require.NotEqual(t, answer.Instances, list.listed, "%s changes nothing", e.name)
+						answer.Instances = list.listed
+					}
 				}
-			}
-		}})
+			}})
 	}
 	return all
 }

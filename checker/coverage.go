@@ -1,6 +1,10 @@
 package checker
 
-import "fmt"
+import (
+	"fmt"
+
+	"muster/internal/engine/words"
+)
 
 // Coverage says how much of a run a verdict has judged.
 type Coverage struct {
@@ -27,7 +31,7 @@ func (c *Coverage) addTo(v Verdict) Verdict {
 	}
 	if c.Judged < c.Total {
 		v.Reason += fmt.Sprintf("; %d of %s judged, the others fell into a failover or a fault",
-			c.Judged, counted(c.Total, c.Unit))
+			c.Judged, words.Counted(c.Total, c.Unit))
 	}
 	return v
 }

@@ -17,7 +17,7 @@ func TestStoriesOfDelays(t *testing.T) {
 		}
 	}
 	n2 := []string{"n2"}
-	in := persistentStory().input()
+	in := persistentSketch().input()
 	in.Plan.Strikes = []run.Injection{
 		{At: at(5), Until: at(9.05), Kind: run.KindPreempt, Text: "preempt the goroutines of n2",
 			Machines: n2, Bit: true},
@@ -30,11 +30,11 @@ func TestStoriesOfDelays(t *testing.T) {
 		in.Delays = append(in.Delays, delay(5+float64(i)/100, 1, i%7))
 	}
 	in.Delays = append(in.Delays, delay(15.302, 4, 88), delay(30.3, 5, 99))
-	var told []string
+	var texts []string
 	// The violation's evidence is the call of the operation that was then delayed.
 	evidence := []Evidence{{T: at(15.3), Text: "a stale read"}}
 	for _, s := range Tell(in, []Verdict{{Outcome: Violated, Evidence: evidence}}) {
-		told = append(told, s.Text)
+		texts = append(texts, s.Text)
 	}
 	require.Equal(t, []string{
 		"At 15.3 s: a stale read.",
@@ -43,13 +43,13 @@ func TestStoriesOfDelays(t *testing.T) {
 		"muster delayed a goroutine of n2 by 1s at x.go at 10.0 s, which had no effect.",
 		"At 15.302 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:88.",
 		"At 30.300 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:99.",
-	}, told)
+	}, texts)
 }
 
 func TestDelayedNodesAreStalled(t *testing.T) {
 	for _, kind := range []run.Kind{run.KindPreempt, run.KindDelay} {
-		times := timesOf(persistentStory().fault(kind, 10, 20).input())
-		require.Equal(t, []span{{at(10), at(20)}}, times.stalls)
+		times := timesOf(persistentSketch().fault(kind, 10, 20).input())
+		require.Equal(t, []span{{From: at(10), To: at(20)}}, times.stalls)
 		require.Equal(t, at(20)+DefaultBounds().Converge, times.settled)
 	}
 }

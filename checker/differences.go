@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -50,19 +52,10 @@ func (d difference) evidence() Evidence {
 		return d.nodes[i] + " lists " + d.shows[i]
 	}
 	return Evidence{
-		T: d.span.from, Node: d.nodes[1], Service: &d.id.service, Instance: d.id.key.String(),
+		T: d.span.From, Node: d.nodes[1], Service: &d.id.Service, Instance: d.id.Key.String(),
 		Text: fmt.Sprintf("%s: %s, but %s, from %s to %s",
-			d.id.key, says(0), says(1), seconds(d.span.from), seconds(d.span.to)),
+			d.id.Key, says(0), says(1), words.Seconds(d.span.From), words.Seconds(d.span.To)),
 	}
-}
-
-// stretch is a period in which a node was observed to list an instance unchanged.
-type stretch struct {
-	shows string
-	span  span
-	// first is its first view. allHealthy is true if none of its views lists an unhealthy instance.
-	first      *view
-	allHealthy bool
 }
 
 // differences returns the periods in which two nodes certainly disagreed on what shown returns for an instance. It
@@ -76,10 +69,10 @@ func differences(
 	for _, service := range services {
 		ofNode, seenNodes := changesByNode(ofService[service])
 		for _, key := range listedKeys(ofService[service]) {
-			id := instanceID{service, key}
-			stretches := map[string][]stretch{}
+			id := instanceID{Service: service, Key: key}
+			stretches := map[string][]facts.Stretch{}
 			for _, node := range seenNodes {
-				stretches[node] = stretchesOf(ofNode[node], describing(key, shown))
+				stretches[node] = facts.StretchesOf(ofNode[node], describing(key, shown))
 			}
 			for i, a := range seenNodes {
 				for _, b := range seenNodes[i+1:] {
@@ -88,7 +81,7 @@ func differences(
 			}
 		}
 	}
-	slices.SortStableFunc(found, func(a, b difference) int { return cmp.Compare(a.span.from, b.span.from) })
+	slices.SortStableFunc(found, func(a, b difference) int { return cmp.Compare(a.span.From, b.span.From) })
 	return found
 }
 
@@ -108,30 +101,32 @@ func describing(key model.InstanceKey, shown func(view, model.InstanceKey) strin
 // listedIdentically reports whether two views list an instance identically.
 func listedIdentically(a, b *view, key model.InstanceKey) bool {
 	for i, j := 0, 0; ; i, j = i+1, j+1 {
-		i, j = a.next(key, i), b.next(key, j)
-		if i == len(a.listed) || j == len(b.listed) {
-			return i == len(a.listed) && j == len(b.listed)
+		i, j = a.Next(key, i), b.Next(key, j)
+		if i == len(a.Listed) || j == len(b.Listed) {
+			return i == len(a.Listed) && j == len(b.Listed)
 		}
-		if !sameInstance(a.listed[i], b.listed[j]) {
+		if !sameInstance(a.Listed[i], b.Listed[j]) {
 			return false
 		}
 	}
 }
 
 // pairDifferences compares the stretches of two nodes for one instance.
-func pairDifferences(id instanceID, names [2]string, stretches map[string][]stretch, changing []span) []difference {
+func pairDifferences(
+	id instanceID, names [2]string, stretches map[string][]facts.Stretch, changing []span,
+) []difference {
 	var found []difference
 	for a, b := range overlapping(stretches[names[0]], stretches[names[1]]) {
-		if a.shows == b.shows {
+		if a.Shows == b.Shows {
 			continue
 		}
-		one, inOne := a.first.find(id.key)
-		other, inOther := b.first.find(id.key)
+		one, inOne := a.First.Find(id.Key)
+		other, inOther := b.First.Find(id.Key)
 		one.Healthy = !one.Healthy
-		protected := (a.allHealthy || b.allHealthy) && inOne && inOther && sameInstance(one, other)
-		for _, piece := range a.span.without(changing) {
+		protected := (a.AllHealthy || b.AllHealthy) && inOne && inOther && sameInstance(one, other)
+		for _, piece := range a.Span.Without(changing) {
 			found = append(found, difference{
-				id: id, nodes: names, shows: [2]string{a.shows, b.shows}, span: piece, protected: protected,
+				id: id, nodes: names, shows: [2]string{a.Shows, b.Shows}, span: piece, protected: protected,
 			})
 		}
 	}
@@ -139,15 +134,15 @@ func pairDifferences(id instanceID, names [2]string, stretches map[string][]stre
 }
 
 // overlapping yields the pairs of stretches that overlap, both cut down to the overlap. a and b must be in order.
-func overlapping(a, b []stretch) iter.Seq2[stretch, stretch] {
-	return func(yield func(stretch, stretch) bool) {
+func overlapping(a, b []facts.Stretch) iter.Seq2[facts.Stretch, facts.Stretch] {
+	return func(yield func(facts.Stretch, facts.Stretch) bool) {
 		for i, j := 0, 0; i < len(a) && j < len(b); {
-			overlap := span{max(a[i].span.from, b[j].span.from), min(a[i].span.to, b[j].span.to)}
+			overlap := span{From: max(a[i].Span.From, b[j].Span.From), To: min(a[i].Span.To, b[j].Span.To)}
 			one, other := a[i], b[j]
-			if one.span, other.span = overlap, overlap; overlap.length() > 0 && !yield(one, other) {
+			if one.Span, other.Span = overlap, overlap; overlap.Length() > 0 && !yield(one, other) {
 				return
 			}
-			if a[i].span.to < b[j].span.to {
+			if a[i].Span.To < b[j].Span.To {
 				i++
 			} else {
 				j++
@@ -159,12 +154,12 @@ func overlapping(a, b []stretch) iter.Seq2[stretch, stretch] {
 // changesByNode groups views by node, in the order of their requests, and returns the sorted nodes. Of a series of
 // identical lists it keeps the first and the last, which is all that stretchesOf needs.
 func changesByNode(views []view) (map[string][]view, []string) {
-	ofNode, names := byNode(views)
+	ofNode, names := facts.ByNode(views)
 	for node, all := range ofNode {
-		sortByRequest(all)
+		facts.SortByRequest(all)
 		kept, repeats := all[:1], false
 		for _, v := range all[1:] {
-			same := !v.resumes && slices.EqualFunc(v.listed, kept[len(kept)-1].listed, sameInstance)
+			same := !v.Resumes && slices.EqualFunc(v.Listed, kept[len(kept)-1].Listed, sameInstance)
 			if same && repeats {
 				kept = kept[:len(kept)-1]
 			}
@@ -175,30 +170,9 @@ func changesByNode(views []view) (map[string][]view, []string) {
 	return ofNode, names
 }
 
-func sortByRequest(views []view) {
-	slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(a.asked, b.asked) })
-}
-
 func sameInstance(a, b model.Instance) bool {
 	return a.Key() == b.Key() && a.Weight == b.Weight && a.Healthy == b.Healthy && a.Enabled == b.Enabled &&
 		a.Ephemeral == b.Ephemeral && sameMetadata(a.Metadata, b.Metadata)
-}
-
-// stretchesOf merges consecutive views of a node that show the same. They must be in the order of their requests. A
-// stretch runs from the first view's answer to the last view's request.
-func stretchesOf(views []view, shown func(*view) string) []stretch {
-	var all []stretch
-	for i := range views {
-		v := &views[i]
-		shows := shown(v)
-		allHealthy := !slices.ContainsFunc(v.listed, func(i model.Instance) bool { return !i.Healthy })
-		if n := len(all); n > 0 && all[n-1].shows == shows && !v.resumes {
-			all[n-1].span.to, all[n-1].allHealthy = max(all[n-1].span.to, v.asked), all[n-1].allHealthy && allHealthy
-			continue
-		}
-		all = append(all, stretch{shows, span{v.answered, v.asked}, v, allHealthy})
-	}
-	return all
 }
 
 // markGaps sets view.resumes for each observer's view that follows the last one by more than twice the
@@ -211,19 +185,19 @@ func (g *groups) markGaps(views []view) {
 	gaps, last := map[observer][]time.Duration{}, map[observer]time.Duration{}
 	lengths := make([]time.Duration, len(views))
 	for i, v := range views {
-		if o := (observer{place{v.service, v.node}, v.client}); v.call == model.Observe {
+		if o := (observer{place{v.Service, v.Node}, v.Client}); v.Call == model.Observe {
 			if before, seen := last[o]; seen {
-				lengths[i], gaps[o] = v.asked-before, append(gaps[o], v.asked-before)
+				lengths[i], gaps[o] = v.Asked-before, append(gaps[o], v.Asked-before)
 			}
-			last[o] = v.asked
+			last[o] = v.Asked
 		}
 	}
 	for _, all := range gaps {
 		slices.Sort(all)
 	}
 	for i, v := range views {
-		views[i].resumes = lengths[i] > 0 && !g.calm(span{v.asked - lengths[i], v.asked}) &&
-			lengths[i] > 2*percentile(gaps[observer{place{v.service, v.node}, v.client}], 50)+time.Second
+		views[i].Resumes = lengths[i] > 0 && !g.calm(span{From: v.Asked - lengths[i], To: v.Asked}) &&
+			lengths[i] > 2*percentile(gaps[observer{place{v.Service, v.Node}, v.Client}], 50)+time.Second
 	}
 }
 
@@ -231,7 +205,7 @@ func (g *groups) markGaps(views []view) {
 func listedKeys(views []view) []model.InstanceKey {
 	seen := map[model.InstanceKey]bool{}
 	for _, v := range views {
-		for _, instance := range v.listed {
+		for _, instance := range v.Listed {
 			seen[instance.Key()] = true
 		}
 	}
@@ -241,7 +215,7 @@ func listedKeys(views []view) []model.InstanceKey {
 // look describes an instance's weight, metadata, health and enabled flag in a view. It returns "" if the instance is
 // not listed.
 func look(v view, key model.InstanceKey) string {
-	instance, listed := v.find(key)
+	instance, listed := v.Find(key)
 	if !listed {
 		return ""
 	}
@@ -258,11 +232,11 @@ func look(v view, key model.InstanceKey) string {
 // lookAll is like look, for a list of ephemeral instances. It also marks an instance that is persistent or listed
 // twice.
 func lookAll(v view, key model.InstanceKey) string {
-	text, first := look(v, key), v.next(key, 0)
-	if first < len(v.listed) && !v.listed[first].Ephemeral {
+	text, first := look(v, key), v.Next(key, 0)
+	if first < len(v.Listed) && !v.Listed[first].Ephemeral {
 		text += " persistent"
 	}
-	if v.next(key, first+1) < len(v.listed) {
+	if v.Next(key, first+1) < len(v.Listed) {
 		text += " twice"
 	}
 	return text

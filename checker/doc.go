@@ -1,6 +1,7 @@
 // Package checker judges runs, with one file per property. A checker is a pure function of a run's history, faults and
 // node events, and of the scenario's bounds. It therefore works on both simulated and live runs, and can judge an old
-// run folder again. Start with [JudgeFolder] or [Judge].
+// run folder again. Start with [JudgeFolder] or [Judge]. [Tell] and [Advise] explain verdicts in words; they are
+// implemented in internal/story.
 //
 // A verdict is Holds, Violated or Undecided, quotes the guarantee in one sentence, and carries evidence. A checker that
 // found nothing to check says Undecided, never Holds.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -34,15 +36,15 @@ func judgeDurability(in Input, audit *audit) Verdict {
 			"and so does every node that shows a later write. After %s every list in the majority shows it, and a "+
 			"node that restarts into a majority shows it from its first answer. A node that is cut off keeps what "+
 			"it had. In the end all nodes of the majority agree.",
-		bound(in.Bounds.Sync))}
+		words.Bound(in.Bounds.Sync))}
 	times := timesOf(in)
 	persistent := in.record(false)
-	acknowledged := persistent.acknowledgedWrites()
+	acknowledged := persistent.AcknowledgedWrites()
 	if acknowledged == 0 {
 		return verdict.undecided(CauseNothingToJudge,
 			"no persistent write was acknowledged, so there is nothing to check")
 	}
-	writes, ids := persistent.byInstance()
+	writes, ids := persistent.ByInstance()
 	wrong := wrongViews{verdict: &verdict}
 	judgeLists(in, ledgersOf(writes, ids), &wrong, audit)
 	parted := disagreements(in, persistent)
@@ -51,12 +53,12 @@ func judgeDurability(in Input, audit *audit) Verdict {
 	switch {
 	case wrong.lists > 0:
 		return verdict.violated(CauseWrongData,
-			"nodes contradict acknowledged writes, in %s", counted(len(wrong.told), "case"))
+			"nodes contradict acknowledged writes, in %s", words.Counted(len(wrong.reported), "case"))
 	case len(parted) > 0:
 		return verdict.violated(CauseDiverged,
 			"nodes disagree on persistent instances %s, each time for longer than %s, after all faults and writes "+
 				"have ended",
-			counted(len(parted), "time"), in.Bounds.Sync)
+			words.Counted(len(parted), "time"), in.Bounds.Sync)
 	case unheard.exists():
 		return verdict.undecidedBy(unheard)
 	case judged == 0 && unsettled(in, times.agreed).exists():
@@ -64,10 +66,11 @@ func judgeDurability(in Input, audit *audit) Verdict {
 	case judged == 0:
 		return verdict.undecided(CauseTooShort,
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
-			seconds(times.end), in.Bounds.Converge, in.Bounds.Sync)
+			words.Seconds(times.end), in.Bounds.Converge, in.Bounds.Sync)
 	}
 	return verdict.holds("%s acknowledged, and none contradicted in %s; final state of %s checked at %s",
-		counted(acknowledged, "write"), counted(len(persistent.views), "list"), counted(judged, "instance"),
+		words.Counted(acknowledged, "write"), words.Counted(len(persistent.Views), "list"), words.Counted(judged,
+			"instance"),
 		strings.Join(survivors(in), ", "))
 }
 
@@ -75,34 +78,34 @@ func judgeDurability(in Input, audit *audit) Verdict {
 func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit) {
 	horizons := newHorizons(in)
 	copies := map[model.InstanceKey]int{}
-	for _, v := range in.record(false).views {
-		service := ledgers[v.service]
+	for _, v := range in.record(false).Views {
+		service := ledgers[v.Service]
 		always, h := horizons.next(v, service.newestShown(v))
-		audit.count(h.at >= v.asked-in.Bounds.Sync)
+		audit.count(h.at >= v.Asked-in.Bounds.Sync)
 		judge := func(l *ledger, listed *model.Instance) {
-			if l.allows(listed, h.at, v.answered) {
+			if l.allows(listed, h.at, v.Answered) {
 				return
 			}
 			why := l.contradiction(v, h)
-			if !l.allows(listed, always.at, v.answered) || !audit.excuses(v, l.id, v.evidence(l.id, "%s", why)) {
+			if !l.allows(listed, always.at, v.Answered) || !audit.excuses(v, l.id, viewEvidence(v, l.id, "%s", why)) {
 				wrong.add(v, l.id, "%s", why)
 			}
 		}
 		clear(copies)
-		for _, listed := range v.listed {
-			id := instanceID{v.service, listed.Key()}
-			copies[id.key]++
-			switch l := service.byKey[id.key]; {
-			case copies[id.key] > 1:
-				wrong.add(v, id, "lists %s twice", id.key)
+		for _, listed := range v.Listed {
+			id := instanceID{Service: v.Service, Key: listed.Key()}
+			copies[id.Key]++
+			switch l := service.byKey[id.Key]; {
+			case copies[id.Key] > 1:
+				wrong.add(v, id, "lists %s twice", id.Key)
 			case l == nil:
-				wrong.add(v, id, "lists %s, which no client registered in this service", id.key)
+				wrong.add(v, id, "lists %s, which no client registered in this service", id.Key)
 			default:
 				judge(l, &listed)
 			}
 		}
 		for _, l := range service.all {
-			if copies[l.id.key] == 0 {
+			if copies[l.id.Key] == 0 {
 				judge(l, nil)
 			}
 		}
@@ -113,14 +116,14 @@ func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongV
 // node that never answers may have lost everything, so unheard names such a node, unless the run ended too soon to ask
 // it.
 func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []instanceID) (seen int, unheard doubt) {
-	observed, _ := byService(in.record(false).observed())
+	observed, _ := byService(in.record(false).Observed())
 	for _, id := range ids {
-		if !slices.ContainsFunc(writes[id], action.acknowledged) {
+		if !slices.ContainsFunc(writes[id], action.Acknowledged) {
 			continue
 		}
-		last := slices.MaxFunc(writes[id], func(a, b action) int { return cmp.Compare(a.returned, b.returned) })
-		from := max(t.agreed, last.returned+in.Bounds.Sync)
-		switch why := unobserved(in, observed[id.service], from); {
+		last := slices.MaxFunc(writes[id], func(a, b action) int { return cmp.Compare(a.Returned, b.Returned) })
+		from := max(t.agreed, last.Returned+in.Bounds.Sync)
+		switch why := unobserved(in, observed[id.Service], from); {
 		case !why.exists():
 			seen++
 		case !unheard.exists() && from+in.Bounds.Sync <= t.end:
@@ -134,10 +137,11 @@ func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []insta
 // progress. An unanswered write may take effect at any time, but must do so at all nodes.
 func disagreements(in Input, persistent record) []Evidence {
 	agreed, g, bounds := timesOf(in).agreed, groupsOf(in), in.Bounds
-	observed := slices.DeleteFunc(persistent.observed(), func(v view) bool { return v.asked < agreed || !g.current(v) })
+	observed := slices.DeleteFunc(persistent.Observed(), func(v view) bool { return v.Asked < agreed || !g.current(v) })
 	var evidence []Evidence
-	brief := func(d difference) bool { return d.span.length() <= bounds.Sync }
-	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.actions, 0, showing), brief)) {
+	brief := func(d difference) bool { return d.span.Length() <= bounds.Sync }
+	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.Actions, 0, facts.Showing),
+		brief)) {
 		evidence = append(evidence, d.evidence())
 	}
 	return evidence
@@ -150,11 +154,8 @@ type place struct {
 }
 
 func outcomeOf(a action) string {
-	if a.acknowledged() {
+	if a.Acknowledged() {
 		return "acknowledged"
 	}
 	return "not acknowledged"
 }
-
-// showing returns what a view shows of an instance, in the format of model.Write.Shows.
-func showing(v view, key model.InstanceKey) string { return model.NewListing(v.listed).Shows(key) }

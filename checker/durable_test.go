@@ -10,72 +10,72 @@ import (
 // In the diagrams w1 registers version 1 of an instance, d deregisters it, "- -" has no answer.
 func TestDurable(t *testing.T) {
 	a := func(version string) model.Instance { return instance(1, version) }
-	updated := func(to model.Instance) *story {
-		return persistentStory().registers("c1", a("1"), 1, 2).writes("c1", model.Update, to, 3, 4, model.OK)
+	updated := func(to model.Instance) *sketch {
+		return persistentSketch().registers("c1", a("1"), 1, 2).writes("c1", model.Update, to, 3, 4, model.OK)
 	}
 	hidden := a("2")
 	hidden.Enabled = false
-	checkChapters(t, Durable, []chapter{
+	checkExamples(t, Durable, []example{
 		// [w1]              all: 1
-		{"an acknowledged write stands", persistentStory().registers("c1", a("1"), 1, 2).allObserve(50, 60, a("1")),
+		{"an acknowledged write stands", persistentSketch().registers("c1", a("1"), 1, 2).allObserve(50, 60, a("1")),
 			Holds, "1 write acknowledged, and none contradicted in 60 lists; final state of 1 instance"},
-		{"a node has lost it", persistentStory().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).
+		{"a node has lost it", persistentSketch().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).
 			observes("n2", 50, 60).observes("n3", 50, 60, a("1")),
 			Violated, "n2 does not list 10.0.0.1:80#DEFAULT at 50.010 s, but register"},
-		{"a node lists other metadata", persistentStory().registers("c1", a("1"), 1, 2).allObserve(50, 60, a("0")),
+		{"a node lists other metadata", persistentSketch().registers("c1", a("1"), 1, 2).allObserve(50, 60, a("0")),
 			Violated, "n1 lists 10.0.0.1:80#DEFAULT with weight 1 {version: \"0\"}"},
 		// [w1] [w2]         1
-		{"a node lists what was replaced", persistentStory().registers("c1", a("1"), 1, 2).
+		{"a node lists what was replaced", persistentSketch().registers("c1", a("1"), 1, 2).
 			registers("c1", a("2"), 3, 4).allObserve(50, 60, a("1")), Violated, "version: \"2\""},
 		// [w1] [d]          1
 		{"a deregistered instance is back",
-			persistentStory().registers("c1", a("1"), 1, 2).deregisters("c1", a(""), 3, 4).allObserve(50, 60, a("1")),
+			persistentSketch().registers("c1", a("1"), 1, 2).deregisters("c1", a(""), 3, 4).allObserve(50, 60, a("1")),
 			Violated, "deregister 10.0.0.1:80#DEFAULT"},
-		{"a deregistered instance stays gone", persistentStory().registers("c1", a("1"), 1, 2).
+		{"a deregistered instance stays gone", persistentSketch().registers("c1", a("1"), 1, 2).
 			deregisters("c1", a(""), 3, 4).allObserve(50, 60), Holds, ""},
 		// [w1] [w2 - - -    1 or 2
 		{"an unknown write may have come after",
-			persistentStory().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
+			persistentSketch().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
 				allObserve(50, 60, a("2")), Holds, ""},
 		{"an unknown write came at one node only",
-			persistentStory().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
+			persistentSketch().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
 				observes("n1", 50, 60, a("1")).observes("n2", 50, 60, a("2")).observes("n3", 50, 60, a("1")),
 			Violated,
 			"n1 lists weight 1 {version: \"1\"}, but n2 lists weight 1 {version: \"2\"}, from 50.010 s to 59.500 s"},
 		{"an unknown write comes late, at one node after the other",
-			persistentStory().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
+			persistentSketch().registers("c1", a("1"), 1, 2).mayRegister("c1", a("2"), 3).
 				observes("n1", 50, 70, a("1")).observes("n2", 50, 66, a("1")).observes("n2", 66, 70, a("2")).
 				observes("n3", 50, 70, a("1")).
 				allObserve(70, 80, a("2")), Holds, ""},
-		{"an unknown deregistration may have come after", persistentStory().registers("c1", a("1"), 1, 2).
+		{"an unknown deregistration may have come after", persistentSketch().registers("c1", a("1"), 1, 2).
 			mayDeregister("c1", a(""), 3).allObserve(50, 60), Holds, ""},
 		// [w2 - - - - - -
 		//      [w1]         1 or 2, not nothing
-		{"an unknown write from before may have come after", persistentStory().mayRegister("c2", a("2"), 1).
+		{"an unknown write from before may have come after", persistentSketch().mayRegister("c2", a("2"), 1).
 			registers("c1", a("1"), 3, 4).allObserve(50, 60, a("2")), Holds, ""},
-		{"an unknown write leaves no room for nothing", persistentStory().mayRegister("c2", a("2"), 1).
+		{"an unknown write leaves no room for nothing", persistentSketch().mayRegister("c2", a("2"), 1).
 			registers("c1", a("1"), 3, 4).allObserve(50, 60), Violated, "was acknowledged at 4.000 s"},
 		// [w1 - - [w2]      2 after w2, since w1 was acknowledged before
 		{"of two concurrent writes the first may stand",
-			persistentStory().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
+			persistentSketch().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
 				allObserve(50, 60, a("1")), Holds, ""},
 		{"of two concurrent writes the second may stand",
-			persistentStory().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
+			persistentSketch().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
 				allObserve(50, 60, a("2")), Holds, ""},
 		{"of two concurrent writes each stands somewhere",
-			persistentStory().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
+			persistentSketch().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
 				observes("n1", 50, 60, a("1")).observes("n2", 50, 60, a("2")).observes("n3", 50, 60, a("1")), Violated,
 			"nodes disagree on persistent instances 2 times"},
 		{"nodes differed only while the fault lasted",
-			persistentStory().fault("isolate", 10, 40).registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
+			persistentSketch().fault("isolate", 10, 40).registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
 				observes("n1", 10, 60, a("1")).observes("n2", 10, 60, a("2")).observes("n3", 10, 60, a("2")).
 				allObserve(60, 70, a("2")), Holds, ""},
 		{"nodes agree in the end, but not for long enough before",
-			persistentStory().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
+			persistentSketch().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 2, 4).
 				observes("n1", 10, 60, a("1")).observes("n2", 10, 60, a("2")).observes("n3", 10, 60, a("2")).
 				allObserve(60, 70, a("2")), Violated, "from 10.010 s to 59.500 s"},
 		{"a failed write does not count",
-			persistentStory().registers("c1", a("1"), 1, 2).writes("c1", model.Register, a("2"), 3, 4, model.Fail).
+			persistentSketch().registers("c1", a("1"), 1, 2).writes("c1", model.Register, a("2"), 3, 4, model.Fail).
 				allObserve(50, 60, a("2")), Violated, ""},
 		{"after an update any content may be listed", updated(a("2")).allObserve(50, 60, a("3")), Holds, "1 instance"},
 		{"an updated instance is lost", updated(a("2")).allObserve(50, 60), Violated, "does not list"},
@@ -83,36 +83,36 @@ func TestDurable(t *testing.T) {
 		{"an updated instance outlives its deregistration",
 			updated(a("2")).deregisters("c1", a(""), 5, 6).allObserve(50, 60, a("2")), Violated, "deregister"},
 		{"a node that is cut off may lack a write that had no time to spread",
-			persistentStory().fault("isolate", 10, 40).registers("c1", a("1"), 8, 9).
+			persistentSketch().fault("isolate", 10, 40).registers("c1", a("1"), 8, 9).
 				observes("n1", 20, 30).allObserve(65, 70, a("1")), Holds, ""},
 		{"but it keeps what it had",
-			persistentStory().fault("isolate", 10, 40).registers("c1", a("1"), 1, 2).
+			persistentSketch().fault("isolate", 10, 40).registers("c1", a("1"), 1, 2).
 				observes("n1", 20, 30).allObserve(65, 70, a("1")), Violated, "n1 does not list"},
-		{"a view too soon after the fault is no end", persistentStory().fault("isolate", 10, 40).
+		{"a view too soon after the fault is no end", persistentSketch().fault("isolate", 10, 40).
 			registers("c1", a("1"), 1, 2).allObserve(40, 55, a("1")), Undecided, "60.000 s"},
 		{"a view too soon after the write is no end",
-			persistentStory().registers("c1", a("1"), 50, 51).allObserve(50, 55), Undecided, "after 56.000 s"},
-		{"nothing acknowledged", persistentStory().mayRegister("c1", a("1"), 1).allObserve(50, 60),
+			persistentSketch().registers("c1", a("1"), 50, 51).allObserve(50, 55), Undecided, "after 56.000 s"},
+		{"nothing acknowledged", persistentSketch().mayRegister("c1", a("1"), 1).allObserve(50, 60),
 			Undecided, "nothing to check"},
-		{"no views", persistentStory().registers("c1", a("1"), 1, 2), Undecided, "no observer listed"},
-		{"two nodes never answer again", persistentStory().fault("crash", 10, 20).registers("c1", a("1"), 1, 3).
+		{"no views", persistentSketch().registers("c1", a("1"), 1, 2), Undecided, "no observer listed"},
+		{"two nodes never answer again", persistentSketch().fault("crash", 10, 20).registers("c1", a("1"), 1, 3).
 			observes("n1", 4, 100, a("1")).observes("n2", 4, 9, a("1")).observes("n3", 4, 9, a("1")), Undecided,
 			"n2 listed public/DEFAULT_GROUP/persistent-1 to its observer 0 times after 40.000 s; " +
 				"at least 2 lists are needed"},
 		{"a node answers once more, with something lost",
-			persistentStory().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).observes("n2", 50, 50.5),
+			persistentSketch().registers("c1", a("1"), 1, 2).observes("n1", 50, 60, a("1")).observes("n2", 50, 50.5),
 			Violated, "n2 does not list"},
 		{"a node falls silent after the faults, before the last write",
-			persistentStory().registers("c1", a("1"), 1, 2).registers("c1", a("2"), 60, 61).
+			persistentSketch().registers("c1", a("1"), 1, 2).registers("c1", a("2"), 60, 61).
 				allObserve(4, 59, a("1")).observes("n1", 61, 100, a("2")).observes("n2", 61, 100, a("2")), Undecided,
 			"n3 listed"},
 		{"a write near the end is left out",
-			persistentStory().registers("c1", a("1"), 1, 2).registers("c1", instance(2, "1"), 90, 91).
+			persistentSketch().registers("c1", a("1"), 1, 2).registers("c1", instance(2, "1"), 90, 91).
 				allObserve(4, 95, a("1")).observes("n1", 95, 99.5, a("1"), instance(2, "1")),
 			Holds, "1 instance checked"},
-		{"a cut without an end", persistentStory().fault("isolate", 10, 0).registers("c1", a("1"), 1, 2).
+		{"a cut without an end", persistentSketch().fault("isolate", 10, 0).registers("c1", a("1"), 1, 2).
 			allObserve(90, 99, a("1")), Holds, "checked at n2, n3"},
-		{"an impairment without an end", persistentStory().fault("slow-cpu", 10, 0).registers("c1", a("1"), 1, 2).
+		{"an impairment without an end", persistentSketch().fault("slow-cpu", 10, 0).registers("c1", a("1"), 1, 2).
 			allObserve(90, 99, a("1")), Undecided, "is never undone"},
 	})
 }
@@ -120,12 +120,12 @@ func TestDurable(t *testing.T) {
 // In each history a1 is acknowledged at 2 s and overwritten at 40 s, so the end shows nothing of what happened to it.
 func TestDurableBeforeTheEnd(t *testing.T) {
 	a1, a2, b := instance(1, "1"), instance(1, "2"), instance(2, "1")
-	calm := func() *story {
-		return persistentStory().registers("c1", a1, 1, 2).registers("c2", b, 21, 22).registers("c1", a2, 40, 41).
+	calm := func() *sketch {
+		return persistentSketch().registers("c1", a1, 1, 2).registers("c2", b, 21, 22).registers("c1", a2, 40, 41).
 			allObserve(70, 80, a2, b)
 	}
-	crashed := func() *story { return calm().fault(run.KindCrash, 10, 20).fault(run.KindRestart, 20, 0) }
-	checkChapters(t, Durable, []chapter{
+	crashed := func() *sketch { return calm().fault(run.KindCrash, 10, 20).fault(run.KindRestart, 20, 0) }
+	checkExamples(t, Durable, []example{
 		{"an observer's list lacks it", calm().observes("n2", 8, 8.5), Violated, "no fault excuses the delay"},
 		{"a client's list lacks it", calm().reads("c3", "n2", model.ReadLocal, 8, 8.1), Violated, "n2 does not list"},
 		{"a list is less than Sync behind", calm().observes("n2", 2, 7), Holds, ""},

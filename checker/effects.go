@@ -5,35 +5,21 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 	"muster/model/run"
 )
-
-// faultsByEffect splits a plan's faults into those that had an effect, and those that had none or were skipped. Steps
-// that undo or prepare a fault are in neither.
-func faultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
-	for _, s := range plan.Strikes {
-		switch {
-		case !s.Harms():
-		case s.Skipped == "" && s.Bit:
-			effective = append(effective, s)
-		default:
-			idle = append(idle, s)
-		}
-	}
-	return effective, idle
-}
 
 // noEffect describes a step of the plan that was skipped or changed nothing.
 func noEffect(s run.Injection) shortfall {
 	if s.Skipped != "" {
 		return shortfallf(CauseFaultSkipped, string(s.Kind), s.At, "%s at %s was not injected: %s",
-			s.Text, seconds(s.At), s.Skipped)
+			s.Text, words.Seconds(s.At), s.Skipped)
 	}
 	return shortfallf(CauseFaultIdle, string(s.Kind), s.At, "%s at %s had no effect: %s",
-		s.Text, seconds(s.At), s.Evidence)
+		s.Text, words.Seconds(s.At), s.Evidence)
 }
 
 // idleSteps returns the steps that had to have an effect and had none. An optional fault need not, and in a plan that
@@ -56,25 +42,19 @@ func idleSteps(in Input) (idle []run.Injection) {
 // excused reports whether skipping a fault leaves the run meaningful. The live stage may skip what it cannot do: its
 // processes share one clock and cannot lose power. Skipping an undo hides nothing either: a missing fault is judged on
 // its own, and one that continues counts as lasting to the end.
-func excused(r run.Run, s run.Injection) bool { return s.Ends() || r.Stage == "live" && unsupported(s) }
-
-// unsupported reports whether a step was skipped because the stage has no means to inject it.
-func unsupported(s run.Injection) bool {
-	if s.SkipCause == "" { // an older build recorded only the text
-		return strings.Contains(s.Skipped, run.Unsupported)
-	}
-	return s.SkipCause == run.SkipUnsupported
+func excused(r run.Run, s run.Injection) bool {
+	return s.Ends() || r.Stage == "live" && facts.Unsupported(s)
 }
 
 // exposure returns the period in which a call meets a fault: while the fault is active. A fault that is instantaneous
 // or ends a program shows in the recovery after it, too, and a permanent one until the end.
 func exposure(in Input, s run.Injection) span {
-	during := span{s.At, cmp.Or(s.Until, never)}
+	during := span{From: s.At, To: cmp.Or(s.Until, never)}
 	switch {
 	case s.Until == 0 || s.Kind.Fault().Stays:
-		during.to = never
-	case !s.Kind.Lasts() || needsBoot(s.Kind):
-		during.to += in.Bounds.Converge
+		during.To = never
+	case !s.Kind.Lasts() || facts.NeedsBoot(s.Kind):
+		during.To += in.Bounds.Converge
 	}
 	return during
 }
@@ -94,7 +74,7 @@ func unmet(in Input, faults []run.Injection) []run.Injection {
 		period := exposure(in, s)
 		return slices.ContainsFunc(in.operations(), func(o *model.Operation) bool {
 			client := o.Invoked.Client
-			return o.Invoked.T <= period.to && period.from <= o.Completed.T &&
+			return o.Invoked.T <= period.To && period.From <= o.Completed.T &&
 				(scripted[client] || o.Invoked.Call != model.Observe && !observers.MatchString(client))
 		})
 	})
@@ -107,7 +87,7 @@ func noneMet(faults, unmet []run.Injection) []shortfall {
 	}
 	return []shortfall{shortfallf(CauseFaultUnmet, "", faults[0].At,
 		"no client call met a fault (the first was %s at %s); the observers' polls do not count",
-		faults[0].Text, seconds(faults[0].At))}
+		faults[0].Text, words.Seconds(faults[0].At))}
 }
 
 // unmetText names the faults that no call met, as the end of a reason.
@@ -115,9 +95,9 @@ func unmetText(unmet []run.Injection) string {
 	if len(unmet) == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("; no client call met %s at %s", unmet[0].Text, seconds(unmet[0].At))
+	text := fmt.Sprintf("; no client call met %s at %s", unmet[0].Text, words.Seconds(unmet[0].At))
 	if len(unmet) > 1 {
-		text += ", or " + counted(len(unmet)-1, "later fault")
+		text += ", or " + words.Counted(len(unmet)-1, "later fault")
 	}
 	return text
 }
@@ -125,7 +105,7 @@ func unmetText(unmet []run.Injection) string {
 // withSkipped keeps a verdict that holds from looking like a pass under faults that were not injected. It is undecided
 // if none was, and otherwise names the skipped ones.
 func withSkipped(plan run.Plan, v Verdict) Verdict {
-	effective, idle := faultsByEffect(plan)
+	effective, idle := facts.FaultsByEffect(plan)
 	var skipped []string
 	var first run.Injection
 	for _, s := range idle {
@@ -135,7 +115,7 @@ func withSkipped(plan run.Plan, v Verdict) Verdict {
 		if len(skipped) == 0 {
 			first = s
 		}
-		skipped = append(skipped, fmt.Sprintf("%s at %s", s.Text, seconds(s.At)))
+		skipped = append(skipped, fmt.Sprintf("%s at %s", s.Text, words.Seconds(s.At)))
 	}
 	const mostNamed = 3
 	switch {
@@ -143,10 +123,10 @@ func withSkipped(plan run.Plan, v Verdict) Verdict {
 	case len(skipped) == len(effective)+len(idle):
 		v = v.undecided(CauseFaultSkipped, "%s; without any fault, %s", noEffect(first).Text, v.Reason)
 	case len(skipped) > mostNamed:
-		skipped = append(skipped[:mostNamed], counted(len(skipped)-mostNamed, "other fault"))
+		skipped = append(skipped[:mostNamed], words.Counted(len(skipped)-mostNamed, "other fault"))
 		fallthrough
 	default:
-		v.Reason += "; not injected, and so not judged: " + listOf(skipped)
+		v.Reason += "; not injected, and so not judged: " + words.ListOf(skipped)
 	}
 	return v
 }

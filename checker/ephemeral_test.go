@@ -12,56 +12,56 @@ import (
 func TestConverged(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	// everAgain has c1 register a every 4 s, so that there is never a time in which nodes must agree on it.
-	everAgain := func(lasts float64) *story {
-		s := ephemeralStory(lasts)
+	everAgain := func(lasts float64) *sketch {
+		s := ephemeralSketch(lasts)
 		for t := 1.0; t < lasts; t += 4 {
 			s.registers("c1", a, t, t+0.1)
 		}
 		return s
 	}
 	a.Ephemeral = true
-	checkChapters(t, Converged, []chapter{
+	checkExamples(t, Converged, []example{
 		// fault  |=====|
 		// n1,n2  a a a a a a
 		// n3     - - - - a a
-		{"apart during the fault, identical in the end", ephemeralStory(100).fault("isolate", 10, 40).
+		{"apart during the fault, identical in the end", ephemeralSketch(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 10, a).
 			observes("n3", 10, 30).observes("n3", 30, 40, a).observes("n3", 40, 46).observes("n3", 46, 100, a),
 			Holds, "1 instance listed identically by 3 nodes, starting 5.500 s after the last fault"},
-		{"identical at once", ephemeralStory(100).fault("isolate", 10, 40).allObserve(0, 100, a),
+		{"identical at once", ephemeralSketch(100).fault("isolate", 10, 40).allObserve(0, 100, a),
 			Holds, "0.000 s after"},
-		{"without a fault", ephemeralStory(50).allObserve(0, 50, a, b),
+		{"without a fault", ephemeralSketch(50).allObserve(0, 50, a, b),
 			Holds, "2 instances listed identically by 3 nodes"},
-		{"a node never gets over it", ephemeralStory(100).fault("isolate", 10, 40).
+		{"a node never gets over it", ephemeralSketch(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 100),
 			Violated, "10.0.0.1:80#DEFAULT: n1 lists weight 1 {version: \"1\"}, but n3 does not list"},
-		{"a node gets over it too late", ephemeralStory(100).fault("isolate", 10, 40).
+		{"a node gets over it too late", ephemeralSketch(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 65).observes("n3", 65, 100, a),
 			Violated, "n3"},
-		{"a node falls behind later", ephemeralStory(100).fault("isolate", 10, 40).
+		{"a node falls behind later", ephemeralSketch(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 80, a).observes("n3", 80, 90).
 			observes("n3", 90, 100, a), Violated, "from 80.010 s to 89.500 s"},
-		{"other metadata", ephemeralStory(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
+		{"other metadata", ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50, instance(1, "2")), Violated, "version: \"2\""},
-		{"other health", ephemeralStory(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
+		{"other health", ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50, sick(a)), Violated, "unhealthy"},
-		{"the protect threshold, whenever n3 is observed", ephemeralStory(50).
+		{"the protect threshold, whenever n3 is observed", ephemeralSketch(50).
 			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
 			observes("n1", 0, 50, sick(a), b).observes("n2", 0, 50, sick(a), b).observes("n3", 0, 20, sick(a), b).
 			observes("n3", 20, 30, a, b).observes("n3", 30, 50, sick(a), b), Holds, ""},
-		{"other health beside an unhealthy instance", ephemeralStory(50).
+		{"other health beside an unhealthy instance", ephemeralSketch(50).
 			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
 			observes("n1", 0, 50, sick(a), sick(b)).observes("n2", 0, 50, sick(a), sick(b)).
 			observes("n3", 0, 20, sick(a), sick(b)).observes("n3", 20, 30, a, sick(b)).
 			observes("n3", 30, 50, sick(a), sick(b)), Violated, "unhealthy"},
-		{"a change is on its way", ephemeralStory(50).registers("c1", a, 20, 20.1).
+		{"a change is on its way", ephemeralSketch(50).registers("c1", a, 20, 20.1).
 			observes("n1", 0, 20).observes("n2", 0, 24).observes("n3", 0, 24).
 			observes("n1", 20, 50, a).observes("n2", 24, 50, a).observes("n3", 24, 50, a), Holds, ""},
-		{"a change is on its way for too long", ephemeralStory(50).registers("c1", a, 20, 20.1).
+		{"a change is on its way for too long", ephemeralSketch(50).registers("c1", a, 20, 20.1).
 			observes("n1", 0, 20).observes("n2", 0, 26).observes("n3", 0, 24).
 			observes("n1", 20.2, 50, a).observes("n2", 26, 50, a).observes("n3", 24, 50, a), Violated,
 			"n2 does not list it, from 20.210 s to 25.500 s"},
-		{"an expiry is on its way", ephemeralStory(50).
+		{"an expiry is on its way", ephemeralSketch(50).
 			observes("n1", 0, 20, a).observes("n2", 0, 24, a).observes("n3", 0, 24, a).
 			observes("n1", 20, 50, sick(a)).observes("n2", 24, 50, sick(a)).observes("n3", 24, 50, sick(a)), Holds, ""},
 		{"nothing was ever comparable",
@@ -70,29 +70,29 @@ func TestConverged(t *testing.T) {
 		{"another instance was comparable", everAgain(100).allObserve(0, 100, a, b),
 			Holds, "1 instance listed identically"},
 		{"comparable only before the fault was got over",
-			ephemeralStory(100).registers("c1", a, 58, 58.1).registers("c1", a, 62, 62.1).
+			ephemeralSketch(100).registers("c1", a, 58, 58.1).registers("c1", a, 62, 62.1).
 				fault("isolate", 10, 40).allObserve(0, 66, a), Undecided, "nothing can be compared"},
 		{"a node was seen for too short a time",
-			ephemeralStory(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).observes("n3", 0, 5, a),
+			ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).observes("n3", 0, 5, a),
 			Undecided, "nothing can be compared"},
-		{"nothing listed", ephemeralStory(50).allObserve(0, 50), Undecided, "no node listed any"},
-		{"a node did not answer", ephemeralStory(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).
+		{"nothing listed", ephemeralSketch(50).allObserve(0, 50), Undecided, "no node listed any"},
+		{"a node did not answer", ephemeralSketch(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).
 			observes("n2", 0, 100, a).observes("n3", 0, 50, a),
 			Undecided, "n3 listed public/DEFAULT_GROUP/ephemeral-1 to its observer 0 times after 60.000 s"},
-		{"nobody observed", ephemeralStory(100), Undecided, "no observer"},
-		{"a cut to the end", ephemeralStory(100).fault("isolate", 10, 0).allObserve(0, 100, a),
+		{"nobody observed", ephemeralSketch(100), Undecided, "no observer"},
+		{"a cut to the end", ephemeralSketch(100).fault("isolate", 10, 0).allObserve(0, 100, a),
 			Holds, "the survivors, n2 and n3"},
-		{"an impairment to the end", ephemeralStory(100).fault("slow-cpu", 10, 0).allObserve(0, 100, a),
+		{"an impairment to the end", ephemeralSketch(100).fault("slow-cpu", 10, 0).allObserve(0, 100, a),
 			Undecided, "is never undone"},
-		{"a skipped fault is none", skippedFor(ephemeralStory(50).fault("isolate", 10, 0),
+		{"a skipped fault is none", skippedFor(ephemeralSketch(50).fault("isolate", 10, 0),
 			"no node says that it leads").allObserve(0, 50, a), Holds, ""},
 	})
-	alone := ephemeralStory(100).fault("isolate", 10, 40).allObserve(0, 100, a).input()
+	alone := ephemeralSketch(100).fault("isolate", 10, 40).allObserve(0, 100, a).input()
 	require.Equal(t, Holds, convergence(t.Context(), alone).Outcome, "a checker can be asked without Judge")
 }
 
 // skippedFor marks the first fault of a story as skipped, with a reason.
-func skippedFor(s *story, reason string) *story {
+func skippedFor(s *sketch, reason string) *sketch {
 	s.in.Plan.Strikes[0].Skipped, s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = reason, false, ""
 	return s
 }
@@ -100,10 +100,10 @@ func skippedFor(s *story, reason string) *story {
 func TestNoLoss(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	// living has c1's instance registered at 1 s and beating to the end.
-	living := func(lasts float64) *story {
-		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, lasts)
+	living := func(lasts float64) *sketch {
+		return ephemeralSketch(lasts).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, lasts)
 	}
-	checkChapters(t, NoLoss, []chapter{
+	checkExamples(t, NoLoss, []example{
 		{"a live instance is listed everywhere", living(50).allObserve(0, 1).allObserve(1.5, 50, a), Holds,
 			"1 live instance found healthy"},
 		{"a node does not list it", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).observes("n3", 2, 50),
@@ -129,48 +129,54 @@ func TestNoLoss(t *testing.T) {
 		{"perhaps deregistered, which may come late",
 			living(90).mayDeregister("c1", a, 10).registers("c1", a, 12, 12.1).allObserve(6, 10, a).
 				allObserve(10, 30).allObserve(36, 90, a), Holds, ""},
-		{"a deregistration at the same time may have come last", ephemeralStory(50).registers("c1", a, 1, 3).
-			deregisters("c2", a, 2, 4).beats("c1", a, 5, 50).allObserve(0, 50),
+		{"a deregistration at the same time may have come last", ephemeralSketch(50).registers("c1", a, 1, 3).
+			deregisters("c2", a, 2, 4).heartbeats("c1", a, 5, 50).allObserve(0, 50),
 			Undecided, "no live instance"},
 		{"its client fell silent",
-			ephemeralStory(80).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).event("c1", model.ClientSilent, 22).
+			ephemeralSketch(80).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).event("c1", model.ClientSilent,
+				22).
 				allObserve(6, 36, a).allObserve(36, 80), Holds, ""},
 		{"its client came back",
-			ephemeralStory(100).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).event("c1", model.ClientSilent, 22).
-				event("c1", model.ClientResumed, 70).beats("c1", a, 70, 100).allObserve(6, 36, a).allObserve(36, 72).
+			ephemeralSketch(100).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).event("c1", model.ClientSilent,
+				22).
+				event("c1", model.ClientResumed, 70).heartbeats("c1", a, 70, 100).allObserve(6, 36, a).allObserve(36,
+				72).
 				allObserve(72, 100, a), Holds, ""},
 		{"its client came back, but not its instance",
-			ephemeralStory(100).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).event("c1", model.ClientSilent, 22).
-				event("c1", model.ClientResumed, 70).beats("c1", a, 70, 100).allObserve(6, 36, a).allObserve(36, 100),
+			ephemeralSketch(100).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).event("c1", model.ClientSilent,
+				22).
+				event("c1", model.ClientResumed, 70).heartbeats("c1", a, 70, 100).allObserve(6, 36, a).allObserve(36,
+				100),
 			Violated, "does not list"},
-		{"its client silently stops its heartbeats", ephemeralStory(80).registers("c1", a, 1, 1.1).
-			beats("c1", a, 5, 20).allObserve(6, 36, a).allObserve(36, 80), Holds, ""},
-		{"never acknowledged", ephemeralStory(50).mayRegister("c1", a, 1).beats("c1", a, 5, 50).allObserve(0, 50),
+		{"its client silently stops its heartbeats", ephemeralSketch(80).registers("c1", a, 1, 1.1).
+			heartbeats("c1", a, 5, 20).allObserve(6, 36, a).allObserve(36, 80), Holds, ""},
+		{"never acknowledged", ephemeralSketch(50).mayRegister("c1", a, 1).heartbeats("c1", a, 5, 50).allObserve(0, 50),
 			Undecided, "no live instance"},
 		{"disabled by an operator",
 			living(50).writes("c1", model.Update, model.Instance{IP: a.IP, Port: a.Port}, 10, 10.1, model.OK).
-				registers("c2", b, 1, 1.1).beats("c2", b, 5, 50).allObserve(2, 50, b), Holds, "1 live instance"},
+				registers("c2", b, 1, 1.1).heartbeats("c2", b, 5, 50).allObserve(2, 50, b), Holds, "1 live instance"},
 		{"a node did not answer", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a), Undecided, "n3 listed"},
 	})
 }
 
 func TestNoGhost(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
-	off := func(lasts float64) *story {
-		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, 10).deregisters("c1", a, 12, 12.1)
+	off := func(lasts float64) *sketch {
+		return ephemeralSketch(lasts).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 10).deregisters("c1", a, 12,
+			12.1)
 	}
-	silent := func(lasts float64) *story {
-		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
+	silent := func(lasts float64) *sketch {
+		return ephemeralSketch(lasts).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22)
 	}
-	lostBeat := func() *story { return off(50).writes("c1", model.Heartbeat, a, 11, 11.5, model.Unknown) }
+	lostBeat := func() *sketch { return off(50).writes("c1", model.Heartbeat, a, 11, 11.5, model.Unknown) }
 	changed := instance(1, "2")
-	updated := func(lasts float64, outcome model.Phase) *story {
+	updated := func(lasts float64, outcome model.Phase) *sketch {
 		s := off(lasts).writes("c1", model.Update, changed, 11, 11.5, outcome)
 		s.in.Run.Profile = "nacos1"
 		return s
 	}
-	checkChapters(t, NoGhost, []chapter{
+	checkExamples(t, NoGhost, []example{
 		{"deregistered and gone", off(50).allObserve(2, 13, a).allObserve(13, 50), Holds,
 			"1 deregistered or silent instance gone"},
 		{"deregistered and still listed", off(50).observes("n1", 2, 13, a).observes("n2", 2, 13, a).
@@ -188,7 +194,7 @@ func TestNoGhost(t *testing.T) {
 		{"a deregistration takes a moment", off(50).allObserve(2, 17, a).allObserve(17.5, 50), Holds, ""},
 		{"registered again", off(50).registers("c1", a, 14, 14.1).registers("c2", b, 1, 1.1).
 			deregisters("c2", b, 3, 3.1).allObserve(2, 50, a), Holds, "1 deregistered"},
-		{"a beat on its way revives nothing", ephemeralStory(40).registers("c1", a, 1, 1.1).
+		{"a beat on its way revives nothing", ephemeralSketch(40).registers("c1", a, 1, 1.1).
 			writes("c1", model.Heartbeat, a, 11.9, 12.05, model.OK).deregisters("c1", a, 12, 12.1).
 			allObserve(2, 40, a), Violated, "should be gone"},
 		{"unless it waits in a paused node", lostBeat().fault("pause", 10.5, 14).allObserve(2, 50, a), Undecided, ""},
@@ -203,19 +209,21 @@ func TestNoGhost(t *testing.T) {
 		{"and only with what it wrote", updated(40, model.Unknown).allObserve(20, 40, a), Violated, "at 12.100 s"},
 		{"and not for ever", updated(80, model.Unknown).allObserve(20, 80, changed), Violated, "last heartbeat"},
 		{"an answered one may not", updated(40, model.OK).allObserve(20, 40, changed), Violated, "at 12.100 s"},
-		{"perhaps deregistered", ephemeralStory(40).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).
+		{"perhaps deregistered", ephemeralSketch(40).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 40).
 			mayDeregister("c1", a, 12).allObserve(2, 40, a), Undecided, ""},
 		{"silent and gone", silent(80).allObserve(2, 50, a).allObserve(50, 80), Holds, ""},
 		{"silent and still listed", silent(80).allObserve(2, 80, a), Violated,
 			"c1's last heartbeat, at 20.000 s, was acknowledged"},
 		{"silent, but a fault may have revived it",
 			silent(80).fault("isolate", 30, 40).allObserve(2, 80, a), Undecided, ""},
-		{"nobody registered it", ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).
+		{"nobody registered it", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 50).
 			allObserve(2, 50, a, b), Violated, "no client of this run ever registered it"},
-		{"listed before it was registered", ephemeralStory(50).registers("c1", a, 30, 30.1).beats("c1", a, 35, 50).
-			allObserve(2, 50, a), Violated, "no client had registered it yet"},
-		{"everybody lives", ephemeralStory(50).registers("c1", a, 10, 10.1).beats("c1", a, 15, 50).allObserve(2, 10).
-			allObserve(11, 50, a), Undecided, "no instance was deregistered or silent"},
+		{"listed before it was registered",
+			ephemeralSketch(50).registers("c1", a, 30, 30.1).heartbeats("c1", a, 35, 50).
+				allObserve(2, 50, a), Violated, "no client had registered it yet"},
+		{"everybody lives",
+			ephemeralSketch(50).registers("c1", a, 10, 10.1).heartbeats("c1", a, 15, 50).allObserve(2, 10).
+				allObserve(11, 50, a), Undecided, "no instance was deregistered or silent"},
 		{"a ghost while the fault lasts", off(100).fault("isolate", 11, 40).observes("n1", 2, 50).observes("n2", 2, 50).
 			observes("n3", 2, 50, a).allObserve(50, 100), Holds, ""},
 		{"a node did not answer", off(50).observes("n1", 2, 50), Undecided, "n2 listed"},
@@ -225,12 +233,12 @@ func TestNoGhost(t *testing.T) {
 func TestExpiry(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	// b heartbeats to the end, so that the service is never protected; a's last heartbeat is answered at 20.01 s.
-	silent := func(lasts float64) *story {
-		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
+	silent := func(lasts float64) *sketch {
+		return ephemeralSketch(lasts).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22).
-			registers("c2", b, 1, 1.1).beats("c2", b, 5, lasts)
+			registers("c2", b, 1, 1.1).heartbeats("c2", b, 5, lasts)
 	}
-	checkChapters(t, Expiry, []chapter{
+	checkExamples(t, Expiry, []example{
 		// heartbeats     | | | |
 		// listed    h h h h h h h u u u - - -
 		{"in time", silent(80).allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Holds,
@@ -251,11 +259,12 @@ func TestExpiry(t *testing.T) {
 		{"unhealthy, but not seen until it was removed",
 			silent(80).allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b), Undecided,
 			"1 silence turned the instance unhealthy in time, but none was observed past 38s"},
-		{"unhealthy, and heard of again before it was removed", silent(80).beats("c1", a, 46, 80).
+		{"unhealthy, and heard of again before it was removed", silent(80).heartbeats("c1", a, 46, 80).
 			allObserve(2, 36, a, b).allObserve(36, 45, sick(a), b).allObserve(46.5, 80, a, b),
 			Undecided, "1 silence turned the instance unhealthy in time, but none"},
 		{"a service of none but silent instances is shown as healthy",
-			ephemeralStory(80).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).allObserve(2, 51, a).allObserve(51, 80),
+			ephemeralSketch(80).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).allObserve(2, 51,
+				a).allObserve(51, 80),
 			Undecided, "1 silence ended in a timely removal, but none"},
 		{"a live client's instance is removed",
 			silent(80).allObserve(2, 30, a, b).allObserve(30, 31, a).allObserve(31, 36, a, b).
@@ -270,17 +279,19 @@ func TestExpiry(t *testing.T) {
 			allObserve(65, 80, sick(a), b).allObserve(80, 130, b), Holds,
 			"1 silence ended in a removal, none early; 1 delay of up to 21.5 s excused: faults restarted the deadline"},
 		{"an unknown deregistration may come late",
-			ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).mayDeregister("c1", a, 11).
+			ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 50).mayDeregister("c1", a, 11).
 				allObserve(2, 11, a).allObserve(25, 26).allObserve(26, 50, a), Undecided, "nothing had to expire"},
 		{"deregistered in silence", silent(80).deregisters("c1", a, 25, 25.1).allObserve(2, 26, a, b).
 			allObserve(26, 80, b), Undecided, "nothing had to expire"},
-		{"back in time", ephemeralStory(80).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).
+		{"back in time", ephemeralSketch(80).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22).event("c1", model.ClientResumed, 30).
-			beats("c1", a, 30, 80).allObserve(2, 80, a), Undecided, ""},
-		{"back after having been removed", silent(100).event("c1", model.ClientResumed, 70).beats("c1", a, 70, 100).
-			allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b).
-			allObserve(51, 73, b).allObserve(73, 100, a, b), Holds, ""},
-		{"nobody silent", ephemeralStory(50).registers("c1", a, 1, 1.1).beats("c1", a, 5, 50).allObserve(2, 50, a),
+			heartbeats("c1", a, 30, 80).allObserve(2, 80, a), Undecided, ""},
+		{"back after having been removed",
+			silent(100).event("c1", model.ClientResumed, 70).heartbeats("c1", a, 70, 100).
+				allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b).
+				allObserve(51, 73, b).allObserve(73, 100, a, b), Holds, ""},
+		{"nobody silent",
+			ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 50).allObserve(2, 50, a),
 			Undecided, "nothing had to expire"},
 		{"nobody observed", silent(80), Undecided, ""},
 	})
@@ -290,24 +301,25 @@ func TestExpiry(t *testing.T) {
 // shortly before.
 func TestExpiryOfADeregisteredInstance(t *testing.T) {
 	one := instance(1, "1")
-	s := ephemeralStory(60).registers("e1", one, 1, 1.1).writes("e1", model.Heartbeat, one, 21, 21.1, model.OK).
+	s := ephemeralSketch(60).registers("e1", one, 1, 1.1).writes("e1", model.Heartbeat, one, 21, 21.1, model.OK).
 		deregisters("e1", one, 22, 22.1)
 	verdict := s.allObserve(2, 22, one).allObserve(23, 60).judged(t, Expiry)
 	require.Equal(t, Undecided, verdict.Outcome, verdict.Evidence)
 }
 
 func TestWhatDiedWithItsNodesDidNotExpireEarly(t *testing.T) {
-	after := func(kind run.Kind) *story {
-		return ephemeralStory(26).registers("c1", instance(1, "1"), 1, 1.1).fault(kind, 2, 3).allObserve(24, 26)
+	after := func(kind run.Kind) *sketch {
+		return ephemeralSketch(26).registers("c1", instance(1, "1"), 1, 1.1).fault(kind, 2, 3).allObserve(24, 26)
 	}
-	checkChapters(t, Expiry, []chapter{
+	checkExamples(t, Expiry, []example{
 		{"a kill", after(run.KindKill), Undecided, ""},
 		{"one node's death after the instance has spread",
-			ephemeralStory(29).registers("c1", instance(1, "1"), 1, 1.1).fault(run.KindKill, 7, 7.5).allObserve(28, 29),
+			ephemeralSketch(29).registers("c1", instance(1, "1"), 1, 1.1).fault(run.KindKill, 7, 7.5).allObserve(28,
+				29),
 			Violated, "too early"},
 		{"a cut", after(run.KindIsolate), Violated, "too early"},
 		{"a kill before the last sign of life, and a deregistration later",
-			ephemeralStory(30).fault(run.KindKill, 2, 3).registers("c1", instance(1, "1"), 10, 10.1).
+			ephemeralSketch(30).fault(run.KindKill, 2, 3).registers("c1", instance(1, "1"), 10, 10.1).
 				allObserve(24, 26).deregisters("c1", instance(1, "1"), 28, 28.1), Violated, "too early"},
 	})
 }

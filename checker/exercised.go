@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -40,7 +42,7 @@ func exercised(_ context.Context, in Input) Verdict {
 		"At least %s succeeded, including a tenth of that number for each kind that the run claims to test. Every "+
 			"planned fault that the stage supports and that is not optional was injected and had an effect, a "+
 			"client's call met a fault, and every condition that the scenario requires occurred.",
-		counted(in.Bounds.MinOperations, "operation"))}
+		words.Counted(in.Bounds.MinOperations, "operation"))}
 	var shortfalls []shortfall
 	report := func(cause Cause, subject string, at time.Duration, text string, arguments ...any) {
 		shortfalls = append(shortfalls, shortfallf(cause, subject, at, text, arguments...))
@@ -51,11 +53,11 @@ func exercised(_ context.Context, in Input) Verdict {
 	}
 	if stopped, ok := fellSilent(in.History, end); ok {
 		report(CauseUnobserved, "", stopped, "all clients and observers fell silent at %s, although the run continued "+
-			"until %s", seconds(stopped), seconds(end))
+			"until %s", words.Seconds(stopped), words.Seconds(end))
 	}
 	_, succeeded := countOperations(in)
 	for _, kind := range append([]Kind{""}, claimed(in.Run)...) {
-		what := counted(succeeded[kind], "operation")
+		what := words.Counted(succeeded[kind], "operation")
 		if kind != "" {
 			what += " of kind " + string(kind)
 		}
@@ -67,7 +69,7 @@ func exercised(_ context.Context, in Input) Verdict {
 	for _, s := range required {
 		shortfalls = append(shortfalls, noEffect(s))
 	}
-	effective, idle := faultsByEffect(in.Plan)
+	effective, idle := facts.FaultsByEffect(in.Plan)
 	switch injected := func(s run.Injection) bool { return s.Skipped == "" }; {
 	case len(effective) > 0 || len(idle) == 0:
 	case !slices.ContainsFunc(idle, injected):
@@ -85,12 +87,13 @@ func exercised(_ context.Context, in Input) Verdict {
 	if len(shortfalls) > 0 {
 		return verdict.fallsShort(shortfalls)
 	}
-	faults := counted(len(effective), "fault")
+	faults := words.Counted(len(effective), "fault")
 	if len(idle) > 0 {
-		faults = fmt.Sprintf("%d of %s", len(effective), counted(len(effective)+len(idle), "fault"))
+		faults = fmt.Sprintf("%d of %s", len(effective), words.Counted(len(effective)+len(idle), "fault"))
 	}
 	return verdict.holds("%s succeeded, %s had an effect, %s occurred%s",
-		counted(succeeded[""], "operation"), faults, counted(len(in.Sometimes), "condition"), unmetText(missedFaults))
+		words.Counted(succeeded[""], "operation"), faults, words.Counted(len(in.Sometimes),
+			"condition"), unmetText(missedFaults))
 }
 
 // anyFaultEffective judges Exercised for a run whose scenario does not list that property. One fault with an effect is
@@ -100,7 +103,7 @@ func anyFaultEffective(_ context.Context, in Input) Verdict {
 	verdict := Verdict{
 		Property: Exercised, Guarantee: "At least one fault of the plan had an effect, and a client's call met it.",
 	}
-	effective, idle := faultsByEffect(in.Plan)
+	effective, idle := facts.FaultsByEffect(in.Plan)
 	for _, s := range idle {
 		verdict.Evidence = append(verdict.Evidence, noEffect(s).Evidence)
 	}
@@ -113,7 +116,7 @@ func anyFaultEffective(_ context.Context, in Input) Verdict {
 	if shortfalls := noneMet(effective, missedFaults); len(shortfalls) > 0 {
 		return verdict.fallsShort(shortfalls)
 	}
-	return verdict.holds("%d of %s had an effect%s", len(effective), counted(len(effective)+len(idle), "fault"),
+	return verdict.holds("%d of %s had an effect%s", len(effective), words.Counted(len(effective)+len(idle), "fault"),
 		unmetText(missedFaults))
 }
 
@@ -143,10 +146,6 @@ func (b Bounds) needed(kind Kind) int {
 	return max(1, b.MinOperations/10)
 }
 
-// silentTail is how long before the end of a run a history with observers may stop. They ask several times a second,
-// but an answer may take seconds.
-const silentTail = 10 * time.Second
-
 // fellSilent returns the time of the last record and reports whether it is too early. Observers run to the end, so an
 // early stop means that the workload hung or died.
 func fellSilent(h model.History, end time.Duration) (at time.Duration, silent bool) {
@@ -155,7 +154,7 @@ func fellSilent(h model.History, end time.Duration) (at time.Duration, silent bo
 		at = max(at, r.T)
 		observed = observed || r.Call == model.Observe
 	}
-	return at, observed && at < end-silentTail
+	return at, observed && at < end-facts.SilentTail
 }
 
 // claims lists the kinds of operations needed to test each property.
@@ -199,7 +198,7 @@ var conditions = map[Condition]func(Input) string{
 		if len(leaders) > 1 {
 			return ""
 		}
-		return fmt.Sprintf("%s logged becoming leader", counted(len(leaders), "node"))
+		return fmt.Sprintf("%s logged becoming leader", words.Counted(len(leaders), "node"))
 	},
 	WriteRefused: func(in Input) string {
 		for _, o := range in.operations() {
@@ -226,9 +225,9 @@ var conditions = map[Condition]func(Input) string{
 		})
 	},
 	ViewsDiffered: func(in Input) string {
-		found := differences(in.record(true).observed(), nil, 0, look)
+		found := differences(in.record(true).Observed(), nil, 0, look)
 		for _, d := range found {
-			if d.span.length() > time.Second {
+			if d.span.Length() > time.Second {
 				return ""
 			}
 		}

@@ -10,8 +10,8 @@ import (
 )
 
 // busy returns a story that claims to test persistent writes and linearizable reads, with that many successes of each.
-func busy(each int) *story {
-	s := persistentStory()
+func busy(each int) *sketch {
+	s := persistentSketch()
 	for i := range each {
 		t := float64(i) / 10
 		s.registers("c1", instance(1, "1"), t, t+0.01).lists("c2", t, t+0.01, instance(1, "1"))
@@ -20,23 +20,23 @@ func busy(each int) *story {
 	return s
 }
 
-func (s *story) sometimes(conditions ...Condition) *story {
+func (s *sketch) sometimes(conditions ...Condition) *sketch {
 	s.in.Sometimes = conditions
 	return s
 }
 
-func (s *story) claiming(property Property) *story {
+func (s *sketch) claiming(property Property) *sketch {
 	s.in.Run.Expect[string(property)] = string(Holds)
 	return s
 }
 
-func on(stage string, s *story) *story {
+func on(stage string, s *sketch) *sketch {
 	s.in.Run.Stage = stage
 	return s
 }
 
 // under gives a story a scenario.
-func under(details string, s *story) *story {
+func under(details string, s *sketch) *sketch {
 	s.in.Run.Details = []byte(details)
 	return s
 }
@@ -44,17 +44,17 @@ func under(details string, s *story) *story {
 // The clients of busy(50) stop at 5 s.
 func TestACallMustMeetAFault(t *testing.T) {
 	a := instance(1, "1")
-	late := func(s *story) *story { return s.lists("c2", 30, 30.1, a) }
+	late := func(s *sketch) *sketch { return s.lists("c2", 30, 30.1, a) }
 	for name, c := range map[string]struct {
-		story *story
-		met   bool
+		sketch *sketch
+		met    bool
 	}{
 		"calls during a cut":          {busy(50).fault("isolate", 4, 20), true},
 		"calls before a cut":          {busy(50).fault("isolate", 10, 20), false},
 		"a call after a cut":          {late(busy(50).fault("isolate", 10, 20)), false},
 		"a call that waits for a cut": {busy(50).fault("isolate", 10, 20).lists("c2", 9, 11, a), true},
 		"only observers":              {busy(50).fault("isolate", 10, 20).observes("n1", 0, 99, a), false},
-		"heartbeats":                  {busy(50).fault("isolate", 10, 20).beats("c3", a, 1, 100), true},
+		"heartbeats":                  {busy(50).fault("isolate", 10, 20).heartbeats("c3", a, 1, 100), true},
 		"one fault of two":            {busy(50).fault("isolate", 1, 2).fault("isolate", 10, 20), true},
 		"a clock that stays wrong":    {late(busy(50).fault("clock-jump", 10, 0)), true},
 		"soon after a reset":          {late(busy(50).fault("reset-connections", 20, 20)), true},
@@ -63,7 +63,7 @@ func TestACallMustMeetAFault(t *testing.T) {
 		"long after bit rot":          {late(busy(50).fault("bit-rot", 6, 6)), true},
 	} {
 		for _, expected := range []map[Property]Outcome{{Exercised: Holds}, nil} {
-			v := Judge(t.Context(), c.story.input(), expected)[0]
+			v := Judge(t.Context(), c.sketch.input(), expected)[0]
 			assert.Equal(t, c.met, v.Outcome == Holds, "%s: %v", name, v)
 			assert.Equal(t, !c.met, v.Cause == CauseFaultUnmet, name)
 		}
@@ -74,11 +74,11 @@ func TestACallMustMeetAFault(t *testing.T) {
 
 func TestExercised(t *testing.T) {
 	a := instance(1, "1")
-	unbitten := func(s *story) *story {
+	unbitten := func(s *sketch) *sketch {
 		s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = false, "no packet dropped"
 		return s
 	}
-	skippedLive := func(cause run.SkipCause, text string) *story {
+	skippedLive := func(cause run.SkipCause, text string) *sketch {
 		s := on("live", skippedFor(busy(50).fault("clock-jump", 1, 2), text).fault("isolate", 3, 4))
 		s.in.Plan.Strikes[0].SkipCause = cause
 		return s
@@ -93,16 +93,16 @@ func TestExercised(t *testing.T) {
 	identical := busy(50).sometimes(ViewsDiffered)
 	identical.ephemeral = true
 	identical.observes("n1", 1, 9, a).observes("n2", 1, 9, a).observes("n1", 95, 99, a)
-	leaderOf := func(s *story, node string, t float64) *story {
+	leaderOf := func(s *sketch, node string, t float64) *sketch {
 		return s.logs(t, node, run.EventRaftState, map[string]any{"state": "leader", "term": 2.0})
 	}
-	checkChapters(t, Exercised, []chapter{
+	checkExamples(t, Exercised, []example{
 		{"enough", busy(50), Holds, "100 operations succeeded"},
 		{"too few operations", busy(49), Undecided, "98 operations succeeded, fewer than 100"},
 		{"too few of a kind", busy(60).claiming(Expiry), Undecided,
 			"0 operations of kind beat succeeded, fewer than 10"},
 		{"observers are no traffic", busy(49).observes("n1", 0, 99, a), Undecided, "98 operations"},
-		{"beats are counted apart", busy(49).beats("c3", a, 1, 100), Undecided, "98 operations"},
+		{"beats are counted apart", busy(49).heartbeats("c3", a, 1, 100), Undecided, "98 operations"},
 		{"a fault bit", busy(50).fault("isolate", 1, 2), Holds, "1 fault had an effect"},
 		{"what heals is no fault", busy(50).fault("isolate", 1, 2).fault("heal", 2, 2), Holds, "1 fault had an effect"},
 		{"a fault did not bite", unbitten(busy(50).fault("isolate", 1, 2)), Undecided,

@@ -9,6 +9,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -37,18 +39,18 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 	verdict := Verdict{Property: Expiry, Guarantee: fmt.Sprintf(
 		"A silent client's instance turns unhealthy %s after its last heartbeat and is removed %s after it. Each may "+
 			"happen up to %s late, but never early.",
-		bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))}
+		words.Bound(in.Bounds.UnhealthyAfter), words.Bound(in.Bounds.RemovedAfter), words.Bound(in.Bounds.ExpirySlack))}
 	if atOnce {
 		verdict.Guarantee = fmt.Sprintf(
 			"A silent client's instance is removed %s after its last sign of life. This may happen up to %s late, "+
 				"but never early.",
-			bound(in.Bounds.RemovedAfter), bound(in.Bounds.ExpirySlack))
+			words.Bound(in.Bounds.RemovedAfter), words.Bound(in.Bounds.ExpirySlack))
 	}
 	verdict.Guarantee += " " + whileOwed(in.Bounds) + " The deadlines then restart."
 	early, wrong := 0, wrongViews{verdict: &verdict, audit: audit}
 	unhealthy, removed := map[silence]bool{}, map[silence]bool{}
 	for _, id := range e.ids {
-		for _, v := range e.views[id.service] {
+		for _, v := range e.views[id.Service] {
 			m := e.early(id, v)
 			if m.why == "" {
 				plain, _, lateBy := e.late(id, v, 0)
@@ -74,9 +76,9 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 			if m.why == "" {
 				continue
 			}
-			what := listsAs(id.key, look(v, id.key)) + " " + m.why
+			what := listsAs(id.Key, look(v, id.Key)) + " " + m.why
 			if tolerance := excused.find(m); tolerance != "" {
-				excused.count(excusedCase{tolerance: tolerance, id: id}, v.evidence(id, "%s", what))
+				excused.count(excusedCase{tolerance: tolerance, id: id}, viewEvidence(v, id, "%s", what))
 				continue
 			}
 			before := wrong.lists
@@ -88,7 +90,7 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 	switch {
 	case wrong.lists > 0:
 		return verdict.violated(CauseMistimed, "instances expired too early in %s and too late in "+
-			"%s", counted(early, "list"), counted(wrong.lists-early, "list"))
+			"%s", words.Counted(early, "list"), words.Counted(wrong.lists-early, "list"))
 	case len(unhealthy)+len(removed) == 0 && len(excused.counts) > 0:
 		return verdict.undecided(CauseNothingToJudge, "no instance was seen to expire in time")
 	case len(unhealthy)+len(removed) == 0:
@@ -99,20 +101,20 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 		return verdict.undecided(CauseUnobserved,
 			"%s turned the instance unhealthy in time, but none was observed past %s after the last heartbeat, when "+
 				"the instance must be gone",
-			counted(len(unhealthy), "silence"), in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
+			words.Counted(len(unhealthy), "silence"), in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
 	case len(unhealthy) == 0 && !atOnce:
 		return verdict.undecided(CauseUnobserved,
 			"%s ended in a timely removal, but none was observed earlier, when the instance must be unhealthy",
-			counted(len(removed), "silence"))
+			words.Counted(len(removed), "silence"))
 	}
 	if len(overdue) > 0 {
-		return verdict.holds("%s ended in a removal, none early", counted(len(removed), "silence"))
+		return verdict.holds("%s ended in a removal, none early", words.Counted(len(removed), "silence"))
 	}
 	if atOnce {
-		return verdict.holds("%s ended in a timely removal, none early", counted(len(removed), "silence"))
+		return verdict.holds("%s ended in a timely removal, none early", words.Counted(len(removed), "silence"))
 	}
 	return verdict.holds("%s turned the instance unhealthy in time, %s ended in a timely removal, none early",
-		counted(len(unhealthy), "silence"), counted(len(removed), "silence"))
+		words.Counted(len(unhealthy), "silence"), words.Counted(len(removed), "silence"))
 }
 
 // overdue holds, for each silence, by how much a list that faults excuse was past the instance's deadline.
@@ -122,7 +124,7 @@ type overdue map[silence]time.Duration
 func (o overdue) addTo(v Verdict) Verdict {
 	if len(o) > 0 {
 		v.Reason += fmt.Sprintf("; %s of up to %s excused: faults restarted the deadline",
-			counted(len(o), "delay"), tenths(slices.Max(slices.Collect(maps.Values(o)))))
+			words.Counted(len(o), "delay"), words.Tenths(slices.Max(slices.Collect(maps.Values(o)))))
 	}
 	return v
 }
@@ -171,8 +173,8 @@ func newExpiries(in Input) expiries {
 		presence: in.presence(), times: timesOf(in), lives: map[instanceID][]life{},
 		silences: map[instanceID][]silence{}, windows: map[instanceID]expiryWindows{},
 	}
-	e.views, _ = byService(ephemeral.observed())
-	actions, ids := ephemeral.byInstance()
+	e.views, _ = byService(ephemeral.Observed())
+	actions, ids := ephemeral.ByInstance()
 	for _, id := range ids {
 		if disabled(actions[id]) {
 			continue
@@ -181,8 +183,10 @@ func newExpiries(in Input) expiries {
 		e.lives[id] = livesOf(actions[id], e.times, in.Bounds)
 		e.silences[id] = silencesOf(actions[id], e.times, in.Bounds)
 		e.windows[id] = expiryWindows{
-			windowOver(e.lives[id], func(l life) span { return span{l.since, max(l.healthyUntil, l.listedUntil)} }),
-			windowOver(e.silences[id], func(s silence) span { return span{s.arrived, s.until} }),
+			windowOver(e.lives[id], func(l life) span {
+				return span{From: l.since, To: max(l.healthyUntil, l.listedUntil)}
+			}),
+			windowOver(e.silences[id], func(s silence) span { return span{From: s.arrived, To: s.until} }),
 		}
 	}
 	return e
@@ -190,7 +194,7 @@ func newExpiries(in Input) expiries {
 
 // livesNear returns the lives of an instance that may cover a view.
 func (e expiries) livesNear(id instanceID, v view) []life {
-	return near(e.lives[id], e.windows[id].lives, v.during())
+	return near(e.lives[id], e.windows[id].lives, v.During())
 }
 
 // livesOf merges acknowledged signs of life that are close enough together. A deregistration ends a life.
@@ -200,21 +204,21 @@ func livesOf(actions []action, t times, bounds Bounds) []life {
 	var lives []life
 	var dead time.Duration // a deregistration may take effect until then
 	for _, a := range actions {
-		if a.call == model.Deregister {
+		if a.Call == model.Deregister {
 			dead = max(dead, lateUntil(a, t))
-			for i := len(lives) - 1; i >= 0 && lives[i].listedUntil > a.invoked; i-- {
-				lives[i].healthyUntil, lives[i].listedUntil = min(lives[i].healthyUntil, a.invoked), a.invoked
+			for i := len(lives) - 1; i >= 0 && lives[i].listedUntil > a.Invoked; i-- {
+				lives[i].healthyUntil, lives[i].listedUntil = min(lives[i].healthyUntil, a.Invoked), a.Invoked
 			}
 			continue
 		}
-		if !signOfLife(a) || !a.acknowledged() || a.invoked < dead {
+		if !facts.SignOfLife(a) || !a.Acknowledged() || a.Invoked < dead {
 			continue
 		}
-		if n := len(lives); n > 0 && a.returned < lives[n-1].healthyUntil {
-			lives[n-1].healthyUntil, lives[n-1].listedUntil = a.invoked+healthy, a.invoked+listed
+		if n := len(lives); n > 0 && a.Returned < lives[n-1].healthyUntil {
+			lives[n-1].healthyUntil, lives[n-1].listedUntil = a.Invoked+healthy, a.Invoked+listed
 			lives[n-1].lastBeat = a
 		} else {
-			lives = append(lives, life{a.returned + bounds.Sync, a.invoked + healthy, a.invoked + listed, a})
+			lives = append(lives, life{a.Returned + bounds.Sync, a.Invoked + healthy, a.Invoked + listed, a})
 		}
 	}
 	return lives
@@ -233,18 +237,18 @@ func silencesOf(actions []action, t times, bounds Bounds) []silence {
 	var answered, arrived time.Duration
 	for _, a := range actions {
 		switch {
-		case a.call == model.Deregister:
-			closed(a.invoked)
+		case a.Call == model.Deregister:
+			closed(a.Invoked)
 			open = nil
-		case signOfLife(a):
-			closed(a.invoked)
+		case facts.SignOfLife(a):
+			closed(a.Invoked)
 			arrived = max(arrived, t.arrival(a))
-			if a.acknowledged() {
-				answered = max(answered, a.returned)
+			if a.Acknowledged() {
+				answered = max(answered, a.Returned)
 			}
 			open = nil
 			if answered > 0 { // an instance that was never acknowledged may never have been there
-				open = &silence{id: a.id, answered: answered, arrived: arrived}
+				open = &silence{id: a.ID, answered: answered, arrived: arrived}
 			}
 		}
 	}
@@ -267,7 +271,7 @@ type mistimed struct {
 // early checks whether it is too early for a view to show an instance as unhealthy or absent.
 func (e expiries) early(id instanceID, v view) mistimed {
 	m := mistimed{id: id, list: v}
-	instance, listed := v.find(id.key)
+	instance, listed := v.Find(id.Key)
 	if listed && instance.Healthy {
 		return m
 	}
@@ -276,20 +280,20 @@ func (e expiries) early(id instanceID, v view) mistimed {
 		if listed {
 			limit, lasts = l.healthyUntil, soonest(e.bounds.UnhealthyAfter)
 		}
-		if v.asked < l.since || v.answered > limit || !e.owes(v, id) && !e.heardLast(v, l.lastBeat) {
+		if v.Asked < l.since || v.Answered > limit || !e.owes(v, id) && !e.heardLast(v, l.lastBeat) {
 			continue
 		}
 		m.early = true
 		m.why = fmt.Sprintf("at %s, although its last heartbeat rules that out until %s",
-			seconds(v.answered), seconds(limit))
-		if l.lastBeat.invoked > v.asked {
+			words.Seconds(v.Answered), words.Seconds(limit))
+		if l.lastBeat.Invoked > v.Asked {
 			m.why = fmt.Sprintf("at %s, although its heartbeats were acknowledged from %s to %s",
-				seconds(v.answered), seconds(l.since-e.bounds.Sync), seconds(l.lastBeat.returned))
+				words.Seconds(v.Answered), words.Seconds(l.since-e.bounds.Sync), words.Seconds(l.lastBeat.Returned))
 		}
 		actions := e.actions[id]
-		for _, a := range actions[sent(actions, min(v.answered-lasts-1, v.asked)):sent(actions, v.asked)] {
-			due := a.returned + e.bounds.Sync
-			if signOfLife(a) && a.acknowledged() && l.since <= due && due <= v.asked {
+		for _, a := range actions[facts.Sent(actions, min(v.Answered-lasts-1, v.Asked)):facts.Sent(actions, v.Asked)] {
+			due := a.Returned + e.bounds.Sync
+			if facts.SignOfLife(a) && a.Acknowledged() && l.since <= due && due <= v.Asked {
 				m.signs = append(m.signs, a)
 			}
 		}
@@ -301,26 +305,26 @@ func (e expiries) early(id instanceID, v view) mistimed {
 // heardLast reports whether the group behind a view acknowledged a sign of life, and has been stable since.
 func (e expiries) heardLast(v view, sign action) bool {
 	start, stable := e.timersStart(v)
-	return stable && start <= sign.invoked && e.shows(v, sign, true) && !e.usesConnection(sign.client)
+	return stable && start <= sign.Invoked && e.shows(v, sign, true) && !e.usesConnection(sign.Client)
 }
 
 // late checks a view against the deadlines of timers that count from start at the earliest. It returns the silence that
 // the view falls in, whether the instance is or must be gone, and by how much the view misses its deadline. The silence
 // is zero if no deadline has passed.
 func (e expiries) late(id instanceID, v view, start time.Duration) (s silence, gone bool, by time.Duration) {
-	instance, listed := v.find(id.key)
-	for _, s := range near(e.silences[id], e.windows[id].silences, v.during()) {
-		if v.answered >= s.until || v.asked <= s.arrived {
+	instance, listed := v.Find(id.Key)
+	for _, s := range near(e.silences[id], e.windows[id].silences, v.During()) {
+		if v.Answered >= s.until || v.Asked <= s.arrived {
 			continue
 		}
 		removed := max(s.arrived, start) + e.bounds.RemovedAfter + e.bounds.ExpirySlack
 		unhealthy := max(s.arrived, start) + e.bounds.UnhealthyAfter + e.bounds.ExpirySlack
 		switch {
-		case v.asked > removed && listed:
-			return s, true, v.asked - removed
-		case v.asked > unhealthy && listed && instance.Healthy:
-			return s, false, v.asked - unhealthy
-		case v.asked > unhealthy:
+		case v.Asked > removed && listed:
+			return s, true, v.Asked - removed
+		case v.Asked > unhealthy && listed && instance.Healthy:
+			return s, false, v.Asked - unhealthy
+		case v.Asked > unhealthy:
 			return s, !listed, 0
 		}
 	}
@@ -338,7 +342,7 @@ func (e expiries) lateText(id instanceID, v view, start time.Duration) (s silenc
 		state = "gone"
 	}
 	return s, gone, fmt.Sprintf("at %s, although its last sign of life was at %s and it must be %s by %s",
-		seconds(v.answered), seconds(s.answered), state, seconds(v.asked-by))
+		words.Seconds(v.Answered), words.Seconds(s.answered), state, words.Seconds(v.Asked-by))
 }
 
 // unreplicatedSigns is the rule of UnreplicatedWrite for signs of life. A single one that had time to spread keeps the
@@ -349,7 +353,7 @@ func (e expiries) unreplicatedSigns() excuse[mistimed] {
 	return excuse[mistimed]{UnreplicatedWrite, when, func(m mistimed) bool {
 		return len(m.signs) > 0 && !slices.ContainsFunc(m.signs, func(sign action) bool {
 			at, died := e.times.diedBeforeSpread(sign, e.bounds)
-			return !died || at > m.list.answered
+			return !died || at > m.list.Answered
 		})
 	}}
 }
@@ -357,7 +361,7 @@ func (e expiries) unreplicatedSigns() excuse[mistimed] {
 // memoryOnly is the rule of MemoryOnly.
 func (e expiries) memoryOnly() excuse[mistimed] {
 	return excuse[mistimed]{MemoryOnly, "all nodes have died since the last sign of life", func(m mistimed) bool {
-		return len(m.signs) > 0 && e.times.allDied(m.signs[len(m.signs)-1].invoked, m.list.asked)
+		return len(m.signs) > 0 && e.times.allDied(m.signs[len(m.signs)-1].Invoked, m.list.Asked)
 	}}
 }
 
@@ -372,13 +376,13 @@ func (e expiries) protectThreshold() excuse[mistimed] {
 // unprotected reports whether a view shows true health. Nacos's protect threshold lists all instances as healthy when
 // too few are; at 0 it does so when none is. So another instance of the service must certainly be alive.
 func (e expiries) unprotected(id instanceID, v view) bool {
-	for _, instance := range v.listed {
-		other := instanceID{id.service, instance.Key()}
+	for _, instance := range v.Listed {
+		other := instanceID{Service: id.Service, Key: instance.Key()}
 		if other == id || !instance.Healthy {
 			continue
 		}
 		for _, l := range e.livesNear(other, v) {
-			if v.asked >= l.since && v.answered <= l.healthyUntil && e.owes(v, other) {
+			if v.Asked >= l.since && v.Answered <= l.healthyUntil && e.owes(v, other) {
 				return true
 			}
 		}
@@ -402,22 +406,22 @@ func (e expiries) measured() []expiryTime {
 		if len(e.silences[id]) == 0 {
 			continue
 		}
-		ofNode, seenNodes := byNode(e.views[id.service])
+		ofNode, seenNodes := facts.ByNode(e.views[id.Service])
 		for _, s := range e.silences[id] {
-			if !e.calm(span{s.answered, s.until}) {
+			if !e.calm(span{From: s.answered, To: s.until}) {
 				continue
 			}
 			for _, node := range seenNodes {
 				measured := expiryTime{silence: s, node: node}
 				seen := false
 				views := ofNode[node]
-				first := sort.Search(len(views), func(i int) bool { return views[i].asked >= s.arrived })
+				first := sort.Search(len(views), func(i int) bool { return views[i].Asked >= s.arrived })
 				for _, v := range views[first:] {
-					if v.answered >= s.until {
+					if v.Answered >= s.until {
 						break
 					}
-					instance, listed := v.find(id.key)
-					since := v.answered - s.answered
+					instance, listed := v.Find(id.Key)
+					since := v.Answered - s.answered
 					seen = seen || listed
 					switch {
 					case !listed && seen:

@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -47,7 +48,7 @@ func withoutMajority(in Input) excuse[*model.Operation] {
 	g := groupsOf(in)
 	when := "its node is not in a majority that has had time to elect a leader"
 	return excuse[*model.Operation]{NeedsMajority, when, func(o *model.Operation) bool {
-		v := view{node: nodeOf(o), asked: o.Invoked.T - g.bounds.Sync, answered: max(o.Invoked.T, o.Completed.T)}
+		v := view{Node: nodeOf(o), Asked: o.Invoked.T - g.bounds.Sync, Answered: max(o.Invoked.T, o.Completed.T)}
 		return !g.current(v)
 	}}
 }
@@ -56,5 +57,5 @@ func withoutMajority(in Input) excuse[*model.Operation] {
 func whileOwed(bounds Bounds) string {
 	return fmt.Sprintf("During faults, each group of nodes that reach each other owes this for what it acknowledged. "+
 		"What a change of the groups affects is owed again %s after a loss, and %s after a start or a heal.",
-		bound(bounds.Detect), bound(bounds.Converge))
+		words.Bound(bounds.Detect), words.Bound(bounds.Converge))
 }

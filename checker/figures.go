@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 )
 
@@ -71,9 +72,9 @@ type Unavailability struct {
 
 // add appends a window.
 func (u *Unavailability) add(window span) {
-	u.Windows = append(u.Windows, Window{milliseconds(window.from), milliseconds(window.to)})
-	u.Total = rounded(u.Total + milliseconds(window.length()))
-	u.Longest = max(u.Longest, milliseconds(window.length()))
+	u.Windows = append(u.Windows, Window{milliseconds(window.From), milliseconds(window.To)})
+	u.Total = rounded(u.Total + milliseconds(window.Length()))
+	u.Longest = max(u.Longest, milliseconds(window.Length()))
 }
 
 // Window is a period without a success. It opens with the first operation after a success that fails before the next
@@ -82,9 +83,6 @@ type Window struct {
 	From float64 `json:"from_ms"`
 	To   float64 `json:"to_ms"`
 }
-
-// noticeable is how long an operation may take before waiting for it counts as unavailability.
-const noticeable = time.Second
 
 // NodeUnavailability is the unavailability of one node to its clients.
 type NodeUnavailability struct {
@@ -133,7 +131,7 @@ func Measure(in Input) Figures {
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
 	figures.Missing, figures.Living = missingOf(in)
 	figures.MissedRate = missedRate(in)
-	all, _ := grouped(operations, func(o *model.Operation) Kind {
+	all, _ := facts.Grouped(operations, func(o *model.Operation) Kind {
 		kind, _ := KindOf(o.Invoked)
 		return kind
 	}, cmp.Compare[Kind])
@@ -144,7 +142,7 @@ func Measure(in Input) Figures {
 	}
 	for _, e := range newExpiries(in).measured() {
 		figures.Expiries = append(figures.Expiries, ExpiryFigures{
-			Node: e.node, Service: e.silence.id.service.String(), Instance: e.silence.id.key.String(),
+			Node: e.node, Service: e.silence.id.Service.String(), Instance: e.silence.id.Key.String(),
 			Unhealthy: unlessZero(e.unhealthy), Removed: unlessZero(e.removed),
 		})
 	}
@@ -175,7 +173,7 @@ func operationFigures(in Input, kind Kind, operations []*model.Operation) Operat
 			P99: milliseconds(percentile(latencies, 99)), Max: milliseconds(latencies[len(latencies)-1]),
 		}
 	}
-	byNode, _ := grouped(waited, nodeOf, strings.Compare)
+	byNode, _ := facts.Grouped(waited, nodeOf, strings.Compare)
 	for _, node := range nodes(in) {
 		if len(byNode[node]) > 0 {
 			figures.NodesUnavailable = append(figures.NodesUnavailable, NodeUnavailability{
@@ -209,11 +207,11 @@ func unavailability(operations []*model.Operation) Unavailability {
 		first, _ := slices.BinarySearchFunc(operations, lastSuccess, func(o *model.Operation, t time.Duration) int {
 			return cmp.Compare(o.Invoked.T, t)
 		})
-		if first < len(operations) && to-operations[first].Invoked.T >= noticeable {
+		if first < len(operations) && to-operations[first].Invoked.T >= facts.Noticeable {
 			from = min(from, operations[first].Invoked.T)
 		}
 		if from != never && from < to {
-			all.add(span{from, to})
+			all.add(span{From: from, To: to})
 		}
 	}
 	for _, o := range byEnd {
@@ -261,7 +259,7 @@ func failovers(in Input) []Failover {
 // firstWrite returns the time from a fault until a persistent write invoked after it was acknowledged, or nil.
 func firstWrite(in Input, injected time.Duration) *float64 {
 	first := never
-	for _, o := range invokedFrom(in.operations(), injected) {
+	for _, o := range facts.InvokedFrom(in.operations(), injected) {
 		if o.Invoked.T > first {
 			break
 		}
@@ -279,12 +277,12 @@ func firstWrite(in Input, injected time.Duration) *float64 {
 func convergenceOf(in Input) *float64 {
 	times := timesOf(in)
 	ephemeral := in.record(true)
-	observed := slices.DeleteFunc(ephemeral.observed(), func(v view) bool { return v.asked < times.healed })
+	observed := slices.DeleteFunc(ephemeral.Observed(), func(v view) bool { return v.Asked < times.healed })
 	if times.healed == 0 || unobserved(in, observed, times.healed).exists() {
 		return nil
 	}
 	at := in.convergedAt(observed, times)
-	instances, _ := compared(in, observed, ephemeral.actions, times.settled)
+	instances, _ := compared(in, observed, ephemeral.Actions, times.settled)
 	if instances == 0 || unobserved(in, observed, at).exists() {
 		return nil
 	}

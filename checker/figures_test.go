@@ -13,7 +13,7 @@ import (
 )
 
 func TestLatencies(t *testing.T) {
-	s := persistentStory()
+	s := persistentSketch()
 	for i := range 100 { // 1 ms, 2 ms, … 100 ms
 		s.registers("c1", instance(1, "1"), float64(i), float64(i)+float64(i+1)/1000)
 	}
@@ -30,44 +30,45 @@ func TestLatencies(t *testing.T) {
 
 func TestUnavailability(t *testing.T) {
 	a := instance(1, "1")
-	refused := func(s *story, from, to float64) *story {
+	refused := func(s *sketch, from, to float64) *sketch {
 		return s.writes("c2", model.Register, a, from, to, model.Unknown)
 	}
 	tests := []struct {
-		name  string
-		story *story
-		want  []Window
+		name   string
+		sketch *sketch
+		want   []Window
 	}{
 		// ok  [-] [-] [-]
 		{"all is well",
-			persistentStory().registers("c1", a, 1, 1.1).registers("c1", a, 2, 2.1).registers("c1", a, 3, 3.1), nil},
+			persistentSketch().registers("c1", a, 1, 1.1).registers("c1", a, 2, 2.1).registers("c1", a, 3, 3.1), nil},
 		// ok  [-]            [-]
 		//         [--- given up
 		//           [--- given up
 		{"from the first that was given up to the next success",
-			refused(refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5), 3, 6).registers("c1", a, 8, 8.5),
+			refused(refused(persistentSketch().registers("c1", a, 1, 1.1), 2, 5), 3, 6).registers("c1", a, 8, 8.5),
 			[]Window{{From: 2000, To: 8500}}},
 		// ok  [-]   [-]      [-]
 		//         [--- given up
-		{"given up while others succeeded", refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5).
+		{"given up while others succeeded", refused(persistentSketch().registers("c1", a, 1, 1.1), 2, 5).
 			registers("c1", a, 2.5, 2.6).registers("c1", a, 8, 8.5), nil},
 		// ok  [-] [------------]
-		{"a success that took long was waiting", persistentStory().registers("c1", a, 1, 1.1).registers("c1", a, 2, 8),
+		{"a success that took long was waiting", persistentSketch().registers("c1", a, 1, 1.1).registers("c1", a, 2, 8),
 			[]Window{{From: 2000, To: 8000}}},
 		// ok  [------------]
 		// ok          [-]
-		{"waiting while others succeeded", persistentStory().registers("c1", a, 1, 4.9).registers("c2", a, 4, 4.1),
+		{"waiting while others succeeded", persistentSketch().registers("c1", a, 1, 4.9).registers("c2", a, 4, 4.1),
 			[]Window{{From: 1000, To: 4100}}},
 		// ok  [-]
 		//         [--- given up (the end)
-		{"to the end", refused(persistentStory().registers("c1", a, 1, 1.1), 2, 5), []Window{{From: 2000, To: 5000}}},
-		{"never available", refused(persistentStory(), 2, 5), []Window{{From: 2000, To: 5000}}},
-		{"twice", refused(refused(persistentStory(), 2, 3).registers("c1", a, 4, 4.1), 5, 6).registers("c1", a, 7, 7.1),
+		{"to the end", refused(persistentSketch().registers("c1", a, 1, 1.1), 2, 5), []Window{{From: 2000, To: 5000}}},
+		{"never available", refused(persistentSketch(), 2, 5), []Window{{From: 2000, To: 5000}}},
+		{"twice", refused(refused(persistentSketch(), 2, 3).registers("c1", a, 4, 4.1), 5, 6).registers("c1", a, 7,
+			7.1),
 			[]Window{{From: 2000, To: 4100}, {From: 5000, To: 7100}}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			got := Measure(test.story.input()).Operations[0].Unavailable
+			got := Measure(test.sketch.input()).Operations[0].Unavailable
 			require.Equal(t, test.want, got.Windows)
 			var total, longest float64
 			for _, w := range test.want {
@@ -80,7 +81,7 @@ func TestUnavailability(t *testing.T) {
 }
 
 func TestUnavailabilityByNode(t *testing.T) {
-	s := persistentStory().registers("c1", instance(1, "1"), 1, 1.1).registers("c1", instance(1, "2"), 2.5, 2.6)
+	s := persistentSketch().registers("c1", instance(1, "1"), 1, 1.1).registers("c1", instance(1, "2"), 2.5, 2.6)
 	s.does("c2", model.Register, "n2", 2, 5, model.Unknown, func(invoked, _ *model.Record) {
 		i := instance(1, "3")
 		invoked.Instance = &i
@@ -98,7 +99,7 @@ func TestFailovers(t *testing.T) {
 	leads := map[string]any{"state": "leader", "term": 2.0}
 	follows := map[string]any{"state": "follower", "term": 3.0}
 	a := instance(1, "1")
-	s := persistentStory().
+	s := persistentSketch().
 		logs(1, "n1", run.EventRaftState, leads).
 		registers("c1", a, 9.9, 10.3). // invoked before the fault
 		fault("isolate", 10, 40).
@@ -111,15 +112,15 @@ func TestFailovers(t *testing.T) {
 	require.Equal(t, []Failover{{At: 10000, Text: "isolate n1", Elected: 5500, Write: &write}},
 		Measure(s.input()).Failovers)
 
-	none := persistentStory().logs(1, "n1", run.EventRaftState, leads).fault("isolate", 10, 40).
+	none := persistentSketch().logs(1, "n1", run.EventRaftState, leads).fault("isolate", 10, 40).
 		registers("c1", a, 14, 16.25)
 	require.Empty(t, Measure(none.input()).Failovers, "nobody else became leader")
 }
 
 func TestConvergenceAndExpiryFigures(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
-	s := ephemeralStory(160).fault("isolate", 10, 40).registers("c1", a, 1, 1.1).beats("c1", a, 5, 70).
-		registers("c2", b, 1, 1.1).beats("c2", b, 5, 160).
+	s := ephemeralSketch(160).fault("isolate", 10, 40).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 70).
+		registers("c2", b, 1, 1.1).heartbeats("c2", b, 5, 160).
 		observes("n1", 2, 86, a, b).observes("n2", 2, 86, a, b).observes("n3", 2, 47, b).observes("n3", 47, 87, a, b).
 		observes("n1", 86, 101, sick(a), b).observes("n2", 86, 101, sick(a), b).observes("n3", 87, 102, sick(a), b).
 		observes("n1", 101, 160, b).observes("n2", 101, 160, b).observes("n3", 102, 160, b)
@@ -131,8 +132,8 @@ func TestConvergenceAndExpiryFigures(t *testing.T) {
 	require.InDelta(t, 31000, *figures.Expiries[0].Removed, 0.001)
 	require.InDelta(t, 32000, *figures.Expiries[2].Removed, 0.001)
 
-	require.Nil(t, Measure(ephemeralStory(50).allObserve(0, 50, a).input()).Convergence, "no fault to converge after")
-	apart := ephemeralStory(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).
+	require.Nil(t, Measure(ephemeralSketch(50).allObserve(0, 50, a).input()).Convergence, "no fault to converge after")
+	apart := ephemeralSketch(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).
 		observes("n2", 0, 100, a).observes("n3", 0, 100)
 	require.Nil(t, Measure(apart.input()).Convergence, "views never became identical")
 }
@@ -178,4 +179,68 @@ func TestFiguresAreStable(t *testing.T) {
 		{"expiry_removed_max_ms", 6250, "ms", true},
 	}, figures.Values())
 	require.Empty(t, Figures{}.Values())
+}
+
+func TestFiguresOfThePartitionsSides(t *testing.T) {
+	s := persistentSketch()
+	s.in.Plan.Strikes = []run.Injection{{
+		At: at(1), Kind: run.KindPartition, Text: "partition n3 (leader), n1 | n2, with resets", Bit: true,
+		Machines: []string{"n3", "n1", "n2"},
+	}}
+	for _, node := range []string{"n1", "n2", "n3"} {
+		s.reads("p1", node, model.ReadLocal, 5, 5.1)
+	}
+	require.Equal(t, []SideFigures{
+		{Nodes: []string{"n1", "n3"}, Calls: []CallCount{{LocalRead, 2, 2, 0}}},
+		{Nodes: []string{"n2"}, Calls: []CallCount{{LocalRead, 1, 1, 0}}},
+	}, Measure(s.input()).Cuts[0].Sides)
+}
+
+func TestFiguresOfEitherSideOfACut(t *testing.T) {
+	s := persistentSketch().fault(run.KindIsolate, 15, 36)
+	for i := range 5 {
+		from := 16 + float64(i)
+		s.writes("p1", model.Register, instance(1, "1"), from, from+0.5, model.Fail) // at n1
+		s.reads("p2", "n2", model.ReadLinearizable, from, from+0.1)
+	}
+	figures := Measure(s.input())
+	require.Len(t, figures.Cuts, 1)
+	off, rest := figures.Cuts[0].Sides[0], figures.Cuts[0].Sides[1]
+	require.True(t, off.Off)
+	require.Equal(t, []string{"n1"}, off.Nodes)
+	require.Equal(t, []CallCount{{Kind: PersistentWrite, Total: 5, Unavailable: 4500}}, off.Calls)
+	require.Equal(t, []string{"n2", "n3"}, rest.Nodes)
+	require.Equal(t, []CallCount{{Kind: LinearizableRead, OK: 5, Total: 5}}, rest.Calls)
+	require.Equal(t, "n1", figures.Silent[0].Node, "it answered nobody with success")
+	require.Empty(t, Measure(s.logs(30, "n1", run.EventNodeReady, nil).input()).Silent, "it was still starting")
+}
+
+func TestFiguresOfAZoneFollowItsClients(t *testing.T) {
+	in := persistentSketch().fault(run.KindZone, 15, 36).
+		writes("inside", model.Register, instance(1, "1"), 16, 17, model.OK).
+		writes("outside", model.Register, instance(2, "1"), 18, 19, model.Fail). // both ask n1
+		input()
+	in.Plan.Strikes[0].Machines = []string{"n1", "w1"}
+	in.Run.Machines = []run.Machine{
+		{Name: "w1", Role: "workload", Beside: "n1"}, {Name: "w2", Role: "workload", Beside: "n2"},
+	}
+	in.Run.Clients = map[string][]string{"w1": {"inside"}, "w2": {"outside"}}
+	require.Equal(t, []SideFigures{
+		{Nodes: []string{"n1"}, Off: true, Calls: []CallCount{{PersistentWrite, 1, 1, 1000}}},
+		{Nodes: []string{"n2", "n3"}, Calls: []CallCount{{PersistentWrite, 0, 1, 1000}}},
+	}, Measure(in).Cuts[0].Sides)
+}
+
+func TestFiguresOfLivingInstancesThatAreMissing(t *testing.T) {
+	one := instance(1, "1")
+	healthy := ephemeralSketch(60).registers("e1", one, 1, 1.1).heartbeats("e1", one, 5, 60).allObserve(2, 60, one)
+	figures := Measure(healthy.input())
+	require.Empty(t, figures.Missing)
+	require.Equal(t, 1, figures.Living)
+
+	lossy := ephemeralSketch(60).registers("e1", one, 1, 1.1).heartbeats("e1", one, 5, 60).
+		observes("n1", 2, 60, one).observes("n2", 2, 60, one).observes("n3", 2, 20, one).observes("n3", 20, 30).
+		observes("n3", 30, 60, one)
+	figures = Measure(lossy.input())
+	require.Equal(t, []MissingFigures{{Node: "n3", Instances: 1, Longest: 10000, From: 20010}}, figures.Missing)
 }

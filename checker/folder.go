@@ -32,8 +32,8 @@ func WriteVerdicts(folder run.Folder, verdicts []Verdict) error {
 }
 
 // WriteStory is like WriteVerdicts, but also writes the run's story.
-func WriteStory(folder run.Folder, story []Sentence, verdicts []Verdict) error {
-	return folder.WriteJSON(run.VerdictsFile, verdictsFile{Format: VerdictsFormat, Story: story, Verdicts: verdicts})
+func WriteStory(folder run.Folder, sketch []Sentence, verdicts []Verdict) error {
+	return folder.WriteJSON(run.VerdictsFile, verdictsFile{Format: VerdictsFormat, Story: sketch, Verdicts: verdicts})
 }
 
 // ReadVerdicts reads verdicts.json. Its error wraps fs.ErrNotExist if the run was not judged.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -19,7 +20,7 @@ import (
 func fresh(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Fresh, Guarantee: fmt.Sprintf(
 		"Reads are not stale: a read of a key returns the last write acknowledged at least %s earlier, or a newer one.",
-		bound(in.Bounds.Sync))}
+		words.Bound(in.Bounds.Sync))}
 	log := writeLogOf(in, model.Get)
 	writes := map[string][]*storeWrite{} // acknowledged, by key
 	for _, w := range log.all {
@@ -56,21 +57,22 @@ func fresh(_ context.Context, in Input) Verdict {
 			T: read.Completed.T, Client: read.Invoked.Client, Op: read.Invoked.Op, Node: read.Completed.Node,
 			Text: fmt.Sprintf(
 				"%s read %s at %s and got revision %d, although %s was acknowledged to %s at %s, %s earlier",
-				read.Invoked.Client, key, seconds(read.Completed.T), read.Completed.Data.Revision,
-				what, missed.Invoked.Client, seconds(missed.Completed.T), seconds(behind)),
+				read.Invoked.Client, key, words.Seconds(read.Completed.T), read.Completed.Data.Revision,
+				what, missed.Invoked.Client, words.Seconds(missed.Completed.T), words.Seconds(behind)),
 		})
 	}
 	switch {
 	case stale > 0:
-		return verdict.violated(CauseStale, "%d of %d reads are stale by up to %s", stale, reads, seconds(longest))
+		return verdict.violated(CauseStale, "%d of %d reads are stale by up to %s", stale, reads,
+			words.Seconds(longest))
 	case len(invented) > 0:
 		verdict.Evidence = invented
 		return verdict.violated(CauseWrongData, "%d of %d reads differ from what was written", len(invented), reads)
 	case reads == 0 || len(writes) == 0:
 		return verdict.undecided(CauseNothingToJudge, "the run has %s and writes to %s, so there is nothing to compare",
-			counted(reads, "read"), counted(len(writes), "key"))
+			words.Counted(reads, "read"), words.Counted(len(writes), "key"))
 	}
-	return verdict.holds("%s of %s, none stale", counted(reads, "read"), counted(len(writes), "key"))
+	return verdict.holds("%s of %s, none stale", words.Counted(reads, "read"), words.Counted(len(writes), "key"))
 }
 
 // missedWrite returns the latest write that a read should have shown and did not; nil if it shows that or a newer one.

@@ -7,6 +7,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -31,53 +33,53 @@ func judgeGhosts(in Input, times times, excused *excuses[undone], audit *audit) 
 	verdict := Verdict{Property: NoGhost, Guarantee: fmt.Sprintf(
 		"No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s after its client's "+
 			"last sign of life. %s The silence timer then restarts.",
-		bound(in.Bounds.Sync), bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), whileOwed(in.Bounds))}
+		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack), whileOwed(in.Bounds))}
 	g := groupsOf(in)
 	ephemeral := in.record(true)
-	observed := ephemeral.observed()
-	actions, ids := ephemeral.byInstance()
+	observed := ephemeral.Observed()
+	actions, ids := ephemeral.ByInstance()
 	views, services := byService(observed)
 	judged, ghosts := map[instanceID]bool{}, wrongViews{verdict: &verdict, audit: audit}
 	for _, id := range ids {
 		absent := absencesOf(actions[id], times, in.Bounds)
-		for _, v := range views[id.service] {
+		for _, v := range views[id.Service] {
 			offs := absent.deregistrations(v)
 			if !absent.expired(v, 0) && len(offs) == 0 {
 				continue
 			}
 			start, stable := g.timersStart(v)
-			expired := !heardBefore(actions[id], v.answered) || stable && absent.expired(v, start)
+			expired := !heardBefore(actions[id], v.Answered) || stable && absent.expired(v, start)
 			offs = slices.DeleteFunc(offs, func(off deregistered) bool { return !g.shows(v, off.action, true) })
 			if !audit.count(expired || len(offs) > 0) {
 				continue
 			}
-			if _, listed := v.find(id.key); !listed {
-				if heardBefore(actions[id], v.answered) {
+			if _, listed := v.Find(id.Key); !listed {
+				if heardBefore(actions[id], v.Answered) {
 					judged[id] = true
 				}
 				continue
 			}
 			if expired {
-				ghosts.add(v, id, "lists %s: %s", id.key, absent.why(v, nil))
+				ghosts.add(v, id, "lists %s: %s", id.Key, absent.why(v, nil))
 				continue
 			}
-			wrong := func(off deregistered) undone { return undone{off.action, v, actions[id], views[id.service]} }
+			wrong := func(off deregistered) undone { return undone{off.action, v, actions[id], views[id.Service]} }
 			inexcusable := func(off deregistered) bool { return excused.find(wrong(off)) == "" }
 			if i := slices.IndexFunc(offs, inexcusable); i >= 0 {
-				ghosts.add(v, id, "lists %s: %s", id.key, absent.why(v, &offs[i]))
+				ghosts.add(v, id, "lists %s: %s", id.Key, absent.why(v, &offs[i]))
 				continue
 			}
 			first := wrong(offs[0])
 			excused.count(first.excusedBy(excused.find(first)),
-				v.evidence(id, "lists %s: %s", id.key, absent.why(v, &offs[0])))
+				viewEvidence(v, id, "lists %s: %s", id.Key, absent.why(v, &offs[0])))
 		}
 	}
 	for _, service := range services {
 		for _, v := range views[service] {
-			for _, instance := range v.listed {
-				id := instanceID{service, instance.Key()}
+			for _, instance := range v.Listed {
+				id := instanceID{Service: service, Key: instance.Key()}
 				if _, known := actions[id]; !known {
-					ghosts.add(v, id, "lists %s: no client of this run ever registered it", id.key)
+					ghosts.add(v, id, "lists %s: no client of this run ever registered it", id.Key)
 				}
 			}
 		}
@@ -85,15 +87,15 @@ func judgeGhosts(in Input, times times, excused *excuses[undone], audit *audit) 
 	switch why := unobserved(in, observed, times.settled); {
 	case ghosts.lists > 0:
 		return verdict.violated(CauseLingering,
-			"an instance that should be gone appears in %s", counted(ghosts.lists, "list"))
+			"an instance that should be gone appears in %s", words.Counted(ghosts.lists, "list"))
 	case why.exists():
 		return verdict.undecidedBy(why)
 	case len(judged) == 0:
 		return verdict.undecided(CauseNothingToJudge,
 			"no instance was deregistered or silent long enough to be gone before the run ended at %s",
-			seconds(times.end))
+			words.Seconds(times.end))
 	}
-	return verdict.holds("%s gone from every list", counted(len(judged), "deregistered or silent instance"))
+	return verdict.holds("%s gone from every list", words.Counted(len(judged), "deregistered or silent instance"))
 }
 
 // absences determines when an instance must not be listed.
@@ -116,21 +118,21 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 	var last time.Duration
 	revives := 0 // index of the first action that may revive the instance; it only grows
 	for _, a := range actions {
-		if signOfLife(a) {
+		if facts.SignOfLife(a) {
 			last = max(last, t.arrival(a))
 		}
 		all.arrived = append(all.arrived, last)
-		if a.call != model.Deregister || !a.acknowledged() {
+		if a.Call != model.Deregister || !a.Acknowledged() {
 			continue
 		}
 		// A heartbeat does not register: it can only keep a copy alive.
 		for revives < len(actions) &&
-			(actions[revives].call != model.Register || actions[revives].effective() < a.invoked) {
+			(actions[revives].Call != model.Register || actions[revives].Effective() < a.Invoked) {
 			revives++
 		}
 		off := deregistered{a, never}
 		if revives < len(actions) {
-			off.revived = actions[revives].invoked
+			off.revived = actions[revives].Invoked
 		}
 		all.offs = append(all.offs, off)
 	}
@@ -140,18 +142,18 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 // expired reports whether the instance must be absent from a view because it is silent or was not yet registered. The
 // nodes' timers count from start at the earliest.
 func (all absences) expired(v view, start time.Duration) bool {
-	if !heardBefore(all.actions, v.answered) {
+	if !heardBefore(all.actions, v.Answered) {
 		return true
 	}
-	last := max(all.arrived[sent(all.actions, v.answered)-1], start)
-	return v.asked > last+all.bounds.RemovedAfter+all.bounds.ExpirySlack
+	last := max(all.arrived[facts.Sent(all.actions, v.Answered)-1], start)
+	return v.Asked > last+all.bounds.RemovedAfter+all.bounds.ExpirySlack
 }
 
 // deregistrations returns the deregistrations that a view must reflect.
 func (all absences) deregistrations(v view) (offs []deregistered) {
-	first := sort.Search(len(all.offs), func(i int) bool { return all.offs[i].revived > v.answered })
-	for i := first; i < len(all.offs) && all.offs[i].invoked < v.asked; i++ {
-		if v.asked > all.offs[i].returned+all.bounds.Sync {
+	first := sort.Search(len(all.offs), func(i int) bool { return all.offs[i].revived > v.Answered })
+	for i := first; i < len(all.offs) && all.offs[i].Invoked < v.Asked; i++ {
+		if v.Asked > all.offs[i].Returned+all.bounds.Sync {
 			offs = append(offs, all.offs[i])
 		}
 	}
@@ -161,12 +163,12 @@ func (all absences) deregistrations(v view) (offs []deregistered) {
 // why explains why the instance must be absent from a view.
 func (all absences) why(v view, off *deregistered) string {
 	switch {
-	case !heardBefore(all.actions, v.answered):
+	case !heardBefore(all.actions, v.Answered):
 		return "no client had registered it yet"
 	case off == nil:
-		return signText(all.actions, v.asked)
+		return signText(all.actions, v.Asked)
 	}
-	return fmt.Sprintf("its deregistration by %s was acknowledged at %s", off.client, seconds(off.returned))
+	return fmt.Sprintf("its deregistration by %s was acknowledged at %s", off.Client, words.Seconds(off.Returned))
 }
 
 // heardBefore reports whether a client had sent a sign of life of an instance before a moment.

@@ -152,9 +152,9 @@ func (g *groups) at(moment time.Duration) int {
 
 // during returns the epochs that a period touches. There is at least one.
 func (g *groups) during(period span) []epoch {
-	first := g.at(period.from)
+	first := g.at(period.From)
 	end := first + 1
-	for end < len(g.epochs) && g.epochs[end].from <= period.to {
+	for end < len(g.epochs) && g.epochs[end].from <= period.To {
 		end++
 	}
 	return g.epochs[first:end]
@@ -181,10 +181,10 @@ func (g *groups) periods(holds func(*epoch) bool) (all []span) {
 		if i+1 < len(g.epochs) {
 			to = g.epochs[i+1].from
 		}
-		if n := len(all); n > 0 && all[n-1].to == g.epochs[i].from {
-			all[n-1].to = to
+		if n := len(all); n > 0 && all[n-1].To == g.epochs[i].from {
+			all[n-1].To = to
 		} else {
-			all = append(all, span{g.epochs[i].from, to})
+			all = append(all, span{From: g.epochs[i].from, To: to})
 		}
 	}
 	return all
@@ -213,8 +213,8 @@ func (g *groups) undisturbed(name string, period span) bool {
 
 // member reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a member.
 func (g *groups) member(v view) bool {
-	node, known := g.numbers[v.node]
-	return !known || g.epochs[g.at(v.answered)].members.has(node)
+	node, known := g.numbers[v.Node]
+	return !known || g.epochs[g.at(v.Answered)].members.has(node)
 }
 
 // troubled returns the periods that are not calm, in order.
@@ -235,14 +235,14 @@ func (g *groups) findSources(c *cluster) {
 	for i := range g.epochs {
 		e := &g.epochs[i]
 		for node := range e.started.all() {
-			ready[node] = c.answersAround(g.nodes[node], e.from).to
+			ready[node] = c.answersAround(g.nodes[node], e.from).To
 		}
 		for node := range e.started.all() {
 			same := func(later *epoch) bool {
 				return later.linked[node] == e.reach[node] && later.reach[node] == e.reach[node] &&
 					(later == e || later.started.intersection(e.reach[node]).empty())
 			}
-			if e.returned.has(node) || ready[node] == never || !g.always(span{e.from, ready[node]}, same) {
+			if e.returned.has(node) || ready[node] == never || !g.always(span{From: e.from, To: ready[node]}, same) {
 				continue
 			}
 			for peer := range e.reach[node].all() {

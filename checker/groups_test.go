@@ -13,14 +13,14 @@ import (
 )
 
 // onLinks adds a network fault of the links from one machine to others. It lasts for good if to is 0.
-func (s *story) onLinks(kind run.Kind, from, to float64, machine string, others ...string) *story {
+func (s *sketch) onLinks(kind run.Kind, from, to float64, machine string, others ...string) *sketch {
 	s.fault(kind, from, to).on(append(others, machine)...)
 	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Links = map[string][]string{machine: others}
 	return s
 }
 
 // with changes the parameters of the story's last fault.
-func (s *story) with(change func(*run.Injection)) *story {
+func (s *sketch) with(change func(*run.Injection)) *sketch {
 	change(&s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1])
 	return s
 }
@@ -28,15 +28,15 @@ func (s *story) with(change func(*run.Injection)) *story {
 func delayed(by time.Duration) func(*run.Injection) { return func(s *run.Injection) { s.Delay = by } }
 
 func TestGroupsOverTime(t *testing.T) {
-	plain := func() *story { return ephemeralStory(200) }
-	isolated := func() *story { return plain().onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2") }
-	leads := func(s *story, node string) *story {
+	plain := func() *sketch { return ephemeralSketch(200) }
+	isolated := func() *sketch { return plain().onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2") }
+	leads := func(s *sketch, node string) *sketch {
 		return s.logs(1, node, run.EventRaftState, map[string]any{"state": "leader"})
 	}
 	const all = "n1 n2 n3"
 	for _, c := range []struct {
 		name             string
-		story            *story
+		sketch           *sketch
 		at               float64
 		stable, majority string
 		calm             bool
@@ -81,7 +81,7 @@ func TestGroupsOverTime(t *testing.T) {
 			60, "n2 n3", "n2 n3", true},
 		{"a node answers between a full disk and its removal", plain().fault(run.KindFullDisk, 10, 20).
 			observes("n1", 100, 101).step(run.KindRemoveNode, 150, "n1"), 99, all, all, true},
-		{"two quick replacements", persistentStory().step(run.KindReplaceNode, 10, "n1", "n4").
+		{"two quick replacements", persistentSketch().step(run.KindReplaceNode, 10, "n1", "n4").
 			step(run.KindReplaceNode, 25, "n2", "n5").does("p1", model.Register, "n3", 60, 61, model.OK,
 			func(_, _ *model.Record) {}), 50, "n3 n5 n4", "n3 n5 n4", true},
 		{"a node is slow to start", plain().step(run.KindKill, 10, "n3").step(run.KindRestart, 90, "n3").
@@ -92,7 +92,7 @@ func TestGroupsOverTime(t *testing.T) {
 			20, all, all, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			g := groupsOf(c.story.input())
+			g := groupsOf(c.sketch.input())
 			e := g.epochs[g.at(at(c.at))]
 			require.Equal(t, c.stable, strings.Join(g.named(e.stable), " "), "stable")
 			require.Equal(t, c.majority, strings.Join(g.named(e.majority), " "), "majority")
@@ -112,7 +112,7 @@ func TestEveryRunIsCalmAfterItsRecovery(t *testing.T) {
 		}
 	}
 	for range 1000 {
-		s, last := ephemeralStory(200), 0.0
+		s, last := ephemeralSketch(200), 0.0
 		for from := 1.0; from < 60; from += float64(random.IntN(20)) {
 			kind, to, first := kinds[random.IntN(len(kinds))], from+1+float64(random.IntN(40)), random.IntN(3)
 			if last = max(last, to); kind.Family() == run.NetworkFamily {
@@ -122,30 +122,31 @@ func TestEveryRunIsCalmAfterItsRecovery(t *testing.T) {
 			}
 		}
 		g := groupsOf(s.input())
-		require.True(t, g.calm(span{at(last) + g.bounds.Converge, never}), "%+v", s.in.Plan)
+		require.True(t, g.calm(span{From: at(last) + g.bounds.Converge, To: never}), "%+v", s.in.Plan)
 	}
 }
 
 func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 	a := instance(1, "1")
 	// lacks has the instance's heartbeats acknowledged at n1. One node lacks it for a second, from a moment on.
-	lacks := func(node string, from float64) *story {
-		return ephemeralStory(130).registers("c1", a, 1, 1.1).beats("c1", a, 5, 130).
+	lacks := func(node string, from float64) *sketch {
+		return ephemeralSketch(130).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 130).
 			observes(node, from, from+1).allObserve(125, 130, a)
 	}
-	connected := func(s *story) *story {
+	connected := func(s *sketch) *sketch {
 		s.in.Run.Protocol = string(model.GRPC)
 		return s
 	}
-	cut := func(s *story, one string, others ...string) *story {
+	cut := func(s *sketch, one string, others ...string) *sketch {
 		return s.onLinks(run.KindCut, 20, 100, one, others...)
 	}
 	// resumed has no heartbeat acknowledged from 20 s until a moment. n2 lacks the instance for a second.
-	resumed := func(beat, lacking float64) *story {
-		return cut(ephemeralStory(130).registers("c1", a, 1, 1.1).beats("c1", a, 5, 20).beats("c1", a, beat, 130).
+	resumed := func(beat, lacking float64) *sketch {
+		return cut(ephemeralSketch(130).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).heartbeats("c1", a, beat,
+			130).
 			observes("n2", lacking, lacking+1).allObserve(125, 130, a), "n3", "n1", "n2")
 	}
-	checkChapters(t, NoLoss, []chapter{
+	checkExamples(t, NoLoss, []example{
 		{"a late heartbeat while the group notices a cut", resumed(34, 36), Holds, ""},
 		{"once it is replicated", resumed(34, 40), Violated, "n2 does not list"},
 		{"a first heartbeat just before a heal", resumed(98, 104), Holds, ""},
@@ -178,12 +179,12 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 func TestWritesAreOwedDuringFaults(t *testing.T) {
 	a := instance(1, "1")
 	// gone has the instance deregistered at n1 at 30 s. One node lists it for a second, from a moment on.
-	gone := func(node string, from float64) *story {
-		return ephemeralStory(130).registers("c1", a, 25, 25.1).deregisters("c1", a, 30, 30.1).
+	gone := func(node string, from float64) *sketch {
+		return ephemeralSketch(130).registers("c1", a, 25, 25.1).deregisters("c1", a, 30, 30.1).
 			observes(node, from, from+1, a).allObserve(125, 130).tolerating()
 	}
-	cut := func(s *story, from float64) *story { return s.onLinks(run.KindCut, from, 100, "n3", "n1", "n2") }
-	checkChapters(t, NoGhost, []chapter{
+	cut := func(s *sketch, from float64) *sketch { return s.onLinks(run.KindCut, from, 100, "n3", "n1", "n2") }
+	checkExamples(t, NoGhost, []example{
 		{"in the group", cut(gone("n2", 36), 20), Violated, "n2 lists"},
 		{"outside it", cut(gone("n3", 36), 20), Holds, ""},
 		{"a node that is cut off keeps what it knew", cut(gone("n3", 45), 40), Violated, "n3 lists"},
@@ -192,10 +193,10 @@ func TestWritesAreOwedDuringFaults(t *testing.T) {
 		{"a restarted node shows what its peers knew", gone("n3", 50.5).fault(run.KindKill, 20, 50).on("n3"),
 			Violated, "n3 lists"},
 	})
-	lacks := func(node string, from float64) *story {
-		return persistentStory().registers("c1", a, 30, 30.1).observes(node, from, from+1).allObserve(95, 100, a)
+	lacks := func(node string, from float64) *sketch {
+		return persistentSketch().registers("c1", a, 30, 30.1).observes(node, from, from+1).allObserve(95, 100, a)
 	}
-	checkChapters(t, Durable, []chapter{
+	checkExamples(t, Durable, []example{
 		{"in the majority", lacks("n2", 40).onLinks(run.KindCut, 20, 70, "n3", "n1", "n2"), Violated, "n2 does not"},
 		{"outside it", lacks("n3", 40).onLinks(run.KindCut, 20, 70, "n3", "n1", "n2"), Holds, ""},
 		{"a node restarts into a majority", lacks("n3", 50.5).fault(run.KindKill, 20, 50).on("n3"),
@@ -205,40 +206,40 @@ func TestWritesAreOwedDuringFaults(t *testing.T) {
 }
 
 func TestAnswersAreOwedDuringFaults(t *testing.T) {
-	cut := func(s *story) *story { return s.onLinks(run.KindCut, 10, 0, "n3", "n1", "n2").allObserve(90, 100) }
-	operated := func(s *story) *story {
+	cut := func(s *sketch) *sketch { return s.onLinks(run.KindCut, 10, 0, "n3", "n1", "n2").allObserve(90, 100) }
+	operated := func(s *sketch) *sketch {
 		s.in.Run.Options = map[string]string{optionTarget: "n1,n2,n3"}
 		return s
 	}
 	// forwarded has each heartbeat of one instance fail, at one node after the other, while others succeed.
-	forwarded := func(from, to float64) *story {
-		s := ephemeralStory(100).step(run.KindCrash, 10, "n3").beats("c2", instance(2, "1"), 5, 95)
+	forwarded := func(from, to float64) *sketch {
+		s := ephemeralSketch(100).step(run.KindCrash, 10, "n3").heartbeats("c2", instance(2, "1"), 5, 95)
 		for second := from; second < to; second++ {
 			s.does("c1", model.Heartbeat, []string{"n1", "n2"}[int(second)%2], second, second+0.5, model.Unknown,
 				func(invoked, _ *model.Record) { invoked.Instance = new(instance(1, "1")) })
 		}
 		return s.observes("n2", 90, 100)
 	}
-	checkChapters(t, Available, []chapter{
-		{"persistent writes in the majority", cut(persistentStory().failsEach("n2", model.Register, 36, 43)),
+	checkExamples(t, Available, []example{
+		{"persistent writes in the majority", cut(persistentSketch().failsEach("n2", model.Register, 36, 43)),
 			Violated, "at n2"},
-		{"while it notices the cut", cut(persistentStory().failsEach("n2", model.Register, 10, 39)), Holds, ""},
-		{"until the clients stop", cut(persistentStory().failsEach("n2", model.Register, 10, 30)),
+		{"while it notices the cut", cut(persistentSketch().failsEach("n2", model.Register, 10, 39)), Holds, ""},
+		{"until the clients stop", cut(persistentSketch().failsEach("n2", model.Register, 10, 30)),
 			Undecided, "writes were still failing at 30.000 s"},
-		{"in the minority", cut(persistentStory().failsEach("n3", model.Register, 10, 99)), Holds, ""},
-		{"ephemeral writes in the minority", cut(ephemeralStory(100).failsEach("n3", model.Register, 36, 43)),
+		{"in the minority", cut(persistentSketch().failsEach("n3", model.Register, 10, 99)), Holds, ""},
+		{"ephemeral writes in the minority", cut(ephemeralSketch(100).failsEach("n3", model.Register, 36, 43)),
 			Violated, "at n3"},
 		{"of a system that needs a majority",
-			cut(ephemeralStory(100).failsEach("n3", model.Register, 36, 43)).tolerating(NeedsMajority),
+			cut(ephemeralSketch(100).failsEach("n3", model.Register, 36, 43)).tolerating(NeedsMajority),
 			Holds, "1 outage excused: needs-majority"},
 		{"which does not excuse the majority",
-			cut(ephemeralStory(100).failsEach("n2", model.Register, 42, 49)).tolerating(NeedsMajority),
+			cut(ephemeralSketch(100).failsEach("n2", model.Register, 42, 49)).tolerating(NeedsMajority),
 			Violated, "at n2"},
-		{"local reads at once", cut(ephemeralStory(100).failsEach("n3", model.Observe, 10, 17)), Violated, "at n3"},
+		{"local reads at once", cut(ephemeralSketch(100).failsEach("n3", model.Observe, 10, 17)), Violated, "at n3"},
 		{"unless the user's command may have cut off the clients",
-			operated(cut(ephemeralStory(100).failsEach("n3", model.Observe, 10, 17))).
+			operated(cut(ephemeralSketch(100).failsEach("n3", model.Observe, 10, 17))).
 				with(func(s *run.Injection) { s.Until = at(60) }), Holds, ""},
-		{"a slight delay does not excuse a refusal", ephemeralStory(100).allObserve(90, 100).
+		{"a slight delay does not excuse a refusal", ephemeralSketch(100).allObserve(90, 100).
 			onLinks(run.KindSlowLink, 10, 0, "n2", "n3").with(delayed(100*time.Millisecond)).
 			failsEach("n1", model.Observe, 30, 40), Violated, "at n1"},
 		{"one instance until the takeover", forwarded(10, 39), Holds, ""},
@@ -249,8 +250,8 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 func TestSubscribersAreOwedPushesDuringFaults(t *testing.T) {
 	a := instance(1, "1")
 	// stale has a subscriber at n1 that misses a registration at 40 s for ten seconds.
-	stale := func() *story {
-		s := ephemeralStory(130).pushed("s1", 1).registers("c1", a, 40, 40.1).pushed("s1", 50, a).
+	stale := func() *sketch {
+		s := ephemeralSketch(130).pushed("s1", 1).registers("c1", a, 40, 40.1).pushed("s1", 50, a).
 			observes("n1", 0, 40).observes("n1", 40.5, 130, a)
 		for i := range s.records {
 			if s.records[i].Call == model.Pushed {
@@ -260,7 +261,7 @@ func TestSubscribersAreOwedPushesDuringFaults(t *testing.T) {
 		s.in.Run.Protocol = string(model.GRPC)
 		return s.observes("n2", 120, 130, a).observes("n3", 120, 130, a)
 	}
-	checkChapters(t, Pushed, []chapter{
+	checkExamples(t, Pushed, []example{
 		{"its node is cut off from its peers", stale().fault(run.KindIsolate, 35, 100), Violated, "s1"},
 		{"another node has died", stale().fault(run.KindKill, 35, 100).on("n3"), Violated, "s1"},
 		{"it is cut off from its node", stale().onLinks(run.KindCut, 35, 48, "clients", "n1"), Holds, ""},
@@ -269,12 +270,12 @@ func TestSubscribersAreOwedPushesDuringFaults(t *testing.T) {
 
 func TestAnExcuseMustLastAsLongAsADivergence(t *testing.T) {
 	a := instance(1, "1")
-	diverged := func(until float64) *story {
-		return ephemeralStory(200).fault(run.KindClockJump, 20, 40).observes("n1", 0, 200, a).
+	diverged := func(until float64) *sketch {
+		return ephemeralSketch(200).fault(run.KindClockJump, 20, 40).observes("n1", 0, 200, a).
 			observes("n3", 0, 200, a).observes("n2", 0, 30, a).observes("n2", 30, until).observes("n2", until, 200, a).
 			tolerating(WallClock)
 	}
-	checkChapters(t, Converged, []chapter{
+	checkExamples(t, Converged, []example{
 		{"within the recovery", diverged(55), Holds, "1 instance excused: wall-clock"},
 		{"for good", diverged(200), Violated, "n2 does not list it"},
 	})

@@ -10,14 +10,14 @@ import (
 )
 
 // rejectsPolls adds polls of a node, one in each interval, that are refused at once.
-func (s *story) rejectsPolls(node string, from, to, interval float64) *story {
+func (s *sketch) rejectsPolls(node string, from, to, interval float64) *sketch {
 	for t := from; t < to; t += interval {
 		s.does("observer-"+node, model.Observe, node, t, t+0.01, model.Fail, func(_, _ *model.Record) {})
 	}
 	return s
 }
 
-func (s *story) pausesClients(from, to float64) *story {
+func (s *sketch) pausesClients(from, to float64) *sketch {
 	s.in.Run.Machines = []run.Machine{{Name: "clients", Role: "workload"}}
 	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Injection{
 		At: at(from), Until: at(to), Kind: run.KindPause, Text: "pause clients", Machines: []string{"clients"},
@@ -27,7 +27,7 @@ func (s *story) pausesClients(from, to float64) *story {
 }
 
 // hasSpare makes n3 a spare of a cluster of two nodes, with the given changes of membership.
-func (s *story) hasSpare(changes ...run.Injection) *story {
+func (s *sketch) hasSpare(changes ...run.Injection) *sketch {
 	for _, name := range s.in.History.Header.Nodes {
 		s.in.Run.Machines = append(s.in.Run.Machines, run.Machine{Name: name, Role: "node"})
 	}
@@ -37,8 +37,8 @@ func (s *story) hasSpare(changes ...run.Injection) *story {
 
 func TestStoryOfWhatClientsSuffered(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
-	both := func() *story { return ephemeralStory(60).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1) }
-	expires := func(s *story, t float64, node string, i model.Instance) *story {
+	both := func() *sketch { return ephemeralSketch(60).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1) }
+	expires := func(s *sketch, t float64, node string, i model.Instance) *sketch {
 		return s.logs(t, node, run.EventInstanceExpired, map[string]any{
 			"service": s.service.String(), "instance": i.Key().String(), "silent_ms": 31_000.0,
 		})
@@ -56,15 +56,17 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 			Service: subscribed.service, Instances: listed,
 		})
 	}
-	flapping := ephemeralStory(100).registers("e1", a, 1, 1.1).observes("n1", 2, 10, a)
+	flapping := ephemeralSketch(100).registers("e1", a, 1, 1.1).observes("n1", 2, 10, a)
 	for i, length := range []float64{1, 4, 1, 3, 2} {
 		from := 10 + 15*float64(i)
 		flapping.observes("n1", from, from+length).observes("n1", from+length, from+15, a)
 	}
-	silent := func(node string) *story { return ephemeralStory(60).observes("n1", 2, 60).rejectsPolls(node, 2, 60, 1) }
+	silent := func(node string) *sketch {
+		return ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls(node, 2, 60, 1)
+	}
 	for name, c := range map[string]struct {
-		story *story
-		want  string
+		sketch *sketch
+		want   string
 	}{
 		"a spare that is never added": {silent("n3").hasSpare(), ""},
 		"a spare whose addition was skipped": {
@@ -123,24 +125,24 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 				"Every call succeeded (1 in total).",
 		},
 		"an outage that only polls show": {
-			ephemeralStory(60).allObserve(2, 20).observes("n1", 20, 60).rejectsPolls("n2", 20, 30, 0.5).observes("n2",
+			ephemeralSketch(60).allObserve(2, 20).observes("n1", 20, 60).rejectsPolls("n2", 20, 30, 0.5).observes("n2",
 				30, 60),
 			"No call to n2 succeeded from 20.0 s to 30.0 s (20 failed or hung).",
 		},
 		"an outage of all nodes": {
-			ephemeralStory(60).rejectsPolls("n1", 20, 30, 1).rejectsPolls("n2", 20, 30, 1).allObserve(30, 60),
+			ephemeralSketch(60).rejectsPolls("n1", 20, 30, 1).rejectsPolls("n2", 20, 30, 1).allObserve(30, 60),
 			"No call succeeded from 20.0 s to 30.0 s (20 failed or hung).",
 		},
 		"hardly any calls": {
-			ephemeralStory(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 22, 1).observes("n2", 22, 60), "",
+			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 22, 1).observes("n2", 22, 60), "",
 		},
 		"a burst of failures, and then no calls": {
-			ephemeralStory(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 20.1, 0.01).observes("n2", 24, 60), "",
+			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 20.1, 0.01).observes("n2", 24, 60), "",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want,
-				partOf(c.story, OneLeader, func(s Sentence) bool { return s.About == AboutClients }))
+				partOf(c.sketch, OneLeader, func(s Sentence) bool { return s.About == AboutClients }))
 		})
 	}
 	figures := Measure(paused.input())

@@ -4,100 +4,31 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math"
 	"reflect"
 	"slices"
-	"sort"
-	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
 
-// never is the return time of an unanswered operation. It may take effect at any time, or not at all.
-const never = time.Duration(math.MaxInt64)
+// Short names for the facts that most files use.
+type (
+	span       = facts.Span
+	view       = facts.View
+	action     = facts.Action
+	record     = facts.Record
+	instanceID = facts.InstanceID
+)
 
-// instanceID names an instance in the whole registry.
-type instanceID struct {
-	service model.Service
-	key     model.InstanceKey
-}
+const never = facts.Never
 
-func compareIDs(a, b instanceID) int {
-	return cmp.Or(a.service.Compare(b.service), a.key.Compare(b.key))
-}
-
-// action is an operation of a client on one instance: Register, Deregister, Update or Beat. For an operation on a whole
-// service, the instance and its key are zero.
-type action struct {
-	id       instanceID
-	call     model.Call
-	instance model.Instance
-	settings *model.ServiceSettings
-	client   string
-	op       int64
-	node     string
-	invoked  time.Duration
-	// returned is when the client got an answer or gave up. See effective.
-	returned time.Duration
-	phase    model.Phase
-}
-
-// effective returns the latest time at which the action can take effect: never for an unknown outcome.
-func (a action) effective() time.Duration {
-	if a.phase == model.OK {
-		return a.returned
-	}
-	return never
-}
-
-// acknowledged reports whether the registry answered with success.
-func (a action) acknowledged() bool { return a.phase == model.OK }
-
-// view is one answered list of a service.
-type view struct {
-	service  model.Service
-	client   string
-	op       int64
-	node     string
-	call     model.Call
-	read     model.ReadMode
-	asked    time.Duration
-	answered time.Duration
-	listed   []model.Instance
-	filter   model.Filter
-	// sampled is set if a subscriber still held this list, and had not just received it.
-	sampled bool
-	// sender is the node that pushed a subscriber's list. It is empty if the subscriber is known to poll.
-	sender string
-	// resumes is set if faults may have kept the observer from seeing what the node listed since its last view.
-	resumes bool
-}
-
-// find returns the first listed instance with a key.
-func (v view) find(key model.InstanceKey) (model.Instance, bool) {
-	if at := v.next(key, 0); at < len(v.listed) {
-		return v.listed[at], true
-	}
-	return model.Instance{}, false
-}
-
-// next returns the first index at or after from that holds key, or len(v.listed).
-func (v *view) next(key model.InstanceKey, from int) int {
-	for ; from < len(v.listed); from++ {
-		if i := &v.listed[from]; i.Port == key.Port && i.IP == key.IP && i.Cluster == key.Cluster {
-			break
-		}
-	}
-	return from
-}
-
-// evidence returns evidence about an instance in the view. The node's name precedes the formatted text.
-func (v view) evidence(id instanceID, format string, arguments ...any) Evidence {
+// viewEvidence returns evidence about an instance in the view. The node's name precedes the formatted text.
+func viewEvidence(v view, id instanceID, format string, arguments ...any) Evidence {
 	return Evidence{
-		T: v.answered, Node: v.node, Client: v.client, Op: v.op, Service: &id.service, Instance: id.key.String(),
-		Text: v.node + " " + fmt.Sprintf(format, arguments...),
+		T: v.Answered, Node: v.Node, Client: v.Client, Op: v.Op, Service: &id.Service, Instance: id.Key.String(),
+		Text: v.Node + " " + fmt.Sprintf(format, arguments...),
 	}
 }
 
@@ -106,9 +37,9 @@ func (v view) evidence(id instanceID, format string, arguments ...any) Evidence 
 type wrongViews struct {
 	verdict *Verdict
 	// audit, if not nil, may excuse a view.
-	audit *audit
-	lists int
-	told  map[instanceAtNode]bool
+	audit    *audit
+	lists    int
+	reported map[instanceAtNode]bool
 }
 
 type instanceAtNode struct {
@@ -118,37 +49,17 @@ type instanceAtNode struct {
 
 // add counts a view; see view.evidence.
 func (a *wrongViews) add(v view, id instanceID, format string, arguments ...any) {
-	if a.audit != nil && a.audit.excuses(v, id, v.evidence(id, format, arguments...)) {
+	if a.audit != nil && a.audit.excuses(v, id, viewEvidence(v, id, format, arguments...)) {
 		return
 	}
 	a.lists++
-	if at := (instanceAtNode{id, v.node}); !a.told[at] {
-		if a.told == nil {
-			a.told = map[instanceAtNode]bool{}
+	if at := (instanceAtNode{id, v.Node}); !a.reported[at] {
+		if a.reported == nil {
+			a.reported = map[instanceAtNode]bool{}
 		}
-		a.told[at] = true
-		a.verdict.Evidence = append(a.verdict.Evidence, v.evidence(id, format, arguments...))
+		a.reported[at] = true
+		a.verdict.Evidence = append(a.verdict.Evidence, viewEvidence(v, id, format, arguments...))
 	}
-}
-
-// record holds the operations on either ephemeral or persistent instances, in the order of invocation.
-type record struct {
-	// actions excludes failed operations, which had no effect.
-	actions []action
-	// views excludes unanswered and filtered lists.
-	views []view
-	// selections are the answered lists that had a filter.
-	selections []view
-}
-
-// acknowledgedWrites counts the acknowledged actions other than heartbeats.
-func (r record) acknowledgedWrites() (n int) {
-	for _, a := range r.actions {
-		if a.acknowledged() && a.call != model.Heartbeat {
-			n++
-		}
-	}
-	return n
 }
 
 // historyIndex caches what all checkers derive from a history. Building it costs more than most checks.
@@ -160,7 +71,7 @@ type historyIndex struct {
 	// converged caches convergedAt. 0 means not yet computed.
 	converged time.Duration
 	// lists caches followed.
-	lists *listsIndex
+	lists *facts.Lists
 	// The rest caches endOf, timesOf, groupsOf, presence and subscriptions.
 	end           time.Duration
 	times         *times
@@ -186,10 +97,10 @@ func (in Input) indexed() Input {
 		}
 		if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 			index.groups = groupsOf(in)
-			index.groups.markGaps(index.ephemeral.views)
-			index.groups.markGaps(index.persistent.views)
+			index.groups.markGaps(index.ephemeral.Views)
+			index.groups.markGaps(index.persistent.Views)
 		}
-		index.ephemeral.views = append(index.ephemeral.views, subscriberViews(index.subscriptions)...)
+		index.ephemeral.Views = append(index.ephemeral.Views, subscriberViews(index.subscriptions)...)
 		in.index = index
 	}
 	return in
@@ -200,17 +111,6 @@ func (in Input) operations() []*model.Operation { return in.indexed().index.oper
 
 // subscriptions returns the history's subscriptions, in the order in which they began.
 func (in Input) subscriptions() []*subscription { return in.indexed().index.subscriptions }
-
-// invokedFrom returns the operations that were invoked at or after a moment. They must be in the order of invocation.
-func invokedFrom(operations []*model.Operation, from time.Duration) []*model.Operation {
-	return operations[sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T >= from }):]
-}
-
-// invokedDuring is like invokedFrom, for a period with both its ends.
-func invokedDuring(operations []*model.Operation, during span) []*model.Operation {
-	operations = invokedFrom(operations, during.from)
-	return operations[:sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T > during.to })]
-}
 
 // record returns the operations on ephemeral or on persistent instances.
 func (in Input) record(ephemeral bool) record {
@@ -224,7 +124,7 @@ func (in Input) record(ephemeral bool) record {
 // pushes.
 func (in Input) lists(ephemeral bool) []view {
 	r := in.record(ephemeral)
-	views := append(slices.DeleteFunc(slices.Clone(r.views), view.pushed), r.selections...)
+	views := append(slices.DeleteFunc(slices.Clone(r.Views), view.Pushed), r.Selections...)
 	for _, s := range in.subscriptions() {
 		if s.ephemeral == ephemeral {
 			views = append(views, s.pushes...)
@@ -237,20 +137,20 @@ func recordOf(operations []*model.Operation, ephemeral bool) record {
 	of := slices.DeleteFunc(slices.Clone(operations), func(o *model.Operation) bool {
 		return o.Invoked.Ephemeral != ephemeral
 	})
-	r := record{views: make([]view, 0, len(of))}
+	r := record{Views: make([]view, 0, len(of))}
 	for _, o := range of {
 		switch o.Invoked.Call {
 		case model.Query, model.Observe:
 			if o.Completed.Phase == model.OK {
-				r.views = append(r.views, viewOf(o))
+				r.Views = append(r.Views, viewOf(o))
 			}
 		case model.Select:
 			if o.Completed.Phase == model.OK {
-				r.selections = append(r.selections, viewOf(o))
+				r.Selections = append(r.Selections, viewOf(o))
 			}
 		case model.Register, model.Deregister, model.Update, model.Heartbeat:
 			if o.Completed.Phase != model.Fail && o.Invoked.Instance != nil {
-				r.actions = append(r.actions, actionOf(o))
+				r.Actions = append(r.Actions, actionOf(o))
 			}
 		}
 	}
@@ -259,9 +159,9 @@ func recordOf(operations []*model.Operation, ephemeral bool) record {
 
 func viewOf(o *model.Operation) view {
 	return view{
-		service: o.Invoked.Service, client: o.Invoked.Client, op: o.Invoked.Op, node: nodeOf(o), call: o.Invoked.Call,
-		read: o.Invoked.Read, asked: o.Invoked.T, answered: max(o.Invoked.T, o.Completed.T),
-		listed: inClusters(o.Completed.Instances), filter: o.Invoked.Filter,
+		Service: o.Invoked.Service, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o), Call: o.Invoked.Call,
+		Read: o.Invoked.Read, Asked: o.Invoked.T, Answered: max(o.Invoked.T, o.Completed.T),
+		Listed: inClusters(o.Completed.Instances), Filter: o.Invoked.Filter,
 	}
 }
 
@@ -271,10 +171,10 @@ func actionOf(o *model.Operation) action {
 		instance = inCluster(*o.Invoked.Instance)
 	}
 	return action{
-		id: instanceID{o.Invoked.Service, instance.Key()}, call: o.Invoked.Call, instance: instance,
-		settings: o.Invoked.Settings,
-		client:   o.Invoked.Client, op: o.Invoked.Op, node: nodeOf(o),
-		invoked: o.Invoked.T, returned: max(o.Invoked.T, o.Completed.T), phase: o.Completed.Phase,
+		ID: instanceID{Service: o.Invoked.Service, Key: instance.Key()}, Call: o.Invoked.Call, Instance: instance,
+		Settings: o.Invoked.Settings,
+		Client:   o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
+		Invoked: o.Invoked.T, Returned: max(o.Invoked.T, o.Completed.T), Phase: o.Completed.Phase,
 	}
 }
 
@@ -305,85 +205,19 @@ func inClusters(instances []model.Instance) []model.Instance {
 	return filled
 }
 
-// observed returns the observers' views.
-func (r record) observed() []view {
-	observed := make([]view, 0, len(r.views))
-	for i := range r.views {
-		if r.views[i].call == model.Observe {
-			observed = append(observed, r.views[i])
-		}
-	}
-	return observed
-}
-
-// sent returns how many of an instance's actions had been invoked by a moment.
-func sent(actions []action, by time.Duration) int {
-	return sort.Search(len(actions), func(i int) bool { return actions[i].invoked > by })
-}
-
 // lastSign returns the last sign of life of an instance that was sent by a moment; nil if there was none.
 func lastSign(actions []action, by time.Duration) *action {
-	for i := sent(actions, by) - 1; i >= 0; i-- {
-		if signOfLife(actions[i]) {
+	for i := facts.Sent(actions, by) - 1; i >= 0; i-- {
+		if facts.SignOfLife(actions[i]) {
 			return &actions[i]
 		}
 	}
 	return nil
 }
 
-// byInstance groups the actions by instance and returns the sorted instances.
-func (r record) byInstance() (map[instanceID][]action, []instanceID) {
-	return grouped(r.actions, func(a action) instanceID { return a.id }, compareIDs)
-}
-
-// services returns the services of all actions and views, sorted.
-func (r record) services() []model.Service {
-	seen := map[model.Service]bool{}
-	for _, a := range r.actions {
-		seen[a.id.service] = true
-	}
-	for _, v := range r.views {
-		seen[v.service] = true
-	}
-	return sortedKeys(seen, model.Service.Compare)
-}
-
-// grouped groups values by name, keeping their order, and returns the sorted names. It sizes the groups first, because
-// histories are large.
-func grouped[V any, K comparable](values []V, name func(V) K, compare func(a, b K) int) (map[K][]V, []K) {
-	numbers, sizes := map[K]int{}, []int{} // groups are numbered by first appearance
-	of := make([]int, len(values))
-	for i, value := range values {
-		key := name(value)
-		number, known := numbers[key]
-		if !known {
-			number = len(sizes)
-			numbers[key], sizes = number, append(sizes, 0)
-		}
-		of[i] = number
-		sizes[number]++
-	}
-	sorted := make([][]V, len(sizes))
-	for number, size := range sizes {
-		sorted[number] = make([]V, 0, size)
-	}
-	for i, value := range values {
-		sorted[of[i]] = append(sorted[of[i]], value)
-	}
-	groups := make(map[K][]V, len(sizes))
-	for key, number := range numbers {
-		groups[key] = sorted[number]
-	}
-	return groups, sortedKeys(groups, compare)
-}
-
 // byService groups views by service.
 func byService(views []view) (map[model.Service][]view, []model.Service) {
-	return grouped(views, func(v view) model.Service { return v.service }, model.Service.Compare)
-}
-
-func byNode(views []view) (map[string][]view, []string) {
-	return grouped(views, func(v view) string { return v.node }, strings.Compare)
+	return facts.Grouped(views, func(v view) model.Service { return v.Service }, model.Service.Compare)
 }
 
 // sortedKeys returns the keys of m in the order of compare.
@@ -416,36 +250,17 @@ func nodes(in Input) []string {
 	return names
 }
 
-// silences returns each client's silent periods.
-func silences(h model.History, end time.Duration) map[string][]span {
-	all := map[string][]span{}
-	since := map[string]time.Duration{}
-	for i := range h.Records {
-		r := &h.Records[i]
-		if r.Phase != model.Event {
-			continue
-		}
-		switch r.Call {
-		case model.ClientSilent:
-			if _, already := since[r.Client]; !already {
-				since[r.Client] = r.T
-			}
-		case model.ClientResumed:
-			if from, silent := since[r.Client]; silent {
-				all[r.Client] = append(all[r.Client], span{from, r.T})
-				delete(since, r.Client)
-			}
-		}
-	}
-	for client, from := range since {
-		all[client] = append(all[client], span{from, end})
-	}
-	return all
-}
-
 // leaderEvents returns the events in which a node became leader.
 func leaderEvents(events []run.NodeEvent) []run.NodeEvent {
 	return slices.DeleteFunc(slices.Clone(events), func(e run.NodeEvent) bool {
 		return e.Name != run.EventRaftState || e.Text("state") != "leader"
 	})
+}
+
+// listsAs phrases what a node shows of an instance. The empty string means that the instance is absent.
+func listsAs(key model.InstanceKey, shows string) string {
+	if shows == "" {
+		return "does not list " + key.String()
+	}
+	return fmt.Sprintf("lists %s with %s", key, shows)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -14,10 +15,6 @@ type listHorizon struct {
 	// reason completes "the write was acknowledged, and".
 	reason string
 }
-
-// applyGrace is how long a node's lists may show a write and lack an earlier one. Nacos updates its index of a service
-// separately from the instances, and caches lists for half a second.
-const applyGrace = time.Second
 
 // horizons computes the horizon of each list, as the latest of three:
 //
@@ -69,8 +66,8 @@ func newHorizons(in Input) horizons {
 // on the groups, and that no tolerance excuses. Views must come in the order of their requests.
 func (h *horizons) next(v view, newest time.Duration) (always, owed listHorizon) {
 	always = listHorizon{min(newest, h.shownBefore(v, newest)), "the node shows a write that was sent after that"}
-	if v.call == model.Query && v.read == model.ReadLinearizable && v.asked >= always.at {
-		always = listHorizon{v.asked, "the read is linearizable"}
+	if v.Call == model.Query && v.Read == model.ReadLinearizable && v.Asked >= always.at {
+		always = listHorizon{v.Asked, "the read is linearizable"}
 	}
 	if at := h.groups.horizon(v); at >= always.at && h.groups.member(v) {
 		return always, listHorizon{at, "no fault excuses the delay"}
@@ -80,26 +77,26 @@ func (h *horizons) next(v view, newest time.Duration) (always, owed listHorizon)
 
 // shownBefore records a view, and returns the newest write that the node's process showed applyGrace or more before.
 func (h *horizons) shownBefore(v view, newest time.Duration) time.Duration {
-	at := place{v.service, v.node}
+	at := place{v.Service, v.Node}
 	p := h.shown[at]
-	if p == nil || h.suffered(v.node, span{p.asked, v.answered}) {
+	if p == nil || h.suffered(v.Node, span{From: p.asked, To: v.Answered}) {
 		p = &progress{}
 		h.shown[at] = p
 	}
 	p.recent = slices.DeleteFunc(p.recent, func(w shownWrite) bool {
-		old := w.answered+applyGrace <= v.asked
+		old := w.answered+facts.ApplyGrace <= v.Asked
 		if old {
 			p.newest = max(p.newest, w.invoked)
 		}
 		return old
 	})
-	p.asked, p.recent = v.asked, append(p.recent, shownWrite{v.answered, newest})
+	p.asked, p.recent = v.Asked, append(p.recent, shownWrite{v.Answered, newest})
 	return p.newest
 }
 
 // suffered reports whether a fault of a node's own was injected during a period.
 func (h *horizons) suffered(node string, during span) bool {
 	faults := h.faults[node]
-	next, _ := slices.BinarySearch(faults, during.from)
-	return next < len(faults) && faults[next] <= during.to
+	next, _ := slices.BinarySearch(faults, during.From)
+	return next < len(faults) && faults[next] <= during.To
 }

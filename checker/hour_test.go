@@ -29,7 +29,7 @@ const (
 // write, read and heartbeat, each of the ephemeral ones silent for a minute once, and an observer at each of three
 // nodes. A node is cut off twice.
 func hour(random *rand.Rand) Input {
-	s := newStory("", true, 3600).fault(run.KindIsolate, 1000, 1030).fault(run.KindIsolate, 2000, 2030)
+	s := newSketch("", true, 3600).fault(run.KindIsolate, 1000, 1030).fault(run.KindIsolate, 2000, 2030)
 	h := &hourOf{
 		random: random, op: map[string]int64{}, listed: map[instanceID]model.Instance{},
 		beat: map[instanceID]time.Duration{},
@@ -46,16 +46,17 @@ func hour(random *rand.Rand) Input {
 	}
 	for number := range hourEphemeral + hourPersistent {
 		client, ephemeral := fmt.Sprintf("c%d", number+1), number < hourEphemeral
-		id := instanceID{hourService(ephemeral, number%hourServices), instance(number+1, "").Key()}
-		silence := span{time.Duration(number+1) * 4 * time.Minute, time.Duration(number+1)*4*time.Minute + time.Minute}
+		id := instanceID{Service: hourService(ephemeral, number%hourServices), Key: instance(number+1, "").Key()}
+		silence := span{From: time.Duration(number+1) * 4 * time.Minute,
+			To: time.Duration(number+1)*4*time.Minute + time.Minute}
 		every(hourActs, func(now time.Duration) {
-			if !ephemeral || !silence.holds(now) {
+			if !ephemeral || !silence.Holds(now) {
 				h.act(now, client, id)
 			}
 		})
 		if ephemeral {
 			every(hourBeats, func(now time.Duration) {
-				if _, registered := h.listed[id]; registered && !silence.holds(now) {
+				if _, registered := h.listed[id]; registered && !silence.Holds(now) {
 					h.write(now, client, model.Heartbeat, id)
 				}
 			})
@@ -102,14 +103,14 @@ func (h *hourOf) act(now time.Duration, client string, id instanceID) {
 	case !registered || draw < 10:
 		h.write(now, client, model.Register, id)
 	default:
-		h.list(now, client, model.Query, fmt.Sprintf("n%d", 1+h.random.IntN(3)), id.service)
+		h.list(now, client, model.Query, fmt.Sprintf("n%d", 1+h.random.IntN(3)), id.Service)
 	}
 }
 
 func (h *hourOf) write(now time.Duration, client string, call model.Call, id instanceID) {
-	ephemeral := id.service.Name[0] == 'e'
+	ephemeral := id.Service.Name[0] == 'e'
 	i := model.Instance{
-		IP: id.key.IP, Port: id.key.Port, Cluster: id.key.Cluster, Weight: 1, Healthy: true,
+		IP: id.Key.IP, Port: id.Key.Port, Cluster: id.Key.Cluster, Weight: 1, Healthy: true,
 		Enabled: true, Ephemeral: ephemeral,
 	}
 	switch call {
@@ -122,7 +123,7 @@ func (h *hourOf) write(now time.Duration, client string, call model.Call, id ins
 		delete(h.listed, id)
 		delete(h.beat, id)
 	}
-	h.add(now, model.Record{Client: client, Call: call, Node: "n1", Service: id.service,
+	h.add(now, model.Record{Client: client, Call: call, Node: "n1", Service: id.Service,
 		Ephemeral: ephemeral, Instance: &i}, nil)
 }
 
@@ -131,7 +132,7 @@ func (h *hourOf) write(now time.Duration, client string, call model.Call, id ins
 func (h *hourOf) list(now time.Duration, client string, call model.Call, node string, service model.Service) {
 	listed := []model.Instance{}
 	for number := range hourEphemeral + hourPersistent {
-		id := instanceID{service, instance(number+1, "").Key()}
+		id := instanceID{Service: service, Key: instance(number+1, "").Key()}
 		i, registered := h.listed[id]
 		silent := now - h.beat[id]
 		if !registered || i.Ephemeral && silent > 32*time.Second {

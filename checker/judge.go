@@ -5,6 +5,8 @@ import (
 	"context"
 	"log/slog"
 	"runtime/debug"
+
+	"muster/internal/engine/facts"
 )
 
 // judge adapts a function to Checker.
@@ -31,7 +33,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 	in.Bounds = boundsOf(in)
 	var verdicts []Verdict
 	known := map[Property]bool{}
-	effective, idle := faultsByEffect(in.Plan)
+	effective, idle := facts.FaultsByEffect(in.Plan)
 	for _, checker := range All() {
 		known[checker.Property()] = true
 		outcome, named := expected[checker.Property()]
@@ -56,7 +58,8 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 			verdict = withSkipped(in.Plan, verdict)
 		}
 		verdict.Expected = outcome
-		verdicts = append(verdicts, advised(in, verdict))
+		verdict.Reason += adviceOn(in, verdict).String()
+		verdicts = append(verdicts, verdict)
 	}
 	for _, property := range sortedKeys(expected, cmp.Compare[Property]) {
 		if !known[property] {

@@ -24,7 +24,7 @@ func TestAllPropertiesHaveACheckerInOrder(t *testing.T) {
 }
 
 func TestJudgeRunsWhatIsExpected(t *testing.T) {
-	s := persistentStory().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1"))
+	s := persistentSketch().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1"))
 	verdicts := Judge(context.Background(), s.input(), map[Property]Outcome{
 		Exercised: Holds, Linearizable: Holds, "tidy": Holds,
 	})
@@ -117,7 +117,7 @@ func TestJudgeSurvivesAPanickingChecker(t *testing.T) {
 }
 
 func TestVerdictsAreTruncated(t *testing.T) {
-	s := persistentStory()
+	s := persistentSketch()
 	for number := range 30 {
 		s.registers("c1", instance(number+1, "1"), 1, 2)
 	}
@@ -136,7 +136,7 @@ func TestBoundsDefaults(t *testing.T) {
 }
 
 // written puts a story into a run folder as a stage leaves it.
-func written(t *testing.T, s *story, details any) run.Folder {
+func written(t *testing.T, s *sketch, details any) run.Folder {
 	t.Helper()
 	folder := run.Folder(t.TempDir())
 	in := s.input()
@@ -158,7 +158,7 @@ func written(t *testing.T, s *story, details any) run.Folder {
 
 // TestJudgeFolder judges a folder from its contents alone, twice, with identical results.
 func TestJudgeFolder(t *testing.T) {
-	s := persistentStory().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1")).
+	s := persistentSketch().registers("c1", instance(1, "1"), 1, 2).lists("c2", 3, 4, instance(1, "1")).
 		reads("c2", "n3", model.ReadLocal, 5, 6)
 	s.in.Run.Expect = map[string]string{
 		string(Linearizable): string(Holds), string(LocalReads): string(Violated), string(Exercised): string(Undecided),
@@ -212,11 +212,20 @@ func TestFoldersThatCannotBeRead(t *testing.T) {
 	_, err = ReadFigures(future)
 	require.ErrorContains(t, err, "format 99; this build reads formats 1 to 1")
 
-	cut := persistentStory().registers("c1", instance(1, "1"), 1, 2)
+	cut := persistentSketch().registers("c1", instance(1, "1"), 1, 2)
 	cut.in.Run.HistoryRecords = 3
 	_, _, err = JudgeFolder(context.Background(), written(t, cut, nil))
 	require.ErrorContains(t, err, "is damaged: it contains 2 of the run's 3 records")
 
-	_, _, err = JudgeFolder(context.Background(), written(t, persistentStory(), map[string]any{"bounds": "tight"}))
+	_, _, err = JudgeFolder(context.Background(), written(t, persistentSketch(), map[string]any{"bounds": "tight"}))
 	require.ErrorContains(t, err, `details must be a scenario with valid "bounds" and "sometimes" fields`)
+}
+
+func TestAnInterruptedRunHoldsNothing(t *testing.T) {
+	s := persistentSketch().registers("a", instance(1, "1"), 10, 11).lists("c", 14, 15, instance(1, "1"))
+	require.Equal(t, Holds, s.judged(t, Linearizable).Outcome)
+	s.in.Run.Interrupted = "not over: it still runs, or was killed"
+	verdict := s.judged(t, Linearizable)
+	require.Equal(t, Undecided, verdict.Outcome)
+	require.Contains(t, verdict.Reason, "the run was interrupted; until then, ")
 }

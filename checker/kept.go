@@ -6,6 +6,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -28,13 +30,13 @@ func wallClock(in Input) excuse[view] {
 	var set []span
 	for _, s := range in.Plan.Strikes {
 		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && s.Kind != run.KindClockDrift &&
-			hitsNode(in.Run, s) {
+			facts.HitsNode(in.Run, s) {
 			set = append(set, t.periodOf(s))
 		}
 	}
-	when := fmt.Sprintf("a node's wall clock is wrong, or was wrong within the last %s", bound(t.converge))
+	when := fmt.Sprintf("a node's wall clock is wrong, or was wrong within the last %s", words.Bound(t.converge))
 	wrong := periodsOf(set, t.converge)
-	return excuse[view]{WallClock, when, func(v view) bool { return wrong.touch(v.asked, v.answered) }}
+	return excuse[view]{WallClock, when, func(v view) bool { return wrong.touch(v.Asked, v.Answered) }}
 }
 
 func judgeKept(in Input, excused *excuses[view]) Verdict {
@@ -42,35 +44,36 @@ func judgeKept(in Input, excused *excuses[view]) Verdict {
 		"A node lists an instance for %s after each heartbeat that it acknowledged, and as healthy for %s. This "+
 			"applies once the node has acknowledged heartbeats for %s without a fault of its own. Faults of "+
 			"other nodes and of links are no excuse.",
-		bound(in.Bounds.RemovedAfter), bound(in.Bounds.UnhealthyAfter), bound(in.Bounds.Converge))}
+		words.Bound(in.Bounds.RemovedAfter), words.Bound(in.Bounds.UnhealthyAfter), words.Bound(in.Bounds.Converge))}
 	ephemeral := in.record(true)
-	actions, ids := ephemeral.byInstance()
-	views, services := byService(ephemeral.observed())
+	actions, ids := ephemeral.ByInstance()
+	views, services := byService(ephemeral.Observed())
 	g := groupsOf(in)
 	heard := map[place][]nodeHeartbeats{}
 	for _, id := range ids {
 		if !disabled(actions[id]) {
 			for node, heartbeats := range heartbeatsOf(actions[id], in.Bounds) {
-				heard[place{id.service, node}] = append(heard[place{id.service, node}], heartbeats)
+				heard[place{id.Service, node}] = append(heard[place{id.Service, node}], heartbeats)
 			}
 		}
 	}
 	looks, dropped := 0, wrongViews{verdict: &verdict}
 	for _, service := range services {
 		for _, v := range views[service] {
-			for _, of := range heard[place{service, v.node}] {
+			for _, of := range heard[place{service, v.Node}] {
 				id := of.id
 				b, alive := of.before(v)
-				if !alive || b.last-b.from < in.Bounds.Converge || !g.undisturbed(v.node, span{b.from, v.answered}) {
+				if !alive || b.last-b.from < in.Bounds.Converge ||
+					!g.undisturbed(v.Node, span{From: b.from, To: v.Answered}) {
 					continue
 				}
-				silent := v.answered - b.last
-				instance, listed := v.find(id.key)
+				silent := v.Answered - b.last
+				instance, listed := v.Find(id.Key)
 				if !listed || !instance.Healthy && silent < soonest(in.Bounds.UnhealthyAfter) {
 					what := fmt.Sprintf("%s, although it acknowledged a heartbeat for it %s earlier",
-						listsAs(id.key, look(v, id.key)), seconds(silent))
+						listsAs(id.Key, look(v, id.Key)), words.Seconds(silent))
 					if tolerance := excused.find(v); tolerance != "" {
-						excused.count(excusedCase{tolerance: tolerance, id: id}, v.evidence(id, "%s", what))
+						excused.count(excusedCase{tolerance: tolerance, id: id}, viewEvidence(v, id, "%s", what))
 						continue
 					}
 					dropped.add(v, id, "%s", what)
@@ -84,12 +87,12 @@ func judgeKept(in Input, excused *excuses[view]) Verdict {
 		return verdict.violated(CauseMissing,
 			"an instance is missing or unhealthy at the node that acknowledges its heartbeats, "+
 				"in %s of %d",
-			counted(dropped.lists, "list"), looks)
+			words.Counted(dropped.lists, "list"), looks)
 	case looks == 0:
 		return verdict.undecided(CauseNothingToJudge, "no node acknowledged an instance's heartbeats for long enough")
 	}
 	return verdict.holds("%s from nodes that acknowledge an instance's heartbeats show the "+
-		"instance", counted(looks, "list"))
+		"instance", words.Counted(looks, "list"))
 }
 
 // heartbeats is an unbroken series of signs of life that one node acknowledged. The first was answered at from, and the
@@ -111,23 +114,23 @@ type nodeHeartbeats struct {
 func heartbeatsOf(actions []action, bounds Bounds) map[string]nodeHeartbeats {
 	at := map[string]nodeHeartbeats{}
 	for _, a := range actions {
-		if signOfLife(a) && a.acknowledged() {
-			at[a.node] = nodeHeartbeats{id: a.id, bounds: bounds}
+		if facts.SignOfLife(a) && a.Acknowledged() {
+			at[a.Node] = nodeHeartbeats{id: a.ID, bounds: bounds}
 		}
 	}
 	for node, heard := range at {
 		var last time.Duration
 		var b heartbeats
 		for _, a := range actions {
-			if a.call != model.Deregister && !(signOfLife(a) && a.acknowledged() && a.node == node) {
+			if a.Call != model.Deregister && !(facts.SignOfLife(a) && a.Acknowledged() && a.Node == node) {
 				continue
 			}
-			last = max(last, a.returned)
+			last = max(last, a.Returned)
 			b = b.and(a, bounds)
 			heard.actions = append(heard.actions, a)
 			heard.returned = append(heard.returned, last)
 			heard.after = append(heard.after, b)
-			if a.call == model.Deregister && !a.acknowledged() {
+			if a.Call == model.Deregister && !a.Acknowledged() {
 				break
 			}
 		}
@@ -139,31 +142,31 @@ func heartbeatsOf(actions []action, bounds Bounds) map[string]nodeHeartbeats {
 // and returns the series after one more answered action.
 func (b heartbeats) and(a action, bounds Bounds) heartbeats {
 	switch {
-	case a.call == model.Deregister:
+	case a.Call == model.Deregister:
 		return heartbeats{}
-	case b != heartbeats{} && a.invoked-b.last < soonest(bounds.UnhealthyAfter):
-		return heartbeats{b.from, a.invoked}
+	case b != heartbeats{} && a.Invoked-b.last < soonest(bounds.UnhealthyAfter):
+		return heartbeats{b.from, a.Invoked}
 	}
-	return heartbeats{a.returned, a.invoked}
+	return heartbeats{a.Returned, a.Invoked}
 }
 
 // before returns the series that the node had acknowledged when v was requested. alive is false if the instance may
 // have expired or been deregistered by the time of the answer.
 func (h nodeHeartbeats) before(v view) (b heartbeats, alive bool) {
-	settled := sort.Search(len(h.returned), func(i int) bool { return h.returned[i] > v.asked })
+	settled := sort.Search(len(h.returned), func(i int) bool { return h.returned[i] > v.Asked })
 	if settled > 0 {
 		b = h.after[settled-1]
 	}
 	for _, a := range h.actions[settled:] {
-		if a.invoked > v.answered {
+		if a.Invoked > v.Answered {
 			break
 		}
 		switch {
-		case a.call == model.Deregister && a.effective() > v.asked: // it may still come
+		case a.Call == model.Deregister && a.Effective() > v.Asked: // it may still come
 			return heartbeats{}, false
-		case a.returned <= v.asked:
+		case a.Returned <= v.Asked:
 			b = b.and(a, h.bounds)
 		}
 	}
-	return b, b != heartbeats{} && v.answered-b.last < soonest(h.bounds.RemovedAfter)
+	return b, b != heartbeats{} && v.Answered-b.last < soonest(h.bounds.RemovedAfter)
 }

@@ -10,16 +10,16 @@ import (
 func TestKept(t *testing.T) {
 	a := instance(1, "1")
 	// beating has c1's instance registered at n1 at 1 s and beating there to the end.
-	beating := func(lasts float64) *story {
-		return ephemeralStory(lasts).registers("c1", a, 1, 1.1).beats("c1", a, 5, lasts)
+	beating := func(lasts float64) *sketch {
+		return ephemeralSketch(lasts).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, lasts)
 	}
 	// withFault adds a fault of a node.
-	withFault := func(s *story, kind string) *story {
+	withFault := func(s *sketch, kind string) *sketch {
 		s.fault("isolate", 40, 50)
 		s.in.Plan.Strikes[0].Kind = run.Kind(kind)
 		return s
 	}
-	checkChapters(t, Kept, []chapter{
+	checkExamples(t, Kept, []example{
 		{"its node lists it", beating(60).observes("n1", 30, 60, a), Holds, "60 lists"},
 		{"its node drops it", beating(60).observes("n1", 30, 40, a).observes("n1", 40, 41).observes("n1", 41, 60, a),
 			Violated,
@@ -34,10 +34,10 @@ func TestKept(t *testing.T) {
 			Violated, "n1 does not list"},
 		{"a node has not seen heartbeats for long", beating(15).observes("n1", 6, 15), Undecided, "no node"},
 		{"it fell silent: unhealthy after 15 s",
-			ephemeralStory(90).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).observes("n1", 40, 54, a).
+			ephemeralSketch(90).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 40).observes("n1", 40, 54, a).
 				observes("n1", 55, 69, sick(a)).observes("n1", 70, 90), Holds, ""},
 		{"it fell silent, and was removed at once",
-			ephemeralStory(90).registers("c1", a, 1, 1.1).beats("c1", a, 5, 40).observes("n1", 40, 54, a).
+			ephemeralSketch(90).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 40).observes("n1", 40, 54, a).
 				observes("n1", 55, 90), Violated, "does not list"},
 		{"it was deregistered", beating(35).deregisters("c1", a, 36, 36.1).observes("n1", 30, 35, a).
 			observes("n1", 37, 60), Holds, "10 lists"},
@@ -45,8 +45,8 @@ func TestKept(t *testing.T) {
 			beating(35).mayDeregister("c1", a, 36).observes("n1", 30, 35, a).observes("n1", 37, 60), Holds, "10 lists"},
 		{"it was disabled", beating(60).writes("c1", model.Update, model.Instance{IP: a.IP, Port: a.Port}, 10, 10.1,
 			model.OK).observes("n1", 30, 60), Undecided, ""},
-		{"it came back after a silence", ephemeralStory(90).registers("c1", a, 1, 1.1).beats("c1", a, 5, 10).
-			beats("c1", a, 50, 90).observes("n1", 50, 56),
+		{"it came back after a silence", ephemeralSketch(90).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 10).
+			heartbeats("c1", a, 50, 90).observes("n1", 50, 56),
 			Undecided, "no node"},
 	})
 }

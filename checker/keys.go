@@ -11,7 +11,9 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"muster/internal/engine/facts"
 	"muster/internal/engine/linearizability"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -45,11 +47,11 @@ func keys(ctx context.Context, in Input) Verdict {
 			}
 		}
 	}
-	of := fmt.Sprintf("%s on %s", counted(len(all), "operation"), counted(len(ops), "key"))
+	of := fmt.Sprintf("%s on %s", words.Counted(len(all), "operation"), words.Counted(len(ops), "key"))
 	switch errors := revisionErrors(in, log); {
 	case len(wrong) > 0:
 		const reason = "of %s, those on %s cannot be put in any valid sequential order"
-		return verdict.violated(CauseNoOrder, reason, of, listOf(wrong))
+		return verdict.violated(CauseNoOrder, reason, of, words.ListOf(wrong))
 	case len(errors) > 0:
 		verdict.Evidence = errors
 		return verdict.violated(CauseWrongRevision, "of %s, %d contradict the revision order", of, len(errors))
@@ -57,9 +59,9 @@ func keys(ctx context.Context, in Input) Verdict {
 		return verdict.undecided(CauseNothingToJudge, "no read of a key was answered, so there is nothing to order")
 	case len(exhausted) > 0:
 		return verdict.undecided(CauseTooManyOrders,
-			"of %s, those on %s have too many possible orders to search", of, listOf(exhausted))
+			"of %s, those on %s have too many possible orders to search", of, words.ListOf(exhausted))
 	}
-	return verdict.holds("%s, including %s, have an order that explains every read", of, counted(reads, "read"))
+	return verdict.holds("%s, including %s, have an order that explains every read", of, words.Counted(reads, "read"))
 }
 
 // keyCondition is what an operation's result implies about the value of its key just before the operation.
@@ -302,7 +304,7 @@ func unexplainedRead(ops []keyOp, b *linearizability.Budget) (Evidence, bool) {
 	return Evidence{
 		T: t.Completed.T, Client: t.Invoked.Client, Op: t.Invoked.Op, Node: t.Completed.Node,
 		Text: fmt.Sprintf("%s %s, %s: no order of the operations up to then explains this",
-			t.Invoked.Client, t.describe(), between(t.Invoked.T, t.Completed.T)),
+			t.Invoked.Client, t.describe(), facts.Between(t.Invoked.T, t.Completed.T)),
 	}, true
 }
 

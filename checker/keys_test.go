@@ -9,7 +9,7 @@ import (
 )
 
 // shows adds a read of the key k that shows a value, or nothing.
-func (s *story) shows(from, to float64, values ...string) *story {
+func (s *sketch) shows(from, to float64, values ...string) *sketch {
 	return s.does("c2", model.Get, "", from, to, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Key: "k"}, &kv.Data{Entries: []kv.Entry{}}
 		for _, value := range values {
@@ -19,7 +19,7 @@ func (s *story) shows(from, to float64, values ...string) *story {
 }
 
 // swaps adds a write of the key k that expects a revision and gets another.
-func (s *story) swaps(value string, from, to float64, expected, got uint64, phase model.Phase) *story {
+func (s *sketch) swaps(value string, from, to float64, expected, got uint64, phase model.Phase) *sketch {
 	return s.does("c3", model.Swap, "", from, to, phase, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Key: "k", Value: value, Expect: &expected}, &kv.Data{Revision: got}
 	})
@@ -27,16 +27,16 @@ func (s *story) swaps(value string, from, to float64, expected, got uint64, phas
 
 // In the diagrams a and b are written, r reads, "- -" has no answer.
 func TestKeysLinearizable(t *testing.T) {
-	put := func() *story { return persistentStory().writesStore(model.Put, "a", 1, 2, model.OK) }
-	putAgain := func(to float64, phase model.Phase) *story { return put().writesStore(model.Put, "b", 3, to, phase) }
-	swapped := func() *story {
-		return persistentStory().swaps("a", 1, 2, 0, 7, model.OK).swaps("b", 3, 4, 7, 8, model.OK)
+	put := func() *sketch { return persistentSketch().writesStore(model.Put, "a", 1, 2, model.OK) }
+	putAgain := func(to float64, phase model.Phase) *sketch { return put().writesStore(model.Put, "b", 3, to, phase) }
+	swapped := func() *sketch {
+		return persistentSketch().swaps("a", 1, 2, 0, 7, model.OK).swaps("b", 3, 4, 7, 8, model.OK)
 	}
 	unanswered := putAgain(4, model.OK)
 	for i := range 40 {
 		unanswered.writesStore(model.Put, strconv.Itoa(i), 5, 6, model.Unknown)
 	}
-	checkChapters(t, KeysLinearizable, []chapter{
+	checkExamples(t, KeysLinearizable, []example{
 		// [a] [r]
 		{"what was written is read", put().shows(3, 4, "a"), Holds, "1 read"},
 		{"nothing is read", put().shows(3, 4), Violated, `c2 read "" from k`},
@@ -64,14 +64,14 @@ func TestKeysLinearizable(t *testing.T) {
 }
 
 // answers adds an operation on a store that takes a second.
-func (s *story) answers(call model.Call, from float64, asked, answer kv.Data) *story {
+func (s *sketch) answers(call model.Call, from float64, asked, answer kv.Data) *sketch {
 	return s.does("c4", call, "", from, from+1, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &asked, &answer
 	})
 }
 
 // refuses adds a swap of the key k that fails with an error.
-func (s *story) refuses(from float64, expected uint64, why string) *story {
+func (s *sketch) refuses(from float64, expected uint64, why string) *sketch {
 	return s.does("c4", model.Swap, "", from, from+1, model.Fail, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Error = &kv.Data{Key: "k", Value: "x", Expect: &expected}, why
 	})
@@ -82,20 +82,20 @@ func TestKeysWithRevisions(t *testing.T) {
 	const mismatch = "refused: k has another revision"
 	k, j := kv.Data{Key: "k"}, kv.Data{Key: "j", Value: "b"}
 	a := []kv.Entry{{Key: "k", Value: "a", Revision: 7}}
-	put := func() *story {
-		return persistentStory().answers(model.Put, 1, kv.Data{Key: "k", Value: "a"}, kv.Data{Revision: 7}).
+	put := func() *sketch {
+		return persistentSketch().answers(model.Put, 1, kv.Data{Key: "k", Value: "a"}, kv.Data{Revision: 7}).
 			shows(3, 4, "a")
 	}
-	mayWrite := func(call model.Call, value string) *story {
+	mayWrite := func(call model.Call, value string) *sketch {
 		return put().writesStore(call, value, 5, 6, model.Unknown)
 	}
-	deleted := func() *story { return put().answers(model.Delete, 5, k, kv.Data{Revision: 8}) }
+	deleted := func() *sketch { return put().answers(model.Delete, 5, k, kv.Data{Revision: 8}) }
 	crowded := put()
 	for i := range 40 {
 		crowded.writesStore(model.Put, strconv.Itoa(i), 5, 6, model.Unknown).
 			writesStore(model.Delete, "", 5, 6, model.Unknown)
 	}
-	checkChapters(t, KeysLinearizable, []chapter{
+	checkExamples(t, KeysLinearizable, []example{
 		{"a later write has a higher revision", put().answers(model.Put, 5, j, kv.Data{Revision: 9}), Holds, ""},
 		{"or a lower one", put().answers(model.Put, 5, j, kv.Data{Revision: 6}), Violated, "showed revision 7"},
 		{"a concurrent write has a lower one", put().answers(model.Put, 1, j, kv.Data{Revision: 6}), Holds, ""},

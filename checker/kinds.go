@@ -1,50 +1,27 @@
 package checker
 
-import "muster/model"
+import (
+	"muster/internal/engine/facts"
+	"muster/model"
+)
 
 // Kind is a class of operations that is counted and measured separately.
-type Kind string
+type Kind = facts.Kind
 
 // The kinds. Observers' operations have none.
 const (
-	PersistentWrite  Kind = "persistent_write"
-	LinearizableRead Kind = "linearizable_read"
-	LocalRead        Kind = "local_read"
-	EphemeralWrite   Kind = "ephemeral_write"
-	EphemeralRead    Kind = "ephemeral_read"
-	Heartbeat        Kind = "beat"
-	// Operations on key-value stores and streams.
-	StoreWrite Kind = "store_write"
-	StoreRead  Kind = "store_read"
+	PersistentWrite  = facts.PersistentWrite
+	LinearizableRead = facts.LinearizableRead
+	LocalRead        = facts.LocalRead
+	EphemeralWrite   = facts.EphemeralWrite
+	EphemeralRead    = facts.EphemeralRead
+	Heartbeat        = facts.Heartbeat
+	StoreWrite       = facts.StoreWrite
+	StoreRead        = facts.StoreRead
 )
 
 // Kinds lists them all in the order in which reports show them.
-var Kinds = []Kind{
-	PersistentWrite, LinearizableRead, LocalRead, EphemeralWrite, EphemeralRead, Heartbeat, StoreWrite, StoreRead,
-}
+var Kinds = facts.Kinds
 
 // KindOf returns the kind of an invoked operation; ok is false for an observer's.
-func KindOf(invoked model.Record) (kind Kind, ok bool) {
-	switch invoked.Call {
-	case model.Register, model.Deregister, model.Update:
-		if invoked.Ephemeral {
-			return EphemeralWrite, true
-		}
-		return PersistentWrite, true
-	case model.Query:
-		switch {
-		case invoked.Ephemeral:
-			return EphemeralRead, true
-		case invoked.Read == model.ReadLinearizable:
-			return LinearizableRead, true
-		}
-		return LocalRead, true
-	case model.Heartbeat:
-		return Heartbeat, true
-	case model.Put, model.Swap, model.Delete, model.Publish:
-		return StoreWrite, true
-	case model.Get, model.Range, model.Consume:
-		return StoreRead, true
-	}
-	return "", false
-}
+func KindOf(invoked model.Record) (kind Kind, ok bool) { return facts.KindOf(invoked) }

@@ -7,8 +7,8 @@ import "time"
 // holders returns the nodes that may hold an ephemeral write when it is acknowledged: the node that was asked, and any
 // to which that node can have forwarded it. It returns no node for a node that is unknown or was not running.
 func (g *groups) holders(write action) (holders nodeSet) {
-	if node, known := g.numbers[write.node]; known {
-		for _, e := range g.during(span{write.invoked, write.returned}) {
+	if node, known := g.numbers[write.Node]; known {
+		for _, e := range g.during(span{From: write.Invoked, To: write.Returned}) {
 			holders = holders.union(e.reach[node])
 		}
 	}
@@ -58,13 +58,13 @@ func (g *groups) knowledge(d delivery, last int) []nodeSet {
 
 // shows reports whether a view must show an acknowledged write, or one that followed it.
 func (g *groups) shows(v view, write action, ephemeral bool) bool {
-	due := write.returned + g.bounds.Sync
+	due := write.Returned + g.bounds.Sync
 	switch {
-	case !write.acknowledged() || due >= v.asked:
+	case !write.Acknowledged() || due >= v.Asked:
 		return false
 	case !ephemeral:
-		return write.returned < g.horizon(v)
-	case g.always(v.during(), (*epoch).complete):
+		return write.Returned < g.horizon(v)
+	case g.always(v.During(), (*epoch).complete):
 		return true
 	}
 	origins := g.origins(v)
@@ -72,7 +72,7 @@ func (g *groups) shows(v view, write action, ephemeral bool) bool {
 		return false
 	}
 	d := delivery{g.holders(write), g.at(due)}
-	for _, known := range g.knowledge(d, g.at(v.answered))[g.at(v.asked)-d.due:] {
+	for _, known := range g.knowledge(d, g.at(v.Answered))[g.at(v.Asked)-d.due:] {
 		if !known.contains(origins) {
 			return false
 		}
@@ -82,15 +82,15 @@ func (g *groups) shows(v view, write action, ephemeral bool) bool {
 
 // horizon returns the time before which a view must show all acknowledged persistent writes; 0 if it need show none.
 func (g *groups) horizon(v view) time.Duration {
-	horizon := v.asked - g.bounds.Sync
-	if g.calm(v.during()) {
+	horizon := v.Asked - g.bounds.Sync
+	if g.calm(v.During()) {
 		return horizon
 	}
 	origins := g.origins(v)
 	if origins.empty() {
 		return 0
 	}
-	for _, e := range g.during(v.during()) {
+	for _, e := range g.during(v.During()) {
 		for node := range origins.minus(e.majority).all() {
 			horizon = min(horizon, e.horizons[node])
 		}
@@ -110,11 +110,11 @@ func (g *groups) stable(v view) bool {
 
 // from reports whether the cluster is calm during a view, or the view comes from nodes that are in a set throughout.
 func (g *groups) from(v view, set func(*epoch) nodeSet) bool {
-	if g.calm(v.during()) {
+	if g.calm(v.During()) {
 		return true
 	}
 	origins := g.origins(v)
-	return !origins.empty() && g.always(v.during(), func(e *epoch) bool { return set(e).contains(origins) })
+	return !origins.empty() && g.always(v.During(), func(e *epoch) bool { return set(e).contains(origins) })
 }
 
 // timersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
@@ -126,7 +126,7 @@ func (g *groups) timersStart(v view) (start time.Duration, ok bool) {
 	}
 	nodes := g.origins(v)
 	if nodes.empty() {
-		nodes = g.epochs[g.at(v.asked)].majority
+		nodes = g.epochs[g.at(v.Asked)].majority
 	}
-	return g.since(v.asked, func(e *epoch) bool { return e.stable.contains(nodes) }), true
+	return g.since(v.Asked, func(e *epoch) bool { return e.stable.contains(nodes) }), true
 }

@@ -6,73 +6,25 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
 
-// A flaw is what is wrong with an instance in a list, from a client's point of view. Unlike a violation, it is not
-// excused by a fault or a tolerance.
-type flaw int
-
-const (
-	flawNone flaw = iota
-	// A live ephemeral instance is absent, or is listed as unhealthy.
-	flawMissing
-	flawUnhealthy
-	// An ephemeral instance is listed although it was deregistered, or its client has long been silent.
-	flawLingering
-	// A persistent instance is absent, is listed although it was deregistered, or has an older version.
-	flawLost
-	flawUndeleted
-	flawOutdated
-)
-
-// class returns flawLost for all flaws of persistent instances, and any other flaw unchanged.
-func (f flaw) class() flaw { return min(f, flawLost) }
-
-// lapse is a period in which the lists of a node or subscriber had one class of flaw for one instance. It begins with
-// the first such list. It ends with the next correct one, or else with the last flawed one.
-//
-//	lists   ok   ok   flawed   flawed   flawed   ok   ok
-//	lapse             [==========================]
-type lapse struct {
-	// flaw is that of the last list.
-	flaw flaw
-	id   instanceID
-	// holder is the node or subscriber.
-	holder string
-	span   span
-	// toTheEnd is set if the holder's last list, at the end of the run, was still flawed.
-	toTheEnd bool
-	lists    []*view
-}
-
-// listsIndex holds what clients saw of each instance.
-type listsIndex struct {
-	// lapses are sorted by their beginning.
-	lapses []lapse
-	// live holds the periods in which each ephemeral instance must be listed, as joined returns them.
-	live map[instanceID][]span
-	// owners maps each ephemeral instance to the client that first registered it.
-	owners map[instanceID]string
-	// held are the lists of ephemeral instances of each service, by holder and in the order of their answers.
-	held map[model.Service]map[string][]*view
-}
-
 // followed returns the input's listsIndex. Bounds must have their defaults.
-func (in Input) followed() *listsIndex {
+func (in Input) followed() *facts.Lists {
 	index := in.indexed().index
 	if index.lists != nil {
 		return index.lists
 	}
-	all := &listsIndex{
-		live: map[instanceID][]span{}, owners: map[instanceID]string{}, held: heldLists(in, in.record(true).views),
+	all := &facts.Lists{
+		Live: map[instanceID][]span{}, Owners: map[instanceID]string{}, Held: heldLists(in, in.record(true).Views),
 	}
-	all.followEphemeral(in)
-	all.followPersistent(in)
-	slices.SortFunc(all.lapses, func(a, b lapse) int {
-		return cmp.Or(cmp.Compare(a.span.from, b.span.from), compareIDs(a.id, b.id),
-			strings.Compare(a.holder, b.holder), cmp.Compare(a.flaw, b.flaw), cmp.Compare(a.span.to, b.span.to))
+	followEphemeral(all, in)
+	followPersistent(all, in)
+	slices.SortFunc(all.Lapses, func(a, b facts.Lapse) int {
+		return cmp.Or(cmp.Compare(a.Span.From, b.Span.From), facts.CompareIDs(a.ID, b.ID),
+			strings.Compare(a.Holder, b.Holder), cmp.Compare(a.Flaw, b.Flaw), cmp.Compare(a.Span.To, b.Span.To))
 	})
 	index.lists = all
 	return all
@@ -84,114 +36,115 @@ func heldLists(in Input, views []view) map[model.Service]map[string][]*view {
 	held := map[model.Service]map[string][]*view{}
 	for i := range views {
 		if v := &views[i]; members.member(*v) {
-			if held[v.service] == nil {
-				held[v.service] = map[string][]*view{}
+			if held[v.Service] == nil {
+				held[v.Service] = map[string][]*view{}
 			}
-			held[v.service][v.node] = append(held[v.service][v.node], v)
+			held[v.Service][v.Node] = append(held[v.Service][v.Node], v)
 		}
 	}
 	for _, holders := range held {
 		for _, lists := range holders {
-			slices.SortStableFunc(lists, func(a, b *view) int { return cmp.Compare(a.answered, b.answered) })
+			slices.SortStableFunc(lists, func(a, b *view) int { return cmp.Compare(a.Answered, b.Answered) })
 		}
 	}
 	return held
 }
 
-func (all *listsIndex) followEphemeral(in Input) {
+func followEphemeral(all *facts.Lists, in Input) {
 	end := endOf(in)
-	actions, ids := in.record(true).byInstance()
+	actions, ids := in.record(true).ByInstance()
 	offs, absent := deregistrationAttempts(in), clientAbsences(in, end)
 	for _, id := range ids {
-		registers := func(a action) bool { return a.call == model.Register }
+		registers := func(a action) bool { return a.Call == model.Register }
 		first := slices.IndexFunc(actions[id], registers)
 		if first < 0 {
 			continue
 		}
-		all.owners[id] = actions[id][first].client
+		all.Owners[id] = actions[id][first].Client
 		if !disabled(actions[id]) {
-			all.live[id] = livePeriods(actions[id], offs[id], absent, end, in.Bounds)
+			all.Live[id] = livePeriods(actions[id], offs[id], absent, end, in.Bounds)
 		}
-		live := all.live[id]
-		gone := joined(gonePeriods(actions[id], absent[all.owners[id]], end, in.Bounds))
-		all.follow(id, all.held[id.service], end, in.Bounds, func(v *view) flaw {
-			at := v.next(id.key, 0)
-			switch listed := at < len(v.listed); {
-			case !listed && within(live, v.asked, v.answered):
-				return flawMissing
-			case listed && !v.listed[at].Healthy && within(live, v.asked, v.answered):
-				return flawUnhealthy
-			case listed && within(gone, v.asked, v.answered):
-				return flawLingering
+		live := all.Live[id]
+		gone := joined(gonePeriods(actions[id], absent[all.Owners[id]], end, in.Bounds))
+		follow(all, id, all.Held[id.Service], end, in.Bounds, func(v *view) facts.Flaw {
+			at := v.Next(id.Key, 0)
+			switch listed := at < len(v.Listed); {
+			case !listed && facts.Within(live, v.Asked, v.Answered):
+				return facts.FlawMissing
+			case listed && !v.Listed[at].Healthy && facts.Within(live, v.Asked, v.Answered):
+				return facts.FlawUnhealthy
+			case listed && facts.Within(gone, v.Asked, v.Answered):
+				return facts.FlawLingering
 			}
-			return flawNone
+			return facts.FlawNone
 		})
 	}
 }
 
-func (all *listsIndex) followPersistent(in Input) {
-	end, held := endOf(in), heldLists(in, in.record(false).views)
-	for service, ledgers := range ledgersOf(in.record(false).byInstance()) {
+func followPersistent(all *facts.Lists, in Input) {
+	end, held := endOf(in), heldLists(in, in.record(false).Views)
+	for service, ledgers := range ledgersOf(in.record(false).ByInstance()) {
 		for _, l := range ledgers.all {
-			all.follow(l.id, held[service], end, in.Bounds, func(v *view) flaw { return l.flawIn(v, in.Bounds) })
+			follow(all, l.id, held[service], end, in.Bounds, func(v *view) facts.Flaw { return l.flawIn(v, in.Bounds) })
 		}
 	}
 }
 
 // flawIn judges a list by the writes that were acknowledged Bounds.Sync before it was requested. A linearizable read
 // gets no such allowance.
-func (l *ledger) flawIn(v *view, bounds Bounds) flaw {
-	horizon := v.asked - bounds.Sync
-	if v.call == model.Query && v.read == model.ReadLinearizable {
-		horizon = v.asked
+func (l *ledger) flawIn(v *view, bounds Bounds) facts.Flaw {
+	horizon := v.Asked - bounds.Sync
+	if v.Call == model.Query && v.Read == model.ReadLinearizable {
+		horizon = v.Asked
 	}
 	var listed *model.Instance
-	if at := v.next(l.id.key, 0); at < len(v.listed) {
-		listed = &v.listed[at]
+	if at := v.Next(l.id.Key, 0); at < len(v.Listed) {
+		listed = &v.Listed[at]
 	}
 	switch {
-	case l.allows(listed, horizon, v.answered):
-		return flawNone
+	case l.allows(listed, horizon, v.Answered):
+		return facts.FlawNone
 	case listed == nil:
-		return flawLost
+		return facts.FlawLost
 	}
-	if due := l.due(horizon); due != nil && due.call == model.Deregister {
-		return flawUndeleted
+	if due := l.due(horizon); due != nil && due.Call == model.Deregister {
+		return facts.FlawUndeleted
 	}
-	return flawOutdated
+	return facts.FlawOutdated
 }
 
 // follow adds the lapses of one instance. Nothing is known about a long gap between two lists, so it ends a lapse.
-func (all *listsIndex) follow(
-	id instanceID, held map[string][]*view, end time.Duration, bounds Bounds, flawIn func(*view) flaw,
+func follow(all *facts.Lists,
+	id instanceID, held map[string][]*view, end time.Duration, bounds Bounds, flawIn func(*view) facts.Flaw,
 ) {
 	for holder, lists := range held {
-		var open *lapse
+		var open *facts.Lapse
 		var longGap time.Duration
 		for i, v := range lists {
 			found := flawIn(v)
 			if open != nil {
-				near := v.answered-open.span.to <= longGap
+				near := v.Answered-open.Span.To <= longGap
 				if near {
-					open.span.to = v.answered
+					open.Span.To = v.Answered
 				}
-				if near && found.class() == open.flaw.class() {
-					open.flaw = found
+				if near && found.Class() == open.Flaw.Class() {
+					open.Flaw = found
 					continue
 				}
-				open.lists = open.lists[:len(open.lists)-len(lists[i:])]
-				all.lapses, open = append(all.lapses, *open), nil
+				open.Lists = open.Lists[:len(open.Lists)-len(lists[i:])]
+				all.Lapses, open = append(all.Lapses, *open), nil
 			}
-			if found != flawNone {
-				open = &lapse{flaw: found, id: id, holder: holder, span: span{v.answered, v.answered}, lists: lists[i:]}
+			if found != facts.FlawNone {
+				open = &facts.Lapse{Flaw: found, ID: id, Holder: holder, Span: span{From: v.Answered, To: v.Answered},
+					Lists: lists[i:]}
 				if longGap == 0 {
 					longGap = longGapIn(lists, bounds)
 				}
 			}
 		}
 		if open != nil {
-			open.toTheEnd = end-open.span.to <= longGap
-			all.lapses = append(all.lapses, *open)
+			open.ToTheEnd = end-open.Span.To <= longGap
+			all.Lapses = append(all.Lapses, *open)
 		}
 	}
 }
@@ -201,7 +154,7 @@ func (all *listsIndex) follow(
 func longGapIn(lists []*view, bounds Bounds) time.Duration {
 	gaps := []time.Duration{0}
 	for i := 1; i < len(lists); i++ {
-		gaps = append(gaps, lists[i].answered-lists[i-1].answered)
+		gaps = append(gaps, lists[i].Answered-lists[i-1].Answered)
 	}
 	slices.Sort(gaps)
 	return max(bounds.Sync, 2*percentile(gaps, 50))
@@ -214,7 +167,7 @@ func deregistrationAttempts(in Input) map[instanceID][]span {
 	for _, o := range in.operations() {
 		if o.Invoked.Call == model.Deregister && o.Invoked.Ephemeral && o.Invoked.Instance != nil {
 			a := actionOf(o)
-			attempts[a.id] = append(attempts[a.id], span{a.invoked, a.returned})
+			attempts[a.ID] = append(attempts[a.ID], span{From: a.Invoked, To: a.Returned})
 		}
 	}
 	return attempts
@@ -223,16 +176,17 @@ func deregistrationAttempts(in Input) map[instanceID][]span {
 // clientAbsences returns the periods in which each client was dead: silent, or on a machine that was down. A client
 // that is paused or cut off is alive.
 func clientAbsences(in Input, end time.Duration) map[string][]span {
-	absent := silences(in.History, end)
-	stops := slices.DeleteFunc(workloadStops(in), func(s run.Injection) bool { return !needsBoot(s.Kind) })
+	absent := facts.Silences(in.History, end)
+	stops := slices.DeleteFunc(workloadStops(in), func(s run.Injection) bool { return !facts.NeedsBoot(s.Kind) })
 	if len(stops) == 0 {
 		return absent
 	}
-	_, clients := grouped(in.operations(), func(o *model.Operation) string { return o.Invoked.Client }, strings.Compare)
+	_, clients := facts.Grouped(in.operations(), func(o *model.Operation) string { return o.Invoked.Client },
+		strings.Compare)
 	for _, s := range stops {
 		for _, client := range clients {
 			if hitsClient(in.Run, s, client) {
-				absent[client] = append(absent[client], span{s.At, cmp.Or(s.Until, end)})
+				absent[client] = append(absent[client], span{From: s.At, To: cmp.Or(s.Until, end)})
 			}
 		}
 	}
@@ -246,28 +200,28 @@ func livePeriods(actions []action, offs []span, absent map[string][]span, end ti
 	registered := map[string][]span{}
 	var offUntil time.Duration
 	for _, a := range actions {
-		if a.call != model.Register || !a.acknowledged() {
+		if a.Call != model.Register || !a.Acknowledged() {
 			continue
 		}
-		for ; len(offs) > 0 && offs[0].from < a.invoked; offs = offs[1:] {
-			offUntil = max(offUntil, offs[0].to)
+		for ; len(offs) > 0 && offs[0].From < a.Invoked; offs = offs[1:] {
+			offUntil = max(offUntil, offs[0].To)
 		}
-		period := span{a.returned + bounds.Sync, end}
+		period := span{From: a.Returned + bounds.Sync, To: end}
 		if len(offs) > 0 {
-			period.to = offs[0].from
+			period.To = offs[0].From
 		}
-		if offUntil <= a.invoked && period.length() > 0 {
-			registered[a.client] = append(registered[a.client], period)
+		if offUntil <= a.Invoked && period.Length() > 0 {
+			registered[a.Client] = append(registered[a.Client], period)
 		}
 	}
 	var live []span
 	for client, periods := range registered {
 		var excused []span
 		for _, s := range absent[client] {
-			excused = append(excused, span{s.from, heardAgain(actions, s.to) + bounds.Sync})
+			excused = append(excused, span{From: s.From, To: heardAgain(actions, s.To) + bounds.Sync})
 		}
 		for _, period := range joined(periods) {
-			live = append(live, period.without(joined(excused))...)
+			live = append(live, period.Without(joined(excused))...)
 		}
 	}
 	return joined(live)
@@ -278,32 +232,22 @@ func livePeriods(actions []action, offs []span, absent map[string][]span, end ti
 func gonePeriods(actions []action, absent []span, end time.Duration, bounds Bounds) (gone []span) {
 	next := 0 // the first registration that was not over before the deregistration
 	for _, a := range actions {
-		if a.call != model.Deregister || !a.acknowledged() {
+		if a.Call != model.Deregister || !a.Acknowledged() {
 			continue
 		}
-		for next < len(actions) && (actions[next].call != model.Register || actions[next].returned <= a.invoked) {
+		for next < len(actions) && (actions[next].Call != model.Register || actions[next].Returned <= a.Invoked) {
 			next++
 		}
-		period := span{a.returned + bounds.Sync, end}
+		period := span{From: a.Returned + bounds.Sync, To: end}
 		if next < len(actions) {
-			period.to = actions[next].invoked
+			period.To = actions[next].Invoked
 		}
 		gone = append(gone, period)
 	}
 	for _, s := range absent {
-		if last := lastSign(actions, s.to-1); last != nil && last.invoked <= s.from {
-			gone = append(gone, span{s.from + bounds.RemovedAfter + bounds.ExpirySlack, s.to})
+		if last := lastSign(actions, s.To-1); last != nil && last.Invoked <= s.From {
+			gone = append(gone, span{From: s.From + bounds.RemovedAfter + bounds.ExpirySlack, To: s.To})
 		}
 	}
-	return slices.DeleteFunc(gone, func(s span) bool { return s.length() <= 0 })
-}
-
-// liveDuring counts the ephemeral instances of listed services that were live at some time in a period.
-func (all *listsIndex) liveDuring(period span) (n int) {
-	for id, live := range all.live {
-		if len(all.held[id.service]) > 0 && slices.ContainsFunc(live, period.overlaps) {
-			n++
-		}
-	}
-	return n
+	return slices.DeleteFunc(gone, func(s span) bool { return s.Length() <= 0 })
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -24,15 +25,16 @@ func oneLeader(_ context.Context, in Input) Verdict {
 			verdict.Evidence = append(verdict.Evidence, Evidence{
 				T: event.T, Node: event.Machine,
 				Text: fmt.Sprintf("%s became leader in term %.0f, in which %s was already elected at %s",
-					event.Machine, term, first.Machine, seconds(first.T)),
+					event.Machine, term, first.Machine, words.Seconds(first.T)),
 			})
 		}
 	}
 	switch {
 	case len(verdict.Evidence) > 0:
-		return verdict.violated(CauseDiverged, "a term had a second leader %s", counted(len(verdict.Evidence), "time"))
+		return verdict.violated(CauseDiverged, "a term had a second leader %s",
+			words.Counted(len(verdict.Evidence), "time"))
 	case len(elected) == 0:
 		return verdict.undecided(CauseNothingToJudge, "no node logged becoming leader with a term number")
 	}
-	return verdict.holds("%s with one leader each", counted(len(elected), "term"))
+	return verdict.holds("%s with one leader each", words.Counted(len(elected), "term"))
 }

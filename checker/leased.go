@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model"
 	"muster/model/kv"
 )
@@ -22,7 +23,7 @@ import (
 func leased(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Leased, Guarantee: fmt.Sprintf("A lease and its keys exist as long as the lease is "+
 		"renewed within its TTL. Within %s after it expires, all of them are removed, atomically and "+
-		"permanently.", bound(in.Bounds.Sync))}
+		"permanently.", words.Bound(in.Bounds.Sync))}
 	leases, reads := leasesOf(in)
 	g := groupsOf(in)
 	var kept, expired int
@@ -31,15 +32,15 @@ func leased(_ context.Context, in Input) Verdict {
 		reported := map[leaseRule]bool{}
 		complain := func(rule leaseRule, r *model.Record, format string, arguments ...any) {
 			if !reported[rule] {
-				text := fmt.Sprintf("%s learned at %s that %s's lease of %s ", r.Client, seconds(r.T),
-					l.grant.Invoked.Client, bound(l.grant.Invoked.Data.TTL)) + fmt.Sprintf(format, arguments...)
+				text := fmt.Sprintf("%s learned at %s that %s's lease of %s ", r.Client, words.Seconds(r.T),
+					l.grant.Invoked.Client, words.Bound(l.grant.Invoked.Data.TTL)) + fmt.Sprintf(format, arguments...)
 				broken[rule] = append(broken[rule], Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: text})
 			}
 			reported[rule] = true
 		}
 		const promised = "although acknowledged renewals keep it alive until "
 		if l.refused != nil && l.refused.T < l.until {
-			complain(leaseDenied, l.refused, "is not found, %s", promised+seconds(l.until))
+			complain(leaseDenied, l.refused, "is not found, %s", promised+words.Seconds(l.until))
 		}
 		for _, read := range reads {
 			if l.grant.Completed.Phase == model.OK && l.grant.Completed.T < read.Invoked.T && l.keysIn(read) == 0 {
@@ -47,25 +48,26 @@ func leased(_ context.Context, in Input) Verdict {
 			}
 		}
 		if l.emptied != nil && l.emptied.T < l.until {
-			complain(leaseEarly, l.emptied, "has lost its keys, %s", promised+seconds(l.until))
+			complain(leaseEarly, l.emptied, "has lost its keys, %s", promised+words.Seconds(l.until))
 		}
 		ended := earlierRecord(l.emptied, l.refused)
 		if ended != nil && l.renewed != nil && ended.T < l.renewed.Invoked.T {
-			complain(leaseRevived, &l.renewed.Completed, "is renewed, although it had ended by %s", seconds(ended.T))
+			complain(leaseRevived, &l.renewed.Completed, "is renewed, although it had ended by %s",
+				words.Seconds(ended.T))
 		}
 		for _, read := range reads {
 			found, all := l.keysIn(read), len(l.grant.Invoked.Data.Entries)
 			since := read.Invoked.T - l.grant.Invoked.Data.TTL - in.Bounds.Sync
 			alive := l.grant.Completed.T < read.Invoked.T && read.Completed.T < l.until
-			dead := l.touched < since && g.always(span{since, read.Invoked.T}, (*epoch).hasStableMajority)
+			dead := l.touched < since && g.always(span{From: since, To: read.Invoked.T}, (*epoch).hasStableMajority)
 			switch {
 			case alive && found < all:
-				complain(leaseEarly, &read.Completed, "has lost keys, %s", promised+seconds(l.until))
+				complain(leaseEarly, &read.Completed, "has lost keys, %s", promised+words.Seconds(l.until))
 			case dead && found > 0:
 				complain(leaseLate, &read.Completed, "still has keys, although nobody has renewed it since %s",
-					seconds(l.touched))
+					words.Seconds(l.touched))
 			case found > 0 && ended != nil && ended.T < read.Invoked.T:
-				complain(leaseRevived, &read.Completed, "has keys, although it had ended by %s", seconds(ended.T))
+				complain(leaseRevived, &read.Completed, "has keys, although it had ended by %s", words.Seconds(ended.T))
 			case found > 0 && found < all:
 				complain(leaseTorn, &read.Completed, "has %d of its %d keys", found, all)
 			case alive:
@@ -75,7 +77,7 @@ func leased(_ context.Context, in Input) Verdict {
 			}
 		}
 	}
-	of := counted(len(leases), "lease")
+	of := words.Counted(len(leases), "lease")
 	for _, rule := range []leaseRule{leaseEarly, leaseDenied, leaseLate, leaseRevived, leaseTorn} {
 		if verdict.Evidence = broken[rule]; len(verdict.Evidence) > 0 {
 			return verdict.violated(leaseCauses[rule], "%d of %s "+string(rule), len(verdict.Evidence), of)
@@ -84,10 +86,10 @@ func leased(_ context.Context, in Input) Verdict {
 	if kept == 0 || expired == 0 {
 		return verdict.undecided(CauseNothingToJudge,
 			"%s, observed %s while renewed and %s after expiry; both are needed",
-			of, counted(kept, "time"), counted(expired, "time"))
+			of, words.Counted(kept, "time"), words.Counted(expired, "time"))
 	}
 	return verdict.holds("%s, found %s while renewed and absent %s after expiry",
-		of, counted(kept, "time"), counted(expired, "time"))
+		of, words.Counted(kept, "time"), words.Counted(expired, "time"))
 }
 
 // leaseRule describes leases that break a rule.

@@ -10,8 +10,8 @@ import (
 
 // A lease of 10 s is granted at 1 s, and its key is seen at 5 s.
 func TestLeased(t *testing.T) {
-	renewed := func(from float64, phase model.Phase) *story {
-		s := persistentStory()
+	renewed := func(from float64, phase model.Phase) *sketch {
+		s := persistentSketch()
 		return s.does("holder", model.Grant, "", 1, 2, model.OK, func(invoked, completed *model.Record) {
 			invoked.Data = &kv.Data{TTL: 10 * time.Second, Entries: []kv.Entry{{Key: "k"}}}
 			completed.Data = &kv.Data{Lease: 7}
@@ -19,17 +19,17 @@ func TestLeased(t *testing.T) {
 			invoked.Data, completed.Data = &kv.Data{Lease: 7}, &kv.Data{}
 		}).readsStore(model.Range, "", 5, "a")
 	}
-	gone := func(s *story, from float64) *story {
+	gone := func(s *sketch, from float64) *sketch {
 		return s.readsStore(model.Range, "", from).readsStore(model.Range, "", 90)
 	}
-	there := func(from float64) *story { return renewed(8, model.OK).readsStore(model.Range, "", from, "a") }
-	again := func(s *story, from float64, phase model.Phase, why string) *story {
+	there := func(from float64) *sketch { return renewed(8, model.OK).readsStore(model.Range, "", from, "a") }
+	again := func(s *sketch, from float64, phase model.Phase, why string) *sketch {
 		return s.does("holder", model.Renew, "", from, from+1, phase, func(invoked, completed *model.Record) {
 			invoked.Data, completed.Data, completed.Error = &kv.Data{Lease: 7}, &kv.Data{}, why
 		})
 	}
 	const notFound = "refused: etcdserver: requested lease not found"
-	checkChapters(t, Leased, []chapter{
+	checkExamples(t, Leased, []example{
 		{"it stays, then goes", gone(there(17), 19), Holds, "found 2 times"},
 		{"it goes early", gone(renewed(8, model.OK), 17), Violated, "keep it alive until 18.000 s"},
 		{"a renewal without an answer promises nothing", gone(renewed(8, model.Unknown), 17), Holds, ""},

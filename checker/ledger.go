@@ -7,6 +7,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -40,12 +42,12 @@ type ledgerWrite struct {
 func ledgersOf(writes map[instanceID][]action, ids []instanceID) map[model.Service]serviceLedger {
 	services := map[model.Service]serviceLedger{}
 	for _, id := range ids {
-		service, l := services[id.service], newLedger(id, writes[id])
+		service, l := services[id.Service], newLedger(id, writes[id])
 		if service.byKey == nil {
 			service.byKey = map[model.InstanceKey]*ledger{}
 		}
-		service.all, service.byKey[id.key] = append(service.all, l), l
-		services[id.service] = service
+		service.all, service.byKey[id.Key] = append(service.all, l), l
+		services[id.Service] = service
 	}
 	return services
 }
@@ -54,25 +56,25 @@ func newLedger(id instanceID, actions []action) *ledger {
 	l, first := &ledger{id: id}, map[string]time.Duration{}
 	var allDone time.Duration
 	for _, a := range actions {
-		switch a.call {
+		switch a.Call {
 		case model.Update:
 			l.updates = append(l.updates, a)
 		case model.Register, model.Deregister:
-			effect := model.NewWrite(a.call, a.instance).Shows()
+			effect := model.NewWrite(a.Call, a.Instance).Shows()
 			if _, again := first[effect]; !again {
-				first[effect] = a.invoked
+				first[effect] = a.Invoked
 			}
-			allDone = max(allDone, a.effective())
+			allDone = max(allDone, a.Effective())
 			l.writes = append(l.writes, ledgerWrite{a, first[effect], allDone})
-			if a.acknowledged() {
+			if a.Acknowledged() {
 				l.acknowledged = append(l.acknowledged, a)
 			}
 		}
 	}
-	slices.SortStableFunc(l.acknowledged, func(a, b action) int { return cmp.Compare(a.returned, b.returned) })
+	slices.SortStableFunc(l.acknowledged, func(a, b action) int { return cmp.Compare(a.Returned, b.Returned) })
 	l.latest = slices.Clone(l.acknowledged)
 	for i := 1; i < len(l.latest); i++ {
-		if l.latest[i].invoked < l.latest[i-1].invoked {
+		if l.latest[i].Invoked < l.latest[i-1].Invoked {
 			l.latest[i] = l.latest[i-1]
 		}
 	}
@@ -81,7 +83,7 @@ func newLedger(id instanceID, actions []action) *ledger {
 
 // due returns the last write that was acknowledged before a horizon, or nil.
 func (l *ledger) due(horizon time.Duration) *action {
-	if n := sort.Search(len(l.acknowledged), func(i int) bool { return l.acknowledged[i].returned >= horizon }); n > 0 {
+	if n := sort.Search(len(l.acknowledged), func(i int) bool { return l.acknowledged[i].Returned >= horizon }); n > 0 {
 		return &l.latest[n-1]
 	}
 	return nil
@@ -89,9 +91,9 @@ func (l *ledger) due(horizon time.Duration) *action {
 
 // find returns the last write that satisfies ok, was invoked by until, and may have taken effect at or after since.
 func (l *ledger) find(since, until time.Duration, ok func(*action) bool) *ledgerWrite {
-	end := sort.Search(len(l.writes), func(i int) bool { return l.writes[i].invoked > until })
+	end := sort.Search(len(l.writes), func(i int) bool { return l.writes[i].Invoked > until })
 	for i := end - 1; i >= 0 && l.writes[i].allDone >= since; i-- {
-		if w := &l.writes[i]; w.effective() >= since && ok(&w.action) {
+		if w := &l.writes[i]; w.Effective() >= since && ok(&w.action) {
 			return w
 		}
 	}
@@ -103,7 +105,7 @@ func (l *ledger) find(since, until time.Duration, ok func(*action) bool) *ledger
 func (l *ledger) allows(listed *model.Instance, horizon, answered time.Duration) bool {
 	var since time.Duration
 	if due := l.due(horizon); due != nil {
-		since = due.invoked
+		since = due.Invoked
 	} else if listed == nil {
 		return true
 	}
@@ -111,21 +113,21 @@ func (l *ledger) allows(listed *model.Instance, horizon, answered time.Duration)
 		return true
 	}
 	// After an update only presence is known; see model.PersistentService.
-	updates := l.updates[:sent(l.updates, answered)]
+	updates := l.updates[:facts.Sent(l.updates, answered)]
 	if listed == nil {
-		return slices.ContainsFunc(updates, func(a action) bool { return !a.instance.Enabled })
+		return slices.ContainsFunc(updates, func(a action) bool { return !a.Instance.Enabled })
 	}
 	if len(updates) == 0 || !listed.Enabled || listed.Ephemeral {
 		return false
 	}
-	return l.find(since, answered, func(a *action) bool { return a.call == model.Register }) != nil ||
-		slices.ContainsFunc(updates, func(a action) bool { return a.effective() >= since }) // Nacos 1.x registers
+	return l.find(since, answered, func(a *action) bool { return a.Call == model.Register }) != nil ||
+		slices.ContainsFunc(updates, func(a action) bool { return a.Effective() >= since }) // Nacos 1.x registers
 }
 
 // leaves reports whether a list shows the instance as listed right after a write. nil means absent.
 func leaves(write *action, listed *model.Instance) bool {
-	written := &write.instance
-	if hidden := write.call == model.Deregister || !written.Enabled; hidden || listed == nil {
+	written := &write.Instance
+	if hidden := write.Call == model.Deregister || !written.Enabled; hidden || listed == nil {
 		return hidden && listed == nil
 	}
 	return listed.Enabled && !listed.Ephemeral && listed.Weight == written.Weight &&
@@ -134,12 +136,12 @@ func leaves(write *action, listed *model.Instance) bool {
 
 // newestShown returns the latest time t such that the view shows a write invoked at or after t, or 0.
 func (s serviceLedger) newestShown(v view) (newest time.Duration) {
-	for _, listed := range v.listed {
+	for _, listed := range v.Listed {
 		l := s.byKey[listed.Key()]
 		if l == nil || len(l.updates) > 0 {
 			continue
 		}
-		if w := l.find(0, v.answered, func(a *action) bool { return leaves(a, &listed) }); w != nil {
+		if w := l.find(0, v.Answered, func(a *action) bool { return leaves(a, &listed) }); w != nil {
 			newest = max(newest, w.first)
 		}
 	}
@@ -148,15 +150,15 @@ func (s serviceLedger) newestShown(v view) (newest time.Duration) {
 
 // contradiction describes what a view shows of the instance, and what it should have shown.
 func (l *ledger) contradiction(v view, h listHorizon) string {
-	shown := look(v, l.id.key)
-	if listed, _ := v.find(l.id.key); listed.Ephemeral {
+	shown := look(v, l.id.Key)
+	if listed, _ := v.Find(l.id.Key); listed.Ephemeral {
 		shown += " ephemeral"
 	}
-	text := fmt.Sprintf("%s at %s", listsAs(l.id.key, shown), seconds(v.answered))
+	text := fmt.Sprintf("%s at %s", listsAs(l.id.Key, shown), words.Seconds(v.Answered))
 	due := l.due(h.at)
 	if due == nil {
 		return text + ", which no client had written"
 	}
 	return fmt.Sprintf("%s, but %s by %s was acknowledged at %s, and %s",
-		text, model.NewWrite(due.call, due.instance), due.client, seconds(due.returned), h.reason)
+		text, model.NewWrite(due.Call, due.Instance), due.Client, words.Seconds(due.Returned), h.reason)
 }

@@ -8,7 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/internal/engine/linearizability"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -28,7 +30,7 @@ type serviceOrder struct {
 }
 
 func newLinearizable() Checker {
-	linearizable := func(v view) bool { return v.read == model.ReadLinearizable }
+	linearizable := func(v view) bool { return v.Read == model.ReadLinearizable }
 	return serviceOrder{
 		property: Linearizable,
 		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine executed them " +
@@ -42,7 +44,7 @@ func newLocalReads() Checker {
 		property:  LocalReads,
 		guarantee: "Local reads of persistent services are as fresh as linearizable ones.",
 		judged:    func(view) bool { return true },
-		needed:    "local read", needs: func(v view) bool { return v.read != model.ReadLinearizable },
+		needed:    "local read", needs: func(v view) bool { return v.Read != model.ReadLinearizable },
 	}
 }
 
@@ -53,20 +55,20 @@ func (c serviceOrder) Property() Property { return c.property }
 func (c serviceOrder) Check(ctx context.Context, in Input) Verdict {
 	verdict := Verdict{Property: c.property, Guarantee: c.guarantee}
 	persistent := in.record(false)
-	lists, writes := 0, persistent.acknowledgedWrites()
-	for _, v := range persistent.views {
-		if v.call == model.Query && c.needs(v) {
+	lists, writes := 0, persistent.AcknowledgedWrites()
+	for _, v := range persistent.Views {
+		if v.Call == model.Query && c.needs(v) {
 			lists++
 		}
 	}
 	if lists == 0 || writes == 0 {
 		return verdict.undecided(CauseNothingToJudge, "%s and %s were answered, so there is nothing to order",
-			counted(writes, "persistent write"), counted(lists, c.needed))
+			words.Counted(writes, "persistent write"), words.Counted(lists, c.needed))
 	}
 	var found []wrongList
 	operations, wrong, wrongLists := 0, []string{}, 0
 	var exhausted []string
-	for _, service := range persistent.services() {
+	for _, service := range persistent.Services() {
 		steps := stepsOf(persistent, service, c.judged)
 		operations += len(steps)
 		evidence, violations, result := c.service(ctx, in, service, steps)
@@ -79,7 +81,8 @@ func (c serviceOrder) Check(ctx context.Context, in Input) Verdict {
 			exhausted = append(exhausted, service.String())
 		}
 	}
-	of := fmt.Sprintf("%s on %s", counted(operations, "operation"), counted(len(persistent.services()), "service"))
+	of := fmt.Sprintf("%s on %s", words.Counted(operations, "operation"),
+		words.Counted(len(persistent.Services()), "service"))
 	switch {
 	case len(wrong) > 0:
 		slices.SortStableFunc(found, func(a, b wrongList) int { return cmp.Compare(b.behind, a.behind) })
@@ -92,7 +95,7 @@ func (c serviceOrder) Check(ctx context.Context, in Input) Verdict {
 		return verdict.undecided(CauseTooManyOrders, "of %s, those on %s have too many possible orders to search",
 			of, strings.Join(exhausted, ", "))
 	}
-	return verdict.holds("%s, including %s, have an order that explains every list", of, counted(lists, c.needed))
+	return verdict.holds("%s, including %s, have an order that explains every list", of, words.Counted(lists, c.needed))
 }
 
 // wrongList is evidence of an impossible list. behind is its staleness, if known.
@@ -156,11 +159,11 @@ func (c serviceOrder) contradicted(
 	ctx context.Context, in Input, service model.Service, steps []step, found []contradiction,
 ) []wrongList {
 	var evidence []wrongList
-	told, drawn := pickContradictions(found, evidencePerService)
-	for i, f := range told {
+	picked, drawn := pickContradictions(found, evidencePerService)
+	for i, f := range picked {
 		text := fmt.Sprintf("%s %s", f.key, f.why)
 		if f.behind > 0 {
-			text += fmt.Sprintf(", %s before the list was requested", seconds(f.behind))
+			text += fmt.Sprintf(", %s before the list was requested", words.Seconds(f.behind))
 		}
 		e := evidenceOf(f.read, service, text)
 		e.Instance = f.key.String()
@@ -220,7 +223,7 @@ func evidenceOf(read step, service model.Service, text string) Evidence {
 	}
 	return Evidence{
 		T: read.returned, Client: read.client, Op: read.op, Node: read.node, Service: &service,
-		Text: fmt.Sprintf("%s at %s, %s: %s", mode, read.node, between(read.invoked, read.returned), text),
+		Text: fmt.Sprintf("%s at %s, %s: %s", mode, read.node, facts.Between(read.invoked, read.returned), text),
 	}
 }
 
@@ -228,5 +231,5 @@ func atLeast(n int, noun string) string {
 	if n == 1 {
 		return "at least 1 " + noun
 	}
-	return counted(n, noun)
+	return words.Counted(n, noun)
 }

@@ -19,124 +19,127 @@ import (
 func TestLinearizable(t *testing.T) {
 	a := func(version string) model.Instance { return instance(1, version) }
 	b := func(version string) model.Instance { return instance(2, version) }
-	checkChapters(t, Linearizable, []chapter{
+	checkExamples(t, Linearizable, []example{
 		// c1 [w1]
 		// c2      [r1]
-		{"a list after a write shows it", persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")),
+		{"a list after a write shows it", persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")),
 			Holds, "2 operations on 1 service"},
 		// c1 [w1]
 		// c2      [r-]
-		{"a list after a write misses it", persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4),
+		{"a list after a write misses it", persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4),
 			Violated,
 			"10.0.0.1:80#DEFAULT is missing, but register 10.0.0.1:80#DEFAULT weight 1 {version: \"1\"} " +
 				"by c1 had taken effect by 2.000 s"},
 		// c1 [w1] [w2]
 		// c2           [r1]
 		{"a list shows what was replaced",
-			persistentStory().registers("c1", a("1"), 1, 2).registers("c1", a("2"), 3, 4).lists("c2", 5, 6, a("1")),
+			persistentSketch().registers("c1", a("1"), 1, 2).registers("c1", a("2"), 3, 4).lists("c2", 5, 6, a("1")),
 			Violated, "linearizable read at n1, 5.000–6.000 s: 10.0.0.1:80#DEFAULT shows weight 1 {version: \"1\"}"},
 		// c1 [   w1   ]
 		// c2   [r-]
 		// c3      [r1]
 		{"a list during a write may show either",
-			persistentStory().registers("c1", a("1"), 1, 9).lists("c2", 2, 3).lists("c3", 4, 5, a("1")), Holds, ""},
+			persistentSketch().registers("c1", a("1"), 1, 9).lists("c2", 2, 3).lists("c3", 4, 5, a("1")), Holds, ""},
 		// c1 [   w1   ]
 		// c2   [r1]
 		// c3        [r-]
 		{"once seen, a write stays seen",
-			persistentStory().registers("c1", a("1"), 1, 9).lists("c2", 2, 3, a("1")).lists("c3", 4, 5),
+			persistentSketch().registers("c1", a("1"), 1, 9).lists("c2", 2, 3, a("1")).lists("c3", 4, 5),
 			Violated, "is missing, but"},
 		// c1 [ w1 ]
 		// c2 [ w2 ]
 		// c3        [r1] [r2]
 		{"two lists after two concurrent writes must agree",
-			persistentStory().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 1, 3).lists("c3", 4, 5, a("1")).
+			persistentSketch().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 1, 3).lists("c3", 4, 5, a("1")).
 				lists("c3", 6, 7, a("2")),
 			Violated, "6.000–7.000 s"},
 		// c1 [ w1 ]
 		// c2 [ w2 ]
 		// c3        [r1] [r1]
 		{"either of two concurrent writes may win",
-			persistentStory().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 1, 3).lists("c3", 4, 5, a("1")).
+			persistentSketch().registers("c1", a("1"), 1, 3).registers("c2", a("2"), 1, 3).lists("c3", 4, 5, a("1")).
 				lists("c3", 6, 7, a("1")), Holds, ""},
 		// c1 [w1]  [d]
 		// c2           [r1]
 		{"a deregistered instance is listed",
-			persistentStory().registers("c1", a("1"), 1, 2).deregisters("c1", a(""), 3, 4).lists("c2", 5, 6, a("1")),
+			persistentSketch().registers("c1", a("1"), 1, 2).deregisters("c1", a(""), 3, 4).lists("c2", 5, 6, a("1")),
 			Violated, "deregister 10.0.0.1:80#DEFAULT"},
-		{"a deregistered instance is gone", persistentStory().registers("c1", a("1"), 1, 2).
+		{"a deregistered instance is gone", persistentSketch().registers("c1", a("1"), 1, 2).
 			deregisters("c1", a(""), 3, 4).lists("c2", 5, 6), Holds, ""},
 		// c1 [w1 - - - - - - - -
 		// c2          [r-] [r1]
-		{"an unknown write may come late", persistentStory().mayRegister("c1", a("1"), 1).registers("c9", b("1"), 1, 2).
-			lists("c2", 5, 6, b("1")).lists("c2", 7, 8, a("1"), b("1")), Holds, ""},
+		{"an unknown write may come late",
+			persistentSketch().mayRegister("c1", a("1"), 1).registers("c9", b("1"), 1, 2).
+				lists("c2", 5, 6, b("1")).lists("c2", 7, 8, a("1"), b("1")), Holds, ""},
 		// c1 [w1 - - - - - - - -
 		// c2          [r-] [r-]
 		{"an unknown write may never come",
-			persistentStory().mayRegister("c1", a("1"), 1).registers("c9", b("1"), 1, 2).
+			persistentSketch().mayRegister("c1", a("1"), 1).registers("c9", b("1"), 1, 2).
 				lists("c2", 5, 6, b("1")).lists("c2", 7, 8, b("1")), Holds, ""},
 		// c1 [w1 - - - - - - - -
 		// c2          [r1] [r-]
 		{"an unknown write that has come stays",
-			persistentStory().mayRegister("c1", a("1"), 1).registers("c9", b("1"), 1, 2).
+			persistentSketch().mayRegister("c1", a("1"), 1).registers("c9", b("1"), 1, 2).
 				lists("c2", 5, 6, a("1"), b("1")).lists("c2", 7, 8, b("1")), Violated, "7.000–8.000 s"},
 		// c1 [w1] [d - - - - - -
 		// c2          [r-] [r1]
 		{"an unknown deregistration that has come stays",
-			persistentStory().registers("c1", a("1"), 1, 2).mayDeregister("c1", a(""), 3).
+			persistentSketch().registers("c1", a("1"), 1, 2).mayDeregister("c1", a(""), 3).
 				lists("c2", 5, 6).lists("c2", 7, 8, a("1")), Violated, "7.000–8.000 s"},
 		{"an unknown deregistration may come late",
-			persistentStory().registers("c1", a("1"), 1, 2).mayDeregister("c1", a(""), 3).
+			persistentSketch().registers("c1", a("1"), 1, 2).mayDeregister("c1", a(""), 3).
 				lists("c2", 5, 6, a("1")).lists("c2", 7, 8), Holds, ""},
 		{"a failed write did nothing",
-			persistentStory().registers("c1", a("1"), 1, 2).writes("c1", model.Register, a("2"), 3, 4, model.Fail).
+			persistentSketch().registers("c1", a("1"), 1, 2).writes("c1", model.Register, a("2"), 3, 4, model.Fail).
 				lists("c2", 5, 6, a("2")), Violated, "which nobody had written by then"},
 		{"an operation without an answer is unknown",
-			persistentStory().registers("c1", a("1"), 1, 2).writes("c1", model.Register, a("2"), 3, 4, "").
+			persistentSketch().registers("c1", a("1"), 1, 2).writes("c1", model.Register, a("2"), 3, 4, "").
 				lists("c2", 5, 6, a("1")).lists("c2", 7, 8, a("2")), Holds, ""},
 		// c1 [  w a1  ]
 		// c2 [  w b1  ]
 		// c3  [r a1]
 		// c4  [r b1]
 		{"lists must agree on all instances together",
-			persistentStory().registers("c1", a("1"), 1, 9).registers("c2", b("1"), 1, 9).
+			persistentSketch().registers("c1", a("1"), 1, 9).registers("c2", b("1"), 1, 9).
 				lists("c3", 2, 3, a("1")).lists("c4", 2, 3, b("1")), Violated, "of all instances together"},
-		{"an instance that nobody registered", persistentStory().registers("c1", a("1"), 1, 2).
+		{"an instance that nobody registered", persistentSketch().registers("c1", a("1"), 1, 2).
 			lists("c2", 3, 4, a("1"), b("7")), Violated, "which nobody had written"},
-		{"an instance listed twice", persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1"), a("1")),
+		{"an instance listed twice", persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1"), a("1")),
 			Violated, "also explains this one"},
 		{"an operator may say anything of an instance",
-			persistentStory().registers("c1", a("1"), 1, 2).writes("c1", model.Update, a("2"), 3, 4, model.OK).
+			persistentSketch().registers("c1", a("1"), 1, 2).writes("c1", model.Update, a("2"), 3, 4, model.OK).
 				lists("c2", 5, 6, a("3")), Holds, ""},
 		{"health is no part of it",
-			persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, sick(a("1"))), Holds, ""},
+			persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, sick(a("1"))), Holds, ""},
 		{"an instance without a cluster is in the default one",
-			persistentStory().registers("c1", model.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Enabled: true}, 1, 2).
+			persistentSketch().registers("c1", model.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Enabled: true}, 1,
+				2).
 				lists("c2", 3, 4, model.Instance{IP: "10.0.0.1", Port: 80, Weight: 1, Enabled: true,
 					Cluster: model.DefaultCluster}), Holds, ""},
 		{"stale local reads are allowed here",
-			persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")).
+			persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")).
 				reads("c2", "n3", model.ReadLocal, 5, 6), Holds, ""},
 		{"observers are not judged",
-			persistentStory().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")).observes("n3", 5, 6), Holds, ""},
-		{"nothing read", persistentStory().registers("c1", a("1"), 1, 2).reads("c2", "n3", model.ReadLocal, 5, 6),
+			persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")).observes("n3", 5, 6), Holds, ""},
+		{"nothing read", persistentSketch().registers("c1", a("1"), 1, 2).reads("c2", "n3", model.ReadLocal, 5, 6),
 			Undecided, "0 linearizable reads"},
-		{"nothing written", persistentStory().lists("c2", 3, 4), Undecided, "0 persistent writes"},
-		{"nothing at all", persistentStory(), Undecided, "nothing to order"},
+		{"nothing written", persistentSketch().lists("c2", 3, 4), Undecided, "0 persistent writes"},
+		{"nothing at all", persistentSketch(), Undecided, "nothing to order"},
 	})
 }
 
 func TestLocalReads(t *testing.T) {
 	a := instance(1, "1")
-	checkChapters(t, LocalReads, []chapter{
+	checkExamples(t, LocalReads, []example{
 		{"fresh local reads",
-			persistentStory().registers("c1", a, 1, 2).reads("c2", "n3", model.ReadLocal, 5, 6, a), Holds, ""},
+			persistentSketch().registers("c1", a, 1, 2).reads("c2", "n3", model.ReadLocal, 5, 6, a), Holds, ""},
 		{"a stale local read",
-			persistentStory().registers("c1", a, 1, 2).lists("c2", 3, 4, a).reads("c2", "n3", model.ReadLocal, 5, 6),
+			persistentSketch().registers("c1", a, 1, 2).lists("c2", 3, 4, a).reads("c2", "n3", model.ReadLocal, 5, 6),
 			Violated, "local read at n3, 5.000–6.000 s"},
-		{"observers are not judged", persistentStory().registers("c1", a, 1, 2).observes("n3", 5, 6),
+		{"observers are not judged", persistentSketch().registers("c1", a, 1, 2).observes("n3", 5, 6),
 			Undecided, "0 local reads"},
-		{"no local reads", persistentStory().registers("c1", a, 1, 2).lists("c2", 3, 4, a), Undecided, "0 local reads"},
+		{"no local reads", persistentSketch().registers("c1", a, 1, 2).lists("c2", 3, 4, a), Undecided,
+			"0 local reads"},
 	})
 }
 
@@ -144,7 +147,7 @@ func TestLocalReads(t *testing.T) {
 // first.
 func TestStalestListIsReported(t *testing.T) {
 	a := instance(1, "1")
-	s := persistentStory().registers("c1", a, 1, 2).reads("c2", "n3", model.ReadLocal, 3, 4)
+	s := persistentSketch().registers("c1", a, 1, 2).reads("c2", "n3", model.ReadLocal, 3, 4)
 	for i := range 10 {
 		s.reads("c2", "n3", model.ReadLocal, 5+float64(i), 5.5+float64(i))
 	}
@@ -161,7 +164,7 @@ func TestStalestListIsReported(t *testing.T) {
 
 // TestLinearizablePicture has a violation drawn, by a page that needs nothing from elsewhere.
 func TestLinearizablePicture(t *testing.T) {
-	s := persistentStory().registers("c1", instance(1, "1"), 1, 2).registers("c1", instance(1, "2"), 3, 4).
+	s := persistentSketch().registers("c1", instance(1, "1"), 1, 2).registers("c1", instance(1, "2"), 3, 4).
 		mayRegister("c3", instance(1, "3"), 3).reads("c2", "n3", model.ReadLocal, 5, 6, instance(1, "1")).
 		fault("isolate", 2.5, 30)
 	s.in.Folder = run.Folder(t.TempDir())
@@ -187,7 +190,7 @@ func TestLinearizablePicture(t *testing.T) {
 func TestLinearizableGivesUp(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	s := persistentStory()
+	s := persistentSketch()
 	for i := range 600 { // enough steps for the search to look at the context
 		s.registers("c1", instance(1, "1"), float64(i)/100, float64(i)/100+0.001).
 			lists("c2", float64(i)/100+0.002, float64(i)/100+0.003, instance(1, "1"))
@@ -199,7 +202,7 @@ func TestLinearizableGivesUp(t *testing.T) {
 
 // TestSearchStopsByItsSteps shows that what explodes is stopped the same way on any machine.
 func TestSearchStopsByItsSteps(t *testing.T) {
-	s := persistentStory()
+	s := persistentSketch()
 	for i := range 14 {
 		s.registers("c1", instance(1, "1"), float64(i), float64(i)+0.1).
 			mayDeregister("c2", instance(1, ""), float64(i)+0.2)

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
+	"muster/internal/story"
 	"muster/model"
 )
 
@@ -22,22 +25,22 @@ func loss(_ context.Context, in Input) Verdict {
 		whileOwed(in.Bounds)}
 	times, presence, audit := timesOf(in), in.presence(), newAudit(in, "listed instance", wallClock(in))
 	ephemeral := in.record(true)
-	observed := ephemeral.observed()
+	observed := ephemeral.Observed()
 	views, _ := byService(observed)
-	silent := silences(in.History, times.end)
-	actions, ids := ephemeral.byInstance()
+	silent := facts.Silences(in.History, times.end)
+	actions, ids := ephemeral.ByInstance()
 	judged, lost := 0, wrongViews{verdict: &verdict, audit: audit}
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		before := audit.Judged
-		for _, v := range views[id.service] {
-			if !within(due, v.asked, v.answered) || !alive(actions[id], v.answered, in.Bounds) ||
+		for _, v := range views[id.Service] {
+			if !facts.Within(due, v.Asked, v.Answered) || !alive(actions[id], v.Answered, in.Bounds) ||
 				!audit.count(presence.owes(v, id)) {
 				continue
 			}
-			if instance, listed := v.find(id.key); !listed || !instance.Healthy {
+			if instance, listed := v.Find(id.Key); !listed || !instance.Healthy {
 				lost.add(v, id, "%s, although its client is alive: %s",
-					listsAs(id.key, look(v, id.key)), signText(actions[id], v.asked))
+					listsAs(id.Key, look(v, id.Key)), signText(actions[id], v.Asked))
 			}
 		}
 		if audit.Judged > before {
@@ -47,7 +50,7 @@ func loss(_ context.Context, in Input) Verdict {
 	switch why := unobserved(in, observed, times.settled); {
 	case lost.lists > 0:
 		verdict = verdict.violated(CauseMissing, "a live instance is missing or unhealthy in %s of %d",
-			counted(lost.lists, "list"), audit.Judged)
+			words.Counted(lost.lists, "list"), audit.Judged)
 	case why.exists():
 		verdict = verdict.undecidedBy(why)
 	case judged == 0:
@@ -55,7 +58,7 @@ func loss(_ context.Context, in Input) Verdict {
 			"no live instance stayed registered long enough for a node to owe it")
 	default:
 		verdict = verdict.holds("%s found healthy in all %s",
-			counted(judged, "live instance"), counted(audit.Judged, "list"))
+			words.Counted(judged, "live instance"), words.Counted(audit.Judged, "list"))
 	}
 	return audit.addTo(verdict)
 }
@@ -74,15 +77,15 @@ func registeredFor(actions []action, silent map[string][]span, t times, bounds B
 	var offs []action
 	var latest []off
 	for _, a := range actions {
-		if a.call != model.Deregister {
+		if a.Call != model.Deregister {
 			continue
 		}
 		so := off{}
 		if len(latest) > 0 {
 			so = latest[len(latest)-1]
 		}
-		if a.acknowledged() {
-			so.returned = max(so.returned, a.returned)
+		if a.Acknowledged() {
+			so.returned = max(so.returned, a.Returned)
 		} else {
 			so.late = max(so.late, lateUntil(a, t))
 		}
@@ -90,36 +93,36 @@ func registeredFor(actions []action, silent map[string][]span, t times, bounds B
 	}
 	var due []span
 	for _, registered := range actions {
-		if registered.call != model.Register || !registered.acknowledged() {
+		if registered.Call != model.Register || !registered.Acknowledged() {
 			continue
 		}
-		from, to := registered.returned+bounds.Sync, t.end
-		before := sent(offs, registered.returned)
+		from, to := registered.Returned+bounds.Sync, t.end
+		before := facts.Sent(offs, registered.Returned)
 		if before < len(offs) {
-			to = min(to, offs[before].invoked)
+			to = min(to, offs[before].Invoked)
 		}
 		if before > 0 {
 			// A client's next request may have the same time as its last answer.
-			if returned := latest[before-1].returned; returned > registered.invoked ||
-				returned == registered.invoked && offs[before-1].client != registered.client {
+			if returned := latest[before-1].returned; returned > registered.Invoked ||
+				returned == registered.Invoked && offs[before-1].Client != registered.Client {
 				to = 0 // concurrent: either may have come last
 			}
 			from = max(from, latest[before-1].late+bounds.Sync)
 		}
-		stretch := span{from, to}
-		for _, s := range silent[registered.client] {
-			if s.to < registered.invoked {
+		stretch := span{From: from, To: to}
+		for _, s := range silent[registered.Client] {
+			if s.To < registered.Invoked {
 				continue
 			}
-			if s.from < stretch.to {
-				due = append(due, span{stretch.from, s.from})
+			if s.From < stretch.To {
+				due = append(due, span{From: stretch.From, To: s.From})
 				// After a silence the instance must be listed again once a sign of life is acknowledged.
-				stretch.from = max(stretch.from, heardAgain(actions, s.to)+bounds.Sync)
+				stretch.From = max(stretch.From, heardAgain(actions, s.To)+bounds.Sync)
 			}
 		}
 		due = append(due, stretch)
 	}
-	return slices.DeleteFunc(due, func(s span) bool { return s.to <= s.from })
+	return slices.DeleteFunc(due, func(s span) bool { return s.To <= s.From })
 }
 
 // off summarizes an instance's deregistrations so far: when the last acknowledged one returned, and until when an
@@ -130,8 +133,8 @@ type off struct{ returned, late time.Duration }
 // have delayed it until recovery, or until TCP's next retransmission. Half of the recovery then remains for the client
 // to notice.
 func lateUntil(a action, t times) time.Duration {
-	if a.acknowledged() {
-		return a.returned
+	if a.Acknowledged() {
+		return a.Returned
 	}
 	return max(t.heldUntil(a)+t.converge, t.retransmitted(a)+t.converge/2)
 }
@@ -140,12 +143,12 @@ func lateUntil(a action, t times) time.Duration {
 // not.
 func heardAgain(actions []action, after time.Duration) time.Duration {
 	first := never
-	for _, a := range actions[sent(actions, after-1):] {
-		if a.invoked >= first {
+	for _, a := range actions[facts.Sent(actions, after-1):] {
+		if a.Invoked >= first {
 			break
 		}
-		if signOfLife(a) && a.acknowledged() {
-			first = min(first, a.returned)
+		if facts.SignOfLife(a) && a.Acknowledged() {
+			first = min(first, a.Returned)
 		}
 	}
 	if first == never {
@@ -154,21 +157,18 @@ func heardAgain(actions []action, after time.Duration) time.Duration {
 	return first
 }
 
-// signOfLife reports whether an action shows the registry that the instance is alive: a registration or a heartbeat.
-func signOfLife(a action) bool { return a.call == model.Register || a.call == model.Heartbeat }
-
 // alive reports whether a sign of life was sent within Bounds.UnhealthyAfter before at.
 func alive(actions []action, at time.Duration, bounds Bounds) bool {
 	sign := lastSign(actions, at)
-	return sign != nil && sign.invoked+bounds.UnhealthyAfter > at
+	return sign != nil && sign.Invoked+bounds.UnhealthyAfter > at
 }
 
 // disabled reports whether any write disabled the instance, or registered it as unhealthy. AsWritten judges such
 // instances.
 func disabled(actions []action) bool {
 	return slices.ContainsFunc(actions, func(a action) bool {
-		return a.call == model.Update && !a.instance.Enabled ||
-			a.call == model.Register && !(a.instance.Enabled && a.instance.Healthy)
+		return a.Call == model.Update && !a.Instance.Enabled ||
+			a.Call == model.Register && !(a.Instance.Enabled && a.Instance.Healthy)
 	})
 }
 
@@ -179,5 +179,5 @@ func signText(actions []action, before time.Duration) string {
 		return "no sign of life"
 	}
 	return fmt.Sprintf("%s's last %s, at %s, was %s",
-		sign.client, nouns[sign.call], seconds(sign.invoked), outcomeOf(*sign))
+		sign.Client, story.Nouns[sign.Call], words.Seconds(sign.Invoked), outcomeOf(*sign))
 }

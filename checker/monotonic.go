@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -23,53 +25,54 @@ import (
 func monotonicReads(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: MonotonicReads,
 		Guarantee: "A client never reads an older state of an instance than it has already read, even at another node."}
-	reads, changes, moves, back := 0, 0, 0, wrongViews{verdict: &verdict}
+	reads, changes, moves, regressions := 0, 0, 0, wrongViews{verdict: &verdict}
 	for _, ephemeral := range []bool{false, true} {
 		record := in.record(ephemeral)
-		lists := slices.DeleteFunc(slices.Clone(record.views), func(v view) bool {
-			return v.call != model.Query && v.call != model.Observe
+		lists := slices.DeleteFunc(slices.Clone(record.Views), func(v view) bool {
+			return v.Call != model.Query && v.Call != model.Observe
 		})
-		actions, ids := record.byInstance()
-		ofClient, clients := grouped(lists, func(v view) string { return v.client }, strings.Compare)
+		actions, ids := record.ByInstance()
+		ofClient, clients := facts.Grouped(lists, func(v view) string { return v.Client }, strings.Compare)
 		for _, client := range clients {
 			own := ofClient[client]
 			for i, v := range own {
-				if reads++; i > 0 && v.node != own[i-1].node {
+				if reads++; i > 0 && v.Node != own[i-1].Node {
 					moves++
 				}
 			}
 			ofService, _ := byService(own)
 			for _, id := range ids {
-				if views := ofService[id.service]; len(views) > 0 {
-					changes += followReads(views, id, statesOf(actions[id]), ephemeral, &back)
+				if views := ofService[id.Service]; len(views) > 0 {
+					changes += followReads(views, id, statesOf(actions[id]), ephemeral, &regressions)
 				}
 			}
 		}
 	}
 	switch {
-	case back.lists > 0:
+	case regressions.lists > 0:
 		return verdict.violated(CauseStale, "a client read an older state than before, %s in %s",
-			counted(back.lists, "time"), counted(reads, "read"))
+			words.Counted(regressions.lists, "time"), words.Counted(reads, "read"))
 	case changes == 0:
-		return verdict.undecided(CauseNothingToJudge, "no client saw an instance change, in %s", counted(reads, "read"))
+		return verdict.undecided(CauseNothingToJudge, "no client saw an instance change, in %s",
+			words.Counted(reads, "read"))
 	}
 	return verdict.holds("%s showed %s in order; clients switched nodes %s",
-		counted(reads, "read"), counted(changes, "change"), counted(moves, "time"))
+		words.Counted(reads, "read"), words.Counted(changes, "change"), words.Counted(moves, "time"))
 }
 
 // statesOf maps each state of an instance to the periods in which a write may have established it, in the order of
 // invocation. A state is what model.Listing.Shows returns. The instance is absent before the run.
 func statesOf(actions []action) map[string][]span {
-	states := map[string][]span{"": {{-1, -1}}}
+	states := map[string][]span{"": {{From: -1, To: -1}}}
 	for _, a := range actions {
 		state := ""
-		switch a.call {
+		switch a.Call {
 		case model.Heartbeat:
 			continue
 		case model.Register, model.Update:
-			state = model.NewListing([]model.Instance{a.instance}).Shows(a.id.key)
+			state = model.NewListing([]model.Instance{a.Instance}).Shows(a.ID.Key)
 		}
-		states[state] = append(states[state], span{a.invoked, a.effective()})
+		states[state] = append(states[state], span{From: a.Invoked, To: a.Effective()})
 	}
 	return states
 }
@@ -80,18 +83,20 @@ func statesOf(actions []action) map[string][]span {
 //   - was sent before the list was answered,
 //   - may have taken effect after the write of the previous state, and
 //   - does not already account for an earlier appearance of that state, since a write takes effect once.
-func followReads(views []view, id instanceID, states map[string][]span, expires bool, back *wrongViews) (changes int) {
+func followReads(
+	views []view, id instanceID, states map[string][]span, expires bool, regressions *wrongViews,
+) (changes int) {
 	current, since := "", time.Duration(-1) // since is the earliest time at which current can have been established
 	appeared := map[string]int{"": 1}
 	var previous view
 	for _, v := range views {
 		state := ""
-		if instance, listed := v.find(id.key); listed {
-			state = model.NewListing([]model.Instance{instance}).Shows(id.key)
+		if instance, listed := v.Find(id.Key); listed {
+			state = model.NewListing([]model.Instance{instance}).Shows(id.Key)
 		}
 		writes := states[state]
-		sent, _ := slices.BinarySearchFunc(writes, v.answered+1, func(w span, t time.Duration) int {
-			return cmp.Compare(w.from, t)
+		sent, _ := slices.BinarySearchFunc(writes, v.Answered+1, func(w span, t time.Duration) int {
+			return cmp.Compare(w.From, t)
 		})
 		switch {
 		case sent == 0:
@@ -102,14 +107,14 @@ func followReads(views []view, id instanceID, states map[string][]span, expires 
 		default:
 			changes++
 			appeared[state]++
-			first := slices.IndexFunc(writes[:sent], func(w span) bool { return w.to >= since })
+			first := slices.IndexFunc(writes[:sent], func(w span) bool { return w.To >= since })
 			if first >= 0 && appeared[state] <= sent {
-				since = max(since, writes[first].from)
+				since = max(since, writes[first].From)
 				break
 			}
-			back.add(v, id, "%s to %s, which had already read a later state from %s at %s: "+
-				"%s", listsAs(id.key, state), v.client,
-				previous.node, seconds(previous.answered), cmp.Or(current, "absent"))
+			regressions.add(v, id, "%s to %s, which had already read a later state from %s at %s: "+
+				"%s", listsAs(id.Key, state), v.Client,
+				previous.Node, words.Seconds(previous.Answered), cmp.Or(current, "absent"))
 			since, appeared = -1, map[string]int{state: 1} // so that catching up is not reported as well
 		}
 		current, previous = state, v

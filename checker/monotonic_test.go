@@ -12,7 +12,7 @@ import (
 )
 
 // readsInTurn has a client read each list in turn, from second 50 on, at alternating nodes.
-func (s *story) readsInTurn(client string, lists ...[]model.Instance) *story {
+func (s *sketch) readsInTurn(client string, lists ...[]model.Instance) *sketch {
 	for i, listed := range lists {
 		s.reads(client, fmt.Sprint("n", 1+i%2), model.ReadLocal, 50+float64(i), 50.1+float64(i), listed...)
 	}
@@ -22,31 +22,31 @@ func (s *story) readsInTurn(client string, lists ...[]model.Instance) *story {
 func TestMonotonicReads(t *testing.T) {
 	a, b := instance(1, "a"), instance(1, "b")
 	none, first, second := []model.Instance{}, []model.Instance{a}, []model.Instance{b}
-	both := func(s *story) *story { return s.registers("w", a, 1, 2).registers("w", b, 3, 4) }
-	open := func() *story { return persistentStory().mayRegister("w", a, 1).registers("w", b, 3, 4) }
-	checkChapters(t, MonotonicReads, []chapter{
-		{"stale but in order", both(persistentStory()).readsInTurn("c", none, first, first, second), Holds,
+	both := func(s *sketch) *sketch { return s.registers("w", a, 1, 2).registers("w", b, 3, 4) }
+	open := func() *sketch { return persistentSketch().mayRegister("w", a, 1).registers("w", b, 3, 4) }
+	checkExamples(t, MonotonicReads, []example{
+		{"stale but in order", both(persistentSketch()).readsInTurn("c", none, first, first, second), Holds,
 			"4 reads showed 2 changes in order; clients switched nodes 3 times"},
-		{"an older version", both(persistentStory()).readsInTurn("c", second, first), Violated,
+		{"an older version", both(persistentSketch()).readsInTurn("c", second, first), Violated,
 			"which had already read a later state from n1 at 50.100 s"},
-		{"catching up counts once", both(persistentStory()).readsInTurn("c", second, first, second), Violated,
+		{"catching up counts once", both(persistentSketch()).readsInTurn("c", second, first, second), Violated,
 			"1 time in 3 reads"},
-		{"another client is behind", both(persistentStory()).readsInTurn("c", second).readsInTurn("d", none, first),
+		{"another client is behind", both(persistentSketch()).readsInTurn("c", second).readsInTurn("d", none, first),
 			Holds, ""},
-		{"back to before the registration", both(persistentStory()).readsInTurn("c", first, none), Violated, ""},
-		{"deregistered", both(persistentStory()).deregisters("w", b, 5, 6).readsInTurn("c", first, none), Holds, ""},
+		{"back to before the registration", both(persistentSketch()).readsInTurn("c", first, none), Violated, ""},
+		{"deregistered", both(persistentSketch()).deregisters("w", b, 5, 6).readsInTurn("c", first, none), Holds, ""},
 		{"back to before the deregistration",
-			both(persistentStory()).deregisters("w", b, 5, 6).readsInTurn("c", first, none, second), Violated, ""},
+			both(persistentSketch()).deregisters("w", b, 5, 6).readsInTurn("c", first, none, second), Violated, ""},
 		{"a write of unknown outcome lands late", open().readsInTurn("c", second, first), Holds, ""},
 		{"it cannot land twice", open().readsInTurn("c", first, second, first), Violated, ""},
-		{"expired", both(ephemeralStory(100)).readsInTurn("c", second, none), Holds, ""},
+		{"expired", both(ephemeralSketch(100)).readsInTurn("c", second, none), Holds, ""},
 		{"expired and registered again",
-			both(ephemeralStory(100)).registers("w", b, 40, 41).readsInTurn("c", second, none, second), Holds, ""},
-		{"gone and back without a write", both(ephemeralStory(100)).readsInTurn("c", second, none, second),
+			both(ephemeralSketch(100)).registers("w", b, 40, 41).readsInTurn("c", second, none, second), Holds, ""},
+		{"gone and back without a write", both(ephemeralSketch(100)).readsInTurn("c", second, none, second),
 			Violated, ""},
-		{"an older version after an expiry", both(ephemeralStory(100)).readsInTurn("c", second, none, first),
+		{"an older version after an expiry", both(ephemeralSketch(100)).readsInTurn("c", second, none, first),
 			Violated, ""},
-		{"nothing changes", both(persistentStory()).readsInTurn("c", none, none), Undecided, "no client saw"},
+		{"nothing changes", both(persistentSketch()).readsInTurn("c", none, none), Undecided, "no client saw"},
 	})
 }
 
@@ -65,7 +65,7 @@ func TestMonotonicReadsFindsSeededCorruptions(t *testing.T) {
 			}
 		}
 		judged := func(positions []int) Verdict {
-			s := newStory("service", ephemeral, 100)
+			s := newSketch("service", ephemeral, 100)
 			for i, state := range states[1:] {
 				if state == nil {
 					s.deregisters("w", instance(1, ""), float64(i), float64(i)+0.5)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -20,14 +22,14 @@ func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews, coverage *C
 			lists = append(lists, o)
 		}
 	}
-	ofNamespace, ids := grouped(writes, func(a action) string { return a.id.service.Namespace }, strings.Compare)
+	ofNamespace, ids := facts.Grouped(writes, func(a action) string { return a.ID.Service.Namespace }, strings.Compare)
 	for _, id := range ids {
 		written := timelineOf(ofNamespace[id], m.bounds.Sync, nil)
 		for _, o := range lists {
 			v, listed := viewOf(o), slices.Contains(o.Completed.Names, id)
-			possible, unwritten := written.possible(reading{span: v.during()})
-			explains := func(w *action) bool { return listed == (w.call == model.CreateNamespace) }
-			switch scope := ofNamespace[id][0].id.service; {
+			possible, unwritten := written.possible(reading{span: v.During()})
+			explains := func(w *action) bool { return listed == (w.Call == model.CreateNamespace) }
+			switch scope := ofNamespace[id][0].ID.Service; {
 			case unwritten && !listed:
 			case slices.ContainsFunc(possible, explains):
 				right++
@@ -35,10 +37,10 @@ func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews, coverage *C
 				wrong.addOfService(v, scope, "lists the namespace %s, but nobody had created it yet", id)
 			case listed:
 				wrong.addOfService(v, scope, "lists the namespace %s, but %s deleted it at %s",
-					id, possible[0].client, seconds(possible[0].returned))
+					id, possible[0].Client, words.Seconds(possible[0].Returned))
 			default:
 				wrong.addOfService(v, scope, "does not list the namespace %s, but %s created it at %s",
-					id, possible[0].client, seconds(possible[0].returned))
+					id, possible[0].Client, words.Seconds(possible[0].Returned))
 			}
 		}
 	}

@@ -7,22 +7,22 @@ import (
 	"muster/model/run"
 )
 
-func (s *story) writesNamespace(call model.Call, from float64, phase model.Phase) *story {
+func (s *sketch) writesNamespace(call model.Call, from float64, phase model.Phase) *sketch {
 	return s.does("operator", call, "n1", from, from+0.1, phase, func(invoked, _ *model.Record) {
 		invoked.Service = model.Service{Namespace: "shop"}.Scope()
 	})
 }
 
-func (s *story) listsNamespaces(from float64, ids ...string) *story {
+func (s *sketch) listsNamespaces(from float64, ids ...string) *sketch {
 	return s.does("auditor", model.ListNamespaces, "n2", from, from+0.1, model.OK, func(_, answer *model.Record) {
 		answer.Names = ids
 	})
 }
 
 func TestNamespaces(t *testing.T) {
-	created := func() *story { return persistentStory().writesNamespace(model.CreateNamespace, 10, model.OK) }
-	deleted := func(phase model.Phase) *story { return created().writesNamespace(model.DeleteNamespace, 20, phase) }
-	checkChapters(t, Services, []chapter{
+	created := func() *sketch { return persistentSketch().writesNamespace(model.CreateNamespace, 10, model.OK) }
+	deleted := func(phase model.Phase) *sketch { return created().writesNamespace(model.DeleteNamespace, 20, phase) }
+	checkExamples(t, Services, []example{
 		{"created", created().listsNamespaces(12).listsNamespaces(16, "shop", "theirs"), Holds, "1 time"},
 		{"missing", created().listsNamespaces(16), Violated, "operator created it at 10.100 s"},
 		{"too early", created().listsNamespaces(5, "shop"), Violated, "nobody had created it yet"},

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/facts"
 	"muster/internal/engine/linearizability"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -28,15 +30,15 @@ func whyNoOrder(steps []step, b *linearizability.Budget) string {
 		if s.reads {
 			what += ", which " + s.showsOrLacks(keys)
 		}
-		named = append(named, fmt.Sprintf("%s, %s (%s)", letter(i), what, between(s.invoked, s.returned)))
+		named = append(named, fmt.Sprintf("%s, %s (%s)", letter(i), what, facts.Between(s.invoked, s.returned)))
 	}
 	text := fmt.Sprintf("These %d operations have no valid order: %s.", len(steps), strings.Join(named, "; "))
 	if fixed := precedences(steps); len(fixed) > 0 {
-		text += " Their timing puts " + listOf(fixed) + "."
+		text += " Their timing puts " + words.ListOf(fixed) + "."
 	}
 	for _, f := range failedOrders(steps, keys) {
 		if len(f.orders) > mostPerReason {
-			f.orders = append(f.orders[:mostPerReason], counted(len(f.orders)-mostPerReason, "other"))
+			f.orders = append(f.orders[:mostPerReason], words.Counted(len(f.orders)-mostPerReason, "other"))
 		}
 		text += fmt.Sprintf(" In any order that begins %s, %s.", strings.Join(f.orders, " or "), f.why)
 	}
@@ -54,7 +56,7 @@ func instanceNames(steps []step) (names []string) {
 // showsOrLacks describes a list that was reduced to the named instances. If it is empty here, it may have had others.
 func (s step) showsOrLacks(names []string) string {
 	if len(s.listing.Keys()) == 0 {
-		return "lacks " + listOf(names)
+		return "lacks " + words.ListOf(names)
 	}
 	return "shows " + s.listing.String()
 }
@@ -106,7 +108,7 @@ func failedOrders(steps []step, keys []string) (failed []failedOrder) {
 			default:
 				why := fmt.Sprintf("%s would show %s", letter(i), service)
 				if service.Allows(model.Listing{}) {
-					why = fmt.Sprintf("%s would lack %s", letter(i), listOf(keys))
+					why = fmt.Sprintf("%s would lack %s", letter(i), words.ListOf(keys))
 				}
 				at := slices.IndexFunc(failed, func(f failedOrder) bool { return f.why == why })
 				if at < 0 {

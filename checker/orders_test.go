@@ -21,7 +21,7 @@ func TestFewOperationsProveAViolation(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 3))
 		d := drawn{services: 1, keys: 1 + random.IntN(3), clients: 2 + random.IntN(4), operations: 80, unknown: 0.05}
 		persistent := Input{History: linearizableHistory(random, d)}.record(false)
-		steps := stepsOf(persistent, persistent.services()[0], func(view) bool { return true })
+		steps := stepsOf(persistent, persistent.Services()[0], func(view) bool { return true })
 		var lists []*step
 		for i := range steps {
 			if steps[i].reads {
@@ -54,7 +54,7 @@ func TestFewOperationsProveAViolation(t *testing.T) {
 }
 
 func TestAWriteStillUnderWayIsNotBlamed(t *testing.T) {
-	s := persistentStory().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
+	s := persistentSketch().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
 		registers("d", instance(1, "3"), 13.5, 18).reads("c", "n1", model.ReadLinearizable, 14, 15, instance(1, "1"))
 	text := narrativeOf(s, Linearizable)
 	require.Contains(t, text, "acknowledged b's registration")
@@ -64,7 +64,7 @@ func TestAWriteStillUnderWayIsNotBlamed(t *testing.T) {
 // Two deregistrations cannot explain an instance that disappears three times. Only the search finds that.
 func TestEvidenceNamesWhatAListLacks(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
-	s := persistentStory().writes("c0", model.Register, b, 0.1, 0.2, model.OK).
+	s := persistentSketch().writes("c0", model.Register, b, 0.1, 0.2, model.OK).
 		writes("c1", model.Register, a, 1, 30, model.OK).writes("c2", model.Register, a, 1, 30, model.OK).
 		writes("c3", model.Register, a, 1, 30, model.OK).
 		writes("c4", model.Deregister, a, 1, 30, model.OK).writes("c5", model.Deregister, a, 1, 30, model.OK)
@@ -72,7 +72,7 @@ func TestEvidenceNamesWhatAListLacks(t *testing.T) {
 		s.reads("r", "n1", model.ReadLinearizable, at, at+1, a, b)
 		s.reads("r", "n1", model.ReadLinearizable, at+2, at+3, b)
 	}
-	checkChapters(t, Linearizable, []chapter{
+	checkExamples(t, Linearizable, []example{
 		{"the list has another", s, Violated, "this one, which lacks 10.0.0.1:80"},
 	})
 }

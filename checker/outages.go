@@ -4,67 +4,11 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/model"
 	"muster/model/run"
 )
-
-// outage is a period in which calls were made and none succeeded. It begins with the first call that failed or hung.
-// It ends with the next success if that follows soon, or else with the last such call.
-type outage struct {
-	span span
-	// calls counts those that were sent in the period, and failed or took at least a second.
-	calls int
-}
-
-const (
-	// An outage needs enoughCalls over a second, or fewCalls over longOutage. Less says nothing about a node.
-	enoughCalls, fewCalls = 5, 3
-	longOutage            = 5 * time.Second
-	// idleGap is the longest time without any call within an outage. recoveryGap is the longest such time before the
-	// success that ends it.
-	idleGap, recoveryGap = 5 * time.Second, 2 * time.Second
-)
-
-// outagesOf finds the outages of a second or more among calls that are sorted by invocation.
-func outagesOf(calls []*model.Operation) (all []outage) {
-	var successes []time.Duration
-	for _, o := range calls {
-		if o.Completed.Phase == model.OK {
-			successes = append(successes, o.Completed.T)
-		}
-	}
-	slices.Sort(successes)
-	var open outage
-	success := never // the first one after the open outage began
-	finish := func() {
-		tried := min(open.span.to, success) - open.span.from
-		if success-open.span.to <= recoveryGap {
-			open.span.to = success
-		}
-		if open.calls >= enoughCalls && tried >= noticeable || open.calls >= fewCalls && tried >= longOutage {
-			all = append(all, open)
-		}
-	}
-	for _, o := range calls {
-		if o.Completed.Phase == model.OK && o.Completed.T-o.Invoked.T < noticeable {
-			continue
-		}
-		if open.calls == 0 || o.Invoked.T >= success || o.Invoked.T-open.span.to > idleGap {
-			finish()
-			open, success = outage{span: span{o.Invoked.T, o.Invoked.T}}, never
-			if next, _ := slices.BinarySearch(successes, o.Invoked.T+1); next < len(successes) {
-				success = successes[next]
-			}
-		}
-		open.calls++
-		open.span.to = max(open.span.to, o.Completed.T)
-	}
-	finish()
-	return all
-}
 
 // fairCalls returns the calls and polls whose outcome says something about the registry. It omits those sent before a
 // node's first start or to a spare that had not joined, the polls of nodes that were not members, and those during
@@ -79,7 +23,7 @@ func fairCalls(in Input) []*model.Operation {
 	members, stalled := groupsOf(in), stalledClient(in)
 	return slices.DeleteFunc(slices.Clone(in.operations()), func(o *model.Operation) bool {
 		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) ||
-			o.Invoked.Call == model.Observe && !members.member(view{node: o.Invoked.Node, answered: o.Completed.T})
+			o.Invoked.Call == model.Observe && !members.member(view{Node: o.Invoked.Node, Answered: o.Completed.T})
 	})
 }
 
@@ -106,17 +50,6 @@ func joinTimes(in Input) map[string]time.Duration {
 		}
 	}
 	return joined
-}
-
-// nodeOutages returns the outages of each node that was called, and the sorted names of those nodes.
-func nodeOutages(calls []*model.Operation) (map[string][]outage, []string) {
-	asked, names := grouped(calls, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
-	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
-	outages := map[string][]outage{}
-	for _, node := range names {
-		outages[node] = outagesOf(asked[node])
-	}
-	return outages, sortedNames(names)
 }
 
 // stalledClient returns a function that reports whether a fault stopped an operation's client while it waited.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"muster/internal/engine/facts"
 	"muster/internal/engine/linearizability"
 	"muster/model/run"
 )
@@ -37,7 +38,7 @@ func draw(in Input, name string, steps []step, b *linearizability.Budget) (strin
 	drawn := operations(steps)
 	for i, s := range steps {
 		drawn[i].Metadata = html.EscapeString(fmt.Sprintf("%s, operation %d at %s, %s",
-			s.client, s.op, s.node, between(s.invoked, s.returned)))
+			s.client, s.op, s.node, facts.Between(s.invoked, s.returned)))
 	}
 	info := linearizability.PartialOrders(specification(), drawn, b)
 	info.AddAnnotations(faultAnnotations(in, steps))
@@ -56,25 +57,25 @@ func faultAnnotations(in Input, steps []step) []porcupine.Annotation {
 	if len(steps) == 0 {
 		return nil
 	}
-	drawn := span{steps[0].invoked, 0}
+	drawn := span{From: steps[0].invoked, To: 0}
 	for _, s := range steps {
-		drawn.from = min(drawn.from, s.invoked)
+		drawn.From = min(drawn.From, s.invoked)
 		if s.returned != never {
-			drawn.to = max(drawn.to, s.returned)
+			drawn.To = max(drawn.To, s.returned)
 		}
 	}
 	var annotations []porcupine.Annotation
 	for _, s := range in.Plan.Strikes {
 		ends := s.Until
 		if ends == 0 && !s.Ends() {
-			ends = drawn.to
+			ends = drawn.To
 		}
 		ends = max(ends, s.At)
-		if s.Skipped != "" || s.At > drawn.to || ends < drawn.from {
+		if s.Skipped != "" || s.At > drawn.To || ends < drawn.From {
 			continue
 		}
 		annotations = append(annotations, porcupine.Annotation{
-			Tag: "faults", Start: int64(max(s.At, drawn.from)), End: int64(min(ends, drawn.to)), Description: s.Text,
+			Tag: "faults", Start: int64(max(s.At, drawn.From)), End: int64(min(ends, drawn.To)), Description: s.Text,
 			Details: s.Evidence, BackgroundColor: "#f4cccc", TextColor: "#333333",
 		})
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 )
 
@@ -37,7 +38,7 @@ func (in Input) presence() *presence {
 		return index.presence
 	}
 	p := &presence{groups: g, failures: map[string][]time.Duration{}, owed: map[instanceID][][]span{}}
-	p.actions, _ = index.ephemeral.byInstance()
+	p.actions, _ = index.ephemeral.ByInstance()
 	for _, o := range index.operations {
 		if client := o.Invoked.Client; o.Completed.Phase != model.OK && g.usesConnection(client) {
 			p.failures[client] = append(p.failures[client], o.Invoked.T)
@@ -49,7 +50,7 @@ func (in Input) presence() *presence {
 
 // owes reports whether a view must show an instance as healthy, provided that it is registered and its client is alive.
 func (p *presence) owes(v view, id instanceID) bool {
-	if p.calm(v.during()) {
+	if p.calm(v.During()) {
 		return true
 	}
 	origins := p.origins(v)
@@ -57,7 +58,7 @@ func (p *presence) owes(v view, id instanceID) bool {
 		p.owed[id] = p.periodsOf(p.actions[id])
 	}
 	for node := range origins.all() {
-		if !within(p.owed[id][node], v.asked, v.answered) {
+		if !facts.Within(p.owed[id][node], v.Asked, v.Answered) {
 			return false
 		}
 	}
@@ -95,19 +96,19 @@ func (p *presence) periodsOf(actions []action) [][]span {
 	}
 	clients := map[string]bool{}
 	for _, a := range actions {
-		if !clients[a.client] {
-			clients[a.client] = true
-			for _, at := range p.failures[a.client] {
+		if !clients[a.Client] {
+			clients[a.Client] = true
+			for _, at := range p.failures[a.Client] {
 				withdraw(at)
 			}
 		}
-		via, known := p.numbers[a.node]
-		switch due := a.returned + p.bounds.Sync; {
-		case a.call == model.Deregister:
-			withdraw(a.invoked)
-		case signOfLife(a) && a.acknowledged() && known:
+		via, known := p.numbers[a.Node]
+		switch due := a.Returned + p.bounds.Sync; {
+		case a.Call == model.Deregister:
+			withdraw(a.Invoked)
+		case facts.SignOfLife(a) && a.Acknowledged() && known:
 			changes = append(changes,
-				change{a.returned, func() { d.extend(a, via) }}, change{due, func() { d.begin(a, via, due) }})
+				change{a.Returned, func() { d.extend(a, via) }}, change{due, func() { d.begin(a, via, due) }})
 		}
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
@@ -120,7 +121,7 @@ func (p *presence) periodsOf(actions []action) [][]span {
 
 // end ends what a node owes.
 func (d *debts) end(node int, at time.Duration) {
-	if owed := (span{d.open[node].from, min(d.open[node].to, at)}); owed.length() > 0 {
+	if owed := (span{From: d.open[node].From, To: min(d.open[node].To, at)}); owed.Length() > 0 {
 		d.closed[node] = append(d.closed[node], owed)
 	}
 	d.open[node] = debt{}
@@ -143,28 +144,28 @@ func (d *debts) connects(e *epoch, begins bool, client string, via int) bool {
 // covers reports whether a condition held from the sending of a sign of life until a moment, while the node that is to
 // owe the instance kept running, and nothing withdrew the instance.
 func (d *debts) covers(node int, sign action, via int, until time.Duration, holds func(*epoch) bool) bool {
-	return sign.invoked > d.withdrawn && d.always(span{sign.invoked, until}, func(e *epoch) bool {
-		begins := e.from > sign.invoked
-		return holds(e) && d.connects(e, begins, sign.client, via) && !(begins && !e.started.empty() &&
+	return sign.Invoked > d.withdrawn && d.always(span{From: sign.Invoked, To: until}, func(e *epoch) bool {
+		begins := e.from > sign.Invoked
+		return holds(e) && d.connects(e, begins, sign.Client, via) && !(begins && !e.started.empty() &&
 			(e.started.has(node) || !e.started.intersection(d.holders(sign)).empty()))
 	})
 }
 
 // begin makes the nodes to which a sign of life must have been replicated owe the instance.
 func (d *debts) begin(sign action, via int, now time.Duration) {
-	until, holders := sign.invoked+soonest(d.bounds.UnhealthyAfter), d.holders(sign)
+	until, holders := sign.Invoked+soonest(d.bounds.UnhealthyAfter), d.holders(sign)
 	for node := range holders.all() {
 		prompt := func(e *epoch) bool { return e.prompt[node].contains(holders) }
 		unjoined := func(e *epoch) bool { return holders.contains(e.reach[node]) }
 		switch owed := &d.open[node]; {
-		case until <= max(owed.to, now) || !d.covers(node, sign, via, now, prompt):
-		case owed.to >= now:
-			*owed = debt{span{owed.from, until}, sign.client, via}
-		case sign.call == model.Heartbeat && !d.always(span{sign.invoked, now}, unjoined):
+		case until <= max(owed.To, now) || !d.covers(node, sign, via, now, prompt):
+		case owed.To >= now:
+			*owed = debt{span{From: owed.From, To: until}, sign.Client, via}
+		case sign.Call == model.Heartbeat && !d.always(span{From: sign.Invoked, To: now}, unjoined):
 			// Only the responsible node has heard it, and a returning node may have replaced that one meanwhile.
 		default:
 			d.end(node, now)
-			*owed = debt{span{now, until}, sign.client, via}
+			*owed = debt{span{From: now, To: until}, sign.Client, via}
 		}
 	}
 }
@@ -179,11 +180,12 @@ func (d *debts) extend(sign action, via int) {
 		hears := func(e *epoch) bool {
 			noticing := !e.quiet.has(node) && e.prompt[node].contains(holders) && !e.reach[node].contains(e.members)
 			return e.heard[node].has(via) && e.audible[node].contains(holders) &&
-				(!noticing || d.usesConnection(sign.client))
+				(!noticing || d.usesConnection(sign.Client))
 		}
-		if owed.to >= sign.returned && (owed.via == via || !d.usesConnection(sign.client)) &&
-			d.covers(node, sign, via, sign.returned, hears) {
-			*owed = debt{span{owed.from, max(owed.to, sign.invoked+soonest(d.bounds.UnhealthyAfter))}, sign.client, via}
+		if owed.To >= sign.Returned && (owed.via == via || !d.usesConnection(sign.Client)) &&
+			d.covers(node, sign, via, sign.Returned, hears) {
+			*owed = debt{span{From: owed.From, To: max(owed.To, sign.Invoked+soonest(d.bounds.UnhealthyAfter))},
+				sign.Client, via}
 		}
 	}
 }
@@ -199,15 +201,15 @@ func (d *debts) regroup(e *epoch) {
 		}
 	}
 	for node := range e.started.all() {
-		inherited := debt{span: span{to: never}}
+		inherited := debt{span: span{To: never}}
 		for source := range e.sources[node].all() {
-			if d.open[source].to < inherited.to {
+			if d.open[source].To < inherited.To {
 				inherited = d.open[source]
 			}
 		}
-		if inherited.to != never && inherited.to > e.from &&
+		if inherited.To != never && inherited.To > e.from &&
 			(!d.usesConnection(inherited.client) || e.audible[node].has(inherited.via)) {
-			d.open[node] = debt{span{e.from, inherited.to}, inherited.client, inherited.via}
+			d.open[node] = debt{span{From: e.from, To: inherited.To}, inherited.client, inherited.via}
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -25,10 +27,10 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 	verdict := Verdict{Property: Probed, Guarantee: fmt.Sprintf(
 		"A persistent instance is listed as unhealthy within %s after its server stops listening, but not before, "+
 			"and as healthy within %s after the server listens again.",
-		bound(in.Bounds.ProbedDown), bound(in.Bounds.ProbedUp))}
+		words.Bound(in.Bounds.ProbedDown), words.Bound(in.Bounds.ProbedUp))}
 	persistent := in.record(false)
 	p := probes{groupsOf(in), serversOf(in, persistent)}
-	views, _ := byService(persistent.observed())
+	views, _ := byService(persistent.Observed())
 	wrong := wrongViews{verdict: &verdict}
 	type noticed struct {
 		id instanceID
@@ -36,50 +38,51 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 	}
 	downs, ups := map[noticed]bool{}, map[noticed]bool{}
 	for _, s := range p.servers {
-		for _, v := range views[s.id.service] {
-			if v.answered >= s.withdrawn ||
-				!coverage.count(p.current(v) && p.always(v.during(), (*epoch).hasStableMajority)) {
+		for _, v := range views[s.id.Service] {
+			if v.Answered >= s.withdrawn ||
+				!coverage.count(p.current(v) && p.always(v.During(), (*epoch).hasStableMajority)) {
 				continue
 			}
 			gone, mustBeDown := p.judges(v, s.down, s.confirmed, in.Bounds.ProbedDown)
 			back, mustBeUp := p.judges(v, s.up, s.confirmed, in.Bounds.ProbedUp)
-			instance, listed := v.find(s.id.key)
+			instance, listed := v.Find(s.id.Key)
 			why := ""
 			switch {
 			case !mustBeDown && !mustBeUp:
 			case !listed:
-				wrong.add(v, s.id, "does not list %s at %s, which nobody deregistered", s.id.key, seconds(v.answered))
-			case v.next(s.id.key, v.next(s.id.key, 0)+1) < len(v.listed):
-				wrong.add(v, s.id, "lists %s twice at %s", s.id.key, seconds(v.answered))
+				wrong.add(v, s.id, "does not list %s at %s, which nobody deregistered", s.id.Key,
+					words.Seconds(v.Answered))
+			case v.Next(s.id.Key, v.Next(s.id.Key, 0)+1) < len(v.Listed):
+				wrong.add(v, s.id, "lists %s twice at %s", s.id.Key, words.Seconds(v.Answered))
 			case mustBeDown && !p.unprotected(s, v):
 			case mustBeDown && instance.Healthy:
-				why = fmt.Sprintf("although its server has been down since %s", seconds(gone.from))
+				why = fmt.Sprintf("although its server has been down since %s", words.Seconds(gone.From))
 			case mustBeDown:
 				downs[noticed{s.id, gone}] = true
 			case mustBeUp && !instance.Healthy:
-				why = fmt.Sprintf("although its server has been up since %s", seconds(back.from))
-			case mustBeUp && len(s.down) > 0 && back.from > s.down[0].from:
+				why = fmt.Sprintf("although its server has been up since %s", words.Seconds(back.From))
+			case mustBeUp && len(s.down) > 0 && back.From > s.down[0].From:
 				ups[noticed{s.id, back}] = true
 			}
 			if why != "" {
-				wrong.add(v, s.id, "%s at %s, %s", listsAs(s.id.key, look(v, s.id.key)), seconds(v.answered), why)
+				wrong.add(v, s.id, "%s at %s, %s", listsAs(s.id.Key, look(v, s.id.Key)), words.Seconds(v.Answered), why)
 			}
 		}
 	}
 	switch {
 	case wrong.lists > 0:
-		return verdict.violated(CauseWrongData, "the wrong health is shown in %s", counted(wrong.lists, "list"))
+		return verdict.violated(CauseWrongData, "the wrong health is shown in %s", words.Counted(wrong.lists, "list"))
 	case len(downs) == 0:
 		return verdict.undecided(CauseNothingToJudge,
 			"of %s, none was down for more than %s while the network was healthy and another "+
 				"server was up",
-			counted(len(p.servers), "server"), in.Bounds.ProbedDown)
+			words.Counted(len(p.servers), "server"), in.Bounds.ProbedDown)
 	case len(ups) == 0:
 		return verdict.undecided(CauseNothingToJudge, "%s detected in time, but no server was back up for more than %s",
-			counted(len(downs), "outage"), in.Bounds.ProbedUp)
+			words.Counted(len(downs), "outage"), in.Bounds.ProbedUp)
 	}
 	return verdict.holds("%s and %s detected in time, none early",
-		counted(len(downs), "outage"), counted(len(ups), "return"))
+		words.Counted(len(downs), "outage"), words.Counted(len(ups), "return"))
 }
 
 // served is a persistent instance with its server's up and down periods.
@@ -98,7 +101,7 @@ func serversOf(in Input, persistent record) []served {
 		if r.Phase != model.Event || r.Instance == nil || r.Call != model.ServerListens && r.Call != model.ServerGone {
 			continue
 		}
-		id := instanceID{r.Service, inCluster(*r.Instance).Key()}
+		id := instanceID{Service: r.Service, Key: inCluster(*r.Instance).Key()}
 		s := byID[id]
 		if s == nil {
 			s = &served{id: id, confirmed: never, withdrawn: never}
@@ -109,21 +112,21 @@ func serversOf(in Input, persistent record) []served {
 			began, ended = &s.down, &s.up
 		}
 		if n := len(*ended); n > 0 {
-			(*ended)[n-1].to = r.T
+			(*ended)[n-1].To = r.T
 		}
-		*began = append(*began, span{r.T, end})
+		*began = append(*began, span{From: r.T, To: end})
 	}
-	for _, a := range persistent.actions {
-		switch s := byID[a.id]; {
+	for _, a := range persistent.Actions {
+		switch s := byID[a.ID]; {
 		case s == nil:
-		case a.call == model.Deregister || !a.instance.Enabled:
-			s.withdrawn = min(s.withdrawn, a.invoked)
-		case a.call == model.Register:
-			s.confirmed = min(s.confirmed, a.effective())
+		case a.Call == model.Deregister || !a.Instance.Enabled:
+			s.withdrawn = min(s.withdrawn, a.Invoked)
+		case a.Call == model.Register:
+			s.confirmed = min(s.confirmed, a.Effective())
 		}
 	}
 	var servers []served
-	for _, id := range sortedKeys(byID, compareIDs) {
+	for _, id := range sortedKeys(byID, facts.CompareIDs) {
 		if byID[id].confirmed < never {
 			servers = append(servers, *byID[id])
 		}
@@ -140,8 +143,8 @@ type probes struct {
 // judges returns the span that contains a view, if the registry has had longer than within to notice it.
 func (p probes) judges(v view, spans []span, confirmed, within time.Duration) (span, bool) {
 	for _, s := range spans {
-		since := max(s.from, confirmed, p.since(v.asked, (*epoch).hasStableMajority))
-		if v.asked > since+within && v.answered < s.to {
+		since := max(s.From, confirmed, p.since(v.Asked, (*epoch).hasStableMajority))
+		if v.Asked > since+within && v.Answered < s.To {
 			return s, true
 		}
 	}
@@ -153,7 +156,7 @@ func (p probes) judges(v view, spans []span, confirmed, within time.Duration) (s
 func (p probes) unprotected(s served, v view) bool {
 	for _, other := range p.servers {
 		_, up := p.judges(v, other.up, other.confirmed, p.bounds.ProbedUp)
-		if up && other.id != s.id && other.id.service == s.id.service {
+		if up && other.id != s.id && other.id.Service == s.id.Service {
 			return true
 		}
 	}

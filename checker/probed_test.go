@@ -7,7 +7,7 @@ import (
 )
 
 // serves has a server listen from a time on, or be gone.
-func (s *story) serves(i model.Instance, call model.Call, t float64) *story {
+func (s *sketch) serves(i model.Instance, call model.Call, t float64) *sketch {
 	s.records = append(s.records, model.Record{
 		T: at(t), Client: "v", Phase: model.Event, Call: call, Service: s.service, Instance: &i,
 	})
@@ -17,12 +17,12 @@ func (s *story) serves(i model.Instance, call model.Call, t float64) *story {
 func TestProbed(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	// two has both listen from 1 s on, and a's server gone from 20 s to 50 s.
-	two := func() *story {
-		return persistentStory().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
+	two := func() *sketch {
+		return persistentSketch().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
 			serves(b, model.ServerListens, 1).registers("v2", b, 1, 2).
 			serves(a, model.ServerGone, 20).serves(a, model.ServerListens, 50)
 	}
-	checkChapters(t, Probed, []chapter{
+	checkExamples(t, Probed, []example{
 		{"noticed both times", two().allObserve(3, 25, a, b).allObserve(25, 60, sick(a), b).allObserve(60, 90, a, b),
 			Holds, "1 outage and 1 return detected"},
 		{"never noticed", two().allObserve(3, 90, a, b), Violated,
@@ -38,16 +38,16 @@ func TestProbed(t *testing.T) {
 			allObserve(60, 80, a, b).allObserve(80, 90, sick(a), b), Violated, "up since 50.000 s"},
 		{"the other called dead", two().allObserve(25, 60, sick(a), b).allObserve(60, 80, a, sick(b)), Violated,
 			"unhealthy at 60.010 s, although its server has been up since 1.000 s"},
-		{"all are shown as healthy where none is", persistentStory().serves(a, model.ServerListens, 1).
+		{"all are shown as healthy where none is", persistentSketch().serves(a, model.ServerListens, 1).
 			registers("v1", a, 1, 2).serves(a, model.ServerGone, 20).
 			allObserve(3, 90, a), Undecided, "none was down"},
-		{"nobody came back", persistentStory().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
+		{"nobody came back", persistentSketch().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
 			serves(b, model.ServerListens, 1).registers("v2", b, 1, 2).
 			serves(a, model.ServerGone, 20).allObserve(3, 25, a, b).allObserve(25, 90, sick(a), b),
 			Undecided, "no server was back"},
 		{"during a cut nothing is judged, after it everything is", two().fault("isolate", 22, 30).
 			allObserve(3, 59, a, b).allObserve(61, 90, a, b), Undecided, "none was down"},
-		{"never registered", persistentStory().serves(a, model.ServerListens, 1).serves(a, model.ServerGone, 20).
+		{"never registered", persistentSketch().serves(a, model.ServerListens, 1).serves(a, model.ServerGone, 20).
 			allObserve(3, 90, a), Undecided, "of 0 servers"},
 	})
 }

@@ -1,73 +1,75 @@
 package checker
 
-// Property names what a checker judges.
-type Property string
+import "muster/internal/engine/verdict"
+
+// Property names what a checker judges. Its value is the name in scenario files and reports, such as "no-loss".
+type Property = verdict.Property
 
 // The properties.
 const (
 	// Linearizable: persistent writes and linearizable reads of each service behave as on one machine.
-	Linearizable Property = "linearizable"
+	Linearizable = verdict.Linearizable
 	// LocalReads: Linearizable including local reads. Nacos does not promise it, so a scenario that isolates a follower
 	// expects a violation.
-	LocalReads Property = "local-reads-linearizable"
+	LocalReads = verdict.LocalReads
 	// MonotonicReads: a client never reads an older state of an instance than it has read before, at any node.
-	MonotonicReads Property = "monotonic-reads"
+	MonotonicReads = verdict.MonotonicReads
 	// Durable: every list shows each acknowledged persistent write from when it must be visible until it is
 	// overwritten, and all nodes agree in the end.
-	Durable Property = "durable"
+	Durable = verdict.Durable
 	// Converged: the nodes of each stable group list the same ephemeral instances.
-	Converged Property = "converged"
+	Converged = verdict.Converged
 	// NoLoss: every node eventually lists an acknowledged registration whose client still sends heartbeats.
-	NoLoss Property = "no-loss"
+	NoLoss = verdict.NoLoss
 	// Kept: a node lists the instances whose heartbeats it acknowledges, even during faults.
-	Kept Property = "kept"
+	Kept = verdict.Kept
 	// Spread: while nodes are down or cut off, an ephemeral write reaches the rest of its group within Bounds.Sync.
-	Spread Property = "spread"
+	Spread = verdict.Spread
 	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
-	NoGhost Property = "no-ghost"
+	NoGhost = verdict.NoGhost
 	// Expiry: a silent client's instance turns unhealthy and is removed, neither early nor late. Both must be observed.
-	Expiry Property = "expiry"
+	Expiry = verdict.Expiry
 	// Probed: a persistent instance is unhealthy while its server is down, and healthy while it is up. Both must be
 	// observed.
-	Probed Property = "probed"
+	Probed = verdict.Probed
 	// AsWritten: lists show every field of an instance as it was written, and apply filters and the protect threshold.
-	AsWritten Property = "as-written"
+	AsWritten = verdict.AsWritten
 	// Scoped: no list or push ever shows what was written in another namespace, group, service or cluster.
-	Scoped Property = "scoped"
+	Scoped = verdict.Scoped
 	// Services: lists of services and namespaces, and the settings of each service, are what clients wrote.
-	Services Property = "services"
+	Services = verdict.Services
 	// Pushed: every subscriber holds the list that the nodes agree on.
-	Pushed Property = "pushed"
+	Pushed = verdict.Pushed
 	// NoRepeat: a subscriber is not pushed the same list again and again while nothing changes.
-	NoRepeat Property = "no-repeat"
+	NoRepeat = verdict.NoRepeat
 	// Available: every node answers the reads and accepts the writes that its group can serve.
-	Available Property = "available"
+	Available = verdict.Available
 	// OneLeader: no two nodes log that they lead in the same term.
-	OneLeader Property = "one-leader"
+	OneLeader = verdict.OneLeader
 	// Stored: an acknowledged write to a store of keys or a stream is there in the end.
-	Stored Property = "stored"
+	Stored = verdict.Stored
 	// KeysLinearizable: writes and reads of each key behave as on one machine.
-	KeysLinearizable Property = "keys-linearizable"
+	KeysLinearizable = verdict.KeysLinearizable
 	// Fresh: a read of a key is at most Bounds.Sync stale.
-	Fresh Property = "fresh"
+	Fresh = verdict.Fresh
 	// Watched: watches deliver each change once and in order.
-	Watched Property = "watched"
+	Watched = verdict.Watched
 	// Leased: the keys of a lease exist while it is renewed, and are removed when it is not.
-	Leased Property = "leased"
+	Leased = verdict.Leased
 	// Alike: the replicas of a store are identical once faults have settled.
-	Alike Property = "alike"
+	Alike = verdict.Alike
 	// Asserted: no assertion fails that a simulated program makes with the Antithesis SDK.
-	Asserted Property = "asserted"
+	Asserted = verdict.Asserted
 	// Running: no server exits unexpectedly.
-	Running Property = "running"
+	Running = verdict.Running
 	// Released: once faults are over and clients are gone, the nodes' connections, goroutines and memory return to the
 	// level of an idle cluster.
-	Released Property = "released"
+	Released = verdict.Released
 	// Unblocked: at the end of a run, no goroutine of a node is deadlocked or leaked.
-	Unblocked Property = "unblocked"
+	Unblocked = verdict.Unblocked
 	// Exercised: there was enough traffic, every fault that the stage supports had an effect, a client's call met a
 	// fault, and every condition in Sometimes was met. If it does not hold, the run tested too little to mean anything.
-	Exercised Property = "exercised"
+	Exercised = verdict.Exercised
 )
 
 // Properties lists them all in the order in which reports show them.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sort"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -24,7 +26,7 @@ func pushes(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Pushed, Guarantee: fmt.Sprintf(
 		"A subscriber's list differs for at most %s from the list on which its nodes agree, once it has reached them "+
 			"for %s.",
-		bound(limit), bound(in.Bounds.Converge))}
+		words.Bound(limit), words.Bound(in.Bounds.Converge))}
 	m := in.registry()
 	all := in.subscriptions()
 	terms, coverage := map[*subscription][]term{}, Coverage{Unit: "pushed list"}
@@ -37,27 +39,27 @@ func pushes(_ context.Context, in Input) Verdict {
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
-		observed, services := byService(slices.DeleteFunc(r.observed(), view.pushed))
-		changing := changingTimes(r.actions, 0)
+		observed, services := byService(slices.DeleteFunc(r.Observed(), view.Pushed))
+		changing := changingTimes(r.Actions, 0)
 		for _, service := range services {
 			ofNode, _ := changesByNode(observed[service])
-			allOfNode, _ := byNode(observed[service])
+			allOfNode, _ := facts.ByNode(observed[service])
 			subscriptions := slices.DeleteFunc(slices.Clone(all), func(s *subscription) bool {
-				return s.service != service || s.ephemeral != ephemeral || s.span.length() <= limit
+				return s.service != service || s.ephemeral != ephemeral || s.span.Length() <= limit
 			})
 			views := slices.Clone(observed[service])
 			for _, s := range subscriptions {
 				views = append(views, s.pushes...)
 			}
 			for _, key := range listedKeys(views) {
-				id := instanceID{service, key}
+				id := instanceID{Service: service, Key: key}
 				for _, aspect := range []aspect{{content, nil}, {look, m.healthInDoubt}} {
-					agreed := map[nodeSet][]stretch{}
+					agreed := map[nodeSet][]facts.Stretch{}
 					for _, s := range subscriptions {
 						if !s.filter.Includes(key.Cluster) {
 							continue
 						}
-						excluded := slices.Clone(s.span.among(changing[id]))
+						excluded := slices.Clone(s.span.Among(changing[id]))
 						if aspect.doubts != nil {
 							excluded = append(excluded, aspect.doubts(s)...)
 						}
@@ -71,7 +73,7 @@ func pushes(_ context.Context, in Input) Verdict {
 							}
 							outside = joined(outside)
 							for _, c := range s.compared(key, aspect.shows, agreed[t.nodes], outside) {
-								if c.span.length() <= limit {
+								if c.span.Length() <= limit {
 									continue
 								}
 								judged[s] = true
@@ -89,16 +91,16 @@ func pushes(_ context.Context, in Input) Verdict {
 	switch {
 	case len(wrong) > 0:
 		verdict = verdict.violated(CauseStale, "%s of %d held a wrong list for longer than %s",
-			counted(len(wrong), "subscription"), len(all), bound(limit))
+			words.Counted(len(wrong), "subscription"), len(all), words.Bound(limit))
 	case len(judged) == 0 && unsettled(in, m.times.settled).exists():
 		verdict = verdict.undecidedBy(unsettled(in, m.times.settled))
 	case len(judged) == 0:
 		verdict = verdict.undecided(CauseNothingToJudge,
 			"none of %s lasted for %s while its nodes served it and agreed",
-			counted(len(all), "subscription"), bound(limit))
+			words.Counted(len(all), "subscription"), words.Bound(limit))
 	default:
 		verdict = verdict.holds("%s of %d lasted long enough to check, and matched the nodes' list",
-			counted(len(judged), "subscription"), len(all))
+			words.Counted(len(judged), "subscription"), len(all))
 	}
 	return coverage.addTo(verdict)
 }
@@ -113,9 +115,9 @@ type term struct {
 func (g *groups) termsOf(s *subscription) (all []term) {
 	periods := g.terms(s, func(*epoch, nodeSet) bool { return true })
 	for _, nodes := range sortedKeys(periods, func(a, b nodeSet) int {
-		return cmp.Compare(periods[a][0].from, periods[b][0].from)
+		return cmp.Compare(periods[a][0].From, periods[b][0].From)
 	}) {
-		all = append(all, term{nodes, s.span.without(periods[nodes])})
+		all = append(all, term{nodes, s.span.Without(periods[nodes])})
 	}
 	return all
 }
@@ -124,9 +126,9 @@ func (g *groups) termsOf(s *subscription) (all []term) {
 // that view, and no other observer would see it.
 func unseen(views []view, writes []span) (periods []span) {
 	for _, write := range writes {
-		period := span{write.from, never}
-		if next := sort.Search(len(views), func(i int) bool { return views[i].asked > write.to }); next < len(views) {
-			period.to = views[next].answered
+		period := span{From: write.From, To: never}
+		if next := sort.Search(len(views), func(i int) bool { return views[i].Asked > write.To }); next < len(views) {
+			period.To = views[next].Answered
 		}
 		periods = append(periods, period)
 	}
@@ -143,13 +145,13 @@ type aspect struct {
 // content is like look, without health.
 func content(v view, key model.InstanceKey) string {
 	var texts string
-	for at := v.next(key, 0); at < len(v.listed); at = v.next(key, at+1) {
-		instance := v.listed[at]
+	for at := v.Next(key, 0); at < len(v.Listed); at = v.Next(key, at+1) {
+		instance := v.Listed[at]
 		instance.Healthy = true
 		if texts != "" {
 			texts += " and "
 		}
-		texts += look(view{listed: []model.Instance{instance}}, key)
+		texts += look(view{Listed: []model.Instance{instance}}, key)
 	}
 	return texts
 }
@@ -165,8 +167,8 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 		return []span{s.span}
 	}
 	for i, push := range s.pushes {
-		held := span{push.answered, s.until(i)}
-		read := reading{span: span{held.from - m.bounds.Sync, held.to}}
+		held := span{From: push.Answered, To: s.until(i)}
+		read := reading{span: span{From: held.From - m.bounds.Sync, To: held.To}}
 		if len(writes) > 0 && len(m.services[s.service].settingsAt(read)) > 1 {
 			doubts = append(doubts, held)
 		}
@@ -177,16 +179,16 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 // agreement returns the periods in which all nodes showed the same state of an instance.
 func agreement(
 	nodes []string, views map[string][]view, key model.InstanceKey, shows func(view, model.InstanceKey) string,
-) (agreed []stretch) {
+) (agreed []facts.Stretch) {
 	for i, node := range nodes {
-		own := stretchesOf(views[node], describing(key, shows))
+		own := facts.StretchesOf(views[node], describing(key, shows))
 		if i == 0 {
 			agreed = own
 			continue
 		}
-		var both []stretch
+		var both []facts.Stretch
 		for a, b := range overlapping(agreed, own) {
-			if a.shows == b.shows {
+			if a.Shows == b.Shows {
 				both = append(both, a)
 			}
 		}
@@ -201,23 +203,23 @@ const noList = "nothing, because it has received no list"
 // compared returns what the nodes and the subscriber showed of an instance, in each period in which neither changed.
 // The periods leave out those that are excluded, which must come from joined.
 func (s *subscription) compared(
-	key model.InstanceKey, shows func(view, model.InstanceKey) string, agreed []stretch, excluded []span,
+	key model.InstanceKey, shows func(view, model.InstanceKey) string, agreed []facts.Stretch, excluded []span,
 ) (all []difference) {
-	held := []stretch{{shows: noList, span: span{s.span.from, s.until(-1)}}}
+	held := []facts.Stretch{{Shows: noList, Span: span{From: s.span.From, To: s.until(-1)}}}
 	describe := describing(key, shows)
 	for i := range s.pushes {
 		push := &s.pushes[i]
-		if last, text := &held[len(held)-1], describe(push); last.shows == text {
-			last.span.to = s.until(i)
+		if last, text := &held[len(held)-1], describe(push); last.Shows == text {
+			last.Span.To = s.until(i)
 		} else {
-			held = append(held, stretch{shows: text, span: span{push.answered, s.until(i)}})
+			held = append(held, facts.Stretch{Shows: text, Span: span{From: push.Answered, To: s.until(i)}})
 		}
 	}
-	first := sort.Search(len(agreed), func(i int) bool { return agreed[i].span.to >= s.span.from })
+	first := sort.Search(len(agreed), func(i int) bool { return agreed[i].Span.To >= s.span.From })
 	for theirs, ours := range overlapping(agreed[first:], held) {
-		for _, piece := range ours.span.without(excluded) {
+		for _, piece := range ours.Span.Without(excluded) {
 			all = append(all, difference{
-				nodes: [2]string{"the cluster", s.client}, shows: [2]string{theirs.shows, ours.shows}, span: piece,
+				nodes: [2]string{"the cluster", s.client}, shows: [2]string{theirs.Shows, ours.Shows}, span: piece,
 			})
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // pushed adds a push of the service's instances to a subscriber.
-func (s *story) pushed(client string, when float64, listed ...model.Instance) *story {
+func (s *sketch) pushed(client string, when float64, listed ...model.Instance) *sketch {
 	s.records = append(s.records,
 		model.Record{T: at(when), Client: client, Phase: model.Event, Call: model.Pushed, Node: "n1",
 			Service: s.service, Ephemeral: true, Instances: listed})
@@ -21,8 +21,8 @@ func (s *story) pushed(client string, when float64, listed ...model.Instance) *s
 // What a subscriber believes counts as what a node shows.
 func TestPushesAreJudged(t *testing.T) {
 	one := instance(1, "v1")
-	registered := func() *story {
-		s := ephemeralStory(60).registers("e1", one, 1, 1.1)
+	registered := func() *sketch {
+		s := ephemeralSketch(60).registers("e1", one, 1, 1.1)
 		for beat := 5.0; beat < 60; beat += 5 {
 			s.writes("e1", model.Heartbeat, one, beat, beat+0.1, model.OK)
 		}
@@ -30,7 +30,7 @@ func TestPushesAreJudged(t *testing.T) {
 	}
 	for _, test := range []struct {
 		name     string
-		story    *story
+		sketch   *sketch
 		property Property
 		want     Outcome
 		says     string
@@ -43,7 +43,7 @@ func TestPushesAreJudged(t *testing.T) {
 			"s1 lists 10.0.0.2:80#DEFAULT"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			verdict := test.story.judged(t, test.property)
+			verdict := test.sketch.judged(t, test.property)
 			require.Equal(t, test.want, verdict.Outcome, "%+v", verdict)
 			if test.says != "" {
 				require.Contains(t, verdict.Evidence[0].Text, test.says)
@@ -54,11 +54,11 @@ func TestPushesAreJudged(t *testing.T) {
 
 func TestASubscriberOfYears(t *testing.T) {
 	for _, end := range []time.Duration{10_000 * time.Hour, math.MaxInt64} {
-		s := ephemeralStory(60).pushed("s1", 1, instance(1, "v1"))
+		s := ephemeralSketch(60).pushed("s1", 1, instance(1, "v1"))
 		history := model.History{Header: model.Header{End: end}, Records: s.records}
 		views := subscriberViews(subscriptionsOf(history))
 		require.InDelta(t, mostSamples, len(views), 2)
-		require.Equal(t, end-1, views[len(views)-1].asked, "what it believed in the end is looked at")
+		require.Equal(t, end-1, views[len(views)-1].Asked, "what it believed in the end is looked at")
 	}
 }
 
@@ -71,7 +71,7 @@ func TestExpiryOfConnections(t *testing.T) {
 		want  Outcome
 	}{{"in time", 28, Holds}, {"early", 15, Violated}, {"late", 50, Violated}} {
 		t.Run(test.name, func(t *testing.T) {
-			s := ephemeralStory(60).registers("e1", one, 1, 1.1).allObserve(3, test.until, one).
+			s := ephemeralSketch(60).registers("e1", one, 1, 1.1).allObserve(3, test.until, one).
 				allObserve(test.until, 60)
 			s.in.Bounds.UnhealthyAfter, s.in.Bounds.RemovedAfter, s.in.Bounds.ExpirySlack = at(20), at(20), at(13)
 			verdict := s.judged(t, Expiry)
@@ -81,7 +81,7 @@ func TestExpiryOfConnections(t *testing.T) {
 }
 
 // announces records the beginning or the end of a subscription of s1.
-func (s *story) announces(event model.Call, when float64, clusters string) *story {
+func (s *sketch) announces(event model.Call, when float64, clusters string) *sketch {
 	s.records = append(s.records, model.Record{
 		T: at(when), Client: "s1", Phase: model.Event, Call: event, Service: s.service, Ephemeral: true,
 		Filter: model.Filter{Clusters: clusters},
@@ -92,15 +92,15 @@ func (s *story) announces(event model.Call, when float64, clusters string) *stor
 func TestPushed(t *testing.T) {
 	a, east := with(instance(1, "1")), with(instance(2, "1"), inTheEast)
 	// grows has the nodes list a, and from 20 s on east too. s1 subscribes at 5 s.
-	grows := func(clusters string) *story {
-		return ephemeralStory(90).allObserve(0, 20, a).allObserve(20, 90, a, east).
+	grows := func(clusters string) *sketch {
+		return ephemeralSketch(90).allObserve(0, 20, a).allObserve(20, 90, a, east).
 			announces(model.Subscribed, 5, clusters)
 	}
-	turnsSick := func() *story {
-		return ephemeralStory(50).allObserve(0, 20, a).allObserve(20, 50, sick(a)).
+	turnsSick := func() *sketch {
+		return ephemeralSketch(50).allObserve(0, 20, a).allObserve(20, 50, sick(a)).
 			announces(model.Subscribed, 10, "").pushed("s1", 10, a)
 	}
-	checkChapters(t, Pushed, []chapter{
+	checkExamples(t, Pushed, []example{
 		{"in time", grows("").pushed("s1", 5, a).pushed("s1", 22, a, east), Holds, "1 subscription of 1"},
 		{"late", grows("").pushed("s1", 5, a).pushed("s1", 23, a, east), Violated, "but s1 does not list it"},
 		{"no list at all", grows(""), Violated, "has received no list"},
@@ -118,7 +118,7 @@ func TestPushed(t *testing.T) {
 			grows("").fault("isolate", 15, 30).pushed("s1", 5, a).pushed("s1", 52, a, east), Violated, "from 20.010 s"},
 		{"health is pushed", turnsSick(), Violated, "unhealthy"},
 		{"a new threshold is not", turnsSick().sets(model.UpdateService, 19, 0), Holds, ""},
-		{"the nodes disagree", ephemeralStory(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
+		{"the nodes disagree", ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50).announces(model.Subscribed, 5, "").pushed("s1", 5), Undecided,
 			"none of 1 subscription"},
 	})

@@ -306,12 +306,12 @@ func garbage(random *rand.Rand, length int) Input {
 		run.KindRemoveNode, run.KindReplaceNode, "",
 	}
 	for range random.IntN(4) {
-		s := newStory("", true, 1).fault(kinds[random.IntN(len(kinds))], 0, 0).in.Plan.Strikes[0]
+		s := newSketch("", true, 1).fault(kinds[random.IntN(len(kinds))], 0, 0).in.Plan.Strikes[0]
 		s.At, s.Until, s.Machines = moment(), moment(), []string{pick(3), pick(3)}[:random.IntN(3)]
 		in.Plan.Strikes = append(in.Plan.Strikes, s)
 	}
 	for range random.IntN(6) {
-		in.Events = append(in.Events, newStory("", true, 1).
+		in.Events = append(in.Events, newSketch("", true, 1).
 			logs(float64(random.IntN(100)), pick(3), "raft.state", map[string]any{"state": "leader"}).in.Events...)
 	}
 	return in

@@ -251,9 +251,9 @@ func (s *referenceStore) clone() *referenceStore {
 	return &c
 }
 
-// story returns the history in the store's dialect.
-func (s *referenceStore) story() *story {
-	told := persistentStory()
+// sketch returns the history in the store's dialect.
+func (s *referenceStore) sketch() *sketch {
+	told := persistentSketch()
 	watches := map[string]int64{}
 	for _, o := range s.ops {
 		answer := s.dialect.record(o)

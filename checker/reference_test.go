@@ -23,7 +23,7 @@ import (
 //
 // Each kind of service exists in three scopes, with the same name and mostly the same addresses.
 type reference struct {
-	*story
+	*sketch
 	random                         *rand.Rand
 	persistent, ephemeral, servers []*cast
 	lag                            map[string]float64
@@ -57,7 +57,7 @@ const (
 
 func newReference(seed uint64) *reference {
 	r := &reference{
-		story: newStory("", false, referenceEnd), random: rand.New(rand.NewPCG(seed, 4)), lag: map[string]float64{},
+		sketch: newSketch("", false, referenceEnd), random: rand.New(rand.NewPCG(seed, 4)), lag: map[string]float64{},
 	}
 	for _, node := range r.in.History.Header.Nodes {
 		r.lag[node] = r.random.Float64()
@@ -108,7 +108,7 @@ func (r *reference) newCast(service model.Service, ephemeral bool, scope int) *c
 
 // write adds an acknowledged write, and returns when it took effect.
 func (r *reference) write(c *cast, call model.Call, i model.Instance, t float64) float64 {
-	r.service, r.story.ephemeral = c.service, c.ephemeral
+	r.service, r.sketch.ephemeral = c.service, c.ephemeral
 	r.does(c.client(i), call, c.home, t, t+0.02, model.OK, func(invoked, _ *model.Record) { invoked.Instance = &i })
 	if call != model.Heartbeat {
 		c.changes = append(c.changes, listChange{t + 0.01, i, call == model.Register && i.Enabled})
@@ -166,7 +166,7 @@ func (r *reference) probedServers(c *cast) *cast {
 
 // readers adds each node's observer, and for persistent services a client that reads without lag in both modes.
 func (r *reference) readers(c *cast) {
-	r.service, r.story.ephemeral = c.service, c.ephemeral
+	r.service, r.sketch.ephemeral = c.service, c.ephemeral
 	for _, node := range r.in.History.Header.Nodes {
 		for t := r.about(0); t < referenceEnd-1; t += 2 {
 			if node == "n3" && crashAt-1 < t && t < startAt {

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 )
 
@@ -72,13 +73,13 @@ func (in Input) registry() *registryModel {
 		connected: in.Run.Protocol == string(model.GRPC), services: map[model.Service]*serviceModel{},
 	}
 	m.unsettled = m.troubled()
-	silent, servers := silences(in.History, m.times.end), serversOf(in, in.record(false))
+	silent, servers := facts.Silences(in.History, m.times.end), serversOf(in, in.record(false))
 	for _, ephemeral := range []bool{true, false} {
-		actions, ids := in.record(ephemeral).byInstance()
+		actions, ids := in.record(ephemeral).ByInstance()
 		for _, id := range ids {
 			i := m.instanceOf(id, ephemeral, actions[id], silent)
 			i.probed = slices.ContainsFunc(servers, func(s served) bool { return s.id == id })
-			s := m.service(id.service)
+			s := m.service(id.Service)
 			s.instances, s.occupied = append(s.instances, i), append(s.occupied, i.present...)
 		}
 	}
@@ -91,7 +92,8 @@ func (in Input) registry() *registryModel {
 			writes = append(writes, actionOf(o))
 		}
 	}
-	ofService, written := grouped(writes, func(a action) model.Service { return a.id.service }, model.Service.Compare)
+	ofService, written := facts.Grouped(writes, func(a action) model.Service { return a.ID.Service },
+		model.Service.Compare)
 	for _, service := range written {
 		m.service(service).settings = timelineOf(ofService[service], in.Bounds.Sync, nil)
 	}
@@ -118,12 +120,12 @@ func (m *registryModel) instanceOf(
 	var published, overrides []action
 	for _, a := range actions {
 		switch {
-		case a.call == model.Update && m.nacos1:
-			a.instance.Healthy = true // an update has no such parameter
+		case a.Call == model.Update && m.nacos1:
+			a.Instance.Healthy = true // an update has no such parameter
 			published = append(published, a)
-		case a.call == model.Update:
+		case a.Call == model.Update:
 			overrides = append(overrides, a)
-		case a.call != model.Heartbeat:
+		case a.Call != model.Heartbeat:
 			published = append(published, a)
 		}
 	}
@@ -132,21 +134,21 @@ func (m *registryModel) instanceOf(
 		overrides: timelineOf(overrides, m.bounds.Sync, nil),
 	}
 	i.lossy = timelineOf(published, m.bounds.Sync, func(a action) bool {
-		afterwards := view{node: a.node, asked: a.invoked, answered: m.times.end}
-		return ephemeral && !m.calm(span{a.invoked, a.returned + m.bounds.Sync}) && !m.stable(afterwards)
+		afterwards := view{Node: a.Node, Asked: a.Invoked, Answered: m.times.end}
+		return ephemeral && !m.calm(span{From: a.Invoked, To: a.Returned + m.bounds.Sync}) && !m.stable(afterwards)
 	})
 	var doubtful []span
 	if ephemeral {
 		doubtful = append(doubtful, lapses(actions, m.bounds)...)
 	} else if at := slices.IndexFunc(published, unansweredRemoval); at >= 0 {
-		doubtful = append(doubtful, span{published[at].invoked, never})
+		doubtful = append(doubtful, span{From: published[at].Invoked, To: never})
 	}
 	doubtful = joined(doubtful)
 	for _, s := range joined(registeredFor(actions, silent, m.times, m.bounds)) {
-		i.registered = append(i.registered, s.without(doubtful)...)
+		i.registered = append(i.registered, s.Without(doubtful)...)
 	}
 	for _, s := range i.registered {
-		i.present = append(i.present, s.without(m.unsettled)...)
+		i.present = append(i.present, s.Without(m.unsettled)...)
 	}
 	i.vacant = vacancies(i.present)
 	return i
@@ -155,7 +157,7 @@ func (m *registryModel) instanceOf(
 // dependsOnCommits reports whether lists show an ephemeral instance with overrides or settings, which only a majority
 // can agree on.
 func (m *registryModel) dependsOnCommits(id instanceID) bool {
-	s := m.services[id.service]
+	s := m.services[id.Service]
 	return s != nil && (len(s.settings.writes) > 0 || slices.ContainsFunc(s.instances, func(i *instanceModel) bool {
 		return i.id == id && len(i.overrides.writes) > 0
 	}))
@@ -164,45 +166,45 @@ func (m *registryModel) dependsOnCommits(id instanceID) bool {
 // has reports whether the nodes behind a view must have an instance.
 func (m *registryModel) has(v view, i *instanceModel) bool {
 	if i.ephemeral {
-		return within(i.registered, v.asked, v.answered) && m.owes(v, i.id)
+		return facts.Within(i.registered, v.Asked, v.Answered) && m.owes(v, i.id)
 	}
-	return within(i.registered, m.horizon(v)+m.bounds.Sync, v.answered)
+	return facts.Within(i.registered, m.horizon(v)+m.bounds.Sync, v.Answered)
 }
 
-func unansweredRemoval(a action) bool { return a.call == model.Deregister && !a.acknowledged() }
+func unansweredRemoval(a action) bool { return a.Call == model.Deregister && !a.Acknowledged() }
 
 // lapses returns the periods in which the client of an ephemeral instance had been silent for so long that the instance
 // may have turned unhealthy.
 func lapses(actions []action, bounds Bounds) (all []span) {
 	var until time.Duration
 	for _, a := range actions {
-		if !signOfLife(a) {
+		if !facts.SignOfLife(a) {
 			continue
 		}
-		if until > 0 && a.invoked > until {
-			all = append(all, span{until, a.returned + bounds.Sync})
+		if until > 0 && a.Invoked > until {
+			all = append(all, span{From: until, To: a.Returned + bounds.Sync})
 		}
-		until = a.invoked + bounds.UnhealthyAfter
+		until = a.Invoked + bounds.UnhealthyAfter
 	}
-	return append(all, span{until, never})
+	return append(all, span{From: until, To: never})
 }
 
 // vacancies returns the gaps in present that are long enough for Nacos to expire unused data.
 func vacancies(present []span) []span {
-	return slices.DeleteFunc(span{0, never}.without(present), func(gap span) bool {
-		return gap.length() < retainedAtLeast
+	return slices.DeleteFunc(span{From: 0, To: never}.Without(present), func(gap span) bool {
+		return gap.Length() < retainedAtLeast
 	})
 }
 
 // mayExpire reports whether one of the vacancies reaches into a period, and has lasted long enough by its end. Counting
 // starts no earlier than since.
 func mayExpire(vacancies []span, since time.Duration, during span) bool {
-	first := sort.Search(len(vacancies), func(i int) bool { return vacancies[i].to >= during.from })
+	first := sort.Search(len(vacancies), func(i int) bool { return vacancies[i].To >= during.From })
 	for _, gap := range vacancies[first:] {
-		if gap.from > during.to {
+		if gap.From > during.To {
 			break
 		}
-		if min(gap.to, during.to)-max(gap.from, since) >= retainedAtLeast {
+		if min(gap.To, during.To)-max(gap.From, since) >= retainedAtLeast {
 			return true
 		}
 	}
@@ -214,12 +216,12 @@ func mayExpire(vacancies []span, since time.Duration, during span) bool {
 func (s *serviceModel) settingsAt(read reading) (all []*model.ServiceSettings) {
 	writes, none := s.settings.possible(read)
 	for _, w := range writes {
-		if w.call == model.DeleteService {
+		if w.Call == model.DeleteService {
 			none = true
 			continue
 		}
-		all = append(all, w.settings)
-		none = none || mayExpire(s.vacant, w.invoked, span{w.invoked, read.to})
+		all = append(all, w.Settings)
+		none = none || mayExpire(s.vacant, w.Invoked, span{From: w.Invoked, To: read.To})
 	}
 	if none {
 		all = append(all, nil)
@@ -231,13 +233,13 @@ func (s *serviceModel) settingsAt(read reading) (all []*model.ServiceSettings) {
 func (m *registryModel) overridesAt(i *instanceModel, read reading) (all []*action) {
 	writes, none := i.overrides.possible(read)
 	for _, w := range writes {
-		if read.shows != nil || !m.outlived(i, w, read.from) {
+		if read.shows != nil || !m.outlived(i, w, read.From) {
 			all = append(all, w)
 		}
-		none = none || mayExpire(i.vacant, 0, span{w.invoked - m.bounds.Sync, read.to}) ||
-			!m.retains && i.writtenSince(w, read.to) ||
-			slices.ContainsFunc(m.services[i.id.service].settings.writes, func(a action) bool {
-				return a.call == model.DeleteService && a.invoked <= read.to && a.effective() >= w.invoked
+		none = none || mayExpire(i.vacant, 0, span{From: w.Invoked - m.bounds.Sync, To: read.To}) ||
+			!m.retains && i.writtenSince(w, read.To) ||
+			slices.ContainsFunc(m.services[i.id.Service].settings.writes, func(a action) bool {
+				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
 			})
 	}
 	if none {
@@ -248,25 +250,25 @@ func (m *registryModel) overridesAt(i *instanceModel, read reading) (all []*acti
 
 // writtenSince reports whether another write that was sent by a moment may have followed an override.
 func (i *instanceModel) writtenSince(override *action, by time.Duration) bool {
-	last := sent(i.published.writes, by) - 1
-	return last >= 0 && i.published.returned[last] >= override.invoked ||
+	last := facts.Sent(i.published.writes, by) - 1
+	return last >= 0 && i.published.returned[last] >= override.Invoked ||
 		len(i.published.open) > 0 && i.published.open[0] <= last
 }
 
 // outlived reports whether an override must have expired by a moment, because its instance was certainly gone for long
 // enough.
 func (m *registryModel) outlived(i *instanceModel, override *action, by time.Duration) bool {
-	if !override.acknowledged() || by-override.returned < overridesGone {
+	if !override.Acknowledged() || by-override.Returned < overridesGone {
 		return false
 	}
 	writes := i.published.writes
-	for _, off := range writes[sent(writes, override.returned):] {
-		if off.returned+overridesGone >= by {
+	for _, off := range writes[facts.Sent(writes, override.Returned):] {
+		if off.Returned+overridesGone >= by {
 			break
 		}
-		gone := span{off.returned + 2*m.bounds.Sync, off.returned + overridesGone}
-		if off.call == model.Deregister && off.invoked > override.returned+m.bounds.Sync && gone.to < by &&
-			m.calm(span{off.invoked, gone.to}) && i.absent(gone) {
+		gone := span{From: off.Returned + 2*m.bounds.Sync, To: off.Returned + overridesGone}
+		if off.Call == model.Deregister && off.Invoked > override.Returned+m.bounds.Sync && gone.To < by &&
+			m.calm(span{From: off.Invoked, To: gone.To}) && i.absent(gone) {
 			return true
 		}
 	}
@@ -281,5 +283,5 @@ func (i *instanceModel) deregistered(read reading) bool { return onlyRemovals(i.
 
 func onlyRemovals(published timeline, read reading) bool {
 	writes, _ := published.possible(read)
-	return !slices.ContainsFunc(writes, func(w *action) bool { return w.call != model.Deregister })
+	return !slices.ContainsFunc(writes, func(w *action) bool { return w.Call != model.Deregister })
 }

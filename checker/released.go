@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -47,7 +48,8 @@ func released(_ context.Context, in Input) Verdict {
 		verdict.Evidence = append(verdict.Evidence, Evidence{T: endOf(in), Node: node, Text: drain.Exited[node]})
 	}
 	if len(drain.Exited) > 0 {
-		return verdict.violated(CauseExited, "a node exited within %s after its clients were gone", bound(drain.After))
+		return verdict.violated(CauseExited, "a node exited within %s after its clients were gone",
+			words.Bound(drain.After))
 	}
 	var leaked []string
 	for _, r := range resourcesOf(drain, persistentLeft(in)) {
@@ -59,16 +61,17 @@ func released(_ context.Context, in Input) Verdict {
 	if len(leaked) > 0 {
 		// The names are part of the wording: leaks of different resources are different kinds of failure.
 		return verdict.violated(CauseLeak, "%s after the clients were gone, the nodes still held too many "+
-			strings.ReplaceAll(listOf(leaked), "%", "%%"), bound(drain.After)).about(strings.Join(leaked, ", "))
+			strings.ReplaceAll(words.ListOf(leaked), "%", "%%"), words.Bound(drain.After)).about(strings.Join(leaked,
+			", "))
 	}
 	if !reportsHeap(drain) {
 		return verdict.holds("connections and goroutines were back at their idle level %s after the clients were "+
 			"gone; memory is not judged, because the node does not log "+
-			"%s", bound(drain.After), run.EventNodeUsage)
+			"%s", words.Bound(drain.After), run.EventNodeUsage)
 	}
 	return verdict.holds("connections, goroutines and memory were back at their idle level %s after the clients were "+
 		"gone",
-		bound(drain.After))
+		words.Bound(drain.After))
 }
 
 // outlastsRun reports whether a fault that keeps nodes from becoming idle was never undone.
@@ -94,7 +97,7 @@ func persistentLeft(in Input) int64 {
 	registered := map[instanceID]bool{}
 	for _, r := range in.History.Records {
 		if r.Call == model.Register && r.Instance != nil && !r.Instance.Ephemeral {
-			registered[instanceID{r.Service, r.Instance.Key()}] = true
+			registered[instanceID{Service: r.Service, Key: r.Instance.Key()}] = true
 		}
 	}
 	return int64(len(registered) * len(in.Run.Drain.Left))

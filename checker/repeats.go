@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -23,7 +24,7 @@ func repeats(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: NoRepeat, Guarantee: fmt.Sprintf(
 		"Later than %s after a write to its service, a subscriber is pushed an unchanged list at most once, while "+
 			"its node's group is stable.",
-		bound(in.Bounds.Sync))}
+		words.Bound(in.Bounds.Sync))}
 	m := in.registry()
 	judged, wrong := 0, wrongViews{verdict: &verdict}
 	for _, s := range in.subscriptions() {
@@ -35,29 +36,30 @@ func repeats(_ context.Context, in Input) Verdict {
 		for _, periods := range m.terms(s, func(e *epoch, nodes nodeSet) bool { return e.stable.contains(nodes) }) {
 			stable = append(stable, periods...)
 		}
-		explained = joined(slices.Concat(explained, s.span.without(joined(stable)),
-			[]span{{s.span.from, s.span.from + m.bounds.Sync}}))
-		if len(s.span.without(explained)) > 0 {
+		explained = joined(slices.Concat(explained, s.span.Without(joined(stable)),
+			[]span{{From: s.span.From, To: s.span.From + m.bounds.Sync}}))
+		if len(s.span.Without(explained)) > 0 {
 			judged++
 		}
 		for i := 2; i < len(s.pushes); i++ {
 			first, second, third := s.pushes[i-2], s.pushes[i-1], s.pushes[i]
-			touches := func(e span) bool { return e.from <= third.answered && second.answered <= e.to }
+			touches := func(e span) bool { return e.From <= third.Answered && second.Answered <= e.To }
 			if sameList(first, second) && sameList(second, third) && !slices.ContainsFunc(explained, touches) {
 				wrong.addOfService(third, s.service, "was pushed the same list of %s at %s, %s and %s",
-					s.service, seconds(first.answered), seconds(second.answered), seconds(third.answered))
+					s.service, words.Seconds(first.Answered), words.Seconds(second.Answered),
+					words.Seconds(third.Answered))
 			}
 		}
 	}
 	switch {
 	case wrong.lists > 0:
 		return verdict.violated(CauseRepeated,
-			"an unchanged list was pushed repeatedly, in %s", counted(wrong.lists, "case"))
+			"an unchanged list was pushed repeatedly, in %s", words.Counted(wrong.lists, "case"))
 	case judged == 0:
 		return verdict.undecided(CauseNothingToJudge,
 			"no subscription that shows every change outlasted the writes and faults")
 	}
-	return verdict.holds("%s got no repeated pushes", counted(judged, "subscription"))
+	return verdict.holds("%s got no repeated pushes", words.Counted(judged, "subscription"))
 }
 
 // writeTimes returns the periods in which a write to the service may cause a push. transparent is false if the service
@@ -71,9 +73,9 @@ func (s *serviceModel) writeTimes(bounds Bounds) (periods []span, transparent bo
 			return nil, false
 		}
 		for _, w := range i.published.writes {
-			period := span{w.invoked, never}
-			if w.acknowledged() {
-				period.to = w.returned + bounds.Sync
+			period := span{From: w.Invoked, To: never}
+			if w.Acknowledged() {
+				period.To = w.Returned + bounds.Sync
 			}
 			periods = append(periods, period)
 		}
@@ -83,6 +85,6 @@ func (s *serviceModel) writeTimes(bounds Bounds) (periods []span, transparent bo
 
 // sameList reports whether two views list all instances identically.
 func sameList(a, b view) bool {
-	return len(a.listed) == len(b.listed) &&
-		!slices.ContainsFunc(a.listed, func(i model.Instance) bool { return !listedIdentically(&a, &b, i.Key()) })
+	return len(a.Listed) == len(b.Listed) &&
+		!slices.ContainsFunc(a.Listed, func(i model.Instance) bool { return !listedIdentically(&a, &b, i.Key()) })
 }

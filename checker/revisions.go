@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -49,7 +50,7 @@ func (h horizon) before(t time.Duration) revisionSeen {
 
 func (s revisionSeen) String() string {
 	return fmt.Sprintf("%s's %s showed revision %d at %s",
-		s.Invoked.Client, s.Invoked.Call, s.revision, seconds(s.Completed.T))
+		s.Invoked.Client, s.Invoked.Call, s.revision, words.Seconds(s.Completed.T))
 }
 
 // misnumbered returns evidence for each write whose revision duplicates another write's, or is not above every revision
@@ -64,7 +65,7 @@ func (l *writeLog) misnumbered(h horizon) (evidence []Evidence) {
 			why = "though " + seen.String()
 		} else if first.Operation != w.Operation {
 			why = fmt.Sprintf("the same as %s's %s at "+
-				"%s", first.Invoked.Client, first.Invoked.Call, seconds(first.Invoked.T))
+				"%s", first.Invoked.Client, first.Invoked.Call, words.Seconds(first.Invoked.T))
 		} else {
 			continue
 		}

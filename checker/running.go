@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -52,7 +53,7 @@ func running(_ context.Context, in Input) Verdict {
 		return excused.addTo(verdict.about(wrong[0].Reason))
 	}
 	return excused.addTo(
-		verdict.holds("none of %s exited unexpectedly", counted(len(in.History.Header.Nodes), "server")))
+		verdict.holds("none of %s exited unexpectedly", words.Counted(len(in.History.Header.Nodes), "server")))
 }
 
 // crashed matches the reasons that the stages give for an end that a program did not choose: a panic or a fatal error

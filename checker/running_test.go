@@ -9,8 +9,8 @@ import (
 )
 
 // exitsAfterWipe returns a story in which n2 exits for a reason after its disk was wiped.
-func exitsAfterWipe(reason string) *story {
-	s := persistentStory().fault(run.KindWipeDisk, 2, 3).on("n2").tolerating(ExitAfterDataLoss)
+func exitsAfterWipe(reason string) *sketch {
+	s := persistentSketch().fault(run.KindWipeDisk, 2, 3).on("n2").tolerating(ExitAfterDataLoss)
 	s.in.DataLoss.Exits = []Exit{{run.Exit{At: at(4), Machine: "n2"}, reason}}
 	return s
 }
@@ -23,15 +23,15 @@ func TestAnExitAfterDataLossIsAlwaysJudged(t *testing.T) {
 
 // The reason is spelled out as old run folders have it.
 func TestRunning(t *testing.T) {
-	ended := func(machine string) *story {
-		s := persistentStory()
+	ended := func(machine string) *sketch {
+		s := persistentSketch()
 		s.in.Run.Interrupted = "the program on " + machine + " ended at 3s though no fault struck it: panic: no log"
 		return s
 	}
 	unrecorded := exitsAfterWipe("exit status 1: no log")
 	delete(unrecorded.in.Run.Options, optionTolerances)
-	checkChapters(t, Running, []chapter{
-		{"the run comes to its end", persistentStory(), Holds, "none of 3 servers"},
+	checkExamples(t, Running, []example{
+		{"the run comes to its end", persistentSketch(), Holds, "none of 3 servers"},
 		{"a server panics", ended("n2"), Violated, "panic: no log"},
 		{"the clients do", ended("clients"), Undecided, "interrupted"},
 		{"a wiped server refuses", exitsAfterWipe("exit status 1: avoided a panic: no log"), Holds, "1 exit excused"},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 )
 
@@ -25,13 +26,13 @@ func TestIndexesFindWhatScansFind(t *testing.T) {
 		absent, heard := absencesOf(actions, times{}, bounds), heartbeatsOf(actions, bounds)
 		for range 100 {
 			v := view{
-				node: fmt.Sprintf("n%d", random.IntN(3)), asked: time.Duration(random.Int64N(int64(90 * time.Second))),
+				Node: fmt.Sprintf("n%d", random.IntN(3)), Asked: time.Duration(random.Int64N(int64(90 * time.Second))),
 			}
-			v.answered = v.asked + time.Duration(random.Int64N(int64(time.Second)))
+			v.Answered = v.Asked + time.Duration(random.Int64N(int64(time.Second)))
 
 			gone := absent.expired(v, 0) || len(absent.deregistrations(v)) > 0
 			require.Equal(t, scannedGone(actions, v, bounds), gone, "seed %d: %+v", seed, v)
-			b, beating := heard[v.node].before(v)
+			b, beating := heard[v.Node].before(v)
 			wanted, wantBeating := scannedBeats(actions, v, bounds)
 			require.Equal(t, wantBeating, beating, "seed %d: %+v", seed, v)
 			if beating {
@@ -50,16 +51,16 @@ func TestIndexesFindWhatScansFind(t *testing.T) {
 func randomActions(random *rand.Rand) []action {
 	var actions []action
 	for now := time.Duration(0); now < time.Minute; now += time.Duration(random.Int64N(int64(3 * time.Second))) {
-		a := action{call: model.Heartbeat, node: fmt.Sprintf("n%d", random.IntN(2)), invoked: now, phase: model.OK}
-		a.returned = now + time.Duration(random.Int64N(int64(2*time.Second)))
+		a := action{Call: model.Heartbeat, Node: fmt.Sprintf("n%d", random.IntN(2)), Invoked: now, Phase: model.OK}
+		a.Returned = now + time.Duration(random.Int64N(int64(2*time.Second)))
 		switch random.IntN(12) {
 		case 0:
-			a.call = model.Deregister
+			a.Call = model.Deregister
 		case 1, 2:
-			a.call = model.Register
+			a.Call = model.Register
 		}
 		if random.IntN(20) == 0 {
-			a.phase = model.Unknown
+			a.Phase = model.Unknown
 		}
 		actions = append(actions, a)
 	}
@@ -69,15 +70,15 @@ func randomActions(random *rand.Rand) []action {
 func scannedGone(actions []action, v view, bounds Bounds) bool {
 	heard, last := false, time.Duration(0)
 	for _, a := range actions {
-		if signOfLife(a) && a.invoked <= v.answered {
-			heard, last = true, max(last, a.returned)
+		if facts.SignOfLife(a) && a.Invoked <= v.Answered {
+			heard, last = true, max(last, a.Returned)
 		}
 	}
-	return !heard || v.asked > last+bounds.RemovedAfter+bounds.ExpirySlack ||
+	return !heard || v.Asked > last+bounds.RemovedAfter+bounds.ExpirySlack ||
 		slices.ContainsFunc(actions, func(off action) bool {
-			return off.call == model.Deregister && off.acknowledged() && v.asked > off.returned+bounds.Sync &&
+			return off.Call == model.Deregister && off.Acknowledged() && v.Asked > off.Returned+bounds.Sync &&
 				!slices.ContainsFunc(actions, func(a action) bool {
-					return a.call == model.Register && a.invoked <= v.answered && a.effective() >= off.invoked
+					return a.Call == model.Register && a.Invoked <= v.Answered && a.Effective() >= off.Invoked
 				})
 		})
 }
@@ -85,27 +86,27 @@ func scannedGone(actions []action, v view, bounds Bounds) bool {
 func scannedBeats(actions []action, v view, bounds Bounds) (b heartbeats, beating bool) {
 	for _, a := range actions {
 		switch {
-		case a.invoked > v.answered:
-		case a.call == model.Deregister:
+		case a.Invoked > v.Answered:
+		case a.Call == model.Deregister:
 			b, beating = heartbeats{}, false
-			if a.effective() > v.asked {
+			if a.Effective() > v.Asked {
 				return b, false
 			}
-		case !signOfLife(a) || !a.acknowledged() || a.node != v.node || a.returned > v.asked:
-		case beating && a.invoked-b.last < soonest(bounds.UnhealthyAfter):
-			b.last = a.invoked
+		case !facts.SignOfLife(a) || !a.Acknowledged() || a.Node != v.Node || a.Returned > v.Asked:
+		case beating && a.Invoked-b.last < soonest(bounds.UnhealthyAfter):
+			b.last = a.Invoked
 		default:
-			b, beating = heartbeats{from: a.returned, last: a.invoked}, true
+			b, beating = heartbeats{from: a.Returned, last: a.Invoked}, true
 		}
 	}
-	return b, beating && v.answered-b.last < soonest(bounds.RemovedAfter)
+	return b, beating && v.Answered-b.last < soonest(bounds.RemovedAfter)
 }
 
 func TestIndexesOfSpansFindWhatScansFind(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	draw := func() span {
 		from := time.Duration(random.IntN(40))
-		return span{from, from + time.Duration(random.IntN(6))}
+		return span{From: from, To: from + time.Duration(random.IntN(6))}
 	}
 	for range 2000 {
 		spans := make([]span, random.IntN(8))
@@ -114,20 +115,20 @@ func TestIndexesOfSpansFindWhatScansFind(t *testing.T) {
 		}
 		asked, after := draw(), time.Duration(random.IntN(3))
 		overlapping := func(spans []span) []span {
-			return slices.DeleteFunc(append([]span{}, spans...), func(s span) bool { return !s.overlaps(asked) })
+			return slices.DeleteFunc(append([]span{}, spans...), func(s span) bool { return !s.Overlaps(asked) })
 		}
 		touches := slices.ContainsFunc(spans,
-			func(s span) bool { return s.from <= asked.to && asked.from < s.to+after })
-		require.Equal(t, touches, periodsOf(spans, after).touch(asked.from, asked.to), "%v in %v", asked, spans)
+			func(s span) bool { return s.From <= asked.To && asked.From < s.To+after })
+		require.Equal(t, touches, periodsOf(spans, after).touch(asked.From, asked.To), "%v in %v", asked, spans)
 		window := windowOver(spans, func(s span) span { return s })
 		require.Equal(t, overlapping(spans), overlapping(near(spans, window, asked)), "%v in %v", asked, spans)
-		require.Equal(t, overlapping(joined(spans)), append([]span{}, asked.among(joined(spans))...))
+		require.Equal(t, overlapping(joined(spans)), append([]span{}, asked.Among(joined(spans))...))
 	}
 }
 
 func TestAWindowSkipsWhatIsFarAway(t *testing.T) {
-	spans := []span{{0, 1}, {2, 5}, {3, 4}, {6, 7}, {8, 9}}
-	require.Equal(t, spans[1:4], near(spans, windowOver(spans, func(s span) span { return s }), span{5, 6}))
+	spans := []span{{From: 0, To: 1}, {From: 2, To: 5}, {From: 3, To: 4}, {From: 6, To: 7}, {From: 8, To: 9}}
+	require.Equal(t, spans[1:4], near(spans, windowOver(spans, func(s span) span { return s }), span{From: 5, To: 6}))
 }
 
 func TestRepeatedListsDoNotChangeStretches(t *testing.T) {
@@ -139,12 +140,13 @@ func TestRepeatedListsDoNotChangeStretches(t *testing.T) {
 		for i := range views {
 			asked := time.Duration(random.IntN(30))
 			views[i] = view{
-				node: "n1", asked: asked, answered: asked + time.Duration(random.IntN(3)),
-				listed: lists[random.IntN(1+random.IntN(len(lists)))],
+				Node: "n1", Asked: asked, Answered: asked + time.Duration(random.IntN(3)),
+				Listed: lists[random.IntN(1+random.IntN(len(lists)))],
 			}
 		}
 		changes, _ := changesByNode(views)
-		sortByRequest(views)
-		require.Equal(t, stretchesOf(views, describing(key, look)), stretchesOf(changes["n1"], describing(key, look)))
+		facts.SortByRequest(views)
+		require.Equal(t, facts.StretchesOf(views, describing(key, look)),
+			facts.StretchesOf(changes["n1"], describing(key, look)))
 	}
 }

@@ -36,3 +36,14 @@ func loadOf(in Input) (load model.Load, ok bool) {
 	}
 	return load, false
 }
+
+// lastStep returns the latest time at which a step of the plan came or may come.
+func lastStep(in Input) (last time.Duration) {
+	for _, step := range scenarioOf(in).Plan {
+		last = max(last, step.At+step.Within)
+	}
+	for _, s := range in.Plan.Strikes {
+		last = max(last, s.At)
+	}
+	return last
+}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -19,17 +21,17 @@ func scoped(_ context.Context, in Input) Verdict {
 	m := in.registry()
 	lists, leaks := 0, wrongViews{verdict: &verdict}
 	for _, ephemeral := range []bool{true, false} {
-		written := originsOf(in.record(ephemeral).actions)
+		written := originsOf(in.record(ephemeral).Actions)
 		for _, v := range in.lists(ephemeral) {
-			lists += min(len(v.listed), 1)
+			lists += min(len(v.Listed), 1)
 			verb := "lists"
-			if v.pushed() {
+			if v.Pushed() {
 				verb = "was pushed"
 			}
-			for _, instance := range v.listed {
-				id := instanceID{v.service, instance.Key()}
+			for _, instance := range v.Listed {
+				id := instanceID{Service: v.Service, Key: instance.Key()}
 				if why := written.foreign(id, instance, v); why != "" {
-					leaks.add(v, id, "%s %s in %s%s, but %s", verb, id.key, v.service, filterText(v.filter), why)
+					leaks.add(v, id, "%s %s in %s%s, but %s", verb, id.Key, v.Service, filterText(v.Filter), why)
 				}
 			}
 		}
@@ -50,12 +52,12 @@ func scoped(_ context.Context, in Input) Verdict {
 	switch {
 	case leaks.lists > 0:
 		return verdict.violated(CauseWrongScope, "lists show data that was not written to their scope, in "+
-			"%s", counted(leaks.lists, "case"))
+			"%s", words.Counted(leaks.lists, "case"))
 	case lists == 0:
 		return verdict.undecided(CauseNothingToJudge, "all lists were empty")
 	}
 	return verdict.holds("%s of %s show only data from their own "+
-		"scope", counted(lists, "list"), counted(len(m.names), "service"))
+		"scope", words.Counted(lists, "list"), words.Counted(len(m.names), "service"))
 }
 
 // origin is something that was written of an instance: the instance itself, a weight, or a pair of its metadata.
@@ -80,13 +82,13 @@ type origins map[origin]time.Duration
 func originsOf(actions []action) origins {
 	all := origins{}
 	for _, a := range slices.Backward(actions) {
-		if a.call != model.Register && a.call != model.Update {
+		if a.Call != model.Register && a.Call != model.Update {
 			continue
 		}
-		all[origin{id: a.id}] = a.invoked
-		all[origin{id: a.id, kind: ofWeight, weight: a.instance.Weight}] = a.invoked
-		for key, value := range a.instance.Metadata {
-			all[origin{id: a.id, kind: ofMetadata, key: key, value: value}] = a.invoked
+		all[origin{id: a.ID}] = a.Invoked
+		all[origin{id: a.ID, kind: ofWeight, weight: a.Instance.Weight}] = a.Invoked
+		for key, value := range a.Instance.Metadata {
+			all[origin{id: a.ID, kind: ofMetadata, key: key, value: value}] = a.Invoked
 		}
 	}
 	return all
@@ -97,10 +99,10 @@ func originsOf(actions []action) origins {
 func (all origins) foreign(id instanceID, instance model.Instance, v view) string {
 	unwritten := func(o origin) bool {
 		at, written := all[o]
-		return !written || at > v.answered
+		return !written || at > v.Answered
 	}
 	switch {
-	case !v.filter.Includes(instance.Cluster):
+	case !v.Filter.Includes(instance.Cluster):
 		return "the instance is in another cluster"
 	case unwritten(origin{id: id}):
 		return "nobody had registered it there"
@@ -122,6 +124,6 @@ func (all origins) foreign(id instanceID, instance model.Instance, v view) strin
 
 // writtenBy reports whether a client had written the service or one of its instances by the given time. s may be nil.
 func (s *serviceModel) writtenBy(moment time.Duration) bool {
-	return s != nil && (sent(s.settings.writes, moment) > 0 ||
-		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return sent(i.actions, moment) > 0 }))
+	return s != nil && (facts.Sent(s.settings.writes, moment) > 0 ||
+		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return facts.Sent(i.actions, moment) > 0 }))
 }

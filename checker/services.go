@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -27,7 +29,7 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 			"settings, and no service that was deleted or has been empty for %s. This applies to a majority "+
 			"that has had time to notice its last change. A service is never created twice, even during a fault. "+
 			"Namespaces are listed from their creation to their deletion, within the same bounds.",
-		bound(in.Bounds.Sync), bound(emptiesGone))}
+		words.Bound(in.Bounds.Sync), words.Bound(emptiesGone))}
 	m := in.registry()
 	found, gone, described, wrong := 0, 0, 0, wrongViews{verdict: &verdict}
 	tried, written := false, false
@@ -45,25 +47,25 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 		}
 		if o.Completed.Phase != model.OK {
 			// A request without an answer is for Available.
-			if s := m.services[v.service]; s != nil && o.Completed.Status != 0 && m.exists(s, v) != "" {
-				wrong.addOfService(v, v.service, "does not describe the service, but %s: %s",
+			if s := m.services[v.Service]; s != nil && o.Completed.Status != 0 && m.exists(s, v) != "" {
+				wrong.addOfService(v, v.Service, "does not describe the service, but %s: %s",
 					m.exists(s, v), o.Completed.Error)
 			}
 			continue
 		}
 		if call == model.DescribeService {
 			described++
-			if why := m.services[v.service].wrongSettings(o.Completed.Settings, v.during()); why != "" {
-				wrong.addOfService(v, v.service, "%s", why)
+			if why := m.services[v.Service].wrongSettings(o.Completed.Settings, v.During()); why != "" {
+				wrong.addOfService(v, v.Service, "%s", why)
 			}
 			continue
 		}
 		for _, service := range m.names {
-			if service.Scope() != v.service {
+			if service.Scope() != v.Service {
 				continue
 			}
 			s, at := m.services[service], slices.Index(o.Completed.Names, service.Name)
-			exists, ended := m.exists(s, v), m.ended(s, v.during())
+			exists, ended := m.exists(s, v), m.ended(s, v.During())
 			switch {
 			case at >= 0 && slices.Contains(o.Completed.Names[at+1:], service.Name):
 				wrong.addOfService(v, service, "lists the service %s twice", service)
@@ -80,9 +82,9 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 	}
 	for _, service := range m.names {
 		if first, second := m.services[service].createdTwice(); second != nil {
-			wrong.addOfService(view{node: second.node, client: second.client, op: second.op, answered: second.returned},
+			wrong.addOfService(view{Node: second.Node, Client: second.Client, Op: second.Op, Answered: second.Returned},
 				service, "let %s create %s, which %s had created at %s",
-				second.client, service, first.client, seconds(first.returned))
+				second.Client, service, first.Client, words.Seconds(first.Returned))
 		}
 	}
 	wrongServices := wrong.lists
@@ -90,11 +92,12 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 	switch {
 	case wrongServices > 0:
 		return verdict.violated(CauseWrongData,
-			"services are listed or described wrongly, in %s", counted(wrongServices, "case"))
+			"services are listed or described wrongly, in %s", words.Counted(wrongServices, "case"))
 	case wrong.lists > 0:
-		return verdict.violated(CauseWrongScope, "namespaces are listed wrongly, in %s", counted(wrong.lists, "case"))
+		return verdict.violated(CauseWrongScope, "namespaces are listed wrongly, in %s",
+			words.Counted(wrong.lists, "case"))
 	case namespaces > 0 && found == 0 && !tried:
-		return verdict.holds("namespaces were correctly listed or absent %s", counted(namespaces, "time"))
+		return verdict.holds("namespaces were correctly listed or absent %s", words.Counted(namespaces, "time"))
 	case tried && !written:
 		return verdict.undecided(CauseNothingToJudge, "no service could be created or changed")
 	case found == 0:
@@ -102,7 +105,7 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 			"no list of a stable majority covered a service that had to exist")
 	}
 	return verdict.holds("services were correctly listed %s and correctly absent %s, and %s matched",
-		counted(found, "time"), counted(gone, "time"), counted(described, "description"))
+		words.Counted(found, "time"), words.Counted(gone, "time"), words.Counted(described, "description"))
 }
 
 // createdTwice returns two acknowledged creations between which the service cannot have been deleted or expired; nil if
@@ -110,15 +113,15 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 func (s *serviceModel) createdTwice() (first, second *action) {
 	for i := range s.settings.writes {
 		w := &s.settings.writes[i]
-		if w.call != model.CreateService || !w.acknowledged() {
+		if w.Call != model.CreateService || !w.Acknowledged() {
 			continue
 		}
 		if first != nil {
-			both := span{first.invoked, max(first.returned, w.returned)}
+			both := span{From: first.Invoked, To: max(first.Returned, w.Returned)}
 			deletes := func(a action) bool {
-				return a.call == model.DeleteService && a.invoked <= both.to && a.effective() >= both.from
+				return a.Call == model.DeleteService && a.Invoked <= both.To && a.Effective() >= both.From
 			}
-			if both.length() < retainedAtLeast && !slices.ContainsFunc(s.settings.writes, deletes) {
+			if both.Length() < retainedAtLeast && !slices.ContainsFunc(s.settings.writes, deletes) {
 				return first, w
 			}
 		}
@@ -129,13 +132,13 @@ func (s *serviceModel) createdTwice() (first, second *action) {
 
 // exists explains why a service must exist in a view; "" if it need not.
 func (m *registryModel) exists(s *serviceModel, v view) string {
-	switch during := (reading{span: v.during()}); {
-	case within(s.occupied, v.asked, v.answered),
+	switch during := (reading{span: v.During()}); {
+	case facts.Within(s.occupied, v.Asked, v.Answered),
 		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return m.has(v, i) }):
 		return "it has instances"
 	case !slices.Contains(s.settingsAt(during), nil):
 		writes, _ := s.settings.possible(during)
-		return fmt.Sprintf("%s wrote it at %s", writes[0].client, seconds(writes[0].returned))
+		return fmt.Sprintf("%s wrote it at %s", writes[0].Client, words.Seconds(writes[0].Returned))
 	}
 	return ""
 }
@@ -144,28 +147,28 @@ func (m *registryModel) exists(s *serviceModel, v view) string {
 func (m *registryModel) ended(s *serviceModel, during span) string {
 	writes, _ := s.settings.possible(reading{span: during})
 	if len(s.instances) == 0 && len(writes) > 0 &&
-		!slices.ContainsFunc(writes, func(w *action) bool { return w.call != model.DeleteService }) {
-		return fmt.Sprintf("%s deleted it at %s", writes[0].client, seconds(writes[0].returned))
+		!slices.ContainsFunc(writes, func(w *action) bool { return w.Call != model.DeleteService }) {
+		return fmt.Sprintf("%s deleted it at %s", writes[0].Client, words.Seconds(writes[0].Returned))
 	}
 	// A restart resets the cleaner's clock, so the whole wait must be free of faults.
-	idle := span{during.from - emptiesGone, during.to}
-	if idle.from < 0 || !s.writtenBy(idle.from) || !m.calm(idle) {
+	idle := span{From: during.From - emptiesGone, To: during.To}
+	if idle.From < 0 || !s.writtenBy(idle.From) || !m.calm(idle) {
 		return ""
 	}
 	busy := func(actions []action, since time.Duration) bool {
-		for _, a := range slices.Backward(actions[:sent(actions, idle.to)]) { // the latest usually decides
-			if a.returned >= since || !a.acknowledged() && a.call != model.Heartbeat {
+		for _, a := range slices.Backward(actions[:facts.Sent(actions, idle.To)]) { // the latest usually decides
+			if a.Returned >= since || !a.Acknowledged() && a.Call != model.Heartbeat {
 				return true
 			}
 		}
 		return false
 	}
-	if busy(s.settings.writes, idle.from) || slices.ContainsFunc(s.instances, func(i *instanceModel) bool {
-		return busy(i.actions, idle.from) || !i.absent(span{idle.from + m.bounds.Sync, idle.to})
+	if busy(s.settings.writes, idle.From) || slices.ContainsFunc(s.instances, func(i *instanceModel) bool {
+		return busy(i.actions, idle.From) || !i.absent(span{From: idle.From + m.bounds.Sync, To: idle.To})
 	}) {
 		return ""
 	}
-	return "it has been empty since before " + seconds(idle.from)
+	return "it has been empty since before " + words.Seconds(idle.From)
 }
 
 // wrongSettings explains why a service, which may be nil, cannot have some settings during a period; "" if it can.
@@ -205,7 +208,7 @@ func settingsText(settings model.ServiceSettings) string {
 // addOfService is like add for a view that is wrong about a whole service.
 func (a *wrongViews) addOfService(v view, service model.Service, format string, arguments ...any) {
 	before := len(a.verdict.Evidence)
-	a.add(v, instanceID{service: service}, format, arguments...)
+	a.add(v, instanceID{Service: service}, format, arguments...)
 	if len(a.verdict.Evidence) > before {
 		a.verdict.Evidence[before].Instance = ""
 	}

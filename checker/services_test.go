@@ -6,13 +6,13 @@ import (
 	"muster/model"
 )
 
-func (s *story) listsServices(from float64, names ...string) *story {
+func (s *sketch) listsServices(from float64, names ...string) *sketch {
 	return s.does("auditor", model.ListServices, "n1", from, from+0.1, model.OK, func(invoked, answer *model.Record) {
 		invoked.Service, answer.Names = s.service.Scope(), names
 	})
 }
 
-func (s *story) describes(from, threshold float64) *story {
+func (s *sketch) describes(from, threshold float64) *sketch {
 	return s.does("auditor", model.DescribeService, "n1", from, from+0.1, model.OK, func(_, completed *model.Record) {
 		completed.Settings = &model.ServiceSettings{ProtectThreshold: threshold}
 	})
@@ -21,11 +21,11 @@ func (s *story) describes(from, threshold float64) *story {
 func TestServices(t *testing.T) {
 	const name = "ephemeral-1"
 	a := with(instance(1, "1"))
-	created := func() *story { return ephemeralStory(300).sets(model.CreateService, 1, 0.5).listsServices(8, name) }
-	left := func() *story {
-		return ephemeralStory(300).registers("c1", a, 1, 1.1).listsServices(8, name).deregisters("c1", a, 10, 10.1)
+	created := func() *sketch { return ephemeralSketch(300).sets(model.CreateService, 1, 0.5).listsServices(8, name) }
+	left := func() *sketch {
+		return ephemeralSketch(300).registers("c1", a, 1, 1.1).listsServices(8, name).deregisters("c1", a, 10, 10.1)
 	}
-	checkChapters(t, Services, []chapter{
+	checkExamples(t, Services, []example{
 		{"it has an instance", provides(300, a).listsServices(290, name), Holds, "listed 1 time"},
 		{"it has an instance but is missing", provides(300, a).listsServices(290), Violated, "it has instances"},
 		{"a disabled instance counts", provides(50, with(a, switchedOff)).listsServices(20), Violated, "has instances"},

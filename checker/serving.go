@@ -19,16 +19,16 @@ func (g *groups) usesConnection(client string) bool {
 // origins returns the nodes whose state a view can show: the node that answered, or those that serve a subscriber. It
 // returns none if the view owes nothing, because that node was not a running member or the subscriber was not served.
 func (g *groups) origins(v view) nodeSet {
-	if v.pushed() {
-		epochs := g.during(v.during())
+	if v.Pushed() {
+		epochs := g.during(v.During())
 		origins := g.publishers(&epochs[0], v)
-		if !g.always(v.during(), func(e *epoch) bool { return g.publishers(e, v) == origins }) {
+		if !g.always(v.During(), func(e *epoch) bool { return g.publishers(e, v) == origins }) {
 			return nodeSet{}
 		}
 		return origins
 	}
-	node, known := g.numbers[v.node]
-	if !known || !g.always(v.during(), func(e *epoch) bool { return e.running.has(node) }) {
+	node, known := g.numbers[v.Node]
+	if !known || !g.always(v.During(), func(e *epoch) bool { return e.running.has(node) }) {
 		return nodeSet{}
 	}
 	return setOf(node)
@@ -38,8 +38,8 @@ func (g *groups) origins(v view) nodeSet {
 // served. Over a connection that is the node which sent the push. Other subscribers poll any node, and are pushed by
 // all that they have polled.
 func (g *groups) publishers(e *epoch, push view) nodeSet {
-	served := e.served[g.homes[push.client]]
-	if node, known := g.numbers[push.sender]; known && g.usesConnection(push.client) && !e.calm {
+	served := e.served[g.homes[push.Client]]
+	if node, known := g.numbers[push.Sender]; known && g.usesConnection(push.Client) && !e.calm {
 		return setOf(node).intersection(served)
 	}
 	if e.calm || !e.scrambled && served.contains(e.members.minus(e.gone)) {
@@ -52,24 +52,24 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet) bool) map[nodeSet][]span {
 	terms := map[nodeSet][]span{}
 	for i := -1; i < len(s.pushes); i++ {
-		push := view{client: s.client, node: s.client, answered: s.span.from}
+		push := view{Client: s.client, Node: s.client, Answered: s.span.From}
 		if i >= 0 {
 			push = s.pushes[i]
 		}
-		epochs := g.during(span{push.answered, s.until(i)})
+		epochs := g.during(span{From: push.Answered, To: s.until(i)})
 		for j := range epochs {
-			e, term := &epochs[j], span{max(push.answered, epochs[j].from), s.until(i)}
+			e, term := &epochs[j], span{From: max(push.Answered, epochs[j].from), To: s.until(i)}
 			if j+1 < len(epochs) {
-				term.to = epochs[j+1].from
+				term.To = epochs[j+1].from
 			}
 			if i < 0 && e.running != e.members { // its first requests may wait for nodes that are down
-				term.from = max(term.from, s.span.from+g.bounds.Converge)
+				term.From = max(term.From, s.span.From+g.bounds.Converge)
 			}
 			nodes := g.publishers(e, push)
 			switch all := terms[nodes]; {
-			case nodes.empty() || term.length() <= 0 || !holds(e, nodes):
-			case len(all) > 0 && all[len(all)-1].to == term.from:
-				all[len(all)-1].to = term.to
+			case nodes.empty() || term.Length() <= 0 || !holds(e, nodes):
+			case len(all) > 0 && all[len(all)-1].To == term.From:
+				all[len(all)-1].To = term.To
 			default:
 				terms[nodes] = append(all, term)
 			}

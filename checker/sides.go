@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/facts"
+	"muster/internal/story"
 	"muster/model"
 	"muster/model/run"
 )
@@ -64,14 +66,14 @@ func cutsOf(in Input, operations []*model.Operation) []CutFigures {
 			home := homes(in.Run)
 			at = func(o *model.Operation) string { return home[o.Invoked.Client] }
 		}
-		during := span{s.At, cmp.Or(s.Until, end)}
+		during := span{From: s.At, To: cmp.Or(s.Until, end)}
 		for i := range sides {
-			sides[i].Calls = callsOf(invokedDuring(operations, during), func(o *model.Operation) bool {
+			sides[i].Calls = callsOf(facts.InvokedDuring(operations, during), func(o *model.Operation) bool {
 				return slices.Contains(sides[i].Nodes, at(o))
 			})
 		}
 		sides = slices.DeleteFunc(sides, func(s SideFigures) bool { return len(s.Calls) == 0 })
-		found = append(found, CutFigures{s.Text, milliseconds(during.from), milliseconds(during.to), sides})
+		found = append(found, CutFigures{s.Text, milliseconds(during.From), milliseconds(during.To), sides})
 	}
 	return found
 }
@@ -143,11 +145,11 @@ func callsOf(operations []*model.Operation, counts func(*model.Operation) bool) 
 // silentNodes returns the nodes that served no client or observer for a second or more although they were called,
 // whether or not a fault targeted them.
 func silentNodes(in Input) (silent []NodeUnavailability) {
-	outages, names := nodeOutages(fairCalls(in))
+	outages, names := facts.NodeOutages(fairCalls(in))
 	for _, node := range names {
 		u := NodeUnavailability{Node: node}
 		for _, o := range outages[node] {
-			u.add(o.span)
+			u.add(o.Span)
 		}
 		if len(u.Windows) > 0 {
 			silent = append(silent, u)
@@ -170,16 +172,18 @@ type MissingFigures struct {
 // missingOf returns what each node and subscriber failed to list, also during faults, and counts the live instances.
 func missingOf(in Input) (all []MissingFigures, living int) {
 	lists := in.followed()
-	missing := slices.DeleteFunc(slices.Clone(lists.lapses), func(l lapse) bool { return l.flaw != flawMissing })
-	of, holders := grouped(missing, func(l lapse) string { return l.holder }, strings.Compare)
+	missing := slices.DeleteFunc(slices.Clone(lists.Lapses), func(l facts.Lapse) bool {
+		return l.Flaw != facts.FlawMissing
+	})
+	of, holders := facts.Grouped(missing, func(l facts.Lapse) string { return l.Holder }, strings.Compare)
 	for _, holder := range holders {
-		longest := slices.MaxFunc(of[holder], func(a, b lapse) int {
-			return cmp.Compare(a.span.length(), b.span.length())
-		}).span
+		longest := slices.MaxFunc(of[holder], func(a, b facts.Lapse) int {
+			return cmp.Compare(a.Span.Length(), b.Span.Length())
+		}).Span
 		all = append(all, MissingFigures{
-			holder, len(firstLapses(of[holder])), milliseconds(longest.length()), milliseconds(longest.from),
+			holder, len(story.FirstLapses(of[holder])), milliseconds(longest.Length()), milliseconds(longest.From),
 		})
 	}
 	slices.SortStableFunc(all, func(a, b MissingFigures) int { return cmp.Compare(b.Longest, a.Longest) })
-	return all, lists.liveDuring(span{0, never})
+	return all, lists.LiveDuring(span{From: 0, To: never})
 }

@@ -7,50 +7,14 @@ import (
 	"time"
 )
 
-// span is an interval of true time.
-type span struct{ from, to time.Duration }
-
-func (s span) length() time.Duration { return s.to - s.from }
-
-// holds reports whether a moment lies in the span, its ends included.
-func (s span) holds(t time.Duration) bool { return s.from <= t && t <= s.to }
-
-// overlaps reports whether two spans have a moment in common, their ends included.
-func (s span) overlaps(other span) bool { return s.from <= other.to && other.from <= s.to }
-
-// without subtracts others from s. They must come from joined.
-func (s span) without(others []span) []span {
-	var left []span
-	first := sort.Search(len(others), func(i int) bool { return others[i].to > s.from })
-	for _, other := range others[first:] {
-		if other.from >= s.to {
-			break
-		}
-		if s.from < other.from {
-			left = append(left, span{s.from, other.from})
-		}
-		s.from = other.to
-	}
-	if s.from < s.to {
-		left = append(left, s)
-	}
-	return left
-}
-
-// among returns those of others that overlap s. They must come from joined.
-func (s span) among(others []span) []span {
-	others = others[sort.Search(len(others), func(i int) bool { return others[i].to >= s.from }):]
-	return others[:sort.Search(len(others), func(i int) bool { return others[i].from > s.to })]
-}
-
 // joined sorts spans and merges those that overlap.
 func joined(spans []span) []span {
 	spans = slices.Clone(spans)
-	slices.SortFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To)) })
 	var all []span
 	for _, s := range spans {
-		if n := len(all); n > 0 && s.from < all[n-1].to {
-			all[n-1].to = max(all[n-1].to, s.to)
+		if n := len(all); n > 0 && s.From < all[n-1].To {
+			all[n-1].To = max(all[n-1].To, s.To)
 		} else {
 			all = append(all, s)
 		}
@@ -61,17 +25,11 @@ func joined(spans []span) []span {
 // reaching sorts spans by start and replaces each end by the maximum end so far. This lets within use binary search.
 func reaching(spans []span) []span {
 	spans = slices.Clone(spans)
-	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.From, b.From) })
 	for i := range spans[min(1, len(spans)):] {
-		spans[i+1].to = max(spans[i+1].to, spans[i].to)
+		spans[i+1].To = max(spans[i+1].To, spans[i].To)
 	}
 	return spans
-}
-
-// within reports whether a single span contains [from, to]. The spans must come from reaching.
-func within(spans []span, from, to time.Duration) bool {
-	begun := sort.Search(len(spans), func(i int) bool { return spans[i].from > from })
-	return begun > 0 && to <= spans[begun-1].to
 }
 
 // periods answers in logarithmic time whether any of some half-open spans touches an interval.
@@ -81,18 +39,18 @@ type periods struct{ reaching []span }
 func periodsOf(spans []span, after time.Duration) periods {
 	all := reaching(spans)
 	for i := range all {
-		all[i].to += after
+		all[i].To += after
 	}
 	return periods{all}
 }
 
 // reach returns the latest end of the periods that began by a moment, and whether any did.
 func (p periods) reach(by time.Duration) (time.Duration, bool) {
-	begun := sort.Search(len(p.reaching), func(i int) bool { return p.reaching[i].from > by })
+	begun := sort.Search(len(p.reaching), func(i int) bool { return p.reaching[i].From > by })
 	if begun == 0 {
 		return 0, false
 	}
-	return p.reaching[begun-1].to, true
+	return p.reaching[begun-1].To, true
 }
 
 // touch reports whether a period began by to and ended after from.
@@ -112,8 +70,8 @@ func windowOver[T any](list []T, spanOf func(T) span) window {
 	w := window{make([]time.Duration, len(list)), make([]time.Duration, len(list))}
 	for i, element := range list {
 		s := spanOf(element)
-		if w.earliest[i], w.latest[i] = s.from, s.to; i > 0 {
-			w.latest[i] = max(s.to, w.latest[i-1])
+		if w.earliest[i], w.latest[i] = s.From, s.To; i > 0 {
+			w.latest[i] = max(s.To, w.latest[i-1])
 		}
 	}
 	for i := len(list) - 2; i >= 0; i-- {
@@ -135,9 +93,9 @@ func (w window) begins(i int, by time.Duration) bool {
 
 // near returns a part of a window's list that holds all elements which overlap an interval, ends included.
 func near[T any](list []T, w window, interval span) []T {
-	first := w.first(interval.from)
+	first := w.first(interval.From)
 	end := first
-	for w.begins(end, interval.to) {
+	for w.begins(end, interval.To) {
 		end++
 	}
 	return list[first:end]

@@ -8,6 +8,8 @@ import (
 	"sort"
 	"time"
 
+	"muster/internal/engine/words"
+	"muster/internal/story"
 	"muster/model"
 )
 
@@ -26,11 +28,11 @@ func judgeSpread(in Input, excused *excuses[undone]) Verdict {
 	verdict := Verdict{Property: Spread, Guarantee: fmt.Sprintf(
 		"While some nodes are down or cut off, an ephemeral registration or deregistration reaches the rest of its "+
 			"group within %s.",
-		bound(in.Bounds.Sync))}
+		words.Bound(in.Bounds.Sync))}
 	ephemeral := in.record(true)
-	actions, ids := ephemeral.byInstance()
+	actions, ids := ephemeral.ByInstance()
 	// A subscriber hears nothing until it has noticed that its node is down.
-	views, _ := byService(slices.DeleteFunc(ephemeral.observed(), view.pushed))
+	views, _ := byService(slices.DeleteFunc(ephemeral.Observed(), view.Pushed))
 	g, presence := groupsOf(in), in.presence()
 	looks, elsewhere, late := 0, false, wrongViews{verdict: &verdict}
 	for _, id := range ids {
@@ -38,41 +40,41 @@ func judgeSpread(in Input, excused *excuses[undone]) Verdict {
 			continue
 		}
 		writes := dueWrites(actions[id], in.Bounds)
-		for _, v := range views[id.service] {
-			due := sort.Search(len(writes), func(i int) bool { return writes[i].due.from > v.asked })
-			if due == 0 || v.answered > writes[due-1].due.to {
+		for _, v := range views[id.Service] {
+			due := sort.Search(len(writes), func(i int) bool { return writes[i].due.From > v.Asked })
+			if due == 0 || v.Answered > writes[due-1].due.To {
 				continue
 			}
 			write := writes[due-1]
-			mayBeDropped := write.call == model.Register && g.usesConnection(write.client) && !presence.owes(v, id)
-			if mayBeDropped || !g.reduced(write.node, v.node, span{write.invoked, v.answered}) {
+			mayBeDropped := write.Call == model.Register && g.usesConnection(write.Client) && !presence.owes(v, id)
+			if mayBeDropped || !g.reduced(write.Node, v.Node, span{From: write.Invoked, To: v.Answered}) {
 				continue
 			}
-			if _, listed := v.find(id.key); listed != (write.call == model.Register) {
-				what := fmt.Sprintf("%s, %s after %s acknowledged its %s", listsAs(id.key, look(v, id.key)),
-					seconds(v.asked-write.returned), write.node, nouns[write.call])
-				wrong := undone{write.action, v, actions[id], views[id.service]}
+			if _, listed := v.Find(id.Key); listed != (write.Call == model.Register) {
+				what := fmt.Sprintf("%s, %s after %s acknowledged its %s", listsAs(id.Key, look(v, id.Key)),
+					words.Seconds(v.Asked-write.Returned), write.Node, story.Nouns[write.Call])
+				wrong := undone{write.action, v, actions[id], views[id.Service]}
 				if tolerance := excused.find(wrong); listed && tolerance != "" {
-					excused.count(wrong.excusedBy(tolerance), v.evidence(id, "%s", what))
+					excused.count(wrong.excusedBy(tolerance), viewEvidence(v, id, "%s", what))
 					continue
 				}
 				late.add(v, id, "%s", what)
 			}
-			looks, elsewhere = looks+1, elsewhere || v.node != write.node
+			looks, elsewhere = looks+1, elsewhere || v.Node != write.Node
 		}
 	}
 	switch {
 	case late.lists > 0:
 		return verdict.violated(CauseStale, "a change reached the remaining nodes late, in %s of %d",
-			counted(late.lists, "list"), looks)
+			words.Counted(late.lists, "list"), looks)
 	case looks == 0:
 		return verdict.undecided(CauseNothingToJudge,
 			"no registration or deregistration stayed unchanged for %s while nodes were down "+
-				"or cut off", bound(in.Bounds.Sync))
+				"or cut off", words.Bound(in.Bounds.Sync))
 	case !elsewhere:
 		return verdict.undecided(CauseUnobserved, "changes were checked only at the nodes that acknowledged them")
 	}
-	return verdict.holds("changes appeared in time in all %s from the remaining nodes", counted(looks, "list"))
+	return verdict.holds("changes appeared in time in all %s from the remaining nodes", words.Counted(looks, "list"))
 }
 
 // dueWrite is an acknowledged registration or deregistration, with the period in which lists must show it.
@@ -88,22 +90,22 @@ func dueWrites(actions []action, bounds Bounds) []dueWrite {
 	open := 0                             // all[open:] have not been followed by their opposite yet
 	effective := map[bool]time.Duration{} // of the writes so far, by whether they remove
 	for _, a := range actions {
-		if a.call == model.Heartbeat {
+		if a.Call == model.Heartbeat {
 			continue
 		}
-		removes := a.call == model.Deregister // in Nacos 1.x even an update registers
-		for ; open < len(all) && (all[open].call == model.Deregister) != removes; open++ {
-			all[open].due.to = min(all[open].due.to, a.invoked)
+		removes := a.Call == model.Deregister // in Nacos 1.x even an update registers
+		for ; open < len(all) && (all[open].Call == model.Deregister) != removes; open++ {
+			all[open].due.To = min(all[open].due.To, a.Invoked)
 		}
-		if a.call != model.Update && a.acknowledged() && effective[!removes] <= a.invoked {
-			due := span{a.returned + bounds.Sync, a.invoked + soonest(bounds.RemovedAfter)}
+		if a.Call != model.Update && a.Acknowledged() && effective[!removes] <= a.Invoked {
+			due := span{From: a.Returned + bounds.Sync, To: a.Invoked + soonest(bounds.RemovedAfter)}
 			all = append(all, dueWrite{a, due})
 		}
-		if a.call != model.Update || a.acknowledged() { // see LateUpdate
-			effective[removes] = max(effective[removes], a.effective())
+		if a.Call != model.Update || a.Acknowledged() { // see LateUpdate
+			effective[removes] = max(effective[removes], a.Effective())
 		}
 	}
-	slices.SortStableFunc(all, func(a, b dueWrite) int { return cmp.Compare(a.due.from, b.due.from) })
+	slices.SortStableFunc(all, func(a, b dueWrite) int { return cmp.Compare(a.due.From, b.due.From) })
 	return all
 }
 
@@ -115,7 +117,7 @@ func (g *groups) reduced(one, other string, period span) bool {
 	if !knownA || !knownB {
 		return false
 	}
-	group := g.epochs[g.at(period.from)].reach[a]
+	group := g.epochs[g.at(period.From)].reach[a]
 	return group.has(b) && g.always(period, func(e *epoch) bool {
 		for node := range group.all() {
 			if e.settled[node] != group || e.reach[node] != group {

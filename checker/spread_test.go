@@ -10,15 +10,15 @@ import (
 func TestSpread(t *testing.T) {
 	a := instance(1, "1")
 	// registered has n1 acknowledge a registration at 20 s, and a fault hit n3.
-	registered := func(kind run.Kind, from, to float64) *story {
-		s := ephemeralStory(60).fault(kind, from, to).registers("c1", a, 20, 20.1)
+	registered := func(kind run.Kind, from, to float64) *sketch {
+		s := ephemeralSketch(60).fault(kind, from, to).registers("c1", a, 20, 20.1)
 		s.in.Plan.Strikes[0].Machines = []string{"n3"}
 		return s
 	}
-	down := func() *story { return registered(run.KindCrash, 10, 50) }
+	down := func() *sketch { return registered(run.KindCrash, 10, 50) }
 	// moved has the client register at n3 first, and deregister at n1. It may have left n3 in order.
-	moved := func(protocol model.Protocol, left bool) *story {
-		s := ephemeralStory(60).fault(run.KindCrash, 10, 50).registers("c1", a, 5, 5.1)
+	moved := func(protocol model.Protocol, left bool) *sketch {
+		s := ephemeralSketch(60).fault(run.KindCrash, 10, 50).registers("c1", a, 5, 5.1)
 		if left {
 			s.deregisters("c1", a, 6, 6.1)
 		}
@@ -31,7 +31,7 @@ func TestSpread(t *testing.T) {
 	reset := down().observes("n2", 20, 25, a).observes("n2", 25, 27, a).observes("n2", 28, 30).
 		onLinks(run.KindReset, 27.5, 27.5, "clients", "n1")
 	reset.in.Run.Protocol = string(model.GRPC)
-	checkChapters(t, Spread, []chapter{
+	checkExamples(t, Spread, []example{
 		{"its connection is reset", reset, Holds, ""},
 		{"in time", down().observes("n2", 20, 25).observes("n2", 25, 30, a), Holds, "9 lists"},
 		{"late", down().observes("n2", 20, 27), Violated, "5.400 s after n1 acknowledged its registration"},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/internal/engine/linearizability"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -69,7 +70,7 @@ func contradict(s observation, on *writesOn) (why string, behind time.Duration) 
 		why = "shows " + s.shows
 	}
 	why += fmt.Sprintf(", but %s by %s had taken effect by %s",
-		replaced.write, replaced.client, seconds(replaced.returned))
+		replaced.write, replaced.client, words.Seconds(replaced.returned))
 	return why, s.invoked - replaced.returned
 }
 

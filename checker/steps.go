@@ -30,19 +30,19 @@ type step struct {
 // stepsOf returns a service's writes and judged queries, in the order of invocation.
 func stepsOf(r record, service model.Service, judged func(view) bool) []step {
 	var steps []step
-	for _, a := range r.actions {
-		if a.id.service == service && a.call != model.Heartbeat {
+	for _, a := range r.Actions {
+		if a.ID.Service == service && a.Call != model.Heartbeat {
 			steps = append(steps, step{
-				write: model.NewWrite(a.call, a.instance), invoked: a.invoked, returned: a.effective(),
-				client: a.client, op: a.op, node: a.node,
+				write: model.NewWrite(a.Call, a.Instance), invoked: a.Invoked, returned: a.Effective(),
+				client: a.Client, op: a.Op, node: a.Node,
 			})
 		}
 	}
-	for _, v := range r.views {
-		if v.service == service && v.call == model.Query && judged(v) {
+	for _, v := range r.Views {
+		if v.Service == service && v.Call == model.Query && judged(v) {
 			steps = append(steps, step{
-				reads: true, listing: model.NewListing(v.listed), invoked: v.asked, returned: v.answered,
-				client: v.client, op: v.op, node: v.node, mode: v.read,
+				reads: true, listing: model.NewListing(v.Listed), invoked: v.Asked, returned: v.Answered,
+				client: v.Client, op: v.Op, node: v.Node, mode: v.Read,
 			})
 		}
 	}

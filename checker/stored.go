@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model"
 	"muster/model/kv"
 )
@@ -25,7 +26,7 @@ func stored(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Stored, Guarantee: fmt.Sprintf(
 		"An acknowledged write is never lost: from %s after the last fault, a full read returns every acknowledged "+
 			"message in order, the last value written to each key, and nothing else.",
-		bound(in.Bounds.Converge))}
+		words.Bound(in.Bounds.Converge))}
 	writes := acknowledgedWrites(in)
 	if len(writes) == 0 {
 		return verdict.undecided(CauseNothingToJudge, "no write was acknowledged, so there is nothing to check")
@@ -38,7 +39,7 @@ func stored(_ context.Context, in Input) Verdict {
 		}
 		return verdict.undecided(CauseUnobserved,
 			"no full read succeeded after %s, when recovery must be complete, so losses cannot be detected",
-			seconds(timesOf(in).agreed))
+			words.Seconds(timesOf(in).agreed))
 	}
 	missing := map[*model.Operation]int{} // in how many of the last reads
 	judged, absent := 0, 0
@@ -68,17 +69,17 @@ func stored(_ context.Context, in Input) Verdict {
 		if verdict.Evidence = reused; len(reused) > 0 {
 			return verdict.violated(CauseWrongRevision,
 				"acknowledged writes are gone: %s got a revision that the store had already used",
-				counted(len(reused), "later write"))
+				words.Counted(len(reused), "later write"))
 		}
 		if verdict.Evidence = strayEntries(last, log); len(verdict.Evidence) > 0 {
 			return verdict.violated(CauseWrongData, "%d of %s differ from what was written",
-				len(verdict.Evidence), counted(len(last), "final read"))
+				len(verdict.Evidence), words.Counted(len(last), "final read"))
 		}
 		if judged == 0 {
 			return verdict.undecided(CauseUnobserved, "all writes came after the final reads")
 		}
 		return verdict.holds("%s acknowledged, and all found in the final reads by %s",
-			counted(len(writes), "write"), readersOf(last))
+			words.Counted(len(writes), "write"), readersOf(last))
 	}
 	var lost []*model.Operation
 	everywhere := 0
@@ -209,13 +210,13 @@ func lostWrite(write *model.Operation) Evidence {
 	return Evidence{
 		T: write.Completed.T, Client: write.Invoked.Client, Op: write.Invoked.Op, Node: write.Completed.Node,
 		Text: fmt.Sprintf("%s got an acknowledgement at %s of its %s, as number %d", write.Invoked.Client,
-			seconds(write.Completed.T), describeWrite(write.Invoked), resultOf(write).Revision),
+			words.Seconds(write.Completed.T), describeWrite(write.Invoked), resultOf(write).Revision),
 	}
 }
 
 // foundIn describes a full read and how many acknowledged writes it lacked.
 func foundIn(read *model.Operation, lacked int) string {
-	text := fmt.Sprintf("%s read everything at %s", read.Invoked.Client, seconds(read.Completed.T))
+	text := fmt.Sprintf("%s read everything at %s", read.Invoked.Client, words.Seconds(read.Completed.T))
 	if read.Completed.Node != "" {
 		text += " from " + read.Completed.Node
 	}
@@ -223,7 +224,7 @@ func foundIn(read *model.Operation, lacked int) string {
 		return fmt.Sprintf("%s: %q does not exist", text, read.Invoked.Data.Store)
 	}
 	return fmt.Sprintf("%s: %d found, %s missing",
-		text, len(read.Completed.Data.Entries), counted(lacked, "acknowledged write"))
+		text, len(read.Completed.Data.Entries), words.Counted(lacked, "acknowledged write"))
 }
 
 // readersOf names the nodes, or else the clients, whose last reads were judged.
@@ -233,5 +234,5 @@ func readersOf(last []*model.Operation) string {
 		names = append(names, cmp.Or(read.Completed.Node, read.Invoked.Client))
 	}
 	slices.Sort(names)
-	return listOf(names)
+	return words.ListOf(names)
 }

@@ -8,14 +8,14 @@ import (
 )
 
 // writesStore adds a write to a store: of a message, or of the key k.
-func (s *story) writesStore(call model.Call, value string, from, to float64, phase model.Phase) *story {
+func (s *sketch) writesStore(call model.Call, value string, from, to float64, phase model.Phase) *sketch {
 	return s.does("c1", call, "", from, to, phase, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Store: "orders", Key: "k", Value: value}, &kv.Data{}
 	})
 }
 
 // readsStore adds a read of everything, answered by a node, that finds those values of the key k.
-func (s *story) readsStore(call model.Call, node string, from float64, values ...string) *story {
+func (s *sketch) readsStore(call model.Call, node string, from float64, values ...string) *sketch {
 	return s.does("reader", call, node, from, from+0.1, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Store: "orders"}, &kv.Data{Entries: []kv.Entry{}}
 		for _, value := range values {
@@ -25,7 +25,7 @@ func (s *story) readsStore(call model.Call, node string, from float64, values ..
 }
 
 // findsNoStore adds a read whose response says that the store does not exist.
-func (s *story) findsNoStore(from float64) *story {
+func (s *sketch) findsNoStore(from float64) *sketch {
 	return s.does("reader", model.Consume, "", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Store: "orders"}, &kv.Data{Absent: true}
 	})
@@ -33,13 +33,13 @@ func (s *story) findsNoStore(from float64) *story {
 
 // Faults last from 10 s to 20 s and have settled by 40 s.
 func TestStored(t *testing.T) {
-	crashed := func() *story { return persistentStory().fault("crash", 10, 20) }
-	messages := func() *story {
+	crashed := func() *sketch { return persistentSketch().fault("crash", 10, 20) }
+	messages := func() *sketch {
 		return crashed().writesStore(model.Publish, "a", 1, 2, model.OK).
 			writesStore(model.Publish, "b", 3, 4, model.Unknown).
 			writesStore(model.Publish, "c", 5, 6, model.OK)
 	}
-	checkChapters(t, Stored, []chapter{
+	checkExamples(t, Stored, []example{
 		{"all messages are there", messages().readsStore(model.Consume, "n1", 50, "a", "c"), Holds,
 			"2 writes acknowledged"},
 		{"so is one without an answer", messages().readsStore(model.Consume, "n1", 50, "a", "b", "c"), Holds, ""},
@@ -82,14 +82,14 @@ func TestStored(t *testing.T) {
 }
 
 // gets adds a read of the key k that shows a revision, 0 for none.
-func (s *story) gets(from float64, revision uint64) *story {
+func (s *sketch) gets(from float64, revision uint64) *sketch {
 	return s.does("c2", model.Get, "", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Key: "k"}, &kv.Data{Revision: revision}
 	})
 }
 
 // puts adds an acknowledged write of the key k that got a revision.
-func (s *story) puts(from, to float64, revision uint64) *story {
+func (s *sketch) puts(from, to float64, revision uint64) *sketch {
 	return s.does("c1", model.Put, "", from, to, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Key: "k", Value: "v"}, &kv.Data{Revision: revision}
 	})
@@ -97,8 +97,8 @@ func (s *story) puts(from, to float64, revision uint64) *story {
 
 // What was written 5 s ago must be there.
 func TestFresh(t *testing.T) {
-	twice := func() *story { return persistentStory().puts(1, 2, 7).puts(10, 11, 8) }
-	checkChapters(t, Fresh, []chapter{
+	twice := func() *sketch { return persistentSketch().puts(1, 2, 7).puts(10, 11, 8) }
+	checkExamples(t, Fresh, []example{
 		{"the newest", twice().gets(20, 8), Holds, "1 read"},
 		{"a newer one, of somebody who got no answer", twice().gets(20, 9), Holds, ""},
 		{"the one before, soon after", twice().gets(14, 7), Holds, ""},

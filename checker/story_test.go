@@ -1,12 +1,10 @@
 package checker
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"slices"
+	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -14,183 +12,303 @@ import (
 	"muster/model/run"
 )
 
-// story builds a small history by hand. Times are seconds since the run began.
-type story struct {
-	service   model.Service
-	ephemeral bool
-	records   []model.Record
-	op        int64
-	in        Input
+// narrativeOf judges one property of a story and returns the resulting narrative.
+func narrativeOf(s *sketch, property Property) string {
+	return partOf(s, property, func(Sentence) bool { return true })
 }
 
-// newStory returns a story of one service on three nodes, with the given length in seconds.
-func newStory(name string, ephemeral bool, lasts float64) *story {
-	s := &story{service: model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}, ephemeral: ephemeral}
-	s.in.History.Header = model.Header{Format: model.HistoryFormat, Nodes: []string{"n1", "n2", "n3"}, End: at(lasts)}
-	s.in.Run = run.Run{Format: run.Format, Lasted: at(lasts), Expect: map[string]string{}}
-	s.in.Bounds = DefaultBounds()
-	return s
-}
-
-func persistentStory() *story { return newStory("persistent-1", false, 100) }
-
-func ephemeralStory(lasts float64) *story { return newStory("ephemeral-1", true, lasts) }
-
-func at(seconds float64) time.Duration {
-	return time.Duration(seconds*1000+0.5) * time.Millisecond
-}
-
-// instance number 1 to 254, healthy and enabled, that says its version in its metadata.
-func instance(number int, version string) model.Instance {
-	return model.Instance{IP: fmt.Sprintf("10.0.0.%d", number), Port: 80, Cluster: model.DefaultCluster, Weight: 1,
-		Healthy: true, Enabled: true,
-		Metadata: map[string]string{"version": version}}
-}
-
-func sick(i model.Instance) model.Instance {
-	i.Healthy = false
-	return i
-}
-
-// does adds an operation. A phase of "" leaves it without an answer.
-func (s *story) does(
-	client string, call model.Call, node string, from, to float64, phase model.Phase,
-	change func(invoked, completed *model.Record),
-) *story {
-	s.op++
-	invoked := model.Record{
-		T: at(from), Client: client, Op: s.op, Phase: model.Invoke, Call: call, Node: node,
-		Service: s.service, Ephemeral: s.ephemeral,
+// partOf is like narrativeOf, but returns only some sentences.
+func partOf(s *sketch, property Property, wanted func(Sentence) bool) string {
+	in := s.input()
+	var text []string
+	for _, one := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{property: Holds})) {
+		if wanted(one) {
+			text = append(text, one.Text)
+		}
 	}
-	completed := model.Record{T: at(to), Client: client, Op: s.op, Phase: phase, Call: call, Node: node}
-	change(&invoked, &completed)
-	s.records = append(s.records, invoked)
-	if phase != "" {
-		s.records = append(s.records, completed)
+	return strings.Join(text, " ")
+}
+
+func aboutEvents(s Sentence) bool { return s.About != AboutClients && s.Property == "" }
+
+func TestStoryDescribesTheFailure(t *testing.T) {
+	led := func(s *sketch) *sketch {
+		return s.logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"}).
+			logs(15.5, "n1", run.EventRaftState, map[string]any{"state": "follower"}).
+			logs(16.2, "n2", run.EventRaftState, map[string]any{"state": "leader"})
 	}
-	return s
-}
-
-func (s *story) writes(client string, call model.Call, i model.Instance, from, to float64, phase model.Phase) *story {
-	i.Ephemeral = s.ephemeral
-	return s.does(client, call, "n1", from, to, phase, func(invoked, _ *model.Record) { invoked.Instance = &i })
-}
-
-func (s *story) registers(client string, i model.Instance, from, to float64) *story {
-	return s.writes(client, model.Register, i, from, to, model.OK)
-}
-
-func (s *story) deregisters(client string, i model.Instance, from, to float64) *story {
-	return s.writes(client, model.Deregister, i, from, to, model.OK)
-}
-
-// mayRegister and mayDeregister get no answer within a second.
-func (s *story) mayRegister(client string, i model.Instance, from float64) *story {
-	return s.writes(client, model.Register, i, from, from+1, model.Unknown)
-}
-
-func (s *story) mayDeregister(client string, i model.Instance, from float64) *story {
-	return s.writes(client, model.Deregister, i, from, from+1, model.Unknown)
-}
-
-func (s *story) reads(client, node string, mode model.ReadMode, from, to float64, listed ...model.Instance) *story {
-	return s.does(client, model.Query, node, from, to, model.OK, func(invoked, completed *model.Record) {
-		invoked.Read, completed.Instances = mode, listed
-	})
-}
-
-// lists adds a linearizable read at n1.
-func (s *story) lists(client string, from, to float64, listed ...model.Instance) *story {
-	return s.reads(client, "n1", model.ReadLinearizable, from, to, listed...)
-}
-
-// observes has a node's observer ask every half second.
-func (s *story) observes(node string, from, to float64, listed ...model.Instance) *story {
-	for t := from; t < to; t += 0.5 {
-		s.does("observer-"+node, model.Observe, node, t, t+0.01, model.OK, func(_, completed *model.Record) {
-			completed.Instances = listed
+	unrecovered := func() *sketch {
+		a := instance(1, "1")
+		return ephemeralSketch(60).registers("e1", a, 1, 1.1).heartbeats("e1", a, 20, 55).
+			allObserve(1.5, 18, a).allObserve(18, 60, sick(a))
+	}
+	busy := persistentSketch().fault(run.KindPause, 2, 40)
+	for at := 10.0; at < 20; at++ {
+		busy.fault(run.KindIsolate, at, at+0.5)
+	}
+	for name, c := range map[string]struct {
+		sketch   *sketch
+		property Property
+		want     []string
+	}{
+		"a snapshot that takes a write back": {
+			persistentSketch().registers("c4", instance(7, "1"), 15.3, 15.4).
+				logs(5, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).
+				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
+			Durable, []string{"n1 restored a snapshot at 30.0 s."},
+		},
+		"other nodes that restored a snapshot": {
+			persistentSketch().registers("c4", instance(7, "1"), 15.3, 15.4).
+				logs(20, "n3", run.EventRaftSnapshot, map[string]any{"state": "restored"}).
+				logs(30, "n1", run.EventRaftSnapshot, map[string]any{"state": "restored"}).allObserve(31, 100),
+			Durable, []string{"n3 restored a snapshot at 20.0 s. n1 restored a snapshot at 30.0 s."},
+		},
+		"a loss between two lists that are far apart": {
+			persistentSketch().registers("c4", instance(7, "1"), 15.3, 15.4).
+				observes("n1", 15.5, 18, instance(7, "1")).allObserve(31, 100),
+			Durable, []string{"n1 listed that version until 17.5 s (not at 31.0 s);"},
+		},
+		"a registration that does not spread": {
+			ephemeralSketch(90).fault(run.KindCrash, 10, 80).on("n3").registers("c1", instance(1, "1"), 20, 20.1).
+				observes("n2", 20, 40, instance(1, "1")).observes("n2", 40, 45),
+			Spread, []string{"n1 acknowledged c1's registration of 10.0.0.1:80 at 20.1 s;"},
+		},
+		"a sync that failed": {
+			ephemeralSketch(60).fault(run.KindIsolate, 4, 10).registers("e1", instance(1, "1"), 5, 5.1).
+				logs(0, "n2", run.EventNodeStart, map[string]any{"node": "10.0.0.2:8848"}).
+				logs(2, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.2:8848"}).
+				logs(12, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.2:8848"}).
+				logs(13, "n1", run.EventDistroSyncFailed, map[string]any{"target": "10.0.0.3:8848"}).
+				observes("n1", 6, 60, instance(1, "1")).observes("n2", 6, 60).observes("n3", 6, 60, instance(1, "1")),
+			Converged, []string{
+				"n1 acknowledged e1's registration of 10.0.0.1:80 at 5.1 s;",
+				"A sync from n1 to n2 failed at 12.0 s. The nodes disagree",
+			},
+		},
+		"a long fault behind many short ones": {
+			busy.registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(41, 100),
+			Durable, []string{"n1 was paused from 2.0 s to 40.0 s.", "n1 was cut off from the other nodes from 15.0 s"},
+		},
+		"a write that was acknowledged and is gone": {
+			led(persistentSketch()).fault(run.KindIsolate, 15, 36).registers("c4", instance(7, "1"), 15.3, 15.4).
+				observes("n1", 15.5, 36, instance(7, "1")).observes("n1", 36, 100).observes("n2", 15.5, 100).
+				observes("n3", 15.5, 100),
+			Durable, []string{
+				"n1 became leader at 1.0 s. n1 was cut off from the other nodes from 15.0 s to 36.0 s. " +
+					"n1 stepped down at 15.5 s. n2 was elected at 16.2 s.",
+				"n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s; n1 listed that version until 35.5 s; " +
+					"n2 and n3 never listed that version after that.",
+			},
+		},
+		"a client that fell silent": {
+			ephemeralSketch(100).registers("e1", instance(1, "1"), 1, 1.1).heartbeats("e1", instance(1, "1"), 5, 20).
+				allObserve(2, 100, instance(1, "1")),
+			NoGhost, []string{
+				"e1 sent the last sign of life for 10.0.0.1:80 at 20.0 s, so it must be gone by 58.0 s; " +
+					"n1, n2 and n3 listed it until the end.",
+			},
+		},
+		"an expiry that comes too early": {
+			ephemeralSketch(43).registers("e1", instance(1, "1"), 1, 1.1).heartbeats("e1", instance(1, "1"), 5, 20).
+				logs(39.9, "n2", run.EventInstanceExpired, map[string]any{
+					"service": ephemeralSketch(0).service.String(), "instance": "10.0.0.1:80#DEFAULT",
+					"silent_ms": 19900.0,
+				}).allObserve(2, 42, instance(1, "1")).allObserve(42, 43),
+			Expiry, []string{
+				"e1 sent the last sign of life for 10.0.0.1:80 at 20.0 s; n1, n2 and n3 listed it until 41.5 s. " +
+					"n2 expired it at 39.9 s, after measuring 19.9 s without a heartbeat.",
+			},
+		},
+		"an instance that does not recover": {
+			unrecovered(), NoLoss, []string{
+				"none of its heartbeats was acknowledged from 1.1 s until 20.0 s; " +
+					"n1, n2 and n3 listed it until 17.5 s, as unhealthy from 18.0 s until the end.",
+				"lists 10.0.0.1:80#DEFAULT with ",
+				"unhealthy, although its client is alive: e1's last heartbeat, at 20.000 s, was acknowledged.",
+			},
+		},
+		"an expiry between heartbeats": {
+			unrecovered(), Expiry, []string{"although its heartbeats were acknowledged from 20.010 s to 55.010 s."},
+		},
+		"one node that differs from the others": {
+			ephemeralSketch(60).registers("e1", instance(1, "2"), 1, 1.1).observes("n1", 2, 60, with(instance(1, "1"))).
+				observes("n2", 2, 60, with(instance(1, "2"))).observes("n3", 2, 60, with(instance(1, "2"))),
+			Converged, []string{`n2 lists weight 1 {version: "2"}, but n1 lists weight 1 {version: "1"}`},
+		},
+		"a write that only a client saw": {
+			persistentSketch().registers("a", instance(1, "1"), 10, 11).allObserve(16, 100).
+				reads("b", "n3", model.ReadLinearizable, 12, 12.1, instance(1, "1")).
+				reads("c", "n3", model.ReadLinearizable, 14, 15),
+			Linearizable, []string{
+				"n1 and n2 never listed that version after that; n3 listed that version at 12.1 s (not at 15.0 s).",
+				"The list that n3 returned to c at 15.0 s lacked it.",
+			},
+		},
+		"a deregistration that a list ignores": {
+			persistentSketch().registers("a", instance(1, "1"), 10, 11).
+				writes("a", model.Deregister, instance(1, "1"), 12, 13, model.OK).
+				reads("c", "n3", model.ReadLinearizable, 14, 15, instance(1, "1")),
+			Linearizable, []string{"The list that n3 returned to c at 15.0 s still had it."},
+		},
+		"a leader that crashed gave nothing up": {
+			led(persistentSketch()).fault(run.KindCrash, 10, 15.5).allObserve(20, 100),
+			Durable, []string{"n1 lost power at 10.0 s and stayed down until 15.5 s. n2 was elected"},
+		},
+		"a list that has no place": {
+			persistentSketch().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
+				lists("c", 14, 15, instance(1, "1")),
+			Linearizable, []string{
+				`These 3 operations have no valid order: A, register 10.0.0.1:80 weight 1 {version: "1"} by a`,
+				"Their timing puts A before B and B before C.",
+				`In any order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "2"}.`,
+			},
+		},
+		"a list that goes back behind another": {
+			persistentSketch().registers("z", instance(2, "1"), 1, 2).registers("a", instance(1, "1"), 10, 20).
+				lists("b", 11, 12, instance(1, "1"), instance(2, "1")).lists("c", 14, 15, instance(2, "1")),
+			Linearizable, []string{
+				"These 3 operations have no valid order", "by c, which lacks 10.0.0.1:80 (14.000–15.000 s).",
+				"Their timing puts B before C.",
+				`In any order that begins ABC, C would show 10.0.0.1:80 weight 1 {version: "1"}.`,
+				"In any order that begins B, B would lack 10.0.0.1:80.",
+			},
+		},
+		"two lists that saw two writes in different orders": {
+			persistentSketch().registers("z", instance(3, "1"), 1, 2).lists("z", 3, 4, instance(3, "1")).
+				registers("a", instance(1, "1"), 10, 20).registers("b", instance(2, "1"), 11, 20).
+				lists("c", 12, 15, instance(1, "1"), instance(3, "1")).
+				lists("d", 13, 16, instance(2, "1"), instance(3, "1")),
+			Linearizable, []string{
+				"These 4 operations have no valid order: A, register 10.0.0.1:80",
+				"In any order that begins ABC or BAC or BDAC, C would show 10.0.0.1:80",
+				"In any order that begins D, D would lack 10.0.0.1:80 and 10.0.0.2:80.",
+			},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := narrativeOf(c.sketch, c.property)
+			for _, want := range c.want {
+				require.Contains(t, text, want)
+			}
 		})
 	}
-	return s
 }
 
-// allObserve has all three nodes list the same.
-func (s *story) allObserve(from, to float64, listed ...model.Instance) *story {
-	return s.observes("n1", from, to, listed...).observes("n2", from, to, listed...).observes("n3", from, to, listed...)
-}
-
-// heartbeats has a client heartbeat every 5 s, answered at once.
-func (s *story) beats(client string, i model.Instance, from, to float64) *story {
-	for t := from; t <= to; t += 5 {
-		s.writes(client, model.Heartbeat, i, t, t+0.01, model.OK)
+func TestStoryKeepsTheDecisiveEvents(t *testing.T) {
+	kept := instance(7, "1")
+	s := persistentSketch().registers("c4", kept, 5, 5.1).observes("n1", 6, 100, kept).observes("n2", 6, 100, kept).
+		observes("n3", 6, 10, kept).observes("n3", 10, 100).
+		logs(9.9, "n3", run.EventRaftSnapshot, map[string]any{"state": "restored"})
+	for at := 11.0; at < 31; at++ {
+		s.fault(run.KindPause, at, at+0.5).
+			logs(at, "n2", run.EventRaftSnapshot, map[string]any{"state": "restored"})
 	}
-	return s
+	in := s.input()
+	var sentences []string
+	for _, one := range Tell(in, Judge(t.Context(), in, map[Property]Outcome{Durable: Holds})) {
+		sentences = append(sentences, one.About+string(one.Property)+": "+one.Text)
+	}
+	require.Len(t, sentences, 5, sentences)
+	require.Equal(t, "clients: From 10.5 s until the end, 1 persistent instance was missing at n3, for up to 89.0 s.",
+		sentences[0])
+	require.Regexp(t, `^durable: n1 acknowledged c4's .* n3 does not list 10.0.0.7:80`, sentences[2])
+	require.Equal(t, []string{
+		"n3: n3 restored a snapshot at 9.9 s.",
+		": The timeline also has, between 11.0 s and 30.0 s: 20 pause faults (n1), 20 snapshot restores (n2).",
+	}, sentences[3:])
 }
 
-func (s *story) event(client string, call model.Call, t float64) *story {
-	s.records = append(s.records, model.Record{T: at(t), Client: client, Phase: model.Event, Call: call})
-	return s
+func TestStoryHasTheEvidenceOfEveryViolation(t *testing.T) {
+	s := persistentSketch()
+	var verdicts []Verdict
+	for i, property := range Properties {
+		s.registers("c4", instance(i/2+1, "1"), 5, 5.1)
+		verdicts = append(verdicts, Verdict{Property: property, Outcome: Violated, Evidence: []Evidence{
+			{T: at(20), Text: "the best of " + string(property), Service: &s.service,
+				Instance: instance(i/2+1, "1").Key().String()},
+			{T: at(21), Text: "the second best"},
+		}})
+	}
+	sentences := slices.DeleteFunc(Tell(s.input(), verdicts), func(s Sentence) bool { return s.Property == "" })
+	require.Len(t, sentences, len(Properties))
+	for i, property := range Properties {
+		require.Equal(t, property, sentences[i].Property)
+		require.Contains(t, sentences[i].Text, "the best of "+string(property))
+	}
 }
 
-// fault adds a fault of n1 that is in force for a while, or for good if to is 0.
-func (s *story) fault(kind run.Kind, from, to float64) *story {
-	s.in.Plan.Strikes = append(s.in.Plan.Strikes, run.Injection{
-		At: at(from), Until: at(to), Kind: kind, Text: string(kind) + " n1", Machines: []string{"n1"}, Bit: true,
-		Evidence: "12 packets dropped",
+func TestStoryDescribesSteps(t *testing.T) {
+	step := func(from, to float64, kind run.Kind, text string, machines ...string) run.Injection {
+		return run.Injection{At: at(from), Until: at(to), Kind: kind, Text: text, Machines: machines, Bit: true}
+	}
+	for want, steps := range map[string][]run.Injection{
+		"n1 was asked to shut down at 2.0 s and was restarted with another address at 7.0 s.": {
+			step(2, 7, run.KindTerminate, "terminate n1 (leader)", "n1"),
+			step(7, 0, run.KindMove, "restart n1 (leader) with another address", "n1"),
+		},
+		"n1 and n2 were killed at 2.0 s. muster restarted n2 with the next build at 7.0 s.": {
+			step(2, 0, run.KindKill, "kill n1, n2", "n1", "n2"),
+			step(7, 0, run.KindUpgrade, "restart n2 with the next build", "n2"),
+		},
+		"n3 lost power at 2.0 s and stayed down.": {step(2, 0, run.KindCrash, "crash n3", "n3")},
+		"n1 was cut off from the other nodes from 2.0 s to 9.0 s, on and off every 2s.": {
+			step(2, 9, run.KindIsolate, "isolate n1 (leader), on and off every 2s", "n1"),
+		},
+		"From 2.0 s to 9.0 s: a flood in the basement.": {step(2, 9, "flood", "a flood in the basement")},
+		"At 2.0 s: flood.": {step(2, 0, "flood", "")},
+	} {
+		s := persistentSketch()
+		s.in.Plan.Strikes = steps
+		require.Equal(t, want, narrativeOf(s, OneLeader))
+	}
+}
+
+func TestStoryHasRestartsThatNobodyPlanned(t *testing.T) {
+	s := persistentSketch().logs(0, "n2", run.EventNodeStart, nil).logs(30, "n2", run.EventNodeStart, nil)
+	require.Equal(t, "n2 started again at 30.0 s.", narrativeOf(s, OneLeader))
+}
+
+func TestStoryOmitsUndoStepsThatFaultsImply(t *testing.T) {
+	s := persistentSketch().allObserve(20, 100)
+	s.in.Plan.Strikes = []run.Injection{
+		{At: at(2), Until: at(9), Kind: run.KindPause, Text: "pause n1, n2", Machines: []string{"n1", "n2"}, Bit: true},
+		{At: at(3), Until: at(5), Kind: run.KindPause, Text: "pause n3", Machines: []string{"n3"}, Bit: true},
+		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, Bit: true},
+		{At: at(9), Kind: run.KindResume, Text: "resume n2", Machines: []string{"n2"}, Bit: true},
+	}
+	require.Equal(t, "n1 and n2 were paused from 2.0 s to 9.0 s. n3 was paused from 3.0 s to 5.0 s. "+
+		"muster resumed n1, n3 at 5.0 s.", partOf(s, Durable, aboutEvents))
+}
+
+// Faults are described in the past tense, and each clause of the story cites its source.
+func TestEachClauseCitesItsSource(t *testing.T) {
+	s := persistentSketch().registers("c4", instance(7, "1"), 15.3, 15.4).allObserve(15.5, 100).
+		logs(1, "n1", run.EventRaftState, map[string]any{"state": "leader"})
+	s.in.Plan.Strikes = []run.Injection{{
+		At: at(2), Until: at(9), Kind: run.KindSlowLink, Text: "slow the links between n1 and n2 by 10ms",
+		Machines: []string{"n1", "n2"}, Bit: true, Evidence: "44 packets delayed",
+	}}
+	in := s.input()
+	var clauses []Clause
+	for _, sentence := range Tell(in, Judge(context.Background(), in, map[Property]Outcome{Durable: Holds})) {
+		clauses = append(clauses, sentence.Clauses...)
+	}
+	for _, c := range clauses {
+		require.NotEmpty(t, c.Shown, c.Text)
+	}
+	require.Subset(t, clauses, []Clause{
+		{Text: "n1 became leader at 1.0 s.", Shown: "n1 logged raft.state at 1.000 s: leader"},
+		{
+			Text:  "muster slowed the links between n1 and n2 by 10ms from 2.0 s to 9.0 s.",
+			Shown: "fault at 2.000 s: slow the links between n1 and n2 by 10ms; 44 packets delayed",
+		},
+		{
+			Text:  "n1 acknowledged c4's registration of 10.0.0.7:80 at 15.4 s;",
+			Shown: "operation 1 of c4, register at n1, 15.300–15.400 s: ok",
+		},
+		{
+			Text:  "n1, n2 and n3 never listed that version after that.",
+			Shown: "0 of 169 lists from n1 show it; 0 of 169 lists from n2 show it; 0 of 169 lists from n3 show it",
+		},
 	})
-	if kind == run.KindIsolate {
-		s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Links = map[string][]string{"n1": {"n2", "n3"}}
-	}
-	return s
-}
-
-func (s *story) logs(t float64, machine, name string, attributes map[string]any) *story {
-	s.in.Events = append(s.in.Events, run.NodeEvent{T: at(t), Machine: machine, Name: name, Attributes: attributes})
-	return s
-}
-
-// input returns the story as a checker gets it.
-func (s *story) input() Input {
-	in := s.in
-	in.History.Records = slices.Clone(s.records)
-	slices.SortStableFunc(in.History.Records, func(a, b model.Record) int { return cmp.Compare(a.T, b.T) })
-	return in
-}
-
-// judged returns what one checker says of the story.
-func (s *story) judged(t *testing.T, property Property) Verdict {
-	t.Helper()
-	verdicts := Judge(context.Background(), s.input(), map[Property]Outcome{property: Holds})
-	require.Equal(t, property, verdicts[0].Property)
-	return verdicts[0]
-}
-
-// chapter is a story with the verdict that is right for it.
-type chapter struct {
-	name  string
-	story *story
-	want  Outcome
-	// says is what the reason and the evidence must mention.
-	says string
-}
-
-// checkChapters judges stories.
-func checkChapters(t *testing.T, property Property, chapters []chapter) {
-	t.Helper()
-	for _, c := range chapters {
-		t.Run(c.name, func(t *testing.T) {
-			verdict := c.story.judged(t, property)
-			text := verdict.String()
-			for _, e := range verdict.Evidence {
-				text += "\n  " + seconds(e.T) + " " + e.Text
-			}
-			require.Equal(t, c.want, verdict.Outcome, text)
-			require.Contains(t, text, c.says)
-			require.NotEmpty(t, verdict.Guarantee)
-			require.NotEmpty(t, verdict.Reason)
-			if c.want == Violated {
-				require.NotEmpty(t, verdict.Evidence, "a violation says where to look")
-			}
-		})
-	}
 }

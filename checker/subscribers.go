@@ -13,9 +13,6 @@ const (
 	mostSamples = 10_000
 )
 
-// pushed reports whether a view is a subscriber's.
-func (v view) pushed() bool { return v.node == v.client }
-
 // subscription is what one client received of one service.
 type subscription struct {
 	client    string
@@ -34,9 +31,9 @@ type subscription struct {
 // until returns when the push with an index stopped being the subscriber's list.
 func (s *subscription) until(push int) time.Duration {
 	if push+1 < len(s.pushes) {
-		return s.pushes[push+1].answered
+		return s.pushes[push+1].Answered
 	}
-	return s.span.to
+	return s.span.To
 }
 
 // subscriptionsOf returns the subscriptions of a history, in the order in which they began.
@@ -52,29 +49,29 @@ func subscriptionsOf(h model.History) []*subscription {
 		}
 		at := place{r.Service, r.Client}
 		if s := open[at]; s != nil && (r.Call == model.Subscribed || r.Call == model.Unsubscribed) {
-			s.span.to = r.T
+			s.span.To = r.T
 			delete(open, at)
 		}
 		if r.Call == model.Subscribed || r.Call == model.Pushed && open[at] == nil {
 			open[at] = &subscription{
 				client: r.Client, service: r.Service, ephemeral: r.Ephemeral, filter: r.Filter,
 				announced: r.Call == model.Subscribed, polls: r.Call == model.Subscribed && r.Node == "",
-				span: span{from: r.T},
+				span: span{From: r.T},
 			}
 			all = append(all, open[at])
 		}
 		if s := open[at]; r.Call == model.Pushed {
 			s.pushes = append(s.pushes, view{
-				service: r.Service, client: r.Client, node: r.Client, call: model.Observe, asked: r.T, answered: r.T,
-				listed: inClusters(r.Instances), filter: s.filter,
+				Service: r.Service, Client: r.Client, Node: r.Client, Call: model.Observe, Asked: r.T, Answered: r.T,
+				Listed: inClusters(r.Instances), Filter: s.filter,
 			})
 			if !s.polls {
-				s.pushes[len(s.pushes)-1].sender = r.Node
+				s.pushes[len(s.pushes)-1].Sender = r.Node
 			}
 		}
 	}
 	for _, s := range open {
-		s.span.to = end
+		s.span.To = end
 	}
 	return all
 }
@@ -88,9 +85,9 @@ func subscriberViews(subscriptions []*subscription) []view {
 			continue
 		}
 		for i, push := range s.pushes {
-			from, to := push.answered, s.until(i)
+			from, to := push.Answered, s.until(i)
 			look := func(at time.Duration) {
-				push.asked, push.answered, push.sampled = at, at, at > from
+				push.Asked, push.Answered, push.Sampled = at, at, at > from
 				views = append(views, push)
 			}
 			step := max(sampleEvery, (to-from)/mostSamples)

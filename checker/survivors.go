@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -69,8 +70,8 @@ func neverSettles(in Input) doubt {
 	if lost := members.minus(g.final().running); !lost.empty() {
 		return doubtf(CauseNoMajority,
 			"no majority survives the loss of %s, of %s; a longer run would not help, but a step in "+
-				"the plan that restarts or resumes enough nodes would", listOf(g.named(lost)),
-			counted(members.size(), "node"))
+				"the plan that restarts or resumes enough nodes would", words.ListOf(g.named(lost)),
+			words.Counted(members.size(), "node"))
 	}
 	return doubt{}
 }
@@ -90,7 +91,33 @@ func unsettled(in Input, from time.Duration) doubt {
 	case !lost.empty():
 		return doubtf(CauseTooShort,
 			"the run ended too early, at %s: the survivors have until %s to notice the loss of %s",
-			seconds(t.end), seconds(recovered), listOf(g.named(lost)))
+			words.Seconds(t.end), words.Seconds(recovered), words.ListOf(g.named(lost)))
 	}
 	return doubt{}
+}
+
+// recovers reports whether a long enough run would end in a state in which a property can be judged.
+func recovers(in Input, property Property) bool {
+	g := groupsOf(in)
+	if slices.Contains([]Property{Durable, Expiry, Probed, Services}, property) {
+		return g.final().hasStableMajority()
+	}
+	return !g.survivors().empty()
+}
+
+// obstacle returns the first fault that is never undone and keeps a property from being judged, or nil.
+func obstacle(in Input, property Property) *run.Injection {
+	for _, s := range in.Plan.Strikes {
+		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
+			continue
+		}
+		survived := excusesNothing(s, in.Bounds) || s.Kind.Fault().Stops && groupsOf(in).final().hasStableMajority()
+		if property == Released || property == Unblocked {
+			survived = !outlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
+		}
+		if !survived {
+			return &s
+		}
+	}
+	return nil
 }

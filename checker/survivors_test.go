@@ -10,7 +10,7 @@ import (
 )
 
 // step adds a step on some nodes that no later one ends completely.
-func (s *story) step(kind run.Kind, t float64, nodes ...string) *story {
+func (s *sketch) step(kind run.Kind, t float64, nodes ...string) *sketch {
 	injection := run.Injection{At: at(t), Kind: kind, Text: string(kind), Machines: nodes, Bit: true}
 	if !kind.Lasts() && !kind.Ends() {
 		injection.Until = injection.At
@@ -22,8 +22,8 @@ func (s *story) step(kind run.Kind, t float64, nodes ...string) *story {
 func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 	kept := instance(1, "1")
 	// written returns a story in which n3 answers until 10 s, and n2 in the end lists what is given.
-	written := func(atN2 ...model.Instance) *story {
-		s := persistentStory().writes("p1", model.Register, kept, 1, 2, model.OK)
+	written := func(atN2 ...model.Instance) *sketch {
+		s := persistentSketch().writes("p1", model.Register, kept, 1, 2, model.OK)
 		for second := 8.0; second < 100; second++ {
 			for node, listed := range map[string][]model.Instance{"n1": {kept}, "n2": atN2, "n3": {kept}} {
 				if second > 10 && node == "n3" {
@@ -42,7 +42,7 @@ func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 	const noMajority = "no majority survives the loss of n2 and n3, of 3 nodes; a longer run would not help"
 	for _, c := range []struct {
 		name    string
-		story   *story
+		sketch  *sketch
 		outcome Outcome
 		reason  string
 	}{
@@ -67,7 +67,7 @@ func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 				"but a step of kind heal"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			verdict := durability(t.Context(), c.story.input())
+			verdict := durability(t.Context(), c.sketch.input())
 			require.Equal(t, c.outcome, verdict.Outcome, verdict.Reason)
 			require.Contains(t, verdict.Reason, c.reason)
 		})

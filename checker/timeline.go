@@ -3,6 +3,8 @@ package checker
 import (
 	"sort"
 	"time"
+
+	"muster/internal/engine/facts"
 )
 
 // timeline holds the writes of one value, and determines which of them a lagging read can show:
@@ -30,10 +32,10 @@ func timelineOf(writes []action, lag time.Duration, mayBeLost func(action) bool)
 	l := timeline{writes: writes}
 	var returned, due time.Duration
 	for i, w := range writes {
-		if !w.acknowledged() {
+		if !w.Acknowledged() {
 			l.open = append(l.open, i)
-		} else if returned = max(returned, w.returned); mayBeLost == nil || !mayBeLost(w) {
-			due = max(due, w.returned+lag)
+		} else if returned = max(returned, w.Returned); mayBeLost == nil || !mayBeLost(w) {
+			due = max(due, w.Returned+lag)
 			l.final, l.due = append(l.final, i), append(l.due, due)
 		}
 		l.returned = append(l.returned, returned)
@@ -49,32 +51,32 @@ type reading struct {
 
 // reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
 func (g *groups) reading(v view, ephemeral bool) reading {
-	if g.always(v.during(), (*epoch).complete) {
-		return reading{span: v.during()}
+	if g.always(v.During(), (*epoch).complete) {
+		return reading{span: v.During()}
 	}
-	return reading{v.during(), func(write action) bool { return g.shows(v, write, ephemeral) }}
+	return reading{v.During(), func(write action) bool { return g.shows(v, write, ephemeral) }}
 }
 
 // possible returns the writes that a read can show, the latest first. unwritten is true if it can also show none.
 func (l timeline) possible(read reading) (writes []*action, unwritten bool) {
 	first := 0
-	due := sort.Search(len(l.due), func(i int) bool { return l.due[i] >= read.from })
+	due := sort.Search(len(l.due), func(i int) bool { return l.due[i] >= read.From })
 	for read.shows != nil && due > 0 && !read.shows(l.writes[l.final[due-1]]) {
 		due--
 	}
 	if due > 0 {
 		first = l.final[due-1]
 	}
-	for i := sent(l.writes, read.to) - 1; i >= first; i-- {
+	for i := facts.Sent(l.writes, read.To) - 1; i >= first; i-- {
 		writes = append(writes, &l.writes[i])
 	}
 	if due == 0 {
 		return writes, true
 	}
 	final := l.writes[first]
-	for i := first - 1; i >= 0 && l.returned[i] >= final.invoked; i-- {
+	for i := first - 1; i >= 0 && l.returned[i] >= final.Invoked; i-- {
 		w := &l.writes[i]
-		if w.acknowledged() && (w.returned > final.invoked || w.returned == final.invoked && w.client != final.client) {
+		if w.Acknowledged() && (w.Returned > final.Invoked || w.Returned == final.Invoked && w.Client != final.Client) {
 			writes = append(writes, w)
 		}
 	}
@@ -83,6 +85,3 @@ func (l timeline) possible(read reading) (writes []*action, unwritten bool) {
 	}
 	return writes, false
 }
-
-// during returns the period in which a view was taken.
-func (v view) during() span { return span{v.asked, v.answered} }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -59,14 +60,14 @@ func newTimes(in Input) times {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
 	}
 	for _, s := range faults {
-		if s.Skipped == "" && forgets(s.Kind) && hitsNode(in.Run, s) {
+		if s.Skipped == "" && forgets(s.Kind) && facts.HitsNode(in.Run, s) {
 			t.forgetting = append(t.forgetting, s)
 		}
 		if s.Skipped == "" && s.Harms() {
 			t.add(in, s)
 		}
 	}
-	slices.SortStableFunc(t.delaying, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	slices.SortStableFunc(t.delaying, func(a, b span) int { return cmp.Compare(a.From, b.From) })
 	t.holding, t.losses = joined(t.holding), windowOver(t.lossy, func(s span) span { return s })
 	g := groupsOf(in)
 	t.settled = g.settled()
@@ -86,16 +87,17 @@ func (t *times) add(in Input, s run.Injection) {
 		return
 	}
 	if s.Until == 0 && s.Period == 0 && (s.Kind.Cuts() || s.Kind.Fault().Stops) {
-		fault.to = s.At + in.Bounds.Detect // what it holds back never arrives
+		fault.To = s.At + in.Bounds.Detect // what it holds back never arrives
 	}
-	recovery := span{fault.from, fault.to + t.converge}
+	recovery := span{From: fault.From, To: fault.To + t.converge}
 	t.holding = append(t.holding, recovery)
-	if needsBoot(s.Kind) { // a node that is down holds up no other, but one that has just returned may miss a write
-		recovery.from = fault.to
+	// A node that is down holds up no other node, but a node that has just returned may miss a write.
+	if facts.NeedsBoot(s.Kind) {
+		recovery.From = fault.To
 	}
 	t.delaying = append(t.delaying, recovery)
 	stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
-	if hitsNode(in.Run, s) && stalls {
+	if facts.HitsNode(in.Run, s) && stalls {
 		t.stalls = append(t.stalls, fault)
 	}
 	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) {
@@ -110,22 +112,13 @@ func forgets(kind run.Kind) bool {
 }
 
 // periodOf returns when a fault was in force.
-func (t *times) periodOf(s run.Injection) span { return span{s.At, cmp.Or(s.Until, t.end)} }
-
-// hitsNode reports whether a fault affects a machine other than the clients'.
-func hitsNode(r run.Run, s run.Injection) bool {
-	return slices.ContainsFunc(s.Machines, func(name string) bool {
-		return !slices.ContainsFunc(r.Machines, func(m run.Machine) bool {
-			return m.Name == name && m.Role == "workload"
-		})
-	})
-}
+func (t *times) periodOf(s run.Injection) span { return span{From: s.At, To: cmp.Or(s.Until, t.end)} }
 
 // heldUntil returns the time until which faults may have held up an unanswered request, without the recovery.
 func (t *times) heldUntil(a action) time.Duration {
-	until := a.returned
-	for _, period := range (span{a.invoked, t.retransmitted(a)}).among(t.holding) {
-		until = max(until, period.to-t.converge)
+	until := a.Returned
+	for _, period := range (span{From: a.Invoked, To: t.retransmitted(a)}).Among(t.holding) {
+		until = max(until, period.To-t.converge)
 	}
 	return until
 }
@@ -148,10 +141,10 @@ const longestBackoff = 2 * time.Minute
 // retransmitted returns the time by which a request has got past the network faults that delayed it. TCP doubles its
 // backoff, even after the sender has given up. So the next attempt can come as long after a heal as the cut had lasted.
 func (t *times) retransmitted(a action) time.Duration {
-	by := a.returned
-	for i := t.losses.first(a.invoked); t.losses.begins(i, by); i++ {
-		if fault := t.lossy[i]; fault.from <= by && a.invoked < fault.to {
-			by = max(by, fault.to+min(fault.to-a.invoked, longestBackoff))
+	by := a.Returned
+	for i := t.losses.first(a.Invoked); t.losses.begins(i, by); i++ {
+		if fault := t.lossy[i]; fault.From <= by && a.Invoked < fault.To {
+			by = max(by, fault.To+min(fault.To-a.Invoked, longestBackoff))
 		}
 	}
 	return by
@@ -161,9 +154,9 @@ func (t *times) retransmitted(a action) time.Duration {
 // late heartbeat does not bring back an instance that is gone.
 func (t *times) arrival(sign action) time.Duration {
 	switch {
-	case sign.acknowledged():
-		return sign.returned
-	case sign.call == model.Register:
+	case sign.Acknowledged():
+		return sign.Returned
+	case sign.Call == model.Register:
 		return max(t.heldUntil(sign), t.retransmitted(sign))
 	}
 	return t.heldUntil(sign)
@@ -172,15 +165,15 @@ func (t *times) arrival(sign action) time.Duration {
 // diedBeforeSpread returns the first time at which a node lost its memory after an ephemeral write and before the write
 // was due at all nodes. Any node counts, because the history does not show where the write was forwarded.
 func (t *times) diedBeforeSpread(write action, bounds Bounds) (at time.Duration, died bool) {
-	due := write.returned + bounds.Sync
+	due := write.Returned + bounds.Sync
 	for _, delay := range t.delaying {
-		if delay.from > due {
+		if delay.From > due {
 			break
 		}
-		due = max(due, delay.to)
+		due = max(due, delay.To)
 	}
 	for _, s := range t.forgetting {
-		if write.invoked <= s.At && s.At <= due {
+		if write.Invoked <= s.At && s.At <= due {
 			return s.At, true
 		}
 	}

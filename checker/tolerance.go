@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model/spelling"
 )
 
@@ -147,7 +148,7 @@ func (e *excuses[W]) addTo(v Verdict) Verdict {
 		conditions = append(conditions, fmt.Sprintf("%s (%s)", rule.when, rule.tolerance))
 		if total := e.counts[rule.tolerance]; total != nil {
 			v.Excused = append(v.Excused, *total)
-			v.Reason += fmt.Sprintf("; %s excused: %s", counted(total.Count, e.noun), rule.tolerance)
+			v.Reason += fmt.Sprintf("; %s excused: %s", words.Counted(total.Count, e.noun), rule.tolerance)
 		}
 	}
 	if len(conditions) > 0 {

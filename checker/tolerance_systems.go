@@ -144,9 +144,9 @@ func systemOf(r run.Run) (name, version string) {
 		system = r.Options[optionServer]
 	case r.Options[optionTarget] != "": // only the replay command names the driver
 		system = "nacos"
-		words := strings.Fields(r.Replay)
-		if at := slices.Index(words, "--registry"); at >= 0 && at+1 < len(words) {
-			system = words[at+1]
+		arguments := strings.Fields(r.Replay)
+		if at := slices.Index(arguments, "--registry"); at >= 0 && at+1 < len(arguments) {
+			system = arguments[at+1]
 		}
 	}
 	name, version, _ = strings.Cut(system, "@")

@@ -11,13 +11,13 @@ import (
 )
 
 // tolerating replaces the story's tolerances.
-func (s *story) tolerating(tolerances ...Tolerance) *story {
+func (s *sketch) tolerating(tolerances ...Tolerance) *sketch {
 	RecordTolerances(&s.in.Run, tolerances)
 	return s
 }
 
 // on moves the story's last fault to other machines.
-func (s *story) on(machines ...string) *story {
+func (s *sketch) on(machines ...string) *sketch {
 	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Machines = machines
 	return s
 }
@@ -26,14 +26,14 @@ func (s *story) on(machines ...string) *story {
 var subject, bystander = instance(1, "1"), instance(2, "1")
 
 // leaving has both instances registered at 1 s. The bystander is deregistered at 2 s, and the subject at 12 s.
-func leaving(lasts float64) *story {
-	return ephemeralStory(lasts).registers("c1", subject, 1, 1.1).deregisters("c1", subject, 12, 12.1).
+func leaving(lasts float64) *sketch {
+	return ephemeralSketch(lasts).registers("c1", subject, 1, 1.1).deregisters("c1", subject, 12, 12.1).
 		registers("c2", bystander, 1, 1.1).deregisters("c2", bystander, 2, 2.1)
 }
 
 // reconnected has the subject registered at n3, and deregistered at n1 at 20 s. n2 still lists it.
-func reconnected(down string) *story {
-	s := ephemeralStory(60).fault(run.KindCrash, 10, 50).on(down).registers("c1", subject, 5, 5.1)
+func reconnected(down string) *sketch {
+	s := ephemeralSketch(60).fault(run.KindCrash, 10, 50).on(down).registers("c1", subject, 5, 5.1)
 	for i := range s.records {
 		s.records[i].Node = "n3"
 	}
@@ -42,7 +42,7 @@ func reconnected(down string) *story {
 }
 
 // movedTo moves the calls at n1 to another node.
-func (s *story) movedTo(node string) *story {
+func (s *sketch) movedTo(node string) *sketch {
 	for i := range s.records {
 		if s.records[i].Node == "n1" {
 			s.records[i].Node = node
@@ -52,14 +52,15 @@ func (s *story) movedTo(node string) *story {
 }
 
 // clockSet has the subject heartbeat at n1 throughout, and a fault of n2's clock from 40 to 50 s.
-func clockSet(kind run.Kind) *story {
-	return ephemeralStory(90).registers("c1", subject, 1, 1.1).beats("c1", subject, 5, 90).fault(kind, 40, 50).on("n2").
+func clockSet(kind run.Kind) *sketch {
+	return ephemeralSketch(90).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 90).fault(kind, 40,
+		50).on("n2").
 		observes("n1", 30, 40, subject)
 }
 
 // vanished has the subject's last heartbeat at 11 s, after another at 6 s. No node lists it at 34 s.
-func vanished(killed float64, machines ...string) *story {
-	return ephemeralStory(36).registers("c1", subject, 1, 1.1).beats("c1", subject, 6, 11).
+func vanished(killed float64, machines ...string) *sketch {
+	return ephemeralSketch(36).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 6, 11).
 		fault(run.KindKill, killed, killed+0.5).on(machines...).allObserve(34, 35)
 }
 
@@ -69,14 +70,14 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	for _, c := range []struct {
 		tolerance Tolerance
 		property  Property
-		story     *story
+		sketch    *sketch
 		outcome   Outcome
 		says      string
 		lists     int
 	}{
 		{UnreplicatedWrite, NoGhost, leaving(40).fault(run.KindCrash, 13, 14).allObserve(35, 40, subject),
 			Holds, "1 deregistration", 30},
-		{UnreplicatedWrite, Expiry, ephemeralStory(26).registers("c1", subject, 1, 1.1).fault(run.KindKill, 2, 3).
+		{UnreplicatedWrite, Expiry, ephemeralSketch(26).registers("c1", subject, 1, 1.1).fault(run.KindKill, 2, 3).
 			allObserve(24, 26), Undecided, "1 instance", 12},
 		{MemoryOnly, Expiry, vanished(12, "n1", "n2", "n3"), Undecided, "1 instance", 6},
 		{LateHeartbeat, NoGhost, leaving(40).writes("c1", model.Heartbeat, subject, 11, 11.5, model.Unknown).
@@ -89,11 +90,11 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			registers("c1", changed, 20, 20.1).observes("n1", 55, 60, with(subject)), Undecided, "1 instance", 10},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
 		{WallClock, Kept, clockSet(run.KindClockJump).observes("n1", 45, 50), Holds, "1 instance", 10},
-		{ProtectThreshold, Expiry, ephemeralStory(40).registers("c1", subject, 1, 1.1).allObserve(25, 30, subject),
+		{ProtectThreshold, Expiry, ephemeralSketch(40).registers("c1", subject, 1, 1.1).allObserve(25, 30, subject),
 			Undecided, "1 instance", 30},
 		{WallClock, NoLoss, clockSet(run.KindClockJump).observes("n1", 45, 50).allObserve(80, 90, subject),
 			Holds, "1 instance", 10},
-		{NeedsMajority, NoGhost, ephemeralStory(100).registers("c1", subject, 1, 1.1).fault(run.KindIsolate, 2, 70).
+		{NeedsMajority, NoGhost, ephemeralSketch(100).registers("c1", subject, 1, 1.1).fault(run.KindIsolate, 2, 70).
 			observes("n1", 66, 69, subject).observes("n2", 66, 69).allObserve(95, 100), Holds, "1 instance", 6},
 		{SlowFailover, NoLoss, clockSet(run.KindKill).observes("n1", 45, 50).allObserve(80, 90, subject),
 			Holds, "1 instance", 10},
@@ -104,12 +105,12 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		tested[c.tolerance] = true
 		t.Run(string(c.tolerance)+" in "+string(c.property), func(t *testing.T) {
 			others := slices.DeleteFunc(Tolerances(), func(other Tolerance) bool { return other == c.tolerance })
-			without := c.story.tolerating(others...).judged(t, c.property)
+			without := c.sketch.tolerating(others...).judged(t, c.property)
 			require.Equal(t, Violated, without.Outcome, without.Reason)
 			require.Empty(t, without.Excused)
 			require.NotContains(t, without.Guarantee, c.tolerance)
 
-			with := c.story.tolerating(c.tolerance).judged(t, c.property)
+			with := c.sketch.tolerating(c.tolerance).judged(t, c.property)
 			require.Equal(t, c.outcome, with.Outcome, with.Reason)
 			require.Equal(t, []Excuse{{c.tolerance, 1, c.lists, without.Evidence[0]}}, with.Excused)
 			require.Contains(t, with.Reason, "; "+c.says+" excused: "+string(c.tolerance))
@@ -121,13 +122,13 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 }
 
 func TestTolerancesAreNarrow(t *testing.T) {
-	ofClients := func(s *story) *story {
+	ofClients := func(s *sketch) *sketch {
 		s.in.Run.Machines = []run.Machine{{Name: "clients", Role: "workload"}}
 		return s.on("clients").allObserve(35, 40, subject)
 	}
 	for name, c := range map[string]struct {
 		property Property
-		story    *story
+		sketch   *sketch
 	}{
 		"all nodes had applied the deregistration before one died": {NoGhost, leaving(40).allObserve(5, 12, subject).
 			allObserve(13, 14).fault(run.KindCrash, 15, 16).allObserve(37, 40, subject)},
@@ -145,10 +146,10 @@ func TestTolerancesAreNarrow(t *testing.T) {
 		"the clock has long been right":      {Kept, clockSet(run.KindClockJump).observes("n1", 75, 80)},
 		"the clock drifted, and was not set": {Kept, clockSet(run.KindClockDrift).observes("n1", 45, 50)},
 		"protection does not delay a removal": {Expiry,
-			ephemeralStory(50).registers("c1", subject, 1, 1.1).allObserve(45, 50, subject)},
+			ephemeralSketch(50).registers("c1", subject, 1, 1.1).allObserve(45, 50, subject)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			verdict := c.story.tolerating(Tolerances()...).judged(t, c.property)
+			verdict := c.sketch.tolerating(Tolerances()...).judged(t, c.property)
 			require.Equal(t, Violated, verdict.Outcome, verdict.Reason)
 			require.Empty(t, verdict.Excused)
 		})

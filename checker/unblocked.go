@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -25,7 +26,7 @@ func unblocked(_ context.Context, in Input) Verdict {
 			"no node was examined; that needs a simulated run that reaches its end")
 	}
 	verdict.Guarantee = fmt.Sprintf("In the end, no goroutine of a node waits for one lock for %s, or for something "+
-		"that no other goroutine can reach.", bound(found.Patience))
+		"that no other goroutine can reach.", words.Bound(found.Patience))
 	tolerated := slices.Contains(TolerancesOf(in.Run), GoroutineLeak)
 	if tolerated {
 		verdict.Guarantee += fmt.Sprintf(" It is excused if it does not wait for a lock (%s).", GoroutineLeak)
@@ -65,9 +66,9 @@ func unblocked(_ context.Context, in Input) Verdict {
 			"%s kept waiting for a lock, but a fault was still active at the end: %s",
 			goroutines(doubtful), in.Plan.Strikes[active].Text)
 	case len(excused) > 0:
-		verdict = verdict.holds("no goroutine of %s is deadlocked", listOf(found.Machines))
+		verdict = verdict.holds("no goroutine of %s is deadlocked", words.ListOf(found.Machines))
 	default:
-		verdict = verdict.holds("no goroutine of %s is deadlocked or leaked", listOf(found.Machines))
+		verdict = verdict.holds("no goroutine of %s is deadlocked or leaked", words.ListOf(found.Machines))
 	}
 	if len(excused) > 0 {
 		first := blockedEvidence(in, excused[0])
@@ -92,7 +93,7 @@ func countBlocked(groups []run.Blocked) (count int) {
 	return count
 }
 
-func goroutines(groups []run.Blocked) string { return counted(countBlocked(groups), "goroutine") }
+func goroutines(groups []run.Blocked) string { return words.Counted(countBlocked(groups), "goroutine") }
 
 // packageOf returns the package in which goroutines wait at the most places. It identifies a deadlock better than a
 // function does, because it depends on the seed which callers queue up behind those that caused it.

@@ -17,7 +17,7 @@ func blockedIn(function, reason string, unreachable bool, count int) run.Blocked
 	}
 }
 
-func (s *story) blocking(blocked ...run.Blocked) *story {
+func (s *sketch) blocking(blocked ...run.Blocked) *sketch {
 	s.in.Run.Blockage = &run.Blockage{Machines: []string{"n1", "n2"}, Patience: time.Minute, Blocked: blocked}
 	return s
 }
@@ -26,9 +26,9 @@ func TestUnblocked(t *testing.T) {
 	waiting := blockedIn("x.org/shop.(*Store).put", "sync.Mutex.Lock", false, 2)
 	proven := blockedIn("x.org/shop.get", "sync.RWMutex.RLock", true, 1)
 	leaked := blockedIn("x.org/shop.watch.func1", "chan receive", true, 7)
-	calm := persistentStory
+	calm := persistentSketch
 	for name, c := range map[string]struct {
-		story   *story
+		sketch  *sketch
 		outcome Outcome
 		reason  string
 		excused int
@@ -47,7 +47,7 @@ func TestUnblocked(t *testing.T) {
 		"proof":        {calm().blocking(proven).fault(run.KindIsolate, 10, 0), Violated, "a deadlock", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			verdict := c.story.judged(t, Unblocked)
+			verdict := c.sketch.judged(t, Unblocked)
 			require.Equal(t, c.outcome, verdict.Outcome, verdict.Reason)
 			require.Contains(t, verdict.Reason, c.reason)
 			excused := 0
@@ -68,7 +68,7 @@ func TestADeadlocksWordingIgnoresWhoQueuesUp(t *testing.T) {
 		for i, function := range functions {
 			blocked = append(blocked, blockedIn(function, "sync.Mutex.Lock", false, len(functions)+i))
 		}
-		return persistentStory().blocking(blocked...).judged(t, Unblocked).Wording
+		return persistentSketch().blocking(blocked...).judged(t, Unblocked).Wording
 	}
 	cycle := wording("x.org/shop.put", "x.org/shop.(*Store).get")
 	require.Equal(t, cycle, wording("x.org/api.serve", "x.org/shop.list", "x.org/shop.put", "x.org/shop.(*Store).get"))

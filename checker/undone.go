@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 )
 
@@ -20,18 +21,18 @@ type undone struct {
 
 // excusedBy identifies the deregistration for counting.
 func (u undone) excusedBy(tolerance Tolerance) excusedCase {
-	return excusedCase{tolerance, u.off.id, u.off.client, u.off.op}
+	return excusedCase{tolerance, u.off.ID, u.off.Client, u.off.Op}
 }
 
 // earlier returns the actions that were sent before the deregistration was acknowledged.
-func (u undone) earlier() []action { return u.actions[:sent(u.actions, u.off.returned)] }
+func (u undone) earlier() []action { return u.actions[:facts.Sent(u.actions, u.off.Returned)] }
 
 // unreplicatedDeregistration is the rule of UnreplicatedWrite for deregistrations.
 func unreplicatedDeregistration(in Input, t times) excuse[undone] {
 	when := "a node died before the deregistration had reached all nodes"
 	return excuse[undone]{UnreplicatedWrite, when, func(u undone) bool {
 		died, found := t.diedBeforeSpread(u.off, in.Bounds)
-		return found && died <= u.list.answered && !u.reachedAll(t.nodes, died)
+		return found && died <= u.list.Answered && !u.reachedAll(t.nodes, died)
 	}}
 }
 
@@ -40,16 +41,16 @@ func unreplicatedDeregistration(in Input, t times) excuse[undone] {
 func (u undone) reachedAll(nodes []string, by time.Duration) bool {
 	var registered time.Duration
 	for _, a := range u.earlier() {
-		if a.call == model.Register {
-			registered = max(registered, a.returned)
+		if a.Call == model.Register {
+			registered = max(registered, a.Returned)
 		}
 	}
 	had, dropped := map[string]bool{}, map[string]bool{}
 	for _, v := range u.views {
-		if v.asked >= registered && v.answered <= by {
-			_, listed := v.find(u.off.id.key)
-			had[v.node] = had[v.node] || listed
-			dropped[v.node] = had[v.node] && !listed && v.asked >= u.off.invoked
+		if v.Asked >= registered && v.Answered <= by {
+			_, listed := v.Find(u.off.ID.Key)
+			had[v.Node] = had[v.Node] || listed
+			dropped[v.Node] = had[v.Node] && !listed && v.Asked >= u.off.Invoked
 		}
 	}
 	return !slices.ContainsFunc(nodes, func(node string) bool { return !dropped[node] })
@@ -62,9 +63,9 @@ func lateHeartbeat(t times) excuse[undone] {
 	return excuse[undone]{LateHeartbeat, when, func(u undone) bool {
 		return slices.ContainsFunc(t.stalls, func(stall span) bool {
 			waits := func(a action) bool {
-				return a.call == model.Heartbeat && !a.acknowledged() && stall.from <= a.returned
+				return a.Call == model.Heartbeat && !a.Acknowledged() && stall.From <= a.Returned
 			}
-			return stall.from <= u.off.returned && u.off.invoked <= stall.to && slices.ContainsFunc(u.earlier(), waits)
+			return stall.From <= u.off.Returned && u.off.Invoked <= stall.To && slices.ContainsFunc(u.earlier(), waits)
 		})
 	}}
 }
@@ -73,10 +74,10 @@ func lateHeartbeat(t times) excuse[undone] {
 func lateUpdate() excuse[undone] {
 	when := "it shows what an unanswered update wrote, which may have arrived after the deregistration"
 	return excuse[undone]{LateUpdate, when, func(u undone) bool {
-		listed, _ := u.list.find(u.off.id.key)
-		return slices.ContainsFunc(u.actions[:sent(u.actions, u.list.answered)], func(a action) bool {
-			return a.call == model.Update && !a.acknowledged() &&
-				a.instance.Weight == listed.Weight && maps.Equal(a.instance.Metadata, listed.Metadata)
+		listed, _ := u.list.Find(u.off.ID.Key)
+		return slices.ContainsFunc(u.actions[:facts.Sent(u.actions, u.list.Answered)], func(a action) bool {
+			return a.Call == model.Update && !a.Acknowledged() &&
+				a.Instance.Weight == listed.Weight && maps.Equal(a.Instance.Metadata, listed.Metadata)
 		})
 	}}
 }
@@ -97,7 +98,8 @@ func divergedConnection(in Input) excuse[difference] {
 	when := "the instance was registered over a connection to a node that a fault has cut off"
 	return excuse[difference]{StaleConnection, when, func(d difference) bool {
 		actions := p.actions[d.id]
-		return p.strandedIn(view{node: d.nodes[1], asked: d.owed, answered: d.owed}, actions[:sent(actions, d.span.to)])
+		return p.strandedIn(view{Node: d.nodes[1], Asked: d.owed, Answered: d.owed},
+			actions[:facts.Sent(actions, d.span.To)])
 	}}
 }
 
@@ -107,31 +109,31 @@ func divergedConnection(in Input) excuse[difference] {
 func (g *groups) strandedIn(v view, actions []action) bool {
 	origins := g.origins(v)
 	reached := func(a action) bool {
-		node, known := g.numbers[a.node]
-		return !known || g.always(span{a.invoked, a.returned}, func(e *epoch) bool {
+		node, known := g.numbers[a.Node]
+		return !known || g.always(span{From: a.Invoked, To: a.Returned}, func(e *epoch) bool {
 			return e.linked[node].contains(origins)
 		})
 	}
 	registered := map[string]time.Duration{} // by node, since its last deregistration that could reach the view's node
 	for _, a := range actions {
-		since, found := registered[a.node]
+		since, found := registered[a.Node]
 		switch {
-		case a.call == model.Register && !found:
-			registered[a.node] = a.invoked
-		case a.call == model.Deregister && a.acknowledged() && found && reached(a) &&
-			!g.restarted(a.node, span{since, a.invoked}):
-			delete(registered, a.node)
+		case a.Call == model.Register && !found:
+			registered[a.Node] = a.Invoked
+		case a.Call == model.Deregister && a.Acknowledged() && found && reached(a) &&
+			!g.restarted(a.Node, span{From: since, To: a.Invoked}):
+			delete(registered, a.Node)
 		}
 	}
 	for name, since := range registered {
 		node, known := g.numbers[name]
-		restarted := g.restarted(name, span{since, v.answered})
+		restarted := g.restarted(name, span{From: since, To: v.Answered})
 		inTouch := func(e *epoch) bool {
 			return e.settled[node].contains(origins.union(setOf(node))) && e.settled[node] == e.reach[node] &&
 				(!restarted || e.reach[node] == e.members) &&
 				!slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.has(node) })
 		}
-		if known && !g.always(v.during(), inTouch) {
+		if known && !g.always(v.During(), inTouch) {
 			return true
 		}
 	}
@@ -141,5 +143,5 @@ func (g *groups) strandedIn(v view, actions []action) bool {
 // restarted reports whether a node has started during a period.
 func (g *groups) restarted(name string, period span) bool {
 	node, known := g.numbers[name]
-	return known && !g.always(period, func(e *epoch) bool { return e.from <= period.from || !e.started.has(node) })
+	return known && !g.always(period, func(e *epoch) bool { return e.from <= period.From || !e.started.has(node) })
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"time"
 
+	"muster/internal/engine/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -59,23 +60,9 @@ func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.E
 // String returns a verdict in a line: "durable: holds (312 writes acknowledged…)".
 func (v Verdict) String() string { return fmt.Sprintf("%s: %s (%s)", v.Property, v.Outcome, v.Reason) }
 
-// Evidence points at an operation or event that supports a verdict.
-type Evidence struct {
-	T       time.Duration  `json:"t"`
-	Text    string         `json:"text"`
-	Client  string         `json:"client,omitempty"`
-	Op      int64          `json:"op,omitempty"`
-	Node    string         `json:"node,omitempty"`
-	Service *model.Service `json:"service,omitempty"`
-	// Instance is the affected instance, in the format of model.InstanceKey.String.
-	Instance string `json:"instance,omitempty"`
-	// Orders explains, for a violation of linearizability, why each order of a minimal set of operations fails.
-	Orders string `json:"orders,omitempty"`
-	// Stack is the traceback of a blocked goroutine.
-	Stack string `json:"stack,omitempty"`
-	// File names a file in the run folder that shows more, such as porcupine's visualization.
-	File string `json:"file,omitempty"`
-}
+// Evidence points at an operation or event that supports a verdict. T and Text say when and what. Client, Op, Node,
+// Service and Instance say where, as far as they apply. Orders, Stack and File show more of some violations.
+type Evidence = verdict.Evidence
 
 // Bounds are the limits that a scenario sets, in true time. Zero values mean the defaults of DefaultBounds.
 type Bounds struct {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model"
 	"muster/model/kv"
 )
@@ -32,13 +33,13 @@ func watched(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Watched, Guarantee: fmt.Sprintf("A watch delivers every change to its keys, "+
 		"starting at the requested revision: exactly once, in order, one whole revision at a time, unaltered, "+
 		"before any progress notification that covers it, and within %s if there is no "+
-		"fault.", bound(in.Bounds.Sync))}
+		"fault.", words.Bound(in.Bounds.Sync))}
 	broken := map[breach]int{}
 	complain := func(w *watch, r *model.Record, e kv.Entry, rule breach) {
 		if broken[rule]++; broken[rule] <= evidencePerRule {
 			verdict.Evidence = append(verdict.Evidence, Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
 				"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
-				r.Client, w.asked.Revision, max(w.last, w.progress), seconds(r.T), e.Revision,
+				r.Client, w.asked.Revision, max(w.last, w.progress), words.Seconds(r.T), e.Revision,
 				cmp.Or(e.Key, "the store"), rule)})
 		}
 	}
@@ -103,12 +104,13 @@ func watched(_ context.Context, in Input) Verdict {
 		}
 		slices.Sort(texts)
 		slices.Sort(subjects)
-		return verdict.violated(CauseWrongData, "among %s delivered, "+listOf(texts), counted(told, "change")).
+		return verdict.violated(CauseWrongData, "among %s delivered, "+words.ListOf(texts),
+			words.Counted(told, "change")).
 			about(strings.Join(slices.Compact(subjects), ", "))
 	case told == 0:
 		return verdict.undecided(CauseNothingToJudge, "no watch received any change")
 	}
-	return verdict.holds("%s received %s", counted(len(order), "subscription"), counted(told, "change"))
+	return verdict.holds("%s received %s", words.Counted(len(order), "subscription"), words.Counted(told, "change"))
 }
 
 // evidencePerRule limits the evidence for each broken rule.
@@ -235,7 +237,7 @@ func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []sile
 	times := timesOf(in)
 	troubled := groupsOf(in).troubled()       // the history does not say which node serves a watch
 	for _, cut := range joined(times.lossy) { // TCP may wait as long again before it retransmits
-		troubled = append(troubled, span{cut.from, cut.to + min(cut.length(), longestBackoff)})
+		troubled = append(troubled, span{From: cut.From, To: cut.To + min(cut.Length(), longestBackoff)})
 	}
 	troubled = joined(troubled)
 	last, waited := map[string]silentWatch{}, map[string]time.Duration{} // by client
@@ -248,8 +250,8 @@ func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []sile
 			continue
 		}
 		from := max(w.began.T+watchSetup, w.delivered, s.owed.Completed.T)
-		for _, calm := range (span{from, s.until}).without(troubled) {
-			waited[client] += calm.length()
+		for _, calm := range (span{From: from, To: s.until}).Without(troubled) {
+			waited[client] += calm.Length()
 		}
 		if waited[client] > in.Bounds.Sync {
 			found = append(found, s)

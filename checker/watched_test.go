@@ -10,7 +10,7 @@ import (
 )
 
 // hears adds a watch, and one of its answers each second.
-func (s *story) hears(asked kv.Data, answers ...kv.Data) *story {
+func (s *sketch) hears(asked kv.Data, answers ...kv.Data) *sketch {
 	s.does("watcher", model.Watch, "", 1, 100, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &asked, &kv.Data{}
 	})
@@ -23,7 +23,7 @@ func (s *story) hears(asked kv.Data, answers ...kv.Data) *story {
 }
 
 // watches adds a watch that starts at a revision, and whose responses deliver the given revisions of the key k.
-func (s *story) watches(from uint64, answers ...[]uint64) *story {
+func (s *sketch) watches(from uint64, answers ...[]uint64) *sketch {
 	told := make([]kv.Data, len(answers))
 	for i, revisions := range answers {
 		for _, revision := range revisions {
@@ -34,15 +34,15 @@ func (s *story) watches(from uint64, answers ...[]uint64) *story {
 }
 
 // putsAt adds a write that was acknowledged as a revision.
-func (s *story) putsAt(revision uint64) *story {
+func (s *sketch) putsAt(revision uint64) *sketch {
 	return s.does("c1", model.Put, "", 1, 2, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &kv.Data{Store: "orders", Key: "k", Value: "v"}, &kv.Data{Revision: revision}
 	})
 }
 
 func TestWatched(t *testing.T) {
-	told := func(from uint64, answers ...[]uint64) *story { return persistentStory().watches(from, answers...) }
-	checkChapters(t, Watched, []chapter{
+	told := func(from uint64, answers ...[]uint64) *sketch { return persistentSketch().watches(from, answers...) }
+	checkExamples(t, Watched, []example{
 		{"each change once, in order", told(5, []uint64{5, 6}, []uint64{7}).putsAt(6), Holds,
 			"1 subscription received 3 changes"},
 		{"nothing was told", told(5), Undecided, ""},
@@ -67,8 +67,8 @@ func TestWatched(t *testing.T) {
 func TestWatchedInDetail(t *testing.T) {
 	of := func(entries ...kv.Entry) kv.Data { return kv.Data{Entries: entries} }
 	upTo := func(revision uint64) kv.Data { return kv.Data{Revision: revision} }
-	told := func(answers ...kv.Data) *story {
-		return persistentStory().hears(kv.Data{Revision: 5, Detailed: true}, answers...)
+	told := func(answers ...kv.Data) *sketch {
+		return persistentSketch().hears(kv.Data{Revision: 5, Detailed: true}, answers...)
 	}
 	then := func(revision uint64, previous string, created bool) kv.Entry {
 		return kv.Entry{Key: "k", Value: "b", Revision: revision, Previous: previous, Created: created}
@@ -79,7 +79,7 @@ func TestWatchedInDetail(t *testing.T) {
 	onlyK := kv.Data{Key: "k", Revision: 5}
 	compacted := told(of(k, then(6, "", false))).does("c1", model.Compact, "", 1, 2, model.Unknown,
 		func(invoked, _ *model.Record) { invoked.Data = &kv.Data{Revision: 6} })
-	checkChapters(t, Watched, []chapter{
+	checkExamples(t, Watched, []example{
 		{"a key's life", told(of(k, j), upTo(5), of(gone, then(7, "", true))), Holds, ""},
 		{"a revision in two answers", told(of(k), of(j)), Violated, "(atomic)"},
 		{"progress too early", told(of(k), upTo(6), of(gone)), Violated, "(bookmarkable)"},
@@ -101,10 +101,10 @@ func TestWatchedInDetail(t *testing.T) {
 
 // Findings recognize their bugs by these subjects.
 func TestWatchedSubjects(t *testing.T) {
-	told := func(answers ...uint64) *story { return persistentStory().watches(5, answers) }
+	told := func(answers ...uint64) *sketch { return persistentSketch().watches(5, answers) }
 	gone := kv.Data{Entries: []kv.Entry{{Key: "k", Revision: 6, Deleted: true}}}
-	deleted := persistentStory().hears(kv.Data{Revision: 6}, gone)
-	for subject, s := range map[string]*story{
+	deleted := persistentSketch().hears(kv.Data{Revision: 6}, gone)
+	for subject, s := range map[string]*sketch{
 		"resumable/too-old":         told(4),
 		"resumable/missed-write":    told(7).putsAt(5),
 		"resumable/missed-deletion": deleted.watches(6, []uint64{7}),

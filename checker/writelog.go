@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/kv"
 )
@@ -233,6 +234,6 @@ func answerEvidence(o *model.Operation, wrong string) Evidence {
 	}
 	return Evidence{
 		T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: o.Completed.Node,
-		Text: fmt.Sprintf("%s's %s, %s, %s", o.Invoked.Client, what, between(o.Invoked.T, o.Completed.T), wrong),
+		Text: fmt.Sprintf("%s's %s, %s, %s", o.Invoked.Client, what, facts.Between(o.Invoked.T, o.Completed.T), wrong),
 	}
 }

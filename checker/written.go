@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
@@ -24,7 +26,7 @@ func asWritten(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: AsWritten, Guarantee: fmt.Sprintf(
 		"Within %s after a write, every list shows each field of the instance as it was written, with overrides, "+
 			"filters and the protect threshold applied. %s",
-		bound(in.Bounds.Sync), whileOwed(in.Bounds))}
+		words.Bound(in.Bounds.Sync), whileOwed(in.Bounds))}
 	m, audit := in.registry(), newAudit(in, "list", wallClock(in))
 	excused := newExcuses(in, "instance", excuse[instanceInView]{
 		LostUpdate, "it shows the values from before a registration whose replication a fault prevented",
@@ -36,7 +38,7 @@ func asWritten(_ context.Context, in Input) Verdict {
 	instances, wrong := map[instanceID]bool{}, wrongViews{verdict: &verdict, audit: audit}
 	for _, ephemeral := range []bool{true, false} {
 		for _, v := range in.lists(ephemeral) {
-			s := m.services[v.service]
+			s := m.services[v.Service]
 			if s == nil || !audit.count(ephemeral && m.from(v, (*epoch).unimpaired) || m.current(v)) {
 				continue
 			}
@@ -52,7 +54,7 @@ func asWritten(_ context.Context, in Input) Verdict {
 					listed = append(listed, shown)
 				case why == "", i.deregistered(m.reading(v, ephemeral)) && m.explainedByLoss(at):
 				case excused.find(at) != "":
-					excused.count(excusedCase{tolerance: excused.find(at), id: i.id}, v.evidence(i.id, "%s", why))
+					excused.count(excusedCase{tolerance: excused.find(at), id: i.id}, viewEvidence(v, i.id, "%s", why))
 				default:
 					wrong.add(v, i.id, "%s", why)
 				}
@@ -65,12 +67,12 @@ func asWritten(_ context.Context, in Input) Verdict {
 	switch {
 	case wrong.lists > 0:
 		verdict = verdict.violated(CauseWrongData,
-			"lists contradict what was written, in %s", counted(wrong.lists, "case"))
+			"lists contradict what was written, in %s", words.Counted(wrong.lists, "case"))
 	case len(instances) == 0:
 		verdict = verdict.undecided(CauseNothingToJudge, "no instance was listed by a node that owed it")
 	default:
 		verdict = verdict.holds("%s shown as written in %s",
-			counted(len(instances), "instance"), counted(audit.Judged, "list"))
+			words.Counted(len(instances), "instance"), words.Counted(audit.Judged, "list"))
 	}
 	return audit.addTo(excused.addTo(verdict))
 }
@@ -90,13 +92,13 @@ func (m *registryModel) explainedByLoss(at instanceInView) bool {
 // explainedByConnection reports whether an instance was registered over a connection that may linger at an earlier
 // node, or whose node cannot repair the view's copy because it is cut off.
 func (m *registryModel) explainedByConnection(at instanceInView) bool {
-	writes := at.published.writes[:sent(at.published.writes, at.view.answered)]
+	writes := at.published.writes[:facts.Sent(at.published.writes, at.view.Answered)]
 	if !at.ephemeral || len(writes) == 0 {
 		return false
 	}
-	last, origins := writes[len(writes)-1].node, m.origins(at.view)
-	if node, known := m.numbers[last]; known && m.epochs[m.at(at.view.asked)].reach[node].contains(origins) {
-		writes = slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.node == last })
+	last, origins := writes[len(writes)-1].Node, m.origins(at.view)
+	if node, known := m.numbers[last]; known && m.epochs[m.at(at.view.Asked)].reach[node].contains(origins) {
+		writes = slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.Node == last })
 	}
 	return m.strandedIn(at.view, writes)
 }
@@ -120,21 +122,21 @@ type listedInstance struct {
 // compare returns how a view lists an instance. why explains what is wrong with that, or is "" if nothing is.
 func (m *registryModel) compare(i *instanceModel, published timeline, v view) (shown listedInstance, why string) {
 	read := m.reading(v, i.ephemeral)
-	at := v.next(i.id.key, 0)
+	at := v.Next(i.id.Key, 0)
 	present := m.has(v, i)
-	if at == len(v.listed) && (!present || !v.filter.Includes(i.id.key.Cluster)) {
+	if at == len(v.Listed) && (!present || !v.Filter.Includes(i.id.Key.Cluster)) {
 		return shown, ""
 	}
 	writes, _ := published.possible(read)
-	writes = slices.DeleteFunc(writes, func(w *action) bool { return w.call == model.Deregister })
+	writes = slices.DeleteFunc(writes, func(w *action) bool { return w.Call == model.Deregister })
 	overrides := m.overridesAt(i, m.reading(v, false))
 	shown = listedInstance{id: i.id, health: m.healthOf(i, writes, present)}
-	if at < len(v.listed) {
-		shown.instance = &v.listed[at]
-		if v.next(i.id.key, at+1) < len(v.listed) {
-			return shown, fmt.Sprintf("lists %s twice", i.id.key)
+	if at < len(v.Listed) {
+		shown.instance = &v.Listed[at]
+		if v.Next(i.id.Key, at+1) < len(v.Listed) {
+			return shown, fmt.Sprintf("lists %s twice", i.id.Key)
 		}
-	} else if v.filter.HealthyOnly && shown.health != healthy {
+	} else if v.Filter.HealthyOnly && shown.health != healthy {
 		return shown, ""
 	}
 	for _, w := range writes {
@@ -144,28 +146,28 @@ func (m *registryModel) compare(i *instanceModel, published timeline, v view) (s
 			}
 		}
 	}
-	return shown, fmt.Sprintf("%s%s, but %s", listsAs(i.id.key, look(v, i.id.key)), filterText(v.filter),
+	return shown, fmt.Sprintf("%s%s, but %s", listsAs(i.id.Key, look(v, i.id.Key)), filterText(v.Filter),
 		writtenText(i, read, writes, overrides))
 }
 
 // showsAs reports whether a registration and an override, which may be nil, make a list show an instance. A nil
 // instance is one that is not listed.
 func showsAs(listed *model.Instance, registered, override *action) bool {
-	top := &registered.instance
+	top := &registered.Instance
 	if override != nil {
-		top = &override.instance
+		top = &override.Instance
 	}
 	if listed == nil || !top.Enabled {
 		return listed == nil && !top.Enabled
 	}
-	if !listed.Enabled || listed.Weight != top.Weight || listed.Ephemeral != registered.instance.Ephemeral {
+	if !listed.Enabled || listed.Weight != top.Weight || listed.Ephemeral != registered.Instance.Ephemeral {
 		return false
 	}
 	if override == nil {
 		return sameMetadata(listed.Metadata, top.Metadata)
 	}
 	merged := map[string]string{}
-	maps.Copy(merged, registered.instance.Metadata)
+	maps.Copy(merged, registered.Instance.Metadata)
 	maps.Copy(merged, top.Metadata)
 	return maps.Equal(listed.Metadata, merged)
 }
@@ -173,7 +175,7 @@ func showsAs(listed *model.Instance, registered, override *action) bool {
 // healthOf returns the true health of an instance that was registered by one of writes.
 func (m *registryModel) healthOf(i *instanceModel, writes []*action, present bool) health {
 	all := func(healthy bool) bool {
-		return !slices.ContainsFunc(writes, func(w *action) bool { return w.instance.Healthy != healthy })
+		return !slices.ContainsFunc(writes, func(w *action) bool { return w.Instance.Healthy != healthy })
 	}
 	switch {
 	case i.ephemeral && present && all(true):
@@ -193,7 +195,7 @@ func (m *registryModel) wrongHealth(s *serviceModel, v view, listed []listedInst
 		case l.instance.Healthy && l.health == unhealthy && !may:
 			why = "as healthy, but it is unhealthy and the protect threshold is not reached"
 		case l.instance.Healthy:
-		case v.filter.HealthyOnly:
+		case v.Filter.HealthyOnly:
 			why = "as unhealthy, although only healthy instances were requested"
 		case l.health == healthy:
 			why = "as unhealthy, but its client is alive"
@@ -201,7 +203,7 @@ func (m *registryModel) wrongHealth(s *serviceModel, v view, listed []listedInst
 			why = "as unhealthy, but the protect threshold is reached"
 		}
 		if why != "" {
-			return l.id, fmt.Sprintf("lists %s %s", l.id.key, why)
+			return l.id, fmt.Sprintf("lists %s %s", l.id.Key, why)
 		}
 	}
 	return instanceID{}, ""
@@ -212,7 +214,7 @@ func (m *registryModel) protects(s *serviceModel, v view, listed []listedInstanc
 	if m.nacos1 { // it also counts the disabled instances, which no list shows
 		return true, false
 	}
-	least, most := 0, len(v.listed)
+	least, most := 0, len(v.Listed)
 	for _, l := range listed {
 		switch l.health {
 		case healthy:
@@ -221,12 +223,12 @@ func (m *registryModel) protects(s *serviceModel, v view, listed []listedInstanc
 			most--
 		}
 	}
-	must = !v.filter.HealthyOnly
+	must = !v.Filter.HealthyOnly
 	for _, settings := range s.settingsAt(m.reading(v, false)) {
 		reached := func(count int) bool {
-			return settings != nil && float32(count)/float32(len(v.listed)) <= float32(settings.ProtectThreshold)
+			return settings != nil && float32(count)/float32(len(v.Listed)) <= float32(settings.ProtectThreshold)
 		}
-		may = may || reached(least) || settings != nil && v.filter.HealthyOnly
+		may = may || reached(least) || settings != nil && v.Filter.HealthyOnly
 		must = must && reached(most)
 	}
 	return may, must
@@ -251,11 +253,11 @@ func writtenText(i *instanceModel, read reading, writes, overrides []*action) st
 		if len(all) == 0 {
 			return "nobody had registered it yet"
 		}
-		return fmt.Sprintf("%s deregistered it at %s", all[0].client, seconds(all[0].returned))
+		return fmt.Sprintf("%s deregistered it at %s", all[0].Client, words.Seconds(all[0].Returned))
 	}
 	describe := func(verb string, a *action) string {
-		text := look(view{listed: []model.Instance{a.instance}}, i.id.key)
-		return fmt.Sprintf("%s %s %s at %s", a.client, verb, text, seconds(a.returned))
+		text := look(view{Listed: []model.Instance{a.Instance}}, i.id.Key)
+		return fmt.Sprintf("%s %s %s at %s", a.Client, verb, text, words.Seconds(a.Returned))
 	}
 	texts := []string{describe("wrote", writes[0])}
 	if overrides[0] != nil {

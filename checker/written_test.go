@@ -34,26 +34,26 @@ func switchedOff(i *model.Instance) { i.Enabled = false }
 func inTheEast(i *model.Instance)   { i.Cluster = "east" }
 
 // provides has c1 register instances at 1 s and keep them alive.
-func provides(lasts float64, instances ...model.Instance) *story {
-	s := ephemeralStory(lasts)
+func provides(lasts float64, instances ...model.Instance) *sketch {
+	s := ephemeralSketch(lasts)
 	for _, i := range instances {
-		s.registers("c1", i, 1, 1.1).beats("c1", i, 5, lasts)
+		s.registers("c1", i, 1, 1.1).heartbeats("c1", i, 5, lasts)
 	}
 	return s
 }
 
-func (s *story) overrides(i model.Instance, from float64) *story {
+func (s *sketch) overrides(i model.Instance, from float64) *sketch {
 	return s.writes("c1", model.Update, i, from, from+0.1, model.OK)
 }
 
-func (s *story) selects(filter model.Filter, from float64, listed ...model.Instance) *story {
+func (s *sketch) selects(filter model.Filter, from float64, listed ...model.Instance) *sketch {
 	return s.does("auditor", model.Select, "n1", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
 		invoked.Filter, completed.Instances = filter, listed
 	})
 }
 
 // sets has an operator write the story's service.
-func (s *story) sets(call model.Call, from, threshold float64) *story {
+func (s *sketch) sets(call model.Call, from, threshold float64) *sketch {
 	return s.does("operator", call, "n1", from, from+0.1, model.OK, func(invoked, _ *model.Record) {
 		if call != model.DeleteService {
 			invoked.Settings = &model.ServiceSettings{ProtectThreshold: threshold}
@@ -61,7 +61,7 @@ func (s *story) sets(call model.Call, from, threshold float64) *story {
 	})
 }
 
-func (s *story) speaking(protocol model.Protocol, profile string) *story {
+func (s *sketch) speaking(protocol model.Protocol, profile string) *sketch {
 	s.in.Run.Protocol, s.in.Run.Profile = string(protocol), profile
 	return s
 }
@@ -71,21 +71,21 @@ func TestAsWritten(t *testing.T) {
 	a2, off := with(instance(1, "2")), with(a, switchedOff)
 	override := with(a, weighing(5), describedAs("zone", "b"))
 	merged := with(a, weighing(5), describedAs("version", "1", "zone", "b"))
-	changedInAFault := func() *story {
+	changedInAFault := func() *sketch {
 		return provides(90, a).fault("isolate", 10, 30).registers("c1", a2, 20, 20.1).observes("n1", 2, 9, a).
 			observes("n1", 50, 90, a)
 	}
-	returns := func(at float64) *story {
-		return ephemeralStory(200).registers("c1", a, 1, 1.1).beats("c1", a, 5, 15).overrides(override, 8).
-			deregisters("c1", a, 20, 20.1).registers("c1", a, at, at+0.1).beats("c1", a, at+5, 200).
+	returns := func(at float64) *sketch {
+		return ephemeralSketch(200).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 15).overrides(override, 8).
+			deregisters("c1", a, 20, 20.1).registers("c1", a, at, at+0.1).heartbeats("c1", a, at+5, 200).
 			selects(model.Filter{Clusters: "east"}, 2)
 	}
-	halfSick := func(threshold float64) *story {
+	halfSick := func(threshold float64) *sketch {
 		return provides(50, a, sick(b)).speaking(model.GRPC, "nacos2").sets(model.UpdateService, 2, threshold)
 	}
-	checkChapters(t, AsWritten, []chapter{
+	checkExamples(t, AsWritten, []example{
 		{"as written", provides(50, a, b).observes("n1", 2, 50, a, b), Holds, "2 instances shown as written"},
-		{"nothing listed", ephemeralStory(50).allObserve(0, 50), Undecided, "no instance"},
+		{"nothing listed", ephemeralSketch(50).allObserve(0, 50), Undecided, "no instance"},
 		{"all nodes lose a field", provides(50, a).allObserve(10, 50, with(a, describedAs())), Violated,
 			`lists 10.0.0.1:80#DEFAULT with weight 1, but c1 wrote weight 1 {version: "1"} at 1.100 s`},
 		{"a change takes a moment", provides(50, a).registers("c1", a2, 20, 20.1).observes("n1", 2, 25, a).
@@ -136,7 +136,7 @@ func TestAsWritten(t *testing.T) {
 func TestScoped(t *testing.T) {
 	a, b := with(instance(1, "1")), with(instance(2, "1"))
 	// elsewhere has a registered in the story's service, and other instances under its name in another namespace.
-	elsewhere := func(others ...model.Instance) *story {
+	elsewhere := func(others ...model.Instance) *sketch {
 		s := provides(50, a).fault("isolate", 10, 0)
 		s.service.Namespace = "staging"
 		for _, other := range others {
@@ -146,7 +146,7 @@ func TestScoped(t *testing.T) {
 		return s
 	}
 	heavy, other := with(a, weighing(7)), with(instance(1, "other"))
-	checkChapters(t, Scoped, []chapter{
+	checkExamples(t, Scoped, []example{
 		{"stale but its own", elsewhere(b).deregisters("c1", a, 5, 5.1).observes("n1", 20, 50, a), Holds, "2 services"},
 		{"nothing listed", elsewhere(b).observes("n1", 20, 50), Undecided, "all lists were empty"},
 		{"an instance leaks", elsewhere(b).observes("n1", 20, 21, a, b), Violated, "nobody had registered it there"},
@@ -163,7 +163,7 @@ func TestScoped(t *testing.T) {
 func TestTheStoryOfALeakIsItsEvidence(t *testing.T) {
 	a := with(instance(1, "1"))
 	s := provides(50, a).pushed("s1", 20, with(a, weighing(7)))
-	story := Tell(s.input(), []Verdict{s.judged(t, Scoped)})
+	sketch := Tell(s.input(), []Verdict{s.judged(t, Scoped)})
 	require.Equal(t, "At 20.0 s: s1 was pushed 10.0.0.1:80#DEFAULT in public/DEFAULT_GROUP/ephemeral-1, "+
-		"but nobody had given it the weight 7 there.", story[len(story)-1].Text)
+		"but nobody had given it the weight 7 there.", sketch[len(sketch)-1].Text)
 }

@@ -1,4 +1,4 @@
-package checker
+package story
 
 import (
 	"fmt"
@@ -7,33 +7,37 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
 // expiryHarms describes the expiries that nodes logged. wrongly holds the episodes that hit clients which were
 // alive.
 func expiryHarms(in Input) (wrongly, rightly []harm) {
-	lists := in.followed()
+	lists := in.Lists
 	ids := map[[2]string]instanceID{}
-	for id := range lists.owners {
-		ids[[2]string{id.service.String(), id.key.String()}] = id
+	for id := range lists.Owners {
+		ids[[2]string{id.Service.String(), id.Key.String()}] = id
 	}
 	idOf := func(e run.NodeEvent) instanceID { return ids[[2]string{e.Text("service"), e.Text("instance")}] }
 	for _, e := range loggedEpisodes(in, run.EventInstanceExpired) {
 		h := expiredInstances(lists, e, idOf)
-		if slices.ContainsFunc(e.parts, func(e run.NodeEvent) bool { return within(lists.live[idOf(e)], e.T, e.T) }) {
+		if slices.ContainsFunc(e.parts, func(e run.NodeEvent) bool {
+			return facts.Within(lists.Live[idOf(e)], e.T, e.T)
+		}) {
 			wrongly = append(wrongly, h)
 		} else {
 			rightly = append(rightly, h)
 		}
 	}
-	silent := silences(in.History, endOf(in))
+	silent := facts.Silences(in.History, in.End)
 	for _, e := range loggedEpisodes(in, run.EventClientExpired) {
 		text := fmt.Sprintf("%s dropped %s %s.",
-			machinesOf(e.parts), counted(len(e.parts), "silent connection"), amid(e.span))
+			machinesOf(e.parts), words.Counted(len(e.parts), "silent connection"), amid(e.span))
 		h := newHarm(e.span, Clause{text, citeEvents(e.parts)})
 		h.weight = time.Duration(len(e.parts))
-		if slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(silent))...), e.span.overlaps) {
+		if slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(silent))...), e.span.Overlaps) {
 			rightly = append(rightly, h)
 		} else {
 			wrongly = append(wrongly, h)
@@ -46,12 +50,12 @@ func expiryHarms(in Input) (wrongly, rightly []harm) {
 // loggedEpisodes groups the nodes' events of one name into episodes.
 func loggedEpisodes(in Input, name string) []episode[run.NodeEvent] {
 	events := slices.DeleteFunc(slices.Clone(in.Events), func(e run.NodeEvent) bool { return e.Name != name })
-	return episodesOf(events, in.Bounds.Sync, func(e run.NodeEvent) span { return span{e.T, e.T} })
+	return episodesOf(events, in.Bounds.Sync, func(e run.NodeEvent) span { return span{From: e.T, To: e.T} })
 }
 
 // expiredInstances describes an episode of expiries, and when the instances were listed again.
-func expiredInstances(lists *listsIndex, e episode[run.NodeEvent], idOf func(run.NodeEvent) instanceID) harm {
-	of, names := grouped(e.parts, func(e run.NodeEvent) string {
+func expiredInstances(lists *facts.Lists, e episode[run.NodeEvent], idOf func(run.NodeEvent) instanceID) harm {
+	of, names := facts.Grouped(e.parts, func(e run.NodeEvent) string {
 		return e.Text("service") + " " + e.Text("instance")
 	}, strings.Compare)
 	var silent time.Duration
@@ -60,15 +64,15 @@ func expiredInstances(lists *listsIndex, e episode[run.NodeEvent], idOf func(run
 	for _, name := range names {
 		expiry := of[name][len(of[name])-1]
 		silent = max(silent, time.Duration(expiry.Number("silent_ms"))*time.Millisecond)
-		if v := lists.listedAgain(idOf(expiry), expiry); v != nil {
-			if back++; last == nil || v.answered > last.answered {
+		if v := listedAgain(lists, idOf(expiry), expiry); v != nil {
+			if back++; last == nil || v.Answered > last.Answered {
 				last = v
 			}
 		}
 	}
-	text := fmt.Sprintf("%s expired %s on %s", counted(len(names), "instance"), amid(e.span), machinesOf(e.parts))
+	text := fmt.Sprintf("%s expired %s on %s", words.Counted(len(names), "instance"), amid(e.span), machinesOf(e.parts))
 	if silent > 0 {
-		text += fmt.Sprintf(", after up to %s without a heartbeat", tenths(silent))
+		text += fmt.Sprintf(", after up to %s without a heartbeat", words.Tenths(silent))
 	}
 	clauses := []Clause{{text + ".", citeEvents(e.parts)}}
 	if back > 0 {
@@ -78,8 +82,8 @@ func expiredInstances(lists *listsIndex, e episode[run.NodeEvent], idOf func(run
 		} else if back == len(names) {
 			subject = "All were"
 		}
-		text := fmt.Sprintf("%s back by %s.", subject, tenths(last.answered))
-		clauses = append(clauses, Clause{text, "the last to return is in " + last.cited()})
+		text := fmt.Sprintf("%s back by %s.", subject, words.Tenths(last.Answered))
+		clauses = append(clauses, Clause{text, "the last to return is in " + citeView(last)})
 	}
 	h := newHarm(e.span, clauses...)
 	h.weight = time.Duration(len(names))
@@ -88,18 +92,18 @@ func expiredInstances(lists *listsIndex, e episode[run.NodeEvent], idOf func(run
 
 // listedAgain returns the list with which the last node showed an instance again after its expiry. It returns nil if
 // the node that expired it never did.
-func (all *listsIndex) listedAgain(id instanceID, expiry run.NodeEvent) (last *view) {
-	held := all.held[id.service]
+func listedAgain(all *facts.Lists, id instanceID, expiry run.NodeEvent) (last *view) {
+	held := all.Held[id.Service]
 	// A node may serve its cached list for a moment after an expiry.
 	shows := func(v *view) bool {
-		return !v.pushed() && v.asked >= expiry.T+applyGrace && v.next(id.key, 0) < len(v.listed)
+		return !v.Pushed() && v.Asked >= expiry.T+facts.ApplyGrace && v.Next(id.Key, 0) < len(v.Listed)
 	}
 	if !slices.ContainsFunc(held[expiry.Machine], shows) {
 		return nil
 	}
-	for _, node := range sortedKeys(held, strings.Compare) {
+	for _, node := range slices.Sorted(maps.Keys(held)) {
 		at := slices.IndexFunc(held[node], shows)
-		if at >= 0 && (last == nil || held[node][at].answered > last.answered) {
+		if at >= 0 && (last == nil || held[node][at].Answered > last.Answered) {
 			last = held[node][at]
 		}
 	}
@@ -116,7 +120,7 @@ func machinesOf(events []run.NodeEvent) string {
 
 func citeEvents(events []run.NodeEvent) string {
 	return fmt.Sprintf("%s of %s in the nodes' logs, the first from %s at %s",
-		counted(len(events), "line"), events[0].Name, events[0].Machine, seconds(events[0].T))
+		words.Counted(len(events), "line"), events[0].Name, events[0].Machine, words.Seconds(events[0].T))
 }
 
 // clientSilence is a period in which a client sent nothing on purpose.
@@ -128,31 +132,32 @@ type clientSilence struct {
 // silenceHarms describes the clients that fell silent, and for how long nodes kept listing their instances.
 func silenceHarms(in Input) []harm {
 	var all []clientSilence
-	periods := silences(in.History, endOf(in))
-	for _, client := range sortedKeys(periods, strings.Compare) {
+	periods := facts.Silences(in.History, in.End)
+	for _, client := range slices.Sorted(maps.Keys(periods)) {
 		for _, s := range periods[client] {
 			all = append(all, clientSilence{client, s})
 		}
 	}
 	var harms []harm
-	beginning := func(s clientSilence) span { return span{s.span.from, s.span.from} }
+	beginning := func(s clientSilence) span { return span{From: s.span.From, To: s.span.From} }
 	for _, e := range episodesOf(all, in.Bounds.Sync, beginning) {
 		var clients []string
 		var longest time.Duration
 		var last *view
 		for _, s := range e.parts {
 			clients = append(clients, s.client)
-			if v := in.followed().lastListing(s); v != nil && v.answered-s.span.from > longest {
-				longest, last = v.answered-s.span.from, v
+			if v := lastListing(in.Lists, s); v != nil && v.Answered-s.span.From > longest {
+				longest, last = v.Answered-s.span.From, v
 			}
 		}
 		clauses := []Clause{{
 			fmt.Sprintf("%s fell silent %s.", someOf(clients), amid(e.span)),
-			fmt.Sprintf("%s in the history, the first at %s", counted(len(e.parts), "silence"), seconds(e.span.from)),
+			fmt.Sprintf("%s in the history, the first at %s", words.Counted(len(e.parts), "silence"),
+				words.Seconds(e.span.From)),
 		}}
 		if last != nil {
-			text := fmt.Sprintf("Nodes listed a silent instance for up to %s.", tenths(longest))
-			clauses = append(clauses, Clause{text, "the longest ends with " + last.cited()})
+			text := fmt.Sprintf("Nodes listed a silent instance for up to %s.", words.Tenths(longest))
+			clauses = append(clauses, Clause{text, "the longest ends with " + citeView(last)})
 		}
 		h := newHarm(e.span, clauses...)
 		h.weight = longest
@@ -162,15 +167,15 @@ func silenceHarms(in Input) []harm {
 }
 
 // lastListing returns the last list from a node that had an instance of a client during its silence, or nil.
-func (all *listsIndex) lastListing(s clientSilence) (last *view) {
-	for _, id := range sortedKeys(all.owners, compareIDs) {
-		if all.owners[id] != s.client {
+func lastListing(all *facts.Lists, s clientSilence) (last *view) {
+	for _, id := range slices.SortedFunc(maps.Keys(all.Owners), facts.CompareIDs) {
+		if all.Owners[id] != s.client {
 			continue
 		}
-		for _, holder := range sortedKeys(all.held[id.service], strings.Compare) {
-			for _, v := range all.held[id.service][holder] {
-				if !v.pushed() && s.span.from <= v.answered && v.answered < s.span.to &&
-					(last == nil || v.answered > last.answered) && v.next(id.key, 0) < len(v.listed) {
+		for _, holder := range slices.Sorted(maps.Keys(all.Held[id.Service])) {
+			for _, v := range all.Held[id.Service][holder] {
+				if !v.Pushed() && s.span.From <= v.Answered && v.Answered < s.span.To &&
+					(last == nil || v.Answered > last.Answered) && v.Next(id.Key, 0) < len(v.Listed) {
 					last = v
 				}
 			}

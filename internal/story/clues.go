@@ -1,27 +1,29 @@
-package checker
+package story
 
 import (
 	"fmt"
 	"slices"
 	"time"
 
+	"muster/internal/engine/verdict"
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
 // Clues are events that nodes logged between a write and the list that contradicted it. They do not prove a cause.
 
 // lastExpiry describes the instance's latest expiry between from and the time of the evidence.
-func lastExpiry(in Input, of Evidence, from time.Duration) (clauses []Clause) {
+func lastExpiry(in Input, of verdict.Evidence, from time.Duration) (clauses []Clause) {
 	for _, e := range in.Events {
 		if e.Name != run.EventInstanceExpired || e.T < from || e.T > of.T ||
 			e.Text("instance") != of.Instance || e.Text("service") != of.Service.String() {
 			continue
 		}
-		text := fmt.Sprintf("%s expired it at %s", e.Machine, tenths(e.T))
+		text := fmt.Sprintf("%s expired it at %s", e.Machine, words.Tenths(e.T))
 		if silent := time.Duration(e.Number("silent_ms")) * time.Millisecond; silent > 0 {
-			text += fmt.Sprintf(", after measuring %s without a heartbeat", tenths(silent))
+			text += fmt.Sprintf(", after measuring %s without a heartbeat", words.Tenths(silent))
 		}
-		clauses = []Clause{{text + ".", fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, seconds(e.T))}}
+		clauses = []Clause{{text + ".", fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, words.Seconds(e.T))}}
 	}
 	return clauses
 }
@@ -41,12 +43,12 @@ func failedSyncs(in Input, node string, from, to time.Duration) []Clause {
 		return nil
 	}
 	last := failed[len(failed)-1]
-	text := fmt.Sprintf("A sync from %s to %s failed at %s.", last.Machine, node, tenths(last.T))
+	text := fmt.Sprintf("A sync from %s to %s failed at %s.", last.Machine, node, words.Tenths(last.T))
 	if len(failed) > 1 {
 		text = fmt.Sprintf("%d syncs to %s failed, the last from %s at %s.",
-			len(failed), node, last.Machine, tenths(last.T))
+			len(failed), node, last.Machine, words.Tenths(last.T))
 	}
 	return []Clause{{
-		text, fmt.Sprintf("%s logged %s at %s: %s", last.Machine, last.Name, seconds(last.T), last.Text("error")),
+		text, fmt.Sprintf("%s logged %s at %s: %s", last.Machine, last.Name, words.Seconds(last.T), last.Text("error")),
 	}}
 }

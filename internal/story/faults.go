@@ -1,4 +1,4 @@
-package checker
+package story
 
 import (
 	"cmp"
@@ -7,23 +7,25 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
 // describeFault describes one step: "n1 was cut off from the other nodes from 15.0 s to 36.0 s." booted says that
 // other sentences tell when its machines came back.
 func describeFault(r run.Run, s run.Injection, booted bool) string {
-	when := "at " + tenths(s.At)
-	switch phrased := s.Kind.Fault().Passive != "" && needsBoot(s.Kind) && !s.Kind.Observed(); {
+	when := "at " + words.Tenths(s.At)
+	switch phrased := s.Kind.Fault().Passive != "" && facts.NeedsBoot(s.Kind) && !s.Kind.Observed(); {
 	case phrased && (booted || !s.Bit):
 	case phrased && s.Until > s.At:
-		when += " and stayed down until " + tenths(s.Until)
+		when += " and stayed down until " + words.Tenths(s.Until)
 	case phrased && s.Until == 0:
 		when += " and stayed down"
 	case s.Until > s.At:
-		when = fmt.Sprintf("from %s to %s", tenths(s.At), tenths(s.Until))
+		when = fmt.Sprintf("from %s to %s", words.Tenths(s.At), words.Tenths(s.Until))
 	case s.Kind.Lasts() && s.Until == 0:
-		when = fmt.Sprintf("from %s until the end", tenths(s.At))
+		when = fmt.Sprintf("from %s until the end", words.Tenths(s.At))
 	}
 	effect := ""
 	if !s.Bit {
@@ -53,20 +55,20 @@ func beginsWithVerb(s run.Injection) bool {
 // at 15.0 s and was restarted with another address at 20.0 s." ok is false if the two do not fit into one sentence.
 func describeReboot(r run.Run, s, boot run.Injection) (text string, ok bool) {
 	if !s.Bit || !boot.Bit || !beginsWithVerb(boot) ||
-		!slices.Equal(sortedNames(s.Machines), sortedNames(boot.Machines)) {
+		!slices.Equal(words.SortedNames(s.Machines), words.SortedNames(boot.Machines)) {
 		return "", false
 	}
 	text, ok = inPassive(r, s)
 	_, number := targetsOf(r, s)
 	return fmt.Sprintf("%s at %s and %s restarted%s at %s.",
-		text, tenths(s.At), were(number), afterTargets(boot), tenths(boot.At)), ok
+		text, words.Tenths(s.At), were(number), afterTargets(boot), words.Tenths(boot.At)), ok
 }
 
 // inPassive puts a fault's targets before the passive phrase of its kind. ok is false if either is empty.
 func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
 	phrase := s.Kind.Fault().Passive
 	subject, number := targetsOf(r, s)
-	if !hitsNode(r, s) {
+	if !facts.HitsNode(r, s) {
 		phrase = strings.Replace(phrase, "the other nodes", "the nodes", 1)
 	}
 	return subject + " " + strings.Replace(phrase, "was ", were(number)+" ", 1), phrase != "" && subject != ""
@@ -75,12 +77,12 @@ func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
 // targetsOf names a fault's targets as the subject of a sentence, and returns its grammatical number.
 func targetsOf(r run.Run, s run.Injection) (subject string, number int) {
 	switch {
-	case len(s.Machines) == 0 || hitsNode(r, s):
-		return listOf(s.Machines), len(s.Machines)
+	case len(s.Machines) == 0 || facts.HitsNode(r, s):
+		return words.ListOf(s.Machines), len(s.Machines)
 	case len(r.Clients) == 0:
 		return "The clients", 2
 	}
-	return "The clients on " + listOf(s.Machines), 2
+	return "The clients on " + words.ListOf(s.Machines), 2
 }
 
 // afterTargets returns what follows the last target in a step's text: " with another address".

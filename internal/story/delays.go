@@ -1,4 +1,4 @@
-package checker
+package story
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -17,25 +18,27 @@ const (
 	delaysAfter = 3 * time.Second
 )
 
-// delayStory describes the delays that the numbered fault caused: each in a sentence, or else all in one clause.
-func delayStory(delays []run.Delay, fault int) (each []Sentence, summary []Clause) {
+// describeDelays describes the delays that the numbered fault caused: each in a sentence, or else all in one clause.
+func describeDelays(delays []run.Delay, fault int) (each []Sentence, summary []Clause) {
 	delays = slices.DeleteFunc(slices.Clone(delays), func(d run.Delay) bool { return d.Fault != fault })
 	if len(delays) <= mostDelays {
 		for _, d := range delays {
-			each = append(each, sentence(d.T, "", Clause{fmt.Sprintf("At %s on %s.", seconds(d.T), d), cited(d)}))
+			each = append(each,
+				sentence(d.T, "", Clause{fmt.Sprintf("At %s on %s.", words.Seconds(d.T), d), citeDelay(d)}))
 		}
 		return each, nil
 	}
 	longest := slices.MaxFunc(delays, func(a, b run.Delay) int { return cmp.Compare(a.For, b.For) })
 	return nil, []Clause{{
 		fmt.Sprintf("That caused %s at %s, of up to %s.",
-			counted(len(delays), "delay"), counted(len(run.DelaysBySite(delays)), "site"), longest.Length()),
-		"the longest: " + cited(longest),
+			words.Counted(len(delays), "delay"), words.Counted(len(run.DelaysBySite(delays)),
+				"site"), longest.Length()),
+		"the longest: " + citeDelay(longest),
 	}}
 }
 
-// cited cites the record of a delay.
-func cited(d run.Delay) string {
+// citeDelay cites the record of a delay.
+func citeDelay(d run.Delay) string {
 	return fmt.Sprintf("%s at %s: goroutine %d of %s waited %v in %s at %s",
-		run.DelaysFile, seconds(d.T), d.Goroutine, d.Machine, d.For, d.Function, d.Site())
+		run.DelaysFile, words.Seconds(d.T), d.Goroutine, d.Machine, d.For, d.Function, d.Site())
 }

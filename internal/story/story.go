@@ -1,10 +1,57 @@
-package checker
+// Package story writes for people: the story of a run ([Write]), and advice on an undecided verdict ([Adviser]). It
+// reads verdicts, and never decides one. Package checker gathers its input in checker/story.go.
+package story
 
 import (
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"muster/internal/engine/facts"
+	"muster/internal/engine/verdict"
+	"muster/internal/engine/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// Input is what a story is written from.
+type Input struct {
+	Run     run.Run
+	Plan    run.Plan
+	History model.History
+	Events  []run.NodeEvent
+	Delays  []run.Delay
+	Bounds  Bounds
+	// End is the length of the run. Members are the cluster's nodes at that time.
+	End     time.Duration
+	Members []string
+	// Operations are in the order of invocation. FairCalls are the operations whose outcome says something about the
+	// registry.
+	Operations, FairCalls []*model.Operation
+	Ephemeral, Persistent record
+	Lists                 *facts.Lists
+}
+
+// Bounds are the fields of checker.Bounds that stories and advice use, with their defaults filled in.
+type Bounds struct {
+	Converge, Sync, UnhealthyAfter, RemovedAfter, ExpirySlack, ProbedDown, ProbedUp, Linearize time.Duration
+	MinOperations                                                                              int
+}
+
+// Violation is a violated verdict. It has at least one piece of evidence, the best first.
+type Violation struct {
+	Property verdict.Property
+	Evidence []verdict.Evidence
+}
+
+// Short names for the facts that most files use.
+type (
+	span       = facts.Span
+	view       = facts.View
+	action     = facts.Action
+	record     = facts.Record
+	instanceID = facts.InstanceID
 )
 
 // Sentence is one sentence of a run's story, or a few that belong together. Each clause is backed by a record in the
@@ -14,7 +61,7 @@ type Sentence struct {
 	T    time.Duration `json:"t,omitempty"`
 	Text string        `json:"text"`
 	// Property is the violated property that the sentence explains, if any.
-	Property Property `json:"property,omitempty"`
+	Property verdict.Property `json:"property,omitempty"`
 	// About is AboutClients, or names the nodes that were wrong if the sentence is about one of them: "n1 and n3". It
 	// is empty for violations and other events. Older builds wrote none.
 	About string `json:"about,omitempty"`
@@ -33,7 +80,7 @@ type Clause struct {
 }
 
 // sentence joins clauses.
-func sentence(t time.Duration, property Property, clauses ...Clause) Sentence {
+func sentence(t time.Duration, property verdict.Property, clauses ...Clause) Sentence {
 	var texts []string
 	for _, c := range clauses {
 		texts = append(texts, c.Text)
@@ -44,20 +91,9 @@ func sentence(t time.Duration, property Property, clauses ...Clause) Sentence {
 // mostLives limits the instances whose lives a story follows.
 const mostLives = 3
 
-// Tell returns the story of a run, in four parts:
-//
-//  1. What clients suffered: instances that expired, lists that were wrong or empty, and calls that failed. This
-//     includes what a fault or a tolerance excuses.
-//  2. The best evidence of each violated property, with the life of the instance that shows it.
-//  3. What happened to the nodes that were wrong, unless all were.
-//  4. The other faults and elections.
-func Tell(in Input, verdicts []Verdict) []Sentence {
-	in = in.indexed()
-	in.Bounds = boundsOf(in)
-	violated := slices.DeleteFunc(slices.Clone(verdicts), func(v Verdict) bool {
-		return v.Outcome != Violated || len(v.Evidence) == 0
-	})
-	var best []Evidence
+// Write returns the story of a run, in the order that checker.Tell documents.
+func Write(in Input, violated []Violation) []Sentence {
+	var best []verdict.Evidence
 	for _, v := range violated {
 		best = append(best, v.Evidence[0])
 	}
@@ -66,11 +102,11 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 	for _, h := range harms {
 		suffered = append(suffered, h.Sentence)
 	}
-	violations, f := tellViolations(in, violated)
+	violations, f := describeViolations(in, violated)
 	if !f.violated {
 		f = focusOn(harms)
 	}
-	clients, cluster := f.tell(in)
+	clients, cluster := f.describe(in)
 	return slices.Concat(suffered, clients, unharmed(in, harms), violations, cluster)
 }
 
@@ -85,9 +121,9 @@ func focusOn(harms []harm) (f focus) {
 	return f
 }
 
-// tellViolations returns a sentence for each verdict, and the focus on their evidence.
-func tellViolations(in Input, violated []Verdict) (told []Sentence, f focus) {
-	machines := slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), nodes(in))
+// describeViolations returns a sentence for each violation, and the focus on their evidence.
+func describeViolations(in Input, violated []Violation) (sentences []Sentence, f focus) {
+	machines := slices.Concat(in.History.Header.Nodes, in.Run.Nodes(), in.Members)
 	lives := map[string]time.Duration{} // since when each instance was followed
 	ordered := map[string]bool{}
 	for _, v := range violated {
@@ -101,8 +137,8 @@ func tellViolations(in Input, violated []Verdict) (told []Sentence, f focus) {
 				f.suspects = append(f.suspects, other.Node)
 			}
 		}
-		if at := slices.IndexFunc(in.followed().lapses, func(l lapse) bool { return l.shows(e) }); at >= 0 {
-			one.onset = in.followed().lapses[at].span.from
+		if at := slices.IndexFunc(in.Lists.Lapses, func(l facts.Lapse) bool { return lapseShows(l, e) }); at >= 0 {
+			one.onset = in.Lists.Lapses[at].Span.From
 		}
 		var clauses []Clause
 		began := e.T
@@ -117,7 +153,7 @@ func tellViolations(in Input, violated []Verdict) (told []Sentence, f focus) {
 			}
 			one.since = min(lives[name], e.T)
 		}
-		shown := fmt.Sprintf("%s: %s", e.operation(), e.Text)
+		shown := fmt.Sprintf("%s: %s", citeEvidence(e), e.Text)
 		explained := e.Orders != "" && !ordered[e.Orders]
 		if !explained || len(clauses) == 0 {
 			clauses = append(clauses, Clause{evidenceText(v.Property, e), shown})
@@ -125,26 +161,27 @@ func tellViolations(in Input, violated []Verdict) (told []Sentence, f focus) {
 		if explained {
 			clauses, ordered[e.Orders] = append(clauses, Clause{e.Orders, shown}), true
 		}
-		told = append(told, sentence(began, v.Property, clauses...))
+		sentences = append(sentences, sentence(began, v.Property, clauses...))
 		f.incidents, f.violated = append(f.incidents, one), true
 	}
-	return told, f
+	return sentences, f
 }
 
 // selfExplaining are the properties whose evidence says more than the life of an instance would.
-var selfExplaining = map[Property]bool{
-	AsWritten: true, Scoped: true, Services: true, Pushed: true, NoRepeat: true, Available: true, Released: true,
-	Unblocked: true, Asserted: true,
+var selfExplaining = map[verdict.Property]bool{
+	verdict.AsWritten: true, verdict.Scoped: true, verdict.Services: true, verdict.Pushed: true,
+	verdict.NoRepeat: true, verdict.Available: true, verdict.Released: true,
+	verdict.Unblocked: true, verdict.Asserted: true,
 }
 
 // evidenceText returns a piece of evidence as a sentence.
-func evidenceText(property Property, e Evidence) string {
+func evidenceText(property verdict.Property, e verdict.Evidence) string {
 	text := strings.TrimSuffix(e.Text, ".")
 	switch {
-	case property == Converged:
+	case property == verdict.Converged:
 		return fmt.Sprintf("The nodes disagree on %s.", text)
-	case e.T == 0 || strings.Contains(text, " at "+seconds(e.T)):
+	case e.T == 0 || strings.Contains(text, " at "+words.Seconds(e.T)):
 		return text + "."
 	}
-	return fmt.Sprintf("At %s: %s.", tenths(e.T), text)
+	return fmt.Sprintf("At %s: %s.", words.Tenths(e.T), text)
 }

@@ -1,4 +1,4 @@
-package checker
+package story
 
 import (
 	"cmp"
@@ -6,11 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
-// happening is a sentence about a fault, or about something that a node logged.
-type happening struct {
+// event is a sentence about a fault, or about something that a node logged.
+type event struct {
 	Sentence
 	// class is the noun by which happenings of its kind are counted: "election".
 	class    string
@@ -19,26 +21,26 @@ type happening struct {
 	during span
 }
 
-// happeningsOf returns the faults, elections and restarts of a run, in order. For the nodes that watched selects, it
+// eventsOf returns the faults, elections and restarts of a run, in order. For the nodes that watched selects, it
 // adds where they got their state from.
-func happeningsOf(in Input, watched func(node string) bool) []happening {
-	all := slices.Concat(faultHappenings(in), elections(in), nodeHappenings(in, watched))
-	slices.SortStableFunc(all, func(a, b happening) int { return cmp.Compare(a.T, b.T) })
+func eventsOf(in Input, watched func(node string) bool) []event {
+	all := slices.Concat(faultEvents(in), elections(in), nodeEvents(in, watched))
+	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.T, b.T) })
 	return all
 }
 
-// loggedHappening returns the happening that a node's log line reports. what follows the node's name.
-func loggedHappening(e run.NodeEvent, class, what string) happening {
-	shown := fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, seconds(e.T))
+// loggedEvent returns the happening that a node's log line reports. what follows the node's name.
+func loggedEvent(e run.NodeEvent, class, what string) event {
+	shown := fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, words.Seconds(e.T))
 	if state := e.Text("state"); state != "" {
 		shown += ": " + state
 	}
-	text := fmt.Sprintf("%s %s at %s.", e.Machine, what, tenths(e.T))
-	return happening{sentence(e.T, "", Clause{text, shown}), class, []string{e.Machine}, span{e.T, e.T}}
+	text := fmt.Sprintf("%s %s at %s.", e.Machine, what, words.Tenths(e.T))
+	return event{sentence(e.T, "", Clause{text, shown}), class, []string{e.Machine}, span{From: e.T, To: e.T}}
 }
 
 // elections describes the changes of leader. A leader that a fault took down does not step down as well.
-func elections(in Input) (all []happening) {
+func elections(in Input) (all []event) {
 	leader, leading := "", false
 	var elected time.Duration
 	for _, e := range in.Events {
@@ -52,15 +54,15 @@ func elections(in Input) (all []happening) {
 		switch {
 		case leads && leader == "" && in.Run.Stage == "live" && e.Text("by") == "muster":
 			// The first poll of a running cluster finds a leader that may have been elected long ago.
-			all = append(all, loggedHappening(e, "election", "was the leader"))
+			all = append(all, loggedEvent(e, "election", "was the leader"))
 		case leads && leader == "":
-			all = append(all, loggedHappening(e, "election", "became leader"))
+			all = append(all, loggedEvent(e, "election", "became leader"))
 		case leads && leader != e.Machine:
-			all = append(all, loggedHappening(e, "election", "was elected"))
+			all = append(all, loggedEvent(e, "election", "was elected"))
 		case leads:
-			all = append(all, loggedHappening(e, "election", "was elected again"))
+			all = append(all, loggedEvent(e, "election", "was elected again"))
 		case e.Machine == leader && leading && e.Text("state") != "shutdown" && !wentDown(in, leader, elected, e.T):
-			all, leading = append(all, loggedHappening(e, "step-down", "stepped down")), false
+			all, leading = append(all, loggedEvent(e, "step-down", "stepped down")), false
 		}
 		if leads {
 			leader, leading, elected = e.Machine, true, e.T
@@ -72,13 +74,13 @@ func elections(in Input) (all []happening) {
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.
 func wentDown(in Input, node string, from, to time.Duration) bool {
 	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
-		return s.Bit && from < s.At && s.At <= to && (needsBoot(s.Kind) || s.Kind == run.KindRestart) &&
+		return s.Bit && from < s.At && s.At <= to && (facts.NeedsBoot(s.Kind) || s.Kind == run.KindRestart) &&
 			slices.Contains(s.Machines, node)
 	})
 }
 
-// nodeHappenings describes the restarts that no step of the plan explains, and where watched nodes got their state.
-func nodeHappenings(in Input, watched func(node string) bool) (all []happening) {
+// nodeEvents describes the restarts that no step of the plan explains, and where watched nodes got their state.
+func nodeEvents(in Input, watched func(node string) bool) (all []event) {
 	started := map[string]time.Duration{}
 	for _, e := range in.Events {
 		switch {
@@ -86,31 +88,32 @@ func nodeHappenings(in Input, watched func(node string) bool) (all []happening) 
 			last, again := started[e.Machine]
 			planned := func(s run.Injection) bool {
 				return s.Skipped == "" && last < s.At && s.At <= e.T && slices.Contains(s.Machines, e.Machine) &&
-					slices.ContainsFunc(s.Kind.Undoes(), needsBoot)
+					slices.ContainsFunc(s.Kind.Undoes(), facts.NeedsBoot)
 			}
 			if started[e.Machine] = e.T; again && !slices.ContainsFunc(in.Plan.Strikes, planned) {
-				all = append(all, loggedHappening(e, "restart", "started again"))
+				all = append(all, loggedEvent(e, "restart", "started again"))
 			}
 		case !watched(e.Machine):
 		case e.Name == run.EventRaftSnapshot && e.Text("state") == "restored":
-			all = append(all, loggedHappening(e, "snapshot restore", "restored a snapshot"))
+			all = append(all, loggedEvent(e, "snapshot restore", "restored a snapshot"))
 		case e.Name == run.EventRaftJoin:
-			all = append(all, loggedHappening(e, "join", "joined the cluster with an empty data folder"))
+			all = append(all, loggedEvent(e, "join", "joined the cluster with an empty data folder"))
 		}
 	}
 	return all
 }
 
-// faultHappenings describes the injected faults. A step that only ends faults is part of their sentences.
-func faultHappenings(in Input) (all []happening) {
+// faultEvents describes the injected faults. A step that only ends faults is part of their sentences.
+func faultEvents(in Input) (all []event) {
 	merged := map[int]bool{}
 	for i, s := range in.Plan.Strikes {
 		if s.Skipped != "" || merged[i] || impliedByFaults(in.Plan, s) {
 			continue
 		}
-		h := happening{class: string(s.Kind) + " fault", machines: s.Machines, during: span{s.At, max(s.At, s.Until)}}
+		h := event{class: string(s.Kind) + " fault", machines: s.Machines,
+			during: span{From: s.At, To: max(s.At, s.Until)}}
 		if s.Until == 0 && s.Kind.Lasts() {
-			h.during.to = never
+			h.during.To = facts.Never
 		}
 		boots := bootsAfter(in.Plan, i)
 		clause := Clause{describeFault(in.Run, s, len(boots) > 0), citeFault(s)}
@@ -123,29 +126,26 @@ func faultHappenings(in Input) (all []happening) {
 				}
 			}
 		}
-		each, summary := delayStory(in.Delays, i+1)
+		each, summary := describeDelays(in.Delays, i+1)
 		if s.Kind != run.KindDelay || len(each) == 0 { // otherwise the delay says it all
 			h.Sentence = sentence(s.At, "", append([]Clause{clause}, summary...)...)
 			all = append(all, h)
 		}
 		for _, one := range each {
-			all = append(all, happening{one, "delay", s.Machines, span{one.T - delaysAfter, one.T}})
+			all = append(all, event{one, "delay", s.Machines, span{From: one.T - delaysAfter, To: one.T}})
 		}
 	}
 	return all
 }
 
 func citeFault(s run.Injection) string {
-	return fmt.Sprintf("fault at %s: %s; %s", seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence"))
+	return fmt.Sprintf("fault at %s: %s; %s", words.Seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence"))
 }
-
-// needsBoot reports whether a kind of fault ends a machine's program.
-func needsBoot(kind run.Kind) bool { return slices.Contains(kind.UndoneBy(), run.KindRestart) }
 
 // bootsAfter returns the indices of the steps that booted the machines which the i-th step took down.
 func bootsAfter(plan run.Plan, i int) (boots []int) {
 	s := plan.Strikes[i]
-	if !needsBoot(s.Kind) {
+	if !facts.NeedsBoot(s.Kind) {
 		return nil
 	}
 	down := slices.Clone(s.Machines)
@@ -166,7 +166,7 @@ func bootsAfter(plan run.Plan, i int) (boots []int) {
 // impliedByFaults reports whether a step only ends faults in the usual way, so that their own sentences say it all. A
 // boot is never implied, because the node starts afresh.
 func impliedByFaults(plan run.Plan, s run.Injection) bool {
-	if !s.Ends() || s.Kind == run.KindHeal || slices.ContainsFunc(s.Kind.Undoes(), needsBoot) {
+	if !s.Ends() || s.Kind == run.KindHeal || slices.ContainsFunc(s.Kind.Undoes(), facts.NeedsBoot) {
 		return s.Kind == run.KindHeal
 	}
 	var freed []string

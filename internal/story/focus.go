@@ -1,4 +1,4 @@
-package checker
+package story
 
 import (
 	"cmp"
@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -30,32 +32,32 @@ type focus struct {
 
 // A story tells all happenings of a run if there are at most mostHappenings, or mostWithViolation. Otherwise it tells
 // the decisive ones, and adds others up to that number.
-const mostHappenings, mostWithViolation = 16, 8
+const mostEvents, mostWithViolation = 16, 8
 
 // suspected reports whether a happening involves a node that was wrong.
-func (f focus) suspected(h happening) bool { return shareName(h.machines, f.suspects) }
+func (f focus) suspected(h event) bool { return shareName(h.machines, f.suspects) }
 
 func shareName(some, others []string) bool {
 	return slices.ContainsFunc(some, func(name string) bool { return slices.Contains(others, name) })
 }
 
-// tell returns the sentences about the clients' machines, and those about the cluster. If only some nodes were wrong,
-// the sentences about them come first.
-func (f focus) tell(in Input) (clients, cluster []Sentence) {
-	everyNode := !slices.ContainsFunc(nodes(in), func(node string) bool { return !slices.Contains(f.suspects, node) })
-	all := happeningsOf(in, func(node string) bool { return f.violated || slices.Contains(f.suspects, node) })
-	ofClients := func(h happening) bool {
-		return len(h.machines) > 0 && !hitsNode(in.Run, run.Injection{Machines: h.machines})
+// describe returns the sentences about the clients' machines, and those about the cluster. If only some nodes were
+// wrong, the sentences about them come first.
+func (f focus) describe(in Input) (clients, cluster []Sentence) {
+	everyNode := !slices.ContainsFunc(in.Members, func(node string) bool { return !slices.Contains(f.suspects, node) })
+	all := eventsOf(in, func(node string) bool { return f.violated || slices.Contains(f.suspects, node) })
+	ofClients := func(h event) bool {
+		return len(h.machines) > 0 && !facts.HitsNode(in.Run, run.Injection{Machines: h.machines})
 	}
-	told := f.choose(all, func(h happening) bool {
+	chosen := f.choose(all, func(h event) bool {
 		return len(f.suspects) == 0 || everyNode || f.suspected(h) || ofClients(h)
 	})
 	var rest []Sentence
-	var untold []happening
+	var omitted []event
 	for i, h := range all {
 		switch {
-		case !told[i]:
-			untold = append(untold, h)
+		case !chosen[i]:
+			omitted = append(omitted, h)
 		case ofClients(h):
 			h.About = AboutClients
 			clients = append(clients, h.Sentence)
@@ -66,50 +68,50 @@ func (f focus) tell(in Input) (clients, cluster []Sentence) {
 			rest = append(rest, h.Sentence)
 		}
 	}
-	if len(untold) > 0 {
-		rest = append(rest, summaryOf(untold))
+	if len(omitted) > 0 {
+		rest = append(rest, summaryOf(omitted))
 	}
 	return clients, append(cluster, rest...)
 }
 
 // choose reports which happenings to tell. Beyond the decisive ones, it prefers the relevant ones that are closest to
 // an incident.
-func (f focus) choose(all []happening, relevant func(happening) bool) []bool {
-	most, until := mostHappenings, never
+func (f focus) choose(all []event, relevant func(event) bool) []bool {
+	most, until := mostEvents, facts.Never
 	if f.violated {
 		most, until = mostWithViolation, 0
 		for _, one := range f.incidents {
 			until = max(until, one.at)
 		}
 	}
-	told := make([]bool, len(all))
+	chosen := make([]bool, len(all))
 	for _, one := range f.incidents {
 		for _, i := range one.decisive(all) {
-			told[i] = true
+			chosen[i] = true
 		}
 	}
 	room := most
 	var others []int
 	for i, h := range all {
-		if told[i] {
+		if chosen[i] {
 			room--
-		} else if len(all) <= most || h.during.from <= until && relevant(h) {
+		} else if len(all) <= most || h.during.From <= until && relevant(h) {
 			others = append(others, i)
 		}
 	}
 	slices.SortStableFunc(others, func(a, b int) int { return cmp.Compare(f.distance(all[a]), f.distance(all[b])) })
 	for _, i := range others[:min(len(others), max(room, 0))] {
-		told[i] = true
+		chosen[i] = true
 	}
-	if first := slices.Index(told, false); first >= 0 && !slices.Contains(told[first+1:], false) {
-		told[first] = true // a summary of one would be no shorter
+	if first := slices.Index(chosen, false); first >= 0 && !slices.Contains(chosen[first+1:], false) {
+		chosen[first] = true // a summary of one would be no shorter
 	}
-	return told
+	return chosen
 }
 
 // distance returns how far a happening is from the onset of the nearest incident.
-func (f focus) distance(h happening) time.Duration {
-	nearest := never
+func (f focus) distance(h event) time.Duration {
+	nearest := facts.Never
 	for _, one := range f.incidents {
 		nearest = min(nearest, (one.onset - h.T).Abs())
 	}
@@ -119,19 +121,20 @@ func (f focus) distance(h happening) time.Duration {
 // decisive returns the indices of the happenings that may explain an incident. These are the faults that were in force
 // at the write or at the onset. For each class of happenings on the wrong node, they are also the first after the
 // write, and the last before the onset and before the evidence.
-func (one incident) decisive(all []happening) (found []int) {
+func (one incident) decisive(all []event) (found []int) {
 	first, beforeOnset, last := map[string]int{}, map[string]int{}, map[string]int{}
 	for i, h := range all {
-		if one.since > 0 && h.during.holds(one.since) || h.during.holds(one.onset) {
+		if one.since > 0 && h.during.Holds(one.since) || h.during.Holds(one.onset) {
 			found = append(found, i)
 		}
-		if !h.during.overlaps(span{one.since, one.at}) || len(one.nodes) > 0 && !shareName(h.machines, one.nodes) {
+		if !h.during.Overlaps(span{From: one.since, To: one.at}) ||
+			len(one.nodes) > 0 && !shareName(h.machines, one.nodes) {
 			continue
 		}
 		if _, again := first[h.class]; !again && one.since > 0 {
 			first[h.class] = i
 		}
-		if last[h.class] = i; h.during.from <= one.onset {
+		if last[h.class] = i; h.during.From <= one.onset {
 			beforeOnset[h.class] = i
 		}
 	}
@@ -144,24 +147,24 @@ func (one incident) decisive(all []happening) (found []int) {
 }
 
 // summaryOf counts happenings by class. They must be in order.
-func summaryOf(untold []happening) Sentence {
-	of, classes := grouped(untold, func(h happening) string { return h.class }, strings.Compare)
+func summaryOf(omitted []event) Sentence {
+	of, classes := facts.Grouped(omitted, func(h event) string { return h.class }, strings.Compare)
 	var parts, texts []string
 	for _, class := range classes {
 		var machines []string
 		for _, h := range of[class] {
 			machines = append(machines, h.machines...)
 		}
-		part := counted(len(of[class]), class)
+		part := words.Counted(len(of[class]), class)
 		if len(machines) > 0 {
 			part += " (" + someOf(machines) + ")"
 		}
 		parts = append(parts, part)
 	}
-	for _, h := range untold {
+	for _, h := range omitted {
 		texts = append(texts, h.Text)
 	}
-	during := span{untold[0].T, untold[len(untold)-1].T}
+	during := span{From: omitted[0].T, To: omitted[len(omitted)-1].T}
 	text := fmt.Sprintf("The timeline also has, %s: %s.", amid(during), strings.Join(parts, ", "))
-	return sentence(during.from, "", Clause{text, strings.Join(texts, " ")})
+	return sentence(during.From, "", Clause{text, strings.Join(texts, " ")})
 }

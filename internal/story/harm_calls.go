@@ -1,4 +1,4 @@
-package checker
+package story
 
 import (
 	"cmp"
@@ -6,12 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
 	"muster/model"
 )
 
 // namedOutage is an outage of some calls, such as those to one node or of one kind.
 type namedOutage struct {
-	outage
+	facts.Outage
 	// which describes one of the calls: "call to n1". node is set if they went to one node.
 	which, node string
 }
@@ -19,19 +21,19 @@ type namedOutage struct {
 // outageHarms describes when no call at all succeeded, then the outages of single nodes and of single kinds of calls.
 // It omits those that add little to an outage of all calls.
 func outageHarms(in Input) []harm {
-	calls := fairCalls(in)
+	calls := in.FairCalls
 	var total, ofNodes, ofKinds []namedOutage
 	var covered []span
-	outages, names := nodeOutages(calls)
-	for _, o := range outagesOf(calls) {
-		if called := nodesCalled(calls, o.span); len(called) != 1 || called[0] == "" {
-			total, covered = append(total, namedOutage{outage: o, which: "call"}), append(covered, o.span)
+	outages, names := facts.NodeOutages(calls)
+	for _, o := range facts.OutagesOf(calls) {
+		if called := nodesCalled(calls, o.Span); len(called) != 1 || called[0] == "" {
+			total, covered = append(total, namedOutage{Outage: o, which: "call"}), append(covered, o.Span)
 		}
 	}
-	adds := func(o outage) bool {
-		left := o.span.without(covered)
-		return len(left) == 1 && left[0] == o.span ||
-			slices.ContainsFunc(left, func(s span) bool { return s.length() >= longOutage })
+	adds := func(o facts.Outage) bool {
+		left := o.Span.Without(covered)
+		return len(left) == 1 && left[0] == o.Span ||
+			slices.ContainsFunc(left, func(s span) bool { return s.Length() >= facts.LongOutage })
 	}
 	for _, node := range names {
 		for _, o := range outages[node] {
@@ -40,14 +42,14 @@ func outageHarms(in Input) []harm {
 			}
 		}
 	}
-	byKind, _ := grouped(calls, func(o *model.Operation) Kind {
-		kind, _ := KindOf(o.Invoked)
+	byKind, _ := facts.Grouped(calls, func(o *model.Operation) facts.Kind {
+		kind, _ := facts.KindOf(o.Invoked)
 		return kind
-	}, cmp.Compare[Kind])
-	for _, kind := range Kinds {
-		for _, o := range outagesOf(byKind[kind]) {
+	}, cmp.Compare[facts.Kind])
+	for _, kind := range facts.Kinds {
+		for _, o := range facts.OutagesOf(byKind[kind]) {
 			if adds(o) {
-				ofKinds = append(ofKinds, namedOutage{outage: o, which: kindNoun(kind)})
+				ofKinds = append(ofKinds, namedOutage{Outage: o, which: kindNoun(kind)})
 			}
 		}
 	}
@@ -59,8 +61,8 @@ func outageHarms(in Input) []harm {
 
 // nodesCalled returns the nodes to which calls were sent in a period.
 func nodesCalled(calls []*model.Operation, during span) (nodes []string) {
-	for _, o := range invokedDuring(calls, during) {
-		if o.Invoked.T < during.to && !slices.Contains(nodes, o.Invoked.Node) {
+	for _, o := range facts.InvokedDuring(calls, during) {
+		if o.Invoked.T < during.To && !slices.Contains(nodes, o.Invoked.Node) {
 			nodes = append(nodes, o.Invoked.Node)
 		}
 	}
@@ -68,8 +70,8 @@ func nodesCalled(calls []*model.Operation, during span) (nodes []string) {
 }
 
 // kindNoun names one call of a kind.
-func kindNoun(kind Kind) string {
-	if kind == Heartbeat {
+func kindNoun(kind facts.Kind) string {
+	if kind == facts.Heartbeat {
 		return "heartbeat"
 	}
 	return strings.ReplaceAll(string(kind), "_", " ")
@@ -77,28 +79,30 @@ func kindNoun(kind Kind) string {
 
 // describeOutages returns a harm for each group of overlapping outages. It describes the longest few of a group.
 func describeOutages(outages []namedOutage) (all []harm) {
-	for _, e := range episodesOf(outages, 0, func(o namedOutage) span { return o.span }) {
-		told := slices.Clone(e.parts)
-		slices.SortStableFunc(told, func(a, b namedOutage) int { return cmp.Compare(b.span.length(), a.span.length()) })
-		told = told[:min(len(told), mostNames)]
+	for _, e := range episodesOf(outages, 0, func(o namedOutage) span { return o.Span }) {
+		longest := slices.Clone(e.parts)
+		slices.SortStableFunc(longest, func(a, b namedOutage) int {
+			return cmp.Compare(b.Span.Length(), a.Span.Length())
+		})
+		longest = longest[:min(len(longest), mostNames)]
 		var clauses []Clause
 		var nodes, others []string
 		for _, o := range e.parts {
 			if o.node != "" {
 				nodes = append(nodes, o.node)
 			}
-			if !slices.Contains(told, o) {
-				others = append(others, fmt.Sprintf("no %s in %s", o.which, between(o.span.from, o.span.to)))
+			if !slices.Contains(longest, o) {
+				others = append(others, fmt.Sprintf("no %s in %s", o.which, facts.Between(o.Span.From, o.Span.To)))
 				continue
 			}
 			clauses = append(clauses, Clause{
-				fmt.Sprintf("No %s succeeded %s (%d failed or hung).", o.which, period(o.span), o.calls),
+				fmt.Sprintf("No %s succeeded %s (%d failed or hung).", o.which, period(o.Span), o.Calls),
 				fmt.Sprintf("the history, %s: %d were sent that did not succeed within %s, counting observers' polls",
-					between(o.span.from, o.span.to), o.calls, bound(noticeable)),
+					facts.Between(o.Span.From, o.Span.To), o.Calls, words.Bound(facts.Noticeable)),
 			})
 		}
 		if len(others) > 0 {
-			text := fmt.Sprintf("%s overlapped with these.", counted(len(others), "shorter outage"))
+			text := fmt.Sprintf("%s overlapped with these.", words.Counted(len(others), "shorter outage"))
 			clauses = append(clauses, Clause{text, strings.Join(others, "; ")})
 		}
 		h := newHarm(e.span, clauses...)

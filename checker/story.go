@@ -1,0 +1,80 @@
+package checker
+
+import "muster/internal/story"
+
+// This file gathers the input of package story, which writes stories and advice.
+
+// Sentence is one sentence of a run's story, or a few that belong together. It has the time T at which the event began,
+// and a Text that its Clauses make up. Property is the violated property that it explains, if any. About is
+// AboutClients, or names the nodes that were wrong.
+type Sentence = story.Sentence
+
+// Clause is a part of a sentence: its Text, and in Shown the record of the run folder that backs it.
+type Clause = story.Clause
+
+// AboutClients marks the sentences about what clients experienced.
+const AboutClients = story.AboutClients
+
+// Edit is a change of one field of a scenario file. Field is its path, such as "load.stop", and Value the new value in
+// YAML. An empty Value removes the field, and a Field that ends in [] adds Value to a list.
+type Edit = story.Edit
+
+// Tell returns the story of a run, in four parts:
+//
+//  1. What clients suffered: instances that expired, lists that were wrong or empty, and calls that failed. This
+//     includes what a fault or a tolerance excuses.
+//  2. The best evidence of each violated property, with the life of the instance that shows it.
+//  3. What happened to the nodes that were wrong, unless all were.
+//  4. The other faults and elections.
+func Tell(in Input, verdicts []Verdict) []Sentence {
+	in = in.indexed()
+	in.Bounds = boundsOf(in)
+	var violations []story.Violation
+	for _, v := range verdicts {
+		if v.Outcome == Violated && len(v.Evidence) > 0 {
+			violations = append(violations, story.Violation{Property: v.Property, Evidence: v.Evidence})
+		}
+	}
+	return story.Write(story.Input{
+		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
+		Bounds: in.Bounds.forStory(), End: endOf(in), Members: nodes(in),
+		Operations: in.operations(), FairCalls: fairCalls(in),
+		Ephemeral: in.record(true), Persistent: in.record(false), Lists: in.followed(),
+	}, violations)
+}
+
+// Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one
+// obstacle, so the changed scenario may get further advice. It returns nothing if no change is known to help.
+func Advise(in Input, v Verdict) []Edit {
+	in = in.indexed()
+	in.Bounds = boundsOf(in)
+	return adviceOn(in, v).Edits
+}
+
+func adviceOn(in Input, v Verdict) story.Advice {
+	if v.Outcome != Undecided || in.Run.Interrupted != "" || v.Cause == CauseCheckerFailed {
+		return story.Advice{}
+	}
+	load, ok := loadOf(in)
+	if !ok {
+		return story.Advice{}
+	}
+	t, missed := timesOf(in), missedRate(in)
+	a := story.Adviser{
+		Property: v.Property, Cause: v.Cause, Subject: v.Subject, Run: in.Run, Plan: in.Plan, Load: load,
+		Bounds: in.Bounds.forStory(), DefaultLinearize: DefaultBounds().Linearize,
+		Nodes: len(t.nodes), End: t.end, LastStep: lastStep(in), Settled: t.settled,
+		Recovers: recovers(in, v.Property), Obstacle: obstacle(in, v.Property),
+		Needed: in.Bounds.needed(Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
+	}
+	a.Invoked, a.Succeeded = countOperations(in)
+	return a.Advise()
+}
+
+func (b Bounds) forStory() story.Bounds {
+	return story.Bounds{
+		Converge: b.Converge, Sync: b.Sync, UnhealthyAfter: b.UnhealthyAfter, RemovedAfter: b.RemovedAfter,
+		ExpirySlack: b.ExpirySlack, ProbedDown: b.ProbedDown, ProbedUp: b.ProbedUp, Linearize: b.Linearize,
+		MinOperations: b.MinOperations,
+	}
+}

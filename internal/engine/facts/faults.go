@@ -1,0 +1,43 @@
+package facts
+
+import (
+	"slices"
+	"strings"
+
+	"muster/model/run"
+)
+
+// FaultsByEffect splits a plan's faults into effective ones, and idle ones that had no effect or were skipped. Steps
+// that undo or prepare a fault are in neither list.
+func FaultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
+	for _, s := range plan.Strikes {
+		switch {
+		case !s.Harms():
+		case s.Skipped == "" && s.Bit:
+			effective = append(effective, s)
+		default:
+			idle = append(idle, s)
+		}
+	}
+	return effective, idle
+}
+
+// Unsupported reports whether a step was skipped because the stage has no means to inject it.
+func Unsupported(s run.Injection) bool {
+	if s.SkipCause == "" { // an older build recorded only the text
+		return strings.Contains(s.Skipped, run.Unsupported)
+	}
+	return s.SkipCause == run.SkipUnsupported
+}
+
+// NeedsBoot reports whether a kind of fault ends a machine's program.
+func NeedsBoot(kind run.Kind) bool { return slices.Contains(kind.UndoneBy(), run.KindRestart) }
+
+// HitsNode reports whether a fault affects a machine other than the clients'.
+func HitsNode(r run.Run, s run.Injection) bool {
+	return slices.ContainsFunc(s.Machines, func(name string) bool {
+		return !slices.ContainsFunc(r.Machines, func(m run.Machine) bool {
+			return m.Name == name && m.Role == "workload"
+		})
+	})
+}

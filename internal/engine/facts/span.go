@@ -1,0 +1,62 @@
+package facts
+
+import (
+	"fmt"
+	"math"
+	"sort"
+	"time"
+)
+
+// Never is the return time of an unanswered operation. It may take effect at any time, or not at all.
+const Never = time.Duration(math.MaxInt64)
+
+// Span is an interval of true time.
+type Span struct{ From, To time.Duration }
+
+// Length returns the duration of the span.
+func (s Span) Length() time.Duration { return s.To - s.From }
+
+// Holds reports whether a moment lies in the span, its ends included.
+func (s Span) Holds(t time.Duration) bool { return s.From <= t && t <= s.To }
+
+// Overlaps reports whether two spans have a moment in common, their ends included.
+func (s Span) Overlaps(other Span) bool { return s.From <= other.To && other.From <= s.To }
+
+// Without subtracts others from s. The others must be sorted and disjoint.
+func (s Span) Without(others []Span) []Span {
+	var left []Span
+	first := sort.Search(len(others), func(i int) bool { return others[i].To > s.From })
+	for _, other := range others[first:] {
+		if other.From >= s.To {
+			break
+		}
+		if s.From < other.From {
+			left = append(left, Span{s.From, other.From})
+		}
+		s.From = other.To
+	}
+	if s.From < s.To {
+		left = append(left, s)
+	}
+	return left
+}
+
+// Among returns the spans among others that overlap s. The others must be sorted and disjoint.
+func (s Span) Among(others []Span) []Span {
+	others = others[sort.Search(len(others), func(i int) bool { return others[i].To >= s.From }):]
+	return others[:sort.Search(len(others), func(i int) bool { return others[i].From > s.To })]
+}
+
+// Within reports whether a single span contains [from, to]. Both the starts and the ends of the spans must ascend.
+func Within(spans []Span, from, to time.Duration) bool {
+	begun := sort.Search(len(spans), func(i int) bool { return spans[i].From > from })
+	return begun > 0 && to <= spans[begun-1].To
+}
+
+// Between formats an interval: "12.000–12.034 s".
+func Between(from, to time.Duration) string {
+	if to == Never {
+		return fmt.Sprintf("%.3f s, no answer", from.Seconds())
+	}
+	return fmt.Sprintf("%.3f–%.3f s", from.Seconds(), to.Seconds())
+}

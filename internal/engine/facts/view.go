@@ -1,0 +1,97 @@
+package facts
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/model"
+)
+
+// View is one answered list of a service.
+type View struct {
+	Service  model.Service
+	Client   string
+	Op       int64
+	Node     string
+	Call     model.Call
+	Read     model.ReadMode
+	Asked    time.Duration
+	Answered time.Duration
+	Listed   []model.Instance
+	Filter   model.Filter
+	// Sampled is set if a subscriber still held this list, and had not just received it.
+	Sampled bool
+	// Sender is the node that pushed a subscriber's list. It is empty if the subscriber is known to poll.
+	Sender string
+	// Resumes is set if faults may have kept the observer from seeing what the node listed since its last view.
+	Resumes bool
+}
+
+// Pushed reports whether a view is a subscriber's.
+func (v View) Pushed() bool { return v.Node == v.Client }
+
+// During returns the period in which a view was taken.
+func (v View) During() Span { return Span{v.Asked, v.Answered} }
+
+// Find returns the first listed instance with a key.
+func (v View) Find(key model.InstanceKey) (model.Instance, bool) {
+	if at := v.Next(key, 0); at < len(v.Listed) {
+		return v.Listed[at], true
+	}
+	return model.Instance{}, false
+}
+
+// Next returns the first index at or after from that holds key, or len(v.Listed).
+func (v *View) Next(key model.InstanceKey, from int) int {
+	for ; from < len(v.Listed); from++ {
+		if i := &v.Listed[from]; i.Port == key.Port && i.IP == key.IP && i.Cluster == key.Cluster {
+			break
+		}
+	}
+	return from
+}
+
+// Showing returns what a view shows of an instance, in the format of model.Write.Shows.
+func Showing(v View, key model.InstanceKey) string { return model.NewListing(v.Listed).Shows(key) }
+
+// ApplyGrace is how long a node's lists may show a write and lack an earlier one. Nacos updates its index of a service
+// separately from the instances, and caches lists for half a second.
+const ApplyGrace = time.Second
+
+// SortByRequest sorts views by the time of their requests.
+func SortByRequest(views []View) {
+	slices.SortStableFunc(views, func(a, b View) int { return cmp.Compare(a.Asked, b.Asked) })
+}
+
+// ByNode groups views by node, and returns the sorted nodes.
+func ByNode(views []View) (map[string][]View, []string) {
+	return Grouped(views, func(v View) string { return v.Node }, strings.Compare)
+}
+
+// Stretch is a period in which a node was observed to list an instance unchanged.
+type Stretch struct {
+	Shows string
+	Span  Span
+	// First is its first view. AllHealthy is true if none of its views lists an unhealthy instance.
+	First      *View
+	AllHealthy bool
+}
+
+// StretchesOf merges consecutive views of a node that show the same. They must be in the order of their requests. A
+// stretch runs from the first view's answer to the last view's request.
+func StretchesOf(views []View, shown func(*View) string) []Stretch {
+	var all []Stretch
+	for i := range views {
+		v := &views[i]
+		shows := shown(v)
+		allHealthy := !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return !i.Healthy })
+		if n := len(all); n > 0 && all[n-1].Shows == shows && !v.Resumes {
+			all[n-1].Span.To, all[n-1].AllHealthy = max(all[n-1].Span.To, v.Asked), all[n-1].AllHealthy && allHealthy
+			continue
+		}
+		all = append(all, Stretch{shows, Span{v.Answered, v.Asked}, v, allHealthy})
+	}
+	return all
+}

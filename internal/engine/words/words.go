@@ -1,0 +1,44 @@
+// Package words formats counts, times and names in the same way for verdicts, stories and reports.
+package words
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Seconds formats a time: "12.345 s".
+func Seconds(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }
+
+// Counted formats a count: "1 operation", "2 operations".
+func Counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// ListOf joins names: "n1, n2 and n3".
+func ListOf(names []string) string {
+	if len(names) < 2 {
+		return strings.Join(names, "")
+	}
+	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+}
+
+// SortedNames returns distinct names, with "n2" before "n10".
+func SortedNames(names []string) []string {
+	stem := func(name string) string { return strings.TrimRight(name, "0123456789") }
+	return slices.Compact(slices.SortedFunc(slices.Values(names), func(a, b string) int {
+		return cmp.Or(strings.Compare(stem(a), stem(b)), cmp.Compare(len(a), len(b)), strings.Compare(a, b))
+	}))
+}
+
+// Tenths formats a time for a story: "15.4 s".
+func Tenths(t time.Duration) string { return fmt.Sprintf("%.1f s", t.Seconds()) }
+
+// Bound formats a limit without trailing zeros: "15 s", "2.5 s".
+func Bound(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " s" }

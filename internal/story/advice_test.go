@@ -1,0 +1,108 @@
+package story_test
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// ofLoad returns the input of a run of a minute that recorded nothing.
+func ofLoad(t *testing.T, load model.Load, faults ...run.Injection) checker.Input {
+	details, err := json.Marshal(map[string]any{"load": load})
+	require.NoError(t, err)
+	return checker.Input{
+		Run:     run.Run{Details: details, Lasted: time.Minute, Machines: []run.Machine{{Name: "n1", Role: "node"}}},
+		History: model.History{Header: model.Header{Nodes: []string{"n1"}}}, Plan: run.Plan{Strikes: faults},
+	}
+}
+
+func judged(t *testing.T, in checker.Input, property checker.Property) checker.Verdict {
+	return checker.Judge(t.Context(), in, map[checker.Property]checker.Outcome{property: checker.Holds})[0]
+}
+
+func usualLoad() model.Load {
+	return model.Load{
+		EphemeralClients: 2, PersistentClients: 2, OperationsPerSecond: 10, ReadShare: 0.5,
+		ObserveInterval: time.Second, Stop: 30 * time.Second,
+	}
+}
+
+func TestEveryUndecidedVerdictNamesAField(t *testing.T) {
+	for _, property := range checker.Properties {
+		v := judged(t, ofLoad(t, usualLoad()), property)
+		if property == checker.Running {
+			require.NotEqual(t, checker.Undecided, v.Outcome)
+			continue
+		}
+		assert.Regexp(t, `; (to decide it, .*(load\.|lasts|plan|expect|bounds\.)|no change of load, plan or)`,
+			v.Reason, property)
+		plain := judged(t, checker.Input{}, property)
+		assert.NotContains(t, plain.Reason, "to decide it", "a run without a scenario has no fields")
+		assert.NotContains(t, v.Wording, "to decide it")
+	}
+}
+
+func TestAdviceNamesWhatIsMissing(t *testing.T) {
+	cut := func(until time.Duration) []run.Injection {
+		return []run.Injection{
+			{Kind: run.KindIsolate, At: time.Second, Until: until, Bit: true, Machines: []string{"n1"}},
+		}
+	}
+	for _, c := range []struct {
+		property checker.Property
+		change   func(*model.Load)
+		faults   []run.Injection
+		want     string
+	}{
+		{checker.Linearizable, func(l *model.Load) { l.PersistentClients = 0 }, nil, "set load.persistent_clients"},
+		{checker.Linearizable, func(l *model.Load) { l.ReadShare = 0 }, nil, "set load.read_share to 0.5"},
+		{checker.Durable, func(l *model.Load) { l.ReadShare = 1 }, nil, "set load.read_share to 0.5"},
+		{checker.Durable, func(l *model.Load) { l.OperationsPerSecond = 0 }, nil,
+			"set load.operations_per_second to 10"},
+		{checker.Durable, func(l *model.Load) { l.WarmUp = 40 * time.Second }, nil, "set load.warm_up to 8s"},
+		{checker.Converged, func(l *model.Load) { l.ObserveInterval = 0 }, nil, "set load.observe_interval"},
+		{checker.Converged, func(l *model.Load) { l.ObserveInterval = time.Minute }, nil,
+			"set load.observe_interval to 500ms"},
+		{checker.Converged, func(l *model.Load) { l.Stop = 0 }, nil, "set load.stop"},
+		{checker.Converged, nil, cut(50 * time.Second), "set lasts to 80s"},
+		{checker.Converged, nil, cut(0), "add {at: 6s, fault: {kind: heal}} to plan"},
+		{checker.Kept, func(l *model.Load) { l.Protocol = model.GRPC }, nil, "set load.protocol to http"},
+		{checker.LocalReads, nil, nil, "set load.read_modes to [linearizable, local]"},
+		{checker.Pushed, nil, nil, "set load.subscribers to 1"},
+		{checker.Expiry, nil, nil, "add {client: 1, from: 5s} to load.silences"},
+		{checker.NoGhost, nil, nil, "set load.leaving to 1"},
+		{checker.Probed, nil, nil, "set load.servers to 2"},
+		{checker.Services, nil, nil, "set load.variety.operators"},
+		{checker.Exercised, nil, nil, "set load.operations_per_second to 20"},
+	} {
+		load := usualLoad()
+		if c.change != nil {
+			c.change(&load)
+		}
+		v := judged(t, ofLoad(t, load, c.faults...), c.property)
+		assert.Contains(t, v.Reason, "; to decide it, "+c.want, c.property)
+	}
+}
+
+// A long run that meets all preconditions, or in which a fault never ends, gains nothing from being longer.
+func TestAdviceAsksForNoLongerRunInVain(t *testing.T) {
+	cut := run.Injection{Kind: run.KindIsolate, At: time.Second, Bit: true, Machines: []string{"n1"}}
+	for _, faults := range [][]run.Injection{nil, {cut}} {
+		for _, property := range checker.Properties {
+			in := ofLoad(t, usualLoad(), faults...)
+			in.Run.Lasted = time.Hour
+			v := judged(t, in, property)
+			assert.NotRegexp(t, `(set|raise) lasts`, v.Reason, property)
+			reworded := v
+			reworded.Reason, reworded.Wording = "", ""
+			assert.Equal(t, checker.Advise(in, v), checker.Advise(in, reworded), property)
+		}
+	}
+}

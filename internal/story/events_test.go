@@ -1,0 +1,22 @@
+package story
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+)
+
+func TestALeaderThatAPollFoundWasNotElectedThen(t *testing.T) {
+	polled := map[string]any{"state": "leader", "by": "muster"}
+	var texts []string
+	for _, e := range elections(Input{Run: run.Run{Stage: "live"}, Events: []run.NodeEvent{
+		{Machine: "n1", Name: run.EventRaftState, Attributes: polled},
+		{T: 9 * time.Second, Machine: "n2", Name: run.EventRaftState, Attributes: polled},
+	}}) {
+		texts = append(texts, e.Text)
+	}
+	require.Equal(t, []string{"n1 was the leader at 0.0 s.", "n2 was elected at 9.0 s."}, texts)
+}
