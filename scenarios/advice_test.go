@@ -108,6 +108,7 @@ func (c adviceCase) follow(t *testing.T) {
 
 const (
 	calling   = "load.operations_per_second=10; load.read_share=0.5; "
+	nacos1    = "profiles=[nacos1]; cluster.arguments=[--profile, nacos1]; "
 	observed  = "load.observe_interval=1s; "
 	ephemeral = "load.ephemeral_clients=1; load.ephemeral_services=1; load.heartbeat_interval=1s; "
 	paused    = `plan[]={at: 5s, fault: {kind: pause, on: [any]}}; lasts=7s; `
@@ -117,6 +118,7 @@ const (
 )
 
 func followAll(t *testing.T, cases []adviceCase) {
+	t.Parallel()
 	for _, c := range cases {
 		t.Run(string(c.property)+" "+cmp.Or(c.fields, "at once"), func(t *testing.T) {
 			t.Parallel()
@@ -127,7 +129,8 @@ func followAll(t *testing.T, cases []adviceCase) {
 
 func TestFollowingAdviceDecidesTheVerdict(t *testing.T) {
 	followAll(t, []adviceCase{
-		{checker.LocalReads, "", "operations_per_second read_share read_modes"},
+		// In the other profile, a local read may be half a second old even on one node.
+		{checker.LocalReads, nacos1, "operations_per_second read_share read_modes"},
 		{checker.Converged, "", "ephemeral_clients observe_interval"},
 		{checker.Durable, calling + observed + paused, "plan lasts"},
 		{checker.NoLoss, provider + observed + "lasts=12s", ""},

@@ -1,18 +1,17 @@
 package scenarios_test
 
 import (
-	"context"
 	"flag"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -29,59 +28,6 @@ var (
 	seedFlag     = flag.Uint64("seed", 1, "the seed of the catalog's runs")
 	scenarioFlag = flag.String("scenario", "", "run only this scenario of the catalog")
 )
-
-// guests are built once for all tests.
-var guests = sync.OnceValues(func() (*simulated.Programs, error) {
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return nil, err
-	}
-	return simulated.BuildPrograms(context.Background(), root)
-})
-
-// runOnce executes one run on the simulated stage.
-func runOnce(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) (run.Run, run.Folder) {
-	t.Helper()
-	programs, err := guests()
-	require.NoError(t, err)
-	folder := run.Folder(filepath.Join(t.TempDir(), "run"))
-	stage := simulated.New(programs, simulated.Options{Trace: level})
-	defer func() { require.NoError(t, stage.Close()) }()
-	result, err := scenarios.Drive(t.Context(), stage, scenario, seed, folder)
-	require.NoErrorf(t, err, "%s with seed %d", scenario.Name, seed)
-	return result, folder
-}
-
-// judged executes one run and returns its verdicts by property.
-func judged(t *testing.T, scenario scenarios.Scenario, seed uint64) map[checker.Property]checker.Verdict {
-	t.Helper()
-	_, folder := runOnce(t, scenario, seed, trace.Normal)
-	return verdictsOn(t, scenario, seed, folder)
-}
-
-// verdictsOn judges a finished run, and requires that every fault was injected.
-func verdictsOn(
-	t *testing.T, scenario scenarios.Scenario, seed uint64, folder run.Folder,
-) map[checker.Property]checker.Verdict {
-	t.Helper()
-	verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
-	require.NoError(t, err)
-	plan, err := folder.ReadPlan()
-	require.NoError(t, err)
-	require.Len(t, plan.Strikes, len(scenario.Drawn(seed).Plan))
-	for _, injection := range plan.Strikes {
-		require.Truef(t, injection.Skipped == "" || injection.Ends(),
-			"%s: simulated machines support every fault", injection.Text)
-	}
-	events, err := folder.NodeEvents()
-	require.NoError(t, err)
-	requireMembersAsAsked(t, scenario, plan, events)
-	byProperty := map[checker.Property]checker.Verdict{}
-	for _, verdict := range verdicts {
-		byProperty[verdict.Property] = verdict
-	}
-	return byProperty
-}
 
 // inNacos1 are the scenarios that run in both profiles: in them the nodes' views part and come together
 // again, or instances expire, which the generations do each in their own way.
@@ -112,12 +58,14 @@ func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {
 	return jobs
 }
 
+// TestCatalog ends before the parallel tests begin, which use its runs as controls.
 func TestCatalog(t *testing.T) {
+	slow.Long(t)
 	jobs := jobsOfCatalog(t)
 	verdicts := make([]map[checker.Property]checker.Verdict, len(jobs))
 	programs, err := guests()
 	require.NoError(t, err)
-	newStage := func() scenarios.Stage { return simulated.New(programs, simulated.Options{Trace: trace.Normal}) }
+	newStage := func() scenarios.Stage { return simulated.New(programs, simulated.Options{Trace: trace.None}) }
 	workers := runtime.GOMAXPROCS(0)
 	t.Run("runs", func(t *testing.T) {
 		for _, family := range scenarios.Families(jobs, (len(jobs)+workers-1)/workers) {

@@ -96,6 +96,7 @@ func corruptions() []corruption {
 
 // TestCorruptedVarietyIsViolated damages what the node really answered, and requires a violation every time.
 func TestCorruptedVarietyIsViolated(t *testing.T) {
+	t.Parallel()
 	const stop, settled, times = 24 * time.Second, 49 * time.Second, 5
 	for _, variant := range []struct {
 		name    string
@@ -177,6 +178,7 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 
 // TestCorruptedScriptsAreViolated is like TestCorruptedVarietyIsViolated, for what only scripted clients record.
 func TestCorruptedScriptsAreViolated(t *testing.T) {
+	t.Parallel()
 	last := func(records []model.Record, call model.Call) *model.Record {
 		for i, r := range slices.Backward(records) {
 			if r.Call == call && r.Phase != model.Invoke {

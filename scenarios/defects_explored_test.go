@@ -18,9 +18,11 @@ import (
 func TestRareDefectsAreNoticed(t *testing.T) {
 	all, err := scenarios.ReadFile("testdata/defects.json")
 	require.NoError(t, err)
-	slow.Test(t, "it runs up to eight seeds for each defect")
+	slow.Test(t, "it searches for a failing seed for each defect")
+	t.Parallel()
 	for _, broken := range all {
 		t.Run(broken.Name, func(t *testing.T) {
+			t.Parallel()
 			outcome := func(s scenarios.Scenario, seed uint64) checker.Outcome {
 				_, folder := runOnce(t, s, seed, trace.None)
 				verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
@@ -29,24 +31,21 @@ func TestRareDefectsAreNoticed(t *testing.T) {
 			}
 			healthy := broken
 			healthy.Cluster.Failpoints = nil
-			for seed := uint64(1); seed <= 8; seed++ {
-				if outcome(broken, seed) == checker.Violated {
-					require.Equal(t, checker.Holds, outcome(healthy, seed), "without the defect")
-					return
-				}
-			}
-			t.Error("noticed with none of eight seeds")
+			seed := firstSeed(t, func(seed uint64) bool { return outcome(broken, seed) == checker.Violated })
+			require.Equal(t, checker.Holds, outcome(healthy, seed), "without the defect")
 		})
 	}
 }
 
-// Each race shows with some of the seeds. It shows with none of them without preemption, and needs its defect.
+// Each race shows with some seed, and needs both preemption and its defect.
 func TestRareDefectsThatAreRaces(t *testing.T) {
 	all, err := scenarios.ReadFile("testdata/races.json")
 	require.NoError(t, err)
-	slow.Test(t, "it runs twelve seeds twice for each defect")
+	slow.Test(t, "it searches for a failing seed for each defect")
+	t.Parallel()
 	for _, racy := range all {
 		t.Run(racy.Name, func(t *testing.T) {
+			t.Parallel()
 			fails := func(s scenarios.Scenario, seed uint64) bool {
 				result := runner.Runner{System: runnertest.Own(t)}.One(t.Context(),
 					scenarios.Job{Scenario: s, Seed: seed, Folder: run.Folder(t.TempDir())})
@@ -55,17 +54,13 @@ func TestRareDefectsThatAreRaces(t *testing.T) {
 					return v.Outcome == checker.Violated
 				})
 			}
-			healthy, calm, failed := racy, racy, 0
+			healthy, calm := racy, racy
 			healthy.Cluster.Failpoints, calm.Plan = nil, nil
-			for seed := uint64(1); seed <= 12; seed++ {
+			seed := firstSeed(t, func(seed uint64) bool {
 				require.False(t, fails(calm, seed), "seed %d without preemption", seed)
-				if fails(racy, seed) {
-					failed++
-					require.False(t, fails(healthy, seed), "seed %d without the defect", seed)
-				}
-			}
-			t.Logf("it shows with %d of 12 seeds", failed)
-			require.Positive(t, failed)
+				return fails(racy, seed)
+			})
+			require.False(t, fails(healthy, seed), "without the defect")
 		})
 	}
 }

@@ -5,13 +5,13 @@ import (
 	"path"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -58,40 +58,48 @@ var defective = []struct {
 	{"registry/snapshotWithoutThreshold", "whole-registry", restartedAtRest, []checker.Property{checker.Services}},
 }
 
-// Each defect violates its properties with one of eight seeds. Without the defect they hold with each seed tried, so a
-// false alarm does not count as a detection.
+// Each defect violates its properties with some seed. Without the defect they hold with that seed, so a false alarm
+// does not count as a detection.
+//
+// A changed scenario needs a control run of its own. It is in the slow tier, unless it is the only test of a property.
 func TestDefectsAreNoticed(t *testing.T) {
-	var unchanged sync.Map // the control runs of unchanged scenarios, which defects share
+	t.Parallel()
+	tested := map[checker.Property]bool{}
 	for _, c := range defective {
+		for _, property := range c.noticed {
+			tested[property] = tested[property] || c.change == nil
+		}
+	}
+	for _, c := range defective {
+		additional := c.change != nil && tested[c.noticed[0]]
+		tested[c.noticed[0]] = true
 		t.Run(fmt.Sprintf("%s: %s", path.Base(c.defect), c.noticed[0]), func(t *testing.T) {
+			if additional {
+				slow.Test(t, "it makes two long runs for a property that another defect tests too")
+			}
 			t.Parallel()
 			healthy, err := scenarios.Find(c.scenario)
 			require.NoError(t, err)
-			controls := &unchanged
 			if c.change != nil {
 				c.change(&healthy)
-				controls = new(sync.Map)
+			} else { // exactly as TestCatalog has run it
+				healthy, err = healthy.As(healthy.Profiles[0])
+				require.NoError(t, err)
 			}
 			broken := healthy
 			broken.Cluster = healthy.Cluster.With(c.defect)
 			// Some defects show only if a request comes at the right moment: the rarest with about every second seed.
-			var missed []string
-			for seed := uint64(1); seed <= 8; seed++ {
-				key := fmt.Sprint(c.scenario, " ", seed)
-				control, known := controls.Load(key)
-				if !known {
-					control = judged(t, healthy, seed)
-					controls.Store(key, control)
+			seed := firstSeed(t, func(seed uint64) bool {
+				missed := unnoticed(judged(t, broken, seed), c.noticed)
+				for _, verdict := range missed {
+					t.Logf("seed %d: %s", seed, verdict)
 				}
-				for _, property := range c.noticed {
-					verdict := control.(map[checker.Property]checker.Verdict)[property]
-					require.Equal(t, checker.Holds, verdict.Outcome, "seed %d without the defect: %s", seed, verdict)
-				}
-				if missed = unnoticed(judged(t, broken, seed), c.noticed); len(missed) == 0 {
-					return
-				}
+				return len(missed) == 0
+			})
+			control := judged(t, healthy, seed)
+			for _, property := range c.noticed {
+				require.Equal(t, checker.Holds, control[property].Outcome, "without the defect: %s", control[property])
 			}
-			t.Errorf("with none of eight seeds: %s", strings.Join(missed, "; "))
 		})
 	}
 }

@@ -17,6 +17,7 @@ import (
 // Each run loses what was written before a power cut. The cluster then takes writes again, and clients overwrite the
 // loss. durable must report it all the same, also for a registry that offers only local reads.
 func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
+	t.Parallel()
 	read, err := scenarios.ReadFile("testdata/all-data-lost.json")
 	require.NoError(t, err)
 	lyingDisks := read[0]
@@ -30,7 +31,7 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario scenarios.Scenario
 		seeds    uint64
-	}{"lying disks": {lyingDisks, 5}, "neverSync": {neverSync, 1}} {
+	}{"lying disks": {lyingDisks, campaign(5)}, "neverSync": {neverSync, 1}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for seed := uint64(1); seed <= c.seeds; seed++ {
@@ -60,9 +61,10 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 
 // With hashicorp/raft's own handler for heartbeats, the former leader keeps a write that the others never get.
 func TestAFormerLeaderAppendsNothingInItsSuccessorsTerm(t *testing.T) {
+	t.Parallel()
 	read, err := scenarios.ReadFile("testdata/former-leader.json")
 	require.NoError(t, err)
-	for seed := uint64(1); seed <= 4; seed++ {
+	for seed := uint64(1); seed <= campaign(4); seed++ {
 		verdicts := judged(t, read[0], seed)
 		for property := range read[0].Expect {
 			require.Equal(t, checker.Holds, verdicts[property].Outcome, "seed %d: %s", seed, verdicts[property])

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/salt"
 	"muster/model/run"
 )
 
@@ -129,6 +130,7 @@ var wordsOf = map[run.Kind]string{
 // Each kind validates, is resolved and said in words, and what lasts is undone: this is what every stage and report
 // relies on.
 func TestEveryKind(t *testing.T) {
+	t.Setenv(salt.Variable, "") // the expected texts name the nodes that one seed draws
 	for _, kind := range run.Kinds() {
 		t.Run(string(kind), func(t *testing.T) {
 			fault, sampled := samples[kind]

@@ -14,11 +14,13 @@ import (
 
 // The scenarios tolerate nothing.
 func TestALateHeartbeatUndoesNoDeregistration(t *testing.T) {
+	t.Parallel()
 	all, err := scenarios.ReadFile("testdata/deregistrations.json")
 	require.NoError(t, err)
 	for _, s := range all {
 		t.Run(s.Name, func(t *testing.T) {
-			for i := range uint64(9) {
+			t.Parallel()
+			for i := range campaign(9) {
 				verdict := judged(t, s, *s.Seed+i)[checker.NoGhost]
 				require.Equal(t, checker.Holds, verdict.Outcome, "seed %d: %s", *s.Seed+i, verdict.Reason)
 			}
@@ -28,20 +30,24 @@ func TestALateHeartbeatUndoesNoDeregistration(t *testing.T) {
 
 // Each run is judged with and without a tolerance. The verdicts must differ exactly where that has excused something.
 func TestTheNodeNeedsItsTolerances(t *testing.T) {
+	t.Parallel()
 	all, err := scenarios.ReadFile("testdata/tolerances.json")
 	require.NoError(t, err)
-	for tolerance, seeds := range map[checker.Tolerance]uint64{
-		checker.UnreplicatedWrite: 2, checker.MemoryOnly: 1, checker.LateUpdate: 6, checker.StaleConnection: 4,
-		checker.ProtectThreshold: 1,
+	for _, tolerance := range []checker.Tolerance{
+		checker.UnreplicatedWrite, checker.MemoryOnly, checker.LateUpdate, checker.StaleConnection,
+		checker.ProtectThreshold,
 	} {
 		t.Run(string(tolerance), func(t *testing.T) {
-			excused := 0
-			for _, s := range all {
-				for seed := uint64(1); seed <= seeds && strings.HasPrefix(s.Name, string(tolerance)); seed++ {
-					excused += excusedBy(t, tolerance, s, seed)
+			t.Parallel()
+			firstSeed(t, func(seed uint64) bool {
+				excused := 0
+				for _, s := range all {
+					if strings.HasPrefix(s.Name, string(tolerance)) {
+						excused += excusedBy(t, tolerance, s, seed)
+					}
 				}
-			}
-			require.Positive(t, excused, "no run needs the tolerance")
+				return excused > 0
+			})
 		})
 	}
 }
