@@ -7,10 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
-
 	"golang.org/x/net/http2"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -49,13 +47,15 @@ func TestStart(t *testing.T) {
 		`"ip":"10.0.0.1"`)
 }
 
-// A client or peer that has lost power never confirms the shutdown of its gRPC connection.
+// A client or peer that has lost power never confirms the shutdown of its gRPC connection. gRPC alone would
+// wait 5 s for that, and then send a second GOAWAY frame.
 func TestStopsInSpiteOfSilentConnections(t *testing.T) {
 	addresses, err := loopback.Addresses(1)
 	require.NoError(t, err)
 	n, err := node.Start(t.Context(),
 		node.Options{Address: addresses[0], Data: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
+	var connections []*http2.Framer
 	for _, offset := range []int{rpc.SDKOffset, rpc.ClusterOffset} {
 		at, err := rpc.Offset(addresses[0], offset)
 		require.NoError(t, err)
@@ -72,10 +72,18 @@ func TestStopsInSpiteOfSilentConnections(t *testing.T) {
 			settings, ok := frame.(*http2.SettingsFrame)
 			acknowledged = ok && settings.IsAck()
 		}
+		connections = append(connections, frames)
 	}
-	began := time.Now()
 	require.NoError(t, n.Stop(t.Context()))
-	require.Less(t, time.Since(began), 6*time.Second, "gRPC alone waits 6 s for each port")
+	for _, frames := range connections {
+		goAways := 0
+		for frame, err := frames.ReadFrame(); err == nil; frame, err = frames.ReadFrame() {
+			if frame.Header().Type == http2.FrameGoAway {
+				goAways++
+			}
+		}
+		require.Less(t, goAways, 2, "the node waited for gRPC's own timeout")
+	}
 }
 
 // ask sends a request for instances, and returns the answer's body.

@@ -6,11 +6,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
-// Each planted bug is found and shrunk within two minutes of CPU time. Its saved case fails for as long as the bug is
-// there.
+// Each planted bug is found and shrunk. Its saved case fails for as long as the bug is there. The search stops at the
+// first failure, and its limit is thirty times the longest one measured (docs/go-test.md).
 func TestPlantedBugsAreFound(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
@@ -22,7 +21,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			if err := os.CopyFS(copied, os.DirFS("..")); err != nil {
 				t.Fatal(err)
 			}
-			run := func(bug, want string, flags ...string) (cpu time.Duration) {
+			run := func(bug, want string, flags ...string) {
 				t.Helper()
 				test := exec.Command(self, append(flags, "-test.run=TestStoreIsLinearizable", "-test.parallel=1")...)
 				test.Dir, test.Env = filepath.Join(copied, "test"), append(os.Environ(), "BUG="+bug)
@@ -33,13 +32,9 @@ func TestPlantedBugsAreFound(t *testing.T) {
 				if from := strings.Index(string(output), "shrunk in"); from >= 0 {
 					t.Logf("%s", output[from:])
 				}
-				return test.ProcessState.UserTime() + test.ProcessState.SystemTime()
 			}
 			run("", "PASS") // builds the store
-			cpu := run(bug, "have no valid order", "-muster.for=30m")
-			if t.Logf("%.0f s of CPU time", cpu.Seconds()); cpu > 2*time.Minute {
-				t.Error("that is more than two minutes")
-			}
+			run(bug, "have no valid order", "-muster.for=30m")
 			run(bug, ".json still fails")
 			run("", "PASS")
 		})

@@ -18,22 +18,15 @@ import (
 // shell runs a command in a folder, with additional environment variables, and requires it to succeed.
 func shell(t *testing.T, folder string, environment []string, command string) string {
 	t.Helper()
-	said, _ := timed(t, folder, environment, command)
-	return said
-}
-
-// timed is like shell, and also returns the CPU time.
-func timed(t *testing.T, folder string, environment []string, command string) (said string, worked time.Duration) {
-	t.Helper()
 	began := time.Now()
 	c := exec.Command("bash", "-euo", "pipefail", "-c", command)
 	c.Dir = folder
 	c.Env = append(os.Environ(), environment...)
 	out, err := c.CombinedOutput()
-	worked = c.ProcessState.UserTime() + c.ProcessState.SystemTime()
+	worked := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
 	t.Logf("%s\n(%.1f s, %.1f s of CPU time)\n%s", command, time.Since(began).Seconds(), worked.Seconds(), out)
 	require.NoError(t, err)
-	return string(out), worked
+	return string(out)
 }
 
 // root is the top of the source tree.
@@ -108,11 +101,15 @@ func TestPacked(t *testing.T) {
 	archive := root(t) + "/build/dist/muster-test-linux-" + runtime.GOARCH + ".tar.gz"
 	shell(t, container, nil, "mkdir work tmp && tar xzf '"+archive+"' && mv muster-test-* usr")
 	requireLicences(t, filepath.Join(container, "usr"))
-	said, worked := timed(t, container, nil, "unshare --mount bash -c 'mkdir proc && mount --bind /proc proc && "+
+	said := shell(t, container, nil, "unshare --mount bash -c 'mkdir proc && mount --bind /proc proc && "+
 		"env -i HOME=/work PATH=/usr/bin:/usr/sbin chroot . "+
 		"/usr/bin/muster simulate leader-isolated --seed 7 --out /work/runs'")
 	require.Contains(t, said, "every verdict as expected")
-	require.Less(t, worked, 20*time.Second, "nothing is left to compile, so that two processors are done within 10 s")
+	// wazero takes minutes to compile a guest, so all its code in the cache must come from the archive. muster's own
+	// engine translates functions as they run.
+	require.Empty(t, shell(t, container, nil, `mkdir -p work/.cache/muster/wazero && cd work/.cache/muster/wazero
+		packed=$OLDPWD/usr/lib/muster/build/guests/compiled
+		find . -type f ! -path './translated/*' ! -exec test -f "$packed/{}" ';' -print`))
 }
 
 // TestOthersCI runs the action's script in a checkout of somebody else's, with a scenario that there is, and one that
