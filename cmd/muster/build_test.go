@@ -11,9 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/exit"
+	"muster/internal/testing/slow"
 )
 
 func TestBuildKeepsTheModule(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	folder := t.TempDir()
 	code, out, stderr := invoke(t, "build", "./testdata/ring", "-o", folder)
 	require.Equal(t, exit.OK, code, stderr)
@@ -28,18 +31,4 @@ func TestBuildKeepsTheModule(t *testing.T) {
 	require.NotEmpty(t, fromSource, stderr)
 	require.Equal(t, code, fileCode)
 	require.Equal(t, fromSource, fromFile)
-}
-
-func TestBuildSaysWhatCannotRun(t *testing.T) {
-	folder := t.TempDir()
-	require.NoError(t,
-		os.WriteFile(filepath.Join(folder, "go.mod"), []byte("module example/mapper\n\ngo 1.26\n"), 0o644))
-	require.NoError(t, os.WriteFile(filepath.Join(folder, "main.go"),
-		[]byte("package main\n\nimport \"syscall\"\n\nfunc main() { syscall.Ptrace(0) }\n"), 0o644))
-	for _, command := range []string{"build", "run"} {
-		code, _, stderr := invoke(t, command, folder)
-		require.Equal(t, exit.Failed, code)
-		require.Contains(t, stderr, folder+": example/mapper cannot run on simulated machines as it is:")
-		require.Contains(t, stderr, "example/mapper: lacks syscall.Ptrace")
-	}
 }

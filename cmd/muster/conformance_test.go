@@ -10,11 +10,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/exit"
+	"muster/internal/testing/slow"
 	"muster/nodes/golden"
-	"muster/nodes/loopback"
 )
 
 func TestConformance(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	out := t.TempDir()
 	code, stdout, stderr := invoke(t, "conformance", "--profile", "nacos2", "--only",
 		"v1-operator/cluster-", "--out", out)
@@ -37,20 +39,4 @@ func TestConformance(t *testing.T) {
 		"v2-errors/beat-bad-json", "--strict", "98")
 	require.Equal(t, exit.Unexpected, code, "the case is a deliberate difference")
 	require.Contains(t, stderr, "0.0 % of the cases are identical, but --strict requires 98 %")
-	code, _, stderr = invoke(t, "conformance", "--profile", "nacos1", "--only", "nothing-like-it")
-	require.Equal(t, exit.Failed, code)
-	require.Contains(t, stderr, `--only "nothing-like-it" matches no case`)
-}
-
-func TestConformanceOfAnUnreachableTarget(t *testing.T) {
-	unused, err := loopback.Addresses(1)
-	require.NoError(t, err)
-	for target, want := range map[string]string{
-		unused[0]:   "give the ip:port of a running node",
-		"localhost": "list all nodes, as in",
-	} {
-		code, _, stderr := invoke(t, "conformance", "--target", target)
-		require.Equal(t, exit.Failed, code)
-		require.Contains(t, stderr, want)
-	}
 }

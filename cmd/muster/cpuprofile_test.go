@@ -9,10 +9,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/exit"
+	"muster/internal/testing/slow"
 	"muster/sim/machine"
 )
 
 func TestCPUProfileRepeatsAFinishedRun(t *testing.T) {
+	slow.Long(t)
 	if err := machine.Translates(); err != nil {
 		t.Skipf("run this on linux/amd64 without MUSTER_ENGINE: %v", err)
 	}

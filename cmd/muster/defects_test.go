@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/runner/runnertest"
 	"muster/scenarios"
 )
 
@@ -33,16 +32,4 @@ func TestDefectsAreThoseOfTheNode(t *testing.T) {
 		listed = append(listed, d.Name)
 	}
 	require.ElementsMatch(t, names, listed)
-}
-
-func TestAScenarioBringsItsSeed(t *testing.T) {
-	scenario := runnertest.Brief()
-	scenario.Name, scenario.Seed = "seeded", new(uint64(0))
-	file := filepath.Join(t.TempDir(), "seeded.json")
-	require.NoError(t, os.WriteFile(file, []byte(scenario.Text()), 0o666))
-	for want, flags := range map[string][]string{"seeded-seed0": nil, "seeded-seed1": {"--seed", "1"}} {
-		out := t.TempDir()
-		_, _, stderr := invoke(t, append([]string{"simulate", file, "--out", out}, flags...)...)
-		require.DirExists(t, filepath.Join(out, want), stderr)
-	}
 }

@@ -14,6 +14,7 @@ import (
 	"muster/internal/command/simulate"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/runs"
+	"muster/internal/testing/slow"
 	"muster/scenarios/explore"
 )
 
@@ -27,9 +28,12 @@ func foundIn(t *testing.T, stdout string) string {
 	return found[1]
 }
 
+// A search takes a few runs to find this defect (docs/explore.md), and stops there.
 func TestExploreFindsADefect(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	code, stdout, stderr := invoke(t, "explore", "--defect", "consensus/readBeforeApply", "--for", "24h",
-		"--runs", "30", "--jobs", "2", "--out", t.TempDir())
+		"--runs", "500", "--jobs", "2", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Contains(t, stdout, "linearizable is violated")
 	require.NotContains(t, stdout, "muster's own node")
@@ -44,6 +48,8 @@ func TestExploreFindsADefect(t *testing.T) {
 }
 
 func TestExploreFindsANodeThatExits(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	code, stdout, stderr := invoke(t, "explore", "--node", "./testdata/mortal", "--for", "24h", "--runs", "3",
 		"--jobs", "1", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)
@@ -72,39 +78,20 @@ func (c *cancelAt) Write(p []byte) (int, error) {
 }
 
 func TestExploreIsInterrupted(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	stderr := &cancelAt{text: "exploring in", cancel: cancel}
 	require.Equal(t, exit.Failed, execute(ctx, []string{"explore", "-j1", "--out", t.TempDir()}, io.Discard, stderr))
 	require.Contains(t, stderr.String(), "repeat the command to resume")
 }
 
-func TestExploreRefusesWrongFlags(t *testing.T) {
+func TestExploreCannotIgnoreEveryProperty(t *testing.T) {
 	var all []string
 	for _, property := range explore.Properties {
 		all = append(all, string(property))
 	}
-	for flags, want := range map[string]string{
-		"--for 0s":                           "--for must be positive",
-		"--preempt=often":                    "must be true or false",
-		"--for 10":                           "--for must be a duration with a unit",
-		"--defect storage/lostVot":           "storage/lostVote",
-		"--ignore speed":                     `cannot ignore "speed"; did you mean spread?`,
-		"--protocol grpc --profile nacos1":   "does not support grpc",
-		"--ignore " + strings.Join(all, ","): "all prop",
-	} {
-		code, _, stderr := invoke(t, strings.Fields("explore "+flags)...)
-		require.Equal(t, exit.Failed, code, flags)
-		require.Contains(t, stderr, want)
-	}
-}
-
-func TestPreemptNeedsRandomFaults(t *testing.T) {
-	for line, want := range map[string]string{
-		"find nats#7564 --preempt":   "--preempt applies to hunts, but nats#7564 has a fixed scenario",
-		"sweep calm --preempt=false": "--preempt needs --hunt",
-	} {
-		code, _, stderr := invoke(t, append(strings.Fields(line), "--out", t.TempDir())...)
-		require.Equal(t, exit.Failed, code, line)
-		require.Contains(t, stderr, want)
-	}
+	code, _, stderr := invoke(t, "explore", "--ignore", strings.Join(all, ","))
+	require.Equal(t, exit.Failed, code)
+	require.Contains(t, stderr, "all prop")
 }

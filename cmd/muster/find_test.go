@@ -27,29 +27,6 @@ func TestFindingsAreListed(t *testing.T) {
 		require.Contains(t, stdout, b.Name)
 		require.Contains(t, stdout, b.Source)
 	}
-	for want, arguments := range map[string][]string{
-		"choose one of nats#7564":      {"find", "nats#1"},
-		"must be at least 1":           {"find", "nats#7564", "--seeds", "0"},
-		"use only one":                 {"find", "nats#7564", "--mended", "--release", "v2.12.1"},
-		"both choose a version":        {"find", "kitex#11", "--fixed", "--release", "v0.3.0"},
-		"kitex#11":                     {"find", "kitex#12"},
-		"no fix is known":              {"find", "etcd", "--mended"},
-		"--for must be positive":       {"find", "etcd", "--for", "-1s"},
-		"--table cannot be combined":   {"find", "--table", emptyPage(t), "--keep-going"},
-		"has rows only for known bugs": {"find", "etcd", "--table", "../../docs/findings.md"},
-		"no place for the table":       {"find", "--table", emptyPage(t)},
-		"no such file or director":     {"find", "--table", filepath.Join(t.TempDir(), "none.md")},
-	} {
-		code, _, stderr := invoke(t, arguments...)
-		require.Equal(t, exit.Failed, code)
-		require.Contains(t, stderr, want)
-	}
-}
-
-func emptyPage(t *testing.T) string {
-	path := filepath.Join(t.TempDir(), "page.md")
-	require.NoError(t, os.WriteFile(path, nil, 0o666))
-	return path
 }
 
 // TestExamplesOfFindings finds two bugs again, with the server as it was released, and replays a run.
@@ -86,7 +63,7 @@ func TestExamplesOfFindings(t *testing.T) {
 
 	// The second find is of the same release. It gets a row in a table, in which another bug keeps its own.
 	const kept = "| [raft#612](somewhere) | as it was |\n"
-	file := emptyPage(t)
+	file := filepath.Join(t.TempDir(), "page.md")
 	require.NoError(t, os.WriteFile(file, []byte(find.TableBegin+kept+page.TableEnd), 0o666))
 	code, stdout, stderr = invoke(t, "find", "nats#7567", "--out", out, "--table", file, "--searches", "1")
 	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
@@ -96,14 +73,15 @@ func TestExamplesOfFindings(t *testing.T) {
 	require.Contains(t, string(table), kept)
 }
 
-// TestExamplesOfEtcdAndRaft finds bugs of both within fixed seeds. The same seeds must pass on the fixed build.
+// TestExamplesOfEtcdAndRaft finds bugs of both within a budget of seeds; the rarest shows with about one in five.
+// The same seeds must pass on the fixed build.
 func TestExamplesOfEtcdAndRaft(t *testing.T) {
 	slow.Test(t, "it builds released servers")
 	for _, name := range []string{"etcd#20221", "raft#612", "raft#695"} { // those that need the fewest builds
 		t.Run(name, func(t *testing.T) {
 			bug, err := findings.Find(name)
 			require.NoError(t, err)
-			code, stdout, stderr := invoke(t, "find", name, "--seed", "1", "--seeds", "20", "--out", t.TempDir())
+			code, stdout, stderr := invoke(t, "find", name, "--seed", "1", "--seeds", "100", "--out", t.TempDir())
 			require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
 			search, control, _ := strings.Cut(stdout, "\n"+bug.Mended.String()+"\n")
 			search, unpreempted, race := strings.Cut(search, " without preemption\n")

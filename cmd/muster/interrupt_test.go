@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -15,6 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/exit"
+	"muster/internal/engine/runner/runnertest"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -71,12 +72,9 @@ func TestOutliveReaders(t *testing.T) {
 
 // The bound allows for a busy host. A guest that is not interrupted computes for half a minute on each machine.
 func TestASignalEndsBusyGuests(t *testing.T) {
-	const inside = "MUSTER_TEST_ARGUMENTS"
-	if arguments := os.Getenv(inside); arguments != "" {
-		os.Args = append([]string{"muster"}, strings.Split(arguments, "\n")...)
-		main()
-	}
-	spinning := briefly()
+	slow.Long(t)
+	t.Parallel()
+	spinning := runnertest.Brief()
 	spinning.Cluster.Arguments = []string{"--bug", "spin"}
 	out := t.TempDir()
 	for name, c := range map[string]struct {
@@ -95,8 +93,8 @@ func TestASignalEndsBusyGuests(t *testing.T) {
 			require.NoError(t, err)
 			defer printed.Close()
 			var stderr bytes.Buffer
-			command := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestASignalEndsBusyGuests$")
-			command.Env = append(os.Environ(), inside+"="+strings.Join(c.arguments, "\n"), "MUSTER_ENGINE=own")
+			command := exec.CommandContext(t.Context(), "muster", c.arguments...)
+			command.Env = append(os.Environ(), "MUSTER_ENGINE=own")
 			command.Stdout, command.Stderr = printed, &stderr
 			require.NoError(t, command.Start())
 			require.Eventually(t, func() bool {
@@ -115,15 +113,6 @@ func TestASignalEndsBusyGuests(t *testing.T) {
 			require.Regexp(t, `interrupted( after|: 0 of 1 runs)`, stderr.String())
 		})
 	}
-}
-
-func TestATargetThatIsNotThereLeavesNoFolder(t *testing.T) {
-	out := filepath.Join(t.TempDir(), "runs")
-	code, stdout, stderr := invoke(t, "live", "calm", "--target", "http://127.0.0.1:1", "--out", out)
-	require.Equal(t, exit.Failed, code)
-	require.Empty(t, stdout)
-	require.Regexp(t, `^muster: --target: the target does not answer: [^\n]*refused\n$`, stderr)
-	require.NoDirExists(t, out)
 }
 
 func TestTerminationHasADeadline(t *testing.T) {

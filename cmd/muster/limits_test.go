@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	scenarioscmd "muster/internal/command/scenarios"
-	"muster/internal/engine/exit"
 	"muster/scenarios"
 )
 
@@ -31,18 +30,6 @@ func TestEveryNumberAndDurationHasALimit(t *testing.T) {
 		})
 	}
 	require.Greater(t, tried, 40)
-
-	for line, want := range map[string]string{
-		"simulate calm --seeds 1000000000": "must be at most 200000",
-		"simulate --seeds 100000":          "but the limit is 200000; muster sweep takes more",
-		"simulate calm --jobs 100000":      "must be at most 4096",
-		"run . --machines 100000":          "must be at most 1000",
-		"up etcd --nodes 200":              "must be at most 100",
-	} {
-		code, _, stderr := invoke(t, strings.Fields(line)...)
-		assert.Equal(t, exit.Failed, code, line)
-		assert.Contains(t, stderr, want, line)
-	}
 }
 
 func TestFoldersAndSyntaxesOfScenarios(t *testing.T) {

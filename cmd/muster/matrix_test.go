@@ -3,6 +3,8 @@ package main
 import (
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/findings"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/runner/runnertest"
 	"muster/internal/host/programs"
@@ -23,7 +26,8 @@ import (
 
 // cell is one command with one system. It either works or is refused.
 type cell struct {
-	// line is the command line without the system's flags. SHORT stands for a scenario of three seconds.
+	// line is the command line without the system's flags. SHORT stands for a scenario of three seconds, and
+	// SEED:NAME for the plain seed of a hunt.
 	line string
 	// refused is part of the reason why the combination cannot work.
 	refused string
@@ -48,6 +52,7 @@ const panickingNode = "./testdata/panics"
 // Every system works with every command, or is refused with the reason. The cells of --node run a node that panics,
 // which must violate running and give exit code 1 everywhere.
 func TestMatrixOfSystemsAndCommands(t *testing.T) {
+	t.Parallel()
 	var (
 		replays   = followUp{"replay", exit.OK, "the same run, bit for bit"}
 		passed    = followUp{"shrink", exit.Failed, "the run violated no property"}
@@ -105,7 +110,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneTiming, refused: onlyNacos},
 			{line: oneTable + " etcd@3.5.7 --stage simulated", bare: true, slow: true},
 			{line: oneTable, refused: "give the registries as arguments"},
-			{line: "find etcd@3.5.7 --seeds 1", bare: true, slow: true},
+			{line: "find etcd@3.5.7 --seed SEED:etcd --seeds 1", bare: true, slow: true},
 			{line: "find", refused: asArgument},
 		}},
 		{"zookeeper", "--registry zookeeper", exit.OK, "--registry zookeeper@", []cell{
@@ -119,16 +124,16 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "find zookeeper", bare: true, refused: `unknown finding "zookeeper"; choose one of`},
 		}},
 		{"hunt", "--hunt raft", exit.OK, "muster find", []cell{
-			{line: "simulate", slow: true, then: []followUp{ // an earlier fork might draw a fault without effect
+			{line: "simulate --seed SEED:raft", slow: true, then: []followUp{ // the fork is after the last fault
 				replays, {"fork --at 70s", exit.OK, "1 run, every verdict as expected"}, passed,
 			}},
 			{line: "simulate SHORT", refused: "--hunt draws a scenario from each seed"},
 			{line: "live SHORT", refused: "--hunt cannot run live"},
-			{line: "sweep --seeds 1 -j1", slow: true},
+			{line: "sweep --seed SEED:raft --seeds 1 -j1", slow: true},
 			{line: oneSearch, slow: true},
 			{line: oneTiming, refused: onlyNacos},
 			{line: oneTable, refused: "does not support --hunt: a hunt's clients do not register instances"},
-			{line: "find raft --seeds 1", bare: true, slow: true},
+			{line: "find raft --seed SEED:raft --seeds 1", bare: true, slow: true},
 			{line: "find", refused: asArgument},
 		}},
 		{"target", "--target TARGET", exit.OK, "--target", []cell{
@@ -143,6 +148,10 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 	} {
 		for _, c := range row.cells {
 			t.Run(row.name+"/"+strings.Fields(c.line)[0], func(t *testing.T) {
+				t.Parallel()
+				if c.refused == "" {
+					slow.Long(t)
+				}
 				if c.slow {
 					slow.Test(t, "it builds or fetches a released server")
 				}
@@ -157,22 +166,11 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 					require.NoDirExists(t, out)
 					return
 				}
-				if strings.Contains(stdout, "0 failed, 0 passed, 1 not exercised") {
-					// The hunt ran, and its one seed drew a fault without effect.
-					require.Equal(t, exit.Failed, code, stdout+stderr)
-					return
-				}
-				expected := row.code
-				if row.name == "etcd" && strings.Contains(stdout, "a progress notification goes backwards") {
-					// This release sends progress notifications out of order (etcd#15220), and a hunt may find that.
-					expected = exit.Unexpected
-				}
-				require.Equal(t, expected, code, stdout+stderr)
+				require.Equal(t, row.code, code, stdout+stderr)
 				folders, _ := run.Find(out)
 				if len(folders) == 0 { // sweeps and searches keep only the runs that fail
 					require.Equal(t, exit.OK, code)
-					require.Regexp(t, `1 run, every verdict as expected|runs +1: |seeds 1 to 1, 0 failed, 1 passed`,
-						stdout)
+					require.Regexp(t, `1 run, every verdict as expected|runs +1: |, 0 failed, 1 passed`, stdout)
 				}
 				for _, folder := range folders {
 					result, err := reports.ReadResult(folder)
@@ -208,13 +206,32 @@ func (c cell) arguments(t *testing.T, flags, out string) []string {
 		switch {
 		case argument == "SHORT":
 			arguments[i] = scenarioFile(t, short())
+		case strings.HasPrefix(argument, "SEED:"):
+			arguments[i] = plainSeed(t, strings.TrimPrefix(argument, "SEED:"))
 		case argument == "TARGET" && c.refused != "":
-			arguments[i] = "127.0.0.1:1"
+			unused, err := loopback.Addresses(1)
+			require.NoError(t, err)
+			arguments[i] = unused[0]
 		case argument == "TARGET":
 			arguments[i] = startTarget(t)
 		}
 	}
 	return append(arguments, "--out", out)
+}
+
+// plainSeed returns a seed for which a hunt only kills and restarts servers. That always has an effect, and
+// avoids the known bugs of the released servers, which need watches, preemption or a power cut.
+func plainSeed(t *testing.T, name string) string {
+	hunt, err := findings.Find(name)
+	require.NoError(t, err)
+	for seed := uint64(1); seed <= 100_000; seed++ {
+		s := hunt.On(hunt.Has, seed)
+		if slices.Equal(s.Plan.Kinds(), []run.Kind{run.KindKill, run.KindRestart}) && s.Load.Subscribers == 0 {
+			return strconv.FormatUint(seed, 10)
+		}
+	}
+	t.Fatalf("no seed of the hunt %s is plain", name)
+	return ""
 }
 
 // short returns a scenario without faults whose verdict does not depend on the speed of the host.
@@ -255,7 +272,7 @@ func startTarget(t *testing.T) string {
 // A worker gets a third-party server and its clients through the queue.
 func TestMatrixOfServersOnWorkers(t *testing.T) {
 	slow.Test(t, "it builds released servers")
-	for _, flags := range []string{"calm --registry etcd@3.5.7", "--hunt raft"} {
+	for _, flags := range []string{"calm --registry etcd@3.5.7", "--hunt raft --seed " + plainSeed(t, "raft")} {
 		t.Run(flags, func(t *testing.T) {
 			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), strings.Fields(flags)...)
 			require.Equal(t, exit.OK, code, stdout+stderr)

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"encoding/json"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -10,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/exit"
+	"muster/internal/engine/runner/runnertest"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -26,21 +26,15 @@ func onlyFolder(t *testing.T, parent, pattern string) string {
 }
 
 func TestNodeFlagReplacesTheNode(t *testing.T) {
-	code, _, stderr := invoke(t, "simulate", "calm", "--node", "./testdata/ring", "--out", t.TempDir())
-	require.Equal(t, exit.Failed, code)
-	require.Contains(t, stderr,
-		"testdata/ring does not accept the flag --addr, which these scenarios need: calm\n")
-
+	slow.Long(t)
+	t.Parallel()
 	// This program accepts the flags that every node needs, and no others. It rejects them only after a while.
-	brief, members := briefly(), briefly()
+	brief, members := runnertest.Brief(), runnertest.Brief()
 	brief.Plan, members.Name = nil, "members"
 	members.Plan = scenarios.Plan{scenarios.At(time.Second, scenarios.RemoveNode(scenarios.Node(1)))}
-	text, err := json.Marshal([]scenarios.Scenario{brief, members})
-	require.NoError(t, err)
-	file := filepath.Join(t.TempDir(), "own.json")
-	require.NoError(t, os.WriteFile(file, text, 0o666))
+	file := scenarioFile(t, brief, members)
 	folder := t.TempDir()
-	_, _, stderr = invoke(t, "simulate", file, "--node", "./testdata/idle", "--out", folder)
+	_, _, stderr := invoke(t, "simulate", file, "--node", "./testdata/idle", "--out", folder)
 	require.Regexp(t,
 		`skipped: \S*testdata/idle does not accept the flag --members-file, which these scenarios need: members\n`,
 		stderr)
@@ -56,19 +50,22 @@ func TestNodeFlagReplacesTheNode(t *testing.T) {
 }
 
 func TestAnExitQuotesTheRejectedFlag(t *testing.T) {
-	upgrade := briefly()
+	slow.Long(t)
+	t.Parallel()
+	upgrade := runnertest.Brief()
 	upgrade.Cluster.Arguments = []string{"--snapshot-every", "8"}
 	upgrade.Plan = scenarios.Plan{
 		scenarios.At(0, scenarios.Kill(scenarios.Node(1))), scenarios.At(0, scenarios.Upgrade(scenarios.Victims)),
 	}
-	file := filepath.Join(t.TempDir(), "upgrade.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(upgrade.Text()), 0o666))
+	file := scenarioFile(t, upgrade)
 	_, stdout, stderr := invoke(t, "simulate", file, "--node-next", "./testdata/idle", "--out", t.TempDir())
 	require.Contains(t, stdout+stderr, "exit status 2: flag provided but not defined: -snapshot-every")
 }
 
 // Nodes are upgraded to the package in --node-next, and a replay finds that package again.
 func TestNodesAreUpgradedToNodeNext(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	folder := t.TempDir()
 	code, out, stderr := invoke(t, "simulate", "rolling-upgrade", "--node-next", "../registry",
 		"--trace", "none", "--out", folder)

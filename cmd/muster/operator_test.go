@@ -67,45 +67,6 @@ func TestDryRunsOfTheExamples(t *testing.T) {
 	}
 }
 
-// Nothing listens at the target, so each of these is refused before muster contacts it.
-func TestRefusedOnARunningCluster(t *testing.T) {
-	t.Chdir(t.TempDir())
-	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	require.NoError(t, os.WriteFile("c.yaml", []byte(`
-nodes: [{address: "127.0.0.1:1", name: a}, {address: "127.0.0.2:1", name: b}, {address: "127.0.0.3:1", name: c}]
-faults: {pause: {run: [touch, "ran-{node}"], undo: [touch, "ran-{node}"]}}`), 0o666))
-	words := strings.NewReplacer("TARGET", "--target 127.0.0.1:1,127.0.0.2:1,127.0.0.3:1",
-		"ALLOWED", "--commands c.yaml --allow-faults")
-	for typed, want := range map[string]string{
-		"node-paused TARGET":                       "give your own commands for the faults with --commands",
-		"node-paused TARGET --commands c.yaml":     "needs --allow-faults",
-		"node-paused TARGET --allow-faults":        "need --commands",
-		"node-paused --dry-run":                    "need --commands",
-		"node-paused ALLOWED":                      "need --target",
-		"node-paused --target a:1 ALLOWED":         "c.yaml: line 2, column 19: nodes[0].address: 127.0.0.1:1 is",
-		"leader-killed TARGET ALLOWED":             "leader-killed cannot run: c.yaml has no commands for kill",
-		"anything-goes TARGET ALLOWED":             "anything-goes cannot run",
-		"minority-down TARGET ALLOWED":             "is written for 5 nodes, but --target has 3",
-		"calm TARGET ALLOWED":                      "has no faults",
-		"TARGET ALLOWED":                           "needs a SCENARIO",
-		"--watch":                                  "need --target",
-		"--watch TARGET ALLOWED":                   "cannot be combined with --commands",
-		"--watch TARGET node-paused":               "--watch injects none",
-		"--watch TARGET --for 100h":                "--for must be 1s to",
-		"--watch TARGET --for 0s":                  "--for must be",
-		"calm --for 1m":                            "--for needs --watch",
-		"--undo all":                               "must be run, list or discard",
-		"calm TARGET ALLOWED --dry-run --undo run": "--dry-run changes nothing",
-	} {
-		code, _, stderr := invoke(t, strings.Fields("live "+words.Replace(typed))...)
-		require.Equal(t, exit.Failed, code, typed)
-		require.Contains(t, stderr, want, typed)
-	}
-	left, err := filepath.Glob("*")
-	require.NoError(t, err)
-	require.Equal(t, []string{"c.yaml"}, left)
-}
-
 // upEtcd runs muster up etcd until the test ends, and returns the addresses and process IDs that it prints.
 func upEtcd(t *testing.T) (addresses, processes []string) {
 	version := etcd.Registry{}.Facts().Versions[0]

@@ -11,7 +11,9 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/exit"
+	"muster/internal/engine/runner/runnertest"
 	"muster/internal/engine/signature"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -32,6 +34,8 @@ func lineOf(t *testing.T, statement string) string {
 
 // Each machine draws its own delays, so twenty machines are twenty attempts.
 func TestRunPreemptLosesAnUpdate(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	code, out, stderr := invoke(t, racy("lose", "-n", "20")...)
 	require.Equal(t, exit.OK, code, stderr)
 	require.Equal(t, 20, strings.Count(out, "total 200\n"))
@@ -45,6 +49,8 @@ func TestRunPreemptLosesAnUpdate(t *testing.T) {
 }
 
 func TestRunDelaysOneGoroutine(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	site := lineOf(t, "func set")
 	code, out, stderr := invoke(t,
 		racy("lose", "--at", "10ms=delay:1:12ms:"+site, "--at", "1s=delay:1:12ms:other.go:1")...)
@@ -55,6 +61,8 @@ func TestRunDelaysOneGoroutine(t *testing.T) {
 }
 
 func TestRunReportsBlockedGoroutines(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	code, _, stderr := invoke(t, racy("leak", "-n", "2")...)
 	require.Equal(t, exit.OK, code, stderr)
 	require.Contains(t, stderr, "n1, n2: 4 goroutines are leaked (chan receive) in main.leak at ")
@@ -71,8 +79,10 @@ func TestRunReportsBlockedGoroutines(t *testing.T) {
 }
 
 func TestADeadlockViolatesUnblocked(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	site := lineOf(t, "inner.Lock()")
-	s := briefly()
+	s := runnertest.Brief()
 	s.Cluster.Arguments, s.Lasts = []string{"--bug", "deadlock"}, 3*time.Second
 	s.Load.OperationsPerSecond, s.Expect = 1, scenarios.Expect{checker.Unblocked: checker.Holds}
 	all, once := s, s

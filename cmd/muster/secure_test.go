@@ -249,6 +249,7 @@ func TestSecureNode(t *testing.T) {
 
 // A mock of Nacos behind a careless proxy, whose errors repeat the secrets. The login is in the address.
 func TestSecretsThatAServerRepeats(t *testing.T) {
+	slow.Long(t)
 	address, i := secureMock(t, func(w http.ResponseWriter, r *http.Request) {
 		switch path := r.URL.Path; {
 		case strings.HasSuffix(path, "/login") && r.FormValue("password") == secretPassword:
@@ -269,6 +270,7 @@ func TestSecretsThatAServerRepeats(t *testing.T) {
 
 // A mock of Eureka with basic authentication. A missing login leaves no run folder.
 func TestEurekaWithALogin(t *testing.T) {
+	slow.Long(t)
 	address, _ := secureMock(t, func(w http.ResponseWriter, r *http.Request) {
 		if name, password, _ := r.BasicAuth(); name != "shop" || password != secretPassword {
 			w.WriteHeader(http.StatusUnauthorized)
@@ -301,6 +303,7 @@ func secureMock(t *testing.T, handler http.HandlerFunc) (address string, i ident
 
 // The nodes and clients that muster starts do not see the credentials of the user's clusters.
 func TestStartedClustersGetNoCredentials(t *testing.T) {
+	slow.Long(t)
 	if _, err := os.Stat(fmt.Sprintf("/proc/self/task/%d/children", os.Getpid())); err != nil {
 		t.Skip("SKIPPED: run this on Linux, which lists a process's children")
 	}

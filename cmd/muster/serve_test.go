@@ -17,6 +17,7 @@ import (
 
 	"muster/internal/command/serve"
 	"muster/internal/engine/exit"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -48,7 +49,9 @@ func TestServeListensOnLoopbackUntilInterrupted(t *testing.T) {
 }
 
 func TestServeRunsCommands(t *testing.T) {
-	folder, forks := brief(t, false), t.TempDir()
+	slow.Long(t)
+	t.Parallel()
+	folder, forks := brief(t), t.TempDir()
 	site := serve.Handler(string(folder), forks, execute)
 	press := func(page, form string) (answer serve.Result) {
 		request := httptest.NewRequest(http.MethodPost, "http://127.0.0.1:7"+page, strings.NewReader(form))

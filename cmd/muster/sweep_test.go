@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/command/sweep"
-	"muster/internal/engine/exit"
 	"muster/internal/engine/runner/runnertest"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"
 )
@@ -48,6 +48,7 @@ func sweepWithAWorker(t *testing.T, out string, arguments ...string) (code int, 
 
 // The worker makes the same run as muster simulate.
 func TestAWorkerGetsTheNodeFromTheQueue(t *testing.T) {
+	slow.Long(t)
 	file, swept, alone := scenarioFile(t, runnertest.Brief()), t.TempDir(), t.TempDir()
 	_, stdout, stderr := sweepWithAWorker(t, swept, file, "--node", "./testdata/idle")
 	require.Contains(t, stdout, "1 of 1 run not as expected", stderr)
@@ -75,20 +76,5 @@ func TestDeploymentExamplesUseExistingFlags(t *testing.T) {
 				require.Contains(t, help, " "+flag+" ", name)
 			}
 		}
-	}
-}
-
-func TestSweepsThatCannotBegin(t *testing.T) {
-	for typed, want := range map[string]string{
-		"--listen 4222":           "--listen must be IP:PORT",
-		"--node-next ../registry": "needs a scenario that upgrades nodes",
-		"--queue-cert client.pem": "missing [queue-key]",
-		"--queue-ca ca.pem":       "needs the address of your NATS server in --queue",
-		"--jobs 0":                "add --listen or --queue",
-		"--listen 127.0.0.1:0 --queue nats://127.0.0.1:1": "use only one",
-	} {
-		code, _, stderr := invoke(t, append([]string{"sweep", "calm"}, strings.Fields(typed)...)...)
-		require.Equal(t, exit.Failed, code)
-		require.Contains(t, stderr, want)
 	}
 }

@@ -20,6 +20,7 @@ import (
 
 // A cluster is there when muster up says so, and gone with all it left when it is interrupted.
 func TestUp(t *testing.T) {
+	slow.Long(t)
 	version := etcd.Registry{}.Facts().Versions[0]
 	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
 		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
@@ -52,23 +53,4 @@ func TestUp(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(left, "*"))
 	require.NoError(t, err)
 	require.Empty(t, files)
-}
-
-func TestUpSaysWhatThereIs(t *testing.T) {
-	for typed, want := range map[string]string{
-		"up": "REGISTRY",
-
-		"up etcs": `unknown registry "etcs"; choose one of etcd, zookeeper, consul, eureka`,
-
-		"up etcd@2":                              `unknown etcd version "2"; choose one of 3.6.16`,
-		"live calm --registry etcs":              `unknown registry "etcs"`,
-		"live calm --registry etcd --target a":   "list all nodes, as in",
-		"live calm --registry etcd --username a": "need --target",
-		"live connections-move --registry etcd":  "connections-move cannot run on etcd: its clients use Nacos's gRPC",
-		"registries --left --out " + t.TempDir(): "holds no runs to compare",
-	} {
-		var said strings.Builder
-		require.Equal(t, exit.Failed, execute(t.Context(), strings.Fields(typed), io.Discard, &said), typed)
-		require.Contains(t, said.String(), want, typed)
-	}
 }

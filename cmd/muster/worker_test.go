@@ -11,10 +11,13 @@ import (
 
 	"muster/internal/engine/exit"
 	"muster/internal/host/programs"
+	"muster/internal/testing/slow"
 	"muster/sweep"
 )
 
 func TestWorkerThatCannotConnectSaysWhy(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	for name, c := range map[string]struct {
 		serverSays, wait, want string
 		interrupted            bool
@@ -52,6 +55,8 @@ func TestWorkerThatCannotConnectSaysWhy(t *testing.T) {
 
 // TestAWorkerWithoutASweepFails: Kubernetes takes one worker's success for the end of the sweep.
 func TestAWorkerWithoutASweepFails(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
 	program, err := programs.Tool(t.Context(), "queue")
 	require.NoError(t, err)
 	server, err := sweep.Start(t.Context(), program, t.TempDir(), "127.0.0.1:0", "")

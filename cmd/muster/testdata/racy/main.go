@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"net"
 	"sync"
 	"time"
 )
@@ -45,10 +46,11 @@ func cross(outer, inner *sync.Mutex) {
 func leak() { <-make(chan int) }
 
 func main() {
-	for _, name := range []string{"addr", "members", "data"} {
+	for _, name := range []string{"members", "data"} {
 		flag.String(name, "", "")
 	}
 	flag.Bool("insecure", false, "")
+	address := flag.String("addr", "", "")
 	bug := flag.String("bug", "", "lose, deadlock, leak, spin, flood or exchange")
 	flag.Parse()
 	switch *bug {
@@ -62,6 +64,13 @@ func main() {
 		go leak()
 		go leak()
 	case "spin", "flood", "exchange":
+		if *address != "" { // muster tries a node's flags until it listens, and that trial must not get busy
+			listener, err := net.Listen("tcp", *address)
+			if err != nil {
+				log.Fatal(err)
+			}
+			defer listener.Close()
+		}
 		fmt.Println("ready")
 		time.Sleep(time.Second)
 		busy(*bug)

@@ -1,0 +1,158 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"muster/internal/engine/runner/runnertest"
+	"muster/internal/testing/salt"
+	"muster/internal/testing/slow"
+	"muster/nodes/loopback"
+	"muster/sim/machine"
+)
+
+var update = flag.Bool("update", false, "rewrite the expected output in testdata/script")
+
+// TestMain puts this binary into PATH as muster.
+func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"muster": main}) }
+
+// TestScripts runs the scripts in testdata/script. Besides the commands of package testscript, they have:
+//
+//	exits CODE muster ARGS…   runs a command, which must exit with CODE
+//	session CODE FILE         runs each line of FILE that begins with "$ ", which must exit with CODE, and prints the
+//	                          lines with their output; follow it with "cmp stdout FILE"
+//	mask REGEXP REPLACEMENT   rewrites the output of later sessions, to hide what depends on the seed or the host
+//
+// The conditions [short] and [slow] name the tier. A script starts in a folder with the scenarios brief.json and
+// short.json. $TESTDATA is the folder testdata, and $FREE1 to $FREE3 are loopback addresses at which nothing listens.
+// Sessions print these names instead of their values.
+//
+// After a change of wording, run go test ./cmd/muster -run TestScripts -update, and review the difference. That never
+// changes an expected exit code.
+func TestScripts(t *testing.T) {
+	t.Parallel()
+	testscript.Run(t, testscript.Params{
+		Dir: "testdata/script", UpdateScripts: *update, RequireUniqueNames: true, Setup: setUpScript,
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "session": session, "mask": mask},
+		Condition: func(name string) (bool, error) {
+			if name != "slow" {
+				return false, fmt.Errorf("unknown condition %q", name)
+			}
+			return slow.Enabled(), nil
+		},
+	})
+}
+
+// masks rewrite the output of a script's sessions, in order.
+type masks []func(string) string
+
+func setUpScript(env *testscript.Env) error {
+	testdata, err := filepath.Abs("testdata")
+	if err != nil {
+		return err
+	}
+	free, err := loopback.Addresses(3)
+	if err != nil {
+		return err
+	}
+	// With the test's own environment, all scripts share the caches of the go command and of the guests.
+	env.Vars = append(env.Vars, "HOME=", "TMPDIR=")
+	env.Vars = append(env.Vars, os.Environ()...)
+	env.Setenv("XDG_STATE_HOME", filepath.Join(env.WorkDir, ".state"))
+	env.Setenv(machine.EngineVariable, cmp.Or(os.Getenv(machine.EngineVariable), "own")) // else it may rebuild itself
+	var names []string
+	for _, v := range [][2]string{
+		{"WORK", env.WorkDir}, {"TESTDATA", testdata}, {"FREE1", free[0]}, {"FREE2", free[1]}, {"FREE3", free[2]},
+	} {
+		env.Setenv(v[0], v[1])
+		names = append(names, v[1], "$"+v[0])
+	}
+	env.Values["masks"] = &masks{strings.NewReplacer(names...).Replace}
+	return errors.Join(
+		os.WriteFile(filepath.Join(env.WorkDir, "brief.json"), []byte(runnertest.Brief().Text()), 0o666),
+		os.WriteFile(filepath.Join(env.WorkDir, "short.json"), []byte(short().Text()), 0o666))
+}
+
+func exits(ts *testscript.TestScript, negated bool, args []string) {
+	if negated || len(args) < 2 {
+		ts.Fatalf("usage: exits CODE PROGRAM ARGS…")
+	}
+	stdout, stderr := runInScript(ts, args[0], args[1:])
+	fmt.Fprint(ts.Stdout(), stdout)
+	fmt.Fprint(ts.Stderr(), stderr)
+}
+
+// progressLines appear only if a step takes long, or if the suite runs with a salt.
+var progressLines = regexp.MustCompile(`(?m)^(.* …|… .*|muster: ` + salt.Variable + `=.*)\n`)
+
+// runInScript runs a program, checks its exit code, and returns its output without progressLines.
+func runInScript(ts *testscript.TestScript, want string, words []string) (stdout, stderr string) {
+	code, err := 0, ts.Exec(words[0], words[1:]...)
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
+		code, err = failed.ExitCode(), nil
+	}
+	ts.Check(err)
+	if strconv.Itoa(code) != want {
+		ts.Fatalf("%q exited with %d, want %s", words, code, want)
+	}
+	return ts.ReadFile("stdout"), progressLines.ReplaceAllString(ts.ReadFile("stderr"), "")
+}
+
+// session marks the lines of the standard error with "! ", so that the expected output also fixes the stream.
+func session(ts *testscript.TestScript, negated bool, args []string) {
+	if negated || len(args) != 2 {
+		ts.Fatalf("usage: session CODE FILE")
+	}
+	for line := range strings.Lines(ts.ReadFile(args[1])) {
+		typed, isCommand := strings.CutPrefix(line, "$ ")
+		if !isCommand {
+			continue
+		}
+		words := shellWords(typed)
+		for i, word := range words {
+			words[i] = os.Expand(word, ts.Getenv)
+		}
+		stdout, stderr := runInScript(ts, args[0], words)
+		for _, rewrite := range *ts.Value("masks").(*masks) {
+			stdout, stderr = rewrite(stdout), rewrite(stderr)
+		}
+		fmt.Fprint(ts.Stdout(), line, stdout)
+		for line := range strings.Lines(stderr) {
+			fmt.Fprintln(ts.Stdout(), strings.TrimSpace("! "+line))
+		}
+	}
+}
+
+func mask(ts *testscript.TestScript, negated bool, args []string) {
+	if negated || len(args) != 2 {
+		ts.Fatalf("usage: mask REGEXP REPLACEMENT")
+	}
+	pattern, err := regexp.Compile("(?m)" + args[0])
+	ts.Check(err)
+	all := ts.Value("masks").(*masks)
+	*all = append(*all, func(s string) string { return pattern.ReplaceAllString(s, args[1]) })
+}
+
+// shellWords splits a command like a shell, but supports only single quotes and continuation lines.
+func shellWords(text string) []string {
+	var words []string
+	for i, part := range strings.Split(strings.ReplaceAll(text, "\\\n", " "), "'") {
+		if i%2 == 1 {
+			words = append(words, part)
+		} else {
+			words = append(words, strings.Fields(part)...)
+		}
+	}
+	return words
+}
