@@ -81,6 +81,7 @@ func TestForRegistry(t *testing.T) {
 
 // A scenario runs on a real cluster of etcd as on muster's own nodes: the leader is found, killed and replaced.
 func TestRealRegistry(t *testing.T) {
+	slow.Long(t)
 	version := etcd.Registry{}.Facts().Versions[0]
 	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
 		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
@@ -127,6 +128,7 @@ func TestRealRegistry(t *testing.T) {
 // A cluster of etcd that already runs is also judged on durability. The clients write only to the run's own namespace,
 // and leave nothing behind.
 func TestRealRegistryAsTarget(t *testing.T) {
+	slow.Long(t)
 	t.Parallel()
 	addresses, err := ParseTargets(strings.Join(registrytest.Cluster(t, etcd.Registry{}), ","))
 	require.NoError(t, err)

@@ -10,12 +10,14 @@ import (
 	"github.com/google/pprof/profile"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/guest"
 	"muster/sim/machine"
 )
 
 func TestProfileHasWholeStacks(t *testing.T) {
+	slow.Long(t)
 	if err := machine.Translates(); err != nil {
 		t.Skipf("run this on linux/amd64 without MUSTER_ENGINE: %v", err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/internal/tools/mutants/mutant"
 	"muster/scenarios"
 )
@@ -24,6 +25,7 @@ func moduleRoot(t *testing.T) string {
 
 // One program holds all mutants of the sample, and each changes only what it says.
 func TestMutantsBehindSwitches(t *testing.T) {
+	slow.Long(t)
 	const sample, original = "./internal/tools/mutants/testdata/sample", "true false 11 1s refused 6"
 	root, scratch := moduleRoot(t), t.TempDir()
 	sites, err := findSites(t.Context(), root, sample)
@@ -67,6 +69,7 @@ func TestMutantsBehindSwitches(t *testing.T) {
 
 // Any site may be drawn, so all must compile, even together.
 func TestEverySiteCompiles(t *testing.T) {
+	slow.Long(t)
 	root, scratch := moduleRoot(t), t.TempDir()
 	sites, err := findSites(t.Context(), root, mutated...)
 	require.NoError(t, err)

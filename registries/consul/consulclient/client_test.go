@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/consul/consulclient"
@@ -21,6 +22,7 @@ import (
 
 // A real cluster of three does what the workload asks of a registry.
 func TestDriver(t *testing.T) {
+	slow.Test(t, "it runs a real cluster")
 	registrytest.Holds(t, consulclient.Registry{}, registrytest.Cluster(t, consulclient.Registry{}), 2*time.Second)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/eureka/eurekaclient"
@@ -17,6 +18,7 @@ import (
 
 // Three real servers do what the workload asks of a registry.
 func TestDriver(t *testing.T) {
+	slow.Test(t, "it runs a real cluster")
 	registrytest.Holds(t, eurekaclient.Registry{}, registrytest.Cluster(t, eurekaclient.Registry{}), 4*time.Second)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/nats/natsclient"
@@ -16,11 +17,13 @@ import (
 
 // A real cluster of three does what the workload asks of a registry.
 func TestDriver(t *testing.T) {
+	slow.Test(t, "it runs a real cluster")
 	registrytest.Holds(t, natsclient.Registry{}, registrytest.Cluster(t, natsclient.Registry{}), 2*time.Second)
 }
 
 // Every list is complete, although all keys are overwritten meanwhile.
 func TestListsWhileKeysAreOverwritten(t *testing.T) {
+	slow.Test(t, "it runs a real cluster")
 	registry := natsclient.Registry{}
 	client, err := registry.Connect(registries.Options{
 		Nodes: registrytest.Cluster(t, registry), Lease: time.Hour, Timeout: time.Minute,

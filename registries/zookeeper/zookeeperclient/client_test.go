@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/registries"
 	"muster/registries/registrytest"
@@ -20,12 +21,14 @@ import (
 
 // A real ensemble of three does what the workload asks of a registry. Its sessions last 4 s at least.
 func TestDriver(t *testing.T) {
+	slow.Test(t, "it runs a real cluster")
 	registry := zookeeperclient.Registry{}
 	registrytest.Holds(t, registry, registrytest.Cluster(t, registry), 4*time.Second)
 }
 
 // A client reads its latest write at whichever node it turns to, since its one session moves there.
 func TestTheSessionMovesWithTheClient(t *testing.T) {
+	slow.Test(t, "it runs a real cluster")
 	registry := zookeeperclient.Registry{}
 	nodes := registrytest.Cluster(t, registry)
 	connect := func() registries.Client {

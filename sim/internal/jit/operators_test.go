@@ -77,7 +77,7 @@ func storeOf(typ byte, offset int) []byte { return withOffset(wasm.I32Store+wasm
 
 // TestOperators compares with wazero's compiler, down to the bits of each NaN that Go's compiler can produce.
 func TestOperators(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it compiles thousands of programs; TestRandomPrograms tries a sample of the operands")
 	compiler := newReference(t, wazero.NewRuntimeConfigCompiler())
 	trapped := 0
 	for _, n := range numerics() {
