@@ -49,8 +49,8 @@ func TestExamples(t *testing.T) {
 			"opened by 10.0.0.2", "message 4 came back", "— crash:1", "deadline exceeded", "message 3 came back",
 		},
 	}
-	// These commands name their victim, and the seed decides whether it leads and serves the client. For NATS that is
-	// one seed in nine, and for raft one in three. The other examples must work with their first seed.
+	// These commands name their victim, and the seed decides which of three servers leads, and for NATS also which one
+	// serves the client. The other examples must work with their first seed.
 	budgets := map[string]int{"nats": 200, "raft": 60}
 	commands := command.FindAllStringSubmatch(string(readme), -1)
 	require.Len(t, commands, len(shows))

@@ -73,8 +73,8 @@ func TestExamplesOfFindings(t *testing.T) {
 	require.Contains(t, string(table), kept)
 }
 
-// TestExamplesOfEtcdAndRaft finds bugs of both within a budget of seeds; the rarest shows with about one in five.
-// The same seeds must pass on the fixed build.
+// TestExamplesOfEtcdAndRaft finds bugs of both within a budget of seeds. The same seeds must pass on the fixed
+// build.
 func TestExamplesOfEtcdAndRaft(t *testing.T) {
 	slow.Test(t, "it builds released servers")
 	for _, name := range []string{"etcd#20221", "raft#612", "raft#695"} { // those that need the fewest builds
