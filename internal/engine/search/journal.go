@@ -10,8 +10,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
-	"github.com/gofrs/flock"
 	"github.com/google/renameio/v2"
 
 	"muster/model/text"
@@ -33,8 +33,7 @@ type header[C any] struct {
 
 // journal is the corpus on disk. Only one search at a time can open it.
 type journal struct {
-	file *os.File
-	lock *flock.Flock
+	file, lock *os.File
 }
 
 // openJournal reads the journal in a folder into an empty corpus, or creates the journal.
@@ -42,15 +41,22 @@ func openJournal[C, E any](folder, build string, c *Corpus[C, E]) (*journal, err
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return nil, err
 	}
-	j := &journal{lock: flock.New(filepath.Join(folder, "lock"))}
-	switch locked, err := j.lock.TryLock(); {
-	case err != nil:
+	lock, err := os.OpenFile(filepath.Join(folder, "lock"), os.O_CREATE|os.O_RDONLY, 0o666)
+	if err != nil {
 		return nil, err
-	case !locked:
-		return nil, fmt.Errorf("another search is using %s; wait for it or choose another folder", folder)
 	}
+	// A library for this would be a new requirement of every module that uses simtest.
+	switch err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); {
+	case errors.Is(err, syscall.EWOULDBLOCK):
+		lock.Close()
+		return nil, fmt.Errorf("another search is using %s; wait for it or choose another folder", folder)
+	case err != nil:
+		lock.Close()
+		return nil, fmt.Errorf("locking %s: %w", lock.Name(), err)
+	}
+	j := &journal{lock: lock}
 	path := filepath.Join(folder, JournalFile)
-	err := recoverJournal(path, build, c)
+	err = recoverJournal(path, build, c)
 	if err == nil {
 		j.file, err = os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
 	}
