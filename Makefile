@@ -39,20 +39,15 @@ lean := -gcflags=all=-dwarf=false -ldflags=-w
 # The go command compiles every package again for other flags, so the tools and the other modules use these too.
 stock_flags := $(lean) -tags=minimal
 
-# The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach,
-# and does not optimize the packages in which no simulation spends time. On two cores, compilers with several threads
-# would only compete.
+# The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach.
+# On two cores, compilers with several threads would only compete. Never switch off optimization for only some packages:
+# each compiles its own copy of a generic function, the linker keeps one, and callers rely on their copy's escape
+# analysis.
 quick := GOGC=off GOMEMLIMIT=512MiB
 ifeq ($(shell getconf _NPROCESSORS_ONLN),2)
 quick += GOMAXPROCS=1
 parallel := -p 2
 endif
-cold  := archive crypto debug encoding/asn1 encoding/xml go image log math/big mime net/http vendor \
-  codeberg.org go.yaml.in golang.org/x/image golang.org/x/net golang.org/x/text google.golang.org github.com/google/pprof \
-  github.com/jedib0t github.com/nats-io github.com/spf13 github.com/vbauerster \
-  ./cmd ./conformance ./findings ./internal ./nodes ./registries ./scenarios/live ./scenarios/timings ./sweep \
-  $(if $(fast)$(CHECKED),,github.com/tetratelabs)
-build/muster: unoptimized := $(foreach tree,$(cold),'-gcflags=$(tree)/...=-dwarf=false -N -l')
 
 .DEFAULT_GOAL := help
 .PHONY: simulate scenarios live verify test test-slow test-race lint build install clean help
@@ -109,7 +104,7 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(parallel) $(unoptimized) $(stamp) -o $@ ./cmd/$(@F)
+	@$(quick) $(GO) build $(parallel) $(stamp) -o $@ ./cmd/$(@F)
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2
