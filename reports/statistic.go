@@ -64,12 +64,13 @@ func (known ranking) sums(ranks []int, m int) rankSums {
 		ways[k] = make([]float64, sums.most+1)
 	}
 	ways[0][0] = 1
-	reached := 0
-	for _, rank := range ranks {
-		reached = min(reached+rank, sums.most)
-		for k := m; k >= 1; k-- {
-			for to := reached; to >= rank; to-- {
-				ways[k][to] += ways[k-1][to-rank]
+	for i, rank := range ranks {
+		// Only choices that the remaining ranks can complete matter. The ranks ascend, which bounds each sum.
+		for k := min(m, i+1); k >= max(1, m-len(ranks)+i+1); k-- {
+			least, most := sum(ranks[:k-1]), sum(ranks[i-k+1:i])
+			with := ways[k][least+rank:]
+			for s, count := range ways[k-1][least : most+1] {
+				with[s] += count
 			}
 		}
 	}
