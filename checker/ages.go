@@ -125,7 +125,7 @@ func (a *ages) noteChanges(e *epoch) {
 				quality: a.quality(x, y), since: e.from, resets: a.link(x, y).resets, healed: age.healed,
 				booted: booted[x] && !a.states[x].returned || booted[y] && !a.states[y].returned,
 			}
-			if age.quality > slow && !now.booted {
+			if age.quality > slowLink && !now.booted {
 				now.healed = e.from
 			}
 			broke := now.resets != age.resets || woke[x] || woke[y]
@@ -148,8 +148,8 @@ func (a *ages) findLinks(e *epoch) {
 			e.reach[node].set(peer, q != severed)
 			e.linked[node].set(peer, q == good)
 			e.settled[node].set(peer, q == good && lasted(node, peer, a.bounds.Converge))
-			e.audible[node].set(peer, q <= slow)
-			e.heard[node].set(peer, q <= slow && (peer == node || age.healed+a.bounds.Converge <= e.from))
+			e.audible[node].set(peer, q <= slowLink)
+			e.heard[node].set(peer, q <= slowLink && (peer == node || age.healed+a.bounds.Converge <= e.from))
 			e.prompt[node].set(peer, e.settled[node].has(peer) ||
 				q == good && age.booted && age.since == a.age(peer, peer).since && a.age(peer, peer).booted)
 		}

@@ -10,7 +10,7 @@ import (
 
 const writeError = "Filestore encountered write error"
 
-// asserting returns a story whose server has its assertions switched on.
+// asserting returns a sketch whose server has its assertions switched on.
 func asserting() *sketch {
 	s := persistentSketch()
 	s.in.Run.Guests = []run.Guest{{Name: "server", Asserts: true}}

@@ -73,9 +73,9 @@ func available(_ context.Context, in Input) Verdict {
 	return f.coverage.addTo(f.excused.addTo(verdict))
 }
 
-// series identifies requests of which one must succeed now and then: those of one kind at one node, or the signs of
-// life and deregistrations of one ephemeral instance at any node. The latter shows a node that serves most instances,
-// but forwards the rest to a dead peer.
+// series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs
+// of life and deregistrations of one ephemeral instance at any node. A series of one instance exposes a node that
+// serves most instances, but forwards the rest to a dead peer.
 type series struct {
 	node      string
 	call      model.Call

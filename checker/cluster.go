@@ -15,11 +15,11 @@ type quality int
 const (
 	// good links deliver, at most slightly late.
 	good quality = iota
-	// slow links deliver in time to keep a lease alive, but perhaps not within Bounds.Sync.
-	slow
-	// impaired links may or may not deliver. So may those of a machine that is starved or has a defect switched on.
+	// A slowLink delivers in time to keep a lease alive, but perhaps not within Bounds.Sync.
+	slowLink
+	// impaired links may or may not deliver. So may the links of a machine that is starved or has a defect switched on.
 	impaired
-	// severed links deliver nothing. So do those of a machine that is stopped or paused.
+	// severed links deliver nothing. Neither do the links of a machine that is stopped or paused.
 	severed
 )
 
@@ -175,7 +175,7 @@ func (c *cluster) quality(a, b int) quality {
 	case link.cuts > 0 || link.impairments > 0 || link.delay > c.slow:
 		q = impaired
 	case link.slowdowns > 0 || link.delay > c.slight:
-		q = slow
+		q = slowLink
 	}
 	for _, m := range []machineState{c.states[a], c.states[b]} {
 		switch {
@@ -184,7 +184,7 @@ func (c *cluster) quality(a, b int) quality {
 		case m.changing > 0 || m.impairments > 0 || m.lingers:
 			q = impaired
 		case m.slowdowns > 0:
-			q = max(q, slow)
+			q = max(q, slowLink)
 		}
 	}
 	return q

@@ -166,9 +166,9 @@ func (in Input) convergedAt(observed []view, t times) time.Duration {
 	return in.index.converged
 }
 
-// compared counts the listed instances, and those among them that can be compared after from. That requires observing
-// all nodes for longer than Bounds.Sync with no operation on the instance in flight. An instance that is written more
-// often could differ everywhere unnoticed.
+// compared counts the listed instances, and the listed instances that can be compared after from. That requires
+// observing all nodes for longer than Bounds.Sync with no operation on the instance in flight. An instance that is
+// written more often could differ everywhere unnoticed.
 func compared(in Input, observed []view, actions []action, from time.Duration) (instances, listed int) {
 	changing := changingTimes(actions, 0)
 	ofService, services := byService(observed)

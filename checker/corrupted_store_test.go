@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/kv"
 )
@@ -23,11 +24,12 @@ var promisedBy = map[dialect][]Property{
 }
 
 func TestCorrectStoresHold(t *testing.T) {
+	slow.Long(t)
 	for d, properties := range promisedBy {
 		for seed := range uint64(30) {
-			told := newReferenceStore(d, seed).sketch()
+			recorded := newReferenceStore(d, seed).sketch()
 			for _, property := range properties {
-				verdict := told.judged(t, property)
+				verdict := recorded.judged(t, property)
 				require.Equal(t, Holds, verdict.Outcome, "%s, seed %d: %v %v", d, seed, verdict, verdict.Evidence)
 			}
 		}
@@ -44,6 +46,7 @@ type storeCorruption struct {
 
 // Every corruption is tried at some operations of each history, and must be found every time.
 func TestCorruptedStoresAreViolations(t *testing.T) {
+	slow.Long(t)
 	const seeds, places = 4, 2
 	for _, c := range slices.Concat(
 		keyCorruptions(), storedCorruptions(), freshCorruptions(), watchCorruptions(), leaseCorruptions(),

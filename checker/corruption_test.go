@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/engine/facts"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 )
@@ -26,44 +27,45 @@ type corruption struct {
 // say which lists it judges, and which edits of them it must notice.
 var forbidden = map[Property][]corruption{
 	Linearizable: slices.Concat(
-		lists{of: persistentCasts, from: 23, to: 61, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
-		lists{of: persistentCasts, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(goBack, resurrect),
-		lists{of: persistentCasts, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate, keepEarly)),
+		lists{of: persistentRosters, from: 23, to: 61, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
+		lists{of: persistentRosters, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(goBack, resurrect),
+		lists{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate, keepEarly)),
 	LocalReads: slices.Concat(
-		lists{of: persistentCasts, from: 23, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
-		lists{of: persistentCasts, from: 84, to: 88, by: readsIn(model.ReadLocal)}.with(dropLate, keepEarly)),
+		lists{of: persistentRosters, from: 23, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
+		lists{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLocal)}.with(dropLate, keepEarly)),
 	Durable: slices.Concat(
-		lists{of: persistentCasts, from: 28, to: 61, by: anyObserver}.with(wrongContent...),
-		lists{of: persistentCasts, from: 28, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
-		lists{of: persistentCasts, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
-		lists{of: persistentCasts, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate, keepEarly),
+		lists{of: persistentRosters, from: 28, to: 61, by: anyObserver}.with(wrongContent...),
+		lists{of: persistentRosters, from: 28, to: 61, by: readsIn(model.ReadLocal)}.with(wrongContent...),
+		lists{of: persistentRosters, from: 23, to: 27, by: readsIn(model.ReadLinearizable)}.with(wrongContent...),
+		lists{of: persistentRosters, from: 84, to: 88, by: readsIn(model.ReadLinearizable)}.with(dropLate, keepEarly),
 		// During the fault, a node that shows late has the writes before it.
-		lists{of: persistentCasts, from: 90, to: 129, by: homeObserver}.with(drop, goBack, resurrect, duplicate),
-		lists{of: persistentCasts, from: 131, to: 145, by: anyObserver}.with(drop, goBack, dropLate, keepEarly)),
-	Converged: lists{of: ephemeralCasts, from: 131, to: 145, by: anyObserver, all: true}.with(
+		lists{of: persistentRosters, from: 90, to: 129, by: homeObserver}.with(drop, goBack, resurrect, duplicate),
+		lists{of: persistentRosters, from: 131, to: 145, by: anyObserver}.with(drop, goBack, dropLate, keepEarly)),
+	Converged: lists{of: ephemeralRosters, from: 131, to: 145, by: anyObserver, all: true}.with(
 		drop, goBack, resurrect, dropLate, keepEarly, showHidden, leakNamespace, leakGroup, leakCluster,
 		otherScopesVersion, changeWeight, changeMetadata, dropMetadata, changeEnabled, changeHealth, changeCluster,
 		changeEphemeral, duplicate),
 	NoLoss: slices.Concat(
-		lists{of: ephemeralCasts, from: 10, to: 79, by: anyObserver}.with(drop, empty, changeHealth, changeCluster),
-		lists{of: ephemeralCasts, from: 131, to: 145, by: anyObserver}.with(drop, dropLate, changeHealth)),
-	Kept: lists{of: ephemeralCasts, from: 81, to: 129, by: homeObserver}.with(drop, empty, changeHealth, changeCluster),
-	Spread: lists{of: ephemeralCasts, from: 89, to: 108, by: anyObserver}.with(
+		lists{of: ephemeralRosters, from: 10, to: 79, by: anyObserver}.with(drop, empty, changeHealth, changeCluster),
+		lists{of: ephemeralRosters, from: 131, to: 145, by: anyObserver}.with(drop, dropLate, changeHealth)),
+	Kept: lists{of: ephemeralRosters, from: 81, to: 129, by: homeObserver}.with(drop, empty, changeHealth,
+		changeCluster),
+	Spread: lists{of: ephemeralRosters, from: 89, to: 108, by: anyObserver}.with(
 		dropLate, keepEarly, empty, rewind),
 	NoGhost: slices.Concat(
-		lists{of: ephemeralCasts, from: 28, to: 79, by: anyObserver}.with(
+		lists{of: ephemeralRosters, from: 28, to: 79, by: anyObserver}.with(
 			resurrect, rewind, showLateEarly, leakNamespace, leakGroup, leakCluster, changeCluster),
-		lists{of: ephemeralCasts, from: 52, to: 79, by: anyObserver}.with(silentHealthy, silentUnhealthy)),
+		lists{of: ephemeralRosters, from: 52, to: 79, by: anyObserver}.with(silentHealthy, silentUnhealthy)),
 	Expiry: slices.Concat(
-		lists{of: ephemeralCasts, from: 14, to: 24, by: anyObserver}.with(silentUnhealthy, dropSilent),
-		lists{of: ephemeralCasts, from: 25, to: 38, by: anyObserver}.with(dropSilent),
-		lists{of: ephemeralCasts, from: 37, to: 48, by: anyObserver}.with(silentHealthy),
-		lists{of: ephemeralCasts, from: 52, to: 79, by: anyObserver}.with(
+		lists{of: ephemeralRosters, from: 14, to: 24, by: anyObserver}.with(silentUnhealthy, dropSilent),
+		lists{of: ephemeralRosters, from: 25, to: 38, by: anyObserver}.with(dropSilent),
+		lists{of: ephemeralRosters, from: 37, to: 48, by: anyObserver}.with(silentHealthy),
+		lists{of: ephemeralRosters, from: 52, to: 79, by: anyObserver}.with(
 			silentHealthy, silentUnhealthy, drop, changeHealth)),
 	Probed: slices.Concat(
-		lists{of: serverCasts, from: 25, to: 49, by: anyObserver}.with(
+		lists{of: serverRosters, from: 25, to: 49, by: anyObserver}.with(
 			silentHealthy, dropSilent, changeHealth, drop, duplicate, changeCluster),
-		lists{of: serverCasts, from: 71, to: 79, by: anyObserver}.with(silentUnhealthy, dropSilent)),
+		lists{of: serverRosters, from: 71, to: 79, by: anyObserver}.with(silentUnhealthy, dropSilent)),
 	OneLeader: {
 		{"a second node leads in a term", func(_ *testing.T, r *reference) {
 			r.logs(r.about(1), r.survivor(), run.EventRaftState, map[string]any{"state": "leader", "term": 2.0})
@@ -99,6 +101,7 @@ var forbidden = map[Property][]corruption{
 
 // TestCorruptionsAreNoticed measures what the checkers see: each corruption of a passing run must fail it.
 func TestCorruptionsAreNoticed(t *testing.T) {
+	slow.Long(t)
 	var references []*reference
 	for seed := range uint64(corruptionSeeds) {
 		references = append(references, newReference(seed))
@@ -113,8 +116,9 @@ func TestCorruptionsAreNoticed(t *testing.T) {
 				passing.random = rand.New(rand.NewPCG(uint64(seed), 5)) // the same draws if -run selects this property
 				verdict := passing.verdict(t, property)
 				require.Equal(t, Holds, verdict.Outcome, "seed %d, undamaged: %s %v", seed, verdict, verdict.Evidence)
+				buffer := slices.Clone(passing.records)
 				for _, c := range forbidden[property] {
-					r := passing.clone()
+					r := passing.clone(buffer)
 					c.apply(t, r)
 					if verdict := r.verdict(t, property); verdict.Outcome != want || len(verdict.Evidence) == 0 {
 						t.Errorf("seed %d, %s: %s", seed, c.name, verdict)
@@ -133,9 +137,10 @@ func (r *reference) verdict(t *testing.T, property Property) Verdict {
 }
 
 // clone returns a copy to corrupt. It shares the source of random numbers, so each copy gets other draws.
-func (r *reference) clone() *reference {
+// The copy's records overwrite buffer.
+func (r *reference) clone(buffer []model.Record) *reference {
 	clone, s := *r, *r.sketch
-	s.records, s.in.Plan.Strikes = slices.Clone(s.records), slices.Clone(s.in.Plan.Strikes)
+	s.records, s.in.Plan.Strikes = append(buffer[:0], s.records...), slices.Clone(s.in.Plan.Strikes)
 	s.in.Events = slices.Clone(s.in.Events)
 	for i, e := range s.in.Events {
 		s.in.Events[i].Attributes = maps.Clone(e.Attributes)
@@ -157,22 +162,22 @@ func refuse(calls ...model.Call) corruption {
 
 // lists selects the lists to corrupt: a single one, of a random service, in a period given in seconds.
 type lists struct {
-	of       func(*reference) []*cast
+	of       func(*reference) []*roster
 	from, to float64
-	by       func(*cast, model.Record) bool
+	by       func(*roster, model.Record) bool
 	// all also corrupts the other lists of that node in the period.
 	all bool
 }
 
-func persistentCasts(r *reference) []*cast { return r.persistent }
-func ephemeralCasts(r *reference) []*cast  { return r.ephemeral }
-func serverCasts(r *reference) []*cast     { return r.servers }
+func persistentRosters(r *reference) []*roster { return r.persistent }
+func ephemeralRosters(r *reference) []*roster  { return r.ephemeral }
+func serverRosters(r *reference) []*roster     { return r.servers }
 
-func anyObserver(_ *cast, r model.Record) bool  { return r.Call == model.Observe }
-func homeObserver(c *cast, r model.Record) bool { return r.Call == model.Observe && r.Node == c.home }
+func anyObserver(_ *roster, r model.Record) bool  { return r.Call == model.Observe }
+func homeObserver(c *roster, r model.Record) bool { return r.Call == model.Observe && r.Node == c.home }
 
-func readsIn(mode model.ReadMode) func(*cast, model.Record) bool {
-	return func(_ *cast, r model.Record) bool { return r.Read == mode }
+func readsIn(mode model.ReadMode) func(*roster, model.Record) bool {
+	return func(_ *roster, r model.Record) bool { return r.Read == mode }
 }
 
 // with returns a corruption for each edit.
@@ -181,16 +186,16 @@ func (l lists) with(edits ...edit) []corruption {
 	for _, e := range edits {
 		all = append(all,
 			corruption{e.name + ", " + facts.Between(at(l.from), at(l.to)), func(t *testing.T, r *reference) {
-				casts := l.of(r)
-				scope := r.random.IntN(len(casts))
-				c := casts[scope]
+				rosters := l.of(r)
+				scope := r.random.IntN(len(rosters))
+				c := rosters[scope]
 				answers := r.answers(c, at(l.from), at(l.to), func(invoked model.Record) bool {
 					return l.by(c, invoked)
 				})
 				require.NotEmpty(t, answers)
 				drawn := answers[r.random.IntN(len(answers))]
 				// Scope 0 differs from 1 in its namespace, and from 2 in its group.
-				namespace, group := casts[[]int{1, 0, 1}[scope]], casts[[]int{2, 2, 0}[scope]]
+				namespace, group := rosters[[]int{1, 0, 1}[scope]], rosters[[]int{2, 2, 0}[scope]]
 				for _, answer := range answers {
 					if answer == drawn || l.all && answer.Node == drawn.Node {
 						list := editedList{c, namespace, group, slices.Clone(answer.Instances)}
@@ -204,10 +209,10 @@ func (l lists) with(edits ...edit) []corruption {
 	return all
 }
 
-// editedList is a list with the cast of its service, and those of the same name in another namespace and group.
+// editedList is a list with the roster of its service, and those of the same name in another namespace and group.
 type editedList struct {
-	*cast
-	otherNamespace, otherGroup *cast
+	*roster
+	otherNamespace, otherGroup *roster
 	listed                     []model.Instance
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // durability judges every list of a persistent service against the writes that it must reflect; see horizons. For each
-// instance, the list must show the last of those writes or one that may have followed it:
+// instance, the list must show the last of these writes, or a write that may have followed it:
 //
 //	register v1  [---]  acknowledged
 //	register v2     [------ - -  no answer

@@ -91,7 +91,7 @@ func TestConverged(t *testing.T) {
 	require.Equal(t, Holds, convergence(t.Context(), alone).Outcome, "a checker can be asked without Judge")
 }
 
-// skippedFor marks the first fault of a story as skipped, with a reason.
+// skippedFor marks the first fault of a sketch as skipped, with a reason.
 func skippedFor(s *sketch, reason string) *sketch {
 	s.in.Plan.Strikes[0].Skipped, s.in.Plan.Strikes[0].Bit, s.in.Plan.Strikes[0].Evidence = reason, false, ""
 	return s

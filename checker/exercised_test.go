@@ -9,7 +9,7 @@ import (
 	"muster/model/run"
 )
 
-// busy returns a story that claims to test persistent writes and linearizable reads, with that many successes of each.
+// busy returns a sketch that claims to test persistent writes and linearizable reads, with that many successes of each.
 func busy(each int) *sketch {
 	s := persistentSketch()
 	for i := range each {
@@ -35,7 +35,7 @@ func on(stage string, s *sketch) *sketch {
 	return s
 }
 
-// under gives a story a scenario.
+// under gives a sketch a scenario.
 func under(details string, s *sketch) *sketch {
 	s.in.Run.Details = []byte(details)
 	return s

@@ -22,7 +22,7 @@ import (
 //	     |<- RemovedAfter ---------->|<- ExpirySlack ->|
 //	      must be listed                                must be gone
 //
-// If both limits are equal, instances are removed without turning unhealthy, like those tied to a connection.
+// If both limits are equal, instances are removed without turning unhealthy, like instances tied to a connection.
 //
 // An instance expires early if a node that owes it does not list it as healthy; see presence. It expires late only in a
 // stable group, whose timers restart at each change. The verdict counts the delays that this excuses.
@@ -143,7 +143,7 @@ type expiries struct {
 	views    map[model.Service][]view
 	lives    map[instanceID][]life
 	silences map[instanceID][]silence
-	// windows holds those over each instance's lives and silences.
+	// windows holds the windows over each instance's lives and silences.
 	windows map[instanceID]expiryWindows
 }
 

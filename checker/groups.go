@@ -39,15 +39,16 @@ type groups struct {
 type epoch struct {
 	from time.Duration
 	// running are the members that are neither stopped nor paused. started have begun to run at from, with an empty
-	// memory. forgetful are those and the stopped nodes. gone have been stopped for Bounds.Detect.
+	// memory. forgetful are the started and the stopped nodes. gone are the nodes that have been stopped for
+	// Bounds.Detect.
 	members, running, started, forgetful, gone nodeSet
 	// returned are the started nodes that may have been paused or cut off instead, and so may be behind.
 	returned nodeSet
-	// reach holds the nodes that a node may reach, itself included. linked holds those that it certainly reaches, and
-	// settled those that it has reached for Bounds.Converge.
+	// reach holds the nodes that a node may reach, itself included. linked holds the nodes that it certainly reaches,
+	// and settled the nodes that it has reached for Bounds.Converge.
 	reach, linked, settled []nodeSet
-	// heard holds those that it has certainly heard of in time for a lease, over good or slow links, since they
-	// started or for Bounds.Converge. prompt holds those whose new writes reach it within Bounds.Sync: the settled
+	// heard holds the nodes that a node has certainly heard of in time for a lease, over good or slow links, since they
+	// started or for Bounds.Converge. prompt holds the nodes whose new writes reach it within Bounds.Sync: the settled
 	// ones, and any that started after it, and so cannot have given up on it.
 	heard, prompt []nodeSet
 	// audible is like heard, but includes links that have just healed.
@@ -65,8 +66,8 @@ type epoch struct {
 	horizons []time.Duration
 	// sources holds, for each started node, the peers whose state it must show from its first answer.
 	sources []nodeSet
-	// reached has an element per machine of the clients: the nodes that it certainly reaches. served holds those that
-	// it has reached for Bounds.Converge. dropped holds those to which it has lost its connections at from.
+	// reached has an element per machine of the clients: the nodes that it certainly reaches. served holds the nodes
+	// that it has reached for Bounds.Converge. dropped holds the nodes to which it has lost its connections at from.
 	reached, served, dropped []nodeSet
 	// scrambled is set while datagrams are duplicated or reordered, and for Bounds.Converge afterwards.
 	scrambled bool

@@ -19,7 +19,7 @@ func (s *sketch) onLinks(kind run.Kind, from, to float64, machine string, others
 	return s
 }
 
-// with changes the parameters of the story's last fault.
+// with changes the parameters of the sketch's last fault.
 func (s *sketch) with(change func(*run.Injection)) *sketch {
 	change(&s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1])
 	return s

@@ -135,7 +135,7 @@ func TestBoundsDefaults(t *testing.T) {
 	require.Equal(t, DefaultBounds().RemovedAfter, bounds.RemovedAfter)
 }
 
-// written puts a story into a run folder as a stage leaves it.
+// written puts a sketch into a run folder as a stage leaves it.
 func written(t *testing.T, s *sketch, details any) run.Folder {
 	t.Helper()
 	folder := run.Folder(t.TempDir())

@@ -13,8 +13,9 @@ import (
 )
 
 // kept judges whether a node keeps listing the instances whose heartbeats it acknowledges. A takeover, a heal or
-// another node's return is no reason to drop one. It is the case of presence in which a node is a group of its own, so
-// it applies however bad its links are. Only a node that has itself suffered a fault is not judged.
+// another node's return is no reason to drop an instance. The node needs no peer to meet this guarantee, so it applies
+// however bad the node's links are (presence.go has the rule for groups). A node is not judged after a fault of its
+// own.
 //
 //	at one node:  beat      beat      beat        beat (acknowledged, each within UnhealthyAfter of the one before)
 //	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 listed as healthy there
@@ -95,15 +96,15 @@ func judgeKept(in Input, excused *excuses[view]) Verdict {
 		"instance", words.Counted(looks, "list"))
 }
 
-// heartbeats is an unbroken series of signs of life that one node acknowledged. The first was answered at from, and the
-// latest was sent at last.
+// heartbeats is an unbroken series of signs of life that one node acknowledged. The field from is when the first sign
+// was answered, and the field last is when the latest sign was sent.
 type heartbeats struct{ from, last time.Duration }
 
 // nodeHeartbeats holds the signs of life of one instance that one node acknowledged, and its deregistrations.
 type nodeHeartbeats struct {
 	id      instanceID
 	actions []action
-	// returned[i] is when all of actions[:i+1] had returned. after[i] is the series at that point.
+	// returned[i] is when all of actions[:i+1] had returned. after[i] is the series of heartbeats after actions[i].
 	returned []time.Duration
 	after    []heartbeats
 	bounds   Bounds
@@ -126,7 +127,7 @@ func heartbeatsOf(actions []action, bounds Bounds) map[string]nodeHeartbeats {
 				continue
 			}
 			last = max(last, a.Returned)
-			b = b.and(a, bounds)
+			b = b.extendedBy(a, bounds)
 			heard.actions = append(heard.actions, a)
 			heard.returned = append(heard.returned, last)
 			heard.after = append(heard.after, b)
@@ -139,8 +140,8 @@ func heartbeatsOf(actions []action, bounds Bounds) map[string]nodeHeartbeats {
 	return at
 }
 
-// and returns the series after one more answered action.
-func (b heartbeats) and(a action, bounds Bounds) heartbeats {
+// extendedBy returns the series after one more answered action.
+func (b heartbeats) extendedBy(a action, bounds Bounds) heartbeats {
 	switch {
 	case a.Call == model.Deregister:
 		return heartbeats{}
@@ -165,7 +166,7 @@ func (h nodeHeartbeats) before(v view) (b heartbeats, alive bool) {
 		case a.Call == model.Deregister && a.Effective() > v.Asked: // it may still come
 			return heartbeats{}, false
 		case a.Returned <= v.Asked:
-			b = b.and(a, h.bounds)
+			b = b.extendedBy(a, h.bounds)
 		}
 	}
 	return b, b != heartbeats{} && v.Answered-b.last < soonest(h.bounds.RemovedAfter)

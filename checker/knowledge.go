@@ -25,12 +25,12 @@ type delivery struct {
 // knowledge returns the nodes that must show an ephemeral write, for each epoch from the one in which it is due to
 // last. A node learns the write in one of three ways, and forgets it when it stops:
 //
-//   - It has reached all holders of the write for Bounds.Converge, except those that are gone.
+//   - It has reached all holders of the write for Bounds.Converge, except the holders that are gone.
 //   - It is in a stable group with a node that knows the write.
 //   - It starts, and all its sources know the write.
 //
 // In a group, all nodes reach all holders. Where n2 is a bridge between n1 and n3, n2 owes all writes, but n1 owes only
-// those that it acknowledged itself: n2 may have forwarded any other to n3.
+// the writes that it acknowledged itself: n2 may have forwarded any other to n3.
 func (g *groups) knowledge(d delivery, last int) []nodeSet {
 	all := g.known[d]
 	var known nodeSet

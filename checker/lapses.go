@@ -30,7 +30,7 @@ func (in Input) followed() *facts.Lists {
 	return all
 }
 
-// heldLists groups lists by service and holder. It omits those of nodes that were not members then.
+// heldLists groups lists by service and holder. It omits the lists of nodes that were not members then.
 func heldLists(in Input, views []view) map[model.Service]map[string][]*view {
 	members := groupsOf(in)
 	held := map[model.Service]map[string][]*view{}

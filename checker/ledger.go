@@ -23,9 +23,9 @@ type ledger struct {
 	id instanceID
 	// writes are the registrations and deregistrations, in the order of invocation.
 	writes []ledgerWrite
-	// acknowledged are those with an answer, in the order of their answers.
+	// acknowledged are the writes with an answer, in the order of their answers.
 	acknowledged []action
-	// latest[i] is the one of acknowledged[:i+1] that was invoked last.
+	// latest[i] is the write among acknowledged[:i+1] that was invoked last.
 	latest []action
 	// updates are an operator's. They override the content of all registrations, even later ones.
 	updates []action
@@ -33,7 +33,7 @@ type ledger struct {
 
 type ledgerWrite struct {
 	action
-	// first is when a write with the same effect was first invoked. A list cannot tell a write from its retries.
+	// first is when a write with the same effect was first invoked. A list cannot distinguish a write from its retries.
 	first time.Duration
 	// allDone is the latest time at which this write or an earlier one can take effect.
 	allDone time.Duration

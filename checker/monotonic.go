@@ -21,7 +21,7 @@ import (
 //	list at n2                     [--] v1: went back
 //
 // It cannot see a step back to the absence of an ephemeral instance, which looks like an expiry, unless the same
-// registration shows up again. It ignores contents that no client wrote, which other properties judge.
+// registration is listed again later. It ignores contents that no client wrote, which other properties judge.
 func monotonicReads(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: MonotonicReads,
 		Guarantee: "A client never reads an older state of an instance than it has already read, even at another node."}
@@ -77,8 +77,9 @@ func statesOf(actions []action) map[string][]span {
 	return states
 }
 
-// followReads checks one client's views of an instance, adds those that went back to back, and returns the number of
-// changes that the client saw. A change needs a write of the new state that
+// followReads checks one client's views of an instance. It adds each view that shows an older state than an earlier
+// view to regressions, and returns the number of changes that the client saw. A change needs a write of the new state
+// that
 //
 //   - was sent before the list was answered,
 //   - may have taken effect after the write of the previous state, and
@@ -115,7 +116,7 @@ func followReads(
 			regressions.add(v, id, "%s to %s, which had already read a later state from %s at %s: "+
 				"%s", listsAs(id.Key, state), v.Client,
 				previous.Node, words.Seconds(previous.Answered), cmp.Or(current, "absent"))
-			since, appeared = -1, map[string]int{state: 1} // so that catching up is not reported as well
+			since, appeared = -1, map[string]int{state: 1} // a return to the newer state is not a second violation
 		}
 		current, previous = state, v
 	}

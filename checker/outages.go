@@ -10,9 +10,9 @@ import (
 	"muster/model/run"
 )
 
-// fairCalls returns the calls and polls whose outcome says something about the registry. It omits those sent before a
-// node's first start or to a spare that had not joined, the polls of nodes that were not members, and those during
-// which the client itself was stopped.
+// fairCalls returns the calls and polls whose outcome says something about the registry. It omits the calls sent before
+// a node's first start or to a spare that had not joined, the polls of nodes that were not members, and the calls
+// during which the client itself was stopped.
 func fairCalls(in Input) []*model.Operation {
 	ready := joinTimes(in)
 	for _, e := range slices.Backward(in.Events) {

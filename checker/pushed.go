@@ -201,7 +201,7 @@ func agreement(
 const noList = "nothing, because it has received no list"
 
 // compared returns what the nodes and the subscriber showed of an instance, in each period in which neither changed.
-// The periods leave out those that are excluded, which must come from joined.
+// The periods leave out the excluded spans, which must come from joined.
 func (s *subscription) compared(
 	key model.InstanceKey, shows func(view, model.InstanceKey) string, agreed []facts.Stretch, excluded []span,
 ) (all []difference) {

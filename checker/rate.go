@@ -31,7 +31,7 @@ const (
 // paced matches the clients that operations_per_second applies to.
 var paced = regexp.MustCompile(`^[ep][0-9]+$`)
 
-// missedRate returns nil if the rate was reached in some period, or if the run is too short to tell. Faults slow
+// missedRate returns nil if the rate was reached in some period, or if the run is too short to measure it. Faults slow
 // clients down, so the mean would say little.
 func missedRate(in Input) *MissedRate {
 	load, ok := loadOf(in)

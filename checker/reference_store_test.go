@@ -66,7 +66,7 @@ func newReferenceStore(d dialect, seed uint64) *referenceStore {
 		states: []map[string]kv.Entry{{}, {}}, changes: make([][]kv.Entry, 2),
 	}
 	isEtcd := d == etcdRecords || d == oldEtcdRecords
-	told := map[string]uint64{"": 1, "a": 1} // by the key of the watch
+	recorded := map[string]uint64{"": 1, "a": 1} // by the key of the watch
 	for step := range 200 {
 		s.now = 2 + float64(step)/5
 		s.work(fmt.Sprint("c", step%8), fmt.Sprint("v", step))
@@ -81,7 +81,7 @@ func newReferenceStore(d dialect, seed uint64) *referenceStore {
 		}
 		for _, key := range []string{"", "a"} {
 			if step == 199 || s.random.IntN(3) == 0 {
-				told[key] = s.notify(key, told[key])
+				recorded[key] = s.notify(key, recorded[key])
 			}
 		}
 	}
@@ -253,31 +253,32 @@ func (s *referenceStore) clone() *referenceStore {
 
 // sketch returns the history in the store's dialect.
 func (s *referenceStore) sketch() *sketch {
-	told := persistentSketch()
+	recorded := persistentSketch()
+	recorded.records = make([]model.Record, 0, 2*len(s.ops))
 	watches := map[string]int64{}
 	for _, o := range s.ops {
 		answer := s.dialect.record(o)
 		if o.call == model.Watched && watches[o.client] == 0 {
-			told.does(o.client, model.Watch, "", 1, 0, "", func(invoked, _ *model.Record) {
+			recorded.does(o.client, model.Watch, "", 1, 0, "", func(invoked, _ *model.Record) {
 				invoked.Data = &kv.Data{Key: o.asked.Key, Revision: 1, Detailed: true}
 			})
-			watches[o.client] = told.op
+			watches[o.client] = recorded.op
 		}
 		switch {
 		case o.dropped:
 		case o.call == model.Watched:
-			told.records = append(told.records, model.Record{
+			recorded.records = append(recorded.records, model.Record{
 				T: at(o.to), Client: o.client, Op: watches[o.client], Phase: model.Event, Call: o.call, Data: &answer,
 			})
 		default:
-			told.does(o.client, o.call, o.node, o.from, o.to, o.phase, func(invoked, completed *model.Record) {
+			recorded.does(o.client, o.call, o.node, o.from, o.to, o.phase, func(invoked, completed *model.Record) {
 				if invoked.Data, completed.Error = &o.asked, o.err; o.phase == model.OK || answer.Mismatch {
 					completed.Data = &answer
 				}
 			})
 		}
 	}
-	return told
+	return recorded
 }
 
 // record returns what a client records of an answer.

@@ -25,12 +25,12 @@ import (
 type reference struct {
 	*sketch
 	random                         *rand.Rand
-	persistent, ephemeral, servers []*cast
+	persistent, ephemeral, servers []*roster
 	lag                            map[string]float64
 }
 
-// cast holds the instances of one service by their roles.
-type cast struct {
+// roster holds the instances of one service by their roles.
+type roster struct {
 	service   model.Service
 	ephemeral bool
 	// home is the node that takes the writes and heartbeats.
@@ -66,9 +66,9 @@ func newReference(seed uint64) *reference {
 		named := func(name string) model.Service {
 			return model.Service{Namespace: scope[0], Group: scope[1], Name: name}
 		}
-		r.persistent = append(r.persistent, r.providers(r.newCast(named("persistent"), false, number)))
-		r.ephemeral = append(r.ephemeral, r.providers(r.newCast(named("ephemeral"), true, number)))
-		r.servers = append(r.servers, r.probedServers(r.newCast(named("servers"), false, number)))
+		r.persistent = append(r.persistent, r.providers(r.newRoster(named("persistent"), false, number)))
+		r.ephemeral = append(r.ephemeral, r.providers(r.newRoster(named("ephemeral"), true, number)))
+		r.servers = append(r.servers, r.probedServers(r.newRoster(named("servers"), false, number)))
 	}
 	for _, c := range slices.Concat(r.persistent, r.ephemeral, r.servers) {
 		r.readers(c)
@@ -91,14 +91,14 @@ func (r *reference) about(t float64) float64 { return t + 2*r.random.Float64() }
 // survivor draws a node that stays up.
 func (r *reference) survivor() string { return []string{"n1", "n2"}[r.random.IntN(2)] }
 
-func (r *reference) newCast(service model.Service, ephemeral bool, scope int) *cast {
+func (r *reference) newRoster(service model.Service, ephemeral bool, scope int) *roster {
 	cluster := []string{model.DefaultCluster, "east"}[r.random.IntN(2)]
 	drawn := func(number int) model.Instance {
 		i := instance(number, fmt.Sprint(r.random.Uint64()))
 		i.Cluster, i.Weight, i.Ephemeral = cluster, float64(1+r.random.IntN(9)), ephemeral
 		return i
 	}
-	c := &cast{
+	c := &roster{
 		service: service, ephemeral: ephemeral, home: r.survivor(), old: drawn(1), steady: drawn(1), next: drawn(1),
 		left: drawn(2), hidden: drawn(3), silent: drawn(4), early: drawn(5), late: drawn(6), own: drawn(10 + scope),
 	}
@@ -107,7 +107,7 @@ func (r *reference) newCast(service model.Service, ephemeral bool, scope int) *c
 }
 
 // write adds an acknowledged write, and returns when it took effect.
-func (r *reference) write(c *cast, call model.Call, i model.Instance, t float64) float64 {
+func (r *reference) write(c *roster, call model.Call, i model.Instance, t float64) float64 {
 	r.service, r.sketch.ephemeral = c.service, c.ephemeral
 	r.does(c.client(i), call, c.home, t, t+0.02, model.OK, func(invoked, _ *model.Record) { invoked.Instance = &i })
 	if call != model.Heartbeat {
@@ -116,10 +116,10 @@ func (r *reference) write(c *cast, call model.Call, i model.Instance, t float64)
 	return t + 0.01
 }
 
-func (c *cast) client(i model.Instance) string { return c.service.String() + " " + i.IP }
+func (c *roster) client(i model.Instance) string { return c.service.String() + " " + i.IP }
 
 // live registers an instance and, if it is ephemeral, sends heartbeats until a time. It returns the last sign of life.
-func (r *reference) live(c *cast, i model.Instance, from, until float64) float64 {
+func (r *reference) live(c *roster, i model.Instance, from, until float64) float64 {
 	last := r.write(c, model.Register, i, from)
 	for t := from + 3; c.ephemeral && t < until; t += 3 {
 		last = r.write(c, model.Heartbeat, i, t)
@@ -127,7 +127,7 @@ func (r *reference) live(c *cast, i model.Instance, from, until float64) float64
 	return last
 }
 
-func (r *reference) providers(c *cast) *cast {
+func (r *reference) providers(c *roster) *roster {
 	r.live(c, c.old, r.about(2), 19)
 	r.live(c, c.steady, r.about(20), 61)
 	r.live(c, c.next, r.about(62), referenceEnd-1)
@@ -148,7 +148,7 @@ func (r *reference) providers(c *cast) *cast {
 }
 
 // probedServers has own and steady listen throughout, and silent stop for a while.
-func (r *reference) probedServers(c *cast) *cast {
+func (r *reference) probedServers(c *roster) *roster {
 	happens := func(call model.Call, i model.Instance, t float64) float64 {
 		r.records = append(r.records, model.Record{
 			T: at(t), Client: c.client(i), Phase: model.Event, Call: call, Service: c.service, Instance: &i,
@@ -165,7 +165,7 @@ func (r *reference) probedServers(c *cast) *cast {
 }
 
 // readers adds each node's observer, and for persistent services a client that reads without lag in both modes.
-func (r *reference) readers(c *cast) {
+func (r *reference) readers(c *roster) {
 	r.service, r.sketch.ephemeral = c.service, c.ephemeral
 	for _, node := range r.in.History.Header.Nodes {
 		for t := r.about(0); t < referenceEnd-1; t += 2 {
@@ -184,7 +184,7 @@ func (r *reference) readers(c *cast) {
 }
 
 // listAt returns what the service holds at a time.
-func (c *cast) listAt(t float64) []model.Instance {
+func (c *roster) listAt(t float64) []model.Instance {
 	last := map[model.InstanceKey]listChange{}
 	for _, change := range c.changes {
 		if key := change.instance.Key(); change.t <= t && change.t >= last[key].t {
@@ -201,7 +201,7 @@ func (c *cast) listAt(t float64) []model.Instance {
 }
 
 // answers returns the answers to the lists of a service that match and were requested in a period, in order.
-func (r *reference) answers(c *cast, from, to time.Duration, match func(invoked model.Record) bool) []*model.Record {
+func (r *reference) answers(c *roster, from, to time.Duration, match func(invoked model.Record) bool) []*model.Record {
 	var found []*model.Record
 	asked := map[int64]bool{}
 	for i := range r.records {

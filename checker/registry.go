@@ -58,8 +58,8 @@ type instanceModel struct {
 	// affected by a fault may have been lost.
 	published, lossy timeline
 	overrides        timeline
-	// registered are the periods in which a cluster without faults must have the instance. present are those in which
-	// every node certainly had it, and vacant the long gaps between them.
+	// registered are the periods in which a cluster without faults must have the instance. present are the periods in
+	// which every node certainly had it, and vacant the long gaps between them.
 	registered, present, vacant []span
 }
 

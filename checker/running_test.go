@@ -8,7 +8,7 @@ import (
 	"muster/model/run"
 )
 
-// exitsAfterWipe returns a story in which n2 exits for a reason after its disk was wiped.
+// exitsAfterWipe returns a sketch in which n2 exits for a reason after its disk was wiped.
 func exitsAfterWipe(reason string) *sketch {
 	s := persistentSketch().fault(run.KindWipeDisk, 2, 3).on("n2").tolerating(ExitAfterDataLoss)
 	s.in.DataLoss.Exits = []Exit{{run.Exit{At: at(4), Machine: "n2"}, reason}}

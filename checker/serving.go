@@ -16,8 +16,9 @@ func (g *groups) usesConnection(client string) bool {
 	return g.protocol == model.GRPC
 }
 
-// origins returns the nodes whose state a view can show: the node that answered, or those that serve a subscriber. It
-// returns none if the view owes nothing, because that node was not a running member or the subscriber was not served.
+// origins returns the nodes whose state a view can show: the node that answered, or the nodes that serve a subscriber.
+// It returns none if the view owes nothing, because that node was not a running member or the subscriber was not
+// served.
 func (g *groups) origins(v view) nodeSet {
 	if v.Pushed() {
 		epochs := g.during(v.During())

@@ -31,7 +31,7 @@ type SideFigures struct {
 	Calls []CallCount `json:"calls"`
 }
 
-// CallCount counts calls of one kind, and those of them that succeeded.
+// CallCount counts the calls of one kind, and how many of them succeeded.
 type CallCount struct {
 	Kind  Kind `json:"kind"`
 	OK    int  `json:"ok_count"`

@@ -24,7 +24,7 @@ type sketch struct {
 	in        Input
 }
 
-// newSketch returns a story of one service on three nodes, with the given length in seconds.
+// newSketch returns a sketch of one service on three nodes, with the given length in seconds.
 func newSketch(name string, ephemeral bool, lasts float64) *sketch {
 	s := &sketch{service: model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: name}, ephemeral: ephemeral}
 	s.in.History.Header = model.Header{Format: model.HistoryFormat, Nodes: []string{"n1", "n2", "n3"}, End: at(lasts)}
@@ -150,7 +150,7 @@ func (s *sketch) logs(t float64, machine, name string, attributes map[string]any
 	return s
 }
 
-// input returns the story as a checker gets it.
+// input returns the sketch as a checker gets it.
 func (s *sketch) input() Input {
 	in := s.in
 	in.History.Records = slices.Clone(s.records)
@@ -158,7 +158,7 @@ func (s *sketch) input() Input {
 	return in
 }
 
-// judged returns what one checker says of the story.
+// judged returns what one checker says of the sketch.
 func (s *sketch) judged(t *testing.T, property Property) Verdict {
 	t.Helper()
 	verdicts := Judge(context.Background(), s.input(), map[Property]Outcome{property: Holds})
@@ -166,7 +166,7 @@ func (s *sketch) judged(t *testing.T, property Property) Verdict {
 	return verdicts[0]
 }
 
-// example is a story with the verdict that is right for it.
+// example is a sketch with the verdict that is right for it.
 type example struct {
 	name   string
 	sketch *sketch
@@ -175,7 +175,7 @@ type example struct {
 	says string
 }
 
-// checkExamples judges stories.
+// checkExamples judges sketches.
 func checkExamples(t *testing.T, property Property, examples []example) {
 	t.Helper()
 	for _, c := range examples {

@@ -102,7 +102,7 @@ func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
 
 // pickContradictions returns up to most contradictions: the stalest, then the earliest ones. drawn is the index of
 // the very earliest, which has the smallest picture.
-func pickContradictions(found []contradiction, most int) (told []contradiction, drawn int) {
+func pickContradictions(found []contradiction, most int) (picked []contradiction, drawn int) {
 	byTime := slices.Clone(found)
 	slices.SortStableFunc(byTime, func(a, b contradiction) int { return cmp.Compare(a.read.returned, b.read.returned) })
 	stalest := 0
@@ -115,8 +115,8 @@ func pickContradictions(found []contradiction, most int) (told []contradiction, 
 		drawn = 1
 	}
 	first := byTime[stalest]
-	told = slices.Insert(slices.Delete(byTime, stalest, stalest+1), 0, first)
-	return told[:min(len(told), most)], drawn
+	picked = slices.Insert(slices.Delete(byTime, stalest, stalest+1), 0, first)
+	return picked[:min(len(picked), most)], drawn
 }
 
 // describe returns a short description of the step.

@@ -232,7 +232,7 @@ func writesIn(steps []step) map[model.InstanceKey]*writesOn {
 	return on
 }
 
-// explain returns the writes that may have caused an observation: those with its effect that were not certainly
+// explain returns the writes that may have caused an observation: the writes with its effect that were not certainly
 // overwritten before the list began. replaced is the latest overwriting write. If it is nil, the list may also show the
 // initial state.
 func (of *writesOn) explain(s observation) (causes []*step, replaced *step) {

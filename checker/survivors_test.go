@@ -21,7 +21,7 @@ func (s *sketch) step(kind run.Kind, t float64, nodes ...string) *sketch {
 
 func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 	kept := instance(1, "1")
-	// written returns a story in which n3 answers until 10 s, and n2 in the end lists what is given.
+	// written returns a sketch in which n3 answers until 10 s, and n2 in the end lists what is given.
 	written := func(atN2 ...model.Instance) *sketch {
 		s := persistentSketch().writes("p1", model.Register, kept, 1, 2, model.OK)
 		for second := 8.0; second < 100; second++ {

@@ -77,7 +77,7 @@ type Excuse struct {
 	// and for Running, exits.
 	Count int `json:"count"`
 	Lists int `json:"lists"`
-	// First is the earliest of those lists, or the first of those goroutines.
+	// First is the earliest excused list, or the first excused goroutine.
 	First Evidence `json:"first"`
 }
 

@@ -40,7 +40,7 @@ func RecordTolerances(r *run.Run, tolerances []Tolerance) {
 }
 
 // TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
-// killed, has recorded none. It gets those of the system that it tested, and ExitAfterDataLoss.
+// killed, has recorded none. It gets the tolerances of the system that it tested, and ExitAfterDataLoss.
 func TolerancesOf(r run.Run) []Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {

@@ -10,13 +10,13 @@ import (
 	"muster/model/run"
 )
 
-// tolerating replaces the story's tolerances.
+// tolerating replaces the sketch's tolerances.
 func (s *sketch) tolerating(tolerances ...Tolerance) *sketch {
 	RecordTolerances(&s.in.Run, tolerances)
 	return s
 }
 
-// on moves the story's last fault to other machines.
+// on moves the sketch's last fault to other machines.
 func (s *sketch) on(machines ...string) *sketch {
 	s.in.Plan.Strikes[len(s.in.Plan.Strikes)-1].Machines = machines
 	return s

@@ -96,7 +96,7 @@ func countBlocked(groups []run.Blocked) (count int) {
 func goroutines(groups []run.Blocked) string { return words.Counted(countBlocked(groups), "goroutine") }
 
 // packageOf returns the package in which goroutines wait at the most places. It identifies a deadlock better than a
-// function does, because it depends on the seed which callers queue up behind those that caused it.
+// function does, because it depends on the seed which callers queue up behind the goroutines that caused the deadlock.
 func packageOf(deadlocked []run.Blocked) string {
 	places := map[string]int{}
 	for _, b := range deadlocked {

@@ -14,7 +14,7 @@ import (
 type undone struct {
 	off  action
 	list view
-	// actions are all those on the instance, and views all those of its service.
+	// actions are all actions on the instance, and views all lists of its service.
 	actions []action
 	views   []view
 }

@@ -33,7 +33,7 @@ type Verdict struct {
 	Reason string `json:"reason"`
 	// Cause says the same for programs. It is empty if the verdict holds. Older builds wrote none.
 	Cause Cause `json:"cause,omitempty"`
-	// Subject tells violations with one cause apart: the assertion that failed, the function that leaks, or the rules
+	// Subject distinguishes violations with one cause: the assertion that failed, the function that leaks, or the rules
 	// that a watch broke. Most causes need none.
 	Subject string `json:"subject,omitempty"`
 	// Evidence holds the first few places to look.
@@ -117,7 +117,7 @@ type Input struct {
 	Events  []run.NodeEvent
 	Delays  []run.Delay
 	Bounds  Bounds
-	// Assertions are those that programs made, in the order of time.
+	// Assertions are the assertions that programs made, in the order of time.
 	Assertions []run.Assertion
 	// DataLoss is what Running judges besides the end of the run.
 	DataLoss DataLoss

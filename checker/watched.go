@@ -48,7 +48,7 @@ func watched(_ context.Context, in Input) Verdict {
 	watches := map[watchKey]*watch{}
 	var order []*watch
 	var compacted uint64
-	told := 0
+	changes := 0
 	for i := range in.History.Records {
 		r := &in.History.Records[i]
 		switch w := watches[watchKey{r.Client, r.Op}]; {
@@ -58,10 +58,10 @@ func watched(_ context.Context, in Input) Verdict {
 		case r.Call == model.Compact && r.Phase == model.Invoke:
 			compacted = max(compacted, r.Data.Revision)
 		case r.Call == model.Watch && r.Phase == model.Invoke:
-			w = &watch{asked: r.Data, told: changeLog{}, began: r, ended: never}
+			w = &watch{asked: r.Data, received: changeLog{}, began: r, ended: never}
 			watches[watchKey{r.Client, r.Op}], order = w, append(order, w)
 		case r.Call == model.Watched && w != nil:
-			told += len(r.Data.Entries)
+			changes += len(r.Data.Entries)
 			earlier := w.last
 			for _, e := range r.Data.Entries {
 				rule := cmp.Or(w.misplaced(e, earlier), w.untrue(e, log, compacted), inventedChange(e, r.T, writes))
@@ -69,7 +69,7 @@ func watched(_ context.Context, in Input) Verdict {
 					complain(w, r, e, rule)
 				}
 				w.first, w.last = cmp.Or(w.first, e.Revision), max(w.last, e.Revision)
-				w.told[e.Revision], w.delivered = append(w.told[e.Revision], e), r.T
+				w.received[e.Revision], w.delivered = append(w.received[e.Revision], e), r.T
 			}
 			if len(r.Data.Entries) == 0 && r.Data.Revision > 0 {
 				if r.Data.Revision < max(w.last, w.progress) {
@@ -105,12 +105,12 @@ func watched(_ context.Context, in Input) Verdict {
 		slices.Sort(texts)
 		slices.Sort(subjects)
 		return verdict.violated(CauseWrongData, "among %s delivered, "+words.ListOf(texts),
-			words.Counted(told, "change")).
+			words.Counted(changes, "change")).
 			about(strings.Join(slices.Compact(subjects), ", "))
-	case told == 0:
+	case changes == 0:
 		return verdict.undecided(CauseNothingToJudge, "no watch received any change")
 	}
-	return verdict.holds("%s received %s", words.Counted(len(order), "subscription"), words.Counted(told, "change"))
+	return verdict.holds("%s received %s", words.Counted(len(order), "subscription"), words.Counted(changes, "change"))
 }
 
 // evidencePerRule limits the evidence for each broken rule.
@@ -127,7 +127,7 @@ type watchKey struct {
 // watch is the state of one watch.
 type watch struct {
 	asked       *kv.Data
-	told        changeLog
+	received    changeLog
 	first, last uint64        // the first and the highest revision delivered
 	progress    uint64        // the highest progress notification
 	answer      *model.Record // the latest
@@ -141,7 +141,7 @@ func (w *watch) covers(key string) bool { return w.asked.Key == "" || w.asked.Ke
 // misplaced returns the rule that delivering e now breaks, if any. earlier is the highest revision of previous
 // responses.
 func (w *watch) misplaced(e kv.Entry, earlier uint64) breach {
-	switch _, again := w.told.at(e.Revision, e.Key); {
+	switch _, again := w.received.at(e.Revision, e.Key); {
 	case !w.covers(e.Key):
 		return breach{"filtered", "", "a key was not requested"}
 	case e.Revision < w.asked.Revision:
@@ -179,8 +179,8 @@ func (w *watch) skipped(e kv.Entry) breach {
 	if e.Deleted {
 		what = "a deletion"
 	}
-	switch _, told := w.told.at(e.Revision, e.Key); {
-	case told || !w.covers(e.Key) || e.Revision < w.asked.Revision:
+	switch _, received := w.received.at(e.Revision, e.Key); {
+	case received || !w.covers(e.Key) || e.Revision < w.asked.Revision:
 	case e.Revision < w.first && e.Deleted:
 		return breach{"resumable", "missed-deletion", "a watch misses a deletion at its start"}
 	case e.Revision < w.first:

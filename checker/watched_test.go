@@ -14,9 +14,9 @@ func (s *sketch) hears(asked kv.Data, answers ...kv.Data) *sketch {
 	s.does("watcher", model.Watch, "", 1, 100, model.OK, func(invoked, completed *model.Record) {
 		invoked.Data, completed.Data = &asked, &kv.Data{}
 	})
-	for i, told := range answers {
+	for i, answer := range answers {
 		s.records = append(s.records, model.Record{
-			T: at(float64(2 + i)), Client: "watcher", Op: s.op, Phase: model.Event, Call: model.Watched, Data: &told,
+			T: at(float64(2 + i)), Client: "watcher", Op: s.op, Phase: model.Event, Call: model.Watched, Data: &answer,
 		})
 	}
 	return s
@@ -24,13 +24,13 @@ func (s *sketch) hears(asked kv.Data, answers ...kv.Data) *sketch {
 
 // watches adds a watch that starts at a revision, and whose responses deliver the given revisions of the key k.
 func (s *sketch) watches(from uint64, answers ...[]uint64) *sketch {
-	told := make([]kv.Data, len(answers))
+	data := make([]kv.Data, len(answers))
 	for i, revisions := range answers {
 		for _, revision := range revisions {
-			told[i].Entries = append(told[i].Entries, kv.Entry{Key: "k", Value: "v", Revision: revision})
+			data[i].Entries = append(data[i].Entries, kv.Entry{Key: "k", Value: "v", Revision: revision})
 		}
 	}
-	return s.hears(kv.Data{Revision: from}, told...)
+	return s.hears(kv.Data{Revision: from}, data...)
 }
 
 // putsAt adds a write that was acknowledged as a revision.
@@ -41,25 +41,28 @@ func (s *sketch) putsAt(revision uint64) *sketch {
 }
 
 func TestWatched(t *testing.T) {
-	told := func(from uint64, answers ...[]uint64) *sketch { return persistentSketch().watches(from, answers...) }
+	receives := func(from uint64, answers ...[]uint64) *sketch { return persistentSketch().watches(from, answers...) }
 	checkExamples(t, Watched, []example{
-		{"each change once, in order", told(5, []uint64{5, 6}, []uint64{7}).putsAt(6), Holds,
+		{"each change once, in order", receives(5, []uint64{5, 6}, []uint64{7}).putsAt(6), Holds,
 			"1 subscription received 3 changes"},
-		{"nothing was told", told(5), Undecided, ""},
-		{"too old", told(5, []uint64{4}), Violated, "precedes the start revision of its watch (resumable)"},
-		{"back in time", told(5, []uint64{5, 8}, []uint64{7}), Violated, "(ordered)"},
-		{"back in time within an answer", told(5, []uint64{8, 7}), Violated, ""},
-		{"one change twice", told(5, []uint64{5}, []uint64{5}), Violated, "(unique)"},
-		{"an acknowledged write is left out", told(5, []uint64{5}, []uint64{7}).putsAt(6), Violated, "(reliable)"},
-		{"the first one is left out", told(5, []uint64{7}).putsAt(5), Violated, "a write at its start (resumable)"},
-		{"one is left out that another watch told", told(5, []uint64{5, 7}).watches(6, []uint64{6}), Violated,
+		{"nothing was delivered", receives(5), Undecided, ""},
+		{"too old", receives(5, []uint64{4}), Violated, "precedes the start revision of its watch (resumable)"},
+		{"back in time", receives(5, []uint64{5, 8}, []uint64{7}), Violated, "(ordered)"},
+		{"back in time within an answer", receives(5, []uint64{8, 7}), Violated, ""},
+		{"one change twice", receives(5, []uint64{5}, []uint64{5}), Violated, "(unique)"},
+		{"an acknowledged write is left out", receives(5, []uint64{5}, []uint64{7}).putsAt(6), Violated,
 			"(reliable)"},
-		{"it came before what was asked for", told(5, []uint64{5}, []uint64{7}).putsAt(4), Holds, ""},
-		{"it may still come", told(5, []uint64{5}).putsAt(6).fault("isolate", 3, 90), Holds, ""},
-		{"it never comes", told(5, []uint64{5}).putsAt(6), Violated, "falls silent"},
-		{"it does not come after a fault", told(5, []uint64{5}).putsAt(6).fault("isolate", 3, 30), Violated, "(live)"},
-		{"TCP may still be waiting", told(5, []uint64{5}).putsAt(6).fault("isolate", 3, 50), Holds, ""},
-		{"the next watch goes on behind the last", told(5, []uint64{5, 6}).watches(7, []uint64{7}), Holds,
+		{"the first one is left out", receives(5, []uint64{7}).putsAt(5), Violated,
+			"a write at its start (resumable)"},
+		{"one is left out that another watch told", receives(5, []uint64{5, 7}).watches(6, []uint64{6}), Violated,
+			"(reliable)"},
+		{"it came before what was asked for", receives(5, []uint64{5}, []uint64{7}).putsAt(4), Holds, ""},
+		{"it may still come", receives(5, []uint64{5}).putsAt(6).fault("isolate", 3, 90), Holds, ""},
+		{"it never comes", receives(5, []uint64{5}).putsAt(6), Violated, "falls silent"},
+		{"it does not come after a fault", receives(5, []uint64{5}).putsAt(6).fault("isolate", 3, 30), Violated,
+			"(live)"},
+		{"TCP may still be waiting", receives(5, []uint64{5}).putsAt(6).fault("isolate", 3, 50), Holds, ""},
+		{"the next watch goes on behind the last", receives(5, []uint64{5, 6}).watches(7, []uint64{7}), Holds,
 			"2 subscriptions received 3 changes"},
 	})
 }
@@ -67,7 +70,7 @@ func TestWatched(t *testing.T) {
 func TestWatchedInDetail(t *testing.T) {
 	of := func(entries ...kv.Entry) kv.Data { return kv.Data{Entries: entries} }
 	upTo := func(revision uint64) kv.Data { return kv.Data{Revision: revision} }
-	told := func(answers ...kv.Data) *sketch {
+	receives := func(answers ...kv.Data) *sketch {
 		return persistentSketch().hears(kv.Data{Revision: 5, Detailed: true}, answers...)
 	}
 	then := func(revision uint64, previous string, created bool) kv.Entry {
@@ -77,39 +80,39 @@ func TestWatchedInDetail(t *testing.T) {
 	j := kv.Entry{Key: "j", Value: "x", Revision: 5, Created: true}
 	gone := kv.Entry{Key: "k", Revision: 6, Deleted: true, Previous: "a"}
 	onlyK := kv.Data{Key: "k", Revision: 5}
-	compacted := told(of(k, then(6, "", false))).does("c1", model.Compact, "", 1, 2, model.Unknown,
+	compacted := receives(of(k, then(6, "", false))).does("c1", model.Compact, "", 1, 2, model.Unknown,
 		func(invoked, _ *model.Record) { invoked.Data = &kv.Data{Revision: 6} })
 	checkExamples(t, Watched, []example{
-		{"a key's life", told(of(k, j), upTo(5), of(gone, then(7, "", true))), Holds, ""},
-		{"a revision in two answers", told(of(k), of(j)), Violated, "(atomic)"},
-		{"progress too early", told(of(k), upTo(6), of(gone)), Violated, "(bookmarkable)"},
-		{"progress past what never comes", told(of(k), upTo(6)).putsAt(6), Violated, "(bookmarkable)"},
-		{"progress goes back", told(of(k), upTo(7), upTo(6)), Violated, "goes backwards"},
-		{"progress stands", told(of(k), upTo(7), upTo(7)), Holds, ""},
-		{"a watch of one key", told(of(k, j)).hears(onlyK, of(k, gone)), Holds, ""},
-		{"it tells of another", told().hears(onlyK, of(j)), Violated, "(filtered)"},
-		{"a wrong previous value", told(of(k, then(6, "z", false))), Violated, "(previous)"},
-		{"it may be of a change that nobody knows", told(of(k, then(7, "z", false))), Holds, ""},
-		{"no previous value", told(of(k, then(6, "", false))), Violated, "(previous)"},
+		{"a key's life", receives(of(k, j), upTo(5), of(gone, then(7, "", true))), Holds, ""},
+		{"a revision in two answers", receives(of(k), of(j)), Violated, "(atomic)"},
+		{"progress too early", receives(of(k), upTo(6), of(gone)), Violated, "(bookmarkable)"},
+		{"progress past what never comes", receives(of(k), upTo(6)).putsAt(6), Violated, "(bookmarkable)"},
+		{"progress goes back", receives(of(k), upTo(7), upTo(6)), Violated, "goes backwards"},
+		{"progress stands", receives(of(k), upTo(7), upTo(7)), Holds, ""},
+		{"a watch of one key", receives(of(k, j)).hears(onlyK, of(k, gone)), Holds, ""},
+		{"it tells of another", receives().hears(onlyK, of(j)), Violated, "(filtered)"},
+		{"a wrong previous value", receives(of(k, then(6, "z", false))), Violated, "(previous)"},
+		{"it may be of a change that nobody knows", receives(of(k, then(7, "z", false))), Holds, ""},
+		{"no previous value", receives(of(k, then(6, "", false))), Violated, "(previous)"},
 		{"it may have been compacted", compacted, Holds, ""},
-		{"created, though it was there", told(of(k, then(6, "a", true))), Violated, "(created)"},
-		{"not created, though it was gone", told(of(k, gone, then(7, "", false))), Violated, "(created)"},
-		{"another value than was written", told(of(k)).putsAt(5), Violated, "differs"},
-		{"a deletion is skipped", told(of(k, gone)).watches(6, []uint64{7}), Violated, "a deletion at its start"},
+		{"created, though it was there", receives(of(k, then(6, "a", true))), Violated, "(created)"},
+		{"not created, though it was gone", receives(of(k, gone, then(7, "", false))), Violated, "(created)"},
+		{"another value than was written", receives(of(k)).putsAt(5), Violated, "differs"},
+		{"a deletion is skipped", receives(of(k, gone)).watches(6, []uint64{7}), Violated, "a deletion at its start"},
 	})
 }
 
 // Findings recognize their bugs by these subjects.
 func TestWatchedSubjects(t *testing.T) {
-	told := func(answers ...uint64) *sketch { return persistentSketch().watches(5, answers) }
+	receives := func(answers ...uint64) *sketch { return persistentSketch().watches(5, answers) }
 	gone := kv.Data{Entries: []kv.Entry{{Key: "k", Revision: 6, Deleted: true}}}
 	deleted := persistentSketch().hears(kv.Data{Revision: 6}, gone)
 	for subject, s := range map[string]*sketch{
-		"resumable/too-old":         told(4),
-		"resumable/missed-write":    told(7).putsAt(5),
+		"resumable/too-old":         receives(4),
+		"resumable/missed-write":    receives(7).putsAt(5),
 		"resumable/missed-deletion": deleted.watches(6, []uint64{7}),
-		"reliable/skipped":          told(5, 7).putsAt(6),
-		"ordered, unique":           told(5, 8, 8, 7),
+		"reliable/skipped":          receives(5, 7).putsAt(6),
+		"ordered, unique":           receives(5, 8, 8, 7),
 	} {
 		assert.Equal(t, subject, watched(t.Context(), s.input()).Subject)
 	}

@@ -12,11 +12,12 @@ import (
 	"muster/model/kv"
 )
 
-// storeWrite is the effect on one key or stream of an operation that was not refused. Its Revision is 0 if unknown.
+// storeWrite is what one operation wrote to one key or stream. A refused operation has none. Its Revision is 0 if
+// unknown.
 type storeWrite struct {
 	*model.Operation
 	kv.Entry
-	// shown: a read returned its value, or a swap may have found it.
+	// shown is set if a read returned the written value, or a swap may have found that value.
 	shown bool
 }
 
@@ -37,18 +38,18 @@ type writeLog struct {
 	all        []*storeWrite
 	byValue    map[keyValue][]*storeWrite
 	byRevision map[uint64][]*storeWrite
-	// deletes are those that may have removed their key.
+	// deletes are the deletes of each key that may have removed it.
 	deletes map[string][]*storeWrite
 	// changes are the writes of each key whose revisions are known, by revision.
 	changes map[string][]*storeWrite
-	// keys are those of changes, and revisions those of byRevision, both sorted.
+	// keys are the sorted keys of the map changes. revisions are the sorted keys of the map byRevision.
 	keys      []string
 	revisions []uint64
 	// leased are the keys that a lease may delete. vague are the keys that may have changes of unknown revisions.
 	leased, vague map[string]bool
 }
 
-// writeLogOf collects the writes of a run. Reads of the given kinds supply the revisions of unanswered ones.
+// writeLogOf collects the writes of a run. Reads of the given kinds supply the revisions of unanswered writes.
 func writeLogOf(in Input, reads ...model.Call) *writeLog {
 	l := &writeLog{
 		byValue: map[keyValue][]*storeWrite{}, byRevision: map[uint64][]*storeWrite{}, leased: map[string]bool{},
@@ -147,8 +148,8 @@ func (l *writeLog) mayHaveDeleted(key string, by time.Duration) bool {
 	})
 }
 
-// at returns the last known change of a key up to a revision, or nil. It is certainly the last if all changes of the
-// key are known, or all revisions since.
+// at returns the last known change of a key up to a revision, or nil. certain is true if no unknown change can have
+// followed it: either all changes of the key are known, or all revisions between the two are.
 func (l *writeLog) at(key string, revision uint64) (change *storeWrite, certain bool) {
 	changes := l.changes[key]
 	n := sort.Search(len(changes), func(i int) bool { return changes[i].Revision > revision })
@@ -177,7 +178,8 @@ func (l *writeLog) checkEntry(e kv.Entry, by time.Duration) string {
 	return ""
 }
 
-// checkPresent checks an entry of a store that was at a revision, or at a later one unless exact.
+// checkPresent checks an entry of a store that was at a revision. Unless exact is set, the store may also have been at
+// a later revision.
 func (l *writeLog) checkPresent(e kv.Entry, revision uint64, exact bool, by time.Duration) string {
 	if wrong := l.checkEntry(e, by); wrong != "" {
 		return wrong

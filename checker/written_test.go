@@ -52,7 +52,7 @@ func (s *sketch) selects(filter model.Filter, from float64, listed ...model.Inst
 	})
 }
 
-// sets has an operator write the story's service.
+// sets has an operator write the sketch's service.
 func (s *sketch) sets(call model.Call, from, threshold float64) *sketch {
 	return s.does("operator", call, "n1", from, from+0.1, model.OK, func(invoked, _ *model.Record) {
 		if call != model.DeleteService {
@@ -135,7 +135,7 @@ func TestAsWritten(t *testing.T) {
 
 func TestScoped(t *testing.T) {
 	a, b := with(instance(1, "1")), with(instance(2, "1"))
-	// elsewhere has a registered in the story's service, and other instances under its name in another namespace.
+	// elsewhere has a registered in the sketch's service, and other instances under its name in another namespace.
 	elsewhere := func(others ...model.Instance) *sketch {
 		s := provides(50, a).fault("isolate", 10, 0)
 		s.service.Namespace = "staging"

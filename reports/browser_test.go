@@ -16,6 +16,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
@@ -110,6 +111,7 @@ const picturesDrawn = `[...document.querySelectorAll("figure svg")]
 	.filter(svg => svg.getBoundingClientRect().height > 50).length`
 
 func TestRunPageInABrowser(t *testing.T) {
+	slow.Long(t)
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
 	require.NoError(t, WriteRun(t.Context(), folder))
 	path := folder.Path(run.ReportFile)
@@ -131,6 +133,7 @@ func TestRunPageInABrowser(t *testing.T) {
 }
 
 func TestIndexInABrowser(t *testing.T) {
+	slow.Long(t)
 	out := t.TempDir()
 	folders := writeFolders(t, out, newFixture(1), newFixture(2), asExpected(1))
 	require.NoError(t, WriteIndex(t.Context(), out, folders))

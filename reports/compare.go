@@ -74,7 +74,7 @@ type FigureChange struct {
 // overall though not in any one scenario.
 type FigureTendency struct {
 	Name string
-	// Scenarios counts those in which the figure varied, Worse those in which its median got worse.
+	// Scenarios counts the scenarios in which the figure varied, and Worse the scenarios in which its median got worse.
 	Scenarios, Worse int
 	// Change is the median, over the scenarios, of the relative change of the figure's median. Positive is worse.
 	Change    float64
@@ -157,7 +157,7 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 // Regressed reports whether any judgement is Regressed or Failing.
 func (c Comparison) Regressed() bool { return c.count(Regressed)+c.count(Failing) > 0 }
 
-// find returns the runs to compare with like. It prefers those with the same nodes.
+// find returns the runs to compare with like. It prefers runs with the same nodes.
 func (s Set) find(like ScenarioSet) (found ScenarioSet, ok bool) {
 	for _, one := range s.Scenarios {
 		if one.Scenario != like.Scenario || one.Stage != like.Stage || one.Profile != like.Profile ||

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
 )
 
 // world draws runs that resemble real ones. Its sample is a frozen baseline of the catalog, so that a new baseline for
@@ -67,6 +69,7 @@ func (w *world) some(scenarios int) []int { return w.random.Perm(len(w.real.Scen
 const thoroughness = 1
 
 func TestUnchangedCodeRaisesNoAlarm(t *testing.T) {
+	slow.Long(t)
 	w := newWorld(t, 1)
 	comparisons, alarms := 0, 0
 	for _, size := range []struct{ scenarios, baseline, current, times int }{
@@ -92,6 +95,7 @@ func TestUnchangedCodeRaisesNoAlarm(t *testing.T) {
 }
 
 func TestRealRegressionsAreFound(t *testing.T) {
+	slow.Long(t)
 	w := newWorld(t, 2)
 	whole := w.some(len(w.real.Scenarios))
 	for name, c := range map[string]struct {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/engine/words"
 )
 
 // WriteMarkdown writes the comparison for a pull request: the changes first, then all verdicts, then all figures in a
@@ -17,7 +18,7 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 	fmt.Fprintf(&text, "## muster: %s\n\n", c.headline())
 	if few := c.count(TooFew); few > 0 {
 		fmt.Fprintf(&text, "**Too few runs** to tell a change from chance in %s; add %s.\n\n",
-			plural(few, "comparison", "comparisons"), describeMoreRuns(c.BaselineWants, c.CurrentWants))
+			words.Counted(few, "comparison"), describeMoreRuns(c.BaselineWants, c.CurrentWants))
 	}
 	c.writeChanged(&text)
 	c.writeVerdicts(&text)
@@ -38,10 +39,10 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 func (c Comparison) headline() string {
 	var parts []string
 	if n := c.count(Regressed); n > 0 {
-		parts = append(parts, plural(n, "regression", "regressions"))
+		parts = append(parts, words.Counted(n, "regression"))
 	}
 	if n := c.count(Failing); n > 0 {
-		parts = append(parts, plural(n, "new verdict fails", "new verdicts fail")+" (not in the baseline)")
+		parts = append(parts, words.Plural(n, "new verdict fails", "new verdicts fail")+" (not in the baseline)")
 	}
 	if c.Disjoint {
 		return strings.Join(append(parts, "nothing was compared: the two sides have no scenario in common"), "; ")
@@ -49,7 +50,7 @@ func (c Comparison) headline() string {
 	if len(parts) == 0 {
 		parts = append(parts, "nothing got worse")
 		if n := c.count(Improved); n > 0 {
-			parts = append(parts, plural(n, "improvement", "improvements"))
+			parts = append(parts, words.Counted(n, "improvement"))
 		}
 	}
 	alreadyFailing := 0
@@ -59,10 +60,10 @@ func (c Comparison) headline() string {
 		}
 	}
 	if alreadyFailing > 0 {
-		parts = append(parts, plural(alreadyFailing, "verdict fails", "verdicts fail")+" as in the baseline")
+		parts = append(parts, words.Plural(alreadyFailing, "verdict fails", "verdicts fail")+" as in the baseline")
 	}
 	if n := c.uncheckedScenarios(); n > 0 {
-		parts = append(parts, fmt.Sprintf("but %s in %s", nothingChecked, plural(n, "scenario", "scenarios")))
+		parts = append(parts, fmt.Sprintf("but %s in %s", nothingChecked, words.Counted(n, "scenario")))
 	}
 	if left := c.uncompared(); len(left) > 0 {
 		return strings.Join(parts, ", ") + "; not compared: " + strings.Join(left, ", ")
@@ -79,13 +80,13 @@ func (c Comparison) uncompared() (parts []string) {
 		}
 	}
 	if c.OnlyBaseline > 0 {
-		parts = append(parts, plural(c.OnlyBaseline, "scenario", "scenarios")+" without current runs")
+		parts = append(parts, words.Counted(c.OnlyBaseline, "scenario")+" without current runs")
 	}
 	if c.OnlyCurrent > 0 {
-		parts = append(parts, plural(c.OnlyCurrent, "scenario", "scenarios")+" without a baseline")
+		parts = append(parts, words.Counted(c.OnlyCurrent, "scenario")+" without a baseline")
 	}
 	if gone > 0 {
-		parts = append(parts, plural(gone, "verdict that is", "verdicts that are")+" no longer judged")
+		parts = append(parts, words.Plural(gone, "verdict that is", "verdicts that are")+" no longer judged")
 	}
 	return parts
 }
@@ -157,7 +158,7 @@ func (c Comparison) writeChanged(text *strings.Builder) {
 		for _, t := range c.Tendencies {
 			if t.Judgement == j {
 				fmt.Fprintf(text, "| %s | %s | %s | | %s | %s |\n",
-					sign(j), plural(t.Scenarios, "scenario", "scenarios")+" together", cell(t.Name),
+					sign(j), words.Counted(t.Scenarios, "scenario")+" together", cell(t.Name),
 					t.summary(), cell(t.Because))
 			}
 		}
@@ -203,7 +204,7 @@ func (c Comparison) writeFigures(text *strings.Builder) {
 			same++
 		}
 	}
-	title := plural(len(c.Figures), "figure", "figures") + ", median (min to max; runs)"
+	title := words.Counted(len(c.Figures), "figure") + ", median (min to max; runs)"
 	if same > 0 {
 		title += fmt.Sprintf("; %d exactly the same", same)
 	}
@@ -301,13 +302,6 @@ func quantity(value float64, unit string) string {
 		return text
 	}
 	return text + " " + unit
-}
-
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
 }
 
 // seedList formats seeds with ranges: "1-20, 42".

@@ -16,7 +16,7 @@ const (
 	delaysDrawn = 2000
 )
 
-// shownDelays is the table of delays. Sites holds those with the most delays, of AllSites.
+// shownDelays is the table of delays. Sites holds the sites with the most delays, and AllSites counts all sites.
 type shownDelays struct {
 	Count, AllSites int
 	Sites           []run.SiteDelays

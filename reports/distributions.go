@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/engine/words"
 	"muster/reports/plots"
 )
 
@@ -55,7 +56,7 @@ func longest(samples []plots.Sample) (shown []plots.Sample, note string) {
 	if len(samples) <= mostRows {
 		return samples, ""
 	}
-	leftOut := plural(len(samples)-mostRows,
+	leftOut := words.Plural(len(samples)-mostRows,
 		"scenario with shorter times is left out", "scenarios with shorter times are left out")
 	return samples[:mostRows], " " + leftOut + "; see the figures above."
 }

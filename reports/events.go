@@ -66,8 +66,8 @@ func memberMood(state string) string {
 	return "unsure"
 }
 
-// attributes formats an event's attributes, sorted by name. It omits empty ones, the standard ones and those in but.
-// Node addresses get the node's name.
+// attributes formats an event's attributes, sorted by name. It omits the empty attributes, the standard attributes, and
+// the attributes that the parameter but names. Node addresses get the node's name.
 func (s *story) attributes(e run.NodeEvent, but ...string) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(e.Attributes)) {

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -85,20 +86,39 @@ func (f fixture) write(t testing.TB, folder run.Folder) run.Folder {
 	t.Helper()
 	require.NoError(t, folder.WriteJSON(run.RunFile, f.run()))
 	require.NoError(t, folder.WriteJSON(run.PlanFile, f.plan()))
-	var history bytes.Buffer
-	require.NoError(t, model.WriteHistory(&history, f.history()))
-	require.NoError(t, folder.WriteFile(run.HistoryFile, history.Bytes()))
+	require.NoError(t, folder.WriteFile(run.HistoryFile, once(t, &histories, f.historyKey(), func() []byte {
+		var history bytes.Buffer
+		require.NoError(t, model.WriteHistory(&history, f.history()))
+		return history.Bytes()
+	})))
 	for i, node := range fixtureNodes {
 		writeJSONLines(t, folder, filepath.Join(run.LogsFolder, node+".jsonl"), f.log(i))
 	}
 	writeJSONLines(t, folder, run.ClocksFile, f.clocks())
 	require.NoError(t, checker.WriteVerdicts(folder, f.verdicts))
-	in, _, err := checker.ReadInput(folder)
-	require.NoError(t, err)
-	in.Bounds.Converge = 5 * time.Second // the last fault ends 15 s before the run does
-	require.NoError(t, checker.WriteFigures(folder, checker.Measure(in)))
+	require.NoError(t, checker.WriteFigures(folder, once(t, &measured, []any{f.historyKey(), f.run()},
+		func() checker.Figures {
+			in, _, err := checker.ReadInput(folder)
+			require.NoError(t, err)
+			in.Bounds.Converge = 5 * time.Second // the last fault ends 15 s before the run does
+			return checker.Measure(in)
+		})))
 	require.NoError(t, folder.WriteFile("porcupine-orders.html", []byte(aViolation)))
 	return folder
+}
+
+// historyKey returns the fields that the history and the logs depend on.
+func (f fixture) historyKey() []any { return []any{f.scenario, f.seed, f.failover, f.converge} }
+
+// histories and measured cache the expensive parts of fixtures, because most tests use the same few.
+var histories, measured sync.Map
+
+// once returns what compute returned for an equal key, and calls it only if the cache has no such key.
+func once[T any](t testing.TB, cache *sync.Map, key any, compute func() T) T {
+	encoded, err := json.Marshal(key)
+	require.NoError(t, err)
+	value, _ := cache.LoadOrStore(string(encoded), sync.OnceValue(compute))
+	return value.(func() T)()
 }
 
 func writeJSONLines[T any](t testing.TB, folder run.Folder, name string, values []T) {

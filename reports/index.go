@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -102,7 +103,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 			})
 		}
 		if one.Headline, one.Mood = countRuns(g.results).headline(); one.Mood == "good" {
-			one.Headline = fmt.Sprintf("%s as expected", plural(len(g.results), "run", "runs"))
+			one.Headline = fmt.Sprintf("%s as expected", words.Counted(len(g.results), "run"))
 		}
 		for _, property := range g.properties() {
 			row := indexRow{Property: property}
@@ -124,7 +125,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	}
 	if p.Headline, p.Mood = countRuns(results).headline(); p.Mood == "good" {
 		p.Headline = fmt.Sprintf("%s of %s, every verdict as expected",
-			plural(len(results), "run", "runs"), plural(len(p.Scenarios), "scenario", "scenarios"))
+			words.Counted(len(results), "run"), words.Counted(len(p.Scenarios), "scenario"))
 	}
 	p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
 	return p, nil

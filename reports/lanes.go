@@ -84,7 +84,7 @@ func (s *story) lane(node string, nodes []string) plots.Lane {
 	return lane
 }
 
-// eventsOf returns a node's events. Third-party servers log no starts, so those are derived from the plan.
+// eventsOf returns a node's events. Third-party servers log no starts, so their starts are derived from the plan.
 func (s *story) eventsOf(node string) (events []run.NodeEvent) {
 	for _, e := range s.events {
 		if e.Machine == node {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model/text"
 )
 
@@ -41,5 +42,5 @@ func bounded(report, rest string) string {
 		kept += "\n</details>\n"
 	}
 	return fmt.Sprintf("%s\n**%s left out**, to fit a job summary. %s\n\n", kept,
-		plural(omitted, "more line is", "more lines are"), rest)
+		words.Plural(omitted, "more line is", "more lines are"), rest)
 }

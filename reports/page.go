@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/engine/words"
 	"muster/reports/plots"
 	"muster/reports/timeline"
 )
@@ -20,7 +21,7 @@ var templateFiles embed.FS
 var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"moment":  moment,
 	"seconds": seconds,
-	"plural":  plural,
+	"plural":  words.Plural,
 	"symbol":  symbol,
 	"mood":    runMood,
 	"inline":  func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
@@ -103,8 +104,8 @@ func (c *runCount) add(r Result) {
 }
 
 // headline summarizes the runs and returns the CSS class of the summary.
-func (c runCount) headline() (words, mood string) {
-	runs := plural(c.runs, "run", "runs")
+func (c runCount) headline() (text, mood string) {
+	runs := words.Counted(c.runs, "run")
 	switch {
 	case c.runs == 0:
 		return "no runs yet", "quiet"
@@ -123,17 +124,17 @@ func (c runCount) uncheckedNote() string {
 	if c.unchecked == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; %s in %s", nothingChecked, plural(c.unchecked, "run", "runs"))
+	return fmt.Sprintf("; %s in %s", nothingChecked, words.Counted(c.unchecked, "run"))
 }
 
 // headline summarizes one run and returns the CSS class of the summary.
-func headline(r Result) (words, mood string) {
+func headline(r Result) (text, mood string) {
 	unexpected := r.Unexpected()
 	switch {
 	case slices.ContainsFunc(unexpected, func(v checker.Verdict) bool { return v.Outcome != checker.Undecided }):
-		return fmt.Sprintf("%s not as expected", plural(len(unexpected), "verdict is", "verdicts are")), "bad"
+		return fmt.Sprintf("%s not as expected", words.Plural(len(unexpected), "verdict is", "verdicts are")), "bad"
 	case len(unexpected) > 0:
-		return plural(len(unexpected), "property is undecided", "properties are undecided"), "unsure"
+		return words.Plural(len(unexpected), "property is undecided", "properties are undecided"), "unsure"
 	case !r.Judged:
 		return "not judged", "unsure"
 	case r.Unchecked():

@@ -57,7 +57,7 @@ func (s *story) refusals() shownRefusals {
 	return shown
 }
 
-// refusalsOf groups the unsuccessful operations, except those of observers.
+// refusalsOf groups the unsuccessful operations, except the observers' polls.
 func refusalsOf(operations []model.Operation) []refusal {
 	type refusalKey struct {
 		node  string

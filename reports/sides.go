@@ -10,6 +10,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
+	"muster/internal/engine/words"
 	"muster/internal/story/narrative"
 )
 
@@ -37,7 +38,7 @@ func (r Result) sides() (shown shownSides) {
 	})
 	var omitted []string
 	if len(cuts) > mostCuts {
-		omitted = append(omitted, plural(len(cuts)-mostCuts, "shorter cut", "shorter cuts"))
+		omitted = append(omitted, words.Counted(len(cuts)-mostCuts, "shorter cut"))
 		slices.SortStableFunc(cuts, func(a, b checker.CutFigures) int { return cmp.Compare(b.To-b.From, a.To-a.From) })
 		cuts = cuts[:mostCuts]
 		slices.SortStableFunc(cuts, func(a, b checker.CutFigures) int { return cmp.Compare(a.From, b.From) })
@@ -48,7 +49,7 @@ func (r Result) sides() (shown shownSides) {
 		shown.Cuts = append(shown.Cuts, showCut(cut))
 	}
 	if sides > 0 {
-		omitted = append(omitted, plural(sides, "more side", "more sides"))
+		omitted = append(omitted, words.Counted(sides, "more side"))
 	}
 	if len(omitted) > 0 {
 		shown.Omitted = "figures.json has " + strings.Join(omitted, " and ") + "."

@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/records"
+	"muster/internal/engine/words"
 	"muster/internal/story/narrative"
 )
 
@@ -102,7 +103,7 @@ func (r Result) refused() []string {
 	if total == 0 {
 		return nil
 	}
-	heading := plural(total, "call", "calls") + " did not succeed"
+	heading := words.Counted(total, "call") + " did not succeed"
 	if named < total {
 		heading += fmt.Sprintf(", including these %d", named)
 	}

@@ -150,8 +150,8 @@ func threeDigits(value float64) float64 {
 	return rounded
 }
 
-// quantiles returns steps+1 values by nearest rank: the least, and those that 1/steps, 2/steps, … of the runs do not
-// exceed.
+// quantiles returns steps+1 values by nearest rank: the least, and the values that 1/steps, 2/steps, … of the runs do
+// not exceed.
 func (h *histogram) quantiles(steps int) []float64 {
 	var found []float64
 	below := 0

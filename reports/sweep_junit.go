@@ -3,6 +3,8 @@ package reports
 import (
 	"fmt"
 	"strconv"
+
+	"muster/internal/engine/words"
 )
 
 // junit returns a suite for each scenario, with a case for each property over all seeds and the distributions as its
@@ -38,7 +40,7 @@ func (s *sweptScenario) suite() junitSuite {
 	}
 	if s.unchecked > 0 {
 		suite.newCase(anyProperty).Skipped = &junitResult{
-			Message: fmt.Sprintf("%s in %d of %s", nothingChecked, s.unchecked, plural(s.runs, "run", "runs")),
+			Message: fmt.Sprintf("%s in %d of %s", nothingChecked, s.unchecked, words.Counted(s.runs, "run")),
 		}
 		suite.Skipped++
 	}
@@ -68,7 +70,7 @@ func (s *junitSuite) newCase(name string) *junitCase {
 
 func (s occurrences) result(runs int, what string) *junitResult {
 	return &junitResult{
-		Message: fmt.Sprintf("%d of %s: %s", s.runs, plural(runs, "run", "runs"), what),
+		Message: fmt.Sprintf("%d of %s: %s", s.runs, words.Counted(runs, "run"), what),
 		Text: fmt.Sprintf("at %s: %s\nreplay: %s\n",
 			moment(s.shortest.T), s.shortest.Says, s.shortest.Run.Run.Replay),
 	}

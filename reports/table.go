@@ -13,6 +13,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
+	"muster/internal/engine/words"
 	"muster/internal/story/narrative"
 	"muster/model/run"
 )
@@ -54,7 +55,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	summary, _ := count.headline()
 	if count.failed > 0 {
 		summary = fmt.Sprintf("%s, %d of them not as expected%s",
-			plural(count.runs, "run", "runs"), count.failed, count.uncheckedNote())
+			words.Counted(count.runs, "run"), count.failed, count.uncheckedNote())
 	}
 	if speed := speedOf(results); speed != "" {
 		summary += "; " + speed + " simulated seconds per CPU second"
@@ -147,7 +148,7 @@ func unexpectedLines(title string, r Result, colour bool) []string {
 	}
 	if undecided > 0 {
 		lines = append(lines, fmt.Sprintf("%s seed %s ended early, with %s undecided: %s\n    %s",
-			title, r.Seed(), plural(undecided, "property", "properties"), early, r.Folder))
+			title, r.Seed(), words.Plural(undecided, "property", "properties"), early, r.Folder))
 	}
 	return lines
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -97,16 +98,16 @@ func keptInstance(t *testing.T) run.Folder {
 		failed(13000*ms, "10.0.0.7:8848", "first-of-a-batch"),
 	})
 	var messages []run.Message
-	tell := func(sent, arrived time.Duration, to, summary string) {
+	notify := func(sent, arrived time.Duration, to, summary string) {
 		messages = append(messages, run.Message{
 			Sent: sent, Arrived: arrived, From: "n1", To: to, Protocol: "Distro", Exchange: len(messages),
 			Summary: summary, About: []string{"orders 10.1.0.7:89"},
 		})
 	}
-	tell(3500*ms, 9000*ms, "n7", "1 changed")
-	tell(8500*ms, 0, "n7", "1 removed")
+	notify(3500*ms, 9000*ms, "n7", "1 changed")
+	notify(8500*ms, 0, "n7", "1 removed")
 	for _, node := range nodes[1:6] {
-		tell(8500*ms, 8501*ms, node, "1 removed")
+		notify(8500*ms, 8501*ms, node, "1 removed")
 	}
 	require.NoError(t, folder.WriteMessages(run.Messages{
 		TraceHash: f.run().TraceHash, Until: 40 * time.Second, Messages: messages,
@@ -127,6 +128,7 @@ func (v visitor) soon(script string) {
 }
 
 func TestTheTimelineOpensOnWhatIsWrongInABrowser(t *testing.T) {
+	slow.Long(t)
 	folder := keptInstance(t)
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, complaints := inBrowser(t, "file://"+folder.Path(run.ReportFile), func(ctx context.Context) {

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -113,6 +114,7 @@ func (v visitor) follow(text string) {
 }
 
 func TestTimelineInABrowser(t *testing.T) {
+	slow.Long(t)
 	folder := droppedInstance(t)
 	require.NoError(t, WriteRun(t.Context(), folder))
 	address := "file://" + folder.Path(run.ReportFile)
@@ -209,6 +211,7 @@ func busyStory(t *testing.T, operations int) *story {
 }
 
 func TestALargeServedTimelineInABrowser(t *testing.T) {
+	slow.Long(t)
 	s := busyStory(t, 100_000)
 	shown, err := s.page()
 	require.NoError(t, err)

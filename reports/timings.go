@@ -10,6 +10,7 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/table"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 	"muster/model/timing"
 	"muster/reports/plots"
@@ -26,7 +27,7 @@ const (
 type Timings struct {
 	// Source says how the real cluster was measured.
 	Source string `json:"source"`
-	// Defects are those enabled in the nodes.
+	// Defects are the defects enabled in the nodes.
 	Defects []string `json:"defects,omitempty"`
 	// Experiments are in the order in which they ran.
 	Experiments []TimedExperiment `json:"experiments"`
@@ -77,7 +78,7 @@ func WriteTimings(ctx context.Context, out string, t Timings) error {
 // tallied formats a tally.
 func tallied(count timing.Tally) string {
 	text := fmt.Sprintf("%d of %s within the measured spread",
-		count.Within, plural(count.Compared, "figure", "figures"))
+		count.Within, words.Counted(count.Compared, "figure"))
 	for _, k := range kinds(count) {
 		text += fmt.Sprintf(", %d %s", k.Count, k.Kind)
 	}
@@ -87,7 +88,7 @@ func tallied(count timing.Tally) string {
 // worse returns the sentence about worst cases.
 func worse(count timing.Tally) string {
 	return fmt.Sprintf("The worst simulated value is worse than the worst measured one in %d of %s.",
-		count.Worse, plural(count.Compared, "figure", "figures"))
+		count.Worse, words.Counted(count.Compared, "figure"))
 }
 
 // countedKind is how many rows differ for reasons of a kind.
@@ -215,7 +216,7 @@ func timingMood(r timing.Row) string {
 	return "quiet"
 }
 
-// TimingsTable writes the figures as a table, followed by the reasons for those outside the measured spread.
+// TimingsTable writes the figures as a table, followed by the reasons for the figures outside the measured spread.
 func TimingsTable(w io.Writer, rows []timing.Row) error {
 	writer := plainTable()
 	writer.AppendHeader(table.Row{timingUnits, "measured", "simulated", ""})

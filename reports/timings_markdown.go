@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model/timing"
 )
 
@@ -22,7 +23,7 @@ func (t Timings) markdown() []byte {
 	var reasons reasonList
 	for _, e := range t.Experiments {
 		fmt.Fprintf(&text, "## %s\n\n%s %s.\n\n| %s | measured | simulated | |\n|---|---|---|---|\n", e.Name, e.Claim,
-			plural(e.Runs, "run", "runs"), timingUnits)
+			words.Counted(e.Runs, "run"), timingUnits)
 		for _, r := range t.Rows {
 			if r.Experiment == e.Name {
 				fmt.Fprintf(&text, "| %s | %s | %s | %s |\n", cell(timingName(r)), r.Measured,

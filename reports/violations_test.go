@@ -12,6 +12,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
 )
 
 // TestFramedPicturesAreDrawnInTime: another version of porcupine may begin to draw in other words, which would go
@@ -34,6 +36,7 @@ func TestFramedPicturesAreDrawnInTime(t *testing.T) {
 }
 
 func TestAFramedPictureShowsTheFailingOperationInABrowser(t *testing.T) {
+	slow.Long(t)
 	register := porcupine.Model{
 		Init: func() any { return 0 },
 		Step: func(state, _, output any) (bool, any) { return output == state, state },

@@ -25,8 +25,8 @@ type audit struct {
 	t *testing.T
 	// clause is the text that is being checked.
 	clause string
-	// untold are the stretches that no sentence has covered yet. episode are those of the current sentence.
-	untold, episode []*wrongStretch
+	// undescribed are the stretches that no sentence has covered yet. episode are those of the current sentence.
+	undescribed, episode []*wrongStretch
 	// expired and silent are the expiries and silences of the current sentence.
 	expired []run.NodeEvent
 	silent  map[string][2]time.Duration
@@ -41,7 +41,7 @@ func auditStory(t *testing.T, folder run.Folder) {
 	story, verdicts, err := checker.ReadStory(folder)
 	require.NoError(t, err)
 	a := &audit{records: readRecords(t, folder), t: t}
-	a.untold = a.stretches()
+	a.undescribed = a.stretches()
 	for _, s := range story {
 		for _, c := range s.Clauses {
 			a.clause = c.Text
@@ -57,7 +57,7 @@ func auditStory(t *testing.T, folder run.Folder) {
 			}
 		}
 	}
-	for _, s := range a.untold {
+	for _, s := range a.undescribed {
 		t.Errorf("the story omits that %s was %s at %s from %v to %v", s.id.key, s.how, s.holder, s.from, s.to)
 	}
 	for _, v := range verdicts {
@@ -150,9 +150,9 @@ func (a *audit) clients() {
 	a.t.Errorf("no check for %q", a.clause)
 }
 
-// take removes and returns the untold stretches of a kind that begin in a period.
+// take removes and returns the undescribed stretches of a kind that begin in a period.
 func (a *audit) take(kind string, from, to time.Duration) (taken []*wrongStretch) {
-	a.untold = slices.DeleteFunc(a.untold, func(s *wrongStretch) bool {
+	a.undescribed = slices.DeleteFunc(a.undescribed, func(s *wrongStretch) bool {
 		persistent := strings.Contains(strings.ToLower(kind), "persistent")
 		if s.id.ephemeral == persistent || s.id.ephemeral && !strings.HasSuffix(kind, s.how) ||
 			s.from < from-rounding || s.from > to+rounding {
@@ -301,7 +301,7 @@ func (a *audit) lookUps(said []string) {
 	a.says(said[2], names(clients))
 }
 
-// lesser checks a count of episodes of wrong lists. The told ones precede it, and so have been taken.
+// lesser checks a count of episodes of wrong lists. The described episodes precede it, and so have been taken.
 func (a *audit) lesser(said []string) {
 	if !strings.Contains(said[1], "instances were also") {
 		return
@@ -434,7 +434,7 @@ func (a *audit) outlived(said []string) {
 	a.says(said[1], longest)
 }
 
-// noneMissing checks the count. A missing instance would remain untold.
+// noneMissing checks the count. A missing instance would remain undescribed.
 func (a *audit) noneMissing(said []string) { a.says(said[1], a.liveIn(0, a.Run.Lasted)) }
 
 func (a *audit) calls(said []string) {
@@ -468,18 +468,18 @@ func (a *audit) event(shown string) {
 	}
 }
 
-// summary checks that the story either tells or counts each fault.
+// summary checks that the story either describes or counts each fault.
 func (a *audit) summary(story []checker.Sentence) {
-	untold := map[run.Kind]int{}
+	undescribed := map[run.Kind]int{}
 	for _, s := range a.Plan.Strikes {
 		cited := fmt.Sprintf("fault at %.3f s: %s;", s.At.Seconds(), s.Text)
-		if !s.Ends() && s.Skipped == "" && !slices.ContainsFunc(story, func(told checker.Sentence) bool {
-			return strings.HasPrefix(told.Clauses[0].Shown, cited)
+		if !s.Ends() && s.Skipped == "" && !slices.ContainsFunc(story, func(sentence checker.Sentence) bool {
+			return strings.HasPrefix(sentence.Clauses[0].Shown, cited)
 		}) {
-			untold[s.Kind]++
+			undescribed[s.Kind]++
 		}
 	}
-	for kind, n := range untold {
+	for kind, n := range undescribed {
 		assert.Regexp(a.t, fmt.Sprintf(`\b%d %s fault`, n, kind), a.clause)
 	}
 }

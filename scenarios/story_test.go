@@ -11,9 +11,9 @@ import (
 	"muster/sim/trace"
 )
 
-// Each incident's story tells it, and every figure in the story is computed again from the run's records.
+// Each incident's story describes it, and every figure in the story is computed again from the run's records.
 func TestStoriesAgreeWithTheHistory(t *testing.T) {
-	tells := map[string]string{
+	expected := map[string]string{
 		"clients-paused": `^5 instances expired .* All were back by .* all 5 live instances were missing .* ` +
 			`The clients were paused from 9.0 s to 50.0 s\.`,
 		"nodes-start-empty": `^From .* live instances were missing.* No call succeeded from 9\.\d s to `,
@@ -25,7 +25,7 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 	}
 	all, err := scenarios.ReadFile("testdata/stories.json")
 	require.NoError(t, err)
-	require.Len(t, all, len(tells))
+	require.Len(t, all, len(expected))
 	for _, scenario := range all {
 		t.Run(scenario.Name, func(t *testing.T) {
 			t.Parallel()
@@ -39,7 +39,7 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 				texts = append(texts, sentence.Text)
 			}
 			t.Log("\n" + strings.Join(texts, "\n"))
-			require.Regexp(t, tells[scenario.Name], strings.Join(texts, " "))
+			require.Regexp(t, expected[scenario.Name], strings.Join(texts, " "))
 			if scenario.Name == "clients-paused" {
 				require.NotContains(t, strings.Join(texts, " "), "No call", "nobody called")
 			}

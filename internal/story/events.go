@@ -14,7 +14,7 @@ import (
 // event is a sentence about a fault, or about something that a node logged.
 type event struct {
 	Sentence
-	// class is the noun by which happenings of its kind are counted: "election".
+	// class is the noun by which events of its kind are counted: "election".
 	class    string
 	machines []string
 	// during is when it may have had an effect.
@@ -29,7 +29,7 @@ func eventsOf(in Input, watched func(node string) bool) []event {
 	return all
 }
 
-// loggedEvent returns the happening that a node's log line reports. what follows the node's name.
+// loggedEvent returns the event that a node's log line reports. what follows the node's name.
 func loggedEvent(e run.NodeEvent, class, what string) event {
 	shown := fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, words.Seconds(e.T))
 	if state := e.Text("state"); state != "" {

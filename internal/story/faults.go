@@ -12,8 +12,8 @@ import (
 	"muster/model/run"
 )
 
-// describeFault describes one step: "n1 was cut off from the other nodes from 15.0 s to 36.0 s." booted says that
-// other sentences tell when its machines came back.
+// describeFault describes one step: "n1 was cut off from the other nodes from 15.0 s to 36.0 s." booted says that other
+// sentences describe when its machines came back.
 func describeFault(r run.Run, s run.Injection, booted bool) string {
 	when := "at " + words.Tenths(s.At)
 	switch phrased := s.Kind.Fault().Passive != "" && facts.NeedsBoot(s.Kind) && !s.Kind.Observed(); {

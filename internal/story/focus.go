@@ -14,14 +14,14 @@ import (
 
 // incident says where and when something went wrong.
 type incident struct {
-	// nodes are those that were wrong. It is empty if the evidence names none.
+	// nodes are the nodes that were wrong. It is empty if the evidence names none.
 	nodes []string
 	// since is the time of the write that was mishandled, or 0. onset is when lists first showed it. at is the time of
 	// the evidence.
 	since, onset, at time.Duration
 }
 
-// focus selects the happenings that a story tells.
+// focus selects the events that a story describes.
 type focus struct {
 	incidents []incident
 	// suspects are the nodes that were wrong in any way.
@@ -30,19 +30,19 @@ type focus struct {
 	violated bool
 }
 
-// A story tells all happenings of a run if there are at most mostHappenings, or mostWithViolation. Otherwise it tells
-// the decisive ones, and adds others up to that number.
+// A story describes all events of a run if there are at most mostEvents, or mostWithViolation. Otherwise it describes
+// the decisive events, and adds other events up to that number.
 const mostEvents, mostWithViolation = 16, 8
 
-// suspected reports whether a happening involves a node that was wrong.
+// suspected reports whether an event involves a node that was wrong.
 func (f focus) suspected(h event) bool { return shareName(h.machines, f.suspects) }
 
 func shareName(some, others []string) bool {
 	return slices.ContainsFunc(some, func(name string) bool { return slices.Contains(others, name) })
 }
 
-// describe returns the sentences about the clients' machines, and those about the cluster. If only some nodes were
-// wrong, the sentences about them come first.
+// describe returns the sentences about the clients' machines, and the sentences about the cluster. If only some nodes
+// were wrong, the sentences about them come first.
 func (f focus) describe(in Input) (clients, cluster []Sentence) {
 	everyNode := !slices.ContainsFunc(in.Members, func(node string) bool { return !slices.Contains(f.suspects, node) })
 	all := eventsOf(in, func(node string) bool { return f.violated || slices.Contains(f.suspects, node) })
@@ -74,8 +74,8 @@ func (f focus) describe(in Input) (clients, cluster []Sentence) {
 	return clients, append(cluster, rest...)
 }
 
-// choose reports which happenings to tell. Beyond the decisive ones, it prefers the relevant ones that are closest to
-// an incident.
+// choose reports which events to describe. Beyond the decisive events, it prefers the relevant events that are closest
+// to an incident.
 func (f focus) choose(all []event, relevant func(event) bool) []bool {
 	most, until := mostEvents, facts.Never
 	if f.violated {
@@ -109,7 +109,7 @@ func (f focus) choose(all []event, relevant func(event) bool) []bool {
 	return chosen
 }
 
-// distance returns how far a happening is from the onset of the nearest incident.
+// distance returns how far an event is from the onset of the nearest incident.
 func (f focus) distance(h event) time.Duration {
 	nearest := facts.Never
 	for _, one := range f.incidents {
@@ -118,8 +118,8 @@ func (f focus) distance(h event) time.Duration {
 	return nearest
 }
 
-// decisive returns the indices of the happenings that may explain an incident. These are the faults that were in force
-// at the write or at the onset. For each class of happenings on the wrong node, they are also the first after the
+// decisive returns the indices of the events that may explain an incident. These are the faults that were in force
+// at the write or at the onset. For each class of events on the wrong node, they are also the first after the
 // write, and the last before the onset and before the evidence.
 func (one incident) decisive(all []event) (found []int) {
 	first, beforeOnset, last := map[string]int{}, map[string]int{}, map[string]int{}
@@ -146,7 +146,7 @@ func (one incident) decisive(all []event) (found []int) {
 	return found
 }
 
-// summaryOf counts happenings by class. They must be in order.
+// summaryOf counts events by class. They must be in order.
 func summaryOf(omitted []event) Sentence {
 	of, classes := facts.Grouped(omitted, func(h event) string { return h.class }, strings.Compare)
 	var parts, texts []string

@@ -17,7 +17,7 @@ import (
 type harm struct {
 	Sentence
 	span span
-	// nodes are those that were wrong, if the harm shows any.
+	// nodes are the nodes that were wrong, if the harm shows any.
 	nodes []string
 	// weight orders harms of one kind by severity.
 	weight time.Duration
@@ -51,8 +51,8 @@ func harmsOf(in Input, violations []verdict.Evidence) []harm {
 	return append(decisive, others...)
 }
 
-// worst returns the decisive and the most severe of harms of one kind, in order. A last sentence, which begins with
-// what, counts the others.
+// worst returns the decisive and the most severe of harms of one kind, in order. A last sentence counts the other
+// harms; the parameter what is its beginning.
 func worst(all []harm, what string) []harm {
 	if len(all) <= mostHarms+1 {
 		return all

@@ -11,7 +11,7 @@ import (
 	"muster/model"
 )
 
-// namedOutage is an outage of some calls, such as those to one node or of one kind.
+// namedOutage is an outage of some calls, such as the calls to one node, or the calls of one kind.
 type namedOutage struct {
 	facts.Outage
 	// which describes one of the calls: "call to n1". node is set if they went to one node.
@@ -19,7 +19,7 @@ type namedOutage struct {
 }
 
 // outageHarms describes when no call at all succeeded, then the outages of single nodes and of single kinds of calls.
-// It omits those that add little to an outage of all calls.
+// It omits the outages that add little to an outage of all calls.
 func outageHarms(in Input) []harm {
 	calls := in.FairCalls
 	var total, ofNodes, ofKinds []namedOutage

@@ -10,7 +10,8 @@ import (
 // mostNames is how many names a sentence lists.
 const mostNames = 5
 
-// someOf lists distinct names in order, and counts those that are too many: "e1, e2, e3 and 7 others".
+// someOf lists distinct names in order. If there are too many, it lists the first few and counts the rest: "e1, e2, e3
+// and 7 others".
 func someOf(names []string) string {
 	if names = words.SortedNames(names); len(names) > mostNames {
 		const shown = 3

@@ -79,7 +79,7 @@ func OutagesOf(calls []*model.Operation) (all []Outage) {
 	return all
 }
 
-// NodeOutages returns the outages of each node that was called, and the sorted names of those nodes.
+// NodeOutages returns the outages of each node that was called, and the sorted names of the called nodes.
 func NodeOutages(calls []*model.Operation) (map[string][]Outage, []string) {
 	asked, names := Grouped(calls, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })

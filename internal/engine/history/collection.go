@@ -82,7 +82,7 @@ func judgeSet(_ context.Context, h *History, ops []*Op) (*violation, error) {
 	for _, value := range last.Values {
 		listed[value] = true
 	}
-	lost := those(answers(ops, Add), func(add *Op) bool { return add.precedes(last) && !listed[add.Value] })
+	lost := selected(answers(ops, Add), func(add *Op) bool { return add.precedes(last) && !listed[add.Value] })
 	if len(lost) == 0 {
 		return nil, nil
 	}
@@ -139,7 +139,7 @@ func judgeQueue(_ context.Context, h *History, ops []*Op) (*violation, error) {
 		}
 		taken[take.Value] = take
 	}
-	unknown := those(ops, func(o *Op) bool { return o.Call == Take && o.Phase == model.Unknown })
+	unknown := selected(ops, func(o *Op) bool { return o.Call == Take && o.Phase == model.Unknown })
 	waiting := answers(ops, Add)
 	for _, take := range takes {
 		// The values that were acknowledged before proof began must have left the queue by the end of take.

@@ -18,10 +18,10 @@ var Counters = Check{
 }
 
 func judgeCounter(_ context.Context, _ *History, ops []*Op) (*violation, error) {
-	increments := those(ops, func(o *Op) bool { return o.Call == Increment && o.Phase != model.Fail })
+	increments := selected(ops, func(o *Op) bool { return o.Call == Increment && o.Phase != model.Fail })
 	for _, count := range answers(ops, Count) {
-		certain := those(increments, func(o *Op) bool { return o.precedes(count) })
-		possible := those(increments, func(o *Op) bool { return o.From < count.To })
+		certain := selected(increments, func(o *Op) bool { return o.precedes(count) })
+		possible := selected(increments, func(o *Op) bool { return o.From < count.To })
 		switch {
 		case count.Count < int64(len(certain)):
 			return violated(checker.CauseMissing, append(certain, count),

@@ -29,7 +29,7 @@ type Check struct {
 	changes, observes []Call
 	// everyKey is set if each changed key must be observed in the end.
 	everyKey bool
-	// judge returns the first violation among the operations of one key, or nil. An error means that it cannot tell.
+	// judge returns the first violation among the operations of one key, or nil. An error means that it cannot decide.
 	judge func(ctx context.Context, h *History, ops []*Op) (*violation, error)
 }
 
@@ -144,7 +144,7 @@ func (h *History) Judge(ctx context.Context) checker.Verdict {
 	default:
 		verdict.Outcome = checker.Holds
 		verdict.Reason = fmt.Sprintf("%d of %d operations succeeded, and none contradicts the others",
-			len(those(h.Ops, (*Op).ok)), len(h.Ops))
+			len(selected(h.Ops, (*Op).ok)), len(h.Ops))
 	}
 	return verdict
 }
@@ -153,7 +153,7 @@ func (h *History) Judge(ctx context.Context) checker.Verdict {
 const mostEvidence = 10
 
 func (v *violation) evidence() []checker.Evidence {
-	others := those(v.ops, func(o *Op) bool { return o != v.culprit })
+	others := selected(v.ops, func(o *Op) bool { return o != v.culprit })
 	slices.SortFunc(others, func(a, b *Op) int { return cmp.Compare(a.From, b.From) })
 	omitted := max(len(others)+1-mostEvidence, 0)
 	var all []checker.Evidence
@@ -173,14 +173,14 @@ func (v *violation) evidence() []checker.Evidence {
 	return append([]checker.Evidence{culprit}, all[:len(all)-1]...)
 }
 
-// those returns the operations for which keep is true, in a new list.
-func those(ops []*Op, keep func(*Op) bool) []*Op {
+// selected returns the operations for which keep is true, in a new list.
+func selected(ops []*Op, keep func(*Op) bool) []*Op {
 	return slices.DeleteFunc(slices.Clone(ops), func(o *Op) bool { return !keep(o) })
 }
 
 // answers returns the successful operations of a call, in the order of their return.
 func answers(ops []*Op, call Call) []*Op {
-	return byReturn(those(ops, func(o *Op) bool { return o.Call == call && o.ok() }))
+	return byReturn(selected(ops, func(o *Op) bool { return o.Call == call && o.ok() }))
 }
 
 func byReturn(ops []*Op) []*Op {

@@ -266,7 +266,7 @@ func TestCorrectObjectsPass(t *testing.T) {
 func TestRemovingOperationsCreatesNoViolation(t *testing.T) {
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 1))
-		ops := those(correct(random, Registers.Calls), func(o *Op) bool { return o.ok() || o.writes() })
+		ops := selected(correct(random, Registers.Calls), func(o *Op) bool { return o.ok() || o.writes() })
 		for range 3 {
 			from := random.IntN(len(ops) + 1)
 			ops = withoutUnobserved(ops, from, from+random.IntN(len(ops)-from+1))

@@ -21,7 +21,7 @@ var Leases = Check{
 }
 
 func judgeLease(_ context.Context, _ *History, ops []*Op) (*violation, error) {
-	releases := those(ops, func(o *Op) bool { return o.Call == Release })
+	releases := selected(ops, func(o *Op) bool { return o.Call == Release })
 	var holders []*Op
 	for _, next := range answers(ops, Acquire) {
 		ended := func(grant *Op) bool {

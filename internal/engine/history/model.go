@@ -49,7 +49,7 @@ func judgeModel(ctx context.Context, m porcupine.Model, ops []*Op) (first *viola
 			err = panicError(problem)
 		}
 	}()
-	for _, part := range partition(m, those(ops, func(o *Op) bool { return o.Phase != model.Fail })) {
+	for _, part := range partition(m, selected(ops, func(o *Op) bool { return o.Phase != model.Fail })) {
 		s := &search{ctx: ctx, model: m, changed: map[*Op]bool{}}
 		if s.until(part, never) != linearizability.Unordered {
 			err = errors.Join(err, s.err)
@@ -145,12 +145,14 @@ func (s *search) equal(a, b any) bool {
 // explain reduces operations without a valid order. It keeps all that change the state, because it cannot know which
 // changes the remaining operations depend on.
 func (s *search) explain(ops []*Op) *violation {
-	before := func(last *Op) []*Op { return those(ops, func(o *Op) bool { return o.From < last.To }) }
-	culprit, _ := linearizability.Culprit(byReturn(those(ops, (*Op).ok)), func(last *Op) linearizability.Result {
+	before := func(last *Op) []*Op { return selected(ops, func(o *Op) bool { return o.From < last.To }) }
+	culprit, _ := linearizability.Culprit(byReturn(selected(ops, (*Op).ok)), func(last *Op) linearizability.Result {
 		return s.until(before(last), last.To)
 	})
 	without := func(ops []*Op, from, to int) []*Op {
-		return slices.Concat(ops[:from], those(ops[from:to], func(o *Op) bool { return s.changed[o] || o == culprit }),
+		return slices.Concat(ops[:from], selected(ops[from:to], func(o *Op) bool {
+			return s.changed[o] || o == culprit
+		}),
 			ops[to:])
 	}
 	ops = linearizability.Reduce(before(culprit), without, func(fewer []*Op) linearizability.Result {

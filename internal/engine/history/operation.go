@@ -51,8 +51,8 @@ type Op struct {
 	// Phase is model.OK, model.Fail or model.Unknown. Err is the reason for the last two.
 	Phase model.Phase
 	Err   error
-	// Invoked and Returned are true times. From and To number those events within a run, which also orders events of
-	// the same instant. To is 0 if the operation never returned.
+	// Invoked and Returned are true times. From and To number the invocation and the return within a run, which also
+	// orders events of the same instant. To is 0 if the operation never returned.
 	Invoked, Returned time.Duration
 	From, To          int64
 }

@@ -21,21 +21,21 @@ var Registers = Check{
 }
 
 func judgeRegister(ctx context.Context, _ *History, ops []*Op) (*violation, error) {
-	ops = those(ops, func(o *Op) bool { return o.ok() || o.writes() })
+	ops = selected(ops, func(o *Op) bool { return o.ok() || o.writes() })
 	verdict := linearize(ctx, ops, never)
 	if verdict.Outcome == checker.Undecided {
 		return nil, errTooHard
 	} else if verdict.Outcome != checker.Violated {
 		return nil, nil
 	}
-	answered := byReturn(those(ops, (*Op).ok))
+	answered := byReturn(selected(ops, (*Op).ok))
 	culprit := answered[len(answered)-1]
 	for _, o := range answered {
 		if len(verdict.Evidence) > 0 && o.Client == verdict.Evidence[0].Client && o.Number == verdict.Evidence[0].Op {
 			culprit = o
 		}
 	}
-	ops = those(ops, func(o *Op) bool { return o.From < culprit.To && (o.To <= culprit.To || o.writes()) })
+	ops = selected(ops, func(o *Op) bool { return o.From < culprit.To && (o.To <= culprit.To || o.writes()) })
 	ops = minimize.ListBy(ops, withoutUnobserved, func(fewer []*Op) bool {
 		return slices.Contains(fewer, culprit) && linearize(ctx, fewer, culprit.To).Outcome == checker.Violated
 	})
@@ -48,7 +48,7 @@ func judgeRegister(ctx context.Context, _ *History, ops []*Op) (*violation, erro
 func (o *Op) writes() bool { return o.Call != Read && o.Phase != model.Fail && !o.Refused }
 
 // linearize judges the operations as far as they were known at the event until. It passes the numbers of events as
-// their times, because those are exact.
+// their times, because the numbers are exact.
 func linearize(ctx context.Context, ops []*Op, until int64) checker.Verdict {
 	known := make([]*Op, len(ops))
 	for i, o := range ops {
@@ -97,5 +97,5 @@ func withoutUnobserved(ops []*Op, from, to int) []*Op {
 			}
 		}
 	}
-	return those(ops, func(o *Op) bool { return kept[o] })
+	return selected(ops, func(o *Op) bool { return kept[o] })
 }

@@ -14,11 +14,14 @@ import (
 func Seconds(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }
 
 // Counted formats a count: "1 operation", "2 operations".
-func Counted(n int, noun string) string {
+func Counted(n int, noun string) string { return Plural(n, noun, noun+"s") }
+
+// Plural is like Counted for a phrase whose plural is not formed by an s: "1 verdict fails", "2 verdicts fail".
+func Plural(n int, one, many string) string {
 	if n == 1 {
-		return "1 " + noun
+		return "1 " + one
 	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return fmt.Sprintf("%d %s", n, many)
 }
 
 // ListOf joins names: "n1, n2 and n3".
