@@ -29,13 +29,17 @@ guests: $(fast)
 
 # apidiff covers every package outside internal/. It also lists programs, which nobody can import. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and the
-# former path of an internal type that exported fields have. A line whose two sides are then equal is no change.
+# former path of an internal type that exported fields have. It also drops the package of a type that has moved to
+# internal/ and left an alias. A line whose two sides are then equal is no change.
 APIDIFF := GOFLAGS='$(stock_flags)' $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the last release
 	$(APIDIFF) -m -w build/api $$($(GO) list -m)
 	$(APIDIFF) -m -incompatible $< build/api > build/api.txt
 	@git grep '^type .* = ' -- '*/former_names.go' | sed -E \
 	  's,^(.*)/former_names.go:type (.*) = (.*),s;(muster/\1\\.|[ (*])\2([^[:alnum:]]|$$);\\1\3\\2;g,' > build/api.sed
+	@git grep -E '^type [A-Z][[:alnum:]]* = [a-z]+\.' -- '*.go' ':!internal' | sed -En \
+	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|internal/[a-z/]*\3)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
+	  >> build/api.sed
 	@echo 's;muster/internal/assertions;muster/internal/engine/assertions;g' >> build/api.sed
 	@sed -E -f build/api.sed build/api.txt > build/api-renamed.txt
 	@! grep '^- ' build/api-renamed.txt | grep -v ': changed from \(.*\) to \1$$' | \
