@@ -263,7 +263,7 @@ func TestTurnsAreWaitedForNoLongerThanAllowed(t *testing.T) {
 		answer := c.Deregister(hurried, orders)
 		require.Equal(t, model.Fail, answer.Outcome, "nothing was sent")
 		require.ErrorIs(t, answer.Err, context.DeadlineExceeded)
-		require.ErrorContains(t, answer.Err, "wait for an earlier request")
+		require.ErrorContains(t, answer.Err, "gave up waiting for an earlier request")
 		require.Equal(t, time.Second, time.Since(start))
 		require.Equal(t, model.Unknown, (<-registered).Outcome)
 		require.Equal(t, connected.Pending, c.Published(orders), "what was not asked for does not count")
