@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/engine/words"
 	"muster/model/run"
 )
 
@@ -40,16 +41,9 @@ func (s Shrunk) Summary(original Result) string {
 func (r Result) size() string {
 	faults, calls := len(r.Actual.Faults()), r.Actual.Load.calls()
 	if len(r.Actual.Load) == 0 {
-		return counted(faults, "fault")
+		return words.Counted(faults, "fault")
 	}
-	return counted(faults, "fault") + " and " + counted(calls, "client call")
-}
-
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return words.Counted(faults, "fault") + " and " + words.Counted(calls, "client call")
 }
 
 // Story returns a failed execution's faults up to its first failure, with the operations if they are few, and then that
@@ -82,7 +76,7 @@ func (r Result) Story() string {
 	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
 	var text strings.Builder
 	if earlier := len(lines) - mostLines; earlier > 0 {
-		fmt.Fprintf(&text, "%11s  %s\n", "…", counted(earlier, "earlier step"))
+		fmt.Fprintf(&text, "%11s  %s\n", "…", words.Counted(earlier, "earlier step"))
 		lines = lines[earlier:]
 	}
 	for _, l := range lines {
