@@ -183,11 +183,13 @@ func TestHuntsPreempt(t *testing.T) {
 				require.Equal(t, plain, s)
 			}
 			require.Contains(t, all.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt)
+		}
+		for seed := range uint64(900) {
 			if slices.Contains(hunt.On(hunt.Has, seed).Plan.Kinds(), run.KindPreempt) {
 				some++
 			}
 		}
-		require.InDelta(t, 30, some, 12, hunt.Name)
+		require.InDelta(t, 300, some, 70, hunt.Name) // five standard deviations
 		require.Equal(t, []string{"--preempt"}, all.Server(hunt.Has).Flags)
 		require.Equal(t, []string{"--preempt=false"}, none.Server(hunt.Has).Flags)
 	}

@@ -134,28 +134,25 @@ func TestPreemptionRefusesBadSettings(t *testing.T) {
 }
 
 func TestOrderAfterAPause(t *testing.T) {
-	orders := func(preempt bool) (seen []string) {
-		for seed := range uint64(20) {
-			l := newLab(t, sim.Options{Seed: seed})
-			m := l.boot("n1", load(t, "schedule"), "order", "serve")
-			l.boot("n2", load(t, "schedule"), "order", "send")
-			l.run(time.Millisecond)
-			require.NoError(t, m.Pause())
-			l.run(3 * time.Second)
-			if preempt { // without a delay, the run queue alone decides
-				require.NoError(t, m.Preempt(sim.Preemption{Sites: []string{"nowhere"}}))
-			}
-			require.NoError(t, m.Resume())
-			seen = append(seen, strings.Join(m.LastWords(), ""))
+	order := func(seed uint64, preempt bool) string {
+		l := newLab(t, sim.Options{Seed: seed})
+		m := l.boot("n1", load(t, "schedule"), "order", "serve")
+		l.boot("n2", load(t, "schedule"), "order", "send")
+		l.run(time.Millisecond)
+		require.NoError(t, m.Pause())
+		l.run(3 * time.Second)
+		if preempt { // without a delay, the run queue alone decides
+			require.NoError(t, m.Preempt(sim.Preemption{Sites: []string{"nowhere"}}))
 		}
-		slices.Sort(seen)
-		return slices.Compact(seen)
+		require.NoError(t, m.Resume())
+		return strings.Join(m.LastWords(), "")
 	}
-	require.Equal(t, []string{"ab21"}, orders(false))
 	firsts := map[byte]bool{}
-	for _, order := range orders(true) {
-		require.ElementsMatch(t, []byte("ab12"), []byte(order))
-		firsts[order[0]] = true
+	for seed := uint64(0); seed < 20 || len(firsts) < 4 && seed < 200; seed++ {
+		require.Equal(t, "ab21", order(seed, false))
+		shuffled := order(seed, true)
+		require.ElementsMatch(t, []byte("ab12"), []byte(shuffled))
+		firsts[shuffled[0]] = true
 	}
 	require.Len(t, firsts, 4, "each timer and each socket can be the first")
 }
