@@ -166,8 +166,8 @@ timings-table: timings ## the same, and name the full table that docs/timings.md
 
 .PHONY: generate findings registries defects bench-explore mutants programs picture
 
-generate: ## regenerate all generated files
-	$(GO) generate ./...
+generate: ## regenerate the generated files; the node's protobuf code only if protoc is installed
+	$(GO) generate $(if $(shell command -v protoc),,-skip protoc) ./...
 
 findings: build/muster ## reproduce the known bugs; updates docs/findings.md (BUG=raft-612 SEARCHES=20 JOBS=2)
 	build/muster find $(BUG) --table docs/findings.md --searches $(or $(SEARCHES),20) --seed $(SEED) \

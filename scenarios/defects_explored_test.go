@@ -56,11 +56,15 @@ func TestRareDefectsThatAreRaces(t *testing.T) {
 			}
 			healthy, calm := racy, racy
 			healthy.Cluster.Failpoints, calm.Plan = nil, nil
-			seed := firstSeed(t, func(seed uint64) bool {
+			shown := false
+			firstSeed(t, func(seed uint64) bool {
 				require.False(t, fails(calm, seed), "seed %d without preemption", seed)
-				return fails(racy, seed)
+				if fails(racy, seed) {
+					shown = true
+					require.False(t, fails(healthy, seed), "seed %d without the defect", seed)
+				}
+				return shown && seed >= 12
 			})
-			require.False(t, fails(healthy, seed), "without the defect")
 		})
 	}
 }

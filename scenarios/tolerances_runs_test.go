@@ -39,14 +39,14 @@ func TestTheNodeNeedsItsTolerances(t *testing.T) {
 	} {
 		t.Run(string(tolerance), func(t *testing.T) {
 			t.Parallel()
+			excused := 0
 			firstSeed(t, func(seed uint64) bool {
-				excused := 0
 				for _, s := range all {
 					if strings.HasPrefix(s.Name, string(tolerance)) {
 						excused += excusedBy(t, tolerance, s, seed)
 					}
 				}
-				return excused > 0
+				return excused > 0 && seed >= campaign(6)
 			})
 		})
 	}

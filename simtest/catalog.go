@@ -151,16 +151,21 @@ func judge(t *testing.T, registry *system.System, s scenarios.Scenario, a *attem
 	}
 	asserted.add(records)
 	var undecided []string
+	var failures []checker.Verdict
 	for _, v := range result.Verdicts {
 		switch {
 		case v.AsExpected():
 		case v.Outcome == checker.Undecided:
 			undecided = append(undecided, fmt.Sprintf("%s: %s", v.Property, v.Reason))
-		case !t.Failed() && !a.claim(t, v):
-			return
 		default:
-			t.Errorf("%s is %s: %s\n%s%s", v.Property, v.Outcome, v.Reason, v.Guarantee, evidence(v))
+			failures = append(failures, v)
 		}
+	}
+	if len(failures) > 0 && !a.claim(t, failures) {
+		return
+	}
+	for _, v := range failures {
+		t.Errorf("%s is %s: %s\n%s%s", v.Property, v.Outcome, v.Reason, v.Guarantee, evidence(v))
 	}
 	switch {
 	case t.Failed():

@@ -27,19 +27,25 @@ type failureKinds struct {
 	first map[signature.Signature]uint64
 }
 
-// claim reports whether the seed is the first with a kind of failure. If it is not, claim fails the seed with one line.
-func (a *attempt) claim(t *testing.T, failure checker.Verdict) bool {
+// claim reports whether the seed is the first with one of its kinds of failure. If it is not, claim fails the seed with
+// a short message.
+func (a *attempt) claim(t *testing.T, failures []checker.Verdict) bool {
 	t.Helper()
 	a.kinds.mutex.Lock()
 	defer a.kinds.mutex.Unlock()
-	first, claimed := a.kinds.first[signature.Of(failure)]
-	if a.repeats = claimed && first != a.seed; a.repeats {
-		reason, _, _ := strings.Cut(failure.Reason, "\n")
-		t.Errorf("fails in the same way as seed %d: %s", first, reason)
-		return false
+	a.repeats = true
+	for _, v := range failures {
+		if first, claimed := a.kinds.first[signature.Of(v)]; !claimed || first == a.seed {
+			a.kinds.first[signature.Of(v)], a.repeats = a.seed, false
+		}
 	}
-	a.kinds.first[signature.Of(failure)] = a.seed
-	return true
+	if a.repeats {
+		const mostLines = 10
+		lines := strings.Split(failures[0].Reason, "\n")
+		t.Errorf("fails in the same way as seed %d: %s", a.kinds.first[signature.Of(failures[0])],
+			strings.Join(lines[:min(len(lines), mostLines)], "\n"))
+	}
+	return !a.repeats
 }
 
 func newFailureKinds() *failureKinds { return &failureKinds{first: map[signature.Signature]uint64{}} }
@@ -88,7 +94,7 @@ func (s *session) show(t *testing.T, a *attempt, failed gotest.Result, heading s
 // runFolder returns where a failure is left: among the test's artifacts if go test keeps them, and otherwise in the
 // user's cache, where it replaces the previous folder.
 func (a *attempt) runFolder(t *testing.T) (run.Folder, error) {
-	if artifacts := flag.Lookup("test.artifacts"); artifacts != nil && artifacts.Value.String() == "true" {
+	if keepsArtifacts() {
 		return runs.Folder(t.ArtifactDir(), a.seed, runs.Word(a.test)), nil
 	}
 	cache, err := cacheFolder("runs")
@@ -96,6 +102,12 @@ func (a *attempt) runFolder(t *testing.T) (run.Folder, error) {
 		return "", fmt.Errorf("finding a place for the run folder: %w; use go test -artifacts", err)
 	}
 	return runs.Folder(filepath.Join(cache, runs.Word(a.pack)), a.seed, runs.Word(a.test)), nil
+}
+
+// keepsArtifacts reports whether go test was given -artifacts.
+func keepsArtifacts() bool {
+	artifacts := flag.Lookup("test.artifacts")
+	return artifacts != nil && artifacts.Value.String() == "true"
 }
 
 // cacheFolder returns one of muster's folders in the user's cache.

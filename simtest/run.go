@@ -113,7 +113,10 @@ func (s *session) executeSeed(t *testing.T, a *attempt, c gotest.Case) (r gotest
 		return r, false
 	}
 	s.explain()
-	if !a.claim(t, r.Failures()[0]) {
+	if !a.claim(t, r.Failures()) {
+		if keepsArtifacts() { // muster find reads the folder of every failing seed
+			s.show(t, a, r, "")
+		}
 		return r, false
 	}
 	// A world that got stuck would cost the same real time again.

@@ -22,7 +22,10 @@ func (s *session) search() {
 	t := s.outer
 	t.Helper()
 	corpus, err := s.openCorpus()
-	if err != nil {
+	if err != nil && *corpusFolder != "" {
+		s.explain()
+		t.Fatalf("-muster.corpus: %v", err)
+	} else if err != nil {
 		t.Logf("the search starts from scratch and cannot be resumed: %v", err)
 		corpus = gotest.NewSearch()
 	}
@@ -39,10 +42,11 @@ func (s *session) search() {
 		return r
 	})
 	took := time.Since(began)
-	t.Logf("searched for %v; runs: %d, earlier runs: %d, features reached: %d",
+	t.Logf("searched for %v; runs: %d, earlier runs of this build: %d, features reached: %d",
 		took.Round(time.Second), corpus.Runs-earlier, earlier, len(corpus.Reached))
 	switch {
 	case err != nil:
+		s.explain()
 		t.Errorf("the search has ended early: %v; choose another -muster.corpus", err)
 	case failed == nil && took < *searchFor:
 		t.Logf("go test's timeout has ended the search before %v; give -timeout=0", *searchFor)

@@ -22,6 +22,12 @@ var subjects = map[string]func(*World){
 	// From seed 3 on, it loses a third of the increments.
 	"loses": func(w *World) { countTest(w, w.Seed() >= 3) },
 	"fixed": func(w *World) { countTest(w, false) },
+	// Every seed fails in one way, and seed 2 then in another.
+	"twice": func(w *World) {
+		if w.Error("the first"); w.Seed() == 2 {
+			w.Error("the second")
+		}
+	},
 	"moves": func(w *World) { w.Chdir(w.TempDir()); w.Fail() },
 	"unmet": func(w *World) { w.Sometimes("seed 2", func() bool { return w.Seed() == 2 }) },
 }
@@ -45,11 +51,11 @@ func countTest(w *World, loses bool) {
 }
 
 func TestSession(t *testing.T) {
-	slow.Long(t)
 	if subject := subjects[os.Getenv("SIMTEST_SUBJECT")]; subject != nil {
 		Run(t, subject)
 		return
 	}
+	slow.Long(t)
 	self, err := os.Executable()
 	require.NoError(t, err)
 	folder, cache := t.TempDir(), t.TempDir()
@@ -72,9 +78,11 @@ func TestSession(t *testing.T) {
 	require.Contains(t, test("unmet", false), `"seed 2" must sometimes be true, but never was`)
 	require.Contains(t, test("unmet", true, "-test.short"), "must sometimes be true")
 	require.NotContains(t, test("unmet", true, "-muster.seeds=2"), "must sometimes be true")
-	require.Contains(t, test("fixed", true, "-muster.for=100ms"), "earlier runs: 0,")
-	require.Regexp(t, "earlier runs: [1-9]", test("fixed", true, "-muster.for=100ms"))
-	require.Contains(t, test("fixed", true, "-muster.for=100ms", "-muster.corpus=off"), "earlier runs: 0,")
+	require.Contains(t, test("fixed", true, "-muster.for=100ms"), "earlier runs of this build: 0,")
+	require.Regexp(t, "earlier runs of this build: [1-9]", test("fixed", true, "-muster.for=100ms"))
+	require.Contains(t, test("fixed", true, "-muster.for=100ms", "-muster.corpus=off"),
+		"earlier runs of this build: 0,")
+	require.Contains(t, test("fixed", false, "-muster.for=100ms", "-muster.corpus="+self), "-muster.corpus: ")
 	require.Empty(t, saved())
 
 	output := test("loses", false, "-muster.for=1m", "-muster.corpus="+t.TempDir())
@@ -93,7 +101,7 @@ func TestSession(t *testing.T) {
 	output = test("loses", false, "-muster.seeds=4", "-test.artifacts", "-test.outputdir="+cache)
 	require.Contains(t, output, "3.json still fails")
 	require.Contains(t, output, "fails in the same way as seed 3: ")
-	require.Contains(t, output, "muster report "+filepath.Join(cache, "_artifacts"))
+	require.Equal(t, 2, strings.Count(output, "muster report "+filepath.Join(cache, "_artifacts")))
 	require.Equal(t, []string{"3", "3.json"}, saved())
 	require.Contains(t, test("fixed", true), "replaying "+filepath.Join(seedFolder(t.Name()), "3.json"))
 
@@ -116,6 +124,10 @@ func TestSession(t *testing.T) {
 	require.Equal(t, 18, strings.Count(output, "--- FAIL: TestSession/seed="))
 	require.Equal(t, 1, strings.Count(output, "the function was called"))
 	require.Equal(t, []string{"3", "3.json"}, saved())
+	require.NoError(t, os.RemoveAll(filepath.Join(folder, "testdata")))
+
+	require.Contains(t, test("twice", false, "-muster.seeds=3", "-test.v=false"), "the second")
+	require.Equal(t, []string{"1", "2"}, saved())
 	require.NoError(t, os.RemoveAll(filepath.Join(folder, "testdata")))
 
 	test("moves", false)

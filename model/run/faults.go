@@ -71,7 +71,7 @@ var faults = []Fault{
 		Does: "Isolates nodes, as `isolate` does, while a load balancer keeps sending them requests. For the whole " +
 			"run, each HTTP request of a client goes to a random node among those that answer. Connections and " +
 			"sessions stay with their node.",
-		Words:    "isolate {machines} behind a load balancer{manner}",
+		Words: "isolate {machines} behind a load balancer{manner}", Past: "isolated",
 		Passive:  "was cut off from the other nodes, but kept by the clients' load balancer,",
 		UndoneBy: byHeal, Cuts: true, Needs: []Need{NeedsBalancer},
 	},

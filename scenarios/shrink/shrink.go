@@ -52,12 +52,12 @@ func Smallest(
 }
 
 // Settled returns a run's scenario with the times and victims that its faults really had. They then stay the same when
-// other faults are removed.
+// other faults are removed. Steps that were skipped or never reached stay too, because they may change the whole run.
 func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scenario {
 	return shrink.Settled(s, seed, actual)
 }
 
-// WithoutLastFault returns a Settled scenario without its last fault, silence or outage, and a description of that.
+// WithoutLastFault returns the scenario without its last fault, silence or outage, and a description of that.
 // The description is empty if there is none.
 func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
 	return shrink.WithoutLastFault(s)

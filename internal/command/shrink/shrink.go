@@ -182,7 +182,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 		return err
 	}
 	if ended != nil {
-		s.progress("the budget is used up; more runs (--runs) may find a smaller scenario")
+		comments = append(comments, "The budget was used up. More runs (--runs) may find a smaller scenario.")
 	}
 	for _, line := range comments {
 		for wrapped := range strings.Lines(text.WrapSoft(line, 116)) {
@@ -215,7 +215,7 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error
 
 // progress prints a line of progress.
 func (s *reduction) progress(what string) {
-	fmt.Fprintf(s.Stderr, "%3d runs, %3.0f s: %s\n", s.shrinker.Runs, time.Duration(s.cpu.Load()).Seconds(), what)
+	fmt.Fprintf(s.Stderr, "run %3d, %3.0f CPU s: %s\n", s.shrinker.Runs, time.Duration(s.cpu.Load()).Seconds(), what)
 }
 
 // sameFailure reports whether two verdicts have the same signature.

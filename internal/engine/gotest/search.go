@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"muster/internal/engine/assertions"
@@ -62,6 +63,9 @@ type Entry struct {
 // NewSearch returns a search for the failures of a test.
 func NewSearch() *search.Search[Draw, Entry] { return search.New(domain{}) }
 
+// newSeed is the trait of a Draw without aims. Any other Draw has the label of its last aim.
+const newSeed = "0 aims"
+
 // firstRuns is how many new seeds run before the first variation.
 const firstRuns = 8
 
@@ -76,21 +80,30 @@ func Search(
 			return &r, nil
 		}
 	}
+	// When time is up, the rounds in progress are not recorded. A failure among them still counts.
+	var unrecorded atomic.Pointer[Result]
 	round := func(d Draw) search.Round[Entry] {
-		return func(context.Context) ([]Entry, error) { return []Entry{execute(d).entry(d)}, nil }
+		return func(context.Context) ([]Entry, error) {
+			e := execute(d).entry(d)
+			unrecorded.CompareAndSwap(nil, e.failed)
+			return []Entry{e}, nil
+		}
 	}
 	s.Adding = func(e Entry, _ []search.Feature) { failed = e.failed }
+	// New seeds are consecutive, because a seed's parity chooses the mode of its disks.
+	seed := firstSeed + uint64(s.Tried[newSeed])
 	err = s.Run(ctx, search.Plan[Draw, Entry]{
 		Seed: firstSeed, Jobs: jobs, Ahead: 1, Repeat: round,
 		Next: func(number int, random *rand.Rand) search.Round[Entry] {
-			if number < firstRuns || number%2 == 0 || len(s.Kept) == 0 {
-				return round(Draw{Seed: firstSeed + uint64(number)})
+			if number >= firstRuns && number%2 == 1 && len(s.Kept) > 0 {
+				return round(vary(s.Corpus, random))
 			}
-			return round(vary(s.Corpus, random))
+			seed++
+			return round(Draw{Seed: seed - 1})
 		},
 		More: func() (bool, error) { return failed == nil && ctx.Err() == nil, nil },
 	})
-	return failed, err
+	return cmp.Or(failed, unrecorded.Load()), err
 }
 
 // vary returns a variation of an entry of the corpus.
@@ -154,7 +167,7 @@ func (domain) Summarize(e Entry) search.Summary[Draw] {
 	s := search.Summary[Draw]{
 		Case: e.Draw, Features: e.Features, Failed: e.Failure != nil, Variable: len(e.Moments) > 0,
 	}
-	if len(e.Aims) > 0 {
+	if s.Traits = []string{newSeed}; len(e.Aims) > 0 {
 		s.Traits = []string{e.Aims[len(e.Aims)-1].Label}
 	}
 	return s

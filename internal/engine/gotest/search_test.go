@@ -64,6 +64,10 @@ func TestSearchAimsAtRareEventsAndResumes(t *testing.T) {
 	require.NotNil(t, failed)
 	found := whole[len(whole)-1]
 	require.NotEmpty(t, found.Aims, "it is a variation")
+	seeds := slices.DeleteFunc(slices.Clone(whole), func(d Draw) bool { return len(d.Aims) > 0 })
+	for i, d := range seeds {
+		require.EqualValues(t, 1+i, d.Seed, "new seeds are consecutive")
+	}
 
 	folder := t.TempDir()
 	start, _ := searched(t, folder, "a", firstRuns)
@@ -74,6 +78,20 @@ func TestSearchAimsAtRareEventsAndResumes(t *testing.T) {
 		require.NotNil(t, failed)
 		require.Equal(t, []Draw{found}, draws, "a known failure comes first, for build %s", build)
 	}
+}
+
+func TestAFailureInProgressAtTheDeadlineCounts(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	failed, err := Search(ctx, NewSearch(), 1, 2, func(d Draw) Result {
+		if d.Seed == 1 {
+			<-ctx.Done()
+			return Result{}
+		}
+		cancel()
+		return failing(Test, func(Case) string { return "lost" })(example)
+	})
+	require.NoError(t, err)
+	require.NotNil(t, failed)
 }
 
 // A search can continue from every corpus that it accepts.

@@ -87,11 +87,14 @@ func (s *shrinker) failure(r Result) (checker.Verdict, bool) {
 // tryWithControl is like try. But a check of the test's own may fail only because a case has fewer calls or less time,
 // as "at least 100 orders were placed" does. Such a case must pass without its faults or, if it has none, without its
 // calls.
-func (s *shrinker) tryWithControl(_ context.Context, c Case) (trial, error) {
+func (s *shrinker) tryWithControl(ctx context.Context, c Case) (trial, error) {
 	t := s.try(c)
 	own := []checker.Property{Test, Always, Eventually, checker.Exercised}
 	lighter := c.End() < s.Best.End() || c.Load != nil && c.Load.calls() < s.Best.Result.Actual.Load.calls()
 	if t.Fails && lighter && slices.Contains(own, s.target.Property) {
+		if err := ctx.Err(); err != nil {
+			return t, err
+		}
 		control := c.Clone()
 		for i := range control.Phases {
 			control.Phases[i].Faults = nil

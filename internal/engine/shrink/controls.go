@@ -6,19 +6,21 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/cases"
+	"muster/internal/engine/minimize"
 	"muster/model"
 	"muster/scenarios"
 )
 
 // WithoutLastFault returns the scenario without its last fault, silence or outage, and a description of that. The
-// description is empty if there is none. The scenario must be Settled.
+// description is empty if there is none.
 func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
 	for i, step := range slices.Backward(s.Plan) {
 		if !step.Fault.Kind.Ends() {
-			c := cases.Of(s, 0)
-			c.Phases[0].Faults = withoutFaults(c.Phases[0].Faults, i, i+1)
-			return cases.Scenario(c), fmt.Sprintf("%s at %v", step.Fault.Kind, step.At)
+			isIdle := idleRemedies()
+			s.Plan = slices.DeleteFunc(minimize.Without(s.Plan, i, i+1), func(later scenarios.Step) bool {
+				return isIdle(later.Fault.Kind)
+			})
+			return s, fmt.Sprintf("%s at %v", step.Fault.Kind, step.At)
 		}
 	}
 	if last := len(s.Load.Silences) - 1; last >= 0 {

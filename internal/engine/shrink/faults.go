@@ -26,15 +26,22 @@ func (s *Shrinker[L, R]) RemoveFaults() {
 
 // withoutFaults returns a new list without faults[from:to], and without the steps that then undo nothing.
 func withoutFaults(faults []cases.Fault, from, to int) []cases.Fault {
+	isIdle := idleRemedies()
+	return slices.DeleteFunc(minimize.Without(faults, from, to), func(f cases.Fault) bool { return isIdle(f.Kind) })
+}
+
+// idleRemedies returns a function to call with the kind of each step of a plan, in order. It reports whether the step
+// would undo a fault that no earlier step has injected.
+func idleRemedies() func(run.Kind) bool {
 	var inForce []run.Kind
-	return slices.DeleteFunc(minimize.Without(faults, from, to), func(f cases.Fault) bool {
-		if f.Kind.Lasts() {
-			inForce = append(inForce, f.Kind)
+	return func(kind run.Kind) bool {
+		if kind.Lasts() {
+			inForce = append(inForce, kind)
 		}
-		return f.Kind.Ends() && !slices.ContainsFunc(inForce, func(k run.Kind) bool {
-			return slices.Contains(f.Kind.Undoes(), k)
+		return kind.Ends() && !slices.ContainsFunc(inForce, func(k run.Kind) bool {
+			return slices.Contains(kind.Undoes(), k)
 		})
-	})
+	}
 }
 
 // RemoveTargets takes one machine out of a fault that names several, and out of the step that undoes the fault.
