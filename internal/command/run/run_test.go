@@ -40,7 +40,7 @@ func TestNamesAndAddresses(t *testing.T) {
 	require.Equal(t, "my-client", hostName("./examples/My_Client"))
 	require.Equal(t, "client", hostName("example.com/client/v2@v2.1.0"))
 	require.Equal(t, "client", hostName("build/client.wasm"))
-	require.Equal(t, "standalone", hostName("."))
+	require.Equal(t, "run", hostName("."))
 	require.Equal(t, "other", hostName("../例"))
 	size, err := parseMemory("256M")
 	require.NoError(t, err)
