@@ -9,7 +9,7 @@ import (
 )
 
 // Each planted bug is found and shrunk. Its saved case fails for as long as the bug is there. The search stops at the
-// first failure, and its limit is thirty times the longest one measured (docs/go-test.md).
+// first failure, and its limit allows for many times the runs that it needs (docs/go-test.md).
 func TestPlantedBugsAreFound(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
