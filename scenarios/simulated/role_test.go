@@ -16,6 +16,8 @@ func TestFaultTargetsTheNodeOfAClient(t *testing.T) {
 		scenarios.At(4*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))),
 		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))))
 	scenario.Load.Stop, scenario.Lasts = 12*time.Second, 13*time.Second
+	// The first fault may kill the leader, and an election of Nacos 1 can outlast the time until the second.
+	scenario.Profiles = []scenarios.Profile{scenarios.Nacos2}
 	folder, err := drive(t.Context(), t, scenario)
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
