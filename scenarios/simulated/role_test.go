@@ -12,12 +12,11 @@ import (
 
 // A fault follows a client from node to node.
 func TestFaultTargetsTheNodeOfAClient(t *testing.T) {
+	// The first fault may kill the leader. p1 can register again only after an election, which may be repeated.
 	scenario := short(
 		scenarios.At(4*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))),
-		scenarios.At(12*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))))
-	scenario.Load.Stop, scenario.Lasts = 12*time.Second, 13*time.Second
-	// The first fault may kill the leader, and an election of Nacos 1 can outlast the time until the second.
-	scenario.Profiles = []scenarios.Profile{scenarios.Nacos2}
+		scenarios.At(40*time.Second, scenarios.Kill(scenarios.NodeOf("p1"))))
+	scenario.Load.Stop, scenario.Lasts = 40*time.Second, 41*time.Second
 	folder, err := drive(t.Context(), t, scenario)
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
