@@ -56,6 +56,8 @@ func TestJoinedMachineSpeaksToPrograms(t *testing.T) {
 	runUntil(t, w, refused.Writable)
 	require.ErrorIs(t, refused.Err(), syscall.ECONNREFUSED)
 
+	_, err = client.Dial(netip.AddrPortFrom(server.Address(), 8)) // its packet is the next event
+	require.NoError(t, err)
 	next, ok := w.Next()
 	require.True(t, ok)
 	w.Skip(next + time.Hour)

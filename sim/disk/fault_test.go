@@ -192,8 +192,9 @@ func TestGarbledTail(t *testing.T) {
 		default:
 			noise++
 		}
-		if from := len(content) - len(good); len(good) > 0 && from > 700 {
-			require.Zero(t, from%512, "what is not written is whole sectors")
+		if from := len(content) - len(good); len(good) > 0 {
+			// Noise may begin with a few bytes that equal the written ones.
+			require.Less(t, from-max(from/512*512, 700), 4, "what is not written is whole sectors")
 		}
 	}
 	require.Greater(t, zeros, 50)

@@ -152,7 +152,8 @@ func TestWhatAnyTailLeaves(t *testing.T) {
 			m := machine{disk.New(disk.Options{Mode: disk.Strict}), t}
 			test.does(m)
 			var seen []string
-			for seed := range uint64(300) {
+			unseen := func(outcome string) bool { return !slices.Contains(seen, outcome) }
+			for seed := uint64(0); seed < 300 || seed < 10_000 && slices.ContainsFunc(test.some, unseen); seed++ {
 				crashed, stream := m.Clone(), random.New(seed).Stream("crash")
 				crashed.Crash(disk.AnyTail, &stream)
 				seen = append(seen, strings.Join(tree(t, crashed), " "))
