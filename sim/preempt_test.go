@@ -90,17 +90,21 @@ func TestPreemptionIsLimitedToSites(t *testing.T) {
 }
 
 func TestDelayAtRepeatsARecordedDelay(t *testing.T) {
-	l := newLab(t, sim.Options{Seed: 3})
-	recorded := watchDelays(l.World)
-	m := l.boot("n1", load(t, "schedule"), "window", "ch <- v")
-	// With an exact site, the run queue is not shuffled.
-	require.NoError(t, m.Preempt(sim.Preemption{Sites: []string{lineOf(t, "window.go", `"ch <- v":`)}}))
-	l.run(time.Second)
+	var l *lab
+	recorded := new([]sim.Delay)
+	for seed := uint64(3); len(*recorded) <= 5 && seed < 100; seed++ { // the seed decides how many delays there are
+		l = newLab(t, sim.Options{Seed: seed})
+		recorded = watchDelays(l.World)
+		m := l.boot("n1", load(t, "schedule"), "window", "ch <- v")
+		// With an exact site, the run queue is not shuffled.
+		require.NoError(t, m.Preempt(sim.Preemption{Sites: []string{lineOf(t, "window.go", `"ch <- v":`)}}))
+		l.run(time.Second)
+	}
 	require.Greater(t, len(*recorded), 5)
 
 	again := newTracedLab(t)
 	repeated := watchDelays(again.World)
-	m = again.boot("n1", load(t, "schedule"), "window", "ch <- v")
+	m := again.boot("n1", load(t, "schedule"), "window", "ch <- v")
 	for _, d := range *recorded {
 		again.run(d.At - 1 - again.Now())
 		require.NoError(t, m.DelayAt(d.Site(), d.For))
