@@ -201,7 +201,7 @@ func (m *Machine) writeSystemFiles() error {
 	if err := m.takeName(); err != nil {
 		return err
 	}
-	for _, directory := range []string{"/tmp", "/root"} {
+	for _, directory := range []string{"/tmp", "/root", "/data"} {
 		if err := m.disk.Mkdir(disk.Root, directory, 0); err != disk.OK {
 			return fmt.Errorf("creating the directory %s: error %d", directory, err)
 		}

@@ -43,6 +43,8 @@ type Disk struct {
 
 	flushes  []flush // the syncs in progress, oldest first
 	lastSync SyncID
+	// namesChanged is false only if all names are durable, and no sync in progress holds others.
+	namesChanged bool
 
 	journal journal
 }
@@ -157,7 +159,7 @@ func (d *Disk) enter(n *node, at place, now int64) {
 	parent := d.nodes[at.parent]
 	parent.entries[at.name] = entry{n.number, d.order}
 	parent.modified, parent.statusChanged, n.statusChanged = now, now, now
-	n.now = append(slices.Clip(n.now), at)
+	n.now, d.namesChanged = append(slices.Clip(n.now), at), true
 }
 
 // leave removes one of a node's directory entries.
@@ -165,7 +167,7 @@ func (d *Disk) leave(n *node, from place, now int64) {
 	parent := d.nodes[from.parent]
 	delete(parent.entries, from.name)
 	parent.modified, parent.statusChanged, n.statusChanged = now, now, now
-	n.now = without(n.now, []place{from})
+	n.now, d.namesChanged = without(n.now, []place{from}), true
 }
 
 // without returns list without the places in less.

@@ -113,12 +113,12 @@ func TestWhatSurvives(t *testing.T) {
 			m.sync(disk.Root)
 		}, []string{"log="}},
 		{"a synced file does, its name too", func(m machine) { m.sync(m.write("log", "x")) }, []string{"log=x"}},
-		{"and the directories above it", func(m machine) {
+		{"and all new directories", func(m machine) {
 			m.mkdir("a")
 			m.mkdir("a/b")
 			m.mkdir("a/c")
 			m.sync(m.write("a/b/log", "x"))
-		}, []string{"a/", "a/b/", "a/b/log=x"}},
+		}, []string{"a/", "a/b/", "a/b/log=x", "a/c/"}},
 		{"a name that it got later does not", func(m machine) {
 			m.synced("log", "x")
 			m.link("log", "other")
@@ -142,10 +142,10 @@ func TestWhatSurvives(t *testing.T) {
 			m.unlink("log")
 			m.sync(disk.Root)
 		}, []string{"other=x"}},
-		{"but nothing else", func(m machine) {
+		{"of another file, only the name", func(m machine) {
 			m.write("other", "y")
 			m.sync(m.write("log", "x"))
-		}, []string{"log=x"}},
+		}, []string{"log=x", "other="}},
 		{"what was written since does not", func(m machine) {
 			i := m.write("log", "one")
 			m.sync(i)
@@ -203,12 +203,6 @@ func TestWhatSurvives(t *testing.T) {
 			m.rename("new", "old")
 			m.sync(i)
 		}, []string{"old=x"}},
-		{"a rename does not write the file", func(m machine) {
-			m.synced("old", "y")
-			m.write("new", "x")
-			m.rename("new", "old")
-			m.syncDirectory("/")
-		}, []string{"old="}},
 		{"a rename between directories is whole, whichever was synced: source", func(m machine) {
 			m.moveBetween()
 			m.syncDirectory("a")

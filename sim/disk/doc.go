@@ -12,17 +12,16 @@
 //   - A file holds what it held when its last completed sync began. One never synced is empty, if its name survives.
 //   - A directory lists what it listed when its last completed sync began. A file created, renamed or removed since is
 //     as it was before; a rename is undone or kept whole, never half.
-//   - In mode [Ext4], Sync of a file or directory also makes its own names durable, and those of its ancestors. In mode
-//     [Strict] it does not: a new file or directory needs a sync of the directory that lists it, as fsync(2) says.
+//   - In mode [Ext4], any Sync also makes all earlier creations, renames and removals durable, as a commit of ext4's
+//     journal does. In mode [Strict] a name needs a sync of the directory that lists it, as fsync(2) says.
 //   - A write with O_SYNC (SyncRange) makes its own pages and the file's size durable, and no other pages.
-//   - Sync of one file makes nothing else durable. ext4's journal would also commit all earlier renames, but XFS and
-//     btrfs do not promise that.
+//   - Sync of one file writes no other file's content.
 //   - Data that a failed Sync did not write is lost at the next crash. As on Linux, its pages stay readable but are
 //     marked clean, so the next Sync succeeds. After the crash the file has its new size, with old content or zeros in
 //     those pages. Only writing the data again saves it (Rebello and others, "Can Applications Recover from fsync
 //     Failures?", USENIX ATC 2020).
-//   - A new file renamed over an old one is not written out by the rename (ext4's auto_da_alloc would): sync before you
-//     rename.
+//   - In mode Ext4, a file that is renamed over another is written out by the rename (ext4's auto_da_alloc), so the
+//     name has the old content or the new. In mode Strict it may be empty, as on XFS: sync before you rename.
 //   - A file is created with its permissions. A change of them (Chmod) becomes durable with the file's next sync, or
 //     with its next name. Space that Allocate reserves becomes durable with the next sync.
 //

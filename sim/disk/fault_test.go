@@ -43,7 +43,7 @@ func TestSyncThatLies(t *testing.T) {
 	m.SetFaults(disk.Faults{})
 	m.sync(i)
 	m.crash()
-	require.Equal(t, []string{"log=onetwo"}, tree(t, m.Disk), "a later sync makes up for it")
+	require.Equal(t, []string{"log=onetwo", "a/"}, tree(t, m.Disk), "a later sync makes up for it")
 }
 
 // TestSyncThatFailed: what it did not write is lost at the next loss of power, whatever later syncs say, unless it is

@@ -55,9 +55,7 @@ func (d *Disk) WriteFile(path string, content []byte, now int64) Errno {
 	f.node.modified, f.node.statusChanged = now, now
 	d.completeNames(len(d.flushes))
 	d.syncPath(nil, f.node)
-	d.completeContent(f.node, len(d.flushes))
-	d.seal()
-	f.node.keep()
+	d.writeBack(f.node)
 	return OK
 }
 

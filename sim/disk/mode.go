@@ -11,7 +11,8 @@ type Mode uint8
 
 // The modes.
 const (
-	// Ext4 makes a file's name durable with the file, as ext4 does. Its syncs take no time, unless Faults slow them.
+	// Ext4 makes all names durable with any sync, and writes a file that is renamed over another, as ext4 does. Its
+	// syncs take no time, unless Faults slow them.
 	Ext4 Mode = iota
 	// Strict makes a name durable only by a sync of its directory. Its syncs take 1 to 4 ms, unless Faults set a time,
 	// so that other goroutines write, and crashes happen, during a sync.

@@ -32,16 +32,41 @@ func (d *Disk) copyNames() namespace {
 // syncsNames reports whether a sync of n can make any name durable.
 func (d *Disk) syncsNames(n *node) bool { return n.directory || d.mode == Ext4 }
 
-// pathIsDurable reports whether the names of n and its ancestors are durable.
-func (d *Disk) pathIsDurable(n *node) bool {
-	return n.number == Root || slices.Equal(n.now, n.durable) &&
-		!slices.ContainsFunc(n.now, func(at place) bool { return !d.pathIsDurable(d.nodes[at.parent]) })
+// SyncAllNames makes every creation, rename and removal so far durable, bypassing faults. It writes no content.
+func (d *Disk) SyncAllNames() {
+	d.completeNames(len(d.flushes))
+	d.commitNames(nil)
+}
+
+// commitNames makes all names in s durable, like a commit of ext4's journal.
+func (d *Disk) commitNames(s namespace) {
+	if !d.namesChanged {
+		return
+	}
+	for _, i := range d.unsyncedNames(s) {
+		if n := d.nodes[i]; n != nil {
+			d.syncPath(s, n)
+		}
+	}
+	d.namesChanged = s != nil && (len(d.flushes) > 1 || len(d.unsyncedNames(nil)) > 0)
+}
+
+// unsyncedNames returns the nodes whose names in s are not the durable ones, in ascending order.
+func (d *Disk) unsyncedNames(s namespace) (unsynced []Inode) {
+	for i, n := range d.nodes {
+		if !slices.Equal(s.of(n).places, n.durable) {
+			unsynced = append(unsynced, i)
+		}
+	}
+	slices.Sort(unsynced)
+	return unsynced
 }
 
 // syncNamesOf makes durable the names in s that a sync of n covers.
 func (d *Disk) syncNamesOf(s namespace, n *node) {
 	if d.mode == Ext4 {
-		d.syncPath(s, n)
+		d.commitNames(s)
+		return
 	}
 	if !n.directory {
 		return

@@ -329,6 +329,9 @@ func (d *Disk) Rename(fromAt Inode, from string, toAt Inode, to string, now int6
 		d.leave(target.node, at, now)
 		target.node.replaced = true
 		d.release(target.node)
+		if d.mode == Ext4 && !source.node.directory {
+			d.writeBack(source.node) // auto_da_alloc
+		}
 	}
 	d.leave(source.node, old, now)
 	d.enter(source.node, at, now)

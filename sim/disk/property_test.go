@@ -115,32 +115,6 @@ func (r reference) tree() []string {
 	return all
 }
 
-// keep makes durable where an object stands, and with it whatever has to have happened before.
-func (r reference) keep(i int) {
-	if i == 0 {
-		return
-	}
-	for _, s := range r[i].now {
-		r.keep(s.parent)
-	}
-	if slices.Equal(r[i].durable, r[i].now) {
-		return
-	}
-	r[i].durable = slices.Clone(r[i].now)
-	for other := range r {
-		displaced := slices.ContainsFunc(r[other].durable, func(s spot) bool { return slices.Contains(r[i].now, s) })
-		homeless := len(r[i].now) == 0 && r.lists(i, r[other].durable)
-		if other != 0 && other != i && (displaced || homeless) {
-			r.keep(other)
-		}
-	}
-}
-
-// lists reports whether one of the spots is in a directory.
-func (r reference) lists(directory int, spots []spot) bool {
-	return slices.ContainsFunc(spots, func(s spot) bool { return s.parent == directory })
-}
-
 // leave takes one of its spots from an object.
 func (r reference) leave(i int, from spot) {
 	r[i].now = slices.DeleteFunc(slices.Clone(r[i].now), func(s spot) bool { return s == from })
@@ -158,16 +132,10 @@ func short(tree []string) []string {
 }
 
 func (r reference) sync(i int) {
-	r.keep(i)
-	if !r[i].directory {
-		r[i].save(false)
-		return
-	}
 	for other := range r {
-		if other != 0 && (r.lists(i, r[other].durable) || r.lists(i, r[other].now)) {
-			r.keep(other)
-		}
+		r[other].durable = slices.Clone(r[other].now)
 	}
+	r[i].save(false)
 }
 
 func (r reference) crash() {
@@ -260,6 +228,7 @@ func step(t *testing.T, random *rand.Rand, d *disk.Disk, r *reference) {
 		if d.Rename(disk.Root, r.path(source), disk.Root, path, 1) == disk.OK {
 			if there >= 0 {
 				r.leave(there, target)
+				(*r)[source].save(false)
 			}
 			r.leave(source, (*r)[source].now[0])
 			(*r)[source].now = append((*r)[source].now, target)

@@ -25,7 +25,7 @@ type version struct {
 	size   int64
 }
 
-// Sync makes a file's content or a directory's entries durable at once. In mode Ext4 that includes its own names. Data
+// Sync makes a file's content or a directory's entries durable at once. In mode Ext4 that includes all names. Data
 // that a failed Sync did not write is not retried; see the package documentation. Errors: EBADF, EIO.
 func (d *Disk) Sync(i Inode) Errno {
 	n := d.nodes[i]
@@ -101,8 +101,7 @@ func (d *Disk) BeginSync(i Inode) (SyncID, Errno) {
 		d.seal()
 		f.content = &version{slices.Clone(n.blocks), n.size}
 	}
-	olderNames := slices.ContainsFunc(d.flushes, func(older flush) bool { return older.names != nil })
-	if d.syncsNames(n) && (n.directory || olderNames || !d.pathIsDurable(n)) {
+	if d.syncsNames(n) && d.namesChanged {
 		f.names = d.copyNames()
 	}
 	d.flushes = append(d.flushes, f)
@@ -150,6 +149,13 @@ func (d *Disk) attemptSync(n *node, tried []*block) (writes bool, err Errno) {
 	}
 	n.durableMode, n.syncedReserved = n.mode, n.reserved
 	return true, OK
+}
+
+// writeBack makes a file's present content durable, bypassing faults.
+func (d *Disk) writeBack(n *node) {
+	d.completeContent(n, len(d.flushes))
+	d.seal()
+	n.keep()
 }
 
 // completeContent writes the content that the oldest count flushes hold for n.

@@ -99,6 +99,34 @@ func TestWhatASyncCovers(t *testing.T) {
 			m.rename("old", "new")
 			m.sync(i)
 		}, []string{"new=x"}, []string{"old=x"}},
+		{"another file's rename and removal on ext4 only", func(m machine) {
+			m.durable("before", "x")
+			m.durable("removed", "y")
+			log := m.durable("log", "")
+			m.rename("before", "renamed")
+			m.unlink("removed")
+			m.append(log, "z")
+			m.begin(log)()
+		}, []string{"log=z", "renamed=x"}, []string{"before=x", "removed=y", "log=z"}},
+		{"a file that replaced another on ext4 only", func(m machine) {
+			m.durable("old", "y")
+			i := m.write("new", "x")
+			m.rename("new", "old")
+			m.append(i, "later")
+			m.syncDirectory("/")
+		}, []string{"old=x"}, []string{"old="}},
+		{"not a renamed file that replaced none", func(m machine) {
+			m.write("new", "x")
+			m.rename("new", "other")
+			m.syncDirectory("/")
+		}, []string{"other="}, nil},
+		{"SyncAllNames writes earlier names and no content", func(m machine) {
+			m.mkdir("data")
+			m.sync(m.write("data/log", "x"))
+			m.write("data/unsynced", "y")
+			m.SyncAllNames()
+			m.write("late", "z")
+		}, []string{"data/", "data/log=x", "data/unsynced="}, nil},
 		{"a move into a new directory loses no file", func(m machine) {
 			m.durable("log", "x")
 			m.mkdir("data")
@@ -175,7 +203,7 @@ func TestRandomSyncsThatTakeTime(t *testing.T) {
 		path := func() string {
 			return "/" + []string{"", "", "a/", "b/", "a/b/"}[choices.IntN(5)] + string(rune('a'+choices.IntN(3)))
 		}
-		change := func() { // many of these fail, which changes nothing
+		change := func(replaces bool) { // many of these fail, which changes nothing
 			switch choices.IntN(9) {
 			case 0:
 				m.Mkdir(disk.Root, path(), 1)
@@ -184,7 +212,11 @@ func TestRandomSyncsThatTakeTime(t *testing.T) {
 			case 2:
 				m.Rmdir(disk.Root, path(), 1)
 			case 3, 4:
-				m.Rename(disk.Root, path(), disk.Root, path(), 1)
+				to := path()
+				if !replaces {
+					m.Unlink(disk.Root, to, 1)
+				}
+				m.Rename(disk.Root, path(), disk.Root, to, 1)
 			case 5:
 				m.Link(disk.Root, path(), false, disk.Root, path(), 1)
 			default:
@@ -211,14 +243,14 @@ func TestRandomSyncsThatTakeTime(t *testing.T) {
 			require.Equal(t, disk.OK, atOnce.Sync(i))
 			end := m.begin(i)
 			for range 6 {
-				change()
+				change(m.Mode() == disk.Strict) // on ext4, such a rename writes the file itself
 			}
 			end()
 			require.Equal(t, left(atOnce), left(m.Disk), "seed %d", seed)
 
 			var ends []func()
 			for range 12 {
-				change()
+				change(true)
 				if at := choices.IntN(3); at < len(ends) {
 					ends[at]()
 					ends = slices.Delete(ends, at, at+1)
