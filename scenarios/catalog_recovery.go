@@ -141,7 +141,7 @@ func recoveryScenarios() []Scenario {
 				"even if its disk reorders writes.",
 			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): unsynced pages and names " +
 				"reach the disk in any order.",
-			Cluster: Cluster{Nodes: 3, Disk: StrictDisk},
+			Cluster: Cluster{Nodes: 3, Disk: StrictDisk, UnsyncedStart: true},
 			Load:    batches,
 			Plan:    tornRepeatedly(Node(3), 10*time.Second, 6),
 			Lasts:   48 * time.Second,

@@ -81,6 +81,9 @@ type Cluster struct {
 	Arguments []string `json:"arguments,omitempty"`
 	// Disk is the mode of the machines' disks. Real processes ignore it, since they cannot lose power.
 	Disk Disk `json:"disk,omitempty"`
+	// UnsyncedStart leaves it to the nodes to sync the names that they create on a strict disk while they start.
+	// Otherwise these names are made durable once the cluster has started, as they are in any cluster of some age.
+	UnsyncedStart bool `json:"unsynced_start,omitempty"`
 	// Accounts, if set, enables authentication.
 	Accounts *Accounts `json:"accounts,omitempty"`
 }

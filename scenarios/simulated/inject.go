@@ -85,6 +85,7 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 		return 0, err
 	}
 	s.resume(ctx)
+	s.endStartup(s.startup.earliest)
 	now := &injected{injection: injection}
 	for _, name := range injection.Machines {
 		m := s.world.Machine(name)

@@ -87,6 +87,8 @@ type memory struct {
 	defects []string
 	// armed holds, by machine, the numbers of the faults that may still delay its goroutines.
 	armed map[string][]int
+	// startup says when the names on the nodes' disks are synced.
+	startup startup
 	// injected holds all injected faults by number.
 	injected map[int]*injected
 }
@@ -128,6 +130,7 @@ func (s *Stage) Boot(
 	if err != nil {
 		return nil, err
 	}
+	s.startup = startupOf(deployment)
 	s.world.SetAsserted(s.asserted)
 	s.world.SetCapture(s.options.Capture)
 	s.world.SetDelayed(s.recordDelay)
@@ -286,7 +289,7 @@ func (s *Stage) Now() time.Duration {
 func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	s.resume(ctx)
 	for s.world.Now() < until {
-		if err := s.world.Run(min(step, until-s.world.Now())); err != nil {
+		if err := s.runFor(min(step, until-s.world.Now())); err != nil {
 			return err
 		}
 		s.reportExits()

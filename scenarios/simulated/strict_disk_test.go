@@ -7,7 +7,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/disk"
 )
 
 func TestScenarioChoosesTheDisk(t *testing.T) {
@@ -38,4 +41,44 @@ func TestScenarioChoosesTheDisk(t *testing.T) {
 
 	scenario.Cluster.Disk = "zfs"
 	require.ErrorContains(t, scenario.Validate(), `disk must be ext4 or strict, got "zfs"`)
+}
+
+// A folder that nobody syncs is durable once the cluster has started. Later ones are not.
+func TestNamesAreSyncedOnceTheClusterHasStarted(t *testing.T) {
+	for _, test := range []struct {
+		name          string
+		plan          scenarios.Plan
+		until         time.Duration
+		unsynced, has bool
+	}{
+		{name: "still starting", until: 4 * time.Second},
+		{name: "started", until: 6 * time.Second, has: true},
+		{name: "unsynced start", until: 6 * time.Second, unsynced: true},
+		{name: "at the first fault", until: 4 * time.Second, has: true,
+			plan: scenarios.Plan{scenarios.At(3*time.Second, scenarios.Kill(scenarios.Node(1)))}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			s := short(test.plan...)
+			s.Cluster = scenarios.Cluster{Nodes: 1, Disk: scenarios.StrictDisk, UnsyncedStart: test.unsynced}
+			stage := simulated.New(guests(t), simulated.Options{})
+			defer stage.Close()
+			execution, err := scenarios.Begin(t.Context(), stage, s, 1, run.Folder(t.TempDir()))
+			require.NoError(t, err)
+			defer execution.Abandon()
+			d := stage.World().Machine("n1").Disk()
+			survives := func(path string) bool {
+				crashed := d.Clone()
+				crashed.Crash(disk.LoseTail, nil)
+				_, errno := crashed.StatPath(disk.Root, path, true)
+				return errno == disk.OK
+			}
+			require.True(t, survives("/data"))
+			require.Equal(t, disk.OK, d.Mkdir(disk.Root, "/tmp/early", 0))
+			require.NoError(t, execution.To(t.Context(), test.until))
+			require.Equal(t, disk.OK, d.Mkdir(disk.Root, "/tmp/late", 0))
+			require.NoError(t, execution.To(t.Context(), test.until+time.Second/2))
+			require.Equal(t, test.has, survives("/tmp/early"))
+			require.False(t, survives("/tmp/late"))
+		})
+	}
 }

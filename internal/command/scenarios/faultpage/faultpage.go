@@ -50,9 +50,12 @@ const sitesNote = "\n" +
 
 const disksNote = "\n" +
 	"What survives a crash depends on `\"disk\"` in the scenario's `cluster`:\n\n" +
-	"- `\"ext4\"` (the default): exactly the synced data survives. Syncing a file also makes its name durable.\n" +
+	"- `\"ext4\"` (the default): unsynced data is lost. Any sync makes all earlier creations, renames and\n" +
+	"  removals durable, and a file that is renamed over another is written first.\n" +
 	"- `\"strict\"`: a file's name is durable only after its directory is synced, and a sync takes 1 to 4 ms.\n" +
-	"  Unsynced data and names may survive in part and out of order.\n\n" +
+	"  Unsynced data and names may survive in part and out of order. All names are synced once, when the\n" +
+	"  cluster has started: at twice the load's `warm_up` (at least 5 s), or at the first fault after the\n" +
+	"  warm-up if that is earlier. `\"unsynced_start\": true` leaves that out.\n\n" +
 	"On both disks, a sync covers only what was written before it was called. `muster explore` and the hunts\n" +
 	"in etcd and NATS use `\"strict\"` in runs with an even seed.\n\n" +
 	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +

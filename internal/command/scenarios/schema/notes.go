@@ -92,6 +92,8 @@ var notes = map[string]note{
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
 	"cluster.disk": {values: words(scenarios.Ext4Disk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
+	"cluster.unsynced_start": {
+		says: "On the `strict` disk, do not make the names of files and folders durable once the cluster has started."},
 	"cluster.accounts":                {says: "Enables authentication."},
 	"cluster.accounts.file":           {says: "The text of the nodes' accounts file, not its path."},
 	"cluster.accounts.login":          {says: "The user that all clients log in as."},

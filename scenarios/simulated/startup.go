@@ -1,0 +1,47 @@
+package simulated
+
+import (
+	"time"
+
+	"muster/scenarios"
+)
+
+// startup is the period after which all names on the nodes' strict disks are made durable. Many servers never sync the
+// folders that they create at first. Real file systems keep these all the same, and their loss would hide other bugs.
+//
+// Some folders come only with the clients' first writes. So the period lasts for twice the load's warm-up, or until
+// the first fault after the warm-up.
+type startup struct {
+	pending          bool
+	earliest, latest time.Duration
+}
+
+// shortestStartup is the period for a load with little or no warm-up.
+const shortestStartup = 5 * time.Second
+
+func startupOf(d scenarios.Deployment) startup {
+	return startup{
+		pending:  d.Cluster.Disk == scenarios.StrictDisk && !d.Cluster.UnsyncedStart,
+		earliest: d.Load.WarmUp, latest: max(2*d.Load.WarmUp, shortestStartup),
+	}
+}
+
+// runFor runs the world for at most d. It stops at the end of the startup, so that this moment does not depend on the
+// steps in which a caller advances.
+func (s *Stage) runFor(d time.Duration) error {
+	if s.endStartup(s.startup.latest); s.startup.pending {
+		d = min(d, s.startup.latest-s.world.Now())
+	}
+	return s.world.Run(d)
+}
+
+// endStartup syncs the names, unless that has been done or the time due has not come.
+func (s *Stage) endStartup(due time.Duration) {
+	if !s.startup.pending || s.world.Now() < due {
+		return
+	}
+	s.startup.pending = false
+	for _, m := range s.machines[:s.nodes] {
+		m.Disk().SyncAllNames()
+	}
+}
