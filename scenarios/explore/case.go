@@ -1,9 +1,9 @@
 package explore
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"time"
 
 	"muster/checker"
@@ -42,7 +42,30 @@ const (
 	membersFlag  = "--members-file"
 )
 
-func (s Space) has(flag string) bool { return !slices.Contains(s.lacks, flag) }
+// What a usage may need besides flags.
+const (
+	nacosAPI      = "Nacos's API"
+	serviceRoutes = "the routes of services"
+	anyProfile    = "a free choice of the profile"
+	anyProtocol   = "a free choice of the protocol"
+)
+
+// has reports whether the space offers all that is needed.
+func (s Space) has(needs ...string) bool {
+	return !slices.ContainsFunc(needs, func(need string) bool {
+		switch need {
+		case nacosAPI:
+			return s.Registry != nil
+		case serviceRoutes:
+			return s.Registry != nil || slices.Contains(s.Ignored, checker.Services)
+		case anyProfile:
+			return s.Registry != nil || s.Profile != "" || s.Protocol == model.GRPC
+		case anyProtocol:
+			return s.Registry != nil || s.Protocol != ""
+		}
+		return slices.Contains(s.lacks, need)
+	})
+}
 
 // Case describes one run of a search.
 type Case struct {
@@ -65,52 +88,38 @@ const (
 	faultsFrom = warmUp + time.Second
 	// judgedFor is how long a run continues after the nodes' time to recover.
 	judgedFor = 8 * time.Second
+	// workAfter is how long clients usually continue after the faults.
+	workAfter = 3 * time.Second
+	// shortFaults is the most seconds for which faults occur in a case that is not slow.
+	shortFaults = 16
+	// usualTimeout limits a request.
+	usualTimeout = 3 * time.Second
 )
 
-// draw returns a case without faults. Most have one kind of client only, which makes their runs cheap.
+// draw returns a case without faults.
 func (s Space) draw(random *rand.Rand) Case {
 	if s.Hunt != nil {
 		return s.drawHunted(random)
 	}
-	c := Case{Seed: 1 + random.Uint64N(999_999), Scenario: scenarios.Scenario{
-		Name:     "explored",
-		Claim:    "The registry keeps its promises under these faults, and recovers from them.",
-		Source:   "Drawn by muster explore.",
-		Profiles: []scenarios.Profile{scenarios.Nacos2},
-		Cluster:  scenarios.Nodes(oneOf(random, 3, 3, 3, 3, 3, 3, 4, 5)).With(s.Defects...),
-		Load:     model.Load{Timeout: 3 * time.Second, ObserveInterval: 2 * time.Second, WarmUp: warmUp},
-		Expect:   scenarios.Expect{},
-	}}
-	c.Scenario.Load.Variety.Scopes = random.IntN(4) > 0
-	c.expect(checker.OneLeader, checker.AsWritten, checker.Scoped, checker.Available, checker.Unblocked)
-	for _, add := range oneOf(random,
-		[]clients{writers}, []clients{writers}, []clients{writers}, []clients{writers},
-		[]clients{providers}, []clients{providers}, []clients{providers},
-		[]clients{variety}, []clients{variety}, []clients{variety}, []clients{variety},
-		[]clients{writers, providers, servers},
-	) {
-		add(&c, random)
+	c := newCase(random)
+	c.Scenario.Cluster = c.Scenario.Cluster.With(s.Defects...)
+	if s.Profile == scenarios.Nacos1 {
+		nacos1(&c, random)
 	}
-	if c.shares() && slices.Contains(s.Ignored, checker.Services) {
-		return s.draw(random) // the node need not offer what these clients use
+	for _, u := range usages {
+		if random.IntN(100) < u.percent && s.has(u.needs...) && (u.fits == nil || u.fits(&c)) {
+			u.add(&c, random)
+		}
+		if s.Protocol == model.GRPC { // after each usage, because later ones depend on it, and it on earlier ones
+			overGRPC(&c, random)
+		}
 	}
-	c.drawStanding(random)
-	if random.IntN(4) == 0 || c.shares() && random.IntN(2) == 0 { // this costs up to five more simulated minutes
-		c.expect(checker.Released)
+	if !c.writes() && !c.provides() {
+		return s.draw(random)
 	}
-	if c.writes() {
-		c.Scenario.Load.Variety.CanaryAt = c.settled() + time.Second/10
-	}
-	cluster := &c.Scenario.Cluster
-	if c.writes() && s.has(snapshotFlag) && (random.IntN(2) == 0 || c.shares()) {
-		cluster.Arguments = []string{snapshotFlag, strconv.Itoa(oneOf(random, 8, 16, 64))}
-	}
-	if c.writes() {
-		cluster.Disk = scenarios.DiskOf(c.Seed)
-	}
-	if s.Registry == nil {
-		s.drawGeneration(&c, random)
-	} else {
+	c.schedule()
+	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
+	if s.Registry != nil {
 		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
 		c.Scenario.Draw = &scenarios.Draw{}
 		var err error
@@ -131,91 +140,70 @@ func (s Space) draw(random *rand.Rand) Case {
 	return c
 }
 
-// drawGeneration draws the protocol and the profile. The profile nacos1 does not support gRPC.
-func (s Space) drawGeneration(c *Case, random *rand.Rand) {
-	switch {
-	case s.Protocol == model.GRPC,
-		s.Protocol == "" && s.Profile != scenarios.Nacos1 && c.provides() &&
-			(random.IntN(5) < 2 || c.shares() && random.IntN(4) == 0):
-		c.Scenario = c.Scenario.Over(model.GRPC)
-	case s.Profile == scenarios.Nacos1, s.Profile == "" && s.has(profileFlag) && random.IntN(3) == 0:
-		c.Scenario.Profiles[0] = scenarios.Nacos1
-		c.Scenario.Cluster.Arguments = append(c.Scenario.Cluster.Arguments, profileFlag, string(scenarios.Nacos1))
-	}
+// newCase returns a case with short faults and without any usage.
+func newCase(random *rand.Rand) Case {
+	until := faultsFrom + seconds(random, 6, shortFaults)
+	c := Case{Seed: 1 + random.Uint64N(999_999), Until: until, Scenario: scenarios.Scenario{
+		Name:     "explored",
+		Claim:    "The registry keeps its promises under these faults, and recovers from them.",
+		Source:   "Drawn by muster explore.",
+		Profiles: []scenarios.Profile{scenarios.Nacos2},
+		Cluster:  scenarios.Nodes(3),
+		Load: model.Load{
+			Timeout: usualTimeout, BeatInterval: 5 * time.Second, ObserveInterval: 2 * time.Second, WarmUp: warmUp,
+			Stop: until + workAfter,
+		},
+		Bounds: checker.Bounds{MinOperations: 10}, // a quiet case is not idle
+		Expect: scenarios.Expect{},
+	}}
+	c.expect(checker.OneLeader, checker.AsWritten, checker.Scoped, checker.Available, checker.Unblocked)
+	return c
 }
 
-// clients adds a kind of client to a case, with suitable times and the properties that such clients test.
-type clients func(*Case, *rand.Rand)
+// schedule makes the run last until the effects of its last event are due, and slows the clients of a long run.
+func (c *Case) schedule() {
+	load, bounds := c.load(), checker.DefaultBounds()
+	due := max(c.settled(), load.Stop+time.Second, load.Variety.CanaryAt)
+	for _, silence := range load.Silences {
+		due = max(due, max(silence.From, c.settled())+bounds.RemovedAfter+bounds.ExpirySlack/2)
+	}
+	for _, outage := range load.Outages {
+		due = max(due, c.settled()+bounds.ProbedUp, outage.From+bounds.ProbedDown)
+	}
+	c.Scenario.Lasts = due + judgedFor
+	if load.Variety.QuietFor > 0 {
+		load.ObserveInterval *= 2
+	}
+	load.OperationsPerSecond = min(load.OperationsPerSecond, c.highestRate())
+}
+
+// highestRate returns the operations per second that the case can afford.
+func (c *Case) highestRate() float64 {
+	operations := 800.0
+	if c.provides() {
+		operations /= 2
+	}
+	return math.Ceil(operations / (c.load().Stop - warmUp).Seconds())
+}
+
+// duringFaults draws a time at which clients have registered and faults may occur.
+func (c *Case) duringFaults(random *rand.Rand) time.Duration {
+	return seconds(random, int(faultsFrom.Seconds())+2, int(c.Until.Seconds()))
+}
+
+// afterFaults draws a time during the recovery, or soon after it.
+func (c *Case) afterFaults(random *rand.Rand) time.Duration { return c.Until + seconds(random, 1, 25) }
+
+// startWith adds arguments to the nodes' command line.
+func (c *Case) startWith(arguments ...string) {
+	c.Scenario.Cluster.Arguments = append(c.Scenario.Cluster.Arguments, arguments...)
+}
 
 // Properties lists the properties that a search judges.
 var Properties = []checker.Property{
 	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.Spread,
 	checker.NoGhost, checker.Expiry, checker.Probed, checker.AsWritten, checker.Scoped, checker.Services,
 	checker.Pushed, checker.Available, checker.OneLeader, checker.Released, checker.Unblocked,
-}
-
-// writers adds clients of persistent instances. Raft reacts within a second, so the load is heavy and short.
-func writers(c *Case, random *rand.Rand) {
-	load := &c.Scenario.Load
-	load.PersistentServices = 1 + random.IntN(2)
-	load.PersistentClients = load.PersistentServices * oneOf(random, 4, 5)
-	load.OperationsPerSecond, load.ReadShare = oneOf(random, 10.0, 25, 60), oneOf(random, 0.3, 0.5, 0.7)
-	load.Timeout = oneOf(random, time.Second/4, time.Second, 3*time.Second) // long waits idle the clients
-	c.Until = faultsFrom + seconds(random, 6, 16)
-	load.Stop, c.Scenario.Lasts = c.Until+3*time.Second, c.settled()+judgedFor
-	c.expect(checker.Linearizable, checker.Durable)
-}
-
-// providers adds clients of ephemeral instances. These expire after half a minute, so the load is light and long.
-// Subscribers are added only with gRPC: over HTTP they back off for up to a minute, which is not the registry's fault.
-func providers(c *Case, random *rand.Rand) {
-	load := &c.Scenario.Load
-	load.EphemeralServices = 1 + random.IntN(3)
-	load.EphemeralClients, load.Leaving = 6+random.IntN(4), random.IntN(4)
-	load.OperationsPerSecond, load.ReadShare = oneOf(random, 0.5, 2, 6), 0.3
-	load.Timeout, load.BeatInterval = 3*time.Second, 5*time.Second
-	c.Until = faultsFrom + seconds(random, 20, 70)
-	load.Stop, c.Scenario.Lasts = oneOf(random, c.Until/2, c.Until+4*time.Second), c.settled()+judgedFor
-	if random.IntN(3) == 0 {
-		load.Silences = []model.Silence{
-			{Client: 1, From: seconds(random, 8, 25)},
-			{Client: 2, From: seconds(random, 8, 25), For: seconds(random, 10, 40)},
-		}
-		c.Scenario.Lasts += checker.DefaultBounds().RemovedAfter + 5*time.Second
-	}
-	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry)
-}
-
-// variety adds the clients that use the registry's other features. They continue after the recovery, when most
-// properties apply. One case in six has a quiet phase that outlasts every lease and timer of a node.
-func variety(c *Case, random *rand.Rand) {
-	load := &c.Scenario.Load
-	load.Variety = model.Variety{
-		Providers: 4 + random.IntN(4), Consumers: 4 + random.IntN(3), Operators: 2,
-		Pace: oneOf(random, time.Second/2, time.Second, 2*time.Second),
-	}
-	load.BeatInterval = 5 * time.Second
-	c.Until = faultsFrom + seconds(random, 15, 50)
-	load.Stop = oneOf(random, c.Until/2, c.Until, c.settled()+10*time.Second, c.settled()+20*time.Second)
-	if random.IntN(6) == 0 {
-		load.Variety.QuietFrom, load.Variety.QuietFor = oneOf(random, c.Until/2, c.settled()), scenarios.LongQuiet
-		load.Stop, load.ObserveInterval = load.Variety.QuietFrom+scenarios.LongQuiet+15*time.Second, 4*time.Second
-	}
-	c.Scenario.Lasts = max(load.Stop, c.settled()) + 2*judgedFor
-	c.expect(checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.NoGhost,
-		checker.Services, checker.Pushed)
-}
-
-// servers adds servers that the registry has to probe. One goes down for a while, and one permanently.
-func servers(c *Case, random *rand.Rand) {
-	load := &c.Scenario.Load
-	load.Servers, load.ServersAlsoIn = 3, oneOf(random, "", "staging")
-	load.Outages = []model.Outage{
-		{Server: 1, From: seconds(random, 8, 25), For: seconds(random, 5, 30)},
-		{Server: 2, From: seconds(random, 8, 45)},
-	}
-	c.Scenario.Lasts = max(c.Scenario.Lasts, c.settled()+checker.DefaultBounds().ProbedUp+judgedFor)
-	c.expect(checker.Probed)
 }
 
 func (c *Case) expect(properties ...checker.Property) {
@@ -240,9 +228,21 @@ func (c *Case) settled() time.Duration {
 	return c.Until + checker.DefaultBounds().Converge
 }
 
-func (c *Case) writes() bool   { return c.Scenario.Load.PersistentClients > 0 || c.shares() }
-func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 || c.shares() }
-func (c *Case) shares() bool   { return c.Scenario.Load.Variety.Shares() }
+func (c *Case) load() *model.Load       { return &c.Scenario.Load }
+func (c *Case) variety() *model.Variety { return &c.Scenario.Load.Variety }
+
+// slow reports whether the case has time for faults that outlast the timers of ephemeral instances.
+func (c *Case) slow() bool { return c.Until > faultsFrom+shortFaults*time.Second }
+
+func (c *Case) heals() bool       { return c.Standing == nil }
+func (c *Case) nacos1() bool      { return slices.Contains(c.Scenario.Profiles, scenarios.Nacos1) }
+func (c *Case) nacos2() bool      { return !c.nacos1() }
+func (c *Case) heartbeats() bool  { return c.load().EphemeralClients > 0 }
+func (c *Case) fallsSilent() bool { return len(c.load().Silences) > 0 }
+func (c *Case) probes() bool      { return c.load().Servers > 0 }
+func (c *Case) writes() bool      { return c.Scenario.Load.PersistentClients > 0 || c.shares() }
+func (c *Case) provides() bool    { return c.Scenario.Load.EphemeralClients > 0 || c.shares() }
+func (c *Case) shares() bool      { return c.Scenario.Load.Variety.Shares() }
 
 // rate returns about how many operations the clients do in a second.
 func (c *Case) rate() float64 {

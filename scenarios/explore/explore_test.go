@@ -152,7 +152,7 @@ func TestCasesStayInTheirSpace(t *testing.T) {
 func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 	tried := func(unguided bool) (traits, aimed int) {
 		s := dry(Options{Unguided: unguided, Space: Space{Preempting: scenarios.PreemptNone}}) // that is not guided
-		for work := 0.0; work < 30_000; {
+		for work := 0.0; work < 60_000; {
 			r := s.planned(s.corpus.Rounds)
 			if len(r.branches) > 0 {
 				r.trunk = r.branches[0].Case
@@ -172,10 +172,9 @@ func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 // small returns a cheap case with some clients and a plan that ends at 14 s.
 func small(plan scenarios.Plan, with ...clients) Case {
 	random := rand.New(rand.NewPCG(1, 1))
-	c := Space{}.draw(random)
+	c := newCase(random)
 	s := &c.Scenario
-	s.Profiles[0], s.Cluster, s.Plan, s.Bounds = scenarios.Nacos2, scenarios.Nodes(3), plan, checker.Bounds{}
-	s.Load = model.Load{ObserveInterval: 2 * time.Second, WarmUp: warmUp}
+	s.Plan = plan
 	for _, add := range with {
 		add(&c, random)
 	}

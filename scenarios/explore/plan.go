@@ -37,7 +37,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	preemption, others := c.Scenario.Plan.SplitPreemption()
 	return &planner{c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: scenarios.Swarm(random, suits), Roles: roles,
-		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.provides(), Plan: others,
+		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Plan: others,
 	}, preemption}
 }
 

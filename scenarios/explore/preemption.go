@@ -32,11 +32,11 @@ func (s Space) racesAlone(number int, c Case) bool {
 	return every > 0 && number%every == every-1 && c.allows(run.KindPreempt)
 }
 
-// preemptAlone returns the case with preemption of all nodes in place of its faults. Writers get more time, because
-// they stop early and a site is slow only in some seconds.
+// preemptAlone returns the case with preemption of all nodes in place of its faults. A short case gets more time,
+// because a site is slow only in some seconds.
 func preemptAlone(c Case, random *rand.Rand) Case {
 	s := &c.Scenario
-	if c.Hunt == nil && !c.provides() {
+	if c.Hunt == nil && !c.slow() {
 		const more = 20 * time.Second
 		c.Until, s.Load.Stop, s.Lasts = c.Until+more, s.Load.Stop+more, s.Lasts+more
 		if s.Load.Variety.CanaryAt > 0 {
@@ -65,9 +65,11 @@ func (c *Case) contend(random *rand.Rand) {
 	case c.shares():
 		load.Variety.Pace, load.Lockstep = time.Second/2, oneOf(random, time.Second/4, time.Second/2)
 	case c.provides():
-		load.OperationsPerSecond, load.Lockstep = 6, oneOf(random, time.Second/4, time.Second/2)
+		load.OperationsPerSecond = max(load.OperationsPerSecond, 6)
+		load.Lockstep = oneOf(random, time.Second/4, time.Second/2)
 	default:
-		load.OperationsPerSecond, load.Lockstep = 60, oneOf(random, time.Second/20, time.Second/10)
+		load.OperationsPerSecond = max(load.OperationsPerSecond, min(60, 2*c.highestRate()))
+		load.Lockstep = oneOf(random, time.Second/20, time.Second/10)
 		load.ReadShare = max(load.ReadShare, 0.5) // a wrong state may last only until the next write
 	}
 }

@@ -3,7 +3,6 @@ package explore
 import (
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"muster/model/run"
 	"muster/scenarios"
@@ -12,12 +11,9 @@ import (
 // standingEvery is the number of cases among which one has a fault that stays.
 const standingEvery = 5
 
-// drawStanding gives some cases a fault of one node that is never undone: a wrong clock, a death or a one-way cut. The
+// drawStanding gives a case a fault of one node that is never undone: a wrong clock, a death or a one-way cut. The
 // clients then work until the end, because the rest of the cluster must serve them.
 func (c *Case) drawStanding(random *rand.Rand) {
-	if random.IntN(standingEvery) > 0 {
-		return
-	}
 	node := scenarios.Side(scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes)))
 	others := scenarios.Side(scenarios.Others)
 	c.Standing = new(oneOf(random,
@@ -28,9 +24,7 @@ func (c *Case) drawStanding(random *rand.Rand) {
 		scenarios.Fault{Kind: run.KindCut, Sides: scenarios.Between(node, others)},
 		scenarios.Fault{Kind: run.KindCut, Sides: scenarios.Between(others, node)},
 	))
-	load := &c.Scenario.Load
-	load.Stop = max(load.Stop, c.settled()+judgedFor)
-	c.Scenario.Lasts = max(c.Scenario.Lasts, load.Stop+judgedFor+time.Second)
+	c.load().Stop = c.settled() + judgedFor
 }
 
 // withStanding returns a plan that ends with the case's standing fault, after all others were undone. It returns the

@@ -1,0 +1,221 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// usage is one way in which a case may use the registry. Each is drawn on its own (swarm testing), so that any two
+// meet in some cases, and each is sometimes absent and cannot hide the effects of another.
+type usage struct {
+	name string
+	// percent is its chance in the cases that it fits.
+	percent int
+	// needs names what the nodes must offer; see Space.has.
+	needs []string
+	// fits, if not nil, reports whether the usage makes sense together with the earlier ones.
+	fits func(*Case) bool
+	add  clients
+	// in reports whether a case has the usage. It reads only what a corpus stores.
+	in func(*Case) bool
+}
+
+// clients changes a case, and expects the properties that the change tests.
+type clients func(*Case, *rand.Rand)
+
+// usages are drawn in this order: the frame, the clients, their behaviour, events, and the settings of the nodes.
+var usages = []usage{
+	{name: "long faults", percent: 45, add: longFaults, in: (*Case).slow},
+	{name: "more nodes", percent: 20, add: moreNodes, in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
+	{name: "nacos1", percent: 18, needs: []string{profileFlag, anyProfile}, add: nacos1, in: (*Case).nacos1},
+	{name: "standing fault", percent: 100 / standingEvery, add: (*Case).drawStanding,
+		in: func(c *Case) bool { return c.Standing != nil }},
+
+	{name: "writers", percent: 45, add: writers, in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
+	{name: "providers", percent: 50, add: providers, in: (*Case).heartbeats},
+	{name: "shared services", percent: 28, needs: []string{serviceRoutes}, add: sharedServices, in: (*Case).shares},
+	{name: "consumers", percent: 70, fits: (*Case).shares, add: consumers,
+		in: func(c *Case) bool { return c.variety().Consumers > 0 }},
+	{name: "operators", percent: 70, fits: (*Case).shares, add: operators,
+		in: func(c *Case) bool { return c.variety().Operators > 0 }},
+	{name: "servers", percent: 20, needs: []string{nacosAPI}, add: servers, in: (*Case).probes},
+
+	{name: "gRPC", percent: 35, needs: []string{anyProtocol}, fits: (*Case).nacos2, add: overGRPC,
+		in: func(c *Case) bool { return c.load().Protocol == model.GRPC }},
+	{name: "scopes", percent: 70, add: func(c *Case, _ *rand.Rand) { c.variety().Scopes = true },
+		in: func(c *Case) bool { return c.variety().Scopes }},
+	{name: "short timeouts", percent: 50, fits: func(c *Case) bool { return !c.provides() }, add: shortTimeouts,
+		in: func(c *Case) bool { return c.load().Timeout < usualTimeout }},
+	{name: "early stop", percent: 35, fits: (*Case).heals, add: earlyStop,
+		in: func(c *Case) bool { return c.load().Stop <= c.Until }},
+	{name: "late work", percent: 35, fits: func(c *Case) bool { return c.load().Stop > c.Until }, add: lateWork,
+		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
+	{name: "long quiet", percent: 12, fits: (*Case).shares, add: longQuiet,
+		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
+	{name: "low rate", percent: 25, add: lowRate, in: func(c *Case) bool { return c.rate() <= 2 }},
+	{name: "canary", percent: 65, fits: (*Case).writes, add: canary,
+		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},
+
+	{name: "departures", percent: 75, fits: (*Case).heartbeats, add: departures,
+		in: func(c *Case) bool { return c.load().Leaving > 0 }},
+	{name: "silences", percent: 40, fits: (*Case).heartbeats, add: silentClients, in: (*Case).fallsSilent},
+	{name: "late silence", percent: 40, fits: (*Case).fallsSilent, add: lateSilence, in: func(c *Case) bool {
+		return slices.ContainsFunc(c.load().Silences, func(s model.Silence) bool { return s.From > c.Until })
+	}},
+	{name: "late outage", percent: 60, fits: (*Case).probes, add: lateOutage, in: func(c *Case) bool {
+		return slices.ContainsFunc(c.load().Outages, func(o model.Outage) bool { return o.From > c.Until })
+	}},
+
+	{name: "snapshots", percent: 65, needs: []string{snapshotFlag}, add: snapshots,
+		in: func(c *Case) bool { return slices.Contains(c.Scenario.Cluster.Arguments, snapshotFlag) }},
+	// This costs up to five more simulated minutes.
+	{name: "leak check", percent: 22, fits: (*Case).heals,
+		add: func(c *Case, _ *rand.Rand) { c.expect(checker.Released) },
+		in:  func(c *Case) bool { return c.Scenario.Expect[checker.Released] == checker.Holds }},
+}
+
+// uses returns the names of the case's usages, in a fixed order. A hunt's case has one, for its store and cluster.
+func (c *Case) uses() (names []string) {
+	if c.Hunt != nil {
+		return []string{c.huntedTraffic()}
+	}
+	for _, u := range usages {
+		if u.in(c) {
+			names = append(names, u.name)
+		}
+	}
+	return names
+}
+
+// longFaults leaves time for faults that outlast the timers of ephemeral instances.
+func longFaults(c *Case, random *rand.Rand) {
+	c.Until = faultsFrom + seconds(random, 20, 65)
+	c.load().Stop = c.Until + workAfter
+}
+
+func moreNodes(c *Case, random *rand.Rand) { c.Scenario.Cluster.Nodes = oneOf(random, 4, 5) }
+
+func nacos1(c *Case, _ *rand.Rand) {
+	c.Scenario.Profiles[0] = scenarios.Nacos1
+	c.startWith(profileFlag, string(scenarios.Nacos1))
+}
+
+// writers adds clients of persistent instances. Raft reacts within a second, so their rate is high.
+func writers(c *Case, random *rand.Rand) {
+	load := c.load()
+	load.PersistentServices = 1 + random.IntN(2)
+	load.PersistentClients = load.PersistentServices * oneOf(random, 3, 4)
+	load.OperationsPerSecond, load.ReadShare = oneOf(random, 10.0, 25, 60), oneOf(random, 0.3, 0.5, 0.7)
+	c.expect(checker.Linearizable, checker.Durable)
+}
+
+// providers adds clients of ephemeral instances.
+func providers(c *Case, random *rand.Rand) {
+	load := c.load()
+	load.EphemeralServices, load.EphemeralClients = 1+random.IntN(2), 6+random.IntN(4)
+	if load.PersistentClients == 0 {
+		load.OperationsPerSecond, load.ReadShare = oneOf(random, 3.0, 6), 0.3
+	}
+	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry)
+}
+
+// sharedServices adds the clients that have instances in several services, and change all their fields.
+func sharedServices(c *Case, random *rand.Rand) {
+	c.variety().Providers, c.variety().Pace = 4+random.IntN(4), oneOf(random, time.Second/2, time.Second, 2*time.Second)
+	c.expect(checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.NoGhost,
+		checker.Services)
+}
+
+func consumers(c *Case, random *rand.Rand) {
+	c.variety().Consumers = 3 + random.IntN(4)
+	c.expect(checker.Pushed)
+}
+
+func operators(c *Case, _ *rand.Rand) { c.variety().Operators = 2 }
+
+// servers adds servers that the registry has to probe. One goes down for a while, and one permanently.
+func servers(c *Case, random *rand.Rand) {
+	load := c.load()
+	load.Servers, load.ServersAlsoIn = 3, oneOf(random, "", "staging")
+	load.Outages = []model.Outage{
+		{Server: 1, From: c.duringFaults(random), For: seconds(random, 5, 20)},
+		{Server: 2, From: c.duringFaults(random)},
+	}
+	c.expect(checker.Probed, checker.Durable)
+}
+
+// lateOutage adds a server that dies after the faults, when a restarted or a newly responsible node must notice it.
+func lateOutage(c *Case, random *rand.Rand) {
+	load := c.load()
+	load.Servers++
+	load.Outages = append(load.Outages, model.Outage{Server: load.Servers, From: c.afterFaults(random)})
+}
+
+// overGRPC also adds subscribers to the providers' services. Over HTTP these would back off for up to a minute, which
+// is not the registry's fault.
+func overGRPC(c *Case, _ *rand.Rand) { c.Scenario = c.Scenario.Over(model.GRPC) }
+
+// shortTimeouts keeps clients busy during faults, and leaves more writes with an unknown outcome.
+func shortTimeouts(c *Case, random *rand.Rand) {
+	c.load().Timeout = oneOf(random, time.Second/4, time.Second)
+}
+
+// earlyStop ends the writes before the faults end, so that no later write repairs a missed push or sync.
+func earlyStop(c *Case, random *rand.Rand) {
+	c.load().Stop = max(c.duringFaults(random), c.duringFaults(random))
+}
+
+// lateWork lets the clients continue, and depart, after the recovery, when most properties apply.
+func lateWork(c *Case, random *rand.Rand) {
+	c.load().Stop = max(c.load().Stop, c.settled()+seconds(random, 2, 15))
+}
+
+// longQuiet adds a phase without changes that outlasts every lease and timer of a node.
+func longQuiet(c *Case, random *rand.Rand) {
+	v := c.variety()
+	v.QuietFrom, v.QuietFor = oneOf(random, (faultsFrom+c.Until)/2, c.settled()), scenarios.LongQuiet
+	c.load().Stop = v.QuietFrom + v.QuietFor + 15*time.Second
+}
+
+// lowRate leaves most data unchanged for longer than a fault lasts.
+func lowRate(c *Case, random *rand.Rand) {
+	load := c.load()
+	load.OperationsPerSecond = min(load.OperationsPerSecond, oneOf(random, 0.5, 1))
+	if c.shares() {
+		load.Variety.Pace = time.Duration(load.Variety.Providers) * time.Second
+	}
+}
+
+// canary writes at each node after the recovery. In a case with an early stop it waits until stale lists were judged.
+func canary(c *Case, _ *rand.Rand) {
+	c.variety().CanaryAt = c.settled() + time.Second/10
+	if c.load().Stop <= c.Until {
+		c.variety().CanaryAt += judgedFor
+	}
+}
+
+func departures(c *Case, random *rand.Rand) { c.load().Leaving = 1 + random.IntN(3) }
+
+// silentClients makes one provider fall silent permanently, and one for a while.
+func silentClients(c *Case, random *rand.Rand) {
+	first := 1 + random.IntN(2)
+	c.load().Silences = []model.Silence{
+		{Client: first, From: c.duringFaults(random)},
+		{Client: 3 - first, From: c.duringFaults(random), For: seconds(random, 10, 40)},
+	}
+}
+
+// lateSilence makes a provider fall silent after the faults.
+func lateSilence(c *Case, random *rand.Rand) {
+	c.load().Silences = append(c.load().Silences, model.Silence{Client: 3, From: c.afterFaults(random)})
+}
+
+func snapshots(c *Case, random *rand.Rand) {
+	c.startWith(snapshotFlag, strconv.Itoa(oneOf(random, 4, 8, 8, 16, 64)))
+}
