@@ -59,6 +59,11 @@ func judgeGhosts(in Input, times times, excused *excuses[undone], audit *audit) 
 				}
 				continue
 			}
+			if expired && excused.grants(StaleConnection) && g.keepsCopy(v, actions[id]) {
+				excused.count(excusedCase{tolerance: StaleConnection, id: id},
+					viewEvidence(v, id, "lists %s: %s", id.Key, absent.why(v, nil)))
+				continue
+			}
 			if expired {
 				ghosts.add(v, id, "lists %s: %s", id.Key, absent.why(v, nil))
 				continue

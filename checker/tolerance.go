@@ -29,7 +29,7 @@ const (
 	// registration and leave the earlier values. It affects AsWritten.
 	LostUpdate Tolerance = "lost-update"
 	// StaleConnection: an instance belongs to a connection, and cannot be deregistered over another. It affects
-	// NoGhost, Spread, Converged and AsWritten.
+	// NoGhost, Expiry, Spread, Converged and AsWritten.
 	StaleConnection Tolerance = "stale-connection"
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
 	// properties of ephemeral instances, except Expiry and Spread.
@@ -122,6 +122,11 @@ func (e *excuses[W]) find(wrong W) Tolerance {
 		}
 	}
 	return ""
+}
+
+// grants reports whether the run has the tolerance of one of the rules.
+func (e *excuses[W]) grants(tolerance Tolerance) bool {
+	return slices.ContainsFunc(e.rules, func(r excuse[W]) bool { return r.tolerance == tolerance })
 }
 
 // count records a list that a tolerance has excused.

@@ -91,6 +91,15 @@ func staleConnection(in Input) excuse[undone] {
 	}}
 }
 
+// silentConnection is the rule of StaleConnection for instances that expire late.
+func silentConnection(in Input) excuse[mistimed] {
+	p := in.presence()
+	when := "it shows a silent connection to another node, which a fault has cut off, for at most 3 minutes"
+	return excuse[mistimed]{StaleConnection, when, func(m mistimed) bool {
+		return !m.early && p.keepsCopy(m.list, p.actions[m.id])
+	}}
+}
+
 // divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the
 // copies of it.
 func divergedConnection(in Input) excuse[difference] {
@@ -101,6 +110,20 @@ func divergedConnection(in Input) excuse[difference] {
 		return p.strandedIn(view{Node: d.nodes[1], Asked: d.owed, Answered: d.owed},
 			actions[:facts.Sent(actions, d.span.To)])
 	}}
+}
+
+// copyAge is how long a node keeps its copy of a connection that no peer confirms (nacos.naming.client.expired.time).
+const copyAge = 3 * time.Minute
+
+// keepsCopy reports whether a view may still show the instance of a silent connection, because only the connection's
+// node can notice the silence, and a fault keeps it from saying so.
+func (g *groups) keepsCopy(v view, actions []action) bool {
+	start, _ := g.timersStart(v)
+	last := lastSign(actions, v.Answered)
+	return last != nil && v.Asked < max(start, last.Returned)+copyAge+g.bounds.ExpirySlack &&
+		g.strandedIn(v, slices.DeleteFunc(slices.Clone(actions[:facts.Sent(actions, v.Answered)]), func(a action) bool {
+			return a.Node == v.Node
+		}))
 }
 
 // strandedIn reports whether a view may show a registration among some actions that is tied to a connection which its
