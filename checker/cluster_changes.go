@@ -293,7 +293,7 @@ func (c *cluster) linksOf(s run.Injection) (links []*linkState, exact bool) {
 	for _, name := range s.Machines {
 		targets[c.number(name)] = true
 	}
-	onlyTargets := s.Kind.Fault().Names == "" // as opposed to sides, which may have left machines out
+	onlyTargets := s.Kind.Fault().Names == "" || s.Kind == run.KindFailSend // sides may have left machines out
 	for a := range c.machines {
 		for b := a + 1; b < c.machines; b++ {
 			if affected[a*c.machines+b] || len(s.Links) == 0 && (targets[a] || targets[b] || !onlyTargets) {

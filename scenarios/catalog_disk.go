@@ -46,6 +46,26 @@ func diskScenarios() []Scenario {
 			Bounds: tightBounds,
 		},
 		{
+			Name: "faults-at-calls",
+			Claim: "A node loses no acknowledged write when one of its system calls stalls or fails, or when it " +
+				"loses power at a sync.",
+			Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014): crashes between two calls.",
+			Plan: Plan{
+				At(10*time.Second, StallCall(Leader, "sync", 500*time.Millisecond)),
+				At(12*time.Second, FailSend(Leader, "send")),
+				At(13*time.Second, Heal()),
+				At(16*time.Second, CrashBeforeCall(Follower, "sync")),
+				At(18*time.Second, Restart(Victims)),
+				At(21*time.Second, FailCall(Leader, "sync")),
+				At(23*time.Second, DiskRepair(Victims)),
+				At(23*time.Second, Restart(Victims)), // in case the node exited
+				At(28*time.Second, CrashAfterCall(Leader, "sync")),
+				At(30*time.Second, Restart(Victims)),
+			},
+			Lasts:  56 * time.Second,
+			Bounds: tightBounds,
+		},
+		{
 			Name:  "lying-disk",
 			Claim: "A node whose disk ignores fsync and then loses power recovers the lost data from its peers.",
 			Source: "Drives with volatile caches; Alagappan et al., Protocol-Aware Recovery (FAST 2018): one node's " +

@@ -59,7 +59,7 @@ func TestDrawSaysWhatIsWrong(t *testing.T) {
 		},
 		"non-empty interval within the run's": func(s *Scenario) { s.Draw.Until = time.Hour },
 		"at least one kind of fault":          func(s *Scenario) { s.Draw.Kinds = nil },
-		`of kind "bit-rot"; choose from`:      func(s *Scenario) { s.Draw.Kinds = []run.Kind{run.KindBitRot} },
+		`of kind "lying-disk"; choose from`:   func(s *Scenario) { s.Draw.Kinds = []run.Kind{run.KindLyingDisk} },
 		"plan and draw cannot both be set":    func(s *Scenario) { s.Plan = Plan{At(time.Second, Heal())} },
 	} {
 		s := withDraw(run.KindKill)

@@ -17,9 +17,9 @@ type drawing struct {
 	draw func(aim) Fault
 }
 
-// drawings has a row for each kind that can be drawn. Lying disks, bit rot and restored backups have no row, because
-// Raft guarantees nothing once a voter has silently lost data. The rows of a class are adjacent, and their order
-// decides what a seed draws.
+// drawings has a row for each kind that can be drawn. Lying disks and restored backups have no row, because Raft
+// guarantees nothing once a voter has silently lost data. The rows of a class are adjacent, and their order decides
+// what a seed draws.
 var drawings = []drawing{
 	{run.KindIsolate, "cut", func(a aim) Fault {
 		if a.intensity == Extreme && a.IntN(2) == 0 {
@@ -104,6 +104,11 @@ var drawings = []drawing{
 	{run.KindStaleResolver, incident, func(aim) Fault { return StaleResolver(Clients) }},
 	{run.KindBlindBalancer, incident, nil},
 
+	// Only for hunts that list it: a server may take a damaged last record for a torn one, and so lose it silently.
+	{run.KindBitRot, corruption, func(a aim) Fault {
+		return BitRot(Node(1+a.IntN(max(a.nodes, 1))), oneOf(a.Rand, 1, 4, 32))
+	}},
+
 	{run.KindBridge, "", nil},
 	{run.KindPreempt, "", nil}, // searches and hunts use Preempting instead
 }
@@ -111,6 +116,8 @@ var drawings = []drawing{
 // incident is the class of mistakes and losses in operation. Not every system promises anything under them, so only
 // muster explore draws them.
 const incident = "incident"
+
+const corruption = "corruption"
 
 // drawingOf returns a kind's row, or false if the kind cannot be drawn.
 func drawingOf(kind run.Kind) (drawing, bool) {
@@ -153,9 +160,11 @@ func Swarm(random *rand.Rand, allowed func(run.Kind) bool) (swarm []run.Kind) {
 			classes = append(classes, []run.Kind{d.kind})
 		}
 	}
-	if last := len(classes) - 1; !slices.ContainsFunc(classes[last], allowed) {
-		classes = classes[:last] // without incidents, seeds draw what they did before there were any
-	}
+	// Without the later classes, seeds draw what they did before there were any.
+	classes = slices.DeleteFunc(classes, func(kinds []run.Kind) bool {
+		class := ClassOf(kinds[0])
+		return (class == incident || class == corruption) && !slices.ContainsFunc(kinds, allowed)
+	})
 	if allowed(run.KindSlowDisk) {
 		classes = append(classes, classes[:2]...)
 	}

@@ -3,9 +3,11 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/model/run"
@@ -56,6 +58,11 @@ type Parameters struct {
 	// Site says where goroutines are delayed: at a line ("store.go:88"), in a file ("raft.go"), or in a folder or
 	// module ("github.com/hashicorp/raft"). A preempt may have several, separated by commas.
 	Site string `json:"site,omitempty"`
+	// Call selects system calls: by their kind ("sync"), also by a function on their stack ("sync in
+	// storage.(*Log).Append"), or also by the hash of the whole stack ("sync in storage.(*Log).Append@3fa2c1d0").
+	Call string `json:"call,omitempty"`
+	// Files limits a bit-rot to the files whose paths within the data folder begin with it: "member/wal/".
+	Files string `json:"files,omitempty"`
 }
 
 // roles returns all roles that a fault names.
@@ -170,6 +177,11 @@ func (f Fault) validateParameters(kind run.Fault) error {
 	if f.Site != "" && !slices.Contains(slices.Concat(kind.Measures, kind.Optional), run.ParameterSite) {
 		return fmt.Errorf("%s cannot have a site; only %s and %s can", f.Kind, run.KindPreempt, run.KindDelay)
 	}
+	for _, parameter := range []run.Parameter{run.ParameterCall, run.ParameterFiles} {
+		if !f.omits(parameter) && !slices.Contains(slices.Concat(kind.Measures, kind.Optional), parameter) {
+			return fmt.Errorf("%s cannot have %q; leave it out, or choose a kind that takes it", f.Kind, parameter)
+		}
+	}
 	var wrong []error
 	for _, parameter := range slices.Concat(kind.Measures, slices.DeleteFunc(slices.Clone(kind.Optional), f.omits)) {
 		if err := f.check(parameter); err != nil {
@@ -182,7 +194,8 @@ func (f Fault) validateParameters(kind run.Fault) error {
 // omits reports whether an optional parameter is left out.
 func (f Fault) omits(parameter run.Parameter) bool {
 	return parameter == run.ParameterShare && f.Share == 0 || parameter == run.ParameterDelay && f.Delay == 0 ||
-		parameter == run.ParameterSite && f.Site == ""
+		parameter == run.ParameterSite && f.Site == "" || parameter == run.ParameterCall && f.Call == "" ||
+		parameter == run.ParameterFiles && f.Files == ""
 }
 
 // failpointName matches the name of a defect.
@@ -197,7 +210,8 @@ func (f Fault) check(parameter run.Parameter) error {
 		return fmt.Errorf("drift_ppm must be above -1000000 and not 0, got %v", f.Drift)
 	case parameter == run.ParameterDelay && f.Delay <= 0:
 		return fmt.Errorf("delay must be above 0, got %v", f.Delay)
-	case parameter == run.ParameterDelay && f.Delay > time.Hour && f.Kind.Family() == run.SchedulingFamily:
+	case parameter == run.ParameterDelay && f.Delay > time.Hour &&
+		(f.Kind.Family() == run.SchedulingFamily || f.Call != ""):
 		return fmt.Errorf("delay must be at most 1h, got %v", f.Delay)
 	case parameter == run.ParameterShare && !(f.Share > 0 && f.Share <= 1):
 		return fmt.Errorf("share must be above 0 and at most 1, got %v", f.Share)
@@ -217,6 +231,11 @@ func (f Fault) check(parameter run.Parameter) error {
 		return fmt.Errorf("%s needs a term, such as return(true)", f.Failpoint)
 	case parameter == run.ParameterSite:
 		return f.checkSites()
+	case parameter == run.ParameterCall:
+		return f.checkCall()
+	case parameter == run.ParameterFiles && (!fs.ValidPath(strings.TrimSuffix(f.Files, "/")) ||
+		strings.ContainsAny(f.Files, "*?")):
+		return fmt.Errorf("files must be the beginning of a path in the data folder, such as wal/, got %q", f.Files)
 	}
 	return nil
 }

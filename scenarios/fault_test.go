@@ -37,6 +37,11 @@ var samples = map[run.Kind]Fault{
 	run.KindClockStrobe:     ClockStrobe(Leader, time.Second, 200*time.Millisecond),
 	run.KindClockReset:      ClockReset(Victims),
 	run.KindCrash:           Crash(Leader, Follower),
+	run.KindFailCall:        FailCall(Leader, "sync in Append"),
+	run.KindFailSend:        FailSend(Leader, "send"),
+	run.KindStallCall:       StallCall(Leader, "write@0123abcd", time.Second),
+	run.KindCrashBeforeCall: CrashBeforeCall(Leader, "rename"),
+	run.KindCrashAfterCall:  CrashAfterCall(Leader, "remove"),
 	run.KindTornCrash:       TornCrash(Leader),
 	run.KindKill:            Kill(Any),
 	run.KindTerminate:       Terminate(Node(1)),
@@ -95,6 +100,11 @@ var wordsOf = map[run.Kind]string{
 	run.KindClockStrobe:     "toggle the clock of n2 (leader) between 1s ahead and true time every 200ms",
 	run.KindClockReset:      "reset the clock of n2",
 	run.KindCrash:           "crash n2 (leader), n1 (follower)",
+	run.KindFailCall:        "fail the next sync in Append on n2 (leader)",
+	run.KindFailSend:        "fail the next send on n2 (leader)",
+	run.KindStallCall:       "stall the next write@0123abcd on n2 (leader) for 1s",
+	run.KindCrashBeforeCall: "crash n2 (leader) just before a rename",
+	run.KindCrashAfterCall:  "crash n2 (leader) just after a remove",
 	run.KindTornCrash:       "crash n2 (leader) during a write",
 	run.KindKill:            "kill n3",
 	run.KindTerminate:       "terminate n1",
@@ -182,6 +192,22 @@ func injectUndoable(t *testing.T, c *roster, undoing run.Kind) {
 	injection, _, err := c.resolve(1, harm)
 	require.NoError(t, err)
 	c.injected(injection)
+}
+
+func TestWrongSelectionsAreRefused(t *testing.T) {
+	for want, fault := range map[string]Fault{
+		`invalid call "fsync": must be one of create,`: FailCall(Any, "fsync"),
+		`invalid call "sync@12"`:                       CrashAfterCall(Any, "sync@12"),
+		`invalid call ""`:                              StallCall(Any, "", time.Second),
+		"use fail-send":                                FailCall(Any, "send"),
+		"use fail-call":                                FailSend(Any, "sync"),
+		`kill cannot have "call"`:                      atCall(run.KindKill, Any, "sync", 0),
+		`such as wal/, got "*.db"`: {
+			Kind: run.KindBitRot, On: Side(Any), Measures: Parameters{Bits: 1, Files: "*.db"},
+		},
+	} {
+		require.ErrorContains(t, fault.validate(3, 0), want)
+	}
 }
 
 func TestDiskFaultsExcuseExits(t *testing.T) {

@@ -70,7 +70,7 @@ func (c *roster) resolveLinks(injection *Injection) error {
 // resolveLinksBetween selects the links between a fault's sides, or all links if it has none.
 func (c *roster) resolveLinksBetween(injection *Injection) error {
 	switch names := injection.Kind.Fault().Names; {
-	case injection.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesNobody:
+	case injection.Kind.Family() != run.NetworkFamily, names == "", names == run.NamesOne, names == run.NamesNobody:
 		return nil // it targets machines, or is a heal
 	case len(injection.Sides) == 0:
 		injection.Everywhere = true

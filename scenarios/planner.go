@@ -101,6 +101,16 @@ func (p *Planner) Inject(at time.Duration, kind run.Kind, role Role) bool {
 	return p.inject(at, kind, role)
 }
 
+// Add is like Inject for a given fault of one node. It is meant for kinds that cannot be drawn.
+func (p *Planner) Add(step Step) bool {
+	p.Plan, p.open = slices.Clip(p.Plan), p.Plan.InForce()
+	if p.mayEndRemoved(step) {
+		return false
+	}
+	p.add(step)
+	return true
+}
+
 // Finish injects and undoes faults starting at from, undoes the rest at Until, and returns the plan.
 func (p *Planner) Finish(from time.Duration) Plan {
 	p.Plan, p.open = slices.Clip(p.Plan), p.Plan.InForce()
@@ -174,10 +184,8 @@ func (p *Planner) running() int {
 }
 
 func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
-	removes := func(s Step) bool { return s.Fault.Kind == run.KindRemoveNode || s.Fault.Kind == run.KindReplaceNode }
-	stops := func(s Step) bool { return s.Fault.Kind.Fault().Stops }
 	step := Step{Fault: Fault{Kind: kind}}
-	endsRemoved := (stops(step) || mayExit(step)) && slices.ContainsFunc(p.Plan, removes)
+	endsRemoved := p.mayEndRemoved(step)
 	stopped, named := slices.ContainsFunc(p.open, stops), role != Leader && role != Follower && role != Any
 	row, drawable := drawingOf(kind)
 	switch {
@@ -188,7 +196,7 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 	case changes(step) && (slices.ContainsFunc(p.open, mayExit) || slices.ContainsFunc(p.Plan, changes)):
 		// The member list is a file, so it needs a working disk. A second change could destroy the majority.
 		return false
-	case kind == run.KindWipeDisk && p.Nodes < 3:
+	case (kind == run.KindWipeDisk || kind == run.KindBitRot) && p.Nodes < 3:
 		return false // the others would be no majority
 	case kind == run.KindStaleResolver && (stopped || p.Nodes < 3):
 		return false // more than one node could move
@@ -204,6 +212,9 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		return false
 	}
 	p.add(step)
+	if kind == run.KindBitRot && p.Intensity > Mild { // a server reads most of its files only when it starts
+		p.add(At(at, Fault{Kind: run.KindKill, On: step.Fault.On, Optional: true}))
+	}
 	if kind == run.KindStaleResolver { // records go stale only if a node moves
 		p.add(At(at, Kill(role)))
 		p.add(At(at, Move(Victims)))
@@ -211,10 +222,21 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 	return true
 }
 
+func removes(s Step) bool {
+	return s.Fault.Kind == run.KindRemoveNode || s.Fault.Kind == run.KindReplaceNode
+}
+
+func stops(s Step) bool { return s.Fault.Kind.Fault().Stops }
+
+// mayEndRemoved reports whether a step could end a node that the plan has removed. Its remedy would start that node.
+func (p *Planner) mayEndRemoved(step Step) bool {
+	return (stops(step) || mayExit(step)) && slices.ContainsFunc(p.Plan, removes)
+}
+
 // changes reports whether a step changes who votes, at once or in consequence.
 func changes(s Step) bool {
 	kind := s.Fault.Kind
-	return kind.Family() == run.MembershipFamily || kind == run.KindWipeDisk || kind == run.KindStaleResolver
+	return kind.Family() == run.MembershipFamily || kind.Fault().Stays || kind == run.KindStaleResolver
 }
 
 // undo ends the faults of a kind, and all faults that have the same remedy. It may do nothing while a node is shutting

@@ -29,6 +29,11 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 		injection.Sides = append(injection.Sides, side)
 		injection.Machines = appendNew(injection.Machines, side...)
 	}
+	if kind := fault.Kind.Fault(); fault.Optional && kind.Stops && !kind.Stays {
+		if injection.Machines = slices.DeleteFunc(injection.Machines, named.off); len(injection.Machines) == 0 {
+			return injection, "", errors.New("no target is running")
+		}
+	}
 	if err := c.overlap(injection); err != nil {
 		return injection, "", err
 	}

@@ -45,6 +45,10 @@ func describe(injection Injection, words map[string]string) string {
 	if injection.Everywhere {
 		links = " everywhere"
 	}
+	files := ""
+	if injection.Files != "" {
+		files = " of " + injection.Files + "*"
+	}
 	return strings.NewReplacer(
 		"{machines}", list(injection.Machines), "{first}", list(injection.Machines[:min(1, len(injection.Machines))]),
 		"{sides}", strings.Join(sides, " | "), "{from}", from, "{to}", to, "{links}", links,
@@ -54,6 +58,7 @@ func describe(injection Injection, words map[string]string) string {
 		"{share}", percent(injection.Share), "{rate}", fmt.Sprint(injection.Rate),
 		"{room}", fmt.Sprint(injection.Room),
 		"{bits}", fmt.Sprint(injection.Bits), "{period}", injection.Period.String(), "{failpoint}", injection.Failpoint,
+		"{call}", injection.Call, "{files}", files,
 		"{site}", injection.Site, "{preemption}", preemptionWords(injection.Measures),
 	).Replace(injection.Kind.Fault().Words)
 }

@@ -58,6 +58,7 @@ type Machine struct {
 	slowdown  float64
 	preempter machine.Preempter
 	delays    int
+	calls     machine.Interceptor
 
 	status  Status
 	program Program
@@ -104,6 +105,10 @@ func (m *Machine) Exit() Exit { return m.exit }
 
 // Disk returns the machine's disk. A program that watches files learns of changes to them when the world next runs.
 func (m *Machine) Disk() *disk.Disk { return m.disk }
+
+// Calls returns the means to list the sites of the machine's system calls, and to aim faults at them. Neither changes
+// the run until a fault occurs.
+func (m *Machine) Calls() *machine.Interceptor { return &m.calls }
 
 // Wakes returns how often the current or last program was woken.
 func (m *Machine) Wakes() int64 { return m.wakeCount }
@@ -174,9 +179,10 @@ func (m *Machine) kernel() machine.Kernel {
 		Address: m.address,
 		Print:   m.print,
 
-		Preempter: &m.preempter,
-		Delayed:   m.delayed,
-		Canceled:  func() bool { return m.world.canceled() != nil },
+		Interceptor: &m.calls,
+		Preempter:   &m.preempter,
+		Delayed:     m.delayed,
+		Canceled:    func() bool { return m.world.canceled() != nil },
 	}
 }
 
@@ -281,6 +287,10 @@ func (m *Machine) run() {
 	if state.Canceled || state.Failed != nil {
 		m.world.lost = cmp.Or(state.Failed, m.world.canceled())
 		m.end(Killed)
+		return
+	}
+	if state.PowerCut {
+		_ = m.Crash() // it fails only for a machine that runs or has crashed
 		return
 	}
 	if state.Exited {

@@ -113,7 +113,7 @@ func (w *World) clone() *World {
 func (m *Machine) clone(w *World) *Machine {
 	c := *m
 	c.world, c.process = w, nil
-	c.disk, c.preempter = m.disk.Clone(), m.preempter.Clone()
+	c.disk, c.preempter, c.calls = m.disk.Clone(), m.preempter.Clone(), m.calls.Clone()
 	c.words = slices.Clone(m.words)
 	return &c
 }

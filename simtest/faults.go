@@ -14,6 +14,8 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
+	"muster/sim"
+	"muster/sim/machine"
 )
 
 // Inject injects a fault of package scenarios, or undoes one. Its roles are the names of machines:
@@ -81,6 +83,8 @@ func (w *World) injectAny(fault scenarios.Fault, latest time.Duration) error {
 	switch kind := fault.Kind; {
 	case kind == run.KindTornCrash || kind == run.KindMove:
 		return w.injectOnEach(fault, latest)
+	case kind == run.KindCrashBeforeCall || kind == run.KindCrashAfterCall:
+		return w.crashAtCall(fault)
 	case kind == run.KindUpgrade:
 		return errors.New("upgrade needs a program: call Machine.RestartWith")
 	case kind == run.KindZone:
@@ -114,6 +118,33 @@ func (w *World) injectOnEach(fault scenarios.Fault, latest time.Duration) error 
 			return err
 		}
 	}
+	return nil
+}
+
+// crashAtCall waits for a system call, and cuts the power there. The stage would wait too, but without the test's
+// clients.
+func (w *World) crashAtCall(fault scenarios.Fault) error {
+	w.Helper()
+	if len(fault.On) != 1 || w.program(string(fault.On[0])) == nil {
+		return fmt.Errorf("%s must name one machine with a program, got %q", fault.Kind, fault.On)
+	}
+	m, order := w.program(string(fault.On[0])).machine, machine.CallFault{Action: machine.CrashBeforeCall}
+	if fault.Kind == run.KindCrashAfterCall {
+		order.Action = machine.CrashAfterCall
+	}
+	order.Site.Call, order.Site.Function, order.Site.Stack = fault.CallSite()
+	id := -1 - len(w.injector.Injections()) // the stage's own are positive
+	m.Calls().Order(id, order)
+	w.until("call "+m.Name(), w.Now()+cmp.Or(fault.Delay, awaitsWrite), func() bool { return m.Status() != sim.Running })
+	m.Calls().Cancel(id)
+	evidence, crash := scenarios.Evidence{Text: "there was no " + fault.Call}, m.Crash
+	if hit, found := m.Calls().Hit(id); found {
+		evidence, crash = scenarios.Evidence{Bit: true, Text: "hit the " + hit.Site.String()}, func() error { return nil }
+	}
+	if err := w.inject(fault, "", crash); err != nil {
+		return err
+	}
+	w.stage.evidence[len(w.injector.Injections())] = evidence
 	return nil
 }
 

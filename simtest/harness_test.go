@@ -179,6 +179,9 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 		scenarios.ClockOffset("n1", time.Hour), scenarios.ClockDrift("n1", 10), scenarios.ClockJump("n1", time.Hour),
 		scenarios.ClockFreeze("n1"), scenarios.ClockStrobe("n1", time.Hour, time.Second), scenarios.ClockReset("n1"),
 		scenarios.Crash("n1"), scenarios.Restart(scenarios.Victims), scenarios.TornCrash("n1"), scenarios.Move("n1"),
+		scenarios.CrashBeforeCall("n1", "sync"), scenarios.Restart("n1"), scenarios.CrashAfterCall("n1", "rename"),
+		scenarios.Restart("n1"), scenarios.StallCall("n1", "write", time.Millisecond),
+		scenarios.FailSend("n2", "send"), scenarios.FailCall("n2", "write"),
 		scenarios.Kill("n2"), scenarios.Terminate("n3"), scenarios.Pause("n4"), scenarios.SlowCPU("n1", 0.5),
 		scenarios.Resume("n1", "n4"), scenarios.Preempt("n1"), scenarios.DelayAt("n1", "main.go:39", time.Millisecond),
 		scenarios.PreemptOff("n1"), scenarios.LyingDisk("n1"), scenarios.SlowDisk("n1", time.Millisecond),
@@ -210,6 +213,7 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 		require.Regexp(t, "call Machine.RestartWith|use a partition|muster's own node", r.Failures()[0].Reason, kind)
 	}
 	require.Contains(t, log, "— isolate n1 had no effect: 0 packets dropped")
+	require.Contains(t, log, "just after a rename had no effect: there was no rename")
 	require.Contains(t, log, "— crash n1 during a write\n")
 	require.NotContains(t, log, "on and off every 1s had no effect")
 	require.Regexp(t, "n1: (write|sync) /journal", log, "an exit under a disk fault is excused")

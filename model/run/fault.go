@@ -72,6 +72,15 @@ const (
 	KindDiskRepair Kind = "disk-repair"
 )
 
+// Kinds of faults of single system calls. Each belongs to the family of its effect.
+const (
+	KindFailCall        Kind = "fail-call"
+	KindFailSend        Kind = "fail-send"
+	KindStallCall       Kind = "stall-call"
+	KindCrashBeforeCall Kind = "crash-before-call"
+	KindCrashAfterCall  Kind = "crash-after-call"
+)
+
 // Kinds of changes of the cluster, and of defects of its program.
 const (
 	KindAddNode      Kind = "add-node"
@@ -129,6 +138,8 @@ const (
 	ParameterFailpoint Parameter = "failpoint"
 	ParameterTerm      Parameter = "term"
 	ParameterSite      Parameter = "site"
+	ParameterCall      Parameter = "call"
+	ParameterFiles     Parameter = "files"
 )
 
 // Need is something that must be set up at boot for a fault to work.

@@ -161,6 +161,12 @@ var faults = []Fault{
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
+		Kind: KindFailSend, Family: NetworkFamily,
+		Does:  "Fails the next send that matches the [call](call-sites.md) with ENOBUFS, once.",
+		Words: "fail the next {call} on {machines}", Past: "failed",
+		Names: NamesOne, Measures: []Parameter{ParameterCall}, UndoneBy: byHeal,
+	},
+	{
 		Kind: KindHeal, Family: NetworkFamily,
 		Does:  "Undoes all network faults.",
 		Words: "heal the network", Past: "healed",
@@ -213,6 +219,21 @@ var faults = []Fault{
 		Kind: KindTornCrash, Family: MachineFamily,
 		Does:  "Cuts the power during a write: a random part of the unsynced appends survives.",
 		Words: "crash {machines} during a write", Past: "crashed", Passive: "lost power during a write",
+		UndoneBy: byBoot, Stops: true,
+	},
+	{
+		Kind: KindCrashBeforeCall, Family: MachineFamily,
+		Does: "Cuts the power just before the next matching [call](call-sites.md), or after `delay` (2s) without " +
+			"one. Later steps wait for that.",
+		Words: "crash {machines} just before a {call}", Past: "crashed",
+		Names: NamesOne, Measures: []Parameter{ParameterCall}, Optional: []Parameter{ParameterDelay},
+		UndoneBy: byBoot, Stops: true,
+	},
+	{
+		Kind: KindCrashAfterCall, Family: MachineFamily,
+		Does:  "Is like `crash-before-call`, but the call takes effect. The program does not learn its result.",
+		Words: "crash {machines} just after a {call}", Past: "crashed",
+		Names: NamesOne, Measures: []Parameter{ParameterCall}, Optional: []Parameter{ParameterDelay},
 		UndoneBy: byBoot, Stops: true,
 	},
 	{
@@ -296,6 +317,12 @@ var faults = []Fault{
 		Measures: []Parameter{ParameterSite, ParameterDelay},
 	},
 	{
+		Kind: KindStallCall, Family: SchedulingFamily,
+		Does:  "Delays the next matching [call](call-sites.md), once. Other goroutines keep running.",
+		Words: "stall the next {call} on {machines} for {delay}", Past: "stalled",
+		Names: NamesOne, Measures: []Parameter{ParameterCall, ParameterDelay},
+	},
+	{
 		Kind: KindPreemptOff, Family: SchedulingFamily,
 		Does:  "Ends preemption, and cancels delays that have not begun. Those that have begun run their course.",
 		Words: "stop preempting {machines}", Past: "stopped",
@@ -314,6 +341,12 @@ var faults = []Fault{
 		Measures: []Parameter{ParameterShare}, UndoneBy: byRepair, Fells: true,
 	},
 	{
+		Kind: KindFailCall, Family: DiskFamily,
+		Does:  "Fails the next matching [call](call-sites.md) to the disk with EIO, once.",
+		Words: "fail the next {call} on {machines}", Past: "failed",
+		Names: NamesOne, Measures: []Parameter{ParameterCall}, UndoneBy: byRepair, Fells: true,
+	},
+	{
 		Kind: KindFullDisk, Family: DiskFamily,
 		Does:  "Limits the free space on the disk; a write that needs more fails with ENOSPC.",
 		Words: "fill the disk of {machines} until {room} bytes are free", Past: "filled",
@@ -328,8 +361,8 @@ var faults = []Fault{
 	{
 		Kind: KindBitRot, Family: DiskFamily,
 		Does:  "Flips bits in files on the disk, permanently.",
-		Words: "flip {bits} bits on the disk of {machines}", Past: "flipped",
-		Measures: []Parameter{ParameterBits}, Stays: true, Fells: true,
+		Words: "flip {bits} bits{files} on the disk of {machines}", Past: "flipped",
+		Measures: []Parameter{ParameterBits}, Optional: []Parameter{ParameterFiles}, Stays: true, Fells: true,
 	},
 	{
 		Kind: KindDiskRepair, Family: DiskFamily,

@@ -86,8 +86,9 @@ func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 	}
 	require.InDelta(t, 1000/standingEvery, standing, 100)
 	for _, kind := range run.Kinds() {
-		require.True(t, kinds[kind] || scenarios.ClassOf(kind) == "", kind)
+		require.True(t, kinds[kind] || scenarios.ClassOf(kind) == "" || kind == run.KindBitRot, kind)
 	}
+	require.False(t, kinds[run.KindBitRot], "only hunts draw it")
 }
 
 func TestACaseHasASpareOnlyIfItsPlanStartsOne(t *testing.T) {

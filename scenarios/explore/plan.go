@@ -21,6 +21,8 @@ type planner struct {
 func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
 	intensity, suits := scenarios.Strong, func(kind run.Kind) bool {
 		switch {
+		case kind == run.KindBitRot:
+			return false // a node may silently lose its last record, or never start again
 		case kind == run.KindWipeDisk && s.otherNode:
 			return false // Raft itself promises nothing; muster's node votes again only as a new member
 		case kind == run.KindWrongMembers && (s.otherNode || c.provides()),

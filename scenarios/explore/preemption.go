@@ -81,14 +81,23 @@ const mostDelays = 32
 // same chance, however often it was reached.
 func sampleDelays(in checker.Input, from, until time.Duration) []Moment {
 	nodes, random := in.Run.Nodes(), rand.New(rand.NewPCG(in.Run.Seed, uint64(len(in.Delays))))
-	var sample []Moment
-	index, seen := map[string]int{}, map[string]int{}
+	var all []Moment
 	for _, d := range in.Delays {
 		m := Moment{At: d.T, For: d.For, Node: slices.Index(nodes, d.Machine) + 1, Label: d.Site()}
 		if m.Node == 0 || m.At < from || m.At+m.For+search.JustAfter >= until ||
 			leaving(in.Plan, d.Machine, m.At+m.For) {
 			continue
 		}
+		all = append(all, m)
+	}
+	sample := oneForEachLabel(all, random)
+	return sample[:min(len(sample), mostDelays)]
+}
+
+// oneForEachLabel draws one of the moments with each label, and returns them in random order.
+func oneForEachLabel(all []Moment, random *rand.Rand) (sample []Moment) {
+	index, seen := map[string]int{}, map[string]int{}
+	for _, m := range all {
 		if seen[m.Label]++; seen[m.Label] == 1 {
 			index[m.Label], sample = len(sample), append(sample, m)
 		} else if random.IntN(seen[m.Label]) == 0 {
@@ -96,7 +105,7 @@ func sampleDelays(in checker.Input, from, until time.Duration) []Moment {
 		}
 	}
 	random.Shuffle(len(sample), func(i, j int) { sample[i], sample[j] = sample[j], sample[i] })
-	return sample[:min(len(sample), mostDelays)]
+	return sample
 }
 
 // aimAtDelay returns a variation in which a node crashes or is killed while one of its goroutines is delayed, or false

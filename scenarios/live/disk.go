@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"muster/scenarios"
 )
@@ -78,14 +79,14 @@ func (d disk) close() error {
 }
 
 // rot flips random bits in the files below a folder, and returns how many it flipped.
-func rot(folder string, bits int, seed uint64) (int, error) {
+func rot(folder, prefix string, bits int, seed uint64) (int, error) {
 	var paths []string
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}
 		info, err := entry.Info()
-		if err == nil && info.Size() > 0 {
+		if err == nil && info.Size() > 0 && strings.HasPrefix(path, filepath.Clean(folder)+"/"+prefix) {
 			paths = append(paths, path)
 		}
 		return err

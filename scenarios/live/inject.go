@@ -121,7 +121,8 @@ var translations = map[run.Kind]translation{
 	run.KindDiskRepair: {each: func(s *Stage, _ *injected, p *process) error { return s.disks[p.name].empty() }},
 	run.KindBitRot: {
 		each: func(s *Stage, now *injected, p *process) error {
-			turned, err := rot(s.dataFolder(p.name), now.injection.Bits, uint64(now.injection.Number))
+			turned, err := rot(s.dataFolder(p.name), now.injection.Files, now.injection.Bits,
+				uint64(now.injection.Number))
 			now.done += turned
 			return err
 		},
@@ -146,6 +147,8 @@ func Cannot(kind run.Kind) string {
 		return "a process cannot lose power, because the kernel keeps what it wrote; use kill instead"
 	case run.KindMove, run.KindSilentResolver, run.KindFailingResolver, run.KindStaleResolver:
 		return "clients of real processes connect to fixed IP addresses"
+	case run.KindFailCall, run.KindFailSend, run.KindStallCall, run.KindCrashBeforeCall, run.KindCrashAfterCall:
+		return "muster does not intercept the system calls of a real process"
 	case run.KindLyingDisk:
 		return "the kernel cannot be made to ignore fsync"
 	case run.KindDiskErrors:

@@ -80,6 +80,8 @@ func harms() []scenarios.Fault {
 		scenarios.Failpoint("liveness/neverExpire", one),
 		scenarios.Preempt(one), scenarios.DelayAt(one, "store.go:88", time.Millisecond),
 		scenarios.Pause(one), scenarios.SlowCPU(two, 0.5), scenarios.Crash(one),
+		scenarios.FailCall(one, "sync"), scenarios.FailSend(one, "send"), scenarios.StallCall(one, "sync", time.Second),
+		scenarios.CrashBeforeCall(one, "sync"), scenarios.CrashAfterCall(one, "sync"),
 		scenarios.TornCrash(one), scenarios.Kill(two),
 		scenarios.Terminate(three), scenarios.AddNode(scenarios.Node(5)), scenarios.RemoveNode(scenarios.Node(4)),
 		scenarios.ReplaceNode(scenarios.Node(5), scenarios.Node(6)), scenarios.BitRot(scenarios.Node(4), 3),

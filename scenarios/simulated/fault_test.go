@@ -83,6 +83,7 @@ func TestEveryKindIsInjected(t *testing.T) {
 		covered := slices.ContainsFunc(faultCases, func(c faultCase) bool { return c.fault.Kind == kind })
 		covered = covered || kind == run.KindDelay                                        // in TestDelaysAreRecorded
 		covered = covered || kind == run.KindRestoreDisk || kind == run.KindStaleResolver // in TestOldStateComesBack
+		covered = covered || slices.Contains(kind.Fault().Measures, run.ParameterCall)    // in TestFaultsAtCalls
 		require.True(t, covered || kind.Ends(), "%s is never injected", kind)
 	}
 }
@@ -142,6 +143,37 @@ func TestEveryFaultHasAnEffect(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestFaultsAtCalls(t *testing.T) {
+	rot := func(files string) scenarios.Fault {
+		fault := scenarios.BitRot(three, 1)
+		fault.Files = files
+		return fault
+	}
+	steps := []faultCase{
+		{scenarios.StallCall(one, "write", time.Millisecond), `^hit the write in wal\.`},
+		{scenarios.FailSend(one, "send"), "^hit the send in "},
+		{scenarios.CrashAfterCall(two, "sync"), "^hit the sync in "},
+		{scenarios.Fault{Kind: run.KindKill, On: scenarios.Side(two), Optional: true}, "^no target is running$"},
+		{scenarios.FailCall(two, "write"), "^there was no write$"},
+		{scenarios.DiskRepair(two), "^ended"},
+		{scenarios.Restart(two), "^ended"},
+		{scenarios.CrashBeforeCall(three, "sync in nowhere"), "^there was no sync in nowhere$"},
+		{rot("nowhere"), "^0 bits"},
+		{rot("raft/"), "^1 bits"},
+	}
+	scenario := short()
+	for i, step := range steps {
+		scenario.Plan = append(scenario.Plan, scenarios.At(4*time.Second+time.Duration(i)*time.Second/10, step.fault))
+	}
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err, "the repair has cancelled the error, so n2 keeps running")
+	plan, err := folder.ReadPlan()
+	require.NoError(t, err)
+	for i, step := range steps {
+		require.Regexp(t, step.evidence, plan.Strikes[i].Evidence+plan.Strikes[i].Skipped)
 	}
 }
 

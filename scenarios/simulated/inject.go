@@ -37,7 +37,7 @@ func translate(kind run.Kind) (translation, bool) {
 		return changing, true
 	}
 	families := []map[run.Kind]translation{
-		networkFaults, clockFaults, machineFaults, schedulingFaults, diskFaults, dataFaults, defectFaults,
+		networkFaults, clockFaults, machineFaults, schedulingFaults, diskFaults, dataFaults, defectFaults, callFaults,
 	}
 	for _, family := range families {
 		if t, known := family[kind]; known {
@@ -106,6 +106,10 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 	if err := s.do(ctx, now); err != nil {
 		s.disarm(injection.Number)
 		return 0, err
+	}
+	s.cancelCallFaults(injection.Undone)
+	if hit, found := s.callHit(injection); found {
+		return hit.At, nil
 	}
 	return s.world.Now(), nil
 }

@@ -32,7 +32,11 @@ var diskFaults = map[run.Kind]translation{
 	},
 	run.KindBitRot: {
 		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
-			damage, err := m.RotDisk(now.injection.Bits, dataFolder)
+			prefix := dataFolder
+			if now.injection.Files != "" {
+				prefix += "/" + now.injection.Files
+			}
+			damage, err := m.RotDisk(now.injection.Bits, prefix)
 			now.hits += len(damage)
 			return err
 		},

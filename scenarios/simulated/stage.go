@@ -43,6 +43,8 @@ type Options struct {
 	Last time.Duration
 	// Capture, if not nil, records what machines send. A fork inherits it, so at most one fork is allowed.
 	Capture *trace.Capture
+	// CallSites makes nodes list the sites of their system calls for Stage.CallSites. That does not change the run.
+	CallSites bool
 }
 
 // Stage executes one run on simulated machines. Create one with New for each run, and use it from one goroutine.
@@ -180,6 +182,9 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 			if err := writeFile(booted, path, files[path]); err != nil {
 				return nil, err
 			}
+		}
+		if s.options.CallSites {
+			booted.Calls().List()
 		}
 		s.installed[machine.Name] = maps.Clone(files)
 		maps.DeleteFunc(s.installed[machine.Name], func(path, _ string) bool {

@@ -45,6 +45,7 @@ type Code struct {
 
 	translated *jit.Module // nil if only wazero runs it
 	functions  func() (functab.Table, bool)
+	known      stackCache
 
 	mutex   sync.Mutex
 	modules map[checking]wazero.CompiledModule

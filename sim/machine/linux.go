@@ -16,6 +16,7 @@ import (
 
 // request is a system call in progress.
 type request struct {
+	address   uint64 // in the program's memory
 	arguments [6]uint64
 	// state is 0 in a new call. In a resumed call it is what the call passed to sleep or wait.
 	state int64
@@ -97,9 +98,7 @@ func (p *Process) unimplemented(r *request, what string, err errno) (int64, errn
 		return 0, ok
 	}
 	p.callers.reported = append(p.callers.reported, what)
-	at := slices.IndexFunc(stack, func(f Frame) bool {
-		return !f.Standard() && !strings.HasPrefix(f.File, "golang.org/x/sys")
-	})
+	at := slices.IndexFunc(stack, func(f Frame) bool { return !f.wrapsCalls() })
 	if at < 0 {
 		at = len(stack) - 1
 	}
@@ -131,7 +130,7 @@ var linuxCalls = sync.OnceValue(func() (calls []linuxCall) {
 		digits, name, _ := strings.Cut(field, ":")
 		number, _ := strconv.Atoi(digits)
 		calls = append(calls, make([]linuxCall, number+1-len(calls))...)
-		if calls[number] = table[name]; table[name] == nil {
+		if calls[number] = intercepted(name, table[name]); table[name] == nil {
 			calls[number] = func(p *Process, r *request) (int64, errno) { return p.unimplemented(r, name, enosys) }
 		}
 		delete(table, name)
@@ -146,7 +145,7 @@ func exportLinuxCall(e exporter) {
 	calls := linuxCalls()
 	e.export("syscall", "i", "I", func(p *Process, a arguments) uint64 {
 		at, r := a[0], &p.request
-		*r = request{state: p.int64(at + requestState)}
+		*r = request{address: at, state: p.int64(at + requestState)}
 		for i := range r.arguments {
 			r.arguments[i] = uint64(p.int64(at + requestArguments + 8*uint64(i)))
 		}

@@ -41,6 +41,8 @@ type Kernel struct {
 	// Preempter, if not nil, orders delays of goroutines. Delayed receives each.
 	Preempter *Preempter
 	Delayed   func(goroutine int64, lasts time.Duration, operation string, at Frame)
+	// Interceptor, if not nil, orders faults of system calls and lists their sites.
+	Interceptor *Interceptor
 	// Canceled, if not nil, is asked during long computations whether to stop the program.
 	Canceled func() bool
 }
@@ -79,6 +81,7 @@ type Process struct {
 
 // tables holds the kernel's state of a process, as plain data.
 type tables struct {
+	boot        int
 	workLimit   int64
 	slowdown    float64
 	timed       int64 // the work already converted to time
@@ -129,6 +132,8 @@ type State struct {
 	Reason string
 	// Canceled is true if Kernel.Canceled stopped the process. It cannot run again.
 	Canceled bool
+	// PowerCut is true if a CallFault stopped the process. The caller must crash its machine.
+	PowerCut bool
 	// Failed is set if this computer could not run the process, which says nothing about the program. It cannot run
 	// again.
 	Failed error
@@ -151,6 +156,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 	}
 	p.memory.eager = true
 	p.tables = tables{
+		boot:        program.Boot,
 		workLimit:   cmp.Or(program.WorkLimit, DefaultWorkLimit),
 		arguments:   program.Arguments,
 		environment: program.Environment,
@@ -209,6 +215,9 @@ func (p *Process) Run() State {
 	p.kernel.Network.SetAhead(0)
 	if err == nil {
 		return p.waiting()
+	}
+	if errors.Is(err, errPowerCut) {
+		return State{PowerCut: true}
 	}
 	if errors.Is(err, errCanceled) {
 		return State{Canceled: true}

@@ -35,6 +35,8 @@ func (r *Record) Describe() string {
 		return "has a bit flipped on its disk: " + r.Text
 	case Address:
 		return "gets a new address: " + r.Text
+	case CallFault:
+		return "has a fault at a system call: " + r.Text
 	case Preempt:
 		if r.Text == "" {
 			return "is no longer preempted"
@@ -170,7 +172,7 @@ var groups = map[string][]Kind{
 	"machine": {Boot, Exit, Crash, Kill, Pause, Resume, Terminate, Signal, Address, Slowdown, Preempt, Delay},
 	"fault": {Crash, Kill, Pause, Resume, Terminate, Signal, Clock, Cut, Uncut, Link, Clog, Unclog,
 		ResetConnections, DefaultLink,
-		DiskFaults, DiskCapacity, DiskRot, Address, Slowdown, Preempt, Name, Resolver},
+		DiskFaults, DiskCapacity, DiskRot, Address, Slowdown, Preempt, Name, Resolver, CallFault},
 	"console": {Console},
 	"net": {Connect, Established, Refused, Accept, Reset, TimedOut, Finished, Send, Delivered, DroppedByCut,
 		DroppedByChance, Rejected,

@@ -54,6 +54,7 @@ const (
 	Preempt                      // a machine's goroutines are delayed as Text says; no longer, if it is empty
 	Delay                        // goroutine Number was delayed for Size ns; Text says before what, and where
 	Assert                       // a program made an assertion; Text describes it, Number is 1 if it failed
+	CallFault                    // a fault hit a system call; Text has the action and the site
 	kinds
 )
 
@@ -63,6 +64,7 @@ var names = [kinds]string{
 	"delivered", "dropped-by-cut", "dropped-by-chance", "rejected", "unheard", "discarded", "retransmit", "terminate",
 	"clog", "unclog", "reset-connections", "default-link", "clogged", "signal", "disk-faults", "disk-capacity",
 	"disk-rot", "address", "name", "resolver", "slowdown", "preempt", "delay", "assert",
+	"call-fault",
 }
 
 // String returns the kind's name in trace files.

@@ -94,9 +94,11 @@ func (t Table) Function(function int) (name, file string, line int) {
 // firstFunction is the PC_F of function 0. A return address is PC_F<<16 | PC_B.
 const firstFunction = 0x1000
 
+// topFrame is the flag of a function that has no caller.
+const topFrame = 1
+
 // Callers returns up to limit functions that have called one, from the innermost on, given its PC_B and stack pointer.
 func (t Table) Callers(memory []byte, function int, pcB uint16, sp uint64, limit int) (callers []int) {
-	const topFrame = 1
 	for len(callers) < limit && t.field(function, flagsAt)&topFrame == 0 {
 		sp += uint64(max(0, t.value(function, frameSizeAt, pcB)))
 		if sp >= uint64(len(memory)) || sp+8 > uint64(len(memory)) {

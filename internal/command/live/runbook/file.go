@@ -202,7 +202,8 @@ func unsupported(kind run.Kind) string {
 	switch fault := kind.Fault(); {
 	case kind == run.KindUpgrade, kind == run.KindReset:
 		return ""
-	case fault.Family == run.SchedulingFamily || fault.Family == run.DefectFamily:
+	case fault.Family == run.SchedulingFamily || fault.Family == run.DefectFamily ||
+		slices.Contains(fault.Measures, run.ParameterCall):
 		return "it happens inside the program"
 	case fault.Family == run.MembershipFamily || kind == run.KindMove:
 		return "the clients know only the addresses in --target"

@@ -222,6 +222,9 @@ var notes = map[string]note{
 	"plan.fault.rejects":   {says: "Makes a cut answer with resets instead of dropping packets."},
 	"plan.fault.failpoint": {says: "The defect that a `failpoint` switches on, such as `liveness/neverExpire`."},
 	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},
+	"plan.fault.call": {says: "The system call that the fault waits for, such as `rename` or " +
+		"`sync in storage.(*Log).Append`."},
+	"plan.fault.files": {says: "Limits a `bit-rot` to the files whose paths within the data folder begin with this."},
 	"plan.fault.site": {says: "Where goroutines are delayed: at a line (`store.go:88`), or in a file, folder or " +
 		"module."},
 
