@@ -198,6 +198,8 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		return false
 	case (kind == run.KindWipeDisk || kind == run.KindBitRot) && p.Nodes < 3:
 		return false // the others would be no majority
+	case kind == run.KindBitRot && stopped:
+		return false // it names its node, which must be running
 	case kind == run.KindStaleResolver && (stopped || p.Nodes < 3):
 		return false // more than one node could move
 	case named && (removes(step) && stopped || endsRemoved):

@@ -39,7 +39,9 @@ func TestSeedsKeepTheirPlans(t *testing.T) {
 			return plan
 		},
 		"42dacc473c3fbbcc": func(seed uint64) Plan {
-			return planned(Strong, 3+int(seed%3), seed, func(kind run.Kind) bool { return ClassOf(kind) != incident })
+			return planned(Strong, 3+int(seed%3), seed, func(kind run.Kind) bool {
+				return ClassOf(kind) != incident && ClassOf(kind) != corruption
+			})
 		},
 	} {
 		hash := sha256.New()

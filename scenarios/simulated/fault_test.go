@@ -162,7 +162,7 @@ func TestFaultsAtCalls(t *testing.T) {
 		{scenarios.Restart(two), "^ended"},
 		{scenarios.CrashBeforeCall(three, "sync in nowhere"), "^there was no sync in nowhere$"},
 		{rot("nowhere"), "^0 bits"},
-		{rot("raft/"), "^1 bits"},
+		{rot("log/"), "^1 bits"},
 	}
 	scenario := short()
 	for i, step := range steps {
