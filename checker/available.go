@@ -33,7 +33,7 @@ func available(_ context.Context, in Input) Verdict {
 		coverage: Coverage{Unit: "call"},
 		excused:  newExcuses(in, "outage", withoutMajority(in)),
 	}
-	f.load, _ = loadOf(in)
+	f.handovers = handoversOf(in)
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
 		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
@@ -100,7 +100,8 @@ func seriesOf(o *model.Operation) (all []series) {
 // failures follows the series of requests that fail although they are owed an answer.
 type failures struct {
 	*groups
-	load model.Load
+	// handovers are the periods in which an operator's transfer of the leadership may keep Raft from serving.
+	handovers []span
 	// exited are the nodes that stopped on their own. They owe answers whenever the rest of the cluster is calm.
 	exited []string
 	// since holds when the first request was sent of each series that is failing.
@@ -130,7 +131,7 @@ func (f *failures) add(o *model.Operation) {
 	if len(all) == 0 {
 		return
 	}
-	owed := f.coverage.count(f.owes(o, took) && !f.impatient(o, took))
+	owed := f.coverage.count(f.owes(o, took) && !f.impatient(o, took) && !f.handedOver(o, took))
 	// A node that does not know an instance answers its heartbeat correctly.
 	answered := o.Completed.Phase == model.OK ||
 		o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
@@ -152,6 +153,26 @@ func (f *failures) add(o *model.Operation) {
 			f.report(s, o, period)
 		}
 	}
+}
+
+// handoverLasts allows for the election that follows a transfer of the leadership.
+const handoverLasts = 2 * time.Second
+
+// handoversOf returns the periods of the transfers that may have begun.
+func handoversOf(in Input) (all []span) {
+	for _, o := range in.operations() {
+		if o.Invoked.Call == model.TransferLeader && o.Completed.Phase != model.Fail {
+			all = append(all, span{From: o.Invoked.T, To: o.Completed.T + handoverLasts})
+		}
+	}
+	return all
+}
+
+// handedOver reports whether an operation that needs the leader failed during a transfer of the leadership.
+func (f *failures) handedOver(o *model.Operation, took span) bool {
+	needsLeader := o.Invoked.Instance != nil && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
+	return needsLeader && o.Completed.Phase != model.OK &&
+		slices.ContainsFunc(f.handovers, func(s span) bool { return s.From <= took.To && took.From <= s.To })
 }
 
 // impatient reports whether an operation failed because its timeout is too short for the slight delays in force.

@@ -62,6 +62,29 @@ func (b Bounds) OrDefaults() Bounds {
 	}
 }
 
+// OfConnections returns the bounds for instances tied to a connection. A connection silent for 20 s is noticed within
+// 3 s and has 5 s to answer. Its instances are then removed without turning unhealthy. Peers and views follow within
+// 1.7 s, or 4.7 s if a message was lost.
+func (b Bounds) OfConnections() Bounds {
+	b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = 20*time.Second, 20*time.Second, 13*time.Second
+	return b
+}
+
+// boundsFor returns the bounds for the ephemeral instance with the given actions. They differ from the run's if it
+// has a connection while others send heartbeats, or if it was registered with its own timeouts.
+func (g *groups) boundsFor(actions []action) Bounds {
+	b := g.bounds
+	if len(actions) == 0 {
+		return b
+	}
+	if g.load.Mixed() && g.usesConnection(actions[0].Client) {
+		return b.OfConnections()
+	}
+	unhealthy, removed := actions[0].Instance.Lease()
+	b.UnhealthyAfter, b.RemovedAfter = cmp.Or(unhealthy, b.UnhealthyAfter), cmp.Or(removed, b.RemovedAfter)
+	return b
+}
+
 // boundsOf returns the bounds of a run, with defaults. A short Converge also shortens the default time to notice a node
 // that is dead for good, so that such a run need not last longer than its scenario allows for.
 func boundsOf(in Input) Bounds {

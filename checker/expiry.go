@@ -50,6 +50,7 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 	verdict.Guarantee += " " + whileOwed(in.Bounds) + " The deadlines then restart."
 	early, wrong := 0, wrongViews{verdict: &verdict, audit: audit}
 	unhealthy, removed := map[silence]bool{}, map[silence]bool{}
+	direct := false // an instance was removed whose own bounds leave no time in which it must be listed as unhealthy
 	for _, id := range e.ids {
 		for _, v := range e.views[id.Service] {
 			m := e.early(id, v)
@@ -69,7 +70,9 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 				switch {
 				case m.why != "" || s == silence{}:
 				case gone:
+					b := e.boundsFor(e.actions[id])
 					removed[s] = true
+					direct = direct || b != e.bounds && b.RemovedAfter <= b.UnhealthyAfter+b.ExpirySlack
 				default:
 					unhealthy[s] = true
 				}
@@ -103,7 +106,7 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 			"%s turned the instance unhealthy in time, but none was observed past %s after the last heartbeat, when "+
 				"the instance must be gone",
 			words.Counted(len(unhealthy), "silence"), in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
-	case len(unhealthy) == 0 && !atOnce:
+	case len(unhealthy) == 0 && !atOnce && !direct:
 		return verdict.undecided(CauseUnobserved,
 			"%s ended in a timely removal, but none was observed earlier, when the instance must be unhealthy",
 			words.Counted(len(removed), "silence"))
@@ -111,7 +114,7 @@ func judgeExpiry(in Input, e expiries, excused *excuses[mistimed], audit *audit,
 	if len(overdue) > 0 {
 		return verdict.holds("%s ended in a removal, none early", words.Counted(len(removed), "silence"))
 	}
-	if atOnce {
+	if atOnce || len(unhealthy) == 0 {
 		return verdict.holds("%s ended in a timely removal, none early", words.Counted(len(removed), "silence"))
 	}
 	return verdict.holds("%s turned the instance unhealthy in time, %s ended in a timely removal, none early",
@@ -181,8 +184,8 @@ func newExpiries(in Input) expiries {
 			continue
 		}
 		e.ids = append(e.ids, id)
-		e.lives[id] = livesOf(actions[id], e.times, in.Bounds)
-		e.silences[id] = silencesOf(actions[id], e.times, in.Bounds)
+		e.lives[id] = livesOf(actions[id], e.times, e.boundsFor(actions[id]))
+		e.silences[id] = silencesOf(actions[id], e.times, e.boundsFor(actions[id]))
 		e.windows[id] = expiryWindows{
 			windowOver(e.lives[id], func(l life) span {
 				return span{From: l.since, To: max(l.healthyUntil, l.listedUntil)}
@@ -277,9 +280,10 @@ func (e expiries) early(id instanceID, v view) mistimed {
 		return m
 	}
 	for _, l := range e.livesNear(id, v) {
-		limit, lasts := l.listedUntil, soonest(e.bounds.RemovedAfter)
+		bounds := e.boundsFor(e.actions[id])
+		limit, lasts := l.listedUntil, soonest(bounds.RemovedAfter)
 		if listed {
-			limit, lasts = l.healthyUntil, soonest(e.bounds.UnhealthyAfter)
+			limit, lasts = l.healthyUntil, soonest(bounds.UnhealthyAfter)
 		}
 		if v.Asked < l.since || v.Answered > limit || !e.owes(v, id) && !e.heardLast(v, l.lastBeat) {
 			continue
@@ -318,8 +322,9 @@ func (e expiries) late(id instanceID, v view, start time.Duration) (s silence, g
 		if v.Answered >= s.until || v.Asked <= s.arrived {
 			continue
 		}
-		removed := max(s.arrived, start) + e.bounds.RemovedAfter + e.bounds.ExpirySlack
-		unhealthy := max(s.arrived, start) + e.bounds.UnhealthyAfter + e.bounds.ExpirySlack
+		bounds := e.boundsFor(e.actions[id])
+		removed := max(s.arrived, start) + bounds.RemovedAfter + bounds.ExpirySlack
+		unhealthy := max(s.arrived, start) + bounds.UnhealthyAfter + bounds.ExpirySlack
 		switch {
 		case v.Asked > removed && listed:
 			return s, true, v.Asked - removed

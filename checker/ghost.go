@@ -41,7 +41,7 @@ func judgeGhosts(in Input, times times, excused *excuses[undone], audit *audit) 
 	views, services := byService(observed)
 	judged, ghosts := map[instanceID]bool{}, wrongViews{verdict: &verdict, audit: audit}
 	for _, id := range ids {
-		absent := absencesOf(actions[id], times, in.Bounds)
+		absent := absencesOf(actions[id], times, g.boundsFor(actions[id]))
 		for _, v := range views[id.Service] {
 			offs := absent.deregistrations(v)
 			if !absent.expired(v, 0) && len(offs) == 0 {

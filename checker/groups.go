@@ -31,6 +31,8 @@ type groups struct {
 	// scripts says of each scripted client whether it uses a connection. The others speak protocol.
 	scripts  map[string]bool
 	protocol model.Protocol
+	// load is empty for a run without a scenario.
+	load model.Load
 	// known caches knowledge.
 	known map[delivery][]nodeSet
 }
@@ -121,8 +123,8 @@ func newGroups(in Input) *groups {
 			g.homes[client] = max(c.number(machine)-len(c.nodes), 0)
 		}
 	}
-	load, _ := loadOf(in)
-	for _, script := range load.Scripted {
+	g.load, _ = loadOf(in)
+	for _, script := range g.load.Scripted {
 		g.scripts[script.Name] = script.Protocol == model.GRPC
 	}
 	changes := c.changes(in.Plan)

@@ -52,8 +52,8 @@ func judgeKept(in Input, excused *excuses[view]) Verdict {
 	g := groupsOf(in)
 	heard := map[place][]nodeHeartbeats{}
 	for _, id := range ids {
-		if !disabled(actions[id]) {
-			for node, heartbeats := range heartbeatsOf(actions[id], in.Bounds) {
+		if !disabled(actions[id]) && !(g.load.Mixed() && g.usesConnection(actions[id][0].Client)) {
+			for node, heartbeats := range heartbeatsOf(actions[id], g.boundsFor(actions[id])) {
 				heard[place{id.Service, node}] = append(heard[place{id.Service, node}], heartbeats)
 			}
 		}
@@ -70,7 +70,7 @@ func judgeKept(in Input, excused *excuses[view]) Verdict {
 				}
 				silent := v.Answered - b.last
 				instance, listed := v.Find(id.Key)
-				if !listed || !instance.Healthy && silent < soonest(in.Bounds.UnhealthyAfter) {
+				if !listed || !instance.Healthy && silent < soonest(of.bounds.UnhealthyAfter) {
 					what := fmt.Sprintf("%s, although it acknowledged a heartbeat for it %s earlier",
 						listsAs(id.Key, look(v, id.Key)), words.Seconds(silent))
 					if tolerance := excused.find(v); tolerance != "" {

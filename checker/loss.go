@@ -32,9 +32,9 @@ func loss(_ context.Context, in Input) Verdict {
 	judged, lost := 0, wrongViews{verdict: &verdict, audit: audit}
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
-		before := audit.Judged
+		before, bounds := audit.Judged, presence.boundsFor(actions[id])
 		for _, v := range views[id.Service] {
-			if !facts.Within(due, v.Asked, v.Answered) || !alive(actions[id], v.Answered, in.Bounds) ||
+			if !facts.Within(due, v.Asked, v.Answered) || !alive(actions[id], v.Answered, bounds) ||
 				!audit.count(presence.owes(v, id)) {
 				continue
 			}

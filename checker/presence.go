@@ -79,6 +79,8 @@ type debts struct {
 	*presence
 	open   []debt
 	closed [][]span
+	// lease is how long a sign of life certainly keeps the instance healthy.
+	lease time.Duration
 	// withdrawn is when the last deregistration was sent, or the last call of its connection that failed.
 	withdrawn time.Duration
 }
@@ -86,6 +88,7 @@ type debts struct {
 // periodsOf returns, for each node, the periods in which it owes an instance with the given actions.
 func (p *presence) periodsOf(actions []action) [][]span {
 	d := &debts{presence: p, open: make([]debt, len(p.nodes)), closed: make([][]span, len(p.nodes)), withdrawn: -1}
+	d.lease = soonest(p.boundsFor(actions).UnhealthyAfter)
 	var changes []change
 	for i := range p.epochs[1:] {
 		e := &p.epochs[i+1]
@@ -153,7 +156,7 @@ func (d *debts) covers(node int, sign action, via int, until time.Duration, hold
 
 // begin makes the nodes to which a sign of life must have been replicated owe the instance.
 func (d *debts) begin(sign action, via int, now time.Duration) {
-	until, holders := sign.Invoked+soonest(d.bounds.UnhealthyAfter), d.holders(sign)
+	until, holders := sign.Invoked+d.lease, d.holders(sign)
 	for node := range holders.all() {
 		prompt := func(e *epoch) bool { return e.prompt[node].contains(holders) }
 		unjoined := func(e *epoch) bool { return holders.contains(e.reach[node]) }
@@ -184,7 +187,7 @@ func (d *debts) extend(sign action, via int) {
 		}
 		if owed.To >= sign.Returned && (owed.via == via || !d.usesConnection(sign.Client)) &&
 			d.covers(node, sign, via, sign.Returned, hears) {
-			*owed = debt{span{From: owed.From, To: max(owed.To, sign.Invoked+soonest(d.bounds.UnhealthyAfter))},
+			*owed = debt{span{From: owed.From, To: max(owed.To, sign.Invoked+d.lease)},
 				sign.Client, via}
 		}
 	}

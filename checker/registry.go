@@ -28,8 +28,6 @@ type registryModel struct {
 	unsettled []span
 	// nacos1 is true if an update replaces the instance, instead of overriding it.
 	nacos1 bool
-	// connected is true if ephemeral instances belong to connections.
-	connected bool
 	// retains is true if an override must survive a new registration. Only the clients of a model.Variety rely on that.
 	retains  bool
 	services map[model.Service]*serviceModel
@@ -70,7 +68,7 @@ func (in Input) registry() *registryModel {
 	}
 	m := &registryModel{
 		presence: in.presence(), times: timesOf(in), nacos1: in.Run.Profile == profileNacos1,
-		connected: in.Run.Protocol == string(model.GRPC), services: map[model.Service]*serviceModel{},
+		services: map[model.Service]*serviceModel{},
 	}
 	m.unsettled = m.troubled()
 	silent, servers := facts.Silences(in.History, m.times.end), serversOf(in, in.record(false))
@@ -139,7 +137,7 @@ func (m *registryModel) instanceOf(
 	})
 	var doubtful []span
 	if ephemeral {
-		doubtful = append(doubtful, lapses(actions, m.bounds)...)
+		doubtful = append(doubtful, lapses(actions, m.boundsFor(actions))...)
 	} else if at := slices.IndexFunc(published, unansweredRemoval); at >= 0 {
 		doubtful = append(doubtful, span{From: published[at].Invoked, To: never})
 	}

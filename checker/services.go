@@ -16,7 +16,7 @@ import (
 // serviceLists judges the lists of services and the settings of each, in a stable majority. A service must be listed
 // while it has an instance, and for a minute after it was created or changed. It must be gone once it was deleted, or
 // has been empty for over two minutes. In between, either is right. Of two clients that create a service, only one may
-// succeed. Lists of namespaces are judged too; see checkNamespaces.
+// succeed. Namespaces and switches are judged too; see checkNamespaces and checkSwitch.
 func serviceLists(_ context.Context, in Input) Verdict {
 	coverage := Coverage{Unit: "list"}
 	verdict := judgeServices(in, &coverage)
@@ -89,13 +89,17 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 	}
 	wrongServices := wrong.lists
 	namespaces := m.checkNamespaces(in, &wrong, coverage)
+	wrongNamespaces := wrong.lists - wrongServices
+	m.checkSwitch(in, &wrong, coverage)
 	switch {
 	case wrongServices > 0:
 		return verdict.violated(CauseWrongData,
 			"services are listed or described wrongly, in %s", words.Counted(wrongServices, "case"))
-	case wrong.lists > 0:
+	case wrongNamespaces > 0:
 		return verdict.violated(CauseWrongScope, "namespaces are listed wrongly, in %s",
-			words.Counted(wrong.lists, "case"))
+			words.Counted(wrongNamespaces, "case"))
+	case wrong.lists > 0:
+		return verdict.violated(CauseStale, "a switch has the wrong value, in %s", words.Counted(wrong.lists, "case"))
 	case namespaces > 0 && found == 0 && !tried:
 		return verdict.holds("namespaces were correctly listed or absent %s", words.Counted(namespaces, "time"))
 	case tried && !written:
@@ -205,11 +209,14 @@ func settingsText(settings model.ServiceSettings) string {
 	return fmt.Sprintf("threshold %v {%s}", settings.ProtectThreshold, strings.Join(pairs, ", "))
 }
 
-// addOfService is like add for a view that is wrong about a whole service.
+// addOfService is like add for a view that is wrong about a whole service, or about none.
 func (a *wrongViews) addOfService(v view, service model.Service, format string, arguments ...any) {
 	before := len(a.verdict.Evidence)
 	a.add(v, instanceID{Service: service}, format, arguments...)
 	if len(a.verdict.Evidence) > before {
 		a.verdict.Evidence[before].Instance = ""
+		if service == (model.Service{}) {
+			a.verdict.Evidence[before].Service = nil
+		}
 	}
 }

@@ -13,7 +13,7 @@ func (g *groups) usesConnection(client string) bool {
 	if connected, scripted := g.scripts[client]; scripted {
 		return connected
 	}
-	return g.protocol == model.GRPC
+	return g.protocol == model.GRPC || g.load.Mixed() && g.load.ProtocolOf(client) == model.GRPC
 }
 
 // origins returns the nodes whose state a view can show: the node that answered, or the nodes that serve a subscriber.

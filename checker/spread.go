@@ -39,7 +39,7 @@ func judgeSpread(in Input, excused *excuses[undone]) Verdict {
 		if disabled(actions[id]) {
 			continue
 		}
-		writes := dueWrites(actions[id], in.Bounds)
+		writes := dueWrites(actions[id], g.boundsFor(actions[id]))
 		for _, v := range views[id.Service] {
 			due := sort.Search(len(writes), func(i int) bool { return writes[i].due.From > v.Asked })
 			if due == 0 || v.Answered > writes[due-1].due.To {

@@ -100,9 +100,12 @@ func listTolerances(r run.Run) []Tolerance {
 	if r.Profile == "nacos1" || name == "nacos" && strings.HasPrefix(version, "1.") {
 		distro = append(distro, LateUpdate)
 	}
-	if r.Protocol == string(model.GRPC) {
+	switch load, _ := loadOf(Input{Run: r}); {
+	case r.Protocol == string(model.GRPC):
 		distro = append(distro, StaleConnection)
-	} else {
+	case load.Mixed():
+		distro = append(distro, LostUpdate, StaleConnection)
+	default:
 		distro = append(distro, LostUpdate)
 	}
 	switch name {

@@ -130,10 +130,13 @@ func (g *groups) keepsCopy(v view, actions []action) bool {
 // node cannot account for. That node is out of touch with the view's node or with clients, or was so until lately. Or
 // it has restarted, and the silence of another member keeps its peers from concluding that no node has the connection.
 func (g *groups) strandedIn(v view, actions []action) bool {
+	if g.load.Mixed() && len(actions) > 0 && !g.usesConnection(actions[0].Client) {
+		return false
+	}
 	origins := g.origins(v)
 	reached := func(a action) bool {
 		node, known := g.numbers[a.Node]
-		return !known || g.always(span{From: a.Invoked, To: a.Returned}, func(e *epoch) bool {
+		return !known || g.always(span{From: a.Invoked, To: a.Returned + g.bounds.Sync}, func(e *epoch) bool {
 			return e.linked[node].contains(origins)
 		})
 	}

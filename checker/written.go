@@ -30,7 +30,9 @@ func asWritten(_ context.Context, in Input) Verdict {
 	m, audit := in.registry(), newAudit(in, "list", wallClock(in))
 	excused := newExcuses(in, "instance", excuse[instanceInView]{
 		LostUpdate, "it shows the values from before a registration whose replication a fault prevented",
-		m.explainedByLoss,
+		func(at instanceInView) bool {
+			return !(m.load.Mixed() && m.usesConnection(at.actions[0].Client)) && m.explainedByLoss(at)
+		},
 	}, excuse[instanceInView]{
 		StaleConnection, "it shows a registration over an earlier connection, to a node that a fault has cut off",
 		m.explainedByConnection,
@@ -180,8 +182,8 @@ func (m *registryModel) healthOf(i *instanceModel, writes []*action, present boo
 	switch {
 	case i.ephemeral && present && all(true):
 		return healthy
-	case (i.ephemeral && m.connected || !i.ephemeral && !i.probed) && all(false): // nothing makes it healthy
-		return unhealthy
+	case (i.ephemeral && m.usesConnection(i.actions[0].Client) || !i.ephemeral && !i.probed) && all(false):
+		return unhealthy // nothing makes it healthy
 	}
 	return unknownHealth
 }

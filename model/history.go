@@ -98,13 +98,30 @@ const (
 	Unsubscribed Call = "unsubscribed"
 )
 
-// The operations on namespaces, which only scripted clients use (POST, DELETE and GET /nacos/v1/console/namespaces).
+// The operations on namespaces (POST, DELETE and GET /nacos/v1/console/namespaces).
 const (
 	// CreateNamespace and DeleteNamespace write the namespace of a Service.
 	CreateNamespace Call = "create-namespace"
 	DeleteNamespace Call = "delete-namespace"
 	// ListNamespaces reads the Names of the namespaces that were created.
 	ListNamespaces Call = "list-namespaces"
+)
+
+// The operations of a cluster's administrators.
+const (
+	// TransferLeader hands Raft's leadership to the node in Names, TakeSnapshot makes that node take a snapshot, and
+	// ConfirmMembers waits until the nodes in Names are the voters (POST /nacos/v1/core/ops/raft).
+	TransferLeader Call = "transfer-leader"
+	TakeSnapshot   Call = "take-snapshot"
+	ConfirmMembers Call = "confirm-members"
+	// SetSwitch sets a switch of the cluster, and ReadSwitch reads it (PUT and GET /nacos/v1/ns/operator/switches).
+	// The Metadata of Settings hold its name and value.
+	SetSwitch  Call = "set-switch"
+	ReadSwitch Call = "read-switch"
+	// SetProbe sets the kind of health check of a Service (PUT /nacos/v1/ns/cluster). SetHealth reports the health of
+	// an Instance that is not checked (PUT /nacos/v1/ns/health/instance).
+	SetProbe  Call = "set-probe"
+	SetHealth Call = "set-health"
 )
 
 // The operations on key-value stores and streams. Their arguments and results are in Record.Data.

@@ -5,6 +5,7 @@ import (
 	"net"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Instance is one provider of a service, as a client registers it and as a list shows it.
@@ -31,6 +32,25 @@ func (i Instance) Key() InstanceKey { return InstanceKey{IP: i.IP, Port: i.Port,
 
 // Address returns "ip:port".
 func (i Instance) Address() string { return net.JoinHostPort(i.IP, strconv.Itoa(i.Port)) }
+
+// The keys of the metadata with which an instance sets its own timeouts, in milliseconds.
+const (
+	UnhealthyAfterKey = "preserved.heart.beat.timeout"
+	RemovedAfterKey   = "preserved.ip.delete.timeout"
+)
+
+// Lease returns how long after its last heartbeat the instance asks to turn unhealthy, and to be removed. Each is 0 if
+// the metadata do not say.
+func (i Instance) Lease() (unhealthyAfter, removedAfter time.Duration) {
+	read := func(key string) time.Duration {
+		if i.Metadata[key] == "" {
+			return 0
+		}
+		millis, _ := strconv.ParseUint(i.Metadata[key], 10, 32) // 0 if it is no number
+		return time.Duration(millis) * time.Millisecond
+	}
+	return read(UnhealthyAfterKey), read(RemovedAfterKey)
+}
 
 // Compare orders keys by IP as text, port and cluster.
 func (k InstanceKey) Compare(other InstanceKey) int {

@@ -2,6 +2,9 @@ package model
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -31,6 +34,67 @@ type Variety struct {
 	// linearizably if ReadModes allows. It tries until it succeeds, even after Stop.
 	// It needs a persistent service.
 	CanaryAt time.Duration `json:"canary_at_ns,omitempty"`
+
+	// Rivals all write and read the same two persistent instances, each through one node. RivalPace is the mean time
+	// between two writes of one rival. 0 means DefaultPace.
+	Rivals    int           `json:"rivals,omitempty"`
+	RivalPace time.Duration `json:"rival_pace_ns,omitempty"`
+	// Batchers each keep a changing set of instances in an ephemeral service, with gRPC's batch registration.
+	Batchers int `json:"batchers,omitempty"`
+	// Ballast adds disabled instances to the batches of the first batcher, until they exceed 1 MiB.
+	Ballast bool `json:"ballast,omitempty"`
+	// Watchers adds subscribers of all services at every node. They stay to the end.
+	Watchers bool `json:"watchers,omitempty"`
+	// Maintenance is the mean time between two commands to Raft, such as a leadership transfer. 0 means none.
+	Maintenance time.Duration `json:"maintenance_ns,omitempty"`
+	// Administration adds a client that changes namespaces and a switch, and reads them at every node.
+	Administration bool `json:"administration,omitempty"`
+
+	// NewestAPI lets each client draw its version of the HTTP API, from 1 to this. 0 means 1.
+	NewestAPI int `json:"newest_api,omitempty"`
+	// GRPCShare is the share of each kind of client that uses gRPC although the load's protocol is HTTP.
+	GRPCShare float64 `json:"grpc_share,omitempty"`
+	// Retries lets each client draw when and where it repeats a failed request.
+	Retries bool `json:"retries,omitempty"`
+	// Leases lets each ephemeral client that sends heartbeats draw its own timeouts; see Instance.Lease.
+	Leases bool `json:"leases,omitempty"`
+	// Patches lets providers also override instances with partial updates and batches of metadata.
+	Patches bool `json:"patches,omitempty"`
+	// Probe is how the registry learns the health of Load.Servers. Empty means ProbeTCP.
+	Probe Probe `json:"probe,omitempty"`
+}
+
+// Probe is a kind of health check.
+type Probe string
+
+// The kinds of health checks.
+const (
+	// ProbeTCP connects. In an outage the server does not listen.
+	ProbeTCP Probe = "tcp"
+	// ProbeHTTP sends a request. In an outage the server still listens, and answers with an error.
+	ProbeHTTP Probe = "http"
+	// ProbeNone leaves it to the server to report its health. It always listens.
+	ProbeNone Probe = "none"
+)
+
+// Batcher begins the names of the clients of Variety.Batchers.
+const Batcher = "batcher-"
+
+// Mixed reports whether only some clients use gRPC, apart from scripted ones.
+func (l Load) Mixed() bool {
+	return l.Protocol != GRPC && (l.Variety.GRPCShare > 0 || l.Variety.Batchers > 0)
+}
+
+// ProtocolOf returns the protocol of a client that is not scripted. Variety.GRPCShare selects clients evenly by the
+// number at the end of their names. Clients that are named after a node, such as observer-n1, are never selected.
+func (l Load) ProtocolOf(client string) Protocol {
+	kind, share := strings.TrimRight(client, "0123456789"), l.Variety.GRPCShare
+	number, err := strconv.ParseFloat(client[len(kind):], 64)
+	selected := err == nil && !strings.HasSuffix(kind, "-n") && int(number*share) > int((number-1)*share)
+	if l.Protocol == GRPC || kind == Batcher || selected {
+		return GRPC
+	}
+	return HTTP
 }
 
 // DefaultPace leaves most services unchanged for longer than a change needs to reach every node.
@@ -42,8 +106,32 @@ const fastestPace = 10 * time.Millisecond
 // Shares reports whether there are clients of the shared services.
 func (v Variety) Shares() bool { return v.Providers > 0 }
 
+// NeedsNacos2 returns the name of a field that is set although Nacos 1.x lacks what it uses, or "".
+func (v Variety) NeedsNacos2() string {
+	switch {
+	case v.Batchers > 0:
+		return "batchers"
+	case v.GRPCShare > 0:
+		return "grpc_share"
+	case v.NewestAPI > 1:
+		return "newest_api"
+	case v.Patches:
+		return "patches"
+	case v.Probe == ProbeNone:
+		return "probe"
+	}
+	return ""
+}
+
+// AddsClients reports whether there are clients besides those of the rest of the load, and the canaries.
+func (v Variety) AddsClients() bool {
+	return v.hasClients() || v.Watchers || v.Maintenance > 0 || v.Administration
+}
+
 // hasClients reports whether any count of clients is set, even to an invalid value.
-func (v Variety) hasClients() bool { return v.Providers != 0 || v.Consumers != 0 || v.Operators != 0 }
+func (v Variety) hasClients() bool {
+	return v.Providers != 0 || v.Consumers != 0 || v.Operators != 0 || v.Rivals != 0 || v.Batchers != 0
+}
 
 // problems returns an error for each invalid field.
 func (v Variety) problems(l Load) (wrong fieldErrors) {
@@ -51,13 +139,17 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		wrong.add("variety."+field, "variety.%s %s", field, fmt.Sprintf(format, arguments...))
 	}
 	for _, kind := range []struct {
-		name  string
-		count int
-	}{{"providers", v.Providers}, {"consumers", v.Consumers}, {"operators", v.Operators}} {
+		name   string
+		count  int
+		shares bool
+	}{
+		{"providers", v.Providers, true}, {"consumers", v.Consumers, true}, {"operators", v.Operators, true},
+		{"rivals", v.Rivals, false}, {"batchers", v.Batchers, false},
+	} {
 		switch {
 		case kind.count < 0 || kind.count > MaxClients:
 			complain(kind.name, "must be 0 to %d, got %d", MaxClients, kind.count)
-		case kind.count > 0 && v.Providers == 0:
+		case kind.shares && kind.count > 0 && v.Providers == 0:
 			complain(kind.name, "is %d, so providers must be at least 1", kind.count)
 		}
 	}
@@ -75,6 +167,26 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 	}
 	if v.CanaryAt < 0 {
 		complain("canary_at", "must be 0 or more, got %v", v.CanaryAt)
+	}
+	for _, rule := range []struct {
+		field string
+		value any
+		valid bool
+		must  string
+	}{
+		{"rival_pace", v.RivalPace, v.RivalPace == 0 || v.RivalPace >= fastestPace, "be 0 or at least 10ms"},
+		{"maintenance", v.Maintenance, v.Maintenance == 0 || v.Maintenance >= fastestPace, "be 0 or at least 10ms"},
+		{"batchers", v.Batchers, v.Batchers <= 0 || l.EphemeralClients > 0, "be 0 without ephemeral_clients"},
+		{"ballast", v.Ballast, !v.Ballast || v.Batchers > 0, "be false without batchers"},
+		{"patches", v.Patches, !v.Patches || v.Shares(), "be false without providers"},
+		{"newest_api", v.NewestAPI, v.NewestAPI >= 0 && v.NewestAPI <= 3, "be 1, 2 or 3"},
+		{"grpc_share", v.GRPCShare, v.GRPCShare >= 0 && v.GRPCShare <= 1, "be 0 to 1"},
+		{"probe", v.Probe, slices.Contains([]Probe{"", ProbeTCP, ProbeHTTP, ProbeNone}, v.Probe),
+			"be tcp, http or none"},
+	} {
+		if !rule.valid {
+			complain(rule.field, "must %s, got %v", rule.must, rule.value)
+		}
 	}
 	if v.Shares() && l.BeatInterval <= 0 {
 		wrong.add("heartbeat_interval",

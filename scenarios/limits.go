@@ -202,6 +202,9 @@ func (s Scenario) tooManyCalls() []problem {
 	if variety.Shares() {
 		sources = append(sources, source{"load.variety.pace", times(busy, cmp.Or(variety.Pace, model.DefaultPace))})
 	}
+	sources = append(sources, source{"load.variety.maintenance", times(busy, variety.Maintenance)}, source{
+		"load.variety.rival_pace", float64(2*variety.Rivals) * times(busy, cmp.Or(variety.RivalPace, model.DefaultPace)),
+	})
 	for i, client := range l.Scripted {
 		for j, action := range client.Deeds {
 			sources = append(sources, source{fmt.Sprintf("load.scripted[%d].actions[%d].every", i, j),

@@ -300,6 +300,9 @@ func (s Scenario) problems() []problem {
 	if s.Load.Stop > s.Lasts {
 		complain("load.stop", "load: stops at %v, but the run lasts only %v", s.Load.Stop, s.Lasts)
 	}
+	if field := s.Load.Variety.NeedsNacos2(); field != "" && slices.Contains(s.Profiles, Nacos1) {
+		complain("load.variety."+field, "variety.%s needs the profile %s; remove it, or %s", field, Nacos2, Nacos1)
+	}
 	if at := s.Load.Variety.CanaryAt; at > 0 && at >= s.Lasts {
 		complain("load.variety.canary_at", "load: the canaries start at %v, but the run lasts only %v", at, s.Lasts)
 	}

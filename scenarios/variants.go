@@ -3,7 +3,6 @@ package scenarios
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"muster/checker"
 	"muster/model"
@@ -21,7 +20,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 		return s
 	}
 	if s.Load.Protocol != model.GRPC && protocol == model.GRPC {
-		s.Bounds = connectionBounds(s.Bounds)
+		s.Bounds = s.Bounds.OfConnections()
 	}
 	if s.Load.Protocol == model.GRPC && protocol != model.GRPC {
 		s.Bounds.UnhealthyAfter, s.Bounds.RemovedAfter, s.Bounds.ExpirySlack = 0, 0, 0
@@ -84,12 +83,4 @@ func byService(roles []Role) []Role {
 		}
 	}
 	return roles
-}
-
-// connectionBounds returns the bounds for instances tied to a connection. A connection silent for 20 s is noticed
-// within 3 s and has 5 s to answer. Its instances are then removed without turning unhealthy. Peers and views follow
-// within 1.7 s, or 4.7 s if a message was lost.
-func connectionBounds(bounds checker.Bounds) checker.Bounds {
-	bounds.UnhealthyAfter, bounds.RemovedAfter, bounds.ExpirySlack = 20*time.Second, 20*time.Second, 13*time.Second
-	return bounds
 }

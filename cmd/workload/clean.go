@@ -30,7 +30,7 @@ func (p process) clean(ctx context.Context, namespace string, log *slog.Logger) 
 	if p.driver != nil {
 		return p.cleanWithDriver(ctx, namespace, log)
 	}
-	registry, _, err := p.client(cleanTimeout)
+	registry, _, err := p.client(cleanTimeout, 1)
 	if err != nil {
 		return err
 	}

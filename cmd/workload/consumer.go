@@ -66,8 +66,8 @@ func (c *consumer) session(ctx context.Context) error {
 		mean = oneOf(c.random, time.Second/4, time.Second/2, time.Second)
 	}
 	for i, f := range subscriptions {
-		end, active := c.shared.active(time.Since(c.began) + c.jitter(mean)/time.Duration(len(subscriptions)))
-		if !active || !c.until(ctx, c.at(end)) {
+		end, working := active(c.shared.load, time.Since(c.began)+c.jitter(mean)/time.Duration(len(subscriptions)))
+		if !working || !c.until(ctx, c.at(end)) {
 			<-ctx.Done()
 			return nil
 		}
@@ -82,7 +82,7 @@ func (c *consumer) session(ctx context.Context) error {
 func (c *consumer) open(namespace string) (err error) {
 	node := c.random.IntN(len(c.nodes))
 	c.preferred = node
-	if c.shared.load.Protocol == model.GRPC && c.random.IntN(3) > 0 {
+	if c.shared.overGRPC(c.worker) && c.random.IntN(3) > 0 {
 		return c.shared.connect(c.worker, namespace, nil)
 	}
 	c.asking, err = c.shared.polling(c.worker, beating.Options{Steady: steadyPoll, Draw: func(int) int { return node }})
@@ -90,20 +90,20 @@ func (c *consumer) open(namespace string) (err error) {
 }
 
 // subscribe starts a subscription. Both kinds of client retry by themselves.
-func (c *consumer) subscribe(ctx context.Context, f *following) {
-	c.announce(model.Subscribed, f)
+func (w *worker) subscribe(ctx context.Context, f *following) {
+	w.announce(model.Subscribed, f)
 	pushed := func(node int, instances []model.Instance) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		if !f.ended {
-			c.learned(node, f.Service, f.ephemeral, instances)
+			w.learned(node, f.Service, f.ephemeral, instances)
 		}
 	}
-	if c.asking != nil {
-		c.asking.Subscribe(ctx, f.Service, f.filter.Clusters, func(u beating.Update) { pushed(u.Node, u.Instances) })
+	if w.asking != nil {
+		w.asking.Subscribe(ctx, f.Service, f.filter.Clusters, func(u beating.Update) { pushed(u.Node, u.Instances) })
 		return
 	}
-	c.connection.Subscribe(ctx, f.Service, f.filter.Clusters, func(u connected.Update) {
+	w.connection.Subscribe(ctx, f.Service, f.filter.Clusters, func(u connected.Update) {
 		pushed(u.Server, u.Instances)
 	})
 }
@@ -122,13 +122,13 @@ func (c *consumer) unsubscribe(ctx context.Context, f *following, orderly bool) 
 	}
 }
 
-func (c *consumer) announce(event model.Call, f *following) {
+func (w *worker) announce(event model.Call, f *following) {
 	record := model.Record{
-		Client: c.name, Phase: model.Event, Call: event, Service: f.Service, Ephemeral: f.ephemeral, Filter: f.filter,
+		Client: w.name, Phase: model.Event, Call: event, Service: f.Service, Ephemeral: f.ephemeral, Filter: f.filter,
 	}
-	if c.connection != nil {
-		node, _ := c.connection.Server()
-		record.Node = c.nodes[node]
+	if w.connection != nil {
+		node, _ := w.connection.Server()
+		record.Node = w.nodes[node]
 	}
-	c.history.print(record)
+	w.history.print(record)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +20,13 @@ const (
 	stayHeartbeats = 3
 	awayHeartbeats = 2
 )
+
+// leases are what clients draw from, with model.Variety.Leases.
+var leases = []map[string]string{
+	nil,
+	{model.UnhealthyAfterKey: "14000", model.RemovedAfterKey: "18000"},
+	{model.UnhealthyAfterKey: "25000", model.RemovedAfterKey: "40000"},
+}
 
 // ephemeralClient owns one ephemeral instance, like a process that provides a service. It registers the instance and
 // keeps it alive with heartbeats. It also queries the service and updates its own weight and metadata.
@@ -40,6 +48,8 @@ type ephemeralClient struct {
 	pace     time.Duration // mean time between operations
 	share    float64       // of queries among operations
 	leaves   bool          // it deregisters when it stops
+	// lease is metadata that all its writes have.
+	lease map[string]string
 
 	wanted     bool // the instance should be registered
 	registered bool // the client believes that it is
@@ -71,6 +81,9 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 	}
 	if load.Variety.Scopes {
 		c.instance.Cluster = oneOf(c.random, clusters...)
+	}
+	if load.Variety.Leases && load.ProtocolOf(w.name) == model.HTTP {
+		c.lease = oneOf(c.random, leases...)
 	}
 	c.pace = paceOf(load, clients)
 	// Spread the first registrations over at most one second, however slow the pace.
@@ -222,7 +235,7 @@ func (c *ephemeralClient) stayAlive(ctx context.Context) {
 		c.aliveAt = time.Now()
 	default:
 		c.moveOn()
-		c.aliveAt = time.Now().Add(retryDelay)
+		c.aliveAt = c.retryAt(retryDelay)
 	}
 }
 
@@ -234,7 +247,7 @@ func (c *ephemeralClient) register(ctx context.Context) {
 		c.stay(c.jitter(stayHeartbeats * c.interval))
 		return
 	}
-	c.aliveAt = time.Now().Add(retryDelay)
+	c.aliveAt = c.retryAt(retryDelay)
 }
 
 // deregister stops the heartbeats and makes one attempt. On failure it sets c.going, so that the caller retries.
@@ -340,4 +353,5 @@ func (c *ephemeralClient) operation(call model.Call) model.Record {
 func (c *ephemeralClient) renew() {
 	c.instance.Weight = float64(1 + c.random.IntN(10))
 	c.instance.Metadata = map[string]string{versionKey: fmt.Sprintf("%s-%d", c.name, c.number())}
+	maps.Copy(c.instance.Metadata, c.lease)
 }

@@ -49,6 +49,8 @@ type persistentClient struct {
 	owned   []slot
 	open    *openWrite
 	scopes  bool
+	// writeAt is when it writes again after it has abandoned a write.
+	writeAt time.Time
 	// rewriteAll is model.Load.RewriteAll.
 	rewriteAll bool
 	// onceAt is when the next write-once address is due, and oncePause the mean pause after that.
@@ -116,7 +118,7 @@ func (c *persistentClient) operate(ctx context.Context) {
 	switch read := c.random.Float64() < c.share; {
 	case c.open != nil && !time.Now().Before(c.open.againAt):
 		c.write(ctx, *c.open)
-	case c.open != nil || read:
+	case c.open != nil || read || time.Now().Before(c.writeAt):
 		c.query(ctx, c.service, false, c.reads[c.random.IntN(len(c.reads))])
 	default:
 		c.write(ctx, c.draw())
@@ -194,10 +196,14 @@ func (c *persistentClient) write(ctx context.Context, w openWrite) {
 			c.onceAt = time.Now().Add(firstBackoff)
 		}
 		return // it did not happen, and nothing is open
+	case c.retry.abandons:
+		c.owned[w.slot].quiet = time.Now().Add(settling)
+		c.writeAt = c.retryAt(0)
+		return
 	case c.open == nil:
 		w.operation.Repeats = number
 	}
-	w.againAt = time.Now().Add(w.backoff)
+	w.againAt = c.retryAt(w.backoff)
 	w.backoff = min(2*w.backoff, maxBackoff)
 	c.open = &w
 }

@@ -95,13 +95,15 @@ func (p process) run(parent context.Context, output io.Writer) (operations int, 
 	return operations, err
 }
 
+// joiner creates a worker, passes it to become, and adds the resulting actor. It does nothing after an error, or if
+// another process runs the client.
+type joiner func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error))
+
 // newActors creates all clients. It assigns services and nodes round robin, so that the clients of one service prefer
 // different nodes.
 func (p process) newActors(printer *history) (actors []actor, err error) {
 	began := time.Now()
 	clients := p.load.EphemeralClients + p.load.PersistentClients
-	// join creates a worker, passes it to become, and adds the resulting actor. It does nothing after an error, or if
-	// another process runs the client.
 	join := func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)) {
 		if err != nil || !p.runsClientsOf(preferred) {
 			return
@@ -136,7 +138,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	for i := range p.load.Subscribers {
 		join(fmt.Sprintf("s%d", i+1), i%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
 			s := newSubscriber(w, p.load, ephemeral[i%len(ephemeral)])
-			if p.load.Protocol == model.GRPC || p.driver != nil {
+			if p.overGRPC(w) || p.driver != nil {
 				return s, p.connect(w, s.service.Namespace, nil)
 			}
 			return s, s.overHTTP(p)
@@ -147,6 +149,14 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 			return newServer(w, p, i+1), nil
 		})
 	}
+	for i := range p.load.Variety.Batchers {
+		join(fmt.Sprint(model.Batcher, i+1), (i+1)%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+			b := newBatcher(w, p.load, i+1, ephemeral[i%len(ephemeral)])
+			return b, p.connect(w, b.service.Namespace, b.recordRedo)
+		})
+	}
+	persistent = append(persistent, p.joinRivals(join)...)
+	p.joinAdministrators(join)
 	if p.load.Variety.Shares() {
 		shared := p.shared()
 		shared.newActors(join)
@@ -155,17 +165,14 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	if p.load.Variety.CanaryAt > 0 && len(persistent) > 0 {
 		for i, n := range p.nodes {
 			join("canary-"+n.Name, i, p.load.Timeout, func(w *worker) (actor, error) {
-				read := model.ReadLinearizable
-				if modes := p.load.ReadModes; len(modes) > 0 && !slices.Contains(modes, read) {
-					read = modes[0]
-				}
-				return &canary{w, persistent[0], w.at(p.load.Variety.CanaryAt), read}, nil
+				return &canary{w, persistent[0], w.at(p.load.Variety.CanaryAt), strongestRead(p.load)}, nil
 			})
 		}
 	}
 	if p.load.Servers > 0 {
 		persistent = append(persistent, p.probed()...)
 	}
+	p.joinWatchers(join, ephemeral, persistent)
 	for _, script := range p.load.Scripted {
 		if err != nil || script.Node <= len(p.nodes) && !p.runsClientsOf(script.Node-1) {
 			continue
@@ -187,6 +194,14 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	return actors, err
 }
 
+// strongestRead returns ReadLinearizable, unless the load does not allow it.
+func strongestRead(load model.Load) model.ReadMode {
+	if modes := load.ReadModes; len(modes) > 0 && !slices.Contains(modes, model.ReadLinearizable) {
+		return modes[0]
+	}
+	return model.ReadLinearizable
+}
+
 // unserved records the failure of a background request. It ignores the warm-up, when nodes may not be up yet.
 func (p process) unserved(w *worker, node int, service model.Service, err error) {
 	if time.Now().Before(w.at(p.load.WarmUp)) {
@@ -200,9 +215,12 @@ func (p process) runsClientsOf(node int) bool {
 	return p.beside == "" || p.nodes[node].Name == p.beside
 }
 
-// connect gives a worker its own gRPC connection to a namespace, if the load uses gRPC.
+// overGRPC reports whether a client uses gRPC.
+func (p process) overGRPC(w *worker) bool { return p.load.ProtocolOf(w.name) == model.GRPC }
+
+// connect gives a worker its own gRPC connection to a namespace, if it uses gRPC.
 func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo) func(client.Answer)) error {
-	if p.load.Protocol != model.GRPC {
+	if !p.overGRPC(w) {
 		return nil
 	}
 	dial := p.dial
@@ -244,7 +262,8 @@ func (p process) named(name string) model.Service {
 // worker creates the state common to all clients. Each client has its own connections, like a separate process. It also
 // has its own random stream, so that one client never affects the draws of another.
 func (p process) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
-	registry, session, err := p.client(timeout)
+	habits := p.stream("habits of " + name)
+	registry, session, err := p.client(timeout, 1+habits.IntN(max(p.load.Variety.NewestAPI, 1)))
 	if err != nil {
 		return nil, err
 	}
@@ -253,6 +272,9 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 		w.nodes = append(w.nodes, n.Name)
 	}
 	w.registry, w.random, w.stopped = registry, p.stream(name), p.stopped
+	if p.load.Variety.Retries {
+		w.retry = oneOf(habits, retryPolicies...)
+	}
 	if p.driver != nil {
 		driven, err := p.connectDriver(timeout)
 		if err != nil {
@@ -278,7 +300,7 @@ func (p process) stream(name string) *rand.Rand {
 }
 
 // client returns a new HTTP client of the Nacos protocols, and its login session.
-func (p process) client(timeout time.Duration) (*client.Client, *login.Session, error) {
+func (p process) client(timeout time.Duration, api int) (*client.Client, *login.Session, error) {
 	session, err := login.New(login.Options{
 		Nodes: p.urls(), Name: p.access.Username, Password: p.access.Password, Timeout: loginTimeout, Dial: p.dial,
 		TLS: p.access.TLS,
@@ -287,7 +309,7 @@ func (p process) client(timeout time.Duration) (*client.Client, *login.Session, 
 		return nil, nil, err
 	}
 	registry, err := client.New(client.Config{
-		Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session, TLS: p.access.TLS,
+		Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session, TLS: p.access.TLS, API: api,
 	})
 	return registry, session, err
 }

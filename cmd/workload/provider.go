@@ -35,6 +35,8 @@ type offer struct {
 	instance model.Instance
 	// once is true if the instance is written only once.
 	once bool
+	// edited is true if its overrides are batches of metadata.
+	edited bool
 	// wanted is true if the instance should be registered.
 	wanted bool
 	// owed is the write that has not been acknowledged yet, or "".
@@ -48,7 +50,7 @@ type offer struct {
 func newProvider(w *worker, s shared, number int) *provider {
 	p := &provider{worker: w, shared: s, number: number, namespace: s.services[(number-1)%len(s.services)].Namespace}
 	services := s.services
-	if s.load.Protocol == model.GRPC {
+	if s.overGRPC(w) {
 		services = s.in(p.namespace)
 	}
 	for i, service := range services {
@@ -63,6 +65,7 @@ func newProvider(w *worker, s shared, number int) *provider {
 				Ephemeral: service.ephemeral,
 			},
 		}
+		o.edited = s.load.Variety.Patches && p.random.IntN(2) == 0
 		if first || o.once || p.random.IntN(2) == 0 {
 			p.redraw(o, fmt.Sprintf("%s-0.%d", p.name, i))
 			o.wanted, o.owed, o.due = true, model.Register, p.at(s.load.WarmUp+p.jitter(time.Second/2))
@@ -142,7 +145,7 @@ func (p *provider) maintain(ctx context.Context, o *offer) {
 	case errors.Is(answer.Err, client.ErrNotRegistered):
 		o.owed, o.due = model.Register, time.Now()
 	default:
-		o.due = time.Now().Add(retryDelay)
+		o.due = p.retryAt(retryDelay)
 	}
 }
 
@@ -150,7 +153,7 @@ func (p *provider) maintain(ctx context.Context, o *offer) {
 func (p *provider) follow(ctx context.Context, r round) {
 	mine := r.turn == p.number-1
 	if r.kind == restart {
-		if mine {
+		if mine && p.connection != nil {
 			p.restart()
 		}
 		return
@@ -193,6 +196,8 @@ func (p *provider) change(ctx context.Context, o *offer) {
 		p.write(ctx, o, model.Register)
 	case draw < 8:
 		p.write(ctx, o, model.Deregister)
+	case o.edited:
+		p.edit(ctx, o, version)
 	default:
 		override := o.instance
 		override.Weight, override.Enabled = drawWeight(p.random), p.random.IntN(4) > 0
@@ -200,15 +205,35 @@ func (p *provider) change(ctx context.Context, o *offer) {
 		override.Metadata = drawMetadata(p.random, version)
 		override.Metadata["override"] = version
 		delete(override.Metadata, versionKey)
-		p.send(ctx, o, model.Update, override)
+		if !p.shared.load.Variety.Patches {
+			p.send(ctx, o, model.Update, override)
+			return
+		}
+		p.conclude(o, model.Update, p.call(o.operation(model.Update, override), func(route client.Route) client.Answer {
+			return p.registry.Patch(ctx, route, o.service, override)
+		}))
 	}
+}
+
+// edit sets or removes one key of the operator's metadata. Nothing else overrides the instance, so the effect is that
+// of an update with the default weight, and is recorded as such.
+func (p *provider) edit(ctx context.Context, o *offer, version string) {
+	sent, remove := o.instance, p.random.IntN(3) == 0
+	sent.Weight, sent.Enabled, sent.Metadata = 1, true, map[string]string{"override": version}
+	effect := sent
+	if remove {
+		effect.Metadata = nil
+	}
+	p.conclude(o, model.Update, p.call(o.operation(model.Update, effect), func(route client.Route) client.Answer {
+		return p.registry.EditMetadata(ctx, route, o.service, sent, remove)
+	}))
 }
 
 // redraw gives an instance new random content. It may be unhealthy only where no heartbeat would change that.
 func (p *provider) redraw(o *offer, version string) {
 	i := &o.instance
 	i.Weight, i.Enabled, i.Metadata = drawWeight(p.random), p.random.IntN(6) > 0, drawMetadata(p.random, version)
-	i.Healthy = i.Ephemeral && (p.shared.load.Protocol != model.GRPC || p.random.IntN(4) > 0)
+	i.Healthy = i.Ephemeral && (!p.shared.overGRPC(p.worker) || p.random.IntN(4) > 0)
 }
 
 // write registers or deregisters an instance, and schedules what follows.
@@ -216,7 +241,7 @@ func (p *provider) write(ctx context.Context, o *offer, call model.Call) {
 	o.wanted = call == model.Register
 	switch {
 	case p.send(ctx, o, call, o.instance).Outcome != model.OK:
-		o.owed, o.due = call, time.Now().Add(retryDelay)
+		o.owed, o.due = call, p.retryAt(retryDelay)
 	case o.wanted && o.instance.Ephemeral:
 		o.owed, o.due = "", time.Now().Add(p.shared.load.BeatInterval)
 	default:
@@ -224,9 +249,13 @@ func (p *provider) write(ctx context.Context, o *offer, call model.Call) {
 	}
 }
 
-// send performs an operation on an instance. After a failure the provider prefers the next node.
+// send performs an operation on an instance.
 func (p *provider) send(ctx context.Context, o *offer, call model.Call, instance model.Instance) client.Answer {
-	answer := p.ask(ctx, p.preferred, o.operation(call, instance))
+	return p.conclude(o, call, p.ask(ctx, p.preferred, o.operation(call, instance)))
+}
+
+// conclude takes note of an answer, and returns it. After a failure the provider prefers the next node.
+func (p *provider) conclude(o *offer, call model.Call, answer client.Answer) client.Answer {
 	if answer.Outcome == model.Unknown && call != model.Heartbeat {
 		o.settled = time.Now().Add(settling)
 	}

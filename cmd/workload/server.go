@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -18,6 +19,8 @@ type server struct {
 	services []model.Service
 	outages  []model.Outage
 	listener net.Listener
+	// failing is set during an outage in which it still listens.
+	failing atomic.Bool
 }
 
 func newServer(w *worker, p process, number int) *server {
@@ -34,6 +37,10 @@ func newServer(w *worker, p process, number int) *server {
 // work listens, registers, and then goes through the outages.
 func (s *server) work(ctx context.Context) {
 	if !s.until(ctx, s.at(s.process.load.WarmUp)) || !s.start(ctx) || !s.register(ctx) {
+		return
+	}
+	if checker := healthCheckers[s.process.load.Variety.Probe]; checker != "" {
+		s.workChecked(ctx, checker)
 		return
 	}
 	for _, outage := range s.outages {
@@ -67,19 +74,23 @@ func (s *server) start(ctx context.Context) bool {
 	}
 	at := s.listener.Addr().(*net.TCPAddr)
 	s.instance.IP, s.instance.Port = at.IP.String(), at.Port
-	go acceptAndClose(s.listener)
+	go s.accept(s.listener)
 	s.recordEvent(model.ServerListens)
 	return true
 }
 
-// acceptAndClose accepts connections and closes them at once.
-func acceptAndClose(listener net.Listener) {
+// accept accepts connections. It closes them at once, unless health checks use HTTP.
+func (s *server) accept(listener net.Listener) {
 	for {
 		connection, err := listener.Accept()
 		if err != nil {
 			return
 		}
-		connection.Close()
+		if s.process.load.Variety.Probe == model.ProbeHTTP {
+			go s.answer(connection)
+		} else {
+			connection.Close()
+		}
 	}
 }
 

@@ -67,9 +67,7 @@ func (s shared) in(namespace string) []sharedService {
 }
 
 // newActors creates the clients of the shared services; see process.newActors.
-func (s shared) newActors(
-	join func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)),
-) {
+func (s shared) newActors(join joiner) {
 	variety := s.load.Variety
 	for i := range variety.Providers {
 		join(fmt.Sprintf("provider-%d", i+1), i%len(s.nodes), s.load.Timeout, func(w *worker) (actor, error) {
@@ -102,11 +100,11 @@ func (s shared) pace() time.Duration { return cmp.Or(s.load.Variety.Pace, model.
 
 // active returns the first time at or after at that is outside the quiet phase, and reports whether clients still work
 // then. Both times count from the start of the workload.
-func (s shared) active(at time.Duration) (time.Duration, bool) {
-	if v := s.load.Variety; v.QuietFrom <= at && at < v.QuietFrom+v.QuietFor {
+func active(load model.Load, at time.Duration) (time.Duration, bool) {
+	if v := load.Variety; v.QuietFrom <= at && at < v.QuietFrom+v.QuietFor {
 		at = v.QuietFrom + v.QuietFor
 	}
-	return at, s.load.Stop == 0 || at < s.load.Stop
+	return at, load.Stop == 0 || at < load.Stop
 }
 
 // round is a change of one shared service.
@@ -141,13 +139,13 @@ func (s shared) rounds() iter.Seq[round] {
 	return func(yield func(round) bool) {
 		random := s.stream("rounds")
 		for at := s.load.WarmUp + 2*time.Second; ; {
-			next, active := s.active(at)
+			next, working := active(s.load, at)
 			for _, service := range s.services {
 				if next > at && service.transient && !yield(round{at: at, kind: drain, service: service.Service}) {
 					return
 				}
 			}
-			if !active || !yield(s.drawRound(random, next)) {
+			if !working || !yield(s.drawRound(random, next)) {
 				return
 			}
 			at = next + time.Duration(random.ExpFloat64()*float64(s.pace()))
@@ -158,7 +156,7 @@ func (s shared) rounds() iter.Seq[round] {
 func (s shared) drawRound(random *rand.Rand, at time.Duration) round {
 	service := oneOf(random, s.services...)
 	kind := oneOf(random, single, single, single, single, single, burst, burst, drain, restart, contest)
-	if kind == drain && !service.transient || kind == restart && s.load.Protocol != model.GRPC {
+	if kind == drain && !service.transient || kind == restart && s.load.Protocol != model.GRPC && !s.load.Mixed() {
 		kind = single
 	}
 	return round{at: at, kind: kind, service: service.Service, turn: random.IntN(s.load.Variety.Providers)}

@@ -53,6 +53,9 @@ type worker struct {
 	// preferred is the index of the node that gets all writes and most reads.
 	preferred int
 	avoided   map[place]time.Time
+	// retry is how it repeats requests. failures counts those that failed at preferred nodes since the last success.
+	retry    retryPolicy
+	failures int
 }
 
 // place is a node and a read mode. An isolated node may answer local reads but not linearizable ones.
@@ -132,10 +135,33 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 		listed, answer = overHTTP(ctx, w.registry, client.Only(node), operation)
 	}
 	complete(model.Record{Instances: listed}, answer)
+	if answer.Outcome == model.OK && operation.Instance != nil {
+		w.failures = 0
+	}
 	if w.balancer != nil {
 		w.balancer.answered(node, answer)
 	}
 	return answer
+}
+
+// call records an operation without results, which send performs over HTTP at the preferred node.
+func (w *worker) call(operation model.Record, send func(client.Route) client.Answer) client.Answer {
+	complete := w.invoke(w.preferred, operation)
+	answer := send(client.Only(w.preferred))
+	complete(model.Record{}, answer)
+	return answer
+}
+
+// every calls act after random pauses of a mean length, from the end of the warm-up until the clients stop. It leaves
+// out the quiet phase.
+func (w *worker) every(ctx context.Context, load model.Load, mean time.Duration, act func()) {
+	for {
+		at, working := active(load, max(time.Since(w.began), load.WarmUp)+w.jitter(mean))
+		if !working || !w.until(ctx, w.at(at)) || w.mustStop() {
+			return
+		}
+		act()
+	}
 }
 
 // recordRedo records the invocation of a redo, and returns the function that records its completion.
@@ -235,9 +261,6 @@ func overConnection(
 	listing, answer := connection.List(ctx, operation.Service, operation.Read)
 	return listing.Instances, answer
 }
-
-// moveOn prefers the next node from now on.
-func (w *worker) moveOn() { w.preferred = (w.preferred + 1) % len(w.nodes) }
 
 // query lists a service. Half of the reads go to the preferred node, so that the client reads its own writes. The rest
 // go to a random node, so that nodes that accept no writes are still read. A client with a session reads at the

@@ -45,6 +45,8 @@ type Config struct {
 	Session *login.Session
 	// TLS, if not nil, is used for all nodes. Their URLs must then start with https://.
 	TLS *tls.Config
+	// API is the version of the HTTP API: 1, 2 or 3. 0 means 1. A call that the version lacks uses an earlier one.
+	API int
 }
 
 // Client calls one registry cluster. It shares no connections with other clients. It is safe for concurrent use.
@@ -52,6 +54,7 @@ type Client struct {
 	nodes     []string
 	timeout   time.Duration
 	agent     string
+	api       int
 	session   *login.Session
 	transport *http.Transport
 }
@@ -65,6 +68,9 @@ func New(config Config) (*Client, error) {
 		return nil, fmt.Errorf("client timeout %v: must be positive", config.Timeout)
 	}
 	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
+	if c.api = cmp.Or(config.API, 1); c.api < 1 || c.api > 3 {
+		return nil, fmt.Errorf("API version %d: must be 1, 2 or 3", config.API)
+	}
 	scheme := "http"
 	if config.TLS != nil {
 		scheme = "https"
@@ -75,7 +81,7 @@ func New(config Config) (*Client, error) {
 			strings.Trim(base.Path, "/") != "" || base.RawQuery != "" {
 			return nil, fmt.Errorf("node %q: must be a base URL such as %s://10.0.0.1:8848", node, scheme)
 		}
-		c.nodes = append(c.nodes, scheme+"://"+base.Host+apiPrefix)
+		c.nodes = append(c.nodes, scheme+"://"+base.Host)
 	}
 	dial := config.Dial
 	if dial == nil {
@@ -140,8 +146,10 @@ type request struct {
 	method     string
 	path       string
 	parameters url.Values
-	// console is set if path is relative to the console's API instead of the naming API.
-	console bool
+	// prefix precedes path. Empty means apiPrefix.
+	prefix string
+	// body, if not empty, is sent as JSON.
+	body string
 	// write is set if the request may change something.
 	write bool
 	// accept parses and validates the body of a 2xx response.
@@ -194,19 +202,18 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	var wire wire
 	// Parameters always go into the query. Nacos 1.4 ignores the form of a POST, and a forwarding node fails on the
 	// body of a DELETE.
-	base := c.nodes[node]
-	if r.console {
-		base = strings.TrimSuffix(base, apiPrefix) + consolePrefix
-	}
-	target := base + r.path + "?" + r.parameters.Encode()
+	target := c.nodes[node] + cmp.Or(r.prefix, apiPrefix) + r.path + "?" + r.parameters.Encode()
 	if token != "" { // as in the SDKs; r-nacos does not take it as a bearer token
 		target += "&accessToken=" + url.QueryEscape(token)
 	}
-	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, nil)
+	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, strings.NewReader(r.body))
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}
 	}
 	httpRequest.Header.Set("User-Agent", c.agent)
+	if r.body != "" {
+		httpRequest.Header.Set("Content-Type", "application/json")
+	}
 	// Use the transport directly, not an http.Client: this protocol has no redirects or cookies.
 	response, err := c.transport.RoundTrip(httpRequest)
 	if err != nil {

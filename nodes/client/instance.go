@@ -24,20 +24,59 @@ const (
 func (c *Client) Register(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	parameters := describe(service, instance)
 	parameters.Set("healthy", strconv.FormatBool(instance.Healthy))
-	return c.call(ctx, route, write(http.MethodPost, "/instance", parameters))
+	return c.call(ctx, route, c.versioned(v3Client, write(http.MethodPost, "/instance", parameters)))
 }
 
 // Update sets an instance's weight, enabled flag and metadata as an operator. They override the registered values from
 // then on (InstanceController.update).
 func (c *Client) Update(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
-	return c.call(ctx, route, write(http.MethodPut, "/instance", describe(service, instance)))
+	return c.call(ctx, route, c.versioned(v3Admin, write(http.MethodPut, "/instance", describe(service, instance))))
+}
+
+// Patch is like Update, but fails if the node does not have the instance (InstanceController.patch).
+func (c *Client) Patch(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
+	r := write(http.MethodPatch, "/instance", describe(service, instance))
+	if c.api == 3 {
+		r = c.versioned(v3Admin, write(http.MethodPut, "/instance/partial", r.parameters))
+	}
+	return c.call(ctx, route, r)
+}
+
+// EditMetadata adds the instance's metadata to the operator's metadata of that instance, or removes their keys. It
+// fails with ErrNotRegistered if the node does not list the instance (InstanceController.batchUpdateInstanceMetadata).
+func (c *Client) EditMetadata(
+	ctx context.Context, route Route, service model.Service, instance model.Instance, remove bool,
+) Answer {
+	targets, _ := json.Marshal([]map[string]any{{ // these types always marshal
+		"ip": instance.IP, "port": instance.Port, "clusterName": instance.Cluster, "ephemeral": instance.Ephemeral,
+	}})
+	r := write(http.MethodPut, "/instance/metadata/batch", url.Values{
+		"namespaceId": {service.Namespace}, "serviceName": {service.GroupedName()},
+		"instances": {string(targets)}, "metadata": {encodeMetadata(instance.Metadata)},
+	})
+	if remove {
+		r.method = http.MethodDelete
+	}
+	r.accept = func(body []byte) error {
+		var answer struct {
+			Updated []string `json:"updated"`
+		}
+		if err := json.Unmarshal(body, &answer); err != nil || answer.Updated == nil {
+			return fmt.Errorf("the answer must be an object with the list updated, got %s", quote(body))
+		}
+		if len(answer.Updated) == 0 {
+			return ErrNotRegistered
+		}
+		return nil
+	}
+	return c.call(ctx, route, c.versioned(v3Admin, r))
 }
 
 // Deregister removes an instance. It succeeds even if there was none (InstanceController.deregister).
 func (c *Client) Deregister(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
 	parameters := address(service, instance)
 	parameters.Set("ephemeral", strconv.FormatBool(instance.Ephemeral))
-	return c.call(ctx, route, write(http.MethodDelete, "/instance", parameters))
+	return c.call(ctx, route, c.versioned(v3Client, write(http.MethodDelete, "/instance", parameters)))
 }
 
 // Beat sends a light heartbeat, which only names the instance, as the SDKs do (InstanceController.beat). For an unknown
@@ -55,6 +94,13 @@ func (c *Client) BeatTold(
 	r.accept = func(body []byte) (err error) {
 		interval, err = acceptBeat(body)
 		return err
+	}
+	switch c.api {
+	case 2: // with the parameters and the answer of version 1
+		r.prefix = v2Prefix
+	case 3:
+		r.parameters.Set("heartBeat", "true")
+		r = c.versioned(v3Client, write(http.MethodPost, "/instance", r.parameters))
 	}
 	answer = c.call(ctx, route, r)
 	return interval, answer

@@ -71,13 +71,14 @@ func (c *Client) list(
 	ctx context.Context, route Route, service model.Service, parameters url.Values,
 ) (Listing, Answer) {
 	var listing Listing
-	answer := c.call(ctx, route, request{
+	r := request{
 		method: http.MethodGet, path: "/instance/list", parameters: parameters,
 		accept: func(body []byte) (err error) {
 			listing, err = ParseListing(body, service)
 			return err
 		},
-	})
+	}
+	answer := c.call(ctx, route, c.versionedList(service, r))
 	return listing, answer
 }
 

@@ -27,7 +27,7 @@ func (c *Client) DeleteNamespace(ctx context.Context, route Route, id string) An
 // then unknown.
 func writeNamespace(method string, parameters url.Values) request {
 	return request{
-		method: method, console: true, path: "/namespaces", parameters: parameters, write: true,
+		method: method, prefix: consolePrefix, path: "/namespaces", parameters: parameters, write: true,
 		accept: func(body []byte) error {
 			if string(body) != "true" {
 				return fmt.Errorf("the answer must be \"true\", got %s", quote(body))
@@ -41,7 +41,7 @@ func writeNamespace(method string, parameters url.Values) request {
 func (c *Client) ListNamespaces(ctx context.Context, route Route) ([]string, Answer) {
 	var ids []string
 	answer := c.call(ctx, route, request{
-		method: http.MethodGet, console: true, path: "/namespaces",
+		method: http.MethodGet, prefix: consolePrefix, path: "/namespaces",
 		accept: func(body []byte) error {
 			var listed struct {
 				Data []struct {

@@ -15,21 +15,24 @@ import (
 
 // CreateService creates an empty persistent service. It fails if the service exists (ServiceController.create).
 func (c *Client) CreateService(ctx context.Context, route Route, service model.Service) Answer {
-	return c.call(ctx, route, write(http.MethodPost, "/service", nameService(service)))
+	r := write(http.MethodPost, "/service", nameService(service))
+	return c.call(ctx, route, c.versioned(v3Admin, r))
 }
 
 // CreateServiceWith is like CreateService for a service with settings.
 func (c *Client) CreateServiceWith(
 	ctx context.Context, route Route, service model.Service, settings model.ServiceSettings,
 ) Answer {
-	return c.call(ctx, route, write(http.MethodPost, "/service", describeService(service, settings)))
+	r := write(http.MethodPost, "/service", describeService(service, settings))
+	return c.call(ctx, route, c.versioned(v3Admin, r))
 }
 
 // UpdateService replaces the settings of a service. It fails if the service does not exist (ServiceController.update).
 func (c *Client) UpdateService(
 	ctx context.Context, route Route, service model.Service, settings model.ServiceSettings,
 ) Answer {
-	return c.call(ctx, route, write(http.MethodPut, "/service", describeService(service, settings)))
+	r := write(http.MethodPut, "/service", describeService(service, settings))
+	return c.call(ctx, route, c.versioned(v3Admin, r))
 }
 
 // DescribeService returns the settings of a service. It fails if the service does not exist
@@ -38,7 +41,7 @@ func (c *Client) DescribeService(
 	ctx context.Context, route Route, service model.Service,
 ) (model.ServiceSettings, Answer) {
 	var settings model.ServiceSettings
-	answer := c.call(ctx, route, request{
+	answer := c.call(ctx, route, c.versioned(v3Admin, request{
 		method: http.MethodGet, path: "/service", parameters: nameService(service),
 		accept: func(body []byte) error {
 			var described struct {
@@ -51,13 +54,14 @@ func (c *Client) DescribeService(
 			settings = model.ServiceSettings{ProtectThreshold: *described.Threshold, Metadata: described.Metadata}
 			return nil
 		},
-	})
+	}))
 	return settings, answer
 }
 
 // DeleteService removes a service. It fails if the service has instances or does not exist (ServiceController.remove).
 func (c *Client) DeleteService(ctx context.Context, route Route, service model.Service) Answer {
-	return c.call(ctx, route, write(http.MethodDelete, "/service", nameService(service)))
+	r := write(http.MethodDelete, "/service", nameService(service))
+	return c.call(ctx, route, c.versioned(v3Admin, r))
 }
 
 func nameService(service model.Service) url.Values {

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -29,7 +30,7 @@ type Space struct {
 	Ignored []checker.Property
 	// Preempting says which cases have preemption. A hunt has none unless its Draw lists that kind.
 	Preempting scenarios.Preempting
-	// lacks lists the optional flags that the node does not know. Open detects them.
+	// lacks lists the optional flags and the offers that the node does not have. Open detects them.
 	lacks []string
 	// otherNode is set by Open if the nodes do not run muster's own program.
 	otherNode bool
@@ -42,10 +43,11 @@ const (
 	membersFlag  = "--members-file"
 )
 
-// What a usage may need besides flags.
+// What a usage may need besides flags and offers.
 const (
 	nacosAPI      = "Nacos's API"
 	serviceRoutes = "the routes of services"
+	someGRPC      = "clients that may use gRPC"
 	anyProfile    = "a free choice of the profile"
 	anyProtocol   = "a free choice of the protocol"
 )
@@ -53,15 +55,18 @@ const (
 // has reports whether the space offers all that is needed.
 func (s Space) has(needs ...string) bool {
 	return !slices.ContainsFunc(needs, func(need string) bool {
+		if s.Registry != nil { // a driver offers only the basic calls
+			return true
+		}
 		switch need {
-		case nacosAPI:
-			return s.Registry != nil
+		case someGRPC:
+			return s.Protocol == model.HTTP
 		case serviceRoutes:
-			return s.Registry != nil || slices.Contains(s.Ignored, checker.Services)
+			return slices.Contains(s.Ignored, checker.Services)
 		case anyProfile:
-			return s.Registry != nil || s.Profile != "" || s.Protocol == model.GRPC
+			return s.Profile != "" || s.Protocol == model.GRPC
 		case anyProtocol:
-			return s.Registry != nil || s.Protocol != ""
+			return s.Protocol != ""
 		}
 		return slices.Contains(s.lacks, need)
 	})
@@ -164,6 +169,9 @@ func newCase(random *rand.Rand) Case {
 func (c *Case) schedule() {
 	load, bounds := c.load(), checker.DefaultBounds()
 	due := max(c.settled(), load.Stop+time.Second, load.Variety.CanaryAt)
+	if load.Variety.Leases {
+		bounds.RemovedAfter += 10 * time.Second // the longest that clients draw
+	}
 	for _, silence := range load.Silences {
 		due = max(due, max(silence.From, c.settled())+bounds.RemovedAfter+bounds.ExpirySlack/2)
 	}
@@ -175,12 +183,17 @@ func (c *Case) schedule() {
 		load.ObserveInterval *= 2
 	}
 	load.OperationsPerSecond = min(load.OperationsPerSecond, c.highestRate())
+	fastest := time.Duration(2000*float64(load.Variety.Rivals)/c.highestRate()) * time.Millisecond
+	load.Variety.RivalPace = max(load.Variety.RivalPace, fastest)
 }
 
 // highestRate returns the operations per second that the case can afford.
 func (c *Case) highestRate() float64 {
 	operations := 800.0
 	if c.provides() {
+		operations /= 2
+	}
+	if c.variety().Rivals > 0 && c.load().PersistentClients > 0 {
 		operations /= 2
 	}
 	return math.Ceil(operations / (c.load().Stop - warmUp).Seconds())
@@ -192,7 +205,7 @@ func (c *Case) duringFaults(random *rand.Rand) time.Duration {
 }
 
 // afterFaults draws a time during the recovery, or soon after it.
-func (c *Case) afterFaults(random *rand.Rand) time.Duration { return c.Until + seconds(random, 1, 25) }
+func (c *Case) afterFaults(random *rand.Rand) time.Duration { return c.Until + seconds(random, 8, 26) }
 
 // startWith adds arguments to the nodes' command line.
 func (c *Case) startWith(arguments ...string) {
@@ -239,18 +252,20 @@ func (c *Case) nacos1() bool      { return slices.Contains(c.Scenario.Profiles, 
 func (c *Case) nacos2() bool      { return !c.nacos1() }
 func (c *Case) heartbeats() bool  { return c.load().EphemeralClients > 0 }
 func (c *Case) fallsSilent() bool { return len(c.load().Silences) > 0 }
+func (c *Case) batches() bool     { return c.variety().Batchers > 0 }
+func (c *Case) logsIn() bool      { return c.Scenario.Cluster.Accounts != nil }
 func (c *Case) probes() bool      { return c.load().Servers > 0 }
-func (c *Case) writes() bool      { return c.Scenario.Load.PersistentClients > 0 || c.shares() }
-func (c *Case) provides() bool    { return c.Scenario.Load.EphemeralClients > 0 || c.shares() }
-func (c *Case) shares() bool      { return c.Scenario.Load.Variety.Shares() }
+func (c *Case) writes() bool {
+	return c.Scenario.Load.PersistentClients+c.variety().Rivals > 0 || c.shares()
+}
+func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 || c.shares() }
+func (c *Case) shares() bool   { return c.Scenario.Load.Variety.Shares() }
 
 // rate returns about how many operations the clients do in a second.
 func (c *Case) rate() float64 {
-	load := c.Scenario.Load
-	if c.shares() {
-		return load.OperationsPerSecond + float64(load.Variety.Providers)/load.Variety.Pace.Seconds()
-	}
-	return load.OperationsPerSecond
+	v := c.variety()
+	return c.load().OperationsPerSecond + float64(v.Providers)/cmp.Or(v.Pace, model.DefaultPace).Seconds() +
+		float64(2*v.Rivals)/cmp.Or(v.RivalPace, model.DefaultPace).Seconds()
 }
 
 // traffic names the part of the registry that the clients use most.
@@ -282,9 +297,15 @@ func (c *Case) waits() [4]bool {
 // cost estimates the work of a run, in requests. Unlike a measured time, it is the same on every computer.
 func (c *Case) cost() float64 {
 	load, nodes := c.Scenario.Load, float64(c.Scenario.Cluster.Nodes)
-	services := float64(load.EphemeralServices + load.PersistentServices + load.Servers/2)
+	services := float64(load.EphemeralServices + load.PersistentServices + load.Servers/2 + min(load.Variety.Rivals, 1))
 	if c.shares() {
 		services += 10 // five are observed, and about as many are audited
+	}
+	if load.Variety.Watchers {
+		services *= 1.3
+	}
+	if load.Variety.Ballast {
+		services += 10
 	}
 	idle := nodes * (1 + services/load.ObserveInterval.Seconds())
 	return idle*c.Scenario.Lasts.Seconds() + c.rate()*(load.Stop-load.WarmUp-load.Variety.QuietFor).Seconds()*nodes/2

@@ -23,6 +23,8 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		switch {
 		case kind == run.KindBitRot:
 			return false // a node may silently lose its last record, or never start again
+		case kind.Family() == run.ClockFamily && c.logsIn():
+			return false // tokens expire by the wall clock
 		case kind == run.KindWipeDisk && s.otherNode:
 			return false // Raft itself promises nothing; muster's node votes again only as a new member
 		case kind == run.KindWrongMembers && (s.otherNode || c.provides()),

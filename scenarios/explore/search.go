@@ -89,7 +89,7 @@ func (s Space) Validate() error {
 // thirdParty reports whether the nodes run a released server, which has its own flags.
 func (s Space) thirdParty() bool { return s.Registry != nil || s.Hunt != nil }
 
-// lacking returns the optional flags that the node refuses.
+// lacking returns the optional flags that the node refuses, and the offers that it does not have.
 func lacking(ctx context.Context, programs *simulated.Programs) (flags []string, err error) {
 	for _, trial := range []scenarios.Scenario{
 		{Cluster: scenarios.Cluster{Arguments: []string{profileFlag, string(scenarios.Nacos1)}}},
@@ -108,7 +108,11 @@ func lacking(ctx context.Context, programs *simulated.Programs) (flags []string,
 				flag, line)
 		}
 	}
-	return flags, nil
+	if programs.OwnNode() {
+		return flags, nil
+	}
+	offers, err := unoffered(ctx, programs)
+	return append(flags, offers...), err
 }
 
 // Close releases the folder.
@@ -117,7 +121,7 @@ func (s *Search) Close() error { return s.corpus.Close() }
 // Progress returns the search's statistics. They are valid until the search continues.
 func (s *Search) Progress() Progress { return s.corpus.progress() }
 
-// Lacks returns the optional flags that the node does not know. The search leaves out what needs them.
+// Lacks returns the optional flags and parts of the API that the node lacks. The search leaves out what needs them.
 func (s *Search) Lacks() []string {
 	if s.options.Space.thirdParty() {
 		return nil // such a server is not expected to know any

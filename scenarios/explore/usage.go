@@ -37,7 +37,7 @@ var usages = []usage{
 	{name: "standing fault", percent: 100 / standingEvery, add: (*Case).drawStanding,
 		in: func(c *Case) bool { return c.Standing != nil }},
 
-	{name: "writers", percent: 45, add: writers, in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
+	{name: "writers", percent: 40, add: writers, in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
 	{name: "providers", percent: 50, add: providers, in: (*Case).heartbeats},
 	{name: "shared services", percent: 28, needs: []string{serviceRoutes}, add: sharedServices, in: (*Case).shares},
 	{name: "consumers", percent: 70, fits: (*Case).shares, add: consumers,
@@ -45,11 +45,35 @@ var usages = []usage{
 	{name: "operators", percent: 70, fits: (*Case).shares, add: operators,
 		in: func(c *Case) bool { return c.variety().Operators > 0 }},
 	{name: "servers", percent: 20, needs: []string{nacosAPI}, add: servers, in: (*Case).probes},
+	{name: "rivals", percent: 30, needs: []string{nacosAPI}, add: rivals,
+		in: func(c *Case) bool { return c.variety().Rivals > 0 }},
+	{name: "batches", percent: 35, needs: []string{someGRPC, batchRequests}, add: batchers, in: (*Case).batches,
+		fits: func(c *Case) bool { return c.nacos2() && c.heartbeats() }},
+	option("ballast", 25, (*Case).batches, func(v *model.Variety) *bool { return &v.Ballast }, largeBatches),
+	{name: "watchers", percent: 50, needs: []string{serviceRoutes}, add: watchers,
+		in: func(c *Case) bool { return c.variety().Watchers }},
+	{name: "maintenance", percent: 25, needs: []string{raftRoute}, add: maintenance,
+		in: func(c *Case) bool { return c.variety().Maintenance > 0 }},
+	{name: "administration", percent: 20, needs: []string{serviceRoutes, switchRoutes}, add: administration,
+		in: func(c *Case) bool { return c.variety().Administration }},
 
 	{name: "gRPC", percent: 35, needs: []string{anyProtocol}, fits: (*Case).nacos2, add: overGRPC,
 		in: func(c *Case) bool { return c.load().Protocol == model.GRPC }},
-	{name: "scopes", percent: 70, add: func(c *Case, _ *rand.Rand) { c.variety().Scopes = true },
-		in: func(c *Case) bool { return c.variety().Scopes }},
+	{name: "mixed protocols", percent: 45, needs: []string{anyProtocol, grpcRequests}, add: mixedProtocols,
+		fits: func(c *Case) bool { return c.nacos2() && c.load().Protocol != model.GRPC },
+		in:   func(c *Case) bool { return c.variety().GRPCShare > 0 }},
+	api(2, 25, version2),
+	api(3, 45, version2, version3),
+	option("scopes", 70, nil, func(v *model.Variety) *bool { return &v.Scopes }),
+	option("retries", 50, nil, func(v *model.Variety) *bool { return &v.Retries }, nacosAPI),
+	option("leases", 35, func(c *Case) bool { return c.heartbeats() && c.load().Protocol != model.GRPC },
+		func(v *model.Variety) *bool { return &v.Leases }, ownTimeouts),
+	option("patches", 50, func(c *Case) bool { return c.shares() && c.nacos2() },
+		func(v *model.Variety) *bool { return &v.Patches }, patchRoutes),
+	probe(model.ProbeHTTP, 40, (*Case).probes, httpChecks),
+	probe(model.ProbeNone, 20, func(c *Case) bool { return c.probes() && c.nacos2() }, manualHealth),
+	{name: "logins", percent: 12, needs: []string{loginRoute}, fits: (*Case).heals, add: logins,
+		in: (*Case).logsIn},
 	{name: "short timeouts", percent: 50, fits: func(c *Case) bool { return !c.provides() }, add: shortTimeouts,
 		in: func(c *Case) bool { return c.load().Timeout < usualTimeout }},
 	{name: "early stop", percent: 35, fits: (*Case).heals, add: earlyStop,
@@ -58,14 +82,14 @@ var usages = []usage{
 		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
 	{name: "long quiet", percent: 12, fits: (*Case).shares, add: longQuiet,
 		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
-	{name: "low rate", percent: 25, add: lowRate, in: func(c *Case) bool { return c.rate() <= 2 }},
+	{name: "low rate", percent: 25, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
 	{name: "canary", percent: 65, fits: (*Case).writes, add: canary,
 		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},
 
 	{name: "departures", percent: 75, fits: (*Case).heartbeats, add: departures,
 		in: func(c *Case) bool { return c.load().Leaving > 0 }},
 	{name: "silences", percent: 40, fits: (*Case).heartbeats, add: silentClients, in: (*Case).fallsSilent},
-	{name: "late silence", percent: 40, fits: (*Case).fallsSilent, add: lateSilence, in: func(c *Case) bool {
+	{name: "late silence", percent: 65, fits: (*Case).fallsSilent, add: lateSilence, in: func(c *Case) bool {
 		return slices.ContainsFunc(c.load().Silences, func(s model.Silence) bool { return s.From > c.Until })
 	}},
 	{name: "late outage", percent: 60, fits: (*Case).probes, add: lateOutage, in: func(c *Case) bool {
@@ -78,6 +102,33 @@ var usages = []usage{
 	{name: "leak check", percent: 22, fits: (*Case).heals,
 		add: func(c *Case, _ *rand.Rand) { c.expect(checker.Released) },
 		in:  func(c *Case) bool { return c.Scenario.Expect[checker.Released] == checker.Holds }},
+}
+
+// option returns the usage that sets a boolean field of the variety.
+func option(name string, percent int, fits func(*Case) bool, field func(*model.Variety) *bool, needs ...string) usage {
+	return usage{
+		name: name, percent: percent, needs: needs, fits: fits,
+		add: func(c *Case, _ *rand.Rand) { *field(c.variety()) = true },
+		in:  func(c *Case) bool { return *field(c.variety()) },
+	}
+}
+
+// api returns the usage of the HTTP API up to a version.
+func api(version, percent int, needs ...string) usage {
+	return usage{
+		name: "API " + strconv.Itoa(version), percent: percent, needs: needs, fits: (*Case).nacos2,
+		add: func(c *Case, _ *rand.Rand) { c.variety().NewestAPI = version },
+		in:  func(c *Case) bool { return c.variety().NewestAPI >= version },
+	}
+}
+
+// probe returns the usage of a kind of health check.
+func probe(kind model.Probe, percent int, fits func(*Case) bool, needs ...string) usage {
+	return usage{
+		name: "probe " + string(kind), percent: percent, needs: needs, fits: fits,
+		add: func(c *Case, _ *rand.Rand) { c.variety().Probe = kind },
+		in:  func(c *Case) bool { return c.variety().Probe == kind },
+	}
 }
 
 // uses returns the names of the case's usages, in a fixed order. A hunt's case has one, for its store and cluster.
@@ -120,7 +171,7 @@ func providers(c *Case, random *rand.Rand) {
 	load := c.load()
 	load.EphemeralServices, load.EphemeralClients = 1+random.IntN(2), 6+random.IntN(4)
 	if load.PersistentClients == 0 {
-		load.OperationsPerSecond, load.ReadShare = oneOf(random, 3.0, 6), 0.3
+		load.OperationsPerSecond, load.ReadShare = oneOf(random, 4.0, 6), 0.3
 	}
 	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry)
 }
@@ -148,6 +199,40 @@ func servers(c *Case, random *rand.Rand) {
 		{Server: 2, From: c.duringFaults(random)},
 	}
 	c.expect(checker.Probed, checker.Durable)
+}
+
+// rivals adds writers of the same instances at every node.
+func rivals(c *Case, random *rand.Rand) {
+	v := c.variety()
+	v.Rivals, v.RivalPace = 2*c.Scenario.Cluster.Nodes, oneOf(random, time.Second/5, time.Second/2)
+	c.expect(checker.Linearizable, checker.Durable)
+}
+
+func batchers(c *Case, random *rand.Rand) { c.variety().Batchers = 1 + random.IntN(2) }
+
+func watchers(c *Case, _ *rand.Rand) {
+	c.variety().Watchers = true
+	c.expect(checker.Pushed)
+}
+
+func maintenance(c *Case, random *rand.Rand) {
+	c.variety().Maintenance = oneOf(random, time.Second/2, 2*time.Second, 5*time.Second)
+}
+
+func administration(c *Case, _ *rand.Rand) {
+	c.variety().Administration = true
+	c.expect(checker.Services)
+}
+
+func mixedProtocols(c *Case, random *rand.Rand) { c.variety().GRPCShare = oneOf(random, 0.4, 0.6, 0.7) }
+
+// logins turns on authentication. Clients that need more than one namespace log in as the administrator.
+func logins(c *Case, _ *rand.Rand) {
+	cluster, v := &c.Scenario.Cluster, c.variety()
+	*cluster = cluster.WithAccounts()
+	if v.Scopes || v.Shares() || v.Maintenance > 0 || v.Administration || c.probes() {
+		cluster.Accounts.Login = scenarios.Login{Name: "nacos", Password: "nacos"}
+	}
 }
 
 // lateOutage adds a server that dies after the faults, when a restarted or a newly responsible node must notice it.
@@ -187,6 +272,7 @@ func longQuiet(c *Case, random *rand.Rand) {
 func lowRate(c *Case, random *rand.Rand) {
 	load := c.load()
 	load.OperationsPerSecond = min(load.OperationsPerSecond, oneOf(random, 0.5, 1))
+	load.Variety.RivalPace = 2 * time.Duration(load.Variety.Rivals) * time.Second
 	if c.shares() {
 		load.Variety.Pace = time.Duration(load.Variety.Providers) * time.Second
 	}

@@ -129,6 +129,8 @@ func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
 		return "it needs the registry to probe its instances"
 	case load.Variety.Shares():
 		return "its clients rely on the services, filters and overrides of muster's own node"
+	case load.Variety.AddsClients():
+		return "the clients of its variety need muster's own node"
 	case len(load.Scripted) > 0:
 		return "its clients follow scripts written for Nacos"
 	}

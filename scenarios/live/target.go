@@ -102,7 +102,7 @@ func (t *Target) Boot(
 		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d; adapt it with ForTarget",
 			deployment.Cluster.Nodes, len(t.addresses))
 	}
-	if variety := deployment.Load.Variety; variety.Scopes || variety.Shares() {
+	if variety := deployment.Load.Variety; variety.Scopes || variety.AddsClients() {
 		return nil, errors.New("live stage: the clients of load.variety write to several namespaces, " +
 			"but a run on a target must stay in its own")
 	}

@@ -44,8 +44,11 @@ func newReport(s Search, on *system.System, folder string, search *explore.Searc
 	if cases := search.Inherited(); cases > 0 {
 		fmt.Fprintf(s.Stderr, "the programs have changed, so %d cases of the corpus run again first\n", cases)
 	}
-	for _, flag := range search.Lacks() {
-		fmt.Fprintf(s.Stderr, "skipped: the cases that need the flag %s, which the node does not accept\n", flag)
+	for _, lacked := range search.Lacks() {
+		if strings.HasPrefix(lacked, "--") {
+			lacked = "the flag " + lacked
+		}
+		fmt.Fprintf(s.Stderr, "skipped: the cases that need %s, which the node does not accept\n", lacked)
 	}
 	return &report{
 		Search: s, on: on, folder: folder,

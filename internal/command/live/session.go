@@ -112,7 +112,7 @@ func (s Session) misfit() string {
 		return "has no faults, so it needs no --commands; try leader-killed or node-paused"
 	case len(cluster.Arguments) > 0 || len(cluster.Failpoints) > 0:
 		return "starts its nodes with flags or defects of its own, so it cannot run on a cluster that already runs"
-	case load.Variety.Shares() || load.Servers > 0 || len(load.Scripted) > 0:
+	case load.Variety.AddsClients() || load.Servers > 0 || len(load.Scripted) > 0:
 		return "has servers, scripts or a varied load, which a run on your cluster does not support"
 	case hasFaults && cluster.Nodes > len(s.Spec.Target):
 		return fmt.Sprintf("is written for %d nodes, but --target has %d", cluster.Nodes, len(s.Spec.Target))

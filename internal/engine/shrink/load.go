@@ -31,6 +31,21 @@ func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 		withLoad(s, func(l *model.Load) { l.Variety.Consumers = 0 }),
 		withLoad(s, func(l *model.Load) { l.Variety.Operators = 0 }),
 		withLoad(s, func(l *model.Load) { l.Variety.QuietFrom, l.Variety.QuietFor = 0, 0 }),
+		withLoad(s, func(l *model.Load) {
+			l.Variety.Providers, l.Variety.Consumers, l.Variety.Operators, l.Variety.Patches = 0, 0, 0, false
+		}),
+		withLoad(s, func(l *model.Load) { l.Variety.Rivals, l.Variety.RivalPace = 0, 0 }),
+		withLoad(s, func(l *model.Load) { l.Variety.Batchers, l.Variety.Ballast = 0, false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Ballast = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Watchers = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Maintenance = 0 }),
+		withLoad(s, func(l *model.Load) { l.Variety.Administration = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.NewestAPI = 0 }),
+		withLoad(s, func(l *model.Load) { l.Variety.GRPCShare = 0 }),
+		withLoad(s, func(l *model.Load) { l.Variety.Retries = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Leases = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Patches = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Probe = "" }),
 	}
 }
 

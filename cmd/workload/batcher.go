@@ -1,0 +1,142 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"muster/model"
+	"muster/nodes/client"
+	"muster/nodes/client/connected"
+)
+
+const (
+	// batchPorts is the number of instances that a batcher chooses from.
+	batchPorts = 4
+	// ballastInstances with ballastBytes of metadata each do not fit into one message between nodes.
+	ballastInstances, ballastBytes = 840, 1000
+)
+
+// batcher keeps a set of ephemeral instances on one connection, like a proxy that registers its backends. Each batch
+// replaces the previous one. The history shows it as concurrent operations: a registration of each instance that it
+// has, and a deregistration of each that it drops. Ballast is disabled, so it appears in no list and in no record.
+//
+// After a write of unknown outcome the set stays as it is for the settling time, because that write may still arrive.
+type batcher struct {
+	*worker
+	load    model.Load
+	service model.Service
+	ip      string
+	ballast []model.Instance
+
+	// mu guards the rest, which the connection's redos use too.
+	mu sync.Mutex
+	// batch is the wanted set. dropped are the instances whose removal has not been acknowledged.
+	batch, dropped []model.Instance
+	settled        time.Time
+}
+
+func newBatcher(w *worker, load model.Load, number int, service model.Service) *batcher {
+	b := &batcher{worker: w, load: load, service: service, ip: addressOf(7, number)}
+	if load.Variety.Ballast && number == 1 {
+		padding := map[string]string{"padding": strings.Repeat("x", ballastBytes)}
+		for i := range ballastInstances {
+			instance := b.instance(10_000+i, padding)
+			instance.Enabled = false
+			b.ballast = append(b.ballast, instance)
+		}
+	}
+	return b
+}
+
+func (b *batcher) instance(port int, metadata map[string]string) model.Instance {
+	return model.Instance{
+		IP: b.ip, Port: port, Cluster: clusters[port%len(clusters)], Weight: drawWeight(b.random), Healthy: true,
+		Enabled: true, Ephemeral: true, Metadata: metadata,
+	}
+}
+
+// work checks the connection once in each heartbeat interval, or sends a new batch instead.
+func (b *batcher) work(ctx context.Context) {
+	changeEvery := 2
+	if b.ballast != nil { // such a batch is expensive
+		changeEvery = 5
+	}
+	for next := b.at(b.load.WarmUp + b.jitter(time.Second/2)); b.until(ctx, next); {
+		now := time.Since(b.began)
+		at, working := active(b.load, now)
+		b.mu.Lock()
+		free := working && at == now && !b.mustStop() && !time.Now().Before(b.settled)
+		b.mu.Unlock()
+		node, _ := b.connection.Server()
+		switch state := b.connection.Published(b.service); {
+		case state == connected.Pending: // the connection is redoing it
+		case state == connected.Absent, free && b.random.IntN(changeEvery) == 0:
+			sent := b.redraw()
+			complete := b.record(node, model.Register)
+			complete(b.connection.RegisterBatch(ctx, b.service, sent))
+		default:
+			complete := b.record(node, model.Heartbeat)
+			complete(b.connection.Beat(ctx, b.service))
+		}
+		next = time.Now().Add(b.load.BeatInterval)
+	}
+}
+
+// redraw keeps, changes, adds and drops instances. It returns the new batch with the ballast in its middle.
+func (b *batcher) redraw() []model.Instance {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	version := map[string]string{versionKey: fmt.Sprintf("%s-%d", b.name, b.number())}
+	var batch []model.Instance
+	certain := b.random.IntN(batchPorts)
+	for i := range batchPorts {
+		at := slices.IndexFunc(b.batch, func(old model.Instance) bool { return old.Port == 8080+i })
+		switch stays := i == certain || b.random.IntN(3) > 0; {
+		case stays && at >= 0 && b.random.IntN(3) > 0:
+			batch = append(batch, b.batch[at])
+		case stays:
+			batch = append(batch, b.instance(8080+i, version))
+		case at >= 0:
+			b.dropped = append(b.dropped, b.batch[at])
+		}
+	}
+	b.batch = batch
+	return slices.Concat(batch[:len(batch)/2], b.ballast, batch[len(batch)/2:])
+}
+
+func (b *batcher) recordRedo(redo connected.Redo) func(client.Answer) {
+	return b.record(redo.Server, model.Register)
+}
+
+// record records the invocation of a call for the whole batch, and returns the function that records its completion.
+func (b *batcher) record(node int, call model.Call) func(client.Answer) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	var completions []func(model.Record, client.Answer)
+	invoke := func(call model.Call, instances []model.Instance) {
+		for _, instance := range instances {
+			completions = append(completions,
+				b.invoke(node, model.Record{Call: call, Service: b.service, Ephemeral: true, Instance: &instance}))
+		}
+	}
+	if invoke(call, b.batch); call == model.Register {
+		invoke(model.Deregister, b.dropped)
+	}
+	return func(answer client.Answer) {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		for _, complete := range completions {
+			complete(model.Record{}, answer)
+		}
+		switch {
+		case call == model.Register && answer.Outcome == model.OK:
+			b.dropped = nil
+		case call == model.Register && answer.Outcome == model.Unknown:
+			b.settled = time.Now().Add(settling)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package main
+
+import "time"
+
+// retryPolicy is when and where a client repeats a failed write or heartbeat. With the zero value, it does so at the
+// next node, after the pause that is usual for its kind.
+type retryPolicy struct {
+	// first, if not 0, is the first pause. It doubles with each further failure, up to longest.
+	first, longest time.Duration
+	// sticky tries each node twice.
+	sticky bool
+	// abandons never repeats a persistent client's write.
+	abandons bool
+}
+
+// retryPolicies are what clients draw from, with model.Variety.Retries.
+var retryPolicies = []retryPolicy{
+	{},
+	{first: time.Millisecond, longest: time.Second},
+	{first: time.Millisecond, longest: time.Second, sticky: true},
+	{first: time.Second / 4, longest: maxBackoff},
+	{first: 5 * time.Second, longest: 5 * time.Second, abandons: true}, // like SDKs that wait for the next heartbeat
+}
+
+// moveOn counts a failure, and prefers the next node unless the client tries this one again.
+func (w *worker) moveOn() {
+	if w.failures++; !w.retry.sticky || w.failures%2 == 0 {
+		w.preferred = (w.preferred + 1) % len(w.nodes)
+	}
+}
+
+// retryAt returns when to repeat the request that has just failed.
+func (w *worker) retryAt(usual time.Duration) time.Time {
+	if w.retry.first == 0 {
+		return time.Now().Add(usual)
+	}
+	const mostDoublings = 16
+	return time.Now().Add(min(w.retry.first<<min(max(w.failures-1, 0), mostDoublings), w.retry.longest))
+}

@@ -1,0 +1,68 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"muster/model"
+)
+
+// rival writes persistent instances that other rivals write too, always through the same node. With one writer for each
+// instance, a write that is applied twice or out of order would mostly go unnoticed.
+//
+// It reads before each write, so that the value that it replaces has been seen. Every value is unique and no write is
+// repeated, so the reads show which writes of unknown outcome took effect. They cannot show that of a deregistration,
+// so a rival leaves at most one of those open.
+type rival struct {
+	*worker
+	load    model.Load
+	service model.Service
+	// removalOpen is set once a deregistration had an unknown outcome.
+	removalOpen bool
+}
+
+// joinRivals creates the rivals, and returns their service if there are any.
+func (p process) joinRivals(join joiner) []model.Service {
+	if p.load.Variety.Rivals == 0 {
+		return nil
+	}
+	service := p.named("rivals")
+	for i := range p.load.Variety.Rivals {
+		join(fmt.Sprintf("rival-%d", i+1), i%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+			return &rival{worker: w, load: p.load, service: service}, p.connect(w, service.Namespace, nil)
+		})
+	}
+	return []model.Service{service}
+}
+
+func (r *rival) work(ctx context.Context) {
+	r.every(ctx, r.load, cmp.Or(r.load.Variety.RivalPace, model.DefaultPace), func() {
+		// A node that a fault has just hit would hold up the read, and then never get a write.
+		if r.random.IntN(4) > 0 {
+			r.ask(ctx, r.random.IntN(len(r.nodes)), model.Record{
+				Call: model.Query, Service: r.service, Read: strongestRead(r.load),
+			})
+		}
+		if r.write(ctx) != model.OK {
+			r.until(ctx, time.Now().Add(r.jitter(retryDelay/2)))
+		}
+	})
+}
+
+// write registers or deregisters one of the instances.
+func (r *rival) write(ctx context.Context) model.Phase {
+	instance := model.Instance{
+		IP: addressOf(6, oneOf(r.random, 1, 1, 1, 2)), Port: 8080, Cluster: model.DefaultCluster, Weight: 1,
+		Enabled: true,
+	}
+	operation := model.Record{Call: model.Deregister, Service: r.service, Instance: &instance}
+	if r.removalOpen || r.random.IntN(8) > 0 {
+		operation.Call = model.Register
+		instance.Metadata = map[string]string{versionKey: fmt.Sprintf("%s-%d", r.name, r.number())}
+	}
+	outcome := r.ask(ctx, r.preferred, operation).Outcome
+	r.removalOpen = r.removalOpen || outcome == model.Unknown && operation.Call == model.Deregister
+	return outcome
+}

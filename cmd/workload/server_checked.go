@@ -1,0 +1,89 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"time"
+
+	"muster/model"
+	"muster/nodes/client"
+)
+
+// healthCheckers holds the settings for the kinds of health checks that are not the registry's default.
+var healthCheckers = map[model.Probe]string{
+	model.ProbeHTTP: `{"type":"HTTP","path":"/health","headers":"X-Probe:registry"}`,
+	model.ProbeNone: `{"type":"NONE"}`,
+}
+
+// workChecked sets the health checker, and then goes through the outages. The server keeps listening, so a node that
+// falls back to the default check takes it for healthy.
+func (s *server) workChecked(ctx context.Context, checker string) {
+	for _, service := range s.services {
+		s.insist(ctx, model.Record{Call: model.SetProbe, Service: service}, func(route client.Route) client.Answer {
+			return s.registry.SetHealthChecker(ctx, route, service, s.instance.Cluster, checker)
+		})
+	}
+	if !s.report(ctx) { // the default check may have failed meanwhile
+		return
+	}
+	turn := func(at time.Duration, event model.Call) bool {
+		if !s.until(ctx, s.at(at)) {
+			return false
+		}
+		s.recordEvent(event)
+		s.failing.Store(event == model.ServerGone)
+		return s.report(ctx)
+	}
+	for _, outage := range s.outages {
+		if !turn(outage.From, model.ServerGone) || outage.For == 0 ||
+			!turn(outage.From+outage.For, model.ServerListens) {
+			return
+		}
+	}
+}
+
+// report sends the server's health, if the registry does not check it. It returns false if an attempt may still arrive
+// later, in which case the health must not change again.
+func (s *server) report(ctx context.Context) (settled bool) {
+	if s.process.load.Variety.Probe != model.ProbeNone {
+		return true
+	}
+	instance, settled := s.instance, true
+	instance.Healthy = !s.failing.Load()
+	for _, service := range s.services {
+		operation := model.Record{Call: model.SetHealth, Service: service, Instance: &instance}
+		settled = s.insist(ctx, operation, func(route client.Route) client.Answer {
+			return s.registry.SetHealth(ctx, route, service, instance)
+		}) && settled
+	}
+	return settled
+}
+
+// insist repeats a call until it succeeds or ctx ends. It returns false if an attempt had an unknown outcome.
+func (s *server) insist(ctx context.Context, operation model.Record, send func(client.Route) client.Answer) bool {
+	for settled := true; ; s.moveOn() {
+		outcome := s.call(operation, send).Outcome
+		settled = settled && outcome != model.Unknown
+		if outcome == model.OK || !s.until(ctx, time.Now().Add(retryDelay)) {
+			return settled
+		}
+	}
+}
+
+// answer answers an HTTP health check. It succeeds only with the path and the header of healthCheckers.
+func (s *server) answer(connection net.Conn) {
+	defer connection.Close()
+	_ = connection.SetDeadline(time.Now().Add(s.process.load.Timeout)) // the read fails if the connection is closed
+	request, err := http.ReadRequest(bufio.NewReader(connection))
+	if err != nil {
+		return
+	}
+	status := http.StatusOK
+	if s.failing.Load() || request.URL.Path != "/health" || request.Header.Get("X-Probe") != "registry" {
+		status = http.StatusInternalServerError
+	}
+	fmt.Fprintf(connection, "HTTP/1.1 %d %s\r\nContent-Length: 0\r\n\r\n", status, http.StatusText(status))
+}

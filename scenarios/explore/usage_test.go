@@ -1,0 +1,84 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+	"muster/scenarios"
+)
+
+func TestUsagesMeetEachOtherAndAreSometimesAbsent(t *testing.T) {
+	const cases = 10_000
+	random, met := rand.New(rand.NewPCG(1, 1)), map[[2]string]int{}
+	for range cases {
+		c := Space{}.draw(random)
+		uses := c.uses()
+		for _, a := range uses {
+			for _, b := range uses {
+				met[[2]string{a, b}]++
+			}
+		}
+	}
+	for _, a := range usages {
+		require.Greater(t, met[[2]string{a.name, a.name}], cases/50, a.name)
+		require.Less(t, met[[2]string{a.name, a.name}], cases*4/5, a.name)
+		for _, b := range usages {
+			if a.fits == nil && b.fits == nil {
+				require.Greater(t, met[[2]string{a.name, b.name}], cases/50, "%s with %s", a.name, b.name)
+			}
+		}
+	}
+}
+
+func TestNoCaseUsesWhatTheNodeLacks(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for _, o := range offers {
+		needs := func(u usage) bool { return slices.Contains(u.needs, o.name) }
+		require.True(t, slices.ContainsFunc(usages, needs), o.name)
+		for range 200 {
+			c := Space{lacks: []string{o.name}}.draw(random)
+			require.False(t, slices.ContainsFunc(usages, func(u usage) bool { return needs(u) && u.in(&c) }), o.name)
+		}
+	}
+}
+
+func TestTrialsShowWhatANodeOffers(t *testing.T) {
+	programs := opened(t, t.TempDir()).programs
+	lacks, err := unoffered(t.Context(), programs)
+	require.NoError(t, err)
+	require.Empty(t, lacks)
+	for _, o := range offers {
+		if !slices.Contains([]string{version2, version3, grpcRequests, batchRequests, ownTimeouts}, o.name) {
+			continue
+		}
+		c := o.trial()
+		c.startWith(profileFlag, string(scenarios.Nacos1))
+		c.Scenario.Cluster = c.Scenario.Cluster.With("liveness/neverExpire")
+		served, err := serves(t.Context(), programs, c)
+		require.NoError(t, err)
+		require.False(t, served, o.name)
+	}
+}
+
+func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
+	for _, probe := range []model.Probe{model.ProbeHTTP, model.ProbeNone} {
+		c := small(nil, writers, providers, sharedServices, consumers, operators, servers, rivals, batchers, watchers,
+			administration, mixedProtocols)
+		v := c.variety()
+		v.NewestAPI, v.Retries, v.Leases, v.Patches, v.Probe, v.Consumers = 3, true, true, true, probe, 1
+		c.load().Stop = 25 * time.Second
+		c.load().Silences = []model.Silence{{Client: 1, From: 7 * time.Second}}
+		c.schedule()
+		delete(c.Scenario.Expect, checker.Spread) // it needs a fault
+		entry, err := opened(t, t.TempDir()).Try(t.Context(), c)
+		require.NoError(t, err)
+		require.Nil(t, entry.Failure)
+		require.Empty(t, entry.Undecided)
+	}
+}
