@@ -119,6 +119,13 @@ func (n *Node) transfer(ctx context.Context, to []string) error {
 	if at < 0 || servers[at].Suffrage != raft.Voter {
 		return fmt.Errorf("transferLeader to %s: not one of the voters %v", to[0], n.voters())
 	}
+	// Raft refuses all commands until its replication to the member has had a turn. With a member that is out of reach,
+	// that takes many seconds. Any response to an empty question shows that it is not.
+	limited, cancel := context.WithTimeout(ctx, n.config.ElectionTimeout)
+	defer cancel()
+	if _, err := n.ask(limited, servers[at].ID, nil); err != nil {
+		return fmt.Errorf("transferLeader to %s: it does not respond: %w", to[0], err)
+	}
 	return await(ctx, n.raft.LeadershipTransferToServer(servers[at].ID, servers[at].Address))
 }
 
