@@ -170,7 +170,8 @@ func handoversOf(in Input) (all []span) {
 
 // handedOver reports whether an operation that needs the leader failed during a transfer of the leadership.
 func (f *failures) handedOver(o *model.Operation, took span) bool {
-	needsLeader := o.Invoked.Instance != nil && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
+	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
+	needsLeader := writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
 	return needsLeader && o.Completed.Phase != model.OK &&
 		slices.ContainsFunc(f.handovers, func(s span) bool { return s.From <= took.To && took.From <= s.To })
 }

@@ -134,9 +134,9 @@ func (g *groups) strandedIn(v view, actions []action) bool {
 		return false
 	}
 	origins := g.origins(v)
-	reached := func(a action) bool {
+	reached := func(a action) bool { // a sync that needs no second attempt takes at most half of Sync
 		node, known := g.numbers[a.Node]
-		return !known || g.always(span{From: a.Invoked, To: a.Returned + g.bounds.Sync}, func(e *epoch) bool {
+		return !known || g.always(span{From: a.Invoked, To: a.Returned + g.bounds.Sync/2}, func(e *epoch) bool {
 			return e.linked[node].contains(origins)
 		})
 	}

@@ -51,6 +51,10 @@ var limits = map[string]Limit{
 	"load.variety.providers":       {Most: model.MaxClients},
 	"load.variety.consumers":       {Most: model.MaxClients},
 	"load.variety.operators":       {Most: model.MaxClients},
+	"load.variety.rivals":          {Most: model.MaxClients},
+	"load.variety.batchers":        {Most: model.MaxClients},
+	"load.variety.newest_api":      {Most: 3},
+	"load.variety.grpc_share":      {Most: 1},
 	"load.operations_per_second":   {0.0001, 1_000_000},
 	"load.timeout":                 interval,
 	"load.heartbeat_interval":      interval,
@@ -203,7 +207,8 @@ func (s Scenario) tooManyCalls() []problem {
 		sources = append(sources, source{"load.variety.pace", times(busy, cmp.Or(variety.Pace, model.DefaultPace))})
 	}
 	sources = append(sources, source{"load.variety.maintenance", times(busy, variety.Maintenance)}, source{
-		"load.variety.rival_pace", float64(2*variety.Rivals) * times(busy, cmp.Or(variety.RivalPace, model.DefaultPace)),
+		"load.variety.rival_pace",
+		float64(2*variety.Rivals) * times(busy, cmp.Or(variety.RivalPace, model.DefaultPace)),
 	})
 	for i, client := range l.Scripted {
 		for j, action := range client.Deeds {

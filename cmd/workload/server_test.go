@@ -111,7 +111,7 @@ func TestListensWhereANodeCanReachIt(t *testing.T) {
 	require.NoError(t, err)
 	at := listener.Addr().(*net.TCPAddr)
 	require.Equal(t, "127.0.0.1", at.IP.String())
-	go acceptAndClose(listener)
+	go new(server).accept(listener)
 	connection, err := net.Dial("tcp", at.String())
 	require.NoError(t, err)
 	_, err = connection.Read(make([]byte, 1))

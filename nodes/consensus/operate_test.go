@@ -19,6 +19,25 @@ func ports(members ...string) string {
 	return strings.Join(list, ",")
 }
 
+func TestATransferToAnUnreachableMemberHoldsUpNoWrite(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newClusterOf(t, []string{"a:2001", "b:2002", "c:2003"}, nil, nil)
+		leader := c.leader()
+		node, away := c.members[leader].node, c.others(leader)[0]
+		c.apply(leader, "1")
+		c.requireAll("1")
+		c.isolate(away, true)
+		c.apply(leader, "2")
+		time.Sleep(time.Minute) // replication backs off
+		for range 3 {
+			require.Error(t, node.Operate(t.Context(), "transferLeader", ports(away)))
+			_, err := node.Apply(t.Context(), []byte("3"))
+			require.NoError(t, err)
+		}
+	})
+}
+
 func TestOperatorsCommands(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -1,0 +1,73 @@
+package checker
+
+import (
+	"testing"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// secondOverGRPC is a scenario in which c1 sends heartbeats, and c2 has a connection.
+const secondOverGRPC = `{"load": {"variety": {"grpc_share": 0.5}}}`
+
+func TestEachInstanceExpiresByItsOwnBounds(t *testing.T) {
+	leased := func(unhealthy, removed string) model.Instance {
+		i := subject
+		i.Metadata = map[string]string{model.UnhealthyAfterKey: unhealthy, model.RemovedAfterKey: removed}
+		return i
+	}
+	listed := func(client string, i model.Instance, until float64) *sketch {
+		return under(secondOverGRPC, ephemeralSketch(60)).registers(client, i, 1, 1.1).
+			allObserve(2, until, i).allObserve(until+1, 60).tolerating()
+	}
+	checkExamples(t, Expiry, []example{
+		{"a connection is dropped after 20 s", listed("c2", subject, 22), Holds, "timely removal"},
+		{"heartbeats last longer", listed("c1", subject, 22), Violated, "rules that out"},
+		{"a connection lingers", listed("c2", subject, 37), Violated, "must be gone by 34.100 s"},
+		{"a short lease", listed("c1", leased("14000", "18000"), 20), Holds, "timely removal"},
+		{"a short lease is ignored", listed("c1", leased("6000", "8000"), 20), Violated, "by 15.100 s"},
+		{"a long lease is ignored", listed("c1", leased("25000", "40000"), 32), Violated, "rules that out"},
+	})
+}
+
+func TestOnlyACutOffNodeMayKeepASilentConnection(t *testing.T) {
+	lists := func(client, node string, from float64) *sketch {
+		return under(secondOverGRPC, ephemeralSketch(340)).registers(client, subject, 1, 1.1).
+			fault(run.KindIsolate, 10, 260).observes(node, from, from+3, subject).allObserve(330, 340)
+	}
+	checkExamples(t, NoGhost, []example{
+		{"a copy", lists("c2", "n3", 100), Holds, "excused: stale-connection"},
+		{"for too long", lists("c2", "n3", 250), Violated, "last registration"},
+		{"at its own node", lists("c2", "n1", 100), Violated, "last registration"},
+		{"without a connection", lists("c1", "n3", 100), Violated, "last registration"},
+	})
+}
+
+func TestSwitches(t *testing.T) {
+	does := func(s *sketch, call model.Call, from float64, value string) *sketch {
+		return s.does("administrator", call, "n1", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
+			invoked.Settings = &model.ServiceSettings{Metadata: map[string]string{"period": value}}
+			completed.Settings = invoked.Settings
+		})
+	}
+	reads := func(from float64, value string) *sketch {
+		s := persistentSketch().writesNamespace(model.CreateNamespace, 1, model.OK).listsNamespaces(9, "shop")
+		return does(does(s, model.SetSwitch, 10, "2"), model.ReadSwitch, from, value)
+	}
+	checkExamples(t, Services, []example{
+		{"as set", reads(20, "2"), Holds, ""},
+		{"not yet", reads(12, "1"), Holds, ""},
+		{"lost", reads(20, "1"), Violated, "has the switch period at 1, but administrator set it to 2"},
+	})
+}
+
+func TestATransferOfTheLeadershipExcusesOnlyItsElection(t *testing.T) {
+	failsUntil := func(to float64) *sketch {
+		return persistentSketch().allObserve(0, 100).failsEach("n1", model.TransferLeader, 30, 34).
+			failsEach("n2", model.Register, 30, to)
+	}
+	checkExamples(t, Available, []example{
+		{"briefly", failsUntil(36), Holds, "all 3 nodes"},
+		{"for long", failsUntil(44), Violated, "no register request succeeded"},
+	})
+}
