@@ -18,6 +18,8 @@ type Evidence struct {
 	Service *model.Service `json:"service,omitempty"`
 	// Instance is the affected instance, in the format of model.InstanceKey.String.
 	Instance string `json:"instance,omitempty"`
+	// Subject is the part of the verdict's subject that this shows, if that has several: one rule of watches.
+	Subject string `json:"subject,omitempty"`
 	// Orders explains, for a violation of linearizability, why each order of a minimal set of operations fails.
 	Orders string `json:"orders,omitempty"`
 	// Stack is the traceback of a blocked goroutine.
