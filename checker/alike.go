@@ -31,6 +31,10 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 	}
 	settled := timesOf(in).agreed
 	writes := writeLogOf(in, model.Inspect)
+	removed := map[string]bool{}
+	for _, o := range operatorCalls(in, model.RemoveMember) {
+		removed[o.Invoked.Node] = true
+	}
 	var reads []*model.Operation
 	first, last := map[uint64]*model.Operation{}, map[string]*model.Operation{} // by revision, by node
 	for _, read := range in.operations() {
@@ -39,7 +43,7 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 			continue
 		}
 		reads = append(reads, read)
-		if read.Invoked.T >= settled && groupsOf(in).current(viewOf(read)) {
+		if read.Invoked.T >= settled && !removed[read.Invoked.Node] && groupsOf(in).current(viewOf(read)) {
 			last[read.Invoked.Node] = read
 		}
 		if other := first[found.Revision]; other == nil {

@@ -68,6 +68,8 @@ type cluster struct {
 
 type machineState struct {
 	stopped, paused bool
+	// removed is set if a store's operator may have removed it. It then stays stopped.
+	removed bool
 	// lingers is set while a machine that was asked to shut down is too slow to do so at once.
 	lingers bool
 	// changing counts the steps that are being injected into it.

@@ -18,8 +18,9 @@ type change struct {
 	apply func()
 }
 
-// changes returns the changes that a plan makes, in the order of time.
-func (c *cluster) changes(plan run.Plan) (all []change) {
+// changes returns the changes that a plan and the operators make, in the order of time.
+func (c *cluster) changes(in Input) []change {
+	plan, all := in.Plan, c.removals(in)
 	steps := slices.DeleteFunc(slices.Clone(plan.Strikes), func(s run.Injection) bool { return s.Skipped != "" })
 	for i, s := range steps {
 		all = append(append(all, c.transition(s)...), c.changesOf(s, steps[i+1:])...)
@@ -135,7 +136,7 @@ func (c *cluster) resume(machine int) { c.states[machine].paused = false }
 
 func (c *cluster) start(machine int) {
 	m := &c.states[machine]
-	m.stopped, m.paused, m.lingers, m.returned, m.starts = false, false, false, false, m.starts+1
+	m.stopped, m.paused, m.lingers, m.returned, m.starts = m.removed, false, false, false, m.starts+1
 }
 
 func (c *cluster) restartRunning(machine int) {

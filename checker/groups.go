@@ -127,7 +127,7 @@ func newGroups(in Input) *groups {
 	for _, script := range g.load.Scripted {
 		g.scripts[script.Name] = script.Protocol == model.GRPC
 	}
-	changes := c.changes(in.Plan)
+	changes := c.changes(in)
 	moments := []time.Duration{0}
 	for _, change := range changes {
 		at := min(max(change.at, 0), never/2)

@@ -50,6 +50,7 @@ func keys(ctx context.Context, in Input) Verdict {
 	of := fmt.Sprintf("%s on %s", words.Counted(len(all), "operation"), words.Counted(len(ops), "key"))
 	switch errors := revisionErrors(in, log); {
 	case len(wrong) > 0:
+		verdict.Evidence = earliestFirst(verdict.Evidence)
 		const reason = "of %s, those on %s cannot be put in any valid sequential order"
 		return verdict.violated(CauseNoOrder, reason, of, words.ListOf(wrong))
 	case len(errors) > 0:
@@ -105,7 +106,7 @@ func keyOpsOf(in Input, log *writeLog) (ops map[string][]keyOp, reads int) {
 	for _, w := range log.all {
 		t := keyOp{Operation: w.Operation, key: w.Key, from: w.Invoked.T, writes: true, value: w.Value}
 		switch call := w.Invoked.Call; {
-		case call == model.Publish:
+		case call == model.Publish, call == model.PublishBatch:
 			continue
 		case !w.acknowledged() && !w.shown:
 			unseen[w.Key] = append(unseen[w.Key], w)

@@ -19,13 +19,14 @@ import (
 //
 // A renewal that is acknowledged more than a TTL after the one before promises nothing, because the revocation may be
 // under way. The next timely one does. A new leader restarts every TTL, so keys must be gone only after a whole TTL
-// without faults. The end of a lease is atomic and final: all its keys go at once, and it is never renewed again.
+// without faults and handovers. The end of a lease is atomic and final: all its keys go at once, and it is never
+// renewed again.
 func leased(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Leased, Guarantee: fmt.Sprintf("A lease and its keys exist as long as the lease is "+
 		"renewed within its TTL. Within %s after it expires, all of them are removed, atomically and "+
 		"permanently.", words.Bound(in.Bounds.Sync))}
 	leases, reads := leasesOf(in)
-	g := groupsOf(in)
+	g, moved := groupsOf(in), handovers(in)
 	var kept, expired int
 	broken := map[leaseRule][]Evidence{}
 	for _, l := range leases {
@@ -59,7 +60,8 @@ func leased(_ context.Context, in Input) Verdict {
 			found, all := l.keysIn(read), len(l.grant.Invoked.Data.Entries)
 			since := read.Invoked.T - l.grant.Invoked.Data.TTL - in.Bounds.Sync
 			alive := l.grant.Completed.T < read.Invoked.T && read.Completed.T < l.until
-			dead := l.touched < since && g.always(span{From: since, To: read.Invoked.T}, (*epoch).hasStableMajority)
+			idle := span{From: since, To: read.Invoked.T}
+			dead := l.touched < since && g.always(idle, (*epoch).hasStableMajority) && len(idle.Among(moved)) == 0
 			switch {
 			case alive && found < all:
 				complain(leaseEarly, &read.Completed, "has lost keys, %s", promised+words.Seconds(l.until))
@@ -79,7 +81,7 @@ func leased(_ context.Context, in Input) Verdict {
 	}
 	of := words.Counted(len(leases), "lease")
 	for _, rule := range []leaseRule{leaseEarly, leaseDenied, leaseLate, leaseRevived, leaseTorn} {
-		if verdict.Evidence = broken[rule]; len(verdict.Evidence) > 0 {
+		if verdict.Evidence = earliestFirst(broken[rule]); len(verdict.Evidence) > 0 {
 			return verdict.violated(leaseCauses[rule], "%d of %s "+string(rule), len(verdict.Evidence), of)
 		}
 	}

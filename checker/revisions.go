@@ -95,6 +95,11 @@ func revisionErrors(in Input, l *writeLog) []Evidence {
 			evidence = append(evidence, answerEvidence(o, wrong))
 		}
 	}
+	return earliestFirst(evidence)
+}
+
+// earliestFirst sorts evidence by time, and returns it.
+func earliestFirst(evidence []Evidence) []Evidence {
 	slices.SortStableFunc(evidence, func(a, b Evidence) int { return cmp.Compare(a.T, b.T) })
 	return evidence
 }
@@ -112,6 +117,8 @@ func (l *writeLog) checkAnswer(o *model.Operation, seen revisionSeen) string {
 	switch call := o.Invoked.Call; {
 	case call == model.Range && asked.Key == "":
 		return l.checkSnapshot(result.Entries, current, by)
+	case call == model.Transact && result.Revision > 0:
+		return l.checkSnapshot(result.Entries, cmp.Or(asked.Revision, result.Revision-1), by)
 	case call == model.Get && len(result.Entries) > 0:
 		e := result.Entries[0]
 		if len(result.Entries) > 1 || e.Key != asked.Key {

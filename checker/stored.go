@@ -156,11 +156,24 @@ func strayEntries(reads []*model.Operation, log *writeLog) (evidence []Evidence)
 			}
 			wrong, previous = cmp.Or(wrong, log.checkEntry(e, read.Completed.T)), e.Revision
 		}
-		if wrong != "" {
+		if wrong = cmp.Or(wrong, tornBatch(read, log)); wrong != "" {
 			evidence = append(evidence, answerEvidence(read, wrong))
 		}
 	}
 	return evidence
+}
+
+// tornBatch says which message of a batch is missing from a read that has another, or returns "".
+func tornBatch(read *model.Operation, log *writeLog) string {
+	found := newFinding(read)
+	has := func(e kv.Entry) bool { return found.values[keyValue{e.Key, e.Value}] }
+	for _, w := range log.all {
+		if w.Invoked.Call == model.PublishBatch && w.Completed.T < read.Invoked.T && !has(w.Entry) &&
+			slices.ContainsFunc(w.Invoked.Data.Entries, has) {
+			return fmt.Sprintf("lacks %q, but has another message of its batch", w.Value)
+		}
+	}
+	return ""
 }
 
 // finding indexes the result of a full read.
@@ -181,12 +194,18 @@ func newFinding(read *model.Operation) finding {
 
 // lacks reports whether an acknowledged write is certainly lost, rather than overwritten or deleted.
 func (f finding) lacks(write *model.Operation, log *writeLog) bool {
-	asked, deletes := write.Invoked.Data, write.Invoked.Call == model.Delete
+	return slices.ContainsFunc(entriesWritten(write.Invoked), func(e kv.Entry) bool {
+		return f.lacksEntry(write, e, log)
+	})
+}
+
+func (f finding) lacksEntry(write *model.Operation, asked kv.Entry, log *writeLog) bool {
+	deletes := write.Invoked.Call == model.Delete
 	entry, there := f.keys[asked.Key]
 	switch {
 	case deletes && !there, !deletes && f.values[keyValue{asked.Key, asked.Value}]:
 		return false
-	case write.Invoked.Call == model.Publish:
+	case write.Invoked.Call == model.Publish, write.Invoked.Call == model.PublishBatch:
 		return true
 	}
 	candidates := log.deletes[asked.Key]
@@ -200,6 +219,13 @@ func (f finding) lacks(write *model.Operation, log *writeLog) bool {
 
 // describeWrite names a write to a store: "put of a to orders.2", "delete of orders.2".
 func describeWrite(invoked model.Record) string {
+	if entries := invoked.Data.Entries; len(entries) > 0 {
+		var parts []string
+		for _, e := range entries {
+			parts = append(parts, e.Value+" to "+e.Key)
+		}
+		return fmt.Sprintf("%s of %s", invoked.Call, words.ListOf(parts))
+	}
 	if invoked.Data.Value == "" {
 		return fmt.Sprintf("%s of %s", invoked.Call, invoked.Data.Key)
 	}

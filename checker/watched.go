@@ -40,7 +40,7 @@ func watched(_ context.Context, in Input) Verdict {
 			verdict.Evidence = append(verdict.Evidence, Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
 				"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
 				r.Client, w.asked.Revision, max(w.last, w.progress), words.Seconds(r.T), e.Revision,
-				cmp.Or(e.Key, "the store"), rule)})
+				cmp.Or(e.Key, "the store"), rule), Subject: rule.subject()})
 		}
 	}
 	writes := writeLogOf(in, model.Get, model.Range)
@@ -97,7 +97,7 @@ func watched(_ context.Context, in Input) Verdict {
 	}
 	switch {
 	case len(broken) > 0:
-		slices.SortStableFunc(verdict.Evidence, func(a, b Evidence) int { return cmp.Compare(a.T, b.T) })
+		verdict.Evidence = earliestFirst(verdict.Evidence)
 		var texts, subjects []string
 		for b := range broken {
 			texts, subjects = append(texts, b.String()), append(subjects, b.subject())
@@ -235,11 +235,10 @@ const watchSetup = time.Second
 // client resumes a watch and is still waiting for the same write, the times add up.
 func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []silentWatch) {
 	times := timesOf(in)
-	troubled := groupsOf(in).troubled()       // the history does not say which node serves a watch
+	troubled := groupsOf(in).troubled()       // the history need not say which node serves a watch
 	for _, cut := range joined(times.lossy) { // TCP may wait as long again before it retransmits
 		troubled = append(troubled, span{From: cut.From, To: cut.To + min(cut.Length(), longestBackoff)})
 	}
-	troubled = joined(troubled)
 	last, waited := map[string]silentWatch{}, map[string]time.Duration{} // by client
 	for _, w := range watches {
 		client, s := w.began.Client, silentWatch{w, w.owed(writes), min(w.ended, times.end)}
@@ -250,7 +249,8 @@ func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []sile
 			continue
 		}
 		from := max(w.began.T+watchSetup, w.delivered, s.owed.Completed.T)
-		for _, calm := range (span{From: from, To: s.until}).Without(troubled) {
+		excused := joined(slices.Concat(troubled, groupsOf(in).absences(w.began.Node)))
+		for _, calm := range (span{From: from, To: s.until}).Without(excused) {
 			waited[client] += calm.Length()
 		}
 		if waited[client] > in.Bounds.Sync {

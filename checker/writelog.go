@@ -70,6 +70,7 @@ func writeLogOf(in Input, reads ...model.Call) *writeLog {
 			}
 		}
 	}
+	l.shareRevisions()
 	for _, swap := range l.all {
 		if old := swap.Invoked.Data.Old; old != nil {
 			for _, w := range l.byValue[keyValue{swap.Key, *old}] {
@@ -102,17 +103,37 @@ func writeLogOf(in Input, reads ...model.Call) *writeLog {
 	return l
 }
 
-func (l *writeLog) add(o *model.Operation) {
-	asked := o.Invoked.Data
-	var entries []kv.Entry
-	switch o.Invoked.Call {
-	case model.Put, model.Swap, model.Publish, model.Delete:
-		entries = []kv.Entry{{Key: asked.Key, Value: asked.Value}}
-	case model.Grant:
-		entries = asked.Entries
+// shareRevisions gives all writes of an unanswered transaction the revision that a read has shown for one of them.
+func (l *writeLog) shareRevisions() {
+	revisions := map[*model.Operation]uint64{}
+	for _, w := range l.all {
+		if w.Invoked.Call == model.Transact && w.Revision > 0 {
+			revisions[w.Operation] = w.Revision
+		}
 	}
-	for _, e := range entries {
+	for _, w := range l.all {
+		w.Revision = cmp.Or(revisions[w.Operation], w.Revision)
+	}
+}
+
+// entriesWritten returns the keys and values that an operation asks to write.
+func entriesWritten(invoked model.Record) []kv.Entry {
+	switch asked := invoked.Data; invoked.Call {
+	case model.Put, model.Swap, model.Publish, model.Delete:
+		return []kv.Entry{{Key: asked.Key, Value: asked.Value}}
+	case model.Grant, model.Transact, model.PublishBatch:
+		return asked.Entries
+	}
+	return nil
+}
+
+func (l *writeLog) add(o *model.Operation) {
+	entries := entriesWritten(o.Invoked)
+	for i, e := range entries {
 		e.Revision, e.Deleted = resultOf(o).Revision, o.Invoked.Call == model.Delete
+		if o.Invoked.Call == model.PublishBatch {
+			e.Revision -= min(e.Revision, uint64(len(entries)-1-i))
+		}
 		w := &storeWrite{Operation: o, Entry: e}
 		if l.all = append(l.all, w); !e.Deleted {
 			l.byValue[keyValue{e.Key, e.Value}] = append(l.byValue[keyValue{e.Key, e.Value}], w)

@@ -78,6 +78,8 @@ type Load struct {
 	// observer reads everything each ObserveInterval and Subscribers watch keys, both until the end. EphemeralClients
 	// hold leases and renew them each BeatInterval. Of the other fields above, only Timeout and WarmUp apply.
 	Store Store `json:"store,omitempty"`
+	// StoreFeatures adds transactions and operators to the clients of a Store.
+	StoreFeatures StoreFeatures `json:"store_features,omitzero"`
 	// WatchFor is roughly how long a subscriber of a Store stays with one server. 0 means until its watch breaks.
 	WatchFor time.Duration `json:"watch_for_ns,omitempty"`
 	// CompactInterval is how often a Store's history is compacted. 0: never.
@@ -160,6 +162,7 @@ func (l Load) Validate() error {
 	if !slices.Contains([]Store{"", Keys, Streams, Responders, Queues}, l.Store) {
 		wrong.add("store", "store %q: must be %q, %q, %q or %q", l.Store, Keys, Streams, Responders, Queues)
 	}
+	wrong = append(wrong, l.StoreFeatures.problems(l)...)
 	if l.Padding < 0 || l.Padding > maxPadding {
 		wrong.add("padding", "padding is %d; it must be 0 to %d", l.Padding, maxPadding)
 	}

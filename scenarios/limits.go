@@ -68,6 +68,9 @@ var limits = map[string]Limit{
 	"load.scripted.actions.weight": {Most: 1e9},
 	"bounds.min_operations":        {Most: 1e9},
 
+	"load.store_features.defragment_interval": interval,
+	"load.store_features.transfer_interval":   interval,
+
 	"plan":                             {Most: 50_000},
 	"plan.fault.offset":                {Most: 200 * year}, // a wall clock in nanoseconds ends in 2262
 	"plan.fault.drift_ppm":             {Most: 1_000_000},  // clock.FastestDrift

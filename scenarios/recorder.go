@@ -140,7 +140,7 @@ func (r *Recorder) resume(before lineCounts, past run.Folder) error {
 func (r *Recorder) keep(state *checkpoint) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	state.Names, state.Serving = r.roster.names, r.roster.serving
+	state.Names, state.Serving, state.Removing = r.roster.names, r.roster.serving, r.roster.removing
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
 	state.Taken, state.Clients, state.DataLoss.Exits = r.lineCounts(), r.clients, r.roster.afterDataLoss
 }
@@ -155,7 +155,7 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.roster.serving, state.Serving)
 	maps.Copy(r.clients, state.Clients)
 	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
-	r.roster.afterDataLoss = state.DataLoss.Exits
+	r.roster.afterDataLoss, r.roster.removing = state.DataLoss.Exits, state.Removing
 	return r.resume(state.Taken, past)
 }
 
@@ -226,7 +226,8 @@ func (r *Recorder) optionalFile(name string) (*lineWriter, error) {
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.roster.mayEnd(machine) || r.roster.excuseExit(machine, t, reason) {
+	if r.roster.mayEnd(machine) || r.roster.excuseExit(machine, t, reason) ||
+		orderly && r.roster.excuseRemoved(machine, t) {
 		return
 	}
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})

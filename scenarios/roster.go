@@ -34,6 +34,8 @@ type roster struct {
 	term   float64
 	// inForce holds the faults not yet undone, oldest first.
 	inForce []Injection
+	// removing is the node that a client has last asked to remove, or "".
+	removing string
 	// afterDataLoss becomes checker.DataLoss.Exits.
 	afterDataLoss []checker.Exit
 }
@@ -107,6 +109,9 @@ func (c *roster) logged(event run.NodeEvent) {
 
 // recorded updates the roster from a record of the history.
 func (c *roster) recorded(r model.Record) {
+	if r.Phase == model.Invoke && r.Call == model.RemoveMember {
+		c.removing = r.Node
+	}
 	if r.Phase == model.OK && (r.Call == model.Register || r.Call == model.Heartbeat) && r.Node != "" {
 		c.serving[r.Client] = r.Node
 	}
@@ -141,6 +146,15 @@ func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
 	if !slices.ContainsFunc(faults, damages) && !slices.Contains(c.workloads, node) {
 		c.afterDataLoss = append(c.afterDataLoss, checker.Exit{Exit: run.Exit{At: at, Machine: node}, Reason: reason})
+	}
+	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
+	return true
+}
+
+// excuseRemoved reports whether a client has asked to remove a node. If so, it records the node as killed.
+func (c *roster) excuseRemoved(node string, at time.Duration) bool {
+	if node != c.removing {
+		return false
 	}
 	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
 	return true

@@ -160,7 +160,14 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // do returns the answer to a command; nil for a swap that is refused.
 func (s *server) do(c command) (any, error) {
+	if s.raft.State() == raft.Shutdown { // it has removed itself
+		return nil, raft.ErrNotLeader
+	}
 	switch c.Call {
+	case "move-leader":
+		return answer{}, s.raft.LeadershipTransfer().Error()
+	case "remove-member":
+		return answer{}, s.raft.RemoveServer(raft.ServerID(c.Key), 0, timeout).Error()
 	case "inspect":
 		return s.store.read(""), nil
 	case "get", "range":

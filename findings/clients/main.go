@@ -40,9 +40,15 @@ var ErrRefused = errors.New("refused")
 // ErrMismatch is the error of a swap whose key is not at the expected revision. It wraps ErrRefused.
 var ErrMismatch = fmt.Errorf("%w: the key has another revision", ErrRefused)
 
-// Connect creates a client that prefers the first URL and may fail over to the others. It does not wait for a
-// connection.
+// Connect creates a client that prefers the first URL and may fail over to the others. It waits for a connection
+// only if it has to log in.
 type Connect func(name string, urls []string, load model.Load) (Client, error)
+
+// writerRole starts the names of the clients that run the load's random operations.
+const writerRole = "c"
+
+// Unprivileged reports whether the client with a name needs no right but to read and write keys.
+func Unprivileged(name string) bool { return strings.TrimRight(name, "0123456789") == writerRole }
 
 // workload is the state that all clients of a program share.
 type workload struct {
@@ -109,7 +115,7 @@ func (p *workload) run() error {
 		do    func(*worker)
 		roams bool // it has its own connection, and the library chooses the server
 	}{
-		{"c", p.load.PersistentClients, (*worker).work, true},
+		{writerRole, p.load.PersistentClients, (*worker).work, true},
 		{"reader", readers, (*worker).read, true},
 		{"inspector", readers, (*worker).inspect, false},
 		{"compactor", compactors, (*worker).compact, true},
@@ -128,6 +134,7 @@ func (p *workload) run() error {
 			go role.do(w)
 		}
 	}
+	p.startOperators()
 	select {}
 }
 

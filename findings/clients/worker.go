@@ -26,6 +26,8 @@ type worker struct {
 	client Client
 	random *rand.Rand
 	op     int64
+	// transacted is the revision of its last transaction, or 0 if that did not succeed.
+	transacted uint64
 }
 
 // moveOn switches the client to the next server.
@@ -47,7 +49,7 @@ func (w *worker) key() string { return Key(store, 1+w.random.IntN(w.load.Persist
 
 // prepare creates the store, and retries until that succeeds.
 func (w *worker) prepare() {
-	time.Sleep(w.load.WarmUp)
+	time.Sleep(w.load.WarmUp - time.Since(w.began))
 	for {
 		ctx, cancel := context.WithTimeout(context.Background(), w.load.Timeout)
 		err := w.client.Prepare(ctx, store)
@@ -77,6 +79,8 @@ func (w *worker) step() {
 	write.Value = fmt.Sprintf("%s-%d", w.name, w.op+1)
 	reads := w.random.Float64() < w.load.ReadShare
 	switch chance := w.random.IntN(10); {
+	case w.load.StoreFeatures.Transactions && !reads && chance >= 7:
+		w.transact(write.Value)
 	case w.load.Store == model.Streams && reads:
 		w.do(model.Consume, kv.Data{Store: store})
 	case w.load.Store == model.Streams, w.load.Store == model.Queues:
@@ -95,6 +99,23 @@ func (w *worker) step() {
 	default:
 		w.do(model.Put, write)
 	}
+}
+
+// transact writes up to three keys or messages at once. Their values begin with the given one.
+func (w *worker) transact(value string) {
+	asked, keys := kv.Data{Store: store}, w.random.Perm(w.load.PersistentServices)
+	for i, key := range keys[:min(len(keys), 2+w.random.IntN(2))] {
+		asked.Entries = append(asked.Entries, kv.Entry{Key: Key(store, key+1), Value: fmt.Sprintf("%s.%d", value, i+1)})
+	}
+	if w.load.Store == model.Streams {
+		w.do(model.PublishBatch, asked)
+		return
+	}
+	if w.load.StoreFeatures.PastReads && w.random.IntN(2) == 0 {
+		asked.Revision = w.transacted
+	}
+	answer, _ := w.do(model.Transact, asked)
+	w.transacted = answer.Revision
 }
 
 // read periodically reads the whole store.

@@ -1,5 +1,5 @@
-// Command etcd runs the clients of an etcd cluster: they write and read keys, compare and swap, watch, compact and hold
-// leases. It uses the official client, unmodified and as documented.
+// Command etcd runs the clients of an etcd cluster: they write and read keys, compare and swap, run transactions, watch,
+// compact, hold leases and administer the cluster. It uses the official client, unmodified and as documented.
 package main
 
 import (
@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"math"
 	"strings"
 	"time"
@@ -27,16 +28,30 @@ type client struct {
 	*clientv3.Client
 	// padding is spaces that follow each written value.
 	padding string
+	// progress is set if watches ask for progress notifications.
+	progress bool
 }
 
 // reconnect is the timeout after which the client tries another server.
 const reconnect = 2 * time.Second
 
-func connect(_ string, urls []string, load model.Load) (clients.Client, error) {
-	c, err := clientv3.New(clientv3.Config{
+func connect(name string, urls []string, load model.Load) (clients.Client, error) {
+	config := clientv3.Config{
 		Endpoints: urls, DialTimeout: reconnect, DialKeepAliveTime: 5 * reconnect, DialKeepAliveTimeout: reconnect,
-	})
-	return client{c, strings.Repeat(" ", load.Padding)}, err
+	}
+	if load.StoreFeatures.LoginsAt > 0 { // the library logs in as soon as a server requires that
+		config.Username, config.Password = root, model.StorePassword
+		if clients.Unprivileged(name) {
+			config.Username = model.StoreUser
+		}
+	}
+	c, err := clientv3.New(config)
+	for err != nil && config.Username != "" { // it tries to log in, which needs a leader
+		log.Printf("%s: %v", name, err)
+		time.Sleep(reconnect / 10)
+		c, err = clientv3.New(config)
+	}
+	return client{c, strings.Repeat(" ", load.Padding), !load.StoreFeatures.NoProgress}, err
 }
 
 // Prepare waits until the cluster accepts writes.
@@ -62,6 +77,9 @@ func (c client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 	case model.Grant:
 		answer, err = c.grant(ctx, asked)
 		return answer, "", err
+	case model.Transact:
+		answer, err = c.transact(ctx, asked)
+		return answer, "", refusedIf(err, rpctypes.ErrCompacted)
 	case model.Renew:
 		_, err = c.KeepAliveOnce(ctx, clientv3.LeaseID(asked.Lease))
 		return answer, "", refusedIf(err, rpctypes.ErrLeaseNotFound)
@@ -126,6 +144,23 @@ func entry(e *mvccpb.KeyValue) kv.Entry {
 
 func unpadded(value []byte) string { return string(bytes.TrimRight(value, " ")) }
 
+// transact reads all keys and writes some, in one transaction.
+func (c client) transact(ctx context.Context, asked kv.Data) (kv.Data, error) {
+	steps := []clientv3.Op{clientv3.OpGet(asked.Store, clientv3.WithPrefix(), clientv3.WithRev(int64(asked.Revision)))}
+	for _, e := range asked.Entries {
+		steps = append(steps, clientv3.OpPut(e.Key, e.Value+c.padding))
+	}
+	done, err := c.Txn(ctx).Then(steps...).Commit()
+	if err != nil {
+		return kv.Data{}, err
+	}
+	answer := kv.Data{Revision: uint64(done.Header.Revision), Entries: []kv.Entry{}}
+	for _, e := range done.Responses[0].GetResponseRange().GetKvs() {
+		answer.Entries = append(answer.Entries, entry(e))
+	}
+	return answer, nil
+}
+
 // grant takes a lease and writes its keys in one transaction.
 func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
 	lease, err := c.Grant(ctx, int64(math.Ceil(asked.TTL.Seconds())))
@@ -143,7 +178,7 @@ func (c client) grant(ctx context.Context, asked kv.Data) (kv.Data, error) {
 	return kv.Data{Lease: int64(lease.ID), Revision: uint64(written.Header.Revision)}, nil
 }
 
-// Watch streams changes, starting at a revision. Like a cache, it requests progress at once and every few seconds.
+// Watch streams changes, starting at a revision. Like a cache, it may request progress at once and every few seconds.
 func (c client) Watch(ctx context.Context, asked kv.Data, notify func(kv.Data)) (oldest uint64, err error) {
 	key, options := asked.Key, []clientv3.OpOption{clientv3.WithRev(int64(asked.Revision)), clientv3.WithPrevKV()}
 	if key == "" {
@@ -152,7 +187,11 @@ func (c client) Watch(ctx context.Context, asked kv.Data, notify func(kv.Data)) 
 	stream := clientv3.NewWatcher(c.Client) // a separate stream, because progress requests apply to a whole stream
 	defer stream.Close()
 	answers := stream.Watch(ctx, key, options...)
-	for ask := time.After(0); ; {
+	var ask <-chan time.Time
+	if c.progress {
+		ask = time.After(0)
+	}
+	for {
 		select {
 		case <-ask:
 			_ = stream.RequestProgress(ctx) // a broken stream reports its error in answers

@@ -29,11 +29,14 @@ type client struct {
 	replicas int
 	js       jetstream.JetStream
 	bucket   jetstream.KeyValue
+	// atomic is set if the stream takes atomic batches. Servers before 2.12 ignore that setting.
+	atomic bool
 }
 
 func connect(name string, urls []string, load model.Load) (clients.Client, error) {
 	connection, err := nats.Connect(strings.Join(urls, ","), nats.Name(name), nats.DontRandomize(),
-		nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1))
+		nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1),
+		nats.UserInfo(model.StoreUser, model.StorePassword)) // a server without logins ignores it
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +55,9 @@ func connect(name string, urls []string, load model.Load) (clients.Client, error
 func (c *client) Prepare(ctx context.Context, store string) (err error) {
 	if c.load.Store == model.Streams {
 		stream := jetstream.StreamConfig{Name: store, Subjects: []string{store + ".>"}, Replicas: c.replicas}
-		_, err = c.js.CreateOrUpdateStream(ctx, stream)
+		stream.AllowAtomicPublish = c.load.StoreFeatures.Transactions
+		created, err := c.js.CreateOrUpdateStream(ctx, stream)
+		c.atomic = err == nil && created.CachedInfo().Config.AllowAtomicPublish
 		return err
 	}
 	c.bucket, err = c.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: store, Replicas: c.replicas})
@@ -67,6 +72,8 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (answer
 			return answer, "", err
 		}
 		return kv.Data{Revision: ack.Sequence}, "", nil
+	case model.PublishBatch:
+		answer.Revision, err = c.publishBatch(ctx, asked.Entries)
 	case model.Consume:
 		return c.read(ctx, asked.Store, asked.Store+".>", jetstream.DeliverAllPolicy)
 	case model.Range:

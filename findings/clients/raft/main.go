@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 
 	"muster/findings/clients"
 	"muster/model"
@@ -56,6 +57,15 @@ func (c *client) Do(ctx context.Context, call model.Call, asked kv.Data) (_ kv.D
 func (c *client) Inspect(ctx context.Context, _ string) (kv.Data, error) {
 	answer, _, err := c.post(ctx, model.Inspect, kv.Data{})
 	return answer.Data, err
+}
+
+// Operate names the member by its host, which is its ID.
+func (c *client) Operate(ctx context.Context, call model.Call, _ string, member clients.Member) error {
+	address, err := url.Parse(member.URL)
+	if err == nil {
+		_, _, err = c.post(ctx, call, kv.Data{Key: address.Hostname()})
+	}
+	return err
 }
 
 func (c *client) post(ctx context.Context, call model.Call, asked kv.Data) (answer reply, status int, err error) {

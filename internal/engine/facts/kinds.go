@@ -41,7 +41,7 @@ func KindOf(invoked model.Record) (kind Kind, ok bool) {
 		return LocalRead, true
 	case model.Heartbeat:
 		return Heartbeat, true
-	case model.Put, model.Swap, model.Delete, model.Publish:
+	case model.Put, model.Swap, model.Delete, model.Publish, model.Transact, model.PublishBatch:
 		return StoreWrite, true
 	case model.Get, model.Range, model.Consume:
 		return StoreRead, true

@@ -152,6 +152,7 @@ var notes = map[string]note{
 	"load.namespace":        {says: "Where everything is registered. The default is `public`."},
 	"load.prefix":           {says: "Starts every service's name, so that two runs on one cluster do not collide."},
 	"load.store":            {internal: true},
+	"load.store_features":   {internal: true},
 	"load.watch_for":        {internal: true},
 	"load.compact_interval": {internal: true},
 	"load.padding":          {internal: true},
