@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/model"
+	"muster/model/run"
 	etcdserver "muster/registries/etcd"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -60,7 +61,7 @@ func ofEtcd() []Finding {
 	return []Finding{
 		etcdEarlyAnswer(), etcdRevokedLeases(), etcdEarlyProgress(), etcdRepeatedChanges(),
 		etcdCompactedDeletion(), etcdOldChanges(), etcdLowerRevision(), etcdRepeatedRead(), etcdSlowWatch(),
-		etcdEarlyIndex(), etcdMissingPrevious(),
+		etcdEarlyIndex(), etcdPartialTransaction(), etcdMissingPrevious(), etcdUnsyncedFolders(),
 	}
 }
 
@@ -75,7 +76,7 @@ func etcdEarlyAnswer() Finding {
 		scenarios.At(10*time.Second, scenarios.DiskRepair(scenarios.Victims)),
 	}
 	return Finding{
-		Name: "etcd#14370", Source: etcdIssue(14370),
+		Name: "etcd#14370", Source: etcdIssue(14370), fixedIn: []string{"v3.5.5"},
 		Lost: "the last acknowledged write, when a single-member cluster loses power",
 		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.7", ""},
 		Property: checker.Stored, Symptom: "writes are gone",
@@ -93,7 +94,7 @@ func etcdRevokedLeases() Finding {
 	}
 	s.Bounds.Converge = 15 * time.Second
 	return Finding{
-		Name: "etcd#15247", Source: etcdIssue(15247),
+		Name: "etcd#15247", Source: etcdIssue(15247), fixedIn: []string{"v3.5.13"},
 		Lost: "the keys of live clients: a leader whose disk hung revokes leases that its successor has renewed",
 		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
 		Property: checker.Leased, Symptom: "while they were renewed",
@@ -106,7 +107,7 @@ func etcdEarlyProgress() Finding {
 		12*time.Second)
 	s.Load.Subscribers, s.Load.WatchFor = 4, 3*time.Second
 	return Finding{
-		Name: "etcd#15220", Source: etcdIssue(15220),
+		Name: "etcd#15220", Source: etcdIssue(15220), fixedIn: []string{"v3.5.8"},
 		Lost: "watch events: a progress notification overtakes them",
 		Has:  Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.5.13", ""},
 		Property: checker.Watched, Symptom: "(bookmarkable)",
@@ -126,7 +127,7 @@ func etcdRepeatedChanges() Finding {
 	}
 	const often = "--snapshot-count 100"
 	return Finding{
-		Name: "etcd#15271", Source: etcdIssue(15271),
+		Name: "etcd#15271", Source: etcdIssue(15271), fixedIn: []string{"v3.5.8"},
 		Lost: "event order: a watch goes back in time when its member catches up after a partition",
 		Has:  Build{etcd{}, "v3.5.7", often}, Mended: Build{etcd{}, "v3.5.13", often},
 		Property: checker.Watched, Symptom: "(unique)",
@@ -138,7 +139,7 @@ func etcdCompactedDeletion() Finding {
 	s := writing("A watch that starts at the compaction revision delivers that revision.", 20*time.Second)
 	s.Load.Subscribers, s.Load.WatchFor, s.Load.CompactInterval = 4, time.Second, time.Second/2
 	return Finding{
-		Name: "etcd#18089", Source: etcdIssue(18089),
+		Name: "etcd#18089", Source: etcdIssue(18089), fixedIn: []string{"v3.5.16"}, needs: withCompaction,
 		Lost: "a delete event: a watch misses it if the history was compacted at that revision",
 		Has:  Build{etcd{}, "v3.5.13", ""}, Mended: Build{etcd{}, "v3.6.2", ""},
 		Property: checker.Watched, Symptom: "misses a deletion at its start",
@@ -160,7 +161,7 @@ func etcdOldChanges() Finding {
 		scenarios.At(24*time.Second, scenarios.Heal()),
 	}
 	return Finding{
-		Name: "etcd#20221", Source: etcdIssue(20221),
+		Name: "etcd#20221", Source: etcdIssue(20221), fixedIn: []string{"v3.5.22", "v3.6.2"},
 		Lost: "event order: a watch delivers changes that are older than its start revision",
 		Has:  Build{etcd{}, "v3.6.1", lagging}, Mended: Build{etcd{}, "v3.6.2", lagging},
 		Property: checker.Watched, Symptom: "precedes the start revision",
@@ -176,7 +177,7 @@ func etcdLowerRevision() Finding {
 	// By default, only a compaction of a multiple of 1,000 revisions commits its last batch before it is finished.
 	const smallBatches = "--experimental-compaction-batch-limit 1"
 	return Finding{
-		Name: "etcd#17780", Source: etcdIssue(17780),
+		Name: "etcd#17780", Source: etcdIssue(17780), fixedIn: []string{"v3.5.14"}, needs: withCompaction,
 		Lost: "a revision: it is used twice if a member is killed while it compacts the latest deletion",
 		Has:  Build{etcd{}, "v3.5.12", smallBatches}, Mended: Build{etcd{}, "v3.5.30", smallBatches},
 		Property: checker.Stored, Symptom: "the store had already used",
@@ -201,7 +202,7 @@ func etcdRepeatedRead() Finding {
 		scenarios.At(at+4*time.Second, scenarios.Heal()),
 	}
 	return Finding{
-		Name: "etcd#20418", Source: etcdIssue(20418),
+		Name: "etcd#20418", Source: etcdIssue(20418), fixedIn: []string{"v3.5.28", "v3.6.9"},
 		Lost: "read freshness: a paused leader serves a stale linearizable read after its successor's writes",
 		Has:  Build{etcd{}, "v3.5.12", ""}, Mended: Build{etcd{}, "v3.5.30", ""},
 		Property: checker.KeysLinearizable, Symptom: "any valid sequential order",
@@ -221,7 +222,7 @@ func etcdSlowWatch() Finding {
 		scenarios.At(20*time.Second, scenarios.Heal()),
 	}
 	return Finding{
-		Name: "etcd#17529", Source: etcdIssue(17529),
+		Name: "etcd#17529", Source: etcdIssue(17529), fixedIn: []string{"v3.5.13"}, needs: withCompaction,
 		Lost: "watch events: a watch that is slow while the history is compacted skips them, without an error",
 		Has:  Build{etcd{}, "v3.5.12", ""}, Mended: Build{etcd{}, "v3.5.30", ""},
 		Property: checker.Watched, Symptom: "is skipped (reliable)",
@@ -236,7 +237,7 @@ func etcdEarlyIndex() Finding {
 	s.Plan = preempting(4*time.Second, 18*time.Second, scenarios.Preempt(allNodes...),
 		killing(6*time.Second, 18*time.Second, 5*time.Second, allNodes...)...)
 	return Finding{
-		Name: "etcd#13766", Source: etcdIssue(13766),
+		Name: "etcd#13766", Source: etcdIssue(13766), fixedIn: []string{"v3.5.3"},
 		Lost: "a write, on one member: it is killed after it has saved the index of an entry, but not the entry",
 		Has:  Build{etcd{}, "v3.5.2", ""}, Mended: Build{etcd{}, "v3.5.12", ""},
 		Property: checker.Alike, Symptom: "revision, in", // they differ at one revision, or from the writes up to it
@@ -255,6 +256,36 @@ func etcdMissingPrevious() Finding {
 		Lost:     "previous values: the first events of a new watch lack them, although nothing was compacted",
 		Has:      Build{etcd{}, "v3.7.4", ""},
 		Property: checker.Watched, Symptom: "(previous)",
-		matches: breaks("previous"),
+		matches: breaks("previous"), needs: withFault(run.KindPreempt, run.KindDelay),
+	}.in(s)
+}
+
+func etcdPartialTransaction() Finding {
+	s := writing("All members refuse a transaction that reads a compacted revision.", 15*time.Second)
+	s.Load.CompactInterval, s.Load.StoreFeatures = time.Second, model.StoreFeatures{Transactions: true, PastReads: true}
+	return Finding{
+		Name: "etcd#18667", Source: etcdIssue(18667), fixedIn: []string{"v3.7.0-rc.0"},
+		Lost: "identical replicas: one member refuses a transaction that reads a compacted revision, and the others " +
+			"apply it",
+		Has: Build{etcd{}, "v3.5.7", ""}, Mended: Build{etcd{}, "v3.7.4", ""},
+		Property: checker.Alike, Symptom: "revision, in",
+		matches: causedBy(checker.CauseDiverged, checker.CauseWrongData),
+		needs:   func(s scenarios.Scenario) bool { return withCompaction(s) && s.Load.StoreFeatures.PastReads },
+	}.in(s)
+}
+
+func etcdUnsyncedFolders() Finding {
+	s := writing("A member keeps its data on a disk that promises no more than fsync(2).", 22*time.Second)
+	s.Cluster = scenarios.Cluster{Nodes: 1, Disk: scenarios.StrictDisk, UnsyncedStart: true}
+	s.Plan = scenarios.Plan{
+		scenarios.At(10*time.Second, scenarios.Crash(scenarios.Node(1))),
+		scenarios.At(11*time.Second, scenarios.Restart(scenarios.Victims)),
+	}
+	return Finding{
+		Name: "etcd#folders", Source: "https://man7.org/linux/man-pages/man2/fsync.2.html",
+		Lost:     "all writes, on the strict disk only: a member never syncs its data folder",
+		Has:      Build{etcd{}, "v3.7.4", ""},
+		Property: checker.Stored, Symptom: "writes are gone",
+		matches: lostWrites, needs: func(s scenarios.Scenario) bool { return s.Cluster.UnsyncedStart },
 	}.in(s)
 }

@@ -39,6 +39,10 @@ type Finding struct {
 
 	// matches recognizes the bug by a verdict's cause and subject. It is nil if only the Symptom does.
 	matches func(checker.Verdict) bool
+	// fixedIn lists the first release with the fix on each branch, in ascending order, if the changelog tells.
+	fixedIn []string
+	// needs reports whether a scenario has what the bug cannot occur without. It is nil if any may show the bug.
+	needs func(scenarios.Scenario) bool
 	// vary draws a hunt's cluster and load, and sets its Draw.
 	vary func(*scenarios.Scenario, *rand.Rand)
 	// ownsStorage is set if the server's own code writes to disk. The hunt's seed then chooses the disk model.
@@ -59,16 +63,6 @@ func (f Finding) HasFix() bool { return f.Mended != Build{} }
 //
 // Deprecated: Use HasFix.
 func (f Finding) IsMended() bool { return f.HasFix() }
-
-// Resembles returns the other known bugs of the server that have a verdict's symptom. Their cause may differ.
-func (f Finding) Resembles(v checker.Verdict) (names []string) {
-	for _, known := range All() {
-		if known.Name != f.Name && known.Has.Kind == f.Has.Kind && known.Shows(v) {
-			names = append(names, known.Name)
-		}
-	}
-	return names
-}
 
 // in returns f with the scenario s, whose name, source and expected verdict it fills in.
 func (f Finding) in(s scenarios.Scenario) Finding {

@@ -75,6 +75,8 @@ func natsHunt() Finding {
 			s.Load.Store = oneOf(random, model.Streams, model.Streams, model.Keys)
 			s.Load.PersistentServices = oneOf(random, 5, 100)
 			s.Load.OperationsPerSecond = oneOf(random, 5.0, 15, 40)
+			// A stream has three replicas, and needs another server in place of a removed one.
+			drawFeatures(s, random, atomicBatches, transfers, removal(4), natsLogins)
 		},
 	}.hunt(s)
 }
@@ -98,6 +100,8 @@ func etcdHunt() Finding {
 				s.Load.EphemeralClients, s.Load.EphemeralServices, s.Load.BeatInterval = 4, 1, time.Second
 				s.Expect[checker.Leased] = checker.Holds
 			}
+			s.Load.StoreFeatures.NoProgress = true
+			drawFeatures(s, random, progressRequests, transactions, defragmentation, transfers, removal(3), etcdLogins)
 		},
 	}.hunt(s)
 }
@@ -108,8 +112,11 @@ func raftHunt() Finding {
 	s.Load.ObserveInterval = 4 * time.Second
 	return Finding{
 		Name: "raft", Source: "https://pkg.go.dev/github.com/hashicorp/raft",
-		Has:  Build{raft{}, "v1.7.3", noPipeline + ", " + frequentSnapshots},
-		vary: func(s *scenarios.Scenario, random *rand.Rand) { varyKeys(s, random, 3, 3, 3, 5) },
+		Has: Build{raft{}, "v1.7.3", noPipeline + ", " + frequentSnapshots},
+		vary: func(s *scenarios.Scenario, random *rand.Rand) {
+			varyKeys(s, random, 3, 3, 3, 5)
+			drawFeatures(s, random, transfers, removal(3))
+		},
 	}.hunt(s, run.KindDiskErrors)
 }
 

@@ -13,6 +13,7 @@ import (
 	"muster/checker"
 	"muster/findings"
 	"muster/internal/engine/runner"
+	"muster/internal/engine/signature"
 	"muster/internal/engine/system"
 	"muster/model/run"
 	"muster/scenarios"
@@ -27,8 +28,8 @@ func (f Finder) build(ctx context.Context) (*system.System, error) {
 	return system.Open(ctx, f.Spec, f.Stderr)
 }
 
-// attempts runs the seeds until none is left or the time is up. It prints and yields the results in order. An error is
-// the last thing that it yields.
+// attempts runs the seeds until none is left or the time is up. It yields the results in order, and prints them unless
+// KeepGoing is set. An error is the last thing that it yields.
 func (f Finder) attempts(ctx context.Context, on *system.System) iter.Seq2[attempt, error] {
 	jobs := func(yield func(scenarios.Job) bool) {
 		for i := 0; i < f.Seeds && yield(f.job(f.Seed+uint64(i))); i++ {
@@ -46,7 +47,9 @@ func (f Finder) attempts(ctx context.Context, on *system.System) iter.Seq2[attem
 				return
 			}
 			a := attemptOf(result, finding)
-			fmt.Fprintf(f.Stdout, "  seed %d: %s (%.1f CPU s)\n", a.Job.Seed, a.describe(), a.Run.Cost.CPU.Seconds())
+			if cost := a.Run.Cost.CPU.Seconds(); !f.KeepGoing {
+				fmt.Fprintf(f.Stdout, "  seed %d: %s (%.1f CPU s)\n", a.Job.Seed, a.describe(), cost)
+			}
 			if !yield(a, nil) || f.Limit > 0 && time.Since(began) >= f.Limit {
 				return
 			}
@@ -73,6 +76,8 @@ type attempt struct {
 	// worst is the verdict that shows the finding if found is set, and otherwise the most serious one.
 	worst checker.Verdict
 	found bool
+	// violations are in the order in which they were first seen.
+	violations []checker.Verdict
 	// unexercised is why the run tested too little, such as a fault without effect; empty if it tested enough.
 	unexercised string
 }
@@ -92,7 +97,10 @@ func attemptOf(result runner.Result, finding findings.Finding) attempt {
 			a.worst = v
 		}
 	}
-	if at := slices.IndexFunc(a.Verdicts, finding.Shows); at >= 0 {
+	a.violations = signature.Violations(a.Run, a.Verdicts)
+	if finding.IsHunt() && len(a.violations) > 0 {
+		a.worst, a.found = a.violations[0], true
+	} else if at := slices.IndexFunc(a.Verdicts, finding.Shows); at >= 0 {
 		a.worst, a.found = a.Verdicts[at], true
 	}
 	return a

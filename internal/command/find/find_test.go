@@ -26,9 +26,9 @@ func TestPanicsAreGroupedByCause(t *testing.T) {
 		on := runnertest.System(func() *runnertest.Stage { return &runnertest.Stage{Exit: "panic: " + text} })
 		attempts = append(attempts, attemptOf(runner.Runner{System: on}.One(t.Context(), jobs[i]), hunt))
 	}
-	groups := groupViolations(attempts)
+	groups := groupFailures(attempts)
 	require.Len(t, groups, 2)
-	require.Equal(t, []uint64{1, 3}, groups[0].seeds)
+	require.Equal(t, "1 3", seedsOf(groups[0].runs, 3))
 }
 
 // A run of the fixed build counts only if it was exercised, in the summary, the table and the exit code.

@@ -1,0 +1,152 @@
+package find
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+
+	"muster/checker"
+	"muster/internal/engine/signature"
+	"muster/model/run"
+	"muster/reports"
+)
+
+// group holds the runs whose first violations are of one kind.
+type group struct {
+	kind signature.Signature
+	runs []attempt
+}
+
+// groupFailures puts each failed run into one group. The largest group comes first. It includes violations other than
+// the bug that was searched for, since their runs have failed too.
+func groupFailures(attempts []attempt) (groups []group) {
+	for _, a := range attempts {
+		if len(a.violations) == 0 {
+			continue
+		}
+		kind := signature.Of(a.violations[0])
+		at := slices.IndexFunc(groups, func(g group) bool { return g.kind == kind })
+		if at < 0 {
+			at, groups = len(groups), append(groups, group{kind: kind})
+		}
+		groups[at].runs = append(groups[at].runs, a)
+	}
+	slices.SortStableFunc(groups, func(a, b group) int { return cmp.Compare(len(b.runs), len(a.runs)) })
+	return groups
+}
+
+// summarize prints a table of the kinds of failure, and writes a report for the first run of each. A search that has
+// stopped at a failure tells that run's story first.
+func (f Finder) summarize(ctx context.Context, groups []group, done []attempt) (err error) {
+	last := done[len(done)-1]
+	explained := last.found && !f.KeepGoing
+	if explained {
+		err = f.explain(ctx, last.Job.Folder, last.worst)
+	}
+	for _, g := range groups {
+		if folder := g.runs[0].Job.Folder; !explained || folder != last.Job.Folder {
+			err = errors.Join(err, reports.WriteRun(ctx, folder))
+		}
+	}
+	if len(groups) > 0 {
+		err = errors.Join(err, f.printKinds(groups))
+	}
+	if len(groups) > 0 && !explained {
+		fmt.Fprintf(f.Stdout, "The first seed of each kind has a report, such as %s.\n",
+			groups[0].runs[0].Job.Folder.Path(run.ReportFile))
+	}
+	decided := func(a attempt) bool { return a.worst.Outcome != checker.Undecided }
+	if undecided := slices.DeleteFunc(slices.Clone(done), decided); len(undecided) > 0 {
+		fmt.Fprintf(f.Stdout, "Undecided seeds: %s\n", seedsOf(undecided, 10))
+	}
+	return err
+}
+
+// printKinds prints one line for each group. It also names the violations that were never a run's first, because a
+// frequent bug may precede a rare one.
+func (f Finder) printKinds(groups []group) error {
+	table := tabwriter.NewWriter(f.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprint(table, "\nruns\tfirst violation\tseeds\tsimilar known bugs\n")
+	listed := map[signature.Signature]bool{}
+	for _, g := range groups {
+		listed[g.kind] = true
+		fmt.Fprintf(table, "%4d\t%s\t%s\t%s\n", len(g.runs), label(g.runs[0].violations[0]), seedsOf(g.runs, 3),
+			cmp.Or(strings.Join(f.similar(g), " "), "-"))
+	}
+	var later []string
+	for _, g := range groups {
+		for _, a := range g.runs {
+			for _, v := range a.violations {
+				if kind := signature.Of(v); !listed[kind] {
+					listed[kind], later = true, append(later, fmt.Sprintf("%s (seed %d)", label(v), a.Job.Seed))
+				}
+			}
+		}
+	}
+	if fmt.Fprintln(table); len(later) > 0 {
+		fmt.Fprintf(table, "Seen only after another violation: %s\n", strings.Join(later, "; "))
+	}
+	return table.Flush()
+}
+
+// similar returns the known bugs that the build may have, and whose symptom at least half of a group's runs show. A
+// bug's symptom need not be its first violation.
+func (f Finder) similar(g group) (names []string) {
+	finding, build, _ := f.Spec.Bug()
+	runs := map[string]int{}
+	for _, a := range g.runs {
+		var shown []string
+		for _, v := range a.violations {
+			shown = append(shown, finding.Similar(build, &a.Job.Scenario, v)...)
+		}
+		slices.Sort(shown)
+		for _, name := range slices.Compact(shown) {
+			if runs[name]++; runs[name] == (len(g.runs)+1)/2 {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// label names a kind of violation in a few words.
+func label(v checker.Verdict) string {
+	const width = 70
+	text := []rune(string(v.Property) + ": " + strings.TrimPrefix(signature.Of(v).Kind, string(v.Cause)+": "))
+	if len(text) > width {
+		text = append(text[:width-1], '…')
+	}
+	return string(text)
+}
+
+// seedsOf lists the seeds of the first few runs.
+func seedsOf(runs []attempt, most int) string {
+	var seeds []string
+	for _, a := range runs[:min(len(runs), most)] {
+		seeds = append(seeds, strconv.FormatUint(a.Job.Seed, 10))
+	}
+	if len(runs) > most {
+		seeds = append(seeds, "…")
+	}
+	return strings.Join(seeds, " ")
+}
+
+// progress holds the kinds of failure that a running hunt has reported.
+type progress map[signature.Signature]bool
+
+// report prints a line if the last run has failed in a new way, and the totals at doubling intervals.
+func (p progress) report(w io.Writer, done []attempt) {
+	if a := done[len(done)-1]; len(a.violations) > 0 && !p[signature.Of(a.violations[0])] {
+		p[signature.Of(a.violations[0])] = true
+		fmt.Fprintf(w, "  seed %d: %s\n", a.Job.Seed, label(a.violations[0]))
+	}
+	if n := len(done); n >= 16 && n&(n-1) == 0 {
+		fmt.Fprintf(w, "  so far: %s\n", effortOf(done))
+	}
+}
