@@ -26,6 +26,7 @@ func (etcd) Clients() string { return "findings/clients/etcd" }
 // Server names no version, so an affected and a fixed release get the same command line.
 func (etcd) Server(settings string) simulated.Server {
 	server := simulated.ServerOf(etcdserver.Registry{}, "")
+	server.Checksummed = "member/wal/" // bbolt has no checksums of its data
 	for word := range strings.FieldsSeq(settings) {
 		if strings.HasPrefix(word, "ETCD_") {
 			server.Env = append(server.Env, word)

@@ -16,7 +16,7 @@ import (
 // to avoid its known bugs where a setting can. Source documents the server's guarantees.
 func Hunts() []Finding { return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt()} }
 
-// The faults that every server must survive. Lying disks, torn writes and bit rot are not among them.
+// The faults that every server must survive. Lying disks and torn writes are not among them.
 var (
 	networkFaults = []run.Kind{
 		run.KindIsolate, run.KindPartition, run.KindCut, run.KindCloggedLink, run.KindReset,
@@ -37,10 +37,17 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 		if s.Cluster.Nodes > 1 {
 			kinds = append(kinds, networkFaults...)
 		}
+		if s.Cluster.Nodes < 3 || s.Cluster.Nodes == 3 && s.Load.StoreFeatures.RemoveAt > 0 {
+			// A damaged node may refuse to start, so the others must be a majority.
+			kinds = slices.DeleteFunc(kinds, func(kind run.Kind) bool { return kind == run.KindBitRot })
+		}
 		// Later writes hide some bugs, and expose others.
 		until := s.Load.Stop + oneOf[time.Duration](random, -3, 0, 5)*time.Second
 		s.Draw = &scenarios.Draw{From: 2 * s.Load.WarmUp, Until: until, Kinds: kinds}
 		s.Lasts = until + s.Bounds.Converge + max(14*time.Second, 3*s.Load.ObserveInterval)
+		if s.Load.EphemeralClients > 0 { // if a member is lost for good, leases have to expire later
+			s.Lasts += 6 * time.Second
+		}
 	}
 	return f.in(s)
 }
@@ -78,7 +85,7 @@ func natsHunt() Finding {
 			// A stream has three replicas, and needs another server in place of a removed one.
 			drawFeatures(s, random, atomicBatches, transfers, removal(4), natsLogins)
 		},
-	}.hunt(s)
+	}.hunt(s, run.KindBitRot)
 }
 
 func etcdHunt() Finding {
@@ -103,7 +110,7 @@ func etcdHunt() Finding {
 			s.Load.StoreFeatures.NoProgress = true
 			drawFeatures(s, random, progressRequests, transactions, defragmentation, transfers, removal(3), etcdLogins)
 		},
-	}.hunt(s)
+	}.hunt(s, run.KindBitRot)
 }
 
 func raftHunt() Finding {
@@ -117,7 +124,7 @@ func raftHunt() Finding {
 			varyKeys(s, random, 3, 3, 3, 5)
 			drawFeatures(s, random, transfers, removal(3))
 		},
-	}.hunt(s, run.KindDiskErrors)
+	}.hunt(s, run.KindDiskErrors, run.KindBitRot)
 }
 
 // varyKeys draws one of the cluster sizes, and a workload for a linearizable key-value store.

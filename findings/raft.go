@@ -30,6 +30,7 @@ func (raft) Clients() string { return "findings/clients/raft" }
 func (raft) Server(settings string) simulated.Server {
 	return simulated.Server{
 		Port: 8080, Scheme: "http",
+		Checksummed: "snapshots/", // the log is in bbolt, which has no checksums of its data
 		Start: func(node run.Machine, all []run.Machine) ([]string, map[string]string) {
 			arguments := []string{"{" + settings + "}"}
 			for _, m := range append([]run.Machine{node}, all...) {

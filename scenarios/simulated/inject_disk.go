@@ -31,10 +31,12 @@ var diskFaults = map[run.Kind]translation{
 		evidence: onDisks("%d syncs were slow", func(c disk.Counters) uint64 { return c.Slowed }),
 	},
 	run.KindBitRot: {
-		each: func(_ context.Context, _ *Stage, now *injected, m *sim.Machine) error {
+		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {
 			prefix := dataFolder
 			if now.injection.Files != "" {
 				prefix += "/" + now.injection.Files
+			} else if server := s.programs.server; server != nil {
+				prefix += "/" + server.Checksummed
 			}
 			damage, err := m.RotDisk(now.injection.Bits, prefix)
 			now.hits += len(damage)

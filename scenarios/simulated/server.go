@@ -26,6 +26,9 @@ type Server struct {
 	Start func(node run.Machine, all []run.Machine) (arguments []string, files map[string]string)
 	// Arguments are added to every node's command line.
 	Arguments []string
+	// Checksummed is how the paths begin, within the data folder, of the files in which the server detects damage.
+	// Bit rot hits these, unless the fault names its files. Empty means all.
+	Checksummed string
 	// Options are recorded in run.json.
 	Options map[string]string
 	// Flags are added to the replay command.

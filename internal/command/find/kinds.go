@@ -15,6 +15,7 @@ import (
 	"muster/internal/engine/signature"
 	"muster/model/run"
 	"muster/reports"
+	"muster/scenarios"
 )
 
 // group holds the runs whose first violations are of one kind.
@@ -72,12 +73,12 @@ func (f Finder) summarize(ctx context.Context, groups []group, done []attempt) (
 // frequent bug may precede a rare one.
 func (f Finder) printKinds(groups []group) error {
 	table := tabwriter.NewWriter(f.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprint(table, "\nruns\tfirst violation\tseeds\tsimilar known bugs\n")
+	fmt.Fprint(table, "\nruns\tfirst violation\tseeds\tall have\tsimilar known bugs\n")
 	listed := map[signature.Signature]bool{}
 	for _, g := range groups {
 		listed[g.kind] = true
-		fmt.Fprintf(table, "%4d\t%s\t%s\t%s\n", len(g.runs), label(g.runs[0].violations[0]), seedsOf(g.runs, 3),
-			cmp.Or(strings.Join(f.similar(g), " "), "-"))
+		fmt.Fprintf(table, "%4d\t%s\t%s\t%s\t%s\n", len(g.runs), label(g.runs[0].violations[0]), seedsOf(g.runs, 3),
+			cmp.Or(strings.Join(g.shared(), " "), "-"), cmp.Or(strings.Join(f.similar(g), " "), "-"))
 	}
 	var later []string
 	for _, g := range groups {
@@ -93,6 +94,42 @@ func (f Finder) printKinds(groups []group) error {
 		fmt.Fprintf(table, "Seen only after another violation: %s\n", strings.Join(later, "; "))
 	}
 	return table.Flush()
+}
+
+// shared returns the traits that all runs of a group have, as a hint at its cause. Fewer than three runs share too
+// many by chance.
+func (g group) shared() []string {
+	if len(g.runs) < 3 {
+		return nil
+	}
+	common := traitsOf(g.runs[0].Job.Scenario)
+	for _, a := range g.runs[1:] {
+		own := traitsOf(a.Job.Scenario)
+		common = slices.DeleteFunc(common, func(trait string) bool { return !slices.Contains(own, trait) })
+	}
+	return common
+}
+
+// traitsOf names a scenario's features and kinds of faults, sorted. It omits slow disks, which most runs have.
+func traitsOf(s scenarios.Scenario) (traits []string) {
+	uses := s.Load.StoreFeatures
+	for trait, has := range map[string]bool{
+		"strict": s.Cluster.Disk == scenarios.StrictDisk, "compaction": s.Load.CompactInterval > 0,
+		"transactions": uses.Transactions, "defrag": uses.DefragmentInterval > 0, "logins": uses.LoginsAt > 0,
+		"transfers": uses.TransferInterval > 0, "removal": uses.RemoveAt > 0,
+		"progress": s.Load.Subscribers > 0 && !uses.NoProgress,
+	} {
+		if has {
+			traits = append(traits, trait)
+		}
+	}
+	for _, kind := range s.Plan.Kinds() {
+		if !kind.Ends() && kind != run.KindSlowDisk {
+			traits = append(traits, string(kind))
+		}
+	}
+	slices.Sort(traits)
+	return traits
 }
 
 // similar returns the known bugs that the build may have, and whose symptom at least half of a group's runs show. A
@@ -117,8 +154,9 @@ func (f Finder) similar(g group) (names []string) {
 
 // label names a kind of violation in a few words.
 func label(v checker.Verdict) string {
-	const width = 70
-	text := []rune(string(v.Property) + ": " + strings.TrimPrefix(signature.Of(v).Kind, string(v.Cause)+": "))
+	const width = 56
+	kind := strings.TrimPrefix(signature.Of(v).Kind, string(v.Cause)+": ")
+	text := []rune(string(v.Property) + ": " + strings.TrimPrefix(kind, "exit status …, "))
 	if len(text) > width {
 		text = append(text[:width-1], '…')
 	}

@@ -1,0 +1,48 @@
+package find
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/engine/runner"
+	"muster/scenarios"
+)
+
+func TestEachRunCountsUnderItsFirstViolation(t *testing.T) {
+	violated := func(property checker.Property, cause checker.Cause, evidence ...checker.Evidence) checker.Verdict {
+		return checker.Verdict{Property: property, Outcome: checker.Violated, Cause: cause, Evidence: evidence}
+	}
+	early := checker.Evidence{T: time.Second, Subject: "bookmarkable"}
+	late := checker.Evidence{T: 9 * time.Second, Subject: "progress"}
+	lost := violated(checker.Stored, checker.CauseMissing, checker.Evidence{T: 5 * time.Second})
+	watched := func(e ...checker.Evidence) checker.Verdict {
+		return violated(checker.Watched, checker.CauseWrongData, e...)
+	}
+	f, err := Finder{}.Select("etcd@3.5.7")
+	require.NoError(t, err)
+	var table, lines strings.Builder
+	var done []attempt
+	news := progress{}
+	for seed, verdicts := range [][]checker.Verdict{
+		{watched(late), lost}, {lost, watched(early)}, nil, {watched(early, late)}, {watched(early)}, {watched(early)},
+	} {
+		job := scenarios.Job{Seed: uint64(seed)}
+		job.Scenario.Cluster.Disk, job.Scenario.Load.Subscribers = scenarios.DiskOf(job.Seed+1), 1
+		done = append(done, attemptOf(runner.Result{Job: job, Verdicts: verdicts}, f.finding()))
+		news.report(&lines, done)
+	}
+	require.Equal(t, "  seed 0: stored: missing\n  seed 1: watched: bookmarkable\n", lines.String())
+	f.Stdout = &table
+	require.NoError(t, f.printKinds(groupFailures(done)))
+	require.Equal(t, `
+runs  first violation        seeds    all have  similar known bugs
+   4  watched: bookmarkable  1 3 4 …  progress  etcd#15220
+   1  stored: missing        0        -         -
+
+Seen only after another violation: watched: progress (seed 3)
+`, table.String())
+}
