@@ -92,7 +92,7 @@ func TestOperatorsOfStores(t *testing.T) {
 	lingers := func(moved float64, phase model.Phase) *sketch {
 		lease := kv.Data{TTL: 10 * time.Second, Entries: []kv.Entry{{Key: "k"}}}
 		return persistentSketch().callsStore(model.Grant, 1, model.OK, lease, kv.Data{Lease: 7}).
-			operatesOn("n2", model.MoveLeader, moved, phase).
+			operatesOn("n2", model.TransferLeader, moved, phase).
 			readsStore(model.Range, "", 5, "a").readsStore(model.Range, "", 50, "a").readsStore(model.Range, "", 95)
 	}
 	checkExamples(t, Leased, []example{

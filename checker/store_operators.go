@@ -32,7 +32,7 @@ func (c *cluster) removals(in Input) (changes []change) {
 
 // handovers returns the periods in which an operator's call may have brought a new leader.
 func handovers(in Input) (periods []span) {
-	for _, o := range operatorCalls(in, model.MoveLeader, model.RemoveMember) {
+	for _, o := range operatorCalls(in, model.TransferLeader, model.RemoveMember) {
 		periods = append(periods, span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T) + in.Bounds.Elect})
 	}
 	return joined(periods)

@@ -82,7 +82,7 @@ func TestFeaturesOfReleasedServers(t *testing.T) {
 			for _, verdict := range checker.Judge(t.Context(), in, expected) {
 				require.Equal(t, checker.Holds, verdict.Outcome, verdict.String())
 			}
-			for _, call := range append(test.calls, model.MoveLeader, model.RemoveMember) {
+			for _, call := range append(test.calls, model.TransferLeader, model.RemoveMember) {
 				require.True(t, slices.ContainsFunc(in.History.Records, func(r model.Record) bool {
 					// A member that removes itself may stop before it answers.
 					unanswered := name == "etcd" && call == model.RemoveMember && r.Phase == model.Unknown

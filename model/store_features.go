@@ -11,8 +11,8 @@ type StoreFeatures struct {
 	PastReads    bool `json:"past_reads,omitempty"`
 	// NoProgress keeps subscribers from asking for progress notifications.
 	NoProgress bool `json:"no_progress,omitempty"`
-	// DefragmentInterval and TransferInterval are roughly how often an operator calls Defragment and MoveLeader, until
-	// the load stops. 0: never.
+	// DefragmentInterval and TransferInterval are roughly how often an operator calls Defragment and TransferLeader,
+	// until the load stops. 0: never.
 	DefragmentInterval time.Duration `json:"defragment_interval_ns,omitempty"`
 	TransferInterval   time.Duration `json:"transfer_interval_ns,omitempty"`
 	// RemoveAt and LoginsAt are when an operator first calls RemoveMember and RequireLogins, from the start of the
@@ -21,7 +21,7 @@ type StoreFeatures struct {
 	LoginsAt time.Duration `json:"logins_at_ns,omitempty"`
 }
 
-// The operations of StoreFeatures.
+// The operations of StoreFeatures, besides TransferLeader. For a store, that call proposes its Node as the successor.
 const (
 	// Transact reads all keys, and then writes Entries in one revision. It reads at the Revision that it asks for, or
 	// else just before its own.
@@ -30,8 +30,6 @@ const (
 	PublishBatch Call = "publish-batch"
 	// Defragment makes a Node rewrite its database.
 	Defragment Call = "defragment"
-	// MoveLeader asks the leader to hand over, to a Node if the server lets the caller choose.
-	MoveLeader Call = "move-leader"
 	// RemoveMember takes a Node out of the store's replicas. The node may then exit, or fall behind for ever.
 	RemoveMember Call = "remove-member"
 	// RequireLogins creates the clients' accounts and switches authentication on.

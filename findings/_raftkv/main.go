@@ -164,7 +164,7 @@ func (s *server) do(c command) (any, error) {
 		return nil, raft.ErrNotLeader
 	}
 	switch c.Call {
-	case "move-leader":
+	case "transfer-leader":
 		return answer{}, s.raft.LeadershipTransfer().Error()
 	case "remove-member":
 		return answer{}, s.raft.RemoveServer(raft.ServerID(c.Key), 0, timeout).Error()

@@ -32,7 +32,7 @@ func (p *workload) startOperators() {
 		do   func(*worker, model.Call, time.Duration)
 	}{
 		{model.Defragment, features.DefragmentInterval, (*worker).operateEvery},
-		{model.MoveLeader, features.TransferInterval, (*worker).operateEvery},
+		{model.TransferLeader, features.TransferInterval, (*worker).operateEvery},
 		{model.RemoveMember, features.RemoveAt, (*worker).operateOnce},
 		{model.RequireLogins, features.LoginsAt, (*worker).operateOnce},
 	} {

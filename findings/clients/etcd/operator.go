@@ -28,7 +28,7 @@ func (c client) Operate(ctx context.Context, call model.Call, store string, memb
 	if err != nil {
 		return fmt.Errorf("%w: %w", clients.ErrRefused, err)
 	}
-	if call == model.MoveLeader {
+	if call == model.TransferLeader {
 		_, err = c.MoveLeader(ctx, id)
 		return refusedIf(err, rpctypes.ErrNotLeader)
 	}

@@ -21,7 +21,7 @@ func (c *client) Operate(ctx context.Context, call model.Call, stream string, me
 	}
 	var subject, request string
 	switch call {
-	case model.MoveLeader:
+	case model.TransferLeader:
 		subject = "$JS.API.STREAM.LEADER.STEPDOWN." + stream
 	case model.RemoveMember:
 		subject, request = "$JS.API.STREAM.PEER.REMOVE."+stream, fmt.Sprintf(`{"peer":%q}`, member.Name)
