@@ -43,6 +43,8 @@ type Variety struct {
 	Batchers int `json:"batchers,omitempty"`
 	// Ballast adds disabled instances to the batches of the first batcher, until they exceed 1 MiB.
 	Ballast bool `json:"ballast,omitempty"`
+	// Sparse adds a client that writes three persistent services, each about every nine seconds.
+	Sparse bool `json:"sparse,omitempty"`
 	// Watchers adds subscribers of all services at every node. They stay to the end.
 	Watchers bool `json:"watchers,omitempty"`
 	// Maintenance is the mean time between two commands to Raft, such as a leadership transfer. 0 means none.
@@ -125,7 +127,7 @@ func (v Variety) NeedsNacos2() string {
 
 // AddsClients reports whether there are clients besides those of the rest of the load, and the canaries.
 func (v Variety) AddsClients() bool {
-	return v.hasClients() || v.Watchers || v.Maintenance > 0 || v.Administration
+	return v.hasClients() || v.Sparse || v.Watchers || v.Maintenance > 0 || v.Administration
 }
 
 // hasClients reports whether any count of clients is set, even to an invalid value.

@@ -172,6 +172,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	if p.load.Servers > 0 {
 		persistent = append(persistent, p.probed()...)
 	}
+	persistent = append(persistent, p.joinSparseWriter(join)...)
 	p.joinWatchers(join, ephemeral, persistent)
 	for _, script := range p.load.Scripted {
 		if err != nil || script.Node <= len(p.nodes) && !p.runsClientsOf(script.Node-1) {

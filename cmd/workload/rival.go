@@ -12,7 +12,7 @@ import (
 // rival writes persistent instances that other rivals write too, always through the same node. With one writer for each
 // instance, a write that is applied twice or out of order would mostly go unnoticed.
 //
-// It reads before each write, so that the value that it replaces has been seen. Every value is unique and no write is
+// It often reads first, so that the value that it replaces has been seen. Every value is unique and no write is
 // repeated, so the reads show which writes of unknown outcome took effect. They cannot show that of a deregistration,
 // so a rival leaves at most one of those open.
 type rival struct {
@@ -40,8 +40,8 @@ func (p process) joinRivals(join joiner) []model.Service {
 func (r *rival) work(ctx context.Context) {
 	r.every(ctx, r.load, cmp.Or(r.load.Variety.RivalPace, model.DefaultPace), func() {
 		// A node that a fault has just hit would hold up the read, and then never get a write.
-		if r.random.IntN(4) > 0 {
-			r.ask(ctx, r.random.IntN(len(r.nodes)), model.Record{
+		if r.random.IntN(2) == 0 {
+			r.ask(ctx, r.preferred, model.Record{
 				Call: model.Query, Service: r.service, Read: strongestRead(r.load),
 			})
 		}

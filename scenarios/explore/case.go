@@ -80,6 +80,8 @@ type Case struct {
 	Until time.Duration `json:"until_ns"`
 	// Standing is injected at Until and never undone. It may be nil.
 	Standing *scenarios.Fault `json:"standing,omitempty"`
+	// Resets is set if the connections between nodes are reset during cuts; see withResets.
+	Resets bool `json:"resets,omitempty"`
 	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment. It is empty if none was.
@@ -300,6 +302,9 @@ func (c *Case) cost() float64 {
 	services := float64(load.EphemeralServices + load.PersistentServices + load.Servers/2 + min(load.Variety.Rivals, 1))
 	if c.shares() {
 		services += 10 // five are observed, and about as many are audited
+	}
+	if load.Variety.Sparse {
+		services += 3
 	}
 	if load.Variety.Watchers {
 		services *= 1.3

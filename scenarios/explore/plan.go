@@ -40,7 +40,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	}
 	preemption, others := c.Scenario.Plan.SplitPreemption()
 	return &planner{c, scenarios.Planner{
-		Random: random, Intensity: intensity, Kinds: scenarios.Swarm(random, suits), Roles: roles,
+		Random: random, Intensity: intensity, Kinds: c.withCuts(scenarios.Swarm(random, suits)), Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Plan: others,
 	}, preemption}
 }
@@ -48,7 +48,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 // finish completes the plan starting at from, and returns the case. It has a spare node only if the plan starts one.
 func (p *planner) finish(from time.Duration) Case {
 	c := p.of
-	c.Scenario.Plan, c.Scenario.Cluster.Spares = c.withStanding(p.Finish(from)).With(p.preemption), 0
+	c.Scenario.Plan, c.Scenario.Cluster.Spares = c.withStanding(c.withResets(p.Finish(from))).With(p.preemption), 0
 	if slices.ContainsFunc(c.Scenario.Plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind == run.KindAddNode || s.Fault.Kind == run.KindReplaceNode
 	}) {

@@ -31,27 +31,31 @@ type clients func(*Case, *rand.Rand)
 
 // usages are drawn in this order: the frame, the clients, their behaviour, events, and the settings of the nodes.
 var usages = []usage{
-	{name: "long faults", percent: 45, add: longFaults, in: (*Case).slow},
-	{name: "more nodes", percent: 20, add: moreNodes, in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
+	{name: "long faults", percent: 40, add: longFaults, in: (*Case).slow},
+	{name: "more nodes", percent: 15, add: moreNodes, in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
 	{name: "nacos1", percent: 18, needs: []string{profileFlag, anyProfile}, add: nacos1, in: (*Case).nacos1},
 	{name: "standing fault", percent: 100 / standingEvery, add: (*Case).drawStanding,
 		in: func(c *Case) bool { return c.Standing != nil }},
+	{name: "lost answers", percent: 30, add: func(c *Case, _ *rand.Rand) { c.Resets = true },
+		in: func(c *Case) bool { return c.Resets }},
 
-	{name: "writers", percent: 40, add: writers, in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
-	{name: "providers", percent: 50, add: providers, in: (*Case).heartbeats},
-	{name: "shared services", percent: 28, needs: []string{serviceRoutes}, add: sharedServices, in: (*Case).shares},
+	{name: "writers", percent: 33, add: writers, in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
+	{name: "providers", percent: 45, add: providers, in: (*Case).heartbeats},
+	{name: "shared services", percent: 24, needs: []string{serviceRoutes}, add: sharedServices, in: (*Case).shares},
 	{name: "consumers", percent: 70, fits: (*Case).shares, add: consumers,
 		in: func(c *Case) bool { return c.variety().Consumers > 0 }},
 	{name: "operators", percent: 70, fits: (*Case).shares, add: operators,
 		in: func(c *Case) bool { return c.variety().Operators > 0 }},
-	{name: "servers", percent: 20, needs: []string{nacosAPI}, add: servers, in: (*Case).probes},
-	{name: "rivals", percent: 30, needs: []string{nacosAPI}, add: rivals,
+	{name: "servers", percent: 16, needs: []string{nacosAPI}, add: servers, in: (*Case).probes},
+	{name: "rivals", percent: 35, needs: []string{nacosAPI}, add: rivals,
 		in: func(c *Case) bool { return c.variety().Rivals > 0 }},
 	{name: "batches", percent: 35, needs: []string{someGRPC, batchRequests}, add: batchers, in: (*Case).batches,
 		fits: func(c *Case) bool { return c.nacos2() && c.heartbeats() }},
 	option("ballast", 25, (*Case).batches, func(v *model.Variety) *bool { return &v.Ballast }, largeBatches),
-	{name: "watchers", percent: 50, needs: []string{serviceRoutes}, add: watchers,
+	{name: "watchers", percent: 60, needs: []string{serviceRoutes}, add: watchers,
 		in: func(c *Case) bool { return c.variety().Watchers }},
+	{name: "sparse writes", percent: 40, needs: []string{nacosAPI}, add: sparseWriter,
+		in: func(c *Case) bool { return c.variety().Sparse }},
 	{name: "maintenance", percent: 25, needs: []string{raftRoute}, add: maintenance,
 		in: func(c *Case) bool { return c.variety().Maintenance > 0 }},
 	{name: "administration", percent: 20, needs: []string{serviceRoutes, switchRoutes}, add: administration,
@@ -82,7 +86,7 @@ var usages = []usage{
 		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
 	{name: "long quiet", percent: 12, fits: (*Case).shares, add: longQuiet,
 		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
-	{name: "low rate", percent: 25, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
+	{name: "low rate", percent: 20, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
 	{name: "canary", percent: 65, fits: (*Case).writes, add: canary,
 		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},
 
@@ -210,6 +214,11 @@ func rivals(c *Case, random *rand.Rand) {
 
 func batchers(c *Case, random *rand.Rand) { c.variety().Batchers = 1 + random.IntN(2) }
 
+func sparseWriter(c *Case, _ *rand.Rand) {
+	c.variety().Sparse = true
+	c.expect(checker.Durable)
+}
+
 func watchers(c *Case, _ *rand.Rand) {
 	c.variety().Watchers = true
 	c.expect(checker.Pushed)
@@ -302,6 +311,11 @@ func lateSilence(c *Case, random *rand.Rand) {
 	c.load().Silences = append(c.load().Silences, model.Silence{Client: 3, From: c.afterFaults(random)})
 }
 
+// snapshots keeps the log so short that a node needs a snapshot after a few seconds of absence.
 func snapshots(c *Case, random *rand.Rand) {
-	c.startWith(snapshotFlag, strconv.Itoa(oneOf(random, 4, 8, 8, 16, 64)))
+	entries := oneOf(random, 2, 2, 4, 8)
+	if min(c.rate(), c.highestRate()) > 20 {
+		entries = oneOf(random, 8, 16, 64)
+	}
+	c.startWith(snapshotFlag, strconv.Itoa(entries))
 }

@@ -10,6 +10,7 @@ import (
 
 	"muster/checker"
 	"muster/model"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -69,7 +70,7 @@ func TestTrialsShowWhatANodeOffers(t *testing.T) {
 func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
 	for _, probe := range []model.Probe{model.ProbeHTTP, model.ProbeNone} {
 		c := small(nil, writers, providers, sharedServices, consumers, operators, servers, rivals, batchers, watchers,
-			administration, mixedProtocols)
+			sparseWriter, administration, mixedProtocols)
 		v := c.variety()
 		v.NewestAPI, v.Retries, v.Leases, v.Patches, v.Probe, v.Consumers = 3, true, true, true, probe, 1
 		c.load().Stop = 25 * time.Second
@@ -81,4 +82,16 @@ func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
 		require.Nil(t, entry.Failure)
 		require.Empty(t, entry.Undecided)
 	}
+}
+
+func TestResetsPrecedeEachHealOnce(t *testing.T) {
+	c := small(scenarios.Plan{
+		scenarios.At(6*time.Second, scenarios.Isolate(scenarios.Leader)), scenarios.At(9*time.Second, scenarios.Heal()),
+	}, writers)
+	c.Resets = true
+	var kinds []run.Kind
+	for _, step := range c.withResets(c.withResets(c.Scenario.Plan)) {
+		kinds = append(kinds, step.Fault.Kind)
+	}
+	require.Equal(t, []run.Kind{run.KindIsolate, run.KindReset, run.KindReset, run.KindHeal}, kinds)
 }

@@ -43,6 +43,7 @@ func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 		withLoad(s, func(l *model.Load) { l.Variety.Batchers, l.Variety.Ballast = 0, false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Ballast = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Watchers = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Sparse = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Maintenance = 0 }),
 		withLoad(s, func(l *model.Load) { l.Variety.Administration = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.NewestAPI = 0 }),

@@ -198,6 +198,7 @@ var notes = map[string]note{
 		model.DefaultPace),
 	"load.variety.batchers":       {says: "Clients that register batches over gRPC. They need `ephemeral_clients`."},
 	"load.variety.ballast":        {says: "Makes the batches of the first batcher larger than 1 MiB."},
+	"load.variety.sparse":         {says: "Adds a client that writes three persistent services rarely."},
 	"load.variety.watchers":       {says: "Adds subscribers of all services at every node."},
 	"load.variety.maintenance":    {says: "The mean time between two commands to Raft, such as a leadership transfer."},
 	"load.variety.administration": {says: "Adds a client that changes and reads namespaces and a switch."},
