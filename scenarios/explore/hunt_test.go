@@ -70,7 +70,7 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 		read, err := newCorpus().Decode(line)
 		require.NoError(t, err)
 		require.Equal(t, parent.Case, read[0].Case)
-		_, err = newCorpus().Decode(bytes.ReplaceAll(line, []byte(`"kinds":["kill"`), []byte(`"kinds":["bridge"`)))
+		_, err = newCorpus().Decode(bytes.ReplaceAll(line, []byte(`"kinds":["kill"`), []byte(`"kinds":["heal"`)))
 		require.Error(t, err)
 	}
 }
