@@ -28,8 +28,9 @@ import (
 // stable group, whose timers restart at each change. The verdict counts the delays that this excuses.
 func expiry(_ context.Context, in Input) Verdict {
 	e := newExpiries(in)
-	excused := newExcuses(in, "instance", e.unreplicatedSigns(), e.memoryOnly(), e.protectThreshold(),
-		silentConnection(in))
+	excused := newExcuses(in, "instance", append([]excuse[mistimed]{
+		e.unreplicatedSigns(), e.memoryOnly(), e.protectThreshold(), silentConnection(in),
+	}, replacedClient(in)...)...)
 	audit, overdue := newAudit(in, "deadline"), overdue{}
 	verdict := judgeExpiry(in, e, excused, audit, overdue)
 	return audit.addTo(excused.addTo(overdue.addTo(verdict)))

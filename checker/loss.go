@@ -30,6 +30,7 @@ func loss(_ context.Context, in Input) Verdict {
 	silent := facts.Silences(in.History, times.end)
 	actions, ids := ephemeral.ByInstance()
 	judged, lost := 0, wrongViews{verdict: &verdict, audit: audit}
+	excused := newExcuses(in, "instance", replacedClient(in)...)
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		before, bounds := audit.Judged, presence.boundsFor(actions[id])
@@ -38,7 +39,10 @@ func loss(_ context.Context, in Input) Verdict {
 				!audit.count(presence.owes(v, id)) {
 				continue
 			}
-			if instance, listed := v.Find(id.Key); !listed || !instance.Healthy {
+			if tolerance := excused.find(mistimed{id: id, list: v}); tolerance != "" {
+				excused.count(excusedCase{tolerance: tolerance, id: id},
+					viewEvidence(v, id, "does not list %s", id.Key))
+			} else if instance, listed := v.Find(id.Key); !listed || !instance.Healthy {
 				lost.add(v, id, "%s, although its client is alive: %s",
 					listsAs(id.Key, look(v, id.Key)), signText(actions[id], v.Asked))
 			}
@@ -60,7 +64,7 @@ func loss(_ context.Context, in Input) Verdict {
 		verdict = verdict.holds("%s found healthy in all %s",
 			words.Counted(judged, "live instance"), words.Counted(audit.Judged, "list"))
 	}
-	return audit.addTo(verdict)
+	return audit.addTo(excused.addTo(verdict))
 }
 
 // listedFor returns the periods in which every node must list an instance, ignoring faults. Each begins Bounds.Sync

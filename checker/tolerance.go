@@ -26,7 +26,8 @@ const (
 	// LateUpdate: an update registers, so one that arrives late undoes a deregistration. It affects NoGhost and Spread.
 	LateUpdate Tolerance = "late-update"
 	// LostUpdate: the copy of an instance that had the latest heartbeat wins, so a fault can undo a repeated
-	// registration and leave the earlier values. It affects AsWritten.
+	// registration and leave the earlier values, or undo one of an address that is in other services too. It affects
+	// AsWritten, NoLoss and Expiry.
 	LostUpdate Tolerance = "lost-update"
 	// StaleConnection: an instance belongs to a connection, and cannot be deregistered over another. It affects
 	// NoGhost, Expiry, Spread, Converged and AsWritten.

@@ -71,3 +71,19 @@ func TestATransferOfTheLeadershipExcusesOnlyItsElection(t *testing.T) {
 		{"for long", failsUntil(44), Violated, "no register request succeeded"},
 	})
 }
+
+func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
+	missing := func(other model.Instance, from float64) *sketch {
+		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(100)).fault(run.KindIsolate, 5, 50).
+			registers("c1", subject, 35, 35.1).heartbeats("c1", subject, 40, 100)
+		return s.does("c1", model.Register, "n2", 41, 41.1, model.OK, func(invoked, _ *model.Record) {
+			invoked.Service.Name, invoked.Instance = "other", &other
+		}).observes("n1", from, from+1).allObserve(90, 100, subject)
+	}
+	checkExamples(t, NoLoss, []example{
+		{"after the heal", missing(subject, 52), Holds, "excused: lost-update"},
+		{"before the heal", missing(subject, 46), Violated, "does not list"},
+		{"after the recovery", missing(subject, 80), Violated, "does not list"},
+		{"another address", missing(bystander, 52), Violated, "does not list"},
+	})
+}

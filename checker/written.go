@@ -31,7 +31,8 @@ func asWritten(_ context.Context, in Input) Verdict {
 	excused := newExcuses(in, "instance", excuse[instanceInView]{
 		LostUpdate, "it shows the values from before a registration whose replication a fault prevented",
 		func(at instanceInView) bool {
-			return !(m.load.Mixed() && m.usesConnection(at.actions[0].Client)) && m.explainedByLoss(at)
+			return !(m.load.Mixed() && m.usesConnection(at.actions[0].Client)) && m.explainedByLoss(at) ||
+				at.ephemeral && m.replaced(at.view, at.id)
 		},
 	}, excuse[instanceInView]{
 		StaleConnection, "it shows a registration over an earlier connection, to a node that a fault has cut off",

@@ -184,7 +184,7 @@ func providers(c *Case, random *rand.Rand) {
 func sharedServices(c *Case, random *rand.Rand) {
 	c.variety().Providers, c.variety().Pace = 4+random.IntN(4), oneOf(random, time.Second/2, time.Second, 2*time.Second)
 	c.expect(checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.NoGhost,
-		checker.Services)
+		checker.Spread, checker.Services)
 }
 
 func consumers(c *Case, random *rand.Rand) {

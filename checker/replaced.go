@@ -1,0 +1,50 @@
+package checker
+
+import (
+	"muster/internal/engine/facts"
+	"muster/model"
+)
+
+// replacedClient returns the rule of LostUpdate for a missing instance, or none if no client is in several services.
+func replacedClient(in Input) []excuse[mistimed] {
+	p := in.presence()
+	if !p.load.Variety.Shares() {
+		return nil
+	}
+	when := "a node that could not know of the registration has since heard from the same address in another service"
+	return []excuse[mistimed]{{LostUpdate, when, func(m mistimed) bool { return p.replaced(m.list, m.id) }}}
+}
+
+// replaced reports whether a view may lack an instance because nodes replicate all instances of one address together:
+//
+//	n1, cut off   register in A   | heal |                  A is gone, until its next heartbeat
+//	n2                            |      | heartbeat in B   this newer copy of the client replaces n1's
+func (p *presence) replaced(v view, id instanceID) bool {
+	if _, listed := v.Find(id.Key); listed || p.calm(v.During()) {
+		return false
+	}
+	var registered action
+	for _, a := range p.actions[id][:facts.Sent(p.actions[id], v.Asked)] {
+		if a.Call == model.Register && a.Acknowledged() {
+			registered = a
+		}
+	}
+	via, known := p.numbers[registered.Node]
+	if !known || p.usesConnection(registered.Client) {
+		return false
+	}
+	// The other copy must be able to arrive, over a link that has been new or bad ever since the registration.
+	since := span{From: registered.Returned + p.bounds.Sync/2, To: v.Answered}
+	lately := span{From: max(v.Asked-p.bounds.Converge, registered.Invoked), To: v.Answered}
+	if since.Length() < 0 || !p.always(since, func(e *epoch) bool { return !e.settled[via].contains(e.members) }) ||
+		p.always(lately, func(e *epoch) bool { return e.settled[via] == e.reach[via] }) {
+		return false
+	}
+	for other, actions := range p.actions {
+		if other.Service != id.Service && other.Key.IP == id.Key.IP && other.Key.Port == id.Key.Port &&
+			facts.Sent(actions, v.Answered) > facts.Sent(actions, registered.Invoked) {
+			return true
+		}
+	}
+	return false
+}
