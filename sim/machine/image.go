@@ -127,6 +127,9 @@ func (m *linearMemory) shareWith(i *image) bool {
 
 // fill initializes an unused memory of the same size from the image.
 func (i *image) fill(m *linearMemory) error {
+	if m.base == i { // it comes from a memoryPool
+		return nil
+	}
 	whole := i
 	if i.base != nil {
 		whole = i.base

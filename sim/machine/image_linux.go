@@ -128,3 +128,14 @@ func filledPages(file *os.File, s span) (filled []span, _ error) {
 // populate allocates pages at once, which costs less than a fault for each. Old kernels refuse, and then take the
 // faults.
 func populate(memory []byte) { _ = unix.Madvise(memory, unix.MADV_POPULATE_WRITE) }
+
+// forbid makes pages inaccessible without freeing them.
+func forbid(memory []byte) error {
+	if len(memory) == 0 {
+		return nil
+	}
+	return unix.Mprotect(memory, unix.PROT_NONE)
+}
+
+// discard frees anonymous pages, which then read as zeros.
+func discard(memory []byte) error { return unix.Madvise(memory, unix.MADV_DONTNEED) }

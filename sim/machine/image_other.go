@@ -16,3 +16,7 @@ func writtenPages([]byte) ([]span, error) { return nil, errors.ErrUnsupported }
 func filledPages(*os.File, span) ([]span, error) { return nil, errors.ErrUnsupported }
 
 func populate([]byte) {}
+
+func forbid([]byte) error { return errors.ErrUnsupported }
+
+func discard([]byte) error { return errors.ErrUnsupported }

@@ -21,6 +21,8 @@ type linearMemory struct {
 	apart    []span // spans that already differed from base when they were mapped
 	// eager is true if new pages are allocated before they are touched. Snapshots would take them for written.
 	eager bool
+	// stale is the size that earlier processes reached; see memoryPool. Their data is cleared as the memory grows.
+	stale uint64
 }
 
 // Reallocate grows the memory to size bytes; it returns nil if that is more than the program may have.

@@ -41,11 +41,22 @@ func (m *linearMemory) commit(size uint64) []byte {
 		if unix.Mprotect(m.reserved[old:size], unix.PROT_READ|unix.PROT_WRITE) != nil {
 			return nil
 		}
-		if m.eager && size-old <= heapStep {
+		m.wipe(old, size)
+		if m.eager && size > m.stale && size-old <= heapStep {
 			populate(m.reserved[old:size])
 		}
 	}
 	return m.reserved[:size:size]
+}
+
+// wipe clears what earlier processes left in a range. It frees a large range, of which a program may touch little.
+func (m *linearMemory) wipe(begin, end uint64) {
+	if end = min(end, m.stale); end <= begin || end <= m.base.size {
+		return
+	}
+	if left := m.reserved[max(begin, m.base.size):end]; len(left) <= 4*heapStep || discard(left) != nil {
+		clear(left)
+	}
 }
 
 func (m *linearMemory) release() {

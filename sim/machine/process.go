@@ -170,7 +170,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 
 // newProcess returns a process with empty tables. Its memory is filled from the image, if there is one.
 func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Process, error) {
-	p := &Process{kernel: kernel, code: code, memory: newLinearMemory(limit), meter: code.meter}
+	p := &Process{kernel: kernel, code: code, memory: memories.get(limit, memory), meter: code.meter}
 	var err error
 	if p.instance, err = code.newInstance(p); err != nil {
 		p.memory.Free()
@@ -198,7 +198,7 @@ func (p *Process) loadImage(i *image) error {
 // Close frees the process without closing its sockets or files. It must not run again.
 func (p *Process) Close() {
 	p.instance.close()
-	p.memory.Free()
+	memories.put(p.memory, p.code.initial)
 }
 
 // MemorySize returns how much memory the process has, in bytes, without its mappings.

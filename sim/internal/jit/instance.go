@@ -32,6 +32,7 @@ type Instance struct {
 // Instantiate returns an instance in space, which must be Below+Reach bytes of reserved and inaccessible addresses. Its
 // memory is empty. resize must make the given number of bytes after Below accessible, or report false. host is passed
 // to imports. The instance needs no cleanup, and must not be used after space has been released.
+// Another instance may take over the space once this one has run for the last time.
 func (m *Module) Instantiate(space []byte, resize func(size uint64) bool, host any) (*Instance, error) {
 	if uint64(len(space)) < Below+Reach {
 		return nil, fmt.Errorf("an instance has %d bytes of addresses, but needs %d", len(space), uint64(Below+Reach))
@@ -40,7 +41,7 @@ func (m *Module) Instantiate(space []byte, resize func(size uint64) bool, host a
 		return nil, err
 	}
 	c := (*context)(unsafe.Pointer(&space[Below-contextSize]))
-	c.interruptible, c.interrupt = m.stubs.bulk[0], m.stubs.interrupt
+	*c = context{interruptible: m.stubs.bulk[0], interrupt: m.stubs.interrupt}
 	for e := range c.tables {
 		c.tables[e] = uintptr(unsafe.Pointer(&m.tables[e][0]))
 	}

@@ -1,0 +1,69 @@
+package machine
+
+import (
+	"slices"
+	"sync"
+)
+
+// memoryPool holds the memories of processes that have ended, for the next processes of the same programs. Clearing a
+// page is much cheaper than having the kernel unmap it and fault it in again.
+type memoryPool struct {
+	mutex sync.Mutex
+	spare []*linearMemory // oldest first
+	size  uint64          // the sum of their stale sizes
+}
+
+// The limits of a memoryPool and of each memory in it, in bytes.
+const mostPooled, largestPooled = 512 << 20, 128 << 20
+
+var memories memoryPool
+
+// get returns an empty memory that is to be filled from an image, which may be nil.
+func (p *memoryPool) get(limit uint64, from *image) *linearMemory {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	for at, m := range slices.Backward(p.spare) {
+		if m.base == from {
+			p.remove(at).limit = limit
+			return m
+		}
+	}
+	return newLinearMemory(limit)
+}
+
+// put frees a memory. It keeps the pages if they were filled from the initial image of their program.
+func (p *memoryPool) put(m *linearMemory, initial *image) {
+	if m.base == nil || m.base != initial || len(m.apart) > 0 || !m.isolated() || len(m.data) > largestPooled ||
+		m.reset() != nil {
+		m.Free()
+		return
+	}
+	// The process and its engine still refer to m, and may free it again.
+	kept := &linearMemory{reserved: m.reserved, space: m.space, base: m.base, stale: max(m.stale, uint64(len(m.data)))}
+	*m = linearMemory{}
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	for p.spare, p.size = append(p.spare, kept), p.size+kept.stale; p.size > mostPooled; {
+		p.remove(0).Free()
+	}
+}
+
+func (p *memoryPool) remove(at int) *linearMemory {
+	m := p.spare[at]
+	p.spare, p.size = slices.Delete(p.spare, at, at+1), p.size-m.stale
+	return m
+}
+
+// reset restores the content of the memory's base, and makes all that lies beyond it inaccessible.
+func (m *linearMemory) reset() error {
+	written, err := writtenPages(m.data[:m.base.size])
+	if err != nil {
+		return err
+	}
+	for _, s := range written {
+		if err := m.base.copyTo(m, s); err != nil {
+			return err
+		}
+	}
+	return forbid(m.data[m.base.size:])
+}

@@ -1,0 +1,61 @@
+package machine
+
+import (
+	"bytes"
+	"runtime/debug"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/sim/random"
+)
+
+func TestReusedMemoryIsLikeNew(t *testing.T) {
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	const start = 4 * pageSize
+	want, draw := make([]byte, 100*pageSize), random.New(1).Stream("bytes")
+	draw.Fill(want[pageSize : 2*pageSize])
+	initial := newImage(want[:start])
+	var pool memoryPool
+	for _, c := range []struct {
+		name           string
+		pages          []uint64 // the steps by which it grows
+		frozen, reused bool
+	}{
+		{"new", []uint64{90}, false, false},
+		{"smaller", []uint64{5, 12}, false, true},
+		{"larger", []uint64{8, 80, 95}, false, true},
+		{"frozen", []uint64{16, 20}, true, true},
+		{"after a frozen one", []uint64{20}, false, false},
+	} {
+		m := pool.get(uint64(len(want)), initial)
+		require.Equal(t, c.reused, m.stale > 0, c.name)
+		require.NotNil(t, m.Reallocate(start))
+		require.NoError(t, initial.fill(m))
+		for _, pages := range c.pages {
+			require.NotNil(t, m.Reallocate(pages*pageSize))
+			require.True(t, bytes.Equal(want[:len(m.data)], m.data), c.name)
+			require.Panics(t, func() { m.reserved[len(m.data)]++ }, c.name)
+			if c.frozen {
+				m.freeze().free()
+			}
+		}
+		draw.Fill(m.data)
+		pool.put(m, initial)
+		m.Free()
+	}
+	pool.remove(0).Free()
+}
+
+func TestPoolIsBounded(t *testing.T) {
+	initial := newImage(make([]byte, pageSize))
+	var pool memoryPool
+	for range mostPooled/largestPooled + 2 {
+		m := newLinearMemory(largestPooled)
+		m.Reallocate(pageSize)
+		require.NoError(t, initial.fill(m))
+		m.Reallocate(largestPooled)
+		pool.put(m, initial)
+	}
+	require.Len(t, pool.spare, mostPooled/largestPooled)
+}
