@@ -71,14 +71,34 @@ func ReadFigures(folder run.Folder) (Figures, error) {
 	return figures, nil
 }
 
-// ReadInput reads the checkers' input and the expected outcomes from a run folder. It fails if the folder is damaged.
-func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
-	in := Input{Folder: folder}
-	var err error
-	if in.Run, err = folder.ReadRun(); err != nil {
+// NewInput returns the part of the checkers' input that run.json holds, and the expected outcomes.
+func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
+	in := Input{Run: r}
+	if err := validateTolerances(r); err != nil {
 		return in, nil, err
 	}
-	if err := validateTolerances(in.Run); err != nil {
+	var judgement Judgement
+	if len(r.Details) > 0 {
+		if err := json.Unmarshal(r.Details, &judgement); err != nil {
+			return in, nil, fmt.Errorf(`details must be a scenario with valid "bounds" and "sometimes" fields: %w`, err)
+		}
+	}
+	in.Bounds, in.Sometimes = judgement.Bounds, judgement.Sometimes
+	expected := make(map[Property]Outcome, len(r.Expect))
+	for property, outcome := range r.Expect {
+		expected[Property(property)] = Outcome(outcome)
+	}
+	return in, expected, nil
+}
+
+// ReadInput reads the checkers' input and the expected outcomes from a run folder. It fails if the folder is damaged.
+func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
+	r, err := folder.ReadRun()
+	if err != nil {
+		return Input{Folder: folder, Run: r}, nil, err
+	}
+	in, expected, err := NewInput(r)
+	if in.Folder = folder; err != nil {
 		return in, nil, fmt.Errorf("%s: %w", folder.Path(run.RunFile), err)
 	}
 	if err := folder.Intact(in.Run); err != nil {
@@ -107,19 +127,6 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	}
 	if in.Assertions, err = folder.Assertions(); err != nil {
 		return in, nil, err
-	}
-	var judgement Judgement
-	if len(in.Run.Details) > 0 {
-		if err := json.Unmarshal(in.Run.Details, &judgement); err != nil {
-			return in, nil, fmt.Errorf("%s: details must be a scenario with valid \"bounds\" and \"sometimes\" "+
-				"fields: %w",
-				folder.Path(run.RunFile), err)
-		}
-	}
-	in.Bounds, in.Sometimes = judgement.Bounds, judgement.Sometimes
-	expected := make(map[Property]Outcome, len(in.Run.Expect))
-	for property, outcome := range in.Run.Expect {
-		expected[Property(property)] = Outcome(outcome)
 	}
 	return in, expected, nil
 }

@@ -302,6 +302,9 @@ func (e *Execution) gather(numbers []int, undone bool) {
 
 // writeState writes run.json and plan.json as they stand, so that a run that is killed can still be read.
 func (e *Execution) writeState() error {
+	if e.folder == NoFolder {
+		return nil
+	}
 	plan := struct {
 		run.Plan
 		checker.DataLoss
@@ -353,9 +356,15 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	e.run.TraceHash, e.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	e.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}
 	e.run.Host = ending.Host
+	if interruption == nil {
+		e.header.End = e.run.Lasted
+	}
+	if e.folder == NoFolder {
+		return nil
+	}
 	err := e.recorder.close()
 	if interruption == nil {
-		err = errors.Join(err, setHistoryEnd(e.folder, e.header, e.run.Lasted))
+		err = errors.Join(err, setHistoryEnd(e.folder, e.header))
 	}
 	if err = errors.Join(err, e.writeState()); err != nil || interruption != nil {
 		return err

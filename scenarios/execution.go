@@ -64,6 +64,9 @@ func prepare(stage Stage, scenario Scenario, seed uint64, folder run.Folder) (*E
 	if err != nil {
 		return nil, err
 	}
+	if folder == NoFolder && stage.Name() != StageSimulated {
+		return nil, fmt.Errorf("a run on the %s stage needs a folder", stage.Name())
+	}
 	if err := clearFolder(folder); err != nil {
 		return nil, fmt.Errorf("run folder: %w", err)
 	}
@@ -113,9 +116,6 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 		interruption = e.advance(ctx, e.scenario.Lasts+stage.Delay())
 	}
 	if interruption == nil {
-		interruption = e.drain(ctx)
-	}
-	if interruption == nil {
 		interruption = e.examine(ctx)
 	}
 	// Complete the folder even after an error or cancellation.
@@ -129,29 +129,23 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	return e.run, interruption
 }
 
-// drain records what checker.Released needs, if the scenario expects a verdict on it and the stage can measure it.
-func (e *Execution) drain(ctx context.Context) (err error) {
-	stage, can := e.stage.(drainer)
-	if _, expected := e.scenario.Expect[checker.Released]; !can || !expected {
-		return nil
-	}
-	e.run.Drain, err = stage.Drain(ctx, e.deployment(), func(sample *run.Drain) bool {
-		in := checker.Input{Run: run.Run{Drain: sample}, Plan: e.plan}
-		return checker.Judge(ctx, in, Expect{checker.Released: checker.Holds})[0].Outcome != checker.Violated
-	})
-	if err != nil {
-		return fmt.Errorf("measuring the nodes without clients: %w", err)
-	}
-	return nil
-}
-
-// examine records what checker.Unblocked needs, if the scenario expects a verdict on it and the stage can see it.
+// examine records what checker.Unblocked and checker.Released need, if the scenario expects verdicts on them and the
+// stage can see it.
 func (e *Execution) examine(ctx context.Context) (err error) {
 	stage, can := e.stage.(examiner)
-	if _, expected := e.scenario.Expect[checker.Unblocked]; !can || !expected {
+	if !can {
 		return nil
 	}
-	e.run.Blockage, err = stage.Blockage(ctx)
+	var drained func(*run.Drain) bool
+	if _, expected := e.scenario.Expect[checker.Released]; expected {
+		drained = func(sample *run.Drain) bool {
+			in := checker.Input{Run: run.Run{Drain: sample}, Plan: e.plan}
+			return checker.Judge(ctx, in, Expect{checker.Released: checker.Holds})[0].Outcome != checker.Violated
+		}
+	}
+	if _, blockage := e.scenario.Expect[checker.Unblocked]; blockage || drained != nil {
+		e.run.Blockage, e.run.Drain, err = stage.Examine(ctx, e.deployment(), blockage, drained)
+	}
 	return err
 }
 
@@ -176,6 +170,9 @@ func (e *Execution) fork(scenario Scenario, seed uint64, folder run.Folder) (*Ex
 	}
 	if e.interruption != nil {
 		return nil, fmt.Errorf("the run was interrupted: %w", e.interruption)
+	}
+	if (folder == NoFolder) != (e.folder == NoFolder) {
+		return nil, errors.New("a fork must have a folder if and only if the original run has one")
 	}
 	done := len(e.plan.Strikes)
 	if !SameBeginning(e.scenario, scenario) || !samePlan(e.scenario.Plan, scenario.Plan, done) {
@@ -267,6 +264,9 @@ func (e *Execution) Keep(w io.Writer) error {
 	if e.interruption != nil {
 		return fmt.Errorf("cannot checkpoint an interrupted run: %w", e.interruption)
 	}
+	if e.folder == NoFolder {
+		return errNoFolder
+	}
 	state := checkpoint{
 		Machines: e.run.Machines, Strikes: e.plan.Strikes, Options: e.run.Options,
 		Flapping: e.flapping, Fork: e.run.Fork,
@@ -283,6 +283,9 @@ func (e *Execution) Keep(w io.Writer) error {
 func Restore(
 	r *bufio.Reader, stage Keeper, scenario Scenario, seed uint64, folder, past run.Folder,
 ) (*Execution, error) {
+	if folder == NoFolder {
+		return nil, errNoFolder
+	}
 	line, err := r.ReadBytes('\n')
 	if err != nil {
 		return nil, fmt.Errorf("restoring a run: %w", err)

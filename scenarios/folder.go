@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/google/renameio/v2"
 
@@ -95,9 +94,8 @@ func (w *lineWriter) flush() error { return w.buffered.Flush() }
 
 func (w *lineWriter) close() error { return errors.Join(w.buffered.Flush(), w.file.Close()) }
 
-// setHistoryEnd rewrites a finished history atomically, with the run's end in its header.
-func setHistoryEnd(folder run.Folder, header model.Header, end time.Duration) error {
-	header.End = end
+// setHistoryEnd rewrites a finished history atomically, with a header that has the run's end.
+func setHistoryEnd(folder run.Folder, header model.Header) error {
 	first, err := json.Marshal(header)
 	if err != nil {
 		return fmt.Errorf("history header: %w", err)
@@ -129,6 +127,9 @@ func setHistoryEnd(folder run.Folder, header model.Header, end time.Duration) er
 // clearFolder creates a run folder or removes an earlier run's files from it. It refuses a folder that holds something
 // else.
 func clearFolder(folder run.Folder) error {
+	if folder == NoFolder {
+		return nil
+	}
 	entries, err := os.ReadDir(string(folder))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -156,6 +157,9 @@ var runFiles = []string{
 
 // emptyFolder removes a run's files.
 func emptyFolder(folder run.Folder) error {
+	if folder == NoFolder {
+		return nil
+	}
 	pictures, _ := fs.Glob(os.DirFS(string(folder)), run.ViolationPicture("*")) // the pattern is valid
 	for _, name := range append(pictures, runFiles...) {
 		if err := os.RemoveAll(folder.Path(name)); err != nil {

@@ -3,7 +3,6 @@ package scenarios
 import (
 	"errors"
 	"maps"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -14,26 +13,34 @@ import (
 	"muster/model/run"
 )
 
-// Recorder writes a stage's output to the run folder and tracks what is needed to resolve roles. It is safe for
-// concurrent use.
+// Recorder stores a stage's output and tracks what is needed to resolve roles. It is safe for concurrent use.
 type Recorder struct {
-	folder run.Folder
-
 	mutex     sync.Mutex
 	workloads map[string]bool
 	// clients holds the sorted names of the clients seen so far, by workload machine.
 	clients map[string][]string
 	roster  *roster
-	history *lineWriter
-	clocks  *lineWriter
-	logs    map[string]*lineWriter
-	// optional holds, by name, the files that exist only if they have a line.
-	optional map[string]*lineWriter
-	exits    []exit
+	parser  records.Parser
+	output  output
+	exits   []exit
 	// recorded is how many records the history has.
 	recorded int
 	// failed is the first write error. The execution collects it, because a stage could not act on it.
 	failed error
+}
+
+// output is where a recorder stores a run: a fileOutput or a memoryOutput.
+type output interface {
+	record(model.Record) error
+	// log stores a line. event is nil unless the line is one.
+	log(machine string, line run.LogLine, event *run.NodeEvent) error
+	delay(run.Delay) error
+	assertion(run.Assertion) error
+	clock(run.ClockSample) error
+	// fork returns an output of the same kind, with a new header and a copy of everything so far.
+	fork(run.Folder, model.Header) (output, error)
+	flush() error
+	close() error
 }
 
 // exit is a program that ended.
@@ -45,25 +52,17 @@ type exit struct {
 	orderly bool
 }
 
-// newRecorder creates the history, with its header, and the file of clock samples.
-func newRecorder(folder run.Folder, header model.Header) (*Recorder, error) {
-	r := &Recorder{
-		folder:    folder,
+// newRecorder returns a recorder that writes to a folder, or to memory if that is NoFolder.
+func newRecorder(folder run.Folder, header model.Header) (r *Recorder, err error) {
+	r = &Recorder{
 		workloads: map[string]bool{},
 		clients:   map[string][]string{},
 		roster:    newRoster(header.Nodes, seeding{header.Seed, header.Scenario}),
-		logs:      map[string]*lineWriter{},
-		optional:  map[string]*lineWriter{},
 	}
-	var err error
-	if r.history, err = newLineWriter(folder.Path(run.HistoryFile)); err != nil {
+	if folder == NoFolder {
+		r.output = newMemoryOutput()
+	} else if r.output, err = newFileOutput(folder, header); err != nil {
 		return nil, err
-	}
-	if r.clocks, err = newLineWriter(folder.Path(run.ClocksFile)); err != nil {
-		return nil, errors.Join(err, r.history.close())
-	}
-	if err := r.history.write(header); err != nil {
-		return nil, errors.Join(err, r.close())
 	}
 	return r, nil
 }
@@ -73,79 +72,33 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	if err := r.flush(); err != nil {
 		return nil, err
 	}
-	f, err := newRecorder(folder, header)
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	copied, err := r.output.fork(folder, header)
 	if err != nil {
 		return nil, err
 	}
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	f.workloads, f.roster = maps.Clone(r.workloads), r.roster.clone(seeding{header.Seed, header.Scenario})
-	f.exits = slices.Clone(r.exits)
+	f := &Recorder{
+		workloads: maps.Clone(r.workloads), clients: map[string][]string{}, output: copied, recorded: r.recorded,
+		roster: r.roster.clone(seeding{header.Seed, header.Scenario}), exits: slices.Clone(r.exits),
+	}
 	for machine, names := range r.clients {
 		f.clients[machine] = slices.Clone(names)
-	}
-	if err := f.resume(r.lineCounts(), r.folder); err != nil {
-		return nil, errors.Join(err, f.close())
 	}
 	return f, nil
 }
 
-// lineCounts holds the lengths of a recorder's files. The history's length includes its header.
-type lineCounts struct {
-	History  int            `json:"history"`
-	Clocks   int            `json:"clocks"`
-	Logs     map[string]int `json:"logs"`
-	Optional map[string]int `json:"optional"`
-}
-
-// lineCounts returns the current lengths. The caller holds the mutex.
-func (r *Recorder) lineCounts() lineCounts {
-	t := lineCounts{History: r.history.lines, Clocks: r.clocks.lines, Logs: map[string]int{},
-		Optional: map[string]int{}}
-	for name, file := range r.optional {
-		t.Optional[name] = file.lines
-	}
-	for machine, log := range r.logs {
-		t.Logs[machine] = log.lines
-	}
-	return t
-}
-
-// resume makes a new recorder continue after the given line counts. It copies the earlier lines from past, except the
-// header. If past is "", it only adopts the counts. The caller must have exclusive access.
-func (r *Recorder) resume(before lineCounts, past run.Folder) error {
-	r.recorded = before.History - r.history.lines
-	err := errors.Join(r.history.follow(past, run.HistoryFile, before.History),
-		r.clocks.follow(past, run.ClocksFile, before.Clocks))
-	for _, machine := range slices.Sorted(maps.Keys(before.Logs)) {
-		name := filepath.Join(run.LogsFolder, machine+".jsonl")
-		log, logErr := newLineWriter(r.folder.Path(name))
-		if logErr != nil {
-			return errors.Join(err, logErr)
-		}
-		r.logs[machine] = log
-		err = errors.Join(err, log.follow(past, name, before.Logs[machine]))
-	}
-	for _, name := range slices.Sorted(maps.Keys(before.Optional)) {
-		file, fileErr := r.optionalFile(name)
-		if fileErr != nil {
-			return errors.Join(err, fileErr)
-		}
-		err = errors.Join(err, file.follow(past, name, before.Optional[name]))
-	}
-	return err
-}
-
-// keep stores the roles and line counts in a checkpoint.
+// keep stores the roles and line counts in a checkpoint. The recorder must have a folder.
 func (r *Recorder) keep(state *checkpoint) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	state.Names, state.Serving, state.Removing = r.roster.names, r.roster.serving, r.roster.removing
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
-	state.Taken, state.Clients, state.DataLoss.Exits = r.lineCounts(), r.clients, r.roster.afterDataLoss
+	state.Taken = r.output.(*fileOutput).lineCounts()
+	state.Clients, state.DataLoss.Exits = r.clients, r.roster.afterDataLoss
 }
 
-// restore loads a checkpoint into a new recorder; see resume.
+// restore loads a checkpoint into a new recorder that has a folder; see fileOutput.resume.
 func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	r.machines(state.Machines)
 	r.mutex.Lock()
@@ -156,7 +109,8 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.clients, state.Clients)
 	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
 	r.roster.afterDataLoss, r.roster.removing = state.DataLoss.Exits, state.Removing
-	return r.resume(state.Taken, past)
+	r.recorded = state.Taken.History - 1 // the header
+	return r.output.(*fileOutput).resume(state.Taken, past)
 }
 
 // Printed records a line of a program's output. History records on a workload's standard output go into the history,
@@ -165,59 +119,37 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if r.workloads[machine] && line.Stream == 1 {
-		if record, ok := parseRecord(line.Text); ok {
+		if record, ok := r.parseRecord(line.Text); ok {
 			record.T = line.T
 			r.recorded++
 			r.roster.recorded(record)
 			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
 				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
 			}
-			r.note(r.history.writeRecord(record))
+			r.note(r.output.record(record))
 			return
 		}
 	}
+	var logged *run.NodeEvent
 	if event, ok := run.ParseNodeEvent(machine, line); ok {
 		r.roster.logged(event)
+		logged = &event
 	}
-	log, ok := r.logs[machine]
-	if !ok {
-		var err error
-		if log, err = newLineWriter(r.folder.Path(run.LogsFolder, machine+".jsonl")); err != nil {
-			r.note(err)
-			return
-		}
-		r.logs[machine] = log
-	}
-	r.note(log.write(line))
+	r.note(r.output.log(machine, line, logged))
 }
 
 // Delayed records that a fault delayed a goroutine.
-func (r *Recorder) Delayed(delay run.Delay) { r.writeOptional(run.DelaysFile, delay) }
-
-// Asserted records an assertion of a program.
-func (r *Recorder) Asserted(a run.Assertion) { r.writeOptional(run.AssertionsFile, a) }
-
-// writeOptional adds a line to an optional file.
-func (r *Recorder) writeOptional(name string, value any) {
+func (r *Recorder) Delayed(delay run.Delay) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	file, err := r.optionalFile(name)
-	if err == nil {
-		err = file.write(value)
-	}
-	r.note(err)
+	r.note(r.output.delay(delay))
 }
 
-// optionalFile returns an optional file, and creates it if necessary. The caller holds the mutex.
-func (r *Recorder) optionalFile(name string) (*lineWriter, error) {
-	if r.optional[name] == nil {
-		file, err := newLineWriter(r.folder.Path(name))
-		if err != nil {
-			return nil, err
-		}
-		r.optional[name] = file
-	}
-	return r.optional[name], nil
+// Asserted records an assertion of a program.
+func (r *Recorder) Asserted(a run.Assertion) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.note(r.output.assertion(a))
 }
 
 // Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
@@ -234,11 +166,11 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 }
 
 // parseRecord parses a workload's line as a history record.
-func parseRecord(text string) (model.Record, bool) {
+func (r *Recorder) parseRecord(text string) (model.Record, bool) {
 	if len(text) == 0 || text[0] != '{' {
 		return model.Record{}, false
 	}
-	record, err := records.Parse([]byte(text))
+	record, err := r.parser.Parse(text)
 	return record, err == nil && record.Client != "" && record.Phase != "" && record.Call != ""
 }
 
@@ -285,7 +217,7 @@ func (r *Recorder) sampled(samples []run.ClockSample) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for _, sample := range samples {
-		r.note(r.clocks.write(sample))
+		r.note(r.output.clock(sample))
 	}
 }
 
@@ -317,25 +249,11 @@ func (r *Recorder) records() int {
 	return r.recorded
 }
 
-// writers returns the open files. The caller holds the mutex.
-func (r *Recorder) writers() []*lineWriter {
-	all := []*lineWriter{r.history, r.clocks}
-	for _, machine := range slices.Sorted(maps.Keys(r.logs)) {
-		all = append(all, r.logs[machine])
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.optional)) {
-		all = append(all, r.optional[name])
-	}
-	return all
-}
-
 // flush flushes all files and returns the first write error so far.
 func (r *Recorder) flush() error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	for _, w := range r.writers() {
-		r.note(w.flush())
-	}
+	r.note(r.output.flush())
 	return r.failed
 }
 
@@ -344,8 +262,5 @@ func (r *Recorder) close() error {
 	err := r.flush()
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	for _, w := range r.writers() {
-		err = errors.Join(err, w.close())
-	}
-	return err
+	return errors.Join(err, r.output.close())
 }

@@ -75,17 +75,14 @@ type Delayer interface {
 	Delay() time.Duration
 }
 
-// drainer is a stage that can measure what nodes use without clients.
-type drainer interface {
-	// Drain removes the clients from a copy of the run, and samples the nodes until enough returns true or all timeouts
-	// are over. It returns the last sample, and does not affect the run.
-	Drain(ctx context.Context, deployment Deployment, enough func(*run.Drain) bool) (*run.Drain, error)
-}
-
-// examiner is a stage that can see its nodes' goroutines.
+// examiner is a stage that can look into its nodes at the end of a run.
 type examiner interface {
-	// Blockage returns the goroutines of the running nodes that are blocked for good. It does not affect the run.
-	Blockage(ctx context.Context) (*run.Blockage, error)
+	// Examine returns the goroutines that are blocked for good, if blockage is set. If drained is not nil, it then
+	// removes the clients, and samples the nodes until drained returns true or all timeouts are over. None of this is
+	// recorded, and the run cannot continue.
+	Examine(
+		ctx context.Context, deployment Deployment, blockage bool, drained func(*run.Drain) bool,
+	) (*run.Blockage, *run.Drain, error)
 }
 
 // Deployment is what a stage is to start.

@@ -66,52 +66,37 @@ func (b Blocked) String() string {
 //
 // Blocked examines a fork, and leaves the world unchanged. That costs a garbage collection per machine. The fork runs
 // for patience only if a goroutine waits for a lock.
-func (w *World) Blocked(patience time.Duration, machines ...*Machine) ([]Blocked, error) {
-	blocked, err := w.blocked(patience, machines)
+func (w *World) Blocked(patience time.Duration, machines ...*Machine) (blocked []Blocked, err error) {
+	fork, err := w.fork()
 	if err != nil {
 		return nil, fmt.Errorf("looking for blocked goroutines: %w", err)
 	}
-	return blocked, nil
+	defer func() { err = errors.Join(err, fork.Close()) }()
+	return fork.BlockedInPlace(patience, fork.counterparts(machines)...)
 }
 
-func (w *World) blocked(patience time.Duration, machines []*Machine) (blocked []Blocked, err error) {
-	snapshot, err := w.Snapshot()
-	if err != nil {
-		return nil, err
+// BlockedInPlace is like Blocked, but forks only if it has to wait. It changes the world: preemption ends, and the
+// programs collect their garbage.
+func (w *World) BlockedInPlace(patience time.Duration, machines ...*Machine) (blocked []Blocked, err error) {
+	if err := w.checkAtRest(); err != nil {
+		return nil, fmt.Errorf("looking for blocked goroutines: %w", err)
 	}
-	defer snapshot.Close()
-	fork, err := snapshot.Fork(w.Seed())
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, fork.Close()) }()
-	fork.ctx = w.ctx
 	var examined []*Machine
-	for i, m := range fork.machines {
+	for _, m := range w.machines {
 		m.preempter.Stop()
-		if len(machines) == 0 || slices.Contains(machines, w.machines[i]) {
+		if len(machines) == 0 || slices.Contains(machines, m) {
 			examined = append(examined, m)
 		}
 	}
-	found, err := fork.inspect(examined)
-	if err != nil {
-		return nil, err
+	found, err := w.inspect(examined)
+	if err == nil && anyAtLock(found) {
+		err = w.dropTransient(found, examined, patience)
 	}
-	var later [][]machine.Waiter
-	if slices.ContainsFunc(slices.Concat(found...), func(g machine.Waiter) bool { return !g.Leaked }) {
-		if err := fork.Run(patience); err != nil {
-			return nil, err
-		}
-		if later, err = fork.inspect(examined); err != nil {
-			return nil, err
-		}
+	if err != nil {
+		return nil, fmt.Errorf("looking for blocked goroutines: %w", err)
 	}
 	for i, waiters := range found {
 		for _, g := range waiters {
-			still := func(h machine.Waiter) bool { return h.Goroutine == g.Goroutine && h.Still }
-			if !g.Leaked && !slices.ContainsFunc(later[i], still) {
-				continue
-			}
 			stack := slices.DeleteFunc(g.Stack, func(f Frame) bool {
 				return strings.HasPrefix(f.File, "runtime/") || strings.HasPrefix(f.File, "internal/sync/")
 			})
@@ -121,6 +106,48 @@ func (w *World) blocked(patience time.Duration, machines []*Machine) (blocked []
 		}
 	}
 	return blocked, nil
+}
+
+func anyAtLock(found [][]machine.Waiter) bool {
+	return slices.ContainsFunc(slices.Concat(found...), func(g machine.Waiter) bool { return !g.Leaked })
+}
+
+// glance is a first, short wait. It saves the wait for patience if goroutines merely contend for a lock.
+const glance = time.Second
+
+// dropTransient removes the waiters of each machine that run again within patience, in a fork.
+func (w *World) dropTransient(found [][]machine.Waiter, machines []*Machine, patience time.Duration) (err error) {
+	fork, err := w.fork()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, fork.Close()) }()
+	for wait := min(glance, patience); ; wait = patience {
+		if err := fork.Run(wait); err != nil {
+			return err
+		}
+		later, err := fork.inspect(fork.counterparts(machines))
+		if err != nil {
+			return err
+		}
+		for i := range found {
+			found[i] = slices.DeleteFunc(found[i], func(g machine.Waiter) bool {
+				still := func(h machine.Waiter) bool { return h.Goroutine == g.Goroutine && h.Still }
+				return !g.Leaked && !slices.ContainsFunc(later[i], still)
+			})
+		}
+		if patience -= wait; patience == 0 || !anyAtLock(found) {
+			return nil
+		}
+	}
+}
+
+// counterparts returns a fork's copies of machines.
+func (w *World) counterparts(machines []*Machine) (copies []*Machine) {
+	for _, m := range machines {
+		copies = append(copies, w.Machine(m.name))
+	}
+	return copies
 }
 
 // inspectionLasts limits the simulated time of an inspection. It takes none, unless the processor is slow or busy.

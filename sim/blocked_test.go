@@ -32,9 +32,16 @@ func TestBlocked(t *testing.T) {
 			others, err := l.Blocked(30*time.Second, l.Machine("n2"))
 			require.NoError(t, err)
 			require.Empty(t, others)
+			moved, err := twin.Move()
+			require.NoError(t, err)
+			defer moved.Close()
+			require.Error(t, twin.Run(time.Second), "it has no programs any more")
 			l.run(time.Minute)
-			twin.run(time.Minute)
-			require.Equal(t, twin.TraceHash(), l.TraceHash(), "looking changes nothing")
+			require.NoError(t, moved.Run(time.Minute))
+			require.Equal(t, moved.TraceHash(), l.TraceHash(), "looking and moving change nothing")
+			inPlace, err := moved.BlockedInPlace(30 * time.Second)
+			require.NoError(t, err)
+			require.Equal(t, blocked, inPlace)
 
 			if c.reason == "" {
 				require.Empty(t, blocked)

@@ -23,14 +23,8 @@ type Snapshot struct {
 
 // Snapshot saves the world's state without affecting it. Call it between calls of Run.
 func (w *World) Snapshot() (*Snapshot, error) {
-	switch {
-	case w.closed:
-		return nil, errors.New("snapshot: the world is closed")
-	case w.lost != nil || len(w.due) > 0 && !w.settling:
-		return nil, errors.New("snapshot: the world was interrupted")
-	case w.settling:
-		return nil, errors.New(
-			"snapshot: not allowed from Output; take snapshots between calls of Run")
+	if err := w.checkAtRest(); err != nil {
+		return nil, fmt.Errorf("snapshot: %w", err)
 	}
 	s := &Snapshot{world: w.clone(), frozen: map[*Machine]*machine.Frozen{}}
 	for i, m := range w.machines {
@@ -39,6 +33,51 @@ func (w *World) Snapshot() (*Snapshot, error) {
 		}
 	}
 	return s, nil
+}
+
+// checkAtRest fails unless the world is between two calls of Run.
+func (w *World) checkAtRest() error {
+	switch {
+	case w.closed:
+		return errors.New("the world is closed")
+	case w.lost != nil || len(w.due) > 0 && !w.settling:
+		return errors.New("the world was interrupted")
+	case w.settling:
+		return errors.New("not allowed from Output; take snapshots between calls of Run")
+	}
+	return nil
+}
+
+// fork returns an exact fork with the same context.
+func (w *World) fork() (*World, error) {
+	snapshot, err := w.Snapshot()
+	if err != nil {
+		return nil, err
+	}
+	defer snapshot.Close()
+	fork, err := snapshot.Fork(w.Seed())
+	if err == nil {
+		fork.ctx = w.ctx
+	}
+	return fork, err
+}
+
+// Move closes the world, and returns a fork of it with the same seed; see [Snapshot.Fork]. The fork takes over the
+// programs' memory, which is much cheaper than a snapshot.
+func (w *World) Move() (*World, error) {
+	if err := w.checkAtRest(); err != nil {
+		return nil, fmt.Errorf("move: %w", err)
+	}
+	fork := w.clone()
+	for i, m := range fork.machines {
+		if m.process, w.machines[i].process = w.machines[i].process, nil; m.process != nil {
+			m.process.Move(m.kernel())
+		}
+	}
+	if err := w.Close(); err != nil {
+		return nil, errors.Join(err, fork.Close())
+	}
+	return fork, nil
 }
 
 // Now returns the true time at which the snapshot was taken, since the world began.

@@ -9,6 +9,7 @@ import (
 	"muster/internal/engine/search"
 	"muster/internal/engine/signature"
 	"muster/model/run"
+	"muster/scenarios"
 )
 
 // Feature is a unit of coverage that a run reached, in the form "sort: description". It names no node and no time.
@@ -32,11 +33,13 @@ type Moment struct {
 }
 
 // observe returns a run's features, and for each label the first moment at which a fault could be injected.
-func observe(in checker.Input, from, until time.Duration) (features []Feature, moments []Moment, err error) {
+func observe(
+	ended *scenarios.Execution, in checker.Input, from, until time.Duration,
+) (features []Feature, moments []Moment, err error) {
 	var events []search.Event
 	nodes := in.Run.Nodes()
 	for _, node := range nodes {
-		lines, err := in.Folder.ReadLogs(node)
+		lines, err := ended.Logs(node)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 
 	"muster/checker"
 	"muster/internal/engine/runner"
@@ -30,12 +28,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	scratch, err := os.MkdirTemp("", "muster-explore-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(scratch)
-	trunk, err := s.begin(ctx, r.trunk, run.Folder(filepath.Join(scratch, "trunk")))
+	trunk, err := s.begin(ctx, r.trunk, scenarios.NoFolder)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +40,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	defer trunk.Abandon()
 	var entries []Entry
 	for _, b := range r.branches {
-		running, err := s.fork(ctx, trunk, b, run.Folder(filepath.Join(scratch, "branch")))
+		running, err := s.fork(ctx, trunk, b, scenarios.NoFolder)
 		if err != nil {
 			return nil, err
 		}
@@ -83,8 +76,7 @@ func (s *Search) fork(
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
 func conclude(ctx context.Context, running *scenarios.Execution, c Case) (Entry, error) {
 	entry := Entry{Case: c}
-	job := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: running.Folder()}
-	result, in := runner.Evaluate(ctx, job, runner.Finish(ctx, running))
+	result, in := runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return entry, err
 	}
@@ -113,7 +105,7 @@ func conclude(ctx context.Context, running *scenarios.Execution, c Case) (Entry,
 		return entry, errors.New(result.Run.Interrupted)
 	}
 	var err error
-	if entry.Features, entry.Moments, err = observe(in, c.from(), c.Until); err != nil {
+	if entry.Features, entry.Moments, err = observe(running, in, c.from(), c.Until); err != nil {
 		return entry, err
 	}
 	entry.Delays = sampleDelays(in, c.from(), c.Until)

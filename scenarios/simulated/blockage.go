@@ -14,16 +14,20 @@ import (
 // request, and after a cut TCP can take as long as the cut lasted to deliver the request.
 const patience = time.Minute
 
-// glance is a first, short wait. It saves the wait for patience if goroutines merely contend for a lock.
-const glance = time.Second
-
 // Blockage returns the goroutines of the running nodes that are blocked for good. It looks at a fork, so the run does
 // not change. On a stage from On, all machines are nodes.
 func (s *Stage) Blockage(ctx context.Context) (*run.Blockage, error) {
 	s.resume(ctx)
+	return blockageOf(s.machines[:s.nodes], s.world.Blocked)
+}
+
+// blockageOf examines the running nodes with their world's Blocked or BlockedInPlace.
+func blockageOf(
+	nodes []*sim.Machine, blocked func(time.Duration, ...*sim.Machine) ([]sim.Blocked, error),
+) (*run.Blockage, error) {
 	found := &run.Blockage{Patience: patience}
 	var running []*sim.Machine
-	for _, m := range s.machines[:s.nodes] {
+	for _, m := range nodes {
 		if m.Status() == sim.Running {
 			running, found.Machines = append(running, m), append(found.Machines, m.Name())
 		}
@@ -31,10 +35,7 @@ func (s *Stage) Blockage(ctx context.Context) (*run.Blockage, error) {
 	if len(running) == 0 {
 		return found, nil
 	}
-	goroutines, err := s.world.Blocked(glance, running...)
-	if slices.ContainsFunc(goroutines, func(g sim.Blocked) bool { return !g.Leaked }) {
-		goroutines, err = s.world.Blocked(patience, running...)
-	}
+	goroutines, err := blocked(patience, running...)
 	if err != nil {
 		return nil, err
 	}

@@ -31,13 +31,6 @@ func (s *Stage) Drain(
 	ctx context.Context, deployment scenarios.Deployment, enough func(*run.Drain) bool,
 ) (drain *run.Drain, err error) {
 	s.resume(ctx)
-	if len(s.members) > 0 {
-		deployment.Cluster.Nodes = len(s.members)
-	}
-	drain = &run.Drain{}
-	if drain.Idle, err = s.programs.idleUsage(ctx, deployment); err != nil {
-		return nil, err
-	}
 	end, err := s.world.Snapshot()
 	if err != nil {
 		return nil, err
@@ -48,6 +41,21 @@ func (s *Stage) Drain(
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, world.Close()) }()
+	return s.drain(ctx, world, deployment, enough)
+}
+
+// drain is like Drain in a given continuation of the stage's world.
+func (s *Stage) drain(
+	ctx context.Context, world *sim.World, deployment scenarios.Deployment, enough func(*run.Drain) bool,
+) (drain *run.Drain, err error) {
+	if len(s.members) > 0 {
+		deployment.Cluster.Nodes = len(s.members)
+	}
+	drain = &run.Drain{}
+	if drain.Idle, err = s.programs.idleUsage(ctx, deployment); err != nil {
+		return nil, err
+	}
+	end := world.Now()
 	var members []*sim.Machine
 	for i, m := range world.Machines() {
 		switch {
@@ -61,7 +69,7 @@ func (s *Stage) Drain(
 		}
 	}
 	for _, drain.After = range drainSamples {
-		if drain.Left, err = usageAt(ctx, world, end.Now()+drain.After, members, s.nodes); err != nil {
+		if drain.Left, err = usageAt(ctx, world, end+drain.After, members, s.nodes); err != nil {
 			return nil, err
 		}
 		for _, m := range members {

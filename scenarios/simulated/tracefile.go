@@ -14,6 +14,9 @@ import (
 
 // createTrace starts the trace in the run folder. Full traces are about ten times as long, so they are compressed.
 func (s *Stage) createTrace(deployment scenarios.Deployment) error {
+	if deployment.Folder == scenarios.NoFolder {
+		return nil
+	}
 	if err := s.createTraceFile(deployment.Folder); err != nil {
 		return err
 	}
@@ -41,6 +44,9 @@ func (s *Stage) createTraceFile(folder run.Folder) (err error) {
 
 // continueTrace starts the trace in folder as a copy of another stage's trace.
 func (s *Stage) continueTrace(other *Stage, folder run.Folder) error {
+	if folder == scenarios.NoFolder {
+		return nil
+	}
 	if err := s.createTraceFile(folder); err != nil {
 		return err
 	}

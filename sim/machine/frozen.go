@@ -32,3 +32,6 @@ func (f *Frozen) Thaw(kernel Kernel) (*Process, error) {
 
 // Free releases the frozen state. Thawed processes are unaffected.
 func (f *Frozen) Free() { f.memory.free() }
+
+// Move makes a process that is not running continue on a copy of its kernel.
+func (p *Process) Move(kernel Kernel) { p.kernel = kernel }

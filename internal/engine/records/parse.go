@@ -11,10 +11,25 @@ import (
 	"muster/model"
 )
 
-// Parse decodes one history line. It returns the same result and error as encoding/json.
-func Parse(line []byte) (model.Record, error) {
-	var p parser
-	return p.parse(line)
+// Parser decodes the lines of a run in progress. The zero value is ready to use.
+type Parser struct {
+	parser parser
+	line   []byte
+}
+
+// mostShared limits the values that a Parser remembers, because a run may last for days.
+const mostShared = 1 << 16
+
+// Parse decodes one history line. It returns the same result and error as encoding/json, but instances may share their
+// Metadata.
+func (p *Parser) Parse(line string) (model.Record, error) {
+	if p.parser.texts == nil || len(p.parser.texts)+len(p.parser.known) > mostShared {
+		p.parser = parser{
+			texts: map[string]string{}, services: map[string]model.Service{}, known: map[string]model.Instance{},
+		}
+	}
+	p.line = append(p.line[:0], line...)
+	return p.parser.parse(p.line)
 }
 
 // parser decodes history lines. It reads the layout of model.Record.AppendJSON by hand, because reflection would cost
@@ -28,7 +43,7 @@ type parser struct {
 	// off.
 	texts    map[string]string
 	services map[string]model.Service
-	metadata map[string]map[string]string
+	known    map[string]model.Instance
 }
 
 func (p *parser) parse(line []byte) (model.Record, error) {
@@ -108,6 +123,16 @@ func (p *parser) instances() []model.Instance {
 }
 
 func (p *parser) instance() (i model.Instance) {
+	start := p.rest
+	// If the brace is part of a string, the text up to it is not a whole object, and so is not found.
+	end := bytes.IndexByte(start, '}') + 1
+	if end > 1 && start[end-2] == '"' && end < len(start) { // it closes the metadata
+		end++
+	}
+	if known, ok := p.known[string(start[:end])]; ok {
+		p.rest = start[end:]
+		return known
+	}
 	p.expect(`{"ip":`)
 	i.IP = p.text()
 	p.expect(`,"port":`)
@@ -125,28 +150,21 @@ func (p *parser) instance() (i model.Instance) {
 	if p.skip(`,"metadata":{`) {
 		i.Metadata = p.pairs()
 	}
-	p.expect(`}`)
+	if p.expect(`}`); p.known != nil && p.rest != nil {
+		p.known[string(start[:len(start)-len(p.rest)])] = i
+	}
 	return i
 }
 
 // pairs reads metadata after its opening brace.
 func (p *parser) pairs() map[string]string {
-	start := p.rest
-	// If the brace is part of a string, the text up to it is not a whole object, and so is not found.
-	end := bytes.IndexByte(start, '}') + 1
-	if known, ok := p.metadata[string(start[:end])]; ok {
-		p.rest = start[end:]
-		return known
-	}
 	pairs := map[string]string{}
 	for more := true; more; more = p.skip(`,`) {
 		key := p.text()
 		p.expect(`:`)
 		pairs[key] = p.text()
 	}
-	if p.expect(`}`); p.metadata != nil && p.rest != nil {
-		p.metadata[string(start[:len(start)-len(p.rest)])] = pairs
-	}
+	p.expect(`}`)
 	return pairs
 }
 

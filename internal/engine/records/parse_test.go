@@ -64,10 +64,9 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line string) {
 		var want model.Record
 		wantErr := json.Unmarshal([]byte(line), &want)
-		sharing := parser{
-			texts: map[string]string{}, services: map[string]model.Service{}, metadata: map[string]map[string]string{},
-		}
-		for _, parse := range []func([]byte) (model.Record, error){Parse, sharing.parse, sharing.parse} {
+		var p Parser
+		sharing := func(line []byte) (model.Record, error) { return p.Parse(string(line)) }
+		for _, parse := range []func([]byte) (model.Record, error){new(parser).parse, sharing, sharing} {
 			got, err := parse([]byte(line))
 			require.Equal(t, wantErr, err)
 			require.Equal(t, want, got)

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"slices"
 
 	"muster/model"
 	"muster/model/run"
@@ -28,8 +27,6 @@ const (
 	// shareFrom is the number of listed instances from which a history is worth compacting. In a long run, most of the
 	// memory would go to copies of metadata that has not changed.
 	shareFrom = 20_000
-	// chunkSize is the number of records allocated at once. A single slice would be copied five times while it grows.
-	chunkSize = 1024
 )
 
 // readIntact reads a history, and fails on any damage.
@@ -49,12 +46,11 @@ func readIntact(folder run.Folder) (model.History, error) {
 		return h, err
 	}
 	p, listed := parser{texts: map[string]string{}, services: map[string]model.Service{}}, 0
-	var full [][]model.Record
-	var chunk []model.Record
+	var all List[model.Record]
 	for {
 		line, _, _, err := lines.Next()
 		if errors.Is(err, io.EOF) {
-			h.Records = slices.Concat(append(full, chunk)...)
+			h.Records = all.All()
 			return h, nil
 		}
 		if err != nil {
@@ -64,12 +60,9 @@ func readIntact(folder run.Folder) (model.History, error) {
 		if err != nil {
 			return h, err
 		}
-		if listed += len(record.Instances); listed >= shareFrom && p.metadata == nil {
-			p.metadata = map[string]map[string]string{}
+		if listed += len(record.Instances); listed >= shareFrom && p.known == nil {
+			p.known = map[string]model.Instance{}
 		}
-		if len(chunk) == chunkSize {
-			full, chunk = append(full, chunk), make([]model.Record, 0, chunkSize)
-		}
-		chunk = append(chunk, record)
+		all.Add(record)
 	}
 }

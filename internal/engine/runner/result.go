@@ -59,13 +59,32 @@ func Judge(ctx context.Context, j scenarios.Job, ended error) Result {
 	return result
 }
 
-// Evaluate is like Judge, for the scratch runs of a search. It writes nothing, and also returns the checkers' input.
+// Evaluate is like Judge, for scratch runs. It writes nothing, and also returns the checkers' input.
 func Evaluate(ctx context.Context, j scenarios.Job, ended error) (Result, checker.Input) {
 	result, judgeable := read(ctx, j, ended)
 	if !judgeable {
 		return result, checker.Input{}
 	}
-	in, expected, err := checker.ReadInput(j.Folder)
+	return evaluate(ctx, result, func() (checker.Input, expectations, error) { return checker.ReadInput(j.Folder) })
+}
+
+// Conclude is like Finish followed by Evaluate, but the execution need not have a folder. The result has no Job.
+func Conclude(ctx context.Context, execution *scenarios.Execution) (Result, checker.Input) {
+	made, ended := execution.End(ctx)
+	result, judgeable := resultOf(ctx, scenarios.Job{}, made, errors.Join(ended, closeStage(execution.Stage())))
+	if !judgeable {
+		return result, checker.Input{}
+	}
+	return evaluate(ctx, result, execution.Input)
+}
+
+type expectations = map[checker.Property]checker.Outcome
+
+// evaluate adds the verdicts to a result.
+func evaluate(
+	ctx context.Context, result Result, input func() (checker.Input, expectations, error),
+) (Result, checker.Input) {
+	in, expected, err := input()
 	if err == nil {
 		withoutPictures := in
 		withoutPictures.Folder = ""
@@ -89,7 +108,12 @@ func read(ctx context.Context, j scenarios.Job, ended error) (result Result, jud
 		}
 		return result, false
 	}
-	result.Run = made
+	return resultOf(ctx, j, made, ended)
+}
+
+// resultOf is like read, given the content of run.json.
+func resultOf(ctx context.Context, j scenarios.Job, made run.Run, ended error) (result Result, judgeable bool) {
+	result = Result{Job: j, Run: made, Err: ended}
 	switch {
 	case ended == nil:
 	case ctx.Err() != nil || DiskFull(ended) != nil:
