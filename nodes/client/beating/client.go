@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -40,7 +41,8 @@ type Options struct {
 	// Draw returns a number below n to choose a node. The default is random.
 	Draw func(n int) int
 	// Steady, if not zero, is a fixed interval between polls, in place of the node's and of the backoff. The client
-	// then also ignores pushes from any node but the one that answered its last poll.
+	// then also ignores pushes from any node but the one that answered its last poll. It polls that node
+	// first, because waiting for a dead one each time would let its subscription lapse.
 	Steady time.Duration
 	// OnRefusal, if not nil, is called when a poll fails, with the index of the last node tried. Polling continues.
 	OnRefusal func(node int, service model.Service, err error)
@@ -48,6 +50,9 @@ type Options struct {
 
 // Client asks one registry cluster. Create it with New. It is safe for concurrent use.
 type Client struct {
+	// steady is the route from the node that answered the last poll, with Options.Steady.
+	steady atomic.Pointer[client.Route]
+
 	options Options
 	http    *client.Client
 	hosts   []string
@@ -142,8 +147,13 @@ func (c *Client) reached(address string, remote net.Addr) {
 	}
 }
 
-// route returns a failover route from a random node.
-func (c *Client) route() client.Route { return client.From(c.options.Draw(len(c.options.Nodes))) }
+// route returns a failover route from a random node, or the steady one.
+func (c *Client) route() client.Route {
+	if steady := c.steady.Load(); steady != nil {
+		return *steady
+	}
+	return client.From(c.options.Draw(len(c.options.Nodes)))
+}
 
 // provided identifies an instance that the client sends heartbeats for.
 type provided struct {
