@@ -49,6 +49,9 @@ type cluster struct {
 	// operated is set if a user's commands inject the faults. vague is set if the plan has no parameters of faults,
 	// because an older build wrote it.
 	operated, vague bool
+	// protocol and nacosPorts decide what the cut of a port does; see ports.go.
+	protocol   protocol
+	nacosPorts bool
 	// answers holds the times at which each node answered successfully, in order. committed is when the last
 	// persistent registration was acknowledged.
 	answers   map[string][]time.Duration
@@ -70,6 +73,9 @@ type machineState struct {
 	stopped, paused bool
 	// removed is set if a store's operator may have removed it. It then stays stopped.
 	removed bool
+	// unlisted is set while a node that need not have stopped is off the member list. The members ignore it, and it
+	// owes nothing.
+	unlisted bool
 	// lingers is set while a machine that was asked to shut down is too slow to do so at once.
 	lingers bool
 	// changing counts the steps that are being injected into it.
@@ -89,9 +95,10 @@ type linkState struct {
 	delay                                time.Duration
 }
 
-func newCluster(in Input) *cluster {
+func newCluster(in Input, of protocol) *cluster {
 	c := &cluster{numbers: map[string]int{}, slight: in.Bounds.Sync / slightShare, slow: in.Bounds.Sync / slowShare}
 	c.operated, c.vague = in.Run.Options[optionTarget] != "", in.Run.Options[optionRule] == ""
+	c.protocol, c.nacosPorts = of, hasNacosPorts(in.Run)
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)
 	}
@@ -183,7 +190,9 @@ func (c *cluster) quality(a, b int) quality {
 		switch {
 		case m.changing == 0 && (m.paused || m.stopped && !m.lingers):
 			return severed
-		case m.changing > 0 || m.impairments > 0 || m.lingers:
+		case m.unlisted && a != b && max(a, b) < len(c.nodes):
+			return severed
+		case m.changing > 0 || m.impairments > 0 || m.lingers || m.unlisted:
 			q = impaired
 		case m.slowdowns > 0:
 			q = max(q, slowLink)

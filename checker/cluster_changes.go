@@ -153,7 +153,7 @@ func (c *cluster) makeNovice(machine int) {
 
 // joins reports whether a change of the members adds its target with an index, as opposed to removing it.
 func joins(s run.Injection, target int) bool {
-	return s.Kind == run.KindAddNode || s.Kind == run.KindReplaceNode && target > 0
+	return s.Kind == run.KindAddNode || s.Kind == run.KindRelistNode || s.Kind == run.KindReplaceNode && target > 0
 }
 
 func (c *cluster) changeMembers(s run.Injection) {
@@ -163,10 +163,15 @@ func (c *cluster) changeMembers(s run.Injection) {
 		if node >= len(c.nodes) {
 			continue
 		}
-		if c.members.set(node, joins(s, i)); joins(s, i) {
+		c.members.set(node, joins(s, i))
+		switch c.states[node].unlisted = s.Kind == run.KindUnlistNode; {
+		case s.Kind == run.KindUnlistNode:
+		case s.Kind == run.KindRelistNode:
+			c.makeNovice(node)
+		case joins(s, i):
 			c.start(node)
 			c.makeNovice(node)
-		} else {
+		default:
 			c.states[node].stopped = true
 		}
 	}
@@ -256,6 +261,9 @@ func (c *cluster) linkChanges(s run.Injection) []change {
 		return whileInForce(s, func(n int) { c.scrambled += n })
 	case s.Kind == run.KindReset:
 		return onLinks(func(link *linkState, _ int) { link.resets++ })[:1]
+	case cutsPort(s) && c.portQuality(s) == good:
+		return whileInForce(s, func(int) {}) // both protocols need the same epochs
+	case cutsPort(s) && c.portQuality(s) == impaired:
 	case exact && s.Period == 0 && (s.Kind.Cuts() || s.Kind == run.KindCloggedLink):
 		return onLinks(func(link *linkState, n int) { link.cuts += n })
 	case exact && s.Kind == run.KindSlowLink:

@@ -135,7 +135,7 @@ func (m *registryModel) lasting(all []difference) (found []difference) {
 			b, knownB := g.numbers[d.nodes[1]]
 			together[p] = g.periods(func(e *epoch) bool {
 				if knownA && knownB {
-					return e.stable.has(a) && e.reach[a].has(b) && (!p.committed || e.majority.has(a))
+					return e.stable.has(a) && e.reach[a].has(b) && (!p.committed || e.commits(a))
 				}
 				return e.calm && (!knownA || e.running.has(a)) && (!knownB || e.running.has(b))
 			})

@@ -82,6 +82,11 @@ type epoch struct {
 
 // hasStableMajority reports whether there is a majority that has noticed its last change, and that all clients reach.
 func (e *epoch) hasStableMajority() bool {
+	for node := range e.majority.all() {
+		if !e.commits(node) {
+			return false
+		}
+	}
 	return !e.majority.empty() && e.stable.contains(e.majority) &&
 		!slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.contains(e.majority) })
 }
@@ -110,7 +115,16 @@ func groupsOf(in Input) *groups {
 }
 
 func newGroups(in Input) *groups {
-	c := newCluster(in)
+	g := groupsFor(in, distro)
+	if slices.ContainsFunc(in.Plan.Strikes, cutsPort) {
+		g.takeMajority(groupsFor(in, raft))
+	}
+	return g
+}
+
+// groupsFor returns the groups that the traffic of one protocol forms.
+func groupsFor(in Input, of protocol) *groups {
+	c := newCluster(in, of)
 	g := &groups{
 		bounds: in.Bounds, nodes: c.nodes, numbers: map[string]int{}, homes: map[string]int{},
 		scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]nodeSet{},

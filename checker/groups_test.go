@@ -27,6 +27,8 @@ func (s *sketch) with(change func(*run.Injection)) *sketch {
 
 func delayed(by time.Duration) func(*run.Injection) { return func(s *run.Injection) { s.Delay = by } }
 
+func onPort(port int) func(*run.Injection) { return func(s *run.Injection) { s.Port = port } }
+
 func TestGroupsOverTime(t *testing.T) {
 	plain := func() *sketch { return ephemeralSketch(200) }
 	isolated := func() *sketch { return plain().onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2") }
@@ -58,6 +60,18 @@ func TestGroupsOverTime(t *testing.T) {
 		{"a fault outside the group", isolated().fault(run.KindKill, 50, 55).on("n3").
 			fault(run.KindSlowCPU, 56, 90).on("n3"), 60, "n1 n2", "n1 n2", false},
 		{"one direction is cut", plain().onLinks(run.KindCut, 10, 0, "n3", "n1", "n2"), 35, all, "n1 n2", false},
+		{"Raft's port is cut", isolated().with(onPort(run.RaftPort)), 11, all, "", false},
+		{"Raft has a new leader", isolated().with(onPort(run.RaftPort)), 25, all, "n1 n2", false},
+		{"the members' port is cut", isolated().with(onPort(run.MembersPort)), 11, "", all, false},
+		{"another port is cut", isolated().with(onPort(8848)), 99, "", "", false},
+		{"a port is open again", isolated().with(onPort(run.RaftPort)), 120, all, all, true},
+		{"an unlisted node runs", plain().step(run.KindUnlistNode, 10, "n3"), 30, "n1 n2", "n1 n2", false},
+		{"it is stopped", plain().step(run.KindUnlistNode, 10, "n3").step(run.KindKill, 40, "n3"),
+			60, "n1 n2", "n1 n2", true},
+		{"it is listed again", plain().step(run.KindUnlistNode, 10, "n3").step(run.KindRelistNode, 40, "n3"),
+			60, all, all, true},
+		{"listing starts no node", plain().step(run.KindKill, 5, "n3").step(run.KindUnlistNode, 10, "n3").
+			step(run.KindRelistNode, 40, "n3"), 70, "n1 n2", "n1 n2", true},
 		{"a bridge", plain().onLinks(run.KindCut, 10, 0, "n3", "n1"), 99, "", "", false},
 		{"a flapping cut", isolated().with(func(s *run.Injection) { s.Period = time.Second }), 99, "", "", false},
 		{"a cut of an older build", plain().fault(run.KindPartition, 10, 100), 99, "", "", false},

@@ -233,9 +233,9 @@ func nodes(in Input) []string {
 			continue
 		}
 		switch injection.Kind {
-		case run.KindAddNode:
+		case run.KindAddNode, run.KindRelistNode:
 			names = append(slices.Clone(names), injection.Machines...)
-		case run.KindRemoveNode:
+		case run.KindRemoveNode, run.KindUnlistNode:
 			names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 				return slices.Contains(injection.Machines, name)
 			})

@@ -95,6 +95,6 @@ func (g *groups) answers(o *model.Operation, period span) bool {
 	agreed := writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
 	return known && g.always(period, func(e *epoch) bool {
 		return e.served[g.homes[o.Invoked.Client]].has(node) &&
-			(!writes || e.stable.has(node)) && (!agreed || e.majority.has(node))
+			(!writes || e.stable.has(node)) && (!agreed || e.majority.has(node) && (!writes || e.commits(node)))
 	})
 }

@@ -15,9 +15,9 @@ func (g *groups) final() *epoch { return &g.epochs[len(g.epochs)-1] }
 // else the nodes whose links are not impaired. It leaves out the nodes that no client reaches.
 func (g *groups) survivors() nodeSet {
 	e := g.final()
-	found := e.majority
+	found := e.majority.intersection(e.stable)
 	for node := range e.stable.all() {
-		if e.reach[node].size() > found.size() {
+		if e.majority.empty() && e.reach[node].size() > found.size() {
 			found = e.reach[node]
 		}
 	}

@@ -59,7 +59,10 @@ func newTimes(in Input) times {
 	for _, exit := range in.Plan.Exits {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
 	}
-	for _, s := range faults {
+	for i, s := range faults {
+		if s.Kind == run.KindUnlistNode {
+			s = asIsolation(s, faults[i+1:])
+		}
 		if s.Skipped == "" && forgets(s.Kind) && facts.HitsNode(in.Run, s) {
 			t.forgetting = append(t.forgetting, s)
 		}
@@ -78,6 +81,24 @@ func newTimes(in Input) times {
 		t.settled = t.agreed
 	}
 	return t
+}
+
+// asIsolation returns the cut that taking nodes off the member list amounts to. It lasts until they all are listed
+// again or removed.
+func asIsolation(s run.Injection, later []run.Injection) run.Injection {
+	s.Kind, s.Until = run.KindIsolate, 0
+	left := slices.Clone(s.Machines)
+	for _, step := range later {
+		if step.Skipped != "" || step.Kind.Family() != run.MembershipFamily || !step.Kind.Fault().Stays {
+			continue
+		}
+		left = slices.DeleteFunc(left, func(name string) bool { return slices.Contains(step.Machines, name) })
+		if len(left) == 0 {
+			s.Until = step.At
+			break
+		}
+	}
+	return s
 }
 
 // add records the periods of one fault.
@@ -108,7 +129,7 @@ func (t *times) add(in Input, s run.Injection) {
 // forgets reports whether a kind of step ends a program, so that its memory is lost.
 func forgets(kind run.Kind) bool {
 	return slices.Contains(kind.UndoneBy(), run.KindRestart) ||
-		kind.Family() == run.MembershipFamily && kind != run.KindAddNode
+		kind.Family() == run.MembershipFamily && kind != run.KindAddNode && !kind.OnlyLists()
 }
 
 // periodOf returns when a fault was in force.

@@ -63,6 +63,15 @@ func machineScenarios() []Scenario {
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.SnapshotLoaded},
 		},
 		{
+			Name: "unlisted-node",
+			Claim: "A node that is taken off the member list but keeps running does not disturb the others, and " +
+				"catches up when it is listed again.",
+			Source: "Ongaro, Consensus: Bridging Theory and Practice, 4.2.3: removed servers can disrupt a cluster.",
+			Plan:   Plan{At(10*time.Second, UnlistNode(Node(1))), At(34*time.Second, RelistNode(Node(1)))},
+			Lasts:  58 * time.Second,
+			Bounds: tightBounds,
+		},
+		{
 			Name: "members-change-crash",
 			Claim: "When nodes, the leader first, lose power while members are added, removed and replaced, no " +
 				"acknowledged write is lost and the final membership is as requested.",

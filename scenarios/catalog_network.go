@@ -5,6 +5,7 @@ import (
 
 	"muster/checker"
 	"muster/model"
+	"muster/model/run"
 )
 
 // networkScenarios returns the scenarios of network faults beyond a simple partition.
@@ -20,6 +21,21 @@ func networkScenarios() []Scenario {
 			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown, checker.WriteRefused},
+		},
+		{
+			Name: "ports-closed",
+			Claim: "With only Raft's port closed between nodes, ephemeral instances still replicate. With only the " +
+				"members' port closed, persistent ones do.",
+			Source: "Firewalls that were set up for Nacos 1.x, and lack the further ports of 2.x.",
+			Plan: Plan{
+				At(8*time.Second, OnPort(Isolate(All), run.MembersPort)),
+				At(18*time.Second, Heal()),
+				At(28*time.Second, OnPort(Isolate(All), run.RaftPort)),
+				At(36*time.Second, Heal()),
+			},
+			Lasts:     58 * time.Second,
+			Bounds:    tightBounds,
+			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
 		},
 		{
 			Name: "bridge",

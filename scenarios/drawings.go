@@ -3,6 +3,7 @@ package scenarios
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/model/run"
@@ -103,11 +104,10 @@ var drawings = []drawing{
 	{run.KindWrongMembers, incident, nil},
 	{run.KindStaleResolver, incident, func(aim) Fault { return StaleResolver(Clients) }},
 	{run.KindBlindBalancer, incident, nil},
+	{run.KindUnlistNode, incident, func(a aim) Fault { return UnlistNode(a.numbered()) }},
 
 	// Only for hunts that list it: a server may take a damaged last record for a torn one, and so lose it silently.
-	{run.KindBitRot, corruption, func(a aim) Fault {
-		return BitRot(Node(1+a.IntN(max(a.nodes, 1))), oneOf(a.Rand, 1, 4, 32))
-	}},
+	{run.KindBitRot, corruption, func(a aim) Fault { return BitRot(a.numbered(), oneOf(a.Rand, 1, 4, 32)) }},
 
 	{run.KindBridge, "", nil},
 	{run.KindPreempt, "", nil}, // searches and hunts use Preempting instead
@@ -184,6 +184,14 @@ type aim struct {
 	role Role
 	// nodes is the size of the cluster, and running is how many nodes the fault may name.
 	nodes, running int
+}
+
+// numbered returns a target that later steps can name again.
+func (a aim) numbered() Role {
+	if strings.HasPrefix(string(a.role), nodePrefix) {
+		return a.role
+	}
+	return Node(1 + a.IntN(max(a.nodes, 1)))
 }
 
 // some returns up to count targets, and at least one.

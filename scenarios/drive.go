@@ -258,6 +258,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 		default:
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
+			record.Port = injection.Port
 			e.recorder.injected(injection)
 			e.undo(&record, injection)
 			e.flap(record.At, injection)

@@ -51,6 +51,8 @@ type Parameters struct {
 	Period time.Duration `json:"period_ns,omitempty"`
 	// Rejects makes a cut answer with resets, as a firewall does, instead of dropping packets.
 	Rejects bool `json:"rejects,omitempty"`
+	// Port limits a cut to the packets from or to one port. With 0 it affects all.
+	Port int `json:"port,omitempty"`
 	// Failpoint names the defect to enable: "liveness/neverExpire". Term is its pingcap/failpoint expression:
 	// "return(true)".
 	Failpoint string `json:"failpoint,omitempty"`
@@ -170,6 +172,12 @@ func (f Fault) validateParameters(kind run.Fault) error {
 	}
 	if f.Period < 0 || f.Period%2 != 0 {
 		return fmt.Errorf("%s: period must be a positive, even number of nanoseconds, got %v", f.Kind, f.Period)
+	}
+	if f.Port != 0 && !kind.Cuts {
+		return fmt.Errorf("%s cannot have a port; only cuts can", f.Kind)
+	}
+	if f.Port < 0 {
+		return fmt.Errorf("%s: port must be between 1 and 65535, got %d", f.Kind, f.Port)
 	}
 	if f.Rejects && !kind.Cuts {
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)

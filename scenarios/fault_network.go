@@ -42,6 +42,12 @@ func Rejecting(cut Fault) Fault {
 	return cut
 }
 
+// OnPort limits any kind of cut to the packets from or to one port, such as run.RaftPort.
+func OnPort(cut Fault, port int) Fault {
+	cut.Port = port
+	return cut
+}
+
 // ResetConnections resets all connections between two sides. New ones can be opened at once.
 func ResetConnections(one, other []Role) Fault {
 	return Fault{Kind: run.KindReset, Sides: [][]Role{one, other}}

@@ -61,6 +61,8 @@ var samples = map[run.Kind]Fault{
 	run.KindBitRot:          BitRot(Leader, 8),
 	run.KindDiskRepair:      DiskRepair(Victims),
 	run.KindAddNode:         AddNode(Node(5)),
+	run.KindUnlistNode:      UnlistNode(Leader),
+	run.KindRelistNode:      RelistNode(Node(1)),
 	run.KindRemoveNode:      RemoveNode(Leader),
 	run.KindReplaceNode:     ReplaceNode(Node(4), Node(5)),
 	run.KindBlindBalancer:   BlindBalancer(Leader),
@@ -124,6 +126,8 @@ var wordsOf = map[run.Kind]string{
 	run.KindBitRot:          "flip 8 bits on the disk of n2 (leader)",
 	run.KindDiskRepair:      "repair the disk of n2",
 	run.KindAddNode:         "add n5 to the cluster",
+	run.KindUnlistNode:      "take n2 (leader) off the member list",
+	run.KindRelistNode:      "put n1 back on the member list",
 	run.KindRemoveNode:      "remove n2 (leader) from the cluster",
 	run.KindReplaceNode:     "replace n4 by n5",
 	run.KindBlindBalancer:   "isolate n2 (leader) behind a load balancer",
@@ -153,6 +157,9 @@ func TestEveryKind(t *testing.T) {
 				c.machines([]run.Machine{
 					{Name: "w2", Role: "workload", Beside: "n2"}, {Name: "w3", Role: "workload", Beside: "n3"},
 				})
+			}
+			if kind == run.KindRelistNode {
+				c.injected(Injection{Kind: run.KindUnlistNode, Machines: []string{"n1"}})
 			}
 			if kind.Ends() {
 				injectUndoable(t, c, kind)
@@ -199,6 +206,8 @@ func TestWrongSelectionsAreRefused(t *testing.T) {
 		`invalid call "fsync": must be one of create,`: FailCall(Any, "fsync"),
 		`invalid call "sync@12"`:                       CrashAfterCall(Any, "sync@12"),
 		`invalid call ""`:                              StallCall(Any, "", time.Second),
+		"kill cannot have a port":                      OnPort(Kill(Any), 7848),
+		"65535":                                        OnPort(Isolate(Any), 70000),
 		"use fail-send":                                FailCall(Any, "send"),
 		"use fail-call":                                FailSend(Any, "sync"),
 		`kill cannot have "call"`:                      atCall(run.KindKill, Any, "sync", 0),

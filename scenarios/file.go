@@ -13,7 +13,9 @@ import (
 
 // unreserved holds the names that the catalog has gained since the first release with scenario files. Users' files may
 // have them already, so add each new one here.
-var unreserved = []string{"faults-at-calls", "first-answers", "standing-one-way-cut", "standing-skew"}
+var unreserved = []string{
+	"ports-closed", "unlisted-node", "faults-at-calls", "first-answers", "standing-one-way-cut", "standing-skew",
+}
 
 // ReadFile reads a scenario, or a list of them, in the format of `muster scenarios --json`. The file is YAML, or JSON
 // with optional comments and trailing commas; see package document. A duration may be written "at": "15s" instead of

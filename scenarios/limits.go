@@ -77,6 +77,7 @@ var limits = map[string]Limit{
 	"plan.fault.rate_bytes_per_second": {Most: 1e15},
 	"plan.fault.room_bytes":            {Most: 1e15},
 	"plan.fault.bits":                  {Most: 1_000_000},
+	"plan.fault.port":                  {Most: 65535},
 	"plan.fault.period":                interval,
 }
 

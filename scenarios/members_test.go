@@ -30,11 +30,11 @@ func requireMembersAsAsked(t *testing.T, scenario scenarios.Scenario, plan run.P
 		}
 		changed = true
 		switch injection.Kind {
-		case run.KindAddNode:
+		case run.KindAddNode, run.KindRelistNode:
 			for _, name := range injection.Machines {
 				asked[name] = true
 			}
-		case run.KindRemoveNode:
+		case run.KindRemoveNode, run.KindUnlistNode:
 			delete(asked, injection.Machines[0])
 		case run.KindReplaceNode:
 			delete(asked, injection.Machines[0])

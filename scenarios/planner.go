@@ -87,6 +87,8 @@ type Planner struct {
 	Until time.Duration
 	// SlowTimers makes Strong faults ten times as long, for a system that reacts only after half a minute.
 	SlowTimers bool
+	// Ports, if there are any, limit a third of the cuts between nodes to one of them.
+	Ports []int
 	// Plan holds the steps so far. The planner appends to a copy.
 	Plan Plan
 
@@ -124,6 +126,7 @@ func (p *Planner) Finish(from time.Duration) Plan {
 		case inForce:
 			p.undo(at, kind)
 		case p.Until-at < p.parameters().margin:
+		case kind == run.KindUnlistNode && p.settleUnlisted(at):
 		case len(p.Roles) == 0:
 			p.inject(at, kind, Any)
 		default:
@@ -139,7 +142,32 @@ func (p *Planner) Finish(from time.Duration) Plan {
 	for len(p.open) > 0 {
 		p.undo(p.Until, p.open[0].Fault.Kind)
 	}
+	if p.unlisted() != "" && p.Random.IntN(3) > 0 { // otherwise it runs outside the cluster to the end
+		p.settleUnlisted(p.Until)
+	}
 	return slices.Clip(p.Plan)
+}
+
+// unlisted returns the node that runs outside the member list, or "".
+func (p *Planner) unlisted() (node Role) {
+	for _, step := range p.Plan {
+		if step.Fault.Kind == run.KindUnlistNode {
+			node = step.Fault.On[0]
+		} else if changes(step) {
+			node = ""
+		}
+	}
+	return node
+}
+
+// settleUnlisted lists that node again or stops it. It reports whether the plan allowed that.
+func (p *Planner) settleUnlisted(at time.Duration) bool {
+	node := p.unlisted()
+	if node == "" || slices.ContainsFunc(p.open, mayExit) {
+		return false
+	}
+	p.add(At(at, oneOf(p.Random, RelistNode(node), RemoveNode(node))))
+	return true
 }
 
 func (p *Planner) parameters() *parameters { return &intensities[p.Intensity] }
@@ -198,7 +226,7 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		return false
 	case (kind == run.KindWipeDisk || kind == run.KindBitRot) && p.Nodes < 3:
 		return false // the others would be no majority
-	case kind == run.KindBitRot && stopped:
+	case (kind == run.KindBitRot || kind == run.KindUnlistNode) && stopped:
 		return false // it names its node, which must be running
 	case kind == run.KindStaleResolver && (stopped || p.Nodes < 3):
 		return false // more than one node could move
@@ -210,6 +238,9 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		role = Any // there may be no leader
 	}
 	step = At(at, row.fault(aim{p.Random, p.Intensity, role, p.Nodes, p.running()}))
+	if len(p.Ports) > 0 && kind.Cuts() && len(kind.Fault().Needs) == 0 && p.Random.IntN(3) == 0 {
+		step.Fault = OnPort(step.Fault, oneOf(p.Random, p.Ports...))
+	}
 	if at+hangs(step) > p.Until {
 		return false
 	}
@@ -225,7 +256,7 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 }
 
 func removes(s Step) bool {
-	return s.Fault.Kind == run.KindRemoveNode || s.Fault.Kind == run.KindReplaceNode
+	return slices.Contains([]run.Kind{run.KindRemoveNode, run.KindReplaceNode, run.KindUnlistNode}, s.Fault.Kind)
 }
 
 func stops(s Step) bool { return s.Fault.Kind.Fault().Stops }

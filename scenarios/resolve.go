@@ -68,6 +68,14 @@ func (c *roster) overlap(injection Injection) error {
 
 // needed returns an error if a step has nothing to undo, for example because the stage skipped the fault.
 func (c *roster) needed(injection Injection) error {
+	for _, node := range injection.Machines {
+		switch {
+		case injection.Kind == run.KindRelistNode && !c.unlisted(node):
+			return fmt.Errorf("no %s has taken %s off the member list", run.KindUnlistNode, node)
+		case injection.Kind == run.KindUnlistNode && !slices.Contains(c.members(), node):
+			return fmt.Errorf("%s is not on the member list", node)
+		}
+	}
 	undoes := injection.Kind.Undoes()
 	if len(undoes) == 0 || c.named != nil { // an Injector does not know all faults
 		return nil

@@ -82,6 +82,16 @@ func (c *roster) members() []string {
 	return members
 }
 
+// unlisted reports whether a node has left the member list without being asked to stop.
+func (c *roster) unlisted(node string) bool {
+	for _, s := range slices.Backward(c.inForce) {
+		if comes, goes := s.Change(); slices.Contains(comes, node) || slices.Contains(goes, node) {
+			return s.Kind == run.KindUnlistNode
+		}
+	}
+	return false
+}
+
 // logged updates the roster from a node's event. Events of older terms are ignored, because an isolated leader claims
 // to lead long after it was replaced.
 func (c *roster) logged(event run.NodeEvent) {
@@ -172,7 +182,7 @@ func (c *roster) exits() (exits []run.Exit) {
 
 // mayEnd reports whether a node was terminated or removed from the cluster.
 func (c *roster) mayEnd(node string) bool {
-	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) ||
+	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) && !c.unlisted(node) ||
 		slices.ContainsFunc(c.inForce, func(s Injection) bool {
 			return s.Kind == run.KindTerminate && slices.Contains(s.Machines, node)
 		})

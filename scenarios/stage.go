@@ -174,9 +174,9 @@ type Injection struct {
 // Change returns the nodes that a membership change adds and removes. Both are nil for other kinds.
 func (s Injection) Change() (comes, goes []string) {
 	switch s.Kind {
-	case run.KindAddNode:
+	case run.KindAddNode, run.KindRelistNode:
 		return s.Machines, nil
-	case run.KindRemoveNode:
+	case run.KindRemoveNode, run.KindUnlistNode:
 		return nil, s.Machines
 	case run.KindReplaceNode:
 		return s.Sides[1], s.Sides[0]

@@ -63,9 +63,12 @@ func describe(injection Injection, words map[string]string) string {
 	).Replace(injection.Kind.Fault().Words)
 }
 
-// manner describes a cut's flapping and rejecting.
+// manner describes a cut's port, flapping and rejecting.
 func manner(s Injection) string {
 	text := ""
+	if s.Port != 0 {
+		text += fmt.Sprintf(" on port %d", s.Port)
+	}
 	if s.Rejects {
 		text += ", with resets"
 	}

@@ -47,6 +47,17 @@ func (w *World) Reject(from, to *Machine) {
 	w.applyFault(&w.cuts, from, to, trace.Record{Kind: trace.Cut, Text: "reject"}, w.network.Reject)
 }
 
+// CutPort is like Cut, or like Reject, for the packets whose source or destination is a port.
+func (w *World) CutPort(from, to *Machine, port uint16, rejects bool) {
+	fault := trace.Record{Kind: trace.Cut, Text: fmt.Sprint("port ", port)}
+	if rejects {
+		fault.Text = "reject " + fault.Text
+	}
+	w.applyFault(&w.cuts, from, to, fault, func(q *queue.Queue, from, to network.Host) {
+		w.network.CutPort(q, from, to, port, rejects)
+	})
+}
+
 // Clog holds packets from one machine to another until Unclog. None is lost.
 func (w *World) Clog(from, to *Machine) {
 	w.applyFault(&w.clogs, from, to, trace.Record{Kind: trace.Clog}, w.network.Clog)
@@ -103,7 +114,7 @@ func (w *World) Heal() {
 	}
 }
 
-// IsCut reports whether Cut or Reject applies from one machine to another.
+// IsCut reports whether Cut, CutPort or Reject applies from one machine to another.
 func (w *World) IsCut(from, to *Machine) bool {
 	return slices.Contains(w.cuts, way{from.host, to.host})
 }

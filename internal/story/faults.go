@@ -71,6 +71,9 @@ func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
 	if !facts.HitsNode(r, s) {
 		phrase = strings.Replace(phrase, "the other nodes", "the nodes", 1)
 	}
+	if s.Port != 0 {
+		return "", false // only the fault's own text names the port
+	}
 	return subject + " " + strings.Replace(phrase, "was ", were(number)+" ", 1), phrase != "" && subject != ""
 }
 

@@ -86,10 +86,18 @@ const (
 	KindAddNode      Kind = "add-node"
 	KindRemoveNode   Kind = "remove-node"
 	KindReplaceNode  Kind = "replace-node"
+	KindUnlistNode   Kind = "unlist-node"
+	KindRelistNode   Kind = "relist-node"
 	KindWrongMembers Kind = "wrong-members"
 	KindRightMembers Kind = "right-members"
 	KindFailpoint    Kind = "failpoint"
 	KindFailpointOff Kind = "failpoint-off"
+)
+
+// The ports on which a simulated node receives Raft's messages, and the other messages of members.
+const (
+	RaftPort    = 7848
+	MembersPort = 9849
 )
 
 // Family is the part of the system that a fault affects.
@@ -176,6 +184,9 @@ func (k Kind) Lasts() bool { return len(k.Fault().UndoneBy) > 0 }
 // Cuts reports whether the kind blocks all packets on some links. Such a fault can flap, and can reject packets instead
 // of dropping them.
 func (k Kind) Cuts() bool { return k.Fault().Cuts }
+
+// OnlyLists reports whether the kind edits the member list without starting or stopping a node.
+func (k Kind) OnlyLists() bool { return k == KindUnlistNode || k == KindRelistNode }
 
 // Needs reports whether the kind requires need.
 func (k Kind) Needs(need Need) bool { return slices.Contains(k.Fault().Needs, need) }

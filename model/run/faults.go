@@ -389,6 +389,19 @@ var faults = []Fault{
 		Names: NamesDirection, Stays: true, Needs: []Need{NeedsMembersFile},
 	},
 	{
+		Kind: KindUnlistNode, Family: MembershipFamily,
+		Does: "Removes a node from all member lists, including its own, but does not stop it. Clients may still use " +
+			"it. Only its number names it from then on.",
+		Words: "take {machines} off the member list", Past: "took",
+		Stays: true, Needs: []Need{NeedsMembersFile},
+	},
+	{
+		Kind: KindRelistNode, Family: MembershipFamily,
+		Does:  "Puts a node back on the member lists after `unlist-node`, but does not start it.",
+		Words: "put {machines} back on the member list", Past: "put",
+		Stays: true, Needs: []Need{NeedsMembersFile},
+	},
+	{
 		Kind: KindWrongMembers, Family: MembershipFamily,
 		Does: "Restarts nodes with a member list that names only the targets. A node that is stopped gets that list " +
 			"when it runs again.",

@@ -241,6 +241,8 @@ type Injection struct {
 	Drift  float64       `json:"drift_ppm,omitempty"`
 	Share  float64       `json:"share,omitempty"`
 	Period time.Duration `json:"period_ns,omitempty"`
+	// Port is the only port that a cut affects, or 0 for all.
+	Port int `json:"port,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
 	// SkipCause classifies Skipped for programs. Older builds wrote none.

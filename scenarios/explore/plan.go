@@ -35,13 +35,14 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		listed := kind.Needs(run.NeedsMembersFile) || kind == run.KindStaleResolver // it comes with a move
 		return (c.writes() || !ofDisk) && (s.has(membersFlag) || !listed)
 	}
+	ports := []int{run.RaftPort, run.MembersPort}
 	if c.Hunt != nil {
-		intensity, suits = scenarios.Extreme, c.allows
+		intensity, suits, ports = scenarios.Extreme, c.allows, nil
 	}
 	preemption, others := c.Scenario.Plan.SplitPreemption()
 	return &planner{c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: c.withCuts(scenarios.Swarm(random, suits)), Roles: roles,
-		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Plan: others,
+		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: others,
 	}, preemption}
 }
 

@@ -190,6 +190,9 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 	if err := foreign.Takes(injection.Kind); err != nil && s.options.Release != nil {
 		return 0, err
 	}
+	if injection.Port != 0 {
+		return 0, fmt.Errorf("%w: live cuts redirect whole addresses, not single ports", scenarios.ErrUnsupported)
+	}
 	if injection.Rejects {
 		return 0, fmt.Errorf("%w: live cuts can only drop packets, not reject them", scenarios.ErrUnsupported)
 	}
@@ -359,7 +362,9 @@ func changeMembers(_ context.Context, s *Stage, now *injected) error {
 	if err := s.list(members); err != nil {
 		return err
 	}
-	now.done = len(members)
+	if now.done = len(members); now.injection.Kind.OnlyLists() {
+		return nil
+	}
 	for _, name := range goes {
 		if p := s.processes[name]; p.running() {
 			if err := p.terminate(); err != nil {

@@ -83,6 +83,7 @@ func harms() []scenarios.Fault {
 		scenarios.FailCall(one, "sync"), scenarios.FailSend(one, "send"), scenarios.StallCall(one, "sync", time.Second),
 		scenarios.CrashBeforeCall(one, "sync"), scenarios.CrashAfterCall(one, "sync"),
 		scenarios.TornCrash(one), scenarios.Kill(two),
+		scenarios.UnlistNode(two), scenarios.RelistNode(two),
 		scenarios.Terminate(three), scenarios.AddNode(scenarios.Node(5)), scenarios.RemoveNode(scenarios.Node(4)),
 		scenarios.ReplaceNode(scenarios.Node(5), scenarios.Node(6)), scenarios.BitRot(scenarios.Node(4), 3),
 	}

@@ -30,6 +30,7 @@ var faultCases = []faultCase{
 	{scenarios.MajorityRing(), "# packets dropped"},
 	{scenarios.Cut(scenarios.Clients, one), "# packets dropped"},
 	{scenarios.Rejecting(scenarios.Isolate(one)), "# packets answered with a reset"},
+	{scenarios.OnPort(scenarios.Rejecting(scenarios.Isolate(one)), run.RaftPort), "# packets answered with a reset"},
 	{scenarios.Flapping(scenarios.Isolate(two), 400*time.Millisecond), "# packets dropped"},
 	{scenarios.ResetConnections(scenarios.Side(one), scenarios.Side(scenarios.Others)), "# sockets reset"},
 	{scenarios.SlowLink(one, two, 50*time.Millisecond), "# packets sent over slow links"},
@@ -58,6 +59,7 @@ var faultCases = []faultCase{
 	{scenarios.WrongMembers(two), "# nodes got the list"},
 	{scenarios.Failpoint("liveness/neverExpire", one, two), "# of # nodes enabled the defect"},
 	{scenarios.AddNode(scenarios.Node(5)), "# nodes in the new member list"},
+	{scenarios.UnlistNode(two), "# nodes in the new member list"},
 	{scenarios.RemoveNode(two), "# nodes in the new member list"},
 	{scenarios.ReplaceNode(three, scenarios.Node(5)), "# nodes in the new member list"},
 	{scenarios.SlowCPU(two, 0.01), "# of # programs were running"},
@@ -84,6 +86,7 @@ func TestEveryKindIsInjected(t *testing.T) {
 		covered = covered || kind == run.KindDelay                                        // in TestDelaysAreRecorded
 		covered = covered || kind == run.KindRestoreDisk || kind == run.KindStaleResolver // in TestOldStateComesBack
 		covered = covered || slices.Contains(kind.Fault().Measures, run.ParameterCall)    // in TestFaultsAtCalls
+		covered = covered || kind == run.KindRelistNode                                   // in the scenario unlisted-node
 		require.True(t, covered || kind.Ends(), "%s is never injected", kind)
 	}
 }

@@ -93,7 +93,9 @@ func changeMembers(s *Stage, now *injected) error {
 	if err := s.list(members); err != nil {
 		return err
 	}
-	now.hits = len(members)
+	if now.hits = len(members); now.injection.Kind.OnlyLists() {
+		return nil
+	}
 	for _, name := range goes {
 		if m := s.world.Machine(name); m.Status() == sim.Running {
 			if err := m.Terminate(); err != nil {

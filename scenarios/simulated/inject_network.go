@@ -116,10 +116,13 @@ func resolver(mode network.ResolverMode) func(context.Context, *Stage, *injected
 // cut stops packets on the links of a fault.
 func (s *Stage) cut(injection scenarios.Injection) {
 	for _, link := range injection.Ways {
-		if injection.Rejects {
-			s.world.Reject(s.ends(link))
-		} else {
-			s.world.Cut(s.ends(link))
+		switch from, to := s.ends(link); {
+		case injection.Port != 0:
+			s.world.CutPort(from, to, uint16(injection.Port), injection.Rejects)
+		case injection.Rejects:
+			s.world.Reject(from, to)
+		default:
+			s.world.Cut(from, to)
 		}
 	}
 }

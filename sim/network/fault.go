@@ -1,6 +1,10 @@
 package network
 
-import "muster/sim/queue"
+import (
+	"slices"
+
+	"muster/sim/queue"
+)
 
 // Cut silently drops packets from one machine to another. Packets in flight still arrive, and the reverse link is
 // unaffected. Loopback cannot be cut.
@@ -22,10 +26,18 @@ func (n *Network) Reject(q *queue.Queue, from, to Host) {
 	n.watchBetween(q, from, to)
 }
 
-// Uncut undoes Cut and Reject. A connection recovers at its next transmission, which may wait for its backoff.
+// CutPort is like Cut, or like Reject, for the packets whose source or destination is a port.
+func (n *Network) CutPort(q *queue.Queue, from, to Host, port uint16, rejects bool) {
+	if l, cut := n.link(from, to), (closedPort{port, rejects}); from != to && !slices.Contains(l.closed, cut) {
+		l.closed = append(slices.Clip(l.closed), cut)
+		n.watchBetween(q, from, to)
+	}
+}
+
+// Uncut undoes Cut, Reject and CutPort. A connection recovers at its next transmission, which may wait for its backoff.
 func (n *Network) Uncut(q *queue.Queue, from, to Host) {
 	l := n.link(from, to)
-	l.cut, l.reject = false, false
+	l.cut, l.reject, l.closed = false, false, nil
 }
 
 // Clog holds packets from one machine to another until Unclog. Packets in flight still arrive. Senders see this as

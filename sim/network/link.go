@@ -1,6 +1,7 @@
 package network
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 
@@ -94,11 +95,29 @@ type link struct {
 	cut      bool
 	reject   bool
 	clogged  bool
-	held     []packet // what waits in the clog, in order
-	doubted  int64    // when the stale ARP entry of a dead receiver was first used
+	closed   []closedPort // shared with clones
+	held     []packet     // what waits in the clog, in order
+	doubted  int64        // when the stale ARP entry of a dead receiver was first used
 	counters Counters
 
 	bytesSent, bytesDelivered uint64 // of payload
+}
+
+// closedPort is a cut of the packets from or to one port.
+type closedPort struct {
+	port    uint16
+	rejects bool
+}
+
+// blocks reports whether the link cuts or rejects the packets between two addresses, given in any order.
+func (l *link) blocks(a, b netip.AddrPort) (cut, reject bool) {
+	cut, reject = l.cut, l.reject
+	for _, c := range l.closed {
+		if c.port == a.Port() || c.port == b.Port() {
+			cut, reject = cut || !c.rejects, reject || c.rejects
+		}
+	}
+	return cut, reject
 }
 
 // clone copies l. What packets hold is immutable and stays shared.
@@ -108,7 +127,9 @@ func (l link) clone() link {
 }
 
 // sound reports whether the link delivers every packet without holding it.
-func (l *link) sound() bool { return !l.cut && !l.reject && !l.clogged && l.Loss == 0 }
+func (l *link) sound() bool {
+	return !l.cut && !l.reject && !l.clogged && l.Loss == 0 && len(l.closed) == 0
+}
 
 const (
 	segmentBytes = 1448 // payload of a TCP segment in an Ethernet frame
@@ -120,19 +141,20 @@ type fate uint8
 const (
 	arrives fate = iota
 	vanishes
+	isCut
 	isRejected
 	waits
 )
 
 // fate decides what becomes of a packet with size bytes of payload, and counts it.
-func (l *link) fate(size int) fate {
+func (l *link) fate(from, to netip.AddrPort, size int) fate {
 	l.counters.Sent++
 	l.bytesSent += uint64(size)
-	switch {
-	case l.cut:
+	switch cut, reject := l.blocks(from, to); {
+	case cut:
 		l.counters.Cut++
-		return vanishes
-	case l.reject:
+		return isCut
+	case reject:
 		l.counters.Rejected++
 		return isRejected
 	case l.clogged:

@@ -55,7 +55,7 @@ func (n *Network) sendFrom(q *queue.Queue, s *socket, p packet) {
 // if the packet does not get through.
 func (n *Network) post(q *queue.Queue, p packet, notBefore int64) int64 {
 	l := n.link(p.from, p.to)
-	switch f := l.fate(len(p.data)); f {
+	switch f := l.fate(p.sourceAddress, p.destinationAddress, len(p.data)); f {
 	case arrives:
 		return n.launch(q, l, p, notBefore)
 	case waits:
@@ -63,7 +63,7 @@ func (n *Network) post(q *queue.Queue, p packet, notBefore int64) int64 {
 		n.notePacket(q.Now(), NoteClogged, &p)
 		n.lose(q, &p) // as far as the sender can tell
 	default:
-		n.drop(q, l, f, &p)
+		n.drop(q, f, &p)
 	}
 	return notBefore
 }
@@ -96,12 +96,12 @@ func (n *Network) launch(q *queue.Queue, l *link, p packet, notBefore int64) int
 }
 
 // drop handles a packet that its link lost, cut or rejected.
-func (n *Network) drop(q *queue.Queue, l *link, f fate, p *packet) {
-	switch {
-	case f == isRejected:
+func (n *Network) drop(q *queue.Queue, f fate, p *packet) {
+	switch f {
+	case isRejected:
 		n.notePacket(q.Now(), NoteRejected, p)
 		n.reject(q, p)
-	case l.cut:
+	case isCut:
 		n.notePacket(q.Now(), NoteCut, p)
 	default:
 		n.notePacket(q.Now(), NoteLost, p)
@@ -130,7 +130,7 @@ func (n *Network) refuse(q *queue.Queue, p *packet) {
 // reject refuses a packet as a firewall does. The firewall does not reject its own answer.
 func (n *Network) reject(q *queue.Queue, p *packet) {
 	back := n.link(p.to, p.from)
-	if !back.reject || back.cut {
+	if cut, reject := back.blocks(p.destinationAddress, p.sourceAddress); !reject || cut {
 		n.refuse(q, p)
 	} else if answer, ok := p.refusal(q.Now()); ok {
 		n.launch(q, back, answer, 0)
@@ -274,9 +274,9 @@ func (n *Network) acknowledge(q *queue.Queue, s *socket) {
 		n.sendAck(q, s)
 		return
 	}
-	if f := l.fate(0); f != arrives {
+	if f := l.fate(s.local, s.remote, 0); f != arrives {
 		p := s.packetFrom(ack, q.Now())
-		n.drop(q, l, f, &p)
+		n.drop(q, f, &p)
 		return
 	}
 	l.counters.Delivered++

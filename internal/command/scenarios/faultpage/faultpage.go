@@ -35,6 +35,8 @@ All faults work on simulated machines. The last column says whether a fault also
 const cutsNote = `
 Kinds marked ¹ are cuts. A cut drops packets silently. With ` + "`\"rejects\": true`" + ` it answers with a reset, as a
 firewall does (simulated only). With a ` + "`period`" + ` it flaps: it is active for half of each period.
+With a ` + "`port`" + ` it affects only the packets from or to that port (simulated only). muster's node uses 7848 for
+Raft, and 9849 for its other messages to members.
 `
 
 const sitesNote = "\n" +

@@ -235,6 +235,7 @@ var notes = map[string]note{
 	"plan.fault.bits":                  {says: "How many bits a `bit-rot` flips on each disk: 1 at least."},
 	"plan.fault.period": {says: "The cycle of a `clock-strobe`, or of a cut that flaps. The fault is active for " +
 		"half of it, so it must be an even number of nanoseconds."},
+	"plan.fault.port":      {says: "Limits a cut to the packets from or to this port."},
 	"plan.fault.rejects":   {says: "Makes a cut answer with resets instead of dropping packets."},
 	"plan.fault.failpoint": {says: "The defect that a `failpoint` switches on, such as `liveness/neverExpire`."},
 	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},

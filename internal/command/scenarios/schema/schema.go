@@ -199,6 +199,6 @@ func faultRules(fields []field) (rules []object) {
 		}
 	}
 	rule(func(kind run.Fault) bool { return !kind.Cuts },
-		object{"properties": object{"rejects": object{"const": false}}})
+		object{"properties": object{"rejects": object{"const": false}, "port": object{"const": 0}}})
 	return rules
 }
