@@ -54,6 +54,9 @@ type Options struct {
 	Since func(clientID string) time.Time
 	// Leads reports whether this node should call Propose. One node of the cluster should. Nil means true.
 	Leads func() bool
+	// Unlisted, if not nil, reports whether this node is off the member list. The members then take its clients'
+	// heartbeats, so silence here means nothing.
+	Unlisted func() bool
 }
 
 // Liveness records heartbeats and checks for missing ones.
@@ -151,7 +154,7 @@ func (l *Liveness) Beat(service model.Service, instance model.InstanceKey) bool 
 // Check marks and removes the instances that have been silent too long. Run calls it. It must not run concurrently.
 func (l *Liveness) Check(now time.Time) {
 	last := l.checked
-	slept := now.Sub(last) > 2*CheckInterval
+	deaf := now.Sub(last) > 2*CheckInterval || l.options.Unlisted != nil && l.options.Unlisted()
 	l.checked = now
 	enabled := l.options.Registry.Switches().HealthCheckEnabled
 	owned := l.options.Registry.ResponsibleClients()
@@ -163,7 +166,7 @@ func (l *Liveness) Check(now time.Time) {
 		_, before := slices.BinarySearch(l.owned, id)
 		// Information from before the last check may be stale, because another node has been responsible since then.
 		takenOver := !before && !l.options.Registry.HeardFirstHand(id, last)
-		if slept || takenOver && !defect.On(TakeOverLastBeats) {
+		if deaf || takenOver && !defect.On(TakeOverLastBeats) {
 			l.listening[id] = now
 			continue
 		}

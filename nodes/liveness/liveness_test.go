@@ -307,6 +307,23 @@ func TestAfterAPauseNobodyIsBlamed(t *testing.T) {
 	})
 }
 
+func TestSilenceCountsOnlyWhileTheNodeIsListed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, listed := &node{registry: registry.New(registry.Options{Self: self})}, time.Now().Add(41*time.Second)
+		l := liveness.New(liveness.Options{
+			Registry: n.registry, Log: slog.New(slog.DiscardHandler),
+			Unlisted: func() bool { return time.Now().Before(listed) },
+		})
+		n.register(t, 80, nil)
+		for range 12 {
+			require.Equal(t, "healthy", n.state(80))
+			time.Sleep(5 * time.Second)
+			l.Check(time.Now())
+		}
+		require.Equal(t, "gone", n.state(80))
+	})
+}
+
 func TestHealthCheckSwitchedOff(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		switches := registry.DefaultSwitches()

@@ -26,6 +26,7 @@ func (m *Membership) Set(listed []string) error {
 	before := m.members
 	m.members = m.view(listed)
 	m.servers = m.living()
+	m.unlisted = !slices.Contains(listed, m.config.Self)
 	added, removed := differences(before, m.members)
 	listeners := slices.Clone(m.onChange)
 	m.mu.Unlock()
@@ -46,6 +47,13 @@ func (m *Membership) Set(listed []string) error {
 		notify(slices.Clone(listed))
 	}
 	return nil
+}
+
+// Unlisted reports whether the latest list lacks this node.
+func (m *Membership) Unlisted() bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return m.unlisted
 }
 
 // OnChange registers a callback that Set calls after updating the view. Register it before Run and Follow.

@@ -91,6 +91,8 @@ type Membership struct {
 	members  []Member
 	servers  []string
 	onChange []func(listed []string)
+	// unlisted is set while the list lacks this node.
+	unlisted bool
 	// serves is when this node starts to answer reports.
 	serves time.Time
 	// unhealthy wakes reportToUnhealthy, and joined wakes Run.

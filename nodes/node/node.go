@@ -160,7 +160,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.membership.OnChange(n.consensus.SetMembers)
 	expiry := liveness.Options{
 		Registry: n.state, Intervals: o.CleanEvery, Log: o.Log,
-		Propose: n.propose, Leads: n.leads,
+		Propose: n.propose, Leads: n.leads, Unlisted: n.membership.Unlisted,
 	}
 	format := push.UDP
 	if nacos1 {
