@@ -100,10 +100,6 @@ func (w *World) SetDelayed(delayed func(Delay)) { w.options.Delayed = delayed }
 
 func (m *Machine) delayed(goroutine int64, lasts time.Duration, operation string, at Frame) {
 	m.delays++
-	m.world.record(trace.Record{
-		Kind: trace.Delay, Machine: m.name, Number: goroutine, Size: int64(lasts),
-		Text: "`" + operation + "` at " + at.Site(),
-	})
 	if report := m.world.options.Delayed; report != nil {
 		report(Delay{m.world.Now(), lasts, m.name, goroutine, operation, at})
 	}

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"muster/sim/trace"
 )
 
 // Preemption selects where goroutines are delayed, and for how long. The zero value suits most programs.
@@ -236,6 +238,7 @@ func (p *Process) hit(key, pc uint64, goroutine int64) (delay time.Duration, ski
 		delay, skip = s.draw(key, cmp.Or(r.settings.Longest, defaultLongest))
 	}
 	if delay > 0 {
+		p.kernel.note(trace.Record{Kind: trace.Delay, Number: goroutine, Size: int64(delay), Text: at.text})
 		p.kernel.Delayed(goroutine, delay, at.operation, at.frame)
 	}
 	return delay, skip

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Frame is a place in a program's source.
@@ -44,7 +45,19 @@ var standardText string
 
 var standardFolders = slices.Sorted(strings.FieldsSeq(standardText))
 
+// origins caches originOf, which programs ask whenever a frame has left their own small cache.
+var origins sync.Map
+
 func originOf(file string) int {
+	origin, known := origins.Load(file)
+	if !known {
+		origin = findOrigin(file)
+		origins.Store(file, origin)
+	}
+	return origin.(int)
+}
+
+func findOrigin(file string) int {
 	folder := path.Dir(file)
 	if folder == "runtime" {
 		return ofRuntime
@@ -96,7 +109,8 @@ func withoutVersion(file string) string {
 // point is a site, with what the goroutine is about to do there.
 type point struct {
 	operation string
-	frame     Frame // zero if the stack has no frame of the program
+	frame     Frame  // zero if the stack has no frame of the program
+	text      string // for the trace
 }
 
 // pointOf returns the point of a stack, innermost frame first.
@@ -105,7 +119,8 @@ func pointOf(stack []Frame) point {
 	if at < 1 {
 		return point{}
 	}
-	return point{operationOf(stack[at-1].Function), stack[at]}
+	operation := operationOf(stack[at-1].Function)
+	return point{operation, stack[at], "`" + operation + "` at " + stack[at].Site()}
 }
 
 // statements holds the runtime functions that the compiler calls for statements.
