@@ -43,11 +43,8 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 	if node, known := g.numbers[push.Sender]; known && g.usesConnection(push.Client) && !e.calm {
 		return setOf(node).intersection(served)
 	}
-	earlier := &g.epochs[g.at(max(e.from-g.bounds.Converge, 0))]
-	if !g.usesConnection(push.Client) && !e.members.contains(earlier.members) {
-		return nodeSet{} // it may have polled only a node that has just left
-	}
-	if e.calm || !e.scrambled && served.contains(e.members.minus(e.gone)) {
+	// Former members count until they are gone, because the subscriber may have polled only those.
+	if e.calm || !e.scrambled && served.union(e.gone).size() == len(g.nodes) {
 		return e.running
 	}
 	return nodeSet{}

@@ -23,19 +23,25 @@ func networkScenarios() []Scenario {
 			Sometimes: []checker.Condition{checker.LeaderChanged, checker.MemberDown, checker.WriteRefused},
 		},
 		{
-			Name: "ports-closed",
-			Claim: "With only Raft's port closed between nodes, ephemeral instances still replicate. With only the " +
-				"members' port closed, persistent ones do.",
-			Source: "Firewalls that were set up for Nacos 1.x, and lack the further ports of 2.x.",
+			Name:   "raft-port-closed",
+			Claim:  "With only Raft's port closed between nodes, ephemeral instances still replicate.",
+			Source: "Firewalls that open the ports above a node's own, and miss the one below it.",
 			Plan: Plan{
-				At(8*time.Second, OnPort(Isolate(All), run.MembersPort)),
-				At(18*time.Second, Heal()),
-				At(28*time.Second, OnPort(Isolate(All), run.RaftPort)),
+				At(10*time.Second, OnPort(Isolate(All), run.RaftPort)),
 				At(36*time.Second, Heal()),
 			},
 			Lasts:     58 * time.Second,
 			Bounds:    tightBounds,
-			Sometimes: []checker.Condition{checker.MemberDown, checker.WriteRefused},
+			Expect:    expectCorrect.With(Expect{checker.Kept: checker.Holds}),
+			Sometimes: []checker.Condition{checker.WriteRefused},
+		},
+		{
+			Name:   "members-port-closed",
+			Claim:  "With only the members' gRPC port closed between nodes, Raft still commits and answers reads.",
+			Source: "Firewalls that were set up for Nacos 1.x, and lack the further ports of 2.x.",
+			Plan:   oneFault(OnPort(Isolate(All), run.MembersPort), 36*time.Second, Heal()),
+			Lasts:  58 * time.Second,
+			Bounds: tightBounds,
 		},
 		{
 			Name: "bridge",

@@ -14,7 +14,8 @@ import (
 // unreserved holds the names that the catalog has gained since the first release with scenario files. Users' files may
 // have them already, so add each new one here.
 var unreserved = []string{
-	"ports-closed", "unlisted-node", "faults-at-calls", "first-answers", "standing-one-way-cut", "standing-skew",
+	"members-port-closed", "raft-port-closed", "unlisted-node",
+	"faults-at-calls", "first-answers", "standing-one-way-cut", "standing-skew",
 }
 
 // ReadFile reads a scenario, or a list of them, in the format of `muster scenarios --json`. The file is YAML, or JSON

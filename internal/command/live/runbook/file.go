@@ -225,6 +225,8 @@ func (f *File) Covers(plan scenarios.Plan) error {
 		case slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Clients):
 			reason = fmt.Sprintf("its %s affects the clients, but commands affect only nodes", fault.Kind)
 		case onlyUndoes(fault.Kind):
+		case fault.Port != 0:
+			reason = fmt.Sprintf("commands cannot limit %s to a port; name the port in the commands", fault.Kind)
 		case unsupported(fault.Kind) != "":
 			reason = fmt.Sprintf("commands cannot inject %s: %s", fault.Kind, unsupported(fault.Kind))
 		case !listed:

@@ -107,13 +107,14 @@ func TestPlaceholders(t *testing.T) {
 func TestCovers(t *testing.T) {
 	f := mustRead(t, "  kill: {run: [kill, '{node}'], undo: [start, '{node}']}")
 	for name, want := range map[string]string{
-		"leader-killed":   "",
-		"all-restarted":   "",
-		"node-paused":     "has no commands for pause",
-		"rolling-upgrade": "has no commands for terminate; .* has no commands for upgrade",
-		"moved-node":      "cannot inject move",
-		"members-change":  "cannot inject add-node",
-		"preempted":       "its delay affects the clients",
+		"leader-killed":    "",
+		"all-restarted":    "",
+		"raft-port-closed": "cannot limit isolate to a port",
+		"node-paused":      "has no commands for pause",
+		"rolling-upgrade":  "has no commands for terminate; .* has no commands for upgrade",
+		"moved-node":       "cannot inject move",
+		"members-change":   "cannot inject add-node",
+		"preempted":        "its delay affects the clients",
 	} {
 		scenario, err := scenarios.Find(name)
 		require.NoError(t, err)
