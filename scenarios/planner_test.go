@@ -90,6 +90,31 @@ func TestPlansLoseOneVoterAtMost(t *testing.T) {
 	require.True(t, drawn[run.KindMove] && drawn[run.KindWipeDisk] && drawn[run.KindRightMembers])
 }
 
+func TestPlansCutPortsAndSettleUnlistedNodes(t *testing.T) {
+	ports, sequels := map[int]bool{}, map[string]bool{}
+	for seed := range uint64(300) {
+		p := Planner{
+			Random: rand.New(rand.NewPCG(seed, 0)), Intensity: Strong, Nodes: 3, Until: time.Minute, SlowTimers: true,
+			Kinds: []run.Kind{run.KindIsolate, run.KindUnlistNode}, Ports: []int{run.RaftPort},
+		}
+		var edits Plan
+		sequel := ""
+		for _, step := range p.Finish(0) {
+			if step.Fault.Kind.Cuts() {
+				ports[step.Fault.Port] = true
+			} else if changes(step) {
+				edits, sequel = append(edits, step), sequel+" "+string(step.Fault.Kind)
+				require.Equal(t, edits[0].Fault.On, step.Fault.On)
+			}
+		}
+		sequels[sequel] = true
+	}
+	require.Equal(t, map[int]bool{0: true, run.RaftPort: true}, ports)
+	require.Equal(t, map[string]bool{
+		"": true, " unlist-node": true, " unlist-node relist-node": true, " unlist-node remove-node": true,
+	}, sequels)
+}
+
 func TestExtremePlansCanBeCarriedOut(t *testing.T) {
 	const until = 45 * time.Second
 	allowed := func(kind run.Kind) bool {

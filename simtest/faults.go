@@ -135,11 +135,13 @@ func (w *World) crashAtCall(fault scenarios.Fault) error {
 	order.Site.Call, order.Site.Function, order.Site.Stack = fault.CallSite()
 	id := -1 - len(w.injector.Injections()) // the stage's own are positive
 	m.Calls().Order(id, order)
-	w.until("call "+m.Name(), w.Now()+cmp.Or(fault.Delay, awaitsWrite), func() bool { return m.Status() != sim.Running })
+	latest := w.Now() + cmp.Or(fault.Delay, awaitsWrite)
+	w.until("call "+m.Name(), latest, func() bool { return m.Status() != sim.Running })
 	m.Calls().Cancel(id)
 	evidence, crash := scenarios.Evidence{Text: "there was no " + fault.Call}, m.Crash
 	if hit, found := m.Calls().Hit(id); found {
-		evidence, crash = scenarios.Evidence{Bit: true, Text: "hit the " + hit.Site.String()}, func() error { return nil }
+		evidence = scenarios.Evidence{Bit: true, Text: "hit the " + hit.Site.String()}
+		crash = func() error { return nil }
 	}
 	if err := w.inject(fault, "", crash); err != nil {
 		return err

@@ -86,7 +86,7 @@ func TestEveryKindIsInjected(t *testing.T) {
 		covered = covered || kind == run.KindDelay                                        // in TestDelaysAreRecorded
 		covered = covered || kind == run.KindRestoreDisk || kind == run.KindStaleResolver // in TestOldStateComesBack
 		covered = covered || slices.Contains(kind.Fault().Measures, run.ParameterCall)    // in TestFaultsAtCalls
-		covered = covered || kind == run.KindRelistNode                                   // in the scenario unlisted-node
+		covered = covered || kind == run.KindRelistNode                                   // in the catalog
 		require.True(t, covered || kind.Ends(), "%s is never injected", kind)
 	}
 }
