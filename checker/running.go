@@ -61,12 +61,15 @@ func running(_ context.Context, in Input) Verdict {
 // report a trap (134) and an endless loop (152).
 var crashed = regexp.MustCompile(`^(exit status 2, (panic|fatal error): |signal: |exit status 1(29|[345]\d)\b)`)
 
+// Crashed reports whether the program ended without choosing to, as by a panic or a signal.
+func (e Exit) Crashed() bool { return crashed.MatchString(e.Reason) }
+
 // etcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.
 const etcdRefusal = "Was the raft log corrupted, truncated, or lost?"
 
 // refusesData is the rule of ExitAfterDataLoss.
 func refusesData(exit Exit) bool {
-	return !crashed.MatchString(exit.Reason) || strings.Contains(exit.Reason, etcdRefusal)
+	return !exit.Crashed() || strings.Contains(exit.Reason, etcdRefusal)
 }
 
 // serverExited reports whether the run ended because a node exited, as opposed to the clients.

@@ -159,7 +159,7 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if r.roster.mayEnd(machine) || r.roster.excuseExit(machine, t, reason) ||
-		orderly && r.roster.excuseRemoved(machine, t) {
+		r.roster.excuseRemoved(machine, t, reason) {
 		return
 	}
 	r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})

@@ -161,9 +161,10 @@ func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	return true
 }
 
-// excuseRemoved reports whether a client has asked to remove a node. If so, it records the node as killed.
-func (c *roster) excuseRemoved(node string, at time.Duration) bool {
-	if node != c.removing {
+// excuseRemoved reports whether a client has asked to remove a node that has exited without a crash. If so, it records
+// the node as killed.
+func (c *roster) excuseRemoved(node string, at time.Duration, reason string) bool {
+	if node != c.removing || (checker.Exit{Reason: reason}).Crashed() {
 		return false
 	}
 	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})

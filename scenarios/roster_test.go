@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -262,4 +263,14 @@ func TestRoleAll(t *testing.T) {
 
 	require.ErrorContains(t, Partition(Side(All), Side(Others)).validate(5, 0), "only one side can be all or others")
 	require.ErrorContains(t, Fault{Kind: run.KindBridge, On: []Role{All}}.validate(5, 0), "cannot have the role all")
+}
+
+func TestANodeThatAClientRemovesMayExit(t *testing.T) {
+	c := troupe(1)
+	require.False(t, c.excuseRemoved("n2", 1, "exit status 0"))
+	c.recorded(model.Record{Phase: model.Invoke, Call: model.RemoveMember, Node: "n2"})
+	require.False(t, c.excuseRemoved("n1", 2, "exit status 0"))
+	require.False(t, c.excuseRemoved("n2", 2, "exit status 2, panic: oops"))
+	require.True(t, c.excuseRemoved("n2", 2, "exit status 1: stopping"))
+	require.True(t, c.down("n2"))
 }

@@ -3,6 +3,7 @@ package find
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -156,6 +157,10 @@ func (f Finder) similar(g group) (names []string) {
 func label(v checker.Verdict) string {
 	const width = 56
 	kind := strings.TrimPrefix(signature.Of(v).Kind, string(v.Cause)+": ")
+	var lastWords struct{ Msg string }
+	if _, line, _ := strings.Cut(v.Subject, ": "); json.Unmarshal([]byte(line), &lastWords) == nil {
+		kind = cmp.Or(lastWords.Msg, kind) // the server has a log in JSON
+	}
 	text := []rune(string(v.Property) + ": " + strings.TrimPrefix(kind, "exit status …, "))
 	if len(text) > width {
 		text = append(text[:width-1], '…')

@@ -46,3 +46,13 @@ runs  first violation        seeds    all have  similar known bugs
 Seen only after another violation: watched: progress (seed 3)
 `, table.String())
 }
+
+func TestExitsAreLabelledByTheirMessage(t *testing.T) {
+	for subject, want := range map[string]string{
+		`exit status 1: {"level":"fatal","ts":"2026","msg":"listener failed"}`: "running: listener failed",
+		"exit status 2, panic: entry 17 is lost":                               "running: panic: entry … is lost",
+	} {
+		exited := checker.Verdict{Property: checker.Running, Cause: checker.CauseExited, Subject: subject}
+		require.Equal(t, want, label(exited))
+	}
+}
