@@ -35,12 +35,14 @@ type client struct {
 	// connected is canceled when the client is suspended.
 	connected context.Context
 	suspend   context.CancelFunc
+	// agents holds, by service ID, the agent that acknowledged the latest registration of an ephemeral instance.
+	agents map[string]int
 }
 
 // Connect creates a client.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
 	c := &client{
-		options: options,
+		options: options, agents: map[string]int{},
 		transport: &http.Transport{
 			DialContext:     (&net.Dialer{Timeout: options.Timeout}).DialContext,
 			TLSClientConfig: options.Access.TLS, TLSHandshakeTimeout: options.Timeout,
@@ -193,6 +195,9 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	if err != nil {
 		return explain(err)
 	}
+	c.mutex.Lock()
+	c.agents[idOf(service, instance)] = node
+	c.mutex.Unlock()
 	// Registering again does not reset a critical check. If this renewal fails, the registration has still happened.
 	if err := c.pass(ctx, node, service, instance); err != nil {
 		return fmt.Errorf("registered, but passing the TTL check failed: %v", err)
@@ -200,14 +205,25 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	return nil
 }
 
-// Renew passes the instance's TTL check. Only its own agent knows the check.
+// Renew passes the instance's TTL check. Only its own agent knows the check. An agent that the client has left may
+// still have the instance with older values, so the client has to register there again.
 func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
 	ctx, end, err := c.begin(ctx)
 	if err != nil {
 		return err
 	}
 	defer end()
-	return explain(c.pass(ctx, node, service, instance))
+	id := idOf(service, instance)
+	c.mutex.Lock()
+	own, registered := c.agents[id]
+	c.mutex.Unlock()
+	if !registered || own == node {
+		return explain(c.pass(ctx, node, service, instance))
+	}
+	if _, _, err := c.nodes[node].Agent().Service(id, (&api.QueryOptions{}).WithContext(ctx)); err != nil {
+		return explain(err)
+	}
+	return fmt.Errorf("%w: this agent has only an earlier registration", registries.ErrNotRegistered)
 }
 
 func (c *client) pass(ctx context.Context, node int, service model.Service, instance model.Instance) error {

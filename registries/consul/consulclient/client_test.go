@@ -98,3 +98,18 @@ func TestRemoveNamespaceLeavesOtherNodes(t *testing.T) {
 	require.NoError(t, remover.RemoveNamespace(t.Context(), 0, "muster-a"))
 	require.Equal(t, []string{"muster-a-external-10.2.0.1"}, removed)
 }
+
+func TestAnEarlierRegistrationIsNotRenewed(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer server.Close()
+	address := server.Listener.Addr().String()
+	client, err := consulclient.Registry{}.Connect(registries.Options{Nodes: []string{address, address}})
+	require.NoError(t, err)
+	defer client.Close()
+	service, instance := model.Service{Name: "orders"}, model.Instance{IP: "10.1.0.1", Port: 80, Ephemeral: true}
+	for _, agent := range []int{0, 1, 0} {
+		require.NoError(t, client.Register(t.Context(), agent, service, instance))
+		require.NoError(t, client.Renew(t.Context(), agent, service, instance))
+		require.ErrorIs(t, client.Renew(t.Context(), 1-agent, service, instance), registries.ErrNotRegistered)
+	}
+}
