@@ -133,15 +133,17 @@ func traitsOf(s scenarios.Scenario) (traits []string) {
 	return traits
 }
 
-// similar returns the known bugs that the build may have, and whose symptom at least half of a group's runs show. A
-// bug's symptom need not be its first violation.
+// similar returns the known bugs that the build may have, and whose symptom at least half of a group's runs show. Of
+// the later violations, it considers only lost or diverged data, which clients often notice before a full read does.
 func (f Finder) similar(g group) (names []string) {
 	finding, build, _ := f.Spec.Bug()
 	runs := map[string]int{}
 	for _, a := range g.runs {
 		var shown []string
-		for _, v := range a.violations {
-			shown = append(shown, finding.Similar(build, &a.Job.Scenario, v)...)
+		for i, v := range a.violations {
+			if i == 0 || v.Property == checker.Stored || v.Property == checker.Alike {
+				shown = append(shown, finding.Similar(build, &a.Job.Scenario, v)...)
+			}
 		}
 		slices.Sort(shown)
 		for _, name := range slices.Compact(shown) {
