@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,7 +37,7 @@ type entry struct {
 	ephemeral bool
 	// operated: an operator updated it, so a list may show any content or hide it.
 	operated bool
-	// digest caches the hash of key and content.
+	// digest caches the hash of key and content. A listing has none.
 	digest uint64
 }
 
@@ -50,7 +49,10 @@ type Write struct {
 
 // NewWrite returns the Write for a Register, Deregister or Update. A Write of any other call changes nothing.
 func NewWrite(call Call, instance Instance) Write {
-	return Write{call: call, entry: entryOf(instance)}
+	e, h := entryOf(instance), fnv.New64a()
+	_, _ = io.WriteString(h, e.key.String()+" "+e.content) // a hash never fails to write
+	e.digest = h.Sum64()
+	return Write{call: call, entry: e}
 }
 
 // Key returns the key of the written instance.
@@ -177,7 +179,7 @@ type Listing struct {
 
 // NewListing returns the listing of the given instances.
 func NewListing(instances []Instance) Listing {
-	var l Listing
+	l := Listing{entries: slices.Grow([]entry(nil), len(instances))}
 	for _, instance := range instances {
 		l.entries = append(l.entries, entryOf(instance))
 	}
@@ -239,24 +241,26 @@ func (l Listing) String() string {
 
 // entryOf returns a registered instance as an entry.
 func entryOf(i Instance) entry {
-	e := entry{key: i.Key(), content: contentOf(i), registered: true, enabled: i.Enabled, ephemeral: i.Ephemeral}
-	h := fnv.New64a()
-	_, _ = io.WriteString(h, e.key.String()+" "+e.content) // a hash never fails to write
-	e.digest = h.Sum64()
-	return e
+	return entry{key: i.Key(), content: contentOf(i), registered: true, enabled: i.Enabled, ephemeral: i.Ephemeral}
 }
 
 // contentOf writes weight and metadata in a canonical form.
 func contentOf(i Instance) string {
-	text := "weight " + strconv.FormatFloat(i.Weight, 'g', -1, 64)
+	text := strconv.AppendFloat(append(make([]byte, 0, 128), "weight "...), i.Weight, 'g', -1, 64)
 	if len(i.Metadata) == 0 {
-		return text
+		return string(text)
 	}
-	names := slices.Sorted(maps.Keys(i.Metadata))
-	for at, name := range names {
-		names[at] = name + ": " + strconv.Quote(i.Metadata[name])
+	names := make([]string, 0, 8)
+	for name := range i.Metadata {
+		names = append(names, name)
 	}
-	return text + " {" + strings.Join(names, ", ") + "}"
+	slices.Sort(names)
+	separator := " {"
+	for _, name := range names {
+		text = append(append(append(text, separator...), name...), ": "...)
+		text, separator = strconv.AppendQuote(text, i.Metadata[name]), ", "
+	}
+	return string(append(text, '}'))
 }
 
 func (e entry) String() string {

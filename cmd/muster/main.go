@@ -37,6 +37,7 @@ func main() {
 		go awaitDeadline(notifyTermination(ending), os.Stderr, os.Exit)
 	}
 	if simulates(os.Args[1:]) {
+		raiseHeapFloor()
 		if path := fastengine.Build(ctx, os.Stderr); path != "" {
 			fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) // returns only on failure
 		}

@@ -28,6 +28,9 @@ const (
 	gSize      = 152
 )
 
+// gAlignment divides the size classes from 256 to 512 bytes, whose objects have no header. A g is one of those.
+const gAlignment = 32
+
 // Values of gStatus. The scheduler's own g is idle, and a dead one waits to be reused.
 const gIdle, gDead = 0, 6
 
@@ -36,8 +39,21 @@ const gIdle, gDead = 0, 6
 // A guest has no table of data symbols, so this searches its memory. A goroutine's descriptor points to itself and to a
 // stack whose size is a power of two. The runtime never frees a descriptor, so there are no stale ones.
 func (p *Process) Goroutines() (count int) {
-	memory := p.memory.data
-	for g := 0; g+gSize <= len(memory); g += 8 {
+	spans := []span{{0, uint64(len(p.memory.data))}}
+	if m := p.memory; m.base != nil && m.base == p.code.initial { // that image has no goroutines
+		if written, err := writtenPages(m.data); err == nil {
+			spans = union(written, m.apart)
+		}
+	}
+	for _, s := range spans {
+		count += goroutinesIn(p.memory.data, s)
+	}
+	return count
+}
+
+// goroutinesIn counts the live descriptors that begin in a span.
+func goroutinesIn(memory []byte, s span) (count int) {
+	for g := int(s.begin); g < int(s.end) && g+gSize <= len(memory); g += gAlignment {
 		if binary.LittleEndian.Uint64(memory[g+gSelf:]) != uint64(g) {
 			continue
 		}
