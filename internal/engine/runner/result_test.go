@@ -24,7 +24,8 @@ func TestRunInMemoryEqualsRunInFolder(t *testing.T) {
 		scenario.Expect[p] = checker.Holds
 	}
 	results := func(folder, forkFolder run.Folder) string {
-		parent, err := scenarios.Begin(t.Context(), runnertest.Own(t).NewStage(simulated.Options{}), scenario, 1, folder)
+		stage := runnertest.Own(t).NewStage(simulated.Options{})
+		parent, err := scenarios.Begin(t.Context(), stage, scenario, 1, folder)
 		require.NoError(t, err)
 		require.NoError(t, parent.To(t.Context(), 4*time.Second))
 		parent.KnownAs("parent")
