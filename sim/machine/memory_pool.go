@@ -28,12 +28,18 @@ func (p *memoryPool) get(limit uint64, from *image) *linearMemory {
 			return m
 		}
 	}
-	return newLinearMemory(limit)
+	m := newLinearMemory(limit)
+	if !m.isolated() && len(p.spare) > 0 { // the address space is used up
+		m.Free()
+		p.remove(0).Free()
+		m = newLinearMemory(limit)
+	}
+	return m
 }
 
-// put frees a memory. It keeps the pages if they were filled from the initial image of their program.
+// put frees a memory. It keeps the pages of a process that started from its initial image and was never frozen.
 func (p *memoryPool) put(m *linearMemory, initial *image) {
-	if m.base == nil || m.base != initial || len(m.apart) > 0 || !m.isolated() || len(m.data) > largestPooled ||
+	if !m.eager || m.base == nil || m.base != initial || !m.isolated() || len(m.data) > largestPooled ||
 		m.reset() != nil {
 		m.Free()
 		return

@@ -32,6 +32,7 @@ func TestReusedMemoryIsLikeNew(t *testing.T) {
 		require.Equal(t, c.reused, m.stale > 0, c.name)
 		require.NotNil(t, m.Reallocate(start))
 		require.NoError(t, initial.fill(m))
+		m.eager = true
 		for _, pages := range c.pages {
 			require.NotNil(t, m.Reallocate(pages*pageSize))
 			require.True(t, bytes.Equal(want[:len(m.data)], m.data), c.name)
@@ -54,6 +55,7 @@ func TestPoolIsBounded(t *testing.T) {
 		m := newLinearMemory(largestPooled)
 		m.Reallocate(pageSize)
 		require.NoError(t, initial.fill(m))
+		m.eager = true
 		m.Reallocate(largestPooled)
 		pool.put(m, initial)
 	}
