@@ -122,7 +122,8 @@ func (g *groups) keepsCopy(v view, actions []action) bool {
 	last := lastSign(actions, v.Answered)
 	return last != nil && v.Asked < max(start, last.Returned)+copyAge+g.bounds.ExpirySlack &&
 		g.strandedIn(v, slices.DeleteFunc(slices.Clone(actions[:facts.Sent(actions, v.Answered)]), func(a action) bool {
-			return a.Node == v.Node
+			// A restarted node may have loaded a peer's copy of its own former connection.
+			return a.Node == v.Node && !g.restarted(a.Node, span{From: a.Invoked, To: v.Answered})
 		}))
 }
 
