@@ -24,7 +24,7 @@ func (p *presence) replaced(v view, id instanceID) bool {
 		return false
 	}
 	var registered action
-	for _, a := range p.actions[id][:facts.Sent(p.actions[id], v.Asked)] {
+	for _, a := range p.actions[id][:facts.Sent(p.actions[id], v.Asked-p.bounds.Sync)] { // later ones are not due
 		if a.Call == model.Register && a.Acknowledged() {
 			registered = a
 		}
