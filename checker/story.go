@@ -38,6 +38,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 	return story.Write(story.Input{
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
 		Bounds: in.Bounds.forStory(), End: endOf(in), Members: nodes(in),
+		BoundsFor:  func(actions []action) story.Bounds { return groupsOf(in).boundsFor(actions).forStory() },
 		Operations: in.operations(), FairCalls: fairCalls(in),
 		Ephemeral: in.record(true), Persistent: in.record(false), Lists: in.followed(),
 	}, violations)

@@ -48,14 +48,18 @@ func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evide
 	name := strings.TrimSuffix(e.Instance, "#"+model.DefaultCluster)
 	var did Clause
 	since := actions[0].Invoked
+	bounds := in.Bounds
+	if in.BoundsFor != nil {
+		bounds = in.BoundsFor(actions)
+	}
 	silent := ephemeral && sign != nil && (write == nil || write.Call != model.Deregister) &&
-		e.T-sign.Invoked > in.Bounds.UnhealthyAfter && property != verdict.Spread && property != verdict.Converged
+		e.T-sign.Invoked > bounds.UnhealthyAfter && property != verdict.Spread && property != verdict.Converged
 	switch {
 	case silent:
 		since = sign.Invoked
 		did = Clause{fmt.Sprintf("%s sent the last sign of life for %s at %s", sign.Client, name, words.Tenths(since)),
 			citeAction(sign)}
-		if gone := since + in.Bounds.RemovedAfter + in.Bounds.ExpirySlack; e.T > gone {
+		if gone := since + bounds.RemovedAfter + bounds.ExpirySlack; e.T > gone {
 			did.Text += ", so it must be gone by " + words.Tenths(gone)
 		}
 	case write != nil:

@@ -23,6 +23,8 @@ type Input struct {
 	Events  []run.NodeEvent
 	Delays  []run.Delay
 	Bounds  Bounds
+	// BoundsFor, if not nil, returns the bounds of the ephemeral instance with the given actions.
+	BoundsFor func([]facts.Action) Bounds
 	// End is the length of the run. Members are the cluster's nodes at that time.
 	End     time.Duration
 	Members []string
