@@ -207,7 +207,7 @@ var notes = map[string]note{
 	"load.variety.retries":        {says: "Each client draws when and where it repeats a failed request."},
 	"load.variety.leases":         {says: "Each ephemeral client that sends heartbeats draws its own timeouts."},
 	"load.variety.patches":        {says: "Providers also use partial updates and batches of metadata."},
-	"load.variety.probe":          {says: "How the health of `servers` is checked: `tcp` (the default), `http` or `none`."},
+	"load.variety.probe":          {says: "How `servers` are checked: `tcp` (the default), `http` or `none`."},
 	"load.variety.canary_at": {says: "When a client at each node registers a persistent instance and reads it back, " +
 		"for `available`."},
 
