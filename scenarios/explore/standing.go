@@ -11,7 +11,7 @@ import (
 // standingEvery is the number of cases among which one has a fault that stays.
 const standingEvery = 5
 
-// drawStanding gives a case a fault of one node that is never undone: a wrong clock, a death or a one-way cut. The
+// drawStanding gives a case a fault of one node that is never undone: a wrong clock, a death or a cut. The
 // clients then work until the end, because the rest of the cluster must serve them.
 func (c *Case) drawStanding(random *rand.Rand) {
 	node := scenarios.Side(scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes)))
@@ -21,6 +21,8 @@ func (c *Case) drawStanding(random *rand.Rand) {
 		scenarios.ClockOffset(node[0], -seconds(random, 1, 600)),
 		scenarios.Crash(node...),
 		scenarios.Kill(node...),
+		scenarios.Isolate(node[0]),
+		scenarios.Isolate(node[0]),
 		scenarios.Fault{Kind: run.KindCut, Sides: scenarios.Between(node, others)},
 		scenarios.Fault{Kind: run.KindCut, Sides: scenarios.Between(others, node)},
 	))
