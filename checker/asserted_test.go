@@ -32,6 +32,7 @@ func TestAsserted(t *testing.T) {
 	faulty := func(kind run.Kind, until float64) *sketch {
 		return asserting().tolerating(FailedDiskCall).fault(kind, 10, until)
 	}
+	const truncated = "WAL truncate lost commits"
 	const excused = "1 failed assertion excused: failed-disk-call"
 	checkExamples(t, Asserted, []example{
 		{"no SDK", persistentSketch(), Undecided, "Antithesis SDK"},
@@ -44,6 +45,8 @@ func TestAsserted(t *testing.T) {
 		{"the disk fails to the end", faulty(run.KindDiskErrors, 0).fails(30, writeError), Holds, excused},
 		{"bits have flipped", faulty(run.KindBitRot, 10).fault(run.KindDiskRepair, 20, 0).
 			fails(30, "Filestore encountered read error"), Holds, excused},
+		{"a damaged log is discarded", faulty(run.KindBitRot, 10).fails(30, truncated), Holds, excused},
+		{"an intact one is", faulty(run.KindBitRot, 10).on("n2").fails(30, truncated), Violated, truncated},
 		{"before the fault", faulty(run.KindDiskErrors, 20).fails(9, writeError), Violated, writeError},
 		{"after the fault", faulty(run.KindDiskErrors, 20).fails(21, writeError), Violated, writeError},
 		{"only this disk is repaired", faulty(run.KindDiskErrors, 0).on("n1", "n2").
