@@ -1,5 +1,5 @@
-// Command etcd runs the clients of an etcd cluster: they write and read keys, compare and swap, run transactions, watch,
-// compact, hold leases and administer the cluster. It uses the official client, unmodified and as documented.
+// Command etcd runs the clients of an etcd cluster: they write and read keys, compare and swap, run transactions,
+// watch, compact, hold leases and administer the cluster. It uses the official client, unmodified and as documented.
 package main
 
 import (
