@@ -36,7 +36,11 @@ func (s *Snapshot) Write(w io.Writer) error {
 }
 
 func (s *Snapshot) write(w io.Writer) error {
-	state, err := codec(nil).Append(nil, s.world)
+	var programs []Program
+	for _, m := range s.world.machines {
+		programs = append(programs, m.program)
+	}
+	state, err := codec(programs).Append(nil, s.world)
 	if err != nil {
 		return err
 	}
@@ -134,10 +138,15 @@ func (s *Snapshot) readProcesses(in *bufio.Reader) error {
 func codec(programs []Program) *plain.Codec {
 	c := new(plain.Codec)
 	plain.External(c, func(code *machine.Code) (string, error) {
+		for _, p := range programs {
+			if p.code == code {
+				return p.guest.SHA256, nil // the same with and without probes
+			}
+		}
 		return code.SHA256(), nil
 	}, func(sum string) (*machine.Code, error) {
 		for _, p := range programs {
-			if p.code.SHA256() == sum {
+			if p.guest.SHA256 == sum {
 				return p.code, nil
 			}
 		}
@@ -149,5 +158,8 @@ func codec(programs []Program) *plain.Codec {
 		func(string) (*trace.Writer, error) {
 			return nil, errors.New("the file is damaged: a snapshot cannot hold a trace writer")
 		})
+	// The reader may have other probes.
+	plain.External(c,
+		func(*hitLog) (string, error) { return "omitted", nil }, func(string) (*hitLog, error) { return nil, nil })
 	return c
 }

@@ -59,6 +59,7 @@ type Machine struct {
 	preempter machine.Preempter
 	delays    int
 	calls     machine.Interceptor
+	scanning  scanning
 
 	status  Status
 	program Program
@@ -281,6 +282,7 @@ func (m *Machine) run() {
 	m.told = false
 	m.wakeCount++
 	m.world.record(trace.Record{Kind: trace.Wake, Machine: m.name, Number: m.wakeCount})
+	m.beforeRun()
 	m.running = true
 	state := m.process.Run()
 	m.running = false
@@ -333,8 +335,9 @@ func (m *Machine) end(status Status) {
 // drop frees the process.
 func (m *Machine) drop() {
 	if m.process != nil {
+		m.scanProbes()
 		m.process.Close()
-		m.process = nil
+		m.process, m.scanning = nil, scanning{}
 	}
 }
 

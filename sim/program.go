@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"muster/sim/guest"
 	"muster/sim/machine"
@@ -26,6 +27,7 @@ type Program struct {
 	// default is machine.DefaultWorkLimit.
 	WorkLimit int64
 
+	guest   guest.Program
 	code    *machine.Code
 	asserts bool
 }
@@ -64,8 +66,21 @@ func LoadWith(ctx context.Context, engine *machine.Engine, g guest.Program) (Pro
 	// A search stops at each occurrence of its first byte, and that of the whole name is the commonest opcode.
 	_, tail, _ := strings.Cut(assertionsVariable, "SDK")
 	asserts := bytes.Contains(wasm, []byte(tail)) && bytes.Contains(wasm, []byte(assertionsVariable))
-	return Program{Name: g.Name, SHA256: g.SHA256, code: code, asserts: asserts}, nil
+	program := Program{Name: g.Name, SHA256: g.SHA256, guest: g, code: code, asserts: asserts}
+	if change := afterLoad.Load(); change != nil && *change != nil {
+		return (*change)(ctx, program)
+	}
+	return program, nil
 }
+
+var afterLoad atomic.Pointer[func(context.Context, Program) (Program, error)]
+
+// AfterLoad makes Load and LoadWith pass each program of this process through change, for example to add probes. It
+// replaces the earlier function; nil removes it. change may be called concurrently.
+func AfterLoad(change func(context.Context, Program) (Program, error)) { afterLoad.Store(&change) }
+
+// Guest returns what the program was loaded from.
+func (p Program) Guest() guest.Program { return p.guest }
 
 // Asserts reports whether the program contains the Antithesis SDK, switched on. See Assertion.
 func (p Program) Asserts() bool { return p.asserts }

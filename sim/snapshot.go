@@ -26,6 +26,9 @@ func (w *World) Snapshot() (*Snapshot, error) {
 	if err := w.checkAtRest(); err != nil {
 		return nil, fmt.Errorf("snapshot: %w", err)
 	}
+	for _, m := range w.machines {
+		m.resetProbes()
+	}
 	s := &Snapshot{world: w.clone(), frozen: map[*Machine]*machine.Frozen{}}
 	for i, m := range w.machines {
 		if m.process != nil {
@@ -67,6 +70,9 @@ func (w *World) fork() (*World, error) {
 func (w *World) Move() (*World, error) {
 	if err := w.checkAtRest(); err != nil {
 		return nil, fmt.Errorf("move: %w", err)
+	}
+	for _, m := range w.machines {
+		m.scanProbes()
 	}
 	fork := w.clone()
 	for i, m := range fork.machines {
@@ -141,6 +147,7 @@ func (w *World) clone() *World {
 	c.options.Asserted, c.options.Changed = nil, nil
 	c.queue, c.network, c.trace = w.queue.Clone(), w.network.Clone(), w.trace.Clone(nil)
 	c.cuts, c.clogs, c.due = slices.Clone(w.cuts), slices.Clone(w.clogs), nil
+	c.hits = w.hits.clone()
 	c.machines = make([]*Machine, len(w.machines))
 	for i, m := range w.machines {
 		c.machines[i] = m.clone(&c)

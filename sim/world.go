@@ -62,6 +62,7 @@ type World struct {
 	cuts     []way      // in the order of Cut
 	clogs    []way      // in the order of Clog
 	due      []*Machine // to be run at this instant
+	hits     *hitLog
 	settling bool
 	closed   bool
 	ctx      context.Context // may be nil

@@ -31,6 +31,7 @@ import (
 func Catalog(t *testing.T, program string, names ...string) {
 	t.Helper()
 	refuseNesting(t, "simtest.Catalog")
+	cover(t)
 	chosen, err := chooseScenarios(names, testing.Short())
 	if err != nil {
 		t.Fatal(err)

@@ -35,6 +35,7 @@ var (
 func Run(t *testing.T, f func(w *World)) {
 	t.Helper()
 	refuseNesting(t, "simtest.Run")
+	cover(t)
 	failed := t.Failed()
 	s := &session{outer: t, f: f, pack: packageOf(f), kinds: newFailureKinds(), met: map[string]bool{}}
 	each(t, s.pack, s.kinds, func(seed *testing.T, a *attempt) { s.runSeed(seed, a, nil) })

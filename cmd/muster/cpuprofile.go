@@ -26,16 +26,26 @@ func addCPUProfile(command *cobra.Command) {
 		if err != nil {
 			return fmt.Errorf("--cpuprofile: %w", err)
 		}
-		if again := command.Flags().Lookup("again"); again != nil && !again.Changed {
-			_ = again.Value.Set("true") // a run that is kept would not be profiled
-		}
+		runAgain(command)
 		err = run(command, arguments)
-		switch failed := finish(); {
-		case errors.Is(failed, cpuprofile.ErrEmpty):
-			fmt.Fprintf(command.ErrOrStderr(), "muster: --cpuprofile: %v\n", failed)
-		case failed != nil:
-			err = errors.Join(err, fmt.Errorf("--cpuprofile: %w", failed))
-		}
-		return err
+		return errors.Join(err, profileError(command, "cpuprofile", finish(), cpuprofile.ErrEmpty))
 	}
+}
+
+// runAgain makes --again the default, because a run that is kept would not be profiled.
+func runAgain(command *cobra.Command) {
+	if again := command.Flags().Lookup("again"); again != nil && !again.Changed {
+		_ = again.Value.Set("true")
+	}
+}
+
+// profileError adds the flag to the error from writing a profile. If that error is empty, it only prints a note.
+func profileError(command *cobra.Command, flag string, err, empty error) error {
+	switch {
+	case errors.Is(err, empty):
+		fmt.Fprintf(command.ErrOrStderr(), "muster: --%s: %v\n", flag, err)
+	case err != nil:
+		return fmt.Errorf("--%s: %w", flag, err)
+	}
+	return nil
 }

@@ -138,6 +138,7 @@ Every run leaves a folder with the clients' history, the nodes' logs, the verdic
 		for _, command := range group.commands {
 			command.GroupID = group.title
 			addCPUProfile(command)
+			addCoverProfile(command)
 			limitFlags(command)
 			root.AddCommand(command)
 		}

@@ -61,6 +61,8 @@ type Program struct {
 	Size int64
 	// Compiled, if not empty, is an engine's cache folder that holds the guest's machine code.
 	Compiled string
+	// Release is the path of the released module that the guest serves to test, if package release has built it.
+	Release string
 
 	from origin // zero if it was not built
 }

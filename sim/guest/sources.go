@@ -22,6 +22,16 @@ type origin struct{ pack, dir, cache, tags string }
 // Importers returns the files of each package of the program that imports the given one, outside the standard library.
 // It returns none for a program that was found or unpacked rather than built.
 func (p Program) Importers(ctx context.Context, imported string) (packages [][]Source, _ error) {
+	return p.sources(ctx, func(pack *listed) bool { return slices.Contains(pack.Imports, imported) })
+}
+
+// Sources returns the program's files outside the standard library. Like Importers, it needs a program that was built.
+func (p Program) Sources(ctx context.Context) ([]Source, error) {
+	packages, err := p.sources(ctx, func(*listed) bool { return true })
+	return slices.Concat(packages...), err
+}
+
+func (p Program) sources(ctx context.Context, wanted func(*listed) bool) (packages [][]Source, _ error) {
 	if p.from == (origin{}) {
 		return nil, nil
 	}
@@ -32,7 +42,7 @@ func (p Program) Importers(ctx context.Context, imported string) (packages [][]S
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)
 	}
 	for _, pack := range plan.Packages {
-		if !slices.Contains(pack.Imports, imported) {
+		if !wanted(pack) {
 			continue
 		}
 		var files []Source

@@ -181,3 +181,6 @@ func (c *Code) newInstance(p *Process) (instance, error) {
 
 // SHA256 returns the hash of the WebAssembly module, in hexadecimal digits.
 func (c *Code) SHA256() string { return hex.EncodeToString(c.sum[:]) }
+
+// Engine returns the engine that has loaded the code.
+func (c *Code) Engine() *Engine { return c.engine }

@@ -204,6 +204,9 @@ func (p *Process) Close() {
 // MemorySize returns how much memory the process has, in bytes, without its mappings.
 func (p *Process) MemorySize() int { return int(p.heapSize()) }
 
+// Memory returns a part of the process's memory, which must exist. It is valid until the process runs or is closed.
+func (p *Process) Memory(at, size int) []byte { return p.memory.data[at:][:size] }
+
 // Run runs the program until all its goroutines block or it exits.
 func (p *Process) Run() State {
 	p.setWords()

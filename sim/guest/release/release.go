@@ -56,7 +56,7 @@ func Build(ctx context.Context, r Release, cache string, notes io.Writer) (guest
 	if err != nil {
 		return guest.Program{}, guest.Explain(ctx, options, err)
 	}
-	program.Name = r.name()
+	program.Name, program.Release = r.name(), r.Module
 	return program, nil
 }
 

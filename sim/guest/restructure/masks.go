@@ -27,6 +27,7 @@ func (r *rewriter) guardMasks() {
 			if masked[width] && zero[width] {
 				out = append(append(out, body[copied:in.End]...), wasm.I32Eqz, wasm.I32Eqz)
 				copied = in.End
+				r.inserted(len(out)-2, len(out))
 			}
 		}
 	}

@@ -93,8 +93,8 @@ func (m *module) declareMeter() error {
 
 // metered returns an instrumented body. enterable is true if the function takes PC_B, as all compiled Go functions do.
 // overtime is the code to run below the floor.
-func (c *code) metered(parameters int, enterable bool, overtime []byte) []byte {
-	body := c.body
+func (r *rewriter) metered(parameters int, enterable bool, overtime []byte) []byte {
+	c, body := &r.code, r.body
 	if !c.loops() {
 		return body
 	}
@@ -107,6 +107,7 @@ func (c *code) metered(parameters int, enterable bool, overtime []byte) []byte {
 	}
 	out := wasm.AppendU32(make([]byte, 0, len(body)+256), groups+1)
 	out = append(append(out, body[len(wasm.AppendU32(nil, groups)):c.start]...), 1, wasm.I32)
+	r.inserted(c.start, len(out))
 	from := c.start
 	for i, in := range c.instructions {
 		if in.Opcode != wasm.Loop {
@@ -114,11 +115,13 @@ func (c *code) metered(parameters int, enterable bool, overtime []byte) []byte {
 		}
 		out = append(out, body[from:in.End]...)
 		from = in.End
+		begin := len(out)
 		if !enterable && c.switches(i) {
 			out = spend(out, switchCost, overtime)
 		} else {
 			out = turn(out, spent, c.cost(i), overtime)
 		}
+		r.inserted(begin, len(out))
 	}
 	return append(out, body[from:]...)
 }

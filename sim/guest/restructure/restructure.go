@@ -74,6 +74,7 @@ func (m *module) restructure(r *rewriter, function int) {
 		r.stats.Left++
 		return
 	}
+	r.blocks = nil // any from an earlier pass are about to move
 	r.simplify()
 	if !r.dispatches() {
 		r.stats.Straight++
@@ -81,7 +82,9 @@ func (m *module) restructure(r *rewriter, function int) {
 		r.stats.Left++
 	} else {
 		r.stats.Structured++
-		r.set(analyse(shape).structured())
+		var body []byte
+		body, r.blocks = analyse(shape).structured()
+		r.set(body)
 	}
 	r.guardMasks()
 }

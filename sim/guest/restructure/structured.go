@@ -4,7 +4,8 @@ import "muster/sim/internal/wasm"
 
 // structured returns the new body, with nodes nested by dominance. Each node is wrapped in a block for every merge that
 // it dominates, and in a loop if it is a header. Every jump is then an outward br or a fallthrough.
-func (f *flow) structured() []byte {
+// It also returns the basic blocks.
+func (f *flow) structured() ([]byte, []block) {
 	s := f.shape
 	w := &writer{flow: f, out: append(make([]byte, 0, len(s.body)+len(s.body)/8), s.body[:s.prologue]...)}
 	if s.unwinds {
@@ -18,12 +19,13 @@ func (f *flow) structured() []byte {
 		w.close()
 		w.out = append(w.out, wasm.I32Const, 1)
 	}
-	return append(w.out, wasm.End)
+	return append(w.out, wasm.End), w.blocks
 }
 
 type writer struct {
 	*flow
 	out    []byte
+	blocks []block
 	labels []label // of the blocks that are open, the outermost first
 }
 
@@ -114,6 +116,9 @@ func (w *writer) jump(from, to int) {
 func (w *writer) piece(r int) {
 	if w.resets[r] {
 		w.out = append(w.out, wasm.I32Const, 0, wasm.LocalSet, 0)
+	}
+	if b, begins := w.shape.blockAt(r, len(w.out)); begins {
+		w.blocks = append(w.blocks, b)
 	}
 	p := w.shape.pieces[r]
 	steps := p.steps[:p.live]

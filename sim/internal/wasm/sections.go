@@ -3,6 +3,7 @@ package wasm
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // each calls element for each entry of a section, which may be missing.
@@ -144,11 +145,26 @@ func (m *Module) CopyData(memory []byte) error {
 // custom returns a reader of the custom section with a name. It is empty if there is none.
 func (m *Module) custom(name string) *Reader {
 	for _, s := range m.Sections {
-		if r := (&Reader{Data: s.Data}); s.ID == CustomSection && string(r.Sized()) == name && r.Err == nil {
+		if r := s.named(name); r != nil {
 			return r
 		}
 	}
 	return &Reader{}
+}
+
+// named returns a reader of the section if it is a custom one with the name, and otherwise nil.
+func (s Section) named(name string) *Reader {
+	if r := (&Reader{Data: s.Data}); s.ID == CustomSection && string(r.Sized()) == name && r.Err == nil {
+		return r
+	}
+	return nil
+}
+
+// TakeCustom removes the custom section with a name, and returns a reader of it. That is empty if there is none.
+func (m *Module) TakeCustom(name string) *Reader {
+	r := m.custom(name)
+	m.Sections = slices.DeleteFunc(m.Sections, func(s Section) bool { return s.named(name) != nil })
+	return r
 }
 
 // Names returns the name of each function that has a body, or nil if the module does not name it. imports is the number

@@ -1,0 +1,185 @@
+package coverage
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
+	"strings"
+)
+
+// source is a file that is split into blocks.
+type source struct {
+	positions *token.FileSet
+	// blocks has each block after the one that must run before it.
+	blocks []*Block
+	// byLine holds the first block with a statement on each line. byEntry holds each function's first block, by the
+	// line on which the function begins.
+	byLine, byEntry map[int]*Block
+	// hasDefects is true for a file of muster's node that can switch on deliberate bugs.
+	hasDefects bool
+}
+
+// parseSource splits a Go file into blocks. A generated file has none.
+func parseSource(path string) (*source, error) {
+	s := &source{positions: token.NewFileSet(), byLine: map[int]*Block{}, byEntry: map[int]*Block{}}
+	file, err := parser.ParseFile(s.positions, path, nil, parser.SkipObjectResolution|parser.ParseComments)
+	if err != nil || ast.IsGenerated(file) {
+		return s, err
+	}
+	s.hasDefects = slices.ContainsFunc(file.Imports,
+		func(i *ast.ImportSpec) bool { return i.Path.Value == `"muster/nodes/defect"` })
+	for _, declaration := range file.Decls {
+		if function, ok := declaration.(*ast.FuncDecl); ok && function.Body != nil {
+			s.function(function, function.Body, Block{Function: function.Name.Name})
+		} else {
+			s.literals(declaration, Block{Function: "init"})
+		}
+	}
+	return s, nil
+}
+
+// position ignores line directives, because profiles refer to the file itself.
+func (s *source) position(at token.Pos) token.Position { return s.positions.PositionFor(at, false) }
+
+// function adds the blocks of a function. Here and below, first is the template of the first new block.
+func (s *source) function(whole ast.Node, body *ast.BlockStmt, first Block) {
+	count, line := len(s.blocks), s.position(whole.Pos()).Line
+	if s.list(body.List, first); len(s.blocks) > count {
+		s.byEntry[line] = s.blocks[count]
+	}
+}
+
+// literals adds the blocks of the function literals in a node, apart from those in nested lists of statements.
+func (s *source) literals(node ast.Node, first Block) {
+	for _, literal := range literalsIn(node) {
+		s.function(literal, literal.Body, first)
+	}
+}
+
+func literalsIn(root ast.Node) (literals []*ast.FuncLit) {
+	ast.Inspect(root, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.FuncLit:
+			literals = append(literals, node)
+		case *ast.BlockStmt:
+			return false
+		case *ast.IfStmt:
+			return node == root
+		}
+		return true
+	})
+	return literals
+}
+
+// list adds the blocks of a list of statements.
+func (s *source) list(statements []ast.Stmt, first Block) {
+	var open *Block
+	next := first
+	for _, statement := range statements {
+		for labeled, ok := statement.(*ast.LabeledStmt); ok; labeled, ok = statement.(*ast.LabeledStmt) {
+			if statement = labeled.Stmt; bodyOf(statement) == nil { // a goto may skip the earlier statements
+				open, next.after = nil, first.after
+			}
+		}
+		if open == nil {
+			open = new(next)
+			open.Begin, s.blocks = s.position(statement.Pos()), append(s.blocks, open)
+			next = Block{Function: open.Function, Defect: open.Defect, after: open}
+		}
+		end := statement.End()
+		if literals := literalsIn(statement); len(literals) > 0 {
+			end = literals[0].Body.Lbrace
+		} else if body := bodyOf(statement); body != nil {
+			end = body.Lbrace
+		}
+		open.End, open.Statements = s.position(end), open.Statements+1
+		for line := s.position(statement.Pos()).Line; line <= open.End.Line; line++ {
+			if s.byLine[line] == nil {
+				s.byLine[line] = open
+			}
+		}
+		if end != statement.End() {
+			s.literals(statement, next)
+			s.branches(statement, next)
+			open = nil
+		}
+	}
+}
+
+// bodyOf returns the first braces of a compound statement, and nil for any other.
+func bodyOf(statement ast.Stmt) *ast.BlockStmt {
+	switch s := statement.(type) {
+	case *ast.BlockStmt:
+		return s
+	case *ast.IfStmt:
+		return s.Body
+	case *ast.ForStmt:
+		return s.Body
+	case *ast.RangeStmt:
+		return s.Body
+	case *ast.SwitchStmt:
+		return s.Body
+	case *ast.TypeSwitchStmt:
+		return s.Body
+	case *ast.SelectStmt:
+		return s.Body
+	}
+	return nil
+}
+
+// branches adds the blocks within a compound statement.
+func (s *source) branches(statement ast.Stmt, first Block) {
+	switch n := statement.(type) {
+	case *ast.IfStmt:
+		s.list(n.Body.List, s.guarded(first, n.Cond))
+		if otherwise, ok := n.Else.(*ast.BlockStmt); ok {
+			s.list(otherwise.List, first)
+		} else if n.Else != nil {
+			s.list([]ast.Stmt{n.Else}, first)
+		}
+	case *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+		for _, clause := range bodyOf(n).List {
+			s.branches(clause, first)
+		}
+	case *ast.CaseClause:
+		if len(n.List) == 1 {
+			first = s.guarded(first, n.List[0])
+		}
+		s.list(n.Body, first)
+	case *ast.CommClause:
+		s.list(n.Body, first)
+	case *ast.BlockStmt, *ast.ForStmt, *ast.RangeStmt:
+		s.list(bodyOf(n).List, first)
+	}
+}
+
+// guarded marks a block by the condition under which it runs.
+func (s *source) guarded(b Block, condition ast.Expr) Block {
+	switch c := ast.Unparen(condition).(type) {
+	case *ast.BinaryExpr:
+		if c.Op == token.LAND {
+			return s.guarded(s.guarded(b, c.X), c.Y)
+		}
+		isError := strings.HasSuffix(strings.ToLower(nameOf(c.X)), "err")
+		b.Error = b.Error || isError && c.Op == token.NEQ && nameOf(c.Y) == "nil"
+	case *ast.CallExpr:
+		name := nameOf(c)
+		b.Error = b.Error || name == "errors.Is" || name == "errors.As"
+		b.Defect = b.Defect || s.hasDefects && name == "defect.On"
+	}
+	return b
+}
+
+// nameOf returns the dotted name of a variable, or of the function that is called.
+func nameOf(expression ast.Expr) string {
+	switch e := expression.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		return nameOf(e.X) + "." + e.Sel.Name
+	case *ast.CallExpr:
+		return nameOf(e.Fun)
+	}
+	return ""
+}
