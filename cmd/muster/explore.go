@@ -47,6 +47,8 @@ func newExploreCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, _ []string) error {
 			s.Seed, s.Queue, s.Login = given(command, "seed", &seed), queue.Address, queue.Login
 			s.Stdout, s.Stderr = command.OutOrStdout(), command.ErrOrStderr()
+			covered, _ := command.Context().Value(coveringKey{}).(covering)
+			s.Packages, s.Profile = covered.packages, covered.profile
 			defer endAtSecondSignal(s.Stderr)()
 			return s.Run(command.Context())
 		},
@@ -62,6 +64,7 @@ func newExploreCommand() *cobra.Command {
 	flags.StringSliceVar(&s.Ignored, "ignore", nil, "do not judge this `PROPERTY` (repeatable)")
 	flags.BoolVar(&s.ListReached, "reached", false,
 		"at the end, list every behaviour that was seen, and in how many runs")
+	flags.StringVar(&s.Reach, "reach", "", "stop at the first run that reaches this `FILE:LINE`, and save that run")
 	systemFlags(command, &s.Spec, "node-next")
 	preemptFlag(command, &s.Spec, "of the search")
 	queueFlags(command, &queue, "a NATS server through which to share the corpus")

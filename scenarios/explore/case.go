@@ -126,6 +126,7 @@ func (s Space) draw(random *rand.Rand) Case {
 	}
 	c.schedule()
 	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
+	c.Scenario.Cluster.UnsyncedStart = s.Registry == nil // or a folder sync that a node omits would go unnoticed
 	if s.Registry != nil {
 		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
 		c.Scenario.Draw = &scenarios.Draw{}

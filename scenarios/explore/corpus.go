@@ -15,6 +15,8 @@ type Entry struct {
 	Moments  []Moment  `json:"moments,omitempty"`
 	// Delays is a sample of the moments at which a goroutine was delayed.
 	Delays []Moment `json:"delays,omitempty"`
+	// Coverage holds the probes that the run reached. A search drops those that it knew before.
+	Coverage Coverage `json:"coverage,omitzero"`
 	// Held are the properties that hold, and Undecided are the properties with nothing to check.
 	Held      []checker.Property `json:"held,omitempty"`
 	Undecided []checker.Property `json:"undecided,omitempty"`
@@ -72,6 +74,11 @@ type Progress struct {
 	Excused map[checker.Tolerance]int
 	// Assertions is the union of Entry.Assertions.
 	Assertions assertions.Coverage
+	// Coverage is the union of Entry.Coverage, and Reaches has the first run for each of its probes.
+	Coverage Coverage
+	Reaches  []Reach
+	// Calm is the number of runs without faults.
+	Calm int
 }
 
 // corpus is the engine's corpus, with the statistics that only this search keeps.
@@ -83,12 +90,15 @@ type corpus struct {
 	unshared []Entry
 	// gained and spent sum the new features and the cost of the runs, by kind of traffic.
 	gained, spent map[string]float64
+	// calmRuns counts the runs without faults, by usage.
+	calmRuns map[string]int
 }
 
 func newCorpus() *corpus {
 	c := &corpus{
 		Search: search.New(domain{}), gained: map[string]float64{}, spent: map[string]float64{},
-		counted: Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}},
+		calmRuns: map[string]int{},
+		counted:  Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}},
 	}
 	c.Adding = c.count
 	return c
@@ -96,6 +106,7 @@ func newCorpus() *corpus {
 
 // count adds an entry to the statistics.
 func (c *corpus) count(e Entry, novel []Feature) {
+	c.cover(e)
 	p := &c.counted
 	if e.Aim != "" {
 		p.Aimed++
@@ -114,7 +125,7 @@ func (c *corpus) count(e Entry, novel []Feature) {
 			p.Held[property]++
 		}
 	}
-	if !e.preemptsAlone() { // it says nothing about what faults reach with this traffic
+	if !e.preemptsAlone() && len(e.Scenario.Plan) > 0 { // it says nothing about what faults reach with this traffic
 		c.gained[e.traffic()] += float64(len(novel))
 		c.spent[e.traffic()] += e.cost()
 	}

@@ -42,6 +42,8 @@ func (s *Search) next(number int, random *rand.Rand) round {
 		return round{trunk: preemptAlone(first, random)}
 	case s.options.Unguided:
 		return round{trunk: s.options.Space.preempt(first, random)}
+	case s.isCalm(number):
+		return round{trunk: s.calm(random)}
 	}
 	if other := s.fresh(random); s.corpus.yield(other.traffic()) > s.corpus.yield(first.traffic()) {
 		first = other

@@ -80,6 +80,7 @@ func conclude(ctx context.Context, running *scenarios.Execution, c Case) (Entry,
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return entry, err
 	}
+	entry.Coverage = coverageOf(running)
 	entry.Assertions.Add(in.Assertions...)
 	failure := func(v checker.Verdict) *Failure {
 		return &Failure{

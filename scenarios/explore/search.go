@@ -60,7 +60,7 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 		return nil, fmt.Errorf("the node does not know the flag %s, which %s needs", profileFlag, scenarios.Nacos1)
 	}
 	s := &Search{programs: programs, options: options, corpus: newCorpus()}
-	if err := s.corpus.Open(folder, build); err != nil {
+	if err := s.corpus.Open(folder, build+probesID(programs.Node().Probes())); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -139,7 +139,14 @@ const planAhead = 3
 // first. Rounds still in progress are dropped, and the next call runs them again.
 func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 	running := func(r round) search.Round[Entry] {
-		return func(ctx context.Context) ([]Entry, error) { return s.run(ctx, r) }
+		known := s.corpus.counted.Coverage.without(Coverage{}) // a copy, since the corpus grows during the round
+		return func(ctx context.Context) ([]Entry, error) {
+			entries, err := s.run(ctx, r)
+			for i := range entries {
+				entries[i].Coverage = entries[i].Coverage.without(known)
+			}
+			return entries, err
+		}
 	}
 	return s.corpus.Run(ctx, search.Plan[Case, Entry]{
 		Seed: s.options.Seed, Jobs: s.options.Jobs, Ahead: planAhead,

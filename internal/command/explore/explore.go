@@ -3,6 +3,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,15 +11,18 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker"
+	"muster/internal/engine/coverage"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/explore"
+	"muster/scenarios/simulated"
 	"muster/sweep"
 )
 
@@ -42,6 +46,16 @@ type Search struct {
 	// Out receives the search's folder.
 	Out            string
 	Stdout, Stderr io.Writer
+	// Packages selects the code whose coverage is measured. Profile, if not nil, receives that of all sessions.
+	Packages coverage.Packages
+	Profile  *coverage.Profile
+	// Reach, if not empty, is a FILE:LINE. The search ends at the first run that reaches it, and saves that run.
+	Reach string
+
+	// These are set by probe.
+	probed *simulated.Programs
+	blocks coverage.Blocks
+	goal   *coverage.Block
 }
 
 // Run searches, and reports what it found. Its error carries the exit code.
@@ -57,6 +71,9 @@ func (s Search) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := s.probe(ctx, on.Programs); err != nil {
+		return err
+	}
 	if s.Queue != "" {
 		queue, err := sweep.ConnectContext(ctx, s.Queue, s.Login)
 		if err != nil {
@@ -68,7 +85,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 		}
 	}
 	folder := filepath.Join(s.Out, s.name())
-	search, err := explore.OpenContext(ctx, folder, on.Programs, options)
+	search, err := explore.OpenContext(ctx, folder, s.probed, options)
 	if err != nil {
 		return err
 	}
@@ -121,8 +138,9 @@ func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System
 	if err != nil {
 		return err
 	}
-	s.Spec.Node = "" // the build identifies it, wherever its sources are
-	board, err := queue.Board(ctx, sweep.Build{Hash: build}, sweep.Task(s.name()))
+	s.Spec.Node = ""                                                     // the build identifies it, wherever its sources are
+	task := strings.Join(append([]string{s.name()}, s.Packages...), " ") // these decide the numbers of the probes
+	board, err := queue.Board(ctx, sweep.Build{Hash: build}, sweep.Task(task))
 	if err != nil {
 		return err
 	}
@@ -155,13 +173,16 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 		err = r.update(ctx, p) // the time may have run out between a failure and its report
 	}
 	r.conclude(p, why)
+	if err = cmp.Or(err, r.showCoverage(p)); err == nil && s.goal != nil {
+		err = r.saveReach(ctx, p)
+	}
 	fmt.Fprint(s.Stdout, r.on.Unreached(ctx, p.Assertions))
 	switch {
 	case slices.ContainsFunc(p.Findings, func(f explore.Finding) bool { return f.Failure.Property != "" }):
 		return exit.With(exit.Unexpected, err)
 	case len(p.Findings) > 0:
 		return exit.With(exit.Failed, err)
-	case err == nil && !judgedClients(p):
+	case err == nil && s.goal == nil && !judgedClients(p):
 		return errors.New("no run could judge what clients saw; allow more time, or see why with muster simulate calm")
 	}
 	return err
@@ -172,6 +193,8 @@ func (s Search) enough(p explore.Progress) string {
 	switch {
 	case len(p.Findings) >= s.StopAfter:
 		return fmt.Sprintf("a run failed (--stop-after %d looks for another kind of failure)", len(p.Findings)+1)
+	case s.goal != nil && s.goal.In(p.Coverage.Reached):
+		return "a run reached the line (--reach)"
 	case p.Quiet >= s.Patience:
 		return fmt.Sprintf("no run after run %d reached anything new (--patience)", p.Runs-p.Quiet)
 	case s.Runs > 0 && p.Runs >= s.Runs:

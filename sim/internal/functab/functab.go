@@ -86,9 +86,8 @@ func (t Table) value(function int, at uint64, pcB uint16) int64 {
 
 // Function returns a function's name, and the place where it begins. Functions are numbered like the module's bodies.
 func (t Table) Function(function int) (name, file string, line int) {
-	inUnit := t.field(function, unitAt) + uint64(t.value(function, fileAt, 0))
 	return t.text(t.number(namesAt) + t.field(function, nameAt)),
-		t.text(t.number(filesAt) + t.number(t.number(unitsAt)+4*inUnit)), int(t.field(function, lineAt))
+		t.fileName(function, t.value(function, fileAt, 0)), int(t.field(function, lineAt))
 }
 
 // firstFunction is the PC_F of function 0. A return address is PC_F<<16 | PC_B.

@@ -2,9 +2,6 @@ package functab
 
 import "encoding/binary"
 
-// lineTableAt is the offset of the table of lines in runtime._func.
-const lineTableAt = 24
-
 // Position is a source line. For inlined code it is that of the inlined function.
 type Position struct {
 	File string
@@ -13,7 +10,7 @@ type Position struct {
 
 // Positions returns the position of each of a function's PC_Bs.
 func (t Table) Positions(function int) []Position {
-	files, lines := t.values(function, fileAt), t.values(function, lineTableAt)
+	files, lines := t.values(function, fileAt), t.values(function, linesAt)
 	positions := make([]Position, min(len(files), len(lines)))
 	var file string
 	for i := range positions {

@@ -1,0 +1,82 @@
+package explore
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"muster/internal/command/simulate"
+	"muster/internal/engine/coverage"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/runs"
+	"muster/scenarios"
+	"muster/scenarios/explore"
+	"muster/scenarios/simulated"
+)
+
+// coverageFile holds the whole table and all error branches, in a search's folder. The terminal shows only the first.
+const (
+	coverageFile  = "coverage.txt"
+	shownPackages = 10
+	shownBranches = 5
+)
+
+// probe sets the programs with probes, their blocks, and the block of Reach. A search that asks nothing about coverage
+// continues without it if it cannot be measured.
+func (s *Search) probe(ctx context.Context, programs *simulated.Programs) (err error) {
+	if s.probed, err = programs.Probed(ctx, s.Packages...); err == nil {
+		s.blocks, err = coverage.BlocksOf(ctx, s.probed.Node())
+	}
+	switch {
+	case err != nil && (ctx.Err() != nil || s.Reach != "" || len(s.Packages) > 0):
+		return err
+	case err != nil:
+		s.probed = programs
+		fmt.Fprintf(s.Stderr, "coverage is not measured: %v\n", err)
+	case len(s.blocks) == 0 && len(s.Packages) > 0:
+		return fmt.Errorf("--coverpkg: the nodes have no code in %q; name import paths outside the standard library",
+			s.Packages)
+	case s.Reach != "":
+		if s.goal, err = s.blocks.At(s.Reach); err != nil {
+			return fmt.Errorf("--reach: %w", err)
+		}
+	}
+	return nil
+}
+
+// showCoverage prints and saves what the search has reached, in all its sessions.
+func (r *report) showCoverage(p explore.Progress) error {
+	if len(p.Coverage.Reached) == 0 {
+		return nil
+	}
+	if r.Profile != nil {
+		r.Profile.Add(r.probed.Node(), p.Coverage.Reached)
+	}
+	summary, path := r.blocks.Summarize(p.Coverage.Calm, p.Coverage.Reached), filepath.Join(r.folder, coverageFile)
+	fmt.Fprintln(r.Stdout)
+	summary.Print(r.Stdout, shownPackages, shownBranches)
+	fmt.Fprintf(r.Stdout, "  Runs without faults: %d. The whole list is in %s\n", p.Calm, path)
+	var whole bytes.Buffer
+	summary.Print(&whole, math.MaxInt, math.MaxInt)
+	return os.WriteFile(path, whole.Bytes(), 0o666)
+}
+
+// saveReach repeats the first run that reached the line of Reach into a run folder. It fails if there is none.
+func (r *report) saveReach(ctx context.Context, p explore.Progress) error {
+	at := slices.IndexFunc(p.Reaches, func(reach explore.Reach) bool { return r.goal.In(reach.Probes) })
+	if at < 0 {
+		return exit.Failedf("no run has reached %s; raise the limit that ended the search", r.Reach)
+	}
+	first := p.Reaches[at]
+	first.Scenario.Seed = &first.Seed
+	folder := runs.Folder(r.folder, first.Seed, fmt.Sprintf("reach%d", first.Run))
+	result := simulate.RunAndSave(ctx, r.on, scenarios.Job{Scenario: first.Scenario, Seed: first.Seed, Folder: folder})
+	if result.Err == nil {
+		fmt.Fprintf(r.Stdout, "\nRun %d reaches %s:\n  %s\n  %s\n", first.Run, r.Reach, folder, result.Run.Replay)
+	}
+	return result.Err
+}
