@@ -109,6 +109,8 @@ const (
 	closest = 4
 	// mostVisits is how many delays at the site of the first suspect are tried alone.
 	mostVisits = 20
+	// mostMoments is about how many further times are tried for that site.
+	mostMoments = 32
 	// mostDelays limits the delays of a schedule.
 	mostDelays = 256
 	// drift is how much sooner a goroutine may reach its site once the earlier delays are gone.
@@ -143,7 +145,14 @@ func replacements(suspects, all []Delay) (lists [][]Delay) {
 	for _, d := range visits[:min(len(visits), mostVisits)] {
 		lists = append(lists, []Delay{wide(d)})
 	}
-	return slices.Concat(lists, pairs, prefixes(exact))
+	// Without the other delays, the site may meet its rival at quite another time. So it is tried all over the run.
+	var sweep [][]Delay
+	begin, end := all[0].At, all[len(all)-1].At
+	for d := (Delay{At: begin, Machine: first.Machine, Site: first.Site}); d.At <= end; {
+		sweep = append(sweep, []Delay{wide(d)})
+		d.At += max(longest, drift, (end-begin)/mostMoments)
+	}
+	return slices.Concat(lists, pairs, prefixes(exact), sweep)
 }
 
 // simplify makes one delay of the best schedule as short as possible, and its length and time round.
