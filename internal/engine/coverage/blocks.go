@@ -122,7 +122,8 @@ func blocksOfLines(lines []probedLine) Blocks {
 		if blocks[line.Number] == nil {
 			blocks[line.Number] = &Block{
 				File: line.File, Statements: 1,
-				Begin: token.Position{Line: line.Number, Column: 1}, End: token.Position{Line: line.Number + 1, Column: 1},
+				Begin: token.Position{Line: line.Number, Column: 1},
+				End:   token.Position{Line: line.Number + 1, Column: 1},
 			}
 		}
 		blocks[line.Number].probes = append(blocks[line.Number].probes, line.probe)
@@ -159,7 +160,8 @@ func (bs Blocks) At(site string) (*Block, error) {
 	case nearest == nil:
 		return nil, fmt.Errorf("no file %s has probes; check its name, or select its package with --coverpkg", name)
 	case distance(nearest) > 0:
-		return nil, fmt.Errorf("%s has no code of its own; the nearest block begins on line %d", site, nearest.Begin.Line)
+		return nil, fmt.Errorf("%s has no code of its own; the nearest block begins on line %d",
+			site, nearest.Begin.Line)
 	case len(nearest.probes) == 0:
 		return nil, fmt.Errorf("%s has no code: nothing calls %s, or the compiler has merged it into its callers",
 			site, nearest.Function)

@@ -22,7 +22,8 @@ func ParsePackages(list string) (packages Packages, _ error) {
 	for given := range strings.SplitSeq(list, ",") {
 		path := strings.TrimSuffix(strings.TrimSpace(given), "/...")
 		if machine.CheckSite(path) != nil || strings.ContainsAny(path, ":*") || strings.Contains(path, "..") {
-			return nil, fmt.Errorf("invalid package %q: must be an import path, such as github.com/hashicorp/raft", given)
+			return nil, fmt.Errorf("invalid package %q: must be an import path, such as github.com/hashicorp/raft",
+				given)
 		}
 		packages = append(packages, path)
 	}

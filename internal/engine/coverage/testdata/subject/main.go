@@ -48,7 +48,8 @@ func Dropped() {
 }
 
 func libraries() {
-	for _, input := range []string{"a: &x [1, 2.5, {b: 'c'}, *y]", "- \"q\\n\" # note\n- |\n  text\n- k: 2001-01-01\n"} {
+	for _, input := range []string{"a: &x [1, 2.5, {b: 'c'}, *y]",
+		"- \"q\\n\" # note\n- |\n  text\n- k: 2001-01-01\n"} {
 		var value any
 		fmt.Println(yaml.Unmarshal([]byte(input), &value))
 		fmt.Println(yaml.Marshal(value))
