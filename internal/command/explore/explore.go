@@ -138,8 +138,9 @@ func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System
 	if err != nil {
 		return err
 	}
-	s.Spec.Node = ""                                                     // the build identifies it, wherever its sources are
-	task := strings.Join(append([]string{s.name()}, s.Packages...), " ") // they number the probes
+	s.Spec.Node = "" // the build identifies it, wherever its sources are
+	// The packages decide the numbers of the probes.
+	task := strings.Join(append([]string{s.name()}, s.Packages...), " ")
 	board, err := queue.Board(ctx, sweep.Build{Hash: build}, sweep.Task(task))
 	if err != nil {
 		return err
