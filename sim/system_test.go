@@ -115,7 +115,7 @@ func TestWhatSurvives(t *testing.T) {
 			l := newLab(t, sim.Options{Seed: 1})
 			m := l.boot("n1", load(t, "probe"), "unsaved")
 			l.run(time.Second)
-			require.Equal(t, []string{`found "" open /data/log: no such file or directory`, "wrote"}, m.LastWords())
+			require.Equal(t, []string{`found "" open /data: no such file or directory`, "wrote"}, m.LastWords())
 			require.NoError(t, test.end(m))
 			require.Zero(t, m.MemorySize())
 			require.Error(t, test.end(m), "twice")

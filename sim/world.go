@@ -154,7 +154,7 @@ func (w *World) prepare(name string) (*Machine, error) {
 		name:    name,
 		host:    network.Host(number),
 		address: netip.AddrFrom4([4]byte{10, 0, byte(number >> 8), byte(number)}),
-		disk:    disk.New(disk.Options{Mode: w.options.Disk}),
+		disk:    disk.New(disk.Options{Mode: w.options.Disk, Volume: "data"}),
 		clock:   clock.New(w.queue.Now()),
 	}
 	m.seed(w.streams)
@@ -202,7 +202,7 @@ func (m *Machine) writeSystemFiles() error {
 	if err := m.takeName(); err != nil {
 		return err
 	}
-	for _, directory := range []string{"/tmp", "/root", "/data"} {
+	for _, directory := range []string{"/tmp", "/root"} {
 		if err := m.disk.Mkdir(disk.Root, directory, 0); err != disk.OK {
 			return fmt.Errorf("creating the directory %s: error %d", directory, err)
 		}

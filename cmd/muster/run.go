@@ -44,7 +44,7 @@ spaces. The machine is named after the package and gets the next number.
   clock-freeze:2         stop its wall clock
   clock-reset:2          restore its wall clock to the correct time
   lying-disk:2           make its disk ignore fsync
-  wipe-disk:2            kill its program, and empty the folder /data
+  wipe-disk:2            kill its program, and delete the folder /data
   back-up-disk:2         copy its folder /data
   restore-disk:2         kill its program, and replace /data by the latest copy
   disk-repair:2          undo its disk faults

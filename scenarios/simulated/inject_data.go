@@ -104,9 +104,6 @@ func replaceData(now *injected, m *sim.Machine, with folderCopy) error {
 	if err != nil {
 		return err
 	}
-	if _, exists := with[dataFolder+"/"]; !exists {
-		delete(had, dataFolder+"/") // the folder itself stays, like a mount point
-	}
 	lost := maps.Clone(had)
 	maps.DeleteFunc(lost, func(name, content string) bool {
 		same, kept := with[name]

@@ -72,6 +72,7 @@ func TestNamesAreSyncedOnceTheClusterHasStarted(t *testing.T) {
 				_, errno := crashed.StatPath(disk.Root, path, true)
 				return errno == disk.OK
 			}
+			require.Equal(t, disk.OK, d.Mkdir(disk.Root, "/data", 0))
 			require.True(t, survives("/data"))
 			require.Equal(t, disk.OK, d.Mkdir(disk.Root, "/tmp/early", 0))
 			require.NoError(t, execution.To(t.Context(), test.until))

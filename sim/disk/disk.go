@@ -22,11 +22,15 @@ type Options struct {
 	Stream random.Stream
 	// Mode selects what the disk guarantees. The default is Ext4.
 	Mode Mode
+	// Volume, if not empty, names a directory in the root that is durable as soon as it is created. It stands for a
+	// directory that an operator would provide, so that no program is blamed for not syncing its name.
+	Volume string
 }
 
 // Disk is one machine's disk. Use New.
 type Disk struct {
 	mode     Mode
+	volume   string
 	capacity int64
 	used     int64 // bytes of blocks in files, also removed ones that are still open
 	stream   random.Stream
@@ -89,6 +93,7 @@ type entry struct {
 // New returns an empty disk.
 func New(o Options) *Disk {
 	d := &Disk{mode: o.Mode, capacity: o.Capacity, stream: o.Stream, nodes: map[Inode]*node{}, epoch: 1}
+	d.volume = o.Volume
 	root := d.create(defaultDirectory, 0)
 	root.now = []place{{parent: Root}}
 	root.durable = root.now
@@ -150,6 +155,10 @@ func (d *Disk) add(n *node, f found, now int64) *node {
 	at := place{f.parent.number, f.name}
 	d.enter(n, at, now)
 	d.reportEntry(n, at, EventCreated, 0)
+	if n.directory && at == (place{Root, d.volume}) {
+		d.completeNames(len(d.flushes)) // they would undo the name
+		d.syncOwnNames(nil, n)
+	}
 	return n
 }
 

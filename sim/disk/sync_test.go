@@ -276,3 +276,22 @@ func TestRandomSyncsThatTakeTime(t *testing.T) {
 		}
 	}
 }
+
+func TestAVolumeIsDurableOnceItIsCreated(t *testing.T) {
+	for _, mode := range []disk.Mode{disk.Ext4, disk.Strict} {
+		d := disk.New(disk.Options{Mode: mode, Volume: "data"})
+		require.Equal(t, disk.OK, d.Mkdir(disk.Root, "/early", 0))
+		earlier, _ := d.BeginSync(disk.Root)
+		for _, path := range []string{"/other", "/data", "/data/data"} {
+			require.Equal(t, disk.OK, d.Mkdir(disk.Root, path, 0))
+		}
+		require.Equal(t, disk.OK, d.EndSync(earlier))
+		d.Crash(disk.LoseTail, nil)
+		for path, want := range map[string]disk.Errno{
+			"/data": disk.OK, "/data/data": disk.ENOENT, "/other": disk.ENOENT,
+		} {
+			_, errno := d.StatPath(disk.Root, path, true)
+			require.Equal(t, want, errno, "%s on %s", path, mode)
+		}
+	}
+}

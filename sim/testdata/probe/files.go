@@ -39,9 +39,9 @@ func journal(args []string) error {
 
 // unsaved leaves a file whose end is not synced, and says what it found at the start.
 func unsaved([]string) error {
-	content, err := os.ReadFile("/data/log")
+	content, err := os.ReadFile("/data")
 	fmt.Printf("found %q %v\n", content, err)
-	f, err := os.OpenFile("/data/log", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
+	f, err := os.OpenFile("/data", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
