@@ -244,7 +244,7 @@ type checkpoint struct {
 	Names     map[string]string `json:"names"`
 	Serving   map[string]string `json:"serving"`
 	Leader    string            `json:"leader"`
-	Removing  string            `json:"removing,omitempty"`
+	Removals  []string          `json:"removals,omitempty"`
 	Term      float64           `json:"term"`
 	Suffering []Injection       `json:"suffering"`
 	Flapping  []flapping        `json:"flapping"`

@@ -92,7 +92,7 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 func (r *Recorder) keep(state *checkpoint) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	state.Names, state.Serving, state.Removing = r.roster.names, r.roster.serving, r.roster.removing
+	state.Names, state.Serving, state.Removals = r.roster.names, r.roster.serving, r.roster.removals
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
 	state.Taken = r.output.(*fileOutput).lineCounts()
 	state.Clients, state.DataLoss.Exits = r.clients, r.roster.afterDataLoss
@@ -108,7 +108,7 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.roster.serving, state.Serving)
 	maps.Copy(r.clients, state.Clients)
 	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
-	r.roster.afterDataLoss, r.roster.removing = state.DataLoss.Exits, state.Removing
+	r.roster.afterDataLoss, r.roster.removals = state.DataLoss.Exits, state.Removals
 	r.recorded = state.Taken.History - 1 // the header
 	return r.output.(*fileOutput).resume(state.Taken, past)
 }

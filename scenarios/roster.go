@@ -34,8 +34,8 @@ type roster struct {
 	term   float64
 	// inForce holds the faults not yet undone, oldest first.
 	inForce []Injection
-	// removing is the node that a client has last asked to remove, or "".
-	removing string
+	// removals holds the node of each request for a removal that was not refused. Clones share it.
+	removals []string
 	// afterDataLoss becomes checker.DataLoss.Exits.
 	afterDataLoss []checker.Exit
 }
@@ -120,7 +120,10 @@ func (c *roster) logged(event run.NodeEvent) {
 // recorded updates the roster from a record of the history.
 func (c *roster) recorded(r model.Record) {
 	if r.Phase == model.Invoke && r.Call == model.RemoveMember {
-		c.removing = r.Node
+		c.removals = append(slices.Clip(c.removals), r.Node)
+	}
+	if r.Phase == model.Fail && r.Call == model.RemoveMember && len(c.removals) > 0 {
+		c.removals = c.removals[:len(c.removals)-1] // there is one such request at a time
 	}
 	if r.Phase == model.OK && (r.Call == model.Register || r.Call == model.Heartbeat) && r.Node != "" {
 		c.serving[r.Client] = r.Node
@@ -161,10 +164,10 @@ func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	return true
 }
 
-// excuseRemoved reports whether a client has asked to remove a node that has exited without a crash. If so, it records
+// excuseRemoved reports whether a client may have removed a node that has exited without a crash. If so, it records
 // the node as killed.
 func (c *roster) excuseRemoved(node string, at time.Duration, reason string) bool {
-	if node != c.removing || (checker.Exit{Reason: reason}).Crashed() {
+	if !slices.Contains(c.removals, node) || (checker.Exit{Reason: reason}).Crashed() {
 		return false
 	}
 	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
