@@ -4,9 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"time"
 
 	"muster/internal/engine/words"
 	"muster/model/run"
@@ -22,13 +20,7 @@ func asserted(_ context.Context, in Input) Verdict {
 		return verdict.undecided(CauseUnsupported,
 			"no simulated program has the assertions of the Antithesis SDK switched on")
 	}
-	excuses := newExcuses(in, "failed assertion", excuse[run.Assertion]{
-		FailedDiskCall, "it reports a failed disk call while that disk is faulty, or discards a log with bit rot",
-		func(a run.Assertion) bool {
-			return diskCall.MatchString(a.Message) && diskFails(in.Plan, a.Machine, a.T) ||
-				discardsLog(in.Plan, a)
-		},
-	})
+	excuses := newExcuses(in, "failed assertion", failedDiskCall(in.Plan))
 	excuses.subject = "An assertion"
 	var failed []run.Assertion
 	reached := map[string]bool{}
@@ -72,33 +64,4 @@ func assertedByDefault(in Input, expected map[Property]Outcome) Outcome {
 		return ""
 	}
 	return Holds
-}
-
-// diskCall matches the messages with which nats-server asserts that no call to its disk fails.
-var diskCall = regexp.MustCompile(` encountered (read|write|flush|sync) error$| flush failed$`)
-
-// discardsLog reports whether an assertion is that of a nats-server which gives up its log after bit rot on its own
-// disk. It then fetches the entries from its peers.
-func discardsLog(plan run.Plan, a run.Assertion) bool {
-	return a.Message == "WAL truncate lost commits" && slices.ContainsFunc(plan.Strikes, func(s run.Injection) bool {
-		return s.Kind == run.KindBitRot && s.Skipped == "" && s.At <= a.T && slices.Contains(s.Machines, a.Machine)
-	})
-}
-
-// diskFails reports whether a fault that makes disk calls fail is in force on a machine at a time.
-func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
-	for _, s := range plan.Strikes {
-		if s.Skipped != "" || s.At > at || !slices.Contains(s.Machines, machine) {
-			continue
-		}
-		switch fault := s.Kind.Fault(); {
-		case fault.Fells && fault.Stays:
-			return true
-		case fault.Fells && (s.Until == 0 || at <= s.Until):
-			fails = true
-		case s.Kind == run.KindDiskRepair && s.At < at: // the fault may continue on other machines
-			fails = false
-		}
-	}
-	return fails
 }

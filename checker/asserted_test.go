@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -8,7 +9,23 @@ import (
 	"muster/model/run"
 )
 
-const writeError = "Filestore encountered write error"
+const (
+	writeError = "Filestore encountered write error"
+	truncated  = "WAL truncate lost commits"
+)
+
+// natsAssertions holds the files and details of some assertions of nats-server v2.15.2.
+var natsAssertions = map[string][2]string{
+	writeError: {"filestore.go", `{"name":"s","err":"input/output error","stack":""}`},
+	truncated:  {"raft.go", `{"n.group":"g","term":0,"index":0,"commit":9,"applied":9}`},
+
+	"Filestore encountered read error": {"filestore.go", `{"name":"s","err":{},"stack":""}`},
+	"Stream encountered write error":   {"stream.go", `{"account":"a","stream":"s","err":"e"}`},
+	"Stream snapshot flush failed":     {"jetstream_cluster.go", `{"account":"a","stream":"s","group":"g","err":"e"}`},
+	"Reset clustered state":            {"jetstream_cluster.go", `{"account":"a","stream":"s","err":"e"}`},
+
+	"Truncate to earlier entry would lose commits": {"raft.go", `{"n.commit":9,"ae.pindex":3,"ae.commit":9}`},
+}
 
 // asserting returns a sketch whose server has its assertions switched on.
 func asserting() *sketch {
@@ -19,9 +36,10 @@ func asserting() *sketch {
 
 // fails adds a failed assertion on n1.
 func (s *sketch) fails(t float64, message string) *sketch {
+	known := cmp.Or(natsAssertions[message], [2]string{"raft.go", `{"index":7}`})
 	s.in.Assertions = append(s.in.Assertions, run.Assertion{
-		T: at(t), Machine: "n1", Kind: "Unreachable", Message: message, Failed: true, File: "server/raft.go",
-		Line: int(t), Details: `{"index":7}`,
+		T: at(t), Machine: "n1", Kind: "Unreachable", Message: message, Failed: true, File: "server/" + known[0],
+		Line: int(t), Details: known[1],
 	})
 	return s
 }
@@ -32,7 +50,7 @@ func TestAsserted(t *testing.T) {
 	faulty := func(kind run.Kind, until float64) *sketch {
 		return asserting().tolerating(FailedDiskCall).fault(kind, 10, until)
 	}
-	const truncated = "WAL truncate lost commits"
+	rotten := func(message string) *sketch { return faulty(run.KindBitRot, 10).fails(30, message) }
 	const excused = "1 failed assertion excused: failed-disk-call"
 	checkExamples(t, Asserted, []example{
 		{"no SDK", persistentSketch(), Undecided, "Antithesis SDK"},
@@ -47,6 +65,12 @@ func TestAsserted(t *testing.T) {
 			fails(30, "Filestore encountered read error"), Holds, excused},
 		{"a damaged log is discarded", faulty(run.KindBitRot, 10).fails(30, truncated), Holds, excused},
 		{"an intact one is", faulty(run.KindBitRot, 10).on("n2").fails(30, truncated), Violated, truncated},
+		{"a leader asks for it", rotten("Truncate to earlier entry would lose commits"), Violated, "Truncate"},
+		{"a stream cannot write", rotten("Stream encountered write error"), Holds, excused},
+		{"a snapshot fails", rotten("Stream snapshot flush failed"), Holds, excused},
+		{"a stream is reset", rotten("Reset clustered state"), Violated, "Reset"},
+		{"only the message has an error", rotten("Cache encountered write error"), Violated, "Cache"},
+		{"a wiped disk works", faulty(run.KindWipeDisk, 20).fails(30, writeError), Violated, writeError},
 		{"before the fault", faulty(run.KindDiskErrors, 20).fails(9, writeError), Violated, writeError},
 		{"after the fault", faulty(run.KindDiskErrors, 20).fails(21, writeError), Violated, writeError},
 		{"only this disk is repaired", faulty(run.KindDiskErrors, 0).on("n1", "n2").

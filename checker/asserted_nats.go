@@ -1,0 +1,61 @@
+package checker
+
+import (
+	"encoding/json"
+	"path"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// failedDiskCall is the rule of FailedDiskCall.
+func failedDiskCall(plan run.Plan) excuse[run.Assertion] {
+	when := "it reports a failed disk call while that disk is faulty, or discards a log with bit rot"
+	return excuse[run.Assertion]{FailedDiskCall, when, func(a run.Assertion) bool {
+		var details natsDetails
+		if json.Unmarshal([]byte(a.Details), &details) != nil {
+			return false
+		}
+		return details.reportsDiskError(a.File) && diskFails(plan, a.Machine, a.T) ||
+			details.Index < details.Commit && hasBitRot(plan, a.Machine, a.T)
+	}}
+}
+
+// natsDetails holds the details by which nats-server's assertions about its disk differ from its others.
+type natsDetails struct {
+	Err                     any
+	Stream, Group, Consumer string
+	// Index is where a Raft log is truncated, and Commit is its commit index.
+	Index, Commit uint64
+}
+
+// reportsDiskError reports whether an assertion in a file is about a failed disk call. All that have an error are,
+// except the reset of a clustered stream. That is the only one in its file that names just a stream.
+func (d natsDetails) reportsDiskError(file string) bool {
+	resets := path.Base(file) == "jetstream_cluster.go" && d.Stream != "" && d.Group == "" && d.Consumer == ""
+	return d.Err != nil && !resets
+}
+
+// hasBitRot reports whether bits have flipped on a machine's disk by a time.
+func hasBitRot(plan run.Plan, machine string, at time.Duration) bool {
+	return slices.ContainsFunc(plan.Strikes, func(s run.Injection) bool {
+		return s.Kind == run.KindBitRot && s.Skipped == "" && s.At <= at && slices.Contains(s.Machines, machine)
+	})
+}
+
+// diskFails reports whether a fault that makes disk calls fail is in force on a machine at a time.
+func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
+	for _, s := range plan.Strikes {
+		if s.Skipped != "" || s.At > at || !slices.Contains(s.Machines, machine) {
+			continue
+		}
+		switch fault := s.Kind.Fault(); {
+		case fault.Fells && !fault.Stays && (s.Until == 0 || at <= s.Until):
+			fails = true
+		case s.Kind == run.KindDiskRepair && s.At < at: // the fault may continue on other machines
+			fails = false
+		}
+	}
+	return fails || hasBitRot(plan, machine, at)
+}
