@@ -17,6 +17,7 @@ type audit struct {
 // newAudit returns an audit that counts checks in a unit, and applies some more tolerances first.
 func newAudit(in Input, unit string, more ...excuse[view]) *audit {
 	g := groupsOf(in)
+	more = append(more, g.formerMember()...)
 	return &audit{Coverage{Unit: unit}, newExcuses(in, "instance", append(more,
 		excuse[view]{NeedsMajority, "its node does not reach a majority whose disks work", func(v view) bool {
 			return !g.from(v, func(e *epoch) nodeSet {

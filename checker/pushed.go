@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+	"time"
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
@@ -37,6 +38,7 @@ func pushes(_ context.Context, in Input) Verdict {
 		}
 	}
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
+	excused := newExcuses(in, "wrong list", m.formerMember()...)
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
 		observed, services := byService(slices.DeleteFunc(r.Observed(), view.Pushed))
@@ -76,9 +78,9 @@ func pushes(_ context.Context, in Input) Verdict {
 								if c.span.Length() <= limit {
 									continue
 								}
-								judged[s] = true
-								if c.shows[0] != c.shows[1] && !wrong[s] {
-									wrong[s], c.id = true, id
+								judged[s], c.id = true, id
+								if c.shows[0] != c.shows[1] && !wrong[s] && !m.excusePush(excused, s, c, limit) {
+									wrong[s] = true
 									verdict.Evidence = append(verdict.Evidence, c.evidence())
 								}
 							}
@@ -102,7 +104,20 @@ func pushes(_ context.Context, in Input) Verdict {
 		verdict = verdict.holds("%s of %d lasted long enough to check, and matched the nodes' list",
 			words.Counted(len(judged), "subscription"), len(all))
 	}
-	return coverage.addTo(verdict)
+	return coverage.addTo(excused.addTo(verdict))
+}
+
+// excusePush reports whether a subscriber's difference exceeds the limit only because of FormerMember, and then counts
+// it.
+func (g *groups) excusePush(excused *excuses[view], s *subscription, d difference, limit time.Duration) bool {
+	tooLong := func(rest span) bool { return rest.Length() > limit }
+	if !excused.grants(FormerMember) || slices.ContainsFunc(d.span.Without(g.departures(s.client)), tooLong) {
+		return false
+	}
+	if of := (excusedCase{FormerMember, d.id, s.client, int64(d.span.From)}); !excused.seen[of] { // in another aspect
+		excused.count(of, d.evidence())
+	}
+	return true
 }
 
 // term is the part of a subscription in which the same nodes served it. outside is the rest of its time.

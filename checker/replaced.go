@@ -1,6 +1,8 @@
 package checker
 
 import (
+	"slices"
+
 	"muster/internal/engine/facts"
 	"muster/model"
 )
@@ -40,11 +42,23 @@ func (p *presence) replaced(v view, id instanceID) bool {
 		p.always(lately, func(e *epoch) bool { return e.settled[via] == e.reach[via] }) {
 		return false
 	}
+	overwrites := func(a action) bool {
+		return !p.usesConnection(a.Client) && p.mayMiss(a, registered)
+	}
 	for other, actions := range p.actions {
 		if other.Service != id.Service && other.Key.IP == id.Key.IP && other.Key.Port == id.Key.Port &&
-			facts.Sent(actions, v.Answered) > facts.Sent(actions, registered.Invoked) {
+			slices.ContainsFunc(actions[facts.Sent(actions, registered.Invoked):facts.Sent(actions, v.Answered)],
+				overwrites) {
 			return true
 		}
 	}
 	return false
+}
+
+// mayMiss reports whether an action may have reached a node that a fault has kept from learning of an earlier write.
+func (g *groups) mayMiss(a, write action) bool {
+	at := max(a.Invoked, write.Returned+g.bounds.Sync+1)
+	return slices.ContainsFunc(g.named(g.holders(a)), func(node string) bool {
+		return !g.shows(view{Node: node, Asked: at, Answered: at}, write, true)
+	})
 }

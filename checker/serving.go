@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 )
 
@@ -43,11 +44,32 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 	if node, known := g.numbers[push.Sender]; known && g.usesConnection(push.Client) && !e.calm {
 		return setOf(node).intersection(served)
 	}
-	// Former members count until they are gone, because the subscriber may have polled only those.
-	if e.calm || !e.scrambled && served.union(e.gone).size() == len(g.nodes) {
+	if e.calm || !e.scrambled && served.contains(e.members.minus(e.gone)) {
 		return e.running
 	}
 	return nodeSet{}
+}
+
+// departures returns the periods in which a client may poll only a node that has left the cluster: while that node
+// runs, and until the client has had time to notice its end. A client with a connection has none.
+func (g *groups) departures(client string) []span {
+	if g.usesConnection(client) {
+		return nil
+	}
+	return g.periods(g.hasFormerMember)
+}
+
+func (g *groups) hasFormerMember(e *epoch) bool { return e.members.union(e.gone).size() < len(g.nodes) }
+
+// formerMember returns the rule of FormerMember, or none if no member leaves.
+func (g *groups) formerMember() []excuse[view] {
+	if len(g.periods(g.hasFormerMember)) == 0 {
+		return nil
+	}
+	when := "its subscriber may have polled only a node that has left the cluster"
+	return []excuse[view]{{FormerMember, when, func(v view) bool {
+		return v.Pushed() && facts.Within(g.departures(v.Client), v.Asked, v.Answered)
+	}}}
 }
 
 // terms returns the periods in which a subscription is served and a condition holds, by the nodes that serve it.

@@ -32,6 +32,9 @@ const (
 	// StaleConnection: an instance belongs to a connection, and cannot be deregistered over another. It affects
 	// NoGhost, Expiry, Spread, Converged and AsWritten.
 	StaleConnection Tolerance = "stale-connection"
+	// FormerMember: only the nodes that a subscriber has polled push to it over UDP, and a node that leaves the cluster
+	// does not hand its subscribers over. It affects Pushed, and subscribers' lists in the properties of lists.
+	FormerMember Tolerance = "former-member"
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
 	// properties of ephemeral instances, except Expiry and Spread.
 	WallClock Tolerance = "wall-clock"
@@ -57,7 +60,7 @@ const (
 // Tolerances returns all tolerances, in the order in which verdicts list them.
 func Tolerances() []Tolerance {
 	return []Tolerance{
-		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, WallClock,
+		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember, WallClock,
 		ProtectThreshold, NeedsMajority, SlowFailover, GoroutineLeak, FailedDiskCall, ExitAfterDataLoss,
 	}
 }
@@ -75,7 +78,7 @@ type Excuse struct {
 	Tolerance Tolerance `json:"tolerance"`
 	// Count is the number of deregistrations, for NoGhost and Spread, of goroutines, for Unblocked, or else of
 	// instances. Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions,
-	// and for Running, exits.
+	// for Running exits, and for Pushed wrong lists.
 	Count int `json:"count"`
 	Lists int `json:"lists"`
 	// First is the earliest excused list, or the first excused goroutine.
@@ -99,7 +102,8 @@ type excuses[W any] struct {
 	seen          map[excusedCase]bool
 }
 
-// excusedCase identifies what Excuse.Count counts. client and op are set for a deregistration.
+// excusedCase identifies what Excuse.Count counts. client and op identify a deregistration, or a subscriber
+// and the time of its wrong list.
 type excusedCase struct {
 	tolerance Tolerance
 	id        instanceID

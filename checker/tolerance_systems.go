@@ -110,6 +110,7 @@ func listTolerances(r run.Run) []Tolerance {
 	}
 	switch name {
 	case ownNode:
+		distro = append(distro, FormerMember)                         // muster changes the members of no other registry
 		if r.Profile == "nacos2" && r.Options[run.OptionNode] == "" { // it protects only services that have a threshold
 			return slices.DeleteFunc(distro, func(t Tolerance) bool { return t == ProtectThreshold })
 		}

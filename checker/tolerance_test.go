@@ -64,6 +64,26 @@ func vanished(killed float64, machines ...string) *sketch {
 		fault(run.KindKill, killed, killed+0.5).on(machines...).allObserve(34, 35)
 }
 
+// pushedAfterRemoval has n3 removed at 15 s. The others list a second instance from 20 s on.
+func pushedAfterRemoval(when float64) *sketch {
+	return ephemeralSketch(90).allObserve(0, 15, subject).step(run.KindRemoveNode, 15, "n3").
+		observes("n1", 20, 90, subject, bystander).observes("n2", 20, 90, subject, bystander).
+		announces(model.Subscribed, 5, "").pushed("s1", 5, subject).pushed("s1", when, subject, bystander)
+}
+
+func TestAFormerMemberExcusesOnlySubscribers(t *testing.T) {
+	removed := func() *sketch {
+		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 60).
+			step(run.KindRemoveNode, 15, "n3").allObserve(55, 60, subject).pushed("s1", 2, subject)
+	}
+	lacks := func() *sketch { return removed().pushed("s1", 25).pushed("s1", 30, subject) }
+	checkExamples(t, NoLoss, []example{
+		{"a subscriber", lacks(), Holds, "1 instance excused: former-member"},
+		{"without the tolerance", lacks().tolerating(), Violated, "s1 does not list"},
+		{"a member", removed().observes("n1", 25, 30), Violated, "n1 does not list"},
+	})
+}
+
 func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	changed := instance(1, "2")
 	tested := map[Tolerance]bool{}
@@ -89,6 +109,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{LostUpdate, AsWritten, provides(60, with(subject)).fault(run.KindIsolate, 10, 30).
 			registers("c1", changed, 20, 20.1).observes("n1", 55, 60, with(subject)), Undecided, "1 instance", 10},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
+		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
 		{WallClock, Kept, clockSet(run.KindClockJump).observes("n1", 45, 50), Holds, "1 instance", 10},
 		{ProtectThreshold, Expiry, ephemeralSketch(40).registers("c1", subject, 1, 1.1).allObserve(25, 30, subject),
 			Undecided, "1 instance", 30},
@@ -140,6 +161,7 @@ func TestTolerancesAreNarrow(t *testing.T) {
 		"a lost deregistration is no reason never to expire": {NoGhost,
 			leaving(90).fault(run.KindCrash, 13, 14).allObserve(80, 90, subject)},
 		"an earlier heartbeat had spread":    {Expiry, vanished(12, "n1")},
+		"the former member is long gone":     {Pushed, pushedAfterRemoval(39)},
 		"one node survived":                  {Expiry, vanished(12, "n1", "n2")},
 		"the other connection's node is up":  {Spread, reconnected("n1").movedTo("n2")},
 		"a majority has no excuse":           {NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)},
@@ -174,8 +196,8 @@ func TestExcusesDoNotChangeTheKindOfAViolation(t *testing.T) {
 func TestTolerancesOfSystems(t *testing.T) {
 	type options = map[string]string
 	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
-	own := slices.Clip(append(distro, LostUpdate))
-	nacos := slices.Concat(own, []Tolerance{LateHeartbeat, WallClock})
+	own := slices.Clip(append(distro, LostUpdate, FormerMember))
+	nacos := slices.Concat(distro, []Tolerance{LostUpdate, LateHeartbeat, WallClock})
 	quorum := []Tolerance{NeedsMajority}
 	live := func(name, version string) run.Run {
 		return run.Run{Options: options{"node": name + "@" + version}, Versions: options{name: version}}
@@ -184,10 +206,11 @@ func TestTolerancesOfSystems(t *testing.T) {
 		run  run.Run
 		want []Tolerance
 	}{
-		"muster's node":  {run.Run{}, own},
-		"as nacos2":      {run.Run{Profile: "nacos2"}, []Tolerance{UnreplicatedWrite, MemoryOnly, LostUpdate}},
+		"muster's node": {run.Run{}, own},
+		"as nacos2": {run.Run{Profile: "nacos2"},
+			[]Tolerance{UnreplicatedWrite, MemoryOnly, LostUpdate, FormerMember}},
 		"as nacos1":      {run.Run{Profile: "nacos1"}, append(own, LateUpdate)},
-		"over gRPC":      {run.Run{Protocol: "grpc"}, append(distro, StaleConnection)},
+		"over gRPC":      {run.Run{Protocol: "grpc"}, append(distro, StaleConnection, FormerMember)},
 		"--node":         {run.Run{Options: options{"node": "example.org/registry@v1"}}, own},
 		"Nacos 2":        {live("nacos", "2.5.1"), nacos},
 		"Nacos 1":        {live("nacos", "1.4.8"), append(nacos, LateUpdate)},

@@ -120,19 +120,39 @@ const copyAge = 3 * time.Minute
 func (g *groups) keepsCopy(v view, actions []action) bool {
 	start, _ := g.timersStart(v)
 	last := lastSign(actions, v.Answered)
-	return last != nil && v.Asked < max(start, last.Returned)+copyAge+g.bounds.ExpirySlack &&
-		g.strandedIn(v, slices.DeleteFunc(slices.Clone(actions[:facts.Sent(actions, v.Answered)]), func(a action) bool {
-			// A restarted node may have loaded a peer's copy of its own former connection.
-			return a.Node == v.Node && !g.restarted(a.Node, span{From: a.Invoked, To: v.Answered})
-		}))
+	if last == nil || v.Asked >= max(start, last.Returned)+copyAge+g.bounds.ExpirySlack {
+		return false
+	}
+	bounds := g.boundsFor(actions)
+	faults := g.periods(func(e *epoch) bool { return !e.calm || e.running != e.members })
+	for _, whole := range (span{From: last.Returned, To: v.Asked}).Without(faults) {
+		if whole.Length() > bounds.RemovedAfter+bounds.ExpirySlack { // all nodes had to remove it then
+			return false
+		}
+	}
+	copied := slices.DeleteFunc(slices.Clone(actions[:facts.Sent(actions, v.Answered)]), func(a action) bool {
+		// A restarted node may have loaded a peer's copy of its own former connection.
+		return a.Node == v.Node && !g.restarted(a.Node, span{From: a.Invoked, To: v.Answered})
+	})
+	_, cutOff := g.connectionNodes(v, copied)
+	return cutOff
 }
 
 // strandedIn reports whether a view may show a registration among some actions that is tied to a connection which its
-// node cannot account for. That node is out of touch with the view's node or with clients, or was so until lately. Or
-// it has restarted, and the silence of another member keeps its peers from concluding that no node has the connection.
+// node cannot account for, because that node is out of touch with the view's node or with clients.
 func (g *groups) strandedIn(v view, actions []action) bool {
+	nodes, cutOff := g.connectionNodes(v, actions)
+	return cutOff || !g.always(v.During(), func(e *epoch) bool {
+		return !slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.contains(nodes) })
+	})
+}
+
+// connectionNodes returns the nodes whose connections may still have a registration among some actions, as far as the
+// view's node can know. cutOff is set if one is out of touch with the view's node, or was so until lately. It is also
+// set if one has restarted, and a silent member keeps its peers from concluding that no node has the connection.
+func (g *groups) connectionNodes(v view, actions []action) (nodes nodeSet, cutOff bool) {
 	if g.load.Mixed() && len(actions) > 0 && !g.usesConnection(actions[0].Client) {
-		return false
+		return nodes, false
 	}
 	origins := g.origins(v)
 	reached := func(a action) bool { // a sync that needs no second attempt takes at most half of Sync
@@ -157,14 +177,14 @@ func (g *groups) strandedIn(v view, actions []action) bool {
 		restarted := g.restarted(name, span{From: since, To: v.Answered})
 		inTouch := func(e *epoch) bool {
 			return e.settled[node].contains(origins.union(setOf(node))) && e.settled[node] == e.reach[node] &&
-				(!restarted || e.reach[node] == e.members) &&
-				!slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.has(node) })
+				(!restarted || e.reach[node] == e.members)
 		}
-		if known && !g.always(v.During(), inTouch) {
-			return true
+		if known {
+			nodes.set(node, true)
+			cutOff = cutOff || !g.always(v.During(), inTouch)
 		}
 	}
-	return false
+	return nodes, cutOff
 }
 
 // restarted reports whether a node has started during a period.

@@ -35,7 +35,15 @@ func TestOnlyACutOffNodeMayKeepASilentConnection(t *testing.T) {
 		return under(secondOverGRPC, ephemeralSketch(340)).registers(client, subject, 1, 1.1).
 			fault(run.KindIsolate, 10, 260).observes(node, from, from+3, subject).allObserve(330, 340)
 	}
+	silent := func() *sketch {
+		s := under(secondOverGRPC, ephemeralSketch(340)).registers("c2", subject, 1, 1.1)
+		s.in.Run.Machines = []run.Machine{{Name: "clients", Role: "workload"}}
+		return s.observes("n3", 150, 153, subject).allObserve(330, 340)
+	}
 	checkExamples(t, NoGhost, []example{
+		{"it had expired before", silent().fault(run.KindIsolate, 40, 260), Violated, "last registration"},
+		{"only clients are cut off", silent().onLinks(run.KindCut, 10, 260, "clients", "n1"), Violated,
+			"last registration"},
 		{"a copy", lists("c2", "n3", 100), Holds, "excused: stale-connection"},
 		{"for too long", lists("c2", "n3", 250), Violated, "last registration"},
 		{"at its own node", lists("c2", "n1", 100), Violated, "last registration"},
@@ -73,6 +81,7 @@ func TestATransferOfTheLeadershipExcusesOnlyItsElection(t *testing.T) {
 }
 
 func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
+	isolatesN3 := func(s *run.Injection) { s.Links = map[string][]string{"n3": {"n1", "n2"}} }
 	missing := func(other model.Instance, from float64) *sketch {
 		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(100)).fault(run.KindIsolate, 5, 50).
 			registers("c1", subject, 35, 35.1).heartbeats("c1", subject, 40, 100)
@@ -84,6 +93,7 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		{"after the heal", missing(subject, 52), Holds, "excused: lost-update"},
 		{"before the heal", missing(subject, 46), Violated, "does not list"},
 		{"after the recovery", missing(subject, 80), Violated, "does not list"},
+		{"the other node knew of it", missing(subject, 52).with(isolatesN3), Violated, "does not list"},
 		{"another address", missing(bystander, 52), Violated, "does not list"},
 	})
 }

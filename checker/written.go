@@ -29,7 +29,7 @@ func asWritten(_ context.Context, in Input) Verdict {
 		words.Bound(in.Bounds.Sync), whileOwed(in.Bounds))}
 	m, audit := in.registry(), newAudit(in, "list", wallClock(in))
 	excused := newExcuses(in, "instance", excuse[instanceInView]{
-		LostUpdate, "it shows the values from before a registration whose replication a fault prevented",
+		LostUpdate, "it shows the state from before a registration whose replication a fault prevented",
 		func(at instanceInView) bool {
 			return !(m.load.Mixed() && m.usesConnection(at.actions[0].Client)) && m.explainedByLoss(at) ||
 				at.ephemeral && m.replaced(at.view, at.id)

@@ -17,7 +17,7 @@ import (
 
 func TestDriveRecordsTolerances(t *testing.T) {
 	for want, named := range map[string][]checker.Tolerance{
-		"unreplicated-write, memory-only, late-update, lost-update, protect-threshold": nil,
+		"unreplicated-write, memory-only, late-update, lost-update, former-member, protect-threshold": nil,
 		"none":       {},
 		"wall-clock": {checker.WallClock},
 	} {
