@@ -38,6 +38,8 @@ type Figures struct {
 	Living int `json:"living_instances_count,omitempty"`
 	// MissedRate is nil unless the clients never reached the load's rate.
 	MissedRate *MissedRate `json:"missed_rate,omitempty"`
+	// Harm is nil in runs without lists of instances, and in those that older builds measured.
+	Harm *Harm `json:"harm,omitempty"`
 }
 
 // OperationFigures are the figures of one kind of operations.
@@ -117,7 +119,7 @@ type Figure struct {
 	// Name is stable and ends in the unit: "persistent_write_latency_p99_ms".
 	Name  string  `json:"name"`
 	Value float64 `json:"value"`
-	// Unit is "ms" or "operations".
+	// Unit is "ms", "operations" or "instance-seconds".
 	Unit          string `json:"unit"`
 	LowerIsBetter bool   `json:"lower_is_better"`
 }
@@ -130,7 +132,7 @@ func Measure(in Input) Figures {
 	operations := in.operations()
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
 	figures.Missing, figures.Living = missingOf(in)
-	figures.MissedRate = missedRate(in)
+	figures.MissedRate, figures.Harm = missedRate(in), harmOf(in)
 	all, _ := facts.Grouped(operations, func(o *model.Operation) Kind {
 		kind, _ := KindOf(o.Invoked)
 		return kind
@@ -166,13 +168,7 @@ func operationFigures(in Input, kind Kind, operations []*model.Operation) Operat
 			figures.Unknown++
 		}
 	}
-	if len(latencies) > 0 {
-		slices.Sort(latencies)
-		figures.Latency = &Latency{
-			P50: milliseconds(percentile(latencies, 50)), P95: milliseconds(percentile(latencies, 95)),
-			P99: milliseconds(percentile(latencies, 99)), Max: milliseconds(latencies[len(latencies)-1]),
-		}
-	}
+	figures.Latency = latencyOf(latencies)
 	byNode, _ := facts.Grouped(waited, nodeOf, strings.Compare)
 	for _, node := range nodes(in) {
 		if len(byNode[node]) > 0 {
@@ -182,6 +178,18 @@ func operationFigures(in Input, kind Kind, operations []*model.Operation) Operat
 		}
 	}
 	return figures
+}
+
+// latencyOf sorts and summarizes times. It returns nil if there are none.
+func latencyOf(times []time.Duration) *Latency {
+	if len(times) == 0 {
+		return nil
+	}
+	slices.Sort(times)
+	return &Latency{
+		P50: milliseconds(percentile(times, 50)), P95: milliseconds(percentile(times, 95)),
+		P99: milliseconds(percentile(times, 99)), Max: milliseconds(times[len(times)-1]),
+	}
 }
 
 // percentile returns the nearest-rank percentile of sorted values.
@@ -326,7 +334,7 @@ func (f Figures) Values() []Figure {
 	addTime("convergence", f.Convergence)
 	addTime("expiry_unhealthy_max", unhealthy)
 	addTime("expiry_removed_max", removed)
-	return values
+	return append(values, f.harmValues()...)
 }
 
 // larger returns the larger of two optional values.

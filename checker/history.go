@@ -66,6 +66,8 @@ func (a *wrongViews) add(v view, id instanceID, format string, arguments ...any)
 type historyIndex struct {
 	operations            []*model.Operation
 	ephemeral, persistent record
+	// probes are the writes of the failover probe, which are not among the operations.
+	probes []*model.Operation
 	// model caches registry.
 	model *registryModel
 	// converged caches convergedAt. 0 means not yet computed.
@@ -84,16 +86,21 @@ type historyIndex struct {
 func (in Input) indexed() Input {
 	if in.index == nil {
 		all := in.History.Operations()
-		operations := make([]*model.Operation, len(all))
+		operations := make([]*model.Operation, 0, len(all))
+		var probes []*model.Operation
 		for i := range all {
-			operations[i] = &all[i]
+			if all[i].Invoked.Call == model.ProbeWrite {
+				probes = append(probes, &all[i])
+			} else {
+				operations = append(operations, &all[i])
+			}
 		}
 		slices.SortStableFunc(operations, func(a, b *model.Operation) int {
 			return cmp.Compare(a.Invoked.T, b.Invoked.T)
 		})
 		index := &historyIndex{
 			operations: operations, ephemeral: recordOf(operations, true), persistent: recordOf(operations, false),
-			end: endOf(in), subscriptions: subscriptionsOf(in.History),
+			end: endOf(in), subscriptions: subscriptionsOf(in.History), probes: probes,
 		}
 		if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 			index.groups = groupsOf(in)

@@ -44,7 +44,7 @@ func scoped(_ context.Context, in Input) Verdict {
 		for _, name := range o.Completed.Names {
 			service := o.Invoked.Service
 			service.Name = name
-			if !m.services[service].writtenBy(o.Completed.T) {
+			if !m.services[service].writtenBy(o.Completed.T) && !in.probed(service, o.Completed.T) {
 				leaks.addOfService(viewOf(o), service, "lists the service %s, to which nobody had written", service)
 			}
 		}

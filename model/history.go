@@ -57,6 +57,8 @@ const (
 	// Observe lists a service at one fixed node, so that a checker can follow that node's view. It does not count
 	// towards unavailability or linearizability.
 	Observe Call = "observe"
+	// ProbeWrite registers a persistent instance of FailoverService. It is measured, but no property judges it.
+	ProbeWrite Call = "probe-write"
 
 	// ClientSilent (phase Event): from now on the client sends nothing, as if its process had died: no heartbeats, no
 	// deregister.
@@ -186,7 +188,7 @@ type Record struct {
 	T      time.Duration `json:"t,omitempty"`
 	Client string        `json:"client"`
 	// Op pairs an invocation with its completion. It is unique within a client and increases. A client's operations do
-	// not overlap, except for gRPC redos after a lost connection and the writes of a scripted client.
+	// not overlap, except for gRPC redos after a lost connection, the writes of a scripted client, and ProbeWrite.
 	Op int64 `json:"op,omitempty"`
 	// Repeats is the Op of the first attempt, if this invocation retries a write with an unknown outcome. It only
 	// informs the reader. A registry cannot relate the attempts and may apply the first long after it acknowledged the

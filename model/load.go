@@ -47,6 +47,9 @@ type Load struct {
 	BeatInterval time.Duration `json:"beat_interval_ns" key:"heartbeat_interval"`
 	// ObserveInterval is how often the observer of each node lists each service. 0: no observers.
 	ObserveInterval time.Duration `json:"observe_interval_ns"`
+	// FailoverProbe is the time between the writes of a probe that measures outages (see ProbeWrite). It writes to each
+	// node in turn, while the clients are active, and does not wait for answers. 0: no probe.
+	FailoverProbe time.Duration `json:"failover_probe_ns,omitempty"`
 	// WarmUp is how long after the start of the workload all clients wait before their first operation.
 	WarmUp time.Duration `json:"warm_up_ns"`
 	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Heartbeats and
@@ -93,6 +96,9 @@ type Load struct {
 	// Prefix starts every service name, so that two runs against one cluster do not collide.
 	Prefix string `json:"prefix,omitempty"`
 }
+
+// FailoverService is the service of the failover probe, after Load.Prefix. No other client uses it.
+const FailoverService = "failover-probe"
 
 // OnlyScripted reports whether all clients follow scripts, apart from the observers. Protocol then applies to none.
 func (l Load) OnlyScripted() bool {
@@ -166,6 +172,9 @@ func (l Load) Validate() error {
 	if l.Padding < 0 || l.Padding > maxPadding {
 		wrong.add("padding", "padding is %d; it must be 0 to %d", l.Padding, maxPadding)
 	}
+	if l.FailoverProbe != 0 && l.Store != "" {
+		wrong.add("failover_probe", "failover_probe is set, but store is %q; the probe needs a registry", l.Store)
+	}
 	if l.DirectReads && l.Store != Keys {
 		wrong.add("direct_reads", "direct_reads is set, but store is %q; it must be %q", l.Store, Keys)
 	}
@@ -215,6 +224,7 @@ func (l Load) Validate() error {
 	}{
 		{"observe_interval", l.ObserveInterval}, {"warm_up", l.WarmUp}, {"stop", l.Stop},
 		{"watch_for", l.WatchFor}, {"compact_interval", l.CompactInterval}, {"lockstep", l.Lockstep},
+		{"failover_probe", l.FailoverProbe},
 	} {
 		if span.time < 0 {
 			wrong.add(span.name, "%s_ns is %v; it must be 0 or more", span.name, span.time)

@@ -59,6 +59,7 @@ var limits = map[string]Limit{
 	"load.timeout":                 interval,
 	"load.heartbeat_interval":      interval,
 	"load.observe_interval":        interval,
+	"load.failover_probe":          interval,
 	"load.watch_for":               interval,
 	"load.compact_interval":        interval,
 	"load.scripted.number":         {Most: model.MaxClients},
@@ -206,6 +207,7 @@ func (s Scenario) tooManyCalls() []problem {
 		{"load.operations_per_second", l.OperationsPerSecond * times(busy, time.Second)},
 		{"load.heartbeat_interval", float64(l.EphemeralClients+variety.Providers) * times(running, l.BeatInterval)},
 		{"load.observe_interval", float64(s.Cluster.Nodes*observed) * times(running, l.ObserveInterval)},
+		{"load.failover_probe", times(busy, l.FailoverProbe)},
 	}
 	if variety.Shares() {
 		sources = append(sources, source{"load.variety.pace", times(busy, cmp.Or(variety.Pace, model.DefaultPace))})

@@ -21,6 +21,9 @@ type namespaceRemover interface {
 func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) error {
 	p.load.Namespace = namespace
 	services, removed := p.services("persistent", p.load.PersistentServices), map[string]bool{}
+	if p.load.FailoverProbe > 0 {
+		services = append(services, p.named(model.FailoverService))
+	}
 	for deadline := time.Now().Add(cleanRounds * cleanPause); ; {
 		err := p.cleanOnce(ctx, services, removed)
 		if err == nil {

@@ -157,6 +157,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	}
 	persistent = append(persistent, p.joinRivals(join)...)
 	p.joinAdministrators(join)
+	p.joinFailoverProbe(join)
 	if p.load.Variety.Shares() {
 		shared := p.shared()
 		shared.newActors(join)

@@ -124,6 +124,8 @@ var notes = map[string]note{
 	},
 	"load.observe_interval": {says: "How often an observer at each node lists each service. At 0 there are no " +
 		"observers, which most properties need."},
+	"load.failover_probe": {says: "The time between the persistent writes of a probe that measures outages. It " +
+		"writes to each node in turn, and does not wait for answers. At 0 there is no probe."},
 	"load.warm_up": {says: "How long clients wait before their first operation."},
 	"load.stop": {says: "When clients stop their operations; 0 means never. Heartbeats and observers continue. It " +
 		"must not be after `lasts`."},

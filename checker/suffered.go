@@ -1,0 +1,144 @@
+package checker
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"muster/internal/engine/facts"
+	"muster/model"
+)
+
+// Harm measures what clients suffered during a whole run. No fault or tolerance excuses any of it.
+type Harm struct {
+	// Missing, Unhealthy, Dead and Stale are the seconds for which an instance was wrong in a list, summed over
+	// instances, nodes and subscribers. A live instance was absent, or was listed as unhealthy; an ephemeral one was
+	// listed after its deregistration or expiry; a persistent one differed from its last acknowledged write.
+	Missing   float64 `json:"missing_instance_seconds"`
+	Unhealthy float64 `json:"unhealthy_instance_seconds"`
+	Dead      float64 `json:"dead_instance_seconds"`
+	Stale     float64 `json:"stale_instance_seconds"`
+	// PushDelay is the time from an acknowledged write until a subscriber had it. It is nil without such writes.
+	PushDelay *Latency `json:"push_delay,omitempty"`
+	// Probe describes the writes of the failover probe. It is nil if the load has none.
+	Probe *OperationFigures `json:"failover_probe,omitempty"`
+}
+
+// harmOf returns nil if nobody listed instances or probed.
+func harmOf(in Input) *Harm {
+	if len(in.record(true).Views)+len(in.record(false).Views)+len(in.subscriptions())+len(in.index.probes) == 0 {
+		return nil
+	}
+	wrong := map[facts.Flaw]time.Duration{}
+	for _, l := range in.followed().Lapses {
+		wrong[l.Flaw.Class()] += l.Span.Length()
+	}
+	seconds := func(f facts.Flaw) float64 { return rounded(wrong[f].Seconds()) }
+	harm := &Harm{
+		Missing: seconds(facts.FlawMissing), Unhealthy: seconds(facts.FlawUnhealthy),
+		Dead: seconds(facts.FlawLingering), Stale: seconds(facts.FlawLost), PushDelay: latencyOf(pushDelays(in)),
+	}
+	if probes := in.index.probes; len(probes) > 0 {
+		harm.Probe = new(operationFigures(in, PersistentWrite, probes))
+	}
+	return harm
+}
+
+// probed reports whether the failover probe had written to a service by a moment.
+func (in Input) probed(service model.Service, by time.Duration) bool {
+	probes := in.indexed().index.probes
+	return len(probes) > 0 && probes[0].Invoked.Service == service && probes[0].Invoked.T <= by
+}
+
+// pushDelays returns how long each subscriber waited for each acknowledged write that changed its list.
+func pushDelays(in Input) (delays []time.Duration) {
+	if len(in.subscriptions()) == 0 {
+		return nil
+	}
+	subscribers, _ := facts.Grouped(in.subscriptions(), func(s *subscription) model.Service { return s.service },
+		model.Service.Compare)
+	for _, ephemeral := range []bool{true, false} {
+		actions, ids := in.record(ephemeral).ByInstance()
+		for _, id := range ids {
+			writes := slices.DeleteFunc(actions[id], func(a action) bool { return a.Call == model.Heartbeat })
+			// An operator's update overrides later registrations, so their effect on a list is not known.
+			if at := slices.IndexFunc(writes, func(a action) bool { return a.Call == model.Update }); at >= 0 {
+				writes = writes[:at+1]
+			}
+			for _, s := range subscribers[id.Service] {
+				if s.ephemeral == ephemeral && s.filter.Includes(id.Key.Cluster) {
+					delays = append(delays, s.delaysOf(writes)...)
+				}
+			}
+		}
+	}
+	return delays
+}
+
+// delaysOf returns how long the subscriber waited for the writes of one instance. The wait for a write that never
+// arrives ends with the next write, or with the subscription. Concurrent writes have no known result, and are left out.
+func (s *subscription) delaysOf(writes []action) (delays []time.Duration) {
+	for i := facts.Sent(writes, s.span.From); i < len(writes) && writes[i].Invoked < s.span.To; i++ {
+		write, end := &writes[i], s.span.To
+		if i+1 < len(writes) {
+			end = min(end, writes[i+1].Invoked)
+		}
+		if write.Call == model.Update || write.Effective() >= end || i > 0 && writes[i-1].Effective() > write.Invoked {
+			continue
+		}
+		shows := func(push int) bool {
+			listed, ok := s.pushes[push].Find(write.ID.Key)
+			if !ok {
+				return leaves(write, nil)
+			}
+			listed.Ephemeral = false // leaves is about persistent instances
+			return leaves(write, &listed)
+		}
+		next := sort.Search(len(s.pushes), func(i int) bool { return s.pushes[i].Answered > write.Invoked })
+		if next > 0 && shows(next-1) {
+			continue
+		}
+		for ; next < len(s.pushes) && s.pushes[next].Answered < end; next++ {
+			if shows(next) {
+				end = s.pushes[next].Answered
+			}
+		}
+		delays = append(delays, max(0, end-write.Returned))
+	}
+	return delays
+}
+
+// harmValues returns the part of Values that needs Harm.
+func (f Figures) harmValues() (values []Figure) {
+	h := f.Harm
+	if h == nil {
+		return nil
+	}
+	add := func(name string, value float64, unit string) {
+		values = append(values, Figure{name, value, unit, true})
+	}
+	addNodes := func(name string, nodes []NodeUnavailability) {
+		total := 0.0 // a sum, because the seed decides which node a fault hits
+		for _, node := range nodes {
+			total += node.Total
+		}
+		add(name, rounded(total), "ms")
+	}
+	add("missing_instance_seconds", h.Missing, "instance-seconds")
+	add("unhealthy_instance_seconds", h.Unhealthy, "instance-seconds")
+	add("dead_instance_seconds", h.Dead, "instance-seconds")
+	add("stale_instance_seconds", h.Stale, "instance-seconds")
+	if h.PushDelay != nil {
+		add("push_delay_p50_ms", h.PushDelay.P50, "ms")
+		add("push_delay_max_ms", h.PushDelay.Max, "ms")
+	}
+	if h.Probe != nil {
+		add("probe_outage_longest_ms", h.Probe.Unavailable.Longest, "ms")
+		addNodes("probe_outage_nodes_ms", h.Probe.NodesUnavailable)
+	}
+	addNodes("silent_nodes_ms", f.Silent)
+	for _, o := range f.Operations {
+		addNodes(string(o.Kind)+"_unavailable_nodes_ms", o.NodesUnavailable)
+	}
+	return values
+}
