@@ -30,7 +30,10 @@ var importRules = map[string][]string{
 		"model", story, engine + "/facts", engine + "/linearizability", engine + "/minimize", engine + "/records",
 		engine + "/verdict", engine + "/words",
 	},
-	"reports":   {"model", "checker", story, engine + "/records", engine + "/signature", engine + "/words"},
+	"reports": {
+		"model", "checker", story, engine + "/records", engine + "/regression", engine + "/signature",
+		engine + "/words",
+	},
 	"scenarios": {"model", "checker", "sim", "registries", engine, host},
 	"cmd": {
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",

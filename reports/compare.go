@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/engine/regression"
 )
 
 // CompareOptions set the thresholds of a comparison. Zero values mean the defaults.
@@ -26,10 +27,10 @@ type CompareOptions struct {
 }
 
 // RelevantSteps are the smallest changes that matter by default, by the units of checker.Figure.
-var RelevantSteps = map[string]float64{"ms": 0.1, "operations": 5}
+var RelevantSteps = map[string]float64{"ms": 0.1, "operations": 5, "instance-seconds": 0.5}
 
 func (o CompareOptions) withDefaults() CompareOptions {
-	o.FalseAlarm, o.RelevantShare = cmp.Or(o.FalseAlarm, 0.01), cmp.Or(o.RelevantShare, 0.10)
+	o.FalseAlarm, o.RelevantShare = cmp.Or(o.FalseAlarm, regression.FalseAlarm), cmp.Or(o.RelevantShare, 0.10)
 	if o.Relevant == nil {
 		o.Relevant = RelevantSteps
 	}
@@ -81,7 +82,7 @@ type FigureTendency struct {
 	Judgement Judgement
 	Because   string
 
-	ranks tendency
+	ranks regression.Tendency
 }
 
 // Comparison is the result of Compare.
@@ -97,7 +98,13 @@ type Comparison struct {
 	// OnlyBaseline and OnlyCurrent count the scenarios that one side lacks. Disjoint is set if the sides share none.
 	OnlyBaseline, OnlyCurrent int
 	Disjoint                  bool
+
+	size regression.Size
+	// sides has the sets behind each Scenario of Verdicts and Figures.
+	sides map[string]comparedSets
 }
+
+type comparedSets struct{ before, now ScenarioSet }
 
 // Compare compares two sets of runs.
 //
@@ -114,7 +121,7 @@ type Comparison struct {
 //
 // Seeds are not paired, because a changed program draws different random numbers from the same seed.
 func Compare(baseline, current Set, options CompareOptions) (Comparison, error) {
-	comparison := Comparison{Options: options.withDefaults()}
+	comparison := Comparison{Options: options.withDefaults(), sides: map[string]comparedSets{}}
 	if len(baseline.Scenarios) == 0 {
 		return comparison, errors.New("the baseline has no runs to compare with")
 	}
@@ -132,6 +139,10 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 			comparison.notef("%s: the nodes differ: %s in the baseline, %s now",
 				before.plain().title(), before.nodesInWords(), now.nodesInWords())
 		}
+		comparison.sides[before.title()] = comparedSets{before, now}
+		comparison.size.Cases++
+		comparison.size.BaseRuns += len(before.Seeds)
+		comparison.size.ChangedRuns += len(now.Seeds)
 		comparison.compareSeeds(before, now)
 		comparison.compareVerdicts(before, now)
 		comparison.compareFigures(before, now)
@@ -145,6 +156,7 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 		}
 		if !ok {
 			comparison.OnlyCurrent++
+			comparison.sides[now.title()] = comparedSets{now: now}
 			comparison.notef("%s is new: the baseline does not have it, so its figures are not judged", now.title())
 			comparison.compareVerdicts(ScenarioSet{}, now)
 		}
@@ -207,7 +219,8 @@ func (c *Comparison) compareVerdicts(before, now ScenarioSet) {
 	for _, n := range now.Verdicts {
 		if !slices.ContainsFunc(before.Verdicts, func(v VerdictSet) bool { return v.Property == n.Property }) {
 			change := VerdictChange{
-				Scenario: now.title(), Baseline: VerdictSet{Property: n.Property}, Current: n, Judgement: New,
+				Scenario: cmp.Or(before.title(), now.title()), Baseline: VerdictSet{Property: n.Property}, Current: n,
+				Judgement: New,
 			}
 			if n.unexpected() > 0 {
 				change.Judgement = Failing
@@ -273,18 +286,24 @@ func (v VerdictSet) unexpected() int {
 
 // worst describes the worst outcome: "violated 2 times".
 func (v VerdictSet) worst(expected checker.Outcome) string {
+	one := v.worstOutcome(expected)
+	return fmt.Sprintf("%s %s", one.outcome, times(one.count))
+}
+
+// worstOutcome returns the worst unexpected outcome, or the zero value.
+func (v VerdictSet) worstOutcome(expected checker.Outcome) outcomeCount {
 	opposite := checker.Violated
 	if expected == checker.Violated {
 		opposite = checker.Holds
 	}
-	for _, look := range []checker.Outcome{opposite, checker.Undecided} {
+	for _, look := range []checker.Outcome{opposite, checker.Undecided, checker.Holds} {
 		for _, one := range v.outcomes() {
-			if one.outcome == look && one.count > 0 {
-				return fmt.Sprintf("%s %s", one.outcome, times(one.count))
+			if one.outcome == look && look != expected && one.count > 0 {
+				return one
 			}
 		}
 	}
-	return ""
+	return outcomeCount{}
 }
 
 // where lists the unexpected seeds: " (seeds 3, 8)".
@@ -319,4 +338,10 @@ func (f FigureSet) badness() []float64 {
 func (o CompareOptions) relevant(f FigureSet, before, now []float64) bool {
 	was, is := spreadOf(before).median, spreadOf(now).median
 	return math.Abs(is-was) >= max(o.RelevantShare*math.Abs(was), o.Relevant[f.Unit])
+}
+
+// spans reports whether the values of both sides lie so far apart that some division of them has a relevant change.
+func (o CompareOptions) spans(f FigureSet, pooled []float64) bool {
+	least, most := []float64{slices.Min(pooled)}, []float64{slices.Max(pooled)}
+	return o.relevant(f, least, most) || o.relevant(f, most, least)
 }

@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/engine/regression"
 )
 
 // question is a statistical test that awaits the correction for multiple tests.
 type question struct {
-	chance
+	regression.Chance
 	// relevant: the change is large enough to matter.
 	relevant bool
 	// baseline and current count the runs. They are 0 for a test across scenarios.
@@ -19,9 +20,11 @@ type question struct {
 	settle            func(judgement Judgement, because string)
 }
 
+const tooSmall = "the change is too small to matter"
+
 // judge decides all open changes together, as the correction for multiple tests requires.
 func (c *Comparison) judge() {
-	known := ranking{}
+	known := regression.Ranking{}
 	questions := append(c.verdictQuestions(known), c.figureQuestions(known)...)
 	c.Tendencies = c.tendencies()
 	for i := range c.Tendencies {
@@ -31,13 +34,13 @@ func (c *Comparison) judge() {
 	leastWorse, leastBetter := make([]float64, len(questions)), make([]float64, len(questions))
 	varying := 0
 	for i, q := range questions {
-		worse[i], better[i], leastWorse[i], leastBetter[i] = q.high, q.low, q.leastHigh, q.leastLow
-		if q.leastHigh < 1 {
+		worse[i], better[i], leastWorse[i], leastBetter[i] = q.High, q.Low, q.LeastHigh, q.LeastLow
+		if q.LeastHigh < 1 {
 			varying++
 		}
 	}
-	isWorse, canTell := significant(worse, leastWorse, c.Options.FalseAlarm)
-	isBetter, _ := significant(better, leastBetter, c.Options.FalseAlarm)
+	isWorse, canTell := regression.Significant(worse, leastWorse, c.Options.FalseAlarm)
+	isBetter, _ := regression.Significant(better, leastBetter, c.Options.FalseAlarm)
 	for i, q := range questions {
 		switch {
 		case isWorse[i] && q.relevant:
@@ -45,7 +48,7 @@ func (c *Comparison) judge() {
 		case isBetter[i] && q.relevant:
 			q.settle(Improved, fmt.Sprintf("p = %.2g", better[i]))
 		case !q.relevant:
-			q.settle(Unclear, "the change is too small to matter")
+			q.settle(Unclear, tooSmall)
 		default:
 			q.settle(Unclear, fmt.Sprintf("p = %.2g", min(worse[i], better[i])))
 			before, now := moreRuns(q.baseline, q.current, c.Options.FalseAlarm/float64(varying))
@@ -61,7 +64,7 @@ func (c *Comparison) judge() {
 // moreRuns returns how many more runs each side needs for the smallest possible p-value to reach probability. It grows
 // only the current side if that suffices, and otherwise balances the two.
 func moreRuns(baseline, current int, probability float64) (before, now int) {
-	enough := func(n, m int) bool { return choices(n+m, m)*probability >= 1 }
+	enough := func(n, m int) bool { return regression.Choices(n+m, m)*probability >= 1 }
 	perSide := 1
 	for !enough(perSide, perSide) {
 		perSide++
@@ -92,7 +95,7 @@ func describeMoreRuns(before, now int) string {
 }
 
 // verdictQuestions decides the verdicts that need no statistics and returns the rest.
-func (c *Comparison) verdictQuestions(known ranking) []question {
+func (c *Comparison) verdictQuestions(known regression.Ranking) []question {
 	var open []question
 	for i := range c.Verdicts {
 		change := &c.Verdicts[i]
@@ -117,14 +120,14 @@ func (c *Comparison) verdictQuestions(known ranking) []question {
 		case slices.Max(now) == 0 && slices.Max(before) == 0:
 			settle(Same, "")
 		default:
-			open = append(open, question{known.compare(before, now), true, len(before), len(now), settle})
+			open = append(open, question{known.Compare(before, now), true, len(before), len(now), settle})
 		}
 	}
 	return open
 }
 
 // figureQuestions decides the figures that are identical and returns the rest.
-func (c *Comparison) figureQuestions(known ranking) []question {
+func (c *Comparison) figureQuestions(known regression.Ranking) []question {
 	var open []question
 	for i := range c.Figures {
 		change := &c.Figures[i]
@@ -133,9 +136,11 @@ func (c *Comparison) figureQuestions(known ranking) []question {
 		case change.Judgement != "":
 		case slices.Equal(change.Baseline.Values, change.Current.Values):
 			settle(Same, "")
+		case !c.Options.spans(change.Baseline, slices.Concat(before, now)):
+			settle(Unclear, tooSmall) // a needless test would weaken the others
 		default:
 			open = append(open, question{
-				known.compare(before, now), c.Options.relevant(change.Baseline, before, now),
+				known.Compare(before, now), c.Options.relevant(change.Baseline, before, now),
 				len(before), len(now), settle,
 			})
 		}
@@ -165,7 +170,7 @@ func (c *Comparison) tendencies() []FigureTendency {
 		var changes []float64
 		for _, f := range of[name] {
 			before, now := f.Baseline.badness(), f.Current.badness()
-			t.ranks.add(before, now)
+			t.ranks.Add(before, now)
 			was, is := spreadOf(before).median, spreadOf(now).median
 			if is > was {
 				t.Worse++
@@ -174,7 +179,7 @@ func (c *Comparison) tendencies() []FigureTendency {
 				changes = append(changes, (is-was)/math.Abs(was))
 			}
 		}
-		if t.Scenarios = t.ranks.pairs; t.Scenarios >= leastScenarios && len(changes) > 0 {
+		if t.Scenarios = t.ranks.Pairs; t.Scenarios >= leastScenarios && len(changes) > 0 {
 			t.Change = spreadOf(changes).median
 			all = append(all, t)
 		}
@@ -183,6 +188,6 @@ func (c *Comparison) tendencies() []FigureTendency {
 }
 
 func (c *Comparison) tendencyQuestion(t *FigureTendency) question {
-	return question{chance: t.ranks.chance(), relevant: math.Abs(t.Change) >= c.Options.RelevantShare,
+	return question{Chance: t.ranks.Chance(), relevant: math.Abs(t.Change) >= c.Options.RelevantShare,
 		settle: func(j Judgement, because string) { t.Judgement, t.Because = j, because }}
 }

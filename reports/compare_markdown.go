@@ -7,103 +7,24 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker"
 	"muster/internal/engine/words"
 )
 
-// WriteMarkdown writes the comparison for a pull request: the changes first, then all verdicts, then all figures in a
-// collapsed section.
+// WriteMarkdown writes the comparison for a pull request: its Changes, and then the details.
 func (c Comparison) WriteMarkdown(w io.Writer) error {
+	return c.WriteMarkdownWith(w, c.Changes(nil, nil))
+}
+
+// WriteMarkdownWith is like WriteMarkdown, for Changes that the caller has completed. A collapsed section has the
+// verdicts that differ, the figures that clearly do, and the notes.
+func (c Comparison) WriteMarkdownWith(w io.Writer, changes Changes) error {
 	var text strings.Builder
-	fmt.Fprintf(&text, "## muster: %s\n\n", c.headline())
-	if few := c.count(TooFew); few > 0 {
-		fmt.Fprintf(&text, "**Too few runs** to tell a change from chance in %s; add %s.\n\n",
-			words.Counted(few, "comparison"), describeMoreRuns(c.BaselineWants, c.CurrentWants))
-	}
-	c.writeChanged(&text)
+	text.WriteString(changes.markdown() + "<details><summary>Details</summary>\n\n")
 	c.writeVerdicts(&text)
 	c.writeFigures(&text)
-	if len(c.Notes) > 0 {
-		text.WriteString("### Notes\n\n")
-		for _, note := range c.Notes {
-			fmt.Fprintf(&text, "- %s\n", cell(note))
-		}
-		text.WriteString("\n")
-	}
-	fmt.Fprintf(&text, "<sub>%s</sub>\n", c.Method())
+	fmt.Fprintf(&text, "%s%s\n\n</details>\n", markdownList(c.Notes), c.Method())
 	_, err := io.WriteString(w, bounded(text.String(), "Compare fewer scenarios at a time to see them."))
 	return err
-}
-
-// headline summarizes the comparison in a line, including verdicts that already fail in the baseline.
-func (c Comparison) headline() string {
-	var parts []string
-	if n := c.count(Regressed); n > 0 {
-		parts = append(parts, words.Counted(n, "regression"))
-	}
-	if n := c.count(Failing); n > 0 {
-		parts = append(parts, words.Plural(n, "new verdict fails", "new verdicts fail")+" (not in the baseline)")
-	}
-	if c.Disjoint {
-		return strings.Join(append(parts, "nothing was compared: the two sides have no scenario in common"), "; ")
-	}
-	if len(parts) == 0 {
-		parts = append(parts, "nothing got worse")
-		if n := c.count(Improved); n > 0 {
-			parts = append(parts, words.Counted(n, "improvement"))
-		}
-	}
-	alreadyFailing := 0
-	for _, v := range c.Verdicts {
-		if v.Judgement != Regressed && v.Judgement != Failing && v.Current.unexpected() > 0 {
-			alreadyFailing++
-		}
-	}
-	if alreadyFailing > 0 {
-		parts = append(parts, words.Plural(alreadyFailing, "verdict fails", "verdicts fail")+" as in the baseline")
-	}
-	if n := c.uncheckedScenarios(); n > 0 {
-		parts = append(parts, fmt.Sprintf("but %s in %s", nothingChecked, words.Counted(n, "scenario")))
-	}
-	if left := c.uncompared(); len(left) > 0 {
-		return strings.Join(parts, ", ") + "; not compared: " + strings.Join(left, ", ")
-	}
-	return strings.Join(parts, ", ")
-}
-
-// uncompared counts the scenarios and verdicts that only one side has.
-func (c Comparison) uncompared() (parts []string) {
-	gone := 0
-	for _, v := range c.Verdicts {
-		if v.Judgement == Gone {
-			gone++
-		}
-	}
-	if c.OnlyBaseline > 0 {
-		parts = append(parts, words.Counted(c.OnlyBaseline, "scenario")+" without current runs")
-	}
-	if c.OnlyCurrent > 0 {
-		parts = append(parts, words.Counted(c.OnlyCurrent, "scenario")+" without a baseline")
-	}
-	if gone > 0 {
-		parts = append(parts, words.Plural(gone, "verdict that is", "verdicts that are")+" no longer judged")
-	}
-	return parts
-}
-
-// uncheckedScenarios counts the scenarios whose current runs decided no property other than Exercised.
-func (c Comparison) uncheckedScenarios() (n int) {
-	checked := map[string]bool{}
-	for _, v := range c.Verdicts {
-		checked[v.Scenario] = checked[v.Scenario] ||
-			v.Current.Property != checker.Exercised && v.Current.Holds+v.Current.Violated > 0
-	}
-	for _, ok := range checked {
-		if !ok {
-			n++
-		}
-	}
-	return n
 }
 
 // Method describes how the comparison judges.
@@ -137,46 +58,15 @@ func (c Comparison) count(j Judgement) int {
 	return n
 }
 
-// writeChanged lists what got worse or better, worse first.
-func (c Comparison) writeChanged(text *strings.Builder) {
-	if c.count(Failing)+c.count(Regressed)+c.count(Improved) == 0 {
+func (c Comparison) writeVerdicts(text *strings.Builder) {
+	differing := slices.DeleteFunc(slices.Clone(c.Verdicts), func(v VerdictChange) bool {
+		return v.Judgement == Same || v.Judgement == New
+	})
+	if len(differing) == 0 {
 		return
 	}
-	text.WriteString("| | scenario | what | baseline | current | why |\n|---|---|---|---|---|---|\n")
-	for _, j := range []Judgement{Failing, Regressed, Improved} {
-		for _, v := range c.Verdicts {
-			if v.Judgement == j {
-				why := v.Because
-				if v.Current.Example != "" {
-					why += ". " + v.Current.Example
-				}
-				fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s |\n",
-					sign(j), cell(v.Scenario), cell(string(v.Baseline.Property)), v.Baseline.counts(),
-					v.Current.counts(), cell(why))
-			}
-		}
-		for _, t := range c.Tendencies {
-			if t.Judgement == j {
-				fmt.Fprintf(text, "| %s | %s | %s | | %s | %s |\n",
-					sign(j), words.Counted(t.Scenarios, "scenario")+" together", cell(t.Name),
-					t.summary(), cell(t.Because))
-			}
-		}
-		for _, f := range c.Figures {
-			if f.Judgement == j {
-				fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s |\n",
-					sign(j), cell(f.Scenario), cell(f.Baseline.Name), f.Baseline.summary(),
-					f.Current.summary(), cell(f.Because))
-			}
-		}
-	}
-	text.WriteString("\n")
-}
-
-func (c Comparison) writeVerdicts(text *strings.Builder) {
-	text.WriteString(
-		"### Verdicts\n\n| | scenario | property | expected | baseline | current | |\n|---|---|---|---|---|---|---|\n")
-	for _, v := range c.Verdicts {
+	text.WriteString("| | scenario | property | expected | baseline | current | |\n|---|---|---|---|---|---|---|\n")
+	for _, v := range differing {
 		expected := string(v.Current.Expected)
 		if v.Judgement == Gone {
 			expected = string(v.Baseline.Expected)
@@ -184,7 +74,7 @@ func (c Comparison) writeVerdicts(text *strings.Builder) {
 		if expected == "" {
 			expected = "–"
 		}
-		if !slices.Contains([]Judgement{New, Failing, Gone}, v.Judgement) && v.Baseline.Expected != v.Current.Expected {
+		if v.Judgement != Failing && v.Judgement != Gone && v.Baseline.Expected != v.Current.Expected {
 			expected = fmt.Sprintf("%s (was: %s)", expected, cmp.Or(v.Baseline.Expected, "–"))
 		}
 		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n",
@@ -195,27 +85,24 @@ func (c Comparison) writeVerdicts(text *strings.Builder) {
 }
 
 func (c Comparison) writeFigures(text *strings.Builder) {
-	if len(c.Figures) == 0 {
-		return
-	}
-	same := 0
-	for _, f := range c.Figures {
-		if f.Judgement == Same {
-			same++
+	var rows strings.Builder
+	for _, t := range c.Tendencies {
+		if t.Judgement == Regressed || t.Judgement == Improved {
+			fmt.Fprintf(&rows, "| %s | %s together | %s | | | %s | %s |\n", sign(t.Judgement),
+				words.Counted(t.Scenarios, "scenario"), cell(t.Name), t.summary(), because(t.Judgement, t.Because))
 		}
 	}
-	title := words.Counted(len(c.Figures), "figure") + ", median (min to max; runs)"
-	if same > 0 {
-		title += fmt.Sprintf("; %d exactly the same", same)
-	}
-	fmt.Fprintf(text, "<details><summary>%s</summary>\n\n", title)
-	text.WriteString("| | scenario | figure | baseline | current | change | |\n|---|---|---|---|---|---|---|\n")
 	for _, f := range c.Figures {
-		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n", sign(f.Judgement),
-			cell(f.Scenario), cell(f.Baseline.Name),
-			f.Baseline.summary(), f.Current.summary(), f.change(), because(f.Judgement, f.Because))
+		if f.Judgement == Regressed || f.Judgement == Improved || f.Judgement == Gone || f.series().Large() {
+			fmt.Fprintf(&rows, "| %s | %s | %s | %s | %s | %s | %s |\n", sign(f.Judgement),
+				cell(f.Scenario), cell(f.Baseline.Name),
+				f.Baseline.summary(), f.Current.summary(), f.change(), because(f.Judgement, f.Because))
+		}
 	}
-	text.WriteString("\n</details>\n\n")
+	if rows.Len() > 0 {
+		text.WriteString("| | scenario | figure | baseline: median (min to max; runs) | current | change | |\n" +
+			"|---|---|---|---|---|---|---|\n" + rows.String() + "\n")
+	}
 }
 
 func because(j Judgement, why string) string {
@@ -232,8 +119,6 @@ func sign(j Judgement) string {
 		return "❌"
 	case Improved:
 		return "⬆️"
-	case Same:
-		return "="
 	case Gone, TooFew:
 		return "⚠️"
 	default:

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"math"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -111,8 +112,8 @@ func TestFewRunsSayHowManyMoreItTakes(t *testing.T) {
 			require.Equal(t, []int{c.before, c.now}, []int{comparison.BaselineWants, comparison.CurrentWants})
 			var text strings.Builder
 			require.NoError(t, comparison.WriteMarkdown(&text))
-			require.Contains(t, text.String(),
-				"**Too few runs** to tell a change from chance in 1 comparison; "+c.want+".")
+			require.Contains(t, text.String(), "## muster: undecided, too few runs to confirm 1 large change\n")
+			require.Contains(t, text.String(), "muster simulate leader-isolated --seed ")
 
 			comparison, err = Compare(setOf(holds, from(2000, 1, c.baseline+c.before)...),
 				setOf(holds, from(9000, 1, c.current+c.now)...), CompareOptions{})
@@ -132,16 +133,16 @@ func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
 	}{
 		"a scenario that the baseline does not have": {Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, setOf(failing),
 			true,
-			"## muster: 1 new verdict fails (not in the baseline); nothing was compared: "},
+			"## muster: worse, 1 regression; the two sides have no scenario in common"},
 		"a property that the baseline does not have": {Set{
 			Scenarios: []ScenarioSet{{Scenario: "leader-isolated", Stage: "simulated", Profile: "nacos2"}},
 		},
-			setOf(failing), true, "## muster: 1 new verdict fails (not in the baseline)\n"},
+			setOf(failing), true, "## muster: worse, 1 regression\n"},
 		"a new scenario that is as expected": {
-			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false, "## muster: nothing was compared: ",
+			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false, "## muster: undecided, nothing was compared",
 		},
 		"what fails in the baseline, too": {
-			setOf(failing), setOf(failing), false, "## muster: nothing got worse, 1 verdict fails as in the baseline\n",
+			setOf(failing), setOf(failing), false, "## muster: no worse; 1 verdict fails as in the baseline\n",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -265,10 +266,10 @@ func TestMarkdownIsATable(t *testing.T) {
 	require.NoError(t, err)
 	var text strings.Builder
 	require.NoError(t, comparison.WriteMarkdown(&text))
-	require.True(t, strings.HasPrefix(text.String(), "## muster: 2 regressions\n"))
+	require.True(t, strings.HasPrefix(text.String(), "## muster: worse, 1 regression\n"))
 	require.Contains(t, text.String(),
-		"| ❌ | leader-isolated | linearizable | 20 holds | 19 holds, 1 violated | violated once (seed 7), "+
-			"which never happened in the baseline |")
+		"| ❌ | leader-isolated | linearizable | holds | 20 holds | 19 holds, 1 violated | REGRESSED: "+
+			"violated once (seed 7), which never happened in the baseline |")
 	require.Contains(t, text.String(), "2475 ms (2000 to 2950; 20) | 3675 ms (3200 to 4150; 20)")
 	require.Contains(t, text.String(), "Wilcoxon-Mann-Whitney")
 	columns := 0
@@ -334,4 +335,14 @@ func TestReadSetSaysWhatIsWrong(t *testing.T) {
 	_, err = ReadSet(t.TempDir())
 	require.ErrorContains(t, err, "no run folder here")
 	require.ErrorContains(t, WriteBaseline(folder.Path("b.json"), nil), "an empty baseline")
+}
+
+func TestSpread(t *testing.T) {
+	require.Equal(t, spread{1, 2, 9}, spreadOf([]float64{9, 1, 2}))
+	require.Equal(t, spread{1, 2.5, 9}, spreadOf([]float64{9, 1, 2, 3}))
+	require.True(t, math.IsNaN(spreadOf(nil).median))
+}
+
+func TestSeedList(t *testing.T) {
+	require.Equal(t, "1-3, 7, 8, 42", seedList([]uint64{3, 1, 2, 42, 7, 8, 8}))
 }

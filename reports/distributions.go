@@ -2,6 +2,7 @@ package reports
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -77,4 +78,14 @@ func (set Set) samplesOf(name string) []plots.Sample {
 		}
 	}
 	return samples
+}
+
+// spread is a sample's minimum, median and maximum.
+type spread struct{ least, median, greatest float64 }
+
+func spreadOf(values []float64) spread {
+	if len(values) == 0 {
+		return spread{math.NaN(), math.NaN(), math.NaN()}
+	}
+	return spread{slices.Min(values), plots.Sample{Values: values}.Median(), slices.Max(values)}
 }

@@ -55,6 +55,9 @@ type (
 	}
 )
 
+// longestMessage limits the message of a result, which CI systems show in one line. Its text has the rest.
+const longestMessage = 160
+
 // anyProperty names the skipped test case of runs that checked no property.
 const anyProperty = "any property"
 
@@ -133,13 +136,11 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	if v.Expected != "" {
 		message = fmt.Sprintf("%s, expected %s: %s", v.Outcome, v.Expected, v.Reason)
 	}
-	if described := r.storyOf(v.Property); described != "" {
-		message += ". " + described
-	}
+	message = brief(message, longestMessage)
 	s.Tests++
 	switch {
 	case v.Outcome == checker.Undecided && v.Expected == "":
-		one.Skipped = &junitResult{Message: message}
+		one.Skipped = &junitResult{Message: message, Text: v.Reason}
 		s.Skipped++
 	case v.AsExpected():
 	case v.Outcome == checker.Undecided:
@@ -156,6 +157,9 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 func explain(r Result, v checker.Verdict) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s\n%s\n", v.Guarantee, v.Reason)
+	if described := r.storyOf(v.Property); described != "" {
+		fmt.Fprintln(&text, described)
+	}
 	for _, e := range v.Evidence {
 		fmt.Fprintf(&text, "  at %s: %s\n", moment(e.T), e.Text)
 		for line := range strings.Lines(e.Stack) {

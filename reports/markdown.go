@@ -17,7 +17,15 @@ import (
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	var good, bad []string
 	for _, g := range groups(results) {
+		told := map[checker.Property]bool{}
 		for _, r := range g.results {
+			// The story of a violation is long, so only the first seed that has it tells it.
+			r.Story = slices.DeleteFunc(slices.Clone(r.Story), func(s checker.Sentence) bool {
+				return told[s.Property]
+			})
+			for _, v := range r.Unexpected() {
+				told[v.Property] = told[v.Property] || v.Outcome == checker.Violated
+			}
 			page, err := relative(out, r.Folder.Path(run.ReportFile))
 			if err != nil {
 				return fmt.Errorf("the summary in %s cannot link to the page of %s: %w", out, r.Folder, err)

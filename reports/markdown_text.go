@@ -12,11 +12,14 @@ import (
 const longestCell = 2000
 
 // cell escapes a text for Markdown, in a table or outside.
-func cell(plain string) string {
-	if runes := []rune(plain); len(runes) > longestCell {
-		plain = string(runes[:longestCell]) + "…"
+func cell(plain string) string { return text.Markdown(brief(plain, longestCell)) }
+
+// brief cuts a text after a number of characters.
+func brief(plain string, most int) string {
+	if runes := []rune(plain); len(runes) > most {
+		return string(runes[:most]) + "…"
 	}
-	return text.Markdown(plain)
+	return plain
 }
 
 // codeSpan returns a text as code, outside a table.

@@ -60,5 +60,5 @@ func TestEveryReportSaysThatNoPropertyWasChecked(t *testing.T) {
 
 	comparison, err := Compare(NewSet(results[:1]), NewSet(results[:1]), CompareOptions{})
 	require.NoError(t, err)
-	require.Equal(t, "nothing got worse, but no property was checked in 1 scenario", comparison.headline())
+	require.Equal(t, "no worse; no property was checked in 1 scenario", comparison.Changes(nil, nil).shown().Headline)
 }

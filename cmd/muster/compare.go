@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/compare"
+	"muster/internal/host/terminal"
 )
 
 func newCompareCommand() *cobra.Command {
@@ -14,13 +15,12 @@ func newCompareCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "compare BASELINE CURRENT",
 		Short: "Check whether verdicts or measurements got worse, or where two runs of one seed diverge",
-		Long: `Compares two sets of runs. Each set is a folder of runs or a baseline file. The output is Markdown. It lists
-every verdict that changed, and every measurement that got worse or better, with the statistical evidence.
+		Long: `Compares two sets of runs. Each set is a folder of runs or a baseline file. The result is worse, no worse or
+undecided. Each regression gets one sentence, with its likely cause first. The output is Markdown, except on a terminal.
 
-To keep false alarms below 1 in 100, muster needs several runs on each side to detect a change. For one or two
-scenarios, use eight runs on each side (muster simulate --seeds 8). For the whole catalog, compare six runs of each
-scenario with a baseline of twenty. With fewer runs, muster prints how many more it needs; it can still detect a
-regression that many scenarios share.
+To keep false alarms below 1 in 100, muster needs several runs on each side to confirm a change: eight for one or two
+scenarios (muster simulate --seeds 8). A large change that the runs cannot confirm is undecided, and muster prints the
+commands that decide it. "No worse" says what size of change would have been noticed.
 
 If each side is a single run of the same scenario and seed, muster also shows the two side by side: how their inputs
 differ, where they diverge, and how they end. This also works for a run and one of its forks. --messages decodes the
@@ -28,8 +28,8 @@ messages of both runs, and adds the first ones whose content differs. The decode
 
 --write saves one set as a baseline file instead. The file is small enough to commit.
 
-Exit codes: 0 nothing got worse; 1 something got worse, or a verdict that is not in the baseline fails; 2 some runs
-could not be read (they are listed, and the rest are compared), or the sets have no scenario in common.`,
+Exit codes: 0 no worse; 1 worse, which includes a verdict that fails only in CURRENT; 2 undecided, which includes sets
+with no scenario in common, or some runs could not be read (they are listed, and the rest are compared).`,
 		Example: `  muster compare before after                      # two folders written by muster simulate --out
   muster compare --messages before/split-seed7 after/split-seed7
   muster compare baseline.json runs > changes.md
@@ -50,12 +50,16 @@ could not be read (they are listed, and the rest are compared), or the sets have
 			}
 			c.Baseline, c.Current = arguments[0], arguments[1]
 			c.Stdout, c.Stderr = command.OutOrStdout(), command.ErrOrStderr()
+			c.Text = terminal.Is(c.Stdout)
 			return c.Run(command.Context())
 		},
 	}
 	command.Flags().StringVar(&write, "write", "", "save the given runs as this baseline `file` instead of comparing")
 	command.Flags().BoolVar(&c.Messages, "messages", false,
 		"for two runs of one seed: also decode and compare their messages")
+	command.Flags().StringVarP(&c.Out, "out", "o", "",
+		"also write a page with plots, the Markdown and a JUnit file into this `folder`")
+	command.MarkFlagsMutuallyExclusive("write", "out")
 	command.MarkFlagsMutuallyExclusive("write", "messages")
 	return command
 }

@@ -54,7 +54,7 @@ func Strip(name, title, caption, unit string, samples []Sample) Picture {
 	}
 	p := namedRows(names, 24, unit, rangeOf(samples))
 	for i, s := range samples {
-		p.add(row{s, -float64(i)})
+		p.add(row{s, -float64(i), nodeHue(0)})
 	}
 	p.legend = []entry{{"one run", nodeHue(0), triangle}, {"median", ink, line}}
 	return render(name, title, caption, nil, p)
@@ -64,6 +64,7 @@ func Strip(name, title, caption, unit string, samples []Sample) Picture {
 type row struct {
 	sample Sample
 	y      float64
+	hue    hue
 }
 
 func (r row) Plot(c draw.Canvas, p *plot.Plot) {
@@ -74,7 +75,7 @@ func (r row) Plot(c draw.Canvas, p *plot.Plot) {
 	for _, v := range r.sample.Values {
 		triangle.path(&path, vg.Point{X: toX(v), Y: y})
 	}
-	paint(&c, nodeHue(0), triangle, path)
+	paint(&c, r.hue, triangle, path)
 	median := toX(r.sample.Median())
 	c.StrokeLine2(draw.LineStyle{Color: ink.solid(), Width: 1.6}, median, y-8, median, y+8)
 }

@@ -109,6 +109,11 @@ func style(h hue) text.Style {
 
 // render stacks panels below an optional header.
 func render(name, title, caption string, header *faultLabels, panels ...*panel) Picture {
+	return renderIn(width, name, title, caption, header, panels...)
+}
+
+// renderIn is like render, for a picture of any width.
+func renderIn(width vg.Length, name, title, caption string, header *faultLabels, panels ...*panel) Picture {
 	picture := Picture{Name: name, Title: title, Caption: caption}
 	height := axisHeight
 	if header != nil {
@@ -161,7 +166,7 @@ func (p *panel) draw(whole draw.Canvas, bottom, top vg.Length) {
 	for range 4 {
 		data := p.plot.DataCanvas(c)
 		c.Min.X += p.left - data.Min.X
-		c.Max.X += (width - marginRight) - data.Max.X
+		c.Max.X += (whole.Max.X - marginRight) - data.Max.X
 	}
 	p.plot.Draw(c)
 }
@@ -190,6 +195,6 @@ func (p *panel) drawTitle(whole draw.Canvas, bottom vg.Length) {
 	}
 	if len(notes) > 0 {
 		label.XAlign = draw.XRight
-		whole.FillText(label, vg.Point{X: width - marginRight, Y: baseline}, strings.Join(notes, "; "))
+		whole.FillText(label, vg.Point{X: whole.Max.X - marginRight, Y: baseline}, strings.Join(notes, "; "))
 	}
 }

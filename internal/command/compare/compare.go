@@ -8,10 +8,13 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"muster/internal/engine/exit"
+	"muster/internal/engine/regression"
 	"muster/internal/engine/runs"
 	"muster/model/run"
 	"muster/reports"
@@ -22,15 +25,19 @@ type Comparison struct {
 	// Baseline and Current are folders of runs, or baseline files.
 	Baseline, Current string
 	// Messages also compares what machines sent. Each set must then be a single run of the same scenario and seed.
-	Messages       bool
+	Messages bool
+	// Out, if not empty, is a folder for the comparison's page, Markdown and JUnit file.
+	Out string
+	// Text prints plain text for a terminal, and not Markdown.
+	Text           bool
 	Stdout, Stderr io.Writer
 }
 
-// Run prints the comparison as Markdown. The error has the code exit.Unexpected if something got worse, and
-// exit.Failed if the sets have no scenario in common. Runs that cannot be read are left out, and named in the error.
+// Run prints the comparison. The error has the code exit.Unexpected if something got worse, and exit.Failed if that is
+// undecided. Runs that cannot be read are left out, and named in the error.
 func (c Comparison) Run(ctx context.Context) error {
-	baseline, baselineErr := reports.ReadSet(c.Baseline)
-	current, currentErr := reports.ReadSet(c.Current)
+	baseline, baselineRuns, baselineErr := read(c.Baseline)
+	current, currentRuns, currentErr := read(c.Current)
 	unread := errors.Join(baselineErr, currentErr)
 	if unread != nil && (len(baseline.Scenarios) == 0 || len(current.Scenarios) == 0) {
 		return unread
@@ -38,6 +45,18 @@ func (c Comparison) Run(ctx context.Context) error {
 	comparison, err := reports.Compare(baseline, current, reports.CompareOptions{})
 	if err != nil {
 		return err
+	}
+	changes := comparison.Changes(baselineRuns, currentRuns)
+	changes.Base, changes.Changed = c.Baseline, c.Current
+	if unread != nil {
+		changes.Caveats = append(changes.Caveats, "some runs cannot be read")
+	}
+	if c.Out != "" {
+		linkPages(changes, currentRuns, c.Out)
+		if err := changes.WriteFiles(c.Out); err != nil {
+			return fmt.Errorf("--out %s: %w", c.Out, err)
+		}
+		changes.Notes = append(changes.Notes, "Report: "+filepath.Join(c.Out, reports.ComparisonFile))
 	}
 	var sideBySide string
 	if pair, ok := findPair(c.Baseline, c.Current); ok && unread == nil {
@@ -49,15 +68,22 @@ func (c Comparison) Run(ctx context.Context) error {
 		if sideBySide, err = describePair(ctx, pair); err != nil {
 			fmt.Fprintf(c.Stderr, "the runs cannot be shown side by side: %v\n", err)
 		} else {
-			shortenForPair(&comparison)
+			for i := range changes.Regressions {
+				changes.Regressions[i].Evidence = "" // the side-by-side view has it
+			}
 		}
 	} else if c.Messages {
 		return errors.Join(errNoPair, unread)
 	}
-	if err := comparison.WriteMarkdown(c.Stdout); err != nil {
+	if c.Text {
+		err = changes.WriteText(c.Stdout)
+	} else {
+		err = comparison.WriteMarkdownWith(c.Stdout, changes)
+		linkFailures(c.Stdout, currentRuns)
+	}
+	if err != nil {
 		return err
 	}
-	linkFailures(c.Stdout, c.Current)
 	if unread != nil {
 		return fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
 	}
@@ -70,21 +96,52 @@ func (c Comparison) Run(ctx context.Context) error {
 			"nothing was compared: %s and %s have no scenario with the same stage, profile and protocol",
 			c.Baseline, c.Current)
 	}
+	if changes.Outcome == regression.Undecided {
+		return &exit.Error{Code: exit.Failed}
+	}
 	return nil
 }
 
-// linkFailures writes Markdown links to the reports in a folder: for each scenario, its first unexpected run.
-func linkFailures(w io.Writer, path string) {
-	folders, err := runs.Find([]string{path})
-	if err != nil {
-		return // a baseline file has no reports
+// read is like reports.ReadSet, but also returns the runs of a folder.
+func read(path string) (reports.Set, []reports.Result, error) {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		set, err := reports.ReadSet(path)
+		return set, nil, err
 	}
+	folders, err := run.Find(path)
+	if err != nil {
+		return reports.Set{}, nil, err
+	}
+	results, err := reports.ReadResults(folders)
+	return reports.NewSet(results), results, err
+}
+
+// linkPages links each finding to the report of its run, if that exists, from a page in the folder out.
+func linkPages(changes reports.Changes, results []reports.Result, out string) {
+	for _, findings := range [][]regression.Finding{changes.Regressions, changes.Suspicions} {
+		for i, f := range findings {
+			at := slices.IndexFunc(results, func(r reports.Result) bool { return r.Run.Replay == f.Replay })
+			if at < 0 {
+				continue
+			}
+			from, fromErr := filepath.Abs(out)
+			to, toErr := filepath.Abs(results[at].Folder.Path(run.ReportFile))
+			page, err := filepath.Rel(from, to)
+			if _, absent := os.Stat(to); errors.Join(fromErr, toErr, err, absent) == nil {
+				findings[i].Page = (&url.URL{Path: filepath.ToSlash(page)}).String()
+			}
+		}
+	}
+}
+
+// linkFailures writes Markdown links to the reports of runs: for each scenario, its first unexpected run.
+func linkFailures(w io.Writer, results []reports.Result) {
 	var links []string
 	linked := map[string]bool{}
-	for _, folder := range folders {
-		if r, err := reports.ReadResult(folder); err == nil && r.Judged && !r.AsExpected() && !linked[r.Run.Scenario] {
+	for _, r := range results {
+		if r.Judged && !r.AsExpected() && !linked[r.Run.Scenario] {
 			linked[r.Run.Scenario] = true
-			page := url.URL{Path: filepath.ToSlash(folder.Path(run.ReportFile))}
+			page := url.URL{Path: filepath.ToSlash(r.Folder.Path(run.ReportFile))}
 			links = append(links, fmt.Sprintf("[%s, seed %s](%s)", r.Run.Scenario, r.Seed(), &page))
 		}
 	}

@@ -38,9 +38,9 @@ func TestWhatWasNotComparedIsInTheHeadline(t *testing.T) {
 		code     int
 		headline string
 	}{
-		{runs{"calm": both, "split": both}, exit.OK, "nothing got worse"},
-		{runs{"other": both}, exit.Failed, "nothing was compared: the two sides have no scenario in common"},
-		{runs{"calm": both[:1], "other": both}, exit.OK, "nothing got worse; not compared: 1 scenario without " +
+		{runs{"calm": both, "split": both}, exit.OK, "no worse"},
+		{runs{"other": both}, exit.Failed, "undecided, nothing was compared; the two sides have no scenario in common"},
+		{runs{"calm": both[:1], "other": both}, exit.OK, "no worse; not compared: 1 scenario without " +
 			"current runs, 1 scenario without a baseline, 1 verdict that is no longer judged"},
 	} {
 		var stdout strings.Builder

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"strings"
 	"time"
 
@@ -68,16 +67,6 @@ func describePair(ctx context.Context, pair [2]run.Folder) (string, error) {
 		return "", err
 	}
 	return text.String() + remark, nil
-}
-
-// shortenForPair removes unchanged figures, and the violations that the side-by-side view repeats.
-func shortenForPair(c *reports.Comparison) {
-	c.Figures = slices.DeleteFunc(c.Figures, func(f reports.FigureChange) bool { return f.Judgement == reports.Same })
-	for i, v := range c.Verdicts {
-		if v.Current.Violated > 0 {
-			c.Verdicts[i].Current.Example = ""
-		}
-	}
 }
 
 // traceDivergence returns where the traces of two runs diverge, or a remark if no time can be named. It returns neither

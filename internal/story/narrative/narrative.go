@@ -82,7 +82,7 @@ func Section(heading string, texts ...string) []string {
 	}
 	for _, one := range texts {
 		prefix := first
-		for _, line := range wrapped(one, width-len(first)) {
+		for _, line := range Wrapped(one, width-len(first)) {
 			lines, prefix = append(lines, prefix+line), others
 		}
 	}
@@ -92,8 +92,8 @@ func Section(heading string, texts ...string) []string {
 // word matches a word, or a number of seconds with its unit.
 var word = regexp.MustCompile(`\S*\d s\b\S*|\S+`)
 
-// wrapped breaks text into lines of at most the given number of characters. A longer word gets a line of its own.
-func wrapped(text string, width int) []string {
+// Wrapped breaks text into lines of at most the given number of characters. A longer word gets a line of its own.
+func Wrapped(text string, width int) []string {
 	lines := []string{""}
 	for _, w := range word.FindAllString(text, -1) {
 		switch last := &lines[len(lines)-1]; {

@@ -1,27 +1,25 @@
-package reports
+package regression
 
 import (
 	"cmp"
 	"math"
 	"slices"
-
-	"muster/reports/plots"
 )
 
 // exactLimit is the largest pooled sample size for the exact test.
 const exactLimit = 60
 
-// chance holds the one-sided p-values for the current values ranking high and low.
-type chance struct {
-	high, low float64
-	// leastHigh and leastLow are the smallest p-values that any split of the pooled values could give.
-	leastHigh, leastLow float64
+// Chance holds the one-sided p-values for the current values ranking high and low.
+type Chance struct {
+	High, Low float64
+	// LeastHigh and LeastLow are the smallest p-values that any split of the pooled values could give.
+	LeastHigh, LeastLow float64
 }
 
-// ranking performs the Wilcoxon-Mann-Whitney test. Up to exactLimit values it is exact, ties included, by dynamic
+// Ranking performs the Wilcoxon-Mann-Whitney test. Up to exactLimit values it is exact, ties included, by dynamic
 // programming over rank sums. Beyond that it uses the normal approximation with tie and continuity corrections. It
 // caches distributions, because most figures have the same size and no ties.
-type ranking map[string]rankSums
+type Ranking map[string]rankSums
 
 // rankSums gives for each sum of doubled ranks the probability that it is reached or exceeded.
 type rankSums struct {
@@ -29,29 +27,35 @@ type rankSums struct {
 	least, most int // the range of possible sums
 }
 
-func (known ranking) compare(baseline, current []float64) chance {
+// Compare tests whether the current values rank higher or lower than the baseline's.
+func (known Ranking) Compare(baseline, current []float64) Chance {
+	if len(baseline)+len(current) > exactLimit {
+		var both Tendency
+		both.Add(baseline, current)
+		return both.Chance()
+	}
+	return known.exact(baseline, current)
+}
+
+// exact is like Compare, without the approximation. It takes at most 127 values.
+func (known Ranking) exact(baseline, current []float64) Chance {
 	n, m := len(baseline), len(current)
 	if n == 0 || m == 0 {
-		return chance{1, 1, 1, 1}
-	}
-	if n+m > exactLimit {
-		var both tendency
-		both.add(baseline, current)
-		return both.chance()
+		return Chance{1, 1, 1, 1}
 	}
 	ranks, _ := doubledRanks(baseline, current)
 	sums, observed := known.sums(ranks, m), sum(ranks[n:])
-	return chance{
-		high: sums.reached[observed], low: 1 - sums.reached[observed+1],
-		leastHigh: sums.reached[sums.most], leastLow: 1 - sums.reached[sums.least+1],
+	return Chance{
+		High: sums.reached[observed], Low: 1 - sums.reached[observed+1],
+		LeastHigh: sums.reached[sums.most], LeastLow: 1 - sums.reached[sums.least+1],
 	}
 }
 
-func (known ranking) sums(ranks []int, m int) rankSums {
+func (known Ranking) sums(ranks []int, m int) rankSums {
 	ranks = slices.Sorted(slices.Values(ranks))
 	name := make([]byte, 0, len(ranks)+1)
 	for _, rank := range ranks {
-		name = append(name, byte(rank)) // at most twice exactLimit
+		name = append(name, byte(rank)) // at most twice the number of values
 	}
 	name = append(name, byte(m))
 	if sums, ok := known[string(name)]; ok {
@@ -74,7 +78,7 @@ func (known ranking) sums(ranks []int, m int) rankSums {
 			}
 		}
 	}
-	all := choices(len(ranks), m)
+	all := Choices(len(ranks), m)
 	sums.reached = make([]float64, sums.most+2)
 	for s, count := range slices.Backward(ways[m]) {
 		sums.reached[s] = sums.reached[s+1] + count/all
@@ -83,15 +87,15 @@ func (known ranking) sums(ranks []int, m int) rankSums {
 	return sums
 }
 
-// tendency is van Elteren's stratified rank test over several pairs of samples, such as one figure in many scenarios.
+// Tendency is van Elteren's stratified rank test over several pairs of samples, such as one figure in many scenarios.
 // It uses the normal approximation, corrected for ties.
-type tendency struct {
-	pairs                         int
+type Tendency struct {
+	Pairs                         int
 	above, variance, furthest, by float64
 }
 
-// add includes a pair of samples with weight 1/(n+m+1).
-func (t *tendency) add(baseline, current []float64) {
+// Add includes a pair of samples with weight 1/(n+m+1).
+func (t *Tendency) Add(baseline, current []float64) {
 	n, m := float64(len(baseline)), float64(len(current))
 	if n == 0 || m == 0 {
 		return
@@ -103,19 +107,20 @@ func (t *tendency) add(baseline, current []float64) {
 		return
 	}
 	weight := 1 / (total + 1)
-	t.pairs++
+	t.Pairs++
 	t.above += weight * (float64(sum(ranks[len(baseline):])) - m*(total+1))
 	t.variance += weight * weight * variance
 	t.furthest += weight * n * m
 	t.by = max(t.by, weight)
 }
 
-func (t tendency) chance() chance {
-	if t.pairs == 0 {
-		return chance{1, 1, 1, 1}
+// Chance returns the p-values of all pairs together.
+func (t Tendency) Chance() Chance {
+	if t.Pairs == 0 {
+		return Chance{1, 1, 1, 1}
 	}
 	beyond := func(above float64) float64 { return math.Erfc((above-t.by)/math.Sqrt(2*t.variance)) / 2 }
-	return chance{beyond(t.above), beyond(-t.above), beyond(t.furthest), beyond(t.furthest)}
+	return Chance{beyond(t.above), beyond(-t.above), beyond(t.furthest), beyond(t.furthest)}
 }
 
 // doubledRanks ranks the pooled values, baseline first, and doubles the ranks so that the mean ranks of ties stay
@@ -143,16 +148,15 @@ func doubledRanks(baseline, current []float64) (ranks []int, ties float64) {
 	return ranks, ties
 }
 
-func sum(ranks []int) int {
-	total := 0
-	for _, rank := range ranks {
-		total += rank
+func sum[N int | float64](values []N) (total N) {
+	for _, value := range values {
+		total += value
 	}
 	return total
 }
 
-// choices returns the number of ways to choose k of n.
-func choices(n, k int) float64 {
+// Choices returns the number of ways to choose k of n.
+func Choices(n, k int) float64 {
 	ways := 1.0
 	for i := 1; i <= k; i++ {
 		ways = ways * float64(n-k+i) / float64(i)
@@ -160,9 +164,9 @@ func choices(n, k int) float64 {
 	return ways
 }
 
-// significant returns which p-values are significant at the family-wise error rate alarm. It first excludes the tests
+// Significant returns which p-values are significant at the family-wise error rate alarm. It first excludes the tests
 // whose smallest possible p-value is too large (Tarone 1990), then applies Holm's method to the rest (inRunning).
-func significant(probabilities, least []float64, alarm float64) (found, inRunning []bool) {
+func Significant(probabilities, least []float64, alarm float64) (found, inRunning []bool) {
 	found, inRunning = make([]bool, len(least)), make([]bool, len(least))
 	sorted := slices.Sorted(slices.Values(least))
 	var bar float64
@@ -186,14 +190,4 @@ func significant(probabilities, least []float64, alarm float64) (found, inRunnin
 		found[at] = true
 	}
 	return found, inRunning
-}
-
-// spread is a sample's minimum, median and maximum.
-type spread struct{ least, median, greatest float64 }
-
-func spreadOf(values []float64) spread {
-	if len(values) == 0 {
-		return spread{math.NaN(), math.NaN(), math.NaN()}
-	}
-	return spread{slices.Min(values), plots.Sample{Values: values}.Median(), slices.Max(values)}
 }

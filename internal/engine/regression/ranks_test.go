@@ -1,4 +1,4 @@
-package reports
+package regression
 
 import (
 	"math"
@@ -19,10 +19,10 @@ func TestRankSumIsExact(t *testing.T) {
 		"two of three above":             {[]float64{1, 2, 4}, []float64{3, 5, 6}, 2.0 / 20},
 		"all equal":                      {[]float64{1, 1, 1}, []float64{1, 1, 1}, 1},
 		"ties":                           {[]float64{0, 0, 1}, []float64{0, 1, 1}, 10.0 / 20},
-		"nothing to compare with":        {nil, []float64{1}, 1},
+		"nothing to Compare with":        {nil, []float64{1}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.InDelta(t, c.want, ranking{}.compare(c.baseline, c.current).high, 1e-12)
+			require.InDelta(t, c.want, Ranking{}.Compare(c.baseline, c.current).High, 1e-12)
 		})
 	}
 }
@@ -57,7 +57,7 @@ func TestRankSumCountsEveryDivision(t *testing.T) {
 				}
 			}
 		}
-		require.InDelta(t, reaching/all, ranking{}.compare(pooled[:n], pooled[n:]).high, 1e-12)
+		require.InDelta(t, reaching/all, Ranking{}.Compare(pooled[:n], pooled[n:]).High, 1e-12)
 	}
 }
 
@@ -69,11 +69,11 @@ func TestTheApproximationMeetsTheExactTest(t *testing.T) {
 			baseline = append(baseline, math.Round(random.NormFloat64()*5)/5)
 			current = append(current, math.Round((random.NormFloat64()+shift)*5)/5)
 		}
-		exact := ranking{}.compare(baseline, current)
-		var approximate tendency
-		approximate.add(baseline, current)
-		require.InDelta(t, exact.high, approximate.chance().high, 0.01)
-		require.InDelta(t, exact.low, approximate.chance().low, 0.01)
+		exact := Ranking{}.Compare(baseline, current)
+		var approximate Tendency
+		approximate.Add(baseline, current)
+		require.InDelta(t, exact.High, approximate.Chance().High, 0.01)
+		require.InDelta(t, exact.Low, approximate.Chance().Low, 0.01)
 	}
 }
 
@@ -100,19 +100,9 @@ func TestSignificantAmongMany(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			found, inRunning := significant(c.probabilities, c.least, 0.05)
+			found, inRunning := Significant(c.probabilities, c.least, 0.05)
 			require.Equal(t, c.found, found)
 			require.Equal(t, c.inRunning, inRunning)
 		})
 	}
-}
-
-func TestSpread(t *testing.T) {
-	require.Equal(t, spread{1, 2, 9}, spreadOf([]float64{9, 1, 2}))
-	require.Equal(t, spread{1, 2.5, 9}, spreadOf([]float64{9, 1, 2, 3}))
-	require.True(t, math.IsNaN(spreadOf(nil).median))
-}
-
-func TestSeedList(t *testing.T) {
-	require.Equal(t, "1-3, 7, 8, 42", seedList([]uint64{3, 1, 2, 42, 7, 8, 8}))
 }

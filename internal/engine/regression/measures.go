@@ -1,0 +1,82 @@
+package regression
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"muster/checker"
+)
+
+// measure says how to describe a figure, and how much it must grow to raise a suspicion.
+type measure struct {
+	// phrase has a verb for the changed build's value, and one for the base's.
+	phrase string
+	// topic is shared by measures that say nearly the same. A sentence uses only one of them.
+	topic string
+	// A suspicion needs a growth by share of the base's value, and by step in the figure's unit. Figures without a step
+	// depend too much on single calls to raise one.
+	share, step float64
+	// order puts causes before their effects. Failures have the order 0.
+	order int
+}
+
+// measures has the figures of checker.Figures.Values, by name.
+var measures = func() map[string]measure {
+	all, order := map[string]measure{}, -100
+	add := func(name, topic string, share, step float64, phrase string) {
+		order++
+		all[name] = measure{phrase, topic, share, step, order}
+	}
+	addKinds := func(suffix, topic string, share, step float64, phrase string) {
+		for _, kind := range checker.Kinds {
+			calls := strings.ReplaceAll(string(kind), "_", " ") + "s"
+			if kind == checker.Heartbeat {
+				calls = "heartbeats"
+			}
+			add(string(kind)+suffix, topic, share, step, strings.Replace(phrase, "CALLS", calls, 1))
+		}
+	}
+	add("election_ms", "election", 0.5, 1000, "elections take %s, were %s")
+	add("expiry_unhealthy_max_ms", "expiry", 0.2, 3000, "silent instances stay healthy for %s, were %s")
+	add("expiry_removed_max_ms", "expiry", 0.2, 3000, "silent instances stay listed for %s, were %s")
+	order = 0
+	add("probe_outage_longest_ms", "outage", 0.5, 1000, "failover takes %s, was %s")
+	add("silent_nodes_ms", "outage", 0.25, 2000, "nodes answer nobody for %s, were %s")
+	addKinds("_unavailable_total_ms", "outage", 0.5, 3000, "CALLS are unavailable for %s, were %s")
+	add("probe_outage_nodes_ms", "outage", 0.5, 5000, "single nodes accept no writes for %s, were %s")
+	addKinds("_unavailable_nodes_ms", "outage", 1, 10_000, "CALLS fail at single nodes for %s, were %s")
+	add("push_delay_p50_ms", "push", 0.5, 100, "pushes take %s, were %s")
+	add("push_delay_max_ms", "push", 0.5, 3000, "the slowest push takes %s, was %s")
+	add("missing_instance_seconds", "live", 0.5, 1, "live instances are missing for %s, were %s")
+	add("unhealthy_instance_seconds", "live", 0.5, 1, "live instances are listed as unhealthy for %s, were %s")
+	add("dead_instance_seconds", "dead", 0.5, 1, "dead instances stay listed for %s, were %s")
+	add("stale_instance_seconds", "stale", 0.5, 1, "persistent instances are stale for %s, were %s")
+	add("convergence_ms", "convergence", 0.5, 3000, "convergence after the last fault takes %s, was %s")
+	addKinds("_latency_p50_ms", "latency", 0.25, 1, "CALLS take %s, were %s")
+	addKinds("_refused_count", "outage", 1, 20, "%s CALLS fail, were %s")
+	addKinds("_ok_count", "outage", 0.5, 20, "%s CALLS succeed, were %s")
+	addKinds("_latency_p95_ms", "latency", 1, 50, "the slowest 5 %% of CALLS take %s, were %s")
+	addKinds("_latency_p99_ms", "latency", 0, 0, "the slowest 1 %% of CALLS take %s, were %s")
+	addKinds("_latency_max_ms", "latency", 0, 0, "the slowest of the CALLS takes %s, was %s")
+	addKinds("_unavailable_longest_ms", "outage", 0, 0, "the longest outage of CALLS lasts %s, was %s")
+	add("failover_ms", "outage", 1, 3000, "clients write again %s after losing the leader, was %s")
+	return all
+}()
+
+// amount formats a value of a figure to two or three digits: "9.8 s", "120 ms", "14 instance-seconds".
+func amount(value float64, unit string) string {
+	switch {
+	case unit == "ms" && (value >= 1000 || value == 0):
+		value, unit = value/1000, "s"
+	case unit == "operations":
+		unit = ""
+	}
+	text := fmt.Sprintf("%.0f", value)
+	if value < 1 {
+		text = strconv.FormatFloat(value, 'g', 2, 64)
+	} else if value < 100 {
+		text = strings.TrimSuffix(fmt.Sprintf("%.1f", value), ".0")
+	}
+	return strings.TrimSpace(text + " " + unit)
+}

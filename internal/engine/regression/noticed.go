@@ -1,0 +1,46 @@
+package regression
+
+import (
+	"fmt"
+	"math"
+	"sort"
+)
+
+// noticed describes the smallest changes of the main measures that would have been Large in half of their cases, and
+// the rarest failure that the runs would have shown with a probability of 95 %.
+func noticed(all []Series, size Size) (changes []string) {
+	for _, m := range []struct{ name, phrase string }{
+		{"election_ms", "elections longer by %s"},
+		{"probe_outage_longest_ms", "failover longer by %s"},
+		{"persistent_write_latency_p50_ms", "persistent writes slower by %s"},
+		{"ephemeral_write_unavailable_total_ms", "%s more without ephemeral writes"},
+		{"store_write_unavailable_total_ms", "%s more without writes"},
+		{"push_delay_p50_ms", "pushes later by %s"},
+		{"missing_instance_seconds", "%s more of missing instances"},
+	} {
+		var margins []float64
+		var unit string
+		for _, s := range all {
+			if s.Name == m.name && len(s.Base) > 0 && len(s.Changed) > 0 {
+				margins, unit = append(margins, s.margin()), s.Unit
+			}
+		}
+		if len(margins) > 0 {
+			changes = append(changes, fmt.Sprintf(m.phrase, amount(median(margins), unit)))
+		}
+	}
+	share := 1 - math.Pow(0.05, 1/float64(max(1, size.ChangedRuns)))
+	return append(changes, fmt.Sprintf("a new violation in %.0f %% of all runs", math.Ceil(100*share)))
+}
+
+// margin returns how much every value of the changed build must grow to make the series Large.
+func (s Series) margin() float64 {
+	grain, grown := s.measure().step/10, s
+	grown.Changed = make([]float64, len(s.Changed))
+	return grain * float64(sort.Search(1<<24, func(grains int) bool {
+		for i, value := range s.Changed {
+			grown.Changed[i] = value + grain*float64(grains)
+		}
+		return grown.Large()
+	}))
+}
