@@ -8,6 +8,11 @@ inputs:
   seeds:
     description: Number of seeds for each scenario
     default: "1"
+  against:
+    description: Git revision or folder to compare with, or none; defaults to the base of a pull request
+  for:
+    description: Time limit of that comparison
+    default: 3m
   baseline:
     description: Baseline file from muster compare --write; the job fails on a regression
   out:
@@ -26,7 +31,7 @@ runs:
         JOB_INDEX: ${{ strategy.job-index }}
         JOB_TOTAL: ${{ strategy.job-total }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci-names" >>"$GITHUB_OUTPUT"'
-    # Cache the programs for simulated machines, which take minutes to build.
+    # Cache the programs for simulated machines, which take minutes to build, and the runs of a comparison's base.
     - uses: actions/cache/restore@v4
       id: cache
       with:
@@ -41,6 +46,9 @@ runs:
         NODE: ${{ inputs.node }}
         SCENARIOS: ${{ inputs.scenarios }}
         SEEDS: ${{ inputs.seeds }}
+        AGAINST: ${{ inputs.against }}
+        PULL_REQUEST_BASE: ${{ github.event.pull_request.base.sha }}
+        FOR: ${{ inputs.for }}
         BASELINE: ${{ inputs.baseline }}
         OUT: ${{ inputs.out }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci"'

@@ -53,18 +53,17 @@ build/api-$(API_BASE):
 	cd build/release && tar -xf tree.tar && $(APIDIFF) -m -w api $$($(GO) list -m)
 	mv build/release/api $@ && rm -rf build/release
 
-# It takes 6 seeds against 20 to tell a change in a single scenario from chance.
-BASELINE       := reports/testdata/baseline.json
-BASELINE_SEEDS := 20
-REGRESS_SEEDS  := 6
-regress: build/muster ## simulate the catalog, and compare it with the committed baseline
-	rm -rf build/regress
-	build/muster simulate --seed 1 --seeds $(REGRESS_SEEDS) --out build/regress
-	build/muster compare $(BASELINE) build/regress
+# The base's runs are reused only by the same executable, so a commit must not change it.
+regress bench-against: stamp := -buildvcs=false
+regress: build/muster ## search for regressions since the last release (AGAINST=main FOR=3m SEED=1 JOBS=2)
+	build/muster explore --against '$(or $(AGAINST),$(RELEASE))' --for $(or $(FOR),3m) --seed $(SEED) \
+	  --out build/regress $(jobs)
 
-baseline: build/muster ## rewrite the committed baseline, after an intended change of behaviour
+BASELINE       := build/baseline.json
+BASELINE_SEEDS := 20
+baseline: build/muster ## write a baseline for muster compare (SCENARIO=split BASELINE=build/baseline.json)
 	rm -rf build/baseline
-	build/muster simulate --seed 1 --seeds $(BASELINE_SEEDS) --out build/baseline
+	build/muster simulate $(SCENARIO) --failover-probe --seed 1 --seeds $(BASELINE_SEEDS) --out build/baseline $(jobs)
 	build/muster compare --write $(BASELINE) build/baseline
 
 conformance: $(fast) ## replay the Nacos recordings against the node, simulated and live (or TARGET=ip:port,ip:port,ip:port)
@@ -132,7 +131,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 # Measurements
 
-.PHONY: bench bench-node bench-sweep timings timings-table
+.PHONY: bench bench-against bench-node bench-sweep timings timings-table
 
 # The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
 # without that commit skips the benchmark.
@@ -149,6 +148,10 @@ build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
 	cp sim/testdata/raft/*.go build/without-points/sim/testdata/raft
 	cd build/without-points && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
 	rm build/without-points/guests/*.compiled.wasm && mv build/without-points/guests/raft-*.wasm $@ && rm -rf build/without-points
+
+bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/benchagainst -limit $(or $(LIMIT),3m) -seed $(SEED) \
+	  -only '$(ONLY)' build/muster build/bench-against
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
 	$(GO) run ./internal/tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))

@@ -14,11 +14,11 @@ jobs:
       fail-fast: false
       matrix:
         go: [oldstable, stable]
-        part: [lint, drivers, live, race, commands, rest, modules, engines]
+        part: [lint, drivers, live, race, commands, rest, modules, engines, regress]
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # make api needs the last release's commit
+          fetch-depth: 0 # make api and make regress need the last release's commit
       - uses: actions/setup-go@v5
         with:
           go-version: ${{ matrix.go }}

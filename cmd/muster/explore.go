@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/command/against"
 	"muster/internal/command/explore"
 	"muster/internal/command/sweep"
 )
@@ -25,10 +26,13 @@ corpus again, beginning with those that failed.
 Searches on several computers share their corpus and their failures through --queue. Each search needs its own seed, and
 picks a random one unless you give --seed.
 
+` + againstHelp + `
+
 Exit codes: 0 no run failed; 1 a run failed; 2 the search was interrupted, could not run, or could judge no run.`
 
 func newExploreCommand() *cobra.Command {
 	var s explore.Search
+	var compare against.Options
 	var seed uint64
 	var queue sweep.Queue
 	command := &cobra.Command{
@@ -41,6 +45,7 @@ func newExploreCommand() *cobra.Command {
   muster explore --node ../other/registry --protocol http --ignore probed
   muster explore --registry etcd                     # real etcd servers under virtual time
   muster explore --hunt raft                         # hashicorp/raft, with the clients of muster find
+  muster explore --against main --for 3m             # search for a regression
   muster explore --preempt                           # look for races in every run
   muster explore --for 8h --stop-after 5             # up to five kinds of failure`,
 		Args: noArguments,
@@ -50,6 +55,11 @@ func newExploreCommand() *cobra.Command {
 			covered, _ := command.Context().Value(coveringKey{}).(covering)
 			s.Packages, s.Profile = covered.packages, covered.profile
 			defer endAtSecondSignal(s.Stderr)()
+			if command.Flags().Changed("against") {
+				compare.Spec, compare.Seed, compare.Jobs, compare.Out = s.Spec, s.Seed, s.Jobs, s.Out
+				compare.Limit, compare.StopAfter, compare.Stdout, compare.Stderr = s.Limit, s.StopAfter, s.Stdout, s.Stderr
+				return compare.Explore(command.Context(), s.Ignored, s.Runs)
+			}
 			return s.Run(command.Context())
 		},
 	}
@@ -68,6 +78,8 @@ func newExploreCommand() *cobra.Command {
 	systemFlags(command, &s.Spec, "node-next")
 	preemptFlag(command, &s.Spec, "of the search")
 	queueFlags(command, &queue, "a NATS server through which to share the corpus")
+	flags.BoolVar(&compare.Again, "again", false, "with --against: ignore what earlier comparisons have cached")
+	againstFlag(command, &compare.Against, []string{"queue", "reach", "reached", "patience"}, []string{"again"})
 	flags.Lookup("protocol").Usage = "client protocol: http or grpc (default: both)"
 	flags.Lookup("profile").Usage = "the Nacos version that nodes imitate: nacos1 or nacos2 (default: both)"
 	return command

@@ -3,9 +3,11 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"muster/internal/command/against"
 	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/system"
@@ -44,7 +46,7 @@ This does not affect the results; --alone turns it off.
 The reported speed is simulated seconds per CPU second of the simulating thread. It excludes judging, reports and
 muster's own garbage collection.
 
-` + verdictExitCodes
+` + againstHelp + "\n\n" + verdictExitCodes
 
 func newSimulateCommand() *cobra.Command {
 	var spec system.Spec
@@ -52,7 +54,8 @@ func newSimulateCommand() *cobra.Command {
 	var seed uint64
 	var seeds int
 	var out, level string
-	var alone, again bool
+	var alone, again, probe bool
+	var compare against.Options
 	command := &cobra.Command{
 		Use:         "simulate [SCENARIO...]",
 		Short:       "Run scenarios on simulated machines, and judge them",
@@ -67,6 +70,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate crash-restart --profile nacos1   # nodes that behave like Nacos 1.4 instead of 2.5
   muster simulate zone.json                        # your own scenario
   muster simulate leader-isolated --registry etcd  # real etcd servers under virtual time
+  muster simulate --against main                   # is the work tree worse than main?
   muster simulate --verify                         # run everything twice and compare the traces
   muster simulate calm --node ../other/registry    # your own registry`,
 		ValidArgsFunction: completeScenarios,
@@ -77,6 +81,13 @@ func newSimulateCommand() *cobra.Command {
 			}
 			if err := checkRuns(len(chosen), seeds); err != nil {
 				return err
+			}
+			if command.Flags().Changed("against") {
+				compare.Spec, compare.Seed, compare.Jobs = spec, given(command, "seed", &seed), r.Jobs
+				compare.Again, compare.Out = again, out
+				compare.Stdout, compare.Stderr = command.OutOrStdout(), command.ErrOrStderr()
+				defer endAtSecondSignal(compare.Stderr)()
+				return compare.Simulate(command.Context(), chosen, *cmp.Or(given(command, "seeds", &seeds), new(0)))
 			}
 			if r.Options.Trace, err = trace.ParseLevel(level); err != nil {
 				return fmt.Errorf("--trace: %w", err)
@@ -92,6 +103,9 @@ func newSimulateCommand() *cobra.Command {
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			var jobs []scenarios.Job
 			for _, s := range chosen {
+				if probe {
+					s = s.WithFailoverProbe()
+				}
 				first := *cmp.Or(given(command, "seed", &seed), s.Seed, &seed)
 				for i := range uint64(seeds) {
 					jobs = append(jobs, r.System.Job(out, s, first+i))
@@ -117,6 +131,11 @@ func newSimulateCommand() *cobra.Command {
 		"with --trace full: keep only the end of the trace, such as its last 10s")
 	flags.BoolVar(&alone, "alone", false, "simulate every run from its start, even if several begin identically")
 	flags.BoolVar(&r.Checkpoints, "checkpoints", false, "save checkpoints for muster replay and fork")
+	flags.BoolVar(&probe, "failover-probe", false, "measure failover with steady writes, as --against does")
+	flags.DurationVar(&compare.Limit, "for", 10*time.Minute, "with --against: how long to compare at most")
+	countFlag(command, &compare.StopAfter, "stop-after", "", 1, "with --against: stop after this many regressions")
+	againstFlag(command, &compare.Against, []string{"verify", "trace", "trace-last", "checkpoints"},
+		[]string{"for", "stop-after"})
 	completeFlag(command, "trace", levels()...)
 	return command
 }

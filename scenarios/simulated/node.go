@@ -40,6 +40,18 @@ func (p *Programs) UseNode(ctx context.Context, name string, node guest.Program)
 	return nil
 }
 
+// UseOwnNode builds muster's node and its upgrade target from other sources, such as an earlier revision. Unlike a
+// program from UseNode, it keeps the settings and tolerances of muster's node. Run folders do not record the sources.
+func (p *Programs) UseOwnNode(ctx context.Context, from guest.Options) (err error) {
+	p.next.build = func(ctx context.Context) (sim.Program, run.Guest, error) {
+		next := from
+		next.Tags = append([]string{nextTag}, from.Tags...)
+		return buildOwn(ctx, next, sim.Load)
+	}
+	p.registry, p.guests[0], err = buildOwn(ctx, from, sim.Load)
+	return err
+}
+
 // OwnNode reports whether the nodes run muster's own program.
 func (p *Programs) OwnNode() bool { return p.node == "" && p.server == nil }
 
@@ -62,6 +74,9 @@ func (p *Programs) RecordTags(tags string) { p.tags = tags }
 
 // nextGuest is the name of the upgrade target in run.json.
 const nextGuest = "registry-next"
+
+// nextTag is the build tag that makes muster's node an upgrade target.
+const nextTag = "nextbuild"
 
 // nextBuild is the upgrade target. It is built on first use and shared by all runs.
 type nextBuild struct {

@@ -101,6 +101,17 @@ func compile(ctx context.Context, built guest.Program, load loader) (sim.Program
 	return program, run.Guest{Name: built.Name, SHA256: built.SHA256, Size: built.Size, Asserts: program.Asserts()}, nil
 }
 
+// buildOwn builds and compiles one of muster's guests.
+func buildOwn(ctx context.Context, options guest.Options, load loader) (sim.Program, run.Guest, error) {
+	built, err := guest.Build(ctx, options)
+	if err != nil {
+		return sim.Program{}, run.Guest{}, err
+	}
+	program, named, err := compile(ctx, built, load)
+	program.Env = settings
+	return program, named, err
+}
+
 // build builds the node and the workload. how holds the options common to both.
 func build(ctx context.Context, root string, how guest.Options, load loader) (*Programs, error) {
 	folder, err := scenarios.BuildFolder(root)
@@ -112,17 +123,11 @@ func build(ctx context.Context, root string, how guest.Options, load loader) (*P
 	build := func(ctx context.Context, name, cache string, tags ...string) (sim.Program, run.Guest, error) {
 		options := how
 		options.Package, options.Dir, options.Cache, options.Tags = "./cmd/"+name, root, cache, append(tags, Tags...)
-		built, err := guest.Build(ctx, options)
-		if err != nil {
-			return sim.Program{}, run.Guest{}, err
-		}
-		program, named, err := compile(ctx, built, load)
-		program.Env = settings
-		return program, named, err
+		return buildOwn(ctx, options, load)
 	}
 	p := &Programs{guests: []run.Guest{{}, {}}}
 	p.next.build = func(ctx context.Context) (sim.Program, run.Guest, error) {
-		return build(ctx, "registry", filepath.Join(cache, "next"), "nextbuild")
+		return build(ctx, "registry", filepath.Join(cache, "next"), nextTag)
 	}
 	// Build both concurrently: linking and most later steps use only one processor.
 	group, ctx := errgroup.WithContext(ctx)

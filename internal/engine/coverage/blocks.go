@@ -35,6 +35,9 @@ type Block struct {
 // In reports whether the block has run, given the probes that were reached.
 func (b *Block) In(reached Set) bool { return slices.ContainsFunc(b.probes, reached.Has) }
 
+// HasCode is false if nothing calls the block's function, or the compiler has merged it into its callers.
+func (b *Block) HasCode() bool { return len(b.probes) > 0 }
+
 // Blocks are the blocks of a program, in the order of their files and positions.
 type Blocks []*Block
 
@@ -162,7 +165,7 @@ func (bs Blocks) At(site string) (*Block, error) {
 	case distance(nearest) > 0:
 		return nil, fmt.Errorf("%s has no code of its own; the nearest block begins on line %d",
 			site, nearest.Begin.Line)
-	case len(nearest.probes) == 0:
+	case !nearest.HasCode():
 		return nil, fmt.Errorf("%s has no code: nothing calls %s, or the compiler has merged it into its callers",
 			site, nearest.Function)
 	}

@@ -35,6 +35,20 @@ func (v Variant) check() error {
 	return nil
 }
 
+// Flags returns the flags that select the variant.
+func (v Variant) Flags() (flags []string) {
+	if v.Protocol != "" {
+		flags = append(flags, "--protocol", v.Protocol)
+	}
+	if v.Profile != "" {
+		flags = append(flags, "--profile", v.Profile)
+	}
+	for _, defect := range v.Defects {
+		flags = append(flags, "--defect", defect)
+	}
+	return flags
+}
+
 // apply returns the scenario in this variant.
 func (v Variant) apply(s scenarios.Scenario) (scenarios.Scenario, error) {
 	s.Cluster = s.Cluster.With(v.Defects...)

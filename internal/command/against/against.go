@@ -1,0 +1,112 @@
+// Package against implements --against for muster simulate and muster explore. It runs the same cases on two builds,
+// and reports whether the new one is worse. Package regression decides that; this package decides what to run.
+//
+//	source ──► new build ──► base, if the run is of interest ──► suspected? ──► fresh seeds on both builds
+//	   ▲           │
+//	   └── aim ◄───┘ the changed code that the run reached
+//
+// The two commands differ only in their source of cases: listed.go and drawn.go.
+package against
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
+	"muster/scenarios"
+)
+
+// Options configure a comparison.
+type Options struct {
+	Spec system.Spec
+	// Against names the base; see system.Spec.Base.
+	Against string
+	// Seed is the first seed of each scenario, or the seed of a search. If it is nil, it is the scenario's own, or 1.
+	Seed *uint64
+	Jobs int
+	// The comparison ends Limit after both builds are ready, or when it has confirmed StopAfter regressions.
+	Limit     time.Duration
+	StopAfter int
+	// Again ignores what earlier comparisons have cached.
+	Again bool
+	// Out receives the comparison's folder.
+	Out            string
+	Stdout, Stderr io.Writer
+}
+
+// Simulate compares the builds in scenarios, or in the catalog if there are none. Each gets at least seeds seeds; with
+// 0, that number depends on the number of scenarios. The error carries the exit code.
+func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seeds int) error {
+	c, err := o.resolve(ctx, "simulate")
+	if err != nil {
+		return err
+	}
+	changed, fitted, err := system.Prepare(ctx, c.Spec, chosen, o.Stderr)
+	if err != nil {
+		return err
+	}
+	return c.run(ctx, changed, func() (source, error) { return c.list(fitted, seeds, len(chosen) > 0), nil })
+}
+
+// Explore compares the builds in drawn cases: at most limit of them, unless that is 0. The ignored properties are not
+// judged. The error carries the exit code.
+func (o Options) Explore(ctx context.Context, ignored []string, limit int) error {
+	if o.Spec.Next != "" {
+		return errors.New("--node-next has no effect on a search, which never upgrades nodes")
+	}
+	c, err := o.resolve(ctx, "explore")
+	if err != nil {
+		return err
+	}
+	space := spaceOf(c.named.Spec, ignored)
+	if err := space.Validate(); err != nil {
+		return err
+	}
+	changed, err := system.Open(ctx, c.Spec, o.Stderr)
+	if err != nil {
+		return err
+	}
+	return c.run(ctx, changed, func() (source, error) { return c.draw(ctx, space, limit) })
+}
+
+// resolve refuses whatever can be refused without a build.
+func (o Options) resolve(ctx context.Context, command string) (_ *comparison, err error) {
+	if o.Limit <= 0 {
+		return nil, fmt.Errorf("--for must be positive, such as 10m; got %v", o.Limit)
+	}
+	if o.Spec, err = o.Spec.Resolve(); err != nil {
+		return nil, err
+	}
+	c := &comparison{Options: o, folder: filepath.Join(o.Out, runs.Name(command, "against", o.Spec.Slug()))}
+	if c.named, err = o.Spec.Base(ctx, o.Against); err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(c.folder, 0o777); err != nil {
+		return nil, fmt.Errorf("--out must be a writable folder: %w", err)
+	}
+	return c, nil
+}
+
+// run builds the base, compares the builds in the cases of a source, and reports.
+func (c *comparison) run(ctx context.Context, changed *system.System, open func() (source, error)) (err error) {
+	if c.builds, err = c.openBuilds(ctx, changed); err != nil {
+		return err
+	}
+	if c.builds.identical() {
+		return c.reportIdentical()
+	}
+	if err := c.locateChanges(ctx); err != nil {
+		return err
+	}
+	c.began = time.Now()
+	if c.source, err = open(); err != nil {
+		return fmt.Errorf("--against %s: %w", c.named.Name, err)
+	}
+	return c.report(ctx, c.loop(ctx))
+}

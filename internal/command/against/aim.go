@@ -1,0 +1,162 @@
+package against
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"muster/internal/engine/changes"
+	"muster/internal/engine/coverage"
+	"muster/internal/host/progress"
+	"muster/sim"
+)
+
+// aim knows the changed code, and which cases reach it. The zero value knows of no change, and finds every case equally
+// relevant.
+type aim struct {
+	changes.Targets
+	// blocks are all blocks of the new build.
+	blocks coverage.Blocks
+	// reached is the union of all runs.
+	reached coverage.Set
+	// cases counts the cases that have run, and reaching counts them for each block of Targets.
+	cases    int
+	reaching map[*coverage.Block]int
+}
+
+// visit says when a run first reached a block of Targets.
+type visit struct {
+	block *coverage.Block
+	at    time.Duration
+	// changed is false for a block that is only near a change.
+	changed bool
+}
+
+// locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
+func (c *comparison) locateChanges(ctx context.Context) error {
+	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
+	if err := c.aim.locate(ctx, &c.builds); err != nil {
+		c.notes = append(c.notes, fmt.Sprintf("The cases were not aimed at the changed lines: %v.", err))
+	}
+	return ctx.Err()
+}
+
+// locate finds the targets, and gives the new build its probes.
+func (a *aim) locate(ctx context.Context, b *builds) error {
+	was, err := b.base.Programs.Node().Guest().Sources(ctx)
+	if err != nil {
+		return err
+	}
+	is, err := b.changed.Programs.Node().Guest().Sources(ctx)
+	if err != nil || len(was) == 0 || len(is) == 0 {
+		return cmp.Or(err, errors.New("the sources of a build are missing"))
+	}
+	found, err := changes.Between(was, is, b.changed.Spec.Defects)
+	if err != nil {
+		return err
+	}
+	probed, err := b.changed.Programs.Probed(ctx, append(found.Packages(), ".")...)
+	if err != nil { // there is no room for the probes of all changed dependencies
+		if probed, err = b.changed.Programs.Probed(ctx); err != nil {
+			return err
+		}
+	}
+	if a.blocks, err = coverage.BlocksOf(ctx, probed.Node()); err != nil {
+		return err
+	}
+	b.probed, a.Targets, a.reaching = probed, found.Targets(a.blocks), map[*coverage.Block]int{}
+	return nil
+}
+
+// add counts the first run of a case. It returns the run's visits, and the sorted names of all its functions.
+func (a *aim) add(hits []sim.Hit) (visits []visit, functions []string) {
+	// until[i] holds what the run has reached by times[i].
+	var until []coverage.Set
+	var times []time.Duration
+	var reached coverage.Set
+	slices.SortFunc(hits, func(a, b sim.Hit) int { return cmp.Compare(a.At, b.At) })
+	for i, hit := range hits {
+		if reached.Add(hit.Probe); i+1 == len(hits) || hits[i+1].At > hit.At {
+			until, times = append(until, slices.Clone(reached)), append(times, hit.At)
+		}
+	}
+	a.cases++
+	for i, b := range slices.Concat(a.Changed, a.Near) {
+		if first := sort.Search(len(until), func(i int) bool { return b.In(until[i]) }); first < len(until) {
+			a.reaching[b]++
+			visits = append(visits, visit{b, times[first], i < len(a.Changed)})
+		}
+	}
+	for _, b := range a.blocks {
+		if b.In(reached) {
+			functions = append(functions, changes.FunctionOf(b))
+		}
+	}
+	slices.Sort(functions)
+	return visits, slices.Compact(functions)
+}
+
+// relevant reports whether the change may have affected a run. It is enough that a changed function ran, because a
+// change can also keep a block from running.
+func (a *aim) relevant(functions []string) bool {
+	return len(a.Changed) == 0 || a.Unmeasured > 0 || slices.ContainsFunc(a.Changed, func(b *coverage.Block) bool {
+		_, ran := slices.BinarySearch(functions, changes.FunctionOf(b))
+		return ran
+	})
+}
+
+// nearWeight is the worth of a block near a change, relative to a changed one.
+const nearWeight = 0.1
+
+// rarity scores a visit from 0, for a block that every case reaches, to almost 1.
+func (a *aim) rarity(v visit) float64 {
+	rarity := 1/float64(a.reaching[v.block]) - 1/float64(a.cases)
+	if !v.changed {
+		rarity *= nearWeight
+	}
+	return rarity
+}
+
+// order sorts cases by the functions that they ran in earlier comparisons, which ran returns. Cases that ran changed
+// functions come first, above all those with rarely run ones. Unknown cases follow, and then the rest.
+func (a *aim) order(cases []*candidate, ran func(*candidate) (functions []string, known bool)) {
+	changed := map[string]bool{}
+	for _, b := range a.Changed {
+		changed[changes.FunctionOf(b)] = true
+	}
+	hit, count := map[*candidate][]string{}, map[string]int{}
+	for _, c := range cases {
+		if functions, known := ran(c); known {
+			hit[c] = slices.DeleteFunc(functions, func(name string) bool { return !changed[name] })
+		}
+		for _, name := range hit[c] {
+			count[name]++
+		}
+	}
+	score := map[*candidate]float64{}
+	for c, functions := range hit {
+		if len(functions) == 0 && len(count) > 0 {
+			score[c] = -1
+		}
+		for _, name := range functions {
+			score[c] += 1 / float64(count[name])
+		}
+	}
+	slices.SortStableFunc(cases, func(a, b *candidate) int { return cmp.Compare(score[b], score[a]) })
+}
+
+// functionsKey is the key under which the cache has the functions that a case ran. They only decide the order of
+// cases, so the key names no build.
+func (c *comparison) functionsKey(of *candidate) any {
+	return []any{"functions", c.Spec.Flags(), of.scenario}
+}
+
+// earlierFunctions returns the functions that a case ran in an earlier comparison.
+func (c *comparison) earlierFunctions(of *candidate) (functions []string, known bool) {
+	known = c.builds.cache.read(c.functionsKey(of), &functions)
+	return functions, known
+}

@@ -1,0 +1,139 @@
+package against
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"muster/checker"
+	"muster/internal/engine/regression"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim"
+	"muster/sim/trace"
+)
+
+// builds runs cases on the two builds, in memory. It is safe for concurrent use.
+type builds struct {
+	base, changed *system.System
+	// probed is the new build, with coverage probes if it has room for them.
+	probed *simulated.Programs
+	cache  cache
+	// baseKey identifies the base's node, the clients, and this executable with its simulator and checkers.
+	baseKey string
+}
+
+// outcome is what a comparison keeps of a run.
+type outcome struct {
+	Sample regression.Sample `json:"sample"`
+	// Unable, if not empty, says why the build cannot run the case at all.
+	Unable string `json:"unable,omitempty"`
+	// Unplayable is set if a fault could not be injected with this seed.
+	Unplayable bool `json:"unplayable,omitempty"`
+
+	hits           []sim.Hit
+	exited, cached bool
+}
+
+// broken reports whether the run violated a property or ended early.
+func (o *outcome) broken() bool {
+	return slices.ContainsFunc(o.Sample.Failures, regression.Failure.Broken)
+}
+
+func (c *comparison) openBuilds(ctx context.Context, changed *system.System) (b builds, err error) {
+	b = builds{changed: changed, probed: changed.Programs, cache: openCache(c.Again)}
+	if b.base, err = changed.OpenBase(ctx, c.named, c.Stderr); err == nil {
+		b.baseKey, err = b.base.Programs.Build()
+	}
+	return b, err
+}
+
+// identical reports whether all runs would be the same on both builds.
+func (b builds) identical() bool {
+	return len(b.changed.Spec.Defects) == 0 &&
+		b.base.Programs.Guests()[0].SHA256 == b.changed.Programs.Guests()[0].SHA256
+}
+
+// withDefects returns a scenario as the new build runs it.
+func (b builds) withDefects(s scenarios.Scenario) scenarios.Scenario {
+	s.Cluster = s.Cluster.With(b.changed.Spec.Defects...)
+	return s
+}
+
+// runChanged runs a case on the new build.
+func (b builds) runChanged(ctx context.Context, s scenarios.Scenario, seed uint64) (*outcome, error) {
+	return measure(ctx, b.probed, b.withDefects(s), seed)
+}
+
+// runBase runs a case on the base, unless its outcome is cached.
+func (b builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64) (o *outcome, err error) {
+	if defect, err := b.unknownDefect(s); defect != "" || err != nil {
+		return &outcome{Unable: "the base lacks the defect " + defect}, err
+	}
+	key := []any{b.baseKey, b.base.Spec.Flags(), s, seed}
+	cacheable := !slices.Contains(s.Plan.Kinds(), run.KindUpgrade) // the key lacks the program that nodes upgrade to
+	if o := (outcome{cached: true}); cacheable && b.cache.read(key, &o) {
+		return &o, nil
+	}
+	if o, err = measure(ctx, b.base.Programs, s, seed); err != nil {
+		return nil, err
+	}
+	if o.exited {
+		flag, err := b.base.Programs.RefusedFlagContext(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		if flag != "" {
+			o.Unable = fmt.Sprintf("the base %v %s", system.ErrUnknownFlag, flag)
+		}
+	}
+	if cacheable {
+		b.cache.write(key, o)
+	}
+	return o, nil
+}
+
+// unknownDefect returns a defect that a scenario itself switches on and that only the new build has, or "". The base
+// would ignore it, and look better.
+func (b builds) unknownDefect(s scenarios.Scenario) (string, error) {
+	names := s.Cluster.Defects()
+	for _, step := range s.Plan {
+		if step.Fault.Kind == run.KindFailpoint {
+			names = append(names, step.Fault.Failpoint)
+		}
+	}
+	for _, name := range names {
+		base, err := b.base.Programs.Node().Guest().Read()
+		if err != nil {
+			return "", err
+		}
+		changed, err := b.changed.Programs.Node().Guest().Read()
+		if err != nil || bytes.Contains(changed, []byte(name)) && !bytes.Contains(base, []byte(name)) {
+			return name, err
+		}
+	}
+	return "", nil
+}
+
+// measure makes a run and judges it. An error means a problem on the host, not a failed run.
+func measure(ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed uint64) (*outcome, error) {
+	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
+	running, err := scenarios.Begin(ctx, stage, s, seed, scenarios.NoFolder)
+	if err != nil {
+		return nil, err
+	}
+	result, in := runner.Conclude(ctx, running)
+	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
+		return nil, err
+	}
+	ending := result.Run.Ending().Kind
+	return &outcome{
+		Sample:     regression.NewSample(result.Run, result.Verdicts, checker.Measure(in)),
+		Unplayable: ending == run.InjectionFailed, exited: ending == run.Exited, hits: stage.Hits(),
+	}, nil
+}

@@ -1,0 +1,70 @@
+package against
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"muster/internal/host/programs"
+	"muster/sim/prune"
+)
+
+// mostCached is the size of the cache in bytes, which is enough for over ten thousand runs.
+const mostCached = 64 << 20
+
+// cache stores values by keys, both as JSON. It only saves time, so it ignores all errors. gzip's checksum detects a
+// damaged file. Several processes may share the cache.
+type cache struct {
+	// folder is empty if there is none.
+	folder    string
+	writeOnly bool
+}
+
+func openCache(writeOnly bool) cache {
+	guests, err := programs.Cache()
+	folder := filepath.Join(filepath.Dir(guests), "compared")
+	if err != nil || os.MkdirAll(folder, 0o777) != nil {
+		return cache{}
+	}
+	_ = prune.To(folder, mostCached, time.Hour, time.Now())
+	return cache{folder, writeOnly}
+}
+
+// path returns the file for a key, or "".
+func (c cache) path(key any) string {
+	text, err := json.Marshal(key)
+	if err != nil || c.folder == "" {
+		return ""
+	}
+	return filepath.Join(c.folder, fmt.Sprintf("%x.json.gz", sha256.Sum256(text)))
+}
+
+// read reports whether it has found a value.
+func (c cache) read(key, value any) bool {
+	packed, err := os.ReadFile(c.path(key))
+	if err != nil || c.writeOnly {
+		return false
+	}
+	reader, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return false
+	}
+	text, err := io.ReadAll(reader)
+	return err == nil && json.Unmarshal(text, value) == nil
+}
+
+func (c cache) write(key, value any) {
+	var packed bytes.Buffer
+	writer := gzip.NewWriter(&packed)
+	if path := c.path(key); path != "" && json.NewEncoder(writer).Encode(value) == nil && writer.Close() == nil {
+		_ = renameio.WriteFile(path, packed.Bytes(), 0o666)
+	}
+}

@@ -1,0 +1,118 @@
+package against
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/internal/engine/system"
+	"muster/model"
+	"muster/scenarios"
+	"muster/scenarios/explore"
+)
+
+const (
+	// drawnAtOnce is how many new cases are drawn and sorted together.
+	drawnAtOnce = 256
+	// variedFrom is how many cases it takes to tell which blocks are rare.
+	variedFrom = 12
+)
+
+// drawn is the source of muster explore. It alternates between new cases and variations. The new cases do not depend
+// on the change, so that comparisons with the same base share its cached runs.
+type drawn struct {
+	generator *explore.Generator
+	aim       *aim
+	earlier   func(*candidate) ([]string, bool)
+	// limit is the largest number of cases, or 0.
+	limit          int
+	fresh, varying *rand.Rand
+	waiting        []*candidate
+	// cases holds what each candidate was made from, and varied counts its variations.
+	cases  map[*candidate]explore.Case
+	varied map[*candidate]int
+}
+
+// spaceOf returns the cases that a search of a system may draw.
+func spaceOf(spec system.Spec, ignored []string) explore.Space {
+	space := explore.Space{
+		Protocol: model.Protocol(spec.Protocol), Profile: scenarios.Profile(spec.Profile), Preempting: spec.Preempting,
+	}
+	space.Registry, _ = spec.Driver()
+	for _, name := range ignored {
+		space.Ignored = append(space.Ignored, checker.Property(name))
+	}
+	return space
+}
+
+// draw returns the source of the cases that the base supports. If the new build lacks anything else, it is worse.
+func (c *comparison) draw(ctx context.Context, space explore.Space, limit int) (*drawn, error) {
+	generator, lacks, err := explore.NewGenerator(ctx, c.builds.base.Programs, space)
+	if len(lacks) > 0 {
+		c.notes = append(c.notes, "No case uses what the base lacks: "+strings.Join(lacks, ", ")+".")
+	}
+	seed := *cmp.Or(c.Seed, new(uint64(1)))
+	return &drawn{
+		generator: generator, aim: &c.aim, earlier: c.earlierFunctions, limit: limit,
+		fresh: rand.New(rand.NewPCG(seed, 1)), varying: rand.New(rand.NewPCG(seed, 2)),
+		cases: map[*candidate]explore.Case{}, varied: map[*candidate]int{},
+	}, err
+}
+
+func (d *drawn) next(started, suspects []*candidate) *candidate {
+	if d.limit > 0 && len(started) >= d.limit {
+		return nil
+	}
+	if len(started)%2 == 1 {
+		if c, found := d.variation(started, suspects); found {
+			return d.candidate(c)
+		}
+	}
+	if len(d.waiting) == 0 {
+		for range drawnAtOnce {
+			d.waiting = append(d.waiting, d.candidate(d.generator.Draw(d.fresh)))
+		}
+		d.aim.order(d.waiting, d.earlier)
+	}
+	first := d.waiting[0]
+	d.waiting = d.waiting[1:]
+	return first
+}
+
+// variation varies a suspect that violates a property, in the hope of a case that does so with more seeds. Without one,
+// it varies a case around the moment at which it reached rare changed code.
+func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found bool) {
+	if i := slices.IndexFunc(suspects, func(c *candidate) bool { return c.violations > 0 }); i >= 0 {
+		parent := d.cases[suspects[i]]
+		return d.generator.Around(parent, parent.Until, d.varying), true
+	}
+	var parent *candidate
+	var chosen visit
+	total := 0.0
+	for _, c := range started {
+		for _, v := range c.visits {
+			weight := d.aim.rarity(v) / float64(1+d.varied[c])
+			if total += weight; d.varying.Float64()*total < weight {
+				parent, chosen = c, v
+			}
+		}
+	}
+	if parent == nil || len(started) < variedFrom {
+		return explore.Case{}, false
+	}
+	d.varied[parent]++
+	return d.generator.Around(d.cases[parent], chosen.at, d.varying), true
+}
+
+// candidate names a case after its content.
+func (d *drawn) candidate(of explore.Case) *candidate {
+	c := &candidate{scenario: of.Scenario.WithFailoverProbe(), seed: of.Seed}
+	c.scenario.Name = fmt.Sprintf("case-%.4x", sha256.Sum256(fmt.Append(nil, of.Scenario.Text(), of.Seed)))
+	d.cases[c] = of
+	return c
+}

@@ -1,0 +1,266 @@
+package against
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"muster/checker"
+	"muster/internal/engine/regression"
+	"muster/internal/engine/system"
+	"muster/internal/host/pool"
+	"muster/internal/host/progress"
+	"muster/scenarios"
+)
+
+// source provides the cases of a comparison.
+type source interface {
+	// next returns a new case, or nil if there are no more. The most promising suspect comes first.
+	next(started, suspects []*candidate) *candidate
+}
+
+// candidate is a case, and what its runs have shown.
+type candidate struct {
+	// scenario lacks the defects of the new build. Its name is unique.
+	scenario scenarios.Scenario
+	// seed is the next unused one.
+	seed uint64
+	// least is how many pairs of runs it gets if it reaches the change. If the user has named it, it always gets them.
+	least int
+	named bool
+
+	// visits are those of its first run, if that reached the change.
+	visits []visit
+	// planned and finished count its seeds, and violations those with which only the new build is broken.
+	planned, finished, violations int
+	// dropped, if not empty, says why it is not compared.
+	dropped string
+}
+
+// task is a case and a seed. It runs the new build unless it has that outcome already, and then the base if paired.
+type task struct {
+	*candidate
+	seed          uint64
+	paired        bool
+	base, changed *outcome
+	err           error
+}
+
+// comparison is the state of one command.
+type comparison struct {
+	Options
+	folder string
+	named  system.Base
+	builds builds
+	aim    aim
+	source source
+	began  time.Time
+
+	test regression.Sequential
+	// listed holds all cases of muster simulate, and started the cases that the source has provided.
+	listed, started []*candidate
+	// due holds the first runs that await the base.
+	due []task
+	// worst holds the base's worst value of each figure; see badness.
+	worst map[string]float64
+	// failing holds the new build's first run with each kind of failure.
+	failing map[string]task
+	// lead is the number of runs spent on suspects, less their share of those spent on new cases.
+	lead int
+	// reaching counts the cases that reached the change. runs includes the cached ones.
+	reaching, runs, cached int
+	notes                  []string
+}
+
+const (
+	// fewestPairs is how many pairs of runs a comparison makes even if none reaches the change.
+	fewestPairs = 8
+	// A drawn case that reaches the change runs on the base too if it is among the first alwaysPaired, or every
+	// pairedEvery-th, or if its run looks bad. A violation needs no base to be noticed, so the time that this saves goes
+	// into more cases.
+	alwaysPaired, pairedEvery = 24, 3
+	// suspectShare is how many runs suspects may get for each run of a new case, beyond a head start that is enough to
+	// confirm a clear regression.
+	suspectShare, headStart = 2, 24
+	// searchShare is the part of the time in which new cases begin. The rest is left for deciding on the suspects.
+	searchShare = 0.85
+	// planAhead is how many tasks are planned for each job beyond the first.
+	planAhead = 2
+)
+
+// loop runs tasks until none is left, enough regressions are confirmed, or the time is up.
+func (c *comparison) loop(ctx context.Context) error {
+	limited, cancel := context.WithDeadline(ctx, c.began.Add(c.Limit))
+	defer cancel()
+	c.worst, c.failing = map[string]float64{}, map[string]task{}
+	var status atomic.Value
+	status.Store("no run has ended")
+	defer progress.IfSlow(c.Stderr, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
+		func() string { return status.Load().(string) })()
+	tasks := func(yield func(task) bool) {
+		for t := c.next(); t.candidate != nil && yield(t); t = c.next() {
+		}
+	}
+	for more := true; more; { // the last results may call for further tasks
+		more = false
+		for t := range pool.Ordered(limited, c.Jobs, planAhead, tasks, c.builds.do) {
+			switch {
+			case limited.Err() != nil:
+				return ctx.Err()
+			case t.err != nil:
+				return fmt.Errorf("%s with seed %d: %w", t.scenario.Name, t.seed, t.err)
+			}
+			c.record(t)
+			if c.test.Outcome() == regression.Worse && len(c.test.Report().Regressions) >= c.StopAfter {
+				return nil
+			}
+			more = true
+			status.Store(fmt.Sprintf("%d cases, %d runs, %d suspected", c.aim.cases, c.runs, len(c.suspects())))
+		}
+	}
+	return nil
+}
+
+func (b builds) do(ctx context.Context, t task) task {
+	if t.changed == nil {
+		t.changed, t.err = b.runChanged(ctx, t.scenario, t.seed)
+	}
+	if t.paired && t.err == nil {
+		t.base, t.err = b.runBase(ctx, t.scenario, t.seed)
+	}
+	return t
+}
+
+// next returns the most useful task, or the zero task if there is none for now.
+func (c *comparison) next() (t task) {
+	if len(c.due) > 0 {
+		t, c.due = c.due[0], c.due[1:]
+		return t
+	}
+	suspects := c.suspects()
+	// The first suspect is seldom the one that shows a regression best.
+	early := len(c.started) < fewestPairs && time.Since(c.began) < c.Limit/4
+	if len(suspects) == 0 || early || c.lead >= headStart {
+		if t = c.search(suspects); t.candidate != nil || len(suspects) == 0 {
+			c.lead = max(0, c.lead-suspectShare)
+			return t
+		}
+	}
+	c.lead += 2
+	return suspects[0].task(true)
+}
+
+// search returns a task that may raise a new suspicion: a new case, or else a further seed that the user has asked for.
+func (c *comparison) search(suspects []*candidate) task {
+	if time.Since(c.began).Seconds() > searchShare*c.Limit.Seconds() {
+		return task{}
+	}
+	if fresh := c.source.next(c.started, suspects); fresh != nil {
+		c.started = append(c.started, fresh)
+		return fresh.task(false)
+	}
+	var neediest *candidate
+	for _, s := range c.started {
+		if s.finished > 0 && s.dropped == "" && s.planned < s.least && (neediest == nil || s.planned < neediest.planned) {
+			neediest = s
+		}
+	}
+	if neediest == nil {
+		return task{}
+	}
+	return neediest.task(true)
+}
+
+// task returns the task for the case's next seed.
+func (c *candidate) task(paired bool) task {
+	c.seed, c.planned = c.seed+1, c.planned+1
+	return task{candidate: c, seed: c.seed - 1, paired: paired}
+}
+
+// suspects returns the cases that need more seeds, beginning with the most promising.
+func (c *comparison) suspects() (all []*candidate) {
+	for _, name := range c.test.Wanted() {
+		if suspect := c.find(name); suspect.dropped == "" {
+			all = append(all, suspect)
+		}
+	}
+	return all
+}
+
+// find returns a case that has started.
+func (c *comparison) find(name string) *candidate {
+	return c.started[slices.IndexFunc(c.started, func(s *candidate) bool { return s.scenario.Name == name })]
+}
+
+// record takes in a finished task.
+func (c *comparison) record(t task) {
+	for _, hit := range t.changed.hits {
+		c.aim.reached.Add(hit.Probe)
+	}
+	for _, f := range t.changed.Sample.Failures {
+		if _, known := c.failing[f.String()]; !known && f.Broken() && !t.changed.Unplayable {
+			c.failing[f.String()] = t
+		}
+	}
+	if c.runs++; !t.paired {
+		c.screen(t)
+		return
+	}
+	if t.finished++; t.finished > 1 {
+		c.runs++ // the first seed has a task for each build
+	}
+	if t.base.cached {
+		c.cached++
+	}
+	switch {
+	case t.base.Unable != "":
+		t.dropped = t.base.Unable
+	case t.base.Unplayable && t.changed.Unplayable && t.finished == 1:
+		t.dropped = "a fault could not be injected"
+	default:
+		c.compare(t)
+	}
+}
+
+// screen takes in the first run of a case, and decides whether the base runs it too.
+func (c *comparison) screen(t task) {
+	visits, functions := c.aim.add(t.changed.hits)
+	c.builds.cache.write(c.functionsKey(t.candidate), functions)
+	t.paired = t.named || c.aim.cases <= fewestPairs || t.changed.broken()
+	if c.aim.relevant(functions) {
+		t.visits, c.reaching = visits, c.reaching+1
+		t.paired = t.paired || t.least > 0 || c.reaching <= alwaysPaired || c.reaching%pairedEvery == 0 ||
+			slices.ContainsFunc(t.changed.Sample.Figures, func(f checker.Figure) bool {
+				worst, known := c.worst[f.Name]
+				return !known || badness(f) > worst
+			})
+	}
+	if t.paired {
+		c.due = append(c.due, t)
+	} else {
+		t.least = 0
+	}
+}
+
+// compare passes a pair of runs to the test.
+func (c *comparison) compare(t task) {
+	c.test.Add(t.scenario.Name, t.base.Sample, t.changed.Sample)
+	if t.changed.broken() && !t.base.broken() {
+		t.violations++
+	}
+	for _, f := range t.base.Sample.Figures {
+		if worst, known := c.worst[f.Name]; !known || badness(f) > worst {
+			c.worst[f.Name] = badness(f)
+		}
+	}
+}
+
+// badness returns a figure's value, with the sign that makes larger ones worse.
+func badness(f checker.Figure) float64 {
+	if f.LowerIsBetter {
+		return f.Value
+	}
+	return -f.Value
+}

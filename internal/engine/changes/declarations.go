@@ -1,0 +1,138 @@
+package changes
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/scanner"
+	"go/token"
+	"go/types"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"muster/sim/guest"
+)
+
+// declaration is a function, constant, variable or type of a package.
+type declaration struct {
+	// file is named as in stack traces, and pack is the import path.
+	file, pack string
+	// names has more than one element for a declaration such as "var a, b int".
+	names    []string
+	receiver string
+	function bool
+	lines    []line
+}
+
+// line is a line of code without its comments and spacing.
+type line struct {
+	number int
+	tokens []string
+}
+
+// key identifies the declaration in every version of its package, whichever file it is in.
+func (d *declaration) key() string {
+	if name := d.names[0]; name == "init" || name == "_" { // these need not be unique
+		return d.pack + "/" + path.Base(d.file) + "." + name
+	}
+	return d.pack + "." + d.receiver + "." + d.names[0]
+}
+
+// mentions returns the numbers of the lines that name another declaration. It goes by spelling, and finds a method only
+// within its package.
+func (d *declaration) mentions(other *declaration) (numbers []int) {
+	if d == other || d.pack != other.pack && (other.receiver != "" || !token.IsExported(other.names[0])) {
+		return nil
+	}
+	qualifier := path.Base(other.pack)
+	for _, l := range d.lines {
+		for i, word := range l.tokens {
+			if word == "_" || !slices.Contains(other.names, word) {
+				continue
+			}
+			selected := i > 1 && l.tokens[i-1] == "."
+			if d.pack == other.pack && selected == (other.receiver != "") || selected && l.tokens[i-2] == qualifier {
+				numbers = append(numbers, l.number)
+				break
+			}
+		}
+	}
+	return numbers
+}
+
+var version = regexp.MustCompile(`@[^/]*`)
+
+// packageOf returns the import path for a file's name in stack traces.
+func packageOf(file string) string { return path.Dir(version.ReplaceAllString(file, "")) }
+
+// declarationsOf parses a file.
+func declarationsOf(source guest.Source) (all []*declaration, _ error) {
+	content, err := os.ReadFile(source.Path)
+	if err != nil {
+		return nil, err
+	}
+	positions := token.NewFileSet()
+	file, err := parser.ParseFile(positions, source.Path, content, parser.SkipObjectResolution)
+	if err != nil {
+		return nil, err
+	}
+	add := func(node ast.Node, names ...*ast.Ident) *declaration {
+		from, to := positions.PositionFor(node.Pos(), false), positions.PositionFor(node.End(), false)
+		d := &declaration{
+			file: source.Name, pack: packageOf(source.Name), lines: linesOf(content[from.Offset:to.Offset], from.Line),
+		}
+		for _, name := range names {
+			d.names = append(d.names, name.Name)
+		}
+		all = append(all, d)
+		return d
+	}
+	for _, top := range file.Decls {
+		switch top := top.(type) {
+		case *ast.FuncDecl:
+			d := add(top, top.Name)
+			if d.function = true; top.Recv.NumFields() > 0 {
+				d.receiver = types.ExprString(top.Recv.List[0].Type)
+			}
+		case *ast.GenDecl:
+			var repeated []string
+			for i, spec := range top.Specs {
+				switch spec := spec.(type) {
+				case *ast.TypeSpec:
+					add(spec, spec.Name)
+				case *ast.ValueSpec:
+					if first := &add(spec, spec.Names...).lines[0]; len(spec.Values) > 0 {
+						repeated = first.tokens[1:]
+					} else if top.Tok == token.CONST { // it repeats an expression, with another iota
+						first.tokens = append(slices.Concat(first.tokens, repeated), strconv.Itoa(i))
+					}
+				}
+			}
+		}
+	}
+	return all, nil
+}
+
+// linesOf splits code into lines of tokens. first is the number of its first line.
+func linesOf(code []byte, first int) (lines []line) {
+	file := token.NewFileSet().AddFile("", -1, len(code))
+	var s scanner.Scanner
+	s.Init(file, code, nil, 0)
+	for at, kind, text := s.Scan(); kind != token.EOF; at, kind, text = s.Scan() {
+		if kind == token.SEMICOLON || kind == token.COMMA { // they come and go when a line is wrapped
+			continue
+		}
+		if !kind.IsLiteral() {
+			text = kind.String()
+		}
+		number := first + file.PositionFor(at, false).Line - 1
+		if len(lines) == 0 || lines[len(lines)-1].number != number {
+			lines = append(lines, line{number: number})
+		}
+		last := &lines[len(lines)-1]
+		last.tokens = append(last.tokens, text)
+	}
+	return lines
+}

@@ -1,0 +1,163 @@
+package system
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"muster/internal/host/programs"
+	"muster/internal/host/progress"
+	"muster/internal/host/revision"
+	"muster/scenarios"
+)
+
+// Base is another build of a simulated system, with which the system is compared. It has no defects.
+type Base struct {
+	// Name is for reports. Argument selects the same base again, even after a branch has moved.
+	Name, Argument string
+	Spec           Spec
+	// ownNode is the folder of the main package, if the system is muster's node.
+	ownNode string
+}
+
+// Base finds the base of a resolved spec. It builds nothing. For a registry, against is a version. For a node, it is a
+// git revision, a folder, or anything else that --node accepts; for PACKAGE@VERSION also a version.
+func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
+	b = Base{Name: against, Argument: against, Spec: s}
+	b.Spec.Defects = nil
+	switch {
+	case against == "":
+		err = errors.New("must name a git revision, a folder or a version")
+	case s.Finding != "":
+		err = errors.New("cannot be combined with --hunt; muster find --release tries another version")
+	case s.Registry != "":
+		err = b.findRelease()
+	case s.Node != "":
+		b.Spec.Node, err = b.findNode(ctx, s.Node)
+	default:
+		var root string
+		if root, err = scenarios.ModuleRoot("."); err == nil && scenarios.Packed(root) {
+			err = errors.New("this installation lacks the sources of muster's node; name your own with --node")
+		}
+		if err == nil {
+			b.ownNode, err = b.findNode(ctx, filepath.Join(root, "cmd", "registry"))
+		}
+	}
+	if err != nil {
+		return b, fmt.Errorf("--against: %w", err)
+	}
+	return b, nil
+}
+
+// findRelease selects another version of the registry.
+func (b *Base) findRelease() (err error) {
+	name, _, _ := strings.Cut(b.Spec.Registry, "@")
+	version := strings.TrimPrefix(strings.TrimPrefix(b.Argument, name+"@"), "v")
+	if version == "" || version[0] < '0' || version[0] > '9' {
+		return fmt.Errorf("must be a version of %s, got %q; muster registries compares different registries",
+			name, b.Argument)
+	}
+	b.Spec.Registry = name + "@" + version
+	b.Spec, err = b.Spec.Resolve()
+	b.Name = b.Spec.Registry
+	return err
+}
+
+// findNode returns the base's counterpart of a main package. A revision wins over a folder of the same name.
+func (b *Base) findNode(ctx context.Context, node string) (string, error) {
+	against := b.Argument
+	_, noFile := os.Stat(against)
+	if noFile != nil && (filepath.IsAbs(against) || strings.HasPrefix(against, ".")) {
+		return "", noFile
+	}
+	if path, _, released := strings.Cut(node, "@"); released && !filepath.IsAbs(node) && noFile != nil {
+		if !strings.Contains(against, "@") {
+			b.Name = path + "@" + against
+		}
+		return b.Name, nil
+	}
+	folder, err := packageFolder(ctx, node)
+	var found revision.Revision
+	if err == nil {
+		found, err = revision.Find(ctx, folder, against)
+	}
+	switch {
+	case err == nil:
+		if b.Argument = found.Commit[:12]; strings.HasPrefix(found.Commit, against) {
+			b.Name = found.Commit[:8]
+		} else {
+			b.Name += " (" + found.Commit[:8] + ")"
+		}
+		cache, err := programs.Cache()
+		if err != nil {
+			return "", err
+		}
+		return found.Copy(ctx, filepath.Join(filepath.Dir(cache), "revisions"))
+	case noFile == nil:
+		return counterpart(folder, programs.Absolute(against)), nil
+	case strings.Contains(against, "/") && strings.Contains(against, "@") && !strings.Contains(against, "@{"):
+		return against, nil
+	}
+	return "", err
+}
+
+// packageFolder returns the folder of a package that is given by its absolute folder or its import path.
+func packageFolder(ctx context.Context, pack string) (string, error) {
+	if info, err := os.Stat(pack); err == nil && info.IsDir() {
+		return pack, nil
+	}
+	list := exec.CommandContext(ctx, "go", "list", "-find", "-f", "{{.Dir}}", "--", pack)
+	list.Env = append(os.Environ(), "GOFLAGS=-buildvcs=false") // -mod=mod would edit the go.mod
+	folder, err := list.Output()
+	if err != nil {
+		return "", fmt.Errorf("a revision needs the sources of --node, but there is no package at %s", pack)
+	}
+	return strings.TrimSpace(string(folder)), nil
+}
+
+// counterpart returns the package in another checkout that corresponds to folder. If other is not the root of a
+// checkout or a module with such a package, it is taken for the package itself.
+func counterpart(folder, other string) string {
+	has := func(folder, name string) bool {
+		_, err := os.Stat(filepath.Join(folder, name))
+		return err == nil
+	}
+	for root := folder; root != filepath.Dir(root); root = filepath.Dir(root) {
+		rest := strings.TrimPrefix(folder, root)
+		if (has(root, "go.mod") && has(other, "go.mod") || has(root, ".git")) && has(other, rest) {
+			return filepath.Join(other, rest)
+		}
+	}
+	return other
+}
+
+// OpenBase builds the system's base. Both have the same clients.
+func (s *System) OpenBase(ctx context.Context, b Base, log io.Writer) (base *System, err error) {
+	if b.ownNode == "" {
+		base, err = Open(ctx, b.Spec, log)
+	} else {
+		base, err = s.withOwnNode(ctx, b, log)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--against %s: %w", b.Name, err)
+	}
+	return base, nil
+}
+
+func (s *System) withOwnNode(ctx context.Context, b Base, log io.Writer) (*System, error) {
+	defer progress.IfSlow(log, fmt.Sprintf("building the node of %s …", b.Name))()
+	options, err := programs.Options(ctx, b.ownNode)
+	if err != nil {
+		return nil, err
+	}
+	built := s.Programs.Clone()
+	if err := built.UseOwnNode(ctx, options); err != nil {
+		return nil, err
+	}
+	return withNodes(ctx, b.Spec, built, s.modules)
+}

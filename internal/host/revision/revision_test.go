@@ -1,0 +1,79 @@
+package revision
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func shell(t *testing.T, folder, script string) string {
+	t.Helper()
+	command := exec.Command("sh", "-ec", `commit() { git add -A; git -c user.name=a -c user.email=a@b commit -qm m; }
+		`+script)
+	command.Dir, command.Env = folder, append(os.Environ(), "GIT_CONFIG_GLOBAL="+os.DevNull)
+	output, err := command.CombinedOutput()
+	require.NoError(t, err, "%s", output)
+	return string(output)
+}
+
+// repository returns a work tree with two commits, a submodule and uncommitted changes.
+func repository(t *testing.T) string {
+	parent, err := filepath.EvalSymlinks(t.TempDir())
+	require.NoError(t, err)
+	shell(t, parent, `git init -q "my shop"; cd "my shop"; git config core.splitIndex true
+		mkdir node; echo first >node/file; echo 'node export-ignore' >.gitattributes
+		printf 'module shop\nreplace a => ../beside\nreplace b => ./library\n' >go.mod
+		git init -q library; (cd library; echo old >file; commit); commit
+		(cd library; echo new >file; commit); mkdir later; echo second | tee later/file >node/file; commit
+		echo staged >node/file; git add node; echo edited >node/file`)
+	return filepath.Join(parent, "my shop")
+}
+
+func TestCopyHasTheRevisionAndChangesNothing(t *testing.T) {
+	const state = `find . -type f -exec cksum {} + | sort`
+	top, cache := repository(t), t.TempDir()
+	before := shell(t, top, state)
+	expired, then := filepath.Join(cache, "expired"), time.Now().Add(-2*keptFor)
+	require.NoError(t, os.Mkdir(expired, 0o777))
+	require.NoError(t, os.Chtimes(expired, then, then))
+
+	for _, c := range [][2]string{{"HEAD~", "first\nold\n"}, {"HEAD", "second\nnew\n"}, {"HEAD~", "first\nold\n"}} {
+		found, err := Find(t.Context(), filepath.Join(top, "node"), c[0])
+		require.NoError(t, err)
+		folder, err := found.Copy(t.Context(), cache)
+		require.NoError(t, err)
+		require.Equal(t, c[1], shell(t, folder, "cat file ../library/file"))
+		module := shell(t, folder, "cat ../go.mod")
+		require.Contains(t, module, filepath.Join(filepath.Dir(top), "beside"))
+		require.Contains(t, module, "=> ./library")
+	}
+	require.Equal(t, before, shell(t, top, state))
+	entries, err := os.ReadDir(cache)
+	require.NoError(t, err)
+	require.Len(t, entries, 2)
+}
+
+func TestBadRevisions(t *testing.T) {
+	top, elsewhere := repository(t), t.TempDir()
+	shell(t, elsewhere, `git clone -q --depth 1 "file://`+top+`" shallow`)
+	for _, c := range []struct{ folder, name, want string }{
+		{top, "mian", `has no revision "mian"`},
+		{top, "--all", "has no revision"},
+		{top, "^HEAD", "has no revision"},
+		{top, "HEAD~..HEAD", "has no revision"},
+		{top, "HEAD:node", "has no revision"},
+		{top + "/later", "HEAD~", "has no folder later/"},
+		{elsewhere + "/shallow", "HEAD~", "git fetch --unshallow"},
+		{elsewhere, "HEAD", "cannot read the git repository of " + elsewhere},
+	} {
+		found, err := Find(t.Context(), c.folder, c.name)
+		if err == nil {
+			_, err = found.Copy(t.Context(), t.TempDir())
+		}
+		require.ErrorContains(t, err, c.want, c.name)
+	}
+}
