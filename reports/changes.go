@@ -45,9 +45,9 @@ func (c Changes) shown() shownChanges {
 	case c.Outcome == regression.NoWorse:
 		s.Mood = "good"
 		s.Sensitivity = "These changes would have been noticed: " + strings.Join(c.Noticed, "; ") + "."
-	case len(hidden) == 0:
+	case c.Cases == 0:
 		s.Headline += ", nothing was compared"
-	default:
+	case len(hidden) > 0:
 		s.Headline += ", too few runs to confirm " + words.Counted(len(hidden), "large change")
 		n := min(len(hidden), mostSuspicions)
 		findings, hidden = hidden[:n], hidden[n:]
@@ -57,7 +57,7 @@ func (c Changes) shown() shownChanges {
 	}
 	s.Headline = strings.Join(append([]string{s.Headline}, c.Caveats...), "; ")
 	for _, f := range findings {
-		f.Evidence = brief(f.Evidence, 300)
+		f.Evidence = brief(f.Evidence, 200)
 		s.Findings = append(s.Findings, shownFinding{Finding: f})
 	}
 	base, changed := cmp.Or(c.Base, "the base"), cmp.Or(c.Changed, "the changed build")

@@ -83,6 +83,7 @@ func TestUnchangedCodeRaisesNoAlarm(t *testing.T) {
 			some := w.some(size.scenarios)
 			comparison, err := Compare(w.set(some, size.baseline), w.set(some, size.current), CompareOptions{})
 			require.NoError(t, err)
+			require.Equal(t, comparison.Regressed(), len(comparison.Changes(nil, nil).Regressions) > 0)
 			if comparison.Regressed() {
 				of++
 			}
@@ -141,6 +142,7 @@ func TestRealRegressionsAreFound(t *testing.T) {
 				}
 				comparison, err := Compare(baseline, current, CompareOptions{})
 				require.NoError(t, err)
+				require.Equal(t, comparison.Regressed(), len(comparison.Changes(nil, nil).Regressions) > 0)
 				if comparison.Regressed() {
 					found++
 				}

@@ -89,7 +89,7 @@ func (s ScenarioSet) among(results []Result) []Result {
 // decide returns the commands that compare the suspected scenarios, or without any the first current one. They use new
 // seeds, because the runs that raised a suspicion are not evidence for it.
 func (c Comparison) decide(suspicions []regression.Finding, baseline, current []Result) string {
-	var titles, before, after []string
+	var titles, against, before, after []string
 	for _, f := range suspicions[:min(len(suspicions), mostSuspicions)] {
 		titles = append(titles, f.Case)
 	}
@@ -101,14 +101,21 @@ func (c Comparison) decide(suspicions []regression.Finding, baseline, current []
 	}
 	for _, title := range titles {
 		both := c.sides[title]
-		seeds := fmt.Sprintf(" --seed %d --seeds %d --out ",
-			1+slices.Max(slices.Concat(both.before.Seeds, both.now.Seeds, []uint64{0})), max(12, 3*len(both.now.Seeds)))
+		seed := fmt.Sprint(" --seed ", 1+slices.Max(slices.Concat(both.before.Seeds, both.now.Seeds, []uint64{0})))
+		seeds := fmt.Sprintf("%s --seeds %d --out ", seed, max(12, 2*len(both.now.Seeds)))
 		changed := cmp.Or(commandOf(both.now.among(current)), "muster simulate "+both.now.Scenario)
 		base := cmp.Or(commandOf(both.before.among(baseline)), defectFlag.ReplaceAllString(changed, ""))
+		if base == changed && both.now.Stage == "simulated" { // the sides differ only in their code
+			against = append(against, changed+seed+" --against REV  # REV is the baseline's git revision")
+			continue
+		}
 		before = append(before, base+seeds+"decide/base  # with the base's code")
 		after = append(after, changed+seeds+"decide/changed")
 	}
-	return strings.Join(slices.Concat(before, after, []string{"muster compare decide/base decide/changed"}), "\n")
+	if len(after) > 0 {
+		after = append(after, "muster compare decide/base decide/changed")
+	}
+	return strings.Join(slices.Concat(against, before, after), "\n")
 }
 
 var seedFlag, defectFlag = regexp.MustCompile(` --seed \d+`), regexp.MustCompile(` --defect \S+`)

@@ -33,6 +33,29 @@ func keyFigures(f checker.Figures) []pair {
 	if f.Convergence != nil {
 		key = append(key, pair{"convergence after the last fault", milliseconds(*f.Convergence)})
 	}
+	if f.Harm != nil {
+		key = append(key, harmFigures(*f.Harm)...)
+	}
+	return key
+}
+
+// harmFigures returns the harm that occurred.
+func harmFigures(h checker.Harm) (key []pair) {
+	if h.Probe != nil {
+		key = append(key, pair{"longest outage of the failover probe", milliseconds(h.Probe.Unavailable.Longest)})
+	}
+	if h.PushDelay != nil {
+		key = append(key, pair{"median delay of a push", milliseconds(h.PushDelay.P50)})
+	}
+	add := func(state string, seconds float64) {
+		if seconds > 0 {
+			key = append(key, pair{"instance-seconds " + state, fmt.Sprintf("%.1f", seconds)})
+		}
+	}
+	add("missing", h.Missing)
+	add("wrongly unhealthy", h.Unhealthy)
+	add("dead but listed", h.Dead)
+	add("stale", h.Stale)
 	return key
 }
 

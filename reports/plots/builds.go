@@ -28,6 +28,8 @@ func FailedRuns(title string, base, changed []float64) Picture {
 
 func buildRows(unit string, xmax float64) *panel {
 	p := namedRows([]string{"base", "changed"}, 26, unit, xmax)
+	p.plot.Y.Padding = 9 // many values are 0, and their marks must not touch the names
+	p.plot.X.Label.TextStyle.XAlign = draw.XCenter
 	p.plot.X.Tick.Marker = ticker(func(low, high float64) (ticks []plot.Tick) {
 		all := roundTicks(low, high)
 		for i := 0; i < len(all); i += 1 + (len(all)-1)/7 {

@@ -50,6 +50,9 @@ func (c Comparison) Run(ctx context.Context) error {
 	changes.Base, changes.Changed = c.Baseline, c.Current
 	if unread != nil {
 		changes.Caveats = append(changes.Caveats, "some runs cannot be read")
+		if changes.Outcome == regression.NoWorse {
+			changes.Outcome, changes.Noticed = regression.Undecided, nil
+		}
 	}
 	if c.Out != "" {
 		linkPages(changes, currentRuns, c.Out)

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"fmt"
 	"io"
 	"path/filepath"
 	"strings"
@@ -48,5 +49,44 @@ func TestWhatWasNotComparedIsInTheHeadline(t *testing.T) {
 		comparison := Comparison{Baseline: baseline, Current: current, Stdout: &stdout, Stderr: io.Discard}
 		require.Equal(t, c.code, exit.Code(comparison.Run(t.Context())), c.headline)
 		require.Contains(t, stdout.String(), "## muster: "+c.headline+"\n")
+	}
+}
+
+// elections returns a folder with some runs whose elections take about the given time.
+func elections(t *testing.T, runs uint64, ms float64, flags string) string {
+	out := t.TempDir()
+	for seed := uint64(1); seed <= runs; seed++ {
+		folder := run.Folder(filepath.Join(out, fmt.Sprint(seed)))
+		require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
+			Format: run.Format, Scenario: "split", Seed: seed,
+			Replay: fmt.Sprintf("muster simulate split --seed %d%s", seed, flags),
+		}))
+		require.NoError(t, checker.WriteFigures(folder, checker.Figures{
+			Format: checker.FiguresFormat, Failovers: []checker.Failover{{Elected: ms + float64(seed)}},
+		}))
+	}
+	return out
+}
+
+func TestThreeOutcomes(t *testing.T) {
+	for _, c := range []struct {
+		runs uint64
+		ms   float64
+		code int
+		want string
+	}{
+		{4, 2400, exit.OK, "would have been noticed: elections longer by"},
+		{4, 9800, exit.Failed, "muster simulate split --node new --seed 5 --seeds 12 --out decide/changed\n"},
+		{12, 9800, exit.Unexpected,
+			"Elections take 9.8 s, were 2.1 s (split).\n   replay: muster simulate split --seed 12 --node new\n"},
+	} {
+		var stdout strings.Builder
+		comparison := Comparison{
+			Baseline: elections(t, c.runs, 2100, ""), Current: elections(t, c.runs, c.ms, " --node new"),
+			Out: t.TempDir(), Text: true, Stdout: &stdout, Stderr: io.Discard,
+		}
+		require.Equal(t, c.code, exit.Code(comparison.Run(t.Context())))
+		require.Contains(t, stdout.String(), c.want)
+		require.FileExists(t, filepath.Join(comparison.Out, "comparison.html"))
 	}
 }

@@ -107,7 +107,7 @@ func newFinding(all []Series, decisive func(Series) bool) (f Finding, ok bool) {
 	f = Finding{Case: all[first].Case, Series: []Series{all[first]}}
 	for _, s := range all {
 		said := slices.ContainsFunc(f.Series, func(t Series) bool { return t.measure().topic == s.measure().topic })
-		if !said && len(f.Series) < mostClauses && (decisive(s) || s.exceeds(1, 2.6, 3)) {
+		if !said && len(f.Series) < mostClauses && (decisive(s) || s.marked()) {
 			f.Series = append(f.Series, s)
 		}
 	}

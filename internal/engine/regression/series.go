@@ -49,15 +49,24 @@ func (s Series) newlyBroken() bool {
 }
 
 // suspect reports whether the changed build looks so much worse that the case deserves more runs.
-func (s Series) suspect() bool { return s.exceeds(1, 1.6, 1) }
+func (s Series) suspect() bool { return s.exceeds(1, min(0.75, s.beyondChance(1.6)), 1) }
 
 // Large reports whether the changed build looks so much worse that it must not pass as no worse.
-func (s Series) Large() bool { return s.exceeds(2, 2.6, 3) }
+func (s Series) Large() bool { return s.exceeds(2, s.beyondChance(2.6), 5) }
+
+// marked is like Large for half the change. That is enough to mention it next to a regression.
+func (s Series) marked() bool { return s.exceeds(1, s.beyondChance(2.6), 5) }
+
+// beyondChance returns the dominance that lies some standard deviations above that of equal builds, but at most 1.
+func (s Series) beyondChance(deviations float64) float64 {
+	a, b := float64(len(s.Base)), float64(len(s.Changed))
+	return min(1, 0.5+deviations*math.Sqrt((a+b+1)/(12*a*b)))
+}
 
 // exceeds reports whether the changed build is worse by a multiple of the measure's share and step. That may be true of
-// its median, if the ranks agree by some standard deviations, or as well as so few runs can. It may also be true of a
-// quarter of its runs, and at least of some number, compared with the base's worst run.
-func (s Series) exceeds(multiple, deviations float64, runs int) bool {
+// its median, if the series has some dominance. It may also be true twice over of a quarter of its runs, and at least
+// of some number, compared with the base's worst run.
+func (s Series) exceeds(multiple, dominance float64, runs int) bool {
 	low, high := s.sides()
 	m := s.measure()
 	if len(low) == 0 || len(high) == 0 || m.step == 0 {
@@ -68,9 +77,11 @@ func (s Series) exceeds(multiple, deviations float64, runs int) bool {
 	if s.Failure != nil {
 		middle = mean
 	}
-	a, b := float64(len(low)), float64(len(high))
-	if s.newlyBroken() || middle(high) >= bar(middle(low)) &&
-		s.dominance() >= min(1, 0.5+deviations*math.Sqrt((a+b+1)/(12*a*b))) {
+	usual := middle(low)
+	if len(high) == 1 { // among many measures, a single run is often the worst
+		usual = slices.Max(low)
+	}
+	if s.newlyBroken() || middle(high) >= bar(usual) && s.dominance() >= dominance {
 		return true
 	}
 	beyond, far := 0, bar(bar(slices.Max(low)))

@@ -1,0 +1,75 @@
+package reports
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/engine/regression"
+)
+
+func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
+	const markup = "<img src=x>"
+	for _, c := range []struct {
+		pairs        uint64
+		election     float64
+		junit, shows string
+	}{
+		{10, 9800, `<failure message="Elections take 9.8 s, were 2.1 s"`, "muster replay"},
+		{4, 9800, `<error message="undecided, too few runs to confirm 1 large change"`, "muster decide"},
+		{0, 0, `<error message="undecided, nothing was compared"`, "muster decide"},
+		{4, 2100, `failures="0" errors="0"`, "elections longer by 2.1 s"},
+	} {
+		var test regression.Sequential
+		for seed := range c.pairs {
+			sample := func(ms float64) regression.Sample {
+				return regression.Sample{Seed: seed, Replay: "muster replay",
+					Figures: []checker.Figure{{Name: "election_ms", Value: ms, Unit: "ms", LowerIsBetter: true}}}
+			}
+			test.Add(markup, sample(2100), sample(c.election))
+		}
+		changes, folder := Changes(test.Report()), t.TempDir()
+		changes.Base, changes.Decide, changes.Unreached = markup, "muster decide", []string{"node.go:7-9"}
+		require.NoError(t, changes.WriteFiles(folder))
+		files := map[string]string{}
+		for _, format := range []string{"html", "md", "xml"} {
+			content, err := os.ReadFile(filepath.Join(folder, "comparison."+format))
+			require.NoError(t, err)
+			files[format] = string(content)
+			require.NotContains(t, files[format], markup)
+			require.Contains(t, files[format], c.shows)
+		}
+		require.NoError(t, checkJUnit(files["xml"]))
+		require.Contains(t, files["xml"], c.junit)
+		require.Equal(t, c.election > 2100, strings.Contains(files["html"], "<svg"))
+		var text strings.Builder
+		require.NoError(t, changes.WriteText(&text))
+		for _, written := range []string{text.String(), files["md"], files["html"]} {
+			for _, want := range []string{string(changes.Outcome), c.shows, "node.go:7-9"} {
+				require.Contains(t, written, want)
+			}
+		}
+	}
+}
+
+func TestALongStoryIsToldOnce(t *testing.T) {
+	story := strings.Repeat("Something happened. ", 30) + "The end."
+	r := Result{
+		Folder: "out/run", Judged: true, Story: []checker.Sentence{{Property: checker.Durable, Text: story}},
+		Verdicts: []checker.Verdict{
+			{Property: checker.Durable, Outcome: checker.Violated, Expected: checker.Holds, Reason: "a write was lost"},
+		},
+	}
+	var text strings.Builder
+	require.NoError(t, WriteMarkdown(&text, []Result{r, r, r}, "out", ""))
+	require.Equal(t, 1, strings.Count(text.String(), "The end."))
+
+	var suite junitSuite
+	suite.add(r, r.Verdicts[0])
+	require.Equal(t, "violated, expected holds: a write was lost", suite.Cases[0].Failure.Message)
+	require.Contains(t, suite.Cases[0].Failure.Text, story)
+}
