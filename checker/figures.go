@@ -38,6 +38,8 @@ type Figures struct {
 	Living int `json:"living_instances_count,omitempty"`
 	// MissedRate is nil unless the clients never reached the load's rate.
 	MissedRate *MissedRate `json:"missed_rate,omitempty"`
+	// FirstElection is when the first node logged that it is leader. It is nil if none did.
+	FirstElection *float64 `json:"first_election_ms,omitempty"`
 	// Harm is nil in runs without lists of instances, and in those that older builds measured.
 	Harm *Harm `json:"harm,omitempty"`
 }
@@ -133,6 +135,9 @@ func Measure(in Input) Figures {
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
 	figures.Missing, figures.Living = missingOf(in)
 	figures.MissedRate, figures.Harm = missedRate(in), harmOf(in)
+	if elections := leaderEvents(in.Events); len(elections) > 0 {
+		figures.FirstElection = unlessZero(elections[0].T)
+	}
 	all, _ := facts.Grouped(operations, func(o *model.Operation) Kind {
 		kind, _ := KindOf(o.Invoked)
 		return kind
@@ -330,6 +335,7 @@ func (f Figures) Values() []Figure {
 		}
 	}
 	addTime("election", elected)
+	addTime("first_election", f.FirstElection)
 	addTime("failover", written)
 	addTime("convergence", f.Convergence)
 	addTime("expiry_unhealthy_max", unhealthy)

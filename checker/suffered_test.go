@@ -61,3 +61,11 @@ func TestProbeIsMeasuredButNotJudged(t *testing.T) {
 	})
 	require.Equal(t, Holds, s.judged(t, Scoped).Outcome, "its service is no leak")
 }
+
+func TestFirstElection(t *testing.T) {
+	s := persistentSketch()
+	for i, state := range []string{"candidate", "leader", "leader"} {
+		s.logs(float64(i+1), "n1", run.EventRaftState, map[string]any{"state": state})
+	}
+	require.Equal(t, []Figure{{"first_election_ms", 2000, "ms", true}}, Measure(s.input()).Values())
+}

@@ -44,7 +44,9 @@ func (c Changes) shown() shownChanges {
 		s.Headline, s.Mood = s.Headline+", "+words.Counted(len(findings), "regression"), "bad"
 	case c.Outcome == regression.NoWorse:
 		s.Mood = "good"
-		s.Sensitivity = "These changes would have been noticed: " + strings.Join(c.Noticed, "; ") + "."
+		if len(c.Noticed) > 0 {
+			s.Sensitivity = "These changes would have been noticed: " + strings.Join(c.Noticed, "; ") + "."
+		}
 	case c.Cases == 0:
 		s.Headline += ", nothing was compared"
 	case len(hidden) > 0:
@@ -63,7 +65,9 @@ func (c Changes) shown() shownChanges {
 	base, changed := cmp.Or(c.Base, "the base"), cmp.Or(c.Changed, "the changed build")
 	s.Scope = fmt.Sprintf("Compared %s of %s with %d of %s, in %s.", words.Counted(c.ChangedRuns, "run"), changed,
 		c.BaseRuns, base, words.Counted(c.Cases, "case"))
-	if c.Cases == 0 {
+	if c.Cases == 0 && c.Outcome == regression.NoWorse {
+		s.Scope = fmt.Sprintf("No run was needed to compare %s with %s.", changed, base)
+	} else if c.Cases == 0 {
 		s.Scope = fmt.Sprintf("No case has runs of both %s and %s.", base, changed)
 	}
 	if len(hidden) > 0 {

@@ -237,6 +237,9 @@ func requirePaired(t *testing.T, history model.History) {
 	}
 	clients := map[string]*progress{}
 	for _, r := range history.Records {
+		if r.Call == model.ProbeWrite { // its writes overlap, so each counts as a client of its own
+			r.Client, r.Op = fmt.Sprint(r.Client, "/", r.Op), 1
+		}
 		c := clients[r.Client]
 		if c == nil {
 			c = &progress{}

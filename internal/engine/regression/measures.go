@@ -38,6 +38,7 @@ var measures = func() map[string]measure {
 		}
 	}
 	add("election_ms", "election", 0.5, 1000, "elections take %s, were %s")
+	add("first_election_ms", "election", 0.5, 2000, "the first election takes %s, was %s")
 	add("expiry_unhealthy_max_ms", "expiry", 0.2, 3000, "silent instances stay healthy for %s, were %s")
 	add("expiry_removed_max_ms", "expiry", 0.2, 3000, "silent instances stay listed for %s, were %s")
 	order = 0

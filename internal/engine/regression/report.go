@@ -144,7 +144,10 @@ func merged(all []Finding) (distinct []Finding) {
 	for _, f := range all {
 		at := slices.IndexFunc(distinct, func(known Finding) bool {
 			mentions := func(s Series) bool {
-				return slices.ContainsFunc(known.Series, func(t Series) bool { return t.Name == s.Name })
+				return slices.ContainsFunc(known.Series, func(t Series) bool {
+					m := s.measure()
+					return t.Name == s.Name || m.order < 0 && m.topic == t.measure().topic
+				})
 			}
 			hides := func(s Series) bool { return s.Failure != nil && !mentions(s) }
 			return mentions(f.Series[0]) && !slices.ContainsFunc(f.Series, hides)

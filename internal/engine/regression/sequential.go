@@ -201,6 +201,9 @@ func (t *Sequential) Wanted() (names []string) {
 		if slices.ContainsFunc(c.suspects, func(i int) bool { return c.series[i].Large() }) {
 			promise[c.name]++ // it keeps the comparison undecided
 		}
+		if slices.ContainsFunc(c.suspects, func(i int) bool { return c.series[i].measure().order < 0 }) {
+			promise[c.name] += 0.5 // its sentence would name the cause
+		}
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(promise[b], promise[a]) })
 	return names

@@ -69,7 +69,9 @@ func (b builds) pair(random *rand.Rand, name string) (base, changed Sample) {
 				missing = 20
 			}
 		}
-		both[i].Figures = append(both[i].Figures, figure("missing_instance_seconds", missing))
+		both[i].Figures = append(both[i].Figures, checker.Figure{
+			Name: "missing_instance_seconds", Value: missing, Unit: "instance-seconds", LowerIsBetter: true,
+		})
 	}
 	return both[0], both[1]
 }
@@ -229,7 +231,7 @@ func TestBuildsThatBothEndEarlyWereNotCompared(t *testing.T) {
 func TestEveryFigureHasAPhrase(t *testing.T) {
 	one := new(1.0)
 	all := checker.Figures{
-		Failovers: []checker.Failover{{Write: one}}, Convergence: one,
+		Failovers: []checker.Failover{{Write: one}}, Convergence: one, FirstElection: one,
 		Expiries: []checker.ExpiryFigures{{Unhealthy: one, Removed: one}},
 		Harm:     &checker.Harm{PushDelay: &checker.Latency{}, Probe: &checker.OperationFigures{}},
 	}

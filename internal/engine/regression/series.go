@@ -48,8 +48,15 @@ func (s Series) newlyBroken() bool {
 	return s.Failure != nil && s.Failure.Broken() && mean(s.Base) == 0 && mean(s.Changed) > 0
 }
 
-// suspect reports whether the changed build looks so much worse that the case deserves more runs.
-func (s Series) suspect() bool { return s.exceeds(1, min(0.75, s.beyondChance(1.6)), 1) }
+// suspect reports whether the changed build looks so much worse that the case deserves more runs. Times have
+// outliers, so one bad run among good ones counts only for wrong lists that the base never had.
+func (s Series) suspect() bool {
+	runs := 2
+	if s.Unit == "instance-seconds" && sum(s.Base) == 0 {
+		runs = 1
+	}
+	return s.exceeds(1, min(0.75, s.beyondChance(1.6)), runs)
+}
 
 // Large reports whether the changed build looks so much worse that it must not pass as no worse.
 func (s Series) Large() bool { return s.exceeds(2, s.beyondChance(2.6), 5) }
@@ -73,15 +80,15 @@ func (s Series) exceeds(multiple, dominance float64, runs int) bool {
 		return false
 	}
 	bar := func(value float64) float64 { return value + multiple*max(m.share*value, m.step) }
-	middle := median
-	if s.Failure != nil {
-		middle = mean
+	// Lower medians, because one outlier would move the median of two runs.
+	was, is := lowerMedian(low), lowerMedian(high)
+	switch {
+	case len(high) == 1: // among many measures, a single run is often the worst
+		was = slices.Max(low)
+	case s.Failure != nil:
+		was, is = mean(low), mean(high)
 	}
-	usual := middle(low)
-	if len(high) == 1 { // among many measures, a single run is often the worst
-		usual = slices.Max(low)
-	}
-	if s.newlyBroken() || middle(high) >= bar(usual) && s.dominance() >= dominance {
+	if s.newlyBroken() || is >= bar(was) && s.dominance() >= dominance {
 		return true
 	}
 	beyond, far := 0, bar(bar(slices.Max(low)))
@@ -178,4 +185,8 @@ func median(values []float64) float64 {
 	}
 	sorted := slices.Sorted(slices.Values(values))
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
+}
+
+func lowerMedian(values []float64) float64 {
+	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
 }
