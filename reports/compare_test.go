@@ -139,7 +139,8 @@ func TestAFailingVerdictNeverPassesSilently(t *testing.T) {
 		},
 			setOf(failing), true, "## muster: worse, 1 regression\n"},
 		"a new scenario that is as expected": {
-			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false, "## muster: undecided, nothing was compared",
+			Set{Scenarios: []ScenarioSet{{Scenario: "old"}}}, baseline, false,
+			"## muster: undecided, nothing was compared",
 		},
 		"what fails in the baseline, too": {
 			setOf(failing), setOf(failing), false, "## muster: no worse; 1 verdict fails as in the baseline\n",
