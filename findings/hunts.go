@@ -14,7 +14,7 @@ import (
 
 // Hunts returns a search for unknown bugs for each server, named after the server. Has is a recent release, configured
 // to avoid its known bugs where a setting can. Source documents the server's guarantees.
-func Hunts() []Finding { return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt()} }
+func Hunts() []Finding { return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt(), consulHunt()} }
 
 // The faults that every server must survive. Lying disks and torn writes are not among them.
 var (
@@ -125,6 +125,24 @@ func raftHunt() Finding {
 			drawFeatures(s, random, transfers, removal(3))
 		},
 	}.hunt(s, run.KindDiskErrors, run.KindBitRot)
+}
+
+func consulHunt() Finding {
+	// Autopilot would remove failed servers, so that the rest may lose their majority, as documented.
+	const settings = `autopilot { cleanup_dead_servers = false } ` +
+		`raft_snapshot_threshold = 50 raft_snapshot_interval = "5s"`
+	s := writing("", 43*time.Second)
+	s.Bounds.Converge, s.Expect = 50*time.Second, holding(checker.KeysLinearizable)
+	s.Load.WarmUp, s.Load.ObserveInterval = 5*time.Second, 4*time.Second
+	return Finding{
+		Name: "consul", Source: "https://developer.hashicorp.com/consul/api-docs/features/consistency",
+		Has: Build{consul{}, "v1.12.9", settings}, ownsStorage: true,
+		vary: func(s *scenarios.Scenario, random *rand.Rand) {
+			varyKeys(s, random, 3, 3, 3, 5)
+			drawFeatures(s, random, transactions, removal(3))
+			s.Load.StoreFeatures.PastReads = false // Consul keeps no history
+		},
+	}.hunt(s)
 }
 
 // varyKeys draws one of the cluster sizes, and a workload for a linearizable key-value store.
