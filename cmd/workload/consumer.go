@@ -109,16 +109,16 @@ func (w *worker) subscribe(ctx context.Context, f *following) {
 }
 
 // unsubscribe ends a subscription. Unless orderly is true, the registry only notices when the session ends.
-func (c *consumer) unsubscribe(ctx context.Context, f *following, orderly bool) {
+func (w *worker) unsubscribe(ctx context.Context, f *following, orderly bool) {
 	f.mu.Lock()
 	f.ended = true
 	f.mu.Unlock()
-	c.announce(model.Unsubscribed, f)
+	w.announce(model.Unsubscribed, f)
 	switch {
-	case c.asking != nil:
-		c.asking.Unsubscribe(f.Service, f.filter.Clusters)
+	case w.asking != nil:
+		w.asking.Unsubscribe(f.Service, f.filter.Clusters)
 	case orderly:
-		c.connection.Unsubscribe(ctx, f.Service, f.filter.Clusters)
+		w.connection.Unsubscribe(ctx, f.Service, f.filter.Clusters)
 	}
 }
 

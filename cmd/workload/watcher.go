@@ -8,15 +8,16 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/nodes/client"
 	"muster/nodes/client/beating"
 )
 
-// watcher subscribes to all services of a namespace at one node, and stays. Whichever node misses a push of whichever
-// service, a watcher is left with the old list.
+// watcher subscribes to all services of a namespace at one node. Whichever node misses a push of whichever service,
+// a watcher is left with the old list. After a failover it returns, because a node that recovers has most to push.
 type watcher struct {
 	*worker
+	process  process
 	services []sharedService
-	first    time.Time
 }
 
 // joinWatchers creates a watcher for each namespace and node, if the load has watchers.
@@ -32,25 +33,60 @@ func (p process) joinWatchers(join joiner, ephemeral, persistent []model.Service
 	for i, namespace := range slices.Sorted(maps.Keys(in)) {
 		for node := range p.nodes {
 			name := fmt.Sprintf("watcher-%d", i*len(p.nodes)+node+1)
-			join(name, node, p.load.Timeout, func(w *worker) (_ actor, err error) {
-				if p.overGRPC(w) {
-					err = p.connect(w, namespace, nil)
-				} else {
-					options := beating.Options{Steady: steadyPoll, Draw: func(int) int { return node }}
-					w.asking, err = p.polling(w, options)
-				}
-				return &watcher{w, in[namespace], w.at(p.load.WarmUp)}, err
+			join(name, node, p.load.Timeout, func(w *worker) (actor, error) {
+				return &watcher{w, p, in[namespace]}, nil
 			})
 		}
 	}
 }
 
 func (w *watcher) work(ctx context.Context) {
-	if !w.until(ctx, w.first) {
-		return
+	for w.until(ctx, w.at(w.process.load.WarmUp)) {
+		if err := w.session(ctx); err != nil {
+			w.history.failed(err)
+			return
+		}
 	}
-	for _, service := range w.services {
-		w.subscribe(ctx, &following{sharedService: service})
+}
+
+// session subscribes, and stays until ctx ends or the watcher can return to its own node.
+func (w *watcher) session(ctx context.Context) (err error) {
+	var server func() (int, bool)
+	if w.process.overGRPC(w.worker) {
+		err = w.process.connect(w.worker, w.services[0].Namespace, nil)
+		server = w.connection.Server
+	} else {
+		options := beating.Options{Steady: steadyPoll, Draw: func(int) int { return w.preferred }}
+		w.asking, err = w.process.polling(w.worker, options)
+		server = w.asking.Server
 	}
-	<-ctx.Done()
+	if err != nil {
+		return err
+	}
+	subscriptions := make([]following, len(w.services))
+	for i, service := range w.services {
+		subscriptions[i].sharedService = service
+		w.subscribe(ctx, &subscriptions[i])
+	}
+	if w.awaitReturn(ctx, server) {
+		for i := range subscriptions {
+			w.unsubscribe(ctx, &subscriptions[i], false)
+		}
+		w.close()
+		w.connection, w.asking = nil, nil
+	}
+	return nil
+}
+
+// awaitReturn waits until another node serves the watcher although its own answers. It returns false if ctx ends first.
+func (w *watcher) awaitReturn(ctx context.Context, server func() (int, bool)) bool {
+	for w.until(ctx, time.Now().Add(time.Second)) {
+		if node, served := server(); served && node != w.preferred {
+			_, answer := w.registry.List(ctx, client.Only(w.preferred), w.services[0].Service, model.ReadLocal)
+			if answer.Outcome == model.OK {
+				return true
+			}
+		}
+	}
+	return false
 }

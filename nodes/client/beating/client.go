@@ -50,8 +50,8 @@ type Options struct {
 
 // Client asks one registry cluster. Create it with New. It is safe for concurrent use.
 type Client struct {
-	// steady is the route from the node that answered the last poll, with Options.Steady.
-	steady atomic.Pointer[client.Route]
+	// steady is the index of the node that answered the last poll, with Options.Steady.
+	steady atomic.Pointer[int]
 
 	options Options
 	http    *client.Client
@@ -147,10 +147,19 @@ func (c *Client) reached(address string, remote net.Addr) {
 	}
 }
 
+// Server returns the index of the node that answered the last poll. It returns false before the first answer, and
+// without Options.Steady.
+func (c *Client) Server() (index int, answered bool) {
+	if steady := c.steady.Load(); steady != nil {
+		return *steady, true
+	}
+	return 0, false
+}
+
 // route returns a failover route from a random node, or the steady one.
 func (c *Client) route() client.Route {
-	if steady := c.steady.Load(); steady != nil {
-		return *steady
+	if node, answered := c.Server(); answered {
+		return client.From(node)
 	}
 	return client.From(c.options.Draw(len(c.options.Nodes)))
 }

@@ -146,7 +146,7 @@ func (c *Client) poll(ctx context.Context, w subscriptionKey, s *subscription) (
 	}
 	listing, answer := c.http.Follow(ctx, c.route(), w.service, follower)
 	if c.options.Steady > 0 && answer.Outcome == model.OK {
-		c.steady.Store(new(client.From(answer.Node)))
+		c.steady.Store(new(answer.Node))
 	}
 	if answer.Outcome == model.OK {
 		c.take(w, s, Update{Listing: listing, Node: answer.Node}, c.hosts[answer.Node])
