@@ -100,6 +100,7 @@ func (b *batcher) redraw() []model.Instance {
 			batch = append(batch, b.batch[at])
 		case stays:
 			batch = append(batch, b.instance(8080+i, version))
+			b.dropped = slices.DeleteFunc(b.dropped, func(old model.Instance) bool { return old.Port == 8080+i })
 		case at >= 0:
 			b.dropped = append(b.dropped, b.batch[at])
 		}
