@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"context"
 	"math/rand/v2"
-	"os"
+	"net/http"
 	"slices"
 	"time"
 
 	"muster/checker"
 	"muster/internal/engine/runner"
 	"muster/model"
-	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
@@ -92,29 +91,31 @@ func unoffered(ctx context.Context, programs *simulated.Programs) (names []strin
 	return names, nil
 }
 
-// serves runs a trial, and reports whether each client succeeded at least once with each kind of call that it made.
-// Other verdicts than Expiry do not count: a wrong answer is a bug for the search to find.
+// serves runs a trial, and reports whether the node has what it uses. A crash, an internal error or a wrong answer is a
+// bug for the search to find, and must not switch its own feature off.
 func serves(ctx context.Context, programs *simulated.Programs, c Case) (bool, error) {
-	scratch, err := os.MkdirTemp("", "muster-trial-")
-	if err != nil {
-		return false, err
-	}
-	defer os.RemoveAll(scratch)
 	if flag, _, err := programs.Refusal(ctx, c.Scenario); err != nil || flag != "" {
 		return false, err
 	}
-	job := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: run.Folder(scratch)}
 	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Begin(ctx, stage, job.Scenario, job.Seed, job.Folder)
+	running, err := scenarios.Begin(ctx, stage, c.Scenario, c.Seed, scenarios.NoFolder)
 	if err != nil {
 		return false, err
 	}
-	result, in := runner.Evaluate(ctx, job, runner.Finish(ctx, running))
+	result, in := runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return false, err
 	}
+	if alive, _ := result.Verdict(checker.Running); alive.Outcome == checker.Violated {
+		return true, nil
+	}
 	expiry, _ := result.Verdict(checker.Expiry)
-	operations, succeeded := in.History.Operations(), map[[2]string]bool{}
+	return understands(in.History) && !(expiry.Outcome == checker.Violated && expiresByDefault(ctx, in)), nil
+}
+
+// understands reports whether each kind of call of each client reached a handler at least once.
+func understands(h model.History) bool {
+	operations, handled := h.Operations(), map[[2]string]bool{}
 	kindOf := func(o model.Operation) [2]string {
 		if o.Invoked.Call == model.Update { // some are rightly refused, and a client makes only a few
 			return [2]string{"", string(model.Update)}
@@ -122,8 +123,26 @@ func serves(ctx context.Context, programs *simulated.Programs, c Case) (bool, er
 		return [2]string{o.Invoked.Client, string(o.Invoked.Call)}
 	}
 	for _, o := range operations {
-		succeeded[kindOf(o)] = succeeded[kindOf(o)] || o.Completed.Phase == model.OK
+		// Status 200 alone proves nothing: a node may serve its console at every unknown path.
+		answer := o.Completed
+		unknownInstance := o.Invoked.Instance != nil && answer.Phase == model.Fail && answer.Status == http.StatusOK
+		if answer.Phase == model.OK || answer.Status == http.StatusInternalServerError || unknownInstance {
+			handled[kindOf(o)] = true
+		}
 	}
-	return len(operations) > 0 && expiry.Outcome != checker.Violated &&
-		!slices.ContainsFunc(operations, func(o model.Operation) bool { return !succeeded[kindOf(o)] }), nil
+	unhandled := func(o model.Operation) bool { return !handled[kindOf(o)] }
+	return len(operations) > 0 && !slices.ContainsFunc(operations, unhandled)
+}
+
+// expiresByDefault reports whether all instances expired as if they had no timeouts of their own.
+func expiresByDefault(ctx context.Context, in checker.Input) bool {
+	in.History.Records = slices.Clone(in.History.Records)
+	for i, r := range in.History.Records {
+		if r.Instance != nil {
+			plain := *r.Instance
+			plain.Metadata, in.History.Records[i].Instance = nil, &plain
+		}
+	}
+	verdicts := checker.Judge(ctx, in, scenarios.Expect{checker.Expiry: checker.Holds})
+	return !slices.ContainsFunc(verdicts, func(v checker.Verdict) bool { return v.Outcome == checker.Violated })
 }

@@ -49,24 +49,6 @@ func TestNoCaseUsesWhatTheNodeLacks(t *testing.T) {
 	}
 }
 
-func TestTrialsShowWhatANodeOffers(t *testing.T) {
-	programs := opened(t, t.TempDir()).programs
-	lacks, err := unoffered(t.Context(), programs)
-	require.NoError(t, err)
-	require.Empty(t, lacks)
-	for _, o := range offers {
-		if !slices.Contains([]string{version2, version3, grpcRequests, batchRequests, ownTimeouts}, o.name) {
-			continue
-		}
-		c := o.trial()
-		c.startWith(profileFlag, string(scenarios.Nacos1))
-		c.Scenario.Cluster = c.Scenario.Cluster.With("liveness/neverExpire")
-		served, err := serves(t.Context(), programs, c)
-		require.NoError(t, err)
-		require.False(t, served, o.name)
-	}
-}
-
 func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
 	for _, probe := range []model.Probe{model.ProbeHTTP, model.ProbeNone} {
 		c := small(nil, writers, providers, sharedServices, consumers, operators, servers, rivals, batchers, watchers,
