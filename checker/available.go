@@ -31,9 +31,10 @@ func available(_ context.Context, in Input) Verdict {
 	f := failures{
 		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: Coverage{Unit: "call"},
-		excused:  newExcuses(in, "outage", withoutMajority(in)),
+		excused:  newExcuses(in, "outage", withoutMajority(in), staleRoute(in)),
 	}
-	f.handovers = handoversOf(in)
+	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
+	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
 		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
@@ -102,6 +103,7 @@ type failures struct {
 	*groups
 	// handovers are the periods in which an operator's transfer of the leadership may keep Raft from serving.
 	handovers []span
+	streaks   map[string]streak
 	// exited are the nodes that stopped on their own. They owe answers whenever the rest of the cluster is calm.
 	exited []string
 	// since holds when the first request was sent of each series that is failing.
@@ -131,6 +133,9 @@ func (f *failures) add(o *model.Operation) {
 	if len(all) == 0 {
 		return
 	}
+	if needsLeader(o) && o.Completed.Phase == model.OK {
+		delete(f.streaks, nodeOf(o))
+	}
 	owed := f.coverage.count(f.owes(o, took) && !f.impatient(o, took) && !f.handedOver(o, took))
 	// A node that does not know an instance answers its heartbeat correctly.
 	answered := o.Completed.Phase == model.OK ||
@@ -155,25 +160,35 @@ func (f *failures) add(o *model.Operation) {
 	}
 }
 
-// handoverLasts allows for the election that follows a transfer of the leadership.
-const handoverLasts = 2 * time.Second
-
-// handoversOf returns the periods of the transfers that may have begun.
-func handoversOf(in Input) (all []span) {
-	for _, o := range in.operations() {
-		if o.Invoked.Call == model.TransferLeader && o.Completed.Phase != model.Fail {
-			all = append(all, span{From: o.Invoked.T, To: o.Completed.T + handoverLasts})
-		}
-	}
-	return all
+// streak is the calls that need the leader and have failed in a row at one node, although it owed them.
+type streak struct {
+	since time.Duration
+	calls int
 }
 
-// handedOver reports whether an operation that needs the leader failed during a transfer of the leadership.
+// longestStreak is how many calls in a row may each run into another transfer of the leadership by chance.
+const longestStreak = 10
+
+// handedOver reports whether a transfer of the leadership explains the failure of an owed operation. However many
+// transfers follow each other, they explain no outage that is longer than an election.
 func (f *failures) handedOver(o *model.Operation, took span) bool {
-	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
-	needsLeader := writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
-	return needsLeader && o.Completed.Phase != model.OK &&
+	if !needsLeader(o) || o.Completed.Phase == model.OK {
+		return false
+	}
+	s, failing := f.streaks[nodeOf(o)]
+	if !failing || !f.owes(o, span{From: s.since, To: took.To}) {
+		s = streak{since: took.From}
+	}
+	s.calls++
+	f.streaks[nodeOf(o)] = s
+	return (s.calls <= longestStreak || took.From-s.since < f.bounds.Elect) &&
 		slices.ContainsFunc(f.handovers, func(s span) bool { return s.From <= took.To && took.From <= s.To })
+}
+
+// needsLeader reports whether an operation is a persistent write or a linearizable read.
+func needsLeader(o *model.Operation) bool {
+	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
+	return writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
 }
 
 // impatient reports whether an operation failed because its timeout is too short for the slight delays in force.

@@ -49,9 +49,9 @@ type cluster struct {
 	// operated is set if a user's commands inject the faults. vague is set if the plan has no parameters of faults,
 	// because an older build wrote it.
 	operated, vague bool
-	// protocol and nacosPorts decide what the cut of a port does; see ports.go.
-	protocol   protocol
-	nacosPorts bool
+	// protocol and ports decide what the cut of a port does; see ports.go.
+	protocol protocol
+	ports    map[int]protocol
 	// answers holds the times at which each node answered successfully, in order. committed is when the last
 	// persistent registration was acknowledged.
 	answers   map[string][]time.Duration
@@ -98,7 +98,7 @@ type linkState struct {
 func newCluster(in Input, of protocol) *cluster {
 	c := &cluster{numbers: map[string]int{}, slight: in.Bounds.Sync / slightShare, slow: in.Bounds.Sync / slowShare}
 	c.operated, c.vague = in.Run.Options[optionTarget] != "", in.Run.Options[optionRule] == ""
-	c.protocol, c.nacosPorts = of, hasNacosPorts(in.Run)
+	c.protocol, c.ports = of, portsOf(in.Run)
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)
 	}

@@ -262,7 +262,7 @@ func (c *cluster) linkChanges(s run.Injection) []change {
 	case s.Kind == run.KindReset:
 		return onLinks(func(link *linkState, _ int) { link.resets++ })[:1]
 	case cutsPort(s) && c.portQuality(s) == good:
-		return whileInForce(s, func(int) {}) // both protocols need the same epochs
+		return whileInForce(s, func(int) {}) // all protocols need the same epochs
 	case cutsPort(s) && c.portQuality(s) == impaired:
 	case exact && s.Period == 0 && (s.Kind.Cuts() || s.Kind == run.KindCloggedLink):
 		return onLinks(func(link *linkState, n int) { link.cuts += n })

@@ -2,9 +2,13 @@ package checker
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
+	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
 	"muster/model"
+	"muster/model/run"
 )
 
 // audit is what the checkers of lists have in common: it counts how many checks were owed, and applies the tolerances
@@ -51,6 +55,28 @@ func withoutMajority(in Input) excuse[*model.Operation] {
 	return excuse[*model.Operation]{NeedsMajority, when, func(o *model.Operation) bool {
 		v := view{Node: nodeOf(o), Asked: o.Invoked.T - g.bounds.Sync, Answered: max(o.Invoked.T, o.Completed.T)}
 		return !g.current(v)
+	}}
+}
+
+// routeTimeout is how long nats-server keeps a silent route: it pings every 30 s, and allows two without an answer.
+const routeTimeout = 90 * time.Second
+
+// staleRoute is the rule of StaleRoute.
+func staleRoute(in Input) excuse[*model.Operation] {
+	t := timesOf(in)
+	var stale []span
+	for _, s := range in.Plan.Strikes {
+		silent := s.Kind.Cuts() || slices.Contains([]run.Kind{run.KindCloggedLink, run.KindPause, run.KindCrash,
+			run.KindTornCrash, run.KindCrashBeforeCall, run.KindCrashAfterCall}, s.Kind)
+		if silent && s.Skipped == "" && facts.HitsNode(in.Run, s) { // TCP may wait as long again before it retransmits
+			stale = append(stale, span{From: s.At, To: s.At + min(2*t.periodOf(s).Length(), routeTimeout)})
+		}
+	}
+	stale = joined(stale)
+	when := "it is a read that may have gone to a replica that fell silent in the last " + words.Bound(routeTimeout)
+	return excuse[*model.Operation]{StaleRoute, when, func(o *model.Operation) bool {
+		reads := o.Invoked.Call == model.Query || o.Invoked.Call == model.Observe
+		return reads && facts.Within(stale, o.Invoked.T, o.Invoked.T)
 	}}
 }
 

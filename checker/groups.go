@@ -49,6 +49,8 @@ type epoch struct {
 	// reach holds the nodes that a node may reach, itself included. linked holds the nodes that it certainly reaches,
 	// and settled the nodes that it has reached for Bounds.Converge.
 	reach, linked, settled []nodeSet
+	// forwards is like reach for forwarded requests. It is nil if no port is ever cut.
+	forwards []nodeSet
 	// heard holds the nodes that a node has certainly heard of in time for a lease, over good or slow links, since they
 	// started or for Bounds.Converge. prompt holds the nodes whose new writes reach it within Bounds.Sync: the settled
 	// ones, and any that started after it, and so cannot have given up on it.
@@ -87,7 +89,7 @@ func (e *epoch) hasStableMajority() bool {
 			return false
 		}
 	}
-	return !e.majority.empty() && e.stable.contains(e.majority) &&
+	return !e.majority.empty() && e.undivided() && e.stable.contains(e.majority) &&
 		!slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.contains(e.majority) })
 }
 
@@ -118,6 +120,7 @@ func newGroups(in Input) *groups {
 	g := groupsFor(in, distro)
 	if slices.ContainsFunc(in.Plan.Strikes, cutsPort) {
 		g.takeMajority(groupsFor(in, raft))
+		g.takeForwarding(groupsFor(in, forwarding))
 	}
 	return g
 }

@@ -63,6 +63,7 @@ func TestGroupsOverTime(t *testing.T) {
 		{"Raft's port is cut", isolated().with(onPort(run.RaftPort)), 11, all, "", false},
 		{"Raft has a new leader", isolated().with(onPort(run.RaftPort)), 25, all, "n1 n2", false},
 		{"the members' port is cut", isolated().with(onPort(run.MembersPort)), 11, "", all, false},
+		{"the members have noticed", isolated().with(onPort(run.MembersPort)), 35, all, all, false},
 		{"another port is cut", isolated().with(onPort(8848)), 99, "", "", false},
 		{"a port is open again", isolated().with(onPort(run.RaftPort)), 120, all, all, true},
 		{"an unlisted node runs", plain().step(run.KindUnlistNode, 10, "n3"), 30, "n1 n2", "n1 n2", false},
@@ -292,5 +293,34 @@ func TestAnExcuseMustLastAsLongAsADivergence(t *testing.T) {
 	checkExamples(t, Converged, []example{
 		{"within the recovery", diverged(55), Holds, "1 instance excused: wall-clock"},
 		{"for good", diverged(200), Violated, "n2 does not list it"},
+	})
+}
+
+func TestWritesCrossAClosedMembersPortUntilItIsNoticed(t *testing.T) {
+	missing := func(written float64, node string) *sketch {
+		return ephemeralSketch(200).onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2").with(onPort(run.MembersPort)).
+			registers("c1", subject, written, written+0.1).observes(node, written+6, written+9)
+	}
+	otherNode := missing(40, "n2")
+	otherNode.in.Run.Options = map[string]string{run.OptionNode: "example.org/registry"}
+	for _, property := range []Property{Spread, NoLoss} {
+		checkExamples(t, property, []example{
+			{"in its group", missing(40, "n2"), Violated, "n2 does not list"},
+			{"beyond the cut", missing(40, "n3"), Undecided, ""},
+			{"it may have been forwarded", missing(12, "n2"), Undecided, ""},
+			{"the use of the port is unknown", otherNode, Undecided, ""},
+		})
+	}
+}
+
+func TestAHeartbeatMayBypassANodeBetweenTwoCuts(t *testing.T) {
+	cutAgain := func(from ...string) *sketch {
+		return ephemeralSketch(120).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 120).
+			onLinks(run.KindIsolate, 10, 48, "n3", "n1", "n2").onLinks(run.KindCut, 51, 70, "n3", from...).
+			observes("n2", 61, 63, sick(subject)).allObserve(110, 120, subject)
+	}
+	checkExamples(t, NoLoss, []example{
+		{"n1 keeps forwarding to n3", cutAgain("n2"), Holds, ""},
+		{"n1 has lost n3 too", cutAgain("n1", "n2"), Violated, "unhealthy"},
 	})
 }

@@ -21,8 +21,35 @@ import (
 //	              |<-- Converge -->|               |<- UnhealthyAfter ->|                 listed as healthy there
 //	                               |               |<-        RemovedAfter        ->|     it is listed there
 func kept(_ context.Context, in Input) Verdict {
-	excused := newExcuses(in, "instance", wallClock(in))
+	clock := wallClock(in)
+	excused := newExcuses(in, "instance", append(forwardedHeartbeat(in),
+		excuse[unkept]{clock.tolerance, clock.when, func(u unkept) bool { return clock.applies(u.list) }})...)
 	return excused.addTo(judgeKept(in, excused))
+}
+
+// unkept is a list that contradicts the last heartbeat that its node acknowledged, which was sent at a time.
+type unkept struct {
+	list view
+	sent time.Duration
+}
+
+// forwardedHeartbeat returns the rule of ForwardedHeartbeat, or none if the members' port is never cut.
+func forwardedHeartbeat(in Input) []excuse[unkept] {
+	t, g := timesOf(in), groupsOf(in)
+	var cuts []span
+	for _, s := range in.Plan.Strikes {
+		if cutsPort(s) && s.Port == run.MembersPort {
+			cuts = append(cuts, t.periodOf(s))
+		}
+	}
+	if len(cuts) == 0 {
+		return nil
+	}
+	closed := periodsOf(cuts, in.Bounds.Sync)
+	when := "the members' port was cut at the last heartbeat, and the node's group was not yet stable"
+	return []excuse[unkept]{{ForwardedHeartbeat, when, func(u unkept) bool {
+		return closed.touch(u.sent, u.sent) && !g.stable(view{Node: u.list.Node, Asked: u.sent, Answered: u.sent})
+	}}}
 }
 
 // wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.
@@ -40,7 +67,7 @@ func wallClock(in Input) excuse[view] {
 	return excuse[view]{WallClock, when, func(v view) bool { return wrong.touch(v.Asked, v.Answered) }}
 }
 
-func judgeKept(in Input, excused *excuses[view]) Verdict {
+func judgeKept(in Input, excused *excuses[unkept]) Verdict {
 	verdict := Verdict{Property: Kept, Guarantee: fmt.Sprintf(
 		"A node lists an instance for %s after each heartbeat that it acknowledged, and as healthy for %s. This "+
 			"applies once the node has acknowledged heartbeats for %s without a fault of its own. Faults of "+
@@ -73,7 +100,7 @@ func judgeKept(in Input, excused *excuses[view]) Verdict {
 				if !listed || !instance.Healthy && silent < soonest(of.bounds.UnhealthyAfter) {
 					what := fmt.Sprintf("%s, although it acknowledged a heartbeat for it %s earlier",
 						listsAs(id.Key, look(v, id.Key)), words.Seconds(silent))
-					if tolerance := excused.find(v); tolerance != "" {
+					if tolerance := excused.find(unkept{v, b.last}); tolerance != "" {
 						excused.count(excusedCase{tolerance: tolerance, id: id}, viewEvidence(v, id, "%s", what))
 						continue
 					}

@@ -9,7 +9,7 @@ import "time"
 func (g *groups) holders(write action) (holders nodeSet) {
 	if node, known := g.numbers[write.Node]; known {
 		for _, e := range g.during(span{From: write.Invoked, To: write.Returned}) {
-			holders = holders.union(e.reach[node])
+			holders = holders.union(e.forwardsTo(node))
 		}
 	}
 	return holders

@@ -26,7 +26,7 @@ func leased(_ context.Context, in Input) Verdict {
 		"renewed within its TTL. Within %s after it expires, all of them are removed, atomically and "+
 		"permanently.", words.Bound(in.Bounds.Sync))}
 	leases, reads := leasesOf(in)
-	g, moved := groupsOf(in), handovers(in)
+	g, moved := groupsOf(in), handovers(in, in.Bounds.Elect)
 	var kept, expired int
 	broken := map[leaseRule][]Evidence{}
 	for _, l := range leases {

@@ -2,7 +2,7 @@ package checker
 
 import "muster/model/run"
 
-// A Nacos node has a port for Raft, and one for its other messages to members. A cut of one of them gives the two
+// A Nacos node has a port for Raft, and one for its other messages to members. A cut of one of them gives the
 // protocols different groups. So the faults are replayed once for each, and the majority is the one that Raft has.
 
 // protocol is the traffic between nodes for which a cluster replays the faults.
@@ -11,28 +11,58 @@ type protocol int
 const (
 	distro protocol = iota
 	raft
+	forwarding // of clients' requests, over HTTP
 )
 
 // cutsPort reports whether a step is a cut that is limited to a port.
 func cutsPort(s run.Injection) bool { return s.Port != 0 && s.Skipped == "" }
 
-// hasNacosPorts reports whether a run's nodes use run.RaftPort and run.MembersPort as Nacos does.
-func hasNacosPorts(r run.Run) bool {
-	name, _ := systemOf(r)
-	return name == "" || name == "nacos"
+// portsOf returns the protocols of the ports whose use is known. A --node may have its Raft on the members' port.
+func portsOf(r run.Run) map[int]protocol {
+	switch name, _ := systemOf(r); {
+	case name == ownNode && r.Options[run.OptionNode] != "":
+		return map[int]protocol{run.RaftPort: raft}
+	case name == ownNode, name == "nacos":
+		return map[int]protocol{run.RaftPort: raft, run.MembersPort: distro}
+	}
+	return nil
 }
 
-// portQuality returns what the cut of a port leaves of a link. Without the members' port Distro is only impaired,
-// because nodes still forward requests over HTTP. So is everything else without a port whose use is unknown.
+// portQuality returns what the cut of a port leaves of a link.
 func (c *cluster) portQuality(s run.Injection) quality {
-	switch {
-	case !c.nacosPorts:
-	case s.Port == run.RaftPort && c.protocol == distro, s.Port == run.MembersPort && c.protocol == raft:
-		return good
-	case s.Port == run.RaftPort:
+	switch cut, known := c.ports[s.Port]; {
+	case !known:
+		return impaired
+	case cut == c.protocol:
 		return severed
 	}
-	return impaired
+	return good
+}
+
+// takeForwarding adds the links over which requests can be forwarded, from groups with the same epochs.
+func (g *groups) takeForwarding(of *groups) {
+	for i := range g.epochs {
+		g.epochs[i].forwards = of.epochs[i].reach
+	}
+}
+
+// forwardsTo returns the nodes to which a node may forward a write. Until it has noticed a cut of the members' port,
+// that includes nodes outside its group.
+func (e *epoch) forwardsTo(node int) nodeSet {
+	if e.forwards == nil || e.stable.has(node) {
+		return e.reach[node]
+	}
+	return e.forwards[node]
+}
+
+// undivided reports whether the nodes of the majority are also in one group for Distro.
+func (e *epoch) undivided() bool {
+	for node := range e.majority.all() {
+		if !e.reach[node].contains(e.majority) {
+			return false
+		}
+	}
+	return true
 }
 
 // takeMajority replaces what concerns persistent writes by that of Raft's groups, which have the same epochs.
@@ -45,5 +75,5 @@ func (g *groups) takeMajority(of *groups) {
 
 // commits reports whether a node is in the majority, together with each node to which it may forward a write.
 func (e *epoch) commits(node int) bool {
-	return e.majority.has(node) && e.majority.contains(e.reach[node])
+	return e.majority.has(node) && e.majority.contains(e.forwardsTo(node))
 }

@@ -186,11 +186,19 @@ func (d *debts) extend(sign action, via int) {
 				(!noticing || d.usesConnection(sign.Client))
 		}
 		if owed.To >= sign.Returned && (owed.via == via || !d.usesConnection(sign.Client)) &&
-			d.covers(node, sign, via, sign.Returned, hears) {
+			d.covers(node, sign, via, sign.Returned, hears) && !d.bypasses(node, sign, via, holders) {
 			*owed = debt{span{From: owed.From, To: max(owed.To, sign.Invoked+d.lease)},
 				sign.Client, via}
 		}
 	}
+}
+
+// bypasses reports whether a sign of life may have been forwarded to a peer of via that a node has only just regained,
+// and loses again at once. The node may then never learn that it is no longer responsible.
+func (d *debts) bypasses(node int, sign action, via int, holders nodeSet) bool {
+	regained := holders.minus(d.epochs[d.at(sign.Invoked)].heard[node])
+	return !d.usesConnection(sign.Client) && !d.always(span{From: sign.Returned, To: sign.Returned + d.bounds.Sync},
+		func(e *epoch) bool { return e.audible[node].contains(regained.intersection(e.forwardsTo(via))) })
 }
 
 // regroup applies a new epoch. A node that stops or is impaired owes nothing more, and neither does one that loses

@@ -42,7 +42,7 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 			continue
 		}
 		v := viewOf(o)
-		if !coverage.count(m.current(v) && m.stable(v)) {
+		if !coverage.count(m.current(v) && m.stable(v) && m.always(v.During(), (*epoch).undivided)) {
 			continue
 		}
 		if o.Completed.Phase != model.OK {

@@ -51,24 +51,21 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 }
 
 // departures returns the periods in which a client may poll only a node that has left the cluster: while that node
-// runs, and until the client has had time to notice its end. A client with a connection has none.
-func (g *groups) departures(client string) []span {
-	if g.usesConnection(client) {
-		return nil
-	}
-	return g.periods(g.hasFormerMember)
+// runs, and until the client has had time to notice its end.
+func (g *groups) departures() []span {
+	return g.periods(func(e *epoch) bool { return e.members.union(e.gone).size() < len(g.nodes) })
 }
-
-func (g *groups) hasFormerMember(e *epoch) bool { return e.members.union(e.gone).size() < len(g.nodes) }
 
 // formerMember returns the rule of FormerMember, or none if no member leaves.
 func (g *groups) formerMember() []excuse[view] {
-	if len(g.periods(g.hasFormerMember)) == 0 {
+	departures := g.departures()
+	if len(departures) == 0 {
 		return nil
 	}
 	when := "its subscriber may have polled only a node that has left the cluster"
 	return []excuse[view]{{FormerMember, when, func(v view) bool {
-		return v.Pushed() && facts.Within(g.departures(v.Client), v.Asked, v.Answered)
+		return v.Pushed() && (v.Sender == "" || !g.usesConnection(v.Client)) &&
+			facts.Within(departures, v.Asked, v.Answered)
 	}}}
 }
 

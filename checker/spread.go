@@ -120,7 +120,7 @@ func (g *groups) reduced(one, other string, period span) bool {
 	group := g.epochs[g.at(period.From)].reach[a]
 	return group.has(b) && g.always(period, func(e *epoch) bool {
 		for node := range group.all() {
-			if e.settled[node] != group || e.reach[node] != group {
+			if e.settled[node] != group || e.forwardsTo(node) != group {
 				return false
 			}
 		}

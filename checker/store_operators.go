@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"time"
 
 	"muster/model"
 )
@@ -30,10 +31,11 @@ func (c *cluster) removals(in Input) (changes []change) {
 	return changes
 }
 
-// handovers returns the periods in which an operator's call may have brought a new leader.
-func handovers(in Input) (periods []span) {
+// handovers returns the periods in which an operator's call may have brought a new leader. Each includes the time
+// for an election.
+func handovers(in Input, election time.Duration) (periods []span) {
 	for _, o := range operatorCalls(in, model.TransferLeader, model.RemoveMember) {
-		periods = append(periods, span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T) + in.Bounds.Elect})
+		periods = append(periods, span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T) + election})
 	}
 	return joined(periods)
 }

@@ -35,6 +35,9 @@ const (
 	// FormerMember: only the nodes that a subscriber has polled push to it over UDP, and a node that leaves the cluster
 	// does not hand its subscribers over. It affects Pushed, and subscribers' lists in the properties of lists.
 	FormerMember Tolerance = "former-member"
+	// ForwardedHeartbeat: heartbeats are forwarded over one port and replicated over another. If only the second is
+	// cut, a node acknowledges heartbeats that its group never learns of. It affects Kept.
+	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
 	// properties of ephemeral instances, except Expiry and Spread.
 	WallClock Tolerance = "wall-clock"
@@ -46,6 +49,9 @@ const (
 	// SlowFailover: any list may be wrong until a group has noticed its last change, and a restarted node answers
 	// before it has caught up. It affects the properties of lists, except Kept and Spread.
 	SlowFailover Tolerance = "slow-failover"
+	// StaleRoute: a read goes to any replica, even to one that has fallen silent, until its connection times out. It
+	// affects Available.
+	StaleRoute Tolerance = "stale-route"
 	// GoroutineLeak: goroutines are left waiting for a channel, a WaitGroup or a Cond that nothing refers to any more.
 	// It affects Unblocked.
 	GoroutineLeak Tolerance = "goroutine-leak"
@@ -60,8 +66,9 @@ const (
 // Tolerances returns all tolerances, in the order in which verdicts list them.
 func Tolerances() []Tolerance {
 	return []Tolerance{
-		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember, WallClock,
-		ProtectThreshold, NeedsMajority, SlowFailover, GoroutineLeak, FailedDiskCall, ExitAfterDataLoss,
+		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
+		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
+		FailedDiskCall, ExitAfterDataLoss,
 	}
 }
 

@@ -110,7 +110,8 @@ func listTolerances(r run.Run) []Tolerance {
 	}
 	switch name {
 	case ownNode:
-		distro = append(distro, FormerMember)                         // muster changes the members of no other registry
+		// muster can neither change the members of a real Nacos, nor cut one of its ports.
+		distro = append(distro, FormerMember, ForwardedHeartbeat)
 		if r.Profile == "nacos2" && r.Options[run.OptionNode] == "" { // it protects only services that have a threshold
 			return slices.DeleteFunc(distro, func(t Tolerance) bool { return t == ProtectThreshold })
 		}
@@ -126,7 +127,7 @@ func listTolerances(r run.Run) []Tolerance {
 	case "eureka", "eureka-preserving":
 		return []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}
 	case "nats": // a message's age is measured from its timestamp, and any replica may answer a read
-		return []Tolerance{WallClock, NeedsMajority, SlowFailover}
+		return []Tolerance{WallClock, NeedsMajority, SlowFailover, StaleRoute}
 	}
 	return nil
 }

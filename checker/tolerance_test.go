@@ -76,12 +76,26 @@ func TestAFormerMemberExcusesOnlySubscribers(t *testing.T) {
 		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 60).
 			step(run.KindRemoveNode, 15, "n3").allObserve(55, 60, subject).pushed("s1", 2, subject)
 	}
+	amongConnections := pushedAfterRemoval(29)
+	amongConnections.in.Run.Protocol = string(model.GRPC)
+	checkExamples(t, Pushed, []example{{"it polls, unlike others", amongConnections, Holds, "excused: former-member"}})
 	lacks := func() *sketch { return removed().pushed("s1", 25).pushed("s1", 30, subject) }
 	checkExamples(t, NoLoss, []example{
 		{"a subscriber", lacks(), Holds, "1 instance excused: former-member"},
 		{"without the tolerance", lacks().tolerating(), Violated, "s1 does not list"},
 		{"a member", removed().observes("n1", 25, 30), Violated, "n1 does not list"},
 	})
+}
+
+// failsWithoutN1 has a fault of n1 from 10 s to 150 s. Calls fail at n2 for 6 s.
+func failsWithoutN1(kind run.Kind, call model.Call, from float64) *sketch {
+	return ephemeralSketch(200).fault(kind, 10, 150).allObserve(190, 200).failsEach("n2", call, from, from+6)
+}
+
+// droppedBehind has a port of n1 closed from 30 s to 90 s. n1 lacks a live instance for 5 s.
+func droppedBehind(port int, from float64) *sketch {
+	return ephemeralSketch(120).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 120).
+		fault(run.KindIsolate, 30, 90).with(onPort(port)).observes("n1", from, from+5).observes("n1", 99, 100, subject)
 }
 
 func TestEachToleranceExcusesAndCounts(t *testing.T) {
@@ -110,6 +124,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			registers("c1", changed, 20, 20.1).observes("n1", 55, 60, with(subject)), Undecided, "1 instance", 10},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
 		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
+		{ForwardedHeartbeat, Kept, droppedBehind(run.MembersPort, 45), Holds, "1 instance", 10},
 		{WallClock, Kept, clockSet(run.KindClockJump).observes("n1", 45, 50), Holds, "1 instance", 10},
 		{ProtectThreshold, Expiry, ephemeralSketch(40).registers("c1", subject, 1, 1.1).allObserve(25, 30, subject),
 			Undecided, "1 instance", 30},
@@ -119,6 +134,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			observes("n1", 66, 69, subject).observes("n2", 66, 69).allObserve(95, 100), Holds, "1 instance", 6},
 		{SlowFailover, NoLoss, clockSet(run.KindKill).observes("n1", 45, 50).allObserve(80, 90, subject),
 			Holds, "1 instance", 10},
+		{StaleRoute, Available, failsWithoutN1(run.KindIsolate, model.Query, 60), Holds, "1 outage", 1},
 		{FailedDiskCall, Asserted, asserting().fault(run.KindDiskErrors, 10, 20).fails(15, writeError),
 			Holds, "1 failed assertion", 1},
 		{ExitAfterDataLoss, Running, exitsAfterWipe("exit status 1"), Holds, "1 exit", 1},
@@ -162,6 +178,11 @@ func TestTolerancesAreNarrow(t *testing.T) {
 			leaving(90).fault(run.KindCrash, 13, 14).allObserve(80, 90, subject)},
 		"an earlier heartbeat had spread":    {Expiry, vanished(12, "n1")},
 		"the former member is long gone":     {Pushed, pushedAfterRemoval(39)},
+		"the route has timed out":            {Available, failsWithoutN1(run.KindIsolate, model.Query, 101)},
+		"a kill closes the route":            {Available, failsWithoutN1(run.KindKill, model.Query, 60)},
+		"a write goes to the leader":         {Available, failsWithoutN1(run.KindIsolate, model.Register, 60)},
+		"the closed port was noticed":        {Kept, droppedBehind(run.MembersPort, 65)},
+		"all ports are closed":               {Kept, droppedBehind(0, 45)},
 		"one node survived":                  {Expiry, vanished(12, "n1", "n2")},
 		"the other connection's node is up":  {Spread, reconnected("n1").movedTo("n2")},
 		"a majority has no excuse":           {NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)},
@@ -196,7 +217,7 @@ func TestExcusesDoNotChangeTheKindOfAViolation(t *testing.T) {
 func TestTolerancesOfSystems(t *testing.T) {
 	type options = map[string]string
 	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
-	own := slices.Clip(append(distro, LostUpdate, FormerMember))
+	own := slices.Clip(append(distro, LostUpdate, FormerMember, ForwardedHeartbeat))
 	nacos := slices.Concat(distro, []Tolerance{LostUpdate, LateHeartbeat, WallClock})
 	quorum := []Tolerance{NeedsMajority}
 	live := func(name, version string) run.Run {
@@ -208,9 +229,9 @@ func TestTolerancesOfSystems(t *testing.T) {
 	}{
 		"muster's node": {run.Run{}, own},
 		"as nacos2": {run.Run{Profile: "nacos2"},
-			[]Tolerance{UnreplicatedWrite, MemoryOnly, LostUpdate, FormerMember}},
+			[]Tolerance{UnreplicatedWrite, MemoryOnly, LostUpdate, FormerMember, ForwardedHeartbeat}},
 		"as nacos1":      {run.Run{Profile: "nacos1"}, append(own, LateUpdate)},
-		"over gRPC":      {run.Run{Protocol: "grpc"}, append(distro, StaleConnection, FormerMember)},
+		"over gRPC":      {run.Run{Protocol: "grpc"}, append(distro, StaleConnection, FormerMember, ForwardedHeartbeat)},
 		"--node":         {run.Run{Options: options{"node": "example.org/registry@v1"}}, own},
 		"Nacos 2":        {live("nacos", "2.5.1"), nacos},
 		"Nacos 1":        {live("nacos", "1.4.8"), append(nacos, LateUpdate)},
@@ -221,7 +242,7 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"ZooKeeper":      {live("zookeeper", "3.9.3"), quorum},
 		"Consul":         {live("consul", "1.21.0"), []Tolerance{NeedsMajority, SlowFailover}},
 		"NATS": {live("nats", "2.12.1"),
-			[]Tolerance{WallClock, NeedsMajority, SlowFailover, FailedDiskCall}},
+			[]Tolerance{WallClock, NeedsMajority, SlowFailover, StaleRoute, FailedDiskCall}},
 		"a NATS hunt": {run.Run{Options: options{"server": "nats-server v2.15.3"}}, []Tolerance{FailedDiskCall}},
 		"Eureka":      {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
 	} {

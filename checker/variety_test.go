@@ -76,6 +76,9 @@ func TestATransferOfTheLeadershipExcusesOnlyItsElection(t *testing.T) {
 	}
 	checkExamples(t, Available, []example{
 		{"briefly", failsUntil(36), Holds, "all 3 nodes"},
+		{"amid transfers", failsUntil(44).failsEach("n1", model.TransferLeader, 35, 90), Holds, "all 3 nodes"},
+		{"for longer than an election", failsUntil(60).failsEach("n1", model.TransferLeader, 35, 90), Violated,
+			"no register request succeeded"},
 		{"for long", failsUntil(44), Violated, "no register request succeeded"},
 	})
 }

@@ -17,7 +17,8 @@ import (
 
 func TestDriveRecordsTolerances(t *testing.T) {
 	for want, named := range map[string][]checker.Tolerance{
-		"unreplicated-write, memory-only, late-update, lost-update, former-member, protect-threshold": nil,
+		"unreplicated-write, memory-only, late-update, lost-update, former-member, forwarded-heartbeat, " +
+			"protect-threshold": nil,
 		"none":       {},
 		"wall-clock": {checker.WallClock},
 	} {
