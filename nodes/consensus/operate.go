@@ -48,7 +48,10 @@ func (n *Node) Operate(ctx context.Context, command, value string) error {
 		if len(members) != 1 {
 			return fmt.Errorf("%s of %q: must name exactly one member", command, value)
 		}
-		to = members[0]
+		// Any other address would get the members' identity, and keep a connection for ever.
+		if to = members[0]; to != n.config.Self && !slices.Contains(n.listed(), to) {
+			return fmt.Errorf("%s of %s: not one of the members %v", command, to, n.listed())
+		}
 	default:
 		leader := n.leader()
 		if to = string(leader); to == "" {

@@ -70,6 +70,7 @@ func TestOperatorsCommands(t *testing.T) {
 			"must be a member's Raft address":   {"transferLeader", "nobody"},
 			"is not a number":                   {"doSnapshot", "a:b"},
 			"not one of the voters":             {"transferLeader", "x:1999"},
+			"not one of the members":            {"doSnapshot", "x:1999"},
 			"choose one of [transferLeader":     {"dance", ports(leader)},
 			"must name exactly one member":      {"doSnapshot", ports(names...)},
 		} {
