@@ -241,6 +241,9 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 	if len(p.Ports) > 0 && kind.Cuts() && len(kind.Fault().Needs) == 0 && p.Random.IntN(3) == 0 {
 		step.Fault = OnPort(step.Fault, oneOf(p.Random, p.Ports...))
 	}
+	if named && stopped && stops(step) { // its node may be the one that is stopped
+		step.Fault.Optional = true
+	}
 	if at+hangs(step) > p.Until {
 		return false
 	}

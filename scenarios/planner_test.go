@@ -184,3 +184,11 @@ func TestPreemptionIsAddedToAPlanAndUndone(t *testing.T) {
 		require.InDelta(t, percent, 100*with[what]/seeds, 8, what)
 	}
 }
+
+func TestAStopOfANamedNodeAllowsForAnEarlierOne(t *testing.T) {
+	p := Planner{Random: rand.New(rand.NewPCG(1, 1)), Intensity: Strong, Nodes: 3, Until: time.Minute}
+	for _, optional := range []bool{false, true} {
+		require.True(t, p.Inject(time.Second, run.KindCrash, Node(1)))
+		require.Equal(t, optional, p.Plan[len(p.Plan)-1].Fault.Optional)
+	}
+}
