@@ -41,3 +41,28 @@ func TestNamesInTheAction(t *testing.T) {
 		}
 	}
 }
+
+// TestTheActionComparesAPullRequest runs the action's script in a shallow clone, with a muster that prints its
+// arguments and finds every comparison worse.
+func TestTheActionComparesAPullRequest(t *testing.T) {
+	folder := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "muster"), []byte(`#!/bin/sh
+		echo "$*"
+		case "$*" in *--against*) mkdir -p o/against/a; echo WORSE >o/against/a/comparison.md; exit 1; esac`), 0o777))
+	base := strings.TrimSpace(shell(t, folder, []string{"GIT_CONFIG_GLOBAL=" + os.DevNull}, `git init -q -b pr origin
+		for i in 1 2; do git -C origin -c user.name=a -c user.email=a@b commit -q --allow-empty -m $i; done
+		git -C origin branch main HEAD~; git -C origin rev-parse main`))
+	compared := `[^\n]* --against ` + base + ` --for 3m\nstatus 1\nWORSE\n\nreport .*commit\n$`
+	for inputs, want := range map[string]string{
+		"NODE=./n PULL_REQUEST_BASE=" + base:                "\nexplore" + compared,
+		"NODE=./n SCENARIOS=calm AGAINST=origin/main":       "\nsimulate calm" + compared,
+		"NODE=./n AGAINST=none PULL_REQUEST_BASE=" + base:   "status 0\nreport",
+		"NODE=example.com/n@v1.0 PULL_REQUEST_BASE=" + base: "status 0\nreport",
+		"PULL_REQUEST_BASE=" + base:                         "status 0\nreport",
+		"NODE=./n":                                          "status 0\nreport",
+	} {
+		environment := append(strings.Fields(inputs), "OUT=o", "GITHUB_STEP_SUMMARY=summary", "F="+folder, "R="+root(t))
+		require.Regexp(t, "(?s)"+want, shell(t, t.TempDir(), environment, `git clone -q --depth 1 "file://$F/origin" .
+			set +e; MUSTER=$F/muster "$R/packaging/ci"; echo status $?; cat summary; git cat-file -t `+base+`; :`))
+	}
+}

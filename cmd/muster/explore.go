@@ -57,7 +57,8 @@ func newExploreCommand() *cobra.Command {
 			defer endAtSecondSignal(s.Stderr)()
 			if command.Flags().Changed("against") {
 				compare.Spec, compare.Seed, compare.Jobs, compare.Out = s.Spec, s.Seed, s.Jobs, s.Out
-				compare.Limit, compare.StopAfter, compare.Stdout, compare.Stderr = s.Limit, s.StopAfter, s.Stdout, s.Stderr
+				compare.Limit, compare.StopAfter = s.Limit, s.StopAfter
+				compare.Stdout, compare.Stderr = s.Stdout, s.Stderr
 				return compare.Explore(command.Context(), s.Ignored, s.Runs)
 			}
 			return s.Run(command.Context())

@@ -64,6 +64,7 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	if err != nil {
 		return err
 	}
+	c.ignored = ignored
 	space := spaceOf(c.named.Spec, ignored)
 	if err := space.Validate(); err != nil {
 		return err

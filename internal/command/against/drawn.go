@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 
 	"muster/checker"
@@ -87,8 +86,8 @@ func (d *drawn) next(started, suspects []*candidate) *candidate {
 // variation varies a suspect that violates a property, in the hope of a case that does so with more seeds. Without one,
 // it varies a case around the moment at which it reached rare changed code.
 func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found bool) {
-	if i := slices.IndexFunc(suspects, func(c *candidate) bool { return c.violations > 0 }); i >= 0 {
-		parent := d.cases[suspects[i]]
+	if len(suspects) > 0 && suspects[0].violations > 0 && !suspects[0].mostlyBroken() {
+		parent := d.cases[suspects[0]]
 		return d.generator.Around(parent, parent.Until, d.varying), true
 	}
 	var parent *candidate
@@ -102,7 +101,8 @@ func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found
 			}
 		}
 	}
-	if parent == nil || len(started) < variedFrom {
+	// Code that is only near a change gets half as many variations.
+	if parent == nil || len(started) < variedFrom || !chosen.changed && d.varying.IntN(2) == 0 {
 		return explore.Case{}, false
 	}
 	d.varied[parent]++

@@ -39,6 +39,9 @@ type candidate struct {
 	dropped string
 }
 
+// mostlyBroken reports whether only the new build was broken with most seeds so far.
+func (c *candidate) mostlyBroken() bool { return 2*c.violations > c.finished }
+
 // task is a case and a seed. It runs the new build unless it has that outcome already, and then the base if paired.
 type task struct {
 	*candidate
@@ -56,7 +59,9 @@ type comparison struct {
 	builds builds
 	aim    aim
 	source source
-	began  time.Time
+	// ignored names the properties that a search does not judge.
+	ignored []string
+	began   time.Time
 
 	test regression.Sequential
 	// listed holds all cases of muster simulate, and started the cases that the source has provided.
@@ -78,8 +83,8 @@ const (
 	// fewestPairs is how many pairs of runs a comparison makes even if none reaches the change.
 	fewestPairs = 8
 	// A drawn case that reaches the change runs on the base too if it is among the first alwaysPaired, or every
-	// pairedEvery-th, or if its run looks bad. A violation needs no base to be noticed, so the time that this saves goes
-	// into more cases.
+	// pairedEvery-th, or if its run looks bad. A violation needs no base to be noticed, so the time that this saves
+	// goes into more cases.
 	alwaysPaired, pairedEvery = 24, 3
 	// suspectShare is how many runs suspects may get for each run of a new case, beyond a head start that is enough to
 	// confirm a clear regression.
@@ -148,7 +153,9 @@ func (c *comparison) next() (t task) {
 			return t
 		}
 	}
-	c.lead += 2
+	if !suspects[0].mostlyBroken() { // otherwise it will soon be confirmed
+		c.lead += 2
+	}
 	return suspects[0].task(true)
 }
 
@@ -163,7 +170,8 @@ func (c *comparison) search(suspects []*candidate) task {
 	}
 	var neediest *candidate
 	for _, s := range c.started {
-		if s.finished > 0 && s.dropped == "" && s.planned < s.least && (neediest == nil || s.planned < neediest.planned) {
+		needy := s.finished > 0 && s.dropped == "" && s.planned < s.least
+		if needy && (neediest == nil || s.planned < neediest.planned) {
 			neediest = s
 		}
 	}

@@ -149,8 +149,8 @@ func (c *comparison) describeReach(r *regression.Report) {
 	if lines := c.aim.Lines(); lines > 0 {
 		var missed int
 		missed, r.Unreached = c.aim.Unreached(c.aim.reached)
-		r.Notes = append(r.Notes, fmt.Sprintf("The runs reached %d of %s, in %s.",
-			lines-missed, words.Counted(lines, "changed line"), words.Counted(c.reaching, "case")))
+		r.Notes = append(r.Notes, fmt.Sprintf("The runs reached %d of %s.",
+			lines-missed, words.Counted(lines, "changed line")))
 	}
 	if c.aim.Unmeasured > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %s ran.",
@@ -167,7 +167,8 @@ func (c *comparison) decidingCommand(files map[string]string, unfinished []*cand
 		command, seed = append(command, files[name]), max(seed, c.find(name).seed)
 	}
 	for _, s := range unfinished {
-		if argument := cmp.Or(s.scenario.File, s.scenario.Name); len(files) == 0 && !slices.Contains(command, argument) {
+		argument := cmp.Or(s.scenario.File, s.scenario.Name)
+		if len(files) == 0 && !slices.Contains(command, argument) {
 			command = append(command, argument)
 		}
 	}
@@ -177,7 +178,9 @@ func (c *comparison) decidingCommand(files map[string]string, unfinished []*cand
 		command = append(command, "--seed", strconv.FormatUint(seed, 10), "--seeds", strconv.Itoa(seeds))
 		spec.Preempting, spec.Protocol, spec.Profile = scenarios.PreemptSome, "", "" // the files have these
 	case c.listed == nil:
-		command[1] = "explore"
+		if command[1] = "explore"; len(c.ignored) > 0 {
+			command = append(command, "--ignore", strings.Join(c.ignored, ","))
+		}
 	case len(unfinished) == 0:
 		return "" // more time would not help
 	}

@@ -22,8 +22,8 @@ type Changes struct {
 	edited map[*declaration][]int
 }
 
-// Between compares the sources of two builds. A constant whose value is one of switchedOn, such as the name of a defect,
-// counts as changed.
+// Between compares the sources of two builds. A constant whose value is one of switchedOn, such as the name of a
+// defect, counts as changed.
 func Between(base, changed []guest.Source, switchedOn []string) (*Changes, error) {
 	old, err := parse(base, changed)
 	if err != nil {

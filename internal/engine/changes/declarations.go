@@ -15,12 +15,13 @@ import (
 	"muster/sim/guest"
 )
 
-// declaration is a function, constant, variable or type of a package.
+// declaration is a function, constant, variable, type or field of a package.
 type declaration struct {
 	// file is named as in stack traces, and pack is the import path.
 	file, pack string
 	// names has more than one element for a declaration such as "var a, b int".
-	names    []string
+	names []string
+	// receiver is the type of a method or a field.
 	receiver string
 	function bool
 	lines    []line
@@ -40,8 +41,8 @@ func (d *declaration) key() string {
 	return d.pack + "." + d.receiver + "." + d.names[0]
 }
 
-// mentions returns the numbers of the lines that name another declaration. It goes by spelling, and finds a method only
-// within its package.
+// mentions returns the numbers of the lines that name another declaration. It goes by spelling, and finds a method or a
+// field only within its package.
 func (d *declaration) mentions(other *declaration) (numbers []int) {
 	if d == other || d.pack != other.pack && (other.receiver != "" || !token.IsExported(other.names[0])) {
 		return nil
@@ -53,13 +54,38 @@ func (d *declaration) mentions(other *declaration) (numbers []int) {
 				continue
 			}
 			selected := i > 1 && l.tokens[i-1] == "."
-			if d.pack == other.pack && selected == (other.receiver != "") || selected && l.tokens[i-2] == qualifier {
+			member := selected || other.receiver != "" && i+1 < len(l.tokens) && l.tokens[i+1] == ":"
+			if d.pack == other.pack && member == (other.receiver != "") || selected && l.tokens[i-2] == qualifier {
 				numbers = append(numbers, l.number)
 				break
 			}
 		}
 	}
 	return numbers
+}
+
+// statementAt returns number, unless that line begins with a closing brace. It then returns the line of the last
+// statement within the braces, not counting nested ones.
+func (d *declaration) statementAt(number int) int {
+	at := slices.IndexFunc(d.lines, func(l line) bool { return l.number == number })
+	if tokens := d.lines[at].tokens; tokens[0] != "}" || slices.Contains(tokens, "else") {
+		return number
+	}
+	depth := 0
+	for _, l := range slices.Backward(d.lines[:at]) {
+		for _, word := range l.tokens {
+			switch word {
+			case "}":
+				depth++
+			case "{":
+				depth--
+			}
+		}
+		if depth <= 0 {
+			return l.number
+		}
+	}
+	return number
 }
 
 var version = regexp.MustCompile(`@[^/]*`)
@@ -101,7 +127,7 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 			for i, spec := range top.Specs {
 				switch spec := spec.(type) {
 				case *ast.TypeSpec:
-					add(spec, spec.Name)
+					addType(spec, add)
 				case *ast.ValueSpec:
 					if first := &add(spec, spec.Names...).lines[0]; len(spec.Values) > 0 {
 						repeated = first.tokens[1:]
@@ -113,6 +139,24 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 		}
 	}
 	return all, nil
+}
+
+// addType adds a type. Each named field of a struct is a declaration of its own, or a new field would count as a change
+// of every method.
+func addType(spec *ast.TypeSpec, add func(ast.Node, ...*ast.Ident) *declaration) {
+	structure, ok := spec.Type.(*ast.StructType)
+	if !ok {
+		add(spec, spec.Name)
+		return
+	}
+	add(spec.Name, spec.Name)
+	for _, field := range structure.Fields.List {
+		if len(field.Names) == 0 {
+			add(field, spec.Name)
+		} else {
+			add(field, field.Names...).receiver = spec.Name.Name
+		}
+	}
 }
 
 // linesOf splits code into lines of tokens. first is the number of its first line.

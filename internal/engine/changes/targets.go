@@ -87,17 +87,14 @@ func (l locator) blocksOf(d *declaration) (blocks coverage.Blocks) {
 
 // blocksAt returns the blocks that exercise a line.
 func (l locator) blocksAt(d *declaration, number int) coverage.Blocks {
-	blocks := l.blocksOf(d)
+	blocks, number := l.blocksOf(d), d.statementAt(number)
+	// A line outside all blocks, such as a case or a signature, leads to the next one.
 	at := slices.IndexFunc(blocks, func(b *coverage.Block) bool { return b.End.Line >= number })
-	within := at >= 0 && blocks[at].Begin.Line <= number
-	text := d.lines[slices.IndexFunc(d.lines, func(l line) bool { return l.number == number })].tokens
-	switch {
+	switch within := at >= 0 && blocks[at].Begin.Line <= number; {
 	case len(blocks) == 0, !within && !d.function:
 		return l.blocksUsing(d)
 	case at < 0:
 		at = len(blocks) - 1
-	case !within && text[0] == "}" && !slices.Contains(text, "else"): // other lines, such as a case, open a block
-		at = max(at-1, 0)
 	}
 	if !blocks[at].HasCode() {
 		return l.blocksUsing(d)
@@ -137,7 +134,8 @@ func (l locator) near(all []*declaration, changed map[*coverage.Block]bool) map[
 		}
 	}
 	for _, d := range all {
-		if touched[d] = slices.ContainsFunc(l.blocksOf(d), func(b *coverage.Block) bool { return changed[b] }); touched[d] {
+		touched[d] = slices.ContainsFunc(l.blocksOf(d), func(b *coverage.Block) bool { return changed[b] })
+		if touched[d] {
 			include(d)
 		}
 	}
