@@ -10,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/internal/engine/regression"
 	"muster/internal/engine/words"
+	"muster/model/run"
 )
 
 // Changes summarizes the comparison. The runs of both sides supply the commands; a baseline file has none.
@@ -103,7 +104,7 @@ func (c Comparison) decide(suspicions []regression.Finding, baseline, current []
 		both := c.sides[title]
 		seed := fmt.Sprint(" --seed ", 1+slices.Max(slices.Concat(both.before.Seeds, both.now.Seeds, []uint64{0})))
 		seeds := fmt.Sprintf("%s --seeds %d --out ", seed, max(12, 2*len(both.now.Seeds)))
-		changed := cmp.Or(commandOf(both.now.among(current)), "muster simulate "+both.now.Scenario)
+		changed := cmp.Or(commandOf(both.now.among(current)), run.CommandLine("muster", "simulate", both.now.Scenario))
 		base := cmp.Or(commandOf(both.before.among(baseline)), defectFlag.ReplaceAllString(changed, ""))
 		if base == changed && both.now.Stage == "simulated" { // the sides differ only in their code
 			against = append(against, changed+seed+" --against REV  # REV is the baseline's git revision")

@@ -101,6 +101,9 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 			words = append(words, "--profile", string(Nacos1))
 		}
 	}
+	if command == "simulate" && scenario.Load.FailoverProbe != 0 { // the flag leaves a file's own probe alone
+		words = append(words, "--failover-probe")
+	}
 	for _, defect := range scenario.Cluster.Defects() {
 		words = append(words, "--defect", defect)
 	}

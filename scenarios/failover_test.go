@@ -24,3 +24,9 @@ func TestOnlyBusyScenariosWithFaultsGetAFailoverProbe(t *testing.T) {
 		require.Equal(t, s, s.WithFailoverProbe(), name)
 	}
 }
+
+func TestReplayKeepsTheFailoverProbe(t *testing.T) {
+	s, _ := Find("split")
+	require.Equal(t, "muster simulate split --seed 3 --failover-probe",
+		ReplayCommand(StageSimulated, s.WithFailoverProbe(), 3))
+}
