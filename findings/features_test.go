@@ -24,6 +24,8 @@ func TestHuntsDrawFeaturesIndependently(t *testing.T) {
 		"nats": {"transactions", "transfers", "removal", "logins", "rot"},
 		"raft": {"transfers", "removal", "rot"},
 		"serf": nil,
+
+		"consul": {"transactions", "removal"},
 	} {
 		hunt, err := findings.Find(name)
 		require.NoError(t, err)
@@ -60,6 +62,8 @@ func TestFeaturesOfReleasedServers(t *testing.T) {
 		"etcd": {[]model.Call{model.Transact, model.Defragment, model.RequireLogins}, []string{"--bcrypt-cost", "4"}},
 		"nats": {[]model.Call{model.PublishBatch}, []string{"--user", model.StoreUser, "--pass", model.StorePassword}},
 		"raft": {},
+
+		"consul": {calls: []model.Call{model.Transact, model.Swap, model.Delete}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			hunt, err := findings.Find(name)
@@ -82,10 +86,14 @@ func TestFeaturesOfReleasedServers(t *testing.T) {
 			for _, verdict := range checker.Judge(t.Context(), in, expected) {
 				require.Equal(t, checker.Holds, verdict.Outcome, verdict.String())
 			}
-			for _, call := range append(test.calls, model.TransferLeader, model.RemoveMember) {
+			if name != "consul" {
+				test.calls = append(test.calls, model.TransferLeader)
+			}
+			for _, call := range append(test.calls, model.RemoveMember) {
 				require.True(t, slices.ContainsFunc(in.History.Records, func(r model.Record) bool {
 					// A member that removes itself may stop before it answers.
-					unanswered := name == "etcd" && call == model.RemoveMember && r.Phase == model.Unknown
+					unanswered := (name == "etcd" || name == "consul") && call == model.RemoveMember &&
+						r.Phase == model.Unknown
 					return r.Call == call && (r.Phase == model.OK || unanswered)
 				}), call)
 			}

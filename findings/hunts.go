@@ -14,7 +14,9 @@ import (
 
 // Hunts returns a search for unknown bugs for each server, named after the server. Has is a recent release, configured
 // to avoid its known bugs where a setting can. Source documents the server's guarantees.
-func Hunts() []Finding { return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt(), consulHunt()} }
+func Hunts() []Finding {
+	return []Finding{natsHunt(), etcdHunt(), raftHunt(), serfHunt(), consulHunt()}
+}
 
 // The faults that every server must survive. Lying disks and torn writes are not among them.
 var (

@@ -59,7 +59,7 @@ const disksNote = "\n" +
 	"  cluster has started: at twice the load's `warm_up` (at least 5 s), or at the first fault after the\n" +
 	"  warm-up if that is earlier. `\"unsynced_start\": true` leaves that out.\n\n" +
 	"On both disks, a sync covers only what was written before it was called. `muster explore` and the hunts\n" +
-	"in etcd and NATS use `\"strict\"` in runs with an even seed.\n\n" +
+	"in etcd, NATS and Consul use `\"strict\"` in runs with an even seed.\n\n" +
 	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +
 	"wiped or restored. That does not end the run: the node counts as\n" +
 	"[dead](obligations.md#faults-that-stay). After a wipe or a restore, `running`\n" +
