@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -64,6 +65,7 @@ func (c *Changes) Targets(blocks coverage.Blocks) (t Targets) {
 			}
 		}
 	}
+	c.sortByInterest(t.lines)
 	near := l.near(c.all, changed)
 	for _, b := range blocks {
 		if changed[b] {
@@ -73,6 +75,18 @@ func (c *Changes) Targets(blocks coverage.Blocks) (t Targets) {
 		}
 	}
 	return t
+}
+
+// sortByInterest puts the program's own packages before their dependencies, and lines that are not linked into the
+// program last.
+func (c *Changes) sortByInterest(lines []target) {
+	place := map[string]int{}
+	for i, d := range c.all { // a package follows its imports
+		place[d.pack] = i
+	}
+	slices.SortStableFunc(lines, func(a, b target) int {
+		return cmp.Or(min(1, len(b.blocks))-min(1, len(a.blocks)), place[b.in.pack]-place[a.in.pack])
+	})
 }
 
 // blocksOf returns the blocks within a declaration, in order.
