@@ -32,10 +32,12 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	ctx = context.WithoutCancel(ctx)
 	open, unsaved := c.keepFindings(ctx, &r)
 	unsaved = cmp.Or(unsaved, c.keepOtherFailures(ctx, &r))
-	unfinished, missing := c.describeOmissions(&r)
+	why := "the time ran out (--for)"
 	if ended != nil {
-		r.Caveats = append(r.Caveats, "the comparison ended early")
+		why = "the comparison ended early"
+		r.Caveats = append(r.Caveats, why)
 	}
+	unfinished, missing := c.describeOmissions(&r, why)
 	if r.Outcome == regression.NoWorse && (ended != nil || missing) {
 		r.Outcome, r.Noticed = regression.Undecided, nil
 	}
@@ -45,16 +47,16 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	c.describeReach(&r)
 	r.Notes = append(r.Notes, fmt.Sprintf("%s of %s took %v; %d came from the cache.",
 		words.Counted(c.runs, "run"), words.Counted(c.aim.cases, "case"), took.Round(time.Second), c.cached))
-	return errors.Join(c.write(r), ended, unsaved)
+	return c.write(r, errors.Join(ended, unsaved))
 }
 
 // reportIdentical reports on two builds that need no run.
 func (c *comparison) reportIdentical() error {
-	return c.write(regression.Report{Outcome: regression.NoWorse, Caveats: []string{"both are the same program"}})
+	return c.write(regression.Report{Outcome: regression.NoWorse, Caveats: []string{"both are the same program"}}, nil)
 }
 
-// write prints and saves a report. Its error carries the exit code.
-func (c *comparison) write(r regression.Report) error {
+// write prints and saves a report. Its error carries the exit code, and includes an earlier one.
+func (c *comparison) write(r regression.Report, earlier error) error {
 	r.Base, r.Changed = c.named.Name, cmp.Or(c.Spec.Registry, c.Spec.Node, "the work tree")
 	if len(c.Spec.Defects) > 0 {
 		r.Changed += " with " + words.ListOf(c.Spec.Defects)
@@ -64,6 +66,7 @@ func (c *comparison) write(r regression.Report) error {
 	if err == nil {
 		fmt.Fprintln(c.Stdout, filepath.Join(c.folder, reports.ComparisonFile))
 	}
+	err = errors.Join(earlier, err)
 	codes := map[regression.Outcome]int{regression.Worse: exit.Unexpected, regression.Undecided: exit.Failed}
 	return exit.With(exit.Worse(codes[r.Outcome], exit.Code(err)), err)
 }
@@ -113,9 +116,9 @@ func (c *comparison) keepOtherFailures(ctx context.Context, r *regression.Report
 	return nil
 }
 
-// describeOmissions adds the cases that were not compared as asked. It returns those for which time was lacking, and
-// reports whether the user has named any omitted case.
-func (c *comparison) describeOmissions(r *regression.Report) (unfinished []*candidate, named bool) {
+// describeOmissions adds the cases that were not compared as asked. ended says why the loop has ended. It returns the
+// cases that it had not finished by then, and reports whether the user has named any of them.
+func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfinished []*candidate, named bool) {
 	byReason, all := map[string][]string{}, c.listed
 	if all == nil {
 		all = c.started
@@ -123,7 +126,7 @@ func (c *comparison) describeOmissions(r *regression.Report) (unfinished []*cand
 	for _, s := range all {
 		why := s.dropped
 		if why == "" && s.finished < s.least && r.Outcome != regression.Worse {
-			why, unfinished = "the time ran out (--for)", append(unfinished, s)
+			why, unfinished = ended, append(unfinished, s)
 		}
 		if why != "" {
 			byReason[why], named = append(byReason[why], s.scenario.Name), named || s.named && s.dropped == ""
@@ -132,11 +135,14 @@ func (c *comparison) describeOmissions(r *regression.Report) (unfinished []*cand
 	for _, o := range c.builds.changed.NotRun {
 		byReason[o.Why] = append(byReason[o.Why], o.What)
 	}
+	const mostNames = 20
 	count := 0
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		names := slices.Sorted(slices.Values(byReason[why]))
+		if count += len(names); len(names) > mostNames {
+			names = append(names[:mostNames], fmt.Sprintf("and %d more", len(names)-mostNames))
+		}
 		r.Notes = append(r.Notes, fmt.Sprintf("Not compared, because %s: %s.", why, strings.Join(names, ", ")))
-		count += len(names)
 	}
 	if count > 0 {
 		r.Caveats = append(r.Caveats, words.Plural(count, "case was", "cases were")+" left out")
@@ -168,7 +174,7 @@ func (c *comparison) decidingCommand(files map[string]string, unfinished []*cand
 	}
 	for _, s := range unfinished {
 		argument := cmp.Or(s.scenario.File, s.scenario.Name)
-		if len(files) == 0 && !slices.Contains(command, argument) {
+		if s.named && len(files) == 0 && !slices.Contains(command, argument) {
 			command = append(command, argument)
 		}
 	}
