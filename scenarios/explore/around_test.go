@@ -1,0 +1,28 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/registries/etcd"
+)
+
+func TestVariationsAroundAMomentAreValid(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for _, space := range []Space{{}, {Registry: etcd.Registry{}, otherNode: true}} {
+		g := Generator{space: space}
+		for range 20 {
+			c := g.Draw(random)
+			for range 20 {
+				before := c.Scenario.Text()
+				varied := g.Around(c, time.Duration(random.Int64N(int64(c.Scenario.Lasts))), random)
+				require.NoError(t, varied.validate(), varied.Scenario.Text())
+				require.Equal(t, before, c.Scenario.Text(), "the parent must not change")
+				c = varied
+			}
+		}
+	}
+}
