@@ -89,8 +89,9 @@ const (
 	// suspectShare is how many runs suspects may get for each run of a new case, beyond a head start that is enough to
 	// confirm a clear regression.
 	suspectShare, headStart = 2, 24
-	// searchShare is the part of the time in which new cases begin. The rest is left for deciding on the suspects.
-	searchShare = 0.85
+	// searchShare is the part of the time in which new cases begin. The rest is left for deciding on the suspects,
+	// and more if it would not allow runsToClear runs for each.
+	searchShare, runsToClear = 0.85, 10
 	// planAhead is how many tasks are planned for each job beyond the first.
 	planAhead = 2
 )
@@ -161,7 +162,9 @@ func (c *comparison) next() (t task) {
 
 // search returns a task that may raise a new suspicion: a new case, or else a further seed that the user has asked for.
 func (c *comparison) search(suspects []*candidate) task {
-	if time.Since(c.began).Seconds() > searchShare*c.Limit.Seconds() {
+	spent, limit := time.Since(c.began).Seconds(), c.Limit.Seconds()
+	needed := spent / float64(1+c.runs-c.cached) * runsToClear * float64(len(suspects))
+	if spent > min(searchShare*limit, limit-needed) {
 		return task{}
 	}
 	if fresh := c.source.next(c.started, suspects); fresh != nil {

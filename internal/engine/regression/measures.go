@@ -53,7 +53,9 @@ var measures = func() map[string]measure {
 	add("unhealthy_instance_seconds", "live", 0.5, 1, "live instances are listed as unhealthy for %s, were %s")
 	add("dead_instance_seconds", "dead", 0.5, 1, "dead instances stay listed for %s, were %s")
 	add("stale_instance_seconds", "stale", 0.5, 1, "persistent instances are stale for %s, were %s")
-	add("convergence_ms", "convergence", 0.5, 3000, "convergence after the last fault takes %s, was %s")
+	// This is the time of the last disagreement, however brief. It jumps by many seconds if a poll happens to see an
+	// expiry on its way to the other nodes. The instance-seconds say for how long lists were wrong.
+	add("convergence_ms", "convergence", 0, 0, "convergence after the last fault takes %s, was %s")
 	addKinds("_latency_p50_ms", "latency", 0.25, 1, "CALLS take %s, were %s")
 	addKinds("_refused_count", "outage", 1, 20, "%s CALLS fail, were %s")
 	addKinds("_ok_count", "outage", 0.5, 20, "%s CALLS succeed, were %s")
