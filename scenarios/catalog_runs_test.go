@@ -20,7 +20,7 @@ import (
 
 // The catalog runs on the simulated stage, each scenario with one seed. It runs in the profile that it names first; in
 // the other only where that decides what nodes do (see inNacos1). More seeds, and the rest of the
-// profiles and protocols, are for make simulate, make verify and make regress. A beginning that runs share is
+// profiles and protocols, are for make simulate and make verify. A beginning that runs share is
 // simulated only once. To look at one scenario closely:
 //
 //	go test ./scenarios -run Catalog -scenario leader-isolated -seed 7
