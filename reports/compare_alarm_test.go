@@ -14,8 +14,7 @@ import (
 	"muster/internal/testing/slow"
 )
 
-// world draws runs that resemble real ones. Its sample is a frozen baseline of the catalog, so that a new baseline for
-// make regress does not change these tests.
+// world draws runs that resemble real ones. Its sample is a frozen baseline of the catalog.
 type world struct {
 	random *rand.Rand
 	real   Set
