@@ -162,10 +162,14 @@ func (s *Session) logIn(ctx context.Context) (token string, err error) {
 			return token, nil
 		}
 		problems = append(problems, err)
-		if errors.Is(err, ErrRefused) || ctx.Err() != nil {
+		if errors.Is(err, ErrRefused) {
 			break
 		}
+		// This comes first, or callers with a short deadline would never get past a silent node.
 		s.first = (s.first + 1) % len(s.options.Nodes)
+		if ctx.Err() != nil {
+			break
+		}
 	}
 	return "", errors.Join(problems...)
 }

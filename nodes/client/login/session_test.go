@@ -127,6 +127,22 @@ func TestLoggingInElsewhereOrNotAtAll(t *testing.T) {
 	})
 }
 
+func TestALoginThatTimedOutContinuesAtTheNextNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := clienttest.New(t)
+		network.Serve(one, http.HandlerFunc(func(http.ResponseWriter, *http.Request) { time.Sleep(time.Minute) }))
+		network.Serve(two, &tokenServer{})
+		s := newSession(t, network, "pass")
+		for _, want := range []error{context.DeadlineExceeded, nil} {
+			hasty, cancel := context.WithTimeout(t.Context(), time.Second)
+			_, err := s.Token(hasty)
+			cancel()
+			require.ErrorIs(t, err, want)
+		}
+		time.Sleep(time.Minute)
+	})
+}
+
 func TestAnonymousAndInvalidOptions(t *testing.T) {
 	s, err := login.New(login.Options{})
 	require.NoError(t, err)
