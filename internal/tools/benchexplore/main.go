@@ -1,30 +1,28 @@
 // Benchexplore measures how soon muster explore finds defects, and writes the tables of docs/explore.md.
 //
-//	benchexplore guidance   guided searches against unguided ones, on a fixed set of defects
-//	benchexplore defects    one guided search for each defect
+//	benchexplore bugs FOLDER   one guided search for each patch of the node in a folder
+//	benchexplore defects       one guided search for each built-in defect
+//	benchexplore guidance      guided searches against unguided ones, on a fixed set of defects
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"syscall"
 	"time"
 
-	"muster/internal/host/cpu"
 	"muster/internal/host/page"
-	"muster/scenarios"
-	"muster/scenarios/explore"
-	"muster/scenarios/simulated"
 )
 
 // bench holds the settings that all searches share.
 type bench struct {
-	programs *simulated.Programs
+	// scratch is the folder for the searches, and for the copy of the repository that is patched.
+	scratch  string
 	searches int
 	seed     uint64
 	limit    time.Duration
@@ -35,6 +33,7 @@ func main() {
 	flag.IntVar(&b.searches, "searches", 20, "number of guided and of unguided searches per defect (guidance only)")
 	flag.Uint64Var(&b.seed, "seed", 1, "the seed of the first search")
 	flag.DurationVar(&b.limit, "limit", 2*time.Minute, "CPU `time` after which a search gives up")
+	flag.StringVar(&b.scratch, "out", "build/bench-explore", "the `folder` that receives the corpus of each search")
 	file := flag.String("page", "", "Markdown `file` in which to replace the table")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -46,22 +45,15 @@ func main() {
 }
 
 // run prints a table. If it is interrupted, the table has what was measured until then.
-func (b *bench) run(ctx context.Context, arguments []string, file string) error {
-	tables := map[string]func(context.Context, []string) (string, error){"guidance": b.guidance, "defects": b.defects}
+func (b *bench) run(ctx context.Context, arguments []string, file string) (err error) {
+	tables := map[string]func(context.Context, []string) (string, error){
+		"guidance": b.guidance, "defects": b.defects, "bugs": b.bugs,
+	}
 	if len(arguments) == 0 || tables[arguments[0]] == nil || b.searches < 1 || b.limit <= 0 {
-		return errors.New("usage: benchexplore [flags] guidance|defects [DEFECT...]; -searches and -limit must be " +
-			"positive")
+		return errors.New("usage: benchexplore [flags] guidance|defects [DEFECT...], or bugs FOLDER; -searches and " +
+			"-limit must be positive")
 	}
-	for _, name := range arguments[1:] {
-		if _, err := scenarios.FindDefect(name); err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-	}
-	root, err := scenarios.ModuleRoot(".")
-	if err != nil {
-		return err
-	}
-	if b.programs, err = simulated.BuildPrograms(ctx, root); err != nil {
+	if b.scratch, err = filepath.Abs(b.scratch); err != nil {
 		return err
 	}
 	table, err := tables[arguments[0]](ctx, arguments[1:])
@@ -70,53 +62,4 @@ func (b *bench) run(ctx context.Context, arguments []string, file string) error 
 		return err
 	}
 	return page.Replace(file, arguments[0], table)
-}
-
-// result is the outcome of one search.
-type result struct {
-	runs int
-	cpu  time.Duration
-	// failure names what failed; empty if nothing did.
-	failure string
-}
-
-// search searches until the first failure that needs the defect.
-func (b *bench) search(ctx context.Context, defect string, seed uint64, unguided bool) (r result, err error) {
-	folder, err := os.MkdirTemp("", "muster-bench-")
-	if err != nil {
-		return r, err
-	}
-	defer os.RemoveAll(folder)
-	search, err := explore.Open(folder, b.programs, explore.Options{
-		Space: explore.Space{Defects: []string{defect}}, Seed: seed, Unguided: unguided,
-	})
-	if err != nil {
-		return r, err
-	}
-	defer search.Close()
-	began := cpu.Used()
-	err = search.Run(ctx, func(p explore.Progress) bool {
-		r.runs, r.cpu = p.Runs, cpu.Used()-began
-		return len(p.Findings) == 0 && r.cpu < b.limit
-	})
-	if err != nil {
-		return r, err
-	}
-	if found := search.Progress().Findings; len(found) > 0 {
-		healthy := found[0].Case
-		healthy.Scenario.Cluster.Failpoints = nil
-		control, err := search.Try(ctx, healthy)
-		if err != nil {
-			return r, err
-		}
-		if control.Failure == nil {
-			r.failure = cmp.Or(string(found[0].Failure.Property), "a node exits")
-		} else {
-			fmt.Fprintf(os.Stderr, "not counted: with seed %d this also fails without the defect:\n%s",
-				healthy.Seed, healthy.Scenario.Text())
-		}
-	}
-	fmt.Fprintf(os.Stderr, "%s, seed %d, guided %t: %s after %d runs, %.1f s\n",
-		defect, seed, !unguided, cmp.Or(r.failure, "nothing"), r.runs, r.cpu.Seconds())
-	return r, nil
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-
-	"muster/scenarios"
 )
 
 // fixed are the defects that guidance is measured on. Each needs different faults to show.
@@ -20,17 +18,21 @@ func (b *bench) guidance(ctx context.Context, defects []string) (table string, e
 	if len(defects) == 0 {
 		defects = fixed
 	}
+	subjects, err := withDefects(ctx, defects)
+	if err != nil {
+		return "", err
+	}
 	guided, unguided := map[string][]result{}, map[string][]result{}
 	for i := range b.searches * len(defects) {
-		defect, seed := defects[i%len(defects)], b.seed+uint64(i)
+		s, seed := subjects[i%len(defects)], b.seed+uint64(i)
 		var with, without result
-		if with, err = b.search(ctx, defect, seed, false); err != nil {
+		if with, err = b.search(ctx, s, seed, false); err != nil {
 			break
 		}
-		if without, err = b.search(ctx, defect, seed, true); err != nil {
+		if without, err = b.search(ctx, s, seed, true); err != nil {
 			break
 		}
-		for _, row := range []string{defect, "all"} {
+		for _, row := range []string{s.name, "all"} {
 			guided[row], unguided[row] = append(guided[row], with), append(unguided[row], without)
 		}
 	}
@@ -77,32 +79,4 @@ func median(results []result) float64 {
 	}
 	slices.Sort(seconds)
 	return seconds[len(seconds)/2]
-}
-
-// defects searches once for each defect that can violate a property.
-func (b *bench) defects(ctx context.Context, defects []string) (string, error) {
-	if len(defects) == 0 {
-		for _, d := range scenarios.Defects() {
-			if d.Violates() {
-				defects = append(defects, d.Name)
-			}
-		}
-		slices.Sort(defects)
-	}
-	table, found := "| defect | seed | first failure | runs | CPU s |\n|---|---|---|---|---|\n", 0
-	for i, defect := range defects {
-		seed := b.seed + uint64(i)
-		r, err := b.search(ctx, defect, seed, false)
-		if err != nil {
-			return table, err
-		}
-		if r.failure == "" {
-			r.failure = "*not found*"
-		} else {
-			found++
-		}
-		table += fmt.Sprintf("| `%s` | %d | %s | %d | %.1f |\n", defect, seed, r.failure, r.runs, r.cpu.Seconds())
-	}
-	return table + fmt.Sprintf("\nFound: %d of %d. A search gave up after %v of CPU time.\n",
-		found, len(defects), b.limit), nil
 }

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"muster/internal/tools/patches"
+	"muster/scenarios"
+	"muster/scenarios/explore"
+)
+
+// bugs searches once for each patch in a folder. The node is that of HEAD.
+func (b *bench) bugs(ctx context.Context, folders []string) (string, error) {
+	if len(folders) != 1 {
+		return "", errors.New("bugs needs one folder with patches")
+	}
+	all, err := patches.In(folders[0])
+	if err != nil {
+		return "", err
+	}
+	tree, err := patches.Copy(ctx, filepath.Join(b.scratch, "tree"))
+	if err != nil {
+		return "", err
+	}
+	control, err := build(ctx, tree)
+	if err != nil {
+		return "", err
+	}
+	var results []result
+	for i, patch := range all {
+		if err := patch.While(tree, func() error {
+			patched, err := build(ctx, tree)
+			if err != nil {
+				return err
+			}
+			r, err := b.search(ctx, subject{patch.Name(), patched, control, explore.Space{}}, b.seed+uint64(i), false)
+			if err == nil {
+				results = append(results, r)
+			}
+			return err
+		}); err != nil {
+			return b.table("bug", results), err
+		}
+	}
+	return b.table("bug", results), nil
+}
+
+// defects searches once for each defect that can violate a property.
+func (b *bench) defects(ctx context.Context, names []string) (string, error) {
+	if len(names) == 0 {
+		for _, d := range scenarios.Defects() {
+			if d.Violates() {
+				names = append(names, d.Name)
+			}
+		}
+	}
+	subjects, err := withDefects(ctx, names)
+	var results []result
+	for i := 0; err == nil && i < len(subjects); i++ {
+		var r result
+		if r, err = b.search(ctx, subjects[i], b.seed+uint64(i), false); err == nil {
+			results = append(results, r)
+		}
+	}
+	return b.table("defect", results), err
+}
+
+// table has a row for each search.
+func (b *bench) table(heading string, results []result) string {
+	table, found := "| "+heading+" | seed | first failure | runs | CPU s |\n|---|--:|---|--:|--:|\n", 0
+	for _, r := range results {
+		if r.failure == "" {
+			r.failure = "*not found*"
+		} else {
+			found++
+		}
+		table += fmt.Sprintf("| `%s` | %d | %s | %d | %.0f |\n", r.name, r.seed, r.failure, r.runs, r.cpu.Seconds())
+	}
+	return table + fmt.Sprintf("\nFound: %d of %d. A search gave up after %v of CPU time.\n",
+		found, len(results), b.limit)
+}
