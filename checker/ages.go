@@ -208,11 +208,12 @@ func (a *ages) findGroups(e *epoch) {
 	for node := range closed.all() {
 		e.stable.set(node, e.quiet.contains(e.reach[node]))
 	}
-	if e.stable == e.members && a.committed > a.reconfigured+a.bounds.Sync {
+	whole := e.stable == e.members && e.quorum == e.members // the sides of a lasting cut are stable, too
+	if whole && a.committed > a.reconfigured+a.bounds.Sync {
 		a.voters = e.members // they have committed a write, so the change has succeeded
 	}
 	votes := e.quorum.intersection(a.voters)
-	if e.stable != e.members {
+	if !whole {
 		votes = votes.minus(a.novices)
 	}
 	if elected.contains(e.quorum) && e.faulty.intersection(e.quorum).empty() &&

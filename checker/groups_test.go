@@ -99,6 +99,9 @@ func TestGroupsOverTime(t *testing.T) {
 		{"two quick replacements", persistentSketch().step(run.KindReplaceNode, 10, "n1", "n4").
 			step(run.KindReplaceNode, 25, "n2", "n5").does("p1", model.Register, "n3", 60, 61, model.OK,
 			func(_, _ *model.Record) {}), 50, "n3 n5 n4", "n3 n5 n4", true},
+		{"a cut interrupts a replacement", persistentSketch().step(run.KindReplaceNode, 10, "n3", "n4").
+			onLinks(run.KindIsolate, 11, 55, "n1", "n2", "n4").does("p1", model.Register, "n2", 60, 61, model.OK,
+			func(_, _ *model.Record) {}), 50, "n1 n2 n4", "", false},
 		{"a node is slow to start", plain().step(run.KindKill, 10, "n3").step(run.KindRestart, 90, "n3").
 			with(func(s *run.Injection) { s.Began = at(50) }), 60, "", "", false},
 		{"a heal is slow", isolated().step(run.KindHeal, 100).with(func(s *run.Injection) { s.Began = at(50) }),
