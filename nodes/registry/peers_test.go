@@ -338,3 +338,13 @@ func TestAnExpiryKeepsLaterNewsAgainstOldCopies(t *testing.T) {
 		time.Sleep(time.Second) // for the view's timer
 	})
 }
+
+// A subscriber is replicated although nobody hears from it. If its copy survived the removal, it would return to the
+// responsible node each time.
+func TestTheCopyOfAClientWithoutInstancesIsRemoved(t *testing.T) {
+	a, b := registry.New(registry.Options{Self: nodeA}), registry.New(registry.Options{Self: nodeB})
+	require.NoError(t, b.ApplySync(registry.ClientData{ID: client, Revision: 1, Silent: time.Hour}))
+	require.NoError(t, tell(t, a, b))
+	clients, _ := b.Entries()
+	require.Zero(t, clients)
+}

@@ -51,10 +51,13 @@ func (r *Registry) canExpire(all []Publication) bool {
 }
 
 // expired reports whether a client that sends heartbeats has been silent beyond the timeouts of all its instances.
-// Second-hand information must be older by Untold.
+// Second-hand information must be older by Untold. A client without instances has expired unless it subscribes here.
 func (r *Registry) expired(c *client) bool {
 	if IsConnection(c.id) {
 		return false
+	}
+	if len(c.published) == 0 {
+		return c.socket == nil
 	}
 	at := time.Now()
 	if c.heardHere.Before(c.heard) {
@@ -63,7 +66,7 @@ func (r *Registry) expired(c *client) bool {
 	all := r.appendPublications(nil, c)
 	// Unlike livesAt, this lets a long timeout count in full.
 	lives := func(p Publication) bool { return at.Sub(p.Beat) < p.Timeout(DeleteTimeoutKey) }
-	return len(all) > 0 && r.canExpire(all) && !slices.ContainsFunc(all, lives)
+	return r.canExpire(all) && !slices.ContainsFunc(all, lives)
 }
 
 // livesAt reports whether one of the instances will not have expired at a time, even without further heartbeats. No
