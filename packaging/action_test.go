@@ -66,3 +66,16 @@ func TestTheActionComparesAPullRequest(t *testing.T) {
 			set +e; MUSTER=$F/muster "$R/packaging/ci"; echo status $?; cat summary; git cat-file -t `+base+`; :`))
 	}
 }
+
+func TestTheActionReadsABaselineBeforeItReplacesIt(t *testing.T) {
+	folder := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "muster"), []byte(`#!/bin/sh
+		case "$1 $2" in
+		"compare --write") echo new >"$3" ;;
+		compare*) echo "compared with $(cat "$2")" ;;
+		*) echo "$1" ;;
+		esac`), 0o777))
+	environment := []string{"MUSTER=./muster", "OUT=o", "BASELINE=o/baseline.json", "GITHUB_STEP_SUMMARY=summary"}
+	require.Contains(t, shell(t, folder, environment,
+		"mkdir o; echo old >$BASELINE; '"+root(t)+"/packaging/ci'; cat summary $BASELINE"), "compared with old\nnew\n")
+}
