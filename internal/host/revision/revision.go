@@ -49,8 +49,13 @@ const keptFor = 3 * 24 * time.Hour
 // Copy returns the folder that was given to Find, as it was in the revision. The whole tree is copied below cache,
 // unless it is there already. Several processes may share the cache.
 func (r Revision) Copy(ctx context.Context, cache string) (string, error) {
-	// The copy's go.mod may refer to the neighbours of the work tree.
-	entry := filepath.Join(cache, fmt.Sprintf("%.12s-%.4x", r.Commit, sha256.Sum256([]byte(r.top))))
+	present, err := submodules(ctx, r.top, r.Commit)
+	if err != nil {
+		return "", fmt.Errorf("copying the revision %.12s: %w", r.Commit, err)
+	}
+	// The copy's go.mod may refer to the neighbours of the work tree, and it has only the initialized submodules.
+	key := strings.Join(append(present, r.top), "\x00")
+	entry := filepath.Join(cache, fmt.Sprintf("%.12s-%.4x", r.Commit, sha256.Sum256([]byte(key))))
 	if now := time.Now(); os.Chtimes(entry, now, now) != nil {
 		if err := r.create(ctx, cache, entry); err != nil {
 			return "", fmt.Errorf("copying the revision %.12s: %w", r.Commit, err)
@@ -61,6 +66,33 @@ func (r Revision) Copy(ctx context.Context, cache string) (string, error) {
 		return "", fmt.Errorf("the revision %.12s has no folder %s", r.Commit, r.prefix)
 	}
 	return folder, nil
+}
+
+// submodules returns the folders of a commit's initialized submodules, and of theirs.
+func submodules(ctx context.Context, top, commit string) (folders []string, _ error) {
+	files, err := git(ctx, top, "", "ls-tree", "-r", "-d", "-z", commit)
+	if err != nil {
+		return nil, err
+	}
+	for file := range strings.SplitSeq(files, "\x00") {
+		about, name, _ := strings.Cut(file, "\t")
+		if folder := filepath.Join(top, name); strings.HasPrefix(about, submoduleMode) && initialized(folder) {
+			nested, err := submodules(ctx, folder, strings.Fields(about)[2])
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+			folders = append(append(folders, folder), nested...)
+		}
+	}
+	return folders, nil
+}
+
+// submoduleMode is the file mode of a submodule in git's listings.
+const submoduleMode = "160000"
+
+func initialized(submodule string) bool {
+	_, err := os.Stat(filepath.Join(submodule, ".git"))
+	return err == nil
 }
 
 // create makes an entry of the cache appear at once, and removes the expired ones.
@@ -106,8 +138,8 @@ func checkOut(ctx context.Context, top, commit, to, index string) (err error) {
 	for file := range strings.SplitSeq(files, "\x00") {
 		about, name, _ := strings.Cut(file, "\t")
 		switch original := filepath.Join(top, name); {
-		case strings.HasPrefix(about, "160000"):
-			if _, absent := os.Stat(filepath.Join(original, ".git")); absent == nil {
+		case strings.HasPrefix(about, submoduleMode):
+			if initialized(original) {
 				err = checkOut(ctx, original, strings.Fields(about)[1], filepath.Join(to, name), index)
 			}
 		case strings.HasPrefix(about, "100") && filepath.Base(name) == "go.mod":

@@ -77,3 +77,15 @@ func TestBadRevisions(t *testing.T) {
 		require.ErrorContains(t, err, c.want, c.name)
 	}
 }
+
+func TestACopyHasASubmoduleThatWasInitializedLater(t *testing.T) {
+	top, cache := repository(t), t.TempDir()
+	found, err := Find(t.Context(), top, "HEAD")
+	require.NoError(t, err)
+	for _, c := range [][2]string{{"mv library/.git ../aside", ""}, {"mv ../aside library/.git", "file\n"}} {
+		shell(t, top, c[0])
+		folder, err := found.Copy(t.Context(), cache)
+		require.NoError(t, err)
+		require.Equal(t, c[1], shell(t, folder, "ls library"))
+	}
+}
