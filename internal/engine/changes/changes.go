@@ -20,6 +20,8 @@ type Changes struct {
 	all []*declaration
 	// edited holds the numbers of the changed lines. Deleted lines count as a change of the line that follows them.
 	edited map[*declaration][]int
+	// deleted counts the lines of the deleted declarations that may have had an effect without being named.
+	deleted int
 }
 
 // Between compares the sources of two builds. A constant whose value is one of switchedOn, such as the name of a
@@ -33,14 +35,14 @@ func Between(base, changed []guest.Source, switchedOn []string) (*Changes, error
 	if c.all, err = parse(changed, base); err != nil {
 		return nil, err
 	}
-	before := map[string][][]line{}
+	before := map[string][]*declaration{}
 	for _, d := range old {
-		before[d.key()] = append(before[d.key()], d.lines)
+		before[d.key()] = append(before[d.key()], d)
 	}
 	for _, d := range c.all {
 		var was []line
 		if namesakes := before[d.key()]; len(namesakes) > 0 {
-			was, before[d.key()] = namesakes[0], namesakes[1:]
+			was, before[d.key()] = namesakes[0].lines, namesakes[1:]
 		}
 		for _, value := range switchedOn {
 			if !d.function && slices.Contains(d.lines[0].tokens, strconv.Quote(value)) {
@@ -49,6 +51,13 @@ func Between(base, changed []guest.Source, switchedOn []string) (*Changes, error
 		}
 		if !slices.Equal(tokensOf(was), tokensOf(d.lines)) {
 			c.edited[d] = editedLines(was, d.lines)
+		}
+	}
+	for _, namesakes := range before {
+		for _, d := range namesakes {
+			if !d.inert {
+				c.deleted += len(d.lines)
+			}
 		}
 	}
 	return c, nil

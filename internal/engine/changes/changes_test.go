@@ -108,3 +108,41 @@ func TestEditedLinesOfRandomEdits(t *testing.T) {
 		require.Equal(t, want, editedLines(was, is))
 	}
 }
+
+func TestChangesOutsideTheLinesOfTheNewBuildCount(t *testing.T) {
+	build := func(code, embedded string) []guest.Source {
+		folder := t.TempDir()
+		source := guest.Source{Path: filepath.Join(folder, "p.go"), Name: "p/p.go"}
+		require.NoError(t, os.WriteFile(source.Path, []byte("package p\n"+code), 0o666))
+		require.NoError(t, os.Mkdir(filepath.Join(folder, "my data"), 0o777))
+		require.NoError(t, os.WriteFile(filepath.Join(folder, "my data", "a.txt"), []byte(embedded), 0o666))
+		return []guest.Source{source}
+	}
+	const draws, embeds = "\nfunc f() {\nrand.Read(nil)\n}", "import \"embed\"\n//go:embed %s\nvar files embed.FS"
+	for name, c := range map[string]struct {
+		was, is string
+		lines   int
+	}{
+		"deleted init":          {"func init() {\nprintln()\n}", "", 3},
+		"deleted method":        {"type T int\nfunc (T) String() string { return `` }", "type T int", 1},
+		"deleted field":         {"type T struct{ A, B int; C int }", "type T struct{ A, B int }", 1},
+		"deleted variable":      {"var registered = register()", "", 1},
+		"deleted and unused":    {"import \"os\"\nconst c = 1\ntype T int\nfunc f() { os.Exit(c) }", "", 0},
+		"another package":       {`import "math/rand"` + draws, `import "crypto/rand"` + draws, 1},
+		"another major version": {`import "math/rand"` + draws, `import "math/rand/v2"` + draws, 1},
+		"another, by an alias":  {`import rand "a/b"` + draws, `import rand "a/c"` + draws, 1},
+		"another, oddly named":  {`import "a/b"` + draws, `import "a/c"` + draws, 2},
+		"regrouped imports":     {`import "math/rand"` + draws, "import (\n\"math/rand\"\n)" + draws, 0},
+		"new blank import":      {"", `import _ "expvar"`, 1},
+		"deleted blank import":  {`import _ "expvar"`, "", 1},
+		"embedded file":         {fmt.Sprintf(embeds, "*/a.txt"), fmt.Sprintf(embeds, "*/a.txt"), 1},
+		"embedded folder":       {fmt.Sprintf(embeds, `"all:my data"`), fmt.Sprintf(embeds, `"all:my data"`), 1},
+		"same embedded file":    {fmt.Sprintf(embeds, "p.go"), fmt.Sprintf(embeds, "p.go"), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			found, err := Between(build(c.was, "old"), build(c.is, "new"), nil)
+			require.NoError(t, err)
+			require.Equal(t, c.lines, found.Targets(nil).Unmeasured)
+		})
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,7 +16,7 @@ import (
 	"muster/sim/guest"
 )
 
-// declaration is a function, constant, variable, type or field of a package.
+// declaration is a function, constant, variable, type or field of a package, or an import that no code names.
 type declaration struct {
 	// file is named as in stack traces, and pack is the import path.
 	file, pack string
@@ -24,7 +25,9 @@ type declaration struct {
 	// receiver is the type of a method or a field.
 	receiver string
 	function bool
-	lines    []line
+	// inert is set if it has no effect unless other code names it. That code must change if it is deleted.
+	inert bool
+	lines []line
 }
 
 // line is a line of code without its comments and spacing.
@@ -100,7 +103,7 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 		return nil, err
 	}
 	positions := token.NewFileSet()
-	file, err := parser.ParseFile(positions, source.Path, content, parser.SkipObjectResolution)
+	file, err := parser.ParseFile(positions, source.Path, content, parser.SkipObjectResolution|parser.ParseComments)
 	if err != nil {
 		return nil, err
 	}
@@ -122,6 +125,7 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 			if d.function = true; top.Recv.NumFields() > 0 {
 				d.receiver = types.ExprString(top.Recv.List[0].Type)
 			}
+			d.inert = d.receiver == "" && top.Name.Name != "init"
 		case *ast.GenDecl:
 			var repeated []string
 			for i, spec := range top.Specs {
@@ -129,13 +133,22 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 				case *ast.TypeSpec:
 					addType(spec, add)
 				case *ast.ValueSpec:
-					if first := &add(spec, spec.Names...).lines[0]; len(spec.Values) > 0 {
+					d := add(spec, spec.Names...)
+					d.inert = top.Tok == token.CONST
+					if first := &d.lines[0]; len(spec.Values) > 0 {
 						repeated = first.tokens[1:]
 					} else if top.Tok == token.CONST { // it repeats an expression, with another iota
 						first.tokens = append(slices.Concat(first.tokens, repeated), strconv.Itoa(i))
+					} else {
+						first.tokens = append(first.tokens, embedded(filepath.Dir(source.Path), top.Doc, spec.Doc)...)
 					}
 				}
 			}
+		}
+	}
+	for _, spec := range file.Imports {
+		if imported, _ := strconv.Unquote(spec.Path.Value); !qualify(all, importName(spec, imported), imported) {
+			add(spec, ast.NewIdent("import "+imported))
 		}
 	}
 	return all, nil
@@ -146,10 +159,10 @@ func declarationsOf(source guest.Source) (all []*declaration, _ error) {
 func addType(spec *ast.TypeSpec, add func(ast.Node, ...*ast.Ident) *declaration) {
 	structure, ok := spec.Type.(*ast.StructType)
 	if !ok {
-		add(spec, spec.Name)
+		add(spec, spec.Name).inert = true
 		return
 	}
-	add(spec.Name, spec.Name)
+	add(spec.Name, spec.Name).inert = true
 	for _, field := range structure.Fields.List {
 		if len(field.Names) == 0 {
 			add(field, spec.Name)

@@ -51,6 +51,7 @@ func (c *Changes) Targets(blocks coverage.Blocks) (t Targets) {
 			}
 		}
 	}
+	t.Unmeasured = c.deleted
 	changed := map[*coverage.Block]bool{}
 	for _, d := range c.all {
 		for _, number := range c.edited[d] {
