@@ -2,6 +2,7 @@ package regression
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -19,14 +20,18 @@ type measure struct {
 	share, step float64
 	// order puts causes before their effects. Failures have the order 0.
 	order int
+	// erratic is set if a few blocked clients decide the figure, so that runs of one build differ many times over.
+	erratic bool
 }
+
+var erratic = regexp.MustCompile(`_unavailable_|_latency_p9|_count$|^failover_ms$`)
 
 // measures has the figures of checker.Figures.Values, by name.
 var measures = func() map[string]measure {
 	all, order := map[string]measure{}, -100
 	add := func(name, topic string, share, step float64, phrase string) {
 		order++
-		all[name] = measure{phrase, topic, share, step, order}
+		all[name] = measure{phrase, topic, share, step, order, erratic.MatchString(name)}
 	}
 	addKinds := func(suffix, topic string, share, step float64, phrase string) {
 		for _, kind := range checker.Kinds {

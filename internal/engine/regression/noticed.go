@@ -3,6 +3,7 @@ package regression
 import (
 	"fmt"
 	"math"
+	"slices"
 	"sort"
 )
 
@@ -33,13 +34,14 @@ func noticed(all []Series, size Size) (changes []string) {
 	return append(changes, fmt.Sprintf("a new violation in %.0f %% of all runs", math.Ceil(100*share)))
 }
 
-// margin returns how much every value of the changed build must grow to make the series Large.
+// margin returns how much the base's values must grow to make the series Large, with as many runs as the changed build
+// has. The changed build's own values do not matter.
 func (s Series) margin() float64 {
-	grain, grown := s.measure().step/10, s
+	grain, grown, base := s.measure().step/10, s, slices.Sorted(slices.Values(s.Base))
 	grown.Changed = make([]float64, len(s.Changed))
 	return grain * float64(sort.Search(1<<24, func(grains int) bool {
-		for i, value := range s.Changed {
-			grown.Changed[i] = value + grain*float64(grains)
+		for i := range grown.Changed { // evenly spaced quantiles
+			grown.Changed[i] = base[(2*i+1)*len(base)/(2*len(s.Changed))] + grain*float64(grains)
 		}
 		return grown.Large()
 	}))

@@ -34,6 +34,8 @@ type Sequential struct {
 	trials int
 	streak streak
 	ranks  Ranking
+	// baseFailures holds the kinds of failure that the base has shown in any case.
+	baseFailures map[string]bool
 }
 
 // testCase holds the pairs of one case.
@@ -118,7 +120,7 @@ func (s *streak) add(c *testCase) {
 // of a case is never evidence, so a search may have selected it. Each later pair must be added, whatever it shows.
 func (t *Sequential) Add(name string, base, changed Sample) {
 	if t.byName == nil {
-		t.byName, t.ranks = map[string]*testCase{}, Ranking{}
+		t.byName, t.ranks, t.baseFailures = map[string]*testCase{}, Ranking{}, map[string]bool{}
 	}
 	c := t.byName[name]
 	if c == nil {
@@ -129,6 +131,7 @@ func (t *Sequential) Add(name string, base, changed Sample) {
 		return
 	}
 	c.add(base, changed)
+	t.markFamiliar(base)
 	t.streak.add(c)
 	for _, trial := range c.trials {
 		if rate, due := trial.looks[len(c.base)-trial.from]; due && slices.Contains(c.suspects, trial.series) {
@@ -139,6 +142,19 @@ func (t *Sequential) Add(name string, base, changed Sample) {
 	}
 	if len(c.base) >= screening && !c.confirmed() {
 		t.openTrials(c)
+	}
+}
+
+// markFamiliar takes in a run of the base, and marks the series of all failures that the base has shown.
+func (t *Sequential) markFamiliar(base Sample) {
+	for _, f := range base.Failures {
+		t.baseFailures[f.String()] = true
+	}
+	for _, c := range t.cases {
+		for i := range c.series {
+			s := &c.series[i]
+			s.familiar = s.Failure != nil && t.baseFailures[s.Name]
+		}
 	}
 }
 
@@ -190,6 +206,22 @@ func (c *testCase) confirmed() bool {
 	return slices.ContainsFunc(c.series, func(s Series) bool { return s.Confirmed })
 }
 
+// compared is false if every run of the base has ended early, unless the changed build looks even worse.
+func (c *testCase) compared() bool {
+	return slices.ContainsFunc(c.base, func(run Sample) bool { return len(run.Figures) > 0 || !broken(run) }) ||
+		slices.ContainsFunc(c.series, func(s Series) bool { return s.Confirmed || s.Large() })
+}
+
+// Uncompared returns the cases that do not count, because every run of the base has ended early.
+func (t *Sequential) Uncompared() (names []string) {
+	for _, c := range t.cases {
+		if !c.compared() {
+			names = append(names, c.name)
+		}
+	}
+	return names
+}
+
 // Wanted returns the cases that need another pair, the most promising first.
 func (t *Sequential) Wanted() (names []string) {
 	promise := map[string]float64{}
@@ -214,22 +246,33 @@ func (t *Sequential) Outcome() Outcome { return outcomeOf(t.series()) }
 
 // Report describes the comparison so far.
 func (t *Sequential) Report() Report {
-	size, failing := Size{Cases: len(t.cases)}, 0
+	size, failing, early := Size{}, 0, 0
 	for _, c := range t.cases {
-		size.BaseRuns, size.ChangedRuns = size.BaseRuns+len(c.base), size.ChangedRuns+len(c.changed)
+		compared := c.compared()
+		if compared {
+			size = Size{size.Cases + 1, size.BaseRuns + len(c.base), size.ChangedRuns + len(c.changed)}
+		}
 		if slices.ContainsFunc(c.base, broken) && slices.ContainsFunc(c.changed, broken) {
 			failing++
+		} else if !compared {
+			early++
 		}
 	}
 	r := NewReport(t.series(), size, func(name string) []Sample { return t.byName[name].changed })
 	if failing > 0 {
 		r.Caveats = append(r.Caveats, words.Plural(failing, "case fails", "cases fail")+" on both builds")
 	}
+	if early > 0 {
+		r.Caveats = append(r.Caveats, "the base ends early in "+words.Counted(early, "case"))
+	}
 	return r
 }
 
 func (t *Sequential) series() (all []Series) {
 	for _, c := range t.cases {
+		if !c.compared() {
+			continue
+		}
 		for _, s := range c.series {
 			if s.Confirmed || c.usual(s) {
 				all = append(all, s)

@@ -114,6 +114,7 @@ func TestFalseAlarms(t *testing.T) {
 		if b.flaky == 0 {
 			assert.Less(t, count[Undecided], comparisons/20, name)
 		}
+		assert.Less(t, count[Undecided], comparisons/3, name)
 	}
 }
 
@@ -243,4 +244,56 @@ func TestEveryFigureHasAPhrase(t *testing.T) {
 		require.Contains(t, measures, f.Name)
 		require.NotContains(t, Series{Name: f.Name, Unit: f.Unit}.Clause(), "%!")
 	}
+}
+
+func TestWhatWouldHaveBeenNoticedIsRelativeToTheBase(t *testing.T) {
+	for _, changed := range []float64{1000, 2500, 4900} {
+		var test Sequential
+		test.Add("split", elected(1, 2500), elected(1, changed))
+		require.Contains(t, test.Report().Noticed, "elections longer by 2.5 s", changed)
+	}
+}
+
+func TestOneOutlierDoesNotHideALargeChange(t *testing.T) {
+	var test Sequential
+	for i, ms := range [][2]float64{{2000, 6000}, {2100, 9000}, {2200, 9500}, {6500, 10_000}} {
+		test.Add("split", elected(uint64(i), ms[0]), elected(uint64(i), ms[1]))
+	}
+	require.Equal(t, Undecided, test.Outcome())
+
+	chance := Series{Name: "beat_latency_p95_ms", Base: []float64{2, 2, 2, 394}, Changed: []float64{393, 394, 785, 785}}
+	require.False(t, chance.Large(), "equal builds often differ like this in an erratic measure")
+}
+
+func TestASingleFailureOfAKindThatTheBaseHasIsNoLargeChange(t *testing.T) {
+	var test Sequential
+	test.Add("calm", elected(1, 2000, Failure{checker.Kept, checker.Violated, ""}), elected(1, 2000))
+	test.Add("split", elected(1, 2000), elected(1, 2000, violation...))
+	for seed := range uint64(9) {
+		test.Add("split", elected(2+seed, 2000), elected(2+seed, 2000))
+	}
+	require.Equal(t, Undecided, test.Outcome(), "the base has only another kind")
+	test.Add("calm", elected(2, 2000, violation...), elected(2, 2000))
+	require.Equal(t, NoWorse, test.Outcome())
+	require.Contains(t, test.Wanted(), "split")
+
+	test.Add("new", elected(1, 2000), elected(1, 2000, violation...))
+	require.Equal(t, Undecided, test.Outcome(), "the case may fail with every seed")
+	test.Add("new", elected(2, 2000), elected(2, 2000))
+	require.Equal(t, NoWorse, test.Outcome())
+	test.Add("split", elected(20, 2000), elected(20, 2000, violation...))
+	require.Equal(t, Undecided, test.Outcome(), "the failure has recurred")
+}
+
+func TestACaseInWhichTheBaseEndsEarlyIsNotCompared(t *testing.T) {
+	var test Sequential
+	test.Add("calm", Sample{Seed: 1, Failures: []Failure{{}}}, elected(1, 2000))
+	r := test.Report()
+	require.Equal(t, Undecided, r.Outcome)
+	require.Zero(t, r.Size)
+	require.Equal(t, []string{"the base ends early in 1 case"}, r.Caveats)
+
+	test.Add("split", elected(1, 2000), elected(1, 2000))
+	require.Equal(t, NoWorse, test.Outcome())
+	require.Equal(t, Size{1, 1, 1}, test.Report().Size)
 }

@@ -20,6 +20,9 @@ type Series struct {
 	Base, Changed []float64
 	// Confirmed is set if a test found the changed build worse.
 	Confirmed bool
+
+	// familiar is set if the base has shown the failure in any case.
+	familiar bool
 }
 
 func (s Series) measure() measure {
@@ -59,10 +62,17 @@ func (s Series) suspect() bool {
 }
 
 // Large reports whether the changed build looks so much worse that it must not pass as no worse.
-func (s Series) Large() bool { return s.exceeds(2, s.beyondChance(2.6), 5) }
+func (s Series) Large() bool {
+	if s.familiar && sum(s.Changed) == 1 && len(s.Changed) > 1 {
+		return false // a rare failure of both builds appears in arbitrary cases
+	}
+	// With few runs, only complete separation is beyond chance, so one outlier would hide a change of any size.
+	const grossMultiple, grossDominance = 4, 0.85
+	return s.exceeds(2, s.beyondChance(2.6), 5) || !s.measure().erratic && s.exceeds(grossMultiple, grossDominance, 5)
+}
 
 // marked is like Large for half the change. That is enough to mention it next to a regression.
-func (s Series) marked() bool { return s.exceeds(1, s.beyondChance(2.6), 5) }
+func (s Series) marked() bool { return s.Large() || s.exceeds(1, s.beyondChance(2.6), 5) }
 
 // beyondChance returns the dominance that lies some standard deviations above that of equal builds, but at most 1.
 func (s Series) beyondChance(deviations float64) float64 {
