@@ -53,6 +53,8 @@ func (c Changes) shown() shownChanges {
 		s.Headline += ", too few runs to confirm " + words.Counted(len(hidden), "large change")
 		n := min(len(hidden), mostSuspicions)
 		findings, hidden = hidden[:n], hidden[n:]
+	case len(c.Caveats) == 0:
+		s.Headline += ", the builds have no measure in common"
 	}
 	if c.Outcome != regression.Undecided {
 		s.Decide = ""

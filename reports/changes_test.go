@@ -73,3 +73,8 @@ func TestALongStoryIsToldOnce(t *testing.T) {
 	require.Equal(t, "violated, expected holds: a write was lost", suite.Cases[0].Failure.Message)
 	require.Contains(t, suite.Cases[0].Failure.Text, story)
 }
+
+func TestUndecidedAlwaysHasAReason(t *testing.T) {
+	changes := Changes{Outcome: regression.Undecided, Size: regression.Size{Cases: 1}}
+	require.Equal(t, "undecided, the builds have no measure in common", changes.shown().Headline)
+}

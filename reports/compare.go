@@ -115,9 +115,9 @@ type comparedSets struct{ before, now ScenarioSet }
 // A verdict that the baseline does not have, and that is not the one expected, is Failing.
 //
 // A figure regresses if its values rank worse by the one-sided Wilcoxon-Mann-Whitney test and its median is worse by a
-// relevant amount. It is tested per scenario and across scenarios. A correction for multiple tests keeps the false
-// alarm rate of the whole comparison within FalseAlarm. If no change could be significant, the judgement is TooFew,
-// with the number of runs needed.
+// relevant amount, or a quarter of its runs are far worse than any in the baseline. It is tested per scenario and
+// across scenarios. A correction for multiple tests keeps the false alarm rate of the whole comparison within
+// FalseAlarm. If no change could be significant, the judgement is TooFew, with the number of runs needed.
 //
 // Seeds are not paired, because a changed program draws different random numbers from the same seed.
 func Compare(baseline, current Set, options CompareOptions) (Comparison, error) {

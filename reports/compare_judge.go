@@ -13,8 +13,8 @@ import (
 // question is a statistical test that awaits the correction for multiple tests.
 type question struct {
 	regression.Chance
-	// relevant: the change is large enough to matter.
-	relevant bool
+	// relevant: the median has changed enough to matter. large: enough runs are far worse, even if the median is not.
+	relevant, large bool
 	// baseline and current count the runs. They are 0 for a test across scenarios.
 	baseline, current int
 	settle            func(judgement Judgement, because string)
@@ -43,11 +43,11 @@ func (c *Comparison) judge() {
 	isBetter, _ := regression.Significant(better, leastBetter, c.Options.FalseAlarm)
 	for i, q := range questions {
 		switch {
-		case isWorse[i] && q.relevant:
+		case isWorse[i] && (q.relevant || q.large):
 			q.settle(Regressed, fmt.Sprintf("p = %.2g", worse[i]))
 		case isBetter[i] && q.relevant:
 			q.settle(Improved, fmt.Sprintf("p = %.2g", better[i]))
-		case !q.relevant:
+		case !q.relevant && !q.large:
 			q.settle(Unclear, tooSmall)
 		default:
 			q.settle(Unclear, fmt.Sprintf("p = %.2g", min(worse[i], better[i])))
@@ -120,7 +120,7 @@ func (c *Comparison) verdictQuestions(known regression.Ranking) []question {
 		case slices.Max(now) == 0 && slices.Max(before) == 0:
 			settle(Same, "")
 		default:
-			open = append(open, question{known.Compare(before, now), true, len(before), len(now), settle})
+			open = append(open, question{known.Compare(before, now), true, false, len(before), len(now), settle})
 		}
 	}
 	return open
@@ -132,15 +132,16 @@ func (c *Comparison) figureQuestions(known regression.Ranking) []question {
 	for i := range c.Figures {
 		change := &c.Figures[i]
 		settle := func(j Judgement, because string) { change.Judgement, change.Because = j, because }
+		large := change.series().Large()
 		switch before, now := change.Baseline.badness(), change.Current.badness(); {
 		case change.Judgement != "":
 		case slices.Equal(change.Baseline.Values, change.Current.Values):
 			settle(Same, "")
-		case !c.Options.spans(change.Baseline, slices.Concat(before, now)):
+		case !large && !c.Options.spans(change.Baseline, slices.Concat(before, now)):
 			settle(Unclear, tooSmall) // a needless test would weaken the others
 		default:
 			open = append(open, question{
-				known.Compare(before, now), c.Options.relevant(change.Baseline, before, now),
+				known.Compare(before, now), c.Options.relevant(change.Baseline, before, now), large,
 				len(before), len(now), settle,
 			})
 		}

@@ -34,7 +34,8 @@ func (c Comparison) Method() string {
 		"A verdict regressed if it has an outcome worse than any in the baseline. A figure regressed if its values "+
 			"rank worse than the baseline's, in one scenario or across all (Wilcoxon-Mann-Whitney test, "+
 			"corrected for multiple tests: unchanged code raises a false alarm in at most %g of 100 "+
-			"comparisons), and its median is worse by at least %g %% and by a minimum absolute amount.",
+			"comparisons), and its median is worse by at least %g %% and by a minimum absolute amount, or a "+
+			"quarter of its runs are far worse than any in the baseline.",
 		100*o.FalseAlarm, 100*o.RelevantShare)
 }
 

@@ -347,3 +347,37 @@ func TestSpread(t *testing.T) {
 func TestSeedList(t *testing.T) {
 	require.Equal(t, "1-3, 7, 8, 42", seedList([]uint64{3, 1, 2, 42, 7, 8, 8}))
 }
+
+func TestHarmInAMinorityOfRunsIsConfirmed(t *testing.T) {
+	set := func(values []float64) Set {
+		s := setOf(VerdictSet{Expected: checker.Holds, Holds: len(values)}, values...)
+		f := &s.Scenarios[0].Figures[0]
+		f.Name, f.Unit = "missing_instance_seconds", "instance-seconds"
+		return s
+	}
+	comparison, err := Compare(set(from(0, 0, 40)), set(append(from(0, 0, 25), from(20, 1, 15)...)), CompareOptions{})
+	require.NoError(t, err)
+	require.Equal(t, Regressed, comparison.Figures[0].Judgement, comparison.Figures[0].Because)
+}
+
+func TestFiguresThatOneSideLacksAreCaveats(t *testing.T) {
+	set := func(names string) Set {
+		s := setOf(VerdictSet{Expected: checker.Holds, Holds: 1}, 2000)
+		for name := range strings.FieldsSeq(names) {
+			s.Scenarios[0].Figures = append(s.Scenarios[0].Figures, FigureSet{Name: name, Values: []float64{1}})
+		}
+		return s
+	}
+	const probe, flag = "probe_outage_longest_ms probe_outage_nodes_ms", " (use --failover-probe on both sides)"
+	for _, c := range []struct{ baseline, current, want string }{
+		{probe, probe + " election_ms", ""},
+		{"election_ms", "", "not compared: 1 figure without current values (election_ms)"},
+		{"a b c d", "", "not compared: 4 figures without current values (a, b, c, …)"},
+		{probe, "", "only one side has the failover probe in 1 scenario" + flag},
+		{"", probe, "only one side has the failover probe in 1 scenario" + flag},
+	} {
+		comparison, err := Compare(set(c.baseline), set(c.current), CompareOptions{})
+		require.NoError(t, err)
+		require.Equal(t, c.want, strings.Join(comparison.Changes(nil, nil).Caveats, "; "))
+	}
+}
