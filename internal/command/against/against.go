@@ -15,8 +15,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 
+	"muster/internal/command/simulate"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
 	"muster/scenarios"
@@ -30,7 +32,8 @@ type Options struct {
 	// Seed is the first seed of each scenario, or the seed of a search. If it is nil, it is the scenario's own, or 1.
 	Seed *uint64
 	Jobs int
-	// The comparison ends Limit after both builds are ready, or when it has confirmed StopAfter regressions.
+	// The comparison ends Limit after both builds are ready, or when it has confirmed StopAfter regressions. It then
+	// repeats at most mostReruns runs for the report.
 	Limit     time.Duration
 	StopAfter int
 	// Again ignores what earlier comparisons have cached.
@@ -51,7 +54,11 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 	if err != nil {
 		return err
 	}
-	return c.run(ctx, changed, func() (source, error) { return c.list(fitted, seeds, len(chosen) > 0), nil })
+	c.seeds = seeds
+	return c.run(ctx, changed, func() (_ source, err error) {
+		c.lost, err = c.lostScenarios(ctx)
+		return c.list(fitted, len(chosen) > 0), err
+	})
 }
 
 // Explore compares the builds in drawn cases: at most limit of them, unless that is 0. The ignored properties are not
@@ -64,7 +71,7 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	if err != nil {
 		return err
 	}
-	c.ignored = ignored
+	c.ignored, c.mostCases = ignored, limit
 	space := spaceOf(c.named.Spec, ignored)
 	if err := space.Validate(); err != nil {
 		return err
@@ -76,6 +83,11 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	return c.run(ctx, changed, func() (source, error) { return c.draw(ctx, space, limit) })
 }
 
+var folderName = regexp.MustCompile(`^(simulate|explore)-against(-|$)`)
+
+// IsFolder reports whether a name is that of a comparison's folder.
+func IsFolder(name string) bool { return folderName.MatchString(name) }
+
 // resolve refuses whatever can be refused without a build.
 func (o Options) resolve(ctx context.Context, command string) (_ *comparison, err error) {
 	if o.Limit <= 0 {
@@ -84,7 +96,8 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 	if o.Spec, err = o.Spec.Resolve(); err != nil {
 		return nil, err
 	}
-	c := &comparison{Options: o, folder: filepath.Join(o.Out, runs.Name(command, "against", o.Spec.Slug()))}
+	c := &comparison{Options: o, rerun: simulate.RunAndSave}
+	c.folder = filepath.Join(o.Out, runs.Name(command, "against", o.Spec.Slug()))
 	if c.named, err = o.Spec.Base(ctx, o.Against); err != nil {
 		return nil, err
 	}
@@ -102,12 +115,15 @@ func (c *comparison) run(ctx context.Context, changed *system.System, open func(
 	if c.builds.identical() {
 		return c.reportIdentical()
 	}
-	if err := c.locateChanges(ctx); err != nil {
-		return err
-	}
 	c.began = time.Now()
+	limited, cancel := context.WithDeadline(ctx, c.began.Add(c.Limit))
+	defer cancel()
+	if c.locateChanges(limited); ctx.Err() != nil {
+		return ctx.Err()
+	}
 	if c.source, err = open(); err != nil {
 		return fmt.Errorf("--against %s: %w", c.named.Name, err)
 	}
+	c.preparing = time.Since(c.began)
 	return c.report(ctx, c.loop(ctx))
 }

@@ -37,12 +37,14 @@ type visit struct {
 }
 
 // locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
-func (c *comparison) locateChanges(ctx context.Context) error {
+func (c *comparison) locateChanges(ctx context.Context) {
 	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
 	if err := c.aim.locate(ctx, &c.builds); err != nil {
+		if ctx.Err() != nil {
+			err = errors.New(outOfTime)
+		}
 		c.notes = append(c.notes, fmt.Sprintf("The cases were not aimed at the changed lines: %v.", err))
 	}
-	return ctx.Err()
 }
 
 // locate finds the targets, and gives the new build its probes.

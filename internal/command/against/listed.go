@@ -2,9 +2,13 @@ package against
 
 import (
 	"cmp"
+	"context"
+	"errors"
+	"io"
 	"maps"
 	"math/rand/v2"
 
+	"muster/internal/engine/system"
 	"muster/scenarios"
 )
 
@@ -12,16 +16,13 @@ import (
 type listed struct{ waiting []*candidate }
 
 // list returns the source for fitted scenarios. named is false for the catalog.
-func (c *comparison) list(fitted []scenarios.Scenario, seeds int, named bool) *listed {
+func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 	l := &listed{}
 	for _, s := range fitted {
-		s.Cluster.Failpoints = maps.Clone(s.Cluster.Failpoints)
-		for failpoint := range (scenarios.Cluster{}).With(c.Spec.Defects...).Failpoints {
-			delete(s.Cluster.Failpoints, failpoint)
-		}
+		s = c.withoutDefects(s)
 		l.waiting = append(l.waiting, &candidate{
 			scenario: s.WithFailoverProbe(), seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
-			least: cmp.Or(seeds, (fewestPairs+len(fitted)-1)/len(fitted)),
+			least: cmp.Or(c.seeds, (fewestPairs+len(fitted)-1)/len(fitted)),
 		})
 	}
 	if !named { // the catalog is sorted by topic, and the time may not suffice for all of it
@@ -32,6 +33,31 @@ func (c *comparison) list(fitted []scenarios.Scenario, seeds int, named bool) *l
 	c.aim.order(l.waiting, c.earlierFunctions)
 	c.listed = l.waiting
 	return l
+}
+
+// withoutDefects returns a fitted scenario as the base runs it.
+func (c *comparison) withoutDefects(s scenarios.Scenario) scenarios.Scenario {
+	s.Cluster.Failpoints = maps.Clone(s.Cluster.Failpoints)
+	for failpoint := range (scenarios.Cluster{}).With(c.Spec.Defects...).Failpoints {
+		delete(s.Cluster.Failpoints, failpoint)
+	}
+	return s
+}
+
+// lostScenarios returns the names of the scenarios with a flag that the new build refuses, if the base accepts them.
+func (c *comparison) lostScenarios(ctx context.Context) (names []string, _ error) {
+	var refused []scenarios.Scenario
+	for _, s := range c.builds.changed.Refused {
+		refused = append(refused, c.withoutDefects(s))
+	}
+	accepted, _, err := c.builds.base.Supported(ctx, refused, io.Discard)
+	if err != nil && !errors.Is(err, system.ErrUnknownFlag) {
+		return nil, err
+	}
+	for _, s := range accepted {
+		names = append(names, s.Name)
+	}
+	return names, nil
 }
 
 func (l *listed) next(_, _ []*candidate) (first *candidate) {

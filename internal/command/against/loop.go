@@ -9,6 +9,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/regression"
+	"muster/internal/engine/runner"
 	"muster/internal/engine/system"
 	"muster/internal/host/pool"
 	"muster/internal/host/progress"
@@ -35,6 +36,8 @@ type candidate struct {
 	visits []visit
 	// planned and finished count its seeds, and violations those with which only the new build is broken.
 	planned, finished, violations int
+	// unanswered is its first run, if that is broken and the base has not yet run it.
+	unanswered *outcome
 	// dropped, if not empty, says why it is not compared.
 	dropped string
 }
@@ -61,7 +64,16 @@ type comparison struct {
 	source source
 	// ignored names the properties that a search does not judge.
 	ignored []string
-	began   time.Time
+	// began is when the time of --for began, and preparing the part of it before the first run.
+	began     time.Time
+	preparing time.Duration
+	// rerun repeats a run into its folder, and reruns counts its calls.
+	rerun  func(context.Context, *system.System, scenarios.Job) runner.Result
+	reruns int
+	// seeds is the value of --seeds, and mostCases that of --runs. They are 0 if the flag is not given.
+	seeds, mostCases int
+	// lost names the scenarios that the new build refuses and the base accepts.
+	lost []string
 
 	test regression.Sequential
 	// listed holds all cases of muster simulate, and started the cases that the source has provided.
@@ -147,7 +159,7 @@ func (c *comparison) next() (t task) {
 	}
 	suspects := c.suspects()
 	// The first suspect is seldom the one that shows a regression best.
-	early := len(c.started) < fewestPairs && time.Since(c.began) < c.Limit/4
+	early := len(c.started) < fewestPairs && time.Since(c.began)-c.preparing < (c.Limit-c.preparing)/4
 	if len(suspects) == 0 || early || c.lead >= headStart {
 		if t = c.search(suspects); t.candidate != nil || len(suspects) == 0 {
 			c.lead = max(0, c.lead-suspectShare)
@@ -162,7 +174,7 @@ func (c *comparison) next() (t task) {
 
 // search returns a task that may raise a new suspicion: a new case, or else a further seed that the user has asked for.
 func (c *comparison) search(suspects []*candidate) task {
-	spent, limit := time.Since(c.began).Seconds(), c.Limit.Seconds()
+	spent, limit := (time.Since(c.began) - c.preparing).Seconds(), (c.Limit - c.preparing).Seconds()
 	needed := spent / float64(1+c.runs-c.cached) * runsToClear * float64(len(suspects))
 	if spent > min(searchShare*limit, limit-needed) {
 		return task{}
@@ -219,6 +231,7 @@ func (c *comparison) record(t task) {
 		c.screen(t)
 		return
 	}
+	t.unanswered = nil
 	if t.finished++; t.finished > 1 {
 		c.runs++ // the first seed has a task for each build
 	}
@@ -240,6 +253,9 @@ func (c *comparison) screen(t task) {
 	visits, functions := c.aim.add(t.changed.hits)
 	c.builds.cache.write(c.functionsKey(t.candidate), functions)
 	t.paired = t.named || c.aim.cases <= fewestPairs || t.changed.broken()
+	if t.changed.broken() {
+		t.unanswered = t.changed
+	}
 	if c.aim.relevant(functions) {
 		t.visits, c.reaching = visits, c.reaching+1
 		t.paired = t.paired || t.least > 0 || c.reaching <= alwaysPaired || c.reaching%pairedEvery == 0 ||

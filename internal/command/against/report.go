@@ -9,18 +9,25 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	"muster/internal/command/simulate"
+	"github.com/google/renameio/v2"
+
 	"muster/internal/engine/exit"
 	"muster/internal/engine/regression"
 	"muster/internal/engine/runs"
+	"muster/internal/engine/system"
 	"muster/internal/engine/words"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
+)
+
+const (
+	// mostReruns limits the runs that are repeated for the report, after the time of --for.
+	mostReruns = 4
+	outOfTime  = "the time ran out (--for)"
 )
 
 // report presents what is known, even if the loop has ended with an error. Its own error carries the exit code.
@@ -30,19 +37,27 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 		ended = exit.Failedf("interrupted; the runs of the base are cached")
 	}
 	ctx = context.WithoutCancel(ctx)
-	open, unsaved := c.keepFindings(ctx, &r)
-	unsaved = cmp.Or(unsaved, c.keepOtherFailures(ctx, &r))
-	why := "the time ran out (--for)"
+	unsaved := cmp.Or(c.keepFindings(ctx, &r), c.keepOtherFailures(ctx, &r))
+	why := outOfTime
 	if ended != nil {
 		why = "the comparison ended early"
 		r.Caveats = append(r.Caveats, why)
 	}
+	unanswered := slices.DeleteFunc(slices.Clone(c.started), func(s *candidate) bool { return s.unanswered == nil })
+	if len(unanswered) > 0 && r.Outcome != regression.Worse {
+		r.Caveats = append(r.Caveats, "the base has not run "+words.Counted(len(unanswered), "failing case"))
+	}
+	if len(c.lost) > 0 {
+		r.Caveats = append(r.Caveats, "only the new build refuses "+words.ListOf(c.lost))
+	}
 	unfinished, missing := c.describeOmissions(&r, why)
-	if r.Outcome == regression.NoWorse && (ended != nil || missing) {
+	if r.Outcome == regression.NoWorse && (ended != nil || missing || len(unanswered)+len(c.lost) > 0) {
 		r.Outcome, r.Noticed = regression.Undecided, nil
 	}
 	if r.Outcome == regression.Undecided {
-		r.Decide = c.decidingCommand(open, unfinished)
+		var err error
+		r.Decide, err = c.decide(r, unanswered, unfinished)
+		unsaved = cmp.Or(unsaved, err)
 	}
 	c.describeReach(&r)
 	r.Notes = append(r.Notes, fmt.Sprintf("%s of %s took %v; %d came from the cache.",
@@ -71,29 +86,54 @@ func (c *comparison) write(r regression.Report, earlier error) error {
 	return exit.With(exit.Worse(codes[r.Outcome], exit.Code(err)), err)
 }
 
-// keep repeats a run of the new build into a run folder, with a scenario file beside it.
-func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (_ run.Folder, replay string, _ error) {
+// job returns a run of the new build, in the comparison's folder.
+func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
 	j := scenarios.Job{
 		Scenario: c.builds.withDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.scenario.Name),
 	}
 	j.Scenario.Seed = &seed
-	result := simulate.RunAndSave(ctx, c.builds.changed, j)
-	return j.Folder, result.Run.Replay, result.Err
+	return j
 }
 
-// keepFindings saves the worst run of each finding. It returns their scenario files, by case.
-func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (files map[string]string, err error) {
-	files = map[string]string{}
+// saveScenario writes the scenario file of a run, and returns its path.
+func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
+	j := c.job(of, seed)
+	file := string(j.Folder) + runs.ScenarioExtension
+	return file, renameio.WriteFile(file, []byte(j.Scenario.Text()), 0o666)
+}
+
+// specOfFiles returns the spec without the options that saved scenario files contain.
+func (c *comparison) specOfFiles() system.Spec {
+	spec := c.Spec
+	spec.Preempting, spec.Protocol, spec.Profile = scenarios.PreemptSome, "", ""
+	return spec
+}
+
+// keep repeats a run of the new build into a run folder, with a scenario file beside it. It returns the run's replay
+// command and the URL of its report. After mostReruns it writes only the file, and there is no report.
+func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (replay, page string, _ error) {
+	if c.reruns >= mostReruns {
+		file, err := c.saveScenario(of, seed)
+		command := []string{"muster", "simulate", file, "--seed", fmt.Sprint(seed)}
+		return run.CommandLine(append(command, c.specOfFiles().Flags()...)...), "", err
+	}
+	c.reruns++
+	j := c.job(of, seed)
+	result := c.rerun(ctx, c.builds.changed, j)
+	return result.Run.Replay, path.Join(filepath.Base(string(j.Folder)), run.ReportFile), result.Err
+}
+
+// keepFindings saves the worst run of each finding.
+func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (err error) {
 	for _, findings := range [][]regression.Finding{r.Regressions, r.Suspicions} {
 		for i, f := range findings {
-			folder, replay, unsaved := c.keep(ctx, c.find(f.Case), f.Seed)
+			replay, page, unsaved := c.keep(ctx, c.find(f.Case), f.Seed)
 			if findings[i].Replay, err = "", cmp.Or(err, unsaved); unsaved == nil {
-				findings[i].Replay, findings[i].Page = replay, path.Join(filepath.Base(string(folder)), run.ReportFile)
-				files[f.Case] = string(folder) + runs.ScenarioExtension
+				findings[i].Replay, findings[i].Page = replay, page
 			}
 		}
 	}
-	return files, err
+	return err
 }
 
 // keepOtherFailures saves a run for each kind of failure of the new build, if no regression explains them. Such a run
@@ -107,7 +147,7 @@ func (c *comparison) keepOtherFailures(ctx context.Context, r *regression.Report
 		if slices.ContainsFunc(r.Suspicions, func(f regression.Finding) bool { return f.Case == t.scenario.Name }) {
 			continue
 		}
-		_, replay, err := c.keep(ctx, t.candidate, t.seed)
+		replay, _, err := c.keep(ctx, t.candidate, t.seed)
 		if err != nil {
 			return err
 		}
@@ -123,13 +163,17 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 	if all == nil {
 		all = c.started
 	}
+	uncompared := c.test.Uncompared()
 	for _, s := range all {
 		why := s.dropped
+		if why == "" && slices.Contains(uncompared, s.scenario.Name) {
+			why = "the base ends early"
+		}
 		if why == "" && s.finished < s.least && r.Outcome != regression.Worse {
-			why, unfinished = ended, append(unfinished, s)
+			why, unfinished, named = ended, append(unfinished, s), named || s.named
 		}
 		if why != "" {
-			byReason[why], named = append(byReason[why], s.scenario.Name), named || s.named && s.dropped == ""
+			byReason[why] = append(byReason[why], s.scenario.Name)
 		}
 	}
 	for _, o := range c.builds.changed.NotRun {
@@ -162,35 +206,4 @@ func (c *comparison) describeReach(r *regression.Report) {
 		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %s ran.",
 			words.Counted(c.aim.Unmeasured, "further changed line")))
 	}
-}
-
-// decidingCommand returns the command that compares only the open cases, with more time. files has the scenario files
-// of the suspects. It uses their next seeds, because the seeds that raised a suspicion are no evidence.
-func (c *comparison) decidingCommand(files map[string]string, unfinished []*candidate) string {
-	const leastTime, seeds = 10 * time.Minute, 16
-	command, seed := []string{"muster", "simulate"}, uint64(1)
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		command, seed = append(command, files[name]), max(seed, c.find(name).seed)
-	}
-	for _, s := range unfinished {
-		argument := cmp.Or(s.scenario.File, s.scenario.Name)
-		if s.named && len(files) == 0 && !slices.Contains(command, argument) {
-			command = append(command, argument)
-		}
-	}
-	spec := c.Spec
-	switch {
-	case len(files) > 0:
-		command = append(command, "--seed", strconv.FormatUint(seed, 10), "--seeds", strconv.Itoa(seeds))
-		spec.Preempting, spec.Protocol, spec.Profile = scenarios.PreemptSome, "", "" // the files have these
-	case c.listed == nil:
-		if command[1] = "explore"; len(c.ignored) > 0 {
-			command = append(command, "--ignore", strings.Join(c.ignored, ","))
-		}
-	case len(unfinished) == 0:
-		return "" // more time would not help
-	}
-	command = append(append(command, spec.Flags()...), spec.Variant.Flags()...)
-	return run.CommandLine(append(command, "--against", c.named.Argument,
-		"--for", fmt.Sprintf("%.0fm", max(2*c.Limit, leastTime).Minutes()))...)
 }

@@ -55,6 +55,11 @@ func Prepare(
 	}
 	chosen, refused, err := system.Supported(ctx, fitted.scenarios, log)
 	system.omitted, system.NotRun = fitted.omitted, append(fitted.notRun, refused...)
+	for _, scenario := range fitted.scenarios {
+		if slices.ContainsFunc(refused, func(o run.Omission) bool { return o.What == scenario.Name }) {
+			system.Refused = append(system.Refused, scenario)
+		}
+	}
 	return system, chosen, err
 }
 

@@ -20,6 +20,8 @@ type System struct {
 	Programs *simulated.Programs
 	// NotRun names the scenarios that Prepare has skipped.
 	NotRun []run.Omission
+	// Refused holds the scenarios of NotRun that need a flag which the node refuses.
+	Refused []scenarios.Scenario
 
 	// omitted holds what Prepare removed from each scenario, by the scenario's name.
 	omitted map[string][]run.Omission

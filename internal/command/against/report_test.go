@@ -1,0 +1,135 @@
+package against
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/regression"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// staged is a comparison whose runs the test supplies.
+type staged struct {
+	*comparison
+	repeated int
+}
+
+func stage(t *testing.T) *staged {
+	t.Chdir(t.TempDir())
+	s := &staged{comparison: &comparison{
+		Options: Options{Limit: time.Minute}, folder: ".", began: time.Now(), named: system.Base{Argument: "main"},
+		builds: builds{changed: &system.System{}}, worst: map[string]float64{}, failing: map[string]task{},
+	}}
+	s.rerun = func(_ context.Context, _ *system.System, j scenarios.Job) runner.Result {
+		s.repeated++
+		return runner.Result{Run: run.Run{Replay: "replay " + j.Scenario.Name}}
+	}
+	return s
+}
+
+// first records the first run of a case. Without a base, the time ends before the base has run it.
+func (s *staged) first(of *candidate, base, changed *outcome) {
+	s.started = append(s.started, of)
+	t := of.task(false)
+	t.changed, changed.Sample.Seed = changed, t.seed
+	if s.record(t); base != nil {
+		t = s.next()
+		t.base = base
+		s.record(t)
+	}
+}
+
+// result returns the exit code and the printed report.
+func (s *staged) result(t *testing.T) (int, string) {
+	var text strings.Builder
+	s.Stdout = &text
+	return exit.Code(s.report(t.Context(), nil)), text.String()
+}
+
+func took(ms float64, violated ...checker.Property) *outcome {
+	o := &outcome{}
+	o.Sample.Figures = []checker.Figure{{Name: "election_ms", Value: ms, Unit: "ms", LowerIsBetter: true}}
+	for _, property := range violated {
+		o.Sample.Failures = append(o.Sample.Failures, regression.Failure{Property: property, Outcome: checker.Violated})
+	}
+	return o
+}
+
+func TestAFailureThatTheBaseHasNotRunIsUndecided(t *testing.T) {
+	s, cases := stage(t), named("fine broken")
+	cases[1].least, cases[1].seed = 0, 7
+	s.first(cases[0], took(2000), took(2000))
+	s.first(cases[1], nil, took(2000, checker.Durable))
+	code, text := s.result(t)
+	require.Equal(t, exit.Failed, code)
+	require.Contains(t, text, "the base has not run 1 failing case")
+	require.Contains(t, text, " muster simulate broken-seed7.json --against main --for 10m\n")
+	require.FileExists(t, "broken-seed7.json")
+}
+
+func TestTheDecidingCommandsCoverEveryOpenCase(t *testing.T) {
+	s := stage(t)
+	s.listed, s.Seed, s.seeds = named("slow also late"), new(uint64(40)), 20
+	for _, c := range s.listed {
+		c.named, c.seed, c.least = true, 40, 20
+	}
+	s.first(s.listed[0], took(2000), took(9000))
+	s.first(s.listed[1], took(2000), took(8000))
+	code, text := s.result(t)
+	require.Equal(t, exit.Failed, code)
+	require.Contains(t, text, `To decide:
+   muster simulate slow-seed40.json also-seed41.json --seed 41 --seeds 20 --against main --for 10m
+   muster simulate late --seed 40 --seeds 20 --against main --for 10m
+`)
+	require.FileExists(t, filepath.Join(s.folder, "also-seed41.json"))
+
+	s = stage(t)
+	s.Seed, s.mostCases = new(uint64(40)), 5
+	_, text = s.result(t)
+	require.Contains(t, text, " muster explore --seed 40 --runs 5 --against main --for 10m\n")
+}
+
+func TestAScenarioThatOnlyTheNewBuildRefusesIsUndecided(t *testing.T) {
+	for code, lost := range map[int][]string{exit.OK: nil, exit.Failed: {"flagged"}} {
+		s := stage(t)
+		s.listed, s.lost = named("fine"), lost
+		s.builds.changed.NotRun = []run.Omission{{What: "flagged", Why: "the node does not accept the flag --x"}}
+		s.first(s.listed[0], took(2000), took(2000))
+		got, text := s.result(t)
+		require.Equal(t, code, got)
+		require.Equal(t, lost != nil, strings.Contains(text, "only the new build refuses flagged"), text)
+	}
+}
+
+func TestABaseThatEndsEarlyIsNamedAsTheReason(t *testing.T) {
+	s := stage(t)
+	s.first(named("start")[0], &outcome{Sample: regression.Sample{Failures: []regression.Failure{{}}}}, took(2000))
+	code, text := s.result(t)
+	require.Equal(t, exit.Failed, code)
+	require.Contains(t, text, "undecided, nothing was compared; the base ends early in 1 case")
+	require.Contains(t, text, "Not compared, because the base ends early: start.")
+	require.NotContains(t, text, "To decide")
+}
+
+func TestOnlyAFewRunsAreRepeated(t *testing.T) {
+	s := stage(t)
+	for i, c := range named("a b c d e f g h") {
+		property := checker.Property(fmt.Sprint("p", i))
+		s.first(c, took(2000, property), took(2000, property))
+	}
+	_, text := s.result(t)
+	require.Equal(t, 4, s.repeated)
+	require.Contains(t, text, "property p7 is violated: muster simulate h-seed1.json --seed 1\n")
+	require.FileExists(t, "h-seed1.json")
+}
