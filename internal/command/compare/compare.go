@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/command/against"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/regression"
 	"muster/internal/engine/runs"
@@ -88,7 +89,11 @@ func (c Comparison) Run(ctx context.Context) error {
 		return err
 	}
 	if unread != nil {
-		return fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
+		unread = fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
+		if comparison.Regressed() {
+			return exit.With(exit.Unexpected, unread)
+		}
+		return unread
 	}
 	fmt.Fprint(c.Stdout, sideBySide)
 	if comparison.Regressed() {
@@ -111,12 +116,28 @@ func read(path string) (reports.Set, []reports.Result, error) {
 		set, err := reports.ReadSet(path)
 		return set, nil, err
 	}
-	folders, err := run.Find(path)
+	folders, err := find(path)
 	if err != nil {
 		return reports.Set{}, nil, err
 	}
 	results, err := reports.ReadResults(folders)
 	return reports.NewSet(results), results, err
+}
+
+// find returns the runs of a set. It skips the folders of --against below path: they hold only the worst runs.
+func find(path string) ([]run.Folder, error) {
+	folders, err := runs.Find([]string{path})
+	if err != nil {
+		return nil, err
+	}
+	folders = slices.DeleteFunc(folders, func(f run.Folder) bool {
+		below, _ := filepath.Rel(path, string(f)) // it was found there
+		return slices.ContainsFunc(strings.Split(filepath.Dir(below), string(filepath.Separator)), against.IsFolder)
+	})
+	if len(folders) == 0 {
+		return nil, fmt.Errorf("%s has only runs that --against has saved; to use them, name their folder", path)
+	}
+	return folders, nil
 }
 
 // linkPages links each finding to the report of its run, if that exists, from a page in the folder out.
@@ -153,9 +174,9 @@ func linkFailures(w io.Writer, results []reports.Result) {
 	}
 }
 
-// WriteBaseline saves the runs at paths as a baseline file, and prints their number.
-func WriteBaseline(out io.Writer, file string, paths []string) error {
-	folders, err := runs.Find(paths)
+// WriteBaseline saves the runs at path as a baseline file, and prints their number.
+func WriteBaseline(out io.Writer, file, path string) error {
+	folders, err := find(path)
 	if err != nil {
 		return err
 	}

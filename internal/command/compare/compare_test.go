@@ -90,3 +90,34 @@ func TestThreeOutcomes(t *testing.T) {
 		require.FileExists(t, filepath.Join(comparison.Out, "comparison.html"))
 	}
 }
+
+func TestARegressionOutranksAnUnreadableRun(t *testing.T) {
+	for ms, code := range map[float64]int{2100: exit.Failed, 9800: exit.Unexpected} {
+		c := Comparison{
+			Baseline: elections(t, 12, 2100, ""), Current: elections(t, 12, ms, ""),
+			Stdout: io.Discard, Stderr: io.Discard,
+		}
+		require.NoError(t, run.Folder(filepath.Join(c.Current, "1")).WriteFile(run.RunFile, []byte("{")))
+		err := c.Run(t.Context())
+		require.ErrorContains(t, err, "cannot be read")
+		require.Equal(t, code, exit.Code(err))
+	}
+}
+
+func TestTheWorstRunsOfAComparisonAreNotPartOfASet(t *testing.T) {
+	out := passingRuns(t, map[string][]checker.Property{
+		"calm": nil, "more/split": nil, "explore-against/a": nil, "ci/simulate-against-grpc/b": nil,
+		"ci/simulate-against-grpc/c": nil, "simulate-against-seed1": nil,
+	})
+	for path, want := range map[string]int{"": 3, "explore-against": 1, "ci/simulate-against-grpc": 2} {
+		_, results, err := read(filepath.Join(out, path))
+		require.NoError(t, err)
+		require.Len(t, results, want, path)
+	}
+	_, _, err := read(filepath.Join(out, "ci"))
+	require.ErrorContains(t, err, "only runs that --against has saved")
+
+	var stdout strings.Builder
+	require.NoError(t, WriteBaseline(&stdout, filepath.Join(t.TempDir(), "baseline.json"), out))
+	require.Contains(t, stdout.String(), "baseline of 3 runs")
+}

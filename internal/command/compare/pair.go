@@ -24,7 +24,7 @@ var errNoPair = errors.New("--messages needs exactly one run on each side, both 
 func findPair(baseline, current string) (pair [2]run.Folder, ok bool) {
 	var both [2]run.Run
 	for i, path := range []string{baseline, current} {
-		found, err := run.Find(path)
+		found, err := find(path)
 		if err != nil || len(found) != 1 {
 			return pair, false
 		}
