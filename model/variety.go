@@ -58,6 +58,12 @@ type Variety struct {
 	GRPCShare float64 `json:"grpc_share,omitempty"`
 	// Retries lets each client draw when and where it repeats a failed request.
 	Retries bool `json:"retries,omitempty"`
+	// Roaming lets every second client choose a node at random after each write or heartbeat, as the 1.x SDKs do.
+	// Clients with a connection stay where it is.
+	Roaming bool `json:"roaming,omitempty"`
+	// Subscribing lets the ephemeral clients and providers that use gRPC subscribe to their own services, on the
+	// connection that holds their instances.
+	Subscribing bool `json:"subscribing,omitempty"`
 	// Leases lets each ephemeral client that sends heartbeats draw its own timeouts; see Instance.Lease.
 	Leases bool `json:"leases,omitempty"`
 	// Patches lets providers also override instances with partial updates and batches of metadata.

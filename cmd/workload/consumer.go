@@ -108,6 +108,17 @@ func (w *worker) subscribe(ctx context.Context, f *following) {
 	})
 }
 
+// followOwn subscribes to a service on the connection that holds the client's instances, if the load asks for that. It
+// returns the function that ends the subscription in the history, but not at the registry.
+func (w *worker) followOwn(ctx context.Context, load model.Load, service sharedService) (end func()) {
+	if !load.Variety.Subscribing || w.connection == nil {
+		return func() {}
+	}
+	f := &following{sharedService: service}
+	w.subscribe(ctx, f)
+	return sync.OnceFunc(func() { w.unsubscribe(ctx, f, false) })
+}
+
 // unsubscribe ends a subscription. Unless orderly is true, the registry only notices when the session ends.
 func (w *worker) unsubscribe(ctx context.Context, f *following, orderly bool) {
 	f.mu.Lock()

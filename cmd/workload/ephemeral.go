@@ -50,6 +50,9 @@ type ephemeralClient struct {
 	leaves   bool          // it deregisters when it stops
 	// lease is metadata that all its writes have.
 	lease map[string]string
+	load  model.Load
+	// unfollow ends its subscription in the history, since a silent client takes no pushes.
+	unfollow func()
 
 	wanted     bool // the instance should be registered
 	registered bool // the client believes that it is
@@ -73,7 +76,7 @@ type ephemeralClient struct {
 func newEphemeralClient(w *worker, load model.Load, clients, number int, service model.Service) *ephemeralClient {
 	c := &ephemeralClient{
 		worker: w, service: service, interval: load.BeatInterval, share: load.ReadShare, wanted: true,
-		leaves: number > load.EphemeralClients-load.Leaving,
+		load: load, unfollow: func() {}, leaves: number > load.EphemeralClients-load.Leaving,
 		instance: model.Instance{
 			IP: addressOf(1, number), Port: 8080, Cluster: model.DefaultCluster,
 			Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
@@ -124,6 +127,9 @@ func addressOf(network, number int) string {
 
 // work performs the scheduled actions until none is left or ctx ends.
 func (c *ephemeralClient) work(ctx context.Context) {
+	if c.load.Variety.Subscribing && c.until(ctx, c.at(c.load.WarmUp)) {
+		c.unfollow = c.followOwn(ctx, c.load, sharedService{Service: c.service, ephemeral: true})
+	}
 	for {
 		moment, do := c.due()
 		if do == nil || !c.until(ctx, moment) {
@@ -181,6 +187,7 @@ func (c *ephemeralClient) fallSilent(ctx context.Context) {
 	silence := c.silences[0]
 	c.silences = c.silences[1:]
 	c.awaitSilence()
+	c.unfollow()
 	c.happened(model.ClientSilent)
 	switch {
 	case c.foreign != nil:

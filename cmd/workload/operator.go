@@ -30,6 +30,7 @@ type managed struct {
 	model.Service
 	// own is false for a shared service, which exists through its instances.
 	own, created bool
+	ephemeral    bool
 	// contested is true if all operators try to create it. The winner keeps it until it deletes it.
 	contested bool
 }
@@ -39,9 +40,10 @@ func (o *operator) work(ctx context.Context) {
 	for i, service := range o.shared.services {
 		// The transient persistent service gets no settings, so that services expire with and without them.
 		if i%o.shared.load.Variety.Operators == o.number-1 && (service.ephemeral || !service.transient) {
-			o.managed = append(o.managed, &managed{Service: service.Service, created: true})
+			o.managed = append(o.managed, &managed{Service: service.Service, created: true, ephemeral: service.ephemeral})
 		}
 	}
+	o.createShared(ctx)
 	for range ownServices {
 		o.managed = append(o.managed, o.newService())
 	}
@@ -66,6 +68,25 @@ func (o *operator) work(ctx context.Context) {
 	}
 }
 
+// createShared creates some of the shared services just before their first instances arrive. It then leaves half of
+// those alone, so that no update hides the loss of a creation.
+func (o *operator) createShared(ctx context.Context) {
+	if !o.until(ctx, o.at(o.shared.load.WarmUp-time.Second/2)) {
+		return
+	}
+	for index := len(o.managed) - 1; index >= 0; index-- {
+		m := o.managed[index]
+		if m.created = m.ephemeral && o.api == 1 || o.random.IntN(3) == 0; m.created {
+			continue
+		}
+		o.change(ctx, index)
+		if o.random.IntN(2) == 0 {
+			o.managed = slices.DeleteFunc(o.managed, func(other *managed) bool { return other == m })
+		}
+		m.created = true // if that has failed, its instances create it
+	}
+}
+
 // newService returns a service that no client has used.
 func (o *operator) newService() *managed {
 	name := o.shared.named(fmt.Sprintf("jobs-%d-%d", o.number, o.named/4+1))
@@ -84,8 +105,12 @@ func (o *operator) change(ctx context.Context, index int) {
 	send := func() client.Answer { return o.registry.UpdateService(ctx, route, m.Service, settings) }
 	switch {
 	case !m.created:
+		create := o.registry.CreateServiceWith
+		if m.ephemeral {
+			create = o.registry.CreateEphemeralService
+		}
 		operation.Call = model.CreateService
-		send = func() client.Answer { return o.registry.CreateServiceWith(ctx, route, m.Service, settings) }
+		send = func() client.Answer { return create(ctx, route, m.Service, settings) }
 	case m.contested || m.own && o.random.IntN(2) == 0:
 		operation.Call, operation.Settings = model.DeleteService, nil
 		send = func() client.Answer { return o.registry.DeleteService(ctx, route, m.Service) }

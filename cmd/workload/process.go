@@ -122,7 +122,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	for i := range p.load.EphemeralClients {
 		preferred := (i%len(ephemeral) + i/len(ephemeral)) % len(p.nodes)
 		join(fmt.Sprintf("e%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
-			w.balancer = p.balancer(w)
+			w.balancer, w.roams = p.balancer(w), p.roams(w)
 			c := newEphemeralClient(w, p.load, clients, i+1, ephemeral[i%len(ephemeral)])
 			return c, p.connect(w, c.service.Namespace, c.recordRedo)
 		})
@@ -130,7 +130,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	for i := range p.load.PersistentClients {
 		preferred := (i%len(persistent) + i/len(persistent)) % len(p.nodes)
 		join(fmt.Sprintf("p%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
-			w.balancer = p.balancer(w)
+			w.balancer, w.roams = p.balancer(w), p.roams(w)
 			c := newPersistentClient(w, p.load, clients, i+1, persistent[i%len(persistent)])
 			return c, p.connect(w, c.service.Namespace, nil)
 		})
@@ -265,11 +265,12 @@ func (p process) named(name string) model.Service {
 // has its own random stream, so that one client never affects the draws of another.
 func (p process) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
 	habits := p.stream("habits of " + name)
-	registry, session, err := p.client(timeout, 1+habits.IntN(max(p.load.Variety.NewestAPI, 1)))
+	api := 1 + habits.IntN(max(p.load.Variety.NewestAPI, 1))
+	registry, session, err := p.client(timeout, api)
 	if err != nil {
 		return nil, err
 	}
-	w := &worker{name: name, history: printer, began: began, lockstep: p.load.Lockstep, session: session}
+	w := &worker{name: name, history: printer, began: began, lockstep: p.load.Lockstep, session: session, api: api}
 	for _, n := range p.nodes {
 		w.nodes = append(w.nodes, n.Name)
 	}

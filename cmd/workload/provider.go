@@ -27,6 +27,8 @@ type provider struct {
 	offers    []*offer
 	// redone is when the last redo of unknown outcome has settled, in Unix nanoseconds.
 	redone atomic.Int64
+	// unfollow holds the ends of the subscriptions of its connection.
+	unfollow []func()
 }
 
 // offer is a provider's instance in one service.
@@ -88,8 +90,20 @@ func (p *provider) connect() error {
 	})
 }
 
+// followOffers subscribes to the provider's services, if the load asks for that.
+func (p *provider) followOffers(ctx context.Context) {
+	for _, o := range p.offers {
+		service := sharedService{Service: o.service, ephemeral: o.instance.Ephemeral}
+		p.unfollow = append(p.unfollow, p.followOwn(ctx, p.shared.load, service))
+	}
+}
+
 // work follows the schedule, and then keeps the instances alive until ctx ends.
 func (p *provider) work(ctx context.Context) {
+	if !p.until(ctx, p.at(p.shared.load.WarmUp)) {
+		return
+	}
+	p.followOffers(ctx)
 	for r := range p.shared.rounds() {
 		if !p.maintainUntil(ctx, p.at(r.at)) {
 			return
@@ -154,7 +168,13 @@ func (p *provider) follow(ctx context.Context, r round) {
 	mine := r.turn == p.number-1
 	if r.kind == restart {
 		if mine && p.connection != nil {
-			p.restart()
+			p.restart(ctx)
+		}
+		return
+	}
+	if r.kind == redeploy {
+		if mine {
+			p.redeploy(ctx)
 		}
 		return
 	}
@@ -173,6 +193,19 @@ func (p *provider) follow(ctx context.Context, r round) {
 			if p.until(ctx, time.Now().Add(oneOf(p.random, 0, pause, pause))) {
 				p.change(ctx, o)
 			}
+		}
+	}
+}
+
+// redeploy leaves some services and joins others, without a pause. A node then replicates all of that as one change.
+func (p *provider) redeploy(ctx context.Context) {
+	for _, o := range p.offers {
+		switch {
+		case !p.free(o) || p.random.IntN(4) == 0:
+		case o.wanted:
+			p.write(ctx, o, model.Deregister)
+		default:
+			p.change(ctx, o)
 		}
 	}
 }
@@ -274,7 +307,11 @@ var errClosed = errors.New(model.ClosedConnection)
 
 // restart closes the connection without deregistering, and opens one to the next node. Most instances come back. The
 // history shows the end of the connection as unanswered deregistrations.
-func (p *provider) restart() {
+func (p *provider) restart(ctx context.Context) {
+	for _, end := range p.unfollow {
+		end()
+	}
+	p.unfollow = nil
 	node, _ := p.connection.Server()
 	var completions []func(model.Record, client.Answer)
 	for _, o := range p.offers {
@@ -295,5 +332,7 @@ func (p *provider) restart() {
 	p.preferred = (node + oneOf(p.random, 0, 1, 1)) % len(p.nodes)
 	if err := p.connect(); err != nil {
 		p.history.failed(err)
+		return
 	}
+	p.followOffers(ctx)
 }

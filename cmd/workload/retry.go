@@ -22,6 +22,11 @@ var retryPolicies = []retryPolicy{
 	{first: 5 * time.Second, longest: 5 * time.Second, abandons: true}, // like SDKs that wait for the next heartbeat
 }
 
+// roams draws whether a client changes its node without a failure; see model.Variety.Roaming.
+func (p process) roams(w *worker) bool {
+	return p.load.Variety.Roaming && !p.overGRPC(w) && p.stream("roaming of "+w.name).IntN(2) == 0
+}
+
 // moveOn counts a failure, and prefers the next node unless the client tries this one again.
 func (w *worker) moveOn() {
 	if w.failures++; !w.retry.sticky || w.failures%2 == 0 {

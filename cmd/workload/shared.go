@@ -71,6 +71,7 @@ func (s shared) newActors(join joiner) {
 	variety := s.load.Variety
 	for i := range variety.Providers {
 		join(fmt.Sprintf("provider-%d", i+1), i%len(s.nodes), s.load.Timeout, func(w *worker) (actor, error) {
+			w.roams = s.roams(w)
 			p := newProvider(w, s, i+1)
 			return p, p.connect()
 		})
@@ -127,6 +128,8 @@ const (
 	drain
 	// restart makes one provider replace its connection.
 	restart
+	// redeploy makes one provider write to all its services.
+	redeploy
 	// contest makes all operators create the same service.
 	contest
 )
@@ -155,7 +158,8 @@ func (s shared) rounds() iter.Seq[round] {
 
 func (s shared) drawRound(random *rand.Rand, at time.Duration) round {
 	service := oneOf(random, s.services...)
-	kind := oneOf(random, single, single, single, single, single, burst, burst, drain, restart, contest)
+	kind := oneOf(random, single, single, single, single, single, burst, burst, drain, restart, redeploy, redeploy,
+		contest)
 	if kind == drain && !service.transient || kind == restart && s.load.Protocol != model.GRPC && !s.load.Mixed() {
 		kind = single
 	}

@@ -30,6 +30,8 @@ type worker struct {
 	nodes    []string // their names
 	registry *client.Client
 	session  *login.Session
+	// api is its version of the HTTP API.
+	api int
 	// connection is the gRPC client; nil for HTTP.
 	connection *connected.Client
 	// asking is the HTTP subscription client, if any.
@@ -56,6 +58,8 @@ type worker struct {
 	// retry is how it repeats requests. failures counts those that failed at preferred nodes since the last success.
 	retry    retryPolicy
 	failures int
+	// roams is set if it prefers a random node after each successful write or heartbeat.
+	roams bool
 }
 
 // place is a node and a read mode. An isolated node may answer local reads but not linearizable ones.
@@ -136,7 +140,9 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 	}
 	complete(model.Record{Instances: listed}, answer)
 	if answer.Outcome == model.OK && operation.Instance != nil {
-		w.failures = 0
+		if w.failures = 0; w.roams {
+			w.preferred = w.random.IntN(len(w.nodes))
+		}
 	}
 	if w.balancer != nil {
 		w.balancer.answered(node, answer)

@@ -27,6 +27,16 @@ func (c *Client) CreateServiceWith(
 	return c.call(ctx, route, c.versioned(v3Admin, r))
 }
 
+// CreateEphemeralService is like CreateServiceWith for a service of ephemeral instances. Version 1 of the API cannot
+// ask for that, and creates a service of persistent ones.
+func (c *Client) CreateEphemeralService(
+	ctx context.Context, route Route, service model.Service, settings model.ServiceSettings,
+) Answer {
+	r := write(http.MethodPost, "/service", describeService(service, settings))
+	r.parameters.Set("ephemeral", "true")
+	return c.call(ctx, route, c.versioned(v3Admin, r))
+}
+
 // UpdateService replaces the settings of a service. It fails if the service does not exist (ServiceController.update).
 func (c *Client) UpdateService(
 	ctx context.Context, route Route, service model.Service, settings model.ServiceSettings,
