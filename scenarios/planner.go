@@ -56,10 +56,15 @@ var intensities = [...]parameters{
 		overlap: 3, grace: 8 * time.Second,
 		pauses: func(p *Planner) (time.Duration, func() time.Duration) {
 			shortest := oneOf(p.Random, 50*time.Millisecond, 500*time.Millisecond)
-			if p.SlowTimers {
-				return p.logarithmic(oneOf(p.Random, time.Second, 5*time.Second), 45*time.Second)
+			if !p.SlowTimers {
+				return p.logarithmic(shortest, 4*time.Second)
 			}
-			return p.logarithmic(shortest, 4*time.Second)
+			first, slow := p.logarithmic(oneOf(p.Random, time.Second, 5*time.Second), 45*time.Second)
+			if !p.Bursts {
+				return first, slow
+			}
+			_, quick := p.logarithmic(shortest, 4*time.Second)
+			return first, func() time.Duration { return oneOf(p.Random, quick, quick, quick, slow)() }
 		},
 	},
 	Extreme: {
@@ -87,6 +92,10 @@ type Planner struct {
 	Until time.Duration
 	// SlowTimers makes Strong faults ten times as long, for a system that reacts only after half a minute.
 	SlowTimers bool
+	// Bursts puts several quick steps between the long pauses of SlowTimers.
+	Bursts bool
+	// CutsClients makes a quarter of the one-way cuts and clogged links separate a node from the clients instead.
+	CutsClients bool
 	// Ports, if there are any, limit a third of the cuts between nodes to one of them.
 	Ports []int
 	// Plan holds the steps so far. The planner appends to a copy.
@@ -238,7 +247,9 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		role = Any // there may be no leader
 	}
 	step = At(at, row.fault(aim{p.Random, p.Intensity, role, p.Nodes, p.running()}))
-	if len(p.Ports) > 0 && kind.Cuts() && len(kind.Fault().Needs) == 0 && p.Random.IntN(3) == 0 {
+	if p.CutsClients && (kind == run.KindCut || kind == run.KindCloggedLink) && p.Random.IntN(4) == 0 {
+		step.Fault.Sides = oneOf(p.Random, Between(Side(role), Side(Clients)), Between(Side(Clients), Side(role)))
+	} else if len(p.Ports) > 0 && kind.Cuts() && len(kind.Fault().Needs) == 0 && p.Random.IntN(3) == 0 {
 		step.Fault = OnPort(step.Fault, oneOf(p.Random, p.Ports...))
 	}
 	if named && stopped && stops(step) { // its node may be the one that is stopped

@@ -67,7 +67,8 @@ func (g *Generator) cheap(random *rand.Rand) Case {
 func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Case {
 	at = min(max(at, parent.from()), parent.Until).Truncate(time.Millisecond)
 	var kinds []run.Kind
-	for _, step := range parent.before(at).Scenario.Plan {
+	led := parent.before(at)
+	for _, step := range led.foreground() {
 		if scenarios.ClassOf(step.Fault.Kind) != "" {
 			kinds = append(kinds, step.Fault.Kind)
 		}

@@ -80,12 +80,16 @@ type Case struct {
 	Until time.Duration `json:"until_ns"`
 	// Standing is injected at Until and never undone. It may be nil.
 	Standing *scenarios.Fault `json:"standing,omitempty"`
+	// Background holds faults that excuse nothing. The scenario's plan has them too; see withBackground.
+	Background scenarios.Plan `json:"background,omitempty"`
 	// Resets is set if the connections between nodes are reset during cuts; see withResets.
 	Resets bool `json:"resets,omitempty"`
 	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
-	// Aim describes which fault was aimed at which moment. It is empty if none was.
-	Aim string `json:"aim,omitempty"`
+	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no
+	// fault was aimed.
+	Aim    string `json:"aim,omitempty"`
+	Target string `json:"target,omitempty"`
 }
 
 const (
@@ -113,8 +117,9 @@ func (s Space) draw(random *rand.Rand) Case {
 	if s.Profile == scenarios.Nacos1 {
 		nacos1(&c, random)
 	}
+	density := oneOf(random, densities...)
 	for _, u := range usages {
-		if random.IntN(100) < u.percent && s.has(u.needs...) && (u.fits == nil || u.fits(&c)) {
+		if random.Float64() < u.chance(density) && s.has(u.needs...) && (u.fits == nil || u.fits(&c)) {
 			u.add(&c, random)
 		}
 		if s.Protocol == model.GRPC { // after each usage, because later ones depend on it, and it on earlier ones
@@ -264,37 +269,16 @@ func (c *Case) writes() bool {
 func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 || c.shares() }
 func (c *Case) shares() bool   { return c.Scenario.Load.Variety.Shares() }
 
+// connects reports whether some ephemeral instances depend on gRPC connections.
+func (c *Case) connects() bool {
+	return c.provides() && (c.load().Protocol == model.GRPC || c.variety().GRPCShare > 0)
+}
+
 // rate returns about how many operations the clients do in a second.
 func (c *Case) rate() float64 {
 	v := c.variety()
 	return c.load().OperationsPerSecond + float64(v.Providers)/cmp.Or(v.Pace, model.DefaultPace).Seconds() +
 		float64(2*v.Rivals)/cmp.Or(v.RivalPace, model.DefaultPace).Seconds()
-}
-
-// traffic names the part of the registry that the clients use most.
-func (c *Case) traffic() string {
-	switch {
-	case c.Hunt != nil:
-		return c.huntedTraffic()
-	case c.Scenario.Load.Servers > 0:
-		return "probes"
-	case c.shares() && c.Scenario.Load.Protocol == model.GRPC:
-		return "variety over gRPC"
-	case c.shares():
-		return "variety"
-	case !c.provides():
-		return "writes"
-	case c.Scenario.Load.Protocol == model.GRPC:
-		return "connections"
-	}
-	return "beats"
-}
-
-// waits returns what makes a case long without making it busy: silences, a quiet phase, work after the recovery,
-// and a fault that stays.
-func (c *Case) waits() [4]bool {
-	load := c.Scenario.Load
-	return [4]bool{len(load.Silences) > 0, load.Variety.QuietFor > 0, load.Stop > c.settled(), c.Standing != nil}
 }
 
 // cost estimates the work of a run, in requests. Unlike a measured time, it is the same on every computer.

@@ -1,8 +1,6 @@
 package explore
 
 import (
-	"math/rand/v2"
-
 	"muster/checker"
 	"muster/internal/engine/assertions"
 	"muster/internal/engine/search"
@@ -12,9 +10,14 @@ import (
 type Entry struct {
 	Case
 	Features []Feature `json:"features,omitempty"`
-	Moments  []Moment  `json:"moments,omitempty"`
+	// Moments holds the first moment at which a node logged each kind of line.
+	Moments []Moment `json:"moments,omitempty"`
 	// Delays is a sample of the moments at which a goroutine was delayed.
 	Delays []Moment `json:"delays,omitempty"`
+	// Sites holds a moment just before a call from each site. A search drops those for which it has enough runs.
+	Sites []Moment `json:"sites,omitempty"`
+	// Blocks holds the moments at which a node ran code under faults that the search had not reached before.
+	Blocks []Moment `json:"blocks,omitempty"`
 	// Coverage holds the probes that the run reached. A search drops those that it knew before.
 	Coverage Coverage `json:"coverage,omitzero"`
 	// Held are the properties that hold, and Undecided are the properties with nothing to check.
@@ -88,17 +91,16 @@ type corpus struct {
 	counted Progress
 	// unshared holds this search's novel entries until they are sent to other searches.
 	unshared []Entry
-	// gained and spent sum the new features and the cost of the runs, by kind of traffic.
-	gained, spent map[string]float64
+	targets  targets
 	// calmRuns counts the runs without faults, by usage.
 	calmRuns map[string]int
 }
 
 func newCorpus() *corpus {
 	c := &corpus{
-		Search: search.New(domain{}), gained: map[string]float64{}, spent: map[string]float64{},
-		calmRuns: map[string]int{},
-		counted:  Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}},
+		Search: search.New(domain{}), calmRuns: map[string]int{},
+		targets: targets{offered: map[string]int{}, tried: map[string]int{}},
+		counted: Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}},
 	}
 	c.Adding = c.count
 	return c
@@ -107,6 +109,7 @@ func newCorpus() *corpus {
 // count adds an entry to the statistics.
 func (c *corpus) count(e Entry, novel []Feature) {
 	c.cover(e)
+	c.targets.add(e)
 	p := &c.counted
 	if e.Aim != "" {
 		p.Aimed++
@@ -125,14 +128,22 @@ func (c *corpus) count(e Entry, novel []Feature) {
 			p.Held[property]++
 		}
 	}
-	if !e.preemptsAlone() && len(e.Scenario.Plan) > 0 { // it says nothing about what faults reach with this traffic
-		c.gained[e.traffic()] += float64(len(novel))
-		c.spent[e.traffic()] += e.cost()
-	}
 	if !e.Taken && c.Lacks(e) {
 		e.Features = novel
 		c.unshared = append(c.unshared, e)
 	}
+}
+
+// known is what a round need not report, because the corpus had it when the round was planned.
+type known struct {
+	coverage Coverage
+	// saturated holds the labels for which the corpus needs no further run.
+	saturated map[string]bool
+}
+
+// known returns a copy, since the corpus grows during a round.
+func (c *corpus) known() known {
+	return known{c.counted.Coverage.without(Coverage{}), c.targets.saturated()}
 }
 
 func (c *corpus) progress() Progress {
@@ -143,19 +154,4 @@ func (c *corpus) progress() Progress {
 		p.Findings = append(p.Findings, Finding{f.Entry, f.Run, f.Count})
 	}
 	return p
-}
-
-// yield returns the new features per unit of cost for a kind of traffic. It is high before the first such run.
-func (c *corpus) yield(traffic string) float64 {
-	return (c.gained[traffic] + 1) / (c.spent[traffic] + 1)
-}
-
-// parent draws an entry with the given traffic to vary, or returns an empty one if there is none.
-func (c *corpus) parent(traffic string, random *rand.Rand) Entry {
-	return c.Parent(random, func(e Entry) float64 {
-		if e.traffic() != traffic {
-			return 0
-		}
-		return e.cost()
-	})
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"muster/internal/engine/coverage"
+	"muster/internal/engine/search"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -28,6 +29,22 @@ func coverageOf(ended *scenarios.Execution) (c Coverage) {
 		}
 	}
 	return c
+}
+
+// newBlocks returns an event for each time at which a node reached probes of novel after the run's first fault. The
+// probes that are reached together are one path, which the line of the first names.
+func newBlocks(stage *simulated.Stage, novel Coverage) (events []search.Event) {
+	for _, hit := range stage.Hits() {
+		last := len(events) - 1
+		if !novel.Reached.Has(hit.Probe) || novel.Calm.Has(hit.Probe) ||
+			last >= 0 && events[last].At == hit.At && events[last].Machine == hit.Machine {
+			continue
+		}
+		line := stage.Probes().Lines[hit.Probe][0]
+		label := fmt.Sprintf("%s:%d", line.File, line.Number)
+		events = append(events, search.Event{At: hit.At, Machine: hit.Machine, Label: label})
+	}
+	return events
 }
 
 // without returns the part that is not known. Most runs reach nothing new, so that keeps the journal small.
@@ -88,8 +105,9 @@ func (s *Search) isCalm(number int) bool {
 // calm returns a case without faults, with many usages that few such cases have had.
 func (s *Search) calm(random *rand.Rand) (best Case) {
 	most := -1.0
-	for range candidates {
+	for range 4 * candidates {
 		c, score := s.options.Space.draw(random), 0.0
+		c.Background = nil
 		for _, usage := range c.uses() {
 			score += 1 / float64(1+10*s.corpus.calmRuns[usage])
 		}

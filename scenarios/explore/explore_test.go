@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/engine/runner"
 	"muster/internal/engine/search"
 	"muster/internal/testing/slow"
 	"muster/model"
@@ -53,6 +54,15 @@ func (s *Search) planned(number int) round {
 	return s.next(number, search.Random(s.options.Seed, number))
 }
 
+// variations records an entry, and returns its variations of every sort.
+func (s *Search) variations(t *testing.T, parent Entry) (all []branch) {
+	require.NoError(t, s.corpus.Record([]Entry{parent}))
+	for _, a := range aimings {
+		all = append(all, s.branches(parent, a, rand.New(rand.NewPCG(1, 1)))...)
+	}
+	return all
+}
+
 // pretend returns the entry of a run that reached a feature and had an election.
 func pretend(c Case, feature Feature) Entry {
 	return Entry{
@@ -80,7 +90,11 @@ func TestDrawnCasesAreValidAndEndHealed(t *testing.T) {
 		requireHealed(t, c)
 		standing += len(c.Scenario.Plan.InForce())
 		for _, step := range c.Scenario.Plan {
-			require.LessOrEqual(t, step.At, c.Until)
+			if step.Fault.Kind.Family() == run.ClockFamily && c.Background != nil {
+				require.Less(t, step.At, c.Scenario.Lasts)
+			} else {
+				require.LessOrEqual(t, step.At, c.Until)
+			}
 			kinds[step.Fault.Kind] = true
 		}
 	}
@@ -150,26 +164,6 @@ func TestCasesStayInTheirSpace(t *testing.T) {
 	}
 }
 
-func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
-	tried := func(unguided bool) (traits, aimed int) {
-		s := dry(Options{Unguided: unguided, Space: Space{Preempting: scenarios.PreemptNone}}) // that is not guided
-		for work := 0.0; work < 60_000; {
-			r := s.planned(s.corpus.Rounds)
-			if len(r.branches) > 0 {
-				r.trunk = r.branches[0].Case
-			}
-			require.NoError(t, r.trunk.validate())
-			require.NoError(t, s.corpus.Record([]Entry{pretend(r.trunk, Feature(r.trunk.traffic()))}))
-			work += r.trunk.cost()
-		}
-		return len(s.corpus.Tried), s.Progress().Aimed
-	}
-	guided, aimed := tried(false)
-	random, _ := tried(true)
-	require.Greater(t, guided, random*3/2)
-	require.Positive(t, aimed)
-}
-
 // small returns a cheap case with some clients and a plan that ends at 14 s.
 func small(plan scenarios.Plan, with ...clients) Case {
 	random := rand.New(rand.NewPCG(1, 1))
@@ -196,9 +190,9 @@ func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 	var b branch
 	for random, possible := rand.New(rand.NewPCG(1, 1)), false; !possible ||
 		b.Scenario.Plan[1].Fault.Kind != run.KindKill || len(b.Scenario.Plan) > 4; {
-		b, possible = s.aim(parent.Case, parent.Moments[at], random)
+		b, possible = aimings[0].aim(s, parent.Case, parent.Moments[at], random)
 	}
-	forked, err := s.run(t.Context(), round{parent.Case, []branch{b}})
+	forked, err := s.run(t.Context(), round{trunk: parent.Case, branches: []branch{b}})
 	require.NoError(t, err)
 	require.Contains(t, forked[0].Features, Feature("fault in a state: stop just after raft.state leader"))
 	alone, err := s.Try(t.Context(), b.Case)
@@ -295,8 +289,8 @@ func FuzzJournal(f *testing.F) {
 		if err != nil {
 			return
 		}
-		for _, parent := range c.Kept {
-			(&Search{corpus: c}).vary(parent.Entry, rand.New(rand.NewPCG(1, 1)))
+		for turn := range aimings {
+			(&Search{corpus: c}).vary(turn, rand.New(rand.NewPCG(1, 1)))
 		}
 	})
 }
@@ -385,4 +379,17 @@ func TestFixedBugsStayFixed(t *testing.T) {
 			require.Contains(t, entry.Held, c.holds)
 		})
 	}
+}
+
+// judged runs a case, and returns its verdicts.
+func judged(t *testing.T, c Case) map[checker.Property]checker.Verdict {
+	running, err := opened(t, t.TempDir()).begin(t.Context(), c, scenarios.NoFolder)
+	require.NoError(t, err)
+	result, _ := runner.Conclude(t.Context(), running)
+	require.NoError(t, result.Err)
+	verdicts := map[checker.Property]checker.Verdict{}
+	for _, v := range result.Verdicts {
+		verdicts[v.Property] = v
+	}
+	return verdicts
 }

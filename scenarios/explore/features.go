@@ -10,50 +10,67 @@ import (
 	"muster/internal/engine/signature"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/simulated"
 )
 
 // Feature is a unit of coverage that a run reached, in the form "sort: description". It names no node and no time.
 type Feature = search.Feature
 
 // Sorts lists the categories of features, which Feature.Sort returns.
-var Sorts = []string{search.LogLine, search.EventOrder, search.FaultInState, search.ClientAnswer, search.Assertion}
+var Sorts = []string{
+	search.LogLine, search.EventOrder, search.FaultInState, search.ClientAnswer, search.Assertion, search.CodeUnderFaults,
+}
 
 // elected is the label of the event that a node logs when it becomes the leader.
 const elected = run.EventRaftState + " leader"
 
-// Moment is a time at which a node logged something, or one of its goroutines was delayed.
+// Moment is a time at which a node logged something, ran new code or made a call, or had a goroutine delayed.
 type Moment struct {
 	At time.Duration `json:"at_ns"`
 	// Node is the node's number, from 1.
 	Node int `json:"node"`
-	// Label is the kind of log line, or the site of the delay.
+	// Label is the kind of log line, the line of the code, or the site of the call or the delay.
 	Label string `json:"label"`
 	// For is the length of the delay.
 	For time.Duration `json:"for_ns,omitempty"`
 }
 
-// observe returns a run's features, and for each label the first moment at which a fault could be injected.
-func observe(
-	ended *scenarios.Execution, in checker.Input, from, until time.Duration,
-) (features []Feature, moments []Moment, err error) {
+// observe sets the features of the entry's run, and the moments at which a fault could be aimed.
+func (e *Entry) observe(ended *scenarios.Execution, in checker.Input, known known) error {
 	var events []search.Event
 	nodes := in.Run.Nodes()
 	for _, node := range nodes {
 		lines, err := ended.Logs(node)
 		if err != nil {
-			return nil, nil, err
+			return err
 		}
 		for _, line := range lines {
 			label := signature.Label(line)
 			events = append(events, search.Event{At: line.T, Machine: node, Label: label, Notable: notable(label)})
 		}
 	}
-	for _, e := range search.FirstEvents(events, func(e search.Event) bool {
-		return e.At >= from && e.At+search.JustAfter < until && !leaving(in.Plan, e.Machine, e.At)
-	}) {
-		moments = append(moments, Moment{At: e.At, Node: slices.Index(nodes, e.Machine) + 1, Label: e.Label})
+	injectable := func(event search.Event) bool {
+		return event.At >= e.from() && event.At+search.JustAfter < e.Until && !leaving(in.Plan, event.Machine, event.At)
 	}
-	return search.Features(in, events), moments, nil
+	moments := func(events []search.Event) (all []Moment) {
+		for _, event := range search.FirstEvents(events, injectable) {
+			all = append(all, Moment{At: event.At, Node: slices.Index(nodes, event.Machine) + 1, Label: event.Label})
+		}
+		return all
+	}
+	stage := ended.Stage().(*simulated.Stage)
+	blocks := newBlocks(stage, e.Coverage)
+	e.Features = search.Features(in, events)
+	for _, block := range blocks {
+		e.Features = append(e.Features, Feature(search.CodeUnderFaults+": "+block.Label))
+	}
+	slices.Sort(e.Features)
+	e.Features, e.Moments, e.Blocks = slices.Compact(e.Features), moments(events), moments(blocks)
+	e.Delays = sampleDelays(in, e.from(), e.Until)
+	e.Sites = slices.DeleteFunc(sampleSites(stage, in, e.from(), e.Until), func(m Moment) bool {
+		return known.saturated[m.Label]
+	})
+	return nil
 }
 
 // leaving reports whether a node has been asked to shut down.

@@ -55,9 +55,8 @@ func (c *Case) allows(kind run.Kind) bool {
 	return c.Hunt == nil || slices.Contains(c.Hunt.Kinds, kind)
 }
 
-// huntedTraffic is Case.traffic for a hunt. It includes the size of the cluster, or the search would favour the
-// smallest, which is the cheapest.
-func (c *Case) huntedTraffic() string {
+// huntedUsage names the store and the size of the cluster of a hunt's case.
+func (c *Case) huntedUsage() string {
 	return fmt.Sprintf("%s on %d nodes", c.Scenario.Load.Store, c.Scenario.Cluster.Nodes)
 }
 

@@ -47,7 +47,7 @@ func TestHuntedCasesStayWithinTheirHunt(t *testing.T) {
 		parent := pretend(s.improve(first, random), "a")
 		parent.Moments[0].Node = 1
 		cases := []Case{parent.Case}
-		for _, b := range s.vary(parent, random).branches {
+		for _, b := range s.variations(t, parent) {
 			cases = append(cases, b.Case)
 		}
 		require.Len(t, cases, 2, "one variation for the one moment")

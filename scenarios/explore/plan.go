@@ -39,17 +39,19 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	if c.Hunt != nil {
 		intensity, suits, ports = scenarios.Extreme, c.allows, nil
 	}
-	preemption, others := c.Scenario.Plan.SplitPreemption()
+	preemption, _ := c.Scenario.Plan.SplitPreemption()
 	return &planner{c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: c.withCuts(scenarios.Swarm(random, suits)), Roles: roles,
-		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: others,
+		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
+		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: !s.thirdParty(),
 	}, preemption}
 }
 
 // finish completes the plan starting at from, and returns the case. It has a spare node only if the plan starts one.
 func (p *planner) finish(from time.Duration) Case {
 	c := p.of
-	c.Scenario.Plan, c.Scenario.Cluster.Spares = c.withStanding(c.withResets(p.Finish(from))).With(p.preemption), 0
+	plan := c.withStanding(c.withBackground(c.withResets(p.Finish(from))))
+	c.Scenario.Plan, c.Scenario.Cluster.Spares = plan.With(p.preemption), 0
 	if slices.ContainsFunc(c.Scenario.Plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind == run.KindAddNode || s.Fault.Kind == run.KindReplaceNode
 	}) {

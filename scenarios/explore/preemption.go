@@ -43,18 +43,12 @@ func preemptAlone(c Case, random *rand.Rand) Case {
 			s.Load.Variety.CanaryAt += more
 		}
 	}
-	s.Cluster.Spares, s.Plan = 0, scenarios.Plan{
+	s.Cluster.Spares, c.Background, s.Plan = 0, nil, scenarios.Plan{
 		scenarios.At(c.from(), scenarios.Preempt(scenarios.Others)),
 		scenarios.At(c.Until, scenarios.PreemptOff(scenarios.Victims)),
 	}
 	c.contend(random)
 	return c
-}
-
-// preemptsAlone reports whether preemption is the case's only fault.
-func (c *Case) preemptsAlone() bool {
-	preemption, others := c.Scenario.Plan.SplitPreemption()
-	return len(preemption) > 0 && len(others) == 0
 }
 
 // contend makes the clients busy, and lets them act in lockstep. A delay shows a race only if a rival request arrives

@@ -61,7 +61,7 @@ func TestVariationsKeepTheirPreemption(t *testing.T) {
 			read, err := newCorpus().Decode(line)
 			require.NoError(t, err)
 			want, _ := parent.Scenario.Plan.SplitPreemption()
-			for _, b := range s.vary(read[0], rand.New(rand.NewPCG(1, 1))).branches {
+			for _, b := range s.variations(t, read[0]) {
 				require.NoError(t, b.validate())
 				requireHealed(t, b.Case)
 				got, _ := b.Scenario.Plan.SplitPreemption()
@@ -93,7 +93,7 @@ func TestANodeIsStoppedWhileAGoroutineSleeps(t *testing.T) {
 	for random, possible := rand.New(rand.NewPCG(1, 1)), false; !possible; {
 		b, possible = s.aimAtDelay(parent.Case, m, random)
 	}
-	forked, err := s.run(t.Context(), round{parent.Case, []branch{b}})
+	forked, err := s.run(t.Context(), round{trunk: parent.Case, branches: []branch{b}})
 	require.NoError(t, err)
 	alone, err := s.Try(t.Context(), b.Case)
 	require.NoError(t, err)

@@ -33,7 +33,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 		return nil, err
 	}
 	if len(r.branches) == 0 {
-		entry, err := conclude(ctx, trunk, r.trunk)
+		entry, err := conclude(ctx, trunk, r.trunk, r.known)
 		return []Entry{entry}, err
 	}
 	defer trunk.Stage().Close()
@@ -44,7 +44,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		entry, err := conclude(ctx, running, b.Case)
+		entry, err := conclude(ctx, running, b.Case, r.known)
 		if err != nil {
 			return nil, err
 		}
@@ -56,7 +56,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 }
 
 func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
-	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
+	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None, CallSites: true})
 	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
 }
 
@@ -74,13 +74,13 @@ func (s *Search) fork(
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
-func conclude(ctx context.Context, running *scenarios.Execution, c Case) (Entry, error) {
+func conclude(ctx context.Context, running *scenarios.Execution, c Case, known known) (Entry, error) {
 	entry := Entry{Case: c}
 	result, in := runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return entry, err
 	}
-	entry.Coverage = coverageOf(running)
+	entry.Coverage = coverageOf(running).without(known.coverage)
 	entry.Assertions.Add(in.Assertions...)
 	failure := func(v checker.Verdict) *Failure {
 		return &Failure{
@@ -105,11 +105,9 @@ func conclude(ctx context.Context, running *scenarios.Execution, c Case) (Entry,
 	default:
 		return entry, errors.New(result.Run.Interrupted)
 	}
-	var err error
-	if entry.Features, entry.Moments, err = observe(running, in, c.from(), c.Until); err != nil {
+	if err := entry.observe(running, in, known); err != nil {
 		return entry, err
 	}
-	entry.Delays = sampleDelays(in, c.from(), c.Until)
 	for _, v := range result.Verdicts {
 		for _, excuse := range v.Excused {
 			if entry.Excused == nil {

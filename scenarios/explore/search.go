@@ -139,14 +139,8 @@ const planAhead = 3
 // first. Rounds still in progress are dropped, and the next call runs them again.
 func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 	running := func(r round) search.Round[Entry] {
-		known := s.corpus.counted.Coverage.without(Coverage{}) // a copy, since the corpus grows during the round
-		return func(ctx context.Context) ([]Entry, error) {
-			entries, err := s.run(ctx, r)
-			for i := range entries {
-				entries[i].Coverage = entries[i].Coverage.without(known)
-			}
-			return entries, err
-		}
+		r.known = s.corpus.known()
+		return func(ctx context.Context) ([]Entry, error) { return s.run(ctx, r) }
 	}
 	return s.corpus.Run(ctx, search.Plan[Case, Entry]{
 		Seed: s.options.Seed, Jobs: s.options.Jobs, Ahead: planAhead,

@@ -20,6 +20,9 @@ func sampleSites(stage *simulated.Stage, in checker.Input, from, until time.Dura
 	for i, node := range in.Run.Nodes() {
 		for _, site := range stage.CallSites(node) {
 			label := site.String()
+			if !isSite(label) { // the name of a function may have characters that a fault cannot
+				continue
+			}
 			for _, called := range site.Times {
 				at, possible := justBefore(in.Plan, node, called)
 				if possible && at >= from && at+search.JustAfter < until && !leaving(in.Plan, node, at) {
@@ -29,6 +32,12 @@ func sampleSites(stage *simulated.Stage, in checker.Input, from, until time.Dura
 		}
 	}
 	return oneForEachLabel(all, rand.New(rand.NewPCG(in.Run.Seed, uint64(len(all)))))
+}
+
+// isSite reports whether a fault can name a call site.
+func isSite(label string) bool {
+	call, _, _ := scenarios.Parameters{Call: label}.CallSite()
+	return call != ""
 }
 
 // justBefore returns the last time at which a step precedes a node's call, or false if there is none. A program that a

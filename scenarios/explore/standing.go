@@ -38,5 +38,5 @@ func (c *Case) withStanding(plan scenarios.Plan) scenarios.Plan {
 	if c.Standing == nil || slices.ContainsFunc(plan, endangers) {
 		return plan
 	}
-	return append(plan, scenarios.At(c.Until, *c.Standing))
+	return plan.With(scenarios.Plan{scenarios.At(c.Until, *c.Standing)})
 }

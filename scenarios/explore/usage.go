@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"muster/model/run"
 	"slices"
 	"strconv"
 	"time"
@@ -17,6 +18,8 @@ type usage struct {
 	name string
 	// percent is its chance in the cases that it fits.
 	percent int
+	// mixes is set if it costs little and hides nothing, so that dense cases have it more often.
+	mixes bool
 	// needs names what the nodes must offer; see Space.has.
 	needs []string
 	// fits, if not nil, reports whether the usage makes sense together with the earlier ones.
@@ -26,12 +29,26 @@ type usage struct {
 	in func(*Case) bool
 }
 
+// densities are the factors by which a case multiplies the odds of the usages that mix. A bug often needs several
+// usages, whose chances multiply while their costs only add up. But sparse cases try the most faults for their cost.
+var densities = []float64{1, 1, 3, 9}
+
+// chance returns the probability of the usage in a case that it fits.
+func (u usage) chance(density float64) float64 {
+	with, without := float64(u.percent), float64(100-u.percent)
+	if u.mixes {
+		with *= density
+	}
+	return with / (with + without)
+}
+
 // clients changes a case, and expects the properties that the change tests.
 type clients func(*Case, *rand.Rand)
 
-// usages are drawn in this order: the frame, the clients, their behaviour, events, and the settings of the nodes.
+// usages are drawn in this order: the frame, the clients, their behaviour, events, the settings of the nodes, and the
+// background.
 var usages = []usage{
-	{name: "long faults", percent: 40, add: longFaults, in: (*Case).slow},
+	{name: "long faults", percent: 33, add: longFaults, in: (*Case).slow},
 	{name: "more nodes", percent: 15, add: moreNodes, in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
 	{name: "nacos1", percent: 18, needs: []string{profileFlag, anyProfile}, add: nacos1, in: (*Case).nacos1},
 	{name: "standing fault", percent: 100 / standingEvery, add: (*Case).drawStanding,
@@ -39,41 +56,48 @@ var usages = []usage{
 	{name: "lost answers", percent: 30, add: func(c *Case, _ *rand.Rand) { c.Resets = true },
 		in: func(c *Case) bool { return c.Resets }},
 
-	{name: "writers", percent: 33, add: writers, in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
-	{name: "providers", percent: 45, add: providers, in: (*Case).heartbeats},
-	{name: "shared services", percent: 24, needs: []string{serviceRoutes}, add: sharedServices, in: (*Case).shares},
-	{name: "consumers", percent: 70, fits: (*Case).shares, add: consumers,
+	{name: "writers", percent: 33, mixes: true, add: writers,
+		in: func(c *Case) bool { return c.load().PersistentClients > 0 }},
+	{name: "providers", percent: 45, mixes: true, add: providers, in: (*Case).heartbeats},
+	{name: "shared services", percent: 24, mixes: true, needs: []string{serviceRoutes}, add: sharedServices,
+		in: (*Case).shares},
+	{name: "consumers", percent: 70, mixes: true, fits: (*Case).shares, add: consumers,
 		in: func(c *Case) bool { return c.variety().Consumers > 0 }},
-	{name: "operators", percent: 70, fits: (*Case).shares, add: operators,
+	{name: "operators", percent: 70, mixes: true, fits: (*Case).shares, add: operators,
 		in: func(c *Case) bool { return c.variety().Operators > 0 }},
-	{name: "servers", percent: 16, needs: []string{nacosAPI}, add: servers, in: (*Case).probes},
-	{name: "rivals", percent: 35, needs: []string{nacosAPI}, add: rivals,
+	{name: "servers", percent: 16, mixes: true, needs: []string{nacosAPI}, add: servers, in: (*Case).probes},
+	{name: "rivals", percent: 35, mixes: true, needs: []string{nacosAPI}, add: rivals,
 		in: func(c *Case) bool { return c.variety().Rivals > 0 }},
-	{name: "batches", percent: 35, needs: []string{someGRPC, batchRequests}, add: batchers, in: (*Case).batches,
+	{name: "batches", percent: 35, mixes: true, needs: []string{someGRPC, batchRequests}, add: batchers,
+		in:   (*Case).batches,
 		fits: func(c *Case) bool { return c.nacos2() && c.heartbeats() }},
-	option("ballast", 25, (*Case).batches, func(v *model.Variety) *bool { return &v.Ballast }, largeBatches),
-	{name: "watchers", percent: 60, needs: []string{serviceRoutes}, add: watchers,
+	option("ballast", 12, (*Case).batches, func(v *model.Variety) *bool { return &v.Ballast }, largeBatches),
+	{name: "watchers", percent: 60, mixes: true, needs: []string{serviceRoutes}, add: watchers,
 		in: func(c *Case) bool { return c.variety().Watchers }},
-	{name: "sparse writes", percent: 40, needs: []string{nacosAPI}, add: sparseWriter,
+	{name: "sparse writes", percent: 40, mixes: true, needs: []string{nacosAPI}, add: sparseWriter,
 		in: func(c *Case) bool { return c.variety().Sparse }},
 	{name: "maintenance", percent: 25, needs: []string{raftRoute}, add: maintenance,
 		in: func(c *Case) bool { return c.variety().Maintenance > 0 }},
-	{name: "administration", percent: 20, needs: []string{serviceRoutes, switchRoutes}, add: administration,
-		in: func(c *Case) bool { return c.variety().Administration }},
+	{name: "administration", percent: 20, mixes: true, needs: []string{serviceRoutes, switchRoutes},
+		add: administration,
+		in:  func(c *Case) bool { return c.variety().Administration }},
 
 	{name: "gRPC", percent: 35, needs: []string{anyProtocol}, fits: (*Case).nacos2, add: overGRPC,
 		in: func(c *Case) bool { return c.load().Protocol == model.GRPC }},
-	{name: "mixed protocols", percent: 45, needs: []string{anyProtocol, grpcRequests}, add: mixedProtocols,
+	{name: "mixed protocols", percent: 45, mixes: true, needs: []string{anyProtocol, grpcRequests}, add: mixedProtocols,
 		fits: func(c *Case) bool { return c.nacos2() && c.load().Protocol != model.GRPC },
 		in:   func(c *Case) bool { return c.variety().GRPCShare > 0 }},
 	api(2, 25, version2),
 	api(3, 45, version2, version3),
 	option("scopes", 70, nil, func(v *model.Variety) *bool { return &v.Scopes }),
-	option("retries", 50, nil, func(v *model.Variety) *bool { return &v.Retries }, nacosAPI),
-	option("leases", 35, func(c *Case) bool { return c.heartbeats() && c.load().Protocol != model.GRPC },
-		func(v *model.Variety) *bool { return &v.Leases }, ownTimeouts),
-	option("patches", 50, func(c *Case) bool { return c.shares() && c.nacos2() },
-		func(v *model.Variety) *bool { return &v.Patches }, patchRoutes),
+	mixing(option("retries", 50, nil, func(v *model.Variety) *bool { return &v.Retries }, nacosAPI)),
+	option("roaming", 35, nil, func(v *model.Variety) *bool { return &v.Roaming }, nacosAPI),
+	mixing(option("subscribing", 50, (*Case).connects,
+		func(v *model.Variety) *bool { return &v.Subscribing }, nacosAPI)),
+	mixing(option("leases", 35, func(c *Case) bool { return c.heartbeats() && c.load().Protocol != model.GRPC },
+		func(v *model.Variety) *bool { return &v.Leases }, ownTimeouts)),
+	mixing(option("patches", 50, func(c *Case) bool { return c.shares() && c.nacos2() },
+		func(v *model.Variety) *bool { return &v.Patches }, patchRoutes)),
 	probe(model.ProbeHTTP, 50, (*Case).probes, httpChecks),
 	probe(model.ProbeNone, 25, func(c *Case) bool { return c.probes() && c.nacos2() }, manualHealth),
 	{name: "logins", percent: 12, needs: []string{loginRoute}, fits: (*Case).heals, add: logins,
@@ -84,19 +108,20 @@ var usages = []usage{
 		in: func(c *Case) bool { return c.load().Stop <= c.Until }},
 	{name: "late work", percent: 35, fits: func(c *Case) bool { return c.load().Stop > c.Until }, add: lateWork,
 		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
-	{name: "long quiet", percent: 12, fits: (*Case).shares, add: longQuiet,
+	{name: "long quiet", percent: 8, fits: (*Case).shares, add: longQuiet,
 		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
 	{name: "low rate", percent: 20, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
-	{name: "canary", percent: 65, fits: (*Case).writes, add: canary,
+	{name: "canary", percent: 65, mixes: true, fits: (*Case).writes, add: canary,
 		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},
 
-	{name: "departures", percent: 75, fits: (*Case).heartbeats, add: departures,
+	{name: "departures", percent: 75, mixes: true, fits: (*Case).heartbeats, add: departures,
 		in: func(c *Case) bool { return c.load().Leaving > 0 }},
-	{name: "silences", percent: 40, fits: (*Case).heartbeats, add: silentClients, in: (*Case).fallsSilent},
-	{name: "late silence", percent: 65, fits: (*Case).fallsSilent, add: lateSilence, in: func(c *Case) bool {
-		return slices.ContainsFunc(c.load().Silences, func(s model.Silence) bool { return s.From > c.Until })
-	}},
-	{name: "late outage", percent: 60, fits: (*Case).probes, add: lateOutage, in: func(c *Case) bool {
+	{name: "silences", percent: 40, mixes: true, fits: (*Case).heartbeats, add: silentClients, in: (*Case).fallsSilent},
+	{name: "late silence", percent: 65, mixes: true, fits: (*Case).fallsSilent, add: lateSilence,
+		in: func(c *Case) bool {
+			return slices.ContainsFunc(c.load().Silences, func(s model.Silence) bool { return s.From > c.Until })
+		}},
+	{name: "late outage", percent: 60, mixes: true, fits: (*Case).probes, add: lateOutage, in: func(c *Case) bool {
 		return slices.ContainsFunc(c.load().Outages, func(o model.Outage) bool { return o.From > c.Until })
 	}},
 
@@ -106,6 +131,11 @@ var usages = []usage{
 	{name: "leak check", percent: 22, fits: (*Case).heals,
 		add: func(c *Case, _ *rand.Rand) { c.expect(checker.Released) },
 		in:  func(c *Case) bool { return c.Scenario.Expect[checker.Released] == checker.Holds }},
+
+	{name: "latency", percent: 50, needs: []string{nacosAPI}, add: latency, in: hasBackground(run.KindSlowLink)},
+	{name: "sync time", percent: 40, needs: []string{nacosAPI}, add: syncTime, in: hasBackground(run.KindSlowDisk)},
+	{name: "clock jumps", percent: 50, needs: []string{nacosAPI}, add: clockJumps, in: hasBackground(run.KindClockJump),
+		fits: func(c *Case) bool { return !c.logsIn() }},
 }
 
 // option returns the usage that sets a boolean field of the variety.
@@ -115,6 +145,11 @@ func option(name string, percent int, fits func(*Case) bool, field func(*model.V
 		add: func(c *Case, _ *rand.Rand) { *field(c.variety()) = true },
 		in:  func(c *Case) bool { return *field(c.variety()) },
 	}
+}
+
+func mixing(u usage) usage {
+	u.mixes = true
+	return u
 }
 
 // api returns the usage of the HTTP API up to a version.
@@ -138,7 +173,7 @@ func probe(kind model.Probe, percent int, fits func(*Case) bool, needs ...string
 // uses returns the names of the case's usages, in a fixed order. A hunt's case has one, for its store and cluster.
 func (c *Case) uses() (names []string) {
 	if c.Hunt != nil {
-		return []string{c.huntedTraffic()}
+		return []string{c.huntedUsage()}
 	}
 	for _, u := range usages {
 		if u.in(c) {

@@ -11,11 +11,9 @@ import (
 	"muster/scenarios"
 )
 
-// worth scores a case before it runs, relative to its cost. Rarely tried traits score higher, and so do failovers while
-// clients are active.
+// worth scores the faults of a case before it runs. Rarely tried traits score higher, and so do failovers.
 func (c *corpus) worth(of Case) float64 {
-	watched := math.Sqrt(of.rate())
-	return math.Cbrt(c.rarity(traitsOf(of))) * (0.5 + float64(failovers(of))) * watched / of.cost()
+	return math.Cbrt(c.rarity(traitsOf(of))) * (0.5 + float64(failovers(of)))
 }
 
 // rarity scores traits; rarely tried ones score higher.
@@ -31,7 +29,7 @@ func (c *corpus) rarity(traits []string) (sum float64) {
 // A fault counts only if the cluster has recovered from the previous one. It counts twice if its target keeps running
 // without noticing.
 func failovers(c Case) (count int) {
-	plan, noticed, recovered := c.Scenario.Plan, 0, time.Duration(0)
+	plan, noticed, recovered := c.foreground(), 0, time.Duration(0)
 	if c.provides() {
 		noticed = 1
 	}
@@ -67,37 +65,33 @@ func targetsLeader(fault scenarios.Fault) bool {
 	return slices.Contains(slices.Concat(fault.On, slices.Concat(fault.Sides...)), scenarios.Leader)
 }
 
-// traitsOf returns what a case is going to try, as far as that is known before it runs.
-func traitsOf(c Case) []string {
-	load, plan := c.Scenario.Load, c.Scenario.Plan
-	traits := []string{c.Aim}
-	add := func(words ...any) { traits = append(traits, c.traffic()+fmt.Sprintln(words...)) }
+// traitsOf returns what a case is going to try, as far as that is known before it runs: its faults, their overlaps, and
+// the pairs of a usage and a recovery. A recovery is a class of faults with a timeout that the fault outlasts.
+func traitsOf(c Case) (traits []string) {
+	plan, recoveries := c.foreground(), map[string]bool{}
+	add := func(words ...any) { traits = append(traits, fmt.Sprintln(words...)) }
 	for i, step := range plan {
 		fault, class := step.Fault, scenarios.ClassOf(step.Fault.Kind)
 		if class == "" {
 			continue
 		}
-		leader := targetsLeader(fault)
-		length := lengthOf(plan[i:])
+		leader, length := targetsLeader(fault), lengthOf(plan[i:])
 		if length == 0 && fault.Kind.Lasts() && fault.Kind.UndoneBy()[0] != run.KindRestart {
 			add(class, "briefly") // nodes hardly notice it, whatever it is combined with
 			continue
 		}
 		for outlasted := range length + 1 { // a long fault leaves less time for others, so it counts several times
 			add(fault.Kind, leader, outlasted)
+			recoveries[fmt.Sprintln(class, outlasted)] = true
 		}
 		add(class, leader, len(fault.On) > 1, length)
-		add(class, "with snapshots", slices.Contains(c.Scenario.Cluster.Arguments, snapshotFlag))
-		add(class, "of nodes", c.Scenario.Cluster.Nodes)
-		if c.provides() {
-			add(class, "at a pace of", load.Variety.Pace, load.Variety.Scopes)
-			add(class, "among", len(load.Silences), load.Servers, load.ServersAlsoIn)
-			add(class, c.Scenario.Profiles[0], step.At > load.Stop)
-		} else {
-			add(class, "at a rate of", load.OperationsPerSecond, load.Timeout)
-		}
 		for _, other := range plan[:i].InForce() {
 			add(class, leader, "during", scenarios.ClassOf(other.Fault.Kind))
+		}
+	}
+	for _, usage := range c.uses() {
+		for recovery := range recoveries {
+			traits = append(traits, recovery+usage)
 		}
 	}
 	slices.Sort(traits)

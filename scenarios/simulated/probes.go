@@ -22,6 +22,9 @@ func (p *Programs) Probed(ctx context.Context, packages ...string) (*Programs, e
 // Node returns the program that the nodes run.
 func (p *Programs) Node() sim.Program { return p.registry }
 
+// Probes returns the probes of the nodes' program, or nil if it has none.
+func (s *Stage) Probes() *sim.Probes { return s.programs.registry.Probes() }
+
 // Hits returns the probes of the nodes' program that the run has reached. It also works after Finish.
 func (s *Stage) Hits() []sim.Hit {
 	if s.world == nil {

@@ -25,6 +25,8 @@ const (
 	FaultInState = "fault in a state"
 	ClientAnswer = "answer to a client"
 	Assertion    = "assertion"
+	// CodeUnderFaults is a line that the search first reached after a fault.
+	CodeUnderFaults = "code under faults"
 )
 
 // Sort returns the feature's category, such as "log line".

@@ -1,0 +1,135 @@
+package explore
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"muster/internal/engine/search"
+	"muster/scenarios"
+)
+
+// aiming is a sort of moments, with the function that aims a fault at one. That returns false if the fault which it has
+// drawn cannot be injected there.
+type aiming struct {
+	moments func(*Entry) *[]Moment
+	aim     func(*Search, Case, Moment, *rand.Rand) (branch, bool)
+}
+
+// aimings take turns.
+var aimings = []aiming{
+	{func(e *Entry) *[]Moment { return &e.Moments }, aimAfter("logged %q")},
+	{func(e *Entry) *[]Moment { return &e.Delays }, (*Search).aimAtDelay},
+	{func(e *Entry) *[]Moment { return &e.Blocks }, aimAfter("first ran %s")},
+	{func(e *Entry) *[]Moment { return &e.Sites }, (*Search).aimAtSite},
+}
+
+// targets holds the passed runs from which a search can fork, with the moments that it may aim at.
+type targets struct {
+	parents []Entry
+	// offered counts the parents with each label, and tried the runs that were aimed at it.
+	offered, tried map[string]int
+}
+
+// firstParents is how many runs are kept for the sake of one label. Each try makes room for another.
+const firstParents = 4
+
+func (t *targets) isSaturated(label string) bool {
+	return t.offered[label] >= firstParents+t.tried[label]
+}
+
+// saturated returns the labels that need no further parent.
+func (t *targets) saturated() map[string]bool {
+	labels := map[string]bool{}
+	for label := range t.offered {
+		labels[label] = t.isSaturated(label)
+	}
+	return labels
+}
+
+// add counts an entry's try, and keeps the entry if a label needs it.
+func (t *targets) add(e Entry) {
+	if e.Target != "" {
+		t.tried[e.Target]++
+	}
+	if e.Failure != nil {
+		return
+	}
+	parent, needed := Entry{Case: e.Case}, false
+	for _, a := range aimings {
+		for _, m := range *a.moments(&e) {
+			if !t.isSaturated(m.Label) {
+				*a.moments(&parent), needed = append(*a.moments(&parent), m), true
+				t.offered[m.Label]++
+			}
+		}
+	}
+	if needed {
+		t.parents = append(t.parents, parent)
+	}
+}
+
+// weight is a moment's share of the weight of its label. All labels begin with the same weight, however common they
+// are, and it falls with each try.
+func (t *targets) weight(m Moment) float64 {
+	tries := 1 + t.tried[m.Label]
+	return 1 / float64(tries*tries*t.offered[m.Label])
+}
+
+const (
+	// branchesOfRound is the number of branches that share a trunk.
+	branchesOfRound = 3
+	// attempts is how many faults are drawn for a moment before it is given up.
+	attempts = 16
+)
+
+// vary returns variations of a run of the corpus. Each aims a fault at a moment, and continues with new faults. The
+// moments are of the first sort, from that turn on, of which the corpus has any.
+func (s *Search) vary(turn int, random *rand.Rand) (r round) {
+	t := &s.corpus.targets
+	for i := 0; i < len(aimings) && len(r.branches) == 0; i++ {
+		a := aimings[(turn+i)%len(aimings)]
+		parent := search.Weighted(random, t.parents, func(e Entry) (sum float64) {
+			for _, m := range *a.moments(&e) {
+				sum += t.weight(m)
+			}
+			return sum / e.cost()
+		})
+		r = round{trunk: parent.Case, branches: s.branches(parent, a, random)}
+	}
+	return r
+}
+
+// branches aims at different moments of a parent, and returns the variations in the order in which they leave it.
+func (s *Search) branches(parent Entry, a aiming, random *rand.Rand) (all []branch) {
+	for left := slices.Clone(*a.moments(&parent)); len(left) > 0 && len(all) < branchesOfRound; {
+		m := search.Weighted(random, left, s.corpus.targets.weight)
+		left = slices.DeleteFunc(left, func(other Moment) bool { return other.Label == m.Label })
+		for range attempts {
+			if b, possible := a.aim(s, parent.Case, m, random); possible {
+				b.Target = m.Label
+				all = append(all, b)
+				break
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b branch) int { return cmp.Compare(a.at, b.at) })
+	return all
+}
+
+// aimAfter returns the function that injects a fault at a node just after it has done something. The format describes
+// that, given the moment's label.
+func aimAfter(format string) func(*Search, Case, Moment, *rand.Rand) (branch, bool) {
+	return func(s *Search, parent Case, m Moment, random *rand.Rand) (branch, bool) {
+		p := s.planner(parent.before(m.At), random)
+		at := m.At.Truncate(time.Millisecond) + oneOf[time.Duration](random, 1, 3, 30)*time.Millisecond
+		kind := p.Kinds[0]
+		if !p.Inject(at, kind, scenarios.Node(m.Node)) {
+			return branch{}, false
+		}
+		p.of.Aim = fmt.Sprintf("a %s just after a node "+format, scenarios.ClassOf(kind), m.Label)
+		return p.branch(parent, m.At, at)
+	}
+}
