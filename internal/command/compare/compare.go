@@ -89,11 +89,7 @@ func (c Comparison) Run(ctx context.Context) error {
 		return err
 	}
 	if unread != nil {
-		unread = fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
-		if comparison.Regressed() {
-			return exit.With(exit.Unexpected, unread)
-		}
-		return unread
+		return fmt.Errorf("compared without the runs that cannot be read:\n%w", unread)
 	}
 	fmt.Fprint(c.Stdout, sideBySide)
 	if comparison.Regressed() {

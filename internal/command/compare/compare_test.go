@@ -91,19 +91,6 @@ func TestThreeOutcomes(t *testing.T) {
 	}
 }
 
-func TestARegressionOutranksAnUnreadableRun(t *testing.T) {
-	for ms, code := range map[float64]int{2100: exit.Failed, 9800: exit.Unexpected} {
-		c := Comparison{
-			Baseline: elections(t, 12, 2100, ""), Current: elections(t, 12, ms, ""),
-			Stdout: io.Discard, Stderr: io.Discard,
-		}
-		require.NoError(t, run.Folder(filepath.Join(c.Current, "1")).WriteFile(run.RunFile, []byte("{")))
-		err := c.Run(t.Context())
-		require.ErrorContains(t, err, "cannot be read")
-		require.Equal(t, code, exit.Code(err))
-	}
-}
-
 func TestTheWorstRunsOfAComparisonAreNotPartOfASet(t *testing.T) {
 	out := passingRuns(t, map[string][]checker.Property{
 		"calm": nil, "more/split": nil, "explore-against/a": nil, "ci/simulate-against-grpc/b": nil,
