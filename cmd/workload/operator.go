@@ -40,7 +40,9 @@ func (o *operator) work(ctx context.Context) {
 	for i, service := range o.shared.services {
 		// The transient persistent service gets no settings, so that services expire with and without them.
 		if i%o.shared.load.Variety.Operators == o.number-1 && (service.ephemeral || !service.transient) {
-			o.managed = append(o.managed, &managed{Service: service.Service, created: true, ephemeral: service.ephemeral})
+			o.managed = append(o.managed, &managed{
+				Service: service.Service, created: true, ephemeral: service.ephemeral,
+			})
 		}
 	}
 	o.createShared(ctx)

@@ -16,7 +16,8 @@ func TestTheBackgroundOutlastsTheStepsThatUndoOtherFaults(t *testing.T) {
 	c := small(scenarios.Plan{
 		scenarios.At(6*time.Second, scenarios.Isolate(scenarios.Leader)), scenarios.At(9*time.Second, scenarios.Heal()),
 	}, writers, latency, syncTime)
-	c.Background = append(c.Background, scenarios.At(20*time.Second, scenarios.ClockJump(scenarios.Node(1), time.Minute)))
+	jump := scenarios.ClockJump(scenarios.Node(1), time.Minute)
+	c.Background = append(c.Background, scenarios.At(20*time.Second, jump))
 	own := c.Scenario.Plan
 	c.Scenario.Plan = c.withBackground(own)
 	var steps []string

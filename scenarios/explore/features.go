@@ -18,7 +18,8 @@ type Feature = search.Feature
 
 // Sorts lists the categories of features, which Feature.Sort returns.
 var Sorts = []string{
-	search.LogLine, search.EventOrder, search.FaultInState, search.ClientAnswer, search.Assertion, search.CodeUnderFaults,
+	search.LogLine, search.EventOrder, search.FaultInState, search.ClientAnswer, search.Assertion,
+	search.CodeUnderFaults,
 }
 
 // elected is the label of the event that a node logs when it becomes the leader.

@@ -2,13 +2,13 @@ package explore
 
 import (
 	"math/rand/v2"
-	"muster/model/run"
 	"slices"
 	"strconv"
 	"time"
 
 	"muster/checker"
 	"muster/model"
+	"muster/model/run"
 	"muster/scenarios"
 )
 

@@ -207,7 +207,7 @@ var notes = map[string]note{
 	"load.variety.newest_api":     {says: "Each client draws its version of the HTTP API, from 1 to this, at most 3."},
 	"load.variety.grpc_share":     {says: "The share of clients that use gRPC although `protocol` is `http`, 0 to 1."},
 	"load.variety.retries":        {says: "Each client draws when and where it repeats a failed request."},
-	"load.variety.roaming":        {says: "Every second HTTP client chooses a random node after each write or heartbeat."},
+	"load.variety.roaming":        {says: "Half of the HTTP clients pick a random node after each write or heartbeat."},
 	"load.variety.subscribing":    {says: "Clients that register over gRPC also subscribe on that connection."},
 	"load.variety.leases":         {says: "Each ephemeral client that sends heartbeats draws its own timeouts."},
 	"load.variety.patches":        {says: "Providers also use partial updates and batches of metadata."},
