@@ -192,3 +192,42 @@ func TestAStopOfANamedNodeAllowsForAnEarlierOne(t *testing.T) {
 		require.Equal(t, optional, p.Plan[len(p.Plan)-1].Fault.Optional)
 	}
 }
+
+func TestBurstsMixQuickStepsWithLongPauses(t *testing.T) {
+	count := func(bursts bool) (quick, long int) {
+		for seed := range uint64(200) {
+			p := Planner{
+				Random: rand.New(rand.NewPCG(seed, 0)), Intensity: Strong, Kinds: []run.Kind{run.KindPause}, Nodes: 3,
+				Until: time.Minute, SlowTimers: true, Bursts: bursts,
+			}
+			plan := p.Finish(0)
+			for i := 1; i < len(plan) && plan[i].At < p.Until; i++ {
+				if pause := plan[i].At - plan[i-1].At; pause > 15*time.Second {
+					long++
+				} else if pause > 0 && pause < time.Second {
+					quick++
+				}
+			}
+		}
+		return quick, long
+	}
+	quick, _ := count(false)
+	require.Zero(t, quick)
+	quick, long := count(true)
+	require.Greater(t, quick, 200)
+	require.Greater(t, long, 50)
+}
+
+func TestClientsAreCutOffOnlyOnRequest(t *testing.T) {
+	for cuts, want := range map[bool]float64{false: 0, true: 0.25} {
+		var all, ofClients float64
+		for seed := range uint64(1000) {
+			p := Planner{Random: rand.New(rand.NewPCG(seed, 0)), Nodes: 3, Until: time.Minute, CutsClients: cuts}
+			require.True(t, p.Inject(time.Second, run.KindCut, Leader))
+			if all++; slices.Contains(slices.Concat(p.Plan[0].Fault.Sides...), Clients) {
+				ofClients++
+			}
+		}
+		require.InDelta(t, want, ofClients/all, want/4)
+	}
+}
