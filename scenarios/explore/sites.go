@@ -56,8 +56,8 @@ func justBefore(plan run.Plan, node string, called time.Duration) (at time.Durat
 	return called - 1, possible
 }
 
-// aimAtSite returns a variation in which the call at a moment of sampleSites fails or stalls, or its node loses power
-// just before or after it. It returns false if the drawn fault cannot be injected there.
+// aimAtSite returns a variation in which the call at a moment of sampleSites fails or stalls, or its node is killed
+// just before it, or loses power just before or after it. It returns false if the drawn fault cannot be injected there.
 func (s *Search) aimAtSite(parent Case, m Moment, random *rand.Rand) (branch, bool) {
 	fault, like := drawCallFault(m, random)
 	p := s.planner(parent.before(m.At), random)
@@ -70,6 +70,12 @@ func (s *Search) aimAtSite(parent Case, m Moment, random *rand.Rand) (branch, bo
 	if fault.Kind.Fault().Fells {
 		next += search.JustAfter
 	}
+	// Unlike a loss of power, a kill keeps all that the node has done so far, even if that is half of a change.
+	if like == run.KindKill {
+		if p.of.Aim = "a kill just before the " + m.Label; !p.Add(scenarios.At(next, scenarios.Kill(fault.On...))) {
+			return branch{}, false
+		}
+	}
 	return p.branch(parent, m.At-1, next)
 }
 
@@ -78,9 +84,9 @@ func drawCallFault(m Moment, random *rand.Rand) (fault scenarios.Fault, like run
 	node := scenarios.Node(m.Node)
 	switch random.IntN(4) {
 	case 0:
-		return scenarios.CrashBeforeCall(node, m.Label), run.KindCrash
+		return scenarios.StallCall(node, m.Label, 50*time.Millisecond), run.KindKill
 	case 1:
-		return scenarios.CrashAfterCall(node, m.Label), run.KindCrash
+		return oneOf(random, scenarios.CrashBeforeCall, scenarios.CrashAfterCall)(node, m.Label), run.KindCrash
 	case 2:
 		stall := oneOf(random, 50*time.Millisecond, 500*time.Millisecond, 3*time.Second)
 		return scenarios.StallCall(node, m.Label, stall), run.KindPause
