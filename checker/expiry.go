@@ -245,7 +245,7 @@ func silencesOf(actions []action, t times, bounds Bounds) []silence {
 		case a.Call == model.Deregister:
 			closed(a.Invoked)
 			open = nil
-		case facts.SignOfLife(a):
+		case t.renews(a):
 			closed(a.Invoked)
 			arrived = max(arrived, t.arrival(a))
 			if a.Acknowledged() {

@@ -123,7 +123,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 	var last time.Duration
 	revives := 0 // index of the first action that may revive the instance; it only grows
 	for _, a := range actions {
-		if facts.SignOfLife(a) {
+		if t.renews(a) {
 			last = max(last, t.arrival(a))
 		}
 		all.arrived = append(all.arrived, last)

@@ -34,6 +34,8 @@ type times struct {
 	// a majority. Both lie after the end of the run if that never happens.
 	settled, agreed time.Duration
 	converge        time.Duration
+	// updatesRenew is set if an update replaces an instance together with the time of its last heartbeat.
+	updatesRenew bool
 }
 
 // harmlessToTCP are the network's faults that cause no retransmission.
@@ -55,6 +57,7 @@ func timesOf(in Input) times {
 
 func newTimes(in Input) times {
 	t := times{end: endOf(in), converge: in.Bounds.Converge, nodes: firstMembers(in)}
+	t.updatesRenew = in.Run.Profile == profileNacos1
 	faults := slices.Clone(in.Plan.Strikes)
 	for _, exit := range in.Plan.Exits {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
@@ -171,6 +174,11 @@ func (t *times) retransmitted(a action) time.Duration {
 	return by
 }
 
+// renews reports whether an action may restart the timers of an ephemeral instance.
+func (t *times) renews(a action) bool {
+	return facts.SignOfLife(a) || t.updatesRenew && a.Call == model.Update
+}
+
 // arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
 // late heartbeat does not bring back an instance that is gone.
 func (t *times) arrival(sign action) time.Duration {
@@ -201,13 +209,25 @@ func (t *times) diedBeforeSpread(write action, bounds Bounds) (at time.Duration,
 	return 0, false
 }
 
-// allDied reports whether each node lost its memory between two moments.
+// allDied reports whether each node lost its memory between two moments. A node that was already down counts if it
+// stayed down until the others had died, so that it could copy nothing.
 func (t *times) allDied(from, to time.Duration) bool {
+	last, returned := from, never
 	for _, node := range t.nodes {
-		died := func(s run.Injection) bool { return from <= s.At && s.At <= to && slices.Contains(s.Machines, node) }
-		if !slices.ContainsFunc(t.forgetting, died) {
+		died := slices.IndexFunc(t.forgetting, func(s run.Injection) bool {
+			return from <= s.At && s.At <= to && slices.Contains(s.Machines, node)
+		})
+		down := slices.IndexFunc(t.forgetting, func(s run.Injection) bool {
+			return s.At < from && from < s.Until && slices.Contains(s.Machines, node)
+		})
+		switch {
+		case died >= 0:
+			last = max(last, t.forgetting[died].At)
+		case down >= 0:
+			returned = min(returned, t.forgetting[down].Until)
+		default:
 			return false
 		}
 	}
-	return len(t.nodes) > 0
+	return len(t.nodes) > 0 && last <= returned
 }

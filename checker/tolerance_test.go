@@ -71,6 +71,16 @@ func pushedAfterRemoval(when float64) *sketch {
 		announces(model.Subscribed, 5, "").pushed("s1", 5, subject).pushed("s1", when, subject, bystander)
 }
 
+func TestANodeThatWasDownHasNoCopy(t *testing.T) {
+	downUntil := func(restart float64) *sketch {
+		return vanished(20, "n1", "n2").fault(run.KindKill, 3, restart).on("n3")
+	}
+	for restart, want := range map[float64]bool{20.5: true, 15: false} {
+		times := timesOf(downUntil(restart).in)
+		require.Equal(t, want, times.allDied(at(11), at(34)), "n3 returns at %v s", restart)
+	}
+}
+
 func TestAFormerMemberExcusesOnlySubscribers(t *testing.T) {
 	removed := func() *sketch {
 		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 60).
