@@ -5,7 +5,7 @@ RELEASE  := 8c016d2b
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
-conformance examples doors simulate-releases upgrade fuzz bench bench-explore bench-sweep defects mutants programs guests: export GOFLAGS += $(fast_flags)
+conformance examples doors simulate-releases upgrade fuzz bench bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
@@ -167,7 +167,7 @@ timings-table: timings ## the same, and name the full table that docs/timings.md
 
 # Generated files and tables in the docs
 
-.PHONY: generate findings registries defects bench-explore mutants programs picture
+.PHONY: generate findings registries bugs defects bench-explore mutants programs picture
 
 generate: ## regenerate the generated files; the node's protobuf code only if protoc is installed
 	$(GO) generate $(if $(shell command -v protoc),,-skip protoc) ./...
@@ -183,6 +183,9 @@ registries: build/muster ## compare registries; updates docs/registries.md (REGI
 	  --page docs/registries.md
 
 benchexplore = $(GO) run ./internal/tools/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m)
+bugs: $(fast) ## search for each bug that the search was not tuned on; updates docs/explore.md (LIMIT=2m SEED=1)
+	$(benchexplore) bugs internal/tools/patches/bugs
+
 defects: $(fast) ## search for each built-in defect; updates docs/explore.md (LIMIT=2m SEED=1)
 	$(slow_test) -run TestRareDefects ./scenarios
 	$(benchexplore) defects
