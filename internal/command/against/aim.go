@@ -39,7 +39,11 @@ type visit struct {
 // locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
 func (c *comparison) locateChanges(ctx context.Context) {
 	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
-	if err := c.aim.locate(ctx, &c.builds); err != nil {
+	err := ctx.Err() // with warm caches, locate may never look at ctx
+	if err == nil {
+		err = c.aim.locate(ctx, &c.builds)
+	}
+	if err != nil {
 		if ctx.Err() != nil {
 			err = errors.New(outOfTime)
 		}
