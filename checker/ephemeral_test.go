@@ -323,22 +323,3 @@ func TestWhatDiedWithItsNodesDidNotExpireEarly(t *testing.T) {
 				allObserve(24, 26).deregisters("c1", instance(1, "1"), 28, 28.1), Violated, "too early"},
 	})
 }
-
-func TestOnlyAnUpdateOfNacos1RestartsTheTimers(t *testing.T) {
-	a, updated, b := instance(1, "1"), instance(1, "2"), instance(2, "1")
-	expires := func(profile string, gone float64) *sketch {
-		s := ephemeralSketch(90).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).
-			writes("c1", model.Update, updated, 24, 24.1, model.OK).
-			registers("c2", b, 1, 1.1).heartbeats("c2", b, 5, 90).
-			allObserve(30, 45, updated, b).allObserve(45, gone, sick(updated), b).allObserve(gone, 90, b)
-		s.in.Run.Profile = profile
-		return s
-	}
-	for _, property := range []Property{Expiry, NoGhost} {
-		checkExamples(t, property, []example{
-			{"nacos1", expires("nacos1", 61), Holds, ""},
-			{"nacos1, too late even so", expires("nacos1", 64), Violated, ""},
-			{"nacos2", expires("nacos2", 61), Violated, ""},
-		})
-	}
-}

@@ -29,7 +29,7 @@ import (
 func expiry(_ context.Context, in Input) Verdict {
 	e := newExpiries(in)
 	excused := newExcuses(in, "instance", append([]excuse[mistimed]{
-		e.unreplicatedSigns(), e.memoryOnly(), e.protectThreshold(), silentConnection(in),
+		e.unreplicatedSigns(), e.memoryOnly(), e.protectThreshold(), e.renewingUpdate(), silentConnection(in),
 	}, replacedClient(in)...)...)
 	audit, overdue := newAudit(in, "deadline"), overdue{}
 	verdict := judgeExpiry(in, e, excused, audit, overdue)
@@ -245,7 +245,7 @@ func silencesOf(actions []action, t times, bounds Bounds) []silence {
 		case a.Call == model.Deregister:
 			closed(a.Invoked)
 			open = nil
-		case t.renews(a):
+		case facts.SignOfLife(a):
 			closed(a.Invoked)
 			arrived = max(arrived, t.arrival(a))
 			if a.Acknowledged() {
@@ -369,6 +369,14 @@ func (e expiries) unreplicatedSigns() excuse[mistimed] {
 func (e expiries) memoryOnly() excuse[mistimed] {
 	return excuse[mistimed]{MemoryOnly, "all nodes have died since the last sign of life", func(m mistimed) bool {
 		return len(m.signs) > 0 && e.times.allDied(m.signs[len(m.signs)-1].Invoked, m.list.Asked)
+	}}
+}
+
+// renewingUpdate is the rule of RenewingUpdate.
+func (e expiries) renewingUpdate() excuse[mistimed] {
+	return excuse[mistimed]{RenewingUpdate, "it is in time when counted from the last update", func(m mistimed) bool {
+		_, _, by := e.late(m.id, m.list, e.times.lastUpdate(e.actions[m.id], m.list))
+		return !m.early && by == 0
 	}}
 }
 

@@ -24,7 +24,10 @@ import (
 func ghost(_ context.Context, in Input) Verdict {
 	times := timesOf(in)
 	excused := newExcuses(in, "deregistration",
-		unreplicatedDeregistration(in, times), lateHeartbeat(times), lateUpdate(), staleConnection(in))
+		unreplicatedDeregistration(in, times), lateHeartbeat(times), lateUpdate(), staleConnection(in),
+		excuse[undone]{RenewingUpdate, "it is in time when counted from the last update", func(undone) bool {
+			return false // it concerns silent instances, and excuses no deregistration
+		}})
 	audit := newAudit(in, "absence", wallClock(in))
 	return audit.addTo(excused.addTo(judgeGhosts(in, times, excused, audit)))
 }
@@ -63,6 +66,13 @@ func judgeGhosts(in Input, times times, excused *excuses[undone], audit *audit) 
 				excused.count(excusedCase{tolerance: StaleConnection, id: id},
 					viewEvidence(v, id, "lists %s: %s", id.Key, absent.why(v, nil)))
 				continue
+			}
+			if expired && excused.grants(RenewingUpdate) && !absent.expired(v, times.lastUpdate(actions[id], v)) {
+				excused.count(excusedCase{tolerance: RenewingUpdate, id: id},
+					viewEvidence(v, id, "lists %s: %s", id.Key, absent.why(v, nil)))
+				if expired = false; len(offs) == 0 {
+					continue
+				}
 			}
 			if expired {
 				ghosts.add(v, id, "lists %s: %s", id.Key, absent.why(v, nil))
@@ -123,7 +133,7 @@ func absencesOf(actions []action, t times, bounds Bounds) absences {
 	var last time.Duration
 	revives := 0 // index of the first action that may revive the instance; it only grows
 	for _, a := range actions {
-		if t.renews(a) {
+		if facts.SignOfLife(a) {
 			last = max(last, t.arrival(a))
 		}
 		all.arrived = append(all.arrived, last)

@@ -34,8 +34,6 @@ type times struct {
 	// a majority. Both lie after the end of the run if that never happens.
 	settled, agreed time.Duration
 	converge        time.Duration
-	// updatesRenew is set if an update replaces an instance together with the time of its last heartbeat.
-	updatesRenew bool
 }
 
 // harmlessToTCP are the network's faults that cause no retransmission.
@@ -57,7 +55,6 @@ func timesOf(in Input) times {
 
 func newTimes(in Input) times {
 	t := times{end: endOf(in), converge: in.Bounds.Converge, nodes: firstMembers(in)}
-	t.updatesRenew = in.Run.Profile == profileNacos1
 	faults := slices.Clone(in.Plan.Strikes)
 	for _, exit := range in.Plan.Exits {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
@@ -174,9 +171,14 @@ func (t *times) retransmitted(a action) time.Duration {
 	return by
 }
 
-// renews reports whether an action may restart the timers of an ephemeral instance.
-func (t *times) renews(a action) bool {
-	return facts.SignOfLife(a) || t.updatesRenew && a.Call == model.Update
+// lastUpdate returns the time by which all updates that a view may reflect have arrived; 0 if there are none.
+func (t *times) lastUpdate(actions []action, v view) (last time.Duration) {
+	for _, a := range actions[:facts.Sent(actions, v.Answered)] {
+		if a.Call == model.Update {
+			last = max(last, t.arrival(a))
+		}
+	}
+	return last
 }
 
 // arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a

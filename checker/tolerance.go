@@ -25,6 +25,8 @@ const (
 	LateHeartbeat Tolerance = "late-heartbeat"
 	// LateUpdate: an update registers, so one that arrives late undoes a deregistration. It affects NoGhost and Spread.
 	LateUpdate Tolerance = "late-update"
+	// RenewingUpdate: an update restarts an instance's timers like a heartbeat. It affects Expiry and NoGhost.
+	RenewingUpdate Tolerance = "renewing-update"
 	// LostUpdate: the copy of an instance that had the latest heartbeat wins, so a fault can undo a repeated
 	// registration and leave the earlier values, or undo one of an address that is in other services too. It affects
 	// AsWritten, NoLoss and Expiry.
@@ -68,7 +70,7 @@ func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
-		FailedDiskCall, ExitAfterDataLoss,
+		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate,
 	}
 }
 

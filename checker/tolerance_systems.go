@@ -98,7 +98,7 @@ func listTolerances(r run.Run) []Tolerance {
 	name, version := systemOf(r)
 	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
 	if r.Profile == "nacos1" || name == "nacos" && strings.HasPrefix(version, "1.") {
-		distro = append(distro, LateUpdate)
+		distro = append(distro, LateUpdate, RenewingUpdate)
 	}
 	switch load, _ := loadOf(Input{Run: r}); {
 	case r.Protocol == string(model.GRPC):

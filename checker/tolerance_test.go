@@ -71,6 +71,22 @@ func pushedAfterRemoval(when float64) *sketch {
 		announces(model.Subscribed, 5, "").pushed("s1", 5, subject).pushed("s1", when, subject, bystander)
 }
 
+// updatedLast has the subject's last heartbeat at 20 s, and an update at 24 s. It is listed until a time.
+func updatedLast(gone float64) *sketch {
+	updated := instance(1, "2")
+	return ephemeralSketch(90).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 20).
+		writes("c1", model.Update, updated, 24, 24.1, model.OK).
+		registers("c2", bystander, 1, 1.1).heartbeats("c2", bystander, 5, 90).
+		allObserve(30, 45, updated, bystander).allObserve(45, gone, sick(updated), bystander).
+		allObserve(gone, 90, bystander)
+}
+
+func TestAnUpdateExcusesNoMoreThanALease(t *testing.T) {
+	for _, property := range []Property{Expiry, NoGhost} {
+		require.Equal(t, Violated, updatedLast(64).tolerating(RenewingUpdate).judged(t, property).Outcome)
+	}
+}
+
 func TestANodeThatWasDownHasNoCopy(t *testing.T) {
 	downUntil := func(restart float64) *sketch {
 		return vanished(20, "n1", "n2").fault(run.KindKill, 3, restart).on("n3")
@@ -132,6 +148,8 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			fault(run.KindCrash, 1.5, 39).on("n3").observes("n2", 20, 25, changed), Holds, "1 deregistration", 10},
 		{LostUpdate, AsWritten, provides(60, with(subject)).fault(run.KindIsolate, 10, 30).
 			registers("c1", changed, 20, 20.1).observes("n1", 55, 60, with(subject)), Undecided, "1 instance", 10},
+		{RenewingUpdate, Expiry, updatedLast(61), Holds, "1 instance", 24},
+		{RenewingUpdate, NoGhost, updatedLast(61), Holds, "1 deregistration", 15},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
 		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
 		{ForwardedHeartbeat, Kept, droppedBehind(run.MembersPort, 45), Holds, "1 instance", 10},
@@ -240,12 +258,12 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"muster's node": {run.Run{}, own},
 		"as nacos2": {run.Run{Profile: "nacos2"},
 			[]Tolerance{UnreplicatedWrite, MemoryOnly, LostUpdate, FormerMember, ForwardedHeartbeat}},
-		"as nacos1": {run.Run{Profile: "nacos1"}, append(own, LateUpdate)},
+		"as nacos1": {run.Run{Profile: "nacos1"}, append(own, LateUpdate, RenewingUpdate)},
 		"over gRPC": {run.Run{Protocol: "grpc"},
 			append(distro, StaleConnection, FormerMember, ForwardedHeartbeat)},
 		"--node":         {run.Run{Options: options{"node": "example.org/registry@v1"}}, own},
 		"Nacos 2":        {live("nacos", "2.5.1"), nacos},
-		"Nacos 1":        {live("nacos", "1.4.8"), append(nacos, LateUpdate)},
+		"Nacos 1":        {live("nacos", "1.4.8"), append(nacos, LateUpdate, RenewingUpdate)},
 		"a target":       {run.Run{Options: options{"target": "a:1"}, Replay: "muster live calm --target a:1"}, nacos},
 		"etcd as target": {run.Run{Options: options{"target": "a:1"}, Replay: "muster live --registry etcd"}, quorum},
 		"simulated etcd": {run.Run{Options: options{"registry": "etcd@3.6.16"}}, quorum},
