@@ -18,7 +18,7 @@ import (
 func TestDriveRecordsTolerances(t *testing.T) {
 	for want, named := range map[string][]checker.Tolerance{
 		"unreplicated-write, memory-only, late-update, lost-update, former-member, forwarded-heartbeat, " +
-			"protect-threshold": nil,
+			"protect-threshold, renewing-update": nil,
 		"none":       {},
 		"wall-clock": {checker.WallClock},
 	} {
