@@ -295,3 +295,31 @@ func TestARunWithAnUnknownToleranceIsNotJudged(t *testing.T) {
 	_, _, err := JudgeFolder(t.Context(), folder)
 	require.ErrorContains(t, err, `unknown tolerance "slow-start"`)
 }
+
+// The client registers at n1, which restarts at 12 s.
+func TestAnEarlierConnectionToTheSameNodeExplainsOnlyADuplicate(t *testing.T) {
+	right, wrong := with(subject), with(subject)
+	wrong.Weight++
+	for name, c := range map[string]struct {
+		again   bool
+		from    float64
+		listed  []model.Instance
+		excused bool
+	}{
+		"a duplicate":         {true, 20, []model.Instance{right, right}, true},
+		"after the recovery":  {true, 60, []model.Instance{right, right}, false},
+		"of one registration": {false, 20, []model.Instance{right, right}, false},
+		"a wrong weight":      {true, 20, []model.Instance{wrong}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := provides(90, right).fault(run.KindKill, 10, 12).observes("n2", c.from, c.from+2, c.listed...)
+			if c.again {
+				s.registers("c1", right, 13, 13.1)
+			}
+			require.Equal(t, Violated, s.tolerating(WallClock).judged(t, AsWritten).Outcome)
+			verdict := s.tolerating(StaleConnection).judged(t, AsWritten)
+			require.Equal(t, c.excused, verdict.Outcome != Violated, verdict.Reason)
+			require.Equal(t, c.excused, len(verdict.Excused) == 1)
+		})
+	}
+}

@@ -99,11 +99,21 @@ func (m *registryModel) explainedByConnection(at instanceInView) bool {
 	if !at.ephemeral || len(writes) == 0 {
 		return false
 	}
+	// The earlier connection may be to the same node: one whose end it has not seen, or one from before its restart.
+	// It stands beside the new connection, so it explains a duplicate and nothing else.
+	if listsTwice(at.view, at.id.Key) && m.strandedIn(at.view, writes[:len(writes)-1]) {
+		return true
+	}
 	last, origins := writes[len(writes)-1].Node, m.origins(at.view)
 	if node, known := m.numbers[last]; known && m.epochs[m.at(at.view.Asked)].reach[node].contains(origins) {
 		writes = slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.Node == last })
 	}
 	return m.strandedIn(at.view, writes)
+}
+
+func listsTwice(v view, key model.InstanceKey) bool {
+	first := v.Next(key, 0)
+	return first < len(v.Listed) && v.Next(key, first+1) < len(v.Listed)
 }
 
 // health is the true health of an instance, as far as the history shows it.
@@ -136,7 +146,7 @@ func (m *registryModel) compare(i *instanceModel, published timeline, v view) (s
 	shown = listedInstance{id: i.id, health: m.healthOf(i, writes, present)}
 	if at < len(v.Listed) {
 		shown.instance = &v.Listed[at]
-		if v.Next(i.id.Key, at+1) < len(v.Listed) {
+		if listsTwice(v, i.id.Key) {
 			return shown, fmt.Sprintf("lists %s twice", i.id.Key)
 		}
 	} else if v.Filter.HealthyOnly && shown.health != healthy {
