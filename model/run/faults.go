@@ -245,7 +245,7 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindTerminate, Family: MachineFamily,
-		Does:  "Asks the program to shut down, as SIGTERM does.",
+		Does:  "Asks the program to shut down, as SIGTERM does. It is killed if it still runs at the next boot.",
 		Words: "terminate {machines}", Past: "terminated", Passive: "was asked to shut down",
 		UndoneBy: byBoot, Stops: true,
 	},

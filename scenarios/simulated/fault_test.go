@@ -255,3 +255,14 @@ func TestNodesMoveToAddressesThatNobodyHas(t *testing.T) {
 	}
 	require.Equal(t, []string{"n2 10.0.200.4:8848", "n3 10.0.0.3:8848", "n3 10.0.200.5:8848"}, moved)
 }
+
+func TestABootKillsAProgramThatHasNotShutDown(t *testing.T) {
+	scenario := short(
+		scenarios.At(3*time.Second, scenarios.Terminate(one)), scenarios.At(3*time.Second, scenarios.Restart(one)))
+	scenario.Plan = slices.Insert(scenario.Plan, 0, scenarios.At(2*time.Second, scenarios.SlowCPU(one, 0.001)))
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	ran, err := folder.ReadRun()
+	require.NoError(t, err)
+	require.Equal(t, run.Completed, ran.Ending().Kind)
+}

@@ -137,7 +137,11 @@ func (s *Stage) do(ctx context.Context, now *injected) error {
 		return nil
 	}
 	for _, name := range now.injection.Machines {
-		if err := t.each(ctx, s, now, s.world.Machine(name)); err != nil {
+		m := s.world.Machine(name)
+		if err := endShutdown(now.injection, m); err != nil {
+			return err
+		}
+		if err := t.each(ctx, s, now, m); err != nil {
 			return err
 		}
 	}
