@@ -223,7 +223,7 @@ func (c *comparison) record(t task) {
 		c.aim.reached.Add(hit.Probe)
 	}
 	for _, f := range t.changed.Sample.Failures {
-		if _, known := c.failing[f.String()]; !known && f.Broken() && !t.changed.Unplayable {
+		if _, known := c.failing[f.String()]; !known && f.Broken() {
 			c.failing[f.String()] = t
 		}
 	}

@@ -133,3 +133,15 @@ func TestOnlyAFewRunsAreRepeated(t *testing.T) {
 	require.Contains(t, text, "property p7 is violated: muster simulate h-seed1.json --seed 1\n")
 	require.FileExists(t, "h-seed1.json")
 }
+
+func TestARunThatEndsAtAFaultHasAReplayCommand(t *testing.T) {
+	s, c := stage(t), named("stuck")[0]
+	s.first(c, took(2000), took(2000))
+	second := c.task(true)
+	second.base = &outcome{Unplayable: true, Sample: regression.Sample{Seed: 2, Failures: []regression.Failure{{}}}}
+	second.changed = second.base
+	s.record(second)
+	_, text := s.result(t)
+	require.Contains(t, text, "1 case fails on both builds")
+	require.Contains(t, text, "the run ends early: replay stuck")
+}
