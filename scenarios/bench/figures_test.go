@@ -81,6 +81,7 @@ var aims = []figure{
 	{Name: "preempt-off", What: "raft100, against a guest without points", Unit: timesCPU, Aim: 1.03, Cost: true},
 	{Name: "preempt-on", What: "raft100 with short delays, against none", Unit: timesCPU, Aim: 1.25, Cost: true},
 	{Name: "preempt-load50", What: "an operation of load50 with preemption", Unit: timesCPU, Aim: 1.25, Cost: true},
+	{Name: "probes", What: "load50 with probes of coverage, against none", Unit: timesCPU, Aim: 1.05, Cost: true},
 	{Name: "goker", What: "GoKer's deadlocks and leaks in 50 seeds", Unit: "kernels", Aim: 60},
 	{Name: "goker-off", What: "the same without preemption", Unit: "kernels"},
 }
