@@ -30,8 +30,8 @@ type Variety struct {
 	// begins at QuietFrom, counted from the start of the workload.
 	QuietFrom time.Duration `json:"quiet_from_ns,omitempty"`
 	QuietFor  time.Duration `json:"quiet_for_ns,omitempty"`
-	// CanaryAt, if not zero, is when a client at each node registers a persistent instance there and reads it back,
-	// linearizably if ReadModes allows. It tries until it succeeds, even after Stop.
+	// CanaryAt, if not zero, is when a client at each node reads a persistent service there, registers an instance and
+	// reads again, linearizably if ReadModes allows. It tries until it succeeds, even after Stop.
 	// It needs a persistent service.
 	CanaryAt time.Duration `json:"canary_at_ns,omitempty"`
 
@@ -64,6 +64,12 @@ type Variety struct {
 	// Subscribing lets the ephemeral clients and providers that use gRPC subscribe to their own services, on the
 	// connection that holds their instances.
 	Subscribing bool `json:"subscribing,omitempty"`
+	// SmallChanges makes most writes of providers and batchers differ from their previous one in a single field, key of
+	// metadata, or instance of the batch. An instance that returns is then often exactly as it was.
+	SmallChanges bool `json:"small_changes,omitempty"`
+	// FullHeartbeats lets half of the ephemeral clients that use HTTP first register with a heartbeat that describes
+	// their instance, which is how the 1.x SDKs restore a lost one.
+	FullHeartbeats bool `json:"full_heartbeats,omitempty"`
 	// Leases lets each ephemeral client that sends heartbeats draw its own timeouts; see Instance.Lease.
 	Leases bool `json:"leases,omitempty"`
 	// Patches lets providers also override instances with partial updates and batches of metadata.

@@ -93,9 +93,22 @@ func (b *batcher) redraw() []model.Instance {
 	version := map[string]string{versionKey: fmt.Sprintf("%s-%d", b.name, b.number())}
 	var batch []model.Instance
 	certain := b.random.IntN(batchPorts)
+	only := -1 // the one instance that may change
+	if b.changesLittle(b.load) {
+		only = b.random.IntN(batchPorts)
+		if certain = -1; len(b.batch) <= 1 {
+			certain = only
+		}
+	}
 	for i := range batchPorts {
 		at := slices.IndexFunc(b.batch, func(old model.Instance) bool { return old.Port == 8080+i })
 		switch stays := i == certain || b.random.IntN(3) > 0; {
+		case only >= 0 && i != only:
+			if at >= 0 {
+				batch = append(batch, b.batch[at])
+			}
+		case stays && at >= 0 && i == only:
+			batch = append(batch, stepTowards(b.random, b.batch[at], b.instance(8080+i, version)))
 		case stays && at >= 0 && b.random.IntN(3) > 0:
 			batch = append(batch, b.batch[at])
 		case stays:

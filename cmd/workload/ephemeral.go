@@ -88,6 +88,7 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 	if load.Variety.Leases && load.ProtocolOf(w.name) == model.HTTP {
 		c.lease = oneOf(c.random, leases...)
 	}
+	c.announces = load.Variety.FullHeartbeats && c.random.IntN(2) == 0
 	c.pace = paceOf(load, clients)
 	// Spread the first registrations over at most one second, however slow the pace.
 	spread := time.Second

@@ -264,9 +264,16 @@ func (p *provider) edit(ctx context.Context, o *offer, version string) {
 
 // redraw gives an instance new random content. It may be unhealthy only where no heartbeat would change that.
 func (p *provider) redraw(o *offer, version string) {
-	i := &o.instance
+	i, before := &o.instance, o.instance
 	i.Weight, i.Enabled, i.Metadata = drawWeight(p.random), p.random.IntN(6) > 0, drawMetadata(p.random, version)
 	i.Healthy = i.Ephemeral && (!p.shared.overGRPC(p.worker) || p.random.IntN(4) > 0)
+	switch {
+	case before.Metadata == nil || !p.changesLittle(p.shared.load):
+	case o.wanted:
+		*i = stepTowards(p.random, before, *i)
+	default: // its return is the change
+		*i = before
+	}
 }
 
 // write registers or deregisters an instance, and schedules what follows.

@@ -60,6 +60,9 @@ type worker struct {
 	failures int
 	// roams is set if it prefers a random node after each successful write or heartbeat.
 	roams bool
+	// announces is set while it registers with full heartbeats. These change no known instance, so it is cleared by
+	// the first success.
+	announces bool
 }
 
 // place is a node and a read mode. An isolated node may answer local reads but not linearizable ones.
@@ -135,6 +138,9 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 		listed, answer = w.foreign.do(ctx, node, operation)
 	case w.connection != nil && operation.Call != model.Update: // gRPC has no request for it
 		listed, answer = overConnection(ctx, w.connection, operation)
+	case w.announces && operation.Call == model.Register:
+		answer = w.registry.FullHeartbeat(ctx, client.Only(node), operation.Service, *operation.Instance)
+		w.announces = answer.Outcome != model.OK
 	default:
 		listed, answer = overHTTP(ctx, w.registry, client.Only(node), operation)
 	}

@@ -106,6 +106,27 @@ func (c *Client) BeatTold(
 	return interval, answer
 }
 
+// FullHeartbeat sends a heartbeat with the instance's weight and metadata, with version 1 of the API. It registers an
+// unknown instance as ephemeral, enabled and healthy, and changes no known one (InstanceController.beat).
+func (c *Client) FullHeartbeat(
+	ctx context.Context, route Route, service model.Service, instance model.Instance,
+) Answer {
+	r := write(http.MethodPut, "/instance/beat", address(service, instance))
+	described, err := json.Marshal(map[string]any{
+		"serviceName": service.GroupedName(), "cluster": r.parameters.Get("clusterName"), "ip": instance.IP,
+		"port": instance.Port, "weight": instance.Weight, "metadata": instance.Metadata,
+	})
+	if err != nil {
+		return Answer{Outcome: model.Fail, Err: fmt.Errorf("the weight must be finite, got %v", instance.Weight)}
+	}
+	r.parameters.Set("beat", string(described))
+	r.accept = func(body []byte) error {
+		_, err := acceptBeat(body)
+		return err
+	}
+	return c.call(ctx, route, r)
+}
+
 // maxHeartbeatMillis is the longest heartbeat interval accepted from a node, in milliseconds.
 const maxHeartbeatMillis = int64(24 * time.Hour / time.Millisecond)
 

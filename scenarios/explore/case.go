@@ -269,6 +269,8 @@ func (c *Case) writes() bool {
 func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 || c.shares() }
 func (c *Case) shares() bool   { return c.Scenario.Load.Variety.Shares() }
 
+func (c *Case) heartbeatsOverHTTP() bool { return c.heartbeats() && c.load().Protocol != model.GRPC }
+
 // connects reports whether some ephemeral instances depend on gRPC connections.
 func (c *Case) connects() bool {
 	return c.provides() && (c.load().Protocol == model.GRPC || c.variety().GRPCShare > 0)

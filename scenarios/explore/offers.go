@@ -18,18 +18,19 @@ import (
 
 // The parts of Nacos's API that a node need not offer.
 const (
-	version2      = "version 2 of the HTTP API"
-	version3      = "version 3 of the HTTP API"
-	grpcRequests  = "gRPC beside HTTP"
-	batchRequests = "batch registrations"
-	largeBatches  = "batches of over 1 MiB"
-	patchRoutes   = "partial updates"
-	raftRoute     = "commands to Raft"
-	switchRoutes  = "switches and namespaces"
-	httpChecks    = "HTTP health checks"
-	manualHealth  = "reports of health"
-	ownTimeouts   = "timeouts in an instance's metadata"
-	loginRoute    = "logins"
+	version2       = "version 2 of the HTTP API"
+	version3       = "version 3 of the HTTP API"
+	grpcRequests   = "gRPC beside HTTP"
+	batchRequests  = "batch registrations"
+	largeBatches   = "batches of over 1 MiB"
+	patchRoutes    = "partial updates"
+	raftRoute      = "commands to Raft"
+	switchRoutes   = "switches and namespaces"
+	httpChecks     = "HTTP health checks"
+	manualHealth   = "reports of health"
+	ownTimeouts    = "timeouts in an instance's metadata"
+	fullHeartbeats = "heartbeats that register"
+	loginRoute     = "logins"
 )
 
 // offer is an optional part of the API, with a load that shows whether a node has it.
@@ -51,6 +52,7 @@ var offers = []offer{
 	{switchRoutes, model.Variety{Administration: true}, nil},
 	{httpChecks, model.Variety{Probe: model.ProbeHTTP}, oneServer},
 	{manualHealth, model.Variety{Probe: model.ProbeNone}, oneServer},
+	{fullHeartbeats, model.Variety{FullHeartbeats: true}, nil},
 	{loginRoute, model.Variety{}, logins},
 	// A node that ignores these accepts them all the same, so only their effect shows whether it has them.
 	{ownTimeouts, model.Variety{Leases: true}, func(c *Case, _ *rand.Rand) {
@@ -125,7 +127,8 @@ func understands(h model.History) bool {
 	for _, o := range operations {
 		// Status 200 alone proves nothing: a node may serve its console at every unknown path.
 		answer := o.Completed
-		unknownInstance := o.Invoked.Instance != nil && answer.Phase == model.Fail && answer.Status == http.StatusOK
+		unknownInstance := o.Invoked.Instance != nil && o.Invoked.Call != model.Register &&
+			answer.Phase == model.Fail && answer.Status == http.StatusOK
 		if answer.Phase == model.OK || answer.Status == http.StatusInternalServerError || unknownInstance {
 			handled[kindOf(o)] = true
 		}
