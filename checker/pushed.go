@@ -21,7 +21,8 @@ import (
 //	subscriber   a a a a a a b b b b b b b b
 //	                     |<-->| at most half of Sync
 //
-// It cannot see a push that is missed if the next one follows in time.
+// It cannot see a push that is missed if the next one follows in time, nor a wrong list that begins and ends between
+// two polls of its nodes.
 func pushes(_ context.Context, in Input) Verdict {
 	limit := in.Bounds.Sync / 2
 	verdict := Verdict{Property: Pushed, Guarantee: fmt.Sprintf(
@@ -75,7 +76,7 @@ func pushes(_ context.Context, in Input) Verdict {
 							}
 							outside = joined(outside)
 							for _, c := range s.compared(key, aspect.shows, agreed[t.nodes], outside) {
-								if c.span.Length() <= limit {
+								if c.span.Length() <= limit || !polled(allOfNode, m.named(t.nodes), c.span) {
 									continue
 								}
 								judged[s], c.id = true, id
@@ -149,6 +150,16 @@ func unseen(views []view, writes []span) (periods []span) {
 		periods = append(periods, period)
 	}
 	return periods
+}
+
+// polled reports whether an observer listed one of the nodes during a period. Between two lists that agree, a state can
+// come and go without any write, as when a heartbeat is late.
+func polled(views map[string][]view, nodes []string, period span) bool {
+	return slices.ContainsFunc(nodes, func(node string) bool {
+		of := views[node]
+		next := sort.Search(len(of), func(i int) bool { return of[i].Answered >= period.From })
+		return next < len(of) && of[next].Asked <= period.To
+	})
 }
 
 // aspect is the part of an instance that is compared. doubts, if not nil, returns the periods in which it may

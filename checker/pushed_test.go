@@ -100,7 +100,14 @@ func TestPushed(t *testing.T) {
 		return ephemeralSketch(50).allObserve(0, 20, a).allObserve(20, 50, sick(a)).
 			announces(model.Subscribed, 10, "").pushed("s1", 10, a)
 	}
+	// flickers has no polls from 20 s to 24 s.
+	flickers := func(until float64) *sketch {
+		return ephemeralSketch(50).allObserve(0, 20, a).allObserve(24, 50, a).announces(model.Subscribed, 10, "").
+			pushed("s1", 10, a).pushed("s1", 20.5, sick(a)).pushed("s1", until, a)
+	}
 	checkExamples(t, Pushed, []example{
+		{"a state between two polls", flickers(23.5), Holds, ""},
+		{"a poll contradicts it", flickers(24.5), Violated, "unhealthy"},
 		{"in time", grows("").pushed("s1", 5, a).pushed("s1", 22, a, east), Holds, "1 subscription of 1"},
 		{"late", grows("").pushed("s1", 5, a).pushed("s1", 23, a, east), Violated, "but s1 does not list it"},
 		{"no list at all", grows(""), Violated, "has received no list"},
