@@ -112,16 +112,6 @@ func (p *Planner) Inject(at time.Duration, kind run.Kind, role Role) bool {
 	return p.inject(at, kind, role)
 }
 
-// Add is like Inject for a given fault of one node. It is meant for kinds that cannot be drawn.
-func (p *Planner) Add(step Step) bool {
-	p.Plan, p.open = slices.Clip(p.Plan), p.Plan.InForce()
-	if p.mayEndRemoved(step) {
-		return false
-	}
-	p.add(step)
-	return true
-}
-
 // Finish injects and undoes faults starting at from, undoes the rest at Until, and returns the plan.
 func (p *Planner) Finish(from time.Duration) Plan {
 	p.Plan, p.open = slices.Clip(p.Plan), p.Plan.InForce()

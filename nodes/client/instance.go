@@ -120,6 +120,8 @@ func (c *Client) FullHeartbeat(
 		return Answer{Outcome: model.Fail, Err: fmt.Errorf("the weight must be finite, got %v", instance.Weight)}
 	}
 	r.parameters.Set("beat", string(described))
+	r.parameters.Del("ip") // so that the node must route the request by the heartbeat
+	r.parameters.Del("port")
 	r.accept = func(body []byte) error {
 		_, err := acceptBeat(body)
 		return err

@@ -20,10 +20,8 @@ type aiming struct {
 
 // aimings take turns.
 var aimings = []aiming{
-	{func(e *Entry) *[]Moment { return &e.Moments }, aimAfter("logged %q")},
+	{func(e *Entry) *[]Moment { return &e.Moments }, (*Search).aimAtEvent},
 	{func(e *Entry) *[]Moment { return &e.Delays }, (*Search).aimAtDelay},
-	{func(e *Entry) *[]Moment { return &e.Blocks }, aimAfter("first ran %s")},
-	{func(e *Entry) *[]Moment { return &e.Sites }, (*Search).aimAtSite},
 }
 
 // targets holds the passed runs from which a search can fork, with the moments that it may aim at.
@@ -36,19 +34,6 @@ type targets struct {
 // firstParents is how many runs are kept for the sake of one label. Each try makes room for another.
 const firstParents = 4
 
-func (t *targets) isSaturated(label string) bool {
-	return t.offered[label] >= firstParents+t.tried[label]
-}
-
-// saturated returns the labels that need no further parent.
-func (t *targets) saturated() map[string]bool {
-	labels := map[string]bool{}
-	for label := range t.offered {
-		labels[label] = t.isSaturated(label)
-	}
-	return labels
-}
-
 // add counts an entry's try, and keeps the entry if a label needs it.
 func (t *targets) add(e Entry) {
 	if e.Target != "" {
@@ -60,7 +45,7 @@ func (t *targets) add(e Entry) {
 	parent, needed := Entry{Case: e.Case}, false
 	for _, a := range aimings {
 		for _, m := range *a.moments(&e) {
-			if !t.isSaturated(m.Label) {
+			if t.offered[m.Label] < firstParents+t.tried[m.Label] {
 				*a.moments(&parent), needed = append(*a.moments(&parent), m), true
 				t.offered[m.Label]++
 			}
@@ -119,17 +104,14 @@ func (s *Search) branches(parent Entry, a aiming, random *rand.Rand) (all []bran
 	return all
 }
 
-// aimAfter returns the function that injects a fault at a node just after it has done something. The format describes
-// that, given the moment's label.
-func aimAfter(format string) func(*Search, Case, Moment, *rand.Rand) (branch, bool) {
-	return func(s *Search, parent Case, m Moment, random *rand.Rand) (branch, bool) {
-		p := s.planner(parent.before(m.At), random)
-		at := m.At.Truncate(time.Millisecond) + oneOf[time.Duration](random, 1, 3, 30)*time.Millisecond
-		kind := p.Kinds[0]
-		if !p.Inject(at, kind, scenarios.Node(m.Node)) {
-			return branch{}, false
-		}
-		p.of.Aim = fmt.Sprintf("a %s just after a node "+format, scenarios.ClassOf(kind), m.Label)
-		return p.branch(parent, m.At, at)
+// aimAtEvent returns a variation with a fault at a node just after it has logged an event.
+func (s *Search) aimAtEvent(parent Case, m Moment, random *rand.Rand) (branch, bool) {
+	p := s.planner(parent.before(m.At), random)
+	at := m.At.Truncate(time.Millisecond) + oneOf[time.Duration](random, 1, 3, 30)*time.Millisecond
+	kind := p.Kinds[0]
+	if !p.Inject(at, kind, scenarios.Node(m.Node)) {
+		return branch{}, false
 	}
+	p.of.Aim = fmt.Sprintf("a %s just after a node logged %q", scenarios.ClassOf(kind), m.Label)
+	return p.branch(parent, m.At, at)
 }

@@ -80,6 +80,8 @@ type Case struct {
 	Until time.Duration `json:"until_ns"`
 	// Standing is injected at Until and never undone. It may be nil.
 	Standing *scenarios.Fault `json:"standing,omitempty"`
+	// Single is set if one long fault is drawn instead of many; see singleFault.
+	Single bool `json:"single,omitempty"`
 	// Background holds faults that excuse nothing. The scenario's plan has them too; see withBackground.
 	Background scenarios.Plan `json:"background,omitempty"`
 	// Resets is set if the connections between nodes are reset during cuts; see withResets.

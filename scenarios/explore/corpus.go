@@ -14,10 +14,6 @@ type Entry struct {
 	Moments []Moment `json:"moments,omitempty"`
 	// Delays is a sample of the moments at which a goroutine was delayed.
 	Delays []Moment `json:"delays,omitempty"`
-	// Sites holds a moment just before a call from each site. A search drops those for which it has enough runs.
-	Sites []Moment `json:"sites,omitempty"`
-	// Blocks holds the moments at which a node ran code under faults that the search had not reached before.
-	Blocks []Moment `json:"blocks,omitempty"`
 	// Coverage holds the probes that the run reached. A search drops those that it knew before.
 	Coverage Coverage `json:"coverage,omitzero"`
 	// Held are the properties that hold, and Undecided are the properties with nothing to check.
@@ -134,17 +130,8 @@ func (c *corpus) count(e Entry, novel []Feature) {
 	}
 }
 
-// known is what a round need not report, because the corpus had it when the round was planned.
-type known struct {
-	coverage Coverage
-	// saturated holds the labels for which the corpus needs no further run.
-	saturated map[string]bool
-}
-
-// known returns a copy, since the corpus grows during a round.
-func (c *corpus) known() known {
-	return known{c.counted.Coverage.without(Coverage{}), c.targets.saturated()}
-}
+// known returns the probes that a round need not report. It is a copy, since the corpus grows during a round.
+func (c *corpus) known() Coverage { return c.counted.Coverage.without(Coverage{}) }
 
 func (c *corpus) progress() Progress {
 	p := c.counted

@@ -31,20 +31,19 @@ func coverageOf(ended *scenarios.Execution) (c Coverage) {
 	return c
 }
 
-// newBlocks returns an event for each time at which a node reached probes of novel after the run's first fault. The
+// newCode returns a feature for each time at which a node reached probes of novel after the run's first fault. The
 // probes that are reached together are one path, which the line of the first names.
-func newBlocks(stage *simulated.Stage, novel Coverage) (events []search.Event) {
+func newCode(stage *simulated.Stage, novel Coverage) (features []Feature) {
+	var last sim.Hit
 	for _, hit := range stage.Hits() {
-		last := len(events) - 1
-		if !novel.Reached.Has(hit.Probe) || novel.Calm.Has(hit.Probe) ||
-			last >= 0 && events[last].At == hit.At && events[last].Machine == hit.Machine {
+		if !novel.Reached.Has(hit.Probe) || novel.Calm.Has(hit.Probe) || last.At == hit.At && last.Machine == hit.Machine {
 			continue
 		}
+		last = hit
 		line := stage.Probes().Lines[hit.Probe][0]
-		label := fmt.Sprintf("%s:%d", line.File, line.Number)
-		events = append(events, search.Event{At: hit.At, Machine: hit.Machine, Label: label})
+		features = append(features, Feature(fmt.Sprintf("%s: %s:%d", search.CodeUnderFaults, line.File, line.Number)))
 	}
-	return events
+	return features
 }
 
 // without returns the part that is not known. Most runs reach nothing new, so that keeps the journal small.
@@ -94,8 +93,9 @@ func probesID(probes *sim.Probes) string {
 	return fmt.Sprintf("-%x", hash.Sum(nil)[:4])
 }
 
-// calmRounds are the rounds without faults, which show what the load alone reaches.
-var calmRounds = []int{10, 22, 46, 94, 190, 382}
+// calmRounds are the rounds without faults, which show what the load alone reaches. They find few bugs, so most
+// come late.
+var calmRounds = []int{10, 94, 142, 190, 286, 382}
 
 // isCalm reports whether a round has no faults.
 func (s *Search) isCalm(number int) bool {

@@ -37,16 +37,11 @@ func (domain) CheckEntry(e Entry) error {
 	if err := e.validate(); err != nil {
 		return err
 	}
-	for _, m := range slices.Concat(e.Moments, e.Delays, e.Sites, e.Blocks) {
+	for _, m := range slices.Concat(e.Moments, e.Delays) {
 		if m.At < 0 || m.For < 0 || m.At > e.Until-search.JustAfter-m.For || m.Node < 1 ||
 			m.Node > e.Scenario.Cluster.Nodes+e.Scenario.Cluster.Spares {
 			return fmt.Errorf("invalid moment of node %d at %v; the node must be in the cluster and the time before %v",
 				m.Node, m.At, e.Until)
-		}
-	}
-	for _, m := range e.Sites {
-		if !isSite(m.Label) {
-			return fmt.Errorf("invalid call site %q; it must be like \"sync in storage.(*Log).Append\"", m.Label)
 		}
 	}
 	return nil

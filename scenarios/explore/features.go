@@ -25,19 +25,19 @@ var Sorts = []string{
 // elected is the label of the event that a node logs when it becomes the leader.
 const elected = run.EventRaftState + " leader"
 
-// Moment is a time at which a node logged something, ran new code or made a call, or had a goroutine delayed.
+// Moment is a time at which a node logged something, or had a goroutine delayed.
 type Moment struct {
 	At time.Duration `json:"at_ns"`
 	// Node is the node's number, from 1.
 	Node int `json:"node"`
-	// Label is the kind of log line, the line of the code, or the site of the call or the delay.
+	// Label is the kind of log line, or the site of the delay.
 	Label string `json:"label"`
 	// For is the length of the delay.
 	For time.Duration `json:"for_ns,omitempty"`
 }
 
 // observe sets the features of the entry's run, and the moments at which a fault could be aimed.
-func (e *Entry) observe(ended *scenarios.Execution, in checker.Input, known known) error {
+func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 	var events []search.Event
 	nodes := in.Run.Nodes()
 	for _, node := range nodes {
@@ -53,24 +53,13 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input, known know
 	injectable := func(event search.Event) bool {
 		return event.At >= e.from() && event.At+search.JustAfter < e.Until && !leaving(in.Plan, event.Machine, event.At)
 	}
-	moments := func(events []search.Event) (all []Moment) {
-		for _, event := range search.FirstEvents(events, injectable) {
-			all = append(all, Moment{At: event.At, Node: slices.Index(nodes, event.Machine) + 1, Label: event.Label})
-		}
-		return all
+	for _, event := range search.FirstEvents(events, injectable) {
+		node := slices.Index(nodes, event.Machine) + 1
+		e.Moments = append(e.Moments, Moment{At: event.At, Node: node, Label: event.Label})
 	}
-	stage := ended.Stage().(*simulated.Stage)
-	blocks := newBlocks(stage, e.Coverage)
-	e.Features = search.Features(in, events)
-	for _, block := range blocks {
-		e.Features = append(e.Features, Feature(search.CodeUnderFaults+": "+block.Label))
-	}
+	e.Features = append(search.Features(in, events), newCode(ended.Stage().(*simulated.Stage), e.Coverage)...)
 	slices.Sort(e.Features)
-	e.Features, e.Moments, e.Blocks = slices.Compact(e.Features), moments(events), moments(blocks)
-	e.Delays = sampleDelays(in, e.from(), e.Until)
-	e.Sites = slices.DeleteFunc(sampleSites(stage, in, e.from(), e.Until), func(m Moment) bool {
-		return known.saturated[m.Label]
-	})
+	e.Features, e.Delays = slices.Compact(e.Features), sampleDelays(in, e.from(), e.Until)
 	return nil
 }
 

@@ -13,7 +13,8 @@ type round struct {
 	trunk Case
 	// branches are in the order in which they leave the trunk. Without any, the trunk itself is run.
 	branches []branch
-	known    known
+	// known is what the corpus had reached when the round was planned.
+	known Coverage
 }
 
 // branch is a case whose run is identical to the trunk's until the time at.
@@ -26,8 +27,8 @@ const (
 	// candidates is how many plans are drawn in each of two ways for one that is run. Drawing is very cheap.
 	candidates = 48
 	// The first firstRounds rounds draw only new cases. After that, one round in varyEvery varies the corpus.
-	firstRounds = 18
-	varyEvery   = 6
+	firstRounds = 12
+	varyEvery   = 12
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.

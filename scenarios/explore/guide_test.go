@@ -50,8 +50,8 @@ func TestVariationsBeginLikeTheirParents(t *testing.T) {
 	s, varied := dry(Options{}), 0
 	for number := range 60 {
 		parent := pretend(s.planned(number).trunk, "a")
-		parent.Blocks = []Moment{{At: 9 * time.Second, Node: 1, Label: "log.go:88"}}
-		parent.Sites = []Moment{{At: 8 * time.Second, Node: 3, Label: "sync in storage.replaceFile@3fa2c1d0"}}
+		parent.Moments = append(parent.Moments, Moment{At: 9 * time.Second, Node: 1, Label: "raft.snapshot sent"})
+		parent.Delays = []Moment{{At: 8 * time.Second, For: time.Millisecond, Node: 3, Label: "log.go:88"}}
 		for _, b := range s.variations(t, parent) {
 			require.NoError(t, b.validate())
 			requireHealed(t, b.Case)
@@ -66,13 +66,13 @@ func TestVariationsBeginLikeTheirParents(t *testing.T) {
 
 func TestARareLabelGetsAsManyTriesAsACommonOne(t *testing.T) {
 	s, random := dry(Options{}), rand.New(rand.NewPCG(1, 1))
-	site := func(number int) Moment {
-		return Moment{At: 7 * time.Second, Node: 1, Label: fmt.Sprintf("sync in store.f%d", number)}
+	event := func(number int) Moment {
+		return Moment{At: 7 * time.Second, Node: 1, Label: fmt.Sprintf("store.event%d", number)}
 	}
 	for number := range 100 {
-		e := Entry{Case: small(nil, writers), Sites: []Moment{site(0)}}
+		e := Entry{Case: small(nil, writers), Moments: []Moment{event(0)}}
 		if number%10 == 9 {
-			e.Sites = []Moment{site(number)}
+			e.Moments = []Moment{event(number)}
 		}
 		require.NoError(t, s.corpus.Record([]Entry{e}))
 	}
@@ -105,13 +105,6 @@ func TestNewCodeUnderFaultsIsRewardedOnce(t *testing.T) {
 		return entries[0]
 	}
 	isCode := func(f Feature) bool { return f.Sort() == search.CodeUnderFaults }
-	first := run()
-	require.True(t, slices.ContainsFunc(first.Features, isCode))
-	require.True(t, slices.ContainsFunc(first.Blocks, func(m Moment) bool { return m.Node == 2 && m.At >= restart }),
-		"the recovery is new code")
-	require.False(t, slices.ContainsFunc(first.Blocks, func(m Moment) bool { return m.At < 6*time.Second }))
-	require.NotEmpty(t, first.Sites)
-	second := run()
-	require.False(t, slices.ContainsFunc(second.Features, isCode))
-	require.Empty(t, second.Blocks)
+	require.True(t, slices.ContainsFunc(run().Features, isCode), "the recovery is new code")
+	require.False(t, slices.ContainsFunc(run().Features, isCode))
 }

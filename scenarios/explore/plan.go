@@ -50,6 +50,10 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 // finish completes the plan starting at from, and returns the case. It has a spare node only if the plan starts one.
 func (p *planner) finish(from time.Duration) Case {
 	c := p.of
+	if c.Single {
+		p.injectSingle(from)
+		from = c.Until
+	}
 	plan := c.withStanding(c.withBackground(c.withResets(p.Finish(from))))
 	c.Scenario.Plan, c.Scenario.Cluster.Spares = plan.With(p.preemption), 0
 	if slices.ContainsFunc(c.Scenario.Plan, func(s scenarios.Step) bool {

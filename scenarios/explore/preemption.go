@@ -28,7 +28,7 @@ func (s Space) preempt(c Case, random *rand.Rand) Case {
 // much of a run, and many races need one that works. Such rounds come regularly and bypass the guidance, because they
 // reach few new features.
 func (s Space) racesAlone(number int, c Case) bool {
-	every := map[scenarios.Preempting]int{scenarios.PreemptSome: varyEvery, scenarios.PreemptAll: 2}[s.Preempting]
+	every := map[scenarios.Preempting]int{scenarios.PreemptSome: 6, scenarios.PreemptAll: 2}[s.Preempting]
 	return every > 0 && number%every == every-1 && c.allows(run.KindPreempt)
 }
 

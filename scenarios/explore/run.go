@@ -56,7 +56,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 }
 
 func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
-	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None, CallSites: true})
+	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
 	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
 }
 
@@ -74,13 +74,13 @@ func (s *Search) fork(
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
-func conclude(ctx context.Context, running *scenarios.Execution, c Case, known known) (Entry, error) {
+func conclude(ctx context.Context, running *scenarios.Execution, c Case, known Coverage) (Entry, error) {
 	entry := Entry{Case: c}
 	result, in := runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
 		return entry, err
 	}
-	entry.Coverage = coverageOf(running).without(known.coverage)
+	entry.Coverage = coverageOf(running).without(known)
 	entry.Assertions.Add(in.Assertions...)
 	failure := func(v checker.Verdict) *Failure {
 		return &Failure{
@@ -105,7 +105,7 @@ func conclude(ctx context.Context, running *scenarios.Execution, c Case, known k
 	default:
 		return entry, errors.New(result.Run.Interrupted)
 	}
-	if err := entry.observe(running, in, known); err != nil {
+	if err := entry.observe(running, in); err != nil {
 		return entry, err
 	}
 	for _, v := range result.Verdicts {

@@ -48,7 +48,8 @@ type clients func(*Case, *rand.Rand)
 // usages are drawn in this order: the frame, the clients, their behaviour, events, the settings of the nodes, and the
 // background.
 var usages = []usage{
-	{name: "long faults", percent: 33, add: longFaults, in: (*Case).slow},
+	{name: "long faults", percent: 42, add: longFaults, in: (*Case).slow},
+	{name: "single fault", percent: 45, fits: (*Case).slow, add: singleFault, in: func(c *Case) bool { return c.Single }},
 	{name: "more nodes", percent: 15, add: moreNodes, in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
 	{name: "nacos1", percent: 18, needs: []string{profileFlag, anyProfile}, add: nacos1, in: (*Case).nacos1},
 	{name: "standing fault", percent: 100 / standingEvery, add: (*Case).drawStanding,
@@ -233,13 +234,16 @@ func consumers(c *Case, random *rand.Rand) {
 
 func operators(c *Case, _ *rand.Rand) { c.variety().Operators = 2 }
 
-// servers adds servers that the registry has to probe. One goes down for a while, and one permanently.
+// servers adds servers that the registry has to probe. One goes down for a while. Three do so permanently, because
+// each node probes only its share.
 func servers(c *Case, random *rand.Rand) {
 	load := c.load()
-	load.Servers, load.ServersAlsoIn = 3, oneOf(random, "", "staging")
+	load.Servers, load.ServersAlsoIn = 5, oneOf(random, "", "staging")
 	load.Outages = []model.Outage{
 		{Server: 1, From: c.duringFaults(random), For: seconds(random, 5, 20)},
 		{Server: 2, From: c.duringFaults(random)},
+		{Server: 3, From: c.duringFaults(random)},
+		{Server: 4, From: c.duringFaults(random)},
 	}
 	c.expect(checker.Probed, checker.Durable)
 }

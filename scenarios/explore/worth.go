@@ -13,6 +13,9 @@ import (
 
 // worth scores the faults of a case before it runs. Rarely tried traits score higher, and so do failovers.
 func (c *corpus) worth(of Case) float64 {
+	if of.Single { // there are few such plans, and a dead node deserves as many tries as a silent one
+		return c.rarity(traitsOf(of)) * (0.5 + float64(min(failovers(of), 1)))
+	}
 	return math.Cbrt(c.rarity(traitsOf(of))) * (0.5 + float64(failovers(of)))
 }
 
@@ -83,6 +86,9 @@ func traitsOf(c Case) (traits []string) {
 		for outlasted := range length + 1 { // a long fault leaves less time for others, so it counts several times
 			add(fault.Kind, leader, outlasted)
 			recoveries[fmt.Sprintln(class, outlasted)] = true
+		}
+		if c.Single {
+			recoveries[fmt.Sprintln(class, "alone")] = true
 		}
 		add(class, leader, len(fault.On) > 1, length)
 		for _, other := range plan[:i].InForce() {

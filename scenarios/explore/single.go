@@ -1,0 +1,34 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"muster/scenarios"
+)
+
+// singleFault gives a case one long fault in place of many. Each change of the cluster restarts its time to recover, so
+// under many faults it owes little, and what it does after a takeover goes unjudged.
+func singleFault(c *Case, random *rand.Rand) {
+	c.Single, c.Until = true, faultsFrom+seconds(random, 30, 70)
+	c.load().Stop = c.Until + workAfter
+}
+
+// injectSingle adds the fault of such a case, not before from, unless the plan has one. The cluster works first, so that
+// it has something to lose.
+func (p *planner) injectSingle(from time.Duration) {
+	if slices.ContainsFunc(p.Plan, func(s scenarios.Step) bool { return !s.Fault.Kind.Ends() }) {
+		return
+	}
+	at := max(from, faultsFrom+time.Duration(2000+p.Random.IntN(10_000))*time.Millisecond)
+	role := scenarios.Any
+	if len(p.Roles) > 0 {
+		role = oneOf(p.Random, p.Roles...)
+	}
+	for _, kind := range p.Kinds {
+		if at < p.Until && p.Inject(at, kind, role) {
+			return
+		}
+	}
+}
