@@ -236,6 +236,24 @@ func TestHeartbeatsAfterATakeover(t *testing.T) {
 	})
 }
 
+// The former owner may have heard newer heartbeats of the client's other instances.
+func TestARequestForOneServiceDoesNotEndTheTakeoverOfAnother(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, n *node) {
+		n.owner.Store("10.0.0.2:8848")
+		n.receiveCopy(t)
+		time.Sleep(11 * time.Second)
+		n.owner.Store(self)
+		stock := orders
+		stock.Name = "stock"
+		require.NoError(t,
+			n.registry.RegisterEphemeral(stock, registry.Published{IP: "10.1.0.1", Port: 80, Cluster: "DEFAULT"}))
+		time.Sleep(unhealthyAfter)
+		require.Equal(t, "healthy", n.state(80))
+		time.Sleep(removedAfter)
+		require.Equal(t, "gone", n.state(80))
+	})
+}
+
 // A node that was responsible, was not, and is again has old beats of its own. Others may have heard newer ones
 // meanwhile: it restarts its wait, too.
 func TestResponsibleAgainStartsListening(t *testing.T) {

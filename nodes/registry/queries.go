@@ -204,10 +204,14 @@ func (r *Registry) LastBeat(key model.Service, clientID string) time.Time {
 	return time.Time{}
 }
 
-// HeardFirstHand reports whether the client's latest request reached this node directly, at or after since.
+// HeardFirstHand reports whether the client's latest request reached this node directly, at or after since, and
+// none of its instances has been silent for longer. A request renews only one service.
 func (r *Registry) HeardFirstHand(clientID string, since time.Time) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	c := r.clients[clientID]
-	return c != nil && !c.heardHere.Before(since) && !c.heardHere.IsZero() && !c.heardHere.Before(c.heard)
+	return c != nil && !c.heardHere.Before(since) && !c.heardHere.IsZero() && !c.heardHere.Before(c.heard) &&
+		!slices.ContainsFunc(c.published.services(), func(key model.Service) bool {
+			return c.published.of(key).beat.Before(since)
+		})
 }
