@@ -103,6 +103,11 @@ func TestNoLoss(t *testing.T) {
 	living := func(lasts float64) *sketch {
 		return ephemeralSketch(lasts).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, lasts)
 	}
+	// returning has no sign of life from 1 s to 40 s.
+	returning := func(listedFrom float64) *sketch {
+		return ephemeralSketch(50).registers("c1", a, 1, 1.1).registers("c1", a, 40, 40.1).allObserve(2, 30, a).
+			allObserve(30, listedFrom).allObserve(listedFrom, 50, a)
+	}
 	checkExamples(t, NoLoss, []example{
 		{"a live instance is listed everywhere", living(50).allObserve(0, 1).allObserve(1.5, 50, a), Holds,
 			"1 live instance found healthy"},
@@ -119,6 +124,8 @@ func TestNoLoss(t *testing.T) {
 			observes("n3", 6, 25, a).observes("n3", 25, 55).observes("n3", 60, 100, a), Holds, ""},
 		{"but not for ever", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
 			observes("n3", 6, 100), Violated, "n3 does not list"},
+		{"a return after a lapse takes a moment", returning(44), Holds, ""},
+		{"but no longer", returning(47), Violated, "does not list"},
 		{"a registration takes a moment", living(50).allObserve(0, 5).allObserve(5, 50, a), Holds, ""},
 		{"deregistered", living(50).deregisters("c1", a, 30, 30.1).allObserve(6, 30, a).allObserve(30, 50), Holds, ""},
 		{"perhaps deregistered",

@@ -34,8 +34,9 @@ func loss(_ context.Context, in Input) Verdict {
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		before, bounds := audit.Judged, presence.boundsFor(actions[id])
+		lapsed := periodsOf(lapses(actions[id], bounds), 0)
 		for _, v := range views[id.Service] {
-			if !facts.Within(due, v.Asked, v.Answered) || !alive(actions[id], v.Answered, bounds) ||
+			if !facts.Within(due, v.Asked, v.Answered) || lapsed.touch(v.Asked, v.Answered) ||
 				!audit.count(presence.owes(v, id)) {
 				continue
 			}
@@ -159,12 +160,6 @@ func heardAgain(actions []action, after time.Duration) time.Duration {
 		return never / 2 // so that adding a bound does not overflow
 	}
 	return first
-}
-
-// alive reports whether a sign of life was sent within Bounds.UnhealthyAfter before at.
-func alive(actions []action, at time.Duration, bounds Bounds) bool {
-	sign := lastSign(actions, at)
-	return sign != nil && sign.Invoked+bounds.UnhealthyAfter > at
 }
 
 // disabled reports whether any write disabled the instance, or registered it as unhealthy. AsWritten judges such

@@ -56,6 +56,12 @@ func pushes(_ context.Context, in Input) Verdict {
 			}
 			for _, key := range listedKeys(views) {
 				id := instanceID{Service: service, Key: key}
+				unpolled := map[string][]span{}
+				if len(m.nodes) > 1 && len(subscriptions) > 0 {
+					for _, node := range m.nodes {
+						unpolled[node] = joined(unseen(allOfNode[node], changing[id]))
+					}
+				}
 				for _, aspect := range []aspect{{content, nil}, {look, m.healthInDoubt}} {
 					agreed := map[nodeSet][]facts.Stretch{}
 					for _, s := range subscriptions {
@@ -71,8 +77,8 @@ func pushes(_ context.Context, in Input) Verdict {
 								agreed[t.nodes] = agreement(m.named(t.nodes), ofNode, key, aspect.shows)
 							}
 							outside := slices.Concat(excluded, t.outside)
-							if t.nodes.size() == 1 && len(m.nodes) > 1 {
-								outside = append(outside, unseen(allOfNode[m.named(t.nodes)[0]], changing[id])...)
+							for _, node := range m.named(t.nodes) {
+								outside = append(outside, s.span.Among(unpolled[node])...)
 							}
 							outside = joined(outside)
 							for _, c := range s.compared(key, aspect.shows, agreed[t.nodes], outside) {
@@ -140,7 +146,7 @@ func (g *groups) termsOf(s *subscription) (all []term) {
 }
 
 // unseen returns the periods from each write to the next view of one node. A second write may undo the first before
-// that view, and no other observer would see it.
+// that view, and the other nodes do not show when this one applied either.
 func unseen(views []view, writes []span) (periods []span) {
 	for _, write := range writes {
 		period := span{From: write.From, To: never}

@@ -105,7 +105,15 @@ func TestPushed(t *testing.T) {
 		return ephemeralSketch(50).allObserve(0, 20, a).allObserve(24, 50, a).announces(model.Subscribed, 10, "").
 			pushed("s1", 10, a).pushed("s1", 20.5, sick(a)).pushed("s1", until, a)
 	}
+	// visits has an instance that comes and goes while n1 is not polled, from 20 s to 25 s.
+	visits := func(until float64) *sketch {
+		return ephemeralSketch(50).allObserve(0, 20, a).observes("n2", 22, 25, a).allObserve(25, 50, a).
+			registers("c1", east, 20, 20.1).deregisters("c1", east, 21, 21.1).announces(model.Subscribed, 10, "").
+			pushed("s1", 10, a).pushed("s1", 21, a, east).pushed("s1", until, a)
+	}
 	checkExamples(t, Pushed, []example{
+		{"its node may have been as late", visits(24.5), Holds, ""},
+		{"its node was not that late", visits(28), Violated, "10.0.0.2:80#east"},
 		{"a state between two polls", flickers(23.5), Holds, ""},
 		{"a poll contradicts it", flickers(24.5), Violated, "unhealthy"},
 		{"in time", grows("").pushed("s1", 5, a).pushed("s1", 22, a, east), Holds, "1 subscription of 1"},

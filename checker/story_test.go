@@ -124,7 +124,7 @@ func TestStoryDescribesTheFailure(t *testing.T) {
 				"none of its heartbeats was acknowledged from 1.1 s until 20.0 s; " +
 					"n1, n2 and n3 listed it until 17.5 s, as unhealthy from 18.0 s until the end.",
 				"lists 10.0.0.1:80#DEFAULT with ",
-				"unhealthy, although its client is alive: e1's last heartbeat, at 20.000 s, was acknowledged.",
+				"unhealthy, although its client is alive: e1's last heartbeat, at 25.000 s, was acknowledged.",
 			},
 		},
 		"an expiry between heartbeats": {
