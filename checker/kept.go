@@ -22,14 +22,21 @@ import (
 //	                               |               |<-        RemovedAfter        ->|     it is listed there
 func kept(_ context.Context, in Input) Verdict {
 	clock := wallClock(in)
-	excused := newExcuses(in, "instance", append(forwardedHeartbeat(in),
-		excuse[unkept]{clock.tolerance, clock.when, func(u unkept) bool { return clock.applies(u.list) }})...)
+	rules := append(forwardedHeartbeat(in),
+		excuse[unkept]{clock.tolerance, clock.when, func(u unkept) bool { return clock.applies(u.list) }})
+	for _, rule := range replacedClient(in) {
+		rules = append(rules, excuse[unkept]{rule.tolerance, rule.when, func(u unkept) bool {
+			return rule.applies(mistimed{id: u.id, list: u.list})
+		}})
+	}
+	excused := newExcuses(in, "instance", rules...)
 	return excused.addTo(judgeKept(in, excused))
 }
 
 // unkept is a list that contradicts the last heartbeat that its node acknowledged, which was sent at a time.
 type unkept struct {
 	list view
+	id   instanceID
 	sent time.Duration
 }
 
@@ -100,7 +107,7 @@ func judgeKept(in Input, excused *excuses[unkept]) Verdict {
 				if !listed || !instance.Healthy && silent < soonest(of.bounds.UnhealthyAfter) {
 					what := fmt.Sprintf("%s, although it acknowledged a heartbeat for it %s earlier",
 						listsAs(id.Key, look(v, id.Key)), words.Seconds(silent))
-					if tolerance := excused.find(unkept{v, b.last}); tolerance != "" {
+					if tolerance := excused.find(unkept{v, id, b.last}); tolerance != "" {
 						excused.count(excusedCase{tolerance: tolerance, id: id}, viewEvidence(v, id, "%s", what))
 						continue
 					}

@@ -99,4 +99,9 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		{"the other node knew of it", missing(subject, 52).with(isolatesN3), Violated, "does not list"},
 		{"another address", missing(bystander, 52), Violated, "does not list"},
 	})
+	checkExamples(t, Kept, []example{
+		{"after the heal", missing(subject, 62), Holds, "excused: lost-update"},
+		{"after the recovery", missing(subject, 80), Violated, "does not list"},
+		{"another address", missing(bystander, 62), Violated, "does not list"},
+	})
 }
