@@ -2,6 +2,7 @@ package explore
 
 import (
 	"context"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -63,8 +64,20 @@ func (g *Generator) cheap(random *rand.Rand) Case {
 }
 
 // Around returns a variation of a case in whose run something of interest happened at a time. It keeps either the
-// faults that led there, or their kinds.
+// faults that led there, or their kinds. It adds the clients that show an effect without hiding any.
 func (g *Generator) Around(parent Case, at time.Duration, random *rand.Rand) Case {
+	c := g.vary(parent, at, random)
+	c.Scenario.Expect = maps.Clone(c.Scenario.Expect)
+	for _, u := range usages {
+		if u.witness && c.Hunt == nil && g.space.has(u.needs...) {
+			u.add(&c, random)
+		}
+	}
+	g.space.ignore(&c)
+	return c
+}
+
+func (g *Generator) vary(parent Case, at time.Duration, random *rand.Rand) Case {
 	at = min(max(at, parent.from()), parent.Until).Truncate(time.Millisecond)
 	var kinds []run.Kind
 	led := parent.before(at)

@@ -7,12 +7,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/registries/etcd"
 )
 
 func TestVariationsAroundAMomentAreValid(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	for _, space := range []Space{{}, {Registry: etcd.Registry{}, otherNode: true}} {
+	for _, space := range []Space{
+		{}, {Ignored: []checker.Property{checker.Pushed}}, {Registry: etcd.Registry{}, otherNode: true},
+	} {
 		g := Generator{space: space}
 		for range 20 {
 			c := g.Draw(random)
@@ -21,6 +24,10 @@ func TestVariationsAroundAMomentAreValid(t *testing.T) {
 				varied := g.Around(c, time.Duration(random.Int64N(int64(c.Scenario.Lasts))), random)
 				require.NoError(t, varied.validate(), varied.Scenario.Text())
 				require.Equal(t, before, c.Scenario.Text(), "the parent must not change")
+				require.Equal(t, space.Registry == nil, varied.variety().Watchers && varied.variety().Sparse)
+				for _, property := range space.Ignored {
+					require.NotContains(t, varied.Scenario.Expect, property)
+				}
 				c = varied
 			}
 		}

@@ -143,9 +143,7 @@ func (s Space) draw(random *rand.Rand) Case {
 		}
 		c.Scenario.Draw = nil
 	}
-	for _, property := range s.Ignored {
-		delete(c.Scenario.Expect, property)
-	}
+	s.ignore(&c)
 	if slices.Contains(s.Ignored, checker.Linearizable) { // Durable relies on such reads, too
 		c.Scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}
@@ -153,6 +151,13 @@ func (s Space) draw(random *rand.Rand) Case {
 		return s.draw(random) // Validate makes sure that some clients have something to judge
 	}
 	return c
+}
+
+// ignore removes the ignored properties from a case.
+func (s Space) ignore(c *Case) {
+	for _, property := range s.Ignored {
+		delete(c.Scenario.Expect, property)
+	}
 }
 
 // newCase returns a case with short faults and without any usage.

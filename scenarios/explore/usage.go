@@ -20,6 +20,8 @@ type usage struct {
 	percent int
 	// mixes is set if it costs little and hides nothing, so that dense cases have it more often.
 	mixes bool
+	// witness is set if its clients only make visible what a node has missed.
+	witness bool
 	// needs names what the nodes must offer; see Space.has.
 	needs []string
 	// fits, if not nil, reports whether the usage makes sense together with the earlier ones.
@@ -73,9 +75,9 @@ var usages = []usage{
 		in:   (*Case).batches,
 		fits: func(c *Case) bool { return c.nacos2() && c.heartbeats() }},
 	option("ballast", 12, (*Case).batches, func(v *model.Variety) *bool { return &v.Ballast }, largeBatches),
-	{name: "watchers", percent: 60, mixes: true, needs: []string{serviceRoutes}, add: watchers,
+	{name: "watchers", percent: 60, mixes: true, witness: true, needs: []string{serviceRoutes}, add: watchers,
 		in: func(c *Case) bool { return c.variety().Watchers }},
-	{name: "sparse writes", percent: 40, mixes: true, needs: []string{nacosAPI}, add: sparseWriter,
+	{name: "sparse writes", percent: 40, mixes: true, witness: true, needs: []string{nacosAPI}, add: sparseWriter,
 		in: func(c *Case) bool { return c.variety().Sparse }},
 	{name: "maintenance", percent: 25, needs: []string{raftRoute}, add: maintenance,
 		in: func(c *Case) bool { return c.variety().Maintenance > 0 }},
