@@ -55,9 +55,9 @@ build/api-$(API_BASE):
 
 # The base's runs are reused only by the same executable, so a commit must not change it.
 regress bench-against: stamp := -buildvcs=false
-regress: build/muster ## search for regressions since the last release (AGAINST=main FOR=3m SEED=1 JOBS=2)
+regress: build/muster ## search for regressions since the last release (AGAINST=main FOR=3m SEED=1 CASES=40)
 	build/muster explore --against '$(or $(AGAINST),$(RELEASE))' --for $(or $(FOR),3m) --seed $(SEED) \
-	  --out build/regress $(jobs)
+	  --out build/regress $(jobs) $(if $(CASES),--runs $(CASES) --again)
 
 BASELINE       := build/baseline.json
 BASELINE_SEEDS := 20
