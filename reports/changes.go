@@ -104,6 +104,9 @@ func (c Changes) WriteText(w io.Writer) error {
 	if s.Decide != "" {
 		fmt.Fprintf(&out, "\nTo decide:\n   %s\n", strings.ReplaceAll(s.Decide, "\n", "\n   "))
 	}
+	for _, f := range c.Others {
+		fmt.Fprintf(&out, "\n%s\n   %s\n", f.Sentence(), f.Replay)
+	}
 	out.WriteString("\n")
 	for _, text := range append([]string{s.Sensitivity, s.Scope}, c.Notes...) {
 		if text != "" {
@@ -142,6 +145,9 @@ func (c Changes) markdown() string {
 	}
 	if s.Decide != "" {
 		fmt.Fprintf(&out, "To decide:\n\n    %s\n\n", strings.NewReplacer("\n", "\n    ", "\r", " ").Replace(s.Decide))
+	}
+	for _, f := range c.Others {
+		fmt.Fprintf(&out, "%s %s\n\n", cell(f.Sentence()), codeSpan(f.Replay))
 	}
 	for _, text := range append([]string{s.Sensitivity, s.Scope}, c.Notes...) {
 		if text != "" {

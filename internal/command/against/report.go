@@ -136,22 +136,20 @@ func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (er
 	return err
 }
 
-// keepOtherFailures saves a run for each kind of failure of the new build, if no regression explains them. Such a run
+// keepOtherFailures saves a run for each kind of failure of the new build that no regression explains. Such a run
 // shows a bug, even if the base has it too.
 func (c *comparison) keepOtherFailures(ctx context.Context, r *regression.Report) error {
-	if r.Outcome == regression.Worse {
-		return nil
-	}
 	for _, kind := range slices.Sorted(maps.Keys(c.failing)) {
 		t := c.failing[kind]
-		if slices.ContainsFunc(r.Suspicions, func(f regression.Finding) bool { return f.Case == t.scenario.Name }) {
+		if r.Outcome == regression.Worse && !c.test.BaseHas(kind) ||
+			slices.ContainsFunc(r.Suspicions, func(f regression.Finding) bool { return f.Case == t.scenario.Name }) {
 			continue
 		}
 		replay, _, err := c.keep(ctx, t.candidate, t.seed)
 		if err != nil {
 			return err
 		}
-		r.Notes = append(r.Notes, fmt.Sprintf("Not shown to be new, but %s: %s", kind, replay))
+		r.Others = append(r.Others, regression.OtherFailure{Kind: kind, Replay: replay})
 	}
 	return nil
 }

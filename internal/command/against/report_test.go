@@ -3,6 +3,7 @@ package against
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -130,7 +131,7 @@ func TestOnlyAFewRunsAreRepeated(t *testing.T) {
 	}
 	_, text := s.result(t)
 	require.Equal(t, 4, s.repeated)
-	require.Contains(t, text, "property p7 is violated: muster simulate h-seed1.json --seed 1\n")
+	require.Contains(t, text, "property p7 is violated:\n   muster simulate h-seed1.json --seed 1\n")
 	require.FileExists(t, "h-seed1.json")
 }
 
@@ -143,5 +144,26 @@ func TestARunThatEndsAtAFaultHasAReplayCommand(t *testing.T) {
 	s.record(second)
 	_, text := s.result(t)
 	require.Contains(t, text, "1 case fails on both builds")
-	require.Contains(t, text, "the run ends early: replay stuck")
+	require.Contains(t, text, "the run ends early:\n   replay stuck")
+}
+
+func TestARegressionDoesNotHideAFailureOfBothBuilds(t *testing.T) {
+	s, cases := stage(t), named("old new")
+	s.first(cases[0], took(2000, checker.Kept), took(2000, checker.Kept))
+	s.first(cases[1], took(2000), took(2000, checker.Durable))
+	for range 10 {
+		next := cases[1].task(true)
+		next.base, next.changed = took(2000), took(2000, checker.Durable)
+		next.changed.Sample.Seed = next.seed
+		s.record(next)
+	}
+	code, text := s.result(t)
+	require.Equal(t, exit.Unexpected, code)
+	require.Contains(t, text, "but property kept is violated:\n   replay old\n")
+	require.NotContains(t, text, "but property durable")
+	for _, file := range []string{"comparison.md", "comparison.html"} {
+		page, err := os.ReadFile(file)
+		require.NoError(t, err)
+		require.Contains(t, string(page), "replay old")
+	}
 }

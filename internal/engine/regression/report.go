@@ -56,8 +56,16 @@ type Report struct {
 	Decide string
 	// Unreached are the changed lines that no run reached: "nodes/node/node.go:10-14".
 	Unreached []string
-	Notes     []string
+	// Others are the failures of the changed build that are not shown to be new.
+	Others []OtherFailure
+	Notes  []string
 }
+
+// OtherFailure is a kind of failure, as Failure.String names it, with the command that repeats a run which has it.
+type OtherFailure struct{ Kind, Replay string }
+
+// Sentence introduces the command.
+func (f OtherFailure) Sentence() string { return "Not shown to be new, but " + f.Kind + ":" }
 
 // Finding is a change for the worse.
 type Finding struct {

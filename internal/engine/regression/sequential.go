@@ -158,6 +158,9 @@ func (t *Sequential) markFamiliar(base Sample) {
 	}
 }
 
+// BaseHas reports whether the base has shown a kind of failure, as Failure.String names it.
+func (t *Sequential) BaseHas(kind string) bool { return t.baseFailures[kind] }
+
 // openTrials gives trials to the strongest suspects of a case. The strongest of all always gets one.
 func (t *Sequential) openTrials(c *testCase) {
 	untried := slices.DeleteFunc(slices.Clone(c.suspects), func(series int) bool {
