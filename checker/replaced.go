@@ -13,7 +13,7 @@ func replacedClient(in Input) []excuse[mistimed] {
 	if !p.load.Variety.Shares() {
 		return nil
 	}
-	when := "a node that could not know of the registration has since heard from the same address in another service"
+	when := "a node that could not know of the instance has since heard from the same address in another service"
 	return []excuse[mistimed]{{LostUpdate, when, func(m mistimed) bool { return p.replaced(m.list, m.id) }}}
 }
 
@@ -25,29 +25,39 @@ func (p *presence) replaced(v view, id instanceID) bool {
 	if _, listed := v.Find(id.Key); listed || p.calm(v.During()) {
 		return false
 	}
-	var registered action
+	// A node lacks the instance if it has missed the registration, or all signs of life for a whole lease.
+	var registered, oldest action
+	lease := p.boundsFor(p.actions[id]).RemovedAfter
 	for _, a := range p.actions[id][:facts.Sent(p.actions[id], v.Asked-p.bounds.Sync)] { // later ones are not due
 		if a.Call == model.Register && a.Acknowledged() {
 			registered = a
 		}
+		if oldest.Node == "" && facts.SignOfLife(a) && a.Acknowledged() && a.Invoked+lease > v.Answered {
+			oldest = a
+		}
 	}
-	via, known := p.numbers[registered.Node]
-	if !known || p.usesConnection(registered.Client) {
+	return p.overwritten(v, id, registered) || oldest.Invoked > registered.Invoked && p.overwritten(v, id, oldest)
+}
+
+// overwritten reports whether a node that has been out of touch since a sign of life may have replaced its client.
+func (p *presence) overwritten(v view, id instanceID, sign action) bool {
+	via, known := p.numbers[sign.Node]
+	if !known || p.usesConnection(sign.Client) {
 		return false
 	}
-	// The other copy must be able to arrive, over a link that has been new or bad ever since the registration.
-	since := span{From: registered.Returned + p.bounds.Sync/2, To: v.Answered}
-	lately := span{From: max(v.Asked-p.bounds.Converge, registered.Invoked), To: v.Answered}
+	// The other copy must be able to arrive, over a link that has been new or bad ever since the sign.
+	since := span{From: sign.Returned + p.bounds.Sync/2, To: v.Answered}
+	lately := span{From: max(v.Asked-p.bounds.Converge, sign.Invoked), To: v.Answered}
 	if since.Length() < 0 || !p.always(since, func(e *epoch) bool { return !e.settled[via].contains(e.members) }) ||
 		p.always(lately, func(e *epoch) bool { return e.settled[via] == e.reach[via] }) {
 		return false
 	}
 	overwrites := func(a action) bool {
-		return !p.usesConnection(a.Client) && p.mayMiss(a, registered)
+		return !p.usesConnection(a.Client) && p.mayMiss(a, sign)
 	}
 	for other, actions := range p.actions {
 		if other.Service != id.Service && other.Key.IP == id.Key.IP && other.Key.Port == id.Key.Port &&
-			slices.ContainsFunc(actions[facts.Sent(actions, registered.Invoked):facts.Sent(actions, v.Answered)],
+			slices.ContainsFunc(actions[facts.Sent(actions, sign.Invoked):facts.Sent(actions, v.Answered)],
 				overwrites) {
 			return true
 		}

@@ -99,6 +99,17 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		{"the other node knew of it", missing(subject, 52).with(isolatesN3), Violated, "does not list"},
 		{"another address", missing(bystander, 52), Violated, "does not list"},
 	})
+	earlier := func(cut float64) *sketch {
+		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(100)).fault(run.KindIsolate, cut, 50).
+			registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 100)
+		return s.does("c1", model.Register, "n2", 51, 51.1, model.OK, func(invoked, _ *model.Record) {
+			invoked.Service.Name, invoked.Instance = "other", &subject
+		}).observes("n1", 52, 53).allObserve(90, 100, subject)
+	}
+	checkExamples(t, NoLoss, []example{
+		{"the other node has expired it", earlier(15), Holds, "excused: lost-update"},
+		{"its lease still ran there", earlier(30), Violated, "does not list"},
+	})
 	checkExamples(t, Kept, []example{
 		{"after the heal", missing(subject, 62), Holds, "excused: lost-update"},
 		{"after the recovery", missing(subject, 80), Violated, "does not list"},
