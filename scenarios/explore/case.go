@@ -183,7 +183,7 @@ func newCase(random *rand.Rand) Case {
 // schedule makes the run last until the effects of its last event are due, and slows the clients of a long run.
 func (c *Case) schedule() {
 	load, bounds := c.load(), checker.DefaultBounds()
-	due := max(c.settled(), load.Stop+time.Second, load.Variety.CanaryAt)
+	due := max(c.Scenario.Lasts, c.settled(), load.Stop+time.Second, load.Variety.CanaryAt)
 	if load.Variety.Leases {
 		bounds.RemovedAfter += 10 * time.Second // the longest that clients draw
 	}
@@ -194,7 +194,7 @@ func (c *Case) schedule() {
 		due = max(due, c.settled()+bounds.ProbedUp, outage.From+bounds.ProbedDown)
 	}
 	c.Scenario.Lasts = due + judgedFor
-	if load.Variety.QuietFor > 0 {
+	if c.outlastsTimers() {
 		load.ObserveInterval *= 2
 	}
 	load.OperationsPerSecond = min(load.OperationsPerSecond, c.highestRate())
@@ -277,6 +277,11 @@ func (c *Case) provides() bool { return c.Scenario.Load.EphemeralClients > 0 || 
 func (c *Case) shares() bool   { return c.Scenario.Load.Variety.Shares() }
 
 func (c *Case) heartbeatsOverHTTP() bool { return c.heartbeats() && c.load().Protocol != model.GRPC }
+
+// outlastsTimers reports whether the run has a phase without changes that is longer than every timer of a node.
+func (c *Case) outlastsTimers() bool {
+	return c.variety().QuietFor > 0 || c.Scenario.Lasts > c.settled()+scenarios.LongQuiet
+}
 
 // connects reports whether some ephemeral instances depend on gRPC connections.
 func (c *Case) connects() bool {

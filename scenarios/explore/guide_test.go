@@ -33,16 +33,21 @@ func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 	require.Positive(t, aimed)
 }
 
+// Both plans of a load are compared with the same corpus. There are only so many traits, so two corpora converge.
 func TestChosenFaultsTryMoreWithTheSameLoads(t *testing.T) {
-	guided, unguided, random := dry(Options{}), dry(Options{}), rand.New(rand.NewPCG(1, 1))
-	for range 30 {
-		drawn := guided.fresh(random)
-		chosen := guided.improve(drawn, random)
-		require.Equal(t, drawn.Scenario.Load, chosen.Scenario.Load)
-		require.NoError(t, guided.corpus.Record([]Entry{pretend(chosen, "a")}))
-		require.NoError(t, unguided.corpus.Record([]Entry{pretend(drawn, "a")}))
+	s, random := dry(Options{}), rand.New(rand.NewPCG(1, 1))
+	untried := func(c Case) int {
+		return len(slices.DeleteFunc(traitsOf(c), func(trait string) bool { return s.corpus.Tried[trait] > 0 }))
 	}
-	require.Greater(t, len(guided.corpus.Tried), len(unguided.corpus.Tried)*3/2)
+	var ofDrawn, ofChosen int
+	for range 30 {
+		drawn := s.fresh(random)
+		chosen := s.improve(drawn, random)
+		require.Equal(t, drawn.Scenario.Load, chosen.Scenario.Load)
+		ofDrawn, ofChosen = ofDrawn+untried(drawn), ofChosen+untried(chosen)
+		require.NoError(t, s.corpus.Record([]Entry{pretend(chosen, "a")}))
+	}
+	require.Greater(t, ofChosen, ofDrawn*3/2)
 }
 
 // A fork needs that. The rounds include calm ones, and those with preemption alone.

@@ -23,6 +23,8 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		switch {
 		case kind == run.KindBitRot:
 			return false // a node may silently lose its last record, or never start again
+		case kind.Family() == run.MembershipFamily && c.Standing != nil && !c.Single:
+			return false // the standing fault would be left out
 		case kind.Family() == run.ClockFamily && c.logsIn():
 			return false // tokens expire by the wall clock
 		case kind == run.KindWipeDisk && s.otherNode:

@@ -3,22 +3,28 @@ package explore
 import (
 	"math/rand/v2"
 	"slices"
+	"time"
 
+	"muster/checker"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
 // standingEvery is the number of cases among which one has a fault that stays.
-const standingEvery = 5
+const standingEvery = 4
 
-// drawStanding gives a case a fault of one node that is never undone: a wrong clock, a death or a cut. The
-// clients then work until the end, because the rest of the cluster must serve them.
+// drawStanding gives a case a fault that is never undone: a node's wrong clock, death or cut, or the death of all other
+// nodes. The clients then work until the end, because the rest of the cluster must serve them.
 func (c *Case) drawStanding(random *rand.Rand) {
-	node := scenarios.Side(scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes)))
-	others := scenarios.Side(scenarios.Others)
+	var nodes []scenarios.Role
+	for _, i := range random.Perm(c.Scenario.Cluster.Nodes) {
+		nodes = append(nodes, scenarios.Node(1+i))
+	}
+	node, others := nodes[:1:1], scenarios.Side(scenarios.Others)
 	c.Standing = new(oneOf(random,
-		scenarios.ClockOffset(node[0], seconds(random, 1, 600)),
-		scenarios.ClockOffset(node[0], -seconds(random, 1, 600)),
+		scenarios.ClockOffset(node[0], oneOf[time.Duration](random, 1, -1)*seconds(random, 1, 600)),
+		scenarios.Crash(nodes[1:]...),
+		scenarios.Kill(nodes[1:]...),
 		scenarios.Crash(node...),
 		scenarios.Kill(node...),
 		scenarios.Isolate(node[0]),
@@ -29,14 +35,25 @@ func (c *Case) drawStanding(random *rand.Rand) {
 	c.load().Stop = c.settled() + judgedFor
 }
 
-// withStanding returns a plan that ends with the case's standing fault, after all others were undone. It returns the
-// plan as it is if that changes the members, because the rest might then be no majority.
+// longAftermath lets a standing fault outlast every timer of a node. Clients then only keep their instances alive.
+func longAftermath(c *Case, _ *rand.Rand) { c.Scenario.Lasts = c.settled() + scenarios.LongQuiet }
+
+// withStanding returns a plan that ends with the case's standing fault, after all others were undone. The nodes that the
+// fault names may be gone after a change of the members, so such a plan stays as it is. But a single change has had time
+// to complete, and any member is then killed: only that shows who really votes.
 func (c *Case) withStanding(plan scenarios.Plan) scenarios.Plan {
-	endangers := func(s scenarios.Step) bool {
+	changes := slices.ContainsFunc(plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind.Fault().Stays || s.Fault.Kind.Needs(run.NeedsMembersFile)
-	}
-	if c.Standing == nil || slices.ContainsFunc(plan, endangers) {
+	})
+	completed := c.Single && c.Aim == "" && slices.ContainsFunc(plan, func(s scenarios.Step) bool {
+		kinds := []run.Kind{run.KindAddNode, run.KindRemoveNode, run.KindReplaceNode}
+		return slices.Contains(kinds, s.Fault.Kind) && s.At+checker.DefaultBounds().Detect < c.Until
+	})
+	switch {
+	case c.Standing == nil || changes && !completed:
 		return plan
+	case changes:
+		c.Standing = new(scenarios.Kill(scenarios.Any))
 	}
 	return plan.With(scenarios.Plan{scenarios.At(c.Until, *c.Standing)})
 }

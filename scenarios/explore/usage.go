@@ -117,6 +117,8 @@ var usages = []usage{
 		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
 	{name: "long quiet", percent: 8, fits: (*Case).shares, add: longQuiet,
 		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
+	{name: "long aftermath", percent: 15, fits: func(c *Case) bool { return !c.heals() && c.provides() },
+		add: longAftermath, in: func(c *Case) bool { return !c.heals() && c.outlastsTimers() }},
 	{name: "low rate", percent: 20, add: lowRate, in: func(c *Case) bool { return c.rate() <= 3 }},
 	{name: "canary", percent: 65, mixes: true, fits: (*Case).writes, add: canary,
 		in: func(c *Case) bool { return c.variety().CanaryAt > 0 }},

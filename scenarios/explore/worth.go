@@ -90,6 +90,11 @@ func traitsOf(c Case) (traits []string) {
 		if c.Single {
 			recoveries[fmt.Sprintln(class, "alone")] = true
 		}
+		if c.Standing != nil && step.At == c.Until {
+			for _, earlier := range plan[:i] {
+				add(class, len(fault.On) > 1, "stays after", scenarios.ClassOf(earlier.Fault.Kind), c.Single)
+			}
+		}
 		add(class, leader, len(fault.On) > 1, length)
 		for _, other := range plan[:i].InForce() {
 			add(class, leader, "during", scenarios.ClassOf(other.Fault.Kind))
