@@ -323,3 +323,17 @@ func TestAnEarlierConnectionToTheSameNodeExplainsOnlyADuplicate(t *testing.T) {
 		})
 	}
 }
+
+// n1 dies just after a write, and n3 stays down, so n2 cannot rule out that n3 has the connection.
+func TestARestartedNodeCannotRepairACopy(t *testing.T) {
+	old, changed, unwritten := with(subject), with(instance(1, "2")), with(instance(1, "3"))
+	lists := func(listed model.Instance, returns float64) *sketch {
+		return provides(100, old).registers("c1", changed, 9.5, 9.6).fault(run.KindKill, 10, 12).
+			fault(run.KindKill, 12, returns).on("n3").observes("n2", 60, 62, listed).tolerating(StaleConnection)
+	}
+	checkExamples(t, AsWritten, []example{
+		{"the earlier state", lists(old, 0), Undecided, "excused: stale-connection"},
+		{"a state that nobody wrote", lists(unwritten, 0), Violated, "wrote"},
+		{"all members are back", lists(old, 20), Violated, "wrote"},
+	})
+}

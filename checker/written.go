@@ -105,6 +105,10 @@ func (m *registryModel) explainedByConnection(at instanceInView) bool {
 		return true
 	}
 	last, origins := writes[len(writes)-1].Node, m.origins(at.view)
+	// A node that has restarted since the last write can no longer repair a copy that missed it.
+	if m.restarted(last, span{From: writes[len(writes)-1].Invoked, To: at.view.Answered}) && m.explainedByLoss(at) {
+		return m.strandedIn(at.view, writes)
+	}
 	if node, known := m.numbers[last]; known && m.epochs[m.at(at.view.Asked)].reach[node].contains(origins) {
 		writes = slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.Node == last })
 	}
