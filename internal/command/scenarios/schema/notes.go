@@ -214,7 +214,7 @@ var notes = map[string]note{
 	"load.variety.leases":          {says: "Each ephemeral client that sends heartbeats draws its own timeouts."},
 	"load.variety.patches":         {says: "Providers also use partial updates and batches of metadata."},
 	"load.variety.probe":           {says: "How `servers` are checked: `tcp` (the default), `http` or `none`."},
-	"load.variety.canary_at": {says: "When a client at each node registers a persistent instance and reads it back, " +
+	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service, " +
 		"for `available`."},
 
 	"plan.at": {says: "When the fault is injected, from the start of the run."},
