@@ -52,7 +52,7 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 			case !listed:
 				wrong.add(v, s.id, "does not list %s at %s, which nobody deregistered", s.id.Key,
 					words.Seconds(v.Answered))
-			case v.Next(s.id.Key, v.Next(s.id.Key, 0)+1) < len(v.Listed):
+			case listsTwice(v, s.id.Key):
 				wrong.add(v, s.id, "lists %s twice at %s", s.id.Key, words.Seconds(v.Answered))
 			case mustBeDown && !p.unprotected(s, v):
 			case mustBeDown && instance.Healthy:

@@ -158,13 +158,13 @@ func unseen(views []view, writes []span) (periods []span) {
 	return periods
 }
 
-// polled reports whether an observer listed one of the nodes during a period. Between two lists that agree, a state can
+// polled reports whether observers listed each of the nodes during a period. Between two lists that agree, a state can
 // come and go without any write, as when a heartbeat is late.
 func polled(views map[string][]view, nodes []string, period span) bool {
-	return slices.ContainsFunc(nodes, func(node string) bool {
+	return !slices.ContainsFunc(nodes, func(node string) bool {
 		of := views[node]
 		next := sort.Search(len(of), func(i int) bool { return of[i].Answered >= period.From })
-		return next < len(of) && of[next].Asked <= period.To
+		return next == len(of) || of[next].Asked > period.To
 	})
 }
 

@@ -115,6 +115,7 @@ func TestPushed(t *testing.T) {
 		{"its node may have been as late", visits(24.5), Holds, ""},
 		{"its node was not that late", visits(28), Violated, "10.0.0.2:80#east"},
 		{"a state between two polls", flickers(23.5), Holds, ""},
+		{"another node does not know", flickers(23.5).observes("n2", 20, 24, a), Holds, ""},
 		{"a poll contradicts it", flickers(24.5), Violated, "unhealthy"},
 		{"in time", grows("").pushed("s1", 5, a).pushed("s1", 22, a, east), Holds, "1 subscription of 1"},
 		{"late", grows("").pushed("s1", 5, a).pushed("s1", 23, a, east), Violated, "but s1 does not list it"},

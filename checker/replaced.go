@@ -2,12 +2,13 @@ package checker
 
 import (
 	"slices"
+	"time"
 
 	"muster/internal/engine/facts"
 	"muster/model"
 )
 
-// replacedClient returns the rule of LostUpdate for a missing instance, or none if no client is in several services.
+// replacedClient returns the rule of LostUpdate for a lost instance, or none if no client is in several services.
 func replacedClient(in Input) []excuse[mistimed] {
 	p := in.presence()
 	if !p.load.Variety.Shares() {
@@ -17,17 +18,22 @@ func replacedClient(in Input) []excuse[mistimed] {
 	return []excuse[mistimed]{{LostUpdate, when, func(m mistimed) bool { return p.replaced(m.list, m.id) }}}
 }
 
-// replaced reports whether a view may lack an instance because nodes replicate all instances of one address together:
+// replaced reports whether a view may lack an instance, or list it as unhealthy, because nodes replicate all instances
+// of one address together:
 //
 //	n1, cut off   register in A   | heal |                  A is gone, until its next heartbeat
 //	n2                            |      | heartbeat in B   this newer copy of the client replaces n1's
 func (p *presence) replaced(v view, id instanceID) bool {
-	if _, listed := v.Find(id.Key); listed || p.calm(v.During()) {
+	instance, listed := v.Find(id.Key)
+	if listed && instance.Healthy || p.calm(v.During()) {
 		return false
 	}
 	// A node lacks the instance if it has missed the registration, or all signs of life for a whole lease.
 	var registered, oldest action
 	lease := p.boundsFor(p.actions[id]).RemovedAfter
+	if listed {
+		lease = p.boundsFor(p.actions[id]).UnhealthyAfter
+	}
 	for _, a := range p.actions[id][:facts.Sent(p.actions[id], v.Asked-p.bounds.Sync)] { // later ones are not due
 		if a.Call == model.Register && a.Acknowledged() {
 			registered = a
@@ -36,7 +42,21 @@ func (p *presence) replaced(v view, id instanceID) bool {
 			oldest = a
 		}
 	}
-	return p.overwritten(v, id, registered) || oldest.Invoked > registered.Invoked && p.overwritten(v, id, oldest)
+	// The lease began up to a heartbeat before the cut, and runs on until the nodes notice the heal.
+	return !listed && p.overwritten(v, id, registered) ||
+		p.separation(oldest) >= lease-p.bounds.Sync*3/2 && p.overwritten(v, id, oldest)
+}
+
+// separation returns for how long the node of an action was out of touch with a member, in the period around it.
+func (g *groups) separation(a action) time.Duration {
+	if via, known := g.numbers[a.Node]; known {
+		for _, cut := range g.periods(func(e *epoch) bool { return !e.linked[via].contains(e.members) }) {
+			if cut.From <= a.Returned && a.Invoked <= cut.To {
+				return cut.Length()
+			}
+		}
+	}
+	return 0
 }
 
 // overwritten reports whether a node that has been out of touch since a sign of life may have replaced its client.

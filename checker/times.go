@@ -220,13 +220,13 @@ func (t *times) allDied(from, to time.Duration) bool {
 			return from <= s.At && s.At <= to && slices.Contains(s.Machines, node)
 		})
 		down := slices.IndexFunc(t.forgetting, func(s run.Injection) bool {
-			return s.At < from && from < s.Until && slices.Contains(s.Machines, node)
+			return s.At < from && from < cmp.Or(s.Until, never) && slices.Contains(s.Machines, node)
 		})
 		switch {
 		case died >= 0:
 			last = max(last, t.forgetting[died].At)
 		case down >= 0:
-			returned = min(returned, t.forgetting[down].Until)
+			returned = min(returned, cmp.Or(t.forgetting[down].Until, never))
 		default:
 			return false
 		}

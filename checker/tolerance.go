@@ -29,7 +29,7 @@ const (
 	RenewingUpdate Tolerance = "renewing-update"
 	// LostUpdate: the copy of an instance that had the latest heartbeat wins, so a fault can undo a repeated
 	// registration and leave the earlier values, or undo one of an address that is in other services too. It affects
-	// AsWritten, NoLoss and Expiry.
+	// AsWritten, NoLoss, Kept and Expiry.
 	LostUpdate Tolerance = "lost-update"
 	// StaleConnection: an instance belongs to a connection, and cannot be deregistered over another. It affects
 	// NoGhost, Expiry, Spread, Converged and AsWritten.

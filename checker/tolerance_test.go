@@ -91,7 +91,7 @@ func TestANodeThatWasDownHasNoCopy(t *testing.T) {
 	downUntil := func(restart float64) *sketch {
 		return vanished(20, "n1", "n2").fault(run.KindKill, 3, restart).on("n3")
 	}
-	for restart, want := range map[float64]bool{20.5: true, 15: false} {
+	for restart, want := range map[float64]bool{20.5: true, 15: false, 0: true} {
 		times := timesOf(downUntil(restart).in)
 		require.Equal(t, want, times.allDied(at(11), at(34)), "n3 returns at %v s", restart)
 	}
@@ -309,6 +309,7 @@ func TestAnEarlierConnectionToTheSameNodeExplainsOnlyADuplicate(t *testing.T) {
 		"a duplicate":         {true, 20, []model.Instance{right, right}, true},
 		"after the recovery":  {true, 60, []model.Instance{right, right}, false},
 		"of one registration": {false, 20, []model.Instance{right, right}, false},
+		"a wrong duplicate":   {true, 20, []model.Instance{right, wrong}, false},
 		"a wrong weight":      {true, 20, []model.Instance{wrong}, false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -99,16 +99,24 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		{"the other node knew of it", missing(subject, 52).with(isolatesN3), Violated, "does not list"},
 		{"another address", missing(bystander, 52), Violated, "does not list"},
 	})
-	earlier := func(cut float64) *sketch {
+	subject := with(subject)
+	earlier := func(cut, from float64, listed ...model.Instance) *sketch {
 		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(100)).fault(run.KindIsolate, cut, 50).
 			registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 100)
 		return s.does("c1", model.Register, "n2", 51, 51.1, model.OK, func(invoked, _ *model.Record) {
 			invoked.Service.Name, invoked.Instance = "other", &subject
-		}).observes("n1", 52, 53).allObserve(90, 100, subject)
+		}).observes("n1", from, from+1, listed...).allObserve(90, 100, subject)
 	}
 	checkExamples(t, NoLoss, []example{
-		{"the other node has expired it", earlier(15), Holds, "excused: lost-update"},
-		{"its lease still ran there", earlier(30), Violated, "does not list"},
+		{"the other node has expired it", earlier(15, 52), Holds, "excused: lost-update"},
+		{"its lease still ran there", earlier(30, 52), Violated, "does not list"},
+		{"the recovery is no part of the cut", earlier(35, 62), Violated, "does not list"},
+		{"it was unhealthy there", earlier(30, 52, sick(subject)), Holds, "excused: lost-update"},
+		{"the cut was too short for that", earlier(44, 58, sick(subject)), Violated, "unhealthy"},
+	})
+	checkExamples(t, AsWritten, []example{
+		{"it was unhealthy there", earlier(30, 52, sick(subject)), Holds, "excused: lost-update"},
+		{"without the tolerance", earlier(30, 52, sick(subject)).tolerating(), Violated, "unhealthy"},
 	})
 	checkExamples(t, Kept, []example{
 		{"after the heal", missing(subject, 62), Holds, "excused: lost-update"},

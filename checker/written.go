@@ -53,6 +53,11 @@ func asWritten(_ context.Context, in Input) Verdict {
 				shown, why := m.compare(i, i.published, v)
 				switch at := (instanceInView{i, v}); {
 				case why == "" && shown.instance != nil:
+					if shown.health == healthy && excused.grants(LostUpdate) && m.replaced(v, i.id) {
+						excused.count(excusedCase{tolerance: LostUpdate, id: i.id},
+							viewEvidence(v, i.id, "lists %s as unhealthy", i.id.Key))
+						shown.health = unhealthy
+					}
 					instances[i.id] = true
 					listed = append(listed, shown)
 				case why == "", i.deregistered(m.reading(v, ephemeral)) && m.explainedByLoss(at):
@@ -101,7 +106,7 @@ func (m *registryModel) explainedByConnection(at instanceInView) bool {
 	}
 	// The earlier connection may be to the same node: one whose end it has not seen, or one from before its restart.
 	// It stands beside the new connection, so it explains a duplicate and nothing else.
-	if listsTwice(at.view, at.id.Key) && m.strandedIn(at.view, writes[:len(writes)-1]) {
+	if listsTwice(at.view, at.id.Key) && m.onceWritten(at, writes) && m.strandedIn(at.view, writes[:len(writes)-1]) {
 		return true
 	}
 	last, origins := writes[len(writes)-1].Node, m.origins(at.view)
@@ -113,6 +118,19 @@ func (m *registryModel) explainedByConnection(at instanceInView) bool {
 		writes = slices.DeleteFunc(slices.Clone(writes), func(w action) bool { return w.Node == last })
 	}
 	return m.strandedIn(at.view, writes)
+}
+
+// onceWritten reports whether each copy of an instance in a view shows one of some writes.
+func (m *registryModel) onceWritten(at instanceInView, writes []action) bool {
+	v, overrides := at.view, m.overridesAt(at.instanceModel, m.reading(at.view, false))
+	for i := v.Next(at.id.Key, 0); i < len(v.Listed); i = v.Next(at.id.Key, i+1) {
+		if !slices.ContainsFunc(writes, func(w action) bool {
+			return slices.ContainsFunc(overrides, func(o *action) bool { return showsAs(&v.Listed[i], &w, o) })
+		}) {
+			return false
+		}
+	}
+	return true
 }
 
 func listsTwice(v view, key model.InstanceKey) bool {
