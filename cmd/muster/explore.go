@@ -12,9 +12,8 @@ import (
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
 the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in a corpus, and varies
-them. To vary a run, it replays it until a node logs an event, runs new code, or calls its disk or the network, and
-then injects a fault there. Some runs also preempt goroutines. A variation of such a run may stop a node while one of
-its goroutines is delayed.
+them. To vary a run, it replays it until a node logs an event, and then injects a fault there. Some runs also preempt
+goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file

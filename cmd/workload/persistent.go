@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// versionKey is the metadata key whose value, "<client>-<op>", identifies a write.
+	// versionKey is the metadata key whose value, "<client>-<op>", identifies a write, except for a small change.
 	versionKey = "v"
 	// slots is the number of addresses that a persistent client chooses from.
 	slots = 3

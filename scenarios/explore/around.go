@@ -88,7 +88,7 @@ func (g *Generator) vary(parent Case, at time.Duration, random *rand.Rand) Case 
 	}
 	parent.Seed = 1 + random.Uint64N(999_999)
 	switch way := random.IntN(4); {
-	case way == 0 && at < parent.Until: // other faults follow
+	case way == 0 && at < parent.Until && !parent.Single: // other faults follow
 		return g.space.planner(parent.before(at), g.roles, random).finish(at + time.Millisecond)
 	case way == 1 && at > parent.from() && at < parent.load().Stop && parent.variety().QuietFor == 0:
 		// No later write hides what happened.

@@ -36,7 +36,8 @@ func coverageOf(ended *scenarios.Execution) (c Coverage) {
 func newCode(stage *simulated.Stage, novel Coverage) (features []Feature) {
 	var last sim.Hit
 	for _, hit := range stage.Hits() {
-		if !novel.Reached.Has(hit.Probe) || novel.Calm.Has(hit.Probe) || last.At == hit.At && last.Machine == hit.Machine {
+		if !novel.Reached.Has(hit.Probe) || novel.Calm.Has(hit.Probe) ||
+			last.At == hit.At && last.Machine == hit.Machine {
 			continue
 		}
 		last = hit

@@ -15,8 +15,8 @@ func singleFault(c *Case, random *rand.Rand) {
 	c.load().Stop = c.Until + workAfter
 }
 
-// injectSingle adds the fault of such a case, not before from, unless the plan has one. The cluster works first, so that
-// it has something to lose.
+// injectSingle adds the fault of such a case, not before from, unless the plan has one. The cluster works first, so
+// that it has something to lose.
 func (p *planner) injectSingle(from time.Duration) {
 	if slices.ContainsFunc(p.Plan, func(s scenarios.Step) bool { return !s.Fault.Kind.Ends() }) {
 		return

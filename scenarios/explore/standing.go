@@ -38,9 +38,9 @@ func (c *Case) drawStanding(random *rand.Rand) {
 // longAftermath lets a standing fault outlast every timer of a node. Clients then only keep their instances alive.
 func longAftermath(c *Case, _ *rand.Rand) { c.Scenario.Lasts = c.settled() + scenarios.LongQuiet }
 
-// withStanding returns a plan that ends with the case's standing fault, after all others were undone. The nodes that the
-// fault names may be gone after a change of the members, so such a plan stays as it is. But a single change has had time
-// to complete, and any member is then killed: only that shows who really votes.
+// withStanding returns a plan that ends with the case's standing fault, after all others were undone. The nodes that
+// the fault names may be gone after a change of the members, so such a plan stays as it is. But a single change has had
+// time to complete, and c.Standing then becomes the death of any member: only that shows who really votes.
 func (c *Case) withStanding(plan scenarios.Plan) scenarios.Plan {
 	changes := slices.ContainsFunc(plan, func(s scenarios.Step) bool {
 		return s.Fault.Kind.Fault().Stays || s.Fault.Kind.Needs(run.NeedsMembersFile)

@@ -10,12 +10,13 @@ import (
 )
 
 func TestADeathFollowsOnlyACompletedChangeOfMembers(t *testing.T) {
+	death := scenarios.Plan{scenarios.At(time.Minute, scenarios.Kill(scenarios.Any))}
 	for name, test := range map[string]struct {
 		single bool
 		at     time.Duration
 		stays  scenarios.Plan
 	}{
-		"long before":     {true, 10 * time.Second, scenarios.Plan{scenarios.At(time.Minute, scenarios.Kill(scenarios.Any))}},
+		"long before":     {true, 10 * time.Second, death},
 		"just before":     {true, 50 * time.Second, nil},
 		"among any other": {false, 10 * time.Second, nil},
 	} {

@@ -51,7 +51,8 @@ type clients func(*Case, *rand.Rand)
 // background.
 var usages = []usage{
 	{name: "long faults", percent: 42, add: longFaults, in: (*Case).slow},
-	{name: "single fault", percent: 45, fits: (*Case).slow, add: singleFault, in: func(c *Case) bool { return c.Single }},
+	{name: "single fault", percent: 45, fits: (*Case).slow, add: singleFault,
+		in: func(c *Case) bool { return c.Single }},
 	{name: "more nodes", percent: 15, add: moreNodes, in: func(c *Case) bool { return c.Scenario.Cluster.Nodes > 3 }},
 	{name: "nacos1", percent: 18, needs: []string{profileFlag, anyProfile}, add: nacos1, in: (*Case).nacos1},
 	{name: "standing fault", percent: 100 / standingEvery, add: (*Case).drawStanding,

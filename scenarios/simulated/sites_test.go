@@ -25,7 +25,8 @@ func TestAFaultCanNameAListedSite(t *testing.T) {
 		}
 	}
 	require.NotEmpty(t, label)
-	folder, err := drive(t.Context(), t, short(scenarios.At(latest-1, scenarios.StallCall(one, label, time.Millisecond))))
+	stall := scenarios.At(latest-1, scenarios.StallCall(one, label, time.Millisecond))
+	folder, err := drive(t.Context(), t, short(stall))
 	require.NoError(t, err)
 	plan, err := folder.ReadPlan()
 	require.NoError(t, err)
