@@ -67,6 +67,9 @@ func (c *client) at(node int) (*clientv3.Client, error) {
 	}
 	connected, err := clientv3.New(clientv3.Config{
 		Endpoints: c.options.Nodes[node : node+1], DialTimeout: c.options.Timeout,
+		// Without pings, a connection to a machine that has lost power hangs until TCP's next retransmission, which
+		// can be minutes after the server is back.
+		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 10 * time.Second,
 		MaxUnaryRetries: 1, Logger: zap.NewNop(), TLS: c.options.Access.TLS,
 		DialOptions: append(c.login.options(),
 			grpc.WithConnectParams(grpc.ConnectParams{
