@@ -44,7 +44,11 @@ func (Registry) Facts() registries.Facts {
 		Starts:   time.Minute,
 		Restarts: 5 * time.Second,
 		Own:      true,
-		Guest:    &registries.Guest{Module: module, Hear: parseLog, NodeArguments: fixNodeID},
+		Guest: &registries.Guest{
+			Module: module, Hear: parseLog, NodeArguments: fixNodeID,
+			// The checkers assume that only a plan changes the members. Autopilot would remove a failed server.
+			Arguments: []string{"-hcl=autopilot { cleanup_dead_servers = false }"},
+		},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
