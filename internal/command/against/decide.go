@@ -45,6 +45,9 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 		include(s, s.unanswered.Sample.Seed)
 	}
 	if len(files) > 0 {
+		if c.listed != nil { // a name from the catalog has no seed
+			files = append(files, numberFlag("--seed", c.Seed)...)
+		}
 		commands = append(commands, c.command("simulate", c.specOfFiles(), files, countFlag("--seeds", c.seeds)))
 	}
 

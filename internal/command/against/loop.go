@@ -11,6 +11,7 @@ import (
 	"muster/internal/engine/regression"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/system"
+	"muster/internal/engine/words"
 	"muster/internal/host/pool"
 	"muster/internal/host/progress"
 	"muster/scenarios"
@@ -135,7 +136,8 @@ func (c *comparison) loop(ctx context.Context) error {
 				return nil
 			}
 			more = true
-			status.Store(fmt.Sprintf("%d cases, %d runs, %d suspected", c.aim.cases, c.runs, len(c.suspects())))
+			status.Store(fmt.Sprintf("%s, %s, %d suspected",
+				words.Counted(c.aim.cases, "case"), words.Counted(c.runs, "run"), len(c.suspects())))
 		}
 	}
 	return nil

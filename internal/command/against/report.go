@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/command/simulate"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/regression"
 	"muster/internal/engine/runs"
@@ -95,16 +96,22 @@ func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
 	return j
 }
 
-// saveScenario writes the scenario file of a run, and returns its path.
+// saveScenario writes the scenario file of a run, and returns its path. For the catalog, it returns the name.
 func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
+	if simulate.InCatalog(of.scenario) {
+		return of.scenario.Name, nil
+	}
 	j := c.job(of, seed)
 	file := string(j.Folder) + runs.ScenarioExtension
 	return file, renameio.WriteFile(file, []byte(j.Scenario.Text()), 0o666)
 }
 
-// specOfFiles returns the spec without the options that saved scenario files contain.
+// specOfFiles returns the spec without the options that saved scenario files contain. The catalog needs them.
 func (c *comparison) specOfFiles() system.Spec {
 	spec := c.Spec
+	if slices.ContainsFunc(c.listed, func(s *candidate) bool { return simulate.InCatalog(s.scenario) }) {
+		return spec
+	}
 	spec.Preempting, spec.Protocol, spec.Profile = scenarios.PreemptSome, "", ""
 	return spec
 }
@@ -115,7 +122,11 @@ func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (repl
 	if c.reruns >= mostReruns {
 		file, err := c.saveScenario(of, seed)
 		command := []string{"muster", "simulate", file, "--seed", fmt.Sprint(seed)}
-		return run.CommandLine(append(command, c.specOfFiles().Flags()...)...), "", err
+		if of.scenario.Load.FailoverProbe != 0 {
+			command = append(command, "--failover-probe")
+		}
+		spec := c.specOfFiles()
+		return run.CommandLine(slices.Concat(command, spec.Flags(), spec.Variant.Flags())...), "", err
 	}
 	c.reruns++
 	j := c.job(of, seed)

@@ -167,3 +167,13 @@ func TestARegressionDoesNotHideAFailureOfBothBuilds(t *testing.T) {
 		require.Contains(t, string(page), "replay old")
 	}
 }
+
+func TestCommandsNameAScenarioOfTheCatalog(t *testing.T) {
+	s := stage(t)
+	s.listed, s.reruns, s.Spec.Protocol = named("split"), mostReruns, "grpc"
+	s.listed[0].scenario.Load.FailoverProbe = time.Second
+	s.first(s.listed[0], took(2000), took(9000))
+	_, text := s.result(t)
+	require.Contains(t, text, " muster simulate split --seed 1 --failover-probe --protocol grpc\n")
+	require.Contains(t, text, " muster simulate split --seed 2 --seeds 16 --protocol grpc --against main")
+}

@@ -49,9 +49,12 @@ func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
 // RunAndSave runs a scenario from a search, and leaves an ordinary run folder with its report. The scenario goes
 // into a file beside the folder, for muster simulate. A finding's scenario needs no file, since muster find takes the
 // folder.
+// A scenario of the catalog gets no file; its replay command names it.
 func RunAndSave(ctx context.Context, on *system.System, j scenarios.Job) runner.Result {
 	text, hasFile := j.Scenario.Text(), on.Spec.Finding == ""
-	if j.Scenario.File = string(j.Folder); hasFile {
+	if hasFile && InCatalog(j.Scenario) {
+		hasFile = false
+	} else if j.Scenario.File = string(j.Folder); hasFile {
 		j.Scenario.File, j.Scenario.Command = j.Scenario.File+runs.ScenarioExtension, "simulate"
 	}
 	result := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Done: writeReport}.One(ctx, j)
@@ -59,6 +62,13 @@ func RunAndSave(ctx context.Context, on *system.System, j scenarios.Job) runner.
 		result.Err = renameio.WriteFile(j.Scenario.File, []byte(text), 0o666)
 	}
 	return result
+}
+
+// InCatalog reports whether a scenario comes from the catalog. A file cannot hold it: a file must have another name,
+// and the name decides a run's random choices.
+func InCatalog(s scenarios.Scenario) bool {
+	_, err := scenarios.Find(s.Name)
+	return err == nil && s.File == ""
 }
 
 // EachRun calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that folder's
