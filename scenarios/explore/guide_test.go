@@ -33,7 +33,7 @@ func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 	require.Positive(t, aimed)
 }
 
-// Both plans of a load are compared with the same corpus. There are only so many traits, so two corpora converge.
+// Both plans of a load are compared with the same corpus. The traits are finite, so two corpora converge.
 func TestChosenFaultsTryMoreWithTheSameLoads(t *testing.T) {
 	s, random := dry(Options{}), rand.New(rand.NewPCG(1, 1))
 	untried := func(c Case) int {
