@@ -60,7 +60,7 @@ var importRules = map[string][]string{
 		engine, story, host,
 	},
 	// This computer: its processes, terminal and builds. It judges nothing.
-	host: {"model", "sim", "scenarios"},
+	host: {"model", "sim", "scenarios", "registries"},
 	// No other folder may import the maintainers' tools.
 	tools:   {"model", "sim", "nodes", "checker", "scenarios", "conformance", "registries", engine, host},
 	support: {},

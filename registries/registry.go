@@ -2,13 +2,12 @@ package registries
 
 import (
 	"context"
-	"errors"
 	"net"
 	"os"
+	"path/filepath"
 	"strconv"
 	"time"
 
-	"muster/model"
 	"muster/registries/access"
 )
 
@@ -63,6 +62,21 @@ type Facts struct {
 	// Guest describes how the registry runs on simulated machines. It is nil if it runs live only.
 	Guest    *Guest
 	Promises Promises
+	// Unpromised names the properties that are not judged although Promises implies them, such as "kept".
+	Unpromised []string
+	// Tolerances, if not empty, replace those that package checker knows for this name.
+	Tolerances []string
+	// Adapter is the folder of the package whose function Connect returns an [Adapter]. It is absolute, or relative to
+	// muster's sources. A registry with its own protocol needs it on simulated machines.
+	Adapter string
+	// StartInterval is the time between the first starts of two nodes. Startup is added to the clients' warm-up.
+	StartInterval, Startup time.Duration
+	// ParseLog, if not nil, takes the roles of real processes from their logs, like Guest.Hear. Ask then reports only
+	// whether a node serves.
+	ParseLog func(line string) (State, bool)
+	// Flags, if not empty, select the registry in place of --registry. Runs record Options.
+	Flags   []string
+	Options map[string]string
 }
 
 // Guest is what simulated machines need to run a registry that is written in Go. Its Command must not write files
@@ -116,6 +130,12 @@ type Promises struct {
 	// Sessions is set if a client holds one session, which stays at a node until that fails, and never reads an older
 	// state than it has read before.
 	Sessions bool
+	// Disk is set if nodes write to their disks although Persistent is not set.
+	Disk bool
+	// Sync is how long a write may take to reach all nodes. Zero means Nacos's bound.
+	Sync time.Duration
+	// Pushes is set if a watch reports each change within half of Sync. NoWatch is set if clients cannot watch.
+	Pushes, NoWatch bool
 }
 
 // Member is a node of a cluster and where it listens.
@@ -139,11 +159,16 @@ type Command struct {
 	Environment []string
 	// Files holds the contents, by path, of the files to create before the first start.
 	Files map[string]string
+	// Folder is the working directory in a live run. Empty means muster's own.
+	Folder string
 }
 
 // WriteFiles creates the command's Files on this host.
 func (c Command) WriteFiles() error {
 	for path, text := range c.Files {
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return err
+		}
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
 			return err
 		}
@@ -161,46 +186,4 @@ type State struct {
 	// Leads is set if the node believes that it is the leader in Term. Terms increase with each new leader.
 	Leads bool
 	Term  uint64
-}
-
-// Options configure a client.
-type Options struct {
-	// Nodes are the client addresses ("host:port") of the cluster's nodes. Calls select a node by its index.
-	Nodes []string
-	// Lease is how long the client's instances should stay registered after its last heartbeat.
-	Lease time.Duration
-	// Timeout limits one connection attempt. Calls are limited by their context.
-	Timeout time.Duration
-	// Access is the client's TLS and login. The error for a rejected login or a missing permission should match
-	// access.ErrDenied.
-	Access access.Access
-}
-
-// ErrNotRegistered is returned by Renew for an instance that is unknown to the registry or has expired.
-var ErrNotRegistered = errors.New("the registry does not know this instance")
-
-// ErrNotDone is wrapped by the errors of writes that definitely changed nothing. After any other error the outcome is
-// unknown.
-var ErrNotDone = errors.New("not done")
-
-// Client is one client of a registry, as independent of other clients as a separate process. Each call goes only to the
-// node that it names, so that the history shows which node answered. It is safe for concurrent use.
-//
-// An ephemeral instance expires some time after its client's last heartbeat. A persistent one does not expire.
-type Client interface {
-	// Register adds an instance, or replaces the one at the same address. It also counts as a heartbeat.
-	Register(ctx context.Context, node int, service model.Service, instance model.Instance) error
-	// Renew sends a heartbeat for an ephemeral instance.
-	Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error
-	// Deregister removes an instance. Removing an unknown instance is not an error.
-	Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error
-	// List returns a service's instances, sorted by address.
-	List(ctx context.Context, node int, service model.Service, read model.ReadMode) ([]model.Instance, error)
-	// Watch calls learned with a service's instances, now and after each change, until ctx ends or the node fails.
-	Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error
-	// Suspend drops all connections and stops sending until Resume, as if the process had died.
-	Suspend()
-	Resume()
-	// Close closes the connections. It deregisters nothing.
-	Close()
 }

@@ -103,6 +103,8 @@ type Deployment struct {
 	// Past is the original folder of a restored run. The stage copies its earlier records from there, unless Past is
 	// empty.
 	Past run.Folder
+	// Trial, if not 0, makes the clients try each call once, and exit. They wait this long for a write's effect.
+	Trial time.Duration
 }
 
 // Workloads returns the machines that the clients run on, without addresses: one for all, or one beside each node if a
@@ -140,6 +142,9 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 	}
 	if d.Needs(run.NeedsBalancer) {
 		arguments = append(arguments, "--balanced")
+	}
+	if d.Trial > 0 {
+		arguments = append(arguments, "--trial", d.Trial.String())
 	}
 	return arguments, nil
 }

@@ -15,19 +15,21 @@ import (
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
 	"muster/internal/host/pool"
+	"muster/model/document"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// Catalog runs muster's scenarios against a registry and fails the test if a property is violated. program is a main
-// package that speaks Nacos's API and accepts --addr, --members, --data and --insecure.
+// Catalog runs muster's scenarios against a registry and fails the test if a property is violated. program is a system
+// file (see docs/system-files.md), or a main package that speaks Nacos's API and accepts --addr, --members, --data and
+// --insecure.
 //
 // It runs the named scenarios, or else all of them, or a few with -short. Each is a subtest with seeds as in [Run]. A
 // run with an undecided verdict is skipped, with the reason; so is one in which no fault had an effect. If no run of
 // a scenario passes or fails, the scenario is skipped, and likewise the whole test.
 //
-// Runs are judged exactly as by muster simulate --node. A scenario that needs a flag which the program rejects is
-// skipped. A scenario runs on its own disk with every seed, unless -muster.disk is given.
+// Runs are judged exactly as by muster simulate. A scenario is skipped if it is not applicable, or needs a flag which
+// the program rejects. A scenario runs on its own disk with every seed, unless -muster.disk is given.
 func Catalog(t *testing.T, program string, names ...string) {
 	t.Helper()
 	refuseNesting(t, "simtest.Catalog")
@@ -112,7 +114,11 @@ var registries once[*system.System]
 
 func openRegistry(ctx context.Context, program string) (*system.System, error) {
 	return registries.get(program, func() (*system.System, error) {
-		spec, err := system.Spec{Node: program, Tags: buildTags}.Resolve()
+		spec := system.Spec{Node: program, Tags: buildTags}
+		if document.HasExtension(program) {
+			spec = system.Spec{System: program}
+		}
+		spec, err := spec.Resolve()
 		if err != nil {
 			return nil, err
 		}
@@ -120,12 +126,19 @@ func openRegistry(ctx context.Context, program string) (*system.System, error) {
 		if err != nil {
 			return nil, err
 		}
+		if spec.File() != nil {
+			sources, err := spec.Sources(ctx)
+			return registry, errors.Join(err, openAll(sources))
+		}
 		return registry, readSources(ctx, program)
 	})
 }
 
 // fit adapts a scenario to the registry. It skips the test if the registry rejects a flag that the scenario needs.
 func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.Scenario {
+	if why := registry.Spec.Skips(s); why != "" {
+		t.Skip("not applicable: " + why)
+	}
 	s, err := registry.Spec.Fit(s)
 	if err == nil {
 		_, _, err = registry.Supported(t.Context(), []scenarios.Scenario{s}, io.Discard)

@@ -109,6 +109,11 @@ func readSources(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	return openAll(sources)
+}
+
+// openAll makes go test run the test again if one of these files or folders changes.
+func openAll(sources []string) error {
 	here, err := filepath.EvalSymlinks(testFolder)
 	if err != nil {
 		return err

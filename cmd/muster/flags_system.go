@@ -27,9 +27,11 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	}
 	flags.StringVar(&spec.Registry, "registry", "",
 		"test this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(registries, ", "))
-	flags.StringVar(&spec.Node, "node", "", "test this main `package` instead of muster's node")
+	flags.StringVar(&spec.System, "system", "", "test the registry that this system `FILE` describes")
+	flags.StringVar(&spec.Node, "node", "",
+		"test this main `package` instead of muster's node, or of the server of --system")
 	flags.StringVar(&spec.Next, "node-next", "",
-		"main `package` that nodes are upgraded to (default without --node: a copy of muster's node)")
+		"main `package` or registry version that nodes are upgraded to (default for muster's node: a copy of it)")
 	tagsFlag(command, &spec.Tags, "--node and --node-next")
 	var hunts []string
 	for _, hunt := range findings.Hunts() {

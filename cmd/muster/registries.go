@@ -19,8 +19,8 @@ func newRegistriesCommand() *cobra.Command {
 		Long: `Runs the same scenarios on the named registries, or on all, and prints a table for each scenario: how long
 clients could not register or read, how long dead instances stayed listed, which live instances were missing, and what
 was lost. Each registry runs on real processes (the live stage), and also on simulated machines if it can. The name
-"muster" stands for muster's own node, which is only simulated. --node adds your own registry. OUT/registries.html links
-each row to its runs.
+"muster" stands for muster's own node, which is only simulated. --system and --node add your own registry.
+OUT/registries.html links each row to its runs. OUT/conformance.html shows the registries' guarantees side by side.
 
 There is one run for each registry, scenario and seed. A live run takes one to three minutes. Repeat the command to
 resume: it skips the runs in OUT that this build has finished.
@@ -31,7 +31,7 @@ A run whose fault was skipped or had no effect is shown as not measured, and the
 		Example: `  muster registries
   muster registries etcd zookeeper --scenario leader-killed --seeds 3
   muster registries --stage simulated --seeds 5         # fast, and needs neither root nor Java
-  muster registries muster --node ../other/registry --stage simulated
+  muster registries etcd --system system.yaml --stage simulated --catalog
   muster registries --no-run                            # print the tables of earlier runs again`,
 		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
@@ -51,6 +51,8 @@ A run whose fault was skipped or had no effect is shown as not measured, and the
 	flags.StringSliceVar(&c.Stages, "stage", []string{scenarios.StageLive, scenarios.StageSimulated},
 		"the `STAGES` to use: live (real processes) or simulated")
 	flags.StringVar(&c.Node, "node", "", "main `package` of your own registry, to compare with the named ones")
+	flags.StringArrayVar(&c.Systems, "system", nil, "system `FILE` of a registry to compare (repeatable)")
+	flags.BoolVar(&c.Catalog, "catalog", false, "run every applicable scenario, for the conformance report")
 	tagsFlag(command, &c.Tags, "--node")
 	flags.StringVarP(&c.Out, "out", "o", filepath.Join("runs", "registries"), "folder `OUT` for the run folders")
 	renamedFlag(command, &c.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")

@@ -34,6 +34,9 @@ few seeds of far-leader, since it depends on the timing of a write. muster scena
 --members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
 its role (see docs/your-registry.md). The clients' history is judged even if it logs none.
 
+--system tests any registry. The file says how its nodes start and what it promises, and names a small adapter for its
+protocol (see docs/system-files.md). The catalog adapts to the promises, and OUT/conformance.html sums up the result.
+
 --registry runs a released server and its official client, both unmodified, and checks the guarantees that this
 server gives and whatever a scenario file expects. It names what it does not judge. The first build takes a few minutes.
 
@@ -72,7 +75,8 @@ func newSimulateCommand() *cobra.Command {
   muster simulate leader-isolated --registry etcd  # real etcd servers under virtual time
   muster simulate --against main                   # is the work tree worse than main?
   muster simulate --verify                         # run everything twice and compare the traces
-  muster simulate calm --node ../other/registry    # your own registry`,
+  muster simulate --system system.yaml             # your own registry
+  muster simulate calm --node ../other/registry    # your own implementation of Nacos's API`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
 			chosen, err := scenarioscmd.Choose(names)

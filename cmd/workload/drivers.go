@@ -3,7 +3,6 @@
 package main
 
 import (
-	"muster/registries"
 	"muster/registries/consul/consulclient"
 	"muster/registries/etcd/etcdclient"
 	"muster/registries/eureka"
@@ -12,8 +11,12 @@ import (
 	"muster/registries/zookeeper/zookeeperclient"
 )
 
-// drivers are the clients of the registries that have their own protocol.
-var drivers = []registries.Connector{
-	etcdclient.Registry{}, zookeeperclient.Registry{}, consulclient.Registry{}, eurekaclient.Registry{},
-	eurekaclient.Registry{Registry: eureka.Registry{Preserving: true}}, natsclient.Registry{},
+// drivers are the built-in adapters. They are linked in advance, so that live runs need no Go.
+var drivers = []driver{
+	adapt(etcdclient.Registry{}.Facts(), etcdclient.Connect),
+	adapt(consulclient.Registry{}.Facts(), consulclient.Connect),
+	adapt(natsclient.Registry{}.Facts(), natsclient.Connect),
+	zookeeperclient.Registry{},
+	eurekaclient.Registry{},
+	eurekaclient.Registry{Registry: eureka.Registry{Preserving: true}},
 }

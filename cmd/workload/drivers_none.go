@@ -1,8 +1,7 @@
-//go:build wasip1 && !drivers
+//go:build wasip1
 
 package main
 
-import "muster/registries"
-
-// drivers is empty in the catalog's guest, to keep every user's first build small.
-var drivers []registries.Connector
+// drivers is empty in the catalog's guest, to keep every user's first build small. The guest for a registry with its
+// own protocol is generated, with a list of that one driver.
+var drivers []driver

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +23,7 @@ type foreign struct {
 }
 
 // driverOf returns the client driver of the named registry.
-func driverOf(name string) (registries.Connector, error) {
+func driverOf(name string) (driver, error) {
 	var names []string
 	for _, driver := range drivers {
 		if driver.Facts().Name == name {
@@ -58,6 +59,7 @@ func (f *foreign) do(ctx context.Context, node int, operation model.Record) ([]m
 	default:
 		lost = model.Fail
 		listed, err = f.List(ctx, node, operation.Service, operation.Read)
+		listed = byAddress(listed)
 	}
 	switch {
 	case errors.Is(err, registries.ErrNotRegistered):
@@ -75,7 +77,7 @@ func (s *subscriber) follow(ctx context.Context) {
 	for {
 		node := s.preferred
 		err := s.foreign.Watch(ctx, node, s.service, func(instances []model.Instance) {
-			s.learned(node, s.service, true, instances)
+			s.learned(node, s.service, true, byAddress(instances))
 		})
 		if ctx.Err() != nil {
 			return
@@ -88,4 +90,11 @@ func (s *subscriber) follow(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// byAddress returns a sorted copy of an adapter's list.
+func byAddress(instances []model.Instance) []model.Instance {
+	sorted := slices.Clone(instances)
+	slices.SortStableFunc(sorted, func(a, b model.Instance) int { return strings.Compare(a.Address(), b.Address()) })
+	return sorted
 }

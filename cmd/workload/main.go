@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 func main() {
@@ -27,6 +28,8 @@ const (
 	statusDone   = 0
 	statusFailed = 1
 	statusUsage  = 2
+	// statusTried follows a successful trial. After status 0, a stage would wait for the end of the scenario.
+	statusTried = 3
 )
 
 // command runs the program and returns its exit status.
@@ -57,6 +60,14 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 			return statusFailed
 		}
 		return statusDone
+	}
+	if p.patience > 0 {
+		if err := p.try(ctx); err != nil {
+			log.Error(run.EventTrial, "problem", err.Error())
+			return statusFailed
+		}
+		log.Info(run.EventTrial)
+		return statusTried
 	}
 	p.stopped = stopSignal(ctx)
 	log.Info("workload.start", "seed", p.seed, "nodes", p.nodes, "load", p.load)
@@ -104,6 +115,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
 	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
+	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
 	if err := flags.Parse(arguments); err != nil {
 		return options{}, err
 	}
@@ -115,7 +127,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	}
 	p := process{
 		seed: *seed, beside: *beside, balanced: *balanced, pushes: new(pushPorts).open, listen: listenFor,
-		withdraws: *withdraws,
+		withdraws: *withdraws, patience: *patience,
 	}
 	var err error
 	if *driver != "" {

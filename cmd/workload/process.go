@@ -43,11 +43,13 @@ type process struct {
 	// listen opens a port for a server; see listenFor.
 	listen func(ctx context.Context, node string, port int) (net.Listener, error)
 	// driver is nil for registries that speak the Nacos protocols.
-	driver registries.Connector
+	driver driver
 	// stopped, if not nil, is set to stop the clients before Load.Stop.
 	stopped *atomic.Bool
 	// withdraws makes a driver's clients deregister their instances at the end.
 	withdraws bool
+	// patience, if not 0, selects a trial, which waits this long for the effect of a write.
+	patience time.Duration
 }
 
 // actor is a client. Its work returns when it has nothing left to do or ctx ends.

@@ -83,3 +83,7 @@ func ParseNodeEvent(machine string, line LogLine) (event NodeEvent, ok bool) {
 	delete(attributes, "msg")
 	return NodeEvent{T: line.T, Machine: machine, Name: name, Attributes: attributes}, true
 }
+
+// EventTrial is logged by clients that have only tried each call, as the first check of a system file. Its field
+// "problem" is empty if all calls worked.
+const EventTrial = "workload.trial"

@@ -59,6 +59,11 @@ const (
 	OptionTags = "tags"
 	// OptionRegistry names a simulated third-party registry. Use Run.Registry, which also covers live runs.
 	OptionRegistry = "registry"
+	// OptionSystem is the path of the system file that describes the registry. OptionSystemHash identifies how that
+	// file starts nodes, and OptionSystemServer is the package that replaced its server.
+	OptionSystem       = "system"
+	OptionSystemHash   = "system-hash"
+	OptionSystemServer = "system-server"
 	// OptionTest names the Go test that made the run, with package simtest. Only that test can repeat or judge it.
 	OptionTest = "test"
 )

@@ -44,6 +44,7 @@ func (Registry) Facts() registries.Facts {
 		Starts:   time.Minute,
 		Restarts: 5 * time.Second,
 		Own:      true,
+		Adapter:  "registries/consul/consulclient",
 		Guest: &registries.Guest{
 			Module: module, Hear: parseLog, NodeArguments: fixNodeID,
 			// The checkers assume that only a plan changes the members. Autopilot would remove a failed server.

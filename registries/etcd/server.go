@@ -41,6 +41,7 @@ func (Registry) Facts() registries.Facts {
 		Fetching: "a minute of CPU time to build",
 		Starts:   time.Minute,
 		Own:      true,
+		Adapter:  "registries/etcd/etcdclient",
 		Guest: &registries.Guest{
 			Module: module, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
 			// The quota limits how much memory the database takes in a guest.

@@ -60,7 +60,8 @@ func (Registry) Facts() registries.Facts {
 		Starts:   time.Minute,
 		Own:      true,
 		// Leases need per-message TTLs, which are new in 2.11.
-		Guest: &registries.Guest{Module: module, Oldest: "2.11.0", Hear: parseLog},
+		Adapter: "registries/nats/natsclient",
+		Guest:   &registries.Guest{Module: module, Oldest: "2.11.0", Hear: parseLog},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Breaks: true, Persistent: true, Agrees: true,

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/engine/timescale"
 	"muster/model"
 	"muster/registries"
 	"muster/scenarios"
@@ -137,6 +138,8 @@ func (s Space) draw(random *rand.Rand) Case {
 	if s.Registry != nil {
 		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
 		c.Scenario.Draw = &scenarios.Draw{}
+		scale := timescale.For(c.Scenario, s.Registry.Facts())
+		c.Until, c.Background = scale.At(c.Until), scale.Plan(c.Background)
 		var err error
 		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
 			return s.draw(random) // it has clients that only Nacos can serve

@@ -56,9 +56,12 @@ func (c *Case) validate() error {
 		}
 		fewest = 1
 	}
+	// A case is stretched for a long lease, and for a slow start.
+	latest := max(10*time.Minute, 20*s.Bounds.RemovedAfter) + max(0, s.Load.WarmUp-warmUp)
 	switch {
-	case c.Until <= c.from() || c.Until >= min(s.Lasts, 10*time.Minute):
-		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before 10m", c.Until, c.from())
+	case c.Until <= c.from() || c.Until >= min(s.Lasts, latest):
+		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before %v",
+			c.Until, c.from(), latest)
 	case s.Cluster.Nodes < fewest || s.Cluster.Nodes > 5:
 		return fmt.Errorf("nodes must be %d to 5, got %d", fewest, s.Cluster.Nodes)
 	case s.Load.ObserveInterval <= 0 || s.Load.Stop <= s.Load.WarmUp:

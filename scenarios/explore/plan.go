@@ -19,6 +19,13 @@ type planner struct {
 
 // planner returns a planner with a swarm of the kinds of faults that suit a case.
 func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
+	stores, ports := c.writes(), []int{run.RaftPort, run.MembersPort}
+	if s.Registry != nil {
+		facts := s.Registry.Facts()
+		if stores = stores || facts.Promises.Disk; facts.Own {
+			ports = facts.Ports
+		}
+	}
 	intensity, suits := scenarios.Strong, func(kind run.Kind) bool {
 		switch {
 		case kind == run.KindBitRot:
@@ -35,9 +42,8 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		}
 		ofDisk := kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk
 		listed := kind.Needs(run.NeedsMembersFile) || kind == run.KindStaleResolver // it comes with a move
-		return (c.writes() || !ofDisk) && (s.has(membersFlag) || !listed)
+		return (stores || !ofDisk) && (s.has(membersFlag) || !listed)
 	}
-	ports := []int{run.RaftPort, run.MembersPort}
 	if c.Hunt != nil {
 		intensity, suits, ports = scenarios.Extreme, c.allows, nil
 	}

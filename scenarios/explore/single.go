@@ -21,7 +21,7 @@ func (p *planner) injectSingle(from time.Duration) {
 	if slices.ContainsFunc(p.Plan, func(s scenarios.Step) bool { return !s.Fault.Kind.Ends() }) {
 		return
 	}
-	at := max(from, faultsFrom+time.Duration(2000+p.Random.IntN(10_000))*time.Millisecond)
+	at := max(from, p.of.from()+time.Duration(2000+p.Random.IntN(10_000))*time.Millisecond)
 	role := scenarios.Any
 	if len(p.Roles) > 0 {
 		role = oneOf(p.Random, p.Roles...)

@@ -6,58 +6,32 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/engine/timescale"
 	"muster/model"
-	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
 )
 
 // Fit adapts a scenario to a registry: clients renew at its interval, and only what it promises is judged. A scenario
-// without faults may also keep NoLoss and NoGhost. The expectations and bounds of a scenario file apply as written,
-// whatever the registry promises. If the registry has no leader, the roles Leader and Follower become Any. Fit returns
-// an error for a scenario that needs muster's own node.
+// without faults may also keep NoLoss and NoGhost. Times are stretched for a long lease. The times, expectations and
+// bounds of a scenario file apply as written, whatever the registry promises. If the registry has no leader, the roles
+// Leader and Follower become Any. Fit returns an error for a scenario that needs muster's own node.
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
 	facts := registry.Facts()
 	if why := onlyOurs(scenario, facts); why != "" {
 		return scenario, fmt.Errorf("%s cannot run on %s: %s", scenario.Name, facts.Name, why)
 	}
-	promises, load := facts.Promises, &scenario.Load
-	load.BeatInterval, load.Variety = promises.Renewal, model.Variety{}
-	if !promises.Linearizable {
-		load.ReadModes = []model.ReadMode{model.ReadLocal}
+	promises, fromFile := facts.Promises, scenario.File != ""
+	if !fromFile {
+		scenario = timescale.For(scenario, facts).Scenario(scenario)
 	}
-	calm, fromFile := len(scenario.Plan) == 0 && scenario.Draw == nil, scenario.File != ""
-	if !promises.Persistent {
-		load.EphemeralClients += load.PersistentClients
-		load.PersistentClients, load.PersistentServices = 0, 0
-	}
-	expect := scenarios.Expect{}
-	for property, outcome := range scenario.Expect {
-		// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
-		obvious := property == checker.NoLoss ||
-			property == checker.NoGhost && (len(load.Silences) == 0 || !promises.Preserves)
-		if fromFile || Promises(registry, property) || calm && obvious {
-			expect[property] = outcome
+	fitLoad(&scenario, promises)
+	fitExpectations(&scenario, registry)
+	fitBounds(&scenario, promises)
+	if scenario.Tolerances == nil {
+		for _, name := range facts.Tolerances {
+			scenario.Tolerances = append(scenario.Tolerances, checker.Tolerance(name))
 		}
-	}
-	// The catalog's scenarios do not name this property, since muster's node does not promise it.
-	if _, named := expect[checker.MonotonicReads]; promises.Sessions && !named && load.OperationsPerSecond > 0 {
-		expect[checker.MonotonicReads] = checker.Holds
-	}
-	scenario.Expect = expect
-	var written checker.Bounds
-	if fromFile {
-		written = scenario.Bounds
-	}
-	bounds := &scenario.Bounds
-	if promises.Converges > 0 && !calm && written.Converge == 0 {
-		scenario.Lasts += max(0, promises.Converges-bounds.OrDefaults().Converge)
-		bounds.Converge = promises.Converges
-	}
-	if promises.Lease > 0 {
-		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, promises.Lease)
-		bounds.UnhealthyAfter = cmp.Or(written.UnhealthyAfter, bounds.RemovedAfter)
-		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, promises.Slack)
 	}
 	// Its nodes report only who leads. The catalog's conditions on the clients' history describe muster's own node.
 	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
@@ -77,10 +51,88 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 	return scenario, nil
 }
 
+func isCalm(s *scenarios.Scenario) bool { return len(s.Plan) == 0 && s.Draw == nil }
+
+func fitLoad(scenario *scenarios.Scenario, promises registries.Promises) {
+	load := &scenario.Load
+	load.BeatInterval, load.Variety = promises.Renewal, model.Variety{}
+	if !promises.Linearizable {
+		load.ReadModes = []model.ReadMode{model.ReadLocal}
+	}
+	if !promises.Persistent {
+		if load.EphemeralClients += load.PersistentClients; load.EphemeralServices == 0 {
+			load.EphemeralServices = load.PersistentServices
+		}
+		load.PersistentClients, load.PersistentServices = 0, 0
+	}
+	if promises.NoWatch {
+		load.Subscribers = 0
+	}
+}
+
+func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry) {
+	facts, load, fromFile := registry.Facts(), scenario.Load, scenario.File != ""
+	expect := scenarios.Expect{}
+	// A registry that preserves dead instances stops and resumes doing so at each node on its own.
+	preserves := facts.Promises.Preserves && len(load.Silences) > 0
+	for property, outcome := range scenario.Expect {
+		// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
+		obvious := isCalm(scenario) && (property == checker.NoLoss || property == checker.NoGhost) &&
+			!slices.Contains(facts.Unpromised, string(property))
+		needsExpiry := property == checker.NoGhost || property == checker.Converged
+		if fromFile || (obvious || Promises(registry, property)) && !(preserves && needsExpiry) {
+			expect[property] = outcome
+		}
+	}
+	// The catalog's scenarios do not name this property, since muster's node does not promise it.
+	_, named := expect[checker.MonotonicReads]
+	if Promises(registry, checker.MonotonicReads) && !named && load.OperationsPerSecond > 0 {
+		expect[checker.MonotonicReads] = checker.Holds
+	}
+	if !fromFile && load.Subscribers > 0 && Promises(registry, checker.Pushed) {
+		expect[checker.Pushed] = checker.Holds
+	}
+	scenario.Expect = expect
+}
+
+// fitBounds sets the bounds that a scenario file leaves open, and lengthens the run for them.
+func fitBounds(scenario *scenarios.Scenario, promises registries.Promises) {
+	var written checker.Bounds
+	if scenario.File != "" {
+		written = scenario.Bounds
+	}
+	bounds, planned := &scenario.Bounds, scenario.Bounds.OrDefaults()
+	if promises.Converges > 0 && written.Converge == 0 {
+		if isCalm(scenario) {
+			bounds.Converge = min(bounds.Converge, promises.Converges)
+		} else {
+			scenario.Lasts += max(0, promises.Converges-planned.Converge)
+			bounds.Converge = promises.Converges
+		}
+	}
+	if promises.Sync > 0 && written.Sync == 0 {
+		scenario.Lasts += max(0, promises.Sync-planned.Sync)
+		bounds.Sync = promises.Sync
+	}
+	if promises.Lease > 0 {
+		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, promises.Lease)
+		bounds.UnhealthyAfter = cmp.Or(written.UnhealthyAfter, bounds.RemovedAfter)
+		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, promises.Slack)
+		if len(scenario.Load.Silences) > 0 {
+			scenario.Lasts += max(0, bounds.RemovedAfter+bounds.ExpirySlack-planned.RemovedAfter-planned.ExpirySlack)
+		}
+	}
+}
+
 // Promises reports whether a registry is judged by a property under faults.
 func Promises(registry registries.Registry, property checker.Property) bool {
-	promises := registry.Facts().Promises
-	switch property {
+	facts := registry.Facts()
+	if slices.Contains(facts.Unpromised, string(property)) {
+		return false
+	}
+	switch promises := facts.Promises; property {
+	case checker.Pushed:
+		return promises.Pushes
 	case checker.NoGhost:
 		// A client that does not know whether it registered does not deregister. If none does, there is nothing to
 		// judge.
@@ -100,41 +152,11 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 	case checker.Durable:
 		return promises.Persistent
 	case checker.Unblocked:
-		return registry.Facts().Guest != nil
+		return facts.Guest != nil
 	case checker.Linearizable:
 		return promises.Persistent && promises.Linearizable
 	}
 	return property == checker.Scoped || property == checker.Exercised
-}
-
-// Takes returns an error that wraps scenarios.ErrUnsupported for a fault that only muster's own node supports.
-func Takes(kind run.Kind) error {
-	if family := kind.Family(); family == run.MembershipFamily || family == run.DefectFamily ||
-		kind == run.KindUpgrade || kind == run.KindMove {
-		return fmt.Errorf("%w: this fault requires muster's own node", scenarios.ErrUnsupported)
-	}
-	return nil
-}
-
-// onlyOurs returns why a scenario does not fit a registry, or "" if it does.
-func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
-	switch load := scenario.Load; {
-	case scenario.Cluster.Accounts != nil:
-		return "its clients log in with Nacos accounts"
-	case len(scenario.Cluster.Arguments) > 0 || len(scenario.Cluster.Failpoints) > 0:
-		return "it starts its nodes with flags or defects that only muster's own node has"
-	case load.Protocol == model.GRPC && facts.Own:
-		return "its clients use Nacos's gRPC protocol"
-	case load.Servers > 0:
-		return "it needs the registry to probe its instances"
-	case load.Variety.Shares():
-		return "its clients rely on the services, filters and overrides of muster's own node"
-	case load.Variety.AddsClients():
-		return "the clients of its variety need muster's own node"
-	case len(load.Scripted) > 0:
-		return "its clients follow scripts written for Nacos"
-	}
-	return ""
 }
 
 // leaderless replaces the roles Leader and Follower by Any.

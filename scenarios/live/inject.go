@@ -90,6 +90,12 @@ var translations = map[run.Kind]translation{
 	run.KindTerminate: {each: simply((*process).terminate)},
 	run.KindRestart:   {each: simply((*process).restart)},
 	run.KindUpgrade: {each: func(s *Stage, _ *injected, p *process) error {
+		if p.upgrade != nil {
+			if err := p.upgrade(); err != nil {
+				return err
+			}
+			return p.restart()
+		}
 		next := s.options.Programs.Next
 		if next == "" {
 			return fmt.Errorf("%w: there is no next build to upgrade to", scenarios.ErrUnsupported)
@@ -187,7 +193,8 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 	if why := Cannot(injection.Kind); why != "" {
 		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
 	}
-	if err := foreign.Takes(injection.Kind); err != nil && s.options.Release != nil {
+	upgrades := injection.Kind == run.KindUpgrade && s.options.NextRelease != nil
+	if err := foreign.Takes(injection.Kind); err != nil && s.options.Release != nil && !upgrades {
 		return 0, err
 	}
 	if injection.Port != 0 {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -32,6 +33,10 @@ type process struct {
 	// arguments is the command line. It is empty if the program cannot be started.
 	arguments   []string
 	environment []string
+	// folder is the working directory; empty means muster's own.
+	folder string
+	// upgrade, if not nil, switches to the command of another release.
+	upgrade func() error
 	// since is the origin of true time.
 	since time.Time
 	// starts is the start-up timeout; 0 means readyWithin.
@@ -70,7 +75,7 @@ func (p *process) start() error {
 		return fmt.Errorf("%w: only muster's own node can join a running cluster", scenarios.ErrUnsupported)
 	}
 	command := exec.Command(p.arguments[0], p.arguments[1:]...)
-	command.Env = p.environment
+	command.Env, command.Dir = p.environment, p.folder
 	// A separate session keeps Ctrl-C away, so that the stage can stop its programs in order. Where Linux shares
 	// processor time by session (autogroup), it also keeps a node that starts from starving the others.
 	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
@@ -252,7 +257,7 @@ func (p *process) kill() error {
 	}
 	p.expected = true
 	done := p.done
-	err := p.command.Process.Kill()
+	err := p.send(syscall.SIGKILL)
 	p.mutex.Unlock()
 	if err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return err
@@ -311,7 +316,7 @@ func (p *process) terminate() error {
 		return errors.New("the program is not running")
 	}
 	p.expected = true
-	return p.command.Process.Signal(syscall.SIGTERM)
+	return p.send(syscall.SIGTERM)
 }
 
 func (p *process) signal(signal os.Signal) error {
@@ -319,6 +324,17 @@ func (p *process) signal(signal os.Signal) error {
 	defer p.mutex.Unlock()
 	if !p.runningLocked() {
 		return errors.New("the program is not running")
+	}
+	return p.send(signal)
+}
+
+// send sends a signal to the program. One that stops or resumes it also goes to its children, because a script may
+// have started the server.
+func (p *process) send(signal os.Signal) error {
+	whole := []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGSTOP, syscall.SIGCONT}
+	if number, _ := signal.(syscall.Signal); slices.Contains(whole, number) &&
+		syscall.Kill(-p.command.Process.Pid, number) == nil {
+		return nil
 	}
 	return p.command.Process.Signal(signal)
 }
@@ -358,9 +374,9 @@ func (p *process) end(timeout time.Duration) error {
 	}
 	p.expected = true
 	done := p.done
-	err := p.command.Process.Signal(syscall.SIGTERM)
+	err := p.send(syscall.SIGTERM)
 	if err == nil {
-		err = p.command.Process.Signal(syscall.SIGCONT)
+		err = p.send(syscall.SIGCONT)
 	}
 	p.mutex.Unlock()
 	if err != nil && !errors.Is(err, os.ErrProcessDone) {

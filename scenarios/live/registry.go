@@ -3,10 +3,12 @@ package live
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"muster/model/run"
@@ -57,8 +59,41 @@ func (r Release) newNode(p *process, members []registries.Member, self int, data
 	}
 	p.arguments = append(p.arguments, command.Arguments...)
 	p.environment = append(p.environment, command.Environment...)
-	p.starts = r.Facts().Starts
+	p.starts, p.folder = r.Facts().Starts, command.Folder
+	if parse, record := r.Facts().ParseLog, p.printed; parse != nil {
+		p.printed = func(line run.LogLine) {
+			record(line)
+			if state, ok := parse(line.Text); ok {
+				line.Stream, line.Text = 2, foreign.Role(members[self].Address(0), state)
+				record(line)
+			}
+		}
+	}
 	return nil
+}
+
+// upgrade returns a function that makes the next start of p run this release. It leaves the data folder as it is.
+func (r Release) upgrade(p *process, members []registries.Member, self int, data string) func() error {
+	prefix := slices.Clone(p.arguments) // it enters the node's network
+	return func() error {
+		command, err := r.Command(r.Fetched, members, self, data)
+		if err != nil {
+			return fmt.Errorf("command of %s: %w", p.name, err)
+		}
+		maps.DeleteFunc(command.Files, func(path, _ string) bool { return strings.HasPrefix(path, data+"/") })
+		p.mutex.Lock()
+		defer p.mutex.Unlock()
+		p.arguments, p.environment = slices.Concat(prefix, command.Arguments), append(p.environment, command.Environment...)
+		return command.WriteFiles()
+	}
+}
+
+// flags returns the flags that select the release.
+func (r Release) flags() []string {
+	if flags := r.Facts().Flags; len(flags) > 0 {
+		return flags
+	}
+	return []string{"--registry", r.String()}
 }
 
 // needsDriver reports whether clients need the registry's own driver.
@@ -88,6 +123,9 @@ func (s *Stage) prepareNodes(ctx context.Context, names, spares []string) error 
 	ctx, s.watches.stop = context.WithCancel(context.WithoutCancel(ctx))
 	for i, name := range names {
 		p := s.newProcess(name, nil)
+		if next := s.options.NextRelease; next != nil {
+			p.upgrade = next.upgrade(p, members, i, s.dataFolder(name))
+		}
 		if err := release.newNode(p, members, i, s.dataFolder(name)); err != nil {
 			return err
 		}
@@ -107,8 +145,8 @@ func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (sce
 	if err != nil {
 		return scenario, err
 	}
-	facts, load := registry.Facts(), &scenario.Load
-	if scenario.Draw != nil || slices.Contains(scenario.Plan.Kinds(), run.KindRestart) {
+	facts, load, kinds := registry.Facts(), &scenario.Load, scenario.Plan.Kinds()
+	if scenario.Draw != nil || slices.Contains(kinds, run.KindRestart) || slices.Contains(kinds, run.KindUpgrade) {
 		if load.Stop > 0 {
 			load.Stop += facts.Restarts
 		}

@@ -27,6 +27,8 @@ type Options struct {
 	Programs Programs
 	// Release, if not nil, runs instead of Programs.Registry.
 	Release *Release
+	// NextRelease, if not nil, is what the nodes of Release are upgraded to. Next names it.
+	NextRelease *Release
 	// Node and Next name the packages that Programs.Registry and Programs.Next were built from, if they are not
 	// muster's node. They are recorded in run.json and in the command that repeats the run. Such a program need not log
 	// events: it is ready once it accepts connections.
@@ -166,7 +168,12 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 	if err := s.fakeClocks(running, deployment.Faults); err != nil {
 		return fmt.Errorf("live stage: %w", err)
 	}
-	for _, name := range running {
+	for i, name := range running {
+		if release := s.options.Release; release != nil && i > 0 {
+			if err := wait(ctx, release.Facts().StartInterval); err != nil {
+				return err
+			}
+		}
 		if err := s.processes[name].start(); err != nil {
 			return err
 		}
@@ -320,6 +327,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	if release := s.options.Release; release != nil {
 		said.Versions[release.Facts().Name], said.Options[run.OptionNode] = release.Version, release.String()
+		maps.Copy(said.Options, release.Facts().Options)
 	}
 	if s.options.Node != "" {
 		said.Options[run.OptionNode] = s.options.Node
@@ -337,7 +345,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 func (s *Stage) flags() []string {
 	var flags []string
 	if s.options.Release != nil {
-		flags = append(flags, "--registry", s.options.Release.String())
+		flags = s.options.Release.flags()
 	}
 	if s.options.Node != "" {
 		flags = append(flags, "--node", s.options.Node)

@@ -32,6 +32,8 @@ func (w *watches) end() {
 // watch polls a node's state until ctx ends. It records changes as the events that muster's node would log, since roles
 // and reports are derived from these events.
 func watch(ctx context.Context, release Release, p *process, member registries.Member, dial registries.Dial) {
+	facts := release.Facts()
+	asksRole := facts.Promises.Leads && facts.ParseLog == nil
 	var boot int
 	var last *registries.State // nil until the node first serves after a start
 	for wait(ctx, askEvery) == nil {
@@ -39,7 +41,7 @@ func watch(ctx context.Context, release Release, p *process, member registries.M
 		if now != boot {
 			boot, last = now, nil
 		}
-		if !running {
+		if !running || last != nil && facts.ParseLog != nil {
 			continue
 		}
 		state, err := ask(ctx, release, member, dial)
@@ -49,7 +51,7 @@ func watch(ctx context.Context, release Release, p *process, member registries.M
 		if last == nil {
 			p.says(boot, foreign.Ready(member.Address(0)))
 		}
-		if release.Facts().Promises.Leads && (last == nil || state.Leads != last.Leads || state.Term != last.Term) {
+		if asksRole && (last == nil || state.Leads != last.Leads || state.Term != last.Term) {
 			p.says(boot, foreign.Role(member.Address(0), state))
 		}
 		last = &state

@@ -27,6 +27,10 @@ var machineFaults = map[run.Kind]translation{
 		if err != nil {
 			return err
 		}
+		if l, own := s.upgrades[m.Name()]; own {
+			s.upgraded[m.Name()] = true
+			return errors.Join(l.install(m), m.RestartWith(l.program(next), l.arguments...))
+		}
 		next.Env = slices.Concat(next.Env, s.defects)
 		return m.RestartWith(next, m.Arguments()...)
 	}},

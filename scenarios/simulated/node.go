@@ -17,7 +17,8 @@ import (
 func (p *Programs) Clone() *Programs {
 	return &Programs{
 		registry: p.registry, workload: p.workload, node: p.node, tags: p.tags, server: p.server,
-		clients: p.clients, guests: p.Guests(), next: nextBuild{name: p.next.name, build: p.next.build},
+		clients: p.clients, guests: p.Guests(),
+		next: nextBuild{name: p.next.name, server: p.next.server, build: p.next.build},
 	}
 }
 
@@ -80,8 +81,9 @@ const nextTag = "nextbuild"
 
 // nextBuild is the upgrade target. It is built on first use and shared by all runs.
 type nextBuild struct {
-	name  string // from UseNext; empty for muster's node
-	build func(context.Context) (sim.Program, run.Guest, error)
+	name   string  // from UseNext; empty for muster's node
+	server *Server // from UseNextServer, or nil
+	build  func(context.Context) (sim.Program, run.Guest, error)
 
 	mutex   sync.Mutex
 	made    bool
@@ -145,6 +147,9 @@ func (s *Stage) optionsGiven() map[string]string {
 	given := map[string]string{optionTrace: s.options.Trace.String()}
 	if s.programs.server != nil {
 		maps.Copy(given, s.programs.server.Options)
+	}
+	if next := s.programs.next.server; next != nil && next.Options[run.OptionSystemHash] != "" {
+		given[run.OptionSystemHash] += "," + next.Options[run.OptionSystemHash]
 	}
 	if s.programs.node != "" {
 		given[run.OptionNode] = s.programs.node

@@ -2,15 +2,15 @@ package simulated
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/netip"
 	"slices"
 
+	"muster/internal/host/clients"
 	"muster/model/run"
 	"muster/registries"
-	"muster/scenarios"
 	"muster/scenarios/foreign"
 	"muster/sim"
 	"muster/sim/guest"
@@ -26,28 +26,20 @@ func RegistryPrograms(
 	ctx context.Context, registry registries.Registry, version, root, cache string, notes io.Writer,
 ) (*Programs, error) {
 	facts := registry.Facts()
-	switch {
-	case facts.Guest == nil:
+	if facts.Guest == nil {
 		return nil, fmt.Errorf("%s does not run on simulated machines", facts.Name)
-	case scenarios.Packed(root):
-		return nil, errors.New("clients for other registries need muster's sources, which this installation lacks; " +
-			"run muster in a checkout or as a tool of a Go module")
 	}
-	server, err := release.Build(ctx,
-		release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}, cache, notes)
+	server := RegistryServer(registry, version)
+	released := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}
+	var err error
+	if server.Program, err = release.Build(ctx, released, cache, notes); err != nil {
+		return nil, err
+	}
+	built, err := clients.Guest(ctx, facts, guest.Options{Dir: root, Cache: cache, Notes: notes, Tags: Tags})
 	if err != nil {
 		return nil, err
 	}
-	clients, err := guest.Build(ctx, guest.Options{
-		Package: "./cmd/workload", Dir: root, Cache: cache, Notes: notes,
-		Tags: append([]string{"drivers"}, Tags...),
-	})
-	if err != nil {
-		return nil, err
-	}
-	launcher := RegistryServer(registry, version)
-	launcher.Program = server
-	return ServerPrograms(ctx, launcher, clients)
+	return ServerPrograms(ctx, server, built)
 }
 
 // RegistryServer returns the Server of --registry NAME@VERSION, without its Program. It is ServerOf, for the workload
@@ -56,6 +48,9 @@ func RegistryServer(registry registries.Registry, version string) Server {
 	facts := registry.Facts()
 	server, name := ServerOf(registry, version), facts.Name+"@"+version
 	server.Options, server.Flags = map[string]string{run.OptionRegistry: name}, []string{"--registry", name}
+	if maps.Copy(server.Options, facts.Options); len(facts.Flags) > 0 {
+		server.Flags = facts.Flags
+	}
 	if facts.Own {
 		server.clientArguments = []string{"--registry", facts.Name}
 	}
@@ -66,7 +61,7 @@ func RegistryServer(registry registries.Registry, version string) Server {
 // means any. The registry's Facts.Guest must not be nil.
 func ServerOf(registry registries.Registry, version string) Server {
 	facts := registry.Facts()
-	launch := func(self int, nodes []run.Machine) ([]string, map[string]string, error) {
+	launcher := func(self int, nodes []run.Machine) (launch, error) {
 		var members []registries.Member
 		for _, node := range nodes {
 			host := netip.MustParseAddrPort(node.Address).Addr().String()
@@ -74,24 +69,28 @@ func ServerOf(registry registries.Registry, version string) Server {
 		}
 		command, err := registry.Command("", members, self, dataFolder)
 		if err != nil {
-			return nil, nil, fmt.Errorf("command of %s: %w", nodes[self].Name, err)
+			return launch{}, fmt.Errorf("command of %s: %w", nodes[self].Name, err)
 		}
 		arguments := slices.Concat(command.Arguments[1:], facts.Guest.Arguments)
 		if more := facts.Guest.NodeArguments; more != nil {
 			arguments = append(arguments, more(version, self)...)
 		}
-		return arguments, command.Files, nil
+		return launch{arguments, command.Environment, command.Files}, nil
 	}
 	return Server{
 		Env: slices.Concat(facts.Guest.Environment, settings), Port: facts.Ports[0], Scheme: "http",
-		launch: launch, parseLog: facts.Guest.Hear,
+		launcher: launcher, parseLog: facts.Guest.Hear, startInterval: facts.StartInterval,
 	}
 }
 
 // recordState translates a log line of a third-party node into the event that muster's node would log, and records it.
 func (s *Stage) recordState(line sim.Line) {
 	server := s.programs.server
-	if server == nil || server.parseLog == nil {
+	if s.upgraded[line.Machine] {
+		server = s.programs.next.server
+	}
+	if server == nil || server.parseLog == nil ||
+		!slices.ContainsFunc(s.machines[:s.nodes], func(m *sim.Machine) bool { return m.Name() == line.Machine }) {
 		return
 	}
 	state, ok := server.parseLog(line.Text)

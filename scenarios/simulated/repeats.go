@@ -73,6 +73,13 @@ func (p *Programs) Build() (string, error) {
 	if _, err := executable.Hash(); err != nil {
 		return "", fmt.Errorf("hashing this executable: %w", err)
 	}
-	text, err := json.Marshal([]any{versions(), p.guests})
+	parts := []any{versions(), p.guests}
+	if hash := p.systemHash(); hash != "" {
+		parts = append(parts, hash)
+	}
+	text, err := json.Marshal(parts)
 	return fmt.Sprintf("%x", sha256.Sum256(text))[:16], err
 }
+
+// systemHash identifies how system files start the nodes. It is empty for other systems.
+func (p *Programs) systemHash() string { return New(p, Options{}).optionsGiven()[run.OptionSystemHash] }

@@ -80,6 +80,10 @@ func NewReplayer(programs *Programs, folder run.Folder) (*Replayer, error) {
 				folder, ErrOtherBuild, guest.Name)
 		}
 	}
+	if before.Options[run.OptionSystemHash] != programs.systemHash() {
+		return nil, fmt.Errorf("%s: %w: %s now starts it differently; run it again before inspecting it",
+			folder, ErrOtherBuild, before.Options[run.OptionSystem])
+	}
 	return &Replayer{programs: programs, folder: folder, before: before}, nil
 }
 

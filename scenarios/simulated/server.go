@@ -3,7 +3,9 @@ package simulated
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"muster/model/run"
 	"muster/registries"
@@ -34,8 +36,10 @@ type Server struct {
 	// Flags are added to the replay command.
 	Flags []string
 
-	// launch is a Start that can fail. self is the node's index.
-	launch func(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error)
+	// launcher is a Start that can fail. self is the node's index.
+	launcher func(self int, nodes []run.Machine) (launch, error)
+	// startInterval is the time between the first starts of two nodes.
+	startInterval time.Duration
 	// parseLog is a registries.Guest.Hear, or nil if the server logs muster's own events or none.
 	parseLog func(line string) (registries.State, bool)
 	// clientArguments are added to the workload's command line.
@@ -44,12 +48,42 @@ type Server struct {
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
 func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {
+	l, err := s.launch(self, nodes, nil)
+	return l.arguments, l.files, err
+}
+
+// launch is what a node starts with.
+type launch struct {
+	arguments, environment []string
+	// files are put on its disk, by path.
+	files map[string]string
+}
+
+// launch returns what nodes[self] starts with. more is added to its arguments.
+func (s Server) launch(self int, nodes []run.Machine, more []string) (l launch, err error) {
 	if s.Start != nil {
-		arguments, files = s.Start(nodes[self], nodes)
+		l.arguments, l.files = s.Start(nodes[self], nodes)
 	} else {
-		arguments, files, err = s.launch(self, nodes)
+		l, err = s.launcher(self, nodes)
 	}
-	return slices.Concat(arguments, s.Arguments), files, err
+	l.arguments = slices.Concat(l.arguments, s.Arguments, more)
+	return l, err
+}
+
+// program returns a program with the launch's environment. That comes first, because the first value of a name counts.
+func (l launch) program(p sim.Program) sim.Program {
+	p.Env = slices.Concat(l.environment, p.Env)
+	return p
+}
+
+// install writes the files to a machine's disk.
+func (l launch) install(m *sim.Machine) error {
+	for _, path := range slices.Sorted(maps.Keys(l.files)) {
+		if err := writeFile(m, path, l.files[path]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // ServerPrograms returns programs whose nodes run server. clients is started as described at UseWorkload.
@@ -65,6 +99,17 @@ func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (
 			scenarios.ErrUnsupported, built.Name)
 	}
 	return p, p.UseWorkload(ctx, clients)
+}
+
+// UseNextServer sets the server that the nodes of ServerPrograms are upgraded to. Run folders record it as name. Nodes
+// get its arguments, and its files outside the data folder.
+func (p *Programs) UseNextServer(name string, next Server) {
+	p.next.name, p.next.server = name, &next
+	p.next.build = func(ctx context.Context) (sim.Program, run.Guest, error) {
+		program, built, err := compile(ctx, next.Program, sim.Load)
+		program.Env = next.Env
+		return program, built, err
+	}
 }
 
 // ServerModules returns the guests that ServerPrograms was given. Both are zero for other programs.

@@ -91,6 +91,11 @@ type memory struct {
 	armed map[string][]int
 	// startup says when the names on the nodes' disks are synced.
 	startup startup
+	// waiting lists the indexes of the nodes whose first start is not due yet.
+	waiting []int
+	// upgrades holds what each node starts with after an upgrade to another server, and upgraded whether it has.
+	upgrades map[string]launch
+	upgraded map[string]bool
 	// injected holds all injected faults by number.
 	injected map[int]*injected
 }
@@ -103,6 +108,7 @@ func New(programs *Programs, options Options) *Stage {
 			reported: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
 			armed: map[string][]int{}, injected: map[int]*injected{}, misled: map[string][]string{},
 			installed: map[string]folderCopy{}, backups: map[string]folderCopy{},
+			upgrades: map[string]launch{}, upgraded: map[string]bool{},
 		},
 	}
 }
@@ -166,11 +172,11 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 		machines = append(machines, run.Machine{Name: scenarios.NodeName(number), Address: address, Role: "node"})
 	}
 	for number, machine := range machines {
-		arguments, files, err := s.start(deployment, machine, machines, members)
+		l, err := s.start(deployment, machine, machines, members)
 		if err != nil {
 			return nil, err
 		}
-		booted, err := s.world.Boot(machine.Name, program, arguments...)
+		booted, err := s.world.Boot(machine.Name, l.program(program), l.arguments...)
 		if err != nil {
 			return nil, err
 		}
@@ -178,15 +184,13 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 			return nil, fmt.Errorf("%s has the address %s, but its peers expect %s",
 				machine.Name, at, machine.Address)
 		}
-		for _, path := range slices.Sorted(maps.Keys(files)) {
-			if err := writeFile(booted, path, files[path]); err != nil {
-				return nil, err
-			}
+		if err := l.install(booted); err != nil {
+			return nil, err
 		}
 		if s.options.CallSites {
 			booted.Calls().List()
 		}
-		s.installed[machine.Name] = maps.Clone(files)
+		s.installed[machine.Name] = maps.Clone(l.files)
 		maps.DeleteFunc(s.installed[machine.Name], func(path, _ string) bool {
 			return !strings.HasPrefix(path, dataFolder+"/")
 		})
@@ -198,6 +202,9 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 		}
 	}
 	s.nodes = len(s.machines)
+	if err := s.holdBack(deployment.Cluster.Nodes); err != nil {
+		return nil, err
+	}
 	if deployment.Needs(run.NeedsMembersFile) {
 		return machines, s.list(members)
 	}
@@ -207,17 +214,24 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 // accountsFile is where nodes find the accounts, if they have any.
 const accountsFile = "/accounts"
 
-// start returns a node's arguments and the initial files on its disk.
+// start returns what a node starts with. It also notes what the node gets in an upgrade to another server.
 func (s *Stage) start(
 	d scenarios.Deployment, node run.Machine, all []run.Machine, members []string,
-) ([]string, map[string]string, error) {
+) (_ launch, err error) {
 	if server := s.programs.server; server != nil {
 		self := slices.Index(all, node)
 		if self >= d.Cluster.Nodes {
-			return nil, nil, nil // a spare cannot join
+			return launch{}, nil // a spare cannot join
 		}
-		arguments, files, err := server.Command(self, all[:d.Cluster.Nodes])
-		return slices.Concat(arguments, d.Cluster.Arguments), files, err
+		if next := s.programs.next.server; next != nil {
+			if s.upgrades[node.Name], err = next.launch(self, all[:d.Cluster.Nodes], d.Cluster.Arguments); err != nil {
+				return launch{}, err
+			}
+			maps.DeleteFunc(s.upgrades[node.Name].files, func(path, _ string) bool {
+				return strings.HasPrefix(path, dataFolder+"/")
+			})
+		}
+		return server.launch(self, all[:d.Cluster.Nodes], d.Cluster.Arguments)
 	}
 	membership := []string{"--members", strings.Join(members, ",")}
 	if d.Needs(run.NeedsMembersFile) {
@@ -231,7 +245,7 @@ func (s *Stage) start(
 	if accounts := d.Cluster.Accounts; accounts != nil {
 		arguments, files[accountsFile] = append(arguments, "--accounts", accountsFile), accounts.File
 	}
-	return append(arguments, d.Cluster.Arguments...), files, nil
+	return launch{arguments: append(arguments, d.Cluster.Arguments...), files: files}, nil
 }
 
 // writeFile writes a file to a machine's disk.

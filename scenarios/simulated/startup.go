@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"muster/scenarios"
+	"muster/sim"
 )
 
 // startup is the period after which all names on the nodes' strict disks are made durable. Many servers never sync the
@@ -32,7 +33,34 @@ func (s *Stage) runFor(d time.Duration) error {
 	if s.endStartup(s.startup.latest); s.startup.pending {
 		d = min(d, s.startup.latest-s.world.Now())
 	}
+	for len(s.waiting) > 0 {
+		next := s.waiting[0]
+		if left := time.Duration(next)*s.programs.server.startInterval - s.world.Now(); left > 0 {
+			return s.world.Run(min(d, left))
+		}
+		s.waiting = s.waiting[1:]
+		if m := s.machines[next]; m.Status() == sim.Paused { // a fault may have stopped it
+			if err := m.Resume(); err != nil {
+				return err
+			}
+		}
+	}
 	return s.world.Run(d)
+}
+
+// holdBack pauses all members but the first before they have run, if the server's nodes start one after the other.
+// runFor resumes them.
+func (s *Stage) holdBack(members int) error {
+	if server := s.programs.server; server == nil || server.startInterval == 0 {
+		return nil
+	}
+	for i := 1; i < members; i++ {
+		if err := s.machines[i].Pause(); err != nil {
+			return err
+		}
+		s.waiting = append(s.waiting, i)
+	}
+	return nil
 }
 
 // endStartup syncs the names, unless that has been done or the time due has not come.

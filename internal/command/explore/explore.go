@@ -126,6 +126,9 @@ func (s Search) name() string {
 	if s.Spec.Finding != "" {
 		words = []string{"explore", "hunt", s.Spec.Finding, s.Spec.Slug()}
 	}
+	if file := s.Spec.File(); file != nil { // cases hold what was promised when they were drawn
+		words = []string{"explore", file.Name, s.Spec.Protocol, string(s.Spec.Preempting), file.PromisesHash()}
+	}
 	if len(s.Ignored) > 0 {
 		words = append(append(words, "ignoring"), slices.Compact(slices.Sorted(slices.Values(s.Ignored)))...)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"muster/internal/engine/runner"
 	"muster/internal/engine/system"
+	"muster/internal/engine/timescale"
 	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -41,7 +42,7 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 	if len(c.Tags) > 0 && c.Node == "" {
 		return nil, errors.New("--tags applies to your own package, so it needs --node")
 	}
-	if len(names) == 0 && c.Node == "" {
+	if !c.named() {
 		names = []string{OwnNode}
 		for _, registry := range known.All() {
 			for _, version := range registry.Facts().Versions {
@@ -76,6 +77,16 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 			entry{name: c.Node, spec: system.Spec{Node: c.Node, Tags: c.Tags, Live: true}},
 			entry{name: c.Node + ", simulated", spec: system.Spec{Node: c.Node, Tags: c.Tags}})
 	}
+	for _, path := range c.Systems {
+		described, err := fileEntries(path)
+		if err != nil {
+			return nil, err
+		}
+		if candidates = append(candidates, described...); len(described) == 1 &&
+			!slices.Contains(c.Stages, scenarios.StageLive) {
+			offStage = append(offStage, path)
+		}
+	}
 	for _, e := range candidates {
 		stage, jobs := scenarios.StageSimulated, runtime.NumCPU()
 		if e.spec.Live {
@@ -101,9 +112,26 @@ func (c Comparison) entries(ctx context.Context) (all []entry, _ error) {
 		return nil, fmt.Errorf("--stage leaves nothing to run: %s is only simulated, some run on both stages (%s), "+
 			"and the others only live", OwnNode, strings.Join(system.SimulatedRegistries(), ", "))
 	}
-	if len(offStage) > 0 && len(c.Registries) > 0 {
+	if len(offStage) > 0 && c.named() {
 		fmt.Fprintf(c.Stderr, "not measured, because --stage excludes their only stage: %s\n",
 			strings.Join(offStage, ", "))
+	}
+	return all, nil
+}
+
+// fileEntries returns the registry of a system file on real processes, and on simulated machines if it can run there.
+func fileEntries(path string) ([]entry, error) {
+	spec, err := system.Spec{System: path, Live: true}.Resolve()
+	if err != nil {
+		return nil, err
+	}
+	name := strings.Replace(spec.Registry, "@", " ", 1)
+	if factor := timescale.Factor(spec.File().Facts().Promises); factor > 1 { // the headings give the catalog's times
+		name += fmt.Sprintf(" (faults last %d times as long)", factor)
+	}
+	all := []entry{{name: name, spec: spec}}
+	if spec.File().Server != "" {
+		all = append(all, entry{name: name + ", simulated", spec: system.Spec{System: path}})
 	}
 	return all, nil
 }

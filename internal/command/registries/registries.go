@@ -26,9 +26,13 @@ const PageFile = "registries.html"
 // Comparison holds the options of muster registries.
 type Comparison struct {
 	// Registries are NAME or NAME@VERSION, or OwnNode. Node, if not empty, is a main package to compare with them. If
-	// both are empty, all registries are compared.
+	// nothing is named, all registries are compared.
 	Registries []string
 	Node       string
+	// Systems are system files to compare as well.
+	Systems []string
+	// Catalog adds all applicable scenarios to the conformance report.
+	Catalog bool
 	// Tags are the build tags of Node.
 	Tags []string
 	// Stages and Scenarios name where and what to run.
@@ -87,10 +91,15 @@ func (c Comparison) Run(ctx context.Context) error {
 		return err
 	}
 	var rows, published []compared.Row
+	var systems []reports.Tested
 	var failed []error
 	for _, e := range entries {
 		measured, publishable, err := c.rows(ctx, e)
 		rows, published = append(rows, measured...), append(published, publishable...)
+		if len(measured) > 0 {
+			tested, incomplete := c.tested(ctx, e)
+			systems, err = append(systems, tested), errors.Join(err, incomplete)
+		}
 		if err != nil {
 			failed = append(failed, fmt.Errorf("%s: %w", e.name, err))
 		}
@@ -102,6 +111,8 @@ func (c Comparison) Run(ctx context.Context) error {
 		return errors.Join(append(failed, fmt.Errorf("%s holds no runs to compare", c.Out))...)
 	}
 	failed = append(failed, compared.Write(c.Stdout, rows), pageOf(rows).Write(run.Folder(c.Out), PageFile))
+	failed = append(failed, simulate.WriteConformance(c.Out, systems))
+	fmt.Fprintln(c.Stderr, filepath.Join(c.Out, reports.ConformanceFile))
 	fmt.Fprintln(c.Stderr, filepath.Join(c.Out, PageFile))
 	if len(published) > 0 {
 		failed = append(failed, page.Update(c.Publish, TableBegin, func(table string) string {
@@ -121,18 +132,11 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 		if err != nil {
 			return nil, nil, err
 		}
-		scenario, omitted, err := e.spec.Adapt(listed)
+		jobs, absent, err := c.jobs(ctx, e, listed)
 		if err != nil {
 			return nil, nil, err
 		}
-		for n := range uint64(c.Seeds) {
-			j := e.spec.Job(c.Out, scenario, c.Seed+n)
-			j.Omitted = omitted
-			byScenario[i] = append(byScenario[i], j)
-			if !c.NoRun && !e.current(ctx, j, c.Publish != "") {
-				missing = append(missing, j)
-			}
-		}
+		byScenario[i], missing = jobs, append(missing, absent...)
 	}
 	failed := []error{c.run(ctx, e, missing)}
 	var absent []string
@@ -163,12 +167,31 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 		publishable = append(publishable, row)
 	}
 	// Without names, --no-run measures whichever runs exist, so none is missing.
-	if len(absent) > 0 && (!c.NoRun || len(c.Registries) > 0 || c.Node != "") {
+	if len(absent) > 0 && (!c.NoRun || c.named()) {
 		fmt.Fprintf(c.Stderr, "%s: not measured, because %s holds no complete run: %s\n",
 			e.name, c.Out, strings.Join(absent, ", "))
 	}
 	return rows, publishable, errors.Join(failed...)
 }
+
+// jobs returns an entry's runs of a scenario, and those among them that must be made.
+func (c Comparison) jobs(ctx context.Context, e entry, s scenarios.Scenario) (all, missing []scenarios.Job, _ error) {
+	s, omitted, err := e.spec.Adapt(s)
+	if err != nil {
+		return nil, nil, err
+	}
+	for n := range uint64(c.Seeds) {
+		j := e.spec.Job(c.Out, s, c.Seed+n)
+		j.Omitted = omitted
+		if all = append(all, j); !c.NoRun && !e.current(ctx, j, c.Publish != "") {
+			missing = append(missing, j)
+		}
+	}
+	return all, missing, nil
+}
+
+// named reports whether the user has chosen the systems.
+func (c Comparison) named() bool { return len(c.Registries)+len(c.Systems) > 0 || c.Node != "" }
 
 // run runs jobs of an entry. Live runs start in groups, so that one cluster's start does not disturb another's run.
 func (c Comparison) run(ctx context.Context, e entry, jobs []scenarios.Job) error {

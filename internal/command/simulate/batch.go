@@ -122,6 +122,7 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 	code, err := Table(b.Stdout, results)
 	if err = cmp.Or(err, WriteOverview(ctx, out, folders), b.printUnreached(ctx, folders)); err == nil {
 		fmt.Fprintln(b.Stdout, filepath.Join(out, reports.IndexFile))
+		err = b.writeConformance(out, results)
 	}
 	return code, err
 }

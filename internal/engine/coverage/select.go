@@ -31,7 +31,9 @@ func ParsePackages(list string) (packages Packages, _ error) {
 }
 
 // clients are muster's programs that only drive a system.
-var clients = []string{"muster/cmd/workload", "muster/findings/clients", "muster/conformance/player"}
+var clients = []string{
+	"muster/cmd/workload", "musterclients/cmd/workload", "muster/findings/clients", "muster/conformance/player",
+}
 
 // Probe returns the program with probes in the selected code. It does not change muster's clients, or a program that
 // has probes already.

@@ -10,9 +10,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"muster/internal/engine/systemfile"
 	"muster/internal/host/programs"
 	"muster/internal/host/progress"
 	"muster/internal/host/revision"
+	"muster/model/document"
 	"muster/scenarios"
 )
 
@@ -26,7 +28,8 @@ type Base struct {
 }
 
 // Base finds the base of a resolved spec. It builds nothing. For a registry, against is a version. For a node, it is a
-// git revision, a folder, or anything else that --node accepts; for PACKAGE@VERSION also a version.
+// git revision, a folder, or anything else that --node accepts; for PACKAGE@VERSION also a version. The same goes
+// for the server of a system file, whose base may also be another such file.
 func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	b = Base{Name: against, Argument: against, Spec: s}
 	b.Spec.Defects = nil
@@ -36,7 +39,7 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	case s.Finding != "":
 		err = errors.New("cannot be combined with --hunt; muster find --release tries another version")
 	case s.Registry != "":
-		err = b.findRelease()
+		err = b.findVersion(ctx)
 	case s.Node != "":
 		b.Spec.Node, err = b.findNode(ctx, s.Node)
 	default:
@@ -54,17 +57,18 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	return b, nil
 }
 
-// findRelease selects another version of the registry.
-func (b *Base) findRelease() (err error) {
-	name, _, _ := strings.Cut(b.Spec.Registry, "@")
-	version := strings.TrimPrefix(strings.TrimPrefix(b.Argument, name+"@"), "v")
-	if version == "" || version[0] < '0' || version[0] > '9' {
-		return fmt.Errorf("must be a version of %s, got %q; muster registries compares different registries",
-			name, b.Argument)
+// findVersion selects another version of the registry.
+func (b *Base) findVersion(ctx context.Context) (err error) {
+	s, other := b.Spec, b.Argument
+	if s.file != nil && s.file.Version() == systemfile.Local && !document.HasExtension(other) {
+		if other, err = b.findNode(ctx, s.file.Server); err != nil {
+			return err
+		}
 	}
-	b.Spec.Registry = name + "@" + version
-	b.Spec, err = b.Spec.Resolve()
-	b.Name = b.Spec.Registry
+	if b.Spec, err = s.version(other); s.file == nil {
+		b.Name = b.Spec.Registry
+	}
+	b.Spec.Next, b.Spec.next = s.Next, s.next
 	return err
 }
 

@@ -1,13 +1,16 @@
 package system
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 
 	"github.com/google/renameio/v2"
 
 	"muster/internal/engine/runs"
+	"muster/internal/engine/systemfile"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
@@ -26,6 +29,9 @@ type Bundle struct {
 	Release  string `json:"release,omitempty"`
 	Server   Module `json:"server,omitzero"`
 	Clients  Module `json:"clients,omitzero"`
+
+	// Files is JSON of the system files of the registry and of its next version, if it has any.
+	Files string `json:"files,omitempty"`
 
 	Preempting scenarios.Preempting `json:"preempting,omitempty"`
 }
@@ -50,18 +56,33 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 			return Bundle{}, nil, err
 		}
 	}
+	var described []byte
+	if s.Spec.file != nil {
+		var err error
+		if described, err = json.Marshal([2]*systemfile.File{s.Spec.file, cmp.Or(s.Spec.next, &Spec{}).file}); err != nil {
+			return Bundle{}, nil, err
+		}
+	}
 	module := func(pack string, built guest.Program) Module { return Module{pack, built.Name, built.SHA256} }
 	return Bundle{
 		Node: module(s.Spec.Node, s.modules.node), Next: module(s.Spec.Next, s.modules.next), Tags: s.Spec.tagList(),
 		Registry: s.Spec.Registry, Finding: s.Spec.Finding, Release: s.Spec.Release, Preempting: s.Spec.Preempting,
-		Server: module("", s.modules.server), Clients: module("", s.modules.clients),
+		Server: module("", s.modules.server), Clients: module("", s.modules.clients), Files: string(described),
 	}, files, nil
 }
 
 // Spec returns the system that the bundle describes, without its variant.
 func (b Bundle) Spec() Spec {
-	return Spec{Node: b.Node.Package, Next: b.Next.Package, Registry: b.Registry, Finding: b.Finding,
+	s := Spec{Node: b.Node.Package, Next: b.Next.Package, Registry: b.Registry, Finding: b.Finding,
 		Release: b.Release, Tags: splitTags(b.Tags), Preempting: b.Preempting}
+	var files [2]*systemfile.File
+	if json.Unmarshal([]byte(b.Files), &files) == nil && files[0] != nil { // otherwise Open finds no driver
+		s = s.withFile(files[0])
+	}
+	if files[1] != nil {
+		s.next = new(Spec{}.withFile(files[1]))
+	}
+	return s
 }
 
 // Source returns the content of the module with a hash.
@@ -79,18 +100,21 @@ func (b Bundle) Open(ctx context.Context, own *System, from Source, folder strin
 		}
 	}
 	spec := b.Spec()
-	var server simulated.Server
 	finding, build, hunts := spec.Bug()
-	switch registry, version := spec.Driver(); {
+	switch registry, _ := spec.Driver(); {
 	case hunts:
-		server = finding.Server(build)
 	case registry != nil && registry.Facts().Guest != nil:
-		server = simulated.RegistryServer(registry, version)
+		spec, err := spec.resolveNext()
+		if err != nil {
+			return nil, err
+		}
+		return withServers(ctx, spec, m)
 	case spec.Registry+spec.Finding != "":
 		return nil, fmt.Errorf("this build of muster cannot simulate %s", spec.Registry+spec.Finding)
 	default:
 		return withNodes(ctx, spec, own.Programs.Clone(), m)
 	}
+	server := finding.Server(build)
 	server.Program = m.server
 	built, err := simulated.ServerPrograms(ctx, server, m.clients)
 	if err != nil {

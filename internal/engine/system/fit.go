@@ -37,7 +37,7 @@ func Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
-	printSkipped(log, fitted.notRun)
+	spec.printSkipped(log, fitted.notRun)
 	if spec.Next != "" && !slices.ContainsFunc(fitted.scenarios, upgrades) {
 		return nil, nil, errors.New("--node-next needs a scenario that upgrades nodes, such as rolling-upgrade")
 	}
@@ -90,11 +90,14 @@ func (s Spec) fitAll(chosen []scenarios.Scenario) (selection, error) {
 		chosen = scenarios.Catalog()
 	}
 	for _, scenario := range chosen {
-		fit, omitted, err := s.Adapt(scenario)
-		if why := s.skips(scenario, err); wholeCatalog && why != "" {
+		switch why := s.Skips(scenario); {
+		case why != "" && wholeCatalog:
 			all.notRun = append(all.notRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue
+		case why != "" && s.file != nil && scenario.File == "":
+			return all, fmt.Errorf("%s is not applicable to %s: %s", scenario.Name, s.file.Name, why)
 		}
+		fit, omitted, err := s.Adapt(scenario)
 		if err != nil {
 			return all, err
 		}
@@ -103,26 +106,36 @@ func (s Spec) fitAll(chosen []scenarios.Scenario) (selection, error) {
 	return all, nil
 }
 
-// skips returns why a run of the whole catalog leaves out a scenario, or "". unfit is the error from fitting it.
-func (s Spec) skips(scenario scenarios.Scenario, unfit error) string {
-	refused := func(kind run.Kind) bool { return foreign.Takes(kind) != nil }
-	switch {
-	case s.Profile != "" && !slices.Contains(scenario.Profiles, scenarios.Profile(s.Profile)):
+// Skips returns why a run of the whole catalog leaves out a scenario, or "".
+func (s Spec) Skips(scenario scenarios.Scenario) string {
+	if s.Profile != "" && !slices.Contains(scenario.Profiles, scenarios.Profile(s.Profile)) {
 		return "they do not support the profile " + s.Profile
-	case s.Registry != "" && (unfit != nil || slices.ContainsFunc(scenario.Plan.Kinds(), refused)):
-		return "they need muster's own node"
+	}
+	registry, _ := s.Driver()
+	if registry == nil {
+		return ""
+	}
+	if why := foreign.Inapplicable(scenario, registry); why != "" {
+		return why
+	}
+	if upgrades(scenario) && s.Next == "" {
+		return "it needs a version to upgrade to, from --node-next"
 	}
 	return ""
 }
 
 // printSkipped writes a line for each reason why scenarios do not run.
-func printSkipped(log io.Writer, notRun []run.Omission) {
+func (s Spec) printSkipped(log io.Writer, notRun []run.Omission) {
+	label := "skipped"
+	if s.Registry != "" {
+		label = "not applicable"
+	}
 	names := map[string][]string{}
 	for _, o := range notRun {
 		names[o.Why] = append(names[o.Why], o.What)
 	}
 	for _, why := range slices.Sorted(maps.Keys(names)) {
-		fmt.Fprintf(log, "skipped, because %s: %s\n", why, strings.Join(names[why], ", "))
+		fmt.Fprintf(log, "%s, because %s: %s\n", label, why, strings.Join(names[why], ", "))
 	}
 }
 

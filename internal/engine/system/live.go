@@ -31,12 +31,20 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 		if err := live.Refuses(ctx, release, spec.Loopback); err != nil { // before a fetch of minutes
 			return nil, fmt.Errorf("%s: %w", release, err)
 		}
-		if options.Release, err = Fetch(ctx, registry, version, log); err != nil {
+		if options.Release, err = spec.release(ctx, log); err != nil {
 			return nil, err
+		}
+	}
+	if spec.next != nil {
+		if options.NextRelease, err = spec.next.release(ctx, log); err != nil {
+			return nil, fmt.Errorf("--node-next: %w", err)
 		}
 	}
 	if options.Programs, err = buildLive(ctx, spec, upgrades, log); err != nil {
 		return nil, err
+	}
+	if spec.file != nil {
+		options.Programs.Registry = options.Release.Fetched // so that runs record its hash
 	}
 	system := &System{Spec: spec, workload: options.Programs.Workload}
 	switch workload := options.Programs.Workload; {
@@ -50,8 +58,8 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 		}
 	default:
 		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }
-		system.Made = func(_ context.Context, r run.Run, _ scenarios.Job, _ simulated.Options) bool {
-			return options.Programs.Made(r)
+		system.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
+			return options.Programs.Made(r) && (spec.file == nil || spec.ranAsWritten(r, j))
 		}
 	}
 	return system, nil
@@ -78,6 +86,13 @@ func buildLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (bu
 		return built, err
 	}
 	defer progress.IfSlow(log, "building the programs …")()
+	switch {
+	case spec.file != nil && spec.file.Adapter != "":
+		built.Workload, err = buildAdapter(ctx, spec)
+		return built, spec.inAdapter(err)
+	case spec.Registry != "":
+		return live.BuildWorkload(ctx, root, into)
+	}
 	// The user's packages come first: they are more likely to fail.
 	node, err := buildNative(ctx, "--node", spec.Node, spec.Tags)
 	if err != nil {
@@ -110,6 +125,38 @@ func buildNative(ctx context.Context, flag, pack string, tags []string) (string,
 		return "", fmt.Errorf("%s: %w", flag, err)
 	}
 	return executable, nil
+}
+
+// buildAdapter builds the clients of a system file for this host, and returns the executable.
+func buildAdapter(ctx context.Context, spec Spec) (string, error) {
+	generated, err := spec.generateClients(ctx)
+	if err != nil {
+		return "", err
+	}
+	executable, err := programs.Native(ctx, generated.Folder, filepath.Join(spec.Slug(), "workload"), spec.file.Tags...)
+	return executable, generated.Explain(err)
+}
+
+// release fetches or builds the server of a resolved registry for this host.
+func (s Spec) release(ctx context.Context, log io.Writer) (_ *live.Release, err error) {
+	registry, version := s.Driver()
+	if s.file == nil {
+		return Fetch(ctx, registry, version, log)
+	}
+	release := &live.Release{Registry: registry, Version: version}
+	if s.file.Builds() {
+		defer progress.IfSlow(log, "building the server …")()
+		release.Fetched, err = buildNative(ctx, s.System+": server", s.file.Server, s.file.Tags)
+	}
+	return release, err
+}
+
+// ranAsWritten reports whether a live run of a job had the system file as it is now. A command may have changed
+// unnoticed.
+func (s Spec) ranAsWritten(r run.Run, j scenarios.Job) bool {
+	before, err := scenarios.Parse(r.Details)
+	return err == nil && s.file.Builds() && r.Options[run.OptionSystemHash] == s.file.StartHash() &&
+		before.Text() == j.Scenario.Drawn(j.Seed).Text()
 }
 
 // Fetch downloads or builds a registry's server for this host, unless it is cached.

@@ -51,22 +51,24 @@ func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission)
 
 // The fields that have reasons of their own.
 const (
-	fieldPersistent = "load.persistent_clients"
-	fieldReadModes  = "load.read_modes"
-	fieldHeartbeats = "load.heartbeat_interval"
-	fieldVariety    = "load.variety"
-	fieldRoles      = "the roles leader and follower"
+	fieldPersistent  = "load.persistent_clients"
+	fieldReadModes   = "load.read_modes"
+	fieldHeartbeats  = "load.heartbeat_interval"
+	fieldVariety     = "load.variety"
+	fieldSubscribers = "load.subscribers"
+	fieldRoles       = "the roles leader and follower"
 )
 
 // lostFields reports, for each field that fitting may change, whether it was set and is no longer in force.
 func lostFields(before, after scenarios.Scenario) map[string]bool {
 	was, is := before.Cluster, after.Cluster
 	return map[string]bool{
-		fieldPersistent: after.Load.PersistentClients < before.Load.PersistentClients,
-		fieldReadModes:  after.Load.PersistentClients > 0 && readsLinearizably(before) && !readsLinearizably(after),
-		fieldHeartbeats: before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
-		fieldVariety:    after.Load.Variety != before.Load.Variety,
-		fieldRoles:      aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
+		fieldPersistent:  after.Load.PersistentClients < before.Load.PersistentClients,
+		fieldReadModes:   after.Load.PersistentClients > 0 && readsLinearizably(before) && !readsLinearizably(after),
+		fieldHeartbeats:  before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
+		fieldVariety:     after.Load.Variety != before.Load.Variety,
+		fieldSubscribers: after.Load.Subscribers < before.Load.Subscribers,
+		fieldRoles:       aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.
 		"bounds":             before.File != "" && overridden(before.Bounds, after.Bounds),
 		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
@@ -107,21 +109,30 @@ func protocolReasons(protocol string) reasons {
 
 // Unpromised returns the reason why the catalog and searches do not judge a registry by a property.
 func Unpromised(facts registries.Facts) string {
+	if facts.Options[run.OptionSystem] != "" {
+		return facts.Name + " does not promise it"
+	}
 	return "the driver of " + facts.Name + " declares no such guarantee"
 }
 
 // registryReasons explains what foreign.Fit leaves out.
 func registryReasons(facts registries.Facts) reasons {
 	why := reasons{
-		"":              Unpromised(facts),
-		fieldPersistent: facts.Name + " stores no data, so these clients register ephemeral instances",
-		fieldReadModes:  facts.Name + " offers no linearizable reads",
-		fieldHeartbeats: fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
-		fieldVariety:    "it needs muster's own node",
-		fieldRoles:      facts.Name + " has no leader, so any node takes their place",
+		"":               Unpromised(facts),
+		fieldPersistent:  facts.Name + " stores no data, so these clients register ephemeral instances",
+		fieldReadModes:   facts.Name + " offers no linearizable reads",
+		fieldHeartbeats:  fmt.Sprintf("the clients of %s renew every %v", facts.Name, facts.Promises.Renewal),
+		fieldVariety:     "it needs muster's own node",
+		fieldSubscribers: facts.Name + " promises no pushes",
+		fieldRoles:       facts.Name + " has no leader, so any node takes their place",
 	}
 	if !facts.Promises.Persistent {
 		why[string(checker.Durable)] = facts.Name + " stores no data"
+	}
+	for _, property := range []checker.Property{checker.NoGhost, checker.Converged} {
+		if facts.Promises.Preserves && facts.Promises.Agrees && !slices.Contains(facts.Unpromised, string(property)) {
+			why[string(property)] = "where clients die, the self-preservation of " + facts.Name + " may keep them listed"
+		}
 	}
 	why[string(checker.Linearizable)] = why[fieldReadModes]
 	for _, condition := range checker.Conditions() {

@@ -2,7 +2,6 @@ package system
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -50,7 +49,7 @@ func openSimulated(ctx context.Context, spec Spec, log io.Writer) (*System, erro
 	if err != nil {
 		return nil, err
 	}
-	if spec.Registry != "" || spec.Finding != "" {
+	if spec.Registry+spec.System+spec.Finding != "" {
 		return openServer(ctx, spec, root, log)
 	}
 	// The user's packages come first: they are quicker to build and more likely to fail.
@@ -98,31 +97,4 @@ func withNodes(ctx context.Context, spec Spec, built *simulated.Programs, m modu
 	system := Simulated(spec, built)
 	system.modules = m
 	return system, nil
-}
-
-// openServer builds a released server and its clients.
-func openServer(ctx context.Context, spec Spec, root string, log io.Writer) (*System, error) {
-	if _, err := spec.Resolve(); err != nil { // a stored run may name a version that this build does not know
-		return nil, err
-	}
-	if scenarios.Packed(root) {
-		return nil, errors.New("the clients of other servers are built from muster's sources, which this " +
-			"installation lacks; run muster in a checkout, or as a tool of your module")
-	}
-	cache, err := programs.Cache()
-	if err != nil {
-		return nil, err
-	}
-	defer progress.IfSlow(log, "loading the server for simulated machines; a first build takes a few minutes …")()
-	var built *simulated.Programs
-	if finding, build, ok := spec.Bug(); ok {
-		built, err = finding.Programs(ctx, build, root, cache, log)
-	} else {
-		registry, version := spec.Driver()
-		built, err = simulated.RegistryPrograms(ctx, registry, version, root, cache, log)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return Simulated(spec, built), nil
 }

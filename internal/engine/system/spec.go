@@ -15,6 +15,7 @@ import (
 
 	"muster/findings"
 	"muster/internal/engine/runs"
+	"muster/internal/engine/systemfile"
 	"muster/internal/host/programs"
 	"muster/model/run"
 	"muster/registries"
@@ -27,12 +28,16 @@ import (
 // Spec says what is under test. The zero value is muster's own node on simulated machines.
 type Spec struct {
 	Variant
-	// Node is a main package that replaces muster's node. Next is the package that nodes are upgraded to.
+	// Node is a main package that replaces muster's node. Next is the package that nodes are upgraded to,
+	// or another version of a registry.
 	Node, Next string
 	// Tags are the build tags of Node and Next, from programs.ParseTags.
 	Tags []string
 	// Registry is NAME or NAME@VERSION of a third-party registry.
 	Registry string
+	// System is the path of a system file. Node replaces its server. Resolve moves Node into the file, and sets
+	// Registry.
+	System string
 	// Finding names a known bug or a hunt, which brings its own server, clients and scenario. Resolve also accepts
 	// NAME@VERSION. Release is another version of that server, and Fixed selects the build that fixes the bug.
 	Finding, Release string
@@ -52,12 +57,20 @@ type Spec struct {
 
 	// persistentDenied, if not empty, says why the clients may not write persistent instances to the Target.
 	persistentDenied string
+	// file is the content of System, and next the resolved Next of a registry.
+	file *systemfile.File
+	next *Spec
+	// tried is set if the system has run before, and so needs no first check.
+	tried bool
 }
 
 // Of returns the system of a simulated run. The variant is part of the run's scenario, and is left zero.
 func Of(r run.Run) Spec {
 	if finding, build, ok := findings.Of(r); ok {
 		return OfFinding(finding, build)
+	}
+	if path := r.Options[run.OptionSystem]; path != "" {
+		return Spec{System: path, Node: r.Options[run.OptionSystemServer], Next: simulated.NextOf(r), tried: true}
 	}
 	return Spec{
 		Registry: simulated.RegistryOf(r), Node: simulated.NodeOf(r), Next: simulated.NextOf(r),
@@ -96,19 +109,29 @@ func (s Spec) Resolve() (Spec, error) {
 		return s, err
 	}
 	s.Node, s.Next = programs.Absolute(s.Node), programs.Absolute(s.Next)
+	var err error
 	switch {
 	case s.Finding != "":
 		return s.resolveFinding()
+	case s.System != "":
+		s, err = s.resolveFile()
 	case s.Registry != "":
-		return s.resolveRegistry()
+		s, err = s.resolveRegistry()
+	default:
+		return s, nil
 	}
-	return s, nil
+	if err != nil {
+		return s, err
+	}
+	return s.resolveNext()
 }
 
 // conflict returns an error for options that exclude each other.
 func (s Spec) conflict() error {
 	switch replaced := s.Node != "" || s.Next != ""; {
-	case len(s.Tags) > 0 && !replaced:
+	case s.System != "":
+		return s.fileConflict()
+	case len(s.Tags) > 0 && (!replaced || s.Registry != ""):
 		return errors.New("--tags applies to your own packages, so it needs --node or --node-next")
 	case s.Finding != "" && s.Live:
 		return errors.New("--hunt cannot run live: its clients are written for simulated machines")
@@ -118,9 +141,9 @@ func (s Spec) conflict() error {
 	case len(s.Target) > 0 && (replaced || len(s.Defects) > 0):
 		return errors.New("--target uses nodes that already run, so it cannot be combined with " +
 			"--node, --node-next or --defect")
-	case s.Registry != "" && (replaced || len(s.Defects) > 0 || s.Profile != ""):
+	case s.Registry != "" && (s.Node != "" || len(s.Defects) > 0 || s.Profile != ""):
 		return errors.New("--registry replaces muster's node, so it cannot be combined with " +
-			"--node, --node-next, --defect or --profile")
+			"--node, --defect or --profile")
 	}
 	return nil
 }
@@ -197,6 +220,9 @@ func SimulatedRegistries() (names []string) {
 
 // Driver returns the third-party registry of a resolved spec and its version, or nil.
 func (s Spec) Driver() (registries.Registry, string) {
+	if s.file != nil {
+		return s.file, s.file.Version()
+	}
 	registry, version, _ := known.Find(s.Registry)
 	return registry, version
 }
@@ -219,10 +245,15 @@ func (s Spec) Bug() (finding findings.Finding, build findings.Build, ok bool) {
 }
 
 // ThirdParty reports whether the nodes run anything but muster's own node.
-func (s Spec) ThirdParty() bool { return s.Node+s.Registry+s.Finding != "" || len(s.Target) > 0 }
+func (s Spec) ThirdParty() bool {
+	return s.Node+s.Registry+s.System+s.Finding != "" || len(s.Target) > 0
+}
 
 // Flags returns the flags that select the system in the command that repeats a simulated run.
 func (s Spec) Flags() (flags []string) {
+	if s.file != nil {
+		flags, s.Registry = s.file.Facts().Flags, ""
+	}
 	for _, given := range [][2]string{
 		{"--registry", s.Registry}, {"--node", s.Node}, {"--node-next", s.Next}, {"--tags", s.tagList()},
 		{"--release", s.Release},
@@ -244,6 +275,9 @@ func (s Spec) Slug() string {
 			return word
 		}
 		return ""
+	}
+	if s.file != nil { // two files may have the same name
+		s.Registry = fmt.Sprintf("%s-%.3x", s.file.Name, sha256.Sum256([]byte(s.System+"\n"+s.file.Server)))
 	}
 	words := []string{
 		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile, s.defectsWord(),

@@ -42,15 +42,20 @@ func (s *System) Job(out string, scenario scenarios.Scenario, seed uint64) scena
 }
 
 // Open fetches and builds the programs of a resolved spec. That takes about a second if they are cached, and minutes if
-// not. It writes its progress to log.
+// not. It writes its progress to log. A system file must also pass a short check of each call.
 func Open(ctx context.Context, spec Spec, log io.Writer) (*System, error) {
 	return open(ctx, spec, spec.Next != "", log)
 }
 
 // open is Open for scenarios that may upgrade nodes. Only live systems build the next version in advance.
-func open(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*System, error) {
+func open(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (system *System, err error) {
 	if spec.Live {
-		return openLive(ctx, spec, upgrades, log)
+		system, err = openLive(ctx, spec, upgrades, log)
+	} else {
+		system, err = openSimulated(ctx, spec, log)
 	}
-	return openSimulated(ctx, spec, log)
+	if err == nil && spec.System != "" && !spec.tried {
+		err = system.try(ctx, log)
+	}
+	return system, err
 }

@@ -39,8 +39,13 @@ type client struct {
 	agents map[string]int
 }
 
-// Connect creates a client.
+// Connect implements registries.Connector.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	return Connect(options)
+}
+
+// Connect creates a client.
+func Connect(options registries.Options) (registries.Client, error) {
 	c := &client{
 		options: options, agents: map[string]int{},
 		transport: &http.Transport{

@@ -47,8 +47,13 @@ type client struct {
 	leases map[string]clientv3.LeaseID
 }
 
-// Connect creates a client.
+// Connect implements registries.Connector.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	return Connect(options)
+}
+
+// Connect creates a client.
+func Connect(options registries.Options) (registries.Client, error) {
 	return &client{
 		options: options, login: &login{name: options.Access.Username, password: options.Access.Password},
 		nodes: map[int]*clientv3.Client{}, leases: map[string]clientv3.LeaseID{},

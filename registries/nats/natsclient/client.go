@@ -48,8 +48,13 @@ type connection struct {
 	bucket jetstream.KeyValue
 }
 
-// Connect creates a client.
+// Connect implements registries.Connector.
 func (Registry) Connect(options registries.Options) (registries.Client, error) {
+	return Connect(options)
+}
+
+// Connect creates a client.
+func Connect(options registries.Options) (registries.Client, error) {
 	login, err := loginOptions(options.Access)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"muster/model"
+	"muster/registries"
+)
+
+// driver connects the clients of a registry that has its own protocol.
+type driver interface {
+	Facts() registries.Facts
+	Connect(registries.Options) (registries.Client, error)
+}
+
+// adapt returns the driver for the function Connect of an adapter.
+func adapt[A registries.Adapter](facts registries.Facts, connect func(registries.Options) (A, error)) driver {
+	return adapted[A]{facts, connect}
+}
+
+type adapted[A registries.Adapter] struct {
+	facts   registries.Facts
+	connect func(registries.Options) (A, error)
+}
+
+func (a adapted[A]) Facts() registries.Facts { return a.facts }
+
+func (a adapted[A]) Connect(options registries.Options) (registries.Client, error) {
+	connected, err := a.connect(options)
+	if err != nil {
+		return nil, err
+	}
+	if whole, ok := any(connected).(registries.Client); ok {
+		return whole, nil
+	}
+	return completed{connected}, nil
+}
+
+// completed supplies the methods of registries.Client that an adapter lacks.
+type completed struct{ registries.Adapter }
+
+func (c completed) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
+	if watcher, ok := c.Adapter.(interface {
+		Watch(context.Context, int, model.Service, func([]model.Instance)) error
+	}); ok {
+		return watcher.Watch(ctx, node, service, learned)
+	}
+	return errors.New("the adapter has no method Watch like that of registries.Client")
+}
+
+func (c completed) Suspend() {
+	if a, ok := c.Adapter.(interface{ Suspend() }); ok {
+		a.Suspend()
+	}
+}
+
+func (c completed) Resume() {
+	if a, ok := c.Adapter.(interface{ Resume() }); ok {
+		a.Resume()
+	}
+}
+
+func (c completed) Close() {
+	switch a := c.Adapter.(type) {
+	case interface{ Close() }:
+		a.Close()
+	case io.Closer:
+		_ = a.Close() // the run is over
+	}
+}

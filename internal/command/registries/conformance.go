@@ -1,0 +1,64 @@
+package registries
+
+import (
+	"context"
+	"io"
+	"slices"
+
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+// tested returns what the conformance report says about an entry. With Catalog, it first makes the missing runs of the
+// scenarios that have no table.
+func (c Comparison) tested(ctx context.Context, e entry) (reports.Tested, error) {
+	tested := reports.Tested{Name: e.name}
+	var all, missing []scenarios.Job
+	for _, s := range scenarios.Catalog() {
+		hasTable := slices.Contains(c.Scenarios, s.Name)
+		if !hasTable && !c.Catalog {
+			continue
+		}
+		if why := e.skips(ctx, s); why != "" && !hasTable {
+			tested.NotRun = append(tested.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: why})
+			continue
+		}
+		jobs, absent, err := c.jobs(ctx, e, s)
+		if err != nil {
+			return tested, err
+		}
+		if all = append(all, jobs...); !hasTable {
+			missing = append(missing, absent...)
+		}
+	}
+	err := c.run(ctx, e, missing)
+	for _, j := range all {
+		if result, err := reports.ReadResult(j.Folder); err == nil && result.Judged {
+			tested.Results = append(tested.Results, result)
+		}
+	}
+	return tested, err
+}
+
+// skips returns why an entry cannot run a scenario of the catalog, or "".
+func (e entry) skips(ctx context.Context, s scenarios.Scenario) string {
+	if why := e.spec.Skips(s); why != "" {
+		return why
+	}
+	for _, kind := range s.Plan.Kinds() {
+		if why := live.Cannot(kind); why != "" && e.spec.Live {
+			return why
+		}
+	}
+	if e.runner == nil || e.spec.Node == "" {
+		return ""
+	}
+	if r, err := e.runner(); err == nil { // its runs report any error
+		if _, refused, _ := r.System.Supported(ctx, []scenarios.Scenario{s}, io.Discard); len(refused) > 0 {
+			return refused[0].Why
+		}
+	}
+	return ""
+}

@@ -1,0 +1,100 @@
+package system
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/host/progress"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// try starts a cluster of a system file, and has a client make each call once. Its error says what is wrong with the
+// file or the adapter.
+func (s *System) try(ctx context.Context, log io.Writer) error {
+	defer progress.IfSlow(log, "checking the system file and its adapter …")()
+	calm, err := scenarios.Find("calm")
+	if err != nil {
+		return err
+	}
+	calm.Load.Subscribers = 1
+	if calm, err = s.Spec.Fit(calm); err != nil {
+		return err
+	}
+	patience := 2 * calm.Bounds.OrDefaults().Sync
+	calm.Lasts += 10 * patience // the clients exit when they are done
+	scratch, err := os.MkdirTemp("", "muster-check-")
+	if err != nil {
+		return err
+	}
+	folder := run.Folder(scratch)
+	ran, err := scenarios.Drive(ctx, trialStage{s.NewStage(simulated.Options{}), patience}, calm, 1, folder)
+	if err = s.diagnose(folder, ran, err); err == nil || ctx.Err() != nil {
+		return cmp.Or(ctx.Err(), os.RemoveAll(scratch))
+	}
+	return fmt.Errorf("%s failed its first check: %w\nThe logs of that run are in %s", s.Spec.System, err, scratch)
+}
+
+// trialStage is a stage whose clients only try each call.
+type trialStage struct {
+	scenarios.Stage
+	patience time.Duration
+}
+
+func (t trialStage) Boot(ctx context.Context, d scenarios.Deployment, r *scenarios.Recorder) ([]run.Machine, error) {
+	d.Trial = t.patience
+	return t.Stage.Boot(ctx, d, r)
+}
+
+// diagnose returns the problem that a trial shows, or nil. ended is the error from running it.
+func (s *System) diagnose(folder run.Folder, ran run.Run, ended error) error {
+	end := ran.Ending()
+	if end.Kind != run.Exited {
+		return cmp.Or(ended, errors.New("the clients did not finish"))
+	}
+	lines, _ := folder.ReadLogs(end.Machine) // a program that printed nothing may have no log
+	for _, line := range lines {
+		if event, ok := run.ParseNodeEvent(end.Machine, line); ok && event.Name == run.EventTrial {
+			if problem := event.Text("problem"); problem != "" {
+				return errors.New(problem)
+			}
+			return s.checkLeader(folder)
+		}
+	}
+	return fmt.Errorf("the program on %s exited: %s%s", end.Machine, end.Reason, excerpt(lines))
+}
+
+// excerpt returns the first lines of a log, which usually name the cause of an early exit.
+func excerpt(lines []run.LogLine) string {
+	const most = 8
+	var text strings.Builder
+	for _, line := range lines[:min(len(lines), most)] {
+		fmt.Fprintf(&text, "\n    %.200s", line.Text)
+	}
+	return text.String()
+}
+
+// checkLeader returns an error if the system promises a leader, and none showed in a run.
+func (s *System) checkLeader(folder run.Folder) error {
+	file := s.Spec.file
+	events, err := folder.NodeEvents()
+	switch {
+	case err != nil || !file.Promises.Leader:
+		return err
+	case slices.ContainsFunc(events, func(e run.NodeEvent) bool {
+		return e.Name == run.EventRaftState && e.Text("state") == "leader"
+	}):
+		return nil
+	case file.Log.Leader == "":
+		return errors.New("it promises a leader, but no node logged the event raft.state as one; set log.leader")
+	}
+	return fmt.Errorf("it promises a leader, but no line that a node printed matches log.leader, `%s`", file.Log.Leader)
+}

@@ -1,0 +1,131 @@
+// Package systemfile reads system files. A system file describes a registry from outside muster's repository: how its
+// nodes start, which adapter its clients use, and what it promises. A [File] is a driver like the built-in ones.
+package systemfile
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/model/document"
+)
+
+// Settings are the keys of a system file, which docs/system-files.md describes.
+type Settings struct {
+	Name          string              `json:"name"`
+	Server        string              `json:"server"`
+	Tags          []string            `json:"tags"`
+	Executable    []string            `json:"command"`
+	Ports         []int               `json:"ports"`
+	Arguments     []string            `json:"arguments"`
+	Environment   map[string]string   `json:"environment"`
+	Files         map[string]string   `json:"files"`
+	StartInterval time.Duration       `json:"start_interval"`
+	Startup       time.Duration       `json:"startup"`
+	Probes        bool                `json:"probes"`
+	Log           Log                 `json:"log"`
+	Adapter       string              `json:"adapter"`
+	Promises      Promises            `json:"promises"`
+	Tolerances    []checker.Tolerance `json:"tolerances"`
+}
+
+// Log holds regular expressions for the lines in which a node announces its role.
+type Log struct {
+	Leader   string `json:"leader"`
+	Follower string `json:"follower"`
+}
+
+// File is a valid system file with everything that it refers to. It is plain data, so that a sweep can send it to other
+// computers. Its folders are absolute.
+type File struct {
+	Settings
+	Path string
+	// Templates holds the text of each of Files, by its path on the node.
+	Templates map[string]string
+	// Node is set if Server comes from --node.
+	Node bool
+	// Live is set if the nodes are real processes.
+	Live bool
+}
+
+// Read reads and checks a system file. node, if not empty, replaces the file's server and command. Errors name the
+// line, the column and the key.
+func Read(path, node string, live bool) (*File, error) {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return nil, fmt.Errorf("%s is a folder; name a system file, such as %s", path,
+			filepath.Join(path, "system.yaml"))
+	}
+	d, err := document.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	f := &File{Node: node != "", Live: live}
+	if f.Path, err = filepath.Abs(path); err != nil {
+		return nil, err
+	}
+	if err := f.decode(d, node); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return f, nil
+}
+
+func (f *File) decode(d *document.Document, node string) error {
+	if err := d.Decode(&f.Settings); err != nil {
+		return err
+	}
+	if _, err := os.Stat(f.beside(f.Server)); f.Server != "" && (err == nil || isRelative(f.Server)) {
+		f.Server = f.beside(f.Server)
+	}
+	if node != "" {
+		f.Server, f.Executable = node, nil
+	}
+	if f.Adapter != "" {
+		f.Adapter = f.beside(f.Adapter)
+	}
+	f.check(d)
+	return d.Err()
+}
+
+// beside returns the absolute form of a path that is relative to the file.
+func (f *File) beside(path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(filepath.Dir(f.Path), path)
+}
+
+func isRelative(path string) bool {
+	return strings.HasPrefix(path, "./") || strings.HasPrefix(path, "../")
+}
+
+// Sources returns the paths of the file and of its templates.
+func (f *File) Sources() []string {
+	all := []string{f.Path}
+	for _, template := range f.Files {
+		all = append(all, f.beside(template))
+	}
+	return all
+}
+
+// Builds reports whether the nodes run Server, which muster builds, instead of a command.
+func (f *File) Builds() bool { return !f.Live || len(f.Executable) == 0 }
+
+// StartHash identifies the settings that affect a run, apart from its scenario and its programs.
+func (f *File) StartHash() string {
+	return hash(f.Executable, f.Ports, f.Arguments, f.Environment, f.Templates, f.StartInterval, f.Log)
+}
+
+// PromisesHash identifies the settings that affect scenarios.
+func (f *File) PromisesHash() string {
+	return hash(f.Promises, f.Tolerances, f.Startup, f.StartInterval)
+}
+
+func hash(values ...any) string {
+	text, _ := json.Marshal(values) // plain data always encodes
+	return fmt.Sprintf("%x", sha256.Sum256(text))[:8]
+}

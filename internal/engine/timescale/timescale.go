@@ -1,0 +1,79 @@
+// Package timescale stretches scenarios for a registry that is slower than the one they were written for. The catalog
+// and searches assume a heartbeat every 5 s, and an instance that stays healthy for 15 s without one.
+//
+//	written     |warm-up|--fault--|--end--|
+//	stretched   |warm-up|startup|------fault------|------end------|
+package timescale
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/registries"
+	"muster/scenarios"
+)
+
+// The timing that scenarios are written for.
+const (
+	heartbeat = 5 * time.Second
+	lease     = 15 * time.Second
+)
+
+// Factor returns how many times longer faults must last to have the same effect on a registry. It is at least 1.
+func Factor(p registries.Promises) time.Duration {
+	return max(1, (p.Lease+lease-1)/lease, (p.Renewal+heartbeat-1)/heartbeat)
+}
+
+// Scale maps the times of one scenario.
+type Scale struct{ warmUp, startup, factor time.Duration }
+
+// For returns the scale of a scenario that has not been stretched yet.
+func For(s scenarios.Scenario, facts registries.Facts) Scale {
+	startup := facts.Startup + facts.StartInterval*time.Duration(s.Cluster.Nodes-1)
+	return Scale{s.Load.WarmUp, startup, Factor(facts.Promises)}
+}
+
+// At maps a time since the start of the run. Times within the warm-up stay.
+func (s Scale) At(t time.Duration) time.Duration {
+	if t < s.warmUp || t == 0 {
+		return t
+	}
+	return s.warmUp + s.startup + (t-s.warmUp)*s.factor
+}
+
+// Plan returns a stretched copy of a plan. Delays stay, because they act on timeouts and not on leases.
+func (s Scale) Plan(plan scenarios.Plan) scenarios.Plan {
+	plan = slices.Clone(plan)
+	for i := range plan {
+		step := &plan[i]
+		step.At, step.Within = s.At(step.At), s.At(step.At+step.Within)-s.At(step.At)
+		step.Fault.Offset *= s.factor
+		step.Fault.Period *= s.factor
+	}
+	return plan
+}
+
+// Scenario returns the scenario stretched. Its clients make as many calls as before.
+func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
+	scenario.Plan, scenario.Lasts = s.Plan(scenario.Plan), s.At(scenario.Lasts)
+	if d := scenario.Draw; d != nil {
+		scenario.Draw = &scenarios.Draw{From: s.At(d.From), Until: s.At(d.Until), Kinds: d.Kinds}
+	}
+	load := &scenario.Load
+	load.WarmUp, load.Stop = load.WarmUp+s.startup, s.At(load.Stop)
+	load.OperationsPerSecond /= float64(s.factor)
+	load.ObserveInterval *= s.factor
+	load.Silences = slices.Clone(load.Silences)
+	for i, silence := range load.Silences {
+		load.Silences[i].From, load.Silences[i].For = s.At(silence.From), silence.For*s.factor
+	}
+	if s.factor > 1 { // the stretched run has time for these bounds
+		b := scenario.Bounds.OrDefaults()
+		scenario.Bounds = checker.Bounds{
+			Converge: b.Converge * s.factor, Sync: scenario.Bounds.Sync, MinOperations: scenario.Bounds.MinOperations,
+			RemovedAfter: b.RemovedAfter * s.factor, ExpirySlack: b.ExpirySlack * s.factor,
+		}
+	}
+	return scenario
+}

@@ -1,0 +1,84 @@
+package foreign
+
+import (
+	"fmt"
+	"slices"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries"
+	"muster/scenarios"
+)
+
+// Inapplicable returns why a scenario of the catalog says nothing about a registry, or "". It assumes that nodes can be
+// upgraded.
+func Inapplicable(scenario scenarios.Scenario, registry registries.Registry) string {
+	facts := registry.Facts()
+	if why := onlyOurs(scenario, facts); why != "" {
+		return why
+	}
+	for _, step := range scenario.Plan {
+		if why := ineffective(step.Fault, facts); why != "" {
+			return why
+		}
+	}
+	for property := range scenario.Expect {
+		if property != checker.Exercised && Promises(registry, property) {
+			return ""
+		}
+	}
+	return "it judges only what " + facts.Name + " does not promise"
+}
+
+// ineffective returns why a fault cannot be injected into a registry or cannot affect it, or "".
+func ineffective(fault scenarios.Fault, facts registries.Facts) string {
+	switch kind := fault.Kind; {
+	case kind.Family() == run.DefectFamily:
+		return "it switches on a defect of muster's own node"
+	case kind != run.KindUpgrade && Takes(kind) != nil:
+		return "it changes the members or their addresses, which muster can do only for its own node"
+	case fault.Port != 0 && facts.Own && !slices.Contains(facts.Ports, fault.Port):
+		return "it closes one of Nacos's ports"
+	case (kind == run.KindReorderingLink || kind == run.KindDuplicatingLink) && (facts.Own || facts.Promises.NoWatch):
+		return "it disturbs Nacos's pushes over UDP"
+	case facts.Promises.Persistent || facts.Promises.Disk:
+	case kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk ||
+		kind == run.KindRestoreDisk:
+		return "it injects disk faults, and " + facts.Name + " stores no data"
+	}
+	return ""
+}
+
+// Takes returns an error that wraps scenarios.ErrUnsupported for a fault that only muster's own node supports, and
+// for an upgrade, which needs a second version.
+func Takes(kind run.Kind) error {
+	if kind == run.KindUpgrade {
+		return fmt.Errorf("%w: name the version to upgrade to with --node-next", scenarios.ErrUnsupported)
+	}
+	if family := kind.Family(); family == run.MembershipFamily || family == run.DefectFamily || kind == run.KindMove {
+		return fmt.Errorf("%w: this fault requires muster's own node", scenarios.ErrUnsupported)
+	}
+	return nil
+}
+
+// onlyOurs returns why a scenario does not fit a registry, or "" if it does.
+func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
+	switch load := scenario.Load; {
+	case scenario.Cluster.Accounts != nil:
+		return "its clients log in with Nacos accounts"
+	case len(scenario.Cluster.Arguments) > 0 || len(scenario.Cluster.Failpoints) > 0:
+		return "it starts its nodes with flags or defects that only muster's own node has"
+	case load.Protocol == model.GRPC && facts.Own:
+		return "its clients use Nacos's gRPC protocol"
+	case load.Servers > 0:
+		return "it needs the registry to probe its instances"
+	case load.Variety.Shares():
+		return "its clients rely on the services, filters and overrides of muster's own node"
+	case load.Variety.AddsClients():
+		return "the clients of its variety need muster's own node"
+	case len(load.Scripted) > 0:
+		return "its clients follow scripts written for Nacos"
+	}
+	return ""
+}
