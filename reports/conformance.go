@@ -79,7 +79,7 @@ type guaranteeCell struct {
 	Count, Runs int
 }
 
-// worstLast orders the outcomes of a cell.
+// worstLast orders the outcomes of a cell. An undecided run counts only if no run is decided.
 var worstLast = []checker.Outcome{checker.Undecided, checker.Holds, checker.Violated}
 
 func (c *guaranteeCell) add(outcome checker.Outcome, link string) {

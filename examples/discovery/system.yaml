@@ -5,3 +5,4 @@ files: {/etc/discovery.toml: discovery.toml.tmpl}
 start_interval: 1s # nodes that start together can stay split: see cold-start.yaml
 adapter: ./adapter
 promises: {leader: false, persistent: false, heartbeat: 30s, lease: 90s, self_preservation: true, converge: 4m}
+tolerances: [unreplicated-write, memory-only, wall-clock, goroutine-leak]

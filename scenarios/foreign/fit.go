@@ -73,14 +73,12 @@ func fitLoad(scenario *scenarios.Scenario, promises registries.Promises) {
 func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry) {
 	facts, load, fromFile := registry.Facts(), scenario.Load, scenario.File != ""
 	expect := scenarios.Expect{}
-	// A registry that preserves dead instances stops and resumes doing so at each node on its own.
-	preserves := facts.Promises.Preserves && len(load.Silences) > 0
 	for property, outcome := range scenario.Expect {
 		// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
-		obvious := isCalm(scenario) && (property == checker.NoLoss || property == checker.NoGhost) &&
-			!slices.Contains(facts.Unpromised, string(property))
-		needsExpiry := property == checker.NoGhost || property == checker.Converged
-		if fromFile || (obvious || Promises(registry, property)) && !(preserves && needsExpiry) {
+		obvious := property == checker.NoLoss ||
+			property == checker.NoGhost && (len(load.Silences) == 0 || !facts.Promises.Preserves)
+		if fromFile || Promises(registry, property) ||
+			obvious && isCalm(scenario) && !slices.Contains(facts.Unpromised, string(property)) {
 			expect[property] = outcome
 		}
 	}
@@ -106,8 +104,12 @@ func fitBounds(scenario *scenarios.Scenario, promises registries.Promises) {
 		if isCalm(scenario) {
 			bounds.Converge = min(bounds.Converge, promises.Converges)
 		} else {
-			scenario.Lasts += max(0, promises.Converges-planned.Converge)
-			bounds.Converge = promises.Converges
+			longer := max(0, promises.Converges-planned.Converge)
+			scenario.Lasts, bounds.Converge = scenario.Lasts+longer, promises.Converges
+			// Clients deregister when they stop, which nodes owe only after their recovery.
+			if _, judged := scenario.Expect[checker.NoGhost]; judged && scenario.File == "" && scenario.Load.Stop > 0 {
+				scenario.Load.Stop += longer
+			}
 		}
 	}
 	if promises.Sync > 0 && written.Sync == 0 {
@@ -121,6 +123,9 @@ func fitBounds(scenario *scenarios.Scenario, promises registries.Promises) {
 		if len(scenario.Load.Silences) > 0 {
 			scenario.Lasts += max(0, bounds.RemovedAfter+bounds.ExpirySlack-planned.RemovedAfter-planned.ExpirySlack)
 		}
+	}
+	if promises.Preserves && promises.Agrees { // its lists are judged, but no expiry is ever due
+		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
 	}
 }
 

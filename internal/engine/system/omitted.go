@@ -129,11 +129,6 @@ func registryReasons(facts registries.Facts) reasons {
 	if !facts.Promises.Persistent {
 		why[string(checker.Durable)] = facts.Name + " stores no data"
 	}
-	for _, property := range []checker.Property{checker.NoGhost, checker.Converged} {
-		if facts.Promises.Preserves && facts.Promises.Agrees && !slices.Contains(facts.Unpromised, string(property)) {
-			why[string(property)] = "where clients die, the self-preservation of " + facts.Name + " may keep them listed"
-		}
-	}
 	why[string(checker.Linearizable)] = why[fieldReadModes]
 	for _, condition := range checker.Conditions() {
 		why[string(condition)] = "muster cannot observe or expect it in " + facts.Name
