@@ -79,6 +79,9 @@ func TestInstalled(t *testing.T) {
 	useEverything(t, filepath.Join(prefix, "bin", "muster"), environment)
 	followRecipe(t, filepath.Join(prefix, "bin", "muster"), environment)
 	runOwnProgram(t, filepath.Join(prefix, "bin", "muster"), []string{"GOFLAGS="})
+	said := shell(t, t.TempDir(), []string{"GOFLAGS="}, "cp -R '"+root(t)+"/cmd/muster/testdata/phonebook/.' . && "+
+		prefix+"/bin/muster simulate calm --system system.yaml")
+	require.Contains(t, said, "every verdict as expected")
 }
 
 // requireLicences checks that an installation contains its licence files.

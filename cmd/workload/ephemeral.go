@@ -275,7 +275,7 @@ func (c *ephemeralClient) operate(ctx context.Context) {
 		c.wanted = true
 		c.renew()
 		c.register(ctx)
-	case !c.registered || read:
+	case !c.registered || read || c.leaves && c.foreign != nil: // a driver's update is a registration
 		c.query(ctx, c.service, true, model.ReadLocal)
 	case c.goes(now):
 		c.deregister(ctx)

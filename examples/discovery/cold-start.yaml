@@ -3,10 +3,10 @@ claim: Three nodes that start in the same moment form one cluster.
 profiles: [nacos2]
 cluster: {nodes: 3}
 plan:
-  - {at: 5s, fault: {kind: kill, on: [all]}}
-  - {at: 6s, fault: {kind: restart, on: [all]}}
-load: {ephemeral_clients: 3, ephemeral_services: 1, heartbeat_interval: 30s, timeout: 3s, observe_interval: 5s,
-  warm_up: 5m}
-lasts: 7m
+  - {at: 10s, fault: {kind: kill, on: [all]}}
+  - {at: 15s, fault: {kind: restart, on: [all]}}
+load: {ephemeral_clients: 3, ephemeral_services: 1, operations_per_second: 1, read_share: 1, heartbeat_interval: 30s,
+  timeout: 3s, observe_interval: 5s, warm_up: 4s}
+lasts: 10m
 bounds: {converge: 4m}
 expect: {converged: holds, no-loss: holds}

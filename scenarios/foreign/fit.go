@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/checker"
 	"muster/internal/engine/timescale"
@@ -82,6 +83,9 @@ func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry)
 			expect[property] = outcome
 		}
 	}
+	if !fromFile && facts.Promises.Preserves && len(load.Silences) > 0 {
+		delete(expect, checker.Converged) // each node decides when it removes a dead instance
+	}
 	// The catalog's scenarios do not name this property, since muster's node does not promise it.
 	_, named := expect[checker.MonotonicReads]
 	if Promises(registry, checker.MonotonicReads) && !named && load.OperationsPerSecond > 0 {
@@ -104,12 +108,8 @@ func fitBounds(scenario *scenarios.Scenario, promises registries.Promises) {
 		if isCalm(scenario) {
 			bounds.Converge = min(bounds.Converge, promises.Converges)
 		} else {
-			longer := max(0, promises.Converges-planned.Converge)
-			scenario.Lasts, bounds.Converge = scenario.Lasts+longer, promises.Converges
-			// Clients deregister when they stop, which nodes owe only after their recovery.
-			if _, judged := scenario.Expect[checker.NoGhost]; judged && scenario.File == "" && scenario.Load.Stop > 0 {
-				scenario.Load.Stop += longer
-			}
+			scenario.Lasts += max(0, promises.Converges-planned.Converge)
+			bounds.Converge = promises.Converges
 		}
 	}
 	if promises.Sync > 0 && written.Sync == 0 {
@@ -124,8 +124,26 @@ func fitBounds(scenario *scenarios.Scenario, promises registries.Promises) {
 			scenario.Lasts += max(0, bounds.RemovedAfter+bounds.ExpirySlack-planned.RemovedAfter-planned.ExpirySlack)
 		}
 	}
+	if _, judged := scenario.Expect[checker.NoGhost]; judged && promises.Converges > 0 && scenario.File == "" {
+		leaveAfterRecovery(scenario)
+	}
 	if promises.Preserves && promises.Agrees { // its lists are judged, but no expiry is ever due
 		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
+	}
+}
+
+// leaveAfterRecovery delays the clients' stop, because nodes owe their deregistrations only after the recovery.
+func leaveAfterRecovery(scenario *scenarios.Scenario) {
+	var last time.Duration
+	for _, step := range scenario.Plan {
+		last = step.At + step.Within
+	}
+	if scenario.Draw != nil {
+		last = scenario.Draw.Until
+	}
+	if load, bounds := &scenario.Load, scenario.Bounds.OrDefaults(); last > 0 && load.Stop > 0 {
+		load.Stop = max(load.Stop, last+bounds.Converge+time.Second)
+		scenario.Lasts = max(scenario.Lasts, load.Stop+load.Timeout+bounds.Sync+4*load.ObserveInterval)
 	}
 }
 

@@ -129,6 +129,9 @@ func registryReasons(facts registries.Facts) reasons {
 	if !facts.Promises.Persistent {
 		why[string(checker.Durable)] = facts.Name + " stores no data"
 	}
+	if facts.Promises.Preserves && facts.Promises.Agrees && !slices.Contains(facts.Unpromised, string(checker.Converged)) {
+		why[string(checker.Converged)] = "with self-preservation, nodes may disagree on dead instances"
+	}
 	why[string(checker.Linearizable)] = why[fieldReadModes]
 	for _, condition := range checker.Conditions() {
 		why[string(condition)] = "muster cannot observe or expect it in " + facts.Name

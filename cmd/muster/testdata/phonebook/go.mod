@@ -1,0 +1,3 @@
+module example.com/phonebook/v2
+
+go 1.24
