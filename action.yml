@@ -3,6 +3,8 @@ description: Test a service registry under faults on simulated machines, and che
 inputs:
   node:
     description: Main package of your registry, such as ./cmd/registry; defaults to muster's own node
+  system:
+    description: System file of your registry, if it has its own protocol or promises
   scenarios:
     description: Scenario names or files, separated by spaces; defaults to the whole catalog
   seeds:
@@ -44,6 +46,7 @@ runs:
     - shell: bash
       env:
         NODE: ${{ inputs.node }}
+        MUSTER_SYSTEM: ${{ inputs.system }}
         SCENARIOS: ${{ inputs.scenarios }}
         SEEDS: ${{ inputs.seeds }}
         AGAINST: ${{ inputs.against }}

@@ -234,7 +234,8 @@ func (c *conformance) conclude(runs int) {
 	judged := words.Counted(len(c.Rows)-rows[""], "guarantee")
 	switch of := words.Counted(runs, "run"); {
 	case rows[checker.Violated] > 0:
-		c.Headline = fmt.Sprintf("%d of %s violated, in %d of %s", rows[checker.Violated], judged, len(c.Violations), of)
+		c.Headline = fmt.Sprintf("%d of %s violated, in %d of %s",
+			rows[checker.Violated], judged, len(c.Violations), of)
 		c.Mood = "bad"
 	case rows[checker.Undecided] > 0 || rows[checker.Holds] == 0:
 		c.Headline, c.Mood = fmt.Sprintf("%d of %s undecided in %s", rows[checker.Undecided], judged, of), "unsure"

@@ -55,11 +55,11 @@ func TestSystemFileFirstCheck(t *testing.T) {
 	for _, c := range []struct{ lines, says string }{
 		{"files: {}", "the program on n1 exited: exit status 1"},
 		{"arguments: [':1', /etc/peers]", "List of an unknown service at n1: "},
-		{"environment: {MISTAKE: weight}", "List after Register (an ephemeral instance at n1): Weight must be 2, got 0"},
+		{"environment: {MISTAKE: weight}", "Register (an ephemeral instance at n1): Weight must be 2, got 0"},
 		{"environment: {MISTAKE: DELETE}", "List after Deregister (an ephemeral instance at n1): must return no"},
 		{"environment: {MISTAKE: POST}", "must return registries.ErrNotRegistered or restore the instance"},
 		{"promises: {lease: 15s, pushes: true}", "the adapter has no method Watch"},
-		{"promises: {lease: 15s, leader: true}\nlog: {leader: elected}", "no line that a node printed matches log.leader"},
+		{"promises: {lease: 15s, leader: true}\nlog: {leader: elected}", "a node printed matches log.leader"},
 	} {
 		out := filepath.Join(t.TempDir(), "out")
 		said := withCode(t, exit.Failed, "simulate", "calm", "--system", phonebook(t, c.lines), "--out", out)
@@ -99,7 +99,8 @@ func TestSystemFileWithEachCommand(t *testing.T) {
 
 	// A finished run is not kept once the file starts its nodes differently.
 	require.NoError(t, os.Rename(phonebook(t, "name: loner"), wrong))
-	require.Contains(t, withCode(t, exit.Failed, "fork", failing, "--at", "1s"), "now starts it differently")
+	require.Contains(t, withCode(t, exit.OK, "fork", failing, "--at", "1s", "--out", t.TempDir()),
+		"now starts it differently")
 	withCode(t, exit.OK, "simulate", "calm", "--system", wrong, "--out", out)
 }
 

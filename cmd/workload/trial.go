@@ -35,7 +35,8 @@ func (p process) try(ctx context.Context) error {
 	result := make(chan error, 1)
 	go func() {
 		var err error
-		if t.worker, err = p.worker(newHistory(io.Discard, func(error) {}), time.Now(), "e1", p.load.Timeout); err == nil {
+		unrecorded := newHistory(io.Discard, func(error) {})
+		if t.worker, err = p.worker(unrecorded, time.Now(), "e1", p.load.Timeout); err == nil {
 			err = t.run(ctx, p.named)
 		}
 		result <- err
@@ -50,7 +51,8 @@ func (p process) try(ctx context.Context) error {
 			return nil
 		case <-time.After(p.load.WarmUp + p.patience + 2*p.load.Timeout):
 			if t.step.Load() == step {
-				return fmt.Errorf("%s does not return; a call must end with its context, and Connect must not wait", step)
+				return fmt.Errorf("%s does not return; a call must end with its context, and Connect must not wait",
+					step)
 			}
 		}
 	}

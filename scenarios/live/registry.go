@@ -83,7 +83,8 @@ func (r Release) upgrade(p *process, members []registries.Member, self int, data
 		maps.DeleteFunc(command.Files, func(path, _ string) bool { return strings.HasPrefix(path, data+"/") })
 		p.mutex.Lock()
 		defer p.mutex.Unlock()
-		p.arguments, p.environment = slices.Concat(prefix, command.Arguments), append(p.environment, command.Environment...)
+		p.arguments = slices.Concat(prefix, command.Arguments)
+		p.environment = append(p.environment, command.Environment...)
 		return command.WriteFiles()
 	}
 }

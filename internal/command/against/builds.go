@@ -55,6 +55,10 @@ func (c *comparison) openBuilds(ctx context.Context, changed *system.System) (b 
 
 // identical reports whether all runs would be the same on both builds.
 func (b builds) identical() bool {
+	if b.changed.Spec.File() != nil { // its settings and its adapter may differ too
+		key, err := b.changed.Programs.Build()
+		return err == nil && key == b.baseKey
+	}
 	return len(b.changed.Spec.Defects) == 0 &&
 		b.base.Programs.Guests()[0].SHA256 == b.changed.Programs.Guests()[0].SHA256
 }

@@ -127,7 +127,7 @@ func (s Search) name() string {
 		words = []string{"explore", "hunt", s.Spec.Finding, s.Spec.Slug()}
 	}
 	if file := s.Spec.File(); file != nil { // cases hold what was promised when they were drawn
-		words = []string{"explore", file.Name, s.Spec.Protocol, string(s.Spec.Preempting), file.PromisesHash()}
+		words = append(words, file.PromisesHash())
 	}
 	if len(s.Ignored) > 0 {
 		words = append(append(words, "ignoring"), slices.Compact(slices.Sorted(slices.Values(s.Ignored)))...)
@@ -141,7 +141,7 @@ func (s Search) share(ctx context.Context, queue *sweep.Queue, on *system.System
 	if err != nil {
 		return err
 	}
-	s.Spec.Node = "" // the build identifies it, wherever its sources are
+	s.Spec.Node, s.Spec.System = "", "" // the build identifies it, wherever its sources are
 	// The packages decide the numbers of the probes.
 	task := strings.Join(append([]string{s.name()}, s.Packages...), " ")
 	board, err := queue.Board(ctx, sweep.Build{Hash: build}, sweep.Task(task))

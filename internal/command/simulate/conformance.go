@@ -40,7 +40,9 @@ func (b Batch) writeConformance(out string, results []reports.Result) error {
 // report there.
 func WriteConformance(out string, systems []reports.Tested) error {
 	columns := compared.Columns()
-	failover := reports.TablesPage{Title: "Failover times", Notes: compared.Legend(), Columns: columns[1 : len(columns)-1]}
+	failover := reports.TablesPage{
+		Title: "Failover times", Notes: compared.Legend(), Columns: columns[1 : len(columns)-1],
+	}
 	for _, question := range compared.Questions() {
 		table := reports.PageTable{Heading: question.Scenario}
 		for _, system := range systems {
@@ -55,7 +57,8 @@ func WriteConformance(out string, systems []reports.Tested) error {
 			}
 			if row.Folder != "" {
 				table.Rows = append(table.Rows, reports.PageRow{
-					Name: system.Name, Link: filepath.Base(string(row.Folder)) + "/" + run.ReportFile, Cells: row.Cells(),
+					Name: system.Name, Link: filepath.Base(string(row.Folder)) + "/" + run.ReportFile,
+					Cells: row.Cells(),
 				})
 			}
 		}

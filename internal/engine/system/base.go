@@ -1,6 +1,7 @@
 package system
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"golang.org/x/mod/semver"
 
 	"muster/internal/engine/systemfile"
 	"muster/internal/host/programs"
@@ -60,8 +63,8 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 // findVersion selects another version of the registry.
 func (b *Base) findVersion(ctx context.Context) (err error) {
 	s, other := b.Spec, b.Argument
-	if s.file != nil && s.file.Version() == systemfile.Local && !document.HasExtension(other) {
-		if other, err = b.findNode(ctx, s.file.Server); err != nil {
+	if s.file != nil && !document.HasExtension(other) {
+		if other, err = b.findInFile(ctx, s.file); err != nil {
 			return err
 		}
 	}
@@ -70,6 +73,27 @@ func (b *Base) findVersion(ctx context.Context) (err error) {
 	}
 	b.Spec.Next, b.Spec.next = s.Next, s.next
 	return err
+}
+
+// findInFile returns the base of a system file, as an argument of Spec.version. A revision or a checkout brings its own
+// system file if it has one, so that a change of the settings counts too.
+func (b *Base) findInFile(ctx context.Context, file *systemfile.File) (string, error) {
+	local := file.Version() == systemfile.Local
+	_, version, _ := strings.Cut(b.Argument, "@")
+	if !local && strings.Contains(b.Argument, ".") &&
+		semver.IsValid("v"+strings.TrimPrefix(cmp.Or(version, b.Argument), "v")) {
+		return b.Argument, nil
+	}
+	whole := *b
+	if folder, err := whole.findNode(ctx, filepath.Dir(file.Path)); err == nil && !file.Node {
+		// A server outside the repository would be compared with itself.
+		earlier, err := systemfile.Read(filepath.Join(folder, filepath.Base(file.Path)), "", false)
+		if err == nil && (!local || earlier.Server != file.Server) {
+			*b = whole
+			return earlier.Path, nil
+		}
+	}
+	return b.findNode(ctx, file.Server)
 }
 
 // findNode returns the base's counterpart of a main package. A revision wins over a folder of the same name.

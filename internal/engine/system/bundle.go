@@ -59,7 +59,8 @@ func (s *System) Bundle() (Bundle, map[string][]byte, error) {
 	var described []byte
 	if s.Spec.file != nil {
 		var err error
-		if described, err = json.Marshal([2]*systemfile.File{s.Spec.file, cmp.Or(s.Spec.next, &Spec{}).file}); err != nil {
+		both := [2]*systemfile.File{s.Spec.file, cmp.Or(s.Spec.next, &Spec{}).file}
+		if described, err = json.Marshal(both); err != nil {
 			return Bundle{}, nil, err
 		}
 	}

@@ -129,7 +129,7 @@ func registryReasons(facts registries.Facts) reasons {
 	if !facts.Promises.Persistent {
 		why[string(checker.Durable)] = facts.Name + " stores no data"
 	}
-	if facts.Promises.Preserves && facts.Promises.Agrees && !slices.Contains(facts.Unpromised, string(checker.Converged)) {
+	if p := facts.Promises; p.Preserves && p.Agrees && !slices.Contains(facts.Unpromised, string(checker.Converged)) {
 		why[string(checker.Converged)] = "with self-preservation, nodes may disagree on dead instances"
 	}
 	why[string(checker.Linearizable)] = why[fieldReadModes]

@@ -276,7 +276,7 @@ func (s Spec) Slug() string {
 		}
 		return ""
 	}
-	if s.file != nil { // two files may have the same name
+	if s.file != nil && s.System != "" { // two files may have the same name
 		s.Registry = fmt.Sprintf("%s-%.3x", s.file.Name, sha256.Sum256([]byte(s.System+"\n"+s.file.Server)))
 	}
 	words := []string{

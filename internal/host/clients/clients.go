@@ -120,7 +120,8 @@ func sources(root string) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	for _, entry := range entries {
 		name := entry.Name()
-		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || strings.HasPrefix(name, "drivers") {
+		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") ||
+			strings.HasPrefix(name, "drivers") {
 			continue
 		}
 		if files[workload+"/"+name], err = os.ReadFile(filepath.Join(root, workload, name)); err != nil {

@@ -97,7 +97,8 @@ func (m *mainModule) use(folder string) (string, error) {
 	name := used.Module.Mod.Path
 	_, suffix, _ := module.SplitPathVersion(name)
 	major := cmp.Or(module.PathMajorPrefix(suffix), "v0")
-	return name, errors.Join(err, m.file.AddRequire(name, major+".0.0"), m.file.AddReplace(name, "", m.link(folder), ""))
+	return name, errors.Join(err, m.file.AddRequire(name, major+".0.0"),
+		m.file.AddReplace(name, "", m.link(folder), ""))
 }
 
 // useWorkspace requires the modules of a go.work.

@@ -35,8 +35,8 @@ func TestModuleKeepsTheUsersReplacements(t *testing.T) {
 		folders[r.Old.Path] = m.links[filepath.Clean(r.New.Path)]
 	}
 	require.Equal(t, map[string]string{
-		"example.com/book/v3": top + "/book", "example.com/fork": top + "/fork", "example.com/library": top + "/library",
-		"muster": top + "/installed",
+		"example.com/book/v3": top + "/book", "example.com/fork": top + "/fork",
+		"example.com/library": top + "/library", "muster": top + "/installed",
 	}, folders)
 
 	_, err = newModule(t.Context(), t.TempDir(), top)
