@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"io"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -189,5 +190,24 @@ func TestSilentConnections(t *testing.T) {
 		require.Len(t, registered, 2)
 		require.Greater(t, registered[1], 40*time.Second)
 		require.True(t, gone, "the node dropped the connection and notified the subscribers")
+	})
+}
+
+// A client whose deregistration failed stops repeating it once its connection has redone it.
+func TestRedoneDeregistrationIsNotRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		connectable(t, s)
+		p := process{nodes: []node{{"n1", "http://" + nodeAddress(0)}}, load: overGRPC(), dial: s.Dial}
+		w, err := p.worker(newHistory(io.Discard, nil), time.Now(), "e1", time.Second)
+		require.NoError(t, err)
+		defer w.close()
+		c := newEphemeralClient(w, p.load, 1, 1, p.named("orders"))
+		require.NoError(t, p.connect(w, c.service.Namespace, c.recordRedo))
+		c.register(t.Context())
+		require.NoError(t, c.connection.Deregister(t.Context(), c.service).Err)
+		c.going = true
+		c.deregister(t.Context())
+		require.False(t, c.going)
 	})
 }

@@ -261,6 +261,10 @@ func (c *ephemeralClient) register(ctx context.Context) {
 // deregister stops the heartbeats and makes one attempt. On failure it sets c.going, so that the caller retries.
 func (c *ephemeralClient) deregister(ctx context.Context) {
 	c.wanted, c.registered, c.aliveAt = false, false, time.Time{}
+	if c.going && c.connection != nil && c.connection.Published(c.service) == connected.Absent {
+		c.going, c.unknown = false, 0 // the connection has redone it
+		return
+	}
 	c.going = c.write(ctx, model.Deregister) != model.OK
 }
 
