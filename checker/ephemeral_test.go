@@ -124,7 +124,7 @@ func TestNoLoss(t *testing.T) {
 			observes("n3", 6, 25, a).observes("n3", 25, 55).observes("n3", 60, 100, a), Holds, ""},
 		{"but not for ever", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
 			observes("n3", 6, 100), Violated, "n3 does not list"},
-		{"a return after a lapse takes a moment", returning(44), Holds, ""},
+		{"a return after a lapse takes a moment", returning(44), Holds, "after a lapse of its heartbeats"},
 		{"but no longer", returning(47), Violated, "does not list"},
 		{"a registration takes a moment", living(50).allObserve(0, 5).allObserve(5, 50, a), Holds, ""},
 		{"deregistered", living(50).deregisters("c1", a, 30, 30.1).allObserve(6, 30, a).allObserve(30, 50), Holds, ""},

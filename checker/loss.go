@@ -29,15 +29,23 @@ func loss(_ context.Context, in Input) Verdict {
 	views, _ := byService(observed)
 	silent := facts.Silences(in.History, times.end)
 	actions, ids := ephemeral.ByInstance()
-	judged, lost := 0, wrongViews{verdict: &verdict, audit: audit}
+	judged, afterLapse, lost := 0, 0, wrongViews{verdict: &verdict, audit: audit}
 	excused := newExcuses(in, "instance", replacedClient(in)...)
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		before, bounds := audit.Judged, presence.boundsFor(actions[id])
 		lapsed := periodsOf(lapses(actions[id], bounds), 0)
 		for _, v := range views[id.Service] {
-			if !facts.Within(due, v.Asked, v.Answered) || lapsed.touch(v.Asked, v.Answered) ||
-				!audit.count(presence.owes(v, id)) {
+			if !facts.Within(due, v.Asked, v.Answered) {
+				continue
+			}
+			if lapsed.touch(v.Asked, v.Answered) {
+				if instance, listed := v.Find(id.Key); (!listed || !instance.Healthy) && presence.owes(v, id) {
+					afterLapse++
+				}
+				continue
+			}
+			if !audit.count(presence.owes(v, id)) {
 				continue
 			}
 			if tolerance := excused.find(mistimed{id: id, list: v}); tolerance != "" {
@@ -64,6 +72,10 @@ func loss(_ context.Context, in Input) Verdict {
 	default:
 		verdict = verdict.holds("%s found healthy in all %s",
 			words.Counted(judged, "live instance"), words.Counted(audit.Judged, "list"))
+	}
+	if afterLapse > 0 {
+		verdict.Reason += "; not judged: " + words.Counted(afterLapse, "list") +
+			" lacked an instance after a lapse of its heartbeats"
 	}
 	return audit.addTo(excused.addTo(verdict))
 }

@@ -39,6 +39,9 @@ func pushes(_ context.Context, in Input) Verdict {
 		}
 	}
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
+	// A subscription that differed for too long is wrong only if polls have confirmed that.
+	differed, confirmed := map[*subscription]bool{}, map[*subscription]bool{}
+	tooLong := func(d difference) bool { return d.span.Length() > limit && d.shows[0] != d.shows[1] }
 	excused := newExcuses(in, "wrong list", m.formerMember()...)
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
@@ -76,7 +79,12 @@ func pushes(_ context.Context, in Input) Verdict {
 							if _, cached := agreed[t.nodes]; !cached {
 								agreed[t.nodes] = agreement(m.named(t.nodes), ofNode, key, aspect.shows)
 							}
-							outside := slices.Concat(excluded, t.outside)
+							outside := joined(slices.Concat(excluded, t.outside))
+							if slices.ContainsFunc(s.compared(key, aspect.shows, agreed[t.nodes], outside), tooLong) {
+								differed[s] = true
+							} else if judged[s] {
+								continue
+							}
 							for _, node := range m.named(t.nodes) {
 								outside = append(outside, s.span.Among(unpolled[node])...)
 							}
@@ -85,8 +93,10 @@ func pushes(_ context.Context, in Input) Verdict {
 								if c.span.Length() <= limit || !polled(allOfNode, m.named(t.nodes), c.span) {
 									continue
 								}
-								judged[s], c.id = true, id
-								if c.shows[0] != c.shows[1] && !wrong[s] && !m.excusePush(excused, s, c, limit) {
+								if judged[s], c.id = true, id; !tooLong(c) {
+									continue
+								}
+								if confirmed[s] = true; !wrong[s] && !m.excusePush(excused, s, c, limit) {
 									wrong[s] = true
 									verdict.Evidence = append(verdict.Evidence, c.evidence())
 								}
@@ -110,6 +120,9 @@ func pushes(_ context.Context, in Input) Verdict {
 	default:
 		verdict = verdict.holds("%s of %d lasted long enough to check, and matched the nodes' list",
 			words.Counted(len(judged), "subscription"), len(all))
+	}
+	if n := len(differed) - len(confirmed); n > 0 {
+		verdict.Reason += "; not judged: " + words.Counted(n, "subscription") + " differed only between polls"
 	}
 	return coverage.addTo(excused.addTo(verdict))
 }

@@ -112,9 +112,9 @@ func TestPushed(t *testing.T) {
 			pushed("s1", 10, a).pushed("s1", 21, a, east).pushed("s1", until, a)
 	}
 	checkExamples(t, Pushed, []example{
-		{"its node may have been as late", visits(24.5), Holds, ""},
+		{"its node may have been as late", visits(24.5), Holds, "1 subscription differed only between polls"},
 		{"its node was not that late", visits(28), Violated, "10.0.0.2:80#east"},
-		{"a state between two polls", flickers(23.5), Holds, ""},
+		{"a state between two polls", flickers(23.5), Holds, "1 subscription differed only between polls"},
 		{"another node does not know", flickers(23.5).observes("n2", 20, 24, a), Holds, ""},
 		{"a poll contradicts it", flickers(24.5), Violated, "unhealthy"},
 		{"in time", grows("").pushed("s1", 5, a).pushed("s1", 22, a, east), Holds, "1 subscription of 1"},
