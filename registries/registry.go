@@ -130,6 +130,8 @@ type Promises struct {
 	// Sessions is set if a client holds one session, which stays at a node until that fails, and never reads an older
 	// state than it has read before.
 	Sessions bool
+	// Terms is set if nodes report their terms, and no term has two leaders.
+	Terms bool
 	// Disk is set if nodes write to their disks although Persistent is not set.
 	Disk bool
 	// Sync is how long a write may take to reach all nodes. Zero means Nacos's bound.

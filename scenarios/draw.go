@@ -17,6 +17,8 @@ type Draw struct {
 	Until time.Duration `json:"until_ns"`
 	// Kinds are the candidates. At most one fault of each family is in force at a time.
 	Kinds []run.Kind `json:"kinds"`
+	// Stretch is Planner.Stretch.
+	Stretch int `json:"stretch,omitempty"`
 }
 
 // DrawFault generates a fault as a Draw does. It returns false if a Draw does not support the kind.
@@ -46,6 +48,9 @@ func (d Draw) validate(lasts time.Duration) error {
 		return fmt.Errorf("draw from %v until %v: must be a non-empty interval within the run's %v",
 			d.From, d.Until, lasts)
 	}
+	if d.Stretch < 0 {
+		return fmt.Errorf("draw: stretch must be 0 or more, got %d", d.Stretch)
+	}
 	if len(d.Kinds) == 0 {
 		return fmt.Errorf("draw must name at least one kind of fault")
 	}
@@ -65,6 +70,7 @@ func (s Scenario) Drawn(seed uint64) Scenario {
 	}
 	p := Planner{
 		Random: seeding{seed, s.Name}.stream("plan"), Kinds: s.Draw.Kinds, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,
+		Stretch: s.Draw.Stretch,
 	}
 	s.Plan, s.Draw = p.Finish(s.Draw.From), nil
 	for i := range s.Plan { // a random fault may hit a link without traffic, or a node that is down

@@ -39,6 +39,7 @@ var interval = Limit{float64(time.Millisecond), year}
 var limits = map[string]Limit{
 	"name":                         {Most: 200},
 	"lasts":                        {Most: 30 * day},
+	"draw.stretch":                 {Most: 1000},
 	"cluster.nodes":                {Most: MaxNodes},
 	"cluster.spares":               {Most: MaxNodes - 1},
 	"cluster.accounts.file":        {Most: 1 << 20},

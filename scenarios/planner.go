@@ -92,6 +92,8 @@ type Planner struct {
 	Until time.Duration
 	// SlowTimers makes Strong faults ten times as long, for a system that reacts only after half a minute.
 	SlowTimers bool
+	// Stretch multiplies the times between steps and the shifts of clocks, for a system with a long lease. 0 means 1.
+	Stretch int
 	// Bursts puts several quick steps between the long pauses of SlowTimers.
 	Bursts bool
 	// CutsClients makes a quarter of the one-way cuts and clogged links separate a node from the clients instead.
@@ -119,7 +121,7 @@ func (p *Planner) Finish(from time.Duration) Plan {
 		p.slowSyncs(from, oneOf(p.Random, times...))
 	}
 	first, pause := p.parameters().pauses(p)
-	for at := from + first; at < p.Until; at += pause() {
+	for at := from + p.stretched(first); at < p.Until; at += p.stretched(pause()) {
 		p.repairHungDisks(at)
 		switch kind, inForce := p.choose(); {
 		case inForce:
@@ -167,6 +169,10 @@ func (p *Planner) settleUnlisted(at time.Duration) bool {
 	}
 	p.add(At(at, oneOf(p.Random, RelistNode(node), RemoveNode(node))))
 	return true
+}
+
+func (p *Planner) stretched(d time.Duration) time.Duration {
+	return d * time.Duration(max(1, p.Stretch))
 }
 
 func (p *Planner) parameters() *parameters { return &intensities[p.Intensity] }
@@ -237,6 +243,7 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		role = Any // there may be no leader
 	}
 	step = At(at, row.fault(aim{p.Random, p.Intensity, role, p.Nodes, p.running()}))
+	step.Fault.Offset = p.stretched(step.Fault.Offset)
 	if p.CutsClients && (kind == run.KindCut || kind == run.KindCloggedLink) && p.Random.IntN(4) == 0 {
 		step.Fault.Sides = oneOf(p.Random, Between(Side(role), Side(Clients)), Between(Side(Clients), Side(role)))
 	} else if len(p.Ports) > 0 && kind.Cuts() && len(kind.Fault().Needs) == 0 && p.Random.IntN(3) == 0 {

@@ -57,6 +57,7 @@ func TestSystemFileFirstCheck(t *testing.T) {
 		{"arguments: [':1', /etc/peers]", "List of an unknown service at n1: "},
 		{"environment: {MISTAKE: weight}", "Register (an ephemeral instance at n1): Weight must be 2, got 0"},
 		{"environment: {MISTAKE: DELETE}", "List after Deregister (an ephemeral instance at n1): must return no"},
+		{"promises: {lease: 4s}\nenvironment: {MISTAKE: DELETE, LEASE: 4s}", "List after Deregister"},
 		{"environment: {MISTAKE: POST}", "must return registries.ErrNotRegistered or restore the instance"},
 		{"promises: {lease: 15s, pushes: true}", "the adapter has no method Watch"},
 		{"promises: {lease: 15s, leader: true}\nlog: {leader: elected}", "a node printed matches log.leader"},

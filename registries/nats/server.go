@@ -59,9 +59,9 @@ func (Registry) Facts() registries.Facts {
 		Fetching: "a minute or two of CPU time to build",
 		Starts:   time.Minute,
 		Own:      true,
+		Adapter:  "registries/nats/natsclient",
 		// Leases need per-message TTLs, which are new in 2.11.
-		Adapter: "registries/nats/natsclient",
-		Guest:   &registries.Guest{Module: module, Oldest: "2.11.0", Hear: parseLog},
+		Guest: &registries.Guest{Module: module, Oldest: "2.11.0", Hear: parseLog},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Breaks: true, Persistent: true, Agrees: true,

@@ -79,6 +79,8 @@ type Case struct {
 	Seed     uint64             `json:"seed"`
 	// Until is when all faults are undone, except for Standing.
 	Until time.Duration `json:"until_ns"`
+	// Stretch is the factor by which the case was lengthened for a registry. 0 means 1.
+	Stretch int `json:"stretch,omitempty"`
 	// Standing is injected at Until and never undone. It may be nil.
 	Standing *scenarios.Fault `json:"standing,omitempty"`
 	// Single is set if one long fault is drawn instead of many; see singleFault.
@@ -140,6 +142,7 @@ func (s Space) draw(random *rand.Rand) Case {
 		c.Scenario.Draw = &scenarios.Draw{}
 		scale := timescale.For(c.Scenario, s.Registry.Facts())
 		c.Until, c.Background = scale.At(c.Until), scale.Plan(c.Background)
+		c.Stretch = int(timescale.Factor(s.Registry.Facts().Promises))
 		var err error
 		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
 			return s.draw(random) // it has clients that only Nacos can serve
@@ -263,7 +266,19 @@ func (c *Case) load() *model.Load       { return &c.Scenario.Load }
 func (c *Case) variety() *model.Variety { return &c.Scenario.Load.Variety }
 
 // slow reports whether the case has time for faults that outlast the timers of ephemeral instances.
-func (c *Case) slow() bool { return c.Until > faultsFrom+shortFaults*time.Second }
+func (c *Case) slow() bool {
+	return c.Until > c.startup()+warmUp+c.stretched(faultsFrom-warmUp+shortFaults*time.Second)
+}
+
+// startup returns the time that was added to the warm-up for a registry that starts slowly.
+func (c *Case) startup() time.Duration {
+	if c.Stretch == 0 {
+		return 0
+	}
+	return c.load().WarmUp - warmUp
+}
+
+func (c *Case) stretched(d time.Duration) time.Duration { return d * time.Duration(max(1, c.Stretch)) }
 
 func (c *Case) heals() bool       { return c.Standing == nil }
 func (c *Case) nacos1() bool      { return slices.Contains(c.Scenario.Profiles, scenarios.Nacos1) }

@@ -56,8 +56,7 @@ func (c *Case) validate() error {
 		}
 		fewest = 1
 	}
-	// A case is stretched for a long lease, and for a slow start.
-	latest := max(10*time.Minute, 20*s.Bounds.RemovedAfter) + max(0, s.Load.WarmUp-warmUp)
+	latest := c.startup() + c.stretched(10*time.Minute)
 	switch {
 	case c.Until <= c.from() || c.Until >= min(s.Lasts, latest):
 		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before %v",

@@ -47,7 +47,7 @@ func (c *Case) from() time.Duration {
 	if c.Hunt != nil {
 		return c.Hunt.From
 	}
-	return faultsFrom + max(0, c.load().WarmUp-warmUp) // a registry may be slow to start
+	return faultsFrom + c.startup()
 }
 
 // allows reports whether the case's hunt lists a kind of fault. Other cases allow all.

@@ -51,7 +51,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	return &planner{c, scenarios.Planner{
 		Random: random, Intensity: intensity, Kinds: c.withCuts(scenarios.Swarm(random, suits)), Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
-		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: !s.thirdParty(),
+		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: !s.thirdParty(), Stretch: c.Stretch,
 	}, preemption}
 }
 

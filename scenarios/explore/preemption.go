@@ -59,7 +59,7 @@ func (c *Case) contend(random *rand.Rand) {
 	case c.shares():
 		load.Variety.Pace, load.Lockstep = time.Second/2, oneOf(random, time.Second/4, time.Second/2)
 	case c.provides():
-		load.OperationsPerSecond = max(load.OperationsPerSecond, 6)
+		load.OperationsPerSecond = max(load.OperationsPerSecond, 6/c.stretched(time.Second).Seconds())
 		load.Lockstep = oneOf(random, time.Second/4, time.Second/2)
 	default:
 		load.OperationsPerSecond = max(load.OperationsPerSecond, min(60, 2*c.highestRate()))

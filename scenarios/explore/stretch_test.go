@@ -24,11 +24,14 @@ func TestCasesFollowThePromises(t *testing.T) {
 			require.NoError(t, c.validate())
 			require.Equal(t, lease, c.Scenario.Bounds.RemovedAfter)
 			require.Greater(t, c.Scenario.Lasts, c.Until+c.Scenario.Bounds.Converge)
-			for _, step := range c.foreground() {
+			plan := c.foreground()
+			for i, step := range plan {
+				if i > 0 && !c.Single {
+					longest = max(longest, step.At-plan[i-1].At)
+				}
 				require.Greater(t, step.At, time.Minute)
 			}
-			longest = max(longest, c.Until-c.from())
 		}
-		require.Greater(t, longest, 2*lease)
+		require.Greater(t, longest, lease, "some faults outlast the lease")
 	}
 }

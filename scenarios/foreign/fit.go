@@ -14,7 +14,7 @@ import (
 )
 
 // Fit adapts a scenario to a registry: clients renew at its interval, and only what it promises is judged. A scenario
-// without faults may also keep NoLoss and NoGhost. Times are stretched for a long lease. The times, expectations and
+// without faults may also keep NoLoss and NoGhost. Times are stretched for a long lease. The plan, expectations and
 // bounds of a scenario file apply as written, whatever the registry promises. If the registry has no leader, the roles
 // Leader and Follower become Any. Fit returns an error for a scenario that needs muster's own node.
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
@@ -94,6 +94,10 @@ func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry)
 	if !fromFile && load.Subscribers > 0 && Promises(registry, checker.Pushed) {
 		expect[checker.Pushed] = checker.Holds
 	}
+	if !fromFile && expect[checker.Converged] == checker.Holds && Promises(registry, checker.OneLeader) &&
+		scenario.Expect[checker.Durable] != checker.Violated { // nodes that have lost their votes may reuse a term
+		expect[checker.OneLeader] = checker.Holds
+	}
 	scenario.Expect = expect
 }
 
@@ -154,6 +158,8 @@ func Promises(registry registries.Registry, property checker.Property) bool {
 		return false
 	}
 	switch promises := facts.Promises; property {
+	case checker.OneLeader:
+		return promises.Terms
 	case checker.Pushed:
 		return promises.Pushes
 	case checker.NoGhost:

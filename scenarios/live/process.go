@@ -35,6 +35,10 @@ type process struct {
 	environment []string
 	// folder is the working directory; empty means muster's own.
 	folder string
+	// variables counts the entries of environment that come from a release's command.
+	variables int
+	// role, if not nil, translates a line that announces a role into an event.
+	role func(line string) (event string, ok bool)
 	// upgrade, if not nil, switches to the command of another release.
 	upgrade func() error
 	// since is the origin of true time.
@@ -146,9 +150,15 @@ func (p *process) pump(boot, stream int, from io.Reader) {
 		line := run.LogLine{T: at, Boot: boot, Stream: stream, Text: text}
 		p.mutex.Lock()
 		p.output.add(line)
+		role := p.role
 		p.mutex.Unlock()
 		p.notice(line)
 		p.printed(line)
+		if role != nil {
+			if event, ok := role(text); ok {
+				p.says(boot, event)
+			}
+		}
 	}
 }
 

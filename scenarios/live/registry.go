@@ -60,21 +60,25 @@ func (r Release) newNode(p *process, members []registries.Member, self int, data
 	p.arguments = append(p.arguments, command.Arguments...)
 	p.environment = append(p.environment, command.Environment...)
 	p.starts, p.folder = r.Facts().Starts, command.Folder
-	if parse, record := r.Facts().ParseLog, p.printed; parse != nil {
-		p.printed = func(line run.LogLine) {
-			record(line)
-			if state, ok := parse(line.Text); ok {
-				line.Stream, line.Text = 2, foreign.Role(members[self].Address(0), state)
-				record(line)
-			}
-		}
-	}
+	p.variables, p.role = len(command.Environment), r.roles(members[self])
 	return nil
+}
+
+// roles returns a node's process.role.
+func (r Release) roles(node registries.Member) func(string) (string, bool) {
+	parse := r.Facts().ParseLog
+	if parse == nil {
+		return nil
+	}
+	return func(line string) (string, bool) {
+		state, ok := parse(line)
+		return foreign.Role(node.Address(0), state), ok
+	}
 }
 
 // upgrade returns a function that makes the next start of p run this release. It leaves the data folder as it is.
 func (r Release) upgrade(p *process, members []registries.Member, self int, data string) func() error {
-	prefix := slices.Clone(p.arguments) // it enters the node's network
+	prefix, inherited := slices.Clone(p.arguments), len(p.environment) // the prefix enters the node's network
 	return func() error {
 		command, err := r.Command(r.Fetched, members, self, data)
 		if err != nil {
@@ -84,7 +88,8 @@ func (r Release) upgrade(p *process, members []registries.Member, self int, data
 		p.mutex.Lock()
 		defer p.mutex.Unlock()
 		p.arguments = slices.Concat(prefix, command.Arguments)
-		p.environment = append(p.environment, command.Environment...)
+		p.environment = slices.Replace(p.environment, inherited, inherited+p.variables, command.Environment...)
+		p.variables, p.role = len(command.Environment), r.roles(members[self])
 		return command.WriteFiles()
 	}
 }

@@ -101,6 +101,10 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 	if c.named, err = o.Spec.Base(ctx, o.Against); err != nil {
 		return nil, err
 	}
+	if was, is := c.named.Spec.File(), o.Spec.File(); is != nil && was.PromisesHash() != is.PromisesHash() {
+		c.notes = append(c.notes, "The system files promise different things, but both builds run the same cases. "+
+			"A violation on the base may only reflect that, and can hide a regression.")
+	}
 	if err := os.MkdirAll(c.folder, 0o777); err != nil {
 		return nil, fmt.Errorf("--out must be a writable folder: %w", err)
 	}

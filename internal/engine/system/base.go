@@ -86,12 +86,20 @@ func (b *Base) findInFile(ctx context.Context, file *systemfile.File) (string, e
 	}
 	whole := *b
 	if folder, err := whole.findNode(ctx, filepath.Dir(file.Path)); err == nil && !file.Node {
+		path := filepath.Join(folder, filepath.Base(file.Path))
+		earlier, err := systemfile.Read(path, "", false)
+		if _, absent := os.Stat(path); err != nil && absent == nil {
+			return "", err
+		}
 		// A server outside the repository would be compared with itself.
-		earlier, err := systemfile.Read(filepath.Join(folder, filepath.Base(file.Path)), "", false)
 		if err == nil && (!local || earlier.Server != file.Server) {
 			*b = whole
 			return earlier.Path, nil
 		}
+	}
+	if _, noFile := os.Stat(b.Argument); !local && noFile != nil && version == "" {
+		return "", fmt.Errorf("%q must be a version of the server, or a git revision that has %s", b.Argument,
+			filepath.Base(file.Path))
 	}
 	return b.findNode(ctx, file.Server)
 }

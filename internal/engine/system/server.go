@@ -42,6 +42,14 @@ func openServer(ctx context.Context, spec Spec, root string, log io.Writer) (*Sy
 }
 
 func openRegistry(ctx context.Context, spec Spec, root, cache string, log io.Writer) (_ *System, err error) {
+	registry, version := spec.Driver()
+	if spec.file == nil && spec.next == nil {
+		built, err := simulated.RegistryPrograms(ctx, registry, version, root, cache, log)
+		if err != nil {
+			return nil, err
+		}
+		return Simulated(spec, built), nil
+	}
 	var m modules
 	if m.server, err = spec.buildServer(ctx, cache, log); err != nil {
 		return nil, err
@@ -51,7 +59,6 @@ func openRegistry(ctx context.Context, spec Spec, root, cache string, log io.Wri
 			return nil, fmt.Errorf("--node-next: %w", err)
 		}
 	}
-	registry, _ := spec.Driver()
 	options := guest.Options{Dir: root, Cache: cache, Notes: log, Tags: append(spec.fileTags(), simulated.Tags...)}
 	if m.clients, err = clients.Guest(ctx, registry.Facts(), options); err != nil {
 		return nil, spec.inAdapter(err)

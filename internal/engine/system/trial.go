@@ -29,7 +29,9 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 	if calm, err = s.Spec.Fit(calm); err != nil {
 		return err
 	}
-	patience := 2 * calm.Bounds.OrDefaults().Sync
+	bounds := calm.Bounds.OrDefaults()
+	patience := min(2*bounds.Sync, (bounds.Sync+bounds.UnhealthyAfter)/2) // an instance must not expire meanwhile
+
 	calm.Lasts += 10 * patience // the clients exit when they are done
 	scratch, err := os.MkdirTemp("", "muster-check-")
 	if err != nil {

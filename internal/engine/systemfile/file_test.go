@@ -100,7 +100,7 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 	require.Equal(t, []string{"1.2.3"}, facts.Versions)
 	require.Equal(t, []string{"needs-majority", "exit-after-data-loss"}, facts.Tolerances)
 	require.Equal(t, registries.Promises{
-		Leads: true, Agrees: true, NoWatch: true, Lease: 90 * time.Second, Renewal: 30 * time.Second,
+		Leads: true, Terms: true, Agrees: true, NoWatch: true, Lease: 90 * time.Second, Renewal: 30 * time.Second,
 		Slack: 48 * time.Second, Converges: 2 * time.Minute, Sync: 5 * time.Second,
 	}, facts.Promises)
 	for line, want := range map[string]registries.State{"it leads in 7": {Leads: true, Term: 7}, "it follows": {}} {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker"
@@ -51,7 +52,9 @@ func (f *File) promises() registries.Promises {
 	usual, factor := checker.DefaultBounds(), timescale.Factor(all)
 	all.Slack = cmp.Or(p.ExpirySlack, factor*usual.ExpirySlack)
 	all.Converges = cmp.Or(p.Converge, factor*usual.Converge)
-	all.Sync = cmp.Or(p.Sync, usual.Sync)
+	// With a longer time, an expiry could pass for a deregistration.
+	all.Sync = cmp.Or(p.Sync, min(usual.Sync, p.Lease/3).Truncate(time.Millisecond), usual.Sync)
+	all.Terms = strings.Contains(f.Log.Leader, "<term>") || p.Leader && f.Log.Leader == ""
 	return all
 }
 
@@ -85,6 +88,8 @@ func (f *File) checkPromises(d *document.Document) {
 		d.Errorf("promises.lease", "is missing; say how long an instance stays listed without a heartbeat, as in 15s")
 	case p.Lease > 0 && p.Heartbeat >= p.Lease:
 		d.Errorf("promises.heartbeat", "must be shorter than the lease of %v, got %v", p.Lease, p.Heartbeat)
+	case p.Lease > 0 && p.Sync >= p.Lease:
+		d.Errorf("promises.sync", "must be shorter than the lease of %v, got %v", p.Lease, p.Sync)
 	}
 	if p.Linearizable && !p.Persistent {
 		d.Errorf("promises.linearizable", "needs persistent: true, because it is judged on persistent instances")

@@ -59,6 +59,9 @@ func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
 	scenario.Plan, scenario.Lasts = s.Plan(scenario.Plan), s.At(scenario.Lasts)
 	if d := scenario.Draw; d != nil {
 		scenario.Draw = &scenarios.Draw{From: s.At(d.From), Until: s.At(d.Until), Kinds: d.Kinds}
+		if s.factor > 1 {
+			scenario.Draw.Stretch = int(s.factor)
+		}
 	}
 	load := &scenario.Load
 	load.WarmUp, load.Stop = load.WarmUp+s.startup, s.At(load.Stop)

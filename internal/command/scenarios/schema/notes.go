@@ -252,7 +252,8 @@ var notes = map[string]note{
 	"plan.fault.site": {says: "Where goroutines are delayed: at a line (`store.go:88`), or in a file, folder or " +
 		"module."},
 
-	"draw.from": {says: "The earliest time of a fault."},
+	"draw.stretch": {says: "Multiplies the times between faults and the shifts of clocks, for a long lease."},
+	"draw.from":    {says: "The earliest time of a fault."},
 	"draw.until": {required: true, positive: true,
 		says: "When all faults are undone: before `lasts`, and at most 24h after `from`."},
 	"draw.kinds": {required: true, positive: true, values: drawable(),

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"io"
 	"log"
@@ -71,11 +72,12 @@ func write(method, key string, body []byte) {
 	if mistake == "weight" {
 		body = bytes.ReplaceAll(body, []byte("weight"), []byte("height"))
 	}
+	lease, _ := time.ParseDuration(cmp.Or(os.Getenv("LEASE"), "15s"))
 	switch {
 	case method == mistake:
 	case method == http.MethodDelete:
 		delete(entries, key)
 	default:
-		entries[key] = entry{body, time.Now().Add(15 * time.Second)}
+		entries[key] = entry{body, time.Now().Add(lease)}
 	}
 }
