@@ -47,7 +47,8 @@ func (c completed) Watch(ctx context.Context, node int, service model.Service, l
 	}); ok {
 		return watcher.Watch(ctx, node, service, learned)
 	}
-	return errors.New("the adapter has no method Watch like that of registries.Client")
+	return errors.New("the adapter has no method Watch(context.Context, int, model.Service, " +
+		"func([]model.Instance)) error; add it, or do not promise pushes")
 }
 
 func (c completed) Suspend() {

@@ -305,7 +305,9 @@ func (c *ephemeralClient) update(ctx context.Context) {
 	before := c.instance
 	c.renew()
 	if c.connection != nil || c.foreign != nil {
-		c.write(ctx, model.Register)
+		if c.write(ctx, model.Register) == model.Fail && c.foreign != nil {
+			c.instance = before // an adapter's heartbeat may write the values that it is given
+		}
 		return
 	}
 	if c.ask(ctx, c.preferred, c.operation(model.Update)).Outcome != model.OK {

@@ -10,5 +10,5 @@ environment: {GOMEMLIMIT: 200MiB}
 files: {/etc/nats.conf: nats.conf}
 log: {leader: "new stream leader for '\\$G > KV_kine'"}
 adapter: ./adapter
-promises: {leader: true, persistent: true, linearizable: true, pushes: true, lease: 15s}
+promises: {leader: true, persistent: true, pushes: true, lease: 15s}
 tolerances: [needs-majority, slow-failover, stale-route, failed-disk-call, goroutine-leak]

@@ -35,9 +35,11 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 		}
 	}
 	// Its nodes report only who leads. The catalog's conditions on the clients' history describe muster's own node.
+	// A leader may also outlast the short cuts of a flapping link.
+	flaps := !fromFile && slices.ContainsFunc(scenario.Plan, func(s scenarios.Step) bool { return s.Fault.Period > 0 })
 	scenario.Sometimes = slices.DeleteFunc(slices.Clone(scenario.Sometimes), func(c checker.Condition) bool {
 		inHistory := c == checker.WriteRefused || c == checker.ViewsDiffered
-		return !(c == checker.LeaderChanged && promises.Leads || inHistory && fromFile)
+		return !(c == checker.LeaderChanged && promises.Leads && !flaps || inHistory && fromFile)
 	})
 	if !promises.Leads {
 		scenario.Plan = slices.Clone(scenario.Plan)

@@ -22,7 +22,7 @@ type Settings struct {
 	Tags          []string            `json:"tags"`
 	Executable    []string            `json:"command"`
 	Ports         []int               `json:"ports"`
-	Arguments     []string            `json:"arguments"`
+	Arguments     []string            `json:"args" key:"arguments"`
 	Environment   map[string]string   `json:"environment"`
 	Files         map[string]string   `json:"files"`
 	StartInterval time.Duration       `json:"start_interval"`
