@@ -27,6 +27,8 @@ type Target struct {
 	Nodes []string
 	// Login authenticates requests that have no credentials of their own. The zero value adds none.
 	Login scenarios.Login
+	// Removed is as in replay.Order. It may be nil.
+	Removed func(method, path string) string
 }
 
 // Reach returns an error if a node does not accept connections.
@@ -63,6 +65,6 @@ func (t Target) Play(
 	}
 	player.LogIn(session)
 	return player.PlayAll(ctx, replay.Order{
-		Files: files, Only: only, SideBySide: targetConcurrency, Plays: targetAttempts, Done: done,
+		Files: files, Only: only, SideBySide: targetConcurrency, Plays: targetAttempts, Done: done, Removed: t.Removed,
 	})
 }

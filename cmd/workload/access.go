@@ -61,7 +61,7 @@ func (p process) check(ctx context.Context, protocol model.Protocol, persistent 
 			continue
 		}
 		err := json.NewEncoder(output).Encode(map[string]any{
-			"node": i, "error": p.redacted(answer.Err.Error()),
+			"node": i, "status": answer.Status, "error": p.redacted(answer.Err.Error()),
 			"denied": errors.Is(answer.Err, access.ErrDenied) || errors.Is(answer.Err, login.ErrRefused) ||
 				answer.Status == http.StatusUnauthorized || answer.Status == http.StatusForbidden,
 		})
@@ -92,7 +92,10 @@ func (p process) checkNode(ctx context.Context, node int, persistent bool) clien
 	if p.driver == nil {
 		// Nacos would keep the service of a registration. Removing an unknown instance needs the same permission.
 		operation.Call = model.Deregister
-		if _, answer := overHTTP(ctx, w.registry, client.Only(node), operation); answer.Err != nil {
+		if w.pinned != nil { // a connection removes only the ephemeral instances that it has registered
+			operation.Ephemeral, operation.Instance.Ephemeral = false, false
+		}
+		if _, answer := w.atNode(ctx, node, operation); answer.Err != nil {
 			return answer
 		}
 		calls = []model.Call{model.Query}

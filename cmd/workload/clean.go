@@ -30,6 +30,9 @@ func (p process) clean(ctx context.Context, namespace string, log *slog.Logger) 
 	if p.driver != nil {
 		return p.cleanWithDriver(ctx, namespace, log)
 	}
+	if !p.access.API.Administers() {
+		return p.cleanAsClient(ctx, namespace, log)
+	}
 	registry, _, err := p.client(cleanTimeout, 1)
 	if err != nil {
 		return err

@@ -300,7 +300,7 @@ func (c *ephemeralClient) goes(now time.Time) bool {
 func (c *ephemeralClient) update(ctx context.Context) {
 	before := c.instance
 	c.renew()
-	if c.connection != nil || c.foreign != nil {
+	if c.connection != nil || c.foreign != nil || c.reregisters {
 		c.write(ctx, model.Register)
 		return
 	}

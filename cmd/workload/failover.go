@@ -58,7 +58,7 @@ func (f *failoverProbe) write(ctx context.Context) {
 	if f.foreign != nil {
 		_, answer = f.foreign.do(ctx, f.preferred, write)
 	} else {
-		_, answer = overHTTP(ctx, f.registry, client.Only(f.preferred), write)
+		_, answer = f.atNode(ctx, f.preferred, write)
 	}
 	complete(model.Record{}, answer)
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/registries/access"
 )
 
 func main() {
@@ -100,6 +101,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	beside := flags.String("beside", "", "run only the clients that prefer the node with this `NAME`")
 	balanced := flags.Bool("balanced", false, "send requests as a load balancer would, to any node that is up")
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
+	api := flags.String("api", string(access.V1), "the `API` that a Nacos cluster offers: v1, v3, v3-client or grpc")
 	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
 	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
@@ -133,10 +135,14 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	if err := p.readAccess(*driver); err != nil {
 		return options{}, err
 	}
+	p.access.API = access.API(*api)
+	if !slices.Contains([]access.API{access.V1, access.V3, access.V3Client, access.GRPCOnly}, p.access.API) {
+		return options{}, fmt.Errorf("--api must be v1, v3, v3-client or grpc, got %q", *api)
+	}
 	if *check != "" {
 		return options{process: p, length: *length, check: model.Protocol(*check), persistent: *persistent}, nil
 	}
-	if *cleaned != "" && p.driver == nil { // a driver cannot list services, so it needs the load
+	if *cleaned != "" && p.driver == nil && p.access.API.Administers() { // other clients cannot list services
 		if *load != "" {
 			return options{}, errors.New("--load and --clean cannot be used together")
 		}

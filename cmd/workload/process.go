@@ -225,18 +225,22 @@ func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo
 	if !p.overGRPC(w) {
 		return nil
 	}
-	dial := p.dial
-	if p.dialGRPC != nil {
-		dial = p.dialGRPC
-	}
 	var err error
 	w.connection, err = connected.New(connected.Options{
 		Servers: p.hosts(), First: w.preferred,
 		Namespace: namespace, App: w.name,
-		Timeout: p.load.Timeout, Dial: dial, OnRedo: onRedo, Session: w.session,
+		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session,
 		OnRefusal: func(server int, err error) { p.unserved(w, server, model.Service{}, err) },
 	})
 	return err
+}
+
+// grpcDial returns the function that opens gRPC connections, or nil for plain TCP.
+func (p process) grpcDial() access.Dial {
+	if p.dialGRPC != nil {
+		return p.dialGRPC
+	}
+	return p.dial
 }
 
 func (p process) service(kind string, i int) model.Service {
@@ -275,6 +279,10 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 		w.nodes = append(w.nodes, n.Name)
 	}
 	w.registry, w.random, w.stopped = registry, p.stream(name), p.stopped
+	w.reregisters = !p.access.API.Administers()
+	if p.access.API == access.GRPCOnly {
+		w.pinned = p.newPinned(w, timeout)
+	}
 	if p.load.Variety.Retries {
 		w.retry = oneOf(habits, retryPolicies...)
 	}
@@ -313,6 +321,7 @@ func (p process) client(timeout time.Duration, api int) (*client.Client, *login.
 	}
 	registry, err := client.New(client.Config{
 		Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session, TLS: p.access.TLS, API: api,
+		OnlyV3: p.access.API.IsV3(),
 	})
 	return registry, session, err
 }

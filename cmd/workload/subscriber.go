@@ -10,6 +10,9 @@ import (
 	"muster/nodes/client/connected"
 )
 
+// v3Poll is how often a subscriber polls over version 3 of the HTTP API, which has no pushes.
+const v3Poll = 500 * time.Millisecond
+
 // subscriber subscribes to an ephemeral service and records each update.
 type subscriber struct {
 	*worker
@@ -33,7 +36,9 @@ func (p process) subscription(w *worker) (*beating.Client, error) {
 
 // polling returns an HTTP subscription client that chooses nodes and times as options say.
 func (p process) polling(w *worker, options beating.Options) (*beating.Client, error) {
-	if p.pushes != nil {
+	if p.access.API.IsV3() {
+		options.OnlyV3, options.Steady = true, v3Poll
+	} else if p.pushes != nil {
 		var err error
 		if options.Pushes, err = p.pushes(); err != nil {
 			return nil, fmt.Errorf("open a socket for pushes: %w", err)

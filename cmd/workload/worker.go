@@ -34,6 +34,10 @@ type worker struct {
 	api int
 	// connection is the gRPC client; nil for HTTP.
 	connection *connected.Client
+	// pinned replaces registry if the cluster offers only gRPC.
+	pinned *pinned
+	// reregisters is set if it may not override instances, and so updates one by registering it again.
+	reregisters bool
 	// asking is the HTTP subscription client, if any.
 	asking *beating.Client
 	// foreign is the client of a registry that does not speak the Nacos protocols, if any.
@@ -78,6 +82,9 @@ func (w *worker) close() {
 	}
 	if w.connection != nil {
 		w.connection.Close()
+	}
+	if w.pinned != nil {
+		w.pinned.close()
 	}
 	if w.foreign != nil {
 		w.foreign.Close()
@@ -142,7 +149,7 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 		answer = w.registry.FullHeartbeat(ctx, client.Only(node), operation.Service, *operation.Instance)
 		w.announces = answer.Outcome != model.OK
 	default:
-		listed, answer = overHTTP(ctx, w.registry, client.Only(node), operation)
+		listed, answer = w.atNode(ctx, node, operation)
 	}
 	complete(model.Record{Instances: listed}, answer)
 	if answer.Outcome == model.OK && operation.Instance != nil {
@@ -226,6 +233,14 @@ func (w *worker) invoke(node int, operation model.Record) (complete func(model.R
 		}
 		w.history.print(completed)
 	}
+}
+
+// atNode performs an operation at one node of a Nacos cluster, and does not record it.
+func (w *worker) atNode(ctx context.Context, node int, operation model.Record) ([]model.Instance, client.Answer) {
+	if w.pinned != nil {
+		return w.pinned.do(ctx, node, operation)
+	}
+	return overHTTP(ctx, w.registry, client.Only(node), operation)
 }
 
 // overHTTP performs an operation over HTTP.

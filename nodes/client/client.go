@@ -47,6 +47,9 @@ type Config struct {
 	TLS *tls.Config
 	// API is the version of the HTTP API: 1, 2 or 3. 0 means 1. A call that the version lacks uses an earlier one.
 	API int
+	// OnlyV3 is for servers without versions 1 and 2, such as Nacos 3.2. It overrides API. Follow then only lists,
+	// since version 3 has no pushes. FullHeartbeat, CommandRaft and the filter HealthyOnly still need an older version.
+	OnlyV3 bool
 }
 
 // Client calls one registry cluster. It shares no connections with other clients. It is safe for concurrent use.
@@ -55,6 +58,7 @@ type Client struct {
 	timeout   time.Duration
 	agent     string
 	api       int
+	onlyV3    bool
 	session   *login.Session
 	transport *http.Transport
 }
@@ -70,6 +74,9 @@ func New(config Config) (*Client, error) {
 	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
 	if c.api = cmp.Or(config.API, 1); c.api < 1 || c.api > 3 {
 		return nil, fmt.Errorf("API version %d: must be 1, 2 or 3", config.API)
+	}
+	if config.OnlyV3 {
+		c.api, c.onlyV3 = 3, true
 	}
 	scheme := "http"
 	if config.TLS != nil {

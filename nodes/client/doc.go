@@ -1,4 +1,4 @@
-// Package client calls a Nacos registry over HTTP v1, like the 1.x SDKs. Every call ends as OK, Fail or Unknown.
+// Package client calls a Nacos registry over HTTP, like the 1.x SDKs. Every call ends as OK, Fail or Unknown.
 //
 // Checkers depend on that distinction: a "failed" write that is applied a minute later would be a false violation. A
 // write is Fail only if no byte of it was sent or the registry refused it (4xx). A timeout, a connection that breaks

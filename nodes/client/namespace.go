@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+
+	"muster/model"
 )
 
 // consolePrefix is where Nacos serves the API of its console.
@@ -14,19 +16,22 @@ const consolePrefix = "/nacos/v1/console"
 
 // CreateNamespace creates a namespace that is named like its id (NamespaceController.createNamespace).
 func (c *Client) CreateNamespace(ctx context.Context, route Route, id string) Answer {
-	return c.call(ctx, route, writeNamespace(http.MethodPost,
-		url.Values{"customNamespaceId": {id}, "namespaceName": {id}}))
+	key := "customNamespaceId"
+	if c.onlyV3 {
+		key = "namespaceId"
+	}
+	return c.call(ctx, route, c.writeNamespace(http.MethodPost, url.Values{key: {id}, "namespaceName": {id}}))
 }
 
 // DeleteNamespace deletes a namespace. Its services stay (NamespaceController.deleteNamespace).
 func (c *Client) DeleteNamespace(ctx context.Context, route Route, id string) Answer {
-	return c.call(ctx, route, writeNamespace(http.MethodDelete, url.Values{"namespaceId": {id}}))
+	return c.call(ctx, route, c.writeNamespace(http.MethodDelete, url.Values{"namespaceId": {id}}))
 }
 
 // writeNamespace returns a request that succeeds with "true". The answer "false" gives no reason, so the outcome is
 // then unknown.
-func writeNamespace(method string, parameters url.Values) request {
-	return request{
+func (c *Client) writeNamespace(method string, parameters url.Values) request {
+	r := request{
 		method: method, prefix: consolePrefix, path: "/namespaces", parameters: parameters, write: true,
 		accept: func(body []byte) error {
 			if string(body) != "true" {
@@ -35,13 +40,22 @@ func writeNamespace(method string, parameters url.Values) request {
 			return nil
 		},
 	}
+	if c.onlyV3 {
+		r.path = "/namespace"
+		return c.versioned(v3Core, r)
+	}
+	return r
 }
 
 // ListNamespaces returns the sorted ids of the namespaces that were created (NamespaceController.getNamespaces).
 func (c *Client) ListNamespaces(ctx context.Context, route Route) ([]string, Answer) {
 	var ids []string
+	prefix, path, builtIn := consolePrefix, "/namespaces", ""
+	if c.onlyV3 {
+		prefix, path, builtIn = v3Core, "/namespace/list", model.DefaultNamespace
+	}
 	answer := c.call(ctx, route, request{
-		method: http.MethodGet, prefix: consolePrefix, path: "/namespaces",
+		method: http.MethodGet, prefix: prefix, path: path,
 		accept: func(body []byte) error {
 			var listed struct {
 				Data []struct {
@@ -52,7 +66,7 @@ func (c *Client) ListNamespaces(ctx context.Context, route Route) ([]string, Ans
 				return fmt.Errorf("the answer must be an object with the list data, got %s", quote(body))
 			}
 			for _, namespace := range listed.Data {
-				if namespace.ID != "" { // the built-in one
+				if namespace.ID != "" && namespace.ID != builtIn {
 					ids = append(ids, namespace.ID)
 				}
 			}

@@ -50,10 +50,14 @@ func (c *Client) Switch(ctx context.Context, route Route, name string) (string, 
 func (c *Client) SetHealthChecker(
 	ctx context.Context, route Route, service model.Service, cluster, checker string,
 ) Answer {
-	return c.call(ctx, route, write(http.MethodPut, "/cluster", url.Values{
+	r := write(http.MethodPut, "/cluster", url.Values{
 		"namespaceId": {service.Namespace}, "serviceName": {service.GroupedName()}, "clusterName": {cluster},
 		"checkPort": {"80"}, "useInstancePort4Check": {"true"}, "healthChecker": {checker},
-	}))
+	})
+	if c.onlyV3 {
+		r = c.versioned(v3Admin, r)
+	}
+	return c.call(ctx, route, r)
 }
 
 // SetHealth sets the health of a persistent instance whose cluster has no health checker (HealthController.update).

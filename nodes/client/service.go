@@ -93,37 +93,70 @@ const listPage = 500
 // is not atomic.
 func (c *Client) ListServices(ctx context.Context, route Route, namespace, group string) ([]model.Service, Answer) {
 	var services []model.Service
-	for page := 1; ; page++ {
-		var count int
-		var names []string
-		answer := c.call(ctx, route, request{
-			method: http.MethodGet, path: "/service/list",
-			parameters: url.Values{
-				"namespaceId": {namespace}, "groupName": {group},
-				"pageNo": {strconv.Itoa(page)}, "pageSize": {strconv.Itoa(listPage)},
-			},
-			accept: func(body []byte) error {
-				var listed struct {
-					Count *int      `json:"count"`
-					Names *[]string `json:"doms"`
-				}
-				if err := json.Unmarshal(body, &listed); err != nil || listed.Count == nil || listed.Names == nil {
-					return fmt.Errorf("the answer must be an object with the fields count and doms, got %s",
-						quote(body))
-				}
-				count, names = *listed.Count, *listed.Names
-				return nil
-			},
-		})
+	for number, seen := 1, 0; ; number++ {
+		var page servicePage
+		r := request{method: http.MethodGet, path: "/service/list", parameters: url.Values{
+			"namespaceId": {namespace}, "pageNo": {strconv.Itoa(number)}, "pageSize": {strconv.Itoa(listPage)},
+		}}
+		if c.onlyV3 {
+			r.accept = func(body []byte) error { return page.parseV3(body, group) }
+			r = c.versioned(v3Admin, r)
+		} else {
+			r.parameters.Set("groupName", group)
+			r.accept = page.parseV1
+		}
+		answer := c.call(ctx, route, r)
 		if answer.Outcome != model.OK {
 			return nil, answer
 		}
-		for _, name := range names {
+		for _, name := range page.names {
 			services = append(services, model.Service{Namespace: namespace, Group: group, Name: name})
 		}
-		if len(names) < listPage || len(services) >= count {
+		if seen += page.size; page.size < listPage || seen >= page.total {
 			slices.SortFunc(services, func(a, b model.Service) int { return cmp.Compare(a.Name, b.Name) })
 			return services, answer
 		}
 	}
+}
+
+// servicePage is one page of a list of services.
+type servicePage struct {
+	// names are the services of the requested group.
+	names []string
+	// size and total count the entries of this page and of all pages, including entries of other groups.
+	size, total int
+}
+
+func (p *servicePage) parseV1(body []byte) error {
+	var listed struct {
+		Count *int      `json:"count"`
+		Names *[]string `json:"doms"`
+	}
+	if err := json.Unmarshal(body, &listed); err != nil || listed.Count == nil || listed.Names == nil {
+		return fmt.Errorf("the answer must be an object with the fields count and doms, got %s", quote(body))
+	}
+	*p = servicePage{names: *listed.Names, size: len(*listed.Names), total: *listed.Count}
+	return nil
+}
+
+// parseV3 selects the group itself, because the server's filter is a pattern that also matches longer names
+// (CatalogServiceV2Impl.patternServices).
+func (p *servicePage) parseV3(body []byte, group string) error {
+	var listed struct {
+		Count *int `json:"totalCount"`
+		Items []struct {
+			Name  string `json:"name"`
+			Group string `json:"groupName"`
+		} `json:"pageItems"`
+	}
+	if err := json.Unmarshal(body, &listed); err != nil || listed.Count == nil || listed.Items == nil {
+		return fmt.Errorf("the answer must have the fields totalCount and pageItems, got %s", quote(body))
+	}
+	*p = servicePage{size: len(listed.Items), total: *listed.Count}
+	for _, item := range listed.Items {
+		if item.Group == group {
+			p.names = append(p.names, item.Name)
+		}
+	}
+	return nil
 }

@@ -14,6 +14,7 @@ const (
 	v2Prefix = "/nacos/v2/ns"
 	v3Client = "/nacos/v3/client/ns"
 	v3Admin  = "/nacos/v3/admin/ns"
+	v3Core   = "/nacos/v3/admin/core"
 )
 
 // codeInstanceUnknown is how version 3 answers the heartbeat of an unknown instance.
@@ -46,6 +47,10 @@ func (c *Client) versioned(v3Prefix string, r request) request {
 
 // versionedList is like versioned for a list of instances.
 func (c *Client) versionedList(service model.Service, r request) request {
+	if c.onlyV3 {
+		r.parameters.Del("clientIP")
+		r.parameters.Del("udpPort")
+	}
 	if c.api == 1 || r.parameters.Has("udpPort") {
 		return r
 	}

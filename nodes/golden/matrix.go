@@ -126,7 +126,7 @@ func Markdown(results []Result, meant map[string]string) string {
 		}
 	}
 	differing := slices.DeleteFunc(slices.Clone(results), func(r Result) bool {
-		return r.Outcome == Strict || r.Outcome == Skipped
+		return r.Outcome == Strict || r.Outcome == Skipped && r.Needs == ""
 	})
 	if len(differing) == 0 {
 		return text.String()
@@ -134,6 +134,10 @@ func Markdown(results []Result, meant map[string]string) string {
 	text.WriteString(
 		"\n| case | outcome | first significant difference | reason, if deliberate |\n|---|---|---|---|\n")
 	for _, r := range differing {
+		if r.Needs != "" {
+			fmt.Fprintf(&text, "| `%s` | not applicable | the server does not offer %s | |\n", r.Name(), cell(r.Needs))
+			continue
+		}
 		fmt.Fprintf(&text, "| `%s` | %s | %s | %s |\n", r.Name(), r.Outcome, cell(r.Worst()), meant[r.Name()])
 	}
 	return text.String()

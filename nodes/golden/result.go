@@ -13,7 +13,7 @@ const (
 	Strict     Outcome = "strict"     // everything is as recorded
 	Compatible Outcome = "compatible" // no client would notice a difference
 	Different  Outcome = "different"
-	// Skipped cases need a different number of nodes than the cluster has.
+	// Skipped cases need a different number of nodes than the cluster has, or an API that it has dropped.
 	Skipped Outcome = "skipped"
 )
 
@@ -24,6 +24,8 @@ type Result struct {
 	About   string  `json:"about"`
 	Topic   string  `json:"topic"`
 	Outcome Outcome `json:"outcome"`
+	// Needs names the dropped API because of which the case was skipped, if any.
+	Needs string `json:"needs,omitempty"`
 	// Plays is the number of attempts.
 	Plays int `json:"plays"`
 	// Differences come from the last attempt.

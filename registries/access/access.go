@@ -33,6 +33,8 @@ type Access struct {
 	Namespace, Partition string
 	// Session supplies the tokens of a Nacos login. It may be nil.
 	Session Session
+	// API is the part of Nacos's API that the cluster offers to this login.
+	API API
 
 	// registry selects the variables. given holds the variables that were set.
 	registry string

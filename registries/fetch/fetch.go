@@ -19,8 +19,15 @@ import (
 )
 
 // Registry returns the folder in which a version is installed. It installs it if necessary, and reports progress.
+// A version that is an absolute path is a folder that the user has filled.
 func Registry(ctx context.Context, registry registries.Registry, version string,
 	progress func(string)) (string, error) {
+	if filepath.IsAbs(version) {
+		if registry.Facts().Java {
+			return version, requireProgram("java", installJava)
+		}
+		return version, nil
+	}
 	name := registry.Facts().Name + "-" + version
 	folder, there, err := cached(name)
 	if err != nil || there {
@@ -47,7 +54,7 @@ func Registry(ctx context.Context, registry registries.Registry, version string,
 // Done reports whether a version can be started without fetching anything.
 func Done(registry registries.Registry, version string) bool {
 	_, there, err := cached(registry.Facts().Name + "-" + version)
-	return there && err == nil
+	return filepath.IsAbs(version) || there && err == nil
 }
 
 // cached returns the cache folder for a name, and whether it exists.

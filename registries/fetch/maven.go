@@ -29,12 +29,15 @@ type Java struct {
 	Needs, Alone []Coordinates
 }
 
+// installJava is the advice for a missing JDK.
+const installJava = "apt-get install default-jdk, or brew install openjdk"
+
 // classPath is the file into which Maven writes the class path.
 const classPath = "classpath"
 
 // Maven downloads a program's dependencies into Maven's local repository, and writes their class path into a folder.
 func Maven(ctx context.Context, progress func(string), folder string, java Java) error {
-	if err := requireProgram("java", "apt-get install default-jdk, or brew install openjdk"); err != nil {
+	if err := requireProgram("java", installJava); err != nil {
 		return err
 	}
 	if err := requireProgram("mvn", "apt-get install maven, or brew install maven"); err != nil {
@@ -65,7 +68,7 @@ func Maven(ctx context.Context, progress func(string), folder string, java Java)
 
 // Compile compiles the Java source of a class against what Maven fetched into the same folder.
 func Compile(ctx context.Context, progress func(string), folder, class, source string) error {
-	if err := requireProgram("javac", "apt-get install default-jdk, or brew install openjdk"); err != nil {
+	if err := requireProgram("javac", installJava); err != nil {
 		return err
 	}
 	archives, err := ClassPath(folder)

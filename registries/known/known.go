@@ -3,6 +3,7 @@ package known
 
 import (
 	"fmt"
+	"os"
 	"strings"
 
 	"golang.org/x/mod/module"
@@ -29,6 +30,8 @@ func All() []registries.Registry {
 // Find returns the registry and the version named by "NAME" or "NAME@VERSION". A tested version (Facts.Versions) may be
 // abbreviated: etcd@3.6. A registry with a Guest.Oldest also takes any other full version: etcd@3.5.7 or etcd@v3.5.7.
 // Whether that was ever released shows only when it is fetched.
+//
+// nacos@FOLDER names an unpacked official release. Its version is the folder's absolute path.
 func Find(text string) (registries.Registry, string, error) {
 	name, wanted, versioned := strings.Cut(text, "@")
 	name = strings.ToLower(name)
@@ -42,6 +45,12 @@ func Find(text string) (registries.Registry, string, error) {
 			return registry, facts.Versions[0], nil
 		}
 		version, err := resolve(facts, wanted)
+		if _, isNacos := registry.(nacos.Registry); isNacos && err != nil {
+			if _, missing := os.Stat(wanted); missing != nil && !strings.Contains(wanted, "/") {
+				return nil, "", fmt.Errorf("%w, or the folder of an unpacked release", err)
+			}
+			version, err = nacos.FindRelease(wanted)
+		}
 		if err != nil {
 			return nil, "", err
 		}

@@ -2,15 +2,19 @@
 package nacos
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/fetch"
 )
 
@@ -45,10 +49,15 @@ func (Registry) Facts() registries.Facts {
 	}
 }
 
-// Command returns the command that starts a server with embedded storage.
+// Command returns the command that starts a server with embedded storage. The folder fetched may also be one from
+// FindRelease.
 func (Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
-	archives, err := fetch.ClassPath(fetched)
+	start := startFetched
+	if isRelease(fetched) {
+		start = startRelease
+	}
+	program, err := start(fetched, data)
 	if err != nil {
 		return registries.Command{}, err
 	}
@@ -61,31 +70,62 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 		mode = []string{"-Dnacos.standalone=true"}
 	}
 	own := members[self]
-	java := []string{"java", "-Xms192m", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}
-	arguments := append(java, mode...)
-	return registries.Command{Arguments: append(arguments,
-		"-Dnacos.home="+data, "-Dderby.stream.error.file="+filepath.Join(data, "derby.log"),
-		"-Dnacos.server.ip="+own.Host, "-Dserver.address="+own.Host,
+	java := []string{"java", "-Xms192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"}
+	return registries.Command{Arguments: slices.Concat(java, mode, []string{
+		"-Dnacos.home=" + data, "-Dderby.stream.error.file=" + filepath.Join(data, "derby.log"),
+		"-Dnacos.server.ip=" + own.Host, "-Dserver.address=" + own.Host,
 		fmt.Sprintf("-Dserver.port=%d", own.Ports[httpPort]),
 		fmt.Sprintf("-Dnacos.server.main.port=%d", own.Ports[httpPort]), // its name since 3.0
-		"-Dnacos.functionMode=naming", "-cp", archives, mainOf(fetched),
-		"--spring.config.additional-location=file:"+fetched+"/",
-		"--logging.config="+filepath.Join(fetched, "logback.xml"),
-	)}, nil
+	}, program)}, nil
+}
+
+// startFetched returns Java's last arguments for a folder that Fetch has filled.
+func startFetched(fetched, _ string) ([]string, error) {
+	archives, err := fetch.ClassPath(fetched)
+	return []string{
+		"-Xmx384m", "-Dnacos.functionMode=naming", "-cp", archives, mainOf(fetched),
+		"--spring.config.additional-location=file:" + fetched + "/",
+		"--logging.config=" + filepath.Join(fetched, "logback.xml"),
+	}, err
 }
 
 // group is the Raft group in which Nacos keeps persistent instances.
 const group = "naming_persistent_service_v2"
 
-// Ask reads the server's status and Raft role. A standalone server counts as the leader.
+// statusRoutes are the paths at which one version of the API reports a node's status and its Raft groups.
+type statusRoutes struct{ metrics, self string }
+
+var (
+	statusV1 = statusRoutes{"/nacos/v1/ns/operator/metrics", "/nacos/v1/core/cluster/self"}
+	statusV3 = statusRoutes{"/nacos/v3/admin/ns/ops/metrics", "/nacos/v3/admin/core/cluster/node/self"}
+)
+
+// Ask reads the server's status and Raft role, through version 1 or 3 of the API. A standalone server counts as the
+// leader.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
-	const base = "/nacos/v1/"
-	var metrics struct {
-		Status string `json:"status"`
+	first, second := statusV1, statusV3
+	if api := node.Access.API; api != "" && api != access.V1 {
+		first, second = second, first
 	}
-	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, base+"ns/operator/metrics", "", &metrics); err != nil {
+	state, err := first.ask(ctx, dial, node)
+	if _, unreachable := errors.AsType[net.Error](err); err == nil || unreachable {
+		return state, err
+	}
+	if state, err := second.ask(ctx, dial, node); err == nil { // the API may be unknown, or change with an upgrade
+		return state, nil
+	}
+	return state, err
+}
+
+func (r statusRoutes) ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
+	var metrics struct {
+		Status string
+		Data   struct{ Status string } // version 3 has an envelope
+	}
+	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, r.metrics, "", &metrics); err != nil {
 		return registries.State{}, err
 	}
+	up := cmp.Or(metrics.Status, metrics.Data.Status) == "UP"
 	var answer struct {
 		Data struct {
 			IP   string `json:"ip"`
@@ -100,17 +140,17 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 			} `json:"extendInfo"`
 		} `json:"data"`
 	}
-	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, base+"core/cluster/self", "", &answer); err != nil {
+	if err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, r.self, "", &answer); err != nil {
 		return registries.State{}, err
 	}
 	persistent, clustered := answer.Data.Info.Raft.Groups[group]
 	if !clustered {
-		return registries.State{Serves: metrics.Status == "UP", Leads: true}, nil
+		return registries.State{Serves: up, Leads: true}, nil
 	}
 	// A node behind a forwarded port or a DNS name knows itself by another address.
 	self := net.JoinHostPort(answer.Data.IP, answer.Data.Info.Port)
 	return registries.State{
-		Serves: metrics.Status == "UP" && persistent.Leader != "",
+		Serves: up && persistent.Leader != "",
 		Leads:  persistent.Leader == node.Address(raftPort) || persistent.Leader == self, Term: persistent.Term,
 	}, nil
 }

@@ -62,6 +62,8 @@ type Stage struct {
 	misled map[string][]string
 	// clocks holds the clocks of the nodes that run under libfaketime.
 	clocks map[string]*fakeClock
+	// api is what a release of Nacos offers. It is empty for other systems.
+	api access.API
 	// watches poll the nodes that do not log their own state.
 	watches watches
 	load    meter
@@ -117,6 +119,9 @@ func (s *Stage) Boot(
 		machines = append(machines, run.Machine{Name: name, Address: address, Role: "node"})
 	}
 	if err := s.startNodes(ctx, deployment, names); err != nil {
+		return nil, err
+	}
+	if err := s.detectAPI(ctx, names[0]); err != nil {
 		return nil, err
 	}
 	if s.options.Release != nil {
@@ -187,6 +192,9 @@ func (s *Stage) startWorkload(deployment scenarios.Deployment, clients run.Machi
 	}
 	if s.options.Release.needsDriver() {
 		arguments = append(arguments, "--registry", s.options.Release.Facts().Name)
+	}
+	if s.api != "" {
+		arguments = append(arguments, "--api", string(s.api))
 	}
 	p := s.newProcess(clients.Name, append([]string{s.options.Programs.Workload}, arguments...))
 	p.environment = slices.Concat(environment(deployment.Cluster.Login()),
@@ -320,6 +328,9 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	if release := s.options.Release; release != nil {
 		said.Versions[release.Facts().Name], said.Options[run.OptionNode] = release.Version, release.String()
+	}
+	if s.api != "" {
+		said.Options[optionAPI] = string(s.api)
 	}
 	if s.options.Node != "" {
 		said.Options[run.OptionNode] = s.options.Node

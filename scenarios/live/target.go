@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"slices"
@@ -16,14 +15,12 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/engine/nacosapi"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
 	"muster/scenarios"
 )
-
-// targetTimeout limits the initial check of all nodes of a target.
-const targetTimeout = 5 * time.Second
 
 // targetClients is the name of the machine that the clients of a target run on.
 const targetClients = "clients"
@@ -106,8 +103,10 @@ func (t *Target) Boot(
 		return nil, errors.New("live stage: the clients of load.variety write to several namespaces, " +
 			"but a run on a target must stay in its own")
 	}
-	if t.driver == nil {
-		if err := AwaitTargetWith(ctx, t.addresses, t.access); err != nil {
+	if t.driver == nil && t.access.API == "" {
+		var err error
+		t.access.API, err = nacosapi.Cluster{URLs: t.addresses, Access: t.access}.Detect(ctx)
+		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
 	}
@@ -130,7 +129,7 @@ func (t *Target) Boot(
 	if t.driver != nil {
 		arguments = append(arguments, "--withdraw")
 	}
-	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.driver))
+	t.clients = t.newProcess(slices.Concat([]string{t.workload}, arguments, t.workloadFlags()))
 	if err := t.clients.start(); err != nil {
 		return nil, err
 	}
@@ -146,26 +145,19 @@ func AwaitTarget(ctx context.Context, addresses []string) error {
 
 // AwaitTargetWith is like AwaitTarget for a cluster that may have TLS. It does not log in.
 func AwaitTargetWith(ctx context.Context, addresses []string, a access.Access) error {
-	transport := &http.Transport{TLSClientConfig: a.TLS, DisableKeepAlives: true}
-	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
-	defer cancel()
-	for _, address := range addresses {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, address+"/nacos/v1/ns/operator/metrics", nil)
-		if err != nil {
-			return err
-		}
-		answer, err := (&http.Client{Transport: transport}).Do(request)
-		if err != nil {
-			return fmt.Errorf("the target does not answer: %w", err)
-		}
-		answer.Body.Close()
-		// r-nacos requires a login for its metrics too.
-		if answer.StatusCode != http.StatusOK && answer.StatusCode != http.StatusForbidden {
-			return fmt.Errorf("the target %s answers %s to a request for Nacos metrics; "+
-				"if it is another registry, name it with --registry", address, answer.Status)
-		}
+	_, err := nacosapi.Cluster{URLs: addresses, Access: a}.Detect(ctx)
+	if errors.Is(err, access.ErrDenied) {
+		return nil
 	}
-	return nil
+	return err
+}
+
+// workloadFlags returns the flags with which the workload speaks to the target.
+func (t *Target) workloadFlags() []string {
+	if t.access.API == "" {
+		return t.driver
+	}
+	return []string{"--api", string(t.access.API)}
 }
 
 func (t *Target) newProcess(arguments []string) *process {
@@ -235,10 +227,14 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 		failed = append(failed, err)
 	}
 	guests, err := Programs{Workload: t.workload}.identify()
+	options := map[string]string{"target": strings.Join(t.addresses, ","), "namespace": t.namespace}
+	if t.access.API != "" {
+		options[optionAPI] = string(t.access.API)
+	}
 	return scenarios.Ending{
 		Guests:   guests,
 		Versions: versions(),
-		Options:  map[string]string{"target": strings.Join(t.addresses, ","), "namespace": t.namespace},
+		Options:  options,
 		Flags:    t.flags(),
 		CPU:      spent,
 		Host:     host,
@@ -261,16 +257,16 @@ func (t *Target) flags() []string {
 
 // clean empties the run's namespace.
 func (t *Target) clean(ctx context.Context) error {
-	arguments := []string{"--nodes", t.nodes, "--clean", t.namespace}
-	if t.driver != nil {
-		if t.scenarioLoad.PersistentClients == 0 {
-			return nil // the clients have withdrawn their ephemeral instances, or these expire
-		}
-		load, err := json.Marshal(t.scenarioLoad) // a driver cannot list services
+	if t.driver != nil && t.scenarioLoad.PersistentClients == 0 {
+		return nil // the clients have withdrawn their ephemeral instances, or these expire
+	}
+	arguments := append([]string{"--nodes", t.nodes, "--clean", t.namespace}, t.workloadFlags()...)
+	if t.driver != nil || !t.access.API.Administers() {
+		load, err := json.Marshal(t.scenarioLoad) // these clients cannot list services
 		if err != nil {
 			return err
 		}
-		arguments = slices.Concat(arguments, t.driver, []string{"--load", string(load)})
+		arguments = append(arguments, "--load", string(load))
 	}
 	command := exec.CommandContext(ctx, t.workload, arguments...)
 	command.Env = append(environment(t.login), t.access.Environment()...)

@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"muster/conformance"
+	"muster/internal/engine/nacosapi"
 	"muster/internal/engine/target"
 	"muster/internal/host/pool"
 	"muster/internal/host/progress"
@@ -112,9 +113,13 @@ func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Resul
 	if err != nil {
 		return nil, err
 	}
-	cluster.Login = c.Login
+	cluster.Login, cluster.Removed = c.Login, nacosapi.Cluster{URLs: urls}.Removed(ctx)
 	done := &counter{out: c.Stderr}
-	return cluster.Play(ctx, golden.Files(profile), c.Only, func(golden.Result) { done.add(1) })
+	return cluster.Play(ctx, golden.Files(profile), c.Only, func(r golden.Result) {
+		if r.Needs == "" {
+			done.add(1)
+		}
+	})
 }
 
 // simulate replays the profiles' cases against muster's node on simulated machines.

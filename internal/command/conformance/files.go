@@ -49,6 +49,8 @@ func suites(results []golden.Result, excused map[string]string) []reports.Suite 
 			one := reports.SuiteCase{Name: r.Name() + ": " + r.About}
 			reason, listed := excused[r.Name()]
 			switch {
+			case r.Needs != "":
+				one.Skipped = "not applicable: the server does not offer " + r.Needs
 			case r.Outcome == golden.Skipped:
 				one.Skipped = skipReason
 			case r.Outcome == golden.Different && listed:

@@ -2,8 +2,10 @@ package conformance
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"muster/internal/engine/exit"
 	"muster/nodes/golden"
@@ -39,8 +41,9 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 	c.printIncompatible(shown, deliberate)
 	matrix := golden.MatrixOf(results)
 	fmt.Fprint(c.Stdout, matrix)
-	if matrix.All.Skipped > 0 {
-		fmt.Fprintf(c.Stdout, "not judged: %d of the cases (each %s)\n", matrix.All.Skipped, skipReason)
+	inapplicable := c.printInapplicable(results)
+	if skipped := matrix.All.Skipped - inapplicable; skipped > 0 {
+		fmt.Fprintf(c.Stdout, "not judged: %d of the cases (each %s)\n", skipped, skipReason)
 	}
 	if len(listed) > 0 {
 		fmt.Fprintf(c.Stdout, "known differences of muster's node: %d (%s gives the reasons)\n",
@@ -50,6 +53,8 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 		fmt.Fprintln(c.Stdout, filepath.Join(c.Out, TableFile))
 	}
 	switch identical, compatible := matrix.All.Shares(); {
+	case matrix.All.Played() == 0 && inapplicable > 0:
+		return exit.Failedf("no case was judged: the server lacks the old HTTP API; try --only grpc")
 	case matrix.All.Played() == 0:
 		return exit.Failedf("no case was judged: each %s", skipReason)
 	case identical < c.Strict:
@@ -62,6 +67,28 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 			len(unlisted), differenceLists)
 	}
 	return nil
+}
+
+// printInapplicable prints how many cases of each recording need an API that the server has dropped, and returns their
+// total.
+func (c Check) printInapplicable(results []golden.Result) (total int) {
+	cases, inapplicable, apis := map[string]int{}, map[string]int{}, map[string]bool{}
+	for _, r := range results {
+		if cases[r.File]++; r.Needs != "" {
+			inapplicable[r.File]++
+			apis[r.Needs] = true
+			total++
+		}
+	}
+	if total == 0 {
+		return 0
+	}
+	fmt.Fprintf(c.Stdout, "not applicable: %d of the cases, because the server does not offer %s\n",
+		total, strings.Join(slices.Sorted(maps.Keys(apis)), "; "))
+	for _, file := range slices.Sorted(maps.Keys(inapplicable)) {
+		fmt.Fprintf(c.Stdout, "    %-20s %3d of %d\n", file, inapplicable[file], cases[file])
+	}
+	return total
 }
 
 // printIncompatible prints the first cases whose differences a client would notice.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/internal/command/live/runbook"
+	"muster/internal/engine/nacosapi"
 	"muster/internal/engine/system"
 	"muster/registries"
 	"muster/registries/access"
@@ -90,7 +91,11 @@ func (p probe) poll(ctx context.Context) (state registries.State, err error) {
 		state, err = p.registry.Ask(ctx, p.dial, p.member())
 	} else {
 		var conn net.Conn
-		if conn, err = p.dial(ctx, "tcp", p.address); err == nil {
+		address := p.address
+		if p.access.API == access.GRPCOnly {
+			address = nacosapi.GRPCAddress(address)
+		}
+		if conn, err = new(net.Dialer).DialContext(ctx, "tcp", address); err == nil {
 			state.Serves, _ = true, conn.Close() // nothing was sent
 		}
 	}

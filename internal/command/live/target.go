@@ -2,15 +2,19 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"muster/internal/engine/system"
 	"muster/internal/engine/target"
+	"muster/model"
+	"muster/registries/access"
 	"muster/scenarios"
 	"muster/scenarios/live"
 )
 
-// WithTarget adds --target to a spec. It contacts the cluster only if the scenario may run there.
+// WithTarget adds --target to a spec. It contacts the cluster only if the scenario may run there. It selects gRPC
+// for a cluster that offers nothing else.
 func WithTarget(
 	ctx context.Context, spec system.Spec, addresses string, s scenarios.Scenario,
 ) (_ system.Spec, err error) {
@@ -27,8 +31,17 @@ func WithTarget(
 	if err == nil {
 		cluster, err = cluster.Contact(ctx)
 	}
+	if err == nil {
+		err = cluster.Supports(s.Load)
+	}
 	if err != nil {
 		return spec, fmt.Errorf("--target: %w", err)
+	}
+	if cluster.Access.API == access.GRPCOnly {
+		if spec.Protocol == string(model.HTTP) {
+			return spec, errors.New("--protocol http: the target offers only Nacos's gRPC API; leave out the flag")
+		}
+		spec.Protocol = string(model.GRPC)
 	}
 	spec.Target, spec.Access = cluster.URLs, cluster.Access
 	return spec, nil

@@ -6,19 +6,22 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"muster/internal/engine/nacosapi"
 	"muster/model"
 	"muster/registries/access"
 	"muster/scenarios"
-	"muster/scenarios/live"
 )
 
 // Cluster is a running cluster with its TLS settings and credentials.
@@ -45,7 +48,7 @@ func Parse(registry, addresses string, who scenarios.Login) (Cluster, error) {
 }
 
 // Contact checks what needs no build: that all nodes accept connections and the TLS settings, and that a Nacos cluster
-// accepts the login. It returns the cluster with the session of that login.
+// accepts the login. It returns the cluster with the session of that login, and with the API that it offers.
 func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
 	if c.Access.TLS != nil {
 		if err := c.probe(ctx, c.Access.TLS, 0); err != nil {
@@ -55,19 +58,18 @@ func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
 	if c.Registry != "" {
 		return c, Reach(ctx, c.URLs)
 	}
-	if err := live.AwaitTargetWith(ctx, c.URLs, c.Access); err != nil {
-		if c.Access.TLS == nil {
-			return c, cmp.Or(c.probe(ctx, nil, 0), err)
-		}
-		return c, err
+	if c.Access, err = logIn(ctx, c.URLs, c.Access); err == nil {
+		c.Access.API, err = c.nacos().Detect(ctx)
 	}
-	c.Access, err = logIn(ctx, c.URLs, c.Access)
+	// Ports that expect TLS look like ports without an HTTP API.
+	unexplained := err != nil && !errors.Is(err, access.ErrDenied)
+	if c.Access.TLS == nil && (unexplained || c.Access.API == access.GRPCOnly) {
+		return c, cmp.Or(c.probe(ctx, nil, 0), err)
+	}
 	return c, err
 }
 
-// grpcOffset is the distance of Nacos's gRPC port from its HTTP port. Package rpc has it too, but importing that would
-// compile gRPC into every test that uses simtest.
-const grpcOffset = 1000
+func (c Cluster) nacos() nacosapi.Cluster { return nacosapi.Cluster{URLs: c.URLs, Access: c.Access} }
 
 // probe checks a TLS configuration at each node's port plus an offset, and returns the first node's error.
 func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) error {
@@ -86,14 +88,17 @@ func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) erro
 }
 
 // TryClients makes each kind of call once at each node, with the clients in the program workload. It returns an error
-// if TLS, the login or a permission is wrong, since a run would blame the cluster for that. It only writes other
-// failures to log, because the run judges them.
+// if TLS, the login, a permission or the API is wrong, since a run would blame the cluster for that. It only writes
+// other failures to log, because the run judges them. It also writes there which of Nacos's APIs the clients use.
 func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
 	grpc := c.Registry == "" && protocol == model.GRPC
 	if grpc && c.Access.GRPC != nil {
-		if err := c.probe(ctx, c.Access.GRPC, grpcOffset); err != nil {
+		if err := c.probe(ctx, c.Access.GRPC, nacosapi.GRPCOffset); err != nil {
 			return err
 		}
+	}
+	if c.Registry == "" {
+		fmt.Fprintln(log, describeAPI(c.Access, protocol))
 	}
 	failures, err := c.runCheck(ctx, workload, protocol)
 	if err != nil || len(failures) == 0 {
@@ -106,12 +111,22 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	}
 	switch {
 	case grpc && c.Access.GRPC == nil:
-		err = c.probe(ctx, nil, grpcOffset)
+		err = c.probe(ctx, nil, nacosapi.GRPCOffset)
 	case c.Registry != "" && c.Access.TLS == nil:
 		err = c.probe(ctx, nil, 0)
 	}
 	if err != nil {
 		return err
+	}
+	// A server's error may pass, unlike a refusal, a malformed answer or a closed port.
+	mayPass := func(f failure) bool { return f.Status >= http.StatusInternalServerError || f.Status == 0 && !grpc }
+	if c.Registry == "" && len(failures) == len(c.URLs) && !slices.ContainsFunc(failures, mayPass) {
+		if grpc {
+			if err := c.nacos().CheckGRPC(ctx); err != nil {
+				return fmt.Errorf("%w; open that port, or use --protocol http", err)
+			}
+		}
+		return fmt.Errorf("no node accepts the clients' calls: %s: %s", hostOf(c.URLs[0]), failures[0].Error)
 	}
 	for _, f := range failures {
 		fmt.Fprintf(log, "muster: warning: a trial call to %s failed: %s\n", hostOf(c.URLs[f.Node]), f.Error)
@@ -137,6 +152,8 @@ type failure struct {
 	Node   int
 	Error  string
 	Denied bool
+	// Status is as in client.Answer.
+	Status int
 }
 
 func (c Cluster) runCheck(
@@ -148,6 +165,9 @@ func (c Cluster) runCheck(
 	}
 	command := exec.CommandContext(ctx, workload, "--nodes", strings.Join(nodes, ","), "--registry", c.Registry,
 		"--check", string(cmp.Or(protocol, model.HTTP)))
+	if c.Access.API != "" {
+		flags = append(flags, "--api", string(c.Access.API))
+	}
 	command.Args = append(command.Args, flags...)
 	var stderr bytes.Buffer
 	command.Env, command.Stderr = append(access.Without(os.Environ()), c.Access.Environment()...), &stderr

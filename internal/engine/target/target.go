@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"strings"
 	"time"
 
+	"muster/internal/engine/nacosapi"
 	"muster/nodes/client/login"
 	"muster/registries/access"
 	"muster/scenarios"
@@ -37,17 +37,10 @@ func hostOf(url string) string {
 	return host
 }
 
-// CheckLogin returns an error unless the Nacos nodes at some base URLs accept a login. For an empty login, they must
-// accept anonymous requests.
-func CheckLogin(ctx context.Context, urls []string, who scenarios.Login) error {
-	_, err := logIn(ctx, urls, access.Access{Username: who.Name, Password: who.Password})
-	return err
-}
-
-// logIn is like CheckLogin, and returns the access with its session.
+// logIn returns the access with a session at the Nacos nodes at some base URLs, if it has a login.
 func logIn(ctx context.Context, urls []string, a access.Access) (access.Access, error) {
 	if a.Username == "" {
-		return a, checkAnonymous(ctx, urls[0], a)
+		return a, nil
 	}
 	session, err := login.New(login.Options{
 		Nodes: urls, Name: a.Username, Password: a.Password, Timeout: timeout, TLS: a.TLS,
@@ -62,22 +55,13 @@ func logIn(ctx context.Context, urls []string, a access.Access) (access.Access, 
 	return a, nil
 }
 
-// checkAnonymous sends one query without a login. Nacos answers 403 if it needs one.
-func checkAnonymous(ctx context.Context, node string, a access.Access) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet,
-		node+"/nacos/v1/ns/instance/list?serviceName=muster-login", nil)
-	if err != nil {
-		return err
+// CheckLogin returns an error unless the Nacos nodes at some base URLs accept a login. For an empty login, they must
+// offer an API to anonymous clients.
+func CheckLogin(ctx context.Context, urls []string, who scenarios.Login) (err error) {
+	if who.Name == "" {
+		_, err = nacosapi.Cluster{URLs: urls}.Detect(ctx)
+	} else {
+		_, err = logIn(ctx, urls, access.Access{Username: who.Name, Password: who.Password})
 	}
-	answer, err := (&http.Transport{TLSClientConfig: a.TLS, DisableKeepAlives: true}).RoundTrip(request)
-	if err != nil {
-		return fmt.Errorf("checking whether the cluster needs a login: %w", err)
-	}
-	answer.Body.Close()
-	if answer.StatusCode == http.StatusForbidden || answer.StatusCode == http.StatusUnauthorized {
-		return fmt.Errorf("%s answered %s; log in with --username", node, answer.Status)
-	}
-	return nil
+	return err
 }

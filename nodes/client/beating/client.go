@@ -36,6 +36,8 @@ type Options struct {
 	Session *login.Session
 	// TLS is as in client.Config. Pushes are never encrypted.
 	TLS *tls.Config
+	// OnlyV3 is as in client.Config. Subscriptions then only poll.
+	OnlyV3 bool
 	// Pushes is the optional socket for pushes. The client closes it.
 	Pushes net.PacketConn
 	// Draw returns a number below n to choose a node. The default is random.
@@ -88,6 +90,7 @@ func New(options Options) (*Client, error) {
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
 	config := client.Config{Nodes: options.Nodes, Timeout: options.Timeout, Session: options.Session, TLS: options.TLS}
+	config.OnlyV3 = options.OnlyV3
 	config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
 		if err == nil {

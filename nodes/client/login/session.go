@@ -16,9 +16,13 @@ import (
 	"time"
 )
 
+// paths are the routes for a login, in the order in which they are tried. Nacos 3.2 need not have the first.
+var paths = []string{"/nacos/v1/auth/login", "/nacos/v3/auth/user/login", "/nacos/v1/auth/users/login"}
+
+// errNoRoute means that a node does not have one of the paths.
+var errNoRoute = errors.New("the node has no route for logins")
+
 const (
-	// path is where Nacos logs clients in; version 3 keeps it for older ones.
-	path = "/nacos/v1/auth/login"
 	// A token is renewed in the last 1/window of its lifetime (SecurityProxy).
 	window = 10
 	// retryDelay is how long a new token is kept despite refusals. It is also the pause after a failed renewal.
@@ -174,7 +178,17 @@ func (s *Session) logIn(ctx context.Context) (token string, err error) {
 	return "", errors.Join(problems...)
 }
 
+// logInAt uses the first path that a node has. It does not remember the path, since the node may be upgraded.
 func (s *Session) logInAt(ctx context.Context, node string) (token string, err error) {
+	for _, path := range paths {
+		if token, err = s.post(ctx, node, path); !errors.Is(err, errNoRoute) {
+			break
+		}
+	}
+	return token, err
+}
+
+func (s *Session) post(ctx context.Context, node, path string) (token string, err error) {
 	form := url.Values{"username": {s.options.Name}, "password": {s.options.Password}}
 	target := strings.TrimSuffix(node, "/") + path
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target, strings.NewReader(form.Encode()))
@@ -198,6 +212,10 @@ func (s *Session) logInAt(ctx context.Context, node string) (token string, err e
 	switch {
 	case response.StatusCode == http.StatusForbidden || response.StatusCode == http.StatusUnauthorized:
 		return "", fmt.Errorf("log in as %s at %s: %w", s.options.Name, node, ErrRefused)
+	case response.StatusCode == http.StatusNotFound || response.StatusCode == http.StatusGone ||
+		response.StatusCode == http.StatusNotImplemented:
+		return "", fmt.Errorf("log in as %s at %s: status %d: %w",
+			s.options.Name, node, response.StatusCode, errNoRoute)
 	case response.StatusCode != http.StatusOK:
 		return "", fmt.Errorf("log in as %s at %s: status %d: %.200q", s.options.Name, node, response.StatusCode, body)
 	case json.Unmarshal(body, &said) != nil || said.Token == "" || said.Life <= 0:

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"context"
+	"encoding/json"
 	"strings"
 	"sync"
 
@@ -21,6 +22,9 @@ type Order struct {
 	Plays int
 	// Meant holds the cases that differ deliberately, by file/case. They get one attempt.
 	Meant map[string]string
+	// Removed, if set, names the API that a request needs and the cluster has dropped, or returns "". A case with such
+	// a request is skipped.
+	Removed func(method, path string) string
 	// Done, if set, is called with each result. Calls do not overlap.
 	Done func(golden.Result)
 }
@@ -67,6 +71,9 @@ func (p *Player) PlayAll(ctx context.Context, o Order) ([]golden.Result, error) 
 // judge replays a case until it matches or the attempts are used up.
 func (p *Player) judge(r *golden.Result, c golden.Case, o Order) {
 	r.Outcome = golden.Skipped
+	if r.Needs = o.needs(c); r.Needs != "" {
+		return
+	}
 	if c.Members != "" && len(p.nodes) != members {
 		return
 	}
@@ -92,4 +99,23 @@ func (p *Player) judge(r *golden.Result, c golden.Case, o Order) {
 			r.Outcome = golden.Different
 		}
 	}
+}
+
+// needs returns the first dropped API that a case uses, or "".
+func (o Order) needs(c golden.Case) string {
+	if o.Removed == nil {
+		return ""
+	}
+	for _, raw := range c.Steps {
+		var s struct {
+			Request *struct{ Method, Path string }
+		}
+		if json.Unmarshal(raw, &s) != nil || s.Request == nil { // the replay reports a malformed step
+			continue
+		}
+		if api := o.Removed(s.Request.Method, s.Request.Path); api != "" {
+			return api
+		}
+	}
+	return ""
 }

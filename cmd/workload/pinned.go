@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"muster/model"
+	"muster/nodes/client"
+	"muster/nodes/client/connected"
+)
+
+// pinned makes gRPC calls at chosen nodes, for the clients that otherwise use HTTP, such as observers. It keeps a
+// connection to each node that it has called, and never fails over. It is safe for concurrent use.
+type pinned struct {
+	// options has all nodes as its servers.
+	options connected.Options
+
+	mutex       sync.Mutex
+	connections map[int]*connected.Client
+}
+
+func (p process) newPinned(w *worker, timeout time.Duration) *pinned {
+	return &pinned{connections: map[int]*connected.Client{}, options: connected.Options{
+		Servers: p.hosts(), Namespace: p.load.Namespace, App: w.name, Timeout: timeout, Dial: p.grpcDial(),
+		Session: w.session,
+	}}
+}
+
+// do performs an operation at a node.
+func (p *pinned) do(ctx context.Context, node int, operation model.Record) ([]model.Instance, client.Answer) {
+	connection, err := p.connectionTo(node)
+	if err != nil {
+		return nil, client.Answer{Outcome: model.Fail, Node: node, Err: err}
+	}
+	listed, answer := overConnection(ctx, connection, operation)
+	answer.Node = node
+	return listed, answer
+}
+
+func (p *pinned) connectionTo(node int) (*connected.Client, error) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.connections[node] == nil {
+		options := p.options
+		options.Servers = options.Servers[node : node+1]
+		connection, err := connected.New(options)
+		if err != nil {
+			return nil, err
+		}
+		p.connections[node] = connection
+	}
+	return p.connections[node], nil
+}
+
+func (p *pinned) close() {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	for _, connection := range p.connections {
+		connection.Close()
+	}
+}
