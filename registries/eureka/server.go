@@ -34,6 +34,9 @@ const (
 	// cache from which lists are served, 30 s by default.
 	evictEvery   = time.Second
 	refreshEvery = time.Second
+	// evictPreserving replaces evictEvery with self-preservation. A server counts renewals once a minute, and each
+	// search evicts up to 15 % of the instances. Faster searches would evict all of them before the count drops.
+	evictPreserving = time.Minute
 	// syncRetry is Eureka's default for registry-sync-retry-wait-ms.
 	syncRetry = 30 * time.Second
 	// converges is the time in which the lists become identical after a fault. The next renewal repairs a missing or
@@ -113,7 +116,10 @@ func (r Registry) Command(
 	for _, m := range members {
 		peers = append(peers, "http://"+m.Address(0)+"/eureka/")
 	}
-	own := members[self]
+	own, evict := members[self], evictEvery
+	if r.Preserving {
+		evict = evictPreserving
+	}
 	return registries.Command{Arguments: []string{
 		"java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", archives, "fetched." + main,
 		"--server.address=" + own.Host, fmt.Sprintf("--server.port=%d", own.Ports[0]),
@@ -123,7 +129,7 @@ func (r Registry) Command(
 		// Self-preservation expects one rate of renewals from all instances, and the servers are instances too.
 		fmt.Sprint("--eureka.server.expected-client-renewal-interval-seconds=", renewal.Seconds()),
 		fmt.Sprint("--eureka.instance.lease-renewal-interval-in-seconds=", renewal.Seconds()),
-		fmt.Sprint("--eureka.server.eviction-interval-timer-in-ms=", evictEvery.Milliseconds()),
+		fmt.Sprint("--eureka.server.eviction-interval-timer-in-ms=", evict.Milliseconds()),
 		fmt.Sprint("--eureka.server.response-cache-update-interval-ms=", refreshEvery.Milliseconds()),
 	}}, nil
 }
