@@ -21,7 +21,8 @@ removes its data. On first use, Go, Maven or Cargo fetches the server into the u
 
 ` + registryTable(),
 		Example: `  muster up etcd                                   # three nodes
-  muster up etcd@3.6 --nodes 1`,
+  muster up etcd@3.6 --nodes 1
+  muster up nacos@./nacos                          # an official release that you have unpacked`,
 		Args:              needs(1, 1, "a REGISTRY: "+strings.Join(system.Registries(), ", ")),
 		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {

@@ -101,7 +101,8 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	beside := flags.String("beside", "", "run only the clients that prefer the node with this `NAME`")
 	balanced := flags.Bool("balanced", false, "send requests as a load balancer would, to any node that is up")
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
-	api := flags.String("api", string(access.V1), "the `API` that a Nacos cluster offers: v1, v3, v3-client or grpc")
+	api := flags.String("api", "",
+		"the `API` that a Nacos cluster offers: v1, v3, v3-client or grpc; with it, all clients share one login")
 	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
 	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
@@ -136,7 +137,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 		return options{}, err
 	}
 	p.access.API = access.API(*api)
-	if !slices.Contains([]access.API{access.V1, access.V3, access.V3Client, access.GRPCOnly}, p.access.API) {
+	if !slices.Contains([]access.API{"", access.V1, access.V3, access.V3Client, access.GRPCOnly}, p.access.API) {
 		return options{}, fmt.Errorf("--api must be v1, v3, v3-client or grpc, got %q", *api)
 	}
 	if *check != "" {

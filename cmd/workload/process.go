@@ -36,6 +36,8 @@ type process struct {
 	// access is the clients' TLS and login. dialGRPC, if not nil, opens the connections of gRPC over TLS.
 	access   access.Access
 	dialGRPC access.Dial
+	// session, if not nil, is the login of all clients.
+	session *login.Session
 	// redact, if not nil, removes secrets from the text of an error.
 	redact func(string) string
 	// pushes opens a socket for UDP pushes; nil disables them.
@@ -63,6 +65,14 @@ func (p process) run(parent context.Context, output io.Writer) (operations int, 
 	defer fail(nil)
 	printer := newHistory(output, fail)
 	printer.redact = p.redact
+	if p.access.API != "" {
+		// Checking a password is expensive. If all clients log in at once, and again after each timeout, they can
+		// overload a real server for the whole run.
+		if p.session, err = p.login(); err != nil {
+			return 0, err
+		}
+		_, _ = p.session.Token(ctx) // after a failure, the first call tries again and records the error
+	}
 	actors, err := p.newActors(printer)
 	defer func() {
 		for _, a := range actors {
@@ -310,12 +320,20 @@ func (p process) stream(name string) *rand.Rand {
 	return rand.New(rand.NewPCG(p.seed, hash.Sum64()))
 }
 
-// client returns a new HTTP client of the Nacos protocols, and its login session.
-func (p process) client(timeout time.Duration, api int) (*client.Client, *login.Session, error) {
-	session, err := login.New(login.Options{
+// login returns the shared session, or else a new one.
+func (p process) login() (*login.Session, error) {
+	if p.session != nil {
+		return p.session, nil
+	}
+	return login.New(login.Options{
 		Nodes: p.urls(), Name: p.access.Username, Password: p.access.Password, Timeout: loginTimeout, Dial: p.dial,
 		TLS: p.access.TLS,
 	})
+}
+
+// client returns a new HTTP client of the Nacos protocols, and its login session.
+func (p process) client(timeout time.Duration, api int) (*client.Client, *login.Session, error) {
+	session, err := p.login()
 	if err != nil {
 		return nil, nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"muster/registries/access"
 )
@@ -42,7 +43,7 @@ type Cluster struct {
 // access.ErrDenied.
 func (c Cluster) Detect(ctx context.Context) (access.API, error) {
 	api, err := c.detectHTTP(ctx)
-	if err == nil || errors.Is(err, access.ErrDenied) {
+	if err == nil || errors.Is(err, access.ErrDenied) || errors.Is(err, errNotReady) {
 		return api, err
 	}
 	if noGRPC := c.CheckGRPC(ctx); noGRPC != nil {
@@ -55,7 +56,10 @@ func (c Cluster) Detect(ctx context.Context) (access.API, error) {
 	return access.GRPCOnly, nil
 }
 
-var errNoAnswer = errors.New("the target does not answer")
+var (
+	errNoAnswer = errors.New("the target does not answer")
+	errNotReady = errors.New("the target is not ready")
+)
 
 func (c Cluster) detectHTTP(ctx context.Context) (access.API, error) {
 	metrics := c.get(ctx, v1Metrics)
@@ -94,6 +98,11 @@ func (c Cluster) detectHTTP(ctx context.Context) (access.API, error) {
 		return access.V3Client, nil
 	case likeNacos && !v1.some(answer.absent):
 		return access.V1, nil
+	}
+	for _, a := range slices.Concat(v1, v3) {
+		if a.status == http.StatusServiceUnavailable {
+			return "", fmt.Errorf("%w: %v; try again when all nodes serve", errNotReady, a)
+		}
 	}
 	return "", fmt.Errorf("HTTP v1: %v; HTTP v3: %v", v1.firstFailure(), v3.firstFailure())
 }

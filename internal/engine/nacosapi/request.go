@@ -87,6 +87,7 @@ func atEach[T any](ctx context.Context, nodes []string, ask func(ctx context.Con
 // get requests a path from all nodes.
 func (c Cluster) get(ctx context.Context, path string) answers {
 	transport := &http.Transport{DialContext: c.Dial, TLSClientConfig: c.Access.TLS, DisableKeepAlives: true}
+	defer transport.CloseIdleConnections() // which also ends pending dials
 	return atEach(ctx, c.URLs, func(ctx context.Context, node string) answer {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, node+path, nil)
 		if err == nil {

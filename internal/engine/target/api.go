@@ -11,7 +11,7 @@ import (
 func describeAPI(a access.Access, protocol model.Protocol) string {
 	const limited = "clients update an instance by registering it again, and empty services are left to expire"
 	if a.API == access.GRPCOnly {
-		return "using Nacos's gRPC API alone, since the nodes have no HTTP API in common\n" + limited
+		return "using Nacos's gRPC API alone, since no HTTP API works at every node\n" + limited
 	}
 	text := "HTTP API v1"
 	if a.API.IsV3() {
@@ -21,7 +21,7 @@ func describeAPI(a access.Access, protocol model.Protocol) string {
 		text = "gRPC API for the clients, and its " + text + " to observe and clean up"
 	}
 	if a.API == access.V3Client {
-		text += "\nthe admin API is closed, so " + limited + "; to use it, " + a.LoginAdvice()
+		text += "\nthe admin API is closed, so " + limited + "\nto use it, " + a.LoginAdvice()
 	}
 	return "using Nacos's " + text
 }

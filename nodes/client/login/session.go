@@ -17,12 +17,13 @@ import (
 )
 
 // paths are the routes for a login, in the order in which they are tried. Nacos 3.2 need not have the first.
-var paths = []string{"/nacos/v1/auth/login", "/nacos/v3/auth/user/login", "/nacos/v1/auth/users/login"}
+var paths = []string{"/nacos/v1/auth/login", v3Path, "/nacos/v1/auth/users/login"}
 
 // errNoRoute means that a node does not have one of the paths.
 var errNoRoute = errors.New("the node has no route for logins")
 
 const (
+	v3Path = "/nacos/v3/auth/user/login"
 	// A token is renewed in the last 1/window of its lifetime (SecurityProxy).
 	window = 10
 	// retryDelay is how long a new token is kept despite refusals. It is also the pause after a failed renewal.
@@ -216,6 +217,9 @@ func (s *Session) post(ctx context.Context, node, path string) (token string, er
 		response.StatusCode == http.StatusNotImplemented:
 		return "", fmt.Errorf("log in as %s at %s: status %d: %w",
 			s.options.Name, node, response.StatusCode, errNoRoute)
+	case response.StatusCode == http.StatusInternalServerError && path == v3Path:
+		return "", fmt.Errorf("log in as %s at %s: status 500, which Nacos 3 also answers to a wrong password: %.200q",
+			s.options.Name, node, body)
 	case response.StatusCode != http.StatusOK:
 		return "", fmt.Errorf("log in as %s at %s: status %d: %.200q", s.options.Name, node, response.StatusCode, body)
 	case json.Unmarshal(body, &said) != nil || said.Token == "" || said.Life <= 0:
