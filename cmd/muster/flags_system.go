@@ -21,12 +21,13 @@ import (
 // it can say why one cannot work. The flags named in unsupported are hidden from its help.
 func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...string) {
 	flags := command.Flags()
-	registries := system.SimulatedRegistries()
+	registries, unpacked := system.SimulatedRegistries(), ""
 	if spec.Live {
-		registries = system.Registries()
+		registries, unpacked = system.Registries(), "; nacos@FOLDER runs an unpacked release"
 	}
 	flags.StringVar(&spec.Registry, "registry", "",
-		"test this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(registries, ", "))
+		"test this registry (`NAME` or NAME@VERSION) instead of muster's node: "+strings.Join(registries, ", ")+
+			unpacked)
 	flags.StringVar(&spec.System, "system", "", "test the registry that this system `FILE` describes")
 	flags.StringVar(&spec.Node, "node", "",
 		"test this main `package` instead of muster's node, or of the server of --system")

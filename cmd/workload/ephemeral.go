@@ -279,7 +279,7 @@ func (c *ephemeralClient) operate(ctx context.Context) {
 		c.wanted = true
 		c.renew()
 		c.register(ctx)
-	case !c.registered || read || c.leaves && c.foreign != nil: // a driver's update is a registration
+	case !c.registered || read || c.leaves && (c.foreign != nil || c.reregisters): // its update is a registration
 		c.query(ctx, c.service, true, model.ReadLocal)
 	case c.goes(now):
 		c.deregister(ctx)
@@ -304,7 +304,7 @@ func (c *ephemeralClient) goes(now time.Time) bool {
 func (c *ephemeralClient) update(ctx context.Context) {
 	before := c.instance
 	c.renew()
-	if c.connection != nil || c.foreign != nil {
+	if c.connection != nil || c.foreign != nil || c.reregisters {
 		if c.write(ctx, model.Register) == model.Fail && c.foreign != nil {
 			c.instance = before // an adapter's heartbeat may write the values that it is given
 		}

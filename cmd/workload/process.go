@@ -36,6 +36,8 @@ type process struct {
 	// access is the clients' TLS and login. dialGRPC, if not nil, opens the connections of gRPC over TLS.
 	access   access.Access
 	dialGRPC access.Dial
+	// session, if not nil, is the login of all clients.
+	session *login.Session
 	// redact, if not nil, removes secrets from the text of an error.
 	redact func(string) string
 	// pushes opens a socket for UDP pushes; nil disables them.
@@ -65,6 +67,14 @@ func (p process) run(parent context.Context, output io.Writer) (operations int, 
 	defer fail(nil)
 	printer := newHistory(output, fail)
 	printer.redact = p.redact
+	if p.access.API != "" {
+		// Checking a password is expensive. If all clients log in at once, and again after each timeout, they can
+		// overload a real server for the whole run.
+		if p.session, err = p.login(); err != nil {
+			return 0, err
+		}
+		_, _ = p.session.Token(ctx) // after a failure, the first call tries again and records the error
+	}
 	actors, err := p.newActors(printer)
 	defer func() {
 		for _, a := range actors {
@@ -227,18 +237,22 @@ func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo
 	if !p.overGRPC(w) {
 		return nil
 	}
-	dial := p.dial
-	if p.dialGRPC != nil {
-		dial = p.dialGRPC
-	}
 	var err error
 	w.connection, err = connected.New(connected.Options{
 		Servers: p.hosts(), First: w.preferred,
 		Namespace: namespace, App: w.name,
-		Timeout: p.load.Timeout, Dial: dial, OnRedo: onRedo, Session: w.session,
+		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session,
 		OnRefusal: func(server int, err error) { p.unserved(w, server, model.Service{}, err) },
 	})
 	return err
+}
+
+// grpcDial returns the function that opens gRPC connections, or nil for plain TCP.
+func (p process) grpcDial() access.Dial {
+	if p.dialGRPC != nil {
+		return p.dialGRPC
+	}
+	return p.dial
 }
 
 func (p process) service(kind string, i int) model.Service {
@@ -277,6 +291,10 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 		w.nodes = append(w.nodes, n.Name)
 	}
 	w.registry, w.random, w.stopped = registry, p.stream(name), p.stopped
+	w.reregisters = !p.access.API.Administers()
+	if p.access.API == access.GRPCOnly {
+		w.pinned = p.newPinned(w, timeout)
+	}
 	if p.load.Variety.Retries {
 		w.retry = oneOf(habits, retryPolicies...)
 	}
@@ -304,17 +322,26 @@ func (p process) stream(name string) *rand.Rand {
 	return rand.New(rand.NewPCG(p.seed, hash.Sum64()))
 }
 
-// client returns a new HTTP client of the Nacos protocols, and its login session.
-func (p process) client(timeout time.Duration, api int) (*client.Client, *login.Session, error) {
-	session, err := login.New(login.Options{
+// login returns the shared session, or else a new one.
+func (p process) login() (*login.Session, error) {
+	if p.session != nil {
+		return p.session, nil
+	}
+	return login.New(login.Options{
 		Nodes: p.urls(), Name: p.access.Username, Password: p.access.Password, Timeout: loginTimeout, Dial: p.dial,
 		TLS: p.access.TLS,
 	})
+}
+
+// client returns a new HTTP client of the Nacos protocols, and its login session.
+func (p process) client(timeout time.Duration, api int) (*client.Client, *login.Session, error) {
+	session, err := p.login()
 	if err != nil {
 		return nil, nil, err
 	}
 	registry, err := client.New(client.Config{
 		Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session, TLS: p.access.TLS, API: api,
+		OnlyV3: p.access.API.IsV3(),
 	})
 	return registry, session, err
 }
