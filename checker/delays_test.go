@@ -38,6 +38,8 @@ func TestStoriesOfDelays(t *testing.T) {
 	}
 	require.Equal(t, []string{
 		"At 15.3 s: a stale read.",
+		"The cause is not clear from this run, which had 2 faults and 300 delays of goroutines by then.",
+		"At 15.3 s: a stale read.",
 		"muster preempted the goroutines of n2 from 5.0 s to 9.1 s. " +
 			"That caused 300 delays at 7 sites, of up to 12 ms.",
 		"muster delayed a goroutine of n2 by 1s at x.go at 10.0 s, which had no effect.",

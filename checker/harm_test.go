@@ -76,10 +76,13 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		},
 		"a spare that does not answer once it is added": {
 			silent("n3").hasSpare(run.Injection{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
-			"No call to n3 succeeded from 30.0 s to 59.0 s (30 failed or hung).",
+			`No call to n3 succeeded from 30.0 s to 59.0 s (29.0 s): ` +
+				`the error at n3 was "no reason given" (30 calls).`,
 		},
 		"a member that never answers": {
-			silent("n2").hasSpare(), "No call to n2 succeeded from 2.0 s to 59.0 s (58 failed or hung).",
+			silent("n2").hasSpare(),
+			`No call to n2 succeeded from 2.0 s to 59.0 s (57.0 s): ` +
+				`the error at n2 was "no reason given" (58 calls).`,
 		},
 		"clients that were paused": {
 			paused,
@@ -87,7 +90,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 				"All were back by 56.0 s. " +
 				"From 55.0 s to 56.0 s, both live instances were missing at n1, n2 and n3, for up to 1.0 s. " +
 				"Clients were given empty lists at 55.3 s, in 1 look-up. 1 look-up by e1 got a wrong list. " +
-				"The clients were paused from 15.0 s to 55.0 s.",
+				"3 of 9 calls succeeded.",
 		},
 		"an empty push": {
 			subscribed,
@@ -127,11 +130,13 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		"an outage that only polls show": {
 			ephemeralSketch(60).allObserve(2, 20).observes("n1", 20, 60).rejectsPolls("n2", 20, 30, 0.5).observes("n2",
 				30, 60),
-			"No call to n2 succeeded from 20.0 s to 30.0 s (20 failed or hung).",
+			`No call to n2 succeeded from 20.0 s to 30.0 s (10.0 s): ` +
+				`the error at n2 was "no reason given" (20 calls).`,
 		},
 		"an outage of all nodes": {
 			ephemeralSketch(60).rejectsPolls("n1", 20, 30, 1).rejectsPolls("n2", 20, 30, 1).allObserve(30, 60),
-			"No call succeeded from 20.0 s to 30.0 s (20 failed or hung).",
+			`No call succeeded from 20.0 s to 30.0 s (10.0 s): ` +
+				`the error at n1 and n2 was "no reason given" (20 calls).`,
 		},
 		"hardly any calls": {
 			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 22, 1).observes("n2", 22, 60), "",

@@ -8,7 +8,7 @@ import (
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
-	"muster/internal/story"
+	"muster/internal/story/claim"
 	"muster/model"
 )
 
@@ -178,5 +178,5 @@ func signText(actions []action, before time.Duration) string {
 		return "no sign of life"
 	}
 	return fmt.Sprintf("%s's last %s, at %s, was %s",
-		sign.Client, story.Nouns[sign.Call], words.Seconds(sign.Invoked), outcomeOf(*sign))
+		sign.Client, claim.Nouns[sign.Call], words.Seconds(sign.Invoked), outcomeOf(*sign))
 }

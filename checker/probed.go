@@ -65,7 +65,11 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 				ups[noticed{s.id, back}] = true
 			}
 			if why != "" {
-				wrong.add(v, s.id, "%s at %s, %s", listsAs(s.id.Key, look(v, s.id.Key)), words.Seconds(v.Answered), why)
+				health := "unhealthy"
+				if instance.Healthy {
+					health = "healthy"
+				}
+				wrong.add(v, s.id, "lists %s as %s at %s, %s", s.id.Key, health, words.Seconds(v.Answered), why)
 			}
 		}
 	}

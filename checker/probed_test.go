@@ -26,8 +26,7 @@ func TestProbed(t *testing.T) {
 		{"noticed both times", two().allObserve(3, 25, a, b).allObserve(25, 60, sick(a), b).allObserve(60, 90, a, b),
 			Holds, "1 outage and 1 return detected"},
 		{"never noticed", two().allObserve(3, 90, a, b), Violated,
-			"n1 lists 10.0.0.1:80#DEFAULT with weight 1 {version: \"1\"} " +
-				"at 30.510 s, although its server has been down since 20.000 s"},
+			"n1 lists 10.0.0.1:80#DEFAULT as healthy at 30.510 s, although its server has been down since 20.000 s"},
 		{"noticed too late", two().allObserve(3, 32, a, b).allObserve(32, 60, sick(a), b).allObserve(60, 90, a, b),
 			Violated, "down since 20.000 s"},
 		{"one node does not show it", two().allObserve(3, 25, a, b).observes("n1", 25, 60, sick(a), b).

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"muster/internal/engine/words"
-	"muster/internal/story"
+	"muster/internal/story/claim"
 	"muster/model"
 )
 
@@ -52,7 +52,7 @@ func judgeSpread(in Input, excused *excuses[undone]) Verdict {
 			}
 			if _, listed := v.Find(id.Key); listed != (write.Call == model.Register) {
 				what := fmt.Sprintf("%s, %s after %s acknowledged its %s", listsAs(id.Key, look(v, id.Key)),
-					words.Seconds(v.Asked-write.Returned), write.Node, story.Nouns[write.Call])
+					words.Seconds(v.Asked-write.Returned), write.Node, claim.Nouns[write.Call])
 				wrong := undone{write.action, v, actions[id], views[id.Service]}
 				if tolerance := excused.find(wrong); listed && tolerance != "" {
 					excused.count(wrong.excusedBy(tolerance), viewEvidence(v, id, "%s", what))

@@ -6,7 +6,7 @@ import "muster/internal/story"
 
 // Sentence is one sentence of a run's story, or a few that belong together. It has the time T at which the event began,
 // and a Text that its Clauses make up. Property is the violated property that it explains, if any. About is
-// AboutClients, or names the nodes that were wrong.
+// "summary", AboutClients or "failed calls", or names the nodes that were wrong.
 type Sentence = story.Sentence
 
 // Clause is a part of a sentence: its Text, and in Shown the record of the run folder that backs it.
@@ -19,20 +19,23 @@ const AboutClients = story.AboutClients
 // YAML. An empty Value removes the field, and a Field that ends in [] adds Value to a list.
 type Edit = story.Edit
 
-// Tell returns the story of a run, in four parts:
+// Tell returns the story of a run, in these parts:
 //
-//  1. What clients suffered: instances that expired, lists that were wrong or empty, and calls that failed. This
-//     includes what a fault or a tolerance excuses.
+//  1. A summary of one to three sentences: what clients suffered, and why.
 //  2. The best evidence of each violated property, with the life of the instance that shows it.
-//  3. What happened to the nodes that were wrong, unless all were.
-//  4. The other faults and elections.
+//  3. All that clients suffered: instances that expired, lists that were wrong or empty, and outages with their causes.
+//     This includes what a fault or a tolerance excuses.
+//  4. The failed calls, by cause.
+//  5. What happened to the nodes that were wrong, unless all were.
+//  6. The other faults and elections.
 func Tell(in Input, verdicts []Verdict) []Sentence {
 	in = in.indexed()
 	in.Bounds = boundsOf(in)
 	var violations []story.Violation
 	for _, v := range verdicts {
 		if v.Outcome == Violated && len(v.Evidence) > 0 {
-			violations = append(violations, story.Violation{Property: v.Property, Evidence: v.Evidence})
+			violations = append(violations,
+				story.Violation{Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected()})
 		}
 	}
 	return story.Write(story.Input{

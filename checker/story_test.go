@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/story"
 	"muster/model"
 	"muster/model/run"
 )
@@ -29,7 +30,9 @@ func partOf(s *sketch, property Property, wanted func(Sentence) bool) string {
 	return strings.Join(text, " ")
 }
 
-func aboutEvents(s Sentence) bool { return s.About != AboutClients && s.Property == "" }
+func aboutEvents(s Sentence) bool {
+	return s.About != AboutClients && s.About != story.AboutSummary && s.Property == ""
+}
 
 func TestStoryDescribesTheFailure(t *testing.T) {
 	led := func(s *sketch) *sketch {
@@ -208,14 +211,16 @@ func TestStoryKeepsTheDecisiveEvents(t *testing.T) {
 	for _, one := range Tell(in, Judge(t.Context(), in, map[Property]Outcome{Durable: Holds})) {
 		sentences = append(sentences, one.About+string(one.Property)+": "+one.Text)
 	}
-	require.Len(t, sentences, 5, sentences)
-	require.Equal(t, "clients: From 10.5 s until the end, 1 persistent instance was missing at n3, for up to 89.0 s.",
-		sentences[0])
-	require.Regexp(t, `^durable: n1 acknowledged c4's .* n3 does not list 10.0.0.7:80`, sentences[2])
+	require.Len(t, sentences, 8, sentences)
+	require.Equal(t, []string{
+		"summary: From 10.5 s until the end, 1 persistent instance was missing at n3, for up to 89.0 s.",
+		"summary: Before that, n3 restored a snapshot at 9.9 s.",
+	}, sentences[:2])
+	require.Regexp(t, `^durable: n1 acknowledged c4's .* n3 does not list 10.0.0.7:80`, sentences[3])
 	require.Equal(t, []string{
 		"n3: n3 restored a snapshot at 9.9 s.",
 		": The timeline also has, between 11.0 s and 30.0 s: 20 pause faults (n1), 20 snapshot restores (n2).",
-	}, sentences[3:])
+	}, sentences[6:])
 }
 
 func TestStoryHasTheEvidenceOfEveryViolation(t *testing.T) {

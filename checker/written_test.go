@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -165,5 +166,6 @@ func TestTheStoryOfALeakIsItsEvidence(t *testing.T) {
 	s := provides(50, a).pushed("s1", 20, with(a, weighing(7)))
 	sketch := Tell(s.input(), []Verdict{s.judged(t, Scoped)})
 	require.Equal(t, "At 20.0 s: s1 was pushed 10.0.0.1:80#DEFAULT in public/DEFAULT_GROUP/ephemeral-1, "+
-		"but nobody had given it the weight 7 there.", sketch[len(sketch)-1].Text)
+		"but nobody had given it the weight 7 there.",
+		sketch[slices.IndexFunc(sketch, func(s Sentence) bool { return s.Property == Scoped })].Text)
 }

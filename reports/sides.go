@@ -6,12 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
-
 	"muster/checker"
 	"muster/internal/engine/words"
-	"muster/internal/story/narrative"
 )
 
 // A summary has at most mostCuts tables of calls, each with at most mostSides rows.
@@ -89,33 +85,4 @@ func showCut(cut checker.CutFigures) shownCut {
 		}
 	}
 	return shown
-}
-
-// lines returns the tables for a terminal.
-func (s shownSides) lines() (lines []string) {
-	for _, cut := range s.Cuts {
-		writer := plainTable()
-		writer.Style().Options.SeparateHeader = false
-		writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "", "  "
-		aligned := []table.ColumnConfig{{Number: 1, WidthMax: 24, WidthMaxEnforcer: text.WrapSoft}}
-		for number := 2; number <= len(cut.Head); number++ {
-			aligned = append(aligned, table.ColumnConfig{Number: number, Align: text.AlignRight})
-		}
-		writer.SetColumnConfigs(aligned)
-		for _, cells := range append([][]string{cut.Head}, cut.Rows...) {
-			var row table.Row
-			for _, cell := range cells {
-				row = append(row, cell)
-			}
-			writer.AppendRow(row)
-		}
-		lines = append(lines, narrative.Section(cut.Title)...)
-		for line := range strings.Lines(writer.Render()) {
-			lines = append(lines, narrative.Indent+strings.TrimRight(line, " \n"))
-		}
-	}
-	if s.Omitted != "" {
-		lines = append(lines, narrative.Indent+s.Omitted)
-	}
-	return lines
 }

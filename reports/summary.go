@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/records"
-	"muster/internal/engine/words"
 	"muster/internal/story/narrative"
 )
 
@@ -15,16 +13,17 @@ import (
 // history, if the folder still has one.
 func (r Result) wholeStory() []checker.Sentence {
 	aboutClients := func(s checker.Sentence) bool { return s.About == checker.AboutClients }
-	if !r.Judged || slices.ContainsFunc(r.Story, aboutClients) {
+	if !r.Judged || len(narrative.Summary(r.Story)) > 0 || slices.ContainsFunc(r.Story, aboutClients) {
 		return r.Story
 	}
 	in, _, err := checker.ReadInput(r.Folder)
 	if err != nil {
 		return r.Story // the page says what the folder lacks
 	}
-	return append(slices.DeleteFunc(checker.Tell(in, r.Verdicts), func(s checker.Sentence) bool {
-		return !aboutClients(s)
-	}), r.Story...)
+	derived := checker.Tell(in, r.Verdicts)
+	summary := narrative.Summary(derived)
+	clients := slices.DeleteFunc(derived, func(s checker.Sentence) bool { return !aboutClients(s) })
+	return slices.Concat(summary, clients, r.Story)
 }
 
 // missing returns the table cell for the longest absence of live instances, as node, count and time: "n1 3, 12 s".
@@ -40,14 +39,14 @@ func (r Result) missing() string {
 	return "–"
 }
 
-// storyOf returns the story without the other properties' violations, or "" if it does not explain this one.
+// storyOf returns the brief story without other properties' violations, or "" if it does not explain this one.
 func (r Result) storyOf(property checker.Property) string {
 	isAbout := func(s checker.Sentence) bool { return s.Property == property }
 	if !slices.ContainsFunc(r.Story, isAbout) {
 		return ""
 	}
 	var text []string
-	for _, s := range r.Story {
+	for _, s := range narrative.Brief(r.Story) {
 		if s.Property == "" || s.Property == property {
 			text = append(text, s.Text)
 		}
@@ -74,38 +73,4 @@ func (r Result) example(v checker.Verdict) string {
 		happened = strings.TrimSpace(happened + " Replay: `" + r.Run.Replay + "`")
 	}
 	return happened
-}
-
-// mostRefusals is how many reasons for unsuccessful calls a terminal shows.
-const mostRefusals = 3
-
-// refused returns the lines for a terminal about the calls that did not succeed, with the most common reasons.
-func (r Result) refused() []string {
-	history, err := records.Read(r.Folder)
-	if err != nil {
-		return nil // the page says what the folder lacks
-	}
-	rows := refusalsOf(history.Operations())
-	total := 0
-	for _, row := range rows {
-		total += row.Count
-	}
-	var common []string
-	named := 0
-	for _, row := range rows[:min(len(rows), mostRefusals)] {
-		named += row.Count
-		at := ""
-		if row.Node != "" {
-			at = " at " + row.Node
-		}
-		common = append(common, fmt.Sprintf("%d × %s%s, %s: %s", row.Count, row.Kind, at, row.Outcome, row.Text))
-	}
-	if total == 0 {
-		return nil
-	}
-	heading := words.Counted(total, "call") + " did not succeed"
-	if named < total {
-		heading += fmt.Sprintf(", including these %d", named)
-	}
-	return narrative.Section(heading, common...)
 }

@@ -7,19 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/model"
 	"muster/model/run"
 )
-
-func TestSummaryCountsTheRefusalsThatItNames(t *testing.T) {
-	s, _ := refusing(t, func(number int, r *model.Record) {
-		r.Error = "cause " + string(rune('a'+number))
-		if number >= 7 {
-			r.Phase, r.Error = model.OK, ""
-		}
-	})
-	require.Contains(t, s.refused(), "  7 calls did not succeed, including these 3:")
-}
 
 func TestRunsOfAnotherRegistryStandApart(t *testing.T) {
 	ours := Result{Run: run.Run{Scenario: "calm"}}
@@ -73,18 +62,12 @@ func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	require.NoError(t, Table(&terminal, []Result{result}, false))
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
-	for _, text := range []string{terminal.String(), textOf(byID(t, root, "told"))} {
-		text = strings.Join(strings.Fields(text), " ")
-		require.Contains(t, text, "(isolate n1): side persistent writes n1 (cut off) 0 of 7 n2, n3 15 of 17")
-		require.Regexp(t, "Clients: .*No call to n3 succeeded from 4", text)
-	}
-	require.Contains(t, terminal.String(), strings.Join([]string{
-		"    side          persistent writes",
-		"    n1 (cut off)             0 of 7",
-		"    n2, n3                 15 of 17",
-	}, "\n"))
+	page := strings.Join(strings.Fields(textOf(byID(t, root, "told"))), " ")
+	require.Contains(t, page, "(isolate n1): side persistent writes n1 (cut off) 0 of 7 n2, n3 15 of 17")
+	require.Regexp(t, "Clients: .*No call to n3 succeeded from 4", page)
+	require.Regexp(t, `(?s)Summary:\n.*live instances were missing`, terminal.String())
 	require.Contains(t, terminal.String(), "n2 3, 8 s")
-	require.Contains(t, terminal.String(), "calls did not succeed")
+	require.LessOrEqual(t, strings.Count(terminal.String(), "\n"), 14, "a passing run takes a few lines")
 }
 
 func TestTablesOfSidesStaySmall(t *testing.T) {
@@ -97,10 +80,11 @@ func TestTablesOfSidesStaySmall(t *testing.T) {
 		}
 		r.Figures.Cuts = append(r.Figures.Cuts, cut)
 	}
-	lines := r.sides().lines()
-	require.Equal(t, "  Successful calls from 20.0 s to 22.0 s (cut):", lines[0])
-	require.Equal(t, "    figures.json has 2 shorter cuts and 39 more sides.", lines[len(lines)-1])
-	require.Len(t, lines, mostCuts*(2+mostSides)+1)
+	shown := r.sides()
+	require.Len(t, shown.Cuts, mostCuts)
+	require.Equal(t, "Successful calls from 20.0 s to 22.0 s (cut)", shown.Cuts[0].Title)
+	require.Len(t, shown.Cuts[0].Rows, mostSides)
+	require.Equal(t, "figures.json has 2 shorter cuts and 39 more sides.", shown.Omitted)
 }
 
 func TestTableOfAKilledRun(t *testing.T) {

@@ -47,7 +47,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 			lines = append(lines, unexpectedLines(g.title(), r, colour)...)
 			if r.Judged && described < mostDescribedRuns && (len(results) <= mostDescribedRuns || !r.AsExpected()) {
 				described++
-				lines = append(lines, describeRun(g, r, len(results) <= mostDescribedRuns)...)
+				lines = append(lines, describeRun(g, r, len(results) == 1)...)
 			}
 		}
 	}
@@ -60,8 +60,6 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	if speed := speedOf(results); speed != "" {
 		summary += "; " + speed + " simulated seconds per CPU second"
 	}
-	const legend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n" +
-		"missing: the node that omitted live instances for longest, how many, and for how long"
 	var below strings.Builder
 	if len(omitted) > 0 {
 		note := "hidden because they hold in all runs that judge them: " + strings.Join(omitted, ", ")
@@ -79,8 +77,20 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	for _, line := range omissionsOf(results...).lines() {
 		below.WriteString(wrapped(line))
 	}
-	_, err := fmt.Fprintf(w, "%s\n%s\n%s%s\n", rows, legend, &below, summary)
+	_, err := fmt.Fprintf(w, "%s\n%s%s%s\n", rows, legendOf(results), &below, summary)
 	return err
+}
+
+// legendOf explains the symbols and the last column, unless all properties hold and no instance was missing.
+func legendOf(results []Result) (legend string) {
+	notable := func(v checker.Verdict) bool { return v.Outcome != checker.Holds || !v.AsExpected() }
+	if slices.ContainsFunc(results, func(r Result) bool { return slices.ContainsFunc(r.Verdicts, notable) }) {
+		legend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
+	}
+	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
+		legend += "missing: the node that omitted live instances for longest, how many, and for how long\n"
+	}
+	return legend
 }
 
 // tableWidth is the width of a terminal, in columns.
@@ -275,14 +285,15 @@ func lastedOf(r Result) string {
 // mostDescribedRuns limits the runs described below a table. If there are more, only unexpected ones are described.
 const mostDescribedRuns = 3
 
-// describeRun returns a run's story. With all, it adds the calls on each side of a cut, and the refusals.
-func describeRun(g group, r Result, all bool) []string {
-	lines := narrative.Lines(r.wholeStory())
-	if all {
-		lines = slices.Concat(lines, r.sides().lines(), r.refused())
+// describeRun returns a run's story, or only its summary if the run passed. A run that is alone needs no title.
+func describeRun(g group, r Result, alone bool) []string {
+	sentences := r.wholeStory()
+	if r.AsExpected() {
+		sentences = narrative.Summary(sentences)
 	}
-	if len(lines) == 0 {
-		return nil
+	lines := narrative.Lines(sentences)
+	if len(lines) == 0 || alone {
+		return lines
 	}
 	return append([]string{fmt.Sprintf("%s seed %s, what happened:", g.title(), r.Seed())}, lines...)
 }

@@ -2,11 +2,8 @@ package scenarios_test
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -15,16 +12,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
+	"muster/internal/story"
+	"muster/internal/story/claim"
+	"muster/internal/story/narrative"
 	"muster/model"
 	"muster/model/run"
 )
 
-// audit compares a story with the records of its run.
+// audit compares the claims of a story with the records of its run.
 type audit struct {
 	*records
 	t *testing.T
-	// clause is the text that is being checked.
-	clause string
+	// claim is the one that is being checked, and all are those of the story without its summary.
+	claim claim.Claim
+	all   []claim.Claim
 	// undescribed are the stretches that no sentence has covered yet. episode are those of the current sentence.
 	undescribed, episode []*wrongStretch
 	// expired and silent are the expiries and silences of the current sentence.
@@ -32,135 +35,134 @@ type audit struct {
 	silent  map[string][2]time.Duration
 }
 
-// rounding is the error of a time in a story.
-const rounding = 51 * time.Millisecond
-
-// auditStory checks each figure of a judged run's story, and that the story omits no wrong list. A sentence about
-// clients that it does not know is an error.
-func auditStory(t *testing.T, folder run.Folder) {
-	story, verdicts, err := checker.ReadStory(folder)
+// auditStory checks each claim of a run's story, and that the story omits no wrong list. It returns the sentences.
+func auditStory(t *testing.T, folder run.Folder) []checker.Sentence {
+	verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 	require.NoError(t, err)
 	a := &audit{records: readRecords(t, folder), t: t}
 	a.undescribed = a.stretches()
-	for _, s := range story {
-		for _, c := range s.Clauses {
-			a.clause = c.Text
-			switch {
-			case s.Property != "":
-				a.life()
-			case strings.HasPrefix(c.Text, "The timeline also has"):
-				a.summary(story)
-			case strings.HasPrefix(c.Shown, "fault at "), strings.Contains(c.Shown, " logged "):
-				a.event(c.Shown)
-			case s.About == checker.AboutClients:
-				a.clients()
-			}
+	sentences := checker.Tell(a.Input, verdicts)
+	summary := narrative.Summary(sentences)
+	require.Contains(t, []int{1, 2, 3}, len(summary))
+	a.all = claimsOf[claim.Claim](sentences[len(summary):])
+	for _, c := range a.all {
+		a.check(c)
+	}
+	for _, c := range claimsOf[claim.Claim](summary) {
+		if !slices.ContainsFunc(a.all, func(checked claim.Claim) bool { return assert.ObjectsAreEqual(c, checked) }) {
+			a.check(c)
 		}
 	}
 	for _, s := range a.undescribed {
-		t.Errorf("the story omits that %s was %s at %s from %v to %v", s.id.key, s.how, s.holder, s.from, s.to)
+		t.Errorf("the story omits that %s had flaw %d at %s from %v to %v", s.id.key, s.how, s.holder, s.from, s.to)
 	}
 	for _, v := range verdicts {
 		if v.Outcome == checker.Violated && len(v.Evidence) > 0 {
 			best := cmp.Or(v.Evidence[0].Orders, v.Evidence[0].Text)
-			assert.True(t, slices.ContainsFunc(story, func(s checker.Sentence) bool {
+			assert.True(t, slices.ContainsFunc(sentences, func(s checker.Sentence) bool {
 				return s.Property == v.Property && strings.Contains(s.Text, best)
 			}), "the story lacks the evidence of %s", v.Property)
 		}
 	}
+	return sentences
 }
 
-func tenths(t time.Duration) string { return fmt.Sprintf("%.1f", t.Seconds()) }
-
-var inSeconds = regexp.MustCompile(`(\d+\.\d) s\b`)
-
-// times returns the times in a text.
-func times(text string) (all []time.Duration) {
-	for _, found := range inSeconds.FindAllStringSubmatch(text, -1) {
-		t, _ := time.ParseDuration(found[1] + "s")
-		all = append(all, t)
-	}
-	return all
-}
-
-// during returns the first and the last time in a text.
-func during(text string) (from, to time.Duration) {
-	all := times(text)
-	return all[0], all[len(all)-1]
-}
-
-// names returns names as a story lists them.
-func names(set map[string]bool) string {
-	all := slices.SortedFunc(maps.Keys(set), func(a, b string) int {
-		return cmp.Or(cmp.Compare(a[0], b[0]), cmp.Compare(len(a), len(b)), strings.Compare(a, b))
-	})
-	if len(all) > 5 {
-		all = append(all[:3], fmt.Sprint(len(all)-3, " others"))
-	}
-	if len(all) < 2 {
-		return strings.Join(all, "")
-	}
-	return strings.Join(all[:len(all)-1], ", ") + " and " + all[len(all)-1]
-}
-
-// says checks that the story has a figure. An omitted count is 0.
-func (a *audit) says(said string, is any) {
-	a.t.Helper()
-	if t, ok := is.(time.Duration); ok {
-		is = tenths(t)
-	}
-	assert.Equal(a.t, fmt.Sprint(is), cmp.Or(said, "0"), a.clause)
-}
-
-// saysPeriod checks the first and last time of a text.
-func (a *audit) saysPeriod(text string, from, to time.Duration) {
-	a.t.Helper()
-	first, last := during(text)
-	a.says(tenths(first), from)
-	a.says(tenths(last), to)
-}
-
-// claims maps the forms of the clauses about clients to their checks, which get the submatches.
-var claims = map[string]func(*audit, []string){
-	`((?:From|At) .*?), (?:all )?(both|\d+)(?: of (\d+))? (live|persistent|deregistered or dead) instances? w\w+ ` +
-		`([a-z ]+?)(?: at (.*?))?(?:, for up to (\S+) s)?(?:: (.*))?`: (*audit).wrongLists,
-	`(?:It belongs|They belong) to (.*)`: (*audit).owners,
-	`Of these, (.*)`:                     (*audit).flaws,
-	`At the end, (\d+) w\w+ still wrong`: (*audit).remaining,
-	`Clients were given empty lists (.* s), in (?:(\d+) look\S+)?(?: and )?(?:(\d+) push.*)?`: (*audit).empty,
-	`(\d+) look-ups? by (.*) got a wrong list`:                                                (*audit).lookUps,
-	`(.*) in (\d+) lesser episodes? (.*)`:                                                     (*audit).lesser,
-	`No (.*?) succeeded (from .*) \((\d+) failed or hung\)`:                                   (*audit).outage,
-	`(\d+) instances? expired (.*) on (.*), after up to (\S+) s .*`:                           (*audit).expiries,
-	`(All|It|\d+)(?: of them)? w\w+ back by (\S+) s`:                                          (*audit).back,
-	`(.*) dropped (\d+) silent connections? (.*)`:                                             (*audit).dropped,
-	`(.*) fell silent ((?:at|between) .*)`:                                                    (*audit).fellSilent,
-	`Nodes listed a silent instance for up to (\S+) s`:                                        (*audit).outlived,
-	`No list lacked a live ephemeral instance \(of (\d+)\)`:                                   (*audit).noneMissing,
-	`Every call succeeded \((\d+) in total\)|(\d+) of (\d+) calls? succeeded`:                 (*audit).calls,
-}
-
-func (a *audit) clients() {
-	for form, check := range claims {
-		if found := regexp.MustCompile(`^(?:` + form + `)\.$`).FindStringSubmatch(a.clause); found != nil {
-			check(a, found)
-			return
+// claimsOf returns the claims of one type.
+func claimsOf[C claim.Claim](sentences []checker.Sentence) (found []C) {
+	for _, s := range sentences {
+		for _, c := range story.Claims(s) {
+			if c, ok := c.(C); ok {
+				found = append(found, c)
+			}
 		}
 	}
-	a.t.Errorf("no check for %q", a.clause)
+	return found
 }
 
-// take removes and returns the undescribed stretches of a kind that begin in a period.
-func (a *audit) take(kind string, from, to time.Duration) (taken []*wrongStretch) {
+// says checks a value of the current claim.
+func (a *audit) says(said, is any) {
+	a.t.Helper()
+	assert.EqualValues(a.t, is, said, a.claim)
+}
+
+// names checks a list of names, in which order and repetitions do not matter.
+func (a *audit) names(said, are []string) {
+	a.t.Helper()
+	a.says(words.SortedNames(said), words.SortedNames(are))
+}
+
+func (a *audit) check(c claim.Claim) {
+	a.claim = c
+	switch c := c.(type) {
+	case claim.WrongLists:
+		a.wrongLists(c)
+	case claim.Owners:
+		a.owners(c)
+	case claim.Flaws:
+		a.flaws(c)
+	case claim.Remaining:
+		a.says(c.Instances, len(a.left()))
+	case claim.EmptyLists:
+		a.empty(c)
+	case claim.WrongLookUps:
+		a.lookUps(c)
+	case claim.Lesser:
+		a.lesser(c)
+	case claim.NoneMissing: // a missing instance would remain undescribed
+		a.says(c.Live, a.liveIn(0, a.Run.Lasted))
+	case claim.Outage:
+		a.outage(c)
+	case claim.MissedHeartbeats:
+		a.heartbeats(c)
+	case claim.Calls:
+		a.calls(c)
+	case claim.Cause:
+		a.cause(c, a.operations)
+	case claim.OtherCauses: // calls checks the sum
+	case claim.Expired:
+		a.expiries(c)
+	case claim.Back:
+		a.back(c)
+	case claim.Dropped:
+		a.says(c.Connections, len(a.logged(run.EventClientExpired, c.During, c.Nodes)))
+	case claim.FellSilent:
+		a.fellSilent(c)
+	case claim.Outlived:
+		a.outlived(c)
+	case claim.Circumstance:
+		a.check(c.Event)
+	case claim.Fault:
+		assert.Contains(a.t, a.Plan.Strikes, c.Step)
+	case claim.Reboot:
+		assert.Subset(a.t, a.Plan.Strikes, []run.Injection{c.Step, c.Boot})
+		a.says(c.Boot.At, c.Step.Until)
+	case claim.Logged:
+		a.logged(c.Event, facts.Span{From: c.At, To: c.At}, []string{c.Node})
+	case claim.Preceded:
+		a.says(c.Faults, len(slices.DeleteFunc(slices.Clone(a.Plan.Strikes), func(s run.Injection) bool {
+			return s.Ends() || !s.Bit || s.At > c.At
+		})))
+	case claim.Omitted:
+		a.omitted(c)
+	case claim.Acknowledged:
+		a.acknowledged(c)
+	case claim.Listed:
+		a.listed(c)
+	default:
+		a.t.Errorf("no check for %T: %v", c, c)
+	}
+}
+
+// take removes and returns the undescribed stretches of a class that begin in a period.
+func (a *audit) take(class facts.Flaw, during facts.Span) (taken []*wrongStretch) {
 	a.undescribed = slices.DeleteFunc(a.undescribed, func(s *wrongStretch) bool {
-		persistent := strings.Contains(strings.ToLower(kind), "persistent")
-		if s.id.ephemeral == persistent || s.id.ephemeral && !strings.HasSuffix(kind, s.how) ||
-			s.from < from-rounding || s.from > to+rounding {
+		if s.how.Class() != class || !during.Holds(s.from) {
 			return false
 		}
 		taken = append(taken, s)
 		return true
 	})
+	require.NotEmpty(a.t, taken, a.claim)
 	return taken
 }
 
@@ -186,53 +188,28 @@ func (a *audit) liveIn(from, to time.Duration) (n int) {
 	return n
 }
 
-func (a *audit) wrongLists(said []string) {
-	from, to := during(said[1])
-	toTheEnd := strings.HasSuffix(said[1], "until the end")
-	if toTheEnd {
-		to = a.Run.Lasted
-	}
-	a.episode = a.take(said[4]+" "+said[5], from, to)
-	require.NotEmpty(a.t, a.episode, a.clause)
+func (a *audit) wrongLists(c claim.WrongLists) {
+	a.episode = a.take(c.Class, c.During)
 	var end, longest time.Duration
 	ofHolder := map[string][]*wrongStretch{}
 	for _, s := range a.episode {
 		end, longest, ofHolder[s.holder] = max(end, s.to), max(longest, s.to-s.from), append(ofHolder[s.holder], s)
 	}
-	a.says(tenths(from), a.episode[0].from)
-	assert.Equal(a.t, toTheEnd, len(a.left()) > 0, a.clause)
-	if !toTheEnd {
-		a.says(tenths(to), end)
+	a.says(c.During, facts.Span{From: a.episode[0].from, To: end})
+	a.says(c.ToTheEnd, len(a.left()) > 0)
+	a.says(c.Longest, longest)
+	a.flaws(c.Flaws)
+	if c.Class <= facts.FlawUnhealthy {
+		a.says(c.Live, a.liveIn(a.episode[0].from, end))
 	}
-	a.says(cmp.Or(said[7], "0.0"), longest)
-	count := strings.Replace(said[2], "both", "2", 1)
-	a.says(count, len(instancesOf(a.episode)))
-	if said[4] == "live" {
-		a.says(cmp.Or(said[3], count), a.liveIn(a.episode[0].from, end))
-	}
-	if said[5] != "stale" {
-		for _, s := range instancesOf(a.episode) {
-			a.says(said[5], s.how)
+	for _, place := range c.Places {
+		for _, holder := range slices.Concat(place.Nodes, place.Subscribers) {
+			require.Len(a.t, instancesOf(ofHolder[holder]), place.Instances, c)
+			a.says(slices.Contains(place.Subscribers, holder), a.lists[ofHolder[holder][0].lists[0]].client == holder)
+			delete(ofHolder, holder)
 		}
 	}
-	with := map[string][2]map[string]bool{} // nodes and subscribers, by their number of instances
-	for holder, stretches := range ofHolder {
-		n, kind := strconv.Itoa(len(instancesOf(stretches))), 0
-		if with[n][0] == nil {
-			with[n] = [2]map[string]bool{{}, {}}
-		}
-		if a.lists[stretches[0].lists[0]].client == holder {
-			kind = 1
-		}
-		with[n][kind][holder] = true
-	}
-	places := strings.Split(cmp.Or(said[8], count+" at "+said[6]), "; ")
-	assert.Len(a.t, places, len(with), a.clause)
-	for _, place := range places {
-		n, where, _ := strings.Cut(strings.Replace(place, " each", "", 1), " at ")
-		where = regexp.MustCompile(`( and at )?subscribers? `).ReplaceAllString(where, "|")
-		a.says(where, strings.TrimSuffix(names(with[n][0])+"|"+names(with[n][1]), "|"))
-	}
+	assert.Empty(a.t, ofHolder, c)
 }
 
 // left returns the instances of the episode that were wrong until the end.
@@ -242,24 +219,20 @@ func (a *audit) left() map[namedInstance]*wrongStretch {
 	}))
 }
 
-func (a *audit) remaining(said []string) { a.says(said[1], len(a.left())) }
-
-func (a *audit) owners(said []string) {
-	clients := map[string]bool{}
-	for _, s := range a.episode {
-		clients[a.writes[s.id][0].Invoked.Client] = true
+func (a *audit) owners(c claim.Owners) {
+	var clients []string
+	for id := range instancesOf(a.episode) {
+		clients = append(clients, a.writes[id][0].Invoked.Client)
 	}
-	a.says(said[1], names(clients))
+	assert.ElementsMatch(a.t, clients, c)
 }
 
-func (a *audit) flaws(said []string) {
-	count := map[string]int{}
+func (a *audit) flaws(c claim.Flaws) {
+	count := claim.Flaws{}
 	for _, s := range instancesOf(a.episode) {
 		count[s.how]++
 	}
-	for how, n := range count {
-		assert.Regexp(a.t, fmt.Sprintf(`\b%d w\w+ %s`, n, how), said[1])
-	}
+	a.says(c, count)
 }
 
 // received returns the wrong lists of the episode that clients got by a call, in order.
@@ -274,11 +247,11 @@ func (a *audit) received(wanted func(heldList) bool) (lists []heldList) {
 			lists = append(lists, a.lists[i])
 		}
 	}
-	require.NotEmpty(a.t, lists, a.clause)
+	require.NotEmpty(a.t, lists, a.claim)
 	return lists
 }
 
-func (a *audit) empty(said []string) {
+func (a *audit) empty(c claim.EmptyLists) {
 	count := map[model.Call]int{}
 	lists := a.received(func(l heldList) bool {
 		return len(l.instances) == 0 && (l.call == model.Query || l.call == model.Pushed)
@@ -286,29 +259,26 @@ func (a *audit) empty(said []string) {
 	for _, l := range lists {
 		count[l.call]++
 	}
-	a.saysPeriod(said[1], lists[0].answered, lists[len(lists)-1].answered)
-	a.says(said[2], count[model.Query])
-	a.says(said[3], count[model.Pushed])
+	a.says(c.During, facts.Span{From: lists[0].answered, To: lists[len(lists)-1].answered})
+	a.says(c.LookUps, count[model.Query])
+	a.says(c.Pushes, count[model.Pushed])
 }
 
-func (a *audit) lookUps(said []string) {
-	clients := map[string]bool{}
-	lists := a.received(func(l heldList) bool { return l.call == model.Query })
-	for _, l := range lists {
-		clients[l.client] = true
+func (a *audit) lookUps(c claim.WrongLookUps) {
+	var clients []string
+	for _, l := range a.received(func(l heldList) bool { return l.call == model.Query }) {
+		clients = append(clients, l.client)
 	}
-	a.says(said[1], len(lists))
-	a.says(said[2], names(clients))
+	assert.ElementsMatch(a.t, clients, c)
 }
 
 // lesser checks a count of episodes of wrong lists. The described episodes precede it, and so have been taken.
-func (a *audit) lesser(said []string) {
-	if !strings.Contains(said[1], "instances were also") {
+func (a *audit) lesser(c claim.Lesser) {
+	like, ok := c.Like.(claim.WrongLists)
+	if !ok {
 		return
 	}
-	from, to := during(said[3])
-	stretches := a.take(said[1], from, to)
-	require.NotEmpty(a.t, stretches, a.clause)
+	stretches := a.take(like.Class, c.During)
 	episodes, end := 0, -time.Hour
 	for _, s := range stretches {
 		if s.from-end > a.Bounds.Sync {
@@ -316,62 +286,121 @@ func (a *audit) lesser(said []string) {
 		}
 		end = max(end, s.to)
 	}
-	a.says(said[2], episodes)
-	a.saysPeriod(said[3], stretches[0].from, end)
+	a.says(c.Episodes, episodes)
+	a.says(c.During, facts.Span{From: stretches[0].from, To: end})
 }
 
-func (a *audit) outage(said []string) {
-	from, to := during(said[2])
-	// A call near either end may be inside the period or not.
-	certainly, possibly, began, ended := 0, 0, false, false
+func failedOrHung(o model.Operation) bool {
+	return !succeeded(o) || o.Completed.T-o.Invoked.T >= time.Second
+}
+
+func (a *audit) outage(c claim.Outage) {
+	var failed []model.Operation
+	var affected, all []string
+	ended := false
 	for _, o := range a.operations {
-		kind, _ := checker.KindOf(o.Invoked)
-		noun := strings.NewReplacer("_", " ", "beat", "heartbeat").Replace(string(kind))
-		if !slices.Contains([]string{"call", "call to " + o.Invoked.Node, noun}, said[1]) {
+		if kind, _ := checker.KindOf(o.Invoked); c.Kind != "" && kind != c.Kind ||
+			c.Node != "" && o.Invoked.Node != c.Node {
 			continue
 		}
-		sent, done := o.Invoked.T, o.Completed.T
-		assert.False(a.t, succeeded(o) && from+rounding < done && done < to-rounding, "%s: one did at %v", a.clause,
-			done)
-		ended = ended || tenths(done) == tenths(to)
-		if succeeded(o) && done-sent < time.Second {
-			continue
-		}
-		began = began || tenths(sent) == tenths(from)
-		if from-rounding <= sent && sent <= to+rounding {
-			possibly++
-		}
-		if from+rounding <= sent && sent <= to-rounding {
-			certainly++
+		done := o.Completed.T
+		assert.False(a.t, succeeded(o) && c.During.From < done && done < c.During.To, "%s: one did at %v", c, done)
+		ended, all = ended || done == c.During.To, append(all, o.Invoked.Client)
+		if failedOrHung(o) && c.During.From <= o.Invoked.T && (o.Invoked.T < c.During.To || done == c.During.To) {
+			failed, affected = append(failed, o), append(affected, o.Invoked.Client)
 		}
 	}
-	n, _ := strconv.Atoi(said[3])
-	assert.True(a.t, began && ended && max(certainly, 3) <= n && n <= possibly,
-		"%s: began %v, ended %v, %d to %d calls", a.clause, began, ended, certainly, possibly)
+	require.GreaterOrEqual(a.t, len(failed), 3, c)
+	assert.True(a.t, ended, c)
+	a.says(c.During.From, failed[0].Invoked.T)
+	a.says(c.Causes.Calls(), len(failed))
+	if c.Kind != "" {
+		a.names(c.Clients, affected)
+		a.says(c.Of, len(words.SortedNames(all)))
+	}
+	for _, cause := range c.Causes {
+		a.cause(cause, failed)
+	}
 }
 
-// logged returns the events of a name in the period that a text gives, and the nodes that logged them.
-func (a *audit) logged(name, text string) (events []run.NodeEvent, nodes string) {
-	from, to := during(text)
-	machines := map[string]bool{}
+// heartbeats checks that each named client had a series of failed heartbeats, and that no other had a long one.
+func (a *audit) heartbeats(c claim.MissedHeartbeats) {
+	series, most := map[string][]model.Operation{}, map[string]int{}
+	var longest time.Duration
+	for _, o := range a.operations {
+		client := o.Invoked.Client
+		if o.Invoked.Call != model.Heartbeat {
+			continue
+		}
+		if failedOrHung(o) && c.During.Holds(o.Invoked.T) {
+			series[client] = append(series[client], o)
+		}
+		most[client] = max(most[client], len(series[client]))
+		if len(series[client]) > 0 && slices.Contains(c.Clients, client) && c.During.Holds(o.Completed.T) {
+			longest = max(longest, o.Completed.T-series[client][0].Invoked.T)
+		}
+		if succeeded(o) {
+			series[client] = nil
+		}
+	}
+	a.says(c.Of, len(most))
+	a.says(c.Longest, longest)
+	for client, n := range most {
+		named := slices.Contains(c.Clients, client)
+		assert.True(a.t, named && n >= 3 || !named && n < 5, "%s: %d of %s failed in a row", c, n, client)
+	}
+	for _, cause := range c.Causes {
+		a.cause(cause, a.operations)
+	}
+}
+
+// cause checks that enough of some calls failed at the named nodes, and that the plan and the logs back the reason.
+func (a *audit) cause(c claim.Cause, calls []model.Operation) {
+	impaired, hosts := c.Nodes, []string{""}
+	if c.Peer != "" {
+		impaired, hosts = []string{c.Peer}, nil
+		for _, e := range a.Events {
+			if e.Machine == c.Peer && e.Name == run.EventNodeStart {
+				hosts = append(hosts, strings.TrimRight(e.Text("node"), "0123456789"))
+			}
+		}
+	}
+	calls = slices.DeleteFunc(slices.Clone(calls), func(o model.Operation) bool {
+		return !failedOrHung(o) || !c.During.Holds(o.Invoked.T) || !slices.Contains(c.Nodes, o.Invoked.Node) ||
+			!slices.ContainsFunc(hosts, func(host string) bool { return strings.Contains(o.Completed.Error, host) })
+	})
+	assert.GreaterOrEqual(a.t, len(calls), c.Calls, c)
+	if c.Leader != "" {
+		a.check(claim.Logged{Node: c.Leader, Event: run.EventRaftState, At: c.Elected})
+		assert.LessOrEqual(a.t, c.Elected, c.During.From, c)
+	}
+	if c.State != claim.Down && c.State != claim.CutOff {
+		return
+	}
+	for _, node := range impaired {
+		assert.True(a.t, slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool {
+			return slices.Contains(s.Machines, node) && s.Kind.Cuts() == (c.State == claim.CutOff) && !s.Ends() &&
+				c.During.Overlaps(facts.Span{From: s.At, To: cmp.Or(s.Until, a.Run.Lasted)})
+		}), c)
+	}
+}
+
+// logged returns the events of a name in a period, and checks that they span it and come from the given nodes.
+func (a *audit) logged(name string, during facts.Span, nodes []string) (events []run.NodeEvent) {
+	var machines []string
 	for _, e := range a.Events {
-		if e.Name == name && from-rounding <= e.T && e.T <= to+rounding {
-			events, machines[e.Machine] = append(events, e), true
+		if e.Name == name && during.Holds(e.T) {
+			events, machines = append(events, e), append(machines, e.Machine)
 		}
 	}
-	require.NotEmpty(a.t, events, a.clause)
-	a.saysPeriod(text, events[0].T, events[len(events)-1].T)
-	return events, names(machines)
+	require.NotEmpty(a.t, events, a.claim)
+	a.says(during, facts.Span{From: events[0].T, To: events[len(events)-1].T})
+	a.names(nodes, machines)
+	return events
 }
 
-func (a *audit) dropped(said []string) {
-	events, nodes := a.logged(run.EventClientExpired, said[3])
-	a.says(said[1], nodes)
-	a.says(said[2], len(events))
-}
-
-func (a *audit) expiries(said []string) {
-	events, nodes := a.logged(run.EventInstanceExpired, said[2])
+func (a *audit) expiries(c claim.Expired) {
+	events := a.logged(run.EventInstanceExpired, c.During, c.Nodes)
 	last := map[string]run.NodeEvent{}
 	for _, e := range events {
 		last[e.Text("service")+e.Text("instance")] = e
@@ -381,12 +410,11 @@ func (a *audit) expiries(said []string) {
 	for _, e := range a.expired {
 		silent = max(silent, time.Duration(e.Number("silent_ms"))*time.Millisecond)
 	}
-	a.says(said[1], len(last))
-	a.says(said[3], nodes)
-	a.says(said[4], silent)
+	a.says(c.Instances, len(last))
+	a.says(c.Silent, silent)
 }
 
-func (a *audit) back(said []string) {
+func (a *audit) back(c claim.Back) {
 	back, by := 0, time.Duration(0)
 	for _, e := range a.expired {
 		first := map[string]time.Duration{}
@@ -401,27 +429,25 @@ func (a *audit) back(said []string) {
 			back, by = back+1, max(by, slices.Max(slices.Collect(maps.Values(first))))
 		}
 	}
-	a.says(strings.NewReplacer("All", strconv.Itoa(len(a.expired)), "It", "1").Replace(said[1]), back)
-	a.says(said[2], by)
+	a.says(c, claim.Back{Instances: back, Of: len(a.expired), By: by})
 }
 
-func (a *audit) fellSilent(said []string) {
-	from, to := during(said[2])
-	clients, began := map[string]bool{}, []time.Duration{}
+func (a *audit) fellSilent(c claim.FellSilent) {
+	var began []time.Duration
 	a.silent = map[string][2]time.Duration{}
 	for client, silences := range a.silences {
 		for _, s := range silences {
-			if from-rounding <= s[0] && s[0] <= to+rounding {
-				clients[client], a.silent[client], began = true, s, append(began, s[0])
+			if c.During.Holds(s[0]) {
+				a.silent[client], began = s, append(began, s[0])
 			}
 		}
 	}
-	require.NotEmpty(a.t, began, a.clause)
-	a.says(said[1], names(clients))
-	a.saysPeriod(said[2], slices.Min(began), slices.Max(began))
+	require.NotEmpty(a.t, began, a.claim)
+	a.names(c.Clients, slices.Collect(maps.Keys(a.silent)))
+	a.says(c.During, facts.Span{From: slices.Min(began), To: slices.Max(began)})
 }
 
-func (a *audit) outlived(said []string) {
+func (a *audit) outlived(c claim.Outlived) {
 	var longest time.Duration
 	for id, writes := range a.writes {
 		s := a.silent[writes[0].Invoked.Client]
@@ -431,13 +457,11 @@ func (a *audit) outlived(said []string) {
 			}
 		}
 	}
-	a.says(said[1], longest)
+	a.says(c.For, longest)
 }
 
-// noneMissing checks the count. A missing instance would remain undescribed.
-func (a *audit) noneMissing(said []string) { a.says(said[1], a.liveIn(0, a.Run.Lasted)) }
-
-func (a *audit) calls(said []string) {
+// calls checks the totals, and that each failed call has one cause.
+func (a *audit) calls(c claim.Calls) {
 	ok, all := 0, 0
 	for _, o := range a.operations {
 		if _, counts := checker.KindOf(o.Invoked); counts {
@@ -446,63 +470,57 @@ func (a *audit) calls(said []string) {
 			}
 		}
 	}
-	a.says(said[1]+said[2], ok)
-	a.says(said[1]+said[3], all)
+	a.says(c, claim.Calls{Succeeded: ok, Total: all})
+	failed := 0
+	for _, other := range a.all {
+		switch other := other.(type) {
+		case claim.Cause:
+			failed += other.Calls
+		case claim.OtherCauses:
+			failed += other.Calls
+		}
+	}
+	a.says(failed, all-ok)
 }
 
-// event checks the times of a fault, or of something that a node logged.
-func (a *audit) event(shown string) {
-	known := map[string]bool{}
+// omitted checks that the story either describes or counts each fault.
+func (a *audit) omitted(c claim.Omitted) {
+	left, counted := map[run.Kind]int{}, map[string]int{}
 	for _, s := range a.Plan.Strikes {
-		if strings.Contains(shown, ": "+s.Text+";") {
-			known[tenths(s.At)], known[tenths(s.Until)] = true, true
+		if !s.Ends() && s.Skipped == "" {
+			left[s.Kind]++
 		}
 	}
-	for _, e := range a.Events {
-		if strings.HasPrefix(a.clause, e.Machine+" ") && strings.HasPrefix(shown, e.Machine+" logged "+e.Name) {
-			known[tenths(e.T)] = true
+	for _, other := range a.all {
+		switch other := other.(type) {
+		case claim.Fault:
+			left[other.Step.Kind]--
+		case claim.Reboot:
+			left[other.Step.Kind]--
 		}
 	}
-	for _, t := range times(a.clause) {
-		assert.True(a.t, known[tenths(t)], "%s: no record at %v", a.clause, t)
+	for _, one := range c.Classes {
+		counted[one.Class] = one.Count
+	}
+	for kind, n := range left {
+		a.says(counted[string(kind)+" fault"], max(n, 0))
 	}
 }
 
-// summary checks that the story either describes or counts each fault.
-func (a *audit) summary(story []checker.Sentence) {
-	undescribed := map[run.Kind]int{}
-	for _, s := range a.Plan.Strikes {
-		cited := fmt.Sprintf("fault at %.3f s: %s;", s.At.Seconds(), s.Text)
-		if !s.Ends() && s.Skipped == "" && !slices.ContainsFunc(story, func(sentence checker.Sentence) bool {
-			return strings.HasPrefix(sentence.Clauses[0].Shown, cited)
-		}) {
-			undescribed[s.Kind]++
-		}
-	}
-	for kind, n := range undescribed {
-		assert.Regexp(a.t, fmt.Sprintf(`\b%d %s fault`, n, kind), a.clause)
-	}
+func (a *audit) acknowledged(c claim.Acknowledged) {
+	assert.True(a.t, slices.ContainsFunc(a.operations, func(o model.Operation) bool {
+		sent := o.Invoked
+		return succeeded(o) && sent.Node == c.Node && sent.Client == c.Client && sent.Call == c.Call &&
+			sent.Instance.IP == c.Instance.IP && sent.Instance.Port == c.Instance.Port && o.Completed.T == c.At
+	}), c)
 }
 
-var (
-	acknowledgement = regexp.MustCompile(`^(\S+) acknowledged (\S+)'s \w+ of (\S+) at (\S+) s`)
-	listing         = regexp.MustCompile(`^(.*) listed (?:it|that version) `)
-)
-
-// life checks the write and the times of the lists in the life of an instance.
-func (a *audit) life() {
-	if said := acknowledgement.FindStringSubmatch(a.clause); said != nil {
-		assert.True(a.t, slices.ContainsFunc(a.operations, func(o model.Operation) bool {
-			return succeeded(o) && o.Invoked.Node == said[1] && o.Invoked.Client == said[2] &&
-				o.Invoked.Instance != nil && strings.HasPrefix(said[3], o.Invoked.Instance.Address()) &&
-				tenths(o.Completed.T) == said[4]
-		}), a.clause)
-	} else if said := listing.FindStringSubmatch(a.clause); said != nil {
-		for _, t := range times(a.clause) {
-			assert.True(a.t, slices.ContainsFunc(a.lists, func(l heldList) bool {
-				return strings.Contains(said[1], l.holder) &&
-					(tenths(l.asked) == tenths(t) || tenths(l.answered) == tenths(t))
-			}), "%s: no list at %v", a.clause, t)
+func (a *audit) listed(c claim.Listed) {
+	for _, period := range c.Periods {
+		for _, t := range []time.Duration{period.During.From, period.During.To, period.Absent} {
+			assert.True(a.t, t == 0 || slices.ContainsFunc(a.lists, func(l heldList) bool {
+				return l.holder == c.Nodes[0] && (l.asked == t || l.answered == t)
+			}), "%s: no list at %v", c, t)
 		}
 	}
 }

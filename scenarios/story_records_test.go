@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -131,23 +132,23 @@ func (r *records) gone(id namedInstance, l heldList) bool {
 	})
 }
 
-// wrong returns what is wrong with an instance in a list, in the words of a story, or "".
-func (r *records) wrong(id namedInstance, l heldList) string {
+// wrong returns what is wrong with an instance in a list.
+func (r *records) wrong(id namedInstance, l heldList) facts.Flaw {
 	switch shown := l.find(id.key); {
 	case !id.ephemeral:
 		return r.stale(id, l)
 	case shown == nil && r.live(id, l.asked, l.answered):
-		return "missing"
+		return facts.FlawMissing
 	case shown != nil && !shown.Healthy && r.live(id, l.asked, l.answered):
-		return "listed as unhealthy"
+		return facts.FlawUnhealthy
 	case shown != nil && r.gone(id, l):
-		return "still listed"
+		return facts.FlawLingering
 	}
-	return ""
+	return facts.FlawNone
 }
 
 // stale is wrong for a persistent instance.
-func (r *records) stale(id namedInstance, l heldList) string {
+func (r *records) stale(id namedInstance, l heldList) facts.Flaw {
 	horizon, shown := l.asked-r.Bounds.Sync, l.find(id.key)
 	if l.strict {
 		horizon = l.asked
@@ -169,20 +170,20 @@ func (r *records) stale(id namedInstance, l heldList) string {
 	}
 	switch {
 	case shown == nil && due.Call == "", slices.ContainsFunc(r.writes[id], explains):
-		return ""
+		return facts.FlawNone
 	case shown == nil:
-		return "missing"
+		return facts.FlawLost
 	case due.Call == model.Deregister:
-		return "listed after deregistration"
+		return facts.FlawUndeleted
 	}
-	return "listed in an old version"
+	return facts.FlawOutdated
 }
 
 // wrongStretch is a series of lists of one holder in which an instance was wrong.
 type wrongStretch struct {
 	id       namedInstance
 	holder   string
-	how      string // in the last list
+	how      facts.Flaw // in the last list
 	from, to time.Duration
 	lists    []int
 	// last is set if the holder has no later list.
@@ -207,10 +208,10 @@ func (r *records) stretches() (all []*wrongStretch) {
 			if near {
 				s.to = l.answered
 			}
-			if s != nil && (!near || how == "" || id.ephemeral && how != s.how) {
+			if s != nil && (!near || how == facts.FlawNone || id.ephemeral && how != s.how) {
 				s.last, s, open[at] = false, nil, nil
 			}
-			if s == nil && how != "" {
+			if s == nil && how != facts.FlawNone {
 				s = &wrongStretch{id: id, holder: l.holder, from: l.answered, to: l.answered, last: true}
 				open[at], all = s, append(all, s)
 			}

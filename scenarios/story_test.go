@@ -1,27 +1,60 @@
 package scenarios_test
 
 import (
-	"strings"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/engine/facts"
+	"muster/internal/story/claim"
+	"muster/internal/story/narrative"
+	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
 
 // Each incident's story describes it, and every figure in the story is computed again from the run's records.
 func TestStoriesAgreeWithTheHistory(t *testing.T) {
-	expected := map[string]string{
-		"clients-paused": `^5 instances expired .* All were back by .* all 5 live instances were missing .* ` +
-			`The clients were paused from 9.0 s to 50.0 s\.`,
-		"nodes-start-empty": `^From .* live instances were missing.* No call succeeded from 9\.\d s to `,
-		"nodes-move": `n3 was asked to shut down at 4.0 s and was restarted with another address at 7.0 s\..* ` +
-			`another address at 14.0 s\..* another address at 21.0 s\.`,
-		"snapshot-among-noise": `^From .* until the end, \d+ persistent instances were .* to 10.0 s, with resets\. ` +
-			`n\d restored a snapshot at .* The timeline also has, .* clock-jump faults`,
-		"long-cut": `persistent instances were .* e1 fell silent at 9\.\d s\.`,
+	expected := map[string]func(t *testing.T, summary, all []checker.Sentence){
+		"clients-paused": func(t *testing.T, summary, all []checker.Sentence) {
+			require.Equal(t, claim.Flaws{facts.FlawMissing: 5}, firstClaim[claim.WrongLists](t, summary).Flaws)
+			require.Equal(t, run.KindPause, firstClaim[claim.Circumstance](t, summary).Event.(claim.Fault).Step.Kind)
+			require.Equal(t, 5, firstClaim[claim.Expired](t, summary).Instances)
+			require.Equal(t, 5, firstClaim[claim.Back](t, all).Instances)
+			require.Empty(t, claimsOf[claim.Outage](all), "nobody called")
+		},
+		"nodes-start-empty": func(t *testing.T, summary, _ []checker.Sentence) {
+			require.Equal(t, facts.FlawMissing, firstClaim[claim.WrongLists](t, summary).Class)
+			outage := firstClaim[claim.Outage](t, summary)
+			require.Equal(t, 9*time.Second, outage.During.From.Truncate(time.Second))
+			require.Equal(t, claim.Down, outage.Causes[0].State)
+			require.Len(t, outage.Causes[0].Nodes, 3)
+		},
+		"nodes-move": func(t *testing.T, _, all []checker.Sentence) {
+			require.Len(t, claimsOf[claim.Reboot](all), 3)
+			require.Equal(t, run.KindMove, firstClaim[claim.Reboot](t, all).Boot.Kind)
+		},
+		"snapshot-among-noise": func(t *testing.T, summary, all []checker.Sentence) {
+			require.True(t, firstClaim[claim.WrongLists](t, summary).ToTheEnd)
+			restored := firstClaim[claim.Circumstance](t, summary).Event.(claim.Logged)
+			require.Equal(t, run.EventRaftSnapshot, restored.Event)
+			require.True(t, firstClaim[claim.Preceded](t, summary).Shrinkable)
+			require.Equal(t, "clock-jump fault", firstClaim[claim.Omitted](t, all).Classes[0].Class)
+		},
+		"long-cut": func(t *testing.T, _, all []checker.Sentence) {
+			require.True(t, slices.ContainsFunc(claimsOf[claim.WrongLists](all), func(c claim.WrongLists) bool {
+				return c.Class == facts.FlawLost
+			}))
+			require.Equal(t, []string{"e1"}, firstClaim[claim.FellSilent](t, all).Clients)
+		},
+		"two-of-six-heartbeats": func(t *testing.T, summary, _ []checker.Sentence) {
+			missed := firstClaim[claim.MissedHeartbeats](t, summary)
+			require.Len(t, missed.Clients, 2)
+			require.Equal(t, claim.Reason{Peer: "n1", State: claim.Down}, missed.Causes[0].Reason)
+		},
 	}
 	all, err := scenarios.ReadFile("testdata/stories.json")
 	require.NoError(t, err)
@@ -30,20 +63,18 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 		t.Run(scenario.Name, func(t *testing.T) {
 			t.Parallel()
 			_, folder := runOnce(t, scenario, *seedFlag, trace.None)
-			_, _, err := checker.JudgeFolder(t.Context(), folder)
-			require.NoError(t, err)
-			story, _, err := checker.ReadStory(folder)
-			require.NoError(t, err)
-			var texts []string
-			for _, sentence := range story {
-				texts = append(texts, sentence.Text)
+			sentences := auditStory(t, folder)
+			for _, s := range sentences {
+				t.Log(s.Text)
 			}
-			t.Log("\n" + strings.Join(texts, "\n"))
-			require.Regexp(t, expected[scenario.Name], strings.Join(texts, " "))
-			if scenario.Name == "clients-paused" {
-				require.NotContains(t, strings.Join(texts, " "), "No call", "nobody called")
-			}
-			auditStory(t, folder)
+			expected[scenario.Name](t, narrative.Summary(sentences), sentences)
 		})
 	}
+}
+
+func firstClaim[C claim.Claim](t *testing.T, sentences []checker.Sentence) C {
+	t.Helper()
+	found := claimsOf[C](sentences)
+	require.NotEmpty(t, found, "%T", found)
+	return found[0]
 }

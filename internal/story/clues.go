@@ -13,7 +13,7 @@ import (
 // Clues are events that nodes logged between a write and the list that contradicted it. They do not prove a cause.
 
 // lastExpiry describes the instance's latest expiry between from and the time of the evidence.
-func lastExpiry(in Input, of verdict.Evidence, from time.Duration) (clauses []Clause) {
+func lastExpiry(in Input, of verdict.Evidence, from time.Duration) (clauses []clause) {
 	for _, e := range in.Events {
 		if e.Name != run.EventInstanceExpired || e.T < from || e.T > of.T ||
 			e.Text("instance") != of.Instance || e.Text("service") != of.Service.String() {
@@ -23,13 +23,14 @@ func lastExpiry(in Input, of verdict.Evidence, from time.Duration) (clauses []Cl
 		if silent := time.Duration(e.Number("silent_ms")) * time.Millisecond; silent > 0 {
 			text += fmt.Sprintf(", after measuring %s without a heartbeat", words.Tenths(silent))
 		}
-		clauses = []Clause{{text + ".", fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, words.Seconds(e.T))}}
+		shown := fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, words.Seconds(e.T))
+		clauses = []clause{plain(text+".", shown)}
 	}
 	return clauses
 }
 
 // failedSyncs describes the Distro syncs to a node that failed between two moments.
-func failedSyncs(in Input, node string, from, to time.Duration) []Clause {
+func failedSyncs(in Input, node string, from, to time.Duration) []clause {
 	addresses := map[string]bool{}
 	for _, e := range in.Events {
 		if address := e.Text("node"); e.Machine == node && address != "" {
@@ -48,7 +49,7 @@ func failedSyncs(in Input, node string, from, to time.Duration) []Clause {
 		text = fmt.Sprintf("%d syncs to %s failed, the last from %s at %s.",
 			len(failed), node, last.Machine, words.Tenths(last.T))
 	}
-	return []Clause{{
+	return []clause{plain(
 		text, fmt.Sprintf("%s logged %s at %s: %s", last.Machine, last.Name, words.Seconds(last.T), last.Text("error")),
-	}}
+	)}
 }

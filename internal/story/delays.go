@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model/run"
 )
 
@@ -19,22 +20,21 @@ const (
 )
 
 // describeDelays describes the delays that the numbered fault caused: each in a sentence, or else all in one clause.
-func describeDelays(delays []run.Delay, fault int) (each []Sentence, summary []Clause) {
+func describeDelays(delays []run.Delay, fault int) (each []Sentence, summary []clause) {
 	delays = slices.DeleteFunc(slices.Clone(delays), func(d run.Delay) bool { return d.Fault != fault })
 	if len(delays) <= mostDelays {
 		for _, d := range delays {
-			each = append(each,
-				sentence(d.T, "", Clause{fmt.Sprintf("At %s on %s.", words.Seconds(d.T), d), citeDelay(d)}))
+			each = append(each, sentence(d.T, "", stating(claim.Delayed{Delay: d}, citeDelay(d))))
 		}
 		return each, nil
 	}
 	longest := slices.MaxFunc(delays, func(a, b run.Delay) int { return cmp.Compare(a.For, b.For) })
-	return nil, []Clause{{
+	return nil, []clause{plain(
 		fmt.Sprintf("That caused %s at %s, of up to %s.",
 			words.Counted(len(delays), "delay"), words.Counted(len(run.DelaysBySite(delays)),
 				"site"), longest.Length()),
-		"the longest: " + citeDelay(longest),
-	}}
+		"the longest: "+citeDelay(longest),
+	)}
 }
 
 // citeDelay cites the record of a delay.

@@ -8,6 +8,7 @@ import (
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model/run"
 )
 
@@ -19,7 +20,19 @@ type event struct {
 	machines []string
 	// during is when it may have had an effect.
 	during span
+	role   role
 }
+
+// role says whether an event can explain a harm.
+type role int
+
+const (
+	background role = iota
+	// disturbance is a fault that had an effect.
+	disturbance
+	// stateChange is a node's replacing or losing its state.
+	stateChange
+)
 
 // eventsOf returns the faults, elections and restarts of a run, in order. For the nodes that watched selects, it
 // adds where they got their state from.
@@ -35,8 +48,12 @@ func loggedEvent(e run.NodeEvent, class, what string) event {
 	if state := e.Text("state"); state != "" {
 		shown += ": " + state
 	}
-	text := fmt.Sprintf("%s %s at %s.", e.Machine, what, words.Tenths(e.T))
-	return event{sentence(e.T, "", Clause{text, shown}), class, []string{e.Machine}, span{From: e.T, To: e.T}}
+	logged := stating(claim.Logged{Node: e.Machine, Event: e.Name, At: e.T, Did: what}, shown)
+	h := event{sentence(e.T, "", logged), class, []string{e.Machine}, span{From: e.T, To: e.T}, stateChange}
+	if e.Name == run.EventRaftState {
+		h.role = background
+	}
+	return h
 }
 
 // elections describes the changes of leader. A leader that a fault took down does not step down as well.
@@ -110,17 +127,16 @@ func faultEvents(in Input) (all []event) {
 		if s.Skipped != "" || merged[i] || impliedByFaults(in.Plan, s) {
 			continue
 		}
-		h := event{class: string(s.Kind) + " fault", machines: s.Machines,
-			during: span{From: s.At, To: max(s.At, s.Until)}}
-		if s.Until == 0 && s.Kind.Lasts() {
-			h.during.To = facts.Never
+		h := event{class: string(s.Kind) + " fault", machines: s.Machines, during: inForce(s)}
+		if s.Bit && s.Harms() {
+			h.role = disturbance
 		}
 		boots := bootsAfter(in.Plan, i)
-		clause := Clause{describeFault(in.Run, s, len(boots) > 0), citeFault(s)}
+		step := stating(claim.Fault{Run: &in.Run, Step: s, Booted: len(boots) > 0}, citeFault(s))
 		if len(boots) == 1 {
 			boot := in.Plan.Strikes[boots[0]]
-			if text, ok := describeReboot(in.Run, s, boot); ok {
-				merged[boots[0]], clause = true, Clause{text, citeFault(s) + "; " + citeFault(boot)}
+			if both := (claim.Reboot{Run: &in.Run, Step: s, Boot: boot}); both.Fits() {
+				merged[boots[0]], step = true, stating(both, citeFault(s)+"; "+citeFault(boot))
 				if boot.Kind != run.KindRestart {
 					h.class = fmt.Sprintf("%s and %s fault", s.Kind, boot.Kind)
 				}
@@ -128,11 +144,11 @@ func faultEvents(in Input) (all []event) {
 		}
 		each, summary := describeDelays(in.Delays, i+1)
 		if s.Kind != run.KindDelay || len(each) == 0 { // otherwise the delay says it all
-			h.Sentence = sentence(s.At, "", append([]Clause{clause}, summary...)...)
+			h.Sentence = sentence(s.At, "", append([]clause{step}, summary...)...)
 			all = append(all, h)
 		}
 		for _, one := range each {
-			all = append(all, event{one, "delay", s.Machines, span{From: one.T - delaysAfter, To: one.T}})
+			all = append(all, event{one, "delay", s.Machines, span{From: one.T - delaysAfter, To: one.T}, disturbance})
 		}
 	}
 	return all

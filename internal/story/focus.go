@@ -2,13 +2,13 @@ package story
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model/run"
 )
 
@@ -41,11 +41,9 @@ func shareName(some, others []string) bool {
 	return slices.ContainsFunc(some, func(name string) bool { return slices.Contains(others, name) })
 }
 
-// describe returns the sentences about the clients' machines, and the sentences about the cluster. If only some nodes
-// were wrong, the sentences about them come first.
-func (f focus) describe(in Input) (clients, cluster []Sentence) {
+// describe returns the sentences about a run's events. If only some nodes were wrong, those about them come first.
+func (f focus) describe(in Input, all []event) (cluster []Sentence) {
 	everyNode := !slices.ContainsFunc(in.Members, func(node string) bool { return !slices.Contains(f.suspects, node) })
-	all := eventsOf(in, func(node string) bool { return f.violated || slices.Contains(f.suspects, node) })
 	ofClients := func(h event) bool {
 		return len(h.machines) > 0 && !facts.HitsNode(in.Run, run.Injection{Machines: h.machines})
 	}
@@ -58,20 +56,17 @@ func (f focus) describe(in Input) (clients, cluster []Sentence) {
 		switch {
 		case !chosen[i]:
 			omitted = append(omitted, h)
-		case ofClients(h):
-			h.About = AboutClients
-			clients = append(clients, h.Sentence)
 		case f.suspected(h) && !everyNode:
-			h.About = someOf(f.suspects)
+			h.About = words.SomeOf(f.suspects)
 			cluster = append(cluster, h.Sentence)
 		default:
 			rest = append(rest, h.Sentence)
 		}
 	}
 	if len(omitted) > 0 {
-		rest = append(rest, summaryOf(omitted))
+		rest = append(rest, countEvents(omitted))
 	}
-	return clients, append(cluster, rest...)
+	return append(cluster, rest...)
 }
 
 // choose reports which events to describe. Beyond the decisive events, it prefers the relevant events that are closest
@@ -146,25 +141,21 @@ func (one incident) decisive(all []event) (found []int) {
 	return found
 }
 
-// summaryOf counts events by class. They must be in order.
-func summaryOf(omitted []event) Sentence {
+// countEvents counts events by class. They must be in order.
+func countEvents(omitted []event) Sentence {
 	of, classes := facts.Grouped(omitted, func(h event) string { return h.class }, strings.Compare)
-	var parts, texts []string
+	counts := claim.Omitted{During: span{From: omitted[0].T, To: omitted[len(omitted)-1].T}}
 	for _, class := range classes {
 		var machines []string
 		for _, h := range of[class] {
 			machines = append(machines, h.machines...)
 		}
-		part := words.Counted(len(of[class]), class)
-		if len(machines) > 0 {
-			part += " (" + someOf(machines) + ")"
-		}
-		parts = append(parts, part)
+		count := claim.EventCount{Class: class, Count: len(of[class]), Machines: machines}
+		counts.Classes = append(counts.Classes, count)
 	}
+	var texts []string
 	for _, h := range omitted {
 		texts = append(texts, h.Text)
 	}
-	during := span{From: omitted[0].T, To: omitted[len(omitted)-1].T}
-	text := fmt.Sprintf("The timeline also has, %s: %s.", amid(during), strings.Join(parts, ", "))
-	return sentence(during.From, "", Clause{text, strings.Join(texts, " ")})
+	return sentence(counts.During.From, "", stating(counts, strings.Join(texts, " ")))
 }

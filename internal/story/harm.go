@@ -2,34 +2,57 @@ package story
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/verdict"
-	"muster/internal/engine/words"
-	"muster/model"
+	"muster/internal/story/claim"
 )
 
-// harm is a sentence about something that clients suffered.
+// harm is something that clients suffered.
 type harm struct {
-	Sentence
-	span span
-	// nodes are the nodes that were wrong, if the harm shows any.
-	nodes []string
-	// weight orders harms of one kind by severity.
+	// clauses describe it, and the first can stand alone. circumstances describe what may have caused it, unless the
+	// first clause has explained that.
+	clauses, circumstances []clause
+	explained              bool
+	span                   span
+	// nodes are the nodes that were wrong, if the harm shows any. secondary is set if other nodes were more so.
+	nodes     []string
+	secondary bool
+	// lapses are the wrong lists that it consists of, if any.
+	lapses []facts.Lapse
+	rank   rank
+	// weight orders harms of one rank by severity.
 	weight time.Duration
 	// decisive is set if the evidence of a violation is part of it.
 	decisive bool
 }
 
-// newHarm returns a harm with its sentence.
-func newHarm(during span, clauses ...Clause) harm {
-	h := harm{Sentence: sentence(during.From, "", clauses...), span: during, weight: during.Length()}
-	h.About = AboutClients
-	return h
+// rank orders the kinds of harms, the worst first.
+type rank int
+
+const (
+	liveMissing rank = iota
+	liveExpired
+	allCallsFailed
+	someCallsFailed
+	liveUnhealthy
+	heartbeatsFailed
+	staleLists
+	nodeFailed
+	// unranked is what no summary mentions, such as the expiry of a dead client.
+	unranked
+)
+
+func newHarm(rank rank, during span, clauses ...clause) harm {
+	return harm{clauses: clauses, span: during, rank: rank, weight: during.Length()}
+}
+
+// shows reports whether a piece of evidence is part of the harm.
+func (h harm) shows(e verdict.Evidence) bool {
+	return slices.ContainsFunc(h.lapses, func(l facts.Lapse) bool { return lapseShows(l, e) })
 }
 
 // mostHarms is how many harms of one kind a story describes. It counts the others.
@@ -37,9 +60,9 @@ const mostHarms = 3
 
 // harmsOf returns what clients suffered: first what a violation belongs to, then wrong lists, then outages. An expiry
 // precedes the wrong lists that it caused, unless the client was dead.
-func harmsOf(in Input, violations []verdict.Evidence) []harm {
-	wrongly, rightly := expiryHarms(in)
-	all := slices.Concat(wrongly, listHarms(in, violations), outageHarms(in), silenceHarms(in), rightly)
+func harmsOf(d *diagnosis, violations []verdict.Evidence) []harm {
+	wrongly, rightly := expiryHarms(d.in)
+	all := slices.Concat(wrongly, listHarms(d.in, violations), outageHarms(d), silenceHarms(d.in), rightly)
 	var decisive, others []harm
 	for _, h := range all {
 		if h.decisive {
@@ -51,9 +74,10 @@ func harmsOf(in Input, violations []verdict.Evidence) []harm {
 	return append(decisive, others...)
 }
 
-// worst returns the decisive and the most severe of harms of one kind, in order. A last sentence counts the other
-// harms; the parameter what is its beginning.
-func worst(all []harm, what string) []harm {
+// worst returns the decisive and the most severe of harms of one kind, in order. A last sentence counts the others.
+func worst(all []harm) []harm {
+	byTime := func(a, b harm) int { return cmp.Compare(a.span.From, b.span.From) }
+	slices.SortStableFunc(all, byTime)
 	if len(all) <= mostHarms+1 {
 		return all
 	}
@@ -67,7 +91,6 @@ func worst(all []harm, what string) []harm {
 			others = append(others, h)
 		}
 	}
-	byTime := func(a, b harm) int { return cmp.Compare(a.T, b.T) }
 	slices.SortStableFunc(described, byTime)
 	if len(others) == 0 {
 		return described
@@ -77,8 +100,8 @@ func worst(all []harm, what string) []harm {
 	for _, h := range others {
 		during.To, periods = max(during.To, h.span.To), append(periods, facts.Between(h.span.From, h.span.To))
 	}
-	text := fmt.Sprintf("%s in %s %s.", what, words.Counted(len(others), "lesser episode"), amid(during))
-	return append(described, newHarm(during, Clause{text, "the episodes: " + strings.Join(periods, ", ")}))
+	lesser := claim.Lesser{Like: others[0].clauses[0].claim, Episodes: len(others), During: during}
+	return append(described, newHarm(unranked, during, stating(lesser, "the episodes: "+strings.Join(periods, ", "))))
 }
 
 // episode is a series of things that overlap or nearly do.
@@ -100,36 +123,4 @@ func episodesOf[T any](parts []T, gap time.Duration, spanOf func(T) span) (all [
 		last.span.To, last.parts = max(last.span.To, s.To), append(last.parts, part)
 	}
 	return all
-}
-
-// unharmed describes what went well: lists without a missing instance, and calls that all succeeded. If there is no
-// other sentence about clients, it counts the calls in any case.
-func unharmed(in Input, harms []harm) (described []Sentence) {
-	add := func(c Clause) { described = append(described, newHarm(span{}, c).Sentence) }
-	lists := in.Lists
-	lacks := func(l facts.Lapse) bool { return l.Flaw == facts.FlawMissing }
-	if live := lists.LiveDuring(span{From: 0, To: facts.Never}); live > 0 && !slices.ContainsFunc(lists.Lapses, lacks) {
-		text := fmt.Sprintf("No list lacked a live ephemeral instance (of %d)", live)
-		if in.Run.Interrupted != "" {
-			text += " before the run ended early"
-		}
-		add(Clause{text + ".", "all look-ups, polls and pushes of ephemeral services; " + liveRule(in.Bounds)})
-	}
-	calls, failed := 0, 0
-	for _, o := range in.Operations {
-		if _, ok := facts.KindOf(o.Invoked); ok {
-			calls++
-			if o.Completed.Phase != model.OK {
-				failed++
-			}
-		}
-	}
-	const shown = "the history, without the observers' polls"
-	switch {
-	case calls > 0 && failed == 0:
-		add(Clause{fmt.Sprintf("Every call succeeded (%d in total).", calls), shown})
-	case calls > 0 && len(harms) == 0:
-		add(Clause{fmt.Sprintf("%d of %s succeeded.", calls-failed, words.Counted(calls, "call")), shown})
-	}
-	return described
 }

@@ -3,111 +3,152 @@ package story
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model"
 )
 
-// namedOutage is an outage of some calls, such as the calls to one node, or the calls of one kind.
-type namedOutage struct {
-	facts.Outage
-	// which describes one of the calls: "call to n1". node is set if they went to one node.
-	which, node string
-}
-
-// outageHarms describes when no call at all succeeded, then the outages of single nodes and of single kinds of calls.
-// It omits the outages that add little to an outage of all calls.
-func outageHarms(in Input) []harm {
-	calls := in.FairCalls
-	var total, ofNodes, ofKinds []namedOutage
+// outageHarms describes when no call at all succeeded, then the outages of single kinds of calls, of single clients'
+// heartbeats and of single nodes. It omits the outages that add little to an outage of all calls.
+func outageHarms(d *diagnosis) []harm {
+	calls := d.in.FairCalls
+	var total, ofKinds, ofNodes []harm
 	var covered []span
-	outages, names := facts.NodeOutages(calls)
 	for _, o := range facts.OutagesOf(calls) {
-		if called := nodesCalled(calls, o.Span); len(called) != 1 || called[0] == "" {
-			total, covered = append(total, namedOutage{Outage: o, which: "call"}), append(covered, o.Span)
+		failed := o.Among(calls)
+		nodes := distinct(failed, func(r *model.Record) string { return r.Node })
+		if (len(nodes) != 1 || nodes[0] == "") &&
+			slices.ContainsFunc(failed, func(o *model.Operation) bool { return o.Invoked.Call != model.Heartbeat }) {
+			total = append(total, d.outageHarm(allCallsFailed, claim.Outage{During: o.Span}, failed))
+			covered = append(covered, o.Span)
 		}
 	}
-	adds := func(o facts.Outage) bool {
-		left := o.Span.Without(covered)
-		return len(left) == 1 && left[0] == o.Span ||
-			slices.ContainsFunc(left, func(s span) bool { return s.Length() >= facts.LongOutage })
-	}
-	for _, node := range names {
-		for _, o := range outages[node] {
-			if adds(o) {
-				ofNodes = append(ofNodes, namedOutage{o, "call to " + node, node})
-			}
-		}
+	further := func(calls []*model.Operation) []facts.Outage {
+		return slices.DeleteFunc(facts.OutagesOf(calls), func(o facts.Outage) bool {
+			left := o.Span.Without(covered)
+			return !slices.ContainsFunc(left, func(s span) bool {
+				return s == o.Span || s.Length() >= facts.LongOutage
+			})
+		})
 	}
 	byKind, _ := facts.Grouped(calls, func(o *model.Operation) facts.Kind {
 		kind, _ := facts.KindOf(o.Invoked)
 		return kind
 	}, cmp.Compare[facts.Kind])
 	for _, kind := range facts.Kinds {
-		for _, o := range facts.OutagesOf(byKind[kind]) {
-			if adds(o) {
-				ofKinds = append(ofKinds, namedOutage{Outage: o, which: kindNoun(kind)})
-			}
+		if kind == facts.Heartbeat {
+			continue
+		}
+		users := len(distinct(byKind[kind], clientOf))
+		for _, o := range further(byKind[kind]) {
+			failed := o.Among(byKind[kind])
+			outage := claim.Outage{During: o.Span, Kind: kind, Clients: distinct(failed, clientOf), Of: users}
+			ofKinds = append(ofKinds, d.outageHarm(someCallsFailed, outage, failed))
 		}
 	}
-	return slices.Concat(
-		worst(describeOutages(total), "All calls also failed"),
-		worst(describeOutages(ofKinds), "All calls of some kind also failed"),
-		worst(describeOutages(ofNodes), "All calls to some node also failed"))
-}
-
-// nodesCalled returns the nodes to which calls were sent in a period.
-func nodesCalled(calls []*model.Operation, during span) (nodes []string) {
-	for _, o := range facts.InvokedDuring(calls, during) {
-		if o.Invoked.T < during.To && !slices.Contains(nodes, o.Invoked.Node) {
-			nodes = append(nodes, o.Invoked.Node)
+	byNode, nodes := facts.Grouped(calls, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
+	delete(byNode, "")
+	for _, node := range words.SortedNames(nodes) {
+		for _, o := range further(byNode[node]) {
+			h := d.outageHarm(nodeFailed, claim.Outage{During: o.Span, Node: node}, o.Among(byNode[node]))
+			h.nodes = []string{node}
+			ofNodes = append(ofNodes, h)
 		}
 	}
-	return nodes
+	heartbeats := d.heartbeatHarms(byKind[facts.Heartbeat], further)
+	return slices.Concat(worst(total), worst(ofKinds), worst(heartbeats), worst(ofNodes))
 }
 
-// kindNoun names one call of a kind.
-func kindNoun(kind facts.Kind) string {
-	if kind == facts.Heartbeat {
-		return "heartbeat"
+func clientOf(r *model.Record) string { return r.Client }
+
+// distinct returns the sorted values of a field of the calls' invocations.
+func distinct(calls []*model.Operation, field func(*model.Record) string) []string {
+	seen := map[string]bool{}
+	for _, o := range calls {
+		seen[field(&o.Invoked)] = true
 	}
-	return strings.ReplaceAll(string(kind), "_", " ")
+	return words.SortedNames(slices.Collect(maps.Keys(seen)))
 }
 
-// describeOutages returns a harm for each group of overlapping outages. It describes the longest few of a group.
-func describeOutages(outages []namedOutage) (all []harm) {
-	for _, e := range episodesOf(outages, 0, func(o namedOutage) span { return o.Span }) {
-		longest := slices.Clone(e.parts)
-		slices.SortStableFunc(longest, func(a, b namedOutage) int {
-			return cmp.Compare(b.Span.Length(), a.Span.Length())
-		})
-		longest = longest[:min(len(longest), mostNames)]
-		var clauses []Clause
-		var nodes, others []string
-		for _, o := range e.parts {
-			if o.node != "" {
-				nodes = append(nodes, o.node)
-			}
-			if !slices.Contains(longest, o) {
-				others = append(others, fmt.Sprintf("no %s in %s", o.which, facts.Between(o.Span.From, o.Span.To)))
-				continue
-			}
-			clauses = append(clauses, Clause{
-				fmt.Sprintf("No %s succeeded %s (%d failed or hung).", o.which, period(o.Span), o.Calls),
-				fmt.Sprintf("the history, %s: %d were sent that did not succeed within %s, counting observers' polls",
-					facts.Between(o.Span.From, o.Span.To), o.Calls, words.Bound(facts.Noticeable)),
-			})
+// outageHarm completes an outage with the causes of its failed calls.
+func (d *diagnosis) outageHarm(rank rank, o claim.Outage, failed []*model.Operation) harm {
+	if o.Causes = d.causesOf(failed); needsLeader(o.Kind) {
+		d.addSuccessors(o.Causes)
+	}
+	h := newHarm(rank, o.During, stating(o, citeCalls(failed)))
+	h.explained = o.Causes[0].State != ""
+	return h
+}
+
+// heartbeatHarms describes outages of heartbeats client by client. Heartbeats are rare and failed ones are repeated, so
+// a period without any success may have affected only a few clients.
+func (d *diagnosis) heartbeatHarms(
+	heartbeats []*model.Operation, outagesOf func([]*model.Operation) []facts.Outage,
+) (all []harm) {
+	type gap struct {
+		span
+		failed []*model.Operation
+	}
+	var gaps []gap
+	of, clients := facts.Grouped(heartbeats,
+		func(o *model.Operation) string { return o.Invoked.Client }, strings.Compare)
+	for _, client := range clients {
+		for _, o := range outagesOf(of[client]) {
+			gaps = append(gaps, gap{o.Span, o.Among(of[client])})
 		}
-		if len(others) > 0 {
-			text := fmt.Sprintf("%s overlapped with these.", words.Counted(len(others), "shorter outage"))
-			clauses = append(clauses, Clause{text, strings.Join(others, "; ")})
+	}
+	for _, e := range episodesOf(gaps, 0, func(g gap) span { return g.span }) {
+		missed := claim.MissedHeartbeats{During: e.span, Of: len(clients)}
+		var failed []*model.Operation
+		for _, g := range e.parts {
+			missed.Longest, failed = max(missed.Longest, g.Length()), append(failed, g.failed...)
 		}
-		h := newHarm(e.span, clauses...)
-		h.nodes = nodes
+		missed.Clients, missed.Causes = distinct(failed, clientOf), d.causesOf(failed)
+		h := newHarm(heartbeatsFailed, e.span, stating(missed, citeCalls(failed)))
+		h.explained = missed.Causes[0].State != ""
 		all = append(all, h)
 	}
 	return all
+}
+
+func citeCalls(failed []*model.Operation) string {
+	first := failed[0].Invoked
+	return fmt.Sprintf("the history: %s did not succeed within %s, counting observers' polls; the first is "+
+		"operation %d of %s at %s", words.Counted(len(failed), "call"), words.Bound(facts.Noticeable),
+		first.Op, first.Client, words.Seconds(first.T))
+}
+
+// mostCauses is how many causes of failed calls a story names.
+const mostCauses = 4
+
+// describeCalls counts the clients' calls, unless there are none, and has a sentence for each cause of their failures.
+func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
+	total := 0
+	var failed []*model.Operation
+	for _, o := range d.in.Operations {
+		if _, ok := facts.KindOf(o.Invoked); ok {
+			if total++; o.Completed.Phase != model.OK {
+				failed = append(failed, o)
+			}
+		}
+	}
+	if total == 0 {
+		return nil, nil
+	}
+	const shown = "the history, without the observers' polls"
+	all := d.causesOf(failed)
+	for i, c := range all {
+		if i == mostCauses && len(all) > mostCauses+1 {
+			others := claim.OtherCauses{Calls: all[i:].Calls(), Causes: len(all) - i}
+			causes = append(causes, about(AboutFailedCalls, 0, stating(others, shown)))
+			break
+		}
+		causes = append(causes, about(AboutFailedCalls, c.During.From, stating(c, shown)))
+	}
+	return []clause{stating(claim.Calls{Succeeded: total - len(failed), Total: total}, shown)}, causes
 }

@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model/run"
 )
 
@@ -26,6 +27,7 @@ func expiryHarms(in Input) (wrongly, rightly []harm) {
 		if slices.ContainsFunc(e.parts, func(e run.NodeEvent) bool {
 			return facts.Within(lists.Live[idOf(e)], e.T, e.T)
 		}) {
+			h.rank = liveExpired
 			wrongly = append(wrongly, h)
 		} else {
 			rightly = append(rightly, h)
@@ -33,18 +35,17 @@ func expiryHarms(in Input) (wrongly, rightly []harm) {
 	}
 	silent := facts.Silences(in.History, in.End)
 	for _, e := range loggedEpisodes(in, run.EventClientExpired) {
-		text := fmt.Sprintf("%s dropped %s %s.",
-			machinesOf(e.parts), words.Counted(len(e.parts), "silent connection"), amid(e.span))
-		h := newHarm(e.span, Clause{text, citeEvents(e.parts)})
+		dropped := claim.Dropped{During: e.span, Connections: len(e.parts), Nodes: machinesOf(e.parts)}
+		h := newHarm(unranked, e.span, stating(dropped, citeEvents(e.parts)))
 		h.weight = time.Duration(len(e.parts))
 		if slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(silent))...), e.span.Overlaps) {
 			rightly = append(rightly, h)
 		} else {
+			h.rank = liveExpired
 			wrongly = append(wrongly, h)
 		}
 	}
-	const what = "Nodes also expired instances or connections"
-	return worst(wrongly, what), worst(rightly, what)
+	return worst(wrongly), worst(rightly)
 }
 
 // loggedEpisodes groups the nodes' events of one name into episodes.
@@ -70,22 +71,13 @@ func expiredInstances(lists *facts.Lists, e episode[run.NodeEvent], idOf func(ru
 			}
 		}
 	}
-	text := fmt.Sprintf("%s expired %s on %s", words.Counted(len(names), "instance"), amid(e.span), machinesOf(e.parts))
-	if silent > 0 {
-		text += fmt.Sprintf(", after up to %s without a heartbeat", words.Tenths(silent))
-	}
-	clauses := []Clause{{text + ".", citeEvents(e.parts)}}
+	expired := claim.Expired{During: e.span, Instances: len(names), Nodes: machinesOf(e.parts), Silent: silent}
+	clauses := []clause{stating(expired, citeEvents(e.parts))}
 	if back > 0 {
-		subject := fmt.Sprintf("%d of them %s", back, were(back))
-		if len(names) == 1 {
-			subject = "It was"
-		} else if back == len(names) {
-			subject = "All were"
-		}
-		text := fmt.Sprintf("%s back by %s.", subject, words.Tenths(last.Answered))
-		clauses = append(clauses, Clause{text, "the last to return is in " + citeView(last)})
+		clauses = append(clauses, stating(claim.Back{Instances: back, Of: len(names), By: last.Answered},
+			"the last to return is in "+citeView(last)))
 	}
-	h := newHarm(e.span, clauses...)
+	h := newHarm(unranked, e.span, clauses...)
 	h.weight = time.Duration(len(names))
 	return h
 }
@@ -110,12 +102,12 @@ func listedAgain(all *facts.Lists, id instanceID, expiry run.NodeEvent) (last *v
 	return last
 }
 
-func machinesOf(events []run.NodeEvent) string {
+func machinesOf(events []run.NodeEvent) []string {
 	var machines []string
 	for _, e := range events {
 		machines = append(machines, e.Machine)
 	}
-	return someOf(machines)
+	return words.SortedNames(machines)
 }
 
 func citeEvents(events []run.NodeEvent) string {
@@ -150,20 +142,17 @@ func silenceHarms(in Input) []harm {
 				longest, last = v.Answered-s.span.From, v
 			}
 		}
-		clauses := []Clause{{
-			fmt.Sprintf("%s fell silent %s.", someOf(clients), amid(e.span)),
-			fmt.Sprintf("%s in the history, the first at %s", words.Counted(len(e.parts), "silence"),
-				words.Seconds(e.span.From)),
-		}}
+		shown := fmt.Sprintf("%s in the history, the first at %s",
+			words.Counted(len(e.parts), "silence"), words.Seconds(e.span.From))
+		clauses := []clause{stating(claim.FellSilent{During: e.span, Clients: words.SortedNames(clients)}, shown)}
 		if last != nil {
-			text := fmt.Sprintf("Nodes listed a silent instance for up to %s.", words.Tenths(longest))
-			clauses = append(clauses, Clause{text, "the longest ends with " + citeView(last)})
+			clauses = append(clauses, stating(claim.Outlived{For: longest}, "the longest ends with "+citeView(last)))
 		}
-		h := newHarm(e.span, clauses...)
+		h := newHarm(unranked, e.span, clauses...)
 		h.weight = longest
 		harms = append(harms, h)
 	}
-	return worst(harms, "Clients also fell silent")
+	return worst(harms)
 }
 
 // lastListing returns the last list from a node that had an instance of a client during its silence, or nil.

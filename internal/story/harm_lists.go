@@ -3,69 +3,52 @@ package story
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"muster/internal/engine/facts"
 	"muster/internal/engine/verdict"
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model"
 )
 
-// flawPhrases describes each class of flaws, in the order in which a story has them.
-var flawPhrases = []struct {
-	class       facts.Flaw
-	noun, state string
+// flawRanks holds the classes of flaws, in the order in which a story has them.
+var flawRanks = []struct {
+	class facts.Flaw
+	rank  rank
 }{
-	{facts.FlawMissing, "live instance", "missing"},
-	{facts.FlawLost, "persistent instance", "stale"},
-	{facts.FlawUnhealthy, "live instance", "listed as unhealthy"},
-	{facts.FlawLingering, "deregistered or dead instance", "still listed"},
-}
-
-// staleStates describes the flaws of persistent instances.
-var staleStates = map[facts.Flaw]string{
-	facts.FlawLost: "missing", facts.FlawUndeleted: "listed after deregistration",
-	facts.FlawOutdated: "listed in an old version",
+	{facts.FlawMissing, liveMissing}, {facts.FlawLost, staleLists},
+	{facts.FlawUnhealthy, liveUnhealthy}, {facts.FlawLingering, staleLists},
 }
 
 // listHarms describes the episodes in which lists were wrong. Only the most severe one blames nodes.
 func listHarms(in Input, violations []verdict.Evidence) (all []harm) {
-	for _, phrases := range flawPhrases {
+	for _, flaws := range flawRanks {
 		lapses := slices.DeleteFunc(slices.Clone(in.Lists.Lapses), func(l facts.Lapse) bool {
-			return l.Flaw.Class() != phrases.class
+			return l.Flaw.Class() != flaws.class
 		})
 		var harms []harm
 		for _, e := range episodesOf(lapses, in.Bounds.Sync, func(l facts.Lapse) span { return l.Span }) {
-			state := phrases.state
-			if count := countFlaws(e.parts); len(count) == 1 {
-				state = cmp.Or(staleStates[e.parts[0].Flaw], state)
-			}
-			h := newHarm(e.span, slices.Concat(
-				[]Clause{{wrongLists(in, e, phrases.noun, state), citeLapses(e.parts, in.Bounds)}},
+			h := newHarm(flaws.rank, e.span, slices.Concat(
+				[]clause{stating(wrongLists(in, e), citeLapses(e.parts, in.Bounds))},
 				whichInstances(in, e), remaining(e.parts), whoGotThem(e.parts))...)
-			h.weight = 0
+			h.weight, h.lapses = 0, e.parts
+			h.decisive = slices.ContainsFunc(violations, h.shows)
 			for _, l := range e.parts {
 				h.weight += l.Span.Length()
-				h.decisive = h.decisive || slices.ContainsFunc(violations, func(e verdict.Evidence) bool {
-					return lapseShows(l, e)
-				})
 				if !l.Lists[0].Pushed() && !slices.Contains(h.nodes, l.Holder) {
 					h.nodes = append(h.nodes, l.Holder)
 				}
 			}
 			harms = append(harms, h)
 		}
-		all = append(all, worst(harms, fmt.Sprintf("%ss were also %s", capitalized(phrases.noun), phrases.state))...)
+		all = append(all, worst(harms)...)
 	}
 	if len(all) > 0 { // a node that is cut off makes the others' lists a little wrong too
 		heaviest := slices.MaxFunc(all, func(a, b harm) int { return cmp.Compare(a.weight, b.weight) }).weight
 		for i := range all {
-			if all[i].weight < heaviest {
-				all[i].nodes = nil
-			}
+			all[i].secondary = all[i].weight < heaviest
 		}
 	}
 	return all
@@ -88,78 +71,41 @@ func FirstLapses(lapses []facts.Lapse) []facts.Lapse {
 }
 
 // wrongLists says when, where and for how long how many instances had a flaw.
-func wrongLists(in Input, e episode[facts.Lapse], noun, state string) string {
-	when, longest := period(e.span), time.Duration(0)
+func wrongLists(in Input, e episode[facts.Lapse]) claim.WrongLists {
+	c := claim.WrongLists{
+		Class: e.parts[0].Flaw.Class(), During: e.span, Flaws: countFlaws(e.parts), Places: placesOf(e.parts),
+	}
 	for _, l := range e.parts {
-		if longest = max(longest, l.Span.Length()); l.ToTheEnd {
-			when = fmt.Sprintf("from %s until the end", words.Tenths(e.span.From))
-		}
+		c.Longest, c.ToTheEnd = max(c.Longest, l.Span.Length()), c.ToTheEnd || l.ToTheEnd
 	}
-	n := len(FirstLapses(e.parts))
-	subject := words.Counted(n, noun)
-	if e.parts[0].Flaw <= facts.FlawUnhealthy {
-		if live := in.Lists.LiveDuring(e.span); live > n {
-			subject = fmt.Sprintf("%d of %s", n, words.Counted(live, noun))
-		} else if n == 2 {
-			subject = "both " + noun + "s"
-		} else if n > 2 {
-			subject = "all " + subject
-		}
+	if c.Class <= facts.FlawUnhealthy {
+		c.Live = in.Lists.LiveDuring(e.span)
 	}
-	text := fmt.Sprintf("%s, %s %s %s", capitalized(when), subject, were(n), state)
-	length := ""
-	if words.Tenths(longest) != words.Tenths(0) {
-		length = ", for up to " + words.Tenths(longest)
-	}
-	counts, holders := holdersByCount(e.parts)
-	if len(counts) == 1 && counts[0] == n {
-		return fmt.Sprintf("%s at %s%s.", text, holders[0], length)
-	}
-	var places []string
-	for i, count := range counts {
-		if i == mostNames {
-			places = append(places, "fewer elsewhere")
-			break
-		}
-		each := ""
-		if strings.Contains(holders[i], " and ") {
-			each = " each"
-		}
-		places = append(places, fmt.Sprintf("%d%s at %s", count, each, holders[i]))
-	}
-	return fmt.Sprintf("%s%s: %s.", text, length, strings.Join(places, "; "))
+	return c
 }
 
-// holdersByCount groups nodes and subscribers by the number of instances that they had wrong, the largest first.
-func holdersByCount(lapses []facts.Lapse) (counts []int, holders []string) {
+// placesOf groups nodes and subscribers by the number of instances that they had wrong, the largest first.
+func placesOf(lapses []facts.Lapse) (places []claim.Place) {
 	ofHolder, names := facts.Grouped(lapses, func(l facts.Lapse) string { return l.Holder }, strings.Compare)
 	count := func(name string) int { return len(FirstLapses(ofHolder[name])) }
 	with, counts := facts.Grouped(names, count, func(a, b int) int { return cmp.Compare(b, a) })
 	for _, n := range counts {
-		var nodes, subscribers, both []string
+		p := claim.Place{Instances: n}
 		for _, name := range with[n] {
 			if ofHolder[name][0].Lists[0].Pushed() {
-				subscribers = append(subscribers, name)
+				p.Subscribers = append(p.Subscribers, name)
 			} else {
-				nodes = append(nodes, cmp.Or(name, "an unnamed node"))
+				p.Nodes = append(p.Nodes, cmp.Or(name, "an unnamed node"))
 			}
 		}
-		if len(nodes) > 0 {
-			both = append(both, someOf(nodes))
-		}
-		if len(subscribers) == 1 {
-			both = append(both, "subscriber "+subscribers[0])
-		} else if len(subscribers) > 1 {
-			both = append(both, "subscribers "+someOf(subscribers))
-		}
-		holders = append(holders, strings.Join(both, " and at "))
+		places = append(places, p)
 	}
-	return counts, holders
+	return places
 }
 
 // countFlaws counts instances by the flaw of their first lapse.
-func countFlaws(lapses []facts.Lapse) map[facts.Flaw]int {
-	count := map[facts.Flaw]int{}
+func countFlaws(lapses []facts.Lapse) claim.Flaws {
+	count := claim.Flaws{}
 	for _, l := range FirstLapses(lapses) {
 		count[l.Flaw]++
 	}
@@ -168,43 +114,36 @@ func countFlaws(lapses []facts.Lapse) map[facts.Flaw]int {
 
 // whichInstances names the clients of an episode's ephemeral instances, unless all were affected. It counts persistent
 // ones by their flaws, if these differ.
-func whichInstances(in Input, e episode[facts.Lapse]) []Clause {
+func whichInstances(in Input, e episode[facts.Lapse]) []clause {
 	first := FirstLapses(e.parts)
-	var names, owners, flaws []string
+	var names, owners []string
 	for _, l := range first {
 		names, owners = append(names, l.ID.Key.String()), append(owners, in.Lists.Owners[l.ID])
 	}
-	count := countFlaws(e.parts)
-	for _, f := range slices.Sorted(maps.Keys(count)) {
-		flaws = append(flaws, fmt.Sprintf("%d %s %s", count[f], were(count[f]), staleStates[f]))
-	}
-	shown := "the instances: " + someOf(names)
+	flaws := countFlaws(e.parts)
+	shown := "the instances: " + words.SomeOf(names)
 	switch flaw := first[0].Flaw; {
 	case len(flaws) > 1:
-		return []Clause{{"Of these, " + words.ListOf(flaws) + ".", shown}}
+		return []clause{stating(flaws, shown)}
 	case flaw >= facts.FlawLost,
 		flaw <= facts.FlawUnhealthy && len(first) > 1 && len(first) == in.Lists.LiveDuring(e.span):
 		return nil
-	case len(first) == 1:
-		return []Clause{{fmt.Sprintf("It belongs to %s.", owners[0]), shown}}
 	}
-	return []Clause{{fmt.Sprintf("They belong to %s.", someOf(owners)), shown}}
+	return []clause{stating(claim.Owners(owners), shown)}
 }
 
 // remaining counts the instances that were wrong until the end, if only some were.
-func remaining(lapses []facts.Lapse) []Clause {
+func remaining(lapses []facts.Lapse) []clause {
 	left := FirstLapses(slices.DeleteFunc(slices.Clone(lapses), func(l facts.Lapse) bool { return !l.ToTheEnd }))
 	if len(left) == 0 || len(left) == len(FirstLapses(lapses)) {
 		return nil
 	}
-	return []Clause{{
-		fmt.Sprintf("At the end, %d %s still wrong.", len(left), were(len(left))),
-		fmt.Sprintf("for example %s in %s", left[0].ID.Key, citeView(left[0].Lists[len(left[0].Lists)-1])),
-	}}
+	shown := fmt.Sprintf("for example %s in %s", left[0].ID.Key, citeView(left[0].Lists[len(left[0].Lists)-1]))
+	return []clause{stating(claim.Remaining{Instances: len(left)}, shown)}
 }
 
 // whoGotThem counts the wrong lists that reached clients other than observers, and the empty ones among them.
-func whoGotThem(lapses []facts.Lapse) (clauses []Clause) {
+func whoGotThem(lapses []facts.Lapse) (clauses []clause) {
 	seen := map[*view]bool{}
 	var lookUps, empty []*view
 	for _, l := range lapses {
@@ -232,36 +171,33 @@ func whoGotThem(lapses []facts.Lapse) (clauses []Clause) {
 		for _, v := range lookUps {
 			clients = append(clients, v.Client)
 		}
-		clauses = append(clauses, Clause{
-			fmt.Sprintf("%s by %s got a wrong list.", words.Counted(len(lookUps), "look-up"), someOf(clients)),
-			"the first: " + citeView(lookUps[0]),
-		})
+		clauses = append(clauses, stating(claim.WrongLookUps(clients), "the first: "+citeView(lookUps[0])))
 	}
 	return clauses
 }
 
 // emptyLists describes empty look-ups and pushes, which are in the order of their arrival.
-func emptyLists(empty []*view) Clause {
-	pushes := 0
+func emptyLists(empty []*view) clause {
+	c := claim.EmptyLists{During: span{From: empty[0].Answered, To: empty[len(empty)-1].Answered}}
 	for _, v := range empty {
 		if v.Pushed() {
-			pushes++
+			c.Pushes++
+		} else {
+			c.LookUps++
 		}
 	}
-	var parts []string
-	if n := len(empty) - pushes; n > 0 {
-		parts = append(parts, words.Counted(n, "look-up"))
+	return stating(c, "the first: "+citeView(empty[0]))
+}
+
+// noneMissing says so if there were live instances, and no list lacked one.
+func noneMissing(in Input) []clause {
+	live := in.Lists.LiveDuring(span{From: 0, To: facts.Never})
+	lacks := func(l facts.Lapse) bool { return l.Flaw == facts.FlawMissing }
+	if live == 0 || slices.ContainsFunc(in.Lists.Lapses, lacks) {
+		return nil
 	}
-	if pushes == 1 {
-		parts = append(parts, "1 push")
-	} else if pushes > 1 {
-		parts = append(parts, fmt.Sprintf("%d pushes", pushes))
-	}
-	during := span{From: empty[0].Answered, To: empty[len(empty)-1].Answered}
-	return Clause{
-		fmt.Sprintf("Clients were given empty lists %s, in %s.", period(during), words.ListOf(parts)),
-		"the first: " + citeView(empty[0]),
-	}
+	return []clause{stating(claim.NoneMissing{Live: live, EndedEarly: in.Run.Interrupted != ""},
+		"all look-ups, polls and pushes of ephemeral services; "+liveRule(in.Bounds))}
 }
 
 // citeView cites a list's place in the history.

@@ -9,12 +9,13 @@ import (
 	"muster/internal/engine/facts"
 	"muster/internal/engine/verdict"
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model"
 )
 
 // lifeOf describes the instance that e is about: its client's last action, and when each node listed it. It returns
 // nothing if no client wrote the instance.
-func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evidence) (life []Clause, at time.Duration) {
+func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evidence) (life []clause, at time.Duration) {
 	r := in.Persistent
 	if ephemeral {
 		r = in.Ephemeral
@@ -46,7 +47,7 @@ func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evide
 		}
 	}
 	name := strings.TrimSuffix(e.Instance, "#"+model.DefaultCluster)
-	var did Clause
+	var did clause
 	since := actions[0].Invoked
 	bounds := in.Bounds
 	if in.BoundsFor != nil {
@@ -57,21 +58,22 @@ func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evide
 	switch {
 	case silent:
 		since = sign.Invoked
-		did = Clause{fmt.Sprintf("%s sent the last sign of life for %s at %s", sign.Client, name, words.Tenths(since)),
-			citeAction(sign)}
+		did = plain(fmt.Sprintf("%s sent the last sign of life for %s at %s", sign.Client, name, words.Tenths(since)),
+			citeAction(sign))
 		if gone := since + bounds.RemovedAfter + bounds.ExpirySlack; e.T > gone {
-			did.Text += ", so it must be gone by " + words.Tenths(gone)
+			did.text += ", so it must be gone by " + words.Tenths(gone)
 		}
 	case write != nil:
 		since = write.Invoked
-		did = Clause{fmt.Sprintf("%s acknowledged %s's %s of %s at %s",
-			write.Node, write.Client, Nouns[write.Call], name, words.Tenths(write.Returned)), citeAction(write)}
+		did = stating(claim.Acknowledged{
+			Node: write.Node, Client: write.Client, Call: write.Call, Instance: write.ID.Key, At: write.Returned,
+		}, citeAction(write))
 	case actions[0].Acknowledged():
-		did = Clause{fmt.Sprintf("%s asked to %s %s at %s",
-			actions[0].Client, actions[0].Call, name, words.Tenths(since)), citeAction(&actions[0])}
+		did = plain(fmt.Sprintf("%s asked to %s %s at %s",
+			actions[0].Client, actions[0].Call, name, words.Tenths(since)), citeAction(&actions[0]))
 	default:
-		did = Clause{fmt.Sprintf("%s tried to %s %s at %s and got no answer",
-			actions[0].Client, actions[0].Call, name, words.Tenths(since)), citeAction(&actions[0])}
+		did = plain(fmt.Sprintf("%s tried to %s %s at %s and got no answer",
+			actions[0].Client, actions[0].Call, name, words.Tenths(since)), citeAction(&actions[0]))
 	}
 	shows := func(v view) string {
 		instance, listed := v.Find(actions[0].ID.Key)
@@ -83,8 +85,8 @@ func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evide
 		}
 		return "listed"
 	}
-	what := "listed it"
-	if !ephemeral && write != nil && write.Call == model.Register {
+	version := !ephemeral && write != nil && write.Call == model.Register
+	if version {
 		written := model.NewWrite(write.Call, write.Instance).Shows()
 		shows = func(v view) string {
 			if facts.Showing(v, actions[0].ID.Key) == written {
@@ -92,18 +94,17 @@ func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evide
 			}
 			return ""
 		}
-		what = "listed that version"
 	}
-	life = []Clause{did}
+	life = []clause{did}
 	if ephemeral {
 		life = append(life, lastGap(actions, since, e.T, in.Bounds)...)
 	}
-	life = append(life, listings(in, r, *e.Service, what, since, shows)...)
+	life = append(life, listings(in, r, *e.Service, version, since, shows)...)
 	for i := range life {
-		life[i].Text += ";"
+		life[i].text += ";"
 	}
 	last := &life[len(life)-1]
-	last.Text = strings.TrimSuffix(last.Text, ";") + "."
+	last.text = strings.TrimSuffix(last.text, ";") + "."
 	if ephemeral {
 		life = append(life, lastExpiry(in, e, since)...)
 		life = append(life, failedSyncs(in, e.Node, since, e.T)...)
@@ -116,20 +117,20 @@ func lifeOf(in Input, ephemeral bool, property verdict.Property, e verdict.Evide
 		} else if write.Call == model.Deregister {
 			wrong = "still had it"
 		}
-		life = append(life, Clause{
+		life = append(life, plain(
 			fmt.Sprintf("The list that %s returned to %s at %s %s.", e.Node, e.Client, words.Tenths(e.T), wrong),
-			fmt.Sprintf("%s: %s", citeEvidence(e), e.Text),
-		})
+			quoteEvidence(e),
+		))
 	}
 	return life, since
 }
 
 // asUnhealthy marks the periods in which a node listed an instance as unhealthy.
-const asUnhealthy = "as unhealthy "
+const asUnhealthy = "unhealthy"
 
 // lastGap describes the last pause between acknowledged signs of life that ended in [from, to], and was long enough to
 // make an instance unhealthy.
-func lastGap(actions []action, from, to time.Duration, bounds Bounds) (clauses []Clause) {
+func lastGap(actions []action, from, to time.Duration, bounds Bounds) (clauses []clause) {
 	var last *action
 	for i, a := range actions[:facts.Sent(actions, to)] {
 		if !facts.SignOfLife(a) || !a.Acknowledged() {
@@ -137,11 +138,11 @@ func lastGap(actions []action, from, to time.Duration, bounds Bounds) (clauses [
 		}
 		if last != nil && a.Call == model.Heartbeat && a.Invoked >= from &&
 			a.Invoked-last.Invoked > bounds.UnhealthyAfter {
-			clauses = []Clause{{
+			clauses = []clause{plain(
 				fmt.Sprintf("none of its heartbeats was acknowledged from %s until %s",
 					words.Tenths(last.Returned), words.Tenths(a.Returned)),
-				citeAction(last) + "; " + citeAction(&a),
-			}}
+				citeAction(last)+"; "+citeAction(&a),
+			)}
 		}
 		last = &actions[i]
 	}
@@ -166,71 +167,56 @@ func citeEvidence(e verdict.Evidence) string {
 	return fmt.Sprintf("operation %d of %s, answered at %s", e.Op, e.Client, words.Seconds(e.T))
 }
 
-// Nouns names the calls on an instance.
-var Nouns = map[model.Call]string{
-	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
-	model.Heartbeat: "heartbeat",
-}
+func quoteEvidence(e verdict.Evidence) string { return citeEvidence(e) + ": " + e.Text }
 
 // listings describes when each node listed an instance after since. Nodes with the same description share a clause.
 func listings(
-	in Input, r record, service model.Service, what string, since time.Duration, shows func(view) string,
-) []Clause {
+	in Input, r record, service model.Service, version bool, since time.Duration, shows func(view) string,
+) []clause {
 	seen, _ := facts.ByNode(slices.DeleteFunc(slices.Clone(r.Views), func(v view) bool {
 		return v.Service != service || v.Answered < since
 	}))
-	var order []string
-	nodesWith, looks := map[string][]string{}, map[string][]string{}
+	var all []claim.Listed
+	var texts []string // of each claim, without its nodes
+	looks := map[int][]string{}
 	for _, node := range in.Members {
 		if len(seen[node]) == 0 {
 			continue
 		}
-		var when []string
 		facts.SortByRequest(seen[node])
 		stretches := facts.StretchesOf(seen[node], func(v *view) string { return shows(*v) })
-		for i, s := range stretches {
-			from := "from " + words.Tenths(s.Span.From) + " "
-			if i == 0 && s.Span.From-since < soon {
-				from = ""
-			}
-			how := ""
-			if s.Shows == asUnhealthy {
-				how = asUnhealthy
-			}
-			switch {
-			case s.Shows == "":
-			case i == len(stretches)-1 && s.Span.To >= in.End-facts.SilentTail/2:
-				when = append(when, how+from+"until the end")
-			case s.Span.Length() < time.Second:
-				when = append(when, how+"at "+words.Tenths(s.Span.From))
-			default:
-				when = append(when, how+from+"until "+words.Tenths(s.Span.To))
-			}
-			// The last list with the instance can be much older than its loss.
-			if rest := stretches[i+1:]; s.Shows != "" && len(rest) > 0 && rest[0].Shows == "" &&
-				rest[0].Span.From-s.Span.To > soon {
-				when[len(when)-1] += " (not at " + words.Tenths(rest[0].Span.From) + ")"
-			}
+		listed := claim.Listed{Version: version, Periods: periodsOf(stretches, since, in.End)}
+		at := slices.Index(texts, listed.String())
+		if at < 0 {
+			at, all, texts = len(all), append(all, listed), append(texts, listed.String())
 		}
-		said := "never " + what + " after that"
-		if len(when) > mostStretches {
-			when = append(when[:mostStretches],
-				fmt.Sprintf("and %s more", words.Counted(len(when)-mostStretches, "time")))
-		}
-		if len(when) > 0 {
-			said = what + " " + strings.Join(when, ", ")
-		}
-		if nodesWith[said] == nil {
-			order = append(order, said)
-		}
-		nodesWith[said] = append(nodesWith[said], node)
-		looks[said] = append(looks[said], looked(node, seen[node], shows))
+		all[at].Nodes, looks[at] = append(all[at].Nodes, node), append(looks[at], looked(node, seen[node], shows))
 	}
-	var clauses []Clause
-	for _, said := range order {
-		clauses = append(clauses, Clause{words.ListOf(nodesWith[said]) + " " + said, strings.Join(looks[said], "; ")})
+	var clauses []clause
+	for i, listed := range all {
+		clauses = append(clauses, stating(listed, strings.Join(looks[i], "; ")))
 	}
 	return clauses
+}
+
+// periodsOf returns the stretches in which a node listed an instance, between its write and the end of the run.
+func periodsOf(stretches []facts.Stretch, written, end time.Duration) (all []claim.Listing) {
+	for i, s := range stretches {
+		if s.Shows == "" {
+			continue
+		}
+		rest := stretches[i+1:]
+		l := claim.Listing{
+			During: s.Span, Unhealthy: s.Shows == asUnhealthy, FromTheWrite: i == 0 && s.Span.From-written < soon,
+			ToTheEnd: len(rest) == 0 && s.Span.To >= end-facts.SilentTail/2,
+		}
+		// The last list with the instance can be much older than its loss.
+		if len(rest) > 0 && rest[0].Shows == "" && rest[0].Span.From-s.Span.To > soon {
+			l.Absent = rest[0].Span.From
+		}
+		all = append(all, l)
+	}
+	return all
 }
 
 // looked summarizes a node's lists: "12 of 40 lists from n1 show it, the last at 35.500 s (operation 71 of o1)".
@@ -253,6 +239,3 @@ func looked(node string, views []view, shows func(view) string) string {
 
 // soon is how long after a write the first view may come and still count as immediate.
 const soon = time.Second
-
-// mostStretches limits the periods described per node.
-const mostStretches = 3

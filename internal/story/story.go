@@ -11,6 +11,7 @@ import (
 	"muster/internal/engine/facts"
 	"muster/internal/engine/verdict"
 	"muster/internal/engine/words"
+	"muster/internal/story/claim"
 	"muster/model"
 	"muster/model/run"
 )
@@ -45,6 +46,8 @@ type Bounds struct {
 type Violation struct {
 	Property verdict.Property
 	Evidence []verdict.Evidence
+	// Unexpected is set if it fails the run.
+	Unexpected bool
 }
 
 // Short names for the facts that most files use.
@@ -64,15 +67,27 @@ type Sentence struct {
 	Text string        `json:"text"`
 	// Property is the violated property that the sentence explains, if any.
 	Property verdict.Property `json:"property,omitempty"`
-	// About is AboutClients, or names the nodes that were wrong if the sentence is about one of them: "n1 and n3". It
-	// is empty for violations and other events. Older builds wrote none.
+	// About is a topic, such as AboutClients, or names the nodes that were wrong if the sentence is about one of them:
+	// "n1 and n3". It is empty for violations and other events. Older builds wrote none.
 	About string `json:"about,omitempty"`
 	// Clauses, joined by spaces, make up Text. Older builds wrote none.
 	Clauses []Clause `json:"clauses,omitempty"`
+
+	claims []claim.Claim
 }
 
-// AboutClients marks the sentences about what clients experienced.
-const AboutClients = "clients"
+// Claims returns the data that a sentence states. They are not stored, so only a sentence from Write has them.
+func Claims(s Sentence) []claim.Claim { return s.claims }
+
+// The topics of sentences.
+const (
+	// AboutSummary marks the first one to three sentences, which say what clients suffered and why.
+	AboutSummary = "summary"
+	// AboutClients marks the sentences about what clients experienced.
+	AboutClients = "clients"
+	// AboutFailedCalls marks the sentences that divide all failed calls by cause.
+	AboutFailedCalls = "failed calls"
+)
 
 // Clause is a part of a sentence with its source.
 type Clause struct {
@@ -81,13 +96,36 @@ type Clause struct {
 	Shown string `json:"shown"`
 }
 
+// clause is a Clause with the claim that it states, if any.
+type clause struct {
+	text, shown string
+	claim       claim.Claim
+}
+
+func stating(c claim.Claim, shown string) clause { return clause{c.String(), shown, c} }
+
+// plain returns a clause that only quotes records.
+func plain(text, shown string) clause { return clause{text: text, shown: shown} }
+
 // sentence joins clauses.
-func sentence(t time.Duration, property verdict.Property, clauses ...Clause) Sentence {
+func sentence(t time.Duration, property verdict.Property, clauses ...clause) Sentence {
+	s := Sentence{T: t, Property: property}
 	var texts []string
 	for _, c := range clauses {
-		texts = append(texts, c.Text)
+		texts, s.Clauses = append(texts, c.text), append(s.Clauses, Clause{c.text, c.shown})
+		if c.claim != nil {
+			s.claims = append(s.claims, c.claim)
+		}
 	}
-	return Sentence{T: t, Text: strings.Join(texts, " "), Property: property, Clauses: clauses}
+	s.Text = strings.Join(texts, " ")
+	return s
+}
+
+// about joins clauses on a topic.
+func about(topic string, t time.Duration, clauses ...clause) Sentence {
+	s := sentence(t, "", clauses...)
+	s.About = topic
+	return s
 }
 
 // mostLives limits the instances whose lives a story follows.
@@ -99,26 +137,44 @@ func Write(in Input, violated []Violation) []Sentence {
 	for _, v := range violated {
 		best = append(best, v.Evidence[0])
 	}
-	harms := harmsOf(in, best)
-	var suffered []Sentence
-	for _, h := range harms {
-		suffered = append(suffered, h.Sentence)
-	}
+	d := newDiagnosis(in)
+	harms := harmsOf(d, best)
 	violations, f := describeViolations(in, violated)
 	if !f.violated {
 		f = focusOn(harms)
 	}
-	clients, cluster := f.describe(in)
-	return slices.Concat(suffered, clients, unharmed(in, harms), violations, cluster)
+	events := eventsOf(in, func(node string) bool { return f.violated || slices.Contains(f.suspects, node) })
+	var suffered []Sentence
+	for i := range harms {
+		h := &harms[i]
+		if h.rank != unranked && !h.explained {
+			began := h.span.From
+			h.circumstances = incident{nodes: h.nodes, onset: began, at: began}.circumstances(in, events, began, 1)
+		}
+		suffered = append(suffered, about(AboutClients, h.span.From, h.clauses...))
+	}
+	calls, failedCalls := d.describeCalls()
+	totals := append(noneMissing(in), calls...)
+	if len(totals) > 0 {
+		suffered = append(suffered, about(AboutClients, 0, totals...))
+	}
+	summary := summarizeHarms(harms, totals, failedCalls)
+	if f.violated {
+		first := max(0, slices.IndexFunc(violated, func(v Violation) bool { return v.Unexpected }))
+		summary = summarizeViolation(in, violated[first], f.incidents[first], harms, events)
+	}
+	return slices.Concat(summary, violations, suffered, failedCalls, f.describe(in, events))
 }
 
 // focusOn returns the focus of a story without violations: the first harm, and the nodes that any harm blames.
 func focusOn(harms []harm) (f focus) {
 	for i, h := range harms {
 		if i == 0 {
-			f.incidents = []incident{{nodes: h.nodes, onset: h.T, at: h.T}}
+			f.incidents = []incident{{nodes: h.nodes, onset: h.span.From, at: h.span.From}}
 		}
-		f.suspects = append(f.suspects, h.nodes...)
+		if !h.secondary {
+			f.suspects = append(f.suspects, h.nodes...)
+		}
 	}
 	return f
 }
@@ -142,7 +198,7 @@ func describeViolations(in Input, violated []Violation) (sentences []Sentence, f
 		if at := slices.IndexFunc(in.Lists.Lapses, func(l facts.Lapse) bool { return lapseShows(l, e) }); at >= 0 {
 			one.onset = in.Lists.Lapses[at].Span.From
 		}
-		var clauses []Clause
+		var clauses []clause
 		began := e.T
 		if e.Service != nil && e.Instance != "" && !selfExplaining[v.Property] {
 			name := e.Service.String() + " " + e.Instance
@@ -155,13 +211,13 @@ func describeViolations(in Input, violated []Violation) (sentences []Sentence, f
 			}
 			one.since = min(lives[name], e.T)
 		}
-		shown := fmt.Sprintf("%s: %s", citeEvidence(e), e.Text)
+		shown := quoteEvidence(e)
 		explained := e.Orders != "" && !ordered[e.Orders]
 		if !explained || len(clauses) == 0 {
-			clauses = append(clauses, Clause{evidenceText(v.Property, e), shown})
+			clauses = append(clauses, plain(evidenceText(v.Property, e), shown))
 		}
 		if explained {
-			clauses, ordered[e.Orders] = append(clauses, Clause{e.Orders, shown}), true
+			clauses, ordered[e.Orders] = append(clauses, plain(e.Orders, shown)), true
 		}
 		sentences = append(sentences, sentence(began, v.Property, clauses...))
 		f.incidents, f.violated = append(f.incidents, one), true

@@ -32,6 +32,17 @@ type Outage struct {
 	Calls int
 }
 
+// Among returns the calls that the outage counts, given the calls in which it was found.
+func (o Outage) Among(calls []*model.Operation) []*model.Operation {
+	failed := slices.DeleteFunc(slices.Clone(InvokedDuring(calls, o.Span)), prompt)
+	return failed[:min(len(failed), o.Calls)]
+}
+
+// prompt reports whether a call succeeded without a noticeable wait.
+func prompt(o *model.Operation) bool {
+	return o.Completed.Phase == model.OK && o.Completed.T-o.Invoked.T < Noticeable
+}
+
 const (
 	// An outage needs enoughCalls over a second, or fewCalls over LongOutage. Less says nothing about a node.
 	enoughCalls, fewCalls = 5, 3
@@ -62,7 +73,7 @@ func OutagesOf(calls []*model.Operation) (all []Outage) {
 		}
 	}
 	for _, o := range calls {
-		if o.Completed.Phase == model.OK && o.Completed.T-o.Invoked.T < Noticeable {
+		if prompt(o) {
 			continue
 		}
 		if open.Calls == 0 || o.Invoked.T >= success || o.Invoked.T-open.Span.To > idleGap {

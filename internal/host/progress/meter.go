@@ -12,6 +12,10 @@ import (
 // meterEvery is the time between two lines of a Meter.
 const meterEvery = 10 * time.Second
 
+// waitingAfter is how long a run may be silent while others advance before it counts as waiting. A run waits while
+// those that were forked from it are made.
+const waitingAfter = time.Second
+
 // Meter follows runs, and estimates how long they will take. It is safe for concurrent use.
 type Meter struct {
 	total, passes int
@@ -19,7 +23,9 @@ type Meter struct {
 
 	mutex    sync.Mutex
 	finished int
-	running  map[string]*passage
+	// heard is the time of the latest report of any run.
+	heard   time.Time
+	running map[string]*passage
 }
 
 // passage is how far a run has got.
@@ -47,7 +53,8 @@ func (m *Meter) Advanced(name string, now, lasts time.Duration) {
 	} else if now < p.now {
 		p.pass, p.began = p.pass+1, time.Now()
 	}
-	p.now, p.lasts, p.heard = now, lasts, time.Now()
+	m.heard = time.Now()
+	p.now, p.lasts, p.heard = now, lasts, m.heard
 }
 
 // Finished counts a run.
@@ -97,7 +104,7 @@ func estimate(elapsed time.Duration, share float64) string {
 	}
 }
 
-// line describes the run that began first, and the time left. It returns "" if there is nothing to report.
+// line describes the oldest run that is advancing, and the time left. It returns "" if there is nothing to report.
 func (m *Meter) line() string {
 	m.mutex.Lock()
 	if m.total == 0 {
@@ -107,6 +114,9 @@ func (m *Meter) line() string {
 	}
 	name, oldest, finished := "", passage{}, m.finished
 	for other, p := range m.running {
+		if m.heard.Sub(p.heard) > waitingAfter {
+			continue
+		}
 		if name == "" || p.began.Before(oldest.began) || p.began.Equal(oldest.began) && other < name {
 			name, oldest = other, *p
 		}

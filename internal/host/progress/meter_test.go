@@ -67,3 +67,12 @@ func TestMeterWithoutATotalReportsOnlyLongRuns(t *testing.T) {
 			advance(m, "long", 10)
 		}))
 }
+
+func TestMeterDoesNotNameARunThatWaitsForItsForks(t *testing.T) {
+	lines := reported(t, 2, 1, func(m *Meter) {
+		advance(m, "calm", 2)
+		advance(m, "fork", 8)
+	})
+	require.Len(t, lines, 1)
+	require.Contains(t, lines[0], "fork is at 80.0 s")
+}

@@ -3,10 +3,12 @@ package narrative
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"muster/checker"
+	"muster/internal/story"
 )
 
 // Paragraph holds consecutive sentences on one topic.
@@ -30,19 +32,70 @@ func (p Paragraph) texts() (texts []string) {
 // Listed reports whether each sentence is an item of a list. That suits what clients suffered, which has no order in
 // time.
 func (p Paragraph) Listed() bool {
-	return len(p.Sentences) > 1 && p.Sentences[0].About == checker.AboutClients
+	return len(p.Sentences) > 1 && headings[p.Sentences[0].About] != ""
+}
+
+// headings holds the heading of each topic.
+var headings = map[string]string{
+	story.AboutSummary: "Summary", story.AboutClients: "Clients", story.AboutFailedCalls: "Failed calls",
+	aboutCircumstances: "Circumstances",
+}
+
+// Summary returns the one to three sentences with which a story begins: what clients suffered, and why. It returns
+// nothing for a story of an older build, or of a run in which no client did anything.
+func Summary(sentences []checker.Sentence) []checker.Sentence {
+	return slices.DeleteFunc(slices.Clone(sentences), func(s checker.Sentence) bool {
+		return s.About != story.AboutSummary
+	})
+}
+
+// Brief leaves out what does not help to understand a failure: the harms beyond the summary, the failed calls if the
+// violations are about something else, and a sentence of the summary that only repeats a violation.
+func Brief(sentences []checker.Sentence) []checker.Sentence {
+	summary := Summary(sentences)
+	if len(summary) == 0 {
+		return sentences
+	}
+	var violations, rest []checker.Sentence
+	repeated, unavailable := false, false
+	for _, s := range sentences {
+		switch {
+		case s.Property != "":
+			violations = append(violations, s)
+			repeated = repeated || shareSource(summary[0], s)
+			unavailable = unavailable || s.Property == checker.Available
+		case headings[s.About] == "", s.About == story.AboutFailedCalls && (len(violations) == 0 || unavailable):
+			rest = append(rest, s)
+		}
+	}
+	if repeated {
+		for i := range summary {
+			summary[i].About = aboutCircumstances
+		}
+		return slices.Concat(violations, summary[1:], rest)
+	}
+	return slices.Concat(summary, violations, rest)
+}
+
+// aboutCircumstances marks what remains of a summary without its first sentence.
+const aboutCircumstances = "circumstances"
+
+// shareSource reports whether b cites the record with which a begins.
+func shareSource(a, b checker.Sentence) bool {
+	return len(a.Clauses) > 0 &&
+		slices.ContainsFunc(b.Clauses, func(c checker.Clause) bool { return c.Shown == a.Clauses[0].Shown })
 }
 
 // Paragraphs divides a story by topic, and keeps its order.
-func Paragraphs(story []checker.Sentence) (all []Paragraph) {
+func Paragraphs(sentences []checker.Sentence) (all []Paragraph) {
 	rest := "Events"
-	for _, s := range story {
+	for _, s := range sentences {
 		heading := rest
 		switch {
 		case s.Property != "":
 			heading = "Violation of " + string(s.Property)
-		case s.About == checker.AboutClients:
-			heading = "Clients"
+		case headings[s.About] != "":
+			heading = headings[s.About]
 		case s.About != "":
 			heading, rest = "What happened to "+s.About, "Other events"
 		}
@@ -55,9 +108,9 @@ func Paragraphs(story []checker.Sentence) (all []Paragraph) {
 	return all
 }
 
-// Lines returns a story for a terminal.
-func Lines(story []checker.Sentence) (lines []string) {
-	for _, p := range Paragraphs(story) {
+// Lines returns the brief form of a story for a terminal.
+func Lines(sentences []checker.Sentence) (lines []string) {
+	for _, p := range Paragraphs(Brief(sentences)) {
 		if p.Listed() {
 			lines = append(lines, Section(p.Heading, p.texts()...)...)
 		} else {

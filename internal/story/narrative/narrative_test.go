@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/story"
 )
 
 func TestLines(t *testing.T) {
@@ -29,4 +30,25 @@ func TestLines(t *testing.T) {
 		{Text: "Elected."},
 	}))
 	require.Equal(t, []string{"  Events:", "    Elected."}, Lines([]checker.Sentence{{Text: "Elected."}}))
+}
+
+func TestBriefLeavesOutWhatIsUnrelated(t *testing.T) {
+	for _, c := range []struct {
+		property     checker.Property
+		source, want string
+	}{
+		{checker.Durable, "lists", "Wrong. Why. Evidence. Elected."},
+		{checker.Probed, "evidence", "Evidence. Why. Elected."},
+		{checker.Available, "evidence", "Evidence. Why. Refused. Elected."},
+		{"", "lists", "Wrong. Why. Evidence. Refused. Elected."},
+	} {
+		require.Equal(t, c.want, Paragraph{Sentences: Brief([]checker.Sentence{
+			{Text: "Wrong.", About: story.AboutSummary, Clauses: []checker.Clause{{Shown: c.source}}},
+			{Text: "Why.", About: story.AboutSummary},
+			{Text: "Evidence.", Property: c.property, Clauses: []checker.Clause{{Shown: "evidence"}}},
+			{Text: "Unrelated.", About: story.AboutClients},
+			{Text: "Refused.", About: story.AboutFailedCalls},
+			{Text: "Elected."},
+		})}.Text())
+	}
 }

@@ -1,4 +1,4 @@
-package story
+package claim
 
 import (
 	"cmp"
@@ -12,12 +12,19 @@ import (
 	"muster/model/run"
 )
 
-// describeFault describes one step: "n1 was cut off from the other nodes from 15.0 s to 36.0 s." booted says that other
-// sentences describe when its machines came back.
-func describeFault(r run.Run, s run.Injection, booted bool) string {
+// Fault states one step of a plan: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."
+type Fault struct {
+	Run  *run.Run
+	Step run.Injection
+	// Booted is set if other sentences describe when the step's machines came back.
+	Booted bool
+}
+
+func (c Fault) String() string {
+	r, s := *c.Run, c.Step
 	when := "at " + words.Tenths(s.At)
 	switch phrased := s.Kind.Fault().Passive != "" && facts.NeedsBoot(s.Kind) && !s.Kind.Observed(); {
-	case phrased && (booted || !s.Bit):
+	case phrased && (c.Booted || !s.Bit):
 	case phrased && s.Until > s.At:
 		when += " and stayed down until " + words.Tenths(s.Until)
 	case phrased && s.Until == 0:
@@ -38,7 +45,7 @@ func describeFault(r run.Run, s run.Injection, booted bool) string {
 		return fmt.Sprintf("%s %s%s.", text, when, effect)
 	}
 	if !beginsWithVerb(s) {
-		return fmt.Sprintf("%s: %s%s.", capitalized(when), cmp.Or(s.Text, string(s.Kind)), effect)
+		return fmt.Sprintf("%s: %s%s.", words.Capitalized(when), cmp.Or(s.Text, string(s.Kind)), effect)
 	}
 	_, object, _ := strings.Cut(s.Text, " ")
 	return fmt.Sprintf("muster %s %s %s%s.", s.Kind.Fault().Past, object, when, effect)
@@ -51,17 +58,25 @@ func beginsWithVerb(s run.Injection) bool {
 	return s.Kind.Fault().Past != "" && strings.HasPrefix(s.Text, verb+" ")
 }
 
-// describeReboot describes a fault that took machines down, and the step that booted the same machines: "n1 was killed
-// at 15.0 s and was restarted with another address at 20.0 s." ok is false if the two do not fit into one sentence.
-func describeReboot(r run.Run, s, boot run.Injection) (text string, ok bool) {
-	if !s.Bit || !boot.Bit || !beginsWithVerb(boot) ||
-		!slices.Equal(words.SortedNames(s.Machines), words.SortedNames(boot.Machines)) {
-		return "", false
-	}
-	text, ok = inPassive(r, s)
-	_, number := targetsOf(r, s)
+// Reboot states a fault that took machines down, and the step that booted the same machines: "n1 was killed at 15.0 s
+// and was restarted with another address at 20.0 s."
+type Reboot struct {
+	Run        *run.Run
+	Step, Boot run.Injection
+}
+
+// Fits reports whether the two steps fit into one sentence.
+func (c Reboot) Fits() bool {
+	_, phrased := inPassive(*c.Run, c.Step)
+	return phrased && c.Step.Bit && c.Boot.Bit && beginsWithVerb(c.Boot) &&
+		slices.Equal(words.SortedNames(c.Step.Machines), words.SortedNames(c.Boot.Machines))
+}
+
+func (c Reboot) String() string {
+	text, _ := inPassive(*c.Run, c.Step)
+	_, number := targetsOf(*c.Run, c.Step)
 	return fmt.Sprintf("%s at %s and %s restarted%s at %s.",
-		text, words.Tenths(s.At), were(number), afterTargets(boot), words.Tenths(boot.At)), ok
+		text, words.Tenths(c.Step.At), words.Were(number), afterTargets(c.Boot), words.Tenths(c.Boot.At))
 }
 
 // inPassive puts a fault's targets before the passive phrase of its kind. ok is false if either is empty.
@@ -74,7 +89,7 @@ func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
 	if s.Port != 0 {
 		return "", false // only the fault's own text names the port
 	}
-	return subject + " " + strings.Replace(phrase, "was ", were(number)+" ", 1), phrase != "" && subject != ""
+	return subject + " " + strings.Replace(phrase, "was ", words.Were(number)+" ", 1), phrase != "" && subject != ""
 }
 
 // targetsOf names a fault's targets as the subject of a sentence, and returns its grammatical number.

@@ -1,0 +1,168 @@
+package claim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
+)
+
+// Calls counts the clients' calls, without the observers' polls.
+type Calls struct{ Succeeded, Total int }
+
+func (c Calls) String() string {
+	if c.Succeeded == c.Total {
+		return fmt.Sprintf("Every call succeeded (%d in total).", c.Total)
+	}
+	return fmt.Sprintf("%d of %s succeeded.", c.Succeeded, words.Counted(c.Total, "call"))
+}
+
+// Outage states that no call succeeded in a period. Kind or Node, if set, restricts it to some calls.
+type Outage struct {
+	During facts.Span
+	Kind   facts.Kind
+	Node   string
+	// Clients are those that tried meanwhile, and Of counts all that ever made a call of the Kind. Both need a Kind.
+	Clients []string
+	Of      int
+	Causes  Causes
+}
+
+func (c Outage) String() string {
+	which, who := kindNoun(c.Kind), ""
+	if c.Node != "" {
+		which += " to " + c.Node
+	}
+	if len(c.Clients) < c.Of {
+		who = fmt.Sprintf(", which affected %s (%s)", share(len(c.Clients), c.Of, "client"), words.SomeOf(c.Clients))
+	}
+	return fmt.Sprintf("No %s succeeded %s (%s)%s: %s.",
+		which, period(c.During), words.Tenths(c.During.Length()), who, c.Causes.describe())
+}
+
+// MissedHeartbeats states that each of some clients had a period without a successful heartbeat.
+type MissedHeartbeats struct {
+	// During contains all those periods, and Longest is the length of the longest.
+	During  facts.Span
+	Longest time.Duration
+	Clients []string
+	// Of counts all clients that ever sent a heartbeat.
+	Of     int
+	Causes Causes
+}
+
+func (c MissedHeartbeats) String() string {
+	who := share(len(c.Clients), c.Of, "client")
+	if len(c.Clients) < c.Of {
+		who += " (" + words.SomeOf(c.Clients) + ")"
+	}
+	return fmt.Sprintf("The heartbeats of %s failed for up to %s, %s: %s.",
+		who, words.Tenths(c.Longest), amid(c.During), c.Causes.describe())
+}
+
+// kindNoun names one call of a kind, or of any kind.
+func kindNoun(kind facts.Kind) string {
+	if kind == facts.Heartbeat {
+		return "heartbeat"
+	}
+	return cmp.Or(strings.ReplaceAll(string(kind), "_", " "), "call")
+}
+
+// State is the reason why a machine could not serve.
+type State string
+
+// The states.
+const (
+	Down         State = "down"
+	Starting     State = "still starting"
+	Paused       State = "paused"
+	OutOfService State = "out of service"
+	CutOff       State = "cut off"
+	Unreachable  State = "unreachable for the client"
+)
+
+// Reason says why a call failed. The zero value is that of a call that succeeded late, for no known reason.
+type Reason struct {
+	// State is that of Peer if there is one, and otherwise that of the node that was called.
+	State State
+	// Peer is the node to which the call was forwarded.
+	Peer     string
+	NoLeader bool
+	// Error is the normalized error, if no fault explains it.
+	Error string
+}
+
+// Cause holds the calls that failed for one reason.
+type Cause struct {
+	Reason
+	Calls  int
+	During facts.Span
+	// Nodes are the nodes that were called.
+	Nodes []string
+	// Leader, if set, had replaced Peer as the leader at Elected, before all the calls.
+	Leader  string
+	Elected time.Duration
+}
+
+func (c Cause) String() string {
+	return fmt.Sprintf("%s failed %s: %s.", words.Counted(c.Calls, "call"), amid(c.During), c.describe())
+}
+
+func (c Cause) describe() string {
+	nodes := words.SomeOf(c.Nodes)
+	switch {
+	case c.Leader != "":
+		return fmt.Sprintf("%s still forwarded calls to %s, which was %s, although %s had led since %s",
+			nodes, c.Peer, c.State, c.Leader, words.Tenths(c.Elected))
+	case c.Peer != "":
+		return fmt.Sprintf("%s still forwarded calls to %s, which was %s", nodes, c.Peer, c.State)
+	case c.State != "":
+		return fmt.Sprintf("%s %s %s", nodes, words.Were(len(c.Nodes)), c.State)
+	case c.NoLeader:
+		return "the cluster had no working leader"
+	case c.Error == "":
+		return "answers took over " + words.Bound(facts.Noticeable)
+	case nodes == "":
+		return fmt.Sprintf("the error was %q", c.Error)
+	}
+	return fmt.Sprintf("the error at %s was %q", nodes, c.Error)
+}
+
+// Causes divides some calls by cause, the most frequent first.
+type Causes []Cause
+
+// Calls counts the calls of all causes.
+func (all Causes) Calls() (n int) {
+	for _, c := range all {
+		n += c.Calls
+	}
+	return n
+}
+
+// describe names the main cause, and the next if it accounts for a fifth of the calls.
+func (all Causes) describe() string {
+	total := all.Calls()
+	if len(all) == 1 {
+		return fmt.Sprintf("%s (%s)", all[0].describe(), words.Counted(total, "call"))
+	}
+	text := fmt.Sprintf("%s (%d of %d calls)", all[0].describe(), all[0].Calls, total)
+	switch next := all[1]; {
+	case 5*next.Calls < total:
+		return text
+	case next.Reason == Reason{State: all[0].State} && slices.Equal(next.Nodes, []string{all[0].Peer}):
+		return fmt.Sprintf("%s; %d went to %s directly", text, next.Calls, all[0].Peer)
+	default:
+		return fmt.Sprintf("%s; %s (%d)", text, next.describe(), next.Calls)
+	}
+}
+
+// OtherCauses counts the failed calls whose causes a story does not name.
+type OtherCauses struct{ Calls, Causes int }
+
+func (c OtherCauses) String() string {
+	return fmt.Sprintf("%s failed for %s.", words.Counted(c.Calls, "call"), words.Counted(c.Causes, "other reason"))
+}

@@ -1,0 +1,96 @@
+package claim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
+	"muster/model/run"
+)
+
+// Logged states that a node logged an event.
+type Logged struct {
+	Node, Event string
+	At          time.Duration
+	// Did follows the node's name: "was elected".
+	Did string
+}
+
+func (c Logged) String() string {
+	return fmt.Sprintf("%s %s at %s.", c.Node, c.Did, words.Tenths(c.At))
+}
+
+// Omitted counts the events that a story does not describe.
+type Omitted struct {
+	During  facts.Span
+	Classes []EventCount
+}
+
+// EventCount counts the events of a class, such as "election" or "pause fault".
+type EventCount struct {
+	Class    string
+	Count    int
+	Machines []string
+}
+
+func (c Omitted) String() string {
+	var parts []string
+	for _, one := range c.Classes {
+		part := words.Counted(one.Count, one.Class)
+		if len(one.Machines) > 0 {
+			part += " (" + words.SomeOf(one.Machines) + ")"
+		}
+		parts = append(parts, part)
+	}
+	return fmt.Sprintf("The timeline also has, %s: %s.", amid(c.During), strings.Join(parts, ", "))
+}
+
+// Circumstance relates an event to a harm by time. It does not state a cause.
+type Circumstance struct {
+	Event Claim
+	// Earlier is set if the event was over when the harm began.
+	Earlier bool
+}
+
+func (c Circumstance) String() string {
+	text := c.Event.String()
+	if first, _, _ := strings.Cut(text, " "); slices.Contains([]string{"The", "From", "At"}, first) {
+		text = strings.ToLower(first) + text[len(first):]
+	}
+	if c.Earlier {
+		return "Before that, " + text
+	}
+	return "Meanwhile, " + text
+}
+
+// Delayed states that a goroutine was delayed.
+type Delayed struct{ Delay run.Delay }
+
+func (c Delayed) String() string {
+	return fmt.Sprintf("At %s on %s.", words.Seconds(c.Delay.T), c.Delay)
+}
+
+// Preceded counts the faults and the delays of goroutines before a violation, if they are none, or too many to blame.
+type Preceded struct {
+	At             time.Duration
+	Faults, Delays int
+	// Shrinkable is set if muster shrink can reduce the run.
+	Shrinkable bool
+}
+
+func (c Preceded) String() string {
+	if c.Faults == 0 {
+		return "No fault came before that."
+	}
+	text := "The cause is not clear from this run, which had " + words.Counted(c.Faults, "fault")
+	if c.Delays > 0 {
+		text += " and " + words.Plural(c.Delays, "delay of a goroutine", "delays of goroutines")
+	}
+	if c.Shrinkable {
+		return text + " by then; `muster shrink` finds those that matter."
+	}
+	return text + " by then."
+}
