@@ -297,7 +297,7 @@ func (e *Execution) gather(numbers []int, undone bool) {
 	for _, number := range numbers {
 		evidence := e.stage.Evidence(number)
 		record := &e.plan.Strikes[number-1]
-		record.Bit, record.Evidence = evidence.Bit, evidence.Text
+		record.Bit, record.Evidence, record.Losses = evidence.Bit, evidence.Text, evidence.Losses
 		if undone || !record.Kind.Lasts() {
 			record.Until = max(record.Until, evidence.Until)
 		}

@@ -133,6 +133,8 @@ func (a *audit) check(c claim.Claim) {
 		a.check(c.Event)
 	case claim.Fault:
 		assert.Contains(a.t, a.Plan.Strikes, c.Step)
+	case claim.Losses:
+		assert.Contains(a.t, a.Plan.Strikes, c.Step)
 	case claim.Reboot:
 		assert.Subset(a.t, a.Plan.Strikes, []run.Injection{c.Step, c.Boot})
 		a.says(c.Boot.At, c.Step.Until)

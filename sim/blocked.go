@@ -97,9 +97,7 @@ func (w *World) BlockedInPlace(patience time.Duration, machines ...*Machine) (bl
 	}
 	for i, waiters := range found {
 		for _, g := range waiters {
-			stack := slices.DeleteFunc(g.Stack, func(f Frame) bool {
-				return strings.HasPrefix(f.File, "runtime/") || strings.HasPrefix(f.File, "internal/sync/")
-			})
+			stack := slices.DeleteFunc(g.Stack, inRuntime)
 			if b := (Blocked{examined[i].name, g.Goroutine, g.Reason, g.Leaked, stack}); !b.deliberate() {
 				blocked = append(blocked, b)
 			}

@@ -54,6 +54,7 @@ type Machine struct {
 	clock   clock.Clock
 	random  random.Stream
 	tears   random.Stream // where a crash tears files
+	losses  []disk.Loss   // of the last crash; never modified
 
 	slowdown  float64
 	preempter machine.Preempter
@@ -207,11 +208,32 @@ func (m *Machine) print(stream int, text []byte) {
 	}
 }
 
-func (m *Machine) writeFile(path, content string) error {
-	if err := m.disk.WriteFile(path, []byte(content), m.clock.Wall(m.world.queue.Now())); err != disk.OK {
-		return fmt.Errorf("writing %s on the disk of %s: error %d", path, m.name, err)
+// WriteFile durably creates or replaces a file and its directories. Unlike a write through Disk, it is part of the
+// trace. Called right after Boot, it takes effect before the program starts.
+func (m *Machine) WriteFile(path string, content []byte) error {
+	if err := m.usable(); err != nil {
+		return m.fail("write a file on", err)
 	}
+	if err := m.writeFile(path, string(content)); err != nil {
+		return err
+	}
+	m.world.record(trace.Record{Kind: trace.Disk, Machine: m.name, Text: "is given " + path, Content: content})
 	return nil
+}
+
+func (m *Machine) writeFile(path, content string) error {
+	var problem string
+	switch err := m.disk.WriteFile(path, []byte(content), m.clock.Wall(m.world.queue.Now())); err {
+	case disk.OK:
+		return nil
+	case disk.EISDIR:
+		problem = "it is a directory"
+	case disk.ENOTDIR:
+		problem = "a part of the path is a file"
+	default:
+		problem = fmt.Sprintf("error %d", err)
+	}
+	return fmt.Errorf("writing %s on the disk of %s: %s", path, m.name, problem)
 }
 
 // begin runs the program for the first time.
@@ -395,10 +417,18 @@ func (m *Machine) crash(tail disk.Tail, text string) error {
 	m.world.record(trace.Record{Kind: trace.Crash, Machine: m.name, Text: text})
 	m.status = Crashed
 	m.world.network.HostDown(&m.world.queue, m.host)
+	before := m.disk.Clone()
 	m.disk.Crash(tail, &m.tears)
+	m.losses = m.disk.Losses(before)
+	for _, loss := range m.losses {
+		m.world.record(trace.Record{Kind: trace.DiskLoss, Machine: m.name, Text: loss.String()})
+	}
 	m.world.settle()
 	return nil
 }
+
+// Losses returns what the machine's last crash did to its files.
+func (m *Machine) Losses() []disk.Loss { return slices.Clone(m.losses) }
 
 // Kill ends the program as kill -9 does: the kernel closes its sockets, and the disk keeps all that was written.
 func (m *Machine) Kill() error {

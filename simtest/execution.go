@@ -26,6 +26,9 @@ type execution struct {
 	quiet bool
 	// coverage holds the assertions that its programs declare.
 	coverage coverage
+	// recording is what a command wants to inspect, and response collects that.
+	recording gotest.Recording
+	response  gotest.Response
 
 	mutex    sync.Mutex
 	verdicts []checker.Verdict
@@ -43,6 +46,7 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) gotest
 	})
 	e.mutex.Lock()
 	r := e.recorded
+	r.Given = e.given
 	r.Actual.Seed, r.Skipped, r.Verdicts = a.seed, skipped, slices.Clone(e.verdicts)
 	e.mutex.Unlock()
 	for _, v := range r.Judge(outer.Context()) {

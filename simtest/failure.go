@@ -82,7 +82,7 @@ func (s *session) show(t *testing.T, a *attempt, failed gotest.Result, heading s
 	}
 	folder, err := a.runFolder(t)
 	if err == nil {
-		err = failed.WriteFolder(folder, a.test, a.command())
+		err = a.writeFolder(folder, failed)
 	}
 	if err != nil {
 		t.Log(err)

@@ -8,6 +8,7 @@ import (
 
 	"muster/internal/engine/assertions"
 	"muster/internal/engine/gotest"
+	"muster/internal/engine/worldview"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -20,7 +21,11 @@ func (w *World) print(l sim.Line) {
 	if w.execution.quiet {
 		return
 	}
-	text := fmt.Sprintf("%11s %s: %s\n", l.At.Round(time.Microsecond), l.Machine, l.Text)
+	w.logEffect(fmt.Sprintf("%11s %s: %s\n", l.At.Round(time.Microsecond), l.Machine, l.Text))
+}
+
+// logEffect logs text, but not before the fault that is being injected.
+func (w *World) logEffect(text string) {
 	if w.injecting {
 		w.held = append(w.held, text)
 		return
@@ -53,6 +58,10 @@ var faultKinds, _ = trace.ParseKinds("fault") // the name is valid
 
 // changed logs and records the faults that the test injects through World.Sim.
 func (w *World) changed(r trace.Record) {
+	if r.Kind == trace.DiskLoss {
+		w.lost(r)
+		return
+	}
 	if r.Kind == trace.Clock && w.record.Clocks == nil {
 		for _, m := range w.machines {
 			w.record.Clocks = append(w.record.Clocks, run.ClockSample{Machine: m.Name()})
@@ -68,6 +77,18 @@ func (w *World) changed(r trace.Record) {
 			r.Machine + " " + r.Peer),
 	})
 	w.stage.evidence[number] = scenarios.Evidence{Bit: true, Text: "assumed; only World.Inject measures the effect"}
+}
+
+// lost logs what a crash did to a file. If the stage did not inject the crash, it adds that to the crash's record.
+func (w *World) lost(r trace.Record) {
+	w.logEffect(fmt.Sprintf("%11s — on %s, %s\n", r.At.Round(time.Microsecond), r.Machine, r.Text))
+	if w.injecting {
+		return
+	}
+	crash := len(w.injector.Injections())
+	evidence := w.stage.evidence[crash]
+	evidence.Losses = worldview.Losses(w.scheduler.sim.Machine(r.Machine))
+	w.stage.evidence[crash] = evidence
 }
 
 // sampleEvery is the interval between samples of the machines' clocks.
@@ -92,6 +113,7 @@ func (w *World) close() {
 		m.reportFailure()
 	}
 	w.noteIneffective(true)
+	w.execution.viewBefore(world, w.Now()+1)
 	r := w.record
 	r.Closed, r.Lasted, r.Strikes = true, w.Now(), w.injector.Injections()
 	r.TraceHash, r.TraceRecords = world.TraceHash(), world.TraceRecords()

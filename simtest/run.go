@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/internal/engine/gotest"
+	"muster/model/run"
 )
 
 var (
@@ -38,6 +39,12 @@ func Run(t *testing.T, f func(w *World)) {
 	cover(t)
 	failed := t.Failed()
 	s := &session{outer: t, f: f, pack: packageOf(f), kinds: newFailureKinds(), met: map[string]bool{}}
+	if *repeatFolder != "" {
+		if err := s.repeat(run.Folder(*repeatFolder)); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
 	each(t, s.pack, s.kinds, func(seed *testing.T, a *attempt) { s.runSeed(seed, a, nil) })
 	if *searchFor > 0 && !t.Failed() && !picksSeeds() {
 		s.search()

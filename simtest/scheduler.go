@@ -15,9 +15,10 @@ import (
 // scheduler runs the world in the test's synctest bubble. It acts only when all of the test's goroutines block, and
 // then releases them one at a time in a deterministic order.
 type scheduler struct {
-	sim    *sim.World
-	began  time.Time
-	bubble *bubble
+	sim       *sim.World
+	began     time.Time
+	bubble    *bubble
+	execution *execution
 	// observe is called in each round, while no goroutine of the test is running.
 	observe func(now time.Duration)
 
@@ -47,9 +48,9 @@ type turn struct {
 // waitLimit limits waiting without a deadline, in simulated time.
 const waitLimit = time.Hour
 
-func newScheduler(world *sim.World, b *bubble, observe func(time.Duration)) *scheduler {
+func newScheduler(world *sim.World, b *bubble, e *execution, observe func(time.Duration)) *scheduler {
 	s := &scheduler{
-		sim: world, began: time.Now(), bubble: b, observe: observe,
+		sim: world, began: time.Now(), bubble: b, execution: e, observe: observe,
 		poked: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	go s.run()
@@ -70,6 +71,7 @@ func (s *scheduler) run() {
 		synctest.Wait()
 		s.bubble.rounds.Add(1)
 		now := time.Since(s.began)
+		s.execution.viewBefore(s.sim, now)
 		s.sim.Skip(now)
 		s.observe(now)
 		s.flush()

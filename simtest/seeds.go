@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"muster/internal/engine/gotest"
 	"muster/internal/host/pool"
 	"muster/model/text"
 	"muster/sim/disk"
@@ -168,8 +169,8 @@ func (a *attempt) file() string {
 
 // command returns the command that repeats the seed.
 func (a *attempt) command() string {
-	pattern := strings.NewReplacer("/", "$/^", "'", `'\''`).Replace(regexp.QuoteMeta(a.test))
-	again := fmt.Sprintf("go test %s -run '^%s$/^seed=%d$'", a.pack, pattern, a.seed)
+	pattern := strings.ReplaceAll(gotest.Pattern(a.test), "'", `'\''`)
+	again := fmt.Sprintf("go test %s -run '%s/^seed=%d$'", a.pack, pattern, a.seed)
 	if len(buildTags) > 0 {
 		again += " -muster.tags=" + strings.Join(buildTags, ",")
 	}

@@ -65,16 +65,20 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 	}
 	world, err := sim.New(sim.Options{
 		Seed: a.seed, Disk: a.disk, Output: w.print, Asserted: w.asserted, Delayed: w.delayed, Changed: w.changed,
-		Trace: trace.NewCompactWriter(&w.trace, trace.Normal, a.seed),
+		Trace: trace.NewCompactWriter(&w.trace, e.recording.Trace, a.seed),
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+	if until := e.recording.CaptureUntil; until > 0 {
+		e.response.Capture = &trace.Capture{Until: until}
+		world.SetCapture(e.response.Capture)
 	}
 	w.stage = &stage{
 		Stage: simulated.On(world), world: w, evidence: map[int]scenarios.Evidence{}, single: map[int]bool{},
 	}
 	w.injector = scenarios.NewInjector(w.stage, a.seed)
-	w.scheduler = newScheduler(world, t, w.sampleClocks)
+	w.scheduler = newScheduler(world, t, e, w.sampleClocks)
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
 	w.random = rand.New(rand.NewPCG(salt.Mix(a.seed), 0))

@@ -5,17 +5,21 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/command/serve"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/gotest"
 	"muster/internal/engine/history"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/sim"
@@ -67,9 +71,42 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 	_, stdout, stderr := invoke(t, "trace", folder)
 	require.Contains(t, stdout, "loses its power", stderr)
 
+	// Like the folders of older builds, this one does not say where its test is.
 	for _, command := range []string{"replay", "replay --until=1s", "shrink", "check", "fork --at=1s"} {
 		code, _, stderr := invoke(t, append(strings.Fields(command), folder)...)
 		require.Equal(t, exit.Failed, code, command)
 		require.Contains(t, stderr, again, command)
+	}
+}
+
+func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
+	slow.Long(t)
+	out := t.TempDir()
+	log, _ := exec.Command("go", "test", "-vet=off", "-artifacts", "-outputdir", out, "./testdata/failing").
+		CombinedOutput()
+	require.Regexp(t, `— crash n1\n +1s — on n1, /log vanished \(4 bytes\)`, string(log))
+	folder := strings.Trim(string(regexp.MustCompile(`muster report (.*)`).FindSubmatch(log)[1]), "'")
+	sentences, _, err := checker.ReadStory(run.Folder(folder))
+	require.NoError(t, err)
+	require.Contains(t, sentences[1].Text, "n1 lost power at 1.0 s and stayed down. On n1, /log vanished (4 bytes).")
+
+	expect := func(wantCode int, want string, command ...string) {
+		t.Helper()
+		code, stdout, stderr := invoke(t, append(command, folder)...)
+		require.Equal(t, wantCode, code, stderr)
+		require.Regexp(t, want, stdout+stderr)
+	}
+	expect(exit.OK, "the same run, bit for bit", "replay")
+	expect(exit.OK, `(?s)writes 4 bytes.*/log vanished`, "replay", "--from=0s", "--kind=disk")
+	expect(exit.OK, `(?s)n1 +\S+ +crashed +1 +00:00:01.500.*Active faults\n  crash n1`, "replay", "--until=1.5s")
+	expect(exit.OK, `(?s)c1 +> test .*GET /tea.*404`, "trace", "--messages")
+	expect(exit.Failed, "must be a new or empty folder", "replay", "--out", out)
+	t.Setenv("CHANGED", "2")
+	expect(exit.Failed, "the test does not reproduce", "replay", "--until=1s")
+	t.Chdir(out)
+	expect(exit.Failed, "run muster in that test's module", "replay")
+	for _, name := range []string{"-x", "./shop", "/shop", "muster/...", "muster/../shop", ""} {
+		require.NoError(t, gotest.Origin{Package: name}.Write(run.Folder(folder)))
+		expect(exit.Failed, "package must be an import path", "replay")
 	}
 }

@@ -36,6 +36,8 @@ The first use of --until or --from simulates from the start, unless the run was 
 It saves a checkpoint of about 2 MB every two simulated seconds. After that, the same build of muster starts from the
 nearest checkpoint and takes less than a second. --checkpoints saves them for the whole run; muster prune deletes them.
 
+The run of a Go test is repeated with go test, always from its start. Run muster in the test's module.
+
 Exit codes: 0 the runs are identical, or the moment was shown; 1 the runs differ (the first differing record is
 printed); 2 the run could not be repeated.`,
 		Example: `  muster replay runs/leader-isolated-seed7

@@ -13,7 +13,7 @@ and the machine's name. PACKAGE is a folder in any module, an import path known 
 path with a version (example.com/shop@v1.4.0), or a .wasm file from muster build.
 
 The machines are named n1, n2, …, have the addresses 10.0.0.1, 10.0.0.2, … and can resolve each other's names. Each has
-its own disk and clock, and no access to the host. All get the same arguments. In arguments and in --env,
+its own disk and clock, and no access to the host. All get the same arguments. In arguments, --env and --file,
 
   {n}     is the machine's number, from 1
   {ip}    is its address
@@ -22,11 +22,15 @@ its own disk and clock, and no access to the host. All get the same arguments. I
 --with 'PACKAGE ARGUMENT...' boots one more machine with another program, such as a client. The value is split at
 spaces. The machine is named after the package and gets the next number.
 
+--file PATH=SOURCE copies the file or folder SOURCE to PATH on all machines before their programs start.
+--file 1,2:PATH=SOURCE does so only on these machines. If SOURCE is a file that ends in .tmpl, {n}, {ip} and {ip:N} are
+replaced in its content too.
+
 --at TIME=FAULT injects a fault at a simulated time. Give machines by number or name, separated by commas.
 
   kill:2                 kill the program on machine 2, like SIGKILL
   terminate:2            ask it to exit, like SIGTERM
-  crash:2                cut the machine's power; unsynced writes are lost
+  crash:2                cut the machine's power; unsynced writes are lost, and each affected file is printed
   torn-crash:2           cut its power in the middle of a write
   restart:2              boot it again after a kill, a crash or an exit
   pause:2, resume:2      pause or resume it, like SIGSTOP and SIGCONT
@@ -56,7 +60,8 @@ spaces. The machine is named after the package and gets the next number.
 A machine does not interrupt a goroutine that can run, so races between goroutines stay hidden. --preempt delays the
 goroutines of all machines where they synchronize or make system calls. Try it with many seeds.
 
-At the end, goroutines that are deadlocked or leaked are printed with their stacks on standard error.
+At the end, goroutines that are deadlocked or leaked are printed with their stacks on standard error. Programs
+that are still running are named there too, and --goroutines prints all their stacks.
 
 A program also fails if one of its assertions does: Always, AlwaysOrUnreachable or Unreachable of the Antithesis SDK.
 
@@ -90,6 +95,9 @@ func newRunCommand() *cobra.Command {
 	seedFlag(command, &s.Seed, 1, "the seed of all randomness")
 	flags.StringArrayVar(&s.Env, "env", nil,
 		"environment variable `NAME=VALUE` for all machines (repeatable)")
+	flags.StringArrayVar(&s.Files, "file", nil,
+		"put a file or folder on the machines: `[MACHINES:]PATH=SOURCE` (repeatable)")
+	flags.BoolVar(&s.Goroutines, "goroutines", false, "print the stacks of programs that are still running at the end")
 	tagsFlag(command, &s.Tags, "the programs")
 	flags.StringVar(&s.Memory, "memory", "512M", "memory limit of each program: a `size` with K, M or G")
 	flags.StringArrayVar(&s.With, "with", nil, "boot one more machine that runs `'PACKAGE ARGUMENT...'` (repeatable)")

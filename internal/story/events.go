@@ -143,6 +143,9 @@ func faultEvents(in Input) (all []event) {
 			}
 		}
 		each, summary := describeDelays(in.Delays, i+1)
+		if s.Losses != "" {
+			summary = append(summary, stating(claim.Losses{Step: s}, citeFault(s)))
+		}
 		if s.Kind != run.KindDelay || len(each) == 0 { // otherwise the delay says it all
 			h.Sentence = sentence(s.At, "", append([]clause{step}, summary...)...)
 			all = append(all, h)

@@ -19,6 +19,8 @@ type incident struct {
 	// since is the time of the write that was mishandled, or 0. onset is when lists first showed it. at is the time of
 	// the evidence.
 	since, onset, at time.Duration
+	// violation is false for a mere harm.
+	violation bool
 }
 
 // focus selects the events that a story describes.

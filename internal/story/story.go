@@ -186,7 +186,7 @@ func describeViolations(in Input, violated []Violation) (sentences []Sentence, f
 	ordered := map[string]bool{}
 	for _, v := range violated {
 		e := v.Evidence[0]
-		one := incident{onset: e.T, at: e.T}
+		one := incident{onset: e.T, at: e.T, violation: true}
 		if slices.Contains(machines, e.Node) {
 			one.nodes = []string{e.Node}
 		}

@@ -149,6 +149,9 @@ func (one incident) circumstances(in Input, events []event, began time.Duration,
 			stated = claim.Circumstance{Event: stated, Earlier: h.during.To < began}
 		}
 		clauses = append(clauses, stating(stated, h.Clauses[0].Shown))
+		if lost, ok := h.claims[len(h.claims)-1].(claim.Losses); ok && one.violation {
+			clauses = append(clauses, stating(lost, h.Clauses[0].Shown))
+		}
 	}
 	return clauses
 }

@@ -252,6 +252,9 @@ type Injection struct {
 	Bit bool `json:"bit"`
 	// Evidence describes the effect: "312 packets dropped".
 	Evidence string `json:"evidence,omitempty"`
+	// Losses describes what a crash did to files: "on n1, /data/log vanished (8 bytes)". It is empty if nothing was
+	// lost, and in runs of older builds.
+	Losses string `json:"losses,omitempty"`
 }
 
 // SkipCause says why a step was not injected.

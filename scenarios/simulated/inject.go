@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/worldview"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -60,6 +61,8 @@ type injected struct {
 	until   time.Duration
 	// lifted is set while a flapping cut is lifted.
 	lifted bool
+	// losses describes what a crash did to files.
+	losses string
 
 	// The counters at the time of the injection: before has one entry per link, the other slices one per machine.
 	before    []network.Counters
@@ -136,15 +139,21 @@ func (s *Stage) do(ctx context.Context, now *injected) error {
 		}
 		return nil
 	}
+	var crashed []*sim.Machine
 	for _, name := range now.injection.Machines {
 		m := s.world.Machine(name)
+		hadPower := m.Status() != sim.Crashed
 		if err := endShutdown(now.injection, m); err != nil {
 			return err
 		}
 		if err := t.each(ctx, s, now, m); err != nil {
 			return err
 		}
+		if hadPower && m.Status() == sim.Crashed {
+			crashed = append(crashed, m)
+		}
 	}
+	now.losses = worldview.Losses(crashed...)
 	return nil
 }
 
@@ -158,10 +167,12 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	if !known {
 		return scenarios.Evidence{Text: "not injected"}
 	}
+	evidence := ranEvidence(now)
 	if t, _ := translate(now.injection.Kind); t.evidence != nil {
-		return t.evidence(s, now)
+		evidence = t.evidence(s, now)
 	}
-	return ranEvidence(now)
+	evidence.Losses = now.losses
+	return evidence
 }
 
 // ranEvidence reports how many of a fault's targets were running.

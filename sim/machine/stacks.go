@@ -15,9 +15,10 @@ type Waiter struct {
 
 // inspection collects the stacks that a program passes. It is not part of a frozen process.
 type inspection struct {
-	stack   []Frame
-	waiters []Waiter
-	done    bool
+	stack    []Frame
+	waiters  []Waiter
+	done     bool
+	aborting bool
 }
 
 // Inspect makes the program collect garbage in its next Run, and look for Waiters. That changes the program's later
@@ -27,6 +28,13 @@ func (p *Process) Inspect() {
 	if p.watched != 0 {
 		p.putUint64(p.words+wordInspect, 1)
 	}
+}
+
+// Abort ends the program in its next Run with a traceback of all goroutines. No signal does that on a simulated
+// machine, but the runtime throws if it is asked to reseed itself and gets no random bytes.
+func (p *Process) Abort() {
+	p.inspection.aborting = true
+	p.Reseed()
 }
 
 // Waiters returns the result of Inspect, or false if the program has not finished it.

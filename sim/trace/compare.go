@@ -99,6 +99,9 @@ type side struct {
 
 func (s *side) next() error {
 	index, record, err := s.reader.Next()
+	for err == nil && record.Kind == DiskLoss {
+		index, record, err = s.reader.Next()
+	}
 	switch {
 	case errors.Is(err, io.EOF):
 		s.record = nil

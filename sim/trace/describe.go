@@ -17,6 +17,8 @@ func (r *Record) Describe() string {
 		return join(": ", fmt.Sprintf("exits with code %d", r.Number), r.Text)
 	case Crash:
 		return join(", unsynced tails: ", "loses its power", r.Text)
+	case DiskLoss:
+		return "after the crash: " + r.Text
 	case Kill:
 		return "has its program killed"
 	case Pause:
@@ -172,13 +174,13 @@ var groups = map[string][]Kind{
 	"machine": {Boot, Exit, Crash, Kill, Pause, Resume, Terminate, Signal, Address, Slowdown, Preempt, Delay},
 	"fault": {Crash, Kill, Pause, Resume, Terminate, Signal, Clock, Cut, Uncut, Link, Clog, Unclog,
 		ResetConnections, DefaultLink,
-		DiskFaults, DiskCapacity, DiskRot, Address, Slowdown, Preempt, Name, Resolver, CallFault},
+		DiskFaults, DiskCapacity, DiskRot, Address, Slowdown, Preempt, Name, Resolver, CallFault, DiskLoss},
 	"console": {Console},
 	"net": {Connect, Established, Refused, Accept, Reset, TimedOut, Finished, Send, Delivered, DroppedByCut,
 		DroppedByChance, Rejected,
 		Unheard, Discarded, Retransmit, Cut, Uncut, Link, Clog, Unclog, ResetConnections, DefaultLink,
 		Clogged, Name, Resolver},
-	"disk": {Write, Sync, Disk, DiskFaults, DiskCapacity, DiskRot},
+	"disk": {Write, Sync, Disk, DiskFaults, DiskCapacity, DiskRot, DiskLoss},
 }
 
 // ParseKinds parses the name of a kind or a group: machine, fault, console, net or disk. A group's name takes

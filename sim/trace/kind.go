@@ -55,6 +55,7 @@ const (
 	Delay                        // goroutine Number was delayed for Size ns; Text says before what, and where
 	Assert                       // a program made an assertion; Text describes it, Number is 1 if it failed
 	CallFault                    // a fault hit a system call; Text has the action and the site
+	DiskLoss                     // what the preceding Crash did to one file, in Text; see Recorder.Add
 	kinds
 )
 
@@ -64,7 +65,7 @@ var names = [kinds]string{
 	"delivered", "dropped-by-cut", "dropped-by-chance", "rejected", "unheard", "discarded", "retransmit", "terminate",
 	"clog", "unclog", "reset-connections", "default-link", "clogged", "signal", "disk-faults", "disk-capacity",
 	"disk-rot", "address", "name", "resolver", "slowdown", "preempt", "delay", "assert",
-	"call-fault",
+	"call-fault", "disk-loss",
 }
 
 // String returns the kind's name in trace files.

@@ -66,8 +66,15 @@ func (r *Recorder) Hash() uint64 { return r.hash.Sum64() }
 // Count returns the number of records so far.
 func (r *Recorder) Count() uint64 { return r.count }
 
-// Add takes a record.
+// Add takes a record. A DiskLoss only describes the Crash before it, and has the same index. It is neither hashed,
+// counted nor compared, so a run is identical to that of a build which did not write it.
 func (r *Recorder) Add(record Record) {
+	if record.Kind == DiskLoss {
+		if r.sink != nil && record.Kind.Level() <= r.sink.Level() {
+			r.sink.Record(max(r.count, 1)-1, record)
+		}
+		return
+	}
 	if record.At >= r.marked+markEvery {
 		r.marked = record.At / markEvery * markEvery
 		if r.sink != nil {

@@ -193,3 +193,34 @@ func TestCloneIsIndependent(t *testing.T) {
 	a.Add(some()[2])
 	require.Equal(t, a.Hash(), c.Hash())
 }
+
+// Older builds wrote no DiskLoss, and their runs must still replay.
+func TestADiskLossIsStoredButChangesNoRun(t *testing.T) {
+	crash, boot := trace.Record{Kind: trace.Crash, Machine: "n1"}, trace.Record{Kind: trace.Boot, Machine: "n1"}
+	loss := trace.Record{Kind: trace.DiskLoss, Machine: "n1", Text: "/a vanished"}
+	writers := []func(io.Writer, trace.Level, uint64) *trace.Writer{trace.NewWriter, trace.NewCompactWriter}
+	for _, newWriter := range writers {
+		fileOf := func(records ...trace.Record) io.Reader {
+			var file bytes.Buffer
+			w := newWriter(&file, trace.Faults, 1)
+			recorder := trace.NewRecorder(w)
+			for _, r := range records {
+				recorder.Add(r)
+			}
+			require.NoError(t, w.Finish(&recorder))
+			return &file
+		}
+		difference, err := trace.Compare(fileOf(crash, boot), fileOf(crash, loss, loss, boot))
+		require.NoError(t, err)
+		require.Nil(t, difference)
+		reader, err := trace.NewReader(fileOf(crash, loss))
+		require.NoError(t, err)
+		for _, want := range []trace.Record{crash, loss} {
+			index, got, err := reader.Next()
+			require.NoError(t, err)
+			require.Zero(t, index)
+			require.Equal(t, want, got)
+		}
+		reader.Close()
+	}
+}

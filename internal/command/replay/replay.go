@@ -10,6 +10,7 @@ import (
 	"os"
 
 	"muster/internal/engine/exit"
+	"muster/internal/engine/gotest"
 	"muster/internal/engine/runner"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
@@ -55,16 +56,15 @@ func CheckSimulated(before run.Run) error {
 // Compare repeats a run with the current sources, and compares the two bit for bit. It keeps the new run in the folder
 // keep, unless that is empty.
 func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (run.Run, error) {
-	before, err := Read(original, "replay")
+	before, err := runs.Read(original)
+	if err != nil || !gotest.Made(before) {
+		before, err = Read(original, "replay")
+	}
 	if err != nil {
 		return before, err
 	}
 	if runs.SameFolder(original, keep) {
 		return before, fmt.Errorf("--out %s would overwrite the original run; choose another folder", keep)
-	}
-	on, err := system.Open(ctx, system.Of(before), log)
-	if err != nil {
-		return before, err
 	}
 	again := keep
 	if keep == "" {
@@ -74,6 +74,16 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (run
 		}
 		defer os.RemoveAll(scratch)
 		again = run.Folder(scratch)
+	}
+	if gotest.Made(before) {
+		if _, err := repeatTest(ctx, original, before, gotest.Recording{}, again, log); err != nil {
+			return before, err
+		}
+		return before, runner.SameRun(original, again)
+	}
+	on, err := system.Open(ctx, system.Of(before), log)
+	if err != nil {
+		return before, err
 	}
 	err = Repeat(ctx, on, before, simulated.Options{Trace: simulated.TraceLevelOf(before)}, again)
 	switch {

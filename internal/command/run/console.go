@@ -12,6 +12,7 @@ import (
 
 	"muster/internal/host/terminal"
 	"muster/sim"
+	"muster/sim/trace"
 )
 
 // console prints the output and events of a world in time order.
@@ -67,6 +68,13 @@ func (c *console) addOutput(line sim.Line) {
 // addDelay buffers a line about a delayed goroutine.
 func (c *console) addDelay(d sim.Delay) {
 	c.add(d.At, d.Machine, faint, "— "+strings.TrimPrefix(d.String(), d.Machine+": "))
+}
+
+// addLoss buffers a line if a record says what a crash did to a file.
+func (c *console) addLoss(r trace.Record) {
+	if r.Kind == trace.DiskLoss {
+		c.add(r.At, r.Machine, bold, "— "+r.Text)
+	}
 }
 
 // addAssertion buffers a line for an assertion if it has failed.

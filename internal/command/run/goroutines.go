@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"strings"
 
+	"muster/internal/engine/words"
 	"muster/model/run"
 	"muster/scenarios/simulated"
+	"muster/sim"
 )
 
 // The values of Simulation.Blocked.
@@ -36,6 +38,55 @@ func (s Simulation) reportDelays(stage *simulated.Stage, faults []fault) {
 		default:
 			fmt.Fprintf(s.Stderr, "%s: %s\n", f.text, evidence.Text)
 		}
+	}
+}
+
+func isAlive(m *sim.Machine) bool { return m.Status() == sim.Running || m.Status() == sim.Paused }
+
+// reportRunning names the programs that have not exited, and prints their goroutines if that was requested.
+func (s Simulation) reportRunning(world *sim.World) {
+	var names []string
+	for _, m := range world.Machines() {
+		if !isAlive(m) {
+			continue
+		}
+		if names = append(names, m.Name()); s.Goroutines {
+			s.printGoroutines(m)
+		}
+	}
+	hint := "; --goroutines prints the stacks"
+	if s.Goroutines {
+		hint = ""
+	}
+	if len(names) > 0 {
+		fmt.Fprintf(s.Stderr, "%s %s still running at the end (--for %v)%s\n",
+			words.SomeOf(names), words.Were(len(names)), s.Limit, hint)
+	}
+}
+
+// printGoroutines prints each distinct stack of a program once.
+func (s Simulation) printGoroutines(m *sim.Machine) {
+	all, err := m.Goroutines()
+	if err != nil {
+		fmt.Fprintf(s.Stderr, "warning: %v\n", err)
+	}
+	var stacks []string
+	numbers := map[string][]int64{}
+	for _, g := range all {
+		stack := "[" + g.State + "]:"
+		for _, frame := range g.Stack {
+			stack += fmt.Sprintf("\n    %s\n    \t%s", frame.Function, frame.Site())
+		}
+		if numbers[stack] = append(numbers[stack], g.Number); len(numbers[stack]) == 1 {
+			stacks = append(stacks, stack)
+		}
+	}
+	for _, stack := range stacks {
+		more := ""
+		if n := len(numbers[stack]); n > 1 {
+			more = fmt.Sprintf(" and %d more", n-1)
+		}
+		fmt.Fprintf(s.Stderr, "%s: goroutine %d%s %s\n", m.Name(), numbers[stack][0], more, stack)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"muster/internal/host/programs"
+	"muster/sim"
 )
 
 // machine is a machine to boot.
@@ -16,6 +17,21 @@ type machine struct {
 	name      string
 	pack      string
 	arguments []string
+	files     []file
+}
+
+// boot adds the machine to a world, with its files.
+func (m machine) boot(world *sim.World, program sim.Program) error {
+	booted, err := world.Boot(m.name, program, m.arguments...)
+	if err != nil {
+		return err
+	}
+	for _, f := range m.files {
+		if err := booted.WriteFile(f.path, f.content); err != nil {
+			return fmt.Errorf("--file: %w", err)
+		}
+	}
+	return nil
 }
 
 // plan returns the machines to boot, in the order of their numbers.
@@ -25,7 +41,7 @@ func (s Simulation) plan() ([]machine, error) {
 	for i := range s.Machines {
 		name := fmt.Sprintf("n%d", i+1)
 		taken[name] = true
-		machines = append(machines, machine{name, s.Package, s.Arguments})
+		machines = append(machines, machine{name: name, pack: s.Package, arguments: s.Arguments})
 	}
 	for _, text := range s.With {
 		words := strings.Fields(text)
@@ -37,12 +53,17 @@ func (s Simulation) plan() ([]machine, error) {
 			name = fmt.Sprintf("%s-%d", base, i)
 		}
 		taken[name] = true
-		machines = append(machines, machine{name, words[0], words[1:]})
+		machines = append(machines, machine{name: name, pack: words[0], arguments: words[1:]})
 	}
 	for i := range machines {
 		var err error
 		if machines[i].arguments, err = expand(machines[i].arguments, i+1, len(machines)); err != nil {
 			return nil, err
+		}
+	}
+	for _, flag := range s.Files {
+		if err := addFiles(flag, machines); err != nil {
+			return nil, fmt.Errorf("--file %q: %w", flag, err)
 		}
 	}
 	return machines, nil

@@ -31,6 +31,8 @@ type Simulation struct {
 	With []string
 	// Env holds the variables NAME=VALUE of all machines.
 	Env []string
+	// Files have the form [MACHINES:]PATH=SOURCE.
+	Files []string
 	// Tags are the build tags of all programs.
 	Tags []string
 	// Memory is the limit of each program, such as 512M.
@@ -41,6 +43,8 @@ type Simulation struct {
 	Preempt, Delays bool
 	// Blocked says what to do about goroutines that are blocked for good at the end: one of BlockedModes.
 	Blocked string
+	// Goroutines prints all goroutines of the programs that are still running at the end.
+	Goroutines bool
 	// Limit is the simulated time after which the run stops.
 	Limit time.Duration
 	Seed  uint64
@@ -77,7 +81,7 @@ func (s Simulation) Run(ctx context.Context) error {
 		return err
 	}
 	out := newConsole(s.Stdout, machines)
-	options := sim.Options{Seed: s.Seed, Output: out.addOutput}
+	options := sim.Options{Seed: s.Seed, Output: out.addOutput, Changed: out.addLoss}
 	if s.Trace != "" {
 		file, err := os.Create(s.Trace)
 		if err != nil {
@@ -102,7 +106,7 @@ func (s Simulation) Run(ctx context.Context) error {
 		if program.Env, err = expand(s.Env, i+1, len(machines)); err != nil {
 			return err
 		}
-		if _, err := world.Boot(m.name, program, m.arguments...); err != nil {
+		if err := m.boot(world, program); err != nil {
 			return err
 		}
 	}
@@ -119,6 +123,7 @@ func (s Simulation) Run(ctx context.Context) error {
 	var blocked []string
 	if err == nil {
 		s.reportDelays(stage, faults)
+		s.reportRunning(world)
 		blocked, err = s.reportBlocked(ctx, stage)
 	}
 	if ctx.Err() != nil {
@@ -219,9 +224,7 @@ func (s Simulation) simulate(ctx context.Context, stage *simulated.Stage, out *c
 			}
 			faults = faults[1:]
 		}
-		alive := slices.ContainsFunc(world.Machines(), func(m *sim.Machine) bool {
-			return m.Status() == sim.Running || m.Status() == sim.Paused
-		})
+		alive := slices.ContainsFunc(world.Machines(), isAlive)
 		if world.Now() >= s.Limit || !alive && len(faults) == 0 {
 			return out.flush(ctx)
 		}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/internal/command/replay"
+	"muster/internal/engine/gotest"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
 	"muster/internal/host/programs"
@@ -33,7 +34,10 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(replay.CheckRepeatable(before), folder.Intact(before)); err != nil {
+	if !gotest.Made(before) {
+		err = replay.CheckRepeatable(before)
+	}
+	if err := errors.Join(err, folder.Intact(before)); err != nil {
 		return err
 	}
 	if err := around.Within("--around", before.Lasted); err != nil {
@@ -44,7 +48,7 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 		From: max(0, around.Duration-messageWindow), Until: min(before.Lasted, around.Duration+messageWindow),
 	}
 	capture := &trace.Capture{Until: kept.Until}
-	if err := captureMessages(ctx, before, capture, log); err != nil {
+	if err := captureMessages(ctx, folder, before, capture, log); err != nil {
 		return err
 	}
 	stop := progress.IfSlow(log, "decoding the messages; the first build of the decoder takes a minute …")
@@ -80,16 +84,26 @@ func Messages(
 }
 
 // captureMessages repeats a run and records its messages in capture. It fails if the trace hash differs.
-func captureMessages(ctx context.Context, before run.Run, capture *trace.Capture, log io.Writer) error {
-	on, err := system.Reopen(ctx, before, log)
-	if err != nil {
-		return err
-	}
+func captureMessages(
+	ctx context.Context, folder run.Folder, before run.Run, capture *trace.Capture, log io.Writer,
+) error {
 	scratch, err := os.MkdirTemp("", "muster-messages-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
+	if gotest.Made(before) {
+		what := gotest.Recording{Trace: trace.None, CaptureUntil: capture.Until}
+		response, err := replay.ReproduceTest(ctx, folder, before, what, run.Folder(scratch), log)
+		if response.Capture != nil {
+			*capture = *response.Capture
+		}
+		return err
+	}
+	on, err := system.Reopen(ctx, before, log)
+	if err != nil {
+		return err
+	}
 	options := simulated.Options{Trace: trace.None, Capture: capture}
 	if err := replay.Repeat(ctx, on, before, options, run.Folder(scratch)); err != nil {
 		return err

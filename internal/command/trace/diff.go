@@ -11,6 +11,7 @@ import (
 
 	"muster/internal/command/replay"
 	"muster/internal/engine/exit"
+	"muster/internal/engine/gotest"
 	"muster/internal/engine/system"
 	"muster/model/run"
 	"muster/scenarios/simulated"
@@ -95,6 +96,15 @@ func compareInFull(
 		if err != nil || simulated.TraceLevelOf(before) == trace.Full {
 			return nil, nil
 		}
+		again := run.Folder(filepath.Join(scratch, fmt.Sprint(i)))
+		folders = append(folders, again)
+		if gotest.Made(before) {
+			full := gotest.Recording{Trace: trace.Full}
+			if _, err := replay.ReproduceTest(ctx, folder, before, full, again, log); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		if err := replay.CheckRepeatable(before); err != nil {
 			return nil, fmt.Errorf("%s: %w", folder, err)
 		}
@@ -102,11 +112,9 @@ func compareInFull(
 		if seen.Left != nil || seen.Right != nil {
 			until = min(until, seen.At+diffContext)
 		}
-		again := run.Folder(filepath.Join(scratch, fmt.Sprint(i)))
 		if err := repeatInFull(ctx, before, until, again, log); err != nil {
 			return nil, fmt.Errorf("%s: %w", folder, err)
 		}
-		folders = append(folders, again)
 	}
 	return simulated.FirstDifference(folders[0], folders[1])
 }

@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"muster/internal/command/replay"
+	"muster/internal/engine/gotest"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
+	"muster/internal/engine/worldview"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -39,7 +41,7 @@ type Inspection struct {
 func (in Inspection) Run(ctx context.Context) error {
 	before, err := runs.Read(in.Folder)
 	if err == nil {
-		err = cmp.Or(replay.CheckSimulated(before), runs.NotFromTest(before))
+		err = replay.CheckSimulated(before)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", in.Folder, err)
@@ -51,6 +53,9 @@ func (in Inspection) Run(ctx context.Context) error {
 	defer os.RemoveAll(scratch)
 	if in.Trace != nil {
 		return in.printTrace(ctx, before, run.Folder(scratch))
+	}
+	if gotest.Made(before) {
+		return in.printStateOfTest(ctx, before, run.Folder(scratch))
 	}
 	return in.printState(ctx, before, run.Folder(scratch))
 }
@@ -78,6 +83,26 @@ func (in Inspection) printTrace(ctx context.Context, before run.Run, scratch run
 		return err
 	}
 	selected.filter.To = cmp.Or(selected.filter.To, selected.filter.From+defaultSpan)
+	if err := in.retrace(ctx, before, selected, scratch); err != nil {
+		return err
+	}
+	file, err := simulated.OpenTrace(scratch)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return selected.print(in.Stdout, in.Stderr, file, string(in.Folder))
+}
+
+// retrace leaves a trace in scratch that covers the selected period.
+func (in Inspection) retrace(ctx context.Context, before run.Run, selected selector, scratch run.Folder) error {
+	if gotest.Made(before) {
+		if err := selected.From.Within("--from", before.Lasted); err != nil {
+			return fmt.Errorf("%s: %w", in.Folder, err)
+		}
+		_, err := replay.ReproduceTest(ctx, in.Folder, before, gotest.Recording{Trace: in.Level}, scratch, in.Stderr)
+		return err
+	}
 	replayer, err := in.open(ctx, before, "--from", selected.From)
 	if err != nil {
 		return err
@@ -89,15 +114,7 @@ func (in Inspection) printTrace(ctx context.Context, before run.Run, scratch run
 	}
 	// Events at the end time are included, but not the events of a fault that is injected exactly then.
 	err = execution.To(ctx, min(selected.filter.To, before.Lasted))
-	if err := errors.Join(err, abandon(execution)); err != nil {
-		return err
-	}
-	file, err := simulated.OpenTrace(scratch)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	return selected.print(in.Stdout, in.Stderr, file, string(in.Folder))
+	return errors.Join(err, abandon(execution))
 }
 
 func (in Inspection) printState(ctx context.Context, before run.Run, scratch run.Folder) (err error) {
@@ -122,7 +139,47 @@ func (in Inspection) printState(ctx context.Context, before run.Run, scratch run
 	if in.Until == nil {
 		return nil
 	}
-	return state{folder: in.Folder, before: before, execution: execution, at: at}.write(in.Stdout)
+	stage, ok := execution.Stage().(*simulated.Stage)
+	if !ok {
+		return errors.New("only simulated runs can be inspected")
+	}
+	s := state{
+		folder: in.Folder, before: before, at: at, world: worldview.Of(stage.World()), injected: execution.Injections(),
+	}
+	if next, more := execution.Next(); more {
+		s.next = next
+	}
+	return s.write(in.Stdout)
+}
+
+func (in Inspection) printStateOfTest(ctx context.Context, before run.Run, scratch run.Folder) error {
+	if in.Checkpoints || in.Until == nil {
+		return errors.New("the run of a Go test has no checkpoints, since the test itself cannot be saved; " +
+			"--until and --from work without them")
+	}
+	at := in.Until.Duration
+	plan, err := in.Folder.ReadPlan()
+	if err = cmp.Or(err, in.Until.Within("--until", before.Lasted)); err != nil {
+		return fmt.Errorf("%s: %w", in.Folder, err)
+	}
+	response, err := replay.ReproduceTest(ctx, in.Folder, before, gotest.Recording{ViewAt: &at}, scratch, in.Stderr)
+	if err != nil {
+		return err
+	} else if response.View == nil {
+		return fmt.Errorf("%s: the test now ends before %v", in.Folder, in.Until)
+	}
+	s := state{folder: in.Folder, before: before, at: *in.Until, world: *response.View}
+	for _, fault := range plan.Strikes {
+		if fault.At > at {
+			s.next = fault.At
+			break
+		}
+		if fault.Until > at {
+			fault.Until = 0
+		}
+		s.injected = append(s.injected, fault)
+	}
+	return s.write(in.Stdout)
 }
 
 // abandon ends a paused run, completes its trace file and closes its stage.

@@ -7,40 +7,30 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"muster/internal/engine/records"
 	"muster/internal/engine/runs"
+	"muster/internal/engine/worldview"
 	"muster/model"
 	"muster/model/run"
-	"muster/scenarios"
-	"muster/scenarios/simulated"
-	"muster/sim"
 )
 
 // state prints the state of a run that is paused at one moment.
 type state struct {
-	folder    run.Folder
-	before    run.Run
-	execution *scenarios.Execution
-	at        runs.Moment
+	folder run.Folder
+	before run.Run
+	at     runs.Moment
+	world  worldview.View
+	// injected are the faults so far, without an Until if they are active. next is the time of the next, or 0.
+	injected []run.Injection
+	next     time.Duration
 }
 
-// linesShown is the number of output lines shown per machine. maxLineLength is their maximum length in bytes.
-const (
-	linesShown    = 3
-	maxLineLength = 160
-)
-
 func (s state) write(to io.Writer) error {
-	stage, ok := s.execution.Stage().(*simulated.Stage)
-	if !ok {
-		return errors.New("only simulated runs can be inspected")
-	}
-	world := stage.World()
 	events, err := s.folder.NodeEvents()
 	if err != nil {
 		return err
@@ -52,30 +42,15 @@ func (s state) write(to io.Writer) error {
 	out := bufio.NewWriter(to)
 	fmt.Fprintf(out, "%s at %v of %s, seed %d: %s\n", s.folder, s.at, runs.Seconds(s.before.Lasted),
 		s.before.Seed, s.before.Scenario)
-	fmt.Fprintf(out, "%d trace records so far, hash %016x\n", world.TraceRecords(), world.TraceHash())
-	s.machines(out, world)
-	s.clusterViews(out, events)
-	s.faults(out, world)
-	s.connections(out, world)
-	s.lastOutput(out, world)
+	fmt.Fprintf(out, "%d trace records so far, hash %016x\n", s.world.TraceRecords, s.world.TraceHash)
+	fmt.Fprint(out, "\nMachines\n", s.world.Machines)
+	if len(events) > 0 {
+		s.clusterViews(out, events)
+	}
+	s.faults(out)
+	fmt.Fprint(out, "\nConnections\n", s.world.Connections, "\nLatest output\n", s.world.Output)
 	s.operations(out, pending)
 	return out.Flush()
-}
-
-// machines prints the status, clock and memory of each machine.
-func (s state) machines(out io.Writer, world *sim.World) {
-	fmt.Fprintln(out, "\nMachines")
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "  name\taddress\tstatus\tboot\twall clock\tclock skew\tmemory")
-	for _, m := range world.Machines() {
-		memory := "-"
-		if size := m.MemorySize(); size > 0 {
-			memory = fmt.Sprintf("%.0f MB", float64(size)/1e6)
-		}
-		fmt.Fprintf(table, "  %s\t%s\t%s\t%d\t%s\t%v\t%s\n", m.Name(), m.Address(), m.Status(), m.BootNumber(),
-			m.Clock().Wall().Format("15:04:05.000"), m.Clock().Skew(), memory)
-	}
-	table.Flush()
 }
 
 // clusterViews prints what each node last logged about itself, the leader and its peers.
@@ -118,76 +93,21 @@ func (s state) clusterViews(out io.Writer, events []run.NodeEvent) {
 }
 
 // faults prints the active faults, and the links that are cut or clogged.
-func (s state) faults(out io.Writer, world *sim.World) {
+func (s state) faults(out io.Writer) {
 	fmt.Fprintln(out, "\nActive faults")
 	listed := false
-	for _, fault := range s.execution.Injections() {
+	for _, fault := range s.injected {
 		if fault.Skipped == "" && fault.Until == 0 && !fault.Ends() {
 			fmt.Fprintf(out, "  %s, since %s\n", fault.Text, runs.Seconds(fault.At))
 			listed = true
 		}
 	}
-	for _, each := range []struct {
-		what  string
-		links []sim.Direction
-	}{{"cut", world.Cuts()}, {"clogged", world.Clogs()}} {
-		var links []string
-		for _, link := range each.links {
-			links = append(links, link.From.Name()+" > "+link.To.Name())
-		}
-		if len(links) > 0 {
-			fmt.Fprintf(out, "  %s: %s\n", each.what, strings.Join(links, ", "))
-			listed = true
-		}
-	}
-	if !listed {
+	fmt.Fprint(out, s.world.Links)
+	if !listed && s.world.Links == "" {
 		fmt.Fprintln(out, "  none")
 	}
-	if next, more := s.execution.Next(); more {
-		fmt.Fprintf(out, "  the next fault is injected at %s\n", runs.Seconds(next))
-	}
-}
-
-// connections prints the number of connections per pair of machines. It also lists the connections that are still
-// connecting or have unacknowledged data.
-func (s state) connections(out io.Writer, world *sim.World) {
-	fmt.Fprintln(out, "\nConnections")
-	open := map[string]int{}
-	var notes []string
-	for _, c := range world.Connections() {
-		peer := c.Remote.String()
-		if c.Peer != nil {
-			peer = c.Peer.Name()
-		}
-		link := c.Machine.Name() + " > " + peer
-		open[link]++
-		switch {
-		case !c.Open:
-			notes = append(notes, fmt.Sprintf("%s (%s > %s) is still connecting", link, c.Local, c.Remote))
-		case c.Unacknowledged > 0:
-			notes = append(notes,
-				fmt.Sprintf("%s (%s > %s): %d bytes are unacknowledged", link, c.Local, c.Remote, c.Unacknowledged))
-		}
-	}
-	for _, link := range slices.Sorted(maps.Keys(open)) {
-		fmt.Fprintf(out, "  %s: %d\n", link, open[link])
-	}
-	for _, line := range notes {
-		fmt.Fprintf(out, "  %s\n", line)
-	}
-}
-
-// lastOutput prints the latest lines of each machine.
-func (s state) lastOutput(out io.Writer, world *sim.World) {
-	fmt.Fprintln(out, "\nLatest output")
-	for _, m := range world.Machines() {
-		lines := m.LastWords()
-		for _, line := range lines[max(0, len(lines)-linesShown):] {
-			if len(line) > maxLineLength {
-				line = strings.ToValidUTF8(line[:maxLineLength], "") + " …"
-			}
-			fmt.Fprintf(out, "  %-8s %s\n", m.Name(), line)
-		}
+	if s.next > 0 {
+		fmt.Fprintf(out, "  the next fault is injected at %s\n", runs.Seconds(s.next))
 	}
 }
 
@@ -218,7 +138,11 @@ func (s state) pending() ([]model.Record, error) {
 func (s state) operations(out io.Writer, pending []model.Record) {
 	fmt.Fprintf(out, "\nPending client operations: %d\n", len(pending))
 	for _, p := range pending {
-		fmt.Fprintf(out, "  %s #%d: %s of %s at %s, since %s\n", p.Client, p.Op, p.Call, p.Service,
+		what := string(p.Call)
+		if p.Service != (model.Service{}) {
+			what += " of " + p.Service.String()
+		}
+		fmt.Fprintf(out, "  %s #%d: %s at %s, since %s\n", p.Client, p.Op, what,
 			cmp.Or(p.Node, "-"), runs.Seconds(p.T))
 	}
 }

@@ -77,19 +77,16 @@ func (r Result) verdictsByProperty() (verdicts []checker.Verdict) {
 	return verdicts
 }
 
-// story adds a sentence for each failure that the checkers' story does not explain.
+// story returns the story of an execution. The reason of a failure without evidence stands in for that.
 func story(in checker.Input, verdicts []checker.Verdict) []checker.Sentence {
-	told := checker.Tell(in, verdicts)
-	for _, v := range verdicts {
-		explains := func(s checker.Sentence) bool { return s.Property == v.Property }
-		if !v.AsExpected() && !slices.ContainsFunc(told, explains) {
+	verdicts = slices.Clone(verdicts)
+	for i, v := range verdicts {
+		if !v.AsExpected() && (v.Outcome != checker.Violated || len(v.Evidence) == 0) {
 			at, _ := signature.FirstEvidence(in.Run, v)
-			told = append(told, checker.Sentence{
-				T: at, Property: v.Property, Text: fmt.Sprintf("At %.1f s: %s", at.Seconds(), v.Reason),
-			})
+			verdicts[i].Outcome, verdicts[i].Evidence = checker.Violated, []checker.Evidence{{T: at, Text: v.Reason}}
 		}
 	}
-	return told
+	return checker.Tell(in, verdicts)
 }
 
 func (r Result) writeLogs(folder run.Folder) (err error) {

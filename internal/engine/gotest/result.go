@@ -29,6 +29,8 @@ type Result struct {
 	// Actual has all phases and loads, whether they were given or drawn. FixedCalls is true if the loads were given.
 	Actual     Case
 	FixedCalls bool
+	// Given is what replaced the seed's draws.
+	Given Case
 	// SkippedFaults counts the faults of Actual that could not be injected.
 	SkippedFaults int
 	// Programs holds the hashes of the programs that were booted.

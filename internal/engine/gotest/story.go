@@ -59,6 +59,9 @@ func (r Result) Story() string {
 		if s.Kind != run.KindDelay || !s.Bit || !few { // otherwise the delay says it all
 			lines = append(lines, line{s.At, DescribeInjection(s)})
 		}
+		if s.Losses != "" {
+			lines = append(lines, line{s.At, s.Losses})
+		}
 	}
 	for _, d := range r.Delays {
 		if few {

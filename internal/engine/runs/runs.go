@@ -110,7 +110,7 @@ func NotFromTest(r run.Run) error {
 	if r.Options[run.OptionTest] == "" {
 		return nil
 	}
-	return fmt.Errorf("the run belongs to a Go test; to repeat, judge and shrink it, run this in its module: %s",
+	return fmt.Errorf("the run belongs to a Go test; to judge, vary and shrink it, run this in its module: %s",
 		r.Replay)
 }
 

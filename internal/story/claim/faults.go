@@ -79,6 +79,11 @@ func (c Reboot) String() string {
 		text, words.Tenths(c.Step.At), words.Were(number), afterTargets(c.Boot), words.Tenths(c.Boot.At))
 }
 
+// Losses states what a crash did to files.
+type Losses struct{ Step run.Injection }
+
+func (c Losses) String() string { return words.Capitalized(c.Step.Losses) + "." }
+
 // inPassive puts a fault's targets before the passive phrase of its kind. ok is false if either is empty.
 func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
 	phrase := s.Kind.Fault().Passive

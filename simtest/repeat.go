@@ -1,0 +1,80 @@
+package simtest
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"testing"
+	"time"
+
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/worldview"
+	"muster/model/run"
+	"muster/sim"
+	"muster/sim/trace"
+)
+
+var repeatFolder = flag.String(gotest.RepeatFlag, "", "set by muster replay: the `folder` with its request")
+
+// repeat answers the request of a command that inspects a run folder. It shrinks and saves nothing.
+func (s *session) repeat(exchange run.Folder) error {
+	request, err := gotest.ReadRequest(exchange)
+	if err != nil || request.Test != s.outer.Name() {
+		return err
+	}
+	if earlier, err := gotest.ReadResponse(exchange); err == nil && earlier.TraceHash == request.TraceHash {
+		return nil // the run is from an earlier call of Run in this test
+	}
+	a := &attempt{pack: s.pack, test: request.Test, seed: request.Seed}
+	given, err := gotest.Decode(request.Case, request.Seed)
+	if err = cmp.Or(err, a.chooseDisk()); err != nil {
+		return fmt.Errorf("%s: %w", gotest.OriginFile, err)
+	}
+	s.outer.Run(fmt.Sprintf("seed=%d", a.seed), func(t *testing.T) { // the test may use its name
+		e := &execution{TB: t, given: given, quiet: true, recording: request.Recording}
+		r := s.execute(a, e)
+		if r.Failed() && (a.blameless || !r.Closed) {
+			t.Fatal(gotest.Describe(r.Failures()[0]))
+		}
+		e.response.TraceHash = trace.FormatHash(r.TraceHash)
+		if err = a.writeFolder(request.Out, r); err == nil {
+			err = e.response.Write(exchange)
+		}
+	})
+	return err
+}
+
+// writeFolder writes an execution as a run folder that commands can repeat.
+func (a *attempt) writeFolder(folder run.Folder, r gotest.Result) error {
+	if err := r.WriteFolder(folder, a.test, a.command()); err != nil {
+		return err
+	}
+	return gotest.Origin{
+		Package: a.pack, Disk: a.disk.String(), Tags: buildTags, Short: testing.Short(), Case: gotest.Encode(r.Given),
+	}.Write(folder)
+}
+
+// viewBefore takes the requested view of the world, if its moment lies before next. The world has no event between its
+// own time and next.
+func (e *execution) viewBefore(world *sim.World, next time.Duration) {
+	if at := e.recording.ViewAt; at != nil && *at < next && e.response.View == nil {
+		world.Skip(*at)
+		e.response.View = new(worldview.Of(world))
+	}
+}
+
+// captureSend adds what the test has sent to the requested capture. The world captures only what programs send.
+func (c *conn) captureSend(sent []byte) {
+	capture, world := c.scheduler.execution.response.Capture, c.scheduler.sim
+	if capture == nil {
+		return
+	}
+	for _, m := range world.Machines() {
+		if m.Address() == c.socket.Local().Addr() {
+			capture.Add(trace.Record{
+				At: world.Now(), Kind: trace.Send, Machine: m.Name(), Content: sent,
+				Source: c.socket.Local(), Destination: c.socket.Remote(),
+			})
+		}
+	}
+}
