@@ -50,6 +50,9 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 			}))
 			require.Equal(t, []string{"e1"}, firstClaim[claim.FellSilent](t, all).Clients)
 		},
+		"lost-writes": func(t *testing.T, _, all []checker.Sentence) {
+			require.Regexp(t, `^on n2, /data/\S+ lost its last \d+ of`, firstClaim[claim.Losses](t, all).Step.Losses)
+		},
 		"two-of-six-heartbeats": func(t *testing.T, summary, _ []checker.Sentence) {
 			missed := firstClaim[claim.MissedHeartbeats](t, summary)
 			require.Len(t, missed.Clients, 2)

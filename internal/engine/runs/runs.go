@@ -40,7 +40,7 @@ func Word(text string) string {
 }
 
 // Seconds formats a true time in seconds, as reports and traces do.
-func Seconds(at time.Duration) string { return strconv.FormatFloat(at.Seconds(), 'f', -1, 64) + "s" }
+func Seconds(at time.Duration) string { return strconv.FormatFloat(float64(at)/1e9, 'f', -1, 64) + "s" }
 
 // Find returns the distinct run folders at or below paths. The error lists the paths that hold none; the folders of the
 // other paths are still returned.
