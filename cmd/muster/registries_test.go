@@ -7,8 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/engine/exit"
+	"muster/internal/story/narrative"
 	"muster/internal/testing/slow"
+	"muster/model/run"
 )
 
 // Real etcd loses its leader under virtual time. The run is judged, and replays bit for bit.
@@ -20,7 +23,7 @@ func TestSimulatedEtcd(t *testing.T) {
 		arguments []string
 		says      string
 	}{
-		{[]string{"simulate", "leader-isolated", "--registry", "etcd", "--out", out}, "was elected"},
+		{[]string{"simulate", "leader-isolated", "--registry", "etcd", "--out", out}, "as expected"},
 		{[]string{"replay", folder}, "the same run, bit for bit"},
 		{[]string{"explore", "--registry", "etcd", "--runs", "2", "--jobs", "1", "--out", out}, "failed none"},
 	} {
@@ -28,6 +31,15 @@ func TestSimulatedEtcd(t *testing.T) {
 		require.Equal(t, exit.OK, code, stdout+stderr)
 		require.Contains(t, strings.Join(strings.Fields(stdout), " "), step.says)
 	}
+	requireElection(t, folder)
+}
+
+// requireElection checks that a run's story has a change of leader, which it learns from the servers' logs.
+func requireElection(t *testing.T, folder string) {
+	t.Helper()
+	sentences, _, err := checker.ReadStory(run.Folder(folder))
+	require.NoError(t, err)
+	require.Contains(t, narrative.Paragraph{Sentences: sentences}.Text(), "was elected")
 }
 
 // Consul loses its leader and its power, replays, and is explored. A run that cannot pass is shrunk to its cause.
@@ -39,7 +51,7 @@ func TestSimulatedConsul(t *testing.T) {
 		code      int
 		says      string
 	}{
-		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, "was elected"},
+		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
 		{[]string{"replay", filepath.Join(out, "leader-isolated-consul-1.12.9-seed1")}, exit.OK, "bit for bit"},
 		{[]string{"simulate", "power-cut", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
 		{[]string{"explore", "--registry", "consul", "--runs", "2", "-j", "1", "--out", out}, exit.OK, "failed none"},
@@ -53,4 +65,5 @@ func TestSimulatedConsul(t *testing.T) {
 			require.NotContains(t, stdout, `"kind": "pause"`)
 		}
 	}
+	requireElection(t, filepath.Join(out, "leader-isolated-consul-1.12.9-seed1"))
 }

@@ -37,6 +37,8 @@ func (l Loss) String() string {
 		return name + " vanished" + size
 	case l.Before < 0:
 		return name + " reappeared" + size
+	case l.Replaced && l.After == l.Before:
+		return fmt.Sprintf("%s reverted to an earlier file (%d of %s differ)", name, l.Altered, amount(l.After))
 	case l.Replaced:
 		return fmt.Sprintf("%s reverted to an earlier file (%s instead of %d)", name, amount(l.After), l.Before)
 	case l.After > l.Before:

@@ -47,6 +47,8 @@ func TestLossesOfACrash(t *testing.T) {
 	}
 	require.Equal(t, "/log was torn at offset 7 (3 of 5 unsynced bytes lost)",
 		disk.Loss{Path: "/log", Before: 10, Synced: 5, After: 7}.String())
+	require.Equal(t, "/log reverted to an earlier file (2 of 5 bytes differ)",
+		disk.Loss{Path: "/log", Before: 5, After: 5, Replaced: true, Altered: 2}.String())
 }
 
 func TestLossesAgreeWithWhatAProgramReads(t *testing.T) {
