@@ -54,7 +54,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	p := proof{verdict: verdict}
 	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.Property, verdict.Outcome, verdict.Reason)}
 	if story != nil {
-		for _, paragraph := range narrative.Paragraphs(story()) {
+		for _, paragraph := range narrative.Paragraphs(narrative.Brief(story())) {
 			p.lines = append(p.lines, paragraph.Heading+": "+paragraph.Text())
 		}
 	}
