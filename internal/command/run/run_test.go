@@ -53,9 +53,9 @@ func TestNamesAndAddresses(t *testing.T) {
 	machines, err := s.plan()
 	require.NoError(t, err)
 	require.Equal(t, []machine{
-		{"n1", "./server", []string{"110.0.0.1", "{other}"}},
-		{"client", "./client", []string{"2"}},
-		{"client-2", "../x/client", []string{"10.0.0.1"}},
+		{"n1", "./server", []string{"110.0.0.1", "{other}"}, nil},
+		{"client", "./client", []string{"2"}, nil},
+		{"client-2", "../x/client", []string{"10.0.0.1"}, nil},
 	}, machines)
 }
 
