@@ -40,7 +40,7 @@ func Word(text string) string {
 }
 
 // Seconds formats a true time in seconds, as reports and traces do.
-func Seconds(at time.Duration) string { return strconv.FormatFloat(at.Seconds(), 'f', -1, 64) + "s" }
+func Seconds(at time.Duration) string { return strconv.FormatFloat(float64(at)/1e9, 'f', -1, 64) + "s" }
 
 // Find returns the distinct run folders at or below paths. The error lists the paths that hold none; the folders of the
 // other paths are still returned.
@@ -110,7 +110,7 @@ func NotFromTest(r run.Run) error {
 	if r.Options[run.OptionTest] == "" {
 		return nil
 	}
-	return fmt.Errorf("the run belongs to a Go test; to repeat, judge and shrink it, run this in its module: %s",
+	return fmt.Errorf("the run belongs to a Go test; to judge, vary and shrink it, run this in its module: %s",
 		r.Replay)
 }
 
