@@ -123,6 +123,9 @@ func (e *Execution) boot(ctx context.Context) error {
 	if err != nil { // a stage that waits for its nodes fails if one of them exits
 		return cmp.Or(e.died(), fmt.Errorf("booting the %s stage: %w", e.stage.Name(), err))
 	}
+	if !e.run.Began.IsZero() { // a stage may start true time only when its nodes are ready
+		e.run.Began = time.Now().Add(-e.stage.Now())
+	}
 	e.run.Machines = machines
 	e.recorder.machines(machines)
 	return e.writeState()
