@@ -42,6 +42,8 @@ type Figures struct {
 	FirstElection *float64 `json:"first_election_ms,omitempty"`
 	// Harm is nil in runs without lists of instances, and in those that older builds measured.
 	Harm *Harm `json:"harm,omitempty"`
+	// WrongLists are sorted by their start. Older builds wrote none.
+	WrongLists []WrongLists `json:"wrong_lists,omitempty"`
 }
 
 // OperationFigures are the figures of one kind of operations.
@@ -134,7 +136,7 @@ func Measure(in Input) Figures {
 	operations := in.operations()
 	figures.Cuts, figures.Silent = cutsOf(in, operations), silentNodes(in)
 	figures.Missing, figures.Living = missingOf(in)
-	figures.MissedRate, figures.Harm = missedRate(in), harmOf(in)
+	figures.MissedRate, figures.Harm, figures.WrongLists = missedRate(in), harmOf(in), wrongListsOf(in)
 	if elections := leaderEvents(in.Events); len(elections) > 0 {
 		figures.FirstElection = unlessZero(elections[0].T)
 	}
