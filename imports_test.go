@@ -31,8 +31,8 @@ var importRules = map[string][]string{
 		engine + "/verdict", engine + "/words",
 	},
 	"reports": {
-		"model", "checker", story, engine + "/records", engine + "/regression", engine + "/signature",
-		engine + "/words",
+		"model", "checker", story, engine + "/facts", engine + "/records", engine + "/regression",
+		engine + "/signature", engine + "/words",
 	},
 	"scenarios": {"model", "checker", "sim", "registries", engine, host},
 	"cmd": {

@@ -47,6 +47,8 @@ func writeIndex(ctx context.Context, out, template string, shown any, pictures [
 type indexPage struct {
 	Headline, Mood string
 	Omitted        []string
+	Matrix         matrix
+	Failures       []shownFailure
 	// Columns name the figures of the overview.
 	Columns   []string
 	Scenarios []indexScenario
@@ -63,10 +65,7 @@ type indexScenario struct {
 	Medians []string
 }
 
-type indexRun struct {
-	Seed, Link        string
-	Mood, Interrupted string
-}
+type indexRun struct{ Seed, Link, Interrupted string }
 
 // indexRow is one property over the seeds.
 type indexRow struct {
@@ -90,6 +89,9 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	for _, column := range overview {
 		p.Columns = append(p.Columns, column.title)
 	}
+	var rows []matrixRow
+	var failures Failures
+	links := map[run.Folder]string{}
 	for _, g := range groups(results) {
 		one := indexScenario{Title: g.title(), Claim: g.claim, Anchor: anchor(g.title())}
 		for _, r := range g.results {
@@ -97,11 +99,11 @@ func indexOf(out string, results []Result) (indexPage, error) {
 			if err != nil {
 				return p, fmt.Errorf("the index in %s cannot link to %s: %w", out, r.Folder, err)
 			}
-			_, mood := headline(r)
-			one.Runs = append(one.Runs, indexRun{
-				Seed: r.Seed(), Link: link + "/" + run.ReportFile, Mood: mood, Interrupted: r.Run.Interrupted,
-			})
+			links[r.Folder] = link + "/" + run.ReportFile
+			one.Runs = append(one.Runs, indexRun{Seed: r.Seed(), Link: links[r.Folder], Interrupted: r.Run.Interrupted})
+			failures.Add(r)
 		}
+		rows = append(rows, g.matrixRow(one.Runs))
 		if one.Headline, one.Mood = countRuns(g.results).headline(); one.Mood == "good" {
 			one.Headline = fmt.Sprintf("%s as expected", words.Counted(len(g.results), "run"))
 		}
@@ -127,11 +129,13 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		p.Headline = fmt.Sprintf("%s of %s, every verdict as expected",
 			words.Counted(len(results), "run"), words.Counted(len(p.Scenarios), "scenario"))
 	}
+	p.Matrix = newMatrix(rows)
+	p.Failures = showFailures(failures.List(), func(r Result) string { return links[r.Folder] })
 	p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
 	return p, nil
 }
 
-// overview lists the figures shown beside each scenario at the top of the page.
+// overview lists the figures by which the page compares scenarios.
 var overview = []struct{ figure, title string }{
 	{"failover_ms", "first write after losing the leader"},
 	{"persistent_write_unavailable_total_ms", "persistent writes unavailable"},
@@ -191,4 +195,26 @@ func anchor(title string) string {
 		}
 		return '-'
 	}, strings.ToLower(title)), "-")
+}
+
+// shownFailure is a row of the table of failures.
+type shownFailure struct {
+	Runs          int
+	Says, Command string
+	Shortest      []runLink
+}
+
+type runLink struct{ Name, Link string }
+
+// showFailures returns the table of failures. linkOf returns the address of a run's page, or "" if it has none.
+func showFailures(failures []Failure, linkOf func(Result) string) (all []shownFailure) {
+	for _, f := range failures {
+		one := shownFailure{Runs: f.Runs, Says: f.String(), Command: f.Shortest[0].Run.Run.Replay}
+		for _, seen := range f.Shortest {
+			r := seen.Run
+			one.Shortest = append(one.Shortest, runLink{r.Run.Scenario + " seed " + r.Seed(), linkOf(r)})
+		}
+		all = append(all, one)
+	}
+	return all
 }

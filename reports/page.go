@@ -5,7 +5,6 @@ import (
 	"embed"
 	"fmt"
 	"html/template"
-	"slices"
 	"strings"
 
 	"muster/checker"
@@ -25,6 +24,7 @@ var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"symbol":  symbol,
 	"mood":    runMood,
 	"inline":  func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
+	"place":   place,
 	"style":   stylesheet,
 	"script":  script,
 
@@ -125,26 +125,4 @@ func (c runCount) uncheckedNote() string {
 		return ""
 	}
 	return fmt.Sprintf("; %s in %s", nothingChecked, words.Counted(c.unchecked, "run"))
-}
-
-// headline summarizes one run and returns the CSS class of the summary.
-func headline(r Result) (text, mood string) {
-	unexpected := r.Unexpected()
-	switch {
-	case slices.ContainsFunc(unexpected, func(v checker.Verdict) bool { return v.Outcome != checker.Undecided }):
-		return fmt.Sprintf("%s not as expected", words.Plural(len(unexpected), "verdict is", "verdicts are")), "bad"
-	case len(unexpected) > 0:
-		return words.Plural(len(unexpected), "property is undecided", "properties are undecided"), "unsure"
-	case !r.Judged:
-		return "not judged", "unsure"
-	case r.Unchecked():
-		return nothingChecked, "unsure"
-	default:
-		for _, v := range r.Verdicts {
-			if v.Outcome == checker.Violated { // expected, but still a violation
-				return fmt.Sprintf("%s is violated: %s", v.Property, v.Reason), runMood(v)
-			}
-		}
-		return fmt.Sprintf("all %d verdicts as expected", len(r.Verdicts)), "good"
-	}
 }

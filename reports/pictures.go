@@ -45,7 +45,7 @@ func (s *story) pictures() []plots.Picture {
 		all = append(all, plots.Availability(s.timeline, s.availability(timed)),
 			plots.Latency(s.timeline, kinds, timed))
 	}
-	if len(s.events) > 0 {
+	if len(s.events) > 0 && !s.fromTest() {
 		all = append(all, plots.Lanes(s.timeline, s.lanes()))
 	}
 	if views := s.views(); slices.ContainsFunc(views, func(v plots.NodeViews) bool { return len(v.Views) > 0 }) {

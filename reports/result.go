@@ -164,10 +164,22 @@ func (r Result) Seed() string {
 // Defects returns the names of the enabled defects, or "".
 func (r Result) Defects() string { return r.Run.Options[run.OptionDefects] }
 
-// subject names what was tested: another registry's release, or else the Nacos profile.
+// fromTest reports whether a Go test made the run.
+func (r Result) fromTest() bool { return r.Run.Options[run.OptionTest] != "" }
+
+// subject names what was tested. Every run records a Nacos profile, but that describes only muster's own node.
 func (r Result) subject() pair {
-	if registry := r.Run.Registry(); registry != "" {
-		return pair{"registry", registry}
+	switch options := r.Run.Options; {
+	case r.fromTest():
+		return pair{"system", "Go test"}
+	case r.Run.Registry() != "":
+		return pair{"registry", r.Run.Registry()}
+	case options["server"] != "": // a run of muster find
+		return pair{"system", options["server"]}
+	case options["target"] != "":
+		return pair{"system", "a running cluster"}
+	case options[run.OptionNode] != "":
+		return pair{"system", shortName(options[run.OptionNode])}
 	}
 	return pair{"profile", r.Run.Profile}
 }

@@ -27,7 +27,8 @@ func WriteRun(ctx context.Context, folder run.Folder) error {
 	if err != nil {
 		return err
 	}
-	if err := writePictures(ctx, folder, shown.Pictures); err != nil {
+	pictures := append([]shownPicture{{Picture: shown.Overviews[0].Picture}}, shown.Pictures...)
+	if err := writePictures(ctx, folder, pictures); err != nil {
 		return err
 	}
 	text, err := s.render(shown)
@@ -58,6 +59,9 @@ type runPage struct {
 	Run             run.Run
 	Subject         string
 	Headline, Mood  string
+	Answers         []answer
+	Overviews       []shownOverview // wide, then narrow
+	Addresses       map[string]string
 	Story           []shownParagraph
 	Shown           []shownClause
 	Sides           shownSides
@@ -77,8 +81,8 @@ type runPage struct {
 	Untold          []string
 	Omitted         []string
 	Length          time.Duration
-	// Foreseen is set if the headline reports a violation that the scenario expects.
-	Foreseen bool
+	// KeyValue is set if the page must speak of keys and values instead of services and instances.
+	KeyValue bool
 	// Served is set if muster serve shows the page. NextSeed is the seed that it suggests for a fork.
 	Served   bool
 	NextSeed uint64
@@ -89,12 +93,16 @@ type pair struct{ Name, Value string }
 type shownVerdict struct {
 	checker.Verdict
 	Evidence []shownEvidence
+	// Routine is set if one line is enough.
+	Routine bool
 }
 
 // shownEvidence is a piece of evidence, and the mark in a picture that it links to; Mark is 0 where it has none.
 type shownEvidence struct {
 	checker.Evidence
-	Mark int
+	Property checker.Property
+	Clock    string
+	Mark     int
 	// Where names operation, node and service, as far as they are known.
 	Where string
 	// Linked is the evidence's file, if it is inside the run folder.
@@ -124,10 +132,12 @@ func (s *story) page() (runPage, error) {
 		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
 		Sides: s.sides(), Length: s.timeline.Lasted, Identity: s.identity(),
 		Options: pairs(s.Run.Options), Subject: s.subject().Value, MissedRate: s.Figures.MissedRate,
+		Addresses: s.addresses(), KeyValue: s.keyValue(),
 	}
 	p.Headline, p.Mood = headline(s.Result)
-	p.Foreseen = s.AsExpected() && p.Mood == "bad"
-	p.Story, p.Shown = clauses(s.wholeStory())
+	told := s.wholeStory()
+	p.Answers, p.Overviews = s.answers(told), []shownOverview{s.showOverview(false), s.showOverview(true)}
+	p.Story, p.Shown = clauses(told)
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}
@@ -146,10 +156,10 @@ func (s *story) page() (runPage, error) {
 // showVerdicts adds the verdicts to the page and marks each timed piece of evidence in a picture.
 func (s *story) showVerdicts(p *runPage) {
 	number := 0
-	for _, v := range s.Verdicts {
-		shown := shownVerdict{Verdict: v}
+	for _, v := range s.byUrgency() {
+		shown := shownVerdict{Verdict: v, Routine: urgency(v) == routine}
 		for _, e := range v.Evidence {
-			one := shownEvidence{Evidence: e, Where: where(e)}
+			one := shownEvidence{Evidence: e, Property: v.Property, Clock: p.Clock(e.T), Where: where(e)}
 			if e.File != "" && filepath.IsLocal(e.File) {
 				one.Linked = filepath.ToSlash(e.File)
 			}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker"
 	"muster/internal/engine/records"
 	"muster/model"
 	"muster/model/run"
@@ -28,6 +29,7 @@ type story struct {
 	events      []run.NodeEvent
 	clocks      []run.ClockSample
 	delays      []run.Delay
+	wrongLists  []checker.WrongLists
 	timeline    plots.Timeline
 	names       map[string]string // node names by address
 }
@@ -70,9 +72,9 @@ func readStory(ctx context.Context, folder run.Folder) (*story, error) {
 			s.absentFiles = append(s.absentFiles, name)
 		}
 	}
-	s.timeline = plots.Timeline{Lasted: s.lasted()}
+	s.timeline = plots.Timeline{Lasted: s.lasted(), Began: s.Run.Began}
 	s.timeline.Windows = windows(s.plan, s.timeline.Lasted)
-	s.names = s.nodeNames()
+	s.names, s.wrongLists = s.nodeNames(), s.readWrongLists()
 	return s, nil
 }
 
@@ -82,6 +84,12 @@ func (s *story) operations() []model.Operation {
 		s.joined = s.history.Operations()
 	}
 	return s.joined
+}
+
+// keyValue reports whether the run's clients used keys and values, and no services.
+func (s *story) keyValue() bool {
+	return s.fromTest() || len(s.history.Records) > 0 &&
+		!slices.ContainsFunc(s.history.Records, func(r model.Record) bool { return r.Service != model.Service{} })
 }
 
 // lasted returns the run's length. For a killed run it is the time of the last record.

@@ -38,18 +38,11 @@ type sweepPage struct {
 	Progress  string
 	Refresh   float64
 	Omitted   []string
-	Failures  []sweepFailure
+	Matrix    matrix
+	Failures  []shownFailure
 	Scenarios []sweepSection
 	Pictures  []shownPicture
 }
-
-type sweepFailure struct {
-	Runs          int
-	Says, Command string
-	Shortest      []sweepLink
-}
-
-type sweepLink struct{ Name, Link string }
 
 type sweepSection struct {
 	Title, Anchor, Headline, Mood string
@@ -73,21 +66,17 @@ func (s *Sweep) page(progress string, folderOf func(run.Run) run.Folder) sweepPa
 	} else if s.Runs < s.Planned {
 		p.Progress = fmt.Sprintf("Stopped after %d of %d runs.", s.Runs, s.Planned)
 	}
-	for _, f := range s.Failures() {
-		one := sweepFailure{Runs: f.Runs, Says: f.String(), Command: f.Shortest[0].Run.Run.Replay}
-		for _, seen := range f.Shortest {
-			r := seen.Run.Run
-			link := sweepLink{Name: fmt.Sprintf("%s seed %d", r.Scenario, r.Seed)}
-			if folder := folderOf(r); folder != "" {
-				link.Link = filepath.Base(string(folder)) + "/" + run.ReportFile
-			}
-			one.Shortest = append(one.Shortest, link)
+	p.Failures = showFailures(s.Failures(), func(r Result) string {
+		if folder := folderOf(r.Run); folder != "" {
+			return filepath.Base(string(folder)) + "/" + run.ReportFile
 		}
-		p.Failures = append(p.Failures, one)
-	}
+		return ""
+	})
+	var rows []matrixRow
 	for _, scenario := range s.sorted() {
-		p.Scenarios = append(p.Scenarios, scenario.section())
+		p.Scenarios, rows = append(p.Scenarios, scenario.section()), append(rows, scenario.matrixRow())
 	}
+	p.Matrix = newMatrix(rows)
 	return p
 }
 

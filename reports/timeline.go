@@ -24,12 +24,13 @@ func (s *story) render(shown runPage) ([]byte, error) {
 		return nil, err
 	}
 	r := timeline.Run{
-		Timeline: s.timeline, Nodes: s.lanes(), History: s.history, Operations: s.operations(), Verdicts: s.Verdicts,
+		Timeline: s.timeline, Nodes: s.lanes(), History: s.history, Operations: s.operations(),
+		Verdicts: s.byUrgency(), WrongLists: s.wrongLists, Addresses: shown.Addresses,
 	}
 	for _, e := range s.events {
 		r.Log = append(r.Log, timeline.Line{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e)})
 	}
-	if s.Run.Options[run.OptionTest] != "" {
+	if s.fromTest() {
 		if r.Log, err = s.withPlainLines(r.Log); err != nil {
 			return nil, err
 		}

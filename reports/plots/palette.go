@@ -23,6 +23,8 @@ var (
 	calm   = hue{"calm", "#B4D3C0", "#2C5740"}
 	bad    = hue{"bad", "#C62F2D", "#FF7B72"}
 	unsure = hue{"unsure", "#B87503", "#E3A93B"}
+	hung   = hue{"hung", "#EDAE3C", "#C9962F"}
+	wrong  = hue{"wrong", "#7340A8", "#C4A0EE"}
 	quiet  = hue{"quiet", "#C9D2DD", "#3D4856"}
 	absent = hue{"absent", "#E7EAEE", "#252B33"}
 	gone   = hue{"gone", "#58616D", "#8B95A3"}
@@ -52,7 +54,7 @@ const MostCurves = 7
 
 func palette() []hue {
 	return append([]hue{
-		ink, faint, rule, paper, good, calm, bad, unsure, quiet, absent, gone,
+		ink, faint, rule, paper, good, calm, bad, unsure, hung, wrong, quiet, absent, gone,
 		faultNetwork, faultMachine, faultClock, faultDisk, faultMembership, faultDefect, faultScheduling, outage,
 	}, nodeHues[:]...)
 }

@@ -3,7 +3,6 @@ package plots
 import (
 	"cmp"
 	"math"
-	"slices"
 	"strconv"
 	"time"
 
@@ -46,13 +45,14 @@ type Timeline struct {
 	Lasted time.Duration
 	// Windows are shaded.
 	Windows []Window
+	// Began is the wall time at 0 in a live run, and zero in a simulated one.
+	Began time.Time
 }
 
 // Fraction returns the horizontal position of a moment as a share of the picture's width.
-func (t Timeline) Fraction(at time.Duration) float64 {
-	share := float64(min(max(at, 0), t.Lasted)) / float64(t.length())
-	return (float64(marginLeft) + share*float64(width-marginLeft-marginRight)) / float64(width)
-}
+func (t Timeline) Fraction(at time.Duration) float64 { return float64(t.scale().x(at) / width) }
+
+func (t Timeline) scale() timeScale { return timeScale{marginLeft, width - marginRight, t.length()} }
 
 // length is never zero, so that a run that ended at once can be drawn.
 func (t Timeline) length() time.Duration { return max(t.Lasted, time.Millisecond) }
@@ -62,6 +62,9 @@ func (t Timeline) panel(title string, height vg.Length) *panel {
 	p := newPanel(title, height, 0, t.length().Seconds())
 	p.plot.X.Tick.Marker = ticker(roundTicks)
 	p.plot.X.Label.Text = "seconds since the run began"
+	if !t.Began.IsZero() {
+		p.plot.X.Label.Text += " at " + t.Began.Format(time.TimeOnly)
+	}
 	p.add(shading(t.Windows))
 	return p
 }
@@ -119,15 +122,7 @@ func (s shading) Plot(c draw.Canvas, p *plot.Plot) {
 
 // faultLabels labels the windows above the first panel, in enough rows to avoid overlaps.
 type faultLabels struct {
-	timeline Timeline
-	rows     [][]placedLabel
-}
-
-type placedLabel struct {
-	window      Window
-	left, right vg.Length
-	text        vg.Length
-	from, until vg.Length // the extent of box and text together
+	rows [][]placedLabel
 }
 
 const (
@@ -139,32 +134,12 @@ const (
 )
 
 func newFaultLabels(t Timeline) *faultLabels {
-	labels := &faultLabels{timeline: t}
+	var labels []placedLabel
 	for _, w := range t.Windows {
-		left := width * vg.Length(t.Fraction(w.From))
-		right := width * vg.Length(t.Fraction(w.Until))
-		extent := widthOf(w.Label) + 8
-		text := left + 4
-		if text+extent > width-marginRight {
-			text = max(0, width-marginRight-extent)
-		}
-		labels.place(placedLabel{w, left, right, text, min(left, text-2), max(right, text+extent)})
+		labels = append(labels, t.scale().over(w))
 	}
-	return labels
-}
-
-// place puts a label into the first row in which it overlaps no other.
-func (l *faultLabels) place(label placedLabel) {
-	overlaps := func(other placedLabel) bool { return label.from < other.until && other.from < label.until }
-	for i, row := range l.rows {
-		if !slices.ContainsFunc(row, overlaps) {
-			l.rows[i] = append(row, label)
-			return
-		}
-	}
-	if len(l.rows) < labelRows {
-		l.rows = append(l.rows, []placedLabel{label})
-	}
+	rows, _ := stack(labels, labelRows)
+	return &faultLabels{rows}
 }
 
 func (l *faultLabels) height() vg.Length {

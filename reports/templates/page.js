@@ -1,4 +1,5 @@
-// Conveniences: copying a command, filtering a table. Without JavaScript their controls stay hidden.
+// Conveniences: copying a command, filtering a table, unfolding the target of a link.
+// Without JavaScript their controls stay hidden.
 document.querySelectorAll("[data-copy]").forEach((button) => {
   const source = document.getElementById(button.dataset.copy);
   button.hidden = false;
@@ -23,4 +24,9 @@ document.querySelectorAll("[data-filter]").forEach((input) => {
       row.hidden = !words.every((word) => text.includes(word));
     });
   });
+});
+addEventListener("click", ({ target }) => {
+  const id = target.closest('a[href^="#"]')?.hash.slice(1);
+  const folded = id && document.getElementById(id)?.closest("details");
+  if (folded) folded.open = true;
 });

@@ -28,6 +28,10 @@ type Run struct {
 	Log        []Line
 	Verdicts   []checker.Verdict
 	Messages   run.Messages
+	// WrongLists decide which instances come first, after those in the evidence of Verdicts.
+	WrongLists []checker.WrongLists
+	// Addresses maps nodes to the addresses that are shown below their names.
+	Addresses map[string]string
 }
 
 // Line is something that a node logged.
@@ -67,11 +71,15 @@ type tables struct {
 	Lasted int64    `json:"lasted"`
 	Nodes  []string `json:"nodes"`
 	Texts  []string `json:"texts"`
+	// Clock is the time of day at 0 in a live run.
+	Clock     *int64            `json:"clock,omitempty"`
+	Addresses map[string]string `json:"addresses,omitempty"`
 	// Partial holds the time range of each table that does not cover the whole run.
 	Partial    map[string][2]int64 `json:"partial"`
 	Faults     table               `json:"faults"`
 	Roles      table               `json:"roles"`
 	Evidence   table               `json:"evidence"`
+	Wrong      table               `json:"wrong"`
 	Lines      table               `json:"lines"`
 	Messages   table               `json:"messages"`
 	Operations table               `json:"operations"`
@@ -120,7 +128,15 @@ func (r Run) tables(operations []operation, most limits) *tables {
 	t := &tables{
 		Lasted: r.Lasted.Microseconds(), Nodes: []string{}, Lists: [][]int64{}, Partial: map[string][2]int64{},
 		texts: map[string]int64{}, lists: map[string]int64{}, versions: map[version]int64{},
-		latest: map[instanceOf]numbered{},
+		latest: map[instanceOf]numbered{}, Addresses: r.Addresses,
+	}
+	if !r.Began.IsZero() {
+		_, offset := r.Began.Zone()
+		t.Clock = new((r.Began.UnixMicro() + int64(offset)*1e6) % (24 * time.Hour).Microseconds())
+	}
+	for _, w := range r.WrongLists {
+		t.Wrong.add(int64(w.From*1000), int64(w.To*1000), t.text(w.Holder), t.text(serviceName(w.Service)),
+			t.text(instanceName(w.Instance)))
 	}
 	for _, w := range r.Windows {
 		t.Faults.add(w.From.Microseconds(), w.Until.Microseconds(), t.text(w.Label), t.text(string(w.Family)))

@@ -14,7 +14,7 @@ class Chart {
     this.pen = this.canvas.getContext("2d");
   }
 
-  get left() { return Math.min(150, this.width / 3); }
+  get left() { return Math.min(170, this.width / 3); }
   get scale() { return (this.width - this.left - 8) / (this.state.to - this.state.from); }
   x(t) { return this.left + (t - this.state.from) * this.scale; }
   time(x) { return this.state.from + (x - this.left) / this.scale; }
@@ -120,17 +120,20 @@ class Chart {
   drawAxis() {
     this.box("paper", 0, 0, this.width, AXIS);
     this.box("quiet", 0, AXIS - 1, this.width, 1);
+    const { at } = this.state;
+    const chosen = withClock(this.run, at);
+    this.pen.font = this.font(400);
+    const width = this.pen.measureText(chosen).width + 12;
+    const x = Math.min(this.x(at) - width / 2, this.width - width);
+    const shown = this.visible({ t: at, end: at });
     for (const { t, text } of this.ticks()) {
       this.box("quiet", this.x(t), 6, 1, AXIS - 6);
-      const covered = Math.abs(this.x(t) + 20 - this.x(this.state.at)) < 52;
+      const covered = shown && this.x(t) < x + width && this.x(t) + 4 + this.pen.measureText(text).width > x;
       if (!covered) this.write("faint", text, this.x(t) + 4, AXIS / 2, this.width - this.x(t) - 4);
     }
-    const { at } = this.state;
-    if (!this.visible({ t: at, end: at })) return;
-    const width = this.pen.measureText(seconds(at)).width + 12;
-    const x = Math.min(this.x(at) - width / 2, this.width - width);
+    if (!shown) return;
     this.box("ink", x, 3, width, AXIS - 5);
-    this.write("paper", seconds(at), x + 6, AXIS / 2, width);
+    this.write("paper", chosen, x + 6, AXIS / 2, width);
   }
 
   drawName(lane) {
@@ -141,7 +144,9 @@ class Chart {
     }
     if (lane === this.state.lane) this.box("quiet", 0, y, this.left - 1, lane.height);
     if (lane.kind === "node") this.box(nodeHue(this.run.nodes.indexOf(lane.name)), 6, y + 12, 4, lane.height - 24);
-    this.write("ink", lane.name, 16, y + lane.height / 2, this.left - 20);
+    const address = lane.kind === "node" && this.run.addresses[lane.name];
+    this.write("ink", lane.name, 16, y + lane.height / 2 - (address ? 8 : 0), this.left - 20);
+    if (address) this.write("faint", address, 16, y + lane.height / 2 + 7, this.left - 20);
     this.box("rule", 0, y + lane.height - 1, this.width, 1);
   }
 

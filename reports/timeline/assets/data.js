@@ -7,12 +7,20 @@ const LISTINGS = new Set(["query", "observe", "range", "consume", "inspect"]);
 const ANY = "any node"; // used when a client does not know which node answered
 const ROLES = ["running", "follower", "candidate", "leader", "down", "paused"]; // in the order of plots.State
 
+const section = document.getElementById("timeline");
+// A registry lists instances, and a store returns values.
+const [LISTS, NOT_LISTED] = "keyValue" in section.dataset ? ["returns", "absent"] : ["lists", "not listed"];
+
 const writes = (op) => WRITES.has(op.call) || REMOVALS.has(op.call);
 const reads = (call) => LISTINGS.has(call) || call === "get";
 const byTime = (a, b) => a.t - b.t;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 const seconds = (t, digits = 3) => `${(t / 1e6).toFixed(digits)}\u00a0s`;
 const duration = (t) => (t < 1e6 ? `${+(t / 1e3).toPrecision(3)}\u00a0ms` : seconds(t, 1));
+
+// clockAt returns the time of day of a moment of a live run, or "".
+const clockAt = ({ clock }, t) => (clock === undefined ? "" : new Date((clock + t) / 1e3).toISOString().slice(11, 23));
+const withClock = (run, t, digits) => [seconds(t, digits), clockAt(run, t)].filter(Boolean).join(" · ");
 
 function ensure(map, key, make) {
   if (!map.has(key)) map.set(key, make());
@@ -47,8 +55,8 @@ function rows({ columns }, make) {
 }
 
 function readRun(tables) {
-  const { texts, nodes, partial } = tables;
-  const run = { lasted: Math.max(tables.lasted, 1000), nodes, partial, services: new Map() };
+  const { texts, nodes, partial, clock, addresses = {} } = tables;
+  const run = { lasted: Math.max(tables.lasted, 1000), nodes, partial, clock, addresses, services: new Map() };
   run.faults = rows(tables.faults, (t, end, text, family) =>
     ({ kind: "fault", t, end, text: texts[text], family: texts[family] }));
   run.roles = rows(tables.roles, (t, end, node, role, text) =>
@@ -68,6 +76,9 @@ function readRun(tables) {
     op: run.operations.find((op) => number && op.number === number && op.client === texts[client]),
   }));
   for (const evidence of run.evidence) evidence.item ??= evidence.op?.item;
+  run.wrong = rows(tables.wrong, (t, end, node, service, name) =>
+    ({ t, end, node: texts[node], item: run.services.get(texts[service])?.items.get(texts[name]) }))
+    .filter(({ item }) => item).sort((a, b) => (b.end - b.t) - (a.end - a.t));
   followViews(run);
   return run;
 }
@@ -174,8 +185,8 @@ function title(mark) {
       return words.filter(Boolean).join(" ") + (mark.outcome === "event" ? "" : `: ${mark.outcome}`);
     }
     case "change":
-      if (!mark.version) return `${mark.node} no longer lists ${mark.service.name} ${mark.item.name}`;
-      return `${mark.node} lists ${mark.service.name} ${mark.item.name} (${versionText(mark.version)})`;
+      if (!mark.version) return `${mark.node} no longer ${LISTS} ${mark.service.name} ${mark.item.name}`;
+      return `${mark.node} ${LISTS} ${mark.service.name} ${mark.item.name} (${versionText(mark.version)})`;
     case "message":
       return `${mark.from} → ${mark.to} ${mark.protocol} ${mark.summary}${mark.lost ? " (never arrived)" : ""}`;
     case "line":

@@ -88,7 +88,7 @@ class Details {
   }
 
   of(mark) {
-    const when = seconds(mark.t, 6) + (mark.end > mark.t ? `, for ${duration(mark.end - mark.t)}` : "");
+    const when = withClock(this.run, mark.t, 6) + (mark.end > mark.t ? `, for ${duration(mark.end - mark.t)}` : "");
     const faults = this.run.faults.filter((fault) => fault !== mark && fault.t <= mark.end && fault.end >= mark.t);
     const behind = this[mark.kind]?.(mark) ?? this.moment(mark.t);
     const facts = [when, mark.number && `operation ${mark.number}`, mark.note].filter(Boolean).join(" · ");
@@ -228,7 +228,7 @@ class Details {
       element("small", {}, roles.findLast((role) => role.node === node && role.t <= t && role.end >= t)?.role)));
     const parts = services.map((service) => this.serviceAt(t, service, first.item)).filter(({ rows }) => rows[1]);
     parts.sort((a, b) => (b.service === first.service) - (a.service === first.service) || b.differs - a.differs);
-    if (!parts.length) return aside("No node's last answer lists anything.");
+    if (!parts.length) return aside(`No node's last answer ${LISTS} anything.`);
     const body = element("tbody");
     const row = ([className, name, cells]) => element("tr", { className },
       element("th", { scope: "row" }, name), columns(cells()).map((cell) => element("td", {}, cell)));
@@ -252,7 +252,7 @@ class Details {
     }).filter(({ item, seen }) => item === first || seen.some(({ change }) => change?.version));
     states.sort((a, b) => (b.item === first) - (a.item === first) || b.differs - a.differs);
     const age = (op) => (op ? this.link(op, `${duration(t - op.end)} ago`) : "no answer yet");
-    const text = (change) => (change?.version ? versionText(change.version) : "not listed");
+    const text = (change) => (change?.version ? versionText(change.version) : NOT_LISTED);
     const cell = ({ change, answer }) => (change ? this.link(change, text(change)) : answer && text());
     const rows = states.map(({ item, seen, differs }) =>
       [differs === DISAGREE ? "differs" : "", SIGNS[differs] + item.name, () => seen.map(cell)]);

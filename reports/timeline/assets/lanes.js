@@ -2,6 +2,7 @@
 
 const STRIP = 6; // the height of one node's strip in an item's lane
 const ABOVE_STRIPS = 14;
+const MOST_FIRST = 4; // how many items may precede the nodes
 
 // groupsOf returns all lanes of a run, under their headings.
 function groupsOf(run) {
@@ -10,16 +11,22 @@ function groupsOf(run) {
     ...[...run.roles, ...run.lines, ...run.operations].filter((mark) => mark.node === node),
     ...run.messages.filter((m) => m.from === node || (m.to === node && !m.internal)),
   ]));
-  // What shows a violation comes first, next to the nodes.
-  const accused = run.evidence.flatMap(({ item }) => [item, item?.service]).reverse();
-  const ranked = (map) => sorted([...map.values()]).sort((a, b) => accused.lastIndexOf(b) - accused.lastIndexOf(a));
-  const services = ranked(run.services).map((service) => ({
-    name: service.name, service,
-    lanes: ranked(service.items).map((item) => lane("item", item.name, ABOVE_STRIPS + STRIP * run.viewers.length + 3, [
-      ...item.operations, ...item.changes.flat(), ...item.messages.filter((m) => m.internal && !routine(m)),
-      ...run.evidence.filter((evidence) => evidence.item === item),
-    ], { item })),
-  }));
+  const itemLane = (item) => lane("item", item.name, ABOVE_STRIPS + STRIP * run.viewers.length + 3, [
+    ...item.operations, ...item.changes.flat(), ...item.messages.filter((m) => m.internal && !routine(m)),
+    ...run.evidence.filter((evidence) => evidence.item === item),
+  ], { item });
+  const byService = (items, remark = "") => {
+    const groups = new Map();
+    for (const item of items) ensure(groups, item.service, () => []).push(itemLane(item));
+    return [...groups].map(([service, lanes]) => ({ name: service.name + remark, service, lanes }));
+  };
+  // The items that matter show a violation, or else were wrong for longest.
+  const itemsOf = (marks) => [...new Set(marks.map(({ item }) => item).filter(Boolean))].slice(0, MOST_FIRST);
+  const firstOfProperty = run.evidence.filter(({ property }, i) => property !== run.evidence[i - 1]?.property);
+  const violating = itemsOf([...firstOfProperty, ...run.evidence]);
+  const first = violating.length ? violating : itemsOf(run.wrong);
+  const others = sorted([...run.services.values()]).flatMap((service) => sorted([...service.items.values()]))
+    .filter((item) => !first.includes(item));
   const clients = new Map();
   for (const op of run.operations) ensure(clients, op.client, () => []).push(op);
   const faults = [];
@@ -30,8 +37,9 @@ function groupsOf(run) {
   }
   return [
     { lanes: [...faults, lane("run", "violations", 20, [...run.evidence])] },
+    ...byService(first, violating.length ? ": in a violation" : ": wrong for longest"),
     { name: "Nodes", lanes: nodes },
-    ...services,
+    ...byService(others),
     { name: "Clients", lanes: sorted([...clients].map(([name, marks]) => lane("client", name, 18, marks))) },
   ];
 }
@@ -82,7 +90,7 @@ function arrange(groups, filters) {
   // One message can mention many items. That alone is no reason to show them all.
   const worthy = ({ kind, marks }) => kind === "node" || marks.some((mark) => mark.kind !== "message" || filters.call);
   for (const group of groups) {
-    if (filters.service && group.service && group.name !== filters.service) continue;
+    if (filters.service && group.service && group.service.name !== filters.service) continue;
     const left = matches ? group.lanes.map(narrow).filter(worthy) : group.lanes.filter((lane) => lane.marks.length);
     if (left.length && group.name) add({ kind: "heading", name: group.name, height: 22, marks: [] });
     left.forEach(add);

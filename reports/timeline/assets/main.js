@@ -1,4 +1,3 @@
-const section = document.getElementById("timeline");
 const part = (name) => document.getElementById(`timeline-${name}`);
 const FILTERS = ["search", "service", "node", "call"];
 const clamp = (value, least, most) => Math.max(least, Math.min(value, most));
@@ -14,7 +13,8 @@ class Timeline {
   constructor(run) {
     this.run = run;
     this.groups = groupsOf(run);
-    this.state = { from: 0, to: run.lasted, at: run.lasted / 2 };
+    const [worst] = run.wrong;
+    this.state = { from: 0, to: run.lasted, at: worst ? (worst.t + worst.end) / 2 : run.lasted / 2 };
     this.trail = [];
     this.chart = new Chart(part("chart"), run, this.state);
     this.details = new Details(run, (mark) => {
@@ -73,9 +73,10 @@ class Timeline {
     else if (found) fill("details", details.list("Found", found, "Nothing matches."));
     else fill("details", aside("Select a mark to see its details."), details.moment(at));
     const services = sorted([...run.services.values()]).filter(({ name }) => name === (state.filters.service || name));
-    const subject = [selected, run.evidence[0]].find((mark) => mark?.item || mark?.service);
+    const wrong = run.wrong.find((period) => period.t <= at && at <= period.end);
+    const subject = [selected, run.evidence[0], wrong].find((mark) => mark?.item || mark?.service);
     fill("lists", details.listsAt(at, services, {
-      node: selected?.node || selected?.to || run.evidence[0]?.node,
+      node: selected?.node || selected?.to || run.evidence[0]?.node || wrong?.node,
       service: subject?.item?.service ?? subject?.service, item: subject?.item,
     }));
     hintAtMore();
@@ -228,6 +229,22 @@ function answerControls(timeline) {
   if (part("reruns")) offerReruns(part("reruns"), timeline.state, () => timeline.remember());
 }
 
+// answerOverview opens the moment on which the overview is clicked.
+function answerOverview(timeline) {
+  const { run } = timeline;
+  for (const axis of document.querySelectorAll(".overview .axis")) {
+    const share = ({ clientX }) => clamp((clientX - axis.getBoundingClientRect().left) / axis.clientWidth, 0, 1);
+    axis.onpointermove = (event) => {
+      axis.style.setProperty("--x", `${100 * share(event)}%`);
+      axis.dataset.time = withClock(run, share(event) * run.lasted, 1);
+    };
+    axis.onclick = (event) => {
+      location.hash = `timeline?at=${((share(event) * run.lasted) / 1e6).toFixed(3)}`;
+      timeline.recall(location.hash); // the hash may have been the same
+    };
+  }
+}
+
 async function start() {
   const run = readRun(await unpack(section.dataset.packed));
   const timeline = new Timeline(run);
@@ -237,7 +254,7 @@ async function start() {
     .map(([what, [from, to]]) => `This page includes ${what} from ${seconds(from)} to ${seconds(to)} only.`).join(" ");
   part("nodes").append(...run.viewers.map((node, index) =>
     element("span", {}, element("i", { style: `color: var(--plot-${nodeHue(index)})` }, " ▬"), node)));
-  [answerControls, answerPointer, answerKeys].forEach((answer) => answer(timeline));
+  [answerControls, answerPointer, answerKeys, answerOverview].forEach((answer) => answer(timeline));
   timeline.filter();
   if (run.evidence.length) timeline.select(run.evidence[0]);
   timeline.recall(location.hash);

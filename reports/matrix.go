@@ -1,0 +1,158 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"muster/checker"
+	"muster/internal/engine/words"
+)
+
+// matrix shows many runs at a glance, with a row for each scenario and a column for each property. Failures gather in
+// its top left corner.
+type matrix struct {
+	Columns []matrixColumn
+	Rows    []matrixRow
+}
+
+type matrixColumn struct {
+	Property checker.Property
+	Mood     string
+}
+
+type matrixRow struct {
+	Title, Link string
+	// Runs counts the row's runs, and Mood is their result.
+	Runs, Mood string
+	// Seeds link to single runs.
+	Seeds []indexCell
+	// Cells has an entry for each column. It is zero if no run judged the property.
+	Cells []indexCell
+
+	tallies map[checker.Property]*tally
+}
+
+// tally counts the verdicts on one property in the runs of one scenario.
+type tally struct {
+	runs int
+	// failed and undecided count unexpected verdicts. violated and holds count the others.
+	failed, undecided, violated, holds int
+	// link leads to an example of the worst verdict.
+	link string
+}
+
+// add counts a verdict that n runs had. link leads to one of them.
+func (t *tally) add(v checker.Verdict, n int, link string) {
+	before := severity(t.cell("").Mood)
+	switch t.runs += n; {
+	case !v.AsExpected() && v.Outcome == checker.Undecided:
+		t.undecided += n
+	case !v.AsExpected():
+		t.failed += n
+	case v.Outcome == checker.Violated:
+		t.violated += n
+	case v.Outcome == checker.Holds:
+		t.holds += n
+	}
+	if t.link == "" || severity(t.cell("").Mood) > before {
+		t.link = link
+	}
+}
+
+func (t *tally) cell(property checker.Property) indexCell {
+	cell := func(mood, symbol, what string, n int) indexCell {
+		return indexCell{
+			Mood: mood, Symbol: symbol, Link: t.link,
+			Title: fmt.Sprintf("%s %s in %d of %s", property, what, n, words.Counted(t.runs, "run")),
+		}
+	}
+	switch {
+	case t.failed > 0:
+		return cell("bad", fmt.Sprint(t.failed), "failed", t.failed)
+	case t.undecided > 0:
+		return cell("unsure", fmt.Sprint(t.undecided, "?"), "is undecided", t.undecided)
+	case t.violated > 0:
+		return cell("quiet", symbol(checker.Violated), "is violated, as the scenario allows,", t.violated)
+	case t.holds > 0:
+		return cell("good", symbol(checker.Holds), "holds", t.holds)
+	}
+	return cell("", symbol(checker.Undecided), "is not required, and undecided", t.runs)
+}
+
+// severity orders CSS classes from harmless to alarming.
+func severity(mood string) int { return slices.Index([]string{"good", "quiet", "unsure", "bad"}, mood) }
+
+// newMatrixRow returns a row without verdicts.
+func newMatrixRow(title string, count runCount) matrixRow {
+	row := matrixRow{Title: title, Link: "#" + anchor(title), Runs: fmt.Sprintf("%d of %d", count.failed, count.runs)}
+	_, row.Mood = count.headline()
+	return row
+}
+
+// newMatrix sorts rows and columns by their worst result, and fills in the cells.
+func newMatrix(rows []matrixRow) (m matrix) {
+	worst := map[checker.Property]string{}
+	for _, row := range rows {
+		for property, t := range row.tallies {
+			worst[property] = cmp.Or(worst[property], "quiet")
+			if mood := t.cell(property).Mood; severity(mood) > severity(worst[property]) {
+				worst[property] = mood
+			}
+		}
+	}
+	for _, property := range propertiesIn(worst) {
+		m.Columns = append(m.Columns, matrixColumn{property, worst[property]})
+	}
+	slices.SortStableFunc(m.Columns, func(a, b matrixColumn) int { return severity(b.Mood) - severity(a.Mood) })
+	for _, row := range rows {
+		row.Cells = make([]indexCell, len(m.Columns))
+		for i, column := range m.Columns {
+			if t := row.tallies[column.Property]; t != nil {
+				row.Cells[i] = t.cell(column.Property)
+			}
+		}
+		m.Rows = append(m.Rows, row)
+	}
+	slices.SortStableFunc(m.Rows, func(a, b matrixRow) int { return severity(b.Mood) - severity(a.Mood) })
+	return m
+}
+
+// mostSeeds is how many single runs a row links to.
+const mostSeeds = 5
+
+// matrixRow returns the group's row. runs has an entry for each result.
+func (g group) matrixRow(runs []indexRun) matrixRow {
+	row := newMatrixRow(g.title(), countRuns(g.results))
+	for i, r := range g.results {
+		for _, v := range r.Verdicts {
+			entryOf(&row.tallies, v.Property).add(v, 1, runs[i].Link)
+		}
+		title, mood := headline(r)
+		if _, counted := countRuns(g.results[i : i+1]).headline(); counted == "good" {
+			mood = counted // an expected violation is no failure
+		}
+		row.Seeds = append(row.Seeds, indexCell{Mood: mood, Symbol: r.Seed(), Link: runs[i].Link, Title: title})
+	}
+	slices.SortStableFunc(row.Seeds, func(a, b indexCell) int { return severity(b.Mood) - severity(a.Mood) })
+	if len(row.Seeds) > mostSeeds {
+		row.Seeds = append(row.Seeds[:mostSeeds-1], indexCell{Symbol: "…", Link: row.Link, Title: "all seeds"})
+	}
+	if len(runs) == 1 {
+		row.Link = runs[0].Link
+	}
+	return row
+}
+
+// matrixRow returns the row of a sweep's scenario. It has no seeds, because most runs keep no folder.
+func (s *sweptScenario) matrixRow() matrixRow {
+	row := newMatrixRow(s.title, s.runCount)
+	for property, v := range s.verdicts {
+		for outcome, n := range map[checker.Outcome]int{
+			checker.Holds: v.Holds, checker.Violated: v.Violated, checker.Undecided: v.Undecided,
+		} {
+			entryOf(&row.tallies, property).add(checker.Verdict{Outcome: outcome, Expected: v.Expected}, n, row.Link)
+		}
+	}
+	return row
+}

@@ -1,0 +1,240 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"html/template"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/internal/engine/facts"
+	"muster/internal/engine/words"
+	"muster/model"
+	"muster/reports/plots"
+)
+
+// shownOverview is the overview in one layout, with the areas that link into the timeline.
+type shownOverview struct {
+	plots.Picture
+	Narrow bool
+	Axis   plots.Area
+	Areas  []plots.Area
+}
+
+// place returns the CSS that puts an element over an area of its picture.
+func place(a plots.Area) template.CSS {
+	return template.CSS(fmt.Sprintf("left:%.2f%%;top:%.2f%%;width:%.2f%%;height:%.2f%%",
+		100*a.Left, 100*a.Top, 100*a.Width, 100*a.Height))
+}
+
+func (s *story) showOverview(narrow bool) shownOverview {
+	shown := shownOverview{Narrow: narrow}
+	shown.Picture, shown.Axis, shown.Areas = s.overview(narrow).Draw()
+	return shown
+}
+
+// These limits keep the overview on the first screen: the number of nodes, and the rows of calls of all nodes together.
+const mostBlocks, mostCallRows, mostNarrowCallRows = 7, 12, 6
+
+// The blocks for what belongs to no node.
+const anyNode, subscribers = "any node", "subscribers"
+
+// overview gathers the data of the run's overview.
+func (s *story) overview(narrow bool) plots.Overview {
+	o := plots.Overview{Timeline: s.timeline, Narrow: narrow}
+	for _, v := range s.violated() {
+		mark := plots.Violation{At: s.timeline.Lasted, Property: string(v.Property)}
+		if at := slices.IndexFunc(v.Evidence, func(e checker.Evidence) bool { return e.T > 0 }); at >= 0 {
+			mark.At, mark.Node = v.Evidence[at].T, v.Evidence[at].Node
+		}
+		o.Violations = append(o.Violations, mark)
+	}
+	o.Blocks = s.blocks()
+	if nodes := len(s.Run.Nodes()); nodes > mostBlocks {
+		o.Blocks = append(mostAffected(o.Blocks[:nodes], o.Violations), o.Blocks[nodes:]...)
+		o.Note = fmt.Sprintf("The %d most affected of %d nodes.", mostBlocks, nodes)
+	}
+	rows := mostCallRows
+	if narrow {
+		rows = mostNarrowCallRows
+	}
+	o.Kinds = mergeKinds(o.Blocks, rows, narrow)
+	return o
+}
+
+// blocks returns a block for each node, and then those for unknown nodes and for subscribers, if they have data.
+func (s *story) blocks() (all []plots.Block) {
+	index := map[string]int{}
+	for _, lane := range s.lanes() {
+		index[lane.Node], all = len(all), append(all, plots.Block{Lane: lane, Address: s.addresses()[lane.Node]})
+	}
+	nodes := len(all)
+	all = append(all, plots.Block{Lane: plots.Lane{Node: anyNode}}, plots.Block{Lane: plots.Lane{Node: subscribers}})
+	blockOf := func(node string) int {
+		if i, known := index[node]; known {
+			return i
+		}
+		return nodes
+	}
+	operations := s.operations()
+	for i := range operations {
+		o := &operations[i]
+		if kind := s.callKind(o); kind != "" {
+			b := &all[blockOf(cmp.Or(o.Completed.Node, o.Invoked.Node))]
+			b.Operations = append(b.Operations, plots.Operation{
+				Kind: kind, Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: experienced(o),
+			})
+		}
+	}
+	wrong, blocks := facts.Grouped(s.wrongLists, func(w checker.WrongLists) int {
+		if w.Subscriber {
+			return nodes + 1
+		}
+		return blockOf(w.Holder)
+	}, cmp.Compare[int])
+	for _, i := range blocks {
+		all[i].WrongLists = wrongPeriods(wrong[i])
+	}
+	empty := func(b plots.Block) bool { return len(b.Operations)+len(b.WrongLists) == 0 }
+	return append(all[:nodes], slices.DeleteFunc(all[nodes:], empty)...)
+}
+
+// experienced returns an operation's outcome for its client. A success after a long wait is no sign of health, and a
+// swap that found another value is no sign of trouble.
+func experienced(o *model.Operation) plots.Outcome {
+	outcome := outcomeOf(o.Completed.Phase)
+	if data := o.Completed.Data; data != nil && data.Mismatch {
+		outcome = plots.OK
+	}
+	if outcome == plots.OK && o.Completed.T-o.Invoked.T >= facts.Noticeable {
+		return plots.Unknown
+	}
+	return outcome
+}
+
+// callRows lists the rows of calls in their order. Each has its names from the finest grouping to the coarsest.
+var callRows = []struct {
+	kinds []checker.Kind
+	names [3]string
+}{
+	{[]checker.Kind{checker.PersistentWrite}, [3]string{"persistent writes", "writes", "calls"}},
+	{[]checker.Kind{checker.LinearizableRead, checker.LocalRead}, [3]string{"persistent reads", "reads", "calls"}},
+	{[]checker.Kind{checker.EphemeralWrite, checker.Heartbeat}, [3]string{"ephemeral writes", "writes", "calls"}},
+	{[]checker.Kind{checker.EphemeralRead}, [3]string{"ephemeral reads", "reads", "calls"}},
+	{[]checker.Kind{checker.StoreWrite}, [3]string{"writes", "writes", "calls"}},
+	{[]checker.Kind{checker.StoreRead}, [3]string{"reads", "reads", "calls"}},
+	{[]checker.Kind{""}, [3]string{"calls", "calls", "calls"}}, // a Go test's counters, queues, leases and models
+}
+
+// callKind returns the finest name of an operation's row, or "" for an observer's poll.
+func (s *story) callKind(o *model.Operation) string {
+	if kind, ok := checker.KindOf(o.Invoked); ok || s.fromTest() {
+		for _, row := range callRows {
+			if slices.Contains(row.kinds, kind) {
+				return row.names[0]
+			}
+		}
+	}
+	return ""
+}
+
+// mergeKinds renames the blocks' operations by the finest grouping that fits into a number of rows, and returns its
+// names. A narrow picture has no room for the long names of the finest.
+func mergeKinds(blocks []plots.Block, rows int, narrow bool) (kinds []string) {
+	renamed, called := map[string]string{}, 0
+	for _, b := range blocks {
+		called += min(len(b.Operations), 1)
+		for _, o := range b.Operations {
+			renamed[o.Kind] = o.Kind
+		}
+	}
+	for level := range callRows[0].names {
+		kinds = nil
+		for _, row := range callRows {
+			if renamed[row.names[0]] == "" {
+				continue
+			}
+			if renamed[row.names[0]] = row.names[level]; !slices.Contains(kinds, row.names[level]) {
+				kinds = append(kinds, row.names[level])
+			}
+		}
+		if called*len(kinds) <= rows && (level > 0 || !narrow) {
+			break
+		}
+	}
+	for _, b := range blocks {
+		for i, o := range b.Operations {
+			b.Operations[i].Kind = renamed[o.Kind]
+		}
+	}
+	return kinds
+}
+
+// wrongPeriods joins overlapping periods, which are sorted by their start. A label has the largest count of each flaw.
+func wrongPeriods(wrong []checker.WrongLists) (all []plots.Window) {
+	for len(wrong) > 0 {
+		period, counts := wrong[0].Window, map[string]int{}
+		var flaws []string
+		for ; len(wrong) > 0 && wrong[0].From <= period.To; wrong = wrong[1:] {
+			w := wrong[0]
+			period.To, counts[w.Flaw], flaws = max(period.To, w.To), max(counts[w.Flaw], w.Instances),
+				append(flaws, w.Flaw)
+		}
+		flaws = words.SortedNames(flaws)
+		for i, flaw := range flaws {
+			flaws[i] = fmt.Sprint(counts[flaw], " ", flaw)
+		}
+		all = append(all, plots.Window{
+			From: fromMilliseconds(period.From), Until: fromMilliseconds(period.To), Label: strings.Join(flaws, ", "),
+		})
+	}
+	return all
+}
+
+// mostAffected returns mostBlocks of the blocks, in their order. It prefers the nodes that show a violation, then
+// leaders, and then the nodes that were down, wrong or failing for longest.
+func mostAffected(blocks []plots.Block, violations []plots.Violation) []plots.Block {
+	rank, trouble := map[string]int{}, map[string]time.Duration{}
+	for _, b := range blocks {
+		for _, s := range b.Stretches {
+			switch s.State {
+			case plots.Leader:
+				rank[b.Node] = 1
+			case plots.Down, plots.Paused:
+				trouble[b.Node] += s.Until - s.From
+			}
+		}
+		for _, w := range b.WrongLists {
+			trouble[b.Node] += w.Until - w.From
+		}
+		for _, o := range b.Operations {
+			if o.Outcome != plots.OK {
+				trouble[b.Node] += max(o.Took, facts.Noticeable)
+			}
+		}
+	}
+	for _, v := range violations {
+		rank[v.Node] = 2
+	}
+	chosen := slices.SortedStableFunc(slices.Values(blocks), func(a, b plots.Block) int {
+		return cmp.Or(cmp.Compare(rank[b.Node], rank[a.Node]), cmp.Compare(trouble[b.Node], trouble[a.Node]))
+	})[:mostBlocks]
+	return slices.DeleteFunc(slices.Clone(blocks), func(b plots.Block) bool {
+		return !slices.ContainsFunc(chosen, func(one plots.Block) bool { return one.Node == b.Node })
+	})
+}
+
+// readWrongLists returns the periods of wrong lists. Older builds did not store them, so it measures such runs again.
+func (s *story) readWrongLists() []checker.WrongLists {
+	h := s.Figures.Harm
+	if len(s.Figures.WrongLists) > 0 || s.keyValue() || h != nil && h.Missing+h.Unhealthy+h.Dead+h.Stale == 0 {
+		return s.Figures.WrongLists
+	}
+	in, _, err := checker.ReadInput(s.Folder)
+	if err != nil {
+		return nil // the page says what the folder lacks
+	}
+	return checker.Measure(in).WrongLists
+}

@@ -1,0 +1,273 @@
+package plots
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// Overview is a whole run in one picture: violations, faults, and a block of rows for each node.
+//
+//	violations                ◆ durable
+//	faults          [isolate n1 (leader)   ]
+//	n1       [leader   ][candidate          ][follower    ]
+//	  writes ▪▪▪▪▪▪▪××××××××××××××××××××××××▪▪▪▪▪▪▪▪▪▪▪▪▪▪
+//	  wrong lists        [4 missing            ]
+type Overview struct {
+	Timeline
+	// Violations are in the order of their importance.
+	Violations []Violation
+	// Kinds are the kinds of operations, in the order of their rows.
+	Kinds  []string
+	Blocks []Block
+	// Note says what the picture leaves out, if anything.
+	Note string
+	// Narrow selects the layout for a phone.
+	Narrow bool
+}
+
+// Violation is the moment at which a property was violated.
+type Violation struct {
+	At       time.Duration
+	Property string
+	// Node names the block that showed it, if any.
+	Node string
+}
+
+// Block is one node in an Overview.
+type Block struct {
+	Lane
+	// Address is shown next to the node's name, if it is not empty.
+	Address    string
+	Operations []Operation
+	// WrongLists are the periods in which the node's lists were wrong. They are sorted and disjoint.
+	WrongLists []Window
+}
+
+// Area is a labelled rectangle of a picture, on which a page can put a link.
+type Area struct {
+	// Left, Top, Width and Height are shares of the picture's size.
+	Left, Top, Width, Height float64
+	// At is the moment that the area stands for.
+	At    time.Duration
+	Label string
+	// Node names the block that the area is in, if any. Violation is set if Label is a violated property.
+	Node      string
+	Violation bool
+}
+
+// Sizes of an overview, in points.
+const (
+	phoneWidth  vg.Length = 340
+	barHeight   vg.Length = 16
+	stripHeight vg.Length = 12.5
+	blockGap    vg.Length = 7
+	indent      vg.Length = 9
+)
+
+// overviewRow is one line of an overview. A row without draw is a gap.
+type overviewRow struct {
+	name, remark string
+	// node names the row's block. A minor row is indented below the first row of its block.
+	node   string
+	minor  bool
+	height vg.Length
+	draw   func(strip)
+}
+
+// Draw returns the picture, the area that its time axis spans, and the areas of its violations, faults and wrong lists.
+func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
+	full, left, ticks := width, widthOf("wrong lists")+indent, 12
+	if o.Narrow {
+		full, ticks = phoneWidth, 4
+	}
+	blocks := o.blockRows()
+	for _, r := range blocks {
+		left = max(left, indent+widthOf(r.name)+widthOf(r.remark))
+	}
+	left = min(left+nameGap, full/3)
+	scale := timeScale{left, full - marginRight, o.length()}
+	sheet := &sheet{Overview: o, scale: scale, rows: slices.Concat(o.violationRows(scale), o.faultRows(scale), blocks)}
+
+	p := newPanel("", blockGap, 0, o.length().Seconds())
+	for _, r := range sheet.rows {
+		p.height += r.height
+	}
+	p.left = left
+	p.plot.HideY()
+	p.plot.X.Tick.Marker = o.ticks(scale, ticks)
+	if len(o.Kinds) > 0 {
+		p.legend = callLegend
+	}
+	p.add(sheet)
+	picture = renderIn(full, "overview", "Overview of the run", o.Note, nil, p)
+	whole := vg.Point{X: full, Y: titleHeight + p.height + axisHeight}
+	for _, a := range sheet.areas {
+		areas = append(areas, a.within(whole))
+	}
+	return picture, sheet.data.within(whole), areas
+}
+
+// ticks labels the axis in seconds, and in a live run also with the time of day.
+func (o Overview) ticks(scale timeScale, most int) (ticks plot.ConstantTicks) {
+	for _, tick := range ticksAbout(0, o.length().Seconds(), most) {
+		tick.Label += " s"
+		at := time.Duration(tick.Value * float64(time.Second))
+		clock := o.Began.Add(at).Format(time.TimeOnly)
+		if !o.Began.IsZero() && scale.x(at)+widthOf(clock)/2 <= scale.right+marginRight {
+			tick.Label += "\n" + clock
+		}
+		ticks = append(ticks, tick)
+	}
+	return ticks
+}
+
+// blockRows returns the rows of all nodes. Each node has the same kinds of calls, so that blocks can be compared.
+func (o Overview) blockRows() (rows []overviewRow) {
+	for _, b := range o.Blocks {
+		head := overviewRow{name: b.Node, node: b.Node, height: barHeight, draw: func(s strip) { s.roles(b.Stretches) }}
+		if !o.Narrow {
+			head.remark = b.Address
+		}
+		rows = append(rows, overviewRow{height: blockGap}, head)
+		for _, kind := range o.Kinds {
+			if len(b.Operations) > 0 {
+				rows = append(rows, overviewRow{
+					name: kind, node: b.Node, minor: true, height: stripHeight,
+					draw: func(s strip) { s.calls(b.Operations, kind) },
+				})
+			}
+		}
+		if len(b.WrongLists) > 0 {
+			rows = append(rows, overviewRow{
+				name: "wrong lists", node: b.Node, minor: true, height: barHeight - 1,
+				draw: func(s strip) { s.wrongLists(b.WrongLists) },
+			})
+		}
+	}
+	return rows
+}
+
+// mostLabelRows limits the rows of violations, and those of faults.
+const mostLabelRows = 3
+
+func (o Overview) violationRows(scale timeScale) []overviewRow {
+	var labels []placedLabel
+	for _, v := range o.Violations {
+		labels = append(labels, scale.beside(Window{From: v.At, Until: v.At, Label: v.Property}, diamondRadius))
+	}
+	return labelledRows("violations", labels, strip.violation)
+}
+
+func (o Overview) faultRows(scale timeScale) []overviewRow {
+	if len(o.Windows) == 0 {
+		return []overviewRow{{name: "faults", height: barHeight, draw: func(s strip) {
+			s.write(faint, "none", s.Min.X+4, s.Max.X)
+		}}}
+	}
+	var labels []placedLabel
+	for _, w := range o.Windows {
+		labels = append(labels, scale.over(w))
+	}
+	if _, crowded := stack(labels, mostLabelRows); len(crowded) == 0 {
+		return labelledRows("faults", labels, strip.fault)
+	}
+	// Too many to name: a row for each family shows more than a few arbitrary labels would.
+	rows := []overviewRow{{name: fmt.Sprint(len(labels), " faults"), height: stripHeight, draw: func(strip) {}}}
+	for _, w := range o.Windows {
+		if !slices.ContainsFunc(rows, func(r overviewRow) bool { return r.name == string(w.Family) }) {
+			rows = append(rows, overviewRow{
+				name: string(w.Family), minor: true, height: stripHeight,
+				draw: func(s strip) { s.faultsOf(w.Family) },
+			})
+		}
+	}
+	return rows
+}
+
+// labelledRows stacks labels into rows. Those that find no room get one more row, without their texts.
+func labelledRows(name string, labels []placedLabel, drawOne func(strip, placedLabel)) (rows []overviewRow) {
+	stacked, crowded := stack(labels, mostLabelRows)
+	if len(crowded) > 0 {
+		for i := range crowded {
+			crowded[i] = crowded[i].bare()
+		}
+		stacked = append(stacked, crowded)
+	}
+	for _, labels := range stacked {
+		rows = append(rows, overviewRow{name: name, height: barHeight, draw: func(s strip) {
+			for _, label := range labels {
+				drawOne(s, label)
+			}
+		}})
+		name = ""
+	}
+	return rows
+}
+
+// sheet is the plotter of an overview. It records the areas that it draws.
+type sheet struct {
+	Overview
+	scale timeScale
+	rows  []overviewRow
+	data  drawnArea
+	areas []drawnArea
+}
+
+// drawnArea is an Area in the canvas's coordinates.
+type drawnArea struct {
+	Area
+	box vg.Rectangle
+}
+
+// within returns the area's place in a picture of the given size.
+func (a drawnArea) within(whole vg.Point) Area {
+	size := a.box.Size()
+	a.Left, a.Top = float64(a.box.Min.X/whole.X), float64(1-a.box.Max.Y/whole.Y)
+	a.Width, a.Height = float64(size.X/whole.X), float64(size.Y/whole.Y)
+	return a.Area
+}
+
+func (s *sheet) Plot(c draw.Canvas, p *plot.Plot) {
+	s.data.box = c.Rectangle
+	for _, tick := range p.X.Tick.Marker.Ticks(p.X.Min, p.X.Max) {
+		x := c.X(p.X.Norm(tick.Value))
+		c.StrokeLine2(draw.LineStyle{Color: rule.solid(), Width: 0.6}, x, c.Min.Y, x, c.Max.Y)
+	}
+	top := c.Max.Y - 2
+	var heads []strip // the first row of each block
+	for _, r := range s.rows {
+		one := strip{Canvas: c, sheet: s, node: r.node}
+		one.Min.Y, one.Max.Y = top-r.height+1.5, top
+		if top -= r.height; r.draw == nil {
+			continue
+		}
+		one.name(r)
+		r.draw(one)
+		if r.node != "" && !r.minor {
+			heads = append(heads, one)
+		}
+	}
+	for _, v := range s.Violations {
+		for i, head := range heads {
+			x := s.scale.x(v.At)
+			if i == 0 {
+				c.StrokeLine2(draw.LineStyle{Color: bad.solid(), Width: 1}, x, c.Min.Y, x, head.Max.Y+blockGap)
+			}
+			if head.node == v.Node {
+				head.diamond(x)
+			}
+		}
+	}
+}
+
+func (s *sheet) note() string {
+	if s.Narrow { // the legend takes the whole line
+		return ""
+	}
+	return s.Note
+}
