@@ -119,12 +119,12 @@ func TestRunPageInABrowser(t *testing.T) {
 
 	requests, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
 		await(t, ctx, "#timeline-details div") // it moves what is below it
-		require.Equal(t, 5, evaluate[int](t, ctx, picturesDrawn))
+		require.Equal(t, 6, evaluate[int](t, ctx, picturesDrawn))
 		require.Greater(t, evaluate[int](t, ctx, rowsShown), 20)
 		require.NoError(t, chromedp.Do(ctx, chromedp.SendKeys(chromedp.CSS("#events input"), "n3 raft.state")))
 		require.Equal(t, 2, evaluate[int](t, ctx, rowsShown), "n3 became a follower at each of its two starts")
-		require.NoError(t, chromedp.Do(ctx, chromedp.Click(chromedp.CSS("#evidence-3 a.at"))))
-		require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS("#mark-3.bad:target"))),
+		require.NoError(t, chromedp.Do(ctx, chromedp.Click(chromedp.CSS("#evidence-1 a.at"))))
+		require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS("#mark-1.bad:target"))),
 			"evidence leads to its mark in a picture")
 		require.Equal(t, 1, evaluate[int](t, ctx, `document.querySelectorAll("iframe[srcdoc]").length`))
 	})

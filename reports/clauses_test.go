@@ -11,7 +11,7 @@ import (
 	"muster/model/run"
 )
 
-// What happened opens the page, and each clause of it links to what shows that it is true.
+// Each clause of the story links to what shows that it is true.
 func TestClausesLinkToTheirEvidence(t *testing.T) {
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
 	_, verdicts, err := checker.ReadStory(folder)

@@ -1,8 +1,8 @@
 // Package reports presents run folders: as HTML pages and terminal tables for people, and as JUnit files and
 // comparisons for CI.
 //
-//	WriteRun       one run's page: verdicts, timeline, figures, refusals, pictures, faults, events, how to replay it
-//	WriteIndex     an overview page of many runs
+//	WriteRun       one run's page: verdict and overview, properties, timeline, story, figures, plots and events
+//	WriteIndex     a page with a matrix of many runs
 //	WriteJUnit     a test case for each property of each run
 //	WriteSuites    a JUnit file of other test results
 //	Table          a table of runs for a terminal

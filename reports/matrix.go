@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"muster/checker"
 	"muster/internal/engine/words"
@@ -22,7 +23,8 @@ type matrixColumn struct {
 }
 
 type matrixRow struct {
-	Title, Link string
+	// Variant is what the title has beyond the name of the scenario.
+	Scenario, Variant, Link string
 	// Runs counts the row's runs, and Mood is their result.
 	Runs, Mood string
 	// Seeds link to single runs.
@@ -85,7 +87,8 @@ func severity(mood string) int { return slices.Index([]string{"good", "quiet", "
 
 // newMatrixRow returns a row without verdicts.
 func newMatrixRow(title string, count runCount) matrixRow {
-	row := matrixRow{Title: title, Link: "#" + anchor(title), Runs: fmt.Sprintf("%d of %d", count.failed, count.runs)}
+	row := matrixRow{Link: "#" + anchor(title), Runs: fmt.Sprintf("%d of %d", count.failed, count.runs)}
+	row.Scenario, row.Variant, _ = strings.Cut(title, " ")
 	_, row.Mood = count.headline()
 	return row
 }

@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"muster/checker"
 	"muster/internal/engine/words"
+	"muster/internal/story/narrative"
 )
 
 // This file has the words of a run's first screen.
@@ -65,16 +64,16 @@ func headline(r Result) (text, mood string) {
 func urgency(v checker.Verdict) int {
 	return slices.Index([]bool{
 		v.Outcome == checker.Violated && !v.AsExpected(),
+		!v.AsExpected(),
 		v.Outcome == checker.Violated && v.Expected != "",
 		v.Outcome == checker.Violated,
-		!v.AsExpected(),
 		routine: true,
 	}, true)
 }
 
 const routine = 4
 
-// byUrgency returns the run's verdicts, the violated ones first.
+// byUrgency returns the run's verdicts: the unexpected ones, then other violations, then the rest.
 func (r Result) byUrgency() []checker.Verdict {
 	return slices.SortedStableFunc(slices.Values(r.Verdicts), func(a, b checker.Verdict) int {
 		return cmp.Compare(urgency(a), urgency(b))
@@ -86,56 +85,17 @@ func (r Result) violated() []checker.Verdict {
 	return slices.DeleteFunc(r.byUrgency(), func(v checker.Verdict) bool { return v.Outcome != checker.Violated })
 }
 
-// answer is one sentence of the first screen.
-type answer struct {
-	Topic, Text string
-	// T is when the described event began, or 0.
-	T time.Duration
-}
+// mostOpening is the number of sentences on the first screen.
+const mostOpening = 3
 
-// answers selects up to three sentences: what clients suffered, what decided the verdict, and the fault behind it.
-func (s *story) answers(told []checker.Sentence) (all []answer) {
-	var onset time.Duration
-	if at := slices.IndexFunc(told, func(s checker.Sentence) bool { return s.About == checker.AboutClients }); at >= 0 {
-		all, onset = append(all, answer{"Clients", firstSentence(told[at]), told[at].T}), told[at].T
-	}
-	if verdicts := s.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
-		v := verdicts[0]
-		one := answer{Topic: "Reason", Text: v.Reason}
-		if at := slices.IndexFunc(told, func(s checker.Sentence) bool { return s.Property == v.Property }); at >= 0 {
-			one, onset = answer{"Evidence", firstSentence(told[at]), told[at].T}, told[at].T
-		}
-		all = append(all, one)
-	}
-	if fault, ok := s.faultBehind(told, cmp.Or(onset, s.timeline.Lasted)); ok {
-		all = append(all, answer{"Fault", firstSentence(fault), fault.T})
-	}
-	return all
-}
-
-// faultBehind returns the story's sentence on the latest fault that was in force at a moment, or else on the last one
-// before it.
-func (s *story) faultBehind(told []checker.Sentence, moment time.Duration) (fault checker.Sentence, ok bool) {
-	active := false
-	for i, injection := range s.plan.Strikes {
-		if injection.At > moment || !injection.Harms() || !injection.Bit {
-			continue
-		}
-		at := slices.IndexFunc(told, func(s checker.Sentence) bool { return s.T == injection.At && s.Property == "" })
-		if lasts := endOf(s.plan, i, s.timeline.Lasted) >= moment; at >= 0 && (lasts || !active) {
-			fault, ok, active = told[at], true, lasts
+// opening returns the sentences of the first screen: the story's summary. That explains only violations with evidence,
+// so the reason for any other result that needs attention precedes it.
+func (r Result) opening(told []checker.Sentence) []checker.Sentence {
+	sentences := narrative.Summary(told)
+	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
+		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
+			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
 		}
 	}
-	return fault, ok
-}
-
-// firstSentence returns a story's clauses up to the first full stop.
-func firstSentence(s checker.Sentence) string {
-	var texts []string
-	for _, c := range s.Clauses {
-		if texts = append(texts, c.Text); strings.HasSuffix(c.Text, ".") {
-			break
-		}
-	}
-	return cmp.Or(strings.Join(texts, " "), s.Text)
+	return sentences[:min(len(sentences), mostOpening)]
 }

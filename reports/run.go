@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/story/narrative"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -59,7 +60,7 @@ type runPage struct {
 	Run             run.Run
 	Subject         string
 	Headline, Mood  string
-	Answers         []answer
+	Summary         []checker.Sentence
 	Overviews       []shownOverview // wide, then narrow
 	Addresses       map[string]string
 	Story           []shownParagraph
@@ -136,8 +137,8 @@ func (s *story) page() (runPage, error) {
 	}
 	p.Headline, p.Mood = headline(s.Result)
 	told := s.wholeStory()
-	p.Answers, p.Overviews = s.answers(told), []shownOverview{s.showOverview(false), s.showOverview(true)}
-	p.Story, p.Shown = clauses(told)
+	p.Summary, p.Overviews = s.opening(told), []shownOverview{s.showOverview(false), s.showOverview(true)}
+	p.Story, p.Shown = clauses(told[len(narrative.Summary(told)):])
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}

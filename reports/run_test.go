@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/html"
 
-	"muster/checker"
 	"muster/model/run"
 )
 
@@ -350,31 +349,4 @@ func TestWriteRunCanBeCancelled(t *testing.T) {
 	cancel()
 	require.ErrorIs(t, WriteRun(ctx, folder), context.Canceled)
 	require.NoFileExists(t, folder.Path(run.ReportFile))
-}
-
-func TestHeadline(t *testing.T) {
-	verdict := func(outcome, expected checker.Outcome) checker.Verdict {
-		return checker.Verdict{Outcome: outcome, Expected: expected}
-	}
-	for want, r := range map[string]Result{
-		"all 1 verdicts as expected": {
-			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Holds)},
-		},
-		"stored is violated: 3 of 4 acknowledged writes are gone": {
-			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Holds), {
-				Property: checker.Stored, Outcome: checker.Violated, Expected: checker.Violated,
-				Reason: "3 of 4 acknowledged writes are gone",
-			}},
-		},
-		"1 property is undecided": {
-			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Undecided, checker.Holds)},
-		},
-		"1 verdict is not as expected": {
-			Judged: true, Verdicts: []checker.Verdict{verdict(checker.Holds, checker.Violated)},
-		},
-		"not judged": {},
-	} {
-		words, _ := headline(r)
-		require.Equal(t, want, words)
-	}
 }

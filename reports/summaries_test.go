@@ -197,10 +197,9 @@ func TestIndex(t *testing.T) {
 	text, root := parsePage(t, filepath.Join(out, IndexFile))
 	requireSelfContained(t, root)
 
-	require.Contains(t, textOf(byID(t, root, "calm")), "1 run as expected")
-	require.Regexp(t, `calm 1 run as expected.* leader-isolated 3 of 3 runs not as expected [\d.]+ s`,
-		textOf(byID(t, root, "overview")))
-	leader := byID(t, root, "leader-isolated")
+	require.Contains(t, textOf(byID(t, root, "calm").Parent), "1 run as expected")
+	require.Regexp(t, `calm .* leader-isolated [\d.]+ s`, textOf(byID(t, root, "overview")))
+	leader := byID(t, root, "leader-isolated").Parent
 	require.Contains(t, textOf(leader), "3 of 3 runs not as expected")
 	require.Contains(t, textOf(leader), "Seed 3 was interrupted: the clients' machine stopped")
 	require.Contains(t, textOf(leader), "failover")

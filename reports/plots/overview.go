@@ -83,7 +83,7 @@ type overviewRow struct {
 func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 	full, left, ticks := width, widthOf("wrong lists")+indent, 12
 	if o.Narrow {
-		full, ticks = phoneWidth, 4
+		full, ticks = phoneWidth, 5
 	}
 	blocks := o.blockRows()
 	for _, r := range blocks {
@@ -96,6 +96,9 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 	p := newPanel("", blockGap, 0, o.length().Seconds())
 	for _, r := range sheet.rows {
 		p.height += r.height
+	}
+	if o.Began.IsZero() { // the axis has room for two lines
+		p.height -= textSize + blockGap
 	}
 	p.left = left
 	p.plot.HideY()
@@ -176,12 +179,12 @@ func (o Overview) faultRows(scale timeScale) []overviewRow {
 	if _, crowded := stack(labels, mostLabelRows); len(crowded) == 0 {
 		return labelledRows("faults", labels, strip.fault)
 	}
-	// Too many to name: a row for each family shows more than a few arbitrary labels would.
+	// Too many to name in full: a row for each family keeps the picture short.
 	rows := []overviewRow{{name: fmt.Sprint(len(labels), " faults"), height: stripHeight, draw: func(strip) {}}}
 	for _, w := range o.Windows {
 		if !slices.ContainsFunc(rows, func(r overviewRow) bool { return r.name == string(w.Family) }) {
 			rows = append(rows, overviewRow{
-				name: string(w.Family), minor: true, height: stripHeight,
+				name: string(w.Family), minor: true, height: stripHeight + 1,
 				draw: func(s strip) { s.faultsOf(w.Family) },
 			})
 		}

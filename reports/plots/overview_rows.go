@@ -30,12 +30,13 @@ func (s strip) name(r overviewRow) {
 
 // write draws as much of a text as fits between two positions, unless that is too little to read.
 func (s strip) write(h hue, text string, left, right vg.Length) {
-	const fewest = 6
+	const fewest, narrowestLetter = 6, 2
 	for letters := []rune(text); widthOf(text) > right-left; text = string(letters) + "…" {
-		if len(letters) <= fewest {
+		keep := min(len(letters)-1, int((right-left)/narrowestLetter))
+		if keep < fewest {
 			return
 		}
-		letters = letters[:len(letters)-1]
+		letters = letters[:keep]
 	}
 	label := style(h)
 	label.YAlign = draw.YCenter
@@ -80,17 +81,23 @@ func (s strip) violation(l placedLabel) {
 func (s strip) fault(l placedLabel) {
 	w := l.window
 	s.bar(faultHue(w.Family).faded(0.3), w.From, w.Until)
-	s.bar(faultHue(w.Family).solid(), w.From, w.From)
+	if l.text >= l.left { // otherwise the edge would cross the text
+		s.bar(faultHue(w.Family).solid(), w.From, w.From)
+	}
 	s.write(ink, w.Label, l.text, l.until)
 	s.link(Area{At: w.From, Label: w.Label}, l.from, l.until)
 }
 
-// faultsOf draws the faults of one family, without their labels.
+// faultsOf draws the faults of one family. Each label ends at the next fault.
 func (s strip) faultsOf(family run.Family) {
-	for _, w := range s.sheet.Windows {
-		if w.Family == family {
-			s.fault(s.sheet.scale.over(w).bare())
+	faults := slices.DeleteFunc(slices.Clone(s.sheet.Windows), func(w Window) bool { return w.Family != family })
+	for i, w := range faults {
+		label, next := s.sheet.scale.over(w).bare(), s.Max.X
+		if i+1 < len(faults) {
+			next = s.sheet.scale.x(faults[i+1].From)
 		}
+		s.fault(label)
+		s.write(ink, w.Label, label.left+5, next)
 	}
 }
 
@@ -105,12 +112,12 @@ func (s strip) roles(stretches []Stretch) {
 	}
 }
 
-// roleLooks avoids the colours of outcomes, which the rows below a role have.
+// roleLooks is paler than the picture of Lanes, so that the calls below a role stand out.
 var roleLooks = map[State]struct {
 	label     string
 	hue, text hue
 }{
-	Leader: {"leader", nodeHue(0), paper}, Candidate: {"candidate", quiet, ink}, Follower: {"follower", absent, faint},
+	Leader: {"leader", good, paper}, Candidate: {"candidate", quiet, ink}, Follower: {"follower", absent, faint},
 	Running: {"running", absent, faint}, Paused: {"paused", gone, paper}, Down: {"down", gone, paper},
 }
 
