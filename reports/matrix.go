@@ -115,6 +115,12 @@ func newMatrix(rows []matrixRow) (m matrix) {
 				row.Cells[i] = t.cell(column.Property)
 			}
 		}
+		has := func(mood string) bool {
+			return slices.ContainsFunc(row.Cells, func(c indexCell) bool { return c.Mood == mood })
+		}
+		if has("unsure") && !has("bad") {
+			row.Mood = "unsure"
+		}
 		m.Rows = append(m.Rows, row)
 	}
 	slices.SortStableFunc(m.Rows, func(a, b matrixRow) int { return severity(b.Mood) - severity(a.Mood) })

@@ -92,6 +92,10 @@ const mostOpening = 3
 // so the reason for any other result that needs attention precedes it.
 func (r Result) opening(told []checker.Sentence) []checker.Sentence {
 	sentences := narrative.Summary(told)
+	if len(sentences) == 0 { // older builds wrote none, so have it derived from the history
+		r.Story = nil
+		sentences = narrative.Summary(r.wholeStory())
+	}
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
 		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})

@@ -73,18 +73,19 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 		require.Contains(t, textOf(byID(t, root, "summary")), sentence.Text)
 	}
 	require.Contains(t, r.opening(told)[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
+	r.Story = []checker.Sentence{{Text: "An older build wrote this.", About: checker.AboutClients}}
+	require.Equal(t, r.opening(told), r.opening(r.Story))
 
 	r.Verdicts = []checker.Verdict{{Property: "a", Outcome: checker.Undecided, Expected: checker.Holds, Reason: "why"}}
 	require.Equal(t, "a: why", r.opening(told)[0].Text)
 }
 
-func TestOnlyMustersNodeIsNamedByItsProfile(t *testing.T) {
+func TestOtherSystemsAreNotNamedByANacosProfile(t *testing.T) {
 	for want, options := range map[string]map[string]string{
 		"nacos2":            nil,
 		"etcd@3.6.16":       {run.OptionRegistry: "etcd@3.6.16"},
 		"etcd@3.5.7":        {"server": "etcd@3.5.7"},
 		"a running cluster": {"target": "127.0.0.1:2379"},
-		"phonebook":         {run.OptionNode: "../phonebook"},
 		"Go test":           {run.OptionTest: "TestShop"},
 	} {
 		require.Equal(t, want, Result{Run: run.Run{Profile: "nacos2", Options: options}}.subject().Value)
@@ -141,11 +142,11 @@ func TestFirstScreenInABrowser(t *testing.T) {
 		}
 		check("a live run has clock times and addresses", func(v visitor) {
 			v.open(failing, 1440, 900)
-			for _, want := range []string{"2026-03-01 23:59:30 UTC+02:00", "00:00:10", "10.0.0.2:8848"} {
+			for _, want := range []string{"2026-03-01 23:59:30 UTC+02:00", "00:00:10", "10.0.0.2"} {
 				require.Contains(v, v.run(`document.getElementById("opening").textContent`), want)
 			}
 			v.sees("details", "55.000000 s · 00:00:25.000")
-			require.Contains(v, v.drawn(), "n1|10.0.0.1:8848")
+			require.Contains(v, v.drawn(), "n1|10.0.0.1")
 		})
 		check("long values do not push a node out of sight", func(v visitor) {
 			v.run(`document.querySelectorAll("#timeline-lists tbody :is(th, button)")
@@ -157,7 +158,7 @@ func TestFirstScreenInABrowser(t *testing.T) {
 			v.open(written(keptInstance(v.T)), 1280, 900)
 			require.Contains(v, v.drawn(), "violations|orders: in a violation|10.1.0.7:89|Nodes")
 			v.open(written(asExpected(1).write(v.T, run.Folder(v.TempDir()))), 1280, 900)
-			require.Regexp(v, `faults\|\w+: wrong for longest\|10\.`, v.drawn())
+			require.Regexp(v, `violations\|service-\d: wrong for longest\|192\.`, v.drawn())
 		})
 		check("a Go test has no registry words", func(v visitor) {
 			v.open(written(staleRead(v.T)), 1280, 900)

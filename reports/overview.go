@@ -12,6 +12,7 @@ import (
 	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
 	"muster/model"
+	"muster/model/run"
 	"muster/reports/plots"
 )
 
@@ -51,7 +52,7 @@ func (s *story) overview(narrow bool) plots.Overview {
 		}
 		o.Violations = append(o.Violations, mark)
 	}
-	o.Blocks = s.blocks()
+	o.Windows, o.Blocks = s.withSilences(o.Windows), s.blocks()
 	if nodes := len(s.Run.Nodes()); nodes > mostBlocks {
 		o.Blocks = append(mostAffected(o.Blocks[:nodes], o.Violations), o.Blocks[nodes:]...)
 		o.Note = fmt.Sprintf("The %d most affected of %d nodes.", mostBlocks, nodes)
@@ -62,6 +63,23 @@ func (s *story) overview(narrow bool) plots.Overview {
 	}
 	o.Kinds = mergeKinds(o.Blocks, rows, narrow)
 	return o
+}
+
+// withSilences adds the period in which clients fell silent to the faults. The load causes that, so no plan has it.
+func (s *story) withSilences(faults []plots.Window) []plots.Window {
+	w, clients := plots.Window{Family: run.MachineFamily}, map[string]bool{}
+	for i := range s.history.Records {
+		if r := &s.history.Records[i]; r.Call == model.ClientSilent {
+			w.From, w.Until, clients[r.Client] = cmp.Or(w.From, r.T), r.T, true
+		}
+	}
+	if len(clients) == 0 {
+		return faults
+	}
+	w.Label = words.Plural(len(clients), "client falls silent", "clients fall silent")
+	return slices.SortedStableFunc(slices.Values(append([]plots.Window{w}, faults...)), func(a, b plots.Window) int {
+		return cmp.Compare(a.From, b.From)
+	})
 }
 
 // blocks returns a block for each node, and then those for unknown nodes and for subscribers, if they have data.

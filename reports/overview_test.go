@@ -75,3 +75,11 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 		o.Blocks[5].WrongLists)
 	require.Contains(t, string(s.showOverview(false).SVG), "The 7 most affected of 30 nodes.")
 }
+
+func TestOverviewShowsSilentClientsAmongTheFaults(t *testing.T) {
+	s, err := readStory(t.Context(), droppedInstance(t))
+	require.NoError(t, err)
+	require.Equal(t, plots.Window{
+		From: 6 * time.Second, Until: 6 * time.Second, Label: "1 client falls silent", Family: run.MachineFamily,
+	}, s.overview(false).Windows[0])
+}

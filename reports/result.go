@@ -167,7 +167,7 @@ func (r Result) Defects() string { return r.Run.Options[run.OptionDefects] }
 // fromTest reports whether a Go test made the run.
 func (r Result) fromTest() bool { return r.Run.Options[run.OptionTest] != "" }
 
-// subject names what was tested. Every run records a Nacos profile, but that describes only muster's own node.
+// subject names what was tested. Every run records a Nacos profile, even if its system is no Nacos.
 func (r Result) subject() pair {
 	switch options := r.Run.Options; {
 	case r.fromTest():
@@ -178,8 +178,6 @@ func (r Result) subject() pair {
 		return pair{"system", options["server"]}
 	case options["target"] != "":
 		return pair{"system", "a running cluster"}
-	case options[run.OptionNode] != "":
-		return pair{"system", shortName(options[run.OptionNode])}
 	}
 	return pair{"profile", r.Run.Profile}
 }

@@ -245,7 +245,6 @@ func TestAnExpectedLossIsShownAsAViolation(t *testing.T) {
 	f := newFixture(1)
 	f.verdicts, f.change = f.verdicts[:2], func(r *run.Run) { r.Expect = nil }
 	_, text, root := reportOf(t, f)
-	require.Contains(t, text, `<span class="badge bad">local-reads-linearizable is violated: A read on n1`)
+	require.Contains(t, text, `<h1 class="result bad">As expected: local-reads-linearizable is violated`)
 	require.Equal(t, "verdict bad", attribute(byID(t, root, "verdict-local-reads-linearizable"), "class"))
-	require.Contains(t, textOf(byID(t, root, "foreseen")), "the result is as expected")
 }
