@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -30,6 +31,23 @@ func TestDriveRecordsTolerances(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, written.Options["tolerances"])
 	}
+}
+
+// slowBoot is a stage whose true time starts only when its nodes are ready.
+type slowBoot struct{ *fakeStage }
+
+func (s slowBoot) Boot(ctx context.Context, d Deployment, r Recorder) ([]run.Machine, error) {
+	time.Sleep(time.Minute)
+	return s.fakeStage.Boot(ctx, d, r)
+}
+
+func TestALiveRunBeginsAtTrueTimeZero(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ready := time.Now().Add(time.Minute)
+		r, err := Drive(t.Context(), slowBoot{&fakeStage{name: StageLive}}, small(), 7, run.Folder(t.TempDir()))
+		require.NoError(t, err)
+		require.WithinDuration(t, ready, r.Began, 0)
+	})
 }
 
 func TestDriveLeavesARunFolder(t *testing.T) {
