@@ -203,9 +203,9 @@ picture: build/muster ## redraw the pictures of the README and docs/runs.md; nee
 	build/muster simulate leader-isolated --seed 7 --out build/picture
 	chromium --headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
 	  --disable-component-update --disable-sync --user-data-dir=$$(mktemp -d) --hide-scrollbars \
-	  --window-size=1100,1190 --screenshot=$(CURDIR)/docs/leader-isolated.png \
+	  --window-size=1200,760 --screenshot=$(CURDIR)/docs/leader-isolated.png \
 	  file://$(CURDIR)/build/picture/leader-isolated-seed7/report.html
-	for plot in latency leaders; do \
+	for plot in latency leaders overview; do \
 	  cp build/picture/leader-isolated-seed7/plots/$$plot.svg docs/leader-isolated-$$plot.svg; \
 	done
 
