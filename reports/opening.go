@@ -101,5 +101,13 @@ func (r Result) opening(told []checker.Sentence) []checker.Sentence {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
 		}
 	}
+	if len(r.violated()) == 0 { // the least harm comes last, whereas a violation's summary ends with a caveat
+		count := 0
+		for i, s := range sentences {
+			if count += max(len(s.Clauses), 1); count > mostOpening && i > 0 {
+				return sentences[:i]
+			}
+		}
+	}
 	return sentences[:min(len(sentences), mostOpening)]
 }

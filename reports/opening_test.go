@@ -35,15 +35,16 @@ func TestHeadline(t *testing.T) {
 	interrupted.Run.Interrupted = "Ctrl-C"
 	five := judged(violated, holds, violated, holds, violated, holds, violated, holds, violated, holds)
 	for want, r := range map[string]Result{
-		"good Passed: 2 properties hold":                  judged(holds, holds, holds, "", undecided, ""),
-		"quiet Passed, but b is violated":                 judged(holds, holds, violated, ""),
-		"bad As expected: b is violated":                  judged(holds, holds, violated, violated),
-		"bad Failed: c is violated":                       judged(undecided, holds, violated, violated, violated, holds),
-		"bad Failed: a, b, c and 2 more are violated":     five,
-		"bad Failed: a holds, but should be violated":     judged(holds, violated),
-		"unsure Undecided: a has no verdict":              judged(undecided, holds),
+		"good Passed: 2 properties hold":              judged(holds, holds, holds, "", undecided, ""),
+		"quiet Passed, but b is violated":             judged(holds, holds, violated, ""),
+		"bad As expected: b is violated":              judged(holds, holds, violated, violated),
+		"bad Failed: c is violated":                   judged(undecided, holds, violated, violated, violated, holds),
+		"bad Failed: a, b, c and 2 more are violated": five,
+		"bad Failed: a holds, but should be violated": judged(holds, violated),
+		"unsure Undecided: a has no verdict":          judged(undecided, holds),
+
 		"unsure Interrupted: 1 property holds until then": interrupted,
-		"unsure Not judged":                               {},
+		"unsure Not judged": {},
 	} {
 		text, mood := headline(r)
 		require.Equal(t, want, mood+" "+text)
@@ -78,6 +79,8 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 
 	r.Verdicts = []checker.Verdict{{Property: "a", Outcome: checker.Undecided, Expected: checker.Holds, Reason: "why"}}
 	require.Equal(t, "a: why", r.opening(told)[0].Text)
+	two := checker.Sentence{About: told[0].About, Clauses: make([]checker.Clause, 2)}
+	require.Len(t, r.opening([]checker.Sentence{two, two}), 2, "the reason and two clauses make three sentences")
 }
 
 func TestOtherSystemsAreNotNamedByANacosProfile(t *testing.T) {

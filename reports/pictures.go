@@ -13,7 +13,12 @@ import (
 )
 
 // kindName returns a kind's display name: "persistent writes".
-func kindName(kind checker.Kind) string { return strings.ReplaceAll(string(kind), "_", " ") + "s" }
+func kindName(kind checker.Kind) string {
+	if kind == checker.Heartbeat {
+		return "heartbeats"
+	}
+	return strings.ReplaceAll(string(kind), "_", " ") + "s"
+}
 
 func outcomeOf(phase model.Phase) plots.Outcome {
 	switch phase {

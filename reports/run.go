@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/story/narrative"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -138,7 +137,7 @@ func (s *story) page() (runPage, error) {
 	p.Headline, p.Mood = headline(s.Result)
 	told := s.wholeStory()
 	p.Summary, p.Overviews = s.opening(told), []shownOverview{s.showOverview(false), s.showOverview(true)}
-	p.Story, p.Shown = clauses(told[len(narrative.Summary(told)):])
+	p.Story, p.Shown = clauses(told)
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}

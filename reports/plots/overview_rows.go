@@ -140,9 +140,12 @@ func (s strip) wrongLists(periods []Window) {
 		if i+1 < len(periods) {
 			next = s.sheet.scale.x(periods[i+1].From)
 		}
-		if needed := widthOf(w.Label) + 4; needed > right-left && needed <= next-right {
+		switch needed := widthOf(w.Label) + 4; {
+		case needed > right-left && needed <= next-right:
 			s.write(wrong, w.Label, right+3, next)
-		} else {
+		case needed > right-left && i == 0 && needed <= left-s.Min.X:
+			s.write(wrong, w.Label, left-needed, left)
+		default:
 			s.write(paper, w.Label, left+4, right)
 		}
 		s.link(Area{At: (w.From + w.Until) / 2, Label: w.Label}, left, right)
