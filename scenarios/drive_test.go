@@ -36,7 +36,7 @@ func TestDriveRecordsTolerances(t *testing.T) {
 // slowBoot is a stage whose true time starts only when its nodes are ready.
 type slowBoot struct{ *fakeStage }
 
-func (s slowBoot) Boot(ctx context.Context, d Deployment, r Recorder) ([]run.Machine, error) {
+func (s slowBoot) Boot(ctx context.Context, d Deployment, r *Recorder) ([]run.Machine, error) {
 	time.Sleep(time.Minute)
 	return s.fakeStage.Boot(ctx, d, r)
 }
