@@ -13,7 +13,12 @@ import (
 )
 
 // kindName returns a kind's display name: "persistent writes".
-func kindName(kind checker.Kind) string { return strings.ReplaceAll(string(kind), "_", " ") + "s" }
+func kindName(kind checker.Kind) string {
+	if kind == checker.Heartbeat {
+		return "heartbeats"
+	}
+	return strings.ReplaceAll(string(kind), "_", " ") + "s"
+}
 
 func outcomeOf(phase model.Phase) plots.Outcome {
 	switch phase {
@@ -45,7 +50,7 @@ func (s *story) pictures() []plots.Picture {
 		all = append(all, plots.Availability(s.timeline, s.availability(timed)),
 			plots.Latency(s.timeline, kinds, timed))
 	}
-	if len(s.events) > 0 {
+	if len(s.events) > 0 && !s.fromTest() {
 		all = append(all, plots.Lanes(s.timeline, s.lanes()))
 	}
 	if views := s.views(); slices.ContainsFunc(views, func(v plots.NodeViews) bool { return len(v.Views) > 0 }) {

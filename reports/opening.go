@@ -1,0 +1,113 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"muster/checker"
+	"muster/internal/engine/words"
+	"muster/internal/story/narrative"
+)
+
+// This file has the words of a run's first screen.
+
+// headline names the result of one run, and returns its CSS class.
+func headline(r Result) (text, mood string) {
+	named := func(verdicts []checker.Verdict, outcome checker.Outcome, one, many string) string {
+		var names []string
+		for _, v := range verdicts {
+			if v.Outcome == outcome {
+				names = append(names, string(v.Property))
+			}
+		}
+		const most = 4
+		switch {
+		case len(names) == 0:
+			return ""
+		case len(names) == 1:
+			return names[0] + " " + one
+		case len(names) > most:
+			names = append(names[:most-1], fmt.Sprint(len(names)-most+1, " more"))
+		}
+		return words.ListOf(names) + " " + many
+	}
+	unexpected := r.Unexpected()
+	failed := cmp.Or(named(unexpected, checker.Violated, "is violated", "are violated"),
+		named(unexpected, checker.Holds, "holds, but should be violated", "hold, but should be violated"))
+	violated := r.violated()
+	switch {
+	case failed != "":
+		return "Failed: " + failed, "bad"
+	case !r.Judged:
+		return "Not judged", "unsure"
+	case len(unexpected) > 0:
+		return "Undecided: " + named(unexpected, checker.Undecided, "has no verdict", "have no verdict"), "unsure"
+	case r.Unchecked():
+		return "Undecided: " + nothingChecked, "unsure"
+	case len(violated) > 0 && violated[0].Expected == "":
+		return "Passed, but " + named(violated, checker.Violated, "is violated", "are violated"), "quiet"
+	case len(violated) > 0:
+		return "As expected: " + named(violated, checker.Violated, "is violated", "are violated"), "bad"
+	}
+	holding := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checker.Verdict) bool {
+		return v.Outcome != checker.Holds
+	})
+	hold := words.Plural(len(holding), "property holds", "properties hold")
+	if r.Run.Interrupted != "" {
+		return "Interrupted: " + hold + " until then", "unsure"
+	}
+	return "Passed: " + hold, "good"
+}
+
+// urgency orders verdicts for a reader. Those below routine need attention.
+func urgency(v checker.Verdict) int {
+	return slices.Index([]bool{
+		v.Outcome == checker.Violated && !v.AsExpected(),
+		!v.AsExpected(),
+		v.Outcome == checker.Violated && v.Expected != "",
+		v.Outcome == checker.Violated,
+		routine: true,
+	}, true)
+}
+
+const routine = 4
+
+// byUrgency returns the run's verdicts: the unexpected ones, then other violations, then the rest.
+func (r Result) byUrgency() []checker.Verdict {
+	return slices.SortedStableFunc(slices.Values(r.Verdicts), func(a, b checker.Verdict) int {
+		return cmp.Compare(urgency(a), urgency(b))
+	})
+}
+
+// violated returns the violated verdicts, the unexpected ones first.
+func (r Result) violated() []checker.Verdict {
+	return slices.DeleteFunc(r.byUrgency(), func(v checker.Verdict) bool { return v.Outcome != checker.Violated })
+}
+
+// mostOpening is the number of sentences on the first screen.
+const mostOpening = 3
+
+// opening returns the sentences of the first screen: the story's summary. That explains only violations with evidence,
+// so the reason for any other result that needs attention precedes it.
+func (r Result) opening(told []checker.Sentence) []checker.Sentence {
+	sentences := narrative.Summary(told)
+	if len(sentences) == 0 { // older builds wrote none, so have it derived from the history
+		r.Story = nil
+		sentences = narrative.Summary(r.wholeStory())
+	}
+	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
+		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
+			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
+		}
+	}
+	if len(r.violated()) == 0 { // the least harm comes last, whereas a violation's summary ends with a caveat
+		count := 0
+		for i, s := range sentences {
+			if count += max(len(s.Clauses), 1); count > mostOpening && i > 0 {
+				return sentences[:i]
+			}
+		}
+	}
+	return sentences[:min(len(sentences), mostOpening)]
+}
