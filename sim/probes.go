@@ -85,6 +85,7 @@ type hitLog struct {
 	probes *Probes
 	flags  []uint64 // the union of all processes' flags
 	first  []Hit
+	steps  []ProbeStep
 	next   *hitLog
 }
 
@@ -102,7 +103,7 @@ func (l *hitLog) clone() *hitLog {
 	if l == nil {
 		return nil
 	}
-	return &hitLog{l.probes, slices.Clone(l.flags), slices.Clip(l.first), l.next.clone()}
+	return &hitLog{l.probes, slices.Clone(l.flags), slices.Clip(l.first), slices.Clip(l.steps), l.next.clone()}
 }
 
 // scanning is the state of the looks at a process's flags.
@@ -114,7 +115,7 @@ type scanning struct {
 // beforeRun looks at the flags if that is due.
 func (m *Machine) beforeRun() {
 	now := m.world.Now()
-	if now >= m.scanning.due {
+	if now >= m.scanning.due || m.program.stepped {
 		m.scanProbes()
 		m.scanning.due = now + scanInterval
 	}
@@ -147,6 +148,9 @@ func (m *Machine) scanProbes() []byte {
 				log.first, probes.reached[probe] = append(log.first, Hit{probe, m.name, m.scanning.ran}), true
 			}
 		}
+	}
+	if m.program.stepped {
+		log.steps = append(log.steps, m.takeStep(flags))
 	}
 	return flags
 }

@@ -30,6 +30,7 @@ type Program struct {
 	guest   guest.Program
 	code    *machine.Code
 	asserts bool
+	stepped bool
 }
 
 // Load prepares a guest with the process's shared engine, whose cache is machine.DefaultCache.

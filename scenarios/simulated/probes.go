@@ -32,3 +32,10 @@ func (s *Stage) Hits() []sim.Hit {
 	}
 	return s.world.Hits(s.programs.registry)
 }
+
+// WithSteps returns a copy whose node, which must have probes, records its steps; see [sim.World.Steps].
+func (p *Programs) WithSteps() *Programs {
+	stepped := p.Clone()
+	stepped.registry = p.registry.WithSteps()
+	return stepped
+}
