@@ -52,7 +52,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	}
 	verdict, story := r.verdict, r.story
 	p := proof{verdict: verdict}
-	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.Property, verdict.Outcome, verdict.Reason)}
+	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.failure.Property, verdict.Outcome, verdict.Reason)}
 	if story != nil {
 		for _, paragraph := range narrative.Paragraphs(story()) {
 			p.lines = append(p.lines, paragraph.Heading+": "+paragraph.Text())
@@ -73,7 +73,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 		controls = append(controls, control{"Without the defect " + strings.Join(defects, ", "), s.main, healthy})
 	}
 	if s.own != nil {
-		own, err := newWorker(s.own, s.before.Seed)
+		own, err := newWorker(s.own, s.failure.Run.Seed)
 		if err != nil {
 			return proof{}, err
 		}
@@ -88,18 +88,18 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 		if r.verdict.Outcome != checker.Holds {
 			p.unproven++
 		}
-		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.Property, describe(r.verdict)))
+		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.failure.Property, describe(r.verdict)))
 	}
 	return p, nil
 }
 
 // again returns the command that repeats the reduced run.
 func (s *reduction) again() string {
-	if s.on.Spec.Finding != "" {
+	if s.failure.System.Spec.Finding != "" {
 		return run.CommandLine("muster", "replay", string(s.Out))
 	}
-	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.before.Seed, 10)}
-	return run.CommandLine(append(words, s.on.Spec.Flags()...)...)
+	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.failure.Run.Seed, 10)}
+	return run.CommandLine(append(words, s.failure.System.Spec.Flags()...)...)
 }
 
 // describe returns the outcome of a verdict, with the reason if it is undecided.
@@ -122,7 +122,7 @@ func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scena
 	tried, failed := 0, 0
 	for records := uint64(0); tried < otherSeeds && records < budget/10; {
 		tried++
-		w, err := newWorker(s.on, s.before.Seed+uint64(tried))
+		w, err := newWorker(s.failure.System, s.failure.Run.Seed+uint64(tried))
 		if err != nil {
 			return "", err
 		}

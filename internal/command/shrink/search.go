@@ -2,11 +2,9 @@ package shrink
 
 import (
 	"context"
-	"slices"
 
 	"muster/checker"
 	"muster/internal/engine/cases"
-	"muster/internal/engine/delays"
 	"muster/internal/engine/shrink"
 	"muster/model/run"
 	"muster/scenarios"
@@ -25,14 +23,14 @@ type (
 func (s *reduction) smallest(
 	ctx context.Context, failing scenarios.Scenario, first checker.Verdict,
 ) (scenarios.Scenario, error) {
-	original, err := s.trialOf(cases.Of(failing, s.before.Seed), first, first, s.main.scratch)
+	original, err := s.trialOf(cases.Of(failing, s.failure.Run.Seed), first, first, s.main.scratch)
 	if err != nil {
 		return failing, err
 	}
 	idle := make(chan *worker, max(s.Jobs, 1))
 	idle <- s.main
 	for len(idle) < cap(idle) {
-		w, err := newWorker(s.on, s.before.Seed)
+		w, err := newWorker(s.failure.System, s.failure.Run.Seed)
 		if err != nil {
 			return failing, err
 		}
@@ -55,12 +53,7 @@ func (s *reduction) smallest(
 			}
 			return t, err
 		},
-		Key: func(c candidate) string {
-			if c.Load.Bounds != failing.Bounds && s.on.Spec.Finding+s.on.Spec.Registry != "" {
-				return "" // the default bounds are what Nacos promises, not this server
-			}
-			return shrink.ScenarioKey(c)
-		},
+		Key: s.failure.Key,
 		Adopted: func(t trial) {
 			if now := sizeOf(cases.Scenario(t.Case)); now != size {
 				size = now
@@ -77,27 +70,11 @@ func (s *reduction) smallest(
 	return cases.Scenario(s.shrinker.Best.Case), err
 }
 
-// trialOf compares the verdict on a case with the first verdict. folder holds the case's run.
-func (s *reduction) trialOf(c candidate, verdict, first checker.Verdict, folder run.Folder) (trial, error) {
-	scenario := cases.Scenario(c)
-	t := trial{Case: cases.Of(scenario, c.Seed), Fails: sameFailure(verdict, first)}
-	for i, e := range verdict.Evidence {
-		if i == 0 || e.T < t.At {
-			t.At = e.T
-		}
+// trialOf is like Failure.Trial for the run in a folder.
+func (s *reduction) trialOf(c candidate, verdict, first checker.Verdict, folder run.Folder) (_ trial, err error) {
+	var recorded []run.Delay
+	if sameFailure(verdict, first) && shrink.Preempts(c) {
+		recorded, err = folder.Delays()
 	}
-	if !t.Fails || !shrink.Preempts(c) {
-		return t, nil
-	}
-	recorded, err := folder.Delays()
-	for _, d := range recorded {
-		if d.Fault > 0 && scenario.Plan[d.Fault-1].Fault.Kind == run.KindPreempt {
-			role := scenarios.Clients
-			if index := slices.Index(s.before.Nodes(), d.Machine); index >= 0 {
-				role = scenarios.Node(index + 1)
-			}
-			t.Delays = append(t.Delays, delays.Delay{At: d.T, For: d.For, Machine: string(role), Site: d.Site()})
-		}
-	}
-	return t, err
+	return s.failure.Trial(c, verdict, first, recorded), err
 }

@@ -3,13 +3,11 @@
 package shrink
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -17,7 +15,6 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
-	"muster/internal/command/replay"
 	"muster/internal/command/simulate"
 	"muster/internal/engine/cases"
 	"muster/internal/engine/exit"
@@ -26,7 +23,6 @@ import (
 	"muster/internal/engine/signature"
 	"muster/internal/engine/system"
 	"muster/model/run"
-	"muster/reports"
 	"muster/scenarios"
 )
 
@@ -43,93 +39,28 @@ type Request struct {
 
 // Run reduces the run, and prints the smallest scenario with its proof.
 func (r Request) Run(ctx context.Context) error {
-	before, err := r.read()
+	if runs.SameFolder(r.Folder, r.Out) {
+		return errors.New("--out would overwrite the run; choose another folder")
+	}
+	failure, err := OpenFailure(ctx, r.Folder, r.Property, "shrink", r.Stderr)
 	if err != nil {
 		return err
 	}
-	s := reduction{Request: r, before: before}
-	if s.Property, err = r.property(before); err != nil {
-		return err
-	}
-	injected, err := r.Folder.ReadPlan()
-	if err != nil {
-		return err
-	}
-	scenario, err := scenarios.Parse(before.Details)
-	if err != nil {
-		return err
-	}
-	if s.on, err = system.Open(ctx, system.Of(before), r.Stderr); err != nil {
-		return err
-	}
-	if s.on.Spec.Node != "" {
+	s := reduction{Request: r, failure: failure}
+	if failure.System.Spec.Node != "" {
 		if s.own, err = system.Open(ctx, system.Spec{}, r.Stderr); err != nil {
 			return err
 		}
 	}
-	return s.shrink(ctx, s.first(scenario, injected))
-}
-
-// read returns the failing run, or an error if it cannot be reduced.
-func (r Request) read() (run.Run, error) {
-	if runs.SameFolder(r.Folder, r.Out) {
-		return run.Run{}, errors.New("--out would overwrite the run; choose another folder")
-	}
-	before, err := runs.Read(r.Folder)
-	if err == nil {
-		err = replay.CheckRepeatable(before)
-	}
-	if err == nil && before.Fork != nil {
-		err = fmt.Errorf("the run was forked from seed %d at %s, but shrinking needs one seed from the start",
-			before.Fork.Seed, runs.Seconds(before.Fork.At))
-	}
-	return before, err
-}
-
-// property returns the property that must stay violated.
-func (r Request) property(before run.Run) (checker.Property, error) {
-	wanted := r.Property
-	if finding, _, ok := system.Of(before).Bug(); ok {
-		wanted = cmp.Or(wanted, finding.Property)
-	}
-	// Older builds stored no verdict for an exit.
-	if slices.Contains(before.Nodes(), before.Ending().Machine) && (wanted == "" || wanted == checker.Running) {
-		return checker.Running, nil
-	}
-	result, err := reports.ReadResult(r.Folder)
-	if err != nil {
-		return "", err
-	}
-	if !result.Judged {
-		return "", fmt.Errorf("the run has no verdicts; first run %s",
-			run.CommandLine("muster", "check", string(r.Folder)))
-	}
-	var violated []string
-	for _, v := range result.Verdicts {
-		if v.Outcome != checker.Violated {
-			continue
-		}
-		if v.Property == wanted || wanted == "" && !v.AsExpected() {
-			return v.Property, nil
-		}
-		violated = append(violated, string(v.Property))
-	}
-	switch {
-	case len(violated) == 0:
-		return "", errors.New("the run violated no property, so there is nothing to shrink")
-	case wanted == "":
-		return "", fmt.Errorf("the scenario expects its violations; to shrink one anyway, add --property %s",
-			violated[0])
-	}
-	return "", fmt.Errorf("the run did not violate %s; choose one of %s", wanted, strings.Join(violated, ", "))
+	return s.shrink(ctx, failure.Scenario)
 }
 
 // reduction is the search for the smallest scenario that fails as a run did.
 type reduction struct {
 	Request
-	before run.Run
-	// on is the run's system. own is muster's node, if the run had another node in its place.
-	on, own *system.System
+	failure Failure
+	// own is muster's node, if the run had another node in its place.
+	own *system.System
 	// main makes the first run and the runs of the proof.
 	main     *worker
 	shrinker shrink.Shrinker[cases.Setup, struct{}]
@@ -137,22 +68,9 @@ type reduction struct {
 	cpu atomic.Int64
 }
 
-// first returns the first scenario of the search: the run's own, renamed, with the faults as they were injected.
-func (s *reduction) first(scenario scenarios.Scenario, injected run.Plan) scenarios.Scenario {
-	scenario = shrink.Settled(scenario, s.before.Seed, injected)
-	scenario.Source = fmt.Sprintf("%s with seed %d, reduced by muster shrink.", scenario.Name, s.before.Seed)
-	scenario.Name = strings.TrimSuffix(scenario.Name, shrink.Suffix) + shrink.Suffix
-	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
-	if s.on.Spec.Finding == "" {
-		scenario.Command, scenario.Seed = "", &s.before.Seed
-	}
-	scenario.Sometimes, scenario.Expect = nil, scenarios.Expect{s.Property: checker.Holds}
-	return scenario
-}
-
 // shrink reduces a scenario and prints the result.
 func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (err error) {
-	if s.main, err = newWorker(s.on, s.before.Seed); err != nil {
+	if s.main, err = newWorker(s.failure.System, s.failure.Run.Seed); err != nil {
 		return err
 	}
 	defer s.main.close()
@@ -163,7 +81,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 	first := original.verdict
 	if first.Outcome != checker.Violated {
 		return fmt.Errorf("the failure did not reproduce: %s %s (muster replay shows whether the run has changed)",
-			s.Property, describe(first))
+			s.failure.Property, describe(first))
 	}
 	scenario.Claim = first.Guarantee
 	smallest, ended := s.smallest(ctx, scenario, first)
@@ -197,7 +115,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 
 // keep leaves the reduced run in Out.
 func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error {
-	result := simulate.RunAndSave(ctx, s.on, scenarios.Job{Scenario: scenario, Seed: s.before.Seed, Folder: s.Out})
+	result := simulate.RunAndSave(ctx, s.failure.System, scenarios.Job{Scenario: scenario, Seed: s.failure.Run.Seed, Folder: s.Out})
 	if result.Err != nil {
 		return result.Err
 	}
@@ -208,7 +126,7 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error
 		fmt.Fprintf(s.Stderr, "to see where muster's own node behaves differently:\n  %s\n  %s\n",
 			run.CommandLine("muster", "simulate", result.Job.Scenario.File, "--out", own),
 			run.CommandLine("muster", "compare", "--messages",
-				string(runs.Folder(own, s.before.Seed, scenario.Name)), string(s.Out)))
+				string(runs.Folder(own, s.failure.Run.Seed, scenario.Name)), string(s.Out)))
 	}
 	return nil
 }

@@ -49,12 +49,12 @@ func (s *reduction) try(ctx context.Context, w *worker, scenario scenarios.Scena
 	switch {
 	case ctx.Err() != nil || runner.IsHostError(ended):
 		return r, errors.Join(ctx.Err(), ended)
-	case ended != nil && (made.Ending().Kind != run.Exited || s.before.Ending().Kind != run.Exited):
+	case ended != nil && (made.Ending().Kind != run.Exited || s.failure.Run.Ending().Kind != run.Exited):
 		r.verdict = checker.Verdict{Outcome: checker.Undecided, Reason: ended.Error()}
 		return r, nil
 	}
 	result, in := runner.Evaluate(ctx, scenarios.Job{Scenario: scenario, Seed: w.forks.Seed, Folder: w.scratch}, ended)
-	r.verdict, _ = result.Verdict(s.Property)
+	r.verdict, _ = result.Verdict(s.failure.Property)
 	exercised, judged := result.Verdict(checker.Exercised)
 	if judged && r.verdict.Outcome == checker.Holds && exercised.Outcome != checker.Holds {
 		r.verdict = exercised

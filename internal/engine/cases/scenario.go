@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -26,7 +27,10 @@ func Scenario(c Case[Setup]) scenarios.Scenario {
 	var remedies scenarios.Plan
 	for _, f := range c.Faults() {
 		if s.Plan = append(s.Plan, scenarios.At(f.At, f.Fault)); f.Until > 0 {
-			remedy := scenarios.Fault{Kind: f.Kind.UndoneBy()[0], On: scenarios.Side(scenarios.Victims)}
+			remedy := scenarios.Fault{Kind: f.Kind.UndoneBy()[0]}
+			if remedy.Kind != run.KindHeal {
+				remedy.On = scenarios.Side(scenarios.Victims)
+			}
 			remedies = append(remedies, scenarios.At(f.Until, remedy))
 		}
 	}

@@ -22,18 +22,27 @@ type Block struct {
 	File       string
 	Begin, End token.Position
 	Statements int
-	Function   string
+	// Receiver is the name of the type, if Function is a method.
+	Function, Receiver string
+	// Reporting counts the statements that only log, panic or return an error.
+	Reporting int
 	// Error is true if the block runs only after an error, and Defect if only with a deliberate bug of muster's node.
 	Error, Defect bool
 
 	// after is the last block that must have run before this one, or nil.
 	after *Block
-	// probes are those that prove that the block has run.
-	probes []int
+	// probes are those that prove that the block has run. own are those among them that are on its lines.
+	probes, own []int
 }
 
 // In reports whether the block has run, given the probes that were reached.
 func (b *Block) In(reached Set) bool { return slices.ContainsFunc(b.probes, reached.Has) }
+
+// After returns the last block that must have run before this one, or nil.
+func (b *Block) After() *Block { return b.after }
+
+// OwnProbes returns the probes in the block's own code. Unlike those of later blocks, they show when it ran.
+func (b *Block) OwnProbes() []int { return b.own }
 
 // HasCode is false if nothing calls the block's function, or the compiler has merged it into its callers.
 func (b *Block) HasCode() bool { return len(b.probes) > 0 }
@@ -95,6 +104,9 @@ func (s *source) measurable(name string, lines []probedLine) (blocks Blocks) {
 		if line.Entry {
 			block = cmp.Or(s.byEntry[line.Number], block)
 		}
+		if block != nil && !line.Doubtful {
+			block.own = append(block.own, line.probe)
+		}
 		for ; block != nil; block = block.after {
 			if line.Doubtful {
 				doubtful[block] = append(doubtful[block], line.probe)
@@ -105,7 +117,7 @@ func (s *source) measurable(name string, lines []probedLine) (blocks Blocks) {
 	}
 	for _, block := range s.blocks {
 		if len(block.probes) == 0 {
-			block.probes = doubtful[block]
+			block.probes, block.own = doubtful[block], doubtful[block]
 		}
 		entry := block
 		for entry.after != nil {
@@ -130,6 +142,7 @@ func blocksOfLines(lines []probedLine) Blocks {
 			}
 		}
 		blocks[line.Number].probes = append(blocks[line.Number].probes, line.probe)
+		blocks[line.Number].own = blocks[line.Number].probes
 	}
 	return slices.Collect(maps.Values(blocks))
 }

@@ -4,6 +4,8 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -31,12 +33,37 @@ func parseSource(path string) (*source, error) {
 		func(i *ast.ImportSpec) bool { return i.Path.Value == `"muster/nodes/defect"` })
 	for _, declaration := range file.Decls {
 		if function, ok := declaration.(*ast.FuncDecl); ok && function.Body != nil {
-			s.function(function, function.Body, Block{Function: function.Name.Name})
+			s.function(function, function.Body, Block{Function: function.Name.Name, Receiver: receiverOf(function)})
 		} else {
 			s.literals(declaration, Block{Function: "init"})
 		}
 	}
 	return s, nil
+}
+
+// receiverOf returns the name of a method's type, and "" for a function.
+func receiverOf(function *ast.FuncDecl) string {
+	if function.Recv == nil || len(function.Recv.List) == 0 {
+		return ""
+	}
+	name, _, _ := strings.Cut(types.ExprString(function.Recv.List[0].Type), "[")
+	return strings.Trim(name, "(*)")
+}
+
+// reporter matches the usual names of functions that log or panic.
+var reporter = regexp.MustCompile(
+	`(?i)(^|\.)(log|print|trace|debug|info|notice|warn|warning|error|fatal|panic)(f|w|ln|context|attrs)?$`)
+
+// onlyReports reports whether a statement logs or panics or, after an error, returns a new or wrapped one.
+func onlyReports(statement ast.Stmt, afterError bool) bool {
+	switch s := statement.(type) {
+	case *ast.ExprStmt:
+		return reporter.MatchString(nameOf(s.X))
+	case *ast.ReturnStmt:
+		return afterError && len(s.Results) > 0 &&
+			strings.Contains(strings.ToLower(nameOf(s.Results[len(s.Results)-1])), "err")
+	}
+	return false
 }
 
 // position ignores line directives, because profiles refer to the file itself.
@@ -85,7 +112,7 @@ func (s *source) list(statements []ast.Stmt, first Block) {
 		if open == nil {
 			open = new(next)
 			open.Begin, s.blocks = s.position(statement.Pos()), append(s.blocks, open)
-			next = Block{Function: open.Function, Defect: open.Defect, after: open}
+			next = Block{Function: open.Function, Receiver: open.Receiver, Defect: open.Defect, after: open}
 		}
 		end := statement.End()
 		if literals := literalsIn(statement); len(literals) > 0 {
@@ -94,6 +121,9 @@ func (s *source) list(statements []ast.Stmt, first Block) {
 			end = body.Lbrace
 		}
 		open.End, open.Statements = s.position(end), open.Statements+1
+		if onlyReports(statement, open.Error) {
+			open.Reporting++
+		}
 		for line := s.position(statement.Pos()).Line; line <= open.End.Line; line++ {
 			if s.byLine[line] == nil {
 				s.byLine[line] = open

@@ -3,6 +3,7 @@ package shrink
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -23,17 +24,29 @@ func WithoutLastFault(s scenarios.Scenario) (scenarios.Scenario, string) {
 			return s, fmt.Sprintf("%s at %v", step.Fault.Kind, step.At)
 		}
 	}
-	if last := len(s.Load.Silences) - 1; last >= 0 {
-		silence := s.Load.Silences[last]
-		return withLoad(s, func(l *model.Load) { l.Silences = l.Silences[:last] }),
-			fmt.Sprintf("the silence of client %d %s", silence.Client, during(silence.From, silence.For))
-	}
-	if last := len(s.Load.Outages) - 1; last >= 0 {
-		outage := s.Load.Outages[last]
-		return withLoad(s, func(l *model.Load) { l.Outages = l.Outages[:last] }),
-			fmt.Sprintf("the outage of server %d %s", outage.Server, during(outage.From, outage.For))
+	for fewer, what := range WithoutEachPause(s) {
+		return fewer, what
 	}
 	return s, ""
+}
+
+// WithoutEachPause yields the scenario without each silence and then each outage, from the last, with a description of
+// what it lacks.
+func WithoutEachPause(s scenarios.Scenario) iter.Seq2[scenarios.Scenario, string] {
+	return func(yield func(scenarios.Scenario, string) bool) {
+		for i, silence := range slices.Backward(s.Load.Silences) {
+			if !yield(withLoad(s, func(l *model.Load) { l.Silences = slices.Delete(l.Silences, i, i+1) }),
+				fmt.Sprintf("the silence of client %d %s", silence.Client, during(silence.From, silence.For))) {
+				return
+			}
+		}
+		for i, outage := range slices.Backward(s.Load.Outages) {
+			if !yield(withLoad(s, func(l *model.Load) { l.Outages = slices.Delete(l.Outages, i, i+1) }),
+				fmt.Sprintf("the outage of server %d %s", outage.Server, during(outage.From, outage.For))) {
+				return
+			}
+		}
+	}
 }
 
 // during describes the time of a silence or an outage. One that lasts 0 has no end.

@@ -15,7 +15,7 @@ import (
 func (s *Shrinker[L, R]) RemoveFaults() {
 	for i := len(s.Best.Phases) - 1; i >= 0; i-- {
 		if base := s.Best.Case; i < len(base.Phases) { // a Go test may have ended sooner
-			Remove(s, base.Phases[i].Faults, withoutFaults, func(fewer []cases.Fault) cases.Case[L] {
+			Remove(s, base.Phases[i].Faults, WithoutFaults, func(fewer []cases.Fault) cases.Case[L] {
 				c := base.Clone()
 				c.Phases[i].Faults = fewer
 				return c
@@ -24,8 +24,8 @@ func (s *Shrinker[L, R]) RemoveFaults() {
 	}
 }
 
-// withoutFaults returns a new list without faults[from:to], and without the steps that then undo nothing.
-func withoutFaults(faults []cases.Fault, from, to int) []cases.Fault {
+// WithoutFaults returns a new list without faults[from:to], and without the steps that then undo nothing.
+func WithoutFaults(faults []cases.Fault, from, to int) []cases.Fault {
 	isIdle := idleRemedies()
 	return slices.DeleteFunc(minimize.Without(faults, from, to), func(f cases.Fault) bool { return isIdle(f.Kind) })
 }

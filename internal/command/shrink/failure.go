@@ -1,0 +1,146 @@
+package shrink
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/internal/command/replay"
+	"muster/internal/engine/cases"
+	"muster/internal/engine/delays"
+	"muster/internal/engine/runs"
+	"muster/internal/engine/shrink"
+	"muster/internal/engine/system"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+)
+
+// Failure is a stored failing run that can be reduced.
+type Failure struct {
+	Run    run.Run
+	System *system.System
+	// Property must stay violated.
+	Property checker.Property
+	// Original is the run's scenario. Scenario makes the same run, and is where shrinking starts.
+	Original, Scenario scenarios.Scenario
+}
+
+// OpenFailure reads a failing run and builds its system. If wanted is empty, the property is the first that was
+// violated unexpectedly. verb names the command in errors.
+func OpenFailure(
+	ctx context.Context, folder run.Folder, wanted checker.Property, verb string, log io.Writer,
+) (f Failure, err error) {
+	if f.Run, err = runs.Read(folder); err != nil {
+		return f, err
+	}
+	if err := replay.CheckRepeatable(f.Run); err != nil {
+		return f, err
+	}
+	if f.Run.Fork != nil {
+		return f, fmt.Errorf("the run was forked from seed %d at %s, but shrinking needs one seed from the start",
+			f.Run.Fork.Seed, runs.Seconds(f.Run.Fork.At))
+	}
+	if f.Property, err = property(folder, f.Run, wanted, verb); err != nil {
+		return f, err
+	}
+	injected, err := folder.ReadPlan()
+	if err != nil {
+		return f, err
+	}
+	if f.Original, err = scenarios.Parse(f.Run.Details); err != nil {
+		return f, err
+	}
+	if f.System, err = system.Open(ctx, system.Of(f.Run), log); err != nil {
+		return f, err
+	}
+	f.Scenario = f.first(f.Original, injected)
+	return f, nil
+}
+
+// property returns the property that must stay violated.
+func property(folder run.Folder, before run.Run, wanted checker.Property, verb string) (checker.Property, error) {
+	if finding, _, ok := system.Of(before).Bug(); ok {
+		wanted = cmp.Or(wanted, finding.Property)
+	}
+	// Older builds stored no verdict for an exit.
+	if slices.Contains(before.Nodes(), before.Ending().Machine) && (wanted == "" || wanted == checker.Running) {
+		return checker.Running, nil
+	}
+	result, err := reports.ReadResult(folder)
+	if err != nil {
+		return "", err
+	}
+	if !result.Judged {
+		return "", fmt.Errorf("the run has no verdicts; first run %s",
+			run.CommandLine("muster", "check", string(folder)))
+	}
+	var violated []string
+	for _, v := range result.Verdicts {
+		if v.Outcome != checker.Violated {
+			continue
+		}
+		if v.Property == wanted || wanted == "" && !v.AsExpected() {
+			return v.Property, nil
+		}
+		violated = append(violated, string(v.Property))
+	}
+	switch {
+	case len(violated) == 0:
+		return "", errors.New("the run violated no property, so there is nothing to " + verb)
+	case wanted == "":
+		return "", fmt.Errorf("the scenario expects its violations; to %s one anyway, add --property %s",
+			verb, violated[0])
+	}
+	return "", fmt.Errorf("the run did not violate %s; choose one of %s", wanted, strings.Join(violated, ", "))
+}
+
+// first returns the first scenario of the search: the run's own, renamed, with the faults as they were injected.
+func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios.Scenario {
+	scenario = shrink.Settled(scenario, f.Run.Seed, injected)
+	scenario.Source = fmt.Sprintf("%s with seed %d, reduced by muster shrink.", scenario.Name, f.Run.Seed)
+	scenario.Name = strings.TrimSuffix(scenario.Name, shrink.Suffix) + shrink.Suffix
+	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
+	if f.System.Spec.Finding == "" {
+		scenario.Command, scenario.Seed = "", &f.Run.Seed
+	}
+	scenario.Sometimes, scenario.Expect = nil, scenarios.Expect{f.Property: checker.Holds}
+	return scenario
+}
+
+// Key is the shrinker's Key.
+func (f Failure) Key(c candidate) string {
+	if c.Load.Bounds != f.Scenario.Bounds && f.System.Spec.Finding+f.System.Spec.Registry != "" {
+		return "" // the default bounds are what Nacos promises, not this server
+	}
+	return shrink.ScenarioKey(c)
+}
+
+// Trial compares the verdict on a case with the first verdict. recorded holds the delays of the case's run.
+func (f Failure) Trial(c candidate, verdict, first checker.Verdict, recorded []run.Delay) trial {
+	scenario := cases.Scenario(c)
+	t := trial{Case: cases.Of(scenario, c.Seed), Fails: sameFailure(verdict, first)}
+	for i, e := range verdict.Evidence {
+		if i == 0 || e.T < t.At {
+			t.At = e.T
+		}
+	}
+	if !t.Fails || !shrink.Preempts(c) {
+		return t
+	}
+	for _, d := range recorded {
+		if d.Fault > 0 && scenario.Plan[d.Fault-1].Fault.Kind == run.KindPreempt {
+			role := scenarios.Clients
+			if index := slices.Index(f.Run.Nodes(), d.Machine); index >= 0 {
+				role = scenarios.Node(index + 1)
+			}
+			t.Delays = append(t.Delays, delays.Delay{At: d.T, For: d.For, Machine: string(role), Site: d.Site()})
+		}
+	}
+	return t
+}
