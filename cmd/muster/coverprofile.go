@@ -44,7 +44,7 @@ func addCoverProfile(command *cobra.Command) {
 				err = errors.Join(err, profileError(command, "coverprofile", c.profile.Write(), coverage.ErrEmpty))
 			}()
 			runAgain(command)
-		} else if *list != "" && command.Name() != "explore" { // a search always measures coverage
+		} else if *list != "" && command.Name() != "explore" && command.Name() != "explain" { // these always measure coverage
 			return errors.New("--coverpkg has no effect without --coverprofile FILE")
 		}
 		command.SetContext(context.WithValue(command.Context(), coveringKey{}, c))

@@ -126,7 +126,7 @@ Every run leaves a folder with the clients' history, the nodes' logs, the verdic
 			newTimingsCommand(), newFindCommand(), newUpCommand(), newRegistriesCommand(),
 		}},
 		{"Inspect runs:", []*cobra.Command{
-			newServeCommand(),
+			newExplainCommand(), newServeCommand(),
 			newReplayCommand(), newForkCommand(), newShrinkCommand(), newTraceCommand(), newDiffCommand(),
 		}},
 		{"Judge, compare and keep runs:", []*cobra.Command{

@@ -45,11 +45,10 @@ func newShrinkCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, arguments []string) error {
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			folder := filepath.Clean(arguments[0])
-			absolute, err := filepath.Abs(folder)
+			beside, err := besideRun(folder, shrink.Suffix)
 			if err != nil {
 				return err
 			}
-			beside := filepath.Join(folder, "..", filepath.Base(absolute)+shrink.Suffix)
 			err = shrinkcmd.Request{
 				Folder: run.Folder(folder), Out: run.Folder(filepath.Clean(cmp.Or(out, beside))),
 				Property: checker.Property(property), Jobs: jobs, Runs: runs,
@@ -66,10 +65,20 @@ func newShrinkCommand() *cobra.Command {
 	command.Flags().StringVarP(&out, "out", "o", "", "`folder` for the reduced run (default: RUN_FOLDER-shrunk)")
 	jobsFlag(command, &jobs)
 	countFlag(command, &runs, "runs", "", 0, "end the search after this many runs (default: after a few CPU minutes)")
+	completeProperty(command)
+	return command
+}
+
+// besideRun returns the path of a run folder with a suffix added to its name.
+func besideRun(folder, suffix string) (string, error) {
+	absolute, err := filepath.Abs(folder)
+	return filepath.Join(folder, "..", filepath.Base(absolute)+suffix), err
+}
+
+func completeProperty(command *cobra.Command) {
 	var names []string
 	for _, known := range checker.Properties {
 		names = append(names, string(known))
 	}
 	completeFlag(command, "property", names...)
-	return command
 }

@@ -38,9 +38,6 @@ type Block struct {
 // In reports whether the block has run, given the probes that were reached.
 func (b *Block) In(reached Set) bool { return slices.ContainsFunc(b.probes, reached.Has) }
 
-// After returns the last block that must have run before this one, or nil.
-func (b *Block) After() *Block { return b.after }
-
 // OwnProbes returns the probes in the block's own code. Unlike those of later blocks, they show when it ran.
 func (b *Block) OwnProbes() []int { return b.own }
 

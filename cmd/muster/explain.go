@@ -1,0 +1,68 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"muster/checker"
+	"muster/internal/command/explain"
+	"muster/internal/engine/explanation"
+	"muster/model/run"
+)
+
+const explainHelp = `Takes a simulated run that violated a property, and looks for the cause with the same build. It
+shrinks the case and names the faults that are needed. It makes similar passing and failing runs, finds the moment from
+which the failure is certain, and ranks the source lines and log lines that separate these runs. It also says how many
+clean seeds would confirm a fix, and where its evidence is weak.
+
+The result is printed, and added to the top of the run's report with a diagram of the messages. Its times are those of
+the reduced run, which replaces RUN_FOLDER-reduced. Lines are ranked in the server's own module, or in --coverpkg.
+
+For a Go test, add -muster.explain=2m to go test.
+
+Exit codes: 0 the explanation was written, even a weak one; 2 there is nothing to explain, or it was interrupted.`
+
+func newExplainCommand() *cobra.Command {
+	var property string
+	var budget time.Duration
+	command := &cobra.Command{
+		Use:         "explain RUN_FOLDER",
+		Short:       "Find the faults, the moment and the source lines that cause a failure",
+		Annotations: simulating,
+		Long:        explainHelp,
+		Example: `  muster explain runs/leader-isolated-leaseReads-seed1
+  muster explain runs/calm-skipSync-seed1 --property no-loss --budget 30s
+  muster explain runs/split-seed7 --coverpkg ./...,github.com/hashicorp/raft   # suspect a library too`,
+		Args: needs(1, 1, "the folder of a simulated run"),
+		RunE: func(command *cobra.Command, arguments []string) error {
+			if budget <= 0 {
+				return fmt.Errorf("--budget must be positive, such as 2m; got %v", budget)
+			}
+			defer endAtSecondSignal(command.ErrOrStderr())()
+			folder := filepath.Clean(arguments[0])
+			reduced, err := besideRun(folder, explanation.ReducedSuffix)
+			if err != nil {
+				return err
+			}
+			covered, _ := command.Context().Value(coveringKey{}).(covering)
+			err = explain.Request{
+				Folder: run.Folder(folder), Reduced: run.Folder(reduced), Property: checker.Property(property),
+				Budget: budget, Packages: covered.packages,
+				Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
+			}.Run(command.Context())
+			if err != nil {
+				return fmt.Errorf("%s: %w", folder, err)
+			}
+			return nil
+		},
+	}
+	command.Flags().StringVar(&property, "property", "",
+		"the violated `PROPERTY` to explain (default: the first that was violated unexpectedly)")
+	command.Flags().DurationVar(&budget, "budget", 2*time.Minute,
+		"the CPU `time` for runs, without builds; it stops sooner if the evidence is clear")
+	completeProperty(command)
+	return command
+}

@@ -1,0 +1,194 @@
+package explain
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"muster/checker"
+	shrinkcmd "muster/internal/command/shrink"
+	"muster/internal/engine/cases"
+	"muster/internal/engine/coverage"
+	"muster/internal/engine/explain"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/shrink"
+	"muster/internal/engine/signature"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim"
+	"muster/sim/trace"
+)
+
+type (
+	candidate = cases.Case[cases.Setup]
+	trial     = shrink.Trial[cases.Setup, struct{}]
+)
+
+// subject implements explain.Subject for a scenario.
+type subject struct {
+	failure shrinkcmd.Failure
+	// file will hold the reduced scenario.
+	file  string
+	forks shrink.Forks
+	code  explain.Code
+	// first is the verdict of the first run.
+	first *checker.Verdict
+}
+
+func newSubject(ctx context.Context, f shrinkcmd.Failure, packages coverage.Packages, file string) (*subject, error) {
+	probed, err := f.System.Programs.Probed(ctx, packages...)
+	if err != nil {
+		return nil, err
+	}
+	if probed.Node().Probes() == nil && len(packages) > 0 {
+		return nil, errors.New("--coverpkg selects no code of the server; give import paths that it uses")
+	}
+	probed = probed.WithSteps()
+	s := &subject{failure: f, file: file, forks: shrink.Forks{Seed: f.Run.Seed, NewStage: func() scenarios.Stage {
+		return simulated.New(probed, simulated.Options{Trace: trace.None})
+	}}}
+	return s, s.code.Add(ctx, probed.Node())
+}
+
+// slack is added to the end of the reduced case. A variation would otherwise pass by showing the failure a little late.
+const slack = 2 * time.Second
+
+func (s *subject) Shrink(ctx context.Context, observe func(explain.Run) bool) (_ candidate, err error) {
+	more := true
+	try := func(c candidate) (trial, error) {
+		running, err := s.forks.Begin(ctx, cases.Scenario(c), scenarios.NoFolder)
+		if err != nil {
+			return trial{}, err
+		}
+		r, err := s.conclude(ctx, running)
+		if err != nil {
+			return trial{}, err
+		}
+		more = observe(r.Run)
+		return s.failure.Trial(c, r.verdict, *s.first, r.delays), nil
+	}
+	shrinker := shrink.Shrinker[cases.Setup, struct{}]{
+		Key: s.key, Run: func(_ context.Context, c candidate) (trial, error) {
+			if !more {
+				return trial{}, shrink.ErrBudget
+			}
+			return try(c)
+		},
+	}
+	if shrinker.Best, err = try(cases.Of(s.failure.Scenario, s.forks.Seed)); err != nil {
+		return candidate{}, err
+	}
+	if err := shrink.Scenario(ctx, &shrinker); err != nil && !errors.Is(err, shrink.ErrBudget) {
+		return candidate{}, err
+	}
+	longer := shrinker.Best.Clone()
+	longer.Phases[0].Lasts += slack
+	if s.key(longer) != "" {
+		if t, err := try(longer); err != nil || t.Fails {
+			return longer, err
+		}
+	}
+	return shrinker.Best.Case, nil
+}
+
+// key is the shrinker's Key. A case with fewer defects is invalid, because it amounts to the fixed build.
+func (s *subject) key(c candidate) string {
+	if !maps.Equal(c.Load.Cluster.Failpoints, s.failure.Scenario.Cluster.Failpoints) {
+		return ""
+	}
+	return s.failure.Key(c)
+}
+
+func (s *subject) Run(ctx context.Context, c candidate, at time.Duration, seed uint64) (explain.Run, error) {
+	if s.key(c) == "" {
+		return explain.Run{}, nil
+	}
+	running, err := s.forks.Branch(ctx, cases.Scenario(c), at, seed)
+	if err != nil {
+		return explain.Run{}, err
+	}
+	r, err := s.conclude(ctx, running)
+	return r.Run, err
+}
+
+func (s *subject) Controls(reduced candidate) (controls []explain.Control[cases.Setup]) {
+	for fewer, what := range shrink.WithoutEachPause(cases.Scenario(reduced)) {
+		controls = append(controls, explain.Control[cases.Setup]{Case: cases.Of(fewer, reduced.Seed), Text: what})
+	}
+	return controls
+}
+
+func (s *subject) Checks(reduced candidate) []explain.Check {
+	check := func(name string, scenario scenarios.Scenario) explain.Check {
+		scenario.Expect, scenario.Sometimes = s.failure.Scenario.Expect, nil
+		return explain.Check{Case: name, Run: func(ctx context.Context, seed uint64) (explain.Run, error) {
+			stage := s.forks.NewStage()
+			running, err := scenarios.Begin(ctx, stage, scenario, seed, scenarios.NoFolder)
+			if err != nil {
+				return explain.Run{}, errors.Join(err, stage.Close())
+			}
+			r, err := s.conclude(ctx, running)
+			return r.Run, err
+		}}
+	}
+	original, spec := check("the original scenario", s.failure.Original), s.failure.System.Spec
+	// A fix moves the lines that a fault names, and the scenario of a finding has no file.
+	namesLines := slices.ContainsFunc(reduced.Faults(), func(f cases.Fault) bool { return len(f.Sites()) > 0 })
+	if namesLines || spec.Finding != "" {
+		return []explain.Check{original}
+	}
+	small := check("the reduced scenario", cases.Scenario(reduced))
+	small.Command = func(seeds int) string {
+		words := []string{"muster", "simulate", s.file, "--seeds", strconv.Itoa(seeds)}
+		return run.CommandLine(append(words, spec.Flags()...)...)
+	}
+	return []explain.Check{small, original}
+}
+
+// concluded is a run with what the shrinker needs of it.
+type concluded struct {
+	explain.Run
+	verdict checker.Verdict
+	delays  []run.Delay
+}
+
+// conclude completes and judges a run. The first run must fail.
+func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r concluded, _ error) {
+	world := running.Stage().(*simulated.Stage).World()
+	result, in := runner.Conclude(ctx, running)
+	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
+		return r, err
+	}
+	end := result.Run.Ending().Kind
+	if end == run.Completed || end == s.failure.Run.Ending().Kind {
+		r.verdict, _ = result.Verdict(s.failure.Property)
+	}
+	violated, outcome := r.verdict.Outcome == checker.Violated, explain.Passes
+	if s.first == nil {
+		if s.first = new(r.verdict); !violated {
+			return r, fmt.Errorf("%w: %s is not violated (muster replay shows whether the run has changed)",
+				explain.ErrNotRepeated, s.failure.Property)
+		}
+	}
+	if signature.Of(r.verdict) == signature.Of(*s.first) {
+		outcome = explain.Fails
+	} else if violated || end != run.Completed {
+		return r, nil
+	}
+	var lines []sim.Line
+	for _, node := range result.Run.Nodes() {
+		logged, _ := running.Logs(node) // they are in memory
+		for _, line := range logged {
+			lines = append(lines, sim.Line{At: line.T, Machine: node, Text: line.Text})
+		}
+	}
+	r.Run, r.delays = explain.NewRun(in, outcome, r.verdict), in.Delays
+	r.Steps = s.code.Steps(world, lines)
+	return r, nil
+}

@@ -1,0 +1,149 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/internal/engine/coverage"
+	"muster/internal/engine/explain"
+	"muster/internal/engine/explanation"
+	"muster/internal/engine/signature"
+	"muster/model/run"
+	"muster/sim"
+	"muster/sim/trace"
+)
+
+// Explainer explains the failure of a test.
+type Explainer struct {
+	Failed Result
+	// Execute runs a case, and calls the experiment's methods as it does.
+	Execute func(Case, *Experiment) Result
+	// Packages selects the code whose lines are ranked.
+	Packages coverage.Packages
+	// Test and Replay are as for Result.WriteFolder. Seeds is the command that runs the test with all its seeds.
+	Test, Replay, Seeds string
+
+	code explain.Code
+	// probed holds the programs with probes, by their hash.
+	probed map[string]sim.Program
+	// err is the first failure to add probes.
+	err error
+}
+
+// Explain returns the explanation, and stores it in the failure's run folder. budget is in CPU time. If the case
+// shrinks further, the reduced run is written beside that folder.
+func (e *Explainer) Explain(
+	ctx context.Context, folder run.Folder, budget time.Duration,
+) (explanation.Explanation, error) {
+	e.probed = map[string]sim.Program{}
+	e.Execute(e.Failed.Case(), &Experiment{explainer: e}) // adding probes is a build, and so outside the budget
+	result, err := explain.Explain(ctx, e, explain.Options{Code: &e.code, Budget: budget})
+	if err != nil {
+		return result.Explanation, err
+	}
+	var capture trace.Capture
+	reduced := e.Execute(result.Case, &Experiment{explainer: e, capture: &capture})
+	result.Lead(explain.Writes(&capture), run.Run{Machines: reduced.Machines}.Nodes())
+	result.TraceHash, result.Property = trace.FormatHash(e.Failed.TraceHash), string(e.Failed.Signature().Property)
+	if reduced.TraceHash != e.Failed.TraceHash {
+		beside := folder + explanation.ReducedSuffix
+		result.Reduced, err = filepath.Base(string(beside)), reduced.WriteFolder(beside, e.Test, e.Replay)
+	}
+	return result.Explanation, cmp.Or(err, folder.WriteJSON(explanation.File, result.Explanation))
+}
+
+// Shrink implements explain.Subject.
+func (e *Explainer) Shrink(ctx context.Context, observe func(explain.Run) bool) (Case, error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	shrunk := Shrink(ctx, e.Failed, func(c Case) Result {
+		result, r := e.observe(c, &Experiment{explainer: e})
+		if !observe(r) || e.err != nil {
+			stop()
+		}
+		return result
+	})
+	return shrunk.Case(), e.err
+}
+
+// Run implements explain.Subject. A test's goroutines cannot be forked, so it repeats the run up to the time.
+func (e *Explainer) Run(_ context.Context, c Case, at time.Duration, seed uint64) (explain.Run, error) {
+	_, r := e.observe(c, &Experiment{explainer: e, reseeds: seed != c.Seed, at: at, seed: seed})
+	return r, e.err
+}
+
+// Controls implements explain.Subject. A test's load has no faults.
+func (*Explainer) Controls(Case) []explain.Control[Loads] { return nil }
+
+// Checks implements explain.Subject.
+func (e *Explainer) Checks(Case) []explain.Check {
+	return []explain.Check{{
+		Case:    "the test",
+		Command: func(seeds int) string { return fmt.Sprintf("%s -muster.seeds=%d", e.Seeds, seeds) },
+		Run: func(ctx context.Context, seed uint64) (explain.Run, error) {
+			return e.Run(ctx, Case{Seed: seed}, 0, seed)
+		},
+	}}
+}
+
+// observe executes a case, and compares the result with the failure.
+func (e *Explainer) observe(c Case, x *Experiment) (result Result, r explain.Run) {
+	result = e.Execute(c, x)
+	failures := result.Failures()
+	same := func(v checker.Verdict) bool { return signature.Of(v) == e.Failed.Signature() }
+	switch i := slices.IndexFunc(failures, same); {
+	case !result.Closed || i < 0 && (result.Skipped || result.Failed()):
+		return result, r
+	case i < 0:
+		r = explain.NewRun(result.input(e.Test, ""), explain.Passes, checker.Verdict{})
+	default:
+		r = explain.NewRun(result.input(e.Test, ""), explain.Fails, failures[i])
+	}
+	r.Steps = e.code.Steps(x.world, result.Lines)
+	return result, r
+}
+
+// Experiment is an execution for an Explainer. Begin and Advance do nothing if it is nil.
+type Experiment struct {
+	explainer *Explainer
+	world     *sim.World
+	capture   *trace.Capture
+	// reseeds is set while the world has yet to get seed, at the time at.
+	reseeds bool
+	at      time.Duration
+	seed    uint64
+}
+
+// Begin takes the execution's new world.
+func (x *Experiment) Begin(world *sim.World) {
+	if x != nil {
+		x.world = world
+		world.SetCapture(x.capture)
+	}
+}
+
+// Advance must be called before the world runs the events of a time.
+func (x *Experiment) Advance(now time.Duration) {
+	if x != nil && x.reseeds && now >= x.at {
+		x.reseeds = false
+		x.world.Reseed(x.seed)
+	}
+}
+
+// Probe returns the program to boot in place of p.
+func (x *Experiment) Probe(ctx context.Context, p sim.Program) sim.Program {
+	e := x.explainer
+	if _, known := e.probed[p.SHA256]; !known {
+		probed, err := e.Packages.Probe(ctx, p)
+		if err != nil {
+			probed = p
+		}
+		e.probed[p.SHA256], e.err = probed.WithSteps(), cmp.Or(e.err, err, e.code.Add(ctx, probed))
+	}
+	return e.probed[p.SHA256]
+}
