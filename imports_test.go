@@ -31,6 +31,7 @@ var importRules = map[string][]string{
 		engine + "/verdict", engine + "/words",
 	},
 	"reports": {
+		engine + "/explanation",
 		"model", "checker", story, engine + "/facts", engine + "/records", engine + "/regression",
 		engine + "/signature", engine + "/words",
 	},

@@ -59,6 +59,7 @@ type runPage struct {
 	Run             run.Run
 	Subject         string
 	Headline, Mood  string
+	Explanation     *shownExplanation
 	Answers         []answer
 	Overviews       []shownOverview // wide, then narrow
 	Addresses       map[string]string
@@ -148,6 +149,9 @@ func (s *story) page() (runPage, error) {
 	p.Delays = showDelays(s.delays)
 	p.Members, p.Events, p.EventsLeftOut = s.tables()
 	var err error
+	if p.Explanation, err = showExplanation(s.Folder, s.Run); err != nil {
+		return p, err
+	}
 	p.Violations, err = s.violations()
 	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
 	return p, err
