@@ -34,7 +34,7 @@ var profile = sync.OnceValues(func() (*code.Profile, error) {
 func cover(t *testing.T) {
 	t.Helper()
 	if *coverProfile == "" {
-		if *coverPackages != "" {
+		if *coverPackages != "" && *explainFor <= 0 {
 			t.Fatal("-muster.coverpkg has no effect without -muster.coverprofile FILE")
 		}
 		return

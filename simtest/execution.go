@@ -24,6 +24,8 @@ type execution struct {
 	draw  gotest.Draw
 	// quiet keeps all messages and failures from the real test.
 	quiet bool
+	// experiment is nil unless the execution is for -muster.explain.
+	experiment *gotest.Experiment
 	// coverage holds the assertions that its programs declare.
 	coverage coverage
 

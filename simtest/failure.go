@@ -88,6 +88,7 @@ func (s *session) show(t *testing.T, a *attempt, failed gotest.Result, heading s
 		t.Log(err)
 		return
 	}
+	s.findCause(t, a, failed, folder)
 	t.Log("for a report with a timeline: " + run.CommandLine("muster", "report", string(folder)))
 }
 

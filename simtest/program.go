@@ -47,6 +47,9 @@ func (w *World) load(program string) sim.Program {
 	var loaded loadedProgram
 	w.build(func(ctx context.Context) (err error) {
 		loaded, err = load(ctx, program)
+		if x := w.execution.experiment; x != nil && err == nil {
+			loaded.Program = x.Probe(ctx, loaded.Program)
+		}
 		return err
 	})
 	w.execution.coverage.declare(loaded.declared)

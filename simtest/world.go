@@ -74,7 +74,11 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 		Stage: simulated.On(world), world: w, evidence: map[int]scenarios.Evidence{}, single: map[int]bool{},
 	}
 	w.injector = scenarios.NewInjector(w.stage, a.seed)
-	w.scheduler = newScheduler(world, t, w.sampleClocks)
+	e.experiment.Begin(world)
+	w.scheduler = newScheduler(world, t, func(now time.Duration) {
+		w.sampleClocks(now)
+		e.experiment.Advance(now)
+	})
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
 	w.random = rand.New(rand.NewPCG(salt.Mix(a.seed), 0))
