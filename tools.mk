@@ -5,7 +5,7 @@ RELEASE  := 8c016d2b
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
-conformance examples doors simulate-releases upgrade fuzz bench bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
+conformance examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
@@ -167,7 +167,7 @@ timings-table: timings ## the same, and name the full table that docs/timings.md
 
 # Generated files and tables in the docs
 
-.PHONY: generate findings registries bugs defects bench-explore mutants programs picture
+.PHONY: generate findings registries bugs defects bench-explain bench-explore mutants programs picture
 
 generate: ## regenerate the generated files; the node's protobuf code only if protoc is installed
 	$(GO) generate $(if $(shell command -v protoc),,-skip protoc) ./...
@@ -192,6 +192,11 @@ defects: $(fast) ## search for each built-in defect; updates docs/explore.md (LI
 
 bench-explore: $(fast) ## compare guided with random search; updates docs/explore.md (SEARCHES=20 LIMIT=2m SEED=1)
 	$(benchexplore) -searches $(or $(SEARCHES),20) guidance
+
+bench-explain: build/muster ## count the bugs that muster explain locates; updates docs/explain.md (LIMIT=2m ONLY=etcd)
+	rm -rf build/bench-explain
+	$(GO) run ./internal/tools/benchexplain -page docs/explain.md -budget $(or $(LIMIT),2m) -only '$(ONLY)' \
+	  build/muster build/bench-explain
 
 mutants: $(fast) ## count the mutants of the node that are caught; updates docs/mutants.md (LIMIT=10s ONLY=survivors JOBS=2)
 	$(GO) run ./internal/tools/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
