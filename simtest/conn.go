@@ -59,6 +59,7 @@ func (c *conn) flush() bool {
 			c.failed, c.unsent = err, nil
 			break
 		}
+		c.scheduler.experiment.Sent(c.socket, c.unsent[0][:n])
 		if c.unsent[0] = c.unsent[0][n:]; len(c.unsent[0]) == 0 {
 			c.unsent = c.unsent[1:]
 		}

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"muster/internal/engine/gotest"
 	"muster/sim"
 )
 
@@ -20,6 +21,8 @@ type scheduler struct {
 	bubble *bubble
 	// observe is called in each round, while no goroutine of the test is running.
 	observe func(now time.Duration)
+	// experiment is that of the execution, and may be nil.
+	experiment *gotest.Experiment
 
 	mutex   sync.Mutex // held only briefly: synctest does not count a mutex wait as blocking
 	waiting []*turn
@@ -47,9 +50,9 @@ type turn struct {
 // waitLimit limits waiting without a deadline, in simulated time.
 const waitLimit = time.Hour
 
-func newScheduler(world *sim.World, b *bubble, observe func(time.Duration)) *scheduler {
+func newScheduler(world *sim.World, b *bubble, observe func(time.Duration), x *gotest.Experiment) *scheduler {
 	s := &scheduler{
-		sim: world, began: time.Now(), bubble: b, observe: observe,
+		sim: world, began: time.Now(), bubble: b, observe: observe, experiment: x,
 		poked: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	go s.run()
@@ -72,6 +75,7 @@ func (s *scheduler) run() {
 		now := time.Since(s.began)
 		s.sim.Skip(now)
 		s.observe(now)
+		s.experiment.Advance(now)
 		s.flush()
 		if s.grant(func(t *turn) bool { return t.ready == nil }, nil) {
 			continue

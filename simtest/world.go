@@ -75,10 +75,7 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 	}
 	w.injector = scenarios.NewInjector(w.stage, a.seed)
 	e.experiment.Begin(world)
-	w.scheduler = newScheduler(world, t, func(now time.Duration) {
-		w.sampleClocks(now)
-		e.experiment.Advance(now)
-	})
+	w.scheduler = newScheduler(world, t, w.sampleClocks, e.experiment)
 	t.Cleanup(w.close)
 	w.Client = w.From("test")
 	w.random = rand.New(rand.NewPCG(salt.Mix(a.seed), 0))

@@ -108,7 +108,7 @@ func (e *Explainer) observe(c Case, x *Experiment) (result Result, r explain.Run
 	return result, r
 }
 
-// Experiment is an execution for an Explainer. Begin and Advance do nothing if it is nil.
+// Experiment is an execution for an Explainer. Begin, Advance and Sent do nothing if it is nil.
 type Experiment struct {
 	explainer *Explainer
 	world     *sim.World
@@ -132,6 +132,21 @@ func (x *Experiment) Advance(now time.Duration) {
 	if x != nil && x.reseeds && now >= x.at {
 		x.reseeds = false
 		x.world.Reseed(x.seed)
+	}
+}
+
+// Sent captures what the test has written to a connection. The world records only what programs send.
+func (x *Experiment) Sent(socket sim.Socket, content []byte) {
+	if x == nil || x.capture == nil {
+		return
+	}
+	from, to := socket.Local(), socket.Remote()
+	for _, m := range x.world.Machines() {
+		if m.Address() == from.Addr() {
+			x.capture.Add(trace.Record{
+				At: x.world.Now(), Kind: trace.Send, Machine: m.Name(), Source: from, Destination: to, Content: content,
+			})
+		}
 	}
 }
 
