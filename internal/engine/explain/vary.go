@@ -49,7 +49,9 @@ func calmFrom[L cases.Load[L]](c cases.Case[L], at time.Duration) cases.Case[L] 
 			continue
 		}
 		faults = slices.DeleteFunc(faults, func(f cases.Fault) bool { return f.At >= end && !f.Kind.Ends() })
-		faults = shrink.WithoutFaults(faults, 0, 0) // drops the steps that now undo nothing
+		// Of the later steps, only those stay that still undo something.
+		undoing := slices.DeleteFunc(shrink.WithoutFaults(faults, 0, 0), func(f cases.Fault) bool { return f.At < end })
+		faults = append(slices.DeleteFunc(faults, func(f cases.Fault) bool { return f.At >= end }), undoing...)
 		for i, f := range faults {
 			undoes := func(later cases.Fault) bool { return slices.Contains(f.Kind.UndoneBy(), later.Kind) }
 			stays := f.Until == 0 && len(f.Kind.UndoneBy()) > 0 && !slices.ContainsFunc(faults[i:], undoes)

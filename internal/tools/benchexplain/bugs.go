@@ -9,7 +9,7 @@ type bug struct {
 	functions string
 }
 
-// bugs were fixed before any ranking existed.
+// bugs were chosen before the ranking was written, and their functions before it was measured.
 //
 // The defects are those of the node that an unchanged scenario shows. In the order of names, every fourth was set aside
 // for tuning, and is missing here. A defect's functions are those that behave differently with it.
