@@ -9,20 +9,18 @@ import (
 	"testing/synctest"
 	"time"
 
-	"muster/internal/engine/gotest"
 	"muster/sim"
 )
 
 // scheduler runs the world in the test's synctest bubble. It acts only when all of the test's goroutines block, and
 // then releases them one at a time in a deterministic order.
 type scheduler struct {
-	sim    *sim.World
-	began  time.Time
-	bubble *bubble
+	sim       *sim.World
+	began     time.Time
+	bubble    *bubble
+	execution *execution
 	// observe is called in each round, while no goroutine of the test is running.
 	observe func(now time.Duration)
-	// experiment is that of the execution, and may be nil.
-	experiment *gotest.Experiment
 
 	mutex   sync.Mutex // held only briefly: synctest does not count a mutex wait as blocking
 	waiting []*turn
@@ -50,9 +48,9 @@ type turn struct {
 // waitLimit limits waiting without a deadline, in simulated time.
 const waitLimit = time.Hour
 
-func newScheduler(world *sim.World, b *bubble, observe func(time.Duration), x *gotest.Experiment) *scheduler {
+func newScheduler(world *sim.World, b *bubble, e *execution, observe func(time.Duration)) *scheduler {
 	s := &scheduler{
-		sim: world, began: time.Now(), bubble: b, observe: observe, experiment: x,
+		sim: world, began: time.Now(), bubble: b, execution: e, observe: observe,
 		poked: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	go s.run()
@@ -73,9 +71,10 @@ func (s *scheduler) run() {
 		synctest.Wait()
 		s.bubble.rounds.Add(1)
 		now := time.Since(s.began)
+		s.execution.viewBefore(s.sim, now)
 		s.sim.Skip(now)
 		s.observe(now)
-		s.experiment.Advance(now)
+		s.execution.experiment.Advance(now)
 		s.flush()
 		if s.grant(func(t *turn) bool { return t.ready == nil }, nil) {
 			continue

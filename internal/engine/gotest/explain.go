@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -22,11 +21,11 @@ import (
 type Explainer struct {
 	Failed Result
 	// Execute runs a case, and calls the experiment's methods as it does.
-	Execute func(Case, *Experiment) Result
+	Execute func(Case, *Experiment, Recording) (Result, Response)
 	// Packages selects the code whose lines are ranked.
 	Packages coverage.Packages
-	// Test and Replay are as for Result.WriteFolder. Seeds is the command that runs the test with all its seeds.
-	Test, Replay, Seeds string
+	// Test is the test's name. Seeds is the command that runs the test with all its seeds.
+	Test, Seeds string
 
 	code explain.Code
 	// probed holds the programs with probes, by their hash.
@@ -35,26 +34,18 @@ type Explainer struct {
 	err error
 }
 
-// Explain returns the explanation, and stores it in the failure's run folder. budget is in CPU time. If the case
-// shrinks further, the reduced run is written beside that folder.
-func (e *Explainer) Explain(
-	ctx context.Context, folder run.Folder, budget time.Duration,
-) (explanation.Explanation, error) {
+// Explain returns the explanation, and the reduced execution that it refers to. budget is in CPU time.
+func (e *Explainer) Explain(ctx context.Context, budget time.Duration) (*explanation.Explanation, Result, error) {
 	e.probed = map[string]sim.Program{}
-	e.Execute(e.Failed.Case(), &Experiment{explainer: e}) // adding probes is a build, and so outside the budget
+	e.observe(e.Failed.Case(), &Experiment{explainer: e}) // adding probes is a build, and so outside the budget
 	result, err := explain.Explain(ctx, e, explain.Options{Code: &e.code, Budget: budget})
 	if err != nil {
-		return result.Explanation, err
+		return nil, Result{}, err
 	}
-	var capture trace.Capture
-	reduced := e.Execute(result.Case, &Experiment{explainer: e, capture: &capture})
-	result.Lead(explain.Writes(&capture), run.Run{Machines: reduced.Machines}.Nodes())
+	reduced, response := e.Execute(result.Case, nil, Recording{CaptureUntil: Never})
+	result.Lead(explain.Writes(response.Capture), run.Run{Machines: reduced.Machines}.Nodes())
 	result.TraceHash, result.Property = trace.FormatHash(e.Failed.TraceHash), string(e.Failed.Signature().Property)
-	if reduced.TraceHash != e.Failed.TraceHash {
-		beside := folder + explanation.ReducedSuffix
-		result.Reduced, err = filepath.Base(string(beside)), reduced.WriteFolder(beside, e.Test, e.Replay)
-	}
-	return result.Explanation, cmp.Or(err, folder.WriteJSON(explanation.File, result.Explanation))
+	return &result.Explanation, reduced, nil
 }
 
 // Shrink implements explain.Subject.
@@ -93,7 +84,7 @@ func (e *Explainer) Checks(Case) []explain.Check {
 
 // observe executes a case, and compares the result with the failure.
 func (e *Explainer) observe(c Case, x *Experiment) (result Result, r explain.Run) {
-	result = e.Execute(c, x)
+	result, _ = e.Execute(c, x, Recording{})
 	failures := result.Failures()
 	same := func(v checker.Verdict) bool { return signature.Of(v) == e.Failed.Signature() }
 	switch i := slices.IndexFunc(failures, same); {
@@ -108,11 +99,10 @@ func (e *Explainer) observe(c Case, x *Experiment) (result Result, r explain.Run
 	return result, r
 }
 
-// Experiment is an execution for an Explainer. Begin, Advance and Sent do nothing if it is nil.
+// Experiment is an execution for an Explainer. Begin and Advance do nothing if it is nil.
 type Experiment struct {
 	explainer *Explainer
 	world     *sim.World
-	capture   *trace.Capture
 	// reseeds is set while the world has yet to get seed, at the time at.
 	reseeds bool
 	at      time.Duration
@@ -123,7 +113,6 @@ type Experiment struct {
 func (x *Experiment) Begin(world *sim.World) {
 	if x != nil {
 		x.world = world
-		world.SetCapture(x.capture)
 	}
 }
 
@@ -132,21 +121,6 @@ func (x *Experiment) Advance(now time.Duration) {
 	if x != nil && x.reseeds && now >= x.at {
 		x.reseeds = false
 		x.world.Reseed(x.seed)
-	}
-}
-
-// Sent captures what the test has written to a connection. The world records only what programs send.
-func (x *Experiment) Sent(socket sim.Socket, content []byte) {
-	if x == nil || x.capture == nil {
-		return
-	}
-	from, to := socket.Local(), socket.Remote()
-	for _, m := range x.world.Machines() {
-		if m.Address() == from.Addr() {
-			x.capture.Add(trace.Record{
-				At: x.world.Now(), Kind: trace.Send, Machine: m.Name(), Source: from, Destination: to, Content: content,
-			})
-		}
 	}
 }
 
