@@ -37,6 +37,11 @@ func (s *session) repeat(exchange run.Folder) error {
 			t.Fatal(gotest.Describe(r.Failures()[0]))
 		}
 		e.response.TraceHash = trace.FormatHash(r.TraceHash)
+		if request.ExplainFor > 0 && r.Failed() && e.response.TraceHash == request.TraceHash {
+			if e.response.Explanation, r, err = s.causeOf(t, a, r, request.ExplainFor, request.Packages); err != nil {
+				return
+			}
+		}
 		if err = a.writeFolder(request.Out, r); err == nil {
 			err = e.response.Write(exchange)
 		}

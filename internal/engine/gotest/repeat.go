@@ -16,6 +16,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/engine/coverage"
+	"muster/internal/engine/explanation"
 	"muster/internal/engine/worldview"
 	"muster/model/run"
 	"muster/sim/trace"
@@ -77,6 +79,10 @@ type Recording struct {
 	ViewAt *time.Duration
 	// CaptureUntil, if not 0, is the end of Response.Capture.
 	CaptureUntil time.Duration
+	// ExplainFor, if not 0, is the CPU time for Response.Explanation, which ranks the code in Packages. The new run
+	// folder then holds the reduced run.
+	ExplainFor time.Duration
+	Packages   coverage.Packages
 }
 
 // Request asks a test to repeat a run.
@@ -95,6 +101,8 @@ type Response struct {
 	TraceHash string
 	View      *worldview.View
 	Capture   *trace.Capture
+	// Explanation is nil unless the run was reproduced and has failed.
+	Explanation *explanation.Explanation
 }
 
 // ReadRequest reads the request in the folder that RepeatFlag names.
