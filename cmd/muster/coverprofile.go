@@ -44,7 +44,8 @@ func addCoverProfile(command *cobra.Command) {
 				err = errors.Join(err, profileError(command, "coverprofile", c.profile.Write(), coverage.ErrEmpty))
 			}()
 			runAgain(command)
-		} else if *list != "" && command.Name() != "explore" && command.Name() != "explain" { // these always measure coverage
+		} else if *list != "" && command.Name() != "explore" && command.Name() != "explain" {
+			// Those two always measure coverage.
 			return errors.New("--coverpkg has no effect without --coverprofile FILE")
 		}
 		command.SetContext(context.WithValue(command.Context(), coveringKey{}, c))

@@ -21,7 +21,7 @@ clean seeds would confirm a fix, and where its evidence is weak.
 The result is printed, and added to the top of the run's report with a diagram of the messages. Its times are those of
 the reduced run, which replaces RUN_FOLDER-reduced. Lines are ranked in the server's own module, or in --coverpkg.
 
-For a Go test, add -muster.explain=2m to go test.
+For the run of a Go test, call it in the test's module, or add -muster.explain=2m to go test.
 
 Exit codes: 0 the explanation was written, even a weak one; 2 there is nothing to explain, or it was interrupted.`
 

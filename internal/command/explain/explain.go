@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"time"
 
 	"muster/checker"
+	"muster/internal/command/replay"
 	"muster/internal/command/shrink"
 	"muster/internal/command/simulate"
 	"muster/internal/command/trace"
@@ -18,6 +20,7 @@ import (
 	"muster/internal/engine/coverage"
 	"muster/internal/engine/explain"
 	"muster/internal/engine/explanation"
+	"muster/internal/engine/gotest"
 	"muster/internal/engine/runs"
 	"muster/internal/host/cpu"
 	"muster/model/run"
@@ -44,8 +47,8 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if before.Options[run.OptionTest] != "" {
-		return r.showTest(ctx, before)
+	if gotest.Made(before) {
+		return r.explainTest(ctx, before)
 	}
 	failure, err := shrink.OpenFailure(ctx, r.Folder, r.Property, "explain", r.Stderr)
 	if err != nil {
@@ -78,28 +81,43 @@ func (r Request) Run(ctx context.Context) error {
 	}
 	result.Lead(messages.Messages, reduced.Run.Nodes())
 	result.TraceHash, result.Property = before.TraceHash, string(failure.Property)
-	result.Reduced, result.CPU = filepath.Base(string(r.Reduced)), cpu.Used()-began
-	if err := r.Folder.WriteJSON(explanation.File, result.Explanation); err != nil {
-		return err
-	}
-	return r.show(ctx, result.Explanation)
+	result.CPU = cpu.Used() - began
+	return r.save(ctx, result.Explanation)
 }
 
-// showTest shows the explanation that a Go test has left. Only the test's own process can run its cases.
-func (r Request) showTest(ctx context.Context, before run.Run) error {
-	stored, err := explanation.Read(r.Folder, before)
+// explainTest has go test make the explanation, because only a test's own process can run its cases.
+func (r Request) explainTest(ctx context.Context, before run.Run) error {
+	if r.Property != "" {
+		return errors.New("--property does not apply to a Go test, whose first failure is explained")
+	}
+	if _, err := r.Reduced.ReadRun(); err == nil {
+		if err := os.RemoveAll(string(r.Reduced)); err != nil {
+			return err
+		}
+	} else if entries, _ := os.ReadDir(string(r.Reduced)); len(entries) > 0 {
+		return fmt.Errorf("%s is needed for the reduced run, but holds other files; move it", r.Reduced)
+	}
+	what := gotest.Recording{ExplainFor: r.Budget, Packages: r.Packages}
+	response, err := replay.ReproduceTest(ctx, r.Folder, before, what, r.Reduced, r.Stderr)
 	if err != nil {
 		return err
 	}
-	if stored == nil {
-		return fmt.Errorf("the run belongs to a Go test; to explain it, run this in its module: %s -muster.explain=%v",
-			before.Replay, r.Budget)
+	if response.Explanation == nil {
+		return errors.New("the test passes in this run, so there is nothing to explain")
 	}
-	return r.show(ctx, *stored)
+	if err := reports.WriteRun(ctx, r.Reduced); err != nil {
+		return err
+	}
+	return r.save(ctx, *response.Explanation)
 }
 
-func (r Request) show(ctx context.Context, e explanation.Explanation) error {
+// save prints and stores an explanation, and adds it to the report.
+func (r Request) save(ctx context.Context, e explanation.Explanation) error {
+	e.Reduced = filepath.Base(string(r.Reduced))
 	fmt.Fprint(r.Stdout, e)
+	if err := r.Folder.WriteJSON(explanation.File, e); err != nil {
+		return err
+	}
 	if err := reports.WriteRun(ctx, r.Folder); err != nil {
 		return err
 	}

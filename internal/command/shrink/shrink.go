@@ -115,7 +115,8 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 
 // keep leaves the reduced run in Out.
 func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error {
-	result := simulate.RunAndSave(ctx, s.failure.System, scenarios.Job{Scenario: scenario, Seed: s.failure.Run.Seed, Folder: s.Out})
+	job := scenarios.Job{Scenario: scenario, Seed: s.failure.Run.Seed, Folder: s.Out}
+	result := simulate.RunAndSave(ctx, s.failure.System, job)
 	if result.Err != nil {
 		return result.Err
 	}
