@@ -101,6 +101,7 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 	expect(exit.OK, `(?s)n1 +\S+ +crashed +1 +00:00:01.500.*Active faults\n  crash n1`, "replay", "--until=1.5s")
 	expect(exit.OK, `(?s)c1 +> test .*GET /tea.*404`, "trace", "--messages")
 	expect(exit.Failed, "must be a new or empty folder", "replay", "--out", out)
+	expect(exit.OK, `(?s)Likely cause.*clean seeds of the test.*report.html`, "explain")
 	t.Setenv("CHANGED", "2")
 	expect(exit.Failed, "the test does not reproduce", "replay", "--until=1s")
 	t.Chdir(out)
