@@ -51,9 +51,9 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 			Out: folder + "-shrunk", Property: checker.Linearizable, Jobs: 2,
 			Stdout: &printed, Stderr: &progress,
 		},
-		before: before.Run, on: on,
+		failure: Failure{Run: before.Run, System: on, Property: checker.Linearizable},
 	}
-	require.NoError(t, s.shrink(t.Context(), s.first(scenario, injected)))
+	require.NoError(t, s.shrink(t.Context(), s.failure.first(scenario, injected)))
 	t.Log(progress.String(), printed.String())
 	require.Contains(t, printed.String(), "Without its last fault, delay at ")
 	require.NotContains(t, printed.String(), "still violated")

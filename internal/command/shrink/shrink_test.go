@@ -91,9 +91,9 @@ func TestShrink(t *testing.T) {
 					Out: folder + "-shrunk", Property: c.property, Jobs: 2,
 					Stdout: &printed, Stderr: &progress,
 				},
-				before: before.Run, on: on, own: on,
+				failure: Failure{Run: before.Run, System: on, Property: c.property}, own: on,
 			}
-			require.NoError(t, s.shrink(t.Context(), s.first(scenario, injected)))
+			require.NoError(t, s.shrink(t.Context(), s.failure.first(scenario, injected)))
 			t.Log(progress.String(), printed.String())
 			require.Contains(t, printed.String(),
 				"// muster simulate THIS_FILE --seed 1: "+string(c.property)+" is violated: ")
@@ -110,7 +110,7 @@ func TestShrink(t *testing.T) {
 			require.Equal(t, new(uint64(1)), small[0].Seed)
 			c.want(t, small[0])
 
-			property, err := Request{Folder: s.Out}.property(before.Run)
+			property, err := property(s.Out, before.Run, "", "shrink")
 			require.NoError(t, err)
 			require.Equal(t, c.property, property, "the reduced run is kept and judged")
 			require.FileExists(t, s.Out.Path(run.ReportFile))

@@ -59,6 +59,8 @@ type inquiry[L cases.Load[L]] struct {
 	stage string
 	limit time.Duration
 	cut   []string
+	// end is the CPU time at which the budget is used up, and runCost what the reduced run has taken.
+	end, runCost time.Duration
 	// err stops all further runs.
 	err error
 }
@@ -67,6 +69,7 @@ type inquiry[L cases.Load[L]] struct {
 func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options Options) (Result[L], error) {
 	q := &inquiry[L]{Options: options, ctx: ctx, subject: subject}
 	began := cpu.Used()
+	q.end = began + q.Budget
 	// A stage may use what earlier ones have left. The rest of the budget is for the caller's messages and report.
 	for _, stage := range []struct {
 		name         string
@@ -96,7 +99,9 @@ func (q *inquiry[L]) more() bool {
 	if q.err == nil {
 		q.err = q.ctx.Err()
 	}
-	if cpu.Used() >= q.limit {
+	// After that run, the caller repeats the reduced one for its folder and its messages, and writes reports.
+	const runsToCome = 4
+	if cpu.Used() >= min(q.limit, q.end-runsToCome*q.runCost) {
 		q.cut = slices.Compact(append(q.cut, q.stage))
 		return false
 	}
@@ -133,9 +138,11 @@ func (q *inquiry[L]) shrink() {
 	if q.err != nil {
 		return
 	}
+	began := cpu.Used()
 	if q.Reference = q.run(q.Case, 0, q.Case.Seed); q.err == nil && q.Reference.Outcome != Fails {
 		q.err = ErrNotRepeated
 	}
+	q.runCost = cpu.Used() - began
 	q.Shown, q.Symptom = q.Reference.Symptom.T, q.Reference.Symptom.Text
 }
 
