@@ -74,6 +74,7 @@ func (s *scheduler) run() {
 		s.execution.viewBefore(s.sim, now)
 		s.sim.Skip(now)
 		s.observe(now)
+		s.execution.experiment.Advance(now)
 		s.flush()
 		if s.grant(func(t *turn) bool { return t.ready == nil }, nil) {
 			continue

@@ -78,6 +78,7 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 		Stage: simulated.On(world), world: w, evidence: map[int]scenarios.Evidence{}, single: map[int]bool{},
 	}
 	w.injector = scenarios.NewInjector(w.stage, a.seed)
+	e.experiment.Begin(world)
 	w.scheduler = newScheduler(world, t, e, w.sampleClocks)
 	t.Cleanup(w.close)
 	w.Client = w.From("test")

@@ -1,0 +1,126 @@
+// Package explain implements muster explain. It runs the scenarios that the engine's package explain asks for, and
+// stores the result in the run folder.
+package explain
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"muster/checker"
+	"muster/internal/command/replay"
+	"muster/internal/command/shrink"
+	"muster/internal/command/simulate"
+	"muster/internal/command/trace"
+	"muster/internal/engine/cases"
+	"muster/internal/engine/coverage"
+	"muster/internal/engine/explain"
+	"muster/internal/engine/explanation"
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/runs"
+	"muster/internal/host/cpu"
+	"muster/model/run"
+	"muster/reports"
+	"muster/scenarios"
+)
+
+// Request holds the options of muster explain.
+type Request struct {
+	// Folder holds the failing run. Reduced, beside it, receives the reduced one.
+	Folder, Reduced run.Folder
+	// Property is the violated one. If it is empty, it is the first that was violated unexpectedly.
+	Property checker.Property
+	// Budget limits the CPU time after the programs are loaded.
+	Budget time.Duration
+	// Packages selects the code whose lines are ranked.
+	Packages       coverage.Packages
+	Stdout, Stderr io.Writer
+}
+
+// Run explains the failure, prints the result and rewrites the run's report.
+func (r Request) Run(ctx context.Context) error {
+	before, err := runs.Read(r.Folder)
+	if err != nil {
+		return err
+	}
+	if gotest.Made(before) {
+		return r.explainTest(ctx, before)
+	}
+	failure, err := shrink.OpenFailure(ctx, r.Folder, r.Property, "explain", r.Stderr)
+	if err != nil {
+		return err
+	}
+	s, err := newSubject(ctx, failure, r.Packages, string(r.Reduced)+runs.ScenarioExtension)
+	if err != nil {
+		return err
+	}
+	began := cpu.Used()
+	result, err := explain.Explain(ctx, s, explain.Options{
+		Code: &s.code, Budget: r.Budget, Progress: func(stage string) {
+			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (cpu.Used() - began).Seconds(), stage)
+		},
+	})
+	if err := errors.Join(err, s.forks.Close()); err != nil {
+		return err
+	}
+	job := scenarios.Job{Scenario: cases.Scenario(result.Case), Seed: before.Seed, Folder: r.Reduced}
+	reduced := simulate.RunAndSave(ctx, failure.System, job)
+	if reduced.Err != nil {
+		return reduced.Err
+	}
+	around := runs.Moment{Duration: min(result.Shown, reduced.Run.Lasted)}
+	messages, err := trace.Messages(ctx, r.Reduced, around, around.Duration, r.Stderr)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	} else if err != nil {
+		result.Doubts = append(result.Doubts, fmt.Sprintf("There is no diagram of messages: %v.", err))
+	}
+	result.Lead(messages.Messages, reduced.Run.Nodes())
+	result.TraceHash, result.Property = before.TraceHash, string(failure.Property)
+	result.CPU = cpu.Used() - began
+	return r.save(ctx, result.Explanation)
+}
+
+// explainTest has go test make the explanation, because only a test's own process can run its cases.
+func (r Request) explainTest(ctx context.Context, before run.Run) error {
+	if r.Property != "" {
+		return errors.New("--property does not apply to a Go test, whose first failure is explained")
+	}
+	if _, err := r.Reduced.ReadRun(); err == nil {
+		if err := os.RemoveAll(string(r.Reduced)); err != nil {
+			return err
+		}
+	} else if entries, _ := os.ReadDir(string(r.Reduced)); len(entries) > 0 {
+		return fmt.Errorf("%s is needed for the reduced run, but holds other files; move it", r.Reduced)
+	}
+	what := gotest.Recording{ExplainFor: r.Budget, Packages: r.Packages}
+	response, err := replay.ReproduceTest(ctx, r.Folder, before, what, r.Reduced, r.Stderr)
+	if err != nil {
+		return err
+	}
+	if response.Explanation == nil {
+		return errors.New("the test passes in this run, so there is nothing to explain")
+	}
+	if err := reports.WriteRun(ctx, r.Reduced); err != nil {
+		return err
+	}
+	return r.save(ctx, *response.Explanation)
+}
+
+// save prints and stores an explanation, and adds it to the report.
+func (r Request) save(ctx context.Context, e explanation.Explanation) error {
+	e.Reduced = filepath.Base(string(r.Reduced))
+	fmt.Fprint(r.Stdout, e)
+	if err := r.Folder.WriteJSON(explanation.File, e); err != nil {
+		return err
+	}
+	if err := reports.WriteRun(ctx, r.Folder); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(r.Stdout, "report:", r.Folder.Path(run.ReportFile))
+	return err
+}

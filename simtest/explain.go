@@ -1,0 +1,78 @@
+package simtest
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	code "muster/internal/engine/coverage"
+	"muster/internal/engine/explanation"
+	"muster/internal/engine/gotest"
+	"muster/model/run"
+)
+
+var explainFor = flag.Duration("muster.explain", 0,
+	"the CPU `time` to spend on finding the cause of a failure, such as 2m")
+
+// findCause applies -muster.explain to a failure whose run folder has been written.
+func (s *session) findCause(t *testing.T, a *attempt, failed gotest.Result, folder run.Folder) {
+	t.Helper()
+	if a.repeats {
+		return
+	}
+	if *explainFor <= 0 {
+		t.Log("to find its cause: " + run.CommandLine("muster", "explain", string(folder)))
+		return
+	}
+	packages, err := code.ParsePackages(*coverPackages)
+	if err != nil {
+		t.Errorf("-muster.coverpkg: %v", err)
+		return
+	}
+	found, reduced, err := s.causeOf(t, a, failed, *explainFor, packages)
+	if err == nil && reduced.TraceHash != failed.TraceHash {
+		beside := folder + explanation.ReducedSuffix
+		found.Reduced, err = filepath.Base(string(beside)), a.writeFolder(beside, reduced)
+	}
+	if err == nil {
+		t.Log(strings.TrimSpace(found.String()))
+		err = folder.WriteJSON(explanation.File, found)
+	}
+	if err != nil {
+		t.Errorf("-muster.explain: %v", err)
+	}
+}
+
+// causeOf explains a failure; see gotest.Explainer.
+func (s *session) causeOf(
+	t *testing.T, a *attempt, failed gotest.Result, budget time.Duration, packages code.Packages,
+) (*explanation.Explanation, gotest.Result, error) {
+	ctx := t.Context()
+	if deadline, ok := s.outer.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-lastRun))
+		defer cancel()
+	}
+	// All seeds get this seed's disk, and so the command for them must name it.
+	seeds := run.CommandLine("go", "test", a.pack, "-run", gotest.Pattern(a.test)) + diskFlag + a.disk.String()
+	if len(buildTags) > 0 {
+		seeds += " -muster.tags=" + strings.Join(buildTags, ",")
+	}
+	explainer := gotest.Explainer{
+		Failed: failed, Packages: packages, Test: a.test, Seeds: seeds,
+		Execute: func(c gotest.Case, x *gotest.Experiment, what gotest.Recording) (gotest.Result, gotest.Response) {
+			e := &execution{TB: t, given: c, quiet: true, experiment: x, recording: what}
+			r := e.execute(s.outer, &attempt{pack: a.pack, test: a.test, seed: c.Seed, disk: a.disk}, s.f)
+			return r, e.response
+		},
+	}
+	found, reduced, err := explainer.Explain(ctx, budget)
+	if err != nil && ctx.Err() != nil {
+		err = fmt.Errorf("%w; give go test a longer -timeout", err)
+	}
+	return found, reduced, err
+}
