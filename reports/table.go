@@ -35,6 +35,7 @@ var columns = map[checker.Property]string{
 // What the runs left out is named once for all of them, with the reasons.
 func Table(w io.Writer, results []Result, colour bool) error {
 	all := groups(results)
+	heading := takeCommonRegistry(all)
 	rows, omitted := fittingRows(all, results, colour)
 	var lines []string
 	broken := map[string]bool{}
@@ -77,8 +78,22 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	for _, line := range omissionsOf(results...).lines() {
 		below.WriteString(wrapped(line))
 	}
-	_, err := fmt.Fprintf(w, "%s\n%s%s%s\n", rows, legendOf(results), &below, summary)
+	_, err := fmt.Fprintf(w, "%s%s\n%s%s%s\n", heading, rows, legendOf(results), &below, summary)
 	return err
+}
+
+// takeCommonRegistry removes the registry from the titles of several groups that all have the same, and returns a line
+// that names it.
+func takeCommonRegistry(all []group) (line string) {
+	if len(all) < 2 || all[0].results[0].Run.Registry() == "" ||
+		slices.ContainsFunc(all, func(g group) bool { return g.nodes != all[0].nodes }) {
+		return ""
+	}
+	line = all[0].nodes + "\n"
+	for i := range all {
+		all[i].nodes = ""
+	}
+	return line
 }
 
 // legendOf explains the symbols and the last column, unless all properties hold and no instance was missing.

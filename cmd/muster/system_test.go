@@ -75,7 +75,8 @@ func TestSystemFileFirstCheck(t *testing.T) {
 func TestSystemFileWithEachCommand(t *testing.T) {
 	right, wrong := phonebook(t), phonebook(t, "name: loner", "environment: {MISTAKE: alone}")
 	out := t.TempDir()
-	withCode(t, exit.OK, "simulate", "calm", "silent-clients", "--system", right, "--out", out)
+	said := withCode(t, exit.OK, "simulate", "calm", "silent-clients", "--system", right, "--out", out)
+	require.Equal(t, 1, strings.Count(said, "registry: phonebook@local"), said)
 	require.FileExists(t, filepath.Join(out, reports.ConformanceFile))
 	require.Contains(t, withCode(t, exit.Failed, "simulate", "full-disk", "--system", right, "--out", out),
 		"full-disk is not applicable to phonebook: it injects disk faults")
