@@ -30,10 +30,10 @@ func TestServersGetTheirCommandLines(t *testing.T) {
 		{ServerOf(nats.With(""), ""), routes, "jetstream {  }\n"},
 	} {
 		stage := New(&Programs{server: &test.server}, Options{})
-		arguments, files, err := stage.start(scenarios.Deployment{Cluster: scenarios.Nodes(2)}, nodes[1], nodes, nil)
+		l, err := stage.start(scenarios.Deployment{Cluster: scenarios.Nodes(2)}, nodes[1], nodes, nil)
 		require.NoError(t, err)
-		require.Regexp(t, "^--name n2 .* "+test.ends+"$", strings.Join(arguments, " "))
-		require.Equal(t, test.file, files["/data.conf"])
+		require.Regexp(t, "^--name n2 .* "+test.ends+"$", strings.Join(l.arguments, " "))
+		require.Equal(t, test.file, l.files["/data.conf"])
 	}
 }
 
