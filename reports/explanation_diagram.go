@@ -9,7 +9,7 @@ import (
 	"muster/internal/engine/words"
 )
 
-// The measures of a diagram, in pixels.
+// The dimensions of a diagram, in pixels.
 const (
 	diagramLane = 64
 	diagramRow  = 22

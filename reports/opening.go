@@ -90,12 +90,8 @@ const mostOpening = 3
 
 // opening returns the sentences of the first screen: the story's summary. That explains only violations with evidence,
 // so the reason for any other result that needs attention precedes it.
-func (r Result) opening(told []checker.Sentence) []checker.Sentence {
-	sentences := narrative.Summary(told)
-	if len(sentences) == 0 { // older builds wrote none, so have it derived from the history
-		r.Story = nil
-		sentences = narrative.Summary(r.wholeStory())
-	}
+func (r Result) opening(whole []checker.Sentence) []checker.Sentence {
+	sentences := narrative.Summary(whole)
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
 		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})

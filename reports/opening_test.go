@@ -68,18 +68,18 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 
 	r, err := ReadResult(folder)
 	require.NoError(t, err)
-	told := r.wholeStory()
-	require.NotEmpty(t, narrative.Summary(told))
-	for _, sentence := range narrative.Summary(told) {
+	whole := r.wholeStory()
+	require.NotEmpty(t, narrative.Summary(whole))
+	for _, sentence := range narrative.Summary(whole) {
 		require.Contains(t, textOf(byID(t, root, "summary")), sentence.Text)
 	}
-	require.Contains(t, r.opening(told)[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
+	require.Contains(t, r.opening(whole)[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
 	r.Story = []checker.Sentence{{Text: "An older build wrote this.", About: checker.AboutClients}}
-	require.Equal(t, r.opening(told), r.opening(r.Story))
+	require.Equal(t, r.opening(whole), r.opening(r.wholeStory()))
 
 	r.Verdicts = []checker.Verdict{{Property: "a", Outcome: checker.Undecided, Expected: checker.Holds, Reason: "why"}}
-	require.Equal(t, "a: why", r.opening(told)[0].Text)
-	two := checker.Sentence{About: told[0].About, Clauses: make([]checker.Clause, 2)}
+	require.Equal(t, "a: why", r.opening(whole)[0].Text)
+	two := checker.Sentence{About: whole[0].About, Clauses: make([]checker.Clause, 2)}
 	require.Len(t, r.opening([]checker.Sentence{two, two}), 2, "the reason and two clauses make three sentences")
 }
 

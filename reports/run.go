@@ -136,9 +136,9 @@ func (s *story) page() (runPage, error) {
 		Addresses: s.addresses(), KeyValue: s.keyValue(),
 	}
 	p.Headline, p.Mood = headline(s.Result)
-	told := s.wholeStory()
-	p.Summary, p.Overviews = s.opening(told), []shownOverview{s.showOverview(false), s.showOverview(true)}
-	p.Story, p.Shown = clauses(told)
+	whole := s.wholeStory()
+	p.Summary, p.Overviews = s.opening(whole), []shownOverview{s.showOverview(false), s.showOverview(true)}
+	p.Story, p.Shown = clauses(whole)
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}
@@ -150,7 +150,7 @@ func (s *story) page() (runPage, error) {
 	p.Members, p.Events, p.EventsLeftOut = s.tables()
 	var err error
 	if p.Explanation, err = showExplanation(s.Folder, s.Run); err != nil {
-		return p, err
+		return p, fmt.Errorf("%w; remove that file, or run muster explain again", err)
 	}
 	p.Violations, err = s.violations()
 	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)

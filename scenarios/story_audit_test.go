@@ -376,12 +376,14 @@ func (a *audit) cause(c claim.Cause, calls []model.Operation) {
 		a.check(claim.Logged{Node: c.Leader, Event: run.EventRaftState, At: c.Elected})
 		assert.LessOrEqual(a.t, c.Elected, c.During.From, c)
 	}
-	if c.State != claim.Down && c.State != claim.CutOff {
+	cuts := c.State == claim.CutOff || c.State == claim.BehindCut
+	if c.State != claim.Down && c.State != claim.Paused && !cuts {
 		return
 	}
 	for _, node := range impaired {
 		assert.True(a.t, slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool {
-			return slices.Contains(s.Machines, node) && s.Kind.Cuts() == (c.State == claim.CutOff) && !s.Ends() &&
+			return slices.Contains(s.Machines, node) && s.Kind.Cuts() == cuts && !s.Ends() &&
+				(s.Kind == run.KindPause) == (c.State == claim.Paused) &&
 				c.During.Overlaps(facts.Span{From: s.At, To: cmp.Or(s.Until, a.Run.Lasted)})
 		}), c)
 	}

@@ -136,8 +136,10 @@ func (d *diagnosis) reasonFor(o *model.Operation) claim.Reason {
 	for _, peer := range d.peersIn(o) {
 		if state := d.stopped(peer, during); state != "" {
 			return claim.Reason{Peer: peer, State: state}
-		} else if d.cut(node, peer, during) {
+		} else if cut := d.cut(node, peer, during); cut && d.inMinority(peer, during) {
 			return claim.Reason{Peer: peer, State: claim.CutOff}
+		} else if cut {
+			return claim.Reason{Peer: peer, State: claim.BehindCut}
 		}
 	}
 	return claim.Reason{Error: d.errorOf(o)}
@@ -183,8 +185,14 @@ func (d *diagnosis) cut(a, b string, during span) bool {
 	})
 }
 
-// inMinority reports whether cuts kept a node from a majority of the members.
+// inMinority reports whether cuts kept a node from a majority of the members. If the plan changes the members, the
+// voters at a time are unknown, and it reports false.
 func (d *diagnosis) inMinority(node string, during span) bool {
+	if slices.ContainsFunc(d.in.Plan.Strikes, func(s run.Injection) bool {
+		return s.Skipped == "" && s.Kind.Family() == run.MembershipFamily
+	}) {
+		return false
+	}
 	lost := 0
 	for _, other := range d.in.Members {
 		if d.cut(node, other, during) {

@@ -72,6 +72,13 @@ func TestReasonsOfFailedCalls(t *testing.T) {
 	} {
 		require.Equal(t, c.want, newDiagnosis(leaderFails(c.kind, "10.0.0.%d:8848")).reasonFor(c.call), name)
 	}
+	oneLink := leaderFails(run.KindIsolate, "10.0.0.%d:8848")
+	grows := leaderFails(run.KindIsolate, "10.0.0.%d:8848")
+	oneLink.Plan.Strikes[0].Links = map[string][]string{"n3": {"n2"}}
+	require.Equal(t, claim.Reason{Peer: "n2", State: claim.BehindCut},
+		newDiagnosis(oneLink).reasonFor(failedWrite(20, "n3", 500, toN2)))
+	grows.Plan.Strikes = append(grows.Plan.Strikes, run.Injection{Kind: run.KindAddNode})
+	require.Empty(t, newDiagnosis(grows).reasonFor(failedWrite(20, "n2", 500, "")).State, "it may be the only voter")
 	oneHost := newDiagnosis(leaderFails(run.KindKill, "127.0.0.1:800%d"))
 	require.Equal(t, []string{"n2"}, oneHost.peersIn(failedWrite(20, "n1", 500, "127.0.0.1:9->127.0.0.1:8002")))
 }

@@ -90,20 +90,27 @@ func (r Request) explainTest(ctx context.Context, before run.Run) error {
 	if r.Property != "" {
 		return errors.New("--property does not apply to a Go test, whose first failure is explained")
 	}
-	if _, err := r.Reduced.ReadRun(); err == nil {
-		if err := os.RemoveAll(string(r.Reduced)); err != nil {
-			return err
-		}
-	} else if entries, _ := os.ReadDir(string(r.Reduced)); len(entries) > 0 {
+	_, notARun := r.Reduced.ReadRun()
+	if entries, _ := os.ReadDir(string(r.Reduced)); notARun != nil && len(entries) > 0 {
 		return fmt.Errorf("%s is needed for the reduced run, but holds other files; move it", r.Reduced)
 	}
+	// An earlier reduced run stays until there is a new one.
+	scratch, err := os.MkdirTemp(filepath.Dir(string(r.Reduced)), ".reducing-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	made := filepath.Join(scratch, "run")
 	what := gotest.Recording{ExplainFor: r.Budget, Packages: r.Packages}
-	response, err := replay.ReproduceTest(ctx, r.Folder, before, what, r.Reduced, r.Stderr)
+	response, err := replay.ReproduceTest(ctx, r.Folder, before, what, run.Folder(made), r.Stderr)
 	if err != nil {
 		return err
 	}
 	if response.Explanation == nil {
 		return errors.New("the test passes in this run, so there is nothing to explain")
+	}
+	if err := errors.Join(os.RemoveAll(string(r.Reduced)), os.Rename(made, string(r.Reduced))); err != nil {
+		return err
 	}
 	if err := reports.WriteRun(ctx, r.Reduced); err != nil {
 		return err

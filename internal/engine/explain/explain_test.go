@@ -106,7 +106,7 @@ func TestWeakEvidence(t *testing.T) {
 	r, err = timeout{}.explain(t.Context(), time.Nanosecond)
 	require.NoError(t, err)
 	require.Equal(t, 1, r.Runs.Of)
-	require.Regexp(t, "(?s)2 faults were not tested.*Not found.*Unknown.*The budget ran out", r.String())
+	require.Regexp(t, "(?s)Not tested: [^\\n]+ and .*Not found.*Unknown.*The budget ran out", r.String())
 
 	_, err = timeout{never: true}.explain(t.Context(), time.Hour)
 	require.ErrorIs(t, err, ErrNotRepeated)

@@ -17,8 +17,8 @@ func (e Explanation) TopLines() []Suspect { return e.Lines[:min(len(e.Lines), To
 
 // FaultsText says which faults the failure needs.
 func (e Explanation) FaultsText() string {
-	var needed, sentences []string
-	optional, untested := 0, 0
+	var needed, untested, sentences []string
+	optional := 0
 	for _, f := range e.Faults {
 		switch {
 		case f.Needed():
@@ -26,7 +26,7 @@ func (e Explanation) FaultsText() string {
 		case f.Without.Of > 0:
 			optional++
 		default:
-			untested++
+			untested = append(untested, f.Text)
 		}
 	}
 	if len(e.Faults) == 0 {
@@ -39,8 +39,8 @@ func (e Explanation) FaultsText() string {
 		sentences = append(sentences, words.Plural(optional, "fault remains", "faults remain")+
 			" without which the failure occurred too.")
 	}
-	if untested > 0 {
-		sentences = append(sentences, words.Plural(untested, "fault was", "faults were")+" not tested.")
+	if len(untested) > 0 {
+		sentences = append(sentences, "Not tested: "+words.SomeOf(untested)+".")
 	}
 	return strings.Join(sentences, " ")
 }

@@ -141,6 +141,12 @@ func Repeat(ctx context.Context, folder run.Folder, before run.Run, what Recordi
 	if err != nil {
 		return Response{}, err
 	}
+	// The folder may come from elsewhere, and must not make the tests of a dependency run on this computer.
+	own, err := exec.CommandContext(ctx, "go", "list", "-find", "-f", "{{.Module.Main}}", "--", origin.Package).Output()
+	if err != nil || string(own) != "true\n" {
+		return Response{}, cmp.Or(ctx.Err(), fmt.Errorf("%s is not a package of this module; "+
+			"run muster in that test's module, with its build tags in GOFLAGS", origin.Package))
+	}
 	scratch, err := os.MkdirTemp("", "muster-test-")
 	if err != nil {
 		return Response{}, err
@@ -153,7 +159,7 @@ func Repeat(ctx context.Context, folder run.Folder, before run.Run, what Recordi
 		return Response{}, err
 	}
 	command := exec.CommandContext(ctx, "go", "test", origin.Package, "-count=1", "-vet=off", "-run="+Pattern(test),
-		fmt.Sprint("-short=", origin.Short), "-"+RepeatFlag+"="+scratch, "-muster.disk="+origin.Disk)
+		"-timeout=0", fmt.Sprint("-short=", origin.Short), "-"+RepeatFlag+"="+scratch, "-muster.disk="+origin.Disk)
 	if len(origin.Tags) > 0 {
 		command.Args = append(command.Args, "-muster.tags="+strings.Join(origin.Tags, ","))
 	}

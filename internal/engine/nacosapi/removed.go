@@ -47,14 +47,14 @@ func familyOf(method, target string) oldFamily {
 }
 
 // Removed returns a function that names the part of the old HTTP API which a request needs and the cluster has
-// dropped, or else returns "". A cluster that has version 1 but not version 3 has dropped nothing: a route that it
-// lacks is a difference from Nacos.
+// dropped, or else returns "". A route that only some nodes lack is a difference from Nacos, and so is one that is
+// missing from a cluster with parts of version 1 but without version 3.
 func (c Cluster) Removed(ctx context.Context) func(method, path string) string {
 	removed := map[oldFamily]string{}
 	hasV3 := c.get(ctx, v3List).all(func(a answer) bool { return a.ok() || a.denied() })
-	if hasV3 || c.get(ctx, v1List).some(answer.absent) {
+	if hasV3 || c.get(ctx, v1List).all(answer.absent) && c.get(ctx, v1Self).all(answer.absent) {
 		for _, family := range []oldFamily{oldMetrics, oldClient, oldAdmin, oldConsole, oldV2} {
-			if c.get(ctx, family.probe).some(answer.absent) {
+			if c.get(ctx, family.probe).all(answer.absent) {
 				removed[family] = family.name
 			}
 		}

@@ -82,6 +82,7 @@ const (
 	Paused       State = "paused"
 	OutOfService State = "out of service"
 	CutOff       State = "cut off"
+	BehindCut    State = "behind a cut link"
 	Unreachable  State = "unreachable for the client"
 )
 
@@ -120,8 +121,10 @@ func (c Cause) describe() string {
 			nodes, c.Peer, c.State, c.Leader, words.Tenths(c.Elected))
 	case c.Peer != "":
 		return fmt.Sprintf("%s still forwarded calls to %s, which was %s", nodes, c.Peer, c.State)
+	case c.State != "" && len(c.Nodes) > 1: // not necessarily at the same time
+		return fmt.Sprintf("%s were each %s when called", nodes, c.State)
 	case c.State != "":
-		return fmt.Sprintf("%s %s %s", nodes, words.Were(len(c.Nodes)), c.State)
+		return fmt.Sprintf("%s was %s", nodes, c.State)
 	case c.NoLeader:
 		return "the cluster had no working leader"
 	case c.Error == "":

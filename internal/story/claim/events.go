@@ -83,7 +83,7 @@ type Preceded struct {
 
 func (c Preceded) String() string {
 	if c.Faults == 0 {
-		return "No fault came before that."
+		return "No node or link had a fault before that."
 	}
 	text := "The cause is not clear from this run, which had " + words.Counted(c.Faults, "fault")
 	if c.Delays > 0 {
