@@ -7,7 +7,6 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/words"
-	"muster/internal/story/narrative"
 )
 
 // This file has the words of a run's first screen.
@@ -91,7 +90,7 @@ const mostOpening = 3
 // opening returns the sentences of the first screen: the story's summary. That explains only violations with evidence,
 // so the reason for any other result that needs attention precedes it.
 func (r Result) opening(whole []checker.Sentence) []checker.Sentence {
-	sentences := narrative.Summary(whole)
+	sentences := r.summary(whole)
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
 		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})

@@ -75,7 +75,7 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 	}
 	require.Contains(t, r.opening(whole)[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
 	r.Story = []checker.Sentence{{Text: "An older build wrote this.", About: checker.AboutClients}}
-	require.Equal(t, r.opening(whole), r.opening(r.wholeStory()))
+	require.Equal(t, r.opening(whole), r.opening(r.Story))
 
 	r.Verdicts = []checker.Verdict{{Property: "a", Outcome: checker.Undecided, Expected: checker.Holds, Reason: "why"}}
 	require.Equal(t, "a: why", r.opening(whole)[0].Text)

@@ -9,11 +9,11 @@ import (
 	"muster/internal/story/narrative"
 )
 
-// wholeStory returns the run's story. Older builds wrote no summary, or did not say what clients suffered. It derives
-// those parts from the history, if the folder still has one.
+// wholeStory returns the run's story. Older builds did not say what clients suffered, so it derives that part from the
+// history, if the folder still has one.
 func (r Result) wholeStory() []checker.Sentence {
 	aboutClients := func(s checker.Sentence) bool { return s.About == checker.AboutClients }
-	if !r.Judged || len(narrative.Summary(r.Story)) > 0 {
+	if !r.Judged || len(narrative.Summary(r.Story)) > 0 || slices.ContainsFunc(r.Story, aboutClients) {
 		return r.Story
 	}
 	in, _, err := checker.ReadInput(r.Folder)
@@ -22,11 +22,17 @@ func (r Result) wholeStory() []checker.Sentence {
 	}
 	derived := checker.Tell(in, r.Verdicts)
 	summary := narrative.Summary(derived)
-	if slices.ContainsFunc(r.Story, aboutClients) {
-		return slices.Concat(summary, r.Story)
-	}
 	clients := slices.DeleteFunc(derived, func(s checker.Sentence) bool { return !aboutClients(s) })
 	return slices.Concat(summary, clients, r.Story)
+}
+
+// summary returns the summary of the whole story. Older builds wrote none, so it is then derived from the history.
+func (r Result) summary(whole []checker.Sentence) []checker.Sentence {
+	if sentences := narrative.Summary(whole); len(sentences) > 0 {
+		return sentences
+	}
+	r.Story = nil
+	return narrative.Summary(r.wholeStory())
 }
 
 // missing returns the table cell for the longest absence of live instances, as node, count and time: "n1 3, 12 s".

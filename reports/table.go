@@ -304,7 +304,7 @@ const mostDescribedRuns = 3
 func describeRun(g group, r Result, alone bool) []string {
 	sentences := r.wholeStory()
 	if r.AsExpected() {
-		sentences = narrative.Summary(sentences)
+		sentences = r.summary(sentences)
 	}
 	lines := narrative.Lines(sentences)
 	if len(lines) == 0 || alone {
