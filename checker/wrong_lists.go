@@ -16,7 +16,8 @@ type WrongLists struct {
 	// Holder is the node or the subscriber. It is empty if clients do not know which node answered.
 	Holder     string `json:"holder"`
 	Subscriber bool   `json:"subscriber,omitempty"`
-	// Flaw is "missing", "unhealthy", "dead" or "stale", as in Harm.
+	// Flaw is "missing", "unhealthy", "dead" or "stale", as in Harm. Persistent instances that were all absent are
+	// "missing".
 	Flaw string `json:"flaw"`
 	// Instances counts the instances that were wrong at some time in the period.
 	Instances int `json:"instances_count"`
@@ -58,9 +59,13 @@ func joinLapses(lapses []facts.Lapse) (period WrongLists, joined int) {
 			longest = l
 		}
 	}
+	class := longest.Flaw.Class()
+	if !slices.ContainsFunc(lapses[:joined], func(l facts.Lapse) bool { return l.Flaw != facts.FlawLost }) {
+		class = facts.FlawMissing // as the story says
+	}
 	return WrongLists{
 		Window: Window{milliseconds(during.From), milliseconds(during.To)},
-		Holder: longest.Holder, Subscriber: longest.Lists[0].Pushed(), Flaw: flawNames[longest.Flaw.Class()],
+		Holder: longest.Holder, Subscriber: longest.Lists[0].Pushed(), Flaw: flawNames[class],
 		Instances: len(instances), Service: longest.ID.Service, Instance: longest.ID.Key.String(),
 	}, joined
 }

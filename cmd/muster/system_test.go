@@ -82,8 +82,10 @@ func TestSystemFileWithEachCommand(t *testing.T) {
 		"full-disk is not applicable to phonebook: it injects disk faults")
 
 	out = t.TempDir()
-	withCode(t, exit.Unexpected, "simulate", "calm", "--system", wrong, "--out", out)
+	said = withCode(t, exit.Unexpected, "simulate", "calm", "--system", wrong, "--out", out)
 	failing := string(soleRun(t, out))
+	require.Contains(t, said, "muster explain "+failing)
+	withCode(t, exit.OK, "explain", failing, "--budget", "2s")
 	require.Contains(t, withCode(t, exit.OK, "replay", failing), "the same run, bit for bit")
 	require.Contains(t, withCode(t, exit.OK, "shrink", failing), "--system "+wrong)
 	require.Contains(t, withCode(t, exit.Unexpected, "explore", "--runs", "5", "-j1", "--system", wrong, "--out",

@@ -51,7 +51,10 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 	e := v.Evidence[0]
 	text, _, _ := strings.Cut(evidenceText(v.Property, e), "\n")
 	what, began := plain(strings.ReplaceAll(text, "#"+model.DefaultCluster, ""), quoteEvidence(e)), e.T
-	if at := slices.IndexFunc(harms, func(h harm) bool { return h.shows(e) }); at >= 0 {
+	if v.Property == verdict.Linearizable && e.Orders != "" && e.Node != "" { // a stale list alone would be allowed
+		what = plain(fmt.Sprintf("At %s, %s answered a linearizable read with a list that no order of the clients' "+
+			"calls explains.", words.Tenths(e.T), e.Node), citeEvidence(e))
+	} else if at := slices.IndexFunc(harms, func(h harm) bool { return h.shows(e) }); at >= 0 {
 		what, began = harms[at].clauses[0], harms[at].span.From
 	} else if e.Orders != "" {
 		what = plain(fmt.Sprintf("At %s, %s gave an answer that no order of the clients' calls explains.",

@@ -96,7 +96,8 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 	headline, next := failure.Reason, []string{folder.Path(run.ReportFile), result.Run.Replay}
 	if failure.Property != "" {
 		headline = fmt.Sprintf("%s is violated: %s", failure.Property, failure.Reason)
-		next = append(next, run.CommandLine("muster", "shrink", string(folder)))
+		next = append(next, run.CommandLine("muster", "shrink", string(folder)),
+			run.CommandLine("muster", "explain", string(folder)))
 	}
 	for _, v := range result.Verdicts {
 		if v.Outcome == checker.Violated && v.Property != failure.Property {

@@ -64,6 +64,9 @@ func Brief(sentences []checker.Sentence) []checker.Sentence {
 			violations = append(violations, s)
 			repeated = repeated || shareSource(summary[0], s)
 			unavailable = unavailable || s.Property == checker.Available
+		case len(s.Clauses) > 1 && slices.ContainsFunc(summary, func(first checker.Sentence) bool {
+			return strings.Contains(first.Text, s.Text)
+		}): // too long to say twice
 		case headings[s.About] == "", s.About == story.AboutFailedCalls && (len(violations) == 0 || unavailable):
 			rest = append(rest, s)
 		}
