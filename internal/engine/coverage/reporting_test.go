@@ -13,6 +13,11 @@ func TestStatementsThatOnlyReport(t *testing.T) {
 		`s.log.Warn("lost"); log.Printf("lost"); panic(1)`: 3,
 		`s.appendLog(); s.count++; return err`:             0,
 		`if err != nil { return fmt.Errorf("%w", err) }`:   1,
+		`if failed != nil { return failed }`:               1,
+		`if s.full { return s.flush() }`:                   0,
+		`_ = func() (*T, *failure) { return nil, page() }`: 1,
+		`_ = func() (*T, bool) { return nil, true }`:       0,
+		`go func() {}(); if s.full { return ErrFull }`:     1,
 		`if err != nil { return nil }`:                     0,
 	} {
 		file := filepath.Join(t.TempDir(), "a.go")

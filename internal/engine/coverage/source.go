@@ -20,6 +20,8 @@ type source struct {
 	byLine, byEntry map[int]*Block
 	// hasDefects is true for a file of muster's node that can switch on deliberate bugs.
 	hasDefects bool
+	// canFail is true while a function is split whose last result is an error.
+	canFail bool
 }
 
 // parseSource splits a Go file into blocks. A generated file has none.
@@ -33,7 +35,8 @@ func parseSource(path string) (*source, error) {
 		func(i *ast.ImportSpec) bool { return i.Path.Value == `"muster/nodes/defect"` })
 	for _, declaration := range file.Decls {
 		if function, ok := declaration.(*ast.FuncDecl); ok && function.Body != nil {
-			s.function(function, function.Body, Block{Function: function.Name.Name, Receiver: receiverOf(function)})
+			first := Block{Function: function.Name.Name, Receiver: receiverOf(function)}
+			s.function(function.Type, function.Body, first)
 		} else {
 			s.literals(declaration, Block{Function: "init"})
 		}
@@ -54,14 +57,23 @@ func receiverOf(function *ast.FuncDecl) string {
 var reporter = regexp.MustCompile(
 	`(?i)(^|\.)(log|print|trace|debug|info|notice|warn|warning|error|fatal|panic)(f|w|ln|context|attrs)?$`)
 
-// onlyReports reports whether a statement logs or panics or, after an error, returns a new or wrapped one.
-func onlyReports(statement ast.Stmt, afterError bool) bool {
-	switch s := statement.(type) {
+// errorType matches the usual names of types that describe an error.
+var errorType = regexp.MustCompile(`(?i)(err|error|failure)$`)
+
+// onlyReports reports whether the latest statement of a block logs, panics or returns an error.
+func (s *source) onlyReports(statement ast.Stmt, in *Block) bool {
+	switch n := statement.(type) {
 	case *ast.ExprStmt:
-		return reporter.MatchString(nameOf(s.X))
+		return reporter.MatchString(nameOf(n.X))
 	case *ast.ReturnStmt:
-		return afterError && len(s.Results) > 0 &&
-			strings.Contains(strings.ToLower(nameOf(s.Results[len(s.Results)-1])), "err")
+		if !s.canFail || len(n.Results) == 0 {
+			return false
+		}
+		last := n.Results[len(n.Results)-1]
+		_, calls := last.(*ast.CallExpr)
+		// A call may do the function's work, and a variable may hold the result of the block's work.
+		passesOn := !calls && len(n.Results) == 1 && in.Statements == 1
+		return nameOf(last) != "nil" && (in.Error || passesOn || nameOf(n.Results[0]) == "nil")
 	}
 	return false
 }
@@ -70,8 +82,12 @@ func onlyReports(statement ast.Stmt, afterError bool) bool {
 func (s *source) position(at token.Pos) token.Position { return s.positions.PositionFor(at, false) }
 
 // function adds the blocks of a function. Here and below, first is the template of the first new block.
-func (s *source) function(whole ast.Node, body *ast.BlockStmt, first Block) {
-	count, line := len(s.blocks), s.position(whole.Pos()).Line
+func (s *source) function(header *ast.FuncType, body *ast.BlockStmt, first Block) {
+	defer func(outer bool) { s.canFail = outer }(s.canFail)
+	results := header.Results
+	s.canFail = results.NumFields() > 0 &&
+		errorType.MatchString(types.ExprString(results.List[len(results.List)-1].Type))
+	count, line := len(s.blocks), s.position(header.Pos()).Line
 	if s.list(body.List, first); len(s.blocks) > count {
 		s.byEntry[line] = s.blocks[count]
 	}
@@ -80,7 +96,7 @@ func (s *source) function(whole ast.Node, body *ast.BlockStmt, first Block) {
 // literals adds the blocks of the function literals in a node, apart from those in nested lists of statements.
 func (s *source) literals(node ast.Node, first Block) {
 	for _, literal := range literalsIn(node) {
-		s.function(literal, literal.Body, first)
+		s.function(literal.Type, literal.Body, first)
 	}
 }
 
@@ -121,7 +137,7 @@ func (s *source) list(statements []ast.Stmt, first Block) {
 			end = body.Lbrace
 		}
 		open.End, open.Statements = s.position(end), open.Statements+1
-		if onlyReports(statement, open.Error) {
+		if s.onlyReports(statement, open) {
 			open.Reporting++
 		}
 		for line := s.position(statement.Pos()).Line; line <= open.End.Line; line++ {
