@@ -9,17 +9,11 @@ import (
 	"muster/internal/engine/words"
 )
 
-// The dimensions of a diagram, in pixels.
-const (
-	diagramLane = 64
-	diagramRow  = 22
-)
-
 // diagram is a space-time diagram. Machines are vertical lines, and time runs down, one event in each row.
+// Rows are as high as their captions, so positions are rows of a CSS grid and percentages of the width.
 type diagram struct {
-	Width, Height int
-	Lanes         []diagramMachine
-	Rows          []diagramEvent
+	Lanes []diagramMachine
+	Rows  []diagramEvent
 }
 
 type diagramMachine struct {
@@ -27,12 +21,12 @@ type diagramMachine struct {
 	X    int
 }
 
-// diagramEvent is a line from (X, Y) to (ToX, ToY), with its caption.
+// diagramEvent is a line from X in Row to ToX just before EndRow, with its caption.
 type diagramEvent struct {
 	At time.Duration
 	// Class is message, lost, suspect, fault, certain or shown.
 	Class, Text, Detail string
-	X, Y, ToX, ToY      int
+	X, ToX, Row, EndRow int
 
 	arrived time.Duration
 }
@@ -46,13 +40,12 @@ func diagramOf(e explanation.Explanation) (d diagram) {
 	if names = words.SortedNames(names); len(names) == 0 {
 		return d
 	}
-	x := func(machine string) int { return slices.Index(names, machine)*diagramLane + diagramLane/2 }
+	x := func(machine string) int { return (100*slices.Index(names, machine) + 50) / len(names) }
 	for _, name := range names {
 		d.Lanes = append(d.Lanes, diagramMachine{name, x(name)})
 	}
-	d.Width = len(names) * diagramLane
 	across := func(at time.Duration, class, text string) {
-		d.Rows = append(d.Rows, diagramEvent{At: at, Class: class, Text: text, ToX: d.Width})
+		d.Rows = append(d.Rows, diagramEvent{At: at, Class: class, Text: text, ToX: 100})
 	}
 	for _, f := range e.Faults {
 		if f.Needed() && f.At > 0 {
@@ -82,16 +75,12 @@ func diagramOf(e explanation.Explanation) (d diagram) {
 	slices.SortStableFunc(d.Rows, func(a, b diagramEvent) int { return cmp.Compare(a.At, b.At) })
 	for i := range d.Rows {
 		row := &d.Rows[i]
-		row.Y = (i+1)*diagramRow + diagramRow/2
-		if row.ToY = row.Y; row.arrived > 0 {
-			row.ToY += diagramRow / 2
-		}
+		row.Row, row.EndRow = i+2, i+3 // the first row has the machines' names
 		for _, later := range d.Rows[i+1:] {
 			if later.At < row.arrived {
-				row.ToY += diagramRow
+				row.EndRow++
 			}
 		}
 	}
-	d.Height = (len(d.Rows) + 1) * diagramRow
 	return d
 }

@@ -41,6 +41,6 @@ func TestDiagramShowsOvertakingAndLoss(t *testing.T) {
 		{From: "n2", To: "n1", Sent: 4},
 	}})
 	slow, quick, lost := d.Rows[0], d.Rows[1], d.Rows[2]
-	require.True(t, slow.Y < quick.Y && quick.ToY < lost.Y && lost.Y < slow.ToY && slow.ToY < d.Rows[3].Y, d.Rows)
+	require.Equal(t, []int{quick.Row - 1, lost.Row, d.Rows[3].Row}, []int{slow.Row, quick.EndRow, slow.EndRow})
 	require.Equal(t, []any{"lost", d.Lanes[1].X, d.Lanes[0].X}, []any{lost.Class, lost.X, lost.ToX})
 }

@@ -81,6 +81,7 @@ func (r Request) Run(ctx context.Context) error {
 	}
 	result.Lead(messages.Messages, reduced.Run.Nodes())
 	result.TraceHash, result.Property = before.TraceHash, string(failure.Property)
+	result.Nodes = explanation.Share{Count: len(reduced.Run.Nodes()), Of: len(before.Nodes())}
 	result.CPU = cpu.Used() - began
 	return r.save(ctx, result.Explanation)
 }

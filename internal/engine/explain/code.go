@@ -142,8 +142,10 @@ func (s Site) text() string {
 }
 
 // printable returns the beginning of a text as one line without control characters.
-func printable(text string) string {
-	const most = 110
+func printable(text string) string { return printableUpTo(text, 110) }
+
+// printableUpTo is like printable, with a limit in runes.
+func printableUpTo(text string, most int) string {
 	runes := []rune(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }), " "))
 	if len(runes) > most {
 		runes = append(runes[:most], '…')

@@ -8,6 +8,7 @@ import (
 
 	"muster/internal/engine/cases"
 	"muster/internal/engine/explanation"
+	"muster/internal/engine/words"
 	"muster/internal/host/cpu"
 )
 
@@ -90,6 +91,9 @@ func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options O
 			return q.Result, q.err
 		}
 	}
+	if len(q.cut) > 0 && tooFew(q.Runs) {
+		q.Lines, q.Logs = nil, nil
+	}
 	q.Doubts, q.CPU = doubts(q.Explanation, q.cut), cpu.Used()-began
 	return q.Result, ctx.Err()
 }
@@ -144,6 +148,11 @@ func (q *inquiry[L]) shrink() {
 	}
 	q.runCost = cpu.Used() - began
 	q.Shown, q.Symptom = q.Reference.Symptom.T, q.Reference.Symptom.Text
+	for _, f := range q.Reference.Faults {
+		if f.Losses != "" && f.At <= q.Shown {
+			q.Losses = append(q.Losses, "At "+words.Tenths(f.At)+" "+f.Losses+".")
+		}
+	}
 }
 
 // compare ranks the lines. It adds rounds of variations from before the moment, until the first lines stay the same.

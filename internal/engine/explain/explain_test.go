@@ -48,6 +48,10 @@ func (timeout) Shrink(context.Context, func(Run) bool) (scenarioCase, error) {
 
 func (s timeout) Run(_ context.Context, c scenarioCase, _ time.Duration, _ uint64) (Run, error) {
 	r, fails := Run{Outcome: Passes, Lasted: c.End(), Steps: []Step{{0, "n1", 0}}}, s.always
+	r.Faults = []run.Injection{
+		{Kind: run.KindRestart, Losses: "on n1, /log vanished"},
+		{Kind: run.KindRestart, Losses: "after the failure", At: 10 * second},
+	}
 	var cut time.Duration
 	for _, f := range c.Faults() {
 		if f.Kind == run.KindIsolate {
@@ -95,6 +99,10 @@ func TestExplain(t *testing.T) {
 	require.Equal(t, 5*second, r.Lines[0].At)
 	require.Equal(t, "cut", r.Check.Case)
 	require.Empty(t, r.Doubts)
+	require.Equal(t, explanation.Narrow, r.Grade())
+	r.Lines = append(r.Lines, r.Lines[0])
+	require.Contains(t, r.String(), "Broad: failing and passing runs differ clearly at #1, and at 1 more line")
+	require.Regexp(t, `Disk +At 0.0 s on n1, /log vanished.\n +Moment`, r.String())
 }
 
 func TestWeakEvidence(t *testing.T) {
@@ -102,10 +110,13 @@ func TestWeakEvidence(t *testing.T) {
 	require.NoError(t, err)
 	require.Zero(t, r.Moment.Certain)
 	require.Contains(t, r.String(), "0 passing runs are too few")
+	require.NotContains(t, r.String(), "0 of 0")
+	require.Equal(t, explanation.Indirect, r.Grade())
 
 	r, err = timeout{}.explain(t.Context(), time.Nanosecond)
 	require.NoError(t, err)
 	require.Equal(t, 1, r.Runs.Of)
+	require.Empty(t, r.Lines)
 	require.Regexp(t, "(?s)Not tested: [^\\n]+ and .*Not found.*Unknown.*The budget ran out", r.String())
 
 	_, err = timeout{never: true}.explain(t.Context(), time.Hour)
@@ -135,7 +146,30 @@ func TestVariationsOfTheCatalog(t *testing.T) {
 			require.True(t, step.At < at || step.At == at && step.Fault.Kind.Ends(), s.Name)
 		}
 	}
-	require.Greater(t, rate(valid), 0.9)
+	require.Greater(t, valid.Rate(), 0.9)
+}
+
+func TestGist(t *testing.T) {
+	for body, want := range map[string]string{
+		`{"healthy":"true","ip":"a","port":"80","metadata":"v=1"}`:       ` – a:80, metadata v=1`,
+		`{"hosts":[{"ip":"b"},{"ip":"a","port":80,"metadata":{"v":2}}]}`: ` – a:80, metadata {"v":2}`,
+		`{"hosts":[{"ip":"a","port":81}]}`:                               ` – a list without a:80`,
+		`{"hosts":[`:                                                     ``,
+		`null`:                                                           ``,
+	} {
+		require.Equal(t, want, gist(run.Message{Body: body}, checker.Evidence{Instance: "a:80#DEFAULT"}), body)
+	}
+}
+
+func TestTextAccountsForRunsAndNodes(t *testing.T) {
+	some := explanation.Share{Count: 1, Of: 3}
+	line := explanation.Suspect{Failing: some, Passing: some, Period: "from 1 s", LeftOut: "short runs"}
+	e := explanation.Explanation{Reduced: "r", Nodes: some, Lines: []explanation.Suspect{line, line}}
+	e.Runs.Of = 7
+	require.Regexp(t, `(?s)from 3 nodes to 1.*Counts "from 1 s" leave out short runs`, e.String())
+	require.Len(t, e.CountNotes(), 1)
+	e.Runs.Of, e.Nodes.Count = 6, 3
+	require.NotRegexp(t, "shrank|leave out", e.String())
 }
 
 func TestCleanSeeds(t *testing.T) {

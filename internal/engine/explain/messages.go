@@ -14,6 +14,8 @@ import (
 
 const (
 	mostMessages = 10
+	// mostBody is how many runes of a payload are kept.
+	mostBody = 2000
 	// reaction is how soon after a message has arrived an event must follow to count as its effect.
 	reaction = 20 * time.Millisecond
 )
@@ -71,7 +73,8 @@ func (r *Result[L]) Lead(all []run.Message, nodes []string) {
 	slices.Sort(chosen)
 	for _, i := range chosen {
 		m := all[i]
-		m.Body, m.About = printable(m.Body), nil
+		m.Summary += gist(m, symptom)
+		m.Body, m.About = printableUpTo(m.Body, mostBody), nil
 		r.Messages = append(r.Messages, m)
 	}
 }

@@ -45,9 +45,9 @@ func (c comparison) signals(t tallies) []signal {
 		{1.5, relative(t.untilFailure.separation)},
 		{0.5, relative(t.sinceMoment.separation)},
 		{1, relative(func(site int) float64 { return max(answer[site], write[site]) })},
-		{1.5, func(site int) float64 { return rate(t.sinceFault.failing[site]) }},
+		{1.5, func(site int) float64 { return t.sinceFault.failing[site].Rate() }},
 		{1, func(site int) float64 { // it runs only under faults
-			return math.Pow(rate(t.untilFailure.failing[site]), 3) * (1 - rate(t.calm.failing[site]))
+			return math.Pow(t.untilFailure.failing[site].Rate(), 3) * (1 - t.calm.failing[site].Rate())
 		}},
 	}
 }
@@ -73,7 +73,7 @@ func (c comparison) rank() (lines, logs []explanation.Suspect) {
 	var ofCode, ofLogs []candidate
 	for _, sites := range functions {
 		if best, found := c.judgeFunction(sites, t, signals); found {
-			best.score += methodsWeight * rate(methods[c.Code.Sites[best.site].File])
+			best.score += methodsWeight * methods[c.Code.Sites[best.site].File].Rate()
 			ofCode = append(ofCode, best)
 		}
 	}
@@ -112,7 +112,7 @@ func (c *Code) functions() (groups [][]int) {
 func (c comparison) judgeFunction(sites []int, t tallies, signals []signal) (best candidate, found bool) {
 	strongest, statements := make([]float64, len(signals)), 0.0
 	for _, site := range sites {
-		executed, count := rate(t.untilFailure.failing[site]), c.Code.Sites[site].Statements
+		executed, count := t.untilFailure.failing[site].Rate(), c.Code.Sites[site].Statements
 		if statements += executed * float64(count); executed < leastRate || count == 0 {
 			continue
 		}
@@ -144,7 +144,7 @@ func (t tallies) clearest(c candidate) tally {
 	}
 	clarity := func(t tally) float64 { // among few runs, a separation may be chance
 		runs := float64(min(t.failing[c.site].Of, t.passing[c.site].Of))
-		return t.separation(c.site) * runs / (runs + fewRuns)
+		return t.separation(c.site) * runs / (runs + explanation.FewRuns)
 	}
 	return slices.MaxFunc([]tally{t.untilFailure, t.sinceFault, t.sinceMoment}, func(a, b tally) int {
 		return cmp.Compare(clarity(a), clarity(b))
@@ -168,7 +168,8 @@ func (c comparison) suspects(candidates []candidate, t tallies, most int) (all [
 		all = append(all, explanation.Suspect{
 			File: site.File, Line: site.Line, Function: site.Function, Text: site.text(),
 			At: step.At, Machine: step.Machine, Damage: one.damage,
-			Failing: counts.failing[one.site], Passing: counts.passing[one.site], Period: counts.period,
+			Failing: counts.failing[one.site], Passing: counts.passing[one.site],
+			Period: counts.period, LeftOut: counts.leftOut,
 		})
 	}
 	return all

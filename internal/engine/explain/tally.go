@@ -19,12 +19,10 @@ type comparison struct {
 
 // tally counts, for each site, the failing and the passing runs that execute it in a period.
 type tally struct {
-	period           string
+	// leftOut describes the runs that lack the period.
+	period, leftOut  string
 	failing, passing []explanation.Share
 }
-
-// rate returns a share as a number from 0 to 1.
-func rate(s explanation.Share) float64 { return float64(s.Count) / float64(max(s.Of, 1)) }
 
 // separation is 1 for a site that all failing runs execute and no passing run does, and 0 for one that is as common in
 // both. A cause is in every failing run, but may do no harm in a passing one. So the failing runs weigh more.
@@ -32,8 +30,8 @@ func (t tally) separation(site int) float64 {
 	if t.passing[site].Of == 0 {
 		return 0
 	}
-	failing := rate(t.failing[site])
-	return failing * math.Sqrt(max(0, failing-rate(t.passing[site])))
+	failing := t.failing[site].Rate()
+	return failing * math.Sqrt(max(0, failing-t.passing[site].Rate()))
 }
 
 // executions counts how often the selected steps of a run execute each site.
@@ -56,7 +54,7 @@ func (c comparison) executions(r Run, selects func(Step) bool) []int {
 
 // tally counts the runs in which span finds the period.
 func (c comparison) tally(period string, span func(Run) (from, until time.Duration, ok bool)) tally {
-	t := tally{period, make([]explanation.Share, len(c.Code.Sites)), make([]explanation.Share, len(c.Code.Sites))}
+	t := tally{period, "", make([]explanation.Share, len(c.Code.Sites)), make([]explanation.Share, len(c.Code.Sites))}
 	for _, r := range c.Runs {
 		from, until, ok := span(r)
 		if !ok {
@@ -108,6 +106,8 @@ func (c comparison) tallies() (t tallies) {
 	t.sinceMoment = c.tally("from "+words.Seconds(moment), func(r Run) (_, _ time.Duration, _ bool) {
 		return moment, r.end(), r.Aligned
 	})
+	t.untilFailure.leftOut = "passing runs that ended too early to fail"
+	t.sinceMoment.leftOut = "the runs of shrinking and of new seeds, whose times are not comparable"
 	t.calm = c.tally("", func(r Run) (_, _ time.Duration, _ bool) {
 		return 0, cmp.Or(c.firstFault(r), startup) - 1, r.Outcome == Fails
 	})
@@ -132,7 +132,7 @@ func (c comparison) inCall(index int) []float64 {
 		}
 	}
 	for site, share := range runs {
-		parts[site] = rate(share) * math.Sqrt(parts[site]/float64(max(share.Of, 1)))
+		parts[site] = share.Rate() * math.Sqrt(parts[site]/float64(max(share.Of, 1)))
 	}
 	return parts
 }

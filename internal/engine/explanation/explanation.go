@@ -24,6 +24,10 @@ type Explanation struct {
 	Property  string `json:"property"`
 	// Reduced is the name of the reduced run's folder, beside this one. It is empty if this is the reduced run.
 	Reduced string `json:"reduced,omitempty"`
+	// Nodes compares the size of the reduced run's cluster with the original's. It is zero for a Go test.
+	Nodes Share `json:"nodes,omitzero"`
+	// Losses say what the reduced run's crashes did to files before the failure showed.
+	Losses []string `json:"losses,omitempty"`
 	// Shown is when the failure showed, and Symptom how.
 	Shown   time.Duration `json:"shown_ns"`
 	Symptom string        `json:"symptom"`
@@ -37,14 +41,14 @@ type Explanation struct {
 	// Messages lead to the failure, in the order of sending.
 	Messages []run.Message `json:"messages"`
 	Check    Check         `json:"check"`
-	// Doubts are sentences that say where the evidence is weak.
+	// Doubts are sentences that say what the inquiry lacked, such as runs or time.
 	Doubts []string `json:"doubts"`
 	// Runs counts the failing runs among all that were compared.
 	Runs Share         `json:"runs"`
 	CPU  time.Duration `json:"cpu_ns"`
 }
 
-// Share counts the runs with some trait among a number of runs.
+// Share counts those with some trait among a number of runs or nodes.
 type Share struct {
 	Count int `json:"count"`
 	Of    int `json:"of"`
@@ -96,6 +100,8 @@ type Suspect struct {
 	Failing Share  `json:"failing"`
 	Passing Share  `json:"passing"`
 	Period  string `json:"period"`
+	// LeftOut describes the runs that lack the period, and are not counted.
+	LeftOut string `json:"left_out,omitempty"`
 	// Damage is true if the line only reports what had gone wrong already.
 	Damage bool `json:"damage,omitempty"`
 }

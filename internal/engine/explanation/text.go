@@ -3,6 +3,7 @@ package explanation
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -82,10 +83,32 @@ func (s Suspect) Place() string {
 // Counts says which runs executed the line.
 func (s Suspect) Counts() string {
 	counts := fmt.Sprintf("in %v failing and %v passing runs, %s", s.Failing, s.Passing, s.Period)
+	if s.Passing.Of == 0 {
+		counts = fmt.Sprintf("in %v failing runs, %s; no passing run to compare", s.Failing, s.Period)
+	}
 	if s.Damage {
 		counts += "; only reports damage"
 	}
 	return counts
+}
+
+// CountNotes say why shown lines are counted in fewer runs than were made.
+func (e Explanation) CountNotes() (notes []string) {
+	for _, s := range slices.Concat(e.TopLines(), e.Logs) {
+		note := fmt.Sprintf("Counts %q leave out %s.", s.Period, s.LeftOut)
+		if s.LeftOut != "" && s.Failing.Of+s.Passing.Of < e.Runs.Of && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
+
+// NodesText returns a clause about the reduced run if its cluster is smaller, and otherwise "".
+func (e Explanation) NodesText() string {
+	if e.Nodes.Count >= e.Nodes.Of {
+		return ""
+	}
+	return fmt.Sprintf(", whose cluster shrank from %d nodes to %d", e.Nodes.Of, e.Nodes.Count)
 }
 
 // String returns the explanation for a terminal, without the messages.
@@ -102,7 +125,13 @@ func (e Explanation) String() string {
 		}
 		fmt.Fprintf(table, "  %-8s %s\n", heading, content)
 	}
+	if e.Reduced != "" {
+		row("Run", "Times and machines are those of "+e.Reduced+e.NodesText()+".")
+	}
 	row("Faults", e.FaultsText())
+	for _, loss := range e.Losses {
+		row("Disk", loss)
+	}
 	row("Moment", e.MomentText())
 	for i, s := range e.TopLines() {
 		row("Code", fmt.Sprintf("%d. %s\t%s\t%s", i+1, s.Place(), s.Function, s.Counts()))
@@ -110,14 +139,17 @@ func (e Explanation) String() string {
 	for _, s := range e.Logs {
 		row("Logs", fmt.Sprintf("%s at %s: %q %s", s.Machine, words.Tenths(s.At), s.Text, s.Counts()))
 	}
+	if len(e.Lines) > 0 {
+		row("Evidence", e.EvidenceText())
+	}
+	for _, note := range e.CountNotes() {
+		row("Evidence", note)
+	}
 	if row("Confirm", e.Check.Text()); e.Check.Command != "" {
 		row("Confirm", e.Check.Command)
 	}
 	for _, doubt := range e.Doubts {
-		row("Weak", doubt)
-	}
-	if e.Reduced != "" {
-		row("Times", "Those of the reduced run, "+e.Reduced+".")
+		row("Caution", doubt)
 	}
 	_ = table.Flush() // a strings.Builder does not fail
 	return text.String()
