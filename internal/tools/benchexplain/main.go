@@ -25,6 +25,7 @@ import (
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
 	"muster/internal/host/page"
+	"muster/internal/tools/patches"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -40,7 +41,7 @@ func main() {
 	if flag.Parse(); flag.NArg() != 2 {
 		log.Fatal("usage: benchexplain [flags] MUSTER FOLDER")
 	}
-	table := "| bug | rank | first suspect | says weak | runs | CPU s |\n|---|--:|---|---|--:|--:|\n"
+	table := "| bug | rank | first suspect | evidence | runs | CPU s |\n|---|--:|---|---|--:|--:|\n"
 	var defects, known explanation.Share
 	for _, b := range bugs {
 		if !strings.Contains(b.name, *only) {
@@ -62,7 +63,7 @@ func main() {
 	if defects.Of+known.Of == 0 {
 		log.Fatalf("no bug's name contains %q", *only)
 	}
-	total := fmt.Sprintf("\nAmong the first five: %v defects and %v known bugs, or %.0f %%. The budget was %v.\n",
+	total := fmt.Sprintf("\nAmong the first five: %v deliberate and %v known bugs, or %.0f %%. The budget was %v.\n",
 		defects, known, 100*float64(defects.Count+known.Count)/float64(defects.Of+known.Of), *budget)
 	if fmt.Print(total); *file != "" && *only == "" {
 		if err := page.Replace(*file, "explain", table+total); err != nil {
@@ -72,17 +73,15 @@ func main() {
 }
 
 func row(name string, rank int, e explanation.Explanation) string {
-	place, first, weak := "–", "", "no"
+	place, first := "–", ""
 	if rank > 0 {
 		place = fmt.Sprint(rank)
 	}
 	if len(e.Lines) > 0 {
 		first = "`" + functionOf(e.Lines[0]) + "`"
 	}
-	if len(e.Doubts) > 0 {
-		weak = "yes"
-	}
-	return fmt.Sprintf("| `%s` | %s | %s | %s | %d | %.0f |\n", name, place, first, weak, e.Runs.Of, e.CPU.Seconds())
+	return fmt.Sprintf("| `%s` | %s | %s | %s | %d | %.0f |\n",
+		name, place, first, e.Grade(), e.Runs.Of, e.CPU.Seconds())
 }
 
 // rank returns the position of the first of the bug's functions, from 1, or else 0.
@@ -103,22 +102,38 @@ func (b bug) explain(ctx context.Context, muster, out string) (e explanation.Exp
 	if folder.ReadJSON(explanation.File, &e) == nil {
 		return e, nil
 	}
-	if err := b.provoke(ctx, folder); err != nil {
+	var spec system.Spec
+	measure := func() error {
+		if err := b.provoke(ctx, spec, folder); err != nil {
+			return err
+		}
+		command := exec.CommandContext(ctx, muster, "explain", string(folder), "--budget", budget.String())
+		if output, err := command.CombinedOutput(); err != nil {
+			return fmt.Errorf("%w\n%s", err, output)
+		}
+		return folder.ReadJSON(explanation.File, &e)
+	}
+	if !b.isPatch() {
+		err := measure()
 		return e, err
 	}
-	output, err := exec.CommandContext(ctx, muster, "explain", string(folder), "--budget", budget.String()).
-		CombinedOutput()
+	patch, err := filepath.Abs(filepath.Join(patches.Folder, "regressions", b.name))
 	if err != nil {
-		return e, fmt.Errorf("%w\n%s", err, output)
+		return e, err
 	}
-	err = folder.ReadJSON(explanation.File, &e)
+	tree, err := patches.Copy(ctx, filepath.Join(out, "tree"))
+	if err != nil {
+		return e, err
+	}
+	if spec.Node, err = filepath.Abs(filepath.Join(tree, "cmd", "registry")); err == nil {
+		err = patches.Patch(patch).While(tree, measure)
+	}
 	return e, err
 }
 
 // provoke leaves the run of the first seed that shows the bug in a folder.
-func (b bug) provoke(ctx context.Context, folder run.Folder) error {
+func (b bug) provoke(ctx context.Context, spec system.Spec, folder run.Folder) error {
 	const mostSeeds = 60
-	var spec system.Spec
 	if b.scenario == "" {
 		spec.Finding = b.name
 	}
@@ -146,21 +161,17 @@ func (b bug) provoke(ctx context.Context, folder run.Folder) error {
 	return errors.New("no seed shows it")
 }
 
-// defective returns a defect's scenario.
+// defective returns the scenario of a defect or a patch.
 func (b bug) defective() (scenarios.Scenario, error) {
-	for _, name := range []string{"defects.json", "races.json"} {
-		all, err := scenarios.ReadFile(filepath.Join("scenarios", "testdata", name))
-		if err != nil {
-			return scenarios.Scenario{}, err
-		}
-		if i := slices.IndexFunc(all, func(s scenarios.Scenario) bool { return s.Name == b.scenario }); i >= 0 {
-			return all[i], nil
-		}
-	}
-	s, err := scenarios.Find(b.scenario)
+	all, err := scenarios.ReadFile(filepath.Join("internal", "tools", "benchexplain", "testdata", b.scenario+".json"))
 	if err != nil {
-		return s, err
+		return scenarios.Scenario{}, err
 	}
-	s.Cluster = s.Cluster.With(b.name)
-	return s.As(s.Profiles[0])
+	s := all[0]
+	if !b.isPatch() {
+		s.Cluster = s.Cluster.With(b.name)
+	}
+	return s, nil
 }
+
+func (b bug) isPatch() bool { return path.Ext(b.name) == ".patch" }
