@@ -18,6 +18,7 @@ func TestStatementsThatOnlyReport(t *testing.T) {
 		`_ = func() (*T, *failure) { return nil, page() }`: 1,
 		`_ = func() (*T, bool) { return nil, true }`:       0,
 		`go func() {}(); if s.full { return ErrFull }`:     1,
+		`return internalError(err)`:                        1,
 		`if err != nil { return nil }`:                     0,
 	} {
 		file := filepath.Join(t.TempDir(), "a.go")

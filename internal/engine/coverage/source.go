@@ -57,8 +57,8 @@ func receiverOf(function *ast.FuncDecl) string {
 var reporter = regexp.MustCompile(
 	`(?i)(^|\.)(log|print|trace|debug|info|notice|warn|warning|error|fatal|panic)(f|w|ln|context|attrs)?$`)
 
-// errorType matches the usual names of types that describe an error.
-var errorType = regexp.MustCompile(`(?i)(err|error|failure)$`)
+// errorName matches the usual names of types that describe an error, and of functions that make one.
+var errorName = regexp.MustCompile(`(?i)(err|errorf?|failure|^errors\.New)$`)
 
 // onlyReports reports whether the latest statement of a block logs, panics or returns an error.
 func (s *source) onlyReports(statement ast.Stmt, in *Block) bool {
@@ -73,7 +73,8 @@ func (s *source) onlyReports(statement ast.Stmt, in *Block) bool {
 		_, calls := last.(*ast.CallExpr)
 		// A call may do the function's work, and a variable may hold the result of the block's work.
 		passesOn := !calls && len(n.Results) == 1 && in.Statements == 1
-		return nameOf(last) != "nil" && (in.Error || passesOn || nameOf(n.Results[0]) == "nil")
+		makes := calls && errorName.MatchString(nameOf(last))
+		return nameOf(last) != "nil" && (in.Error || makes || passesOn || nameOf(n.Results[0]) == "nil")
 	}
 	return false
 }
@@ -86,7 +87,7 @@ func (s *source) function(header *ast.FuncType, body *ast.BlockStmt, first Block
 	defer func(outer bool) { s.canFail = outer }(s.canFail)
 	results := header.Results
 	s.canFail = results.NumFields() > 0 &&
-		errorType.MatchString(types.ExprString(results.List[len(results.List)-1].Type))
+		errorName.MatchString(types.ExprString(results.List[len(results.List)-1].Type))
 	count, line := len(s.blocks), s.position(header.Pos()).Line
 	if s.list(body.List, first); len(s.blocks) > count {
 		s.byEntry[line] = s.blocks[count]
