@@ -9,8 +9,9 @@
 //	tally.go     counts the runs that execute each line
 //	rank.go      ranks source lines and log lines
 //	messages.go  selects the messages that lead to the failure
+//	gist.go      says what a message holds about the affected instance
 //	seeds.go     counts the seeds that would confirm a fix
-//	doubts.go    says where the evidence is weak
+//	doubts.go    says what the inquiry lacked
 //
 // It sees a program only through its coverage, its log and its messages.
 package explain
