@@ -29,7 +29,8 @@ var bugs = []bug{
 	{"rpc/leakGoroutine", "reconnecting", "rpc.startLeaks"},
 	{"rpc/leakSocket", "reconnecting", "rpc.namedConn.Close"},
 	{"rpc/leakTimer", "reconnecting", "rpc.startLeaks"},
-	{"restore-not-pushed.patch", "push-after-snapshot", "registry.Registry.changed registry.Registry.RestorePersistent"},
+	{"restore-not-pushed.patch", "push-after-snapshot", "registry.Registry.changed " +
+		"registry.Registry.RestorePersistent"},
 	{"retry-unknown-outcome.patch", "two-writers", "consensus.Node.Apply"},
 
 	// etcd-io/etcd#15237
