@@ -79,7 +79,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 		below.WriteString(wrapped(line))
 	}
 	if at := slices.IndexFunc(results, Result.explainable); at >= 0 {
-		fmt.Fprintln(&below, "to find the cause:", run.CommandLine("muster", "explain", string(results[at].Folder)))
+		fmt.Fprintln(&below, "to look for the cause:", run.CommandLine("muster", "explain", string(results[at].Folder)))
 	}
 	_, err := fmt.Fprintf(w, "%s%s\n%s%s%s\n", heading, rows, legendOf(results), &below, summary)
 	return err
