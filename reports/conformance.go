@@ -135,7 +135,9 @@ func promised(r Result, property checker.Property) (checker.Verdict, bool) {
 			return v, true
 		}
 	}
-	return checker.Verdict{}, false
+	// Every run tests that nodes keep running, but only one with an exit has that verdict.
+	return checker.Verdict{Property: property, Outcome: checker.Holds, Guarantee: "No node exits without a fault."},
+		property == checker.Running && r.Judged && r.Run.Ending().Kind == run.Completed
 }
 
 // unpromised reports whether a run left a property out because of its system. Two properties depend on the stage
