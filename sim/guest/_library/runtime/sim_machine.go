@@ -55,7 +55,8 @@ func machineTick(ns int64) {
 func syscall_Getpagesize() int { return 4096 }
 
 // machineClock accounts for a clock read. Reads take no time, so a program that polls the clock would wait forever.
-// Therefore, after the number of reads that the simulator allows, each further read takes a microsecond.
+// Therefore, after the number of reads that the simulator allows, each further read takes a microsecond. A negative
+// number makes every read take that many nanoseconds.
 func machineClock() {
 	if machine.reads > 0 {
 		machine.reads--
@@ -65,6 +66,10 @@ func machineClock() {
 		machine_watch(&sys.Watched)
 		machine_words(&machine)
 		machine_overtime()
+		return
+	}
+	if machine.reads < 0 {
+		machineTick(-machine.reads)
 		return
 	}
 	machineTick(1e3)

@@ -96,6 +96,9 @@ func machinePoint() {
 	if gp != mp.curg || mp.locks != 0 || mp.mallocing != 0 || mp.dying != 0 || mp.preemptoff != "" {
 		return
 	}
+	if gp.bubble != nil {
+		return // testing/synctest would take a delay for blocking, and advance its clock
+	}
 	// Walk up to the program's own code. Depths stay valid if the stack moves.
 	pc, depth := sys.GetCallerPC(), gp.stack.hi-sys.GetCallerSP()
 	for first := true; ; first = false {
