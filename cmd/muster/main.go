@@ -50,7 +50,7 @@ func main() {
 // execute runs a command line and returns its exit code.
 func execute(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
 	root := newRoot()
-	root.SetArgs(arguments)
+	root.SetArgs(withGoTestFlags(root, arguments))
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	err := root.ExecuteContext(ctx)
@@ -132,7 +132,7 @@ Every run leaves a folder with the clients' history, the nodes' logs, the verdic
 		{"Judge, compare and keep runs:", []*cobra.Command{
 			newCheckCommand(), newReportCommand(), newCompareCommand(), newPruneCommand(),
 		}},
-		{"Simulate any Go program:", []*cobra.Command{newRunCommand(), newBuildCommand()}},
+		{"Simulate any Go program:", []*cobra.Command{newTestCommand(), newRunCommand(), newBuildCommand()}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {

@@ -89,6 +89,7 @@ const mostReported = 100
 // unimplemented fails a call with err. The first time for each what, such as "ioctl 0x5413", it prints a line with the
 // caller. Nothing may have been changed before, since the call may be made again.
 func (p *Process) unimplemented(r *request, what string, err errno) (int64, errno) {
+	p.probe.missing(what)
 	if slices.Contains(p.callers.reported, what) || len(p.callers.reported) == mostReported {
 		return 0, err
 	}
@@ -155,6 +156,9 @@ func exportLinuxCall(e exporter) {
 			result, err = calls[number](p, r)
 		} else {
 			result, err = p.unimplemented(r, "system call "+strconv.FormatUint(number, 10), enosys)
+		}
+		if p.probe != nil {
+			p.probe.called(uint64(p.int64(at)), r, err)
 		}
 		if p.kernel.Disk.HasChanges() {
 			p.DiskChanged()

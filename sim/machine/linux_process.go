@@ -44,6 +44,8 @@ func returning(value int64, err errno) linuxCall {
 	return func(*Process, *request) (int64, errno) { return value, err }
 }
 
+const anotherProgram = "starting another program"
+
 func defineProcessCalls(t linuxTable) {
 	defineIdentityCalls(t)
 	defineResourceCalls(t)
@@ -70,7 +72,7 @@ func defineProcessCalls(t linuxTable) {
 	}
 	for _, name := range []string{"clone", "clone3", "execve", "execveat"} {
 		t[name] = func(p *Process, r *request) (int64, errno) {
-			return p.unimplemented(r, "starting another program", enosys)
+			return p.unimplemented(r, anotherProgram, enosys)
 		}
 	}
 	t["wait4"], t["waitid"] = returning(0, echild), returning(0, echild)

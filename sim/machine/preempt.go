@@ -153,6 +153,10 @@ func mix(a, b uint64) uint64 {
 // beginEpoch chooses the slow sites and tells the program, if a second has passed or the settings have changed.
 func (p *Process) beginEpoch() {
 	r, s := p.kernel.Preempter, &p.preempted
+	if p.probe != nil {
+		p.probe.publish()
+		return
+	}
 	if r == nil {
 		return
 	}
@@ -225,7 +229,9 @@ func (p *Process) hit(key, pc uint64, goroutine int64) (delay time.Duration, ski
 	case at.frame.File == "":
 		return 0, math.MaxInt64
 	}
-	if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return at.frame.Matches(d.site) }); i >= 0 {
+	if p.probe != nil {
+		delay, skip = p.probe.visit(pc, at)
+	} else if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return at.frame.Matches(d.site) }); i >= 0 {
 		delay = r.pending[i].lasts
 		if r.pending = slices.Delete(r.pending, i, i+1); len(r.pending) == 0 {
 			p.putUint64(p.words+wordSlow, s.slow)

@@ -76,6 +76,7 @@ type Process struct {
 	inspection inspection
 	request    request // the system call in progress
 	scratch    scratch
+	probe      *TestProbe // nil without a Testbed
 	tables
 }
 

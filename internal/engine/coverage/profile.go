@@ -70,6 +70,34 @@ func (p *Profile) Add(program sim.Program, reached Set) {
 	}
 }
 
+// Narrow removes those blocks of a program from the profile whose files keep rejects. It returns how many statements of
+// the other blocks have run, and how many there are.
+func (p *Profile) Narrow(program sim.Program, keep func(file string) bool) (covered, all int) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	known := p.programs[program.Probes()]
+	if known == nil {
+		return 0, 0
+	}
+	known.update(program.Probes())
+	known.blocks = slices.DeleteFunc(known.blocks, func(b *Block) bool { return !keep(b.File) })
+	for _, b := range known.blocks {
+		if all += b.Statements; b.In(known.reached) {
+			covered += b.Statements
+		}
+	}
+	return covered, all
+}
+
+// update adds the probes that this process has reached.
+func (p *profiled) update(probes *sim.Probes) {
+	for probe, reached := range probes.Reached() {
+		if reached {
+			p.reached.Add(probe)
+		}
+	}
+}
+
 // Write writes what has been reached so far, in the format of go test -coverprofile. It leaves out the programs that
 // never ran. If none ran, it leaves the file as it was and returns ErrEmpty.
 func (p *Profile) Write() error {
@@ -77,12 +105,7 @@ func (p *Profile) Write() error {
 	defer p.mutex.Unlock()
 	counts, module := map[string]int{}, currentModule()
 	for probes, program := range p.programs {
-		for probe, reached := range probes.Reached() {
-			if reached {
-				program.reached.Add(probe)
-			}
-		}
-		if len(program.reached) == 0 {
+		if program.update(probes); len(program.reached) == 0 {
 			continue
 		}
 		for _, b := range program.blocks {

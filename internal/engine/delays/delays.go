@@ -163,15 +163,23 @@ func (s *search) simplify(index int) {
 		return (index == 0 || delays[index-1].At <= delays[index].At) && s.adopt(Schedule{Delays: delays})
 	}
 	d := s.best.Schedule.Delays[index]
-	var lengths []time.Duration
-	for unit := 10 * time.Microsecond; unit <= d.For; unit *= 10 {
-		lengths = append(lengths, unit, 2*unit, 5*unit)
-	}
-	lengths = slices.DeleteFunc(lengths, func(length time.Duration) bool { return length >= d.For })
-	sort.Search(len(lengths), func(i int) bool { return with(func(d *Delay) { d.For = lengths[i] }) })
+	Shorten(d.For, 10*time.Microsecond, func(length time.Duration) bool {
+		return with(func(d *Delay) { d.For = length })
+	})
 	for _, grain := range []time.Duration{10 * time.Millisecond, time.Millisecond, time.Microsecond} {
 		if d.At%grain == 0 || with(func(d *Delay) { d.At = d.At.Truncate(grain) }) {
 			break
 		}
 	}
+}
+
+// Shorten bisects the round lengths from least, a power of ten, to just below a delay's length. adopt reports whether
+// the failure stays with a length. The last length that it accepts is the shortest.
+func Shorten(length, least time.Duration, adopt func(time.Duration) bool) {
+	var lengths []time.Duration
+	for unit := least; unit <= length; unit *= 10 {
+		lengths = append(lengths, unit, 2*unit, 5*unit)
+	}
+	lengths = slices.DeleteFunc(lengths, func(shorter time.Duration) bool { return shorter >= length })
+	sort.Search(len(lengths), func(i int) bool { return adopt(lengths[i]) })
 }

@@ -29,9 +29,9 @@ import (
 	"muster/sim/guest/release"
 )
 
-// noFlags overrides the go command's default flags. The flags that make sets name muster's module, and -mod=mod would
+// NoFlags overrides the go command's default flags. The flags that make sets name muster's module, and -mod=mod would
 // let the go command edit a go.mod. An empty value would not override go env -w.
-const noFlags = "GOFLAGS=-buildvcs=false"
+const NoFlags = "GOFLAGS=-buildvcs=false"
 
 // SourceTree returns the root of muster's sources and the folder for the programs built from them.
 func SourceTree() (root, built string, err error) {
@@ -221,7 +221,7 @@ func Native(ctx context.Context, pack, name string, tags ...string) (string, err
 	goCommand := func(arguments ...string) (string, error) {
 		command := exec.CommandContext(ctx, "go",
 			append(arguments, "-tags", strings.Join(tags, ","), "--", options.Package)...)
-		command.Dir, command.Env = options.Dir, append(os.Environ(), noFlags)
+		command.Dir, command.Env = options.Dir, append(os.Environ(), NoFlags)
 		var stderr strings.Builder
 		command.Stderr = &stderr
 		output, err := command.Output()

@@ -1,0 +1,164 @@
+package test
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"muster/internal/engine/suite"
+	"muster/internal/engine/words"
+)
+
+// cause is why a test has failed or was skipped. It is the value of the attribute muster.cause.
+type cause string
+
+const (
+	always      cause = "always"
+	seed        cause = "seed"
+	race        cause = "race"
+	timing      cause = "timing"
+	unsupported cause = "unsupported"
+)
+
+// tally counts what the command has done.
+type tally struct {
+	tests, runs int
+	causes      map[cause]int
+}
+
+// String returns the command's last line, without its number of seeds.
+func (t tally) String() string {
+	text := ""
+	if t.runs > 0 {
+		text = fmt.Sprintf(", and %s with delays", words.Counted(t.runs, "run"))
+	}
+	for _, row := range []struct {
+		cause
+		one, many string
+	}{
+		{always, "fails with every seed", "fail with every seed"},
+		{seed, "fails with some seeds", "fail with some seeds"},
+		{race, "has a race", "have a race"},
+		{timing, "assumes a fast machine", "assume a fast machine"},
+		{unsupported, "needs what machines lack", "need what machines lack"},
+	} {
+		if n := t.causes[row.cause]; n > 0 {
+			text += "; " + words.Plural(n, row.one, row.many)
+		}
+	}
+	return text
+}
+
+// attribute adds an attribute for programs that read -json.
+func (r *packageRun) attribute(t *suite.Test, key string, value any) {
+	if r.JSON && t.Name != "" {
+		t.Output = append(t.Output, suite.Item{Attribute: "muster." + key, Text: fmt.Sprint(value)})
+	}
+}
+
+func needs(what string) string { return "not available on simulated machines: " + what }
+
+// noteOutcome adds to a test's output what the seeds have shown. It returns "" if the test has passed or skipped itself.
+func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
+	switch {
+	case o.Needs != "":
+		o.Logf("muster: %s", needs(o.Needs))
+		r.attribute(o.Test, "cause", unsupported)
+		return unsupported
+	case o.Status != suite.Fail:
+		return ""
+	case o.Failed < o.Ran:
+		why = seed
+	default:
+		why = always
+	}
+	o.Logf("muster: fails with %d of %s", o.Failed, words.Counted(o.Ran, "seed"))
+	if why == always && len(r.cgo) > 0 {
+		o.Logf("    cgo is off, so the C code of %s was left out", words.SomeOf(r.cgo))
+	}
+	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.Delays})
+	return why
+}
+
+// noteFlakes returns the test of the first flake, with the output and the delays of all, and its cause.
+func (r *packageRun) noteFlakes(flakes []suite.Flake, alone suite.Selection) (*suite.Test, cause) {
+	t := flakes[0].Test
+	for i, f := range flakes {
+		if i > 0 {
+			t.Logf("muster: it also fails in another way:")
+			var text strings.Builder
+			(&printer{to: &text}).results(f.Test, "")
+			// Tools would take the lines of results for those of further tests.
+			_, output, _ := strings.Cut(strings.ReplaceAll(text.String(), "--- FAIL: ", "in "), "\n")
+			t.Logf("%s", strings.TrimSuffix(output, "\n"))
+		}
+		r.noteFlake(t, f, alone)
+	}
+	return t, causeOf(flakes[0])
+}
+
+func causeOf(f suite.Flake) cause {
+	switch {
+	case len(f.Load) == 0:
+		return seed
+	case f.Load.Total() <= suite.RaceLimit:
+		return race
+	}
+	return timing
+}
+
+func (r *packageRun) noteFlake(t *suite.Test, f suite.Flake, alone suite.Selection) {
+	t.Logf("muster: %s", map[cause]string{
+		seed:   "fails with some seeds, without any delay",
+		race:   fmt.Sprintf("a race: %v of delay is enough", f.Load.Total()),
+		timing: fmt.Sprintf("the test assumes a fast machine: it takes %v of delay to fail", f.Load.Total()),
+	}[causeOf(f)])
+	for _, d := range f.Delayed {
+		t.Logf("    %s: delayed %v before `%s` in %s", r.shortSite(d.Site()), d.For, d.Operation, path.Base(d.Function))
+	}
+	if len(f.Load) == 0 {
+		t.Logf("    rate: %d of %d other seeds", f.Repeats, suite.OtherSeeds)
+	} else {
+		t.Logf("    rate: %d of %d other seeds with these delays; %d of %s with random delays of up to %v",
+			f.Repeats, suite.OtherSeeds, f.Failed, words.Counted(f.Runs, "run"), f.Level)
+	}
+	r.attribute(t, "level", f.Level)
+	r.noteRepeat(t, causeOf(f), alone, f.Case)
+}
+
+// shortSite names a line of the package as go test does. Lines of other packages keep their import paths.
+func (r *packageRun) shortSite(site string) string {
+	return strings.TrimPrefix(site, path.Join(r.binary.Source.Module, r.binary.Source.Dir)+"/")
+}
+
+// noteRepeat adds the command that repeats a run.
+func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c suite.Case) {
+	arguments := slices.Concat([]string{r.Name, "test", r.pack.argument()}, r.Typed)
+	if s.Run != "" {
+		arguments = append(arguments, "-run", s.Run)
+	}
+	if s.Skip != "" {
+		arguments = append(arguments, "-skip", s.Skip)
+	}
+	arguments = append(arguments, "--seed", fmt.Sprint(c.Seed), "--seeds", "1")
+	for _, d := range c.Load {
+		arguments = append(arguments, "--delay", suite.FormatDelay(d))
+	}
+	if len(r.Arguments) > 0 {
+		arguments = slices.Concat(arguments, []string{"-args"}, r.Arguments)
+	}
+	for i, word := range arguments {
+		if !plainWord.MatchString(word) {
+			arguments[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		}
+	}
+	command := strings.Join(arguments, " ")
+	t.Logf("    repeat: %s", command)
+	r.attribute(t, "repeat", command)
+	r.attribute(t, "cause", why)
+}
+
+// plainWord matches what no shell changes.
+var plainWord = regexp.MustCompile(`^[\w./-][\w./=,:@-]*$`)

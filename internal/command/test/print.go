@@ -1,0 +1,127 @@
+package test
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"muster/internal/engine/suite"
+)
+
+// printer prints the results of one package as go test does.
+type printer struct {
+	to            io.Writer
+	pack          string
+	verbose, json bool
+	// last is the test whose name was printed last.
+	last string
+}
+
+// event is a line of go test -json; see go doc test2json and go help buildjson.
+type event struct {
+	Time                      time.Time `json:",omitzero"`
+	Action                    string
+	ImportPath, Package, Test string   `json:",omitempty"`
+	Elapsed                   *float64 `json:",omitempty"`
+	Output, FailedBuild       string   `json:",omitempty"`
+	Key, Value                string   `json:",omitempty"`
+}
+
+// emit prints an event, or only its output.
+func (p *printer) emit(e event) {
+	if !p.json {
+		fmt.Fprint(p.to, e.Output)
+		return
+	}
+	if e.ImportPath == "" {
+		e.Time, e.Package = time.Now(), p.pack
+	}
+	_ = json.NewEncoder(p.to).Encode(e) // as for Fprint, there is nowhere to report a failed write
+}
+
+// line prints a line of a test or, if its name is "", of the package.
+func (p *printer) line(test, format string, arguments ...any) {
+	p.emit(event{Action: "output", Test: test, Output: fmt.Sprintf(format, arguments...) + "\n"})
+}
+
+// end reports the result of a test or the package.
+func (p *printer) end(test string, status suite.Status, elapsed time.Duration) {
+	p.emit(event{
+		Action: strings.ToLower(string(status)), Test: test, Elapsed: new(elapsed.Round(time.Millisecond).Seconds()),
+	})
+}
+
+// buildFailed reports a package that does not compile. step is "build" or "setup".
+func (p *printer) buildFailed(step, output string, stderr io.Writer) {
+	if output = strings.TrimSpace(output) + "\n"; p.json {
+		p.emit(event{Action: "build-output", ImportPath: p.pack, Output: output})
+		p.emit(event{Action: "build-fail", ImportPath: p.pack})
+	} else {
+		fmt.Fprint(stderr, output)
+	}
+	p.line("", "FAIL\t%s [%s failed]", p.pack, step)
+	p.emit(event{Action: "fail", Elapsed: new(0.0), FailedBuild: p.pack})
+}
+
+// skipped reports a package of which no test runs.
+func (p *printer) skipped(why string) {
+	p.line("", "?   \t%s\t[%s]", p.pack, why)
+	p.end("", suite.Skip, 0)
+}
+
+// test prints a top-level test.
+func (p *printer) test(t *suite.Test) {
+	if p.verbose {
+		p.progress(t)
+	}
+	if !p.json {
+		p.results(t, "")
+	}
+}
+
+// progress prints what go test -v prints while a test runs.
+func (p *printer) progress(t *suite.Test) {
+	p.emit(event{Action: "run", Test: t.Name})
+	p.line(t.Name, "=== RUN   %s", t.Name)
+	p.last = t.Name
+	for _, item := range t.Output {
+		switch {
+		case item.Subtest != nil:
+			p.progress(item.Subtest)
+			continue
+		case item.Attribute != "":
+			p.emit(event{Action: "attr", Test: t.Name, Key: item.Attribute, Value: item.Text})
+			p.line(t.Name, "=== ATTR  %s %s %s", t.Name, item.Attribute, item.Text)
+		case p.last != t.Name && !p.json:
+			p.line(t.Name, "=== NAME  %s\n%s", t.Name, item.Text)
+		default:
+			p.line(t.Name, "%s", item.Text)
+		}
+		p.last = t.Name
+	}
+	if p.json {
+		p.result(t, "")
+		p.end(t.Name, t.Status, t.Elapsed)
+	}
+}
+
+// results prints the results of a test and its subtests. Without -v, it prints only failures, with their output.
+func (p *printer) results(t *suite.Test, indent string) {
+	if !p.verbose && t.Status != suite.Fail {
+		return
+	}
+	p.result(t, indent)
+	for _, item := range t.Output {
+		if item.Subtest != nil {
+			p.results(item.Subtest, indent+"    ")
+		} else if !p.verbose && item.Attribute == "" {
+			p.line(t.Name, "%s%s", indent, item.Text)
+		}
+	}
+}
+
+func (p *printer) result(t *suite.Test, indent string) {
+	p.line(t.Name, "%s--- %s: %s (%.2fs)", indent, t.Status, t.Name, t.Elapsed.Seconds())
+}

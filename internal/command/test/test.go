@@ -1,0 +1,108 @@
+// Package test implements muster test. It runs the existing tests of Go packages on simulated machines, and prints
+// their results as go test does.
+package test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"muster/internal/engine/coverage"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/suite"
+	"muster/internal/engine/words"
+)
+
+// Command holds the arguments of muster test.
+type Command struct {
+	suite.Plan
+	// Patterns name the packages, as for go test.
+	Patterns, Tags []string
+	// Flags and Arguments are those of suite.Binary. Env holds variables as NAME=VALUE.
+	Flags, Arguments, Env []string
+	// Timeout is in simulated time.
+	Timeout       time.Duration
+	Verbose, JSON bool
+	// List is true if Flags make the binaries list their tests.
+	List bool
+	// Preempt searches each passing test. Runs, For and MaxDelay are those of suite.Search.
+	Preempt       bool
+	Runs          int
+	For, MaxDelay time.Duration
+	// Profile is nil unless coverage is measured. Without CoverAll, the tests of a package cover only that package.
+	Profile  *coverage.Profile
+	CoverAll bool
+	// Name is how muster was started. Typed holds the other flags that a command needs to repeat a run.
+	Name           string
+	Typed          []string
+	Stdout, Stderr io.Writer
+
+	tally tally
+}
+
+// Run tests the packages. The error has the code exit.Unexpected if a test fails or does not compile.
+func (c *Command) Run(ctx context.Context) error {
+	if err := c.check(); err != nil {
+		return err
+	}
+	packages, err := c.list(ctx, append([]string{"-find", "--"}, c.Patterns...)...)
+	if err != nil {
+		return err
+	}
+	if len(packages) == 0 {
+		return errors.New("no packages to test")
+	}
+	c.tally.causes = map[cause]int{}
+	failed := false
+	for _, p := range packages {
+		out := &printer{to: c.Stdout, pack: p.ImportPath, verbose: c.Verbose || c.JSON, json: c.JSON}
+		passed, err := (&packageRun{Command: c, pack: p, out: out}).run(ctx)
+		if ctx.Err() != nil {
+			return exit.Failedf("interrupted while testing %s", p.ImportPath)
+		} else if err != nil {
+			return fmt.Errorf("%s: %w", p.ImportPath, err)
+		}
+		if failed = failed || !passed; failed && c.FailFast {
+			break
+		}
+	}
+	if failed && !c.JSON && len(c.Patterns) > 0 {
+		fmt.Fprintln(c.Stdout, "FAIL")
+	}
+	if c.tally.tests > 0 && !c.JSON { // some readers of -json take any other output for an error
+		fmt.Fprintf(c.Stderr, "muster: %s with %s%s\n",
+			words.Counted(c.tally.tests, "test"), words.Counted(c.Seeds, "seed"), c.tally)
+	}
+	if failed {
+		return exit.With(exit.Unexpected, nil)
+	}
+	return nil
+}
+
+func (c *Command) check() error {
+	switch {
+	case c.Timeout <= 0:
+		return fmt.Errorf("-timeout must not be negative; got %v", c.Timeout)
+	case c.For < 0:
+		return fmt.Errorf("--for must be positive, such as 30s; got %v", c.For)
+	case c.MaxDelay < time.Microsecond || c.MaxDelay > suite.LongestDelay:
+		return fmt.Errorf("--max-delay must be from 1us to 1m; got %v", c.MaxDelay)
+	case c.Preempt && len(c.Delays) > 0:
+		return errors.New("--delay repeats one schedule, and --preempt searches for others; give only one of them")
+	}
+	for _, variable := range c.Env {
+		if name, _, ok := strings.Cut(variable, "="); !ok || name == "" {
+			return fmt.Errorf("--env must have the form NAME=VALUE; got %q", variable)
+		}
+	}
+	for _, pattern := range c.Patterns {
+		if info, err := os.Stat(pattern); err == nil && !info.IsDir() && strings.HasSuffix(pattern, ".go") {
+			return fmt.Errorf("%s is a file; name its package, and select tests with -run", pattern)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,190 @@
+package suite
+
+import (
+	"context"
+	"slices"
+
+	"muster/internal/host/pool"
+	"muster/sim/machine"
+)
+
+// Plan says which tests run, and how often.
+type Plan struct {
+	Selection
+	// Seeds consecutive seeds are used, from Seed on. Jobs runs may overlap.
+	Seed        uint64
+	Seeds, Jobs int
+	// Delays apply to every run.
+	Delays Delays
+	// FailFast starts no test after a failure.
+	FailFast bool
+}
+
+// Outcome is the result of a top-level test under all seeds.
+type Outcome struct {
+	// Test is its first failing execution, or else its first. Seed and Selection repeat that.
+	*Test
+	Seed      uint64
+	Selection Selection
+	// Failed of the Ran seeds failed the test.
+	Failed, Ran int
+	// Needs, if not empty, is what machines lack for the test. Its status is then Skip.
+	Needs string
+}
+
+// Results are the outcomes of a package.
+type Results struct {
+	Tests []*Outcome
+	// Main is the outcome of what ran outside the tests, such as TestMain. It has a status only if that failed.
+	Main Outcome
+	// Unreached holds the plan's delays that occurred in no run.
+	Unreached Delays
+}
+
+// Failed reports whether the package fails.
+func (r *Results) Failed() bool {
+	return r.Main.Status == Fail || slices.ContainsFunc(r.Tests, func(o *Outcome) bool { return o.Status == Fail })
+}
+
+// Only returns the part of a selection that has one of the tests.
+func (r *Results) Only(s Selection, test *Outcome) Selection {
+	var names []string
+	for _, o := range r.Tests {
+		names = append(names, o.Name)
+	}
+	return s.only(test.Name, names)
+}
+
+// process is an execution with the tests that it was asked for.
+type process struct {
+	*execution
+	selection Selection
+}
+
+// Run runs the selected tests once for each seed, together in one process, as go test does.
+func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
+	type pass struct {
+		seed      uint64
+		processes []process
+		err       error
+	}
+	seeds := func(yield func(uint64) bool) {
+		for i := 0; i < plan.Seeds && yield(plan.Seed+uint64(i)); i++ {
+		}
+	}
+	r := &Results{Unreached: slices.Clone(plan.Delays)}
+	for p := range pool.Ordered(ctx, plan.Jobs, 1, seeds, func(ctx context.Context, seed uint64) pass {
+		processes, err := b.runAll(ctx, plan, seed)
+		return pass{seed, processes, err}
+	}) {
+		if p.err != nil {
+			return nil, p.err
+		}
+		if r.add(p.seed, p.processes); plan.FailFast && r.Failed() && !p.processes[0].missed {
+			break
+		}
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if len(r.Tests) == 0 {
+		r.Main.excuse(r.Main.Test)
+	}
+	for _, o := range r.Tests {
+		if err := b.isolate(ctx, o, r.Only(plan.Selection, o), plan.Delays); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// runAll runs the selected tests with one seed. If a test ends its process, the remaining tests get a new one.
+func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []process, _ error) {
+	for ended := []string(nil); ; {
+		rest, before := plan.without(ended), len(ended)
+		e, err := b.execute(ctx, rest, Case{Seed: seed, Load: plan.Delays}, 0)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, process{e, rest})
+		for _, t := range e.tests {
+			if !slices.Contains(ended, t.Name) {
+				ended = append(ended, t.Name)
+			}
+		}
+		failed := slices.ContainsFunc(e.tests, func(t *Test) bool { return t.Status == Fail && t.needs() == "" })
+		// With -test.failfast, a test that needs what machines lack has also stopped the others.
+		if len(ended) == before || plan.FailFast && failed || e.complete && !(plan.FailFast && e.missed) {
+			return all, nil
+		}
+	}
+}
+
+// add counts the processes of one seed.
+func (r *Results) add(seed uint64, processes []process) {
+	main := processes[max(0, slices.IndexFunc(processes, func(p process) bool { return p.main.Status == Fail }))]
+	r.Main.add(&main.main, seed, main)
+	for _, p := range processes {
+		for _, t := range p.tests {
+			if t != p.result(t.Name) {
+				continue // a repetition of -count
+			}
+			at := slices.IndexFunc(r.Tests, func(o *Outcome) bool { return o.Name == t.Name })
+			if at < 0 {
+				at, r.Tests = len(r.Tests), append(r.Tests, &Outcome{})
+			}
+			r.Tests[at].add(t, seed, p)
+		}
+		r.Unreached = slices.DeleteFunc(r.Unreached, p.reached)
+	}
+}
+
+// reached reports whether the run made the visit of a delay.
+func (e *execution) reached(d machine.VisitDelay) bool {
+	return slices.ContainsFunc(e.sites, func(s machine.SiteVisits) bool {
+		return s.Visits >= d.Visit && s.Matches(d.Site)
+	})
+}
+
+func (o *Outcome) add(t *Test, seed uint64, p process) {
+	if o.Test == nil || t.Status == Fail && o.Failed == 0 {
+		o.Test, o.Seed, o.Selection = t, seed, p.selection
+	}
+	if o.Ran++; t.Status == Fail {
+		o.Failed++
+	}
+}
+
+// isolate runs a failed test alone. That gives a shorter command if it fails in the same way. It also shows what the
+// test itself asks of the machine, which parallel tests and cached results hide.
+func (b *Binary) isolate(ctx context.Context, o *Outcome, alone Selection, delays Delays) error {
+	if o.Status != Fail {
+		return nil
+	}
+	e, err := b.execute(ctx, alone, Case{Seed: o.Seed, Load: delays}, 0)
+	if err != nil || e.result(o.Name) == nil {
+		return err
+	}
+	t := e.result(o.Name)
+	if t.kind() == o.kind() {
+		o.Test, o.Selection = t, alone
+	}
+	if e.missed && t.Status == Fail && t.needs() == "" { // parallel subtests may have taken each other's requests
+		serial := *b
+		serial.Flags = append(slices.Clip(b.Flags), "-test.parallel=1")
+		if e, err = serial.execute(ctx, alone, Case{Seed: o.Seed, Load: delays}, 0); err != nil {
+			return err
+		}
+		t = e.result(o.Name)
+	}
+	o.excuse(t)
+	return nil
+}
+
+// excuse skips a test that has failed with every seed, if an execution shows that it needs what machines lack.
+func (o *Outcome) excuse(t *Test) {
+	if t != nil && o.Failed == o.Ran && t.needs() != "" {
+		o.Test, o.Needs = t, t.needs()
+		o.replaceStatus(Fail, Skip)
+	}
+}
