@@ -28,6 +28,9 @@ import (
 type Options struct {
 	// Package is the main package: an import path, or a path that begins with ./ and is relative to Dir.
 	Package string
+	// Test builds the package's test binary, as go test -c does. The package may then be any one package, also of a
+	// dependency or of the standard library. If it has no test files for Linux, the error is ErrNoTests.
+	Test bool
 	// Dir is where the go command runs, in the module that the package belongs to; the current directory if empty.
 	Dir string
 	// Cache is the folder for built guests. Processes may share it. Above 2 GiB, the least recently used files are
@@ -51,7 +54,7 @@ type Options struct {
 
 // Program is a built guest. The same sources give the same bytes in any folder.
 type Program struct {
-	// Name is the last element of the package's path.
+	// Name is the last element of the package's path, followed by .test for a test binary.
 	Name string
 	// Path is the WebAssembly module's file.
 	Path string
@@ -100,7 +103,7 @@ const (
 )
 
 // Build compiles a program for simulated machines. If nothing has changed since the last build, it does not run the go
-// command. A compile error includes the compiler's messages.
+// command. If the go command rejects the sources, the error is a *CompileError, which Explain can examine.
 func Build(ctx context.Context, o Options) (Program, error) {
 	program, err := build(ctx, o)
 	if err != nil {
@@ -211,8 +214,13 @@ var building = make(chan struct{}, 1)
 // only in its files for Linux.
 const linkerFlags = "-ldflags=-w -checklinkname=0"
 
-func buildFlags(product string) []string {
-	return []string{"-trimpath", "-gcflags=all=-dwarf=false", linkerFlags, "-o", product}
+// buildCommand returns the go command that builds the program into the file product.
+func (j *job) buildCommand(ctx context.Context, p *plan, product string, flags ...string) *exec.Cmd {
+	flags = append([]string{"-trimpath", "-gcflags=all=-dwarf=false", linkerFlags, "-o", product}, flags...)
+	if j.test {
+		return j.command(ctx, "test", p.Overlay, append(flags, "-c", "-vet=off")...)
+	}
+	return j.command(ctx, "build", p.Overlay, flags...)
 }
 
 // compile runs go build and returns the module. It builds onto a hard link to the last result, which the go command
@@ -227,7 +235,7 @@ func (j *job) compile(ctx context.Context, p *plan, flags ...string) ([]byte, er
 	product := filepath.Join(work, filepath.Base(file))
 	_ = os.Link(file, product) // without it, the program is linked again
 
-	command := j.command(ctx, "build", p.Overlay, append(buildFlags(product), flags...)...)
+	command := j.buildCommand(ctx, p, product, flags...)
 	command.Env = append(command.Env, Quick...)
 	if cores := runtime.GOMAXPROCS(0); cores <= fewCores {
 		command.Args = slices.Insert(command.Args, 2, "-p", strconv.Itoa(cores))

@@ -59,7 +59,7 @@ func Differences(ctx context.Context, o Options) ([]Obstacle, error) {
 		switch {
 		case len(added) == 0 && len(left) == 0:
 			return nil
-		case p.own() && j.distinguishesGuests(files):
+		case j.distinguishesGuests(p, files):
 			what = "uses its files for wasip1 or wasm"
 		case p.System == wasm.String():
 			what = "uses its files for other systems than Linux"
@@ -95,7 +95,7 @@ func survey(ctx context.Context, o Options, look func(*job, *listed, port.Files)
 	chain := plan.Packages.chains()
 	var all []Obstacle
 	for _, p := range plan.Packages {
-		files, err := port.Read(p.Dir)
+		files, err := p.read()
 		if err != nil {
 			return nil, err
 		}

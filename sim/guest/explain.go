@@ -7,8 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"muster/sim/internal/port"
 )
 
 // Obstacle is something that a program needs and simulated machines lack.
@@ -36,7 +34,7 @@ func (o Obstacle) String() string {
 
 // Unbuildable is the error for a program that has fatal obstacles.
 type Unbuildable struct {
-	// Package is the import path of the main package.
+	// Package is the import path of the main package, or of the tested one.
 	Package string
 	// Obstacles lists the fatal obstacles, dependencies first.
 	Obstacles []Obstacle
@@ -61,8 +59,8 @@ func (u *Unbuildable) Unwrap() error { return u.Err }
 // Explain converts an error of Build to an *Unbuildable if it recognizes obstacles. It returns any other error, such as
 // an ordinary compile error, unchanged.
 func Explain(_ context.Context, _ Options, err error) error {
-	failure, ok := errors.AsType[*compileError](err)
-	if !ok {
+	failure, ok := errors.AsType[*CompileError](err)
+	if !ok || failure.onLinux == failsToCompile {
 		return err
 	}
 	chain := failure.packages.chains()
@@ -75,7 +73,7 @@ func Explain(_ context.Context, _ Options, err error) error {
 			mistakesOnly = mistakesOnly && mistake
 		}
 	}
-	if mistakesOnly {
+	if len(obstacles) == 0 || mistakesOnly && failure.onLinux != compiles {
 		return err
 	}
 	return &Unbuildable{failure.packages.main(), obstacles, err, failure.job.advice(obstacles[0].Package)}
@@ -115,13 +113,16 @@ func (j *job) describe(p *listed, messages []string) (what, detail string, mista
 	if len(missing) > 0 {
 		what = "lacks " + strings.Join(missing, ", ")
 	}
-	files, _ := port.Read(p.Dir) // it was read for the plan
+	files, _ := p.read() // it was read for the plan
 	files, _ = j.shim(p, files, j.system(linux))
 	assembly := append(files.For(j.system(linux)).Assembly(), files.For(j.system(production)).Assembly()...)
 	slices.Sort(assembly)
 	mistake = p.own() && !system
 	if messages[0] == noFiles {
 		what, mistake = "has no Go files that can be built", false
+		if p.Tested {
+			what = "has no tests that can be built"
+		}
 	}
 	if files.HasC(j.system(production)) {
 		what, mistake = what+"; its files that use C (cgo) are left out", false

@@ -2,12 +2,12 @@ package guest
 
 import (
 	"context"
+	"errors"
 	"maps"
+	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
-
-	"muster/sim/internal/port"
 )
 
 // compileWithFallback compiles a program. A package that does not compile from its best files is built from the next
@@ -26,6 +26,9 @@ func (j *job) compileWithFallback(ctx context.Context) (_ []byte, _ *receipt, er
 					p.Avoided = append(p.Avoided, pack)
 				}
 			}
+		}
+		if err := j.checkTests(ctx, p.Packages); err != nil {
+			return nil, nil, err
 		}
 		finish := j.watch(p)
 		content, err := j.compile(ctx, p)
@@ -57,20 +60,43 @@ func (j *job) compileWithFallback(ctx context.Context) (_ []byte, _ *receipt, er
 			}
 		}
 		if !progress {
-			return nil, nil, &compileError{err, j, p.Packages, failed}
+			return nil, nil, j.compileError(ctx, err, p.Packages, failed)
 		}
 	}
 }
 
-// compileError is an error of go build, with what Explain needs.
-type compileError struct {
-	error
+// CompileError is the error for sources that the go command rejects.
+type CompileError struct {
+	// Output holds the go command's messages. For tests that do not compile for Linux either, they are about Linux.
+	Output string
+
+	err      error
+	onLinux  outcome
 	job      *job
 	packages packages
 	failed   map[string][]string // the messages about each package
 }
 
-func (e *compileError) Unwrap() error { return e.error }
+// Error returns the messages after a line that names the command.
+func (e *CompileError) Error() string { return e.err.Error() }
+
+// Unwrap returns the error of the go command.
+func (e *CompileError) Unwrap() error { return e.err }
+
+// compileError returns the error for a build that no fallback can save.
+func (j *job) compileError(ctx context.Context, err error, all packages, failed map[string][]string) error {
+	if _, exited := errors.AsType[*exec.ExitError](err); !exited && len(failed) == 0 {
+		return err
+	}
+	e := &CompileError{err: err, job: j, packages: all, failed: failed}
+	if j.test {
+		if e.tryLinux(ctx); ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+	_, e.Output, _ = strings.Cut(e.err.Error(), "\n")
+	return e
+}
 
 // tooMany is the compiler's line after ten errors.
 const tooMany = "too many errors"
@@ -100,7 +126,7 @@ func failures(all packages, err error) map[string][]string {
 		line = strings.TrimSpace(line)
 		about := current
 		if name, ok := strings.CutPrefix(line, "# "); ok {
-			current = all.find(name)
+			current = all.findVariant(name)
 			continue
 		}
 		if match := unlinked.FindStringSubmatch(line); match != nil {
@@ -168,13 +194,13 @@ func (j *job) avoid(all packages, p *listed, reason string, setbacks map[string]
 
 // nextRank returns the rank of a package's next selection that does not import without.
 func (j *job) nextRank(p *listed, without string) (next int, found bool) {
-	files, err := port.Read(p.Dir)
-	if err != nil || p.System == "" {
+	files, err := p.read()
+	if err != nil || p.System == "" || p.Standard {
 		return 0, false
 	}
 	// An error in a user's own Linux files is usually a mistake. Files for other systems would hide it.
 	mistake := p.own() && without == "" && !files.HasC(j.system(linux))
-	forGuests := mistake && j.distinguishesGuests(files)
+	forGuests := mistake && j.distinguishesGuests(p, files)
 	_ = j.selections(p, files, func(rank int, s selection) bool { // the plan has reported errors in shims
 		switch {
 		case rank <= p.Rank || without != "" && s.files.Imports(without):

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"muster/sim/internal/port"
 )
 
 // inputs lists what go build reads for a plan, besides its setting and the overlay.
@@ -18,6 +20,8 @@ type inputs struct {
 	Files []string
 	// Folders holds the folders of packages that users edit, with their go:embed patterns.
 	Folders map[string][]string
+	// Tested is the one of Folders whose test files count too, if any.
+	Tested string `json:",omitempty"`
 	// Installed holds folders of Go and of the module cache, with the files that matter in each.
 	Installed map[string][]string
 }
@@ -57,6 +61,9 @@ func (j *job) inputsOf(p *plan) inputs {
 			continue
 		}
 		in.Folders[pack.Dir] = pack.EmbedPatterns
+		if pack.Tested {
+			in.Tested = pack.Dir
+		}
 		if !pack.DepOnly {
 			in.Files = append(in.Files, filepath.Join(pack.Dir, "default.pgo"))
 		}
@@ -80,7 +87,11 @@ func (j *job) fingerprint(in inputs, start time.Time) *fingerprint {
 	}
 	for _, dir := range slices.Sorted(maps.Keys(in.Folders)) {
 		stampOf(dir).writeTo(f.touches, dir)
-		for _, name := range append(namesIn(dir, isSource), embedded(dir, in.Folders[dir])...) {
+		counts := isSource
+		if dir == in.Tested {
+			counts = isSourceOrTest
+		}
+		for _, name := range append(namesIn(dir, counts), embedded(dir, in.Folders[dir])...) {
 			f.read(filepath.Join(dir, name))
 		}
 	}
@@ -97,9 +108,10 @@ func (j *job) fingerprint(in inputs, start time.Time) *fingerprint {
 var sourceExtensions = []string{".go", ".s", ".h", ".hh", ".hpp", ".hxx", ".syso"}
 
 // isSource reports whether a file of a package is built for some system.
-func isSource(name string) bool {
-	ignored := name[0] == '.' || name[0] == '_' || strings.HasSuffix(name, "_test.go")
-	return !ignored && slices.Contains(sourceExtensions, filepath.Ext(name))
+func isSource(name string) bool { return isSourceOrTest(name) && !port.IsTest(name) }
+
+func isSourceOrTest(name string) bool {
+	return name[0] != '.' && name[0] != '_' && slices.Contains(sourceExtensions, filepath.Ext(name))
 }
 
 // namesIn returns the names in a folder that keep accepts, in order.

@@ -14,7 +14,8 @@ import (
 // job is a build whose toolchain and folders are known.
 type job struct {
 	pack  string
-	name  string // the last element of pack
+	name  string // Program.Name
+	test  bool   // whether the program is the test binary of pack
 	tags  []string
 	tools toolchain
 
@@ -37,7 +38,7 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if o.Package == "" || o.Cache == "" {
 		return nil, errors.New("both Options.Package and Options.Cache must be set")
 	}
-	j := &job{pack: o.Package, name: filepath.Base(filepath.FromSlash(o.Package))}
+	j := &job{pack: o.Package, test: o.Test, name: filepath.Base(filepath.FromSlash(o.Package))}
 	var err error
 	if j.cache, err = filepath.Abs(o.Cache); err != nil {
 		return nil, err
@@ -51,6 +52,9 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if j.name == "." {
 		j.name = filepath.Base(j.given)
 	}
+	if j.test {
+		j.name += ".test"
+	}
 	key := sha256.Sum256([]byte(strings.Join(append([]string{j.given, o.Package, j.tools.Version}, o.Tags...), "\n")))
 	j.stem = filepath.Join(j.cache, j.name+"-"+hex.EncodeToString(key[:4]))
 	if o.PlainLibrary {
@@ -59,7 +63,7 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if j.module = j.stem + ".wasm"; o.AsCompiled {
 		j.module = j.compiled()
 	}
-	j.from = origin{o.Package, j.given, j.cache, strings.Join(o.Tags, " ")}
+	j.from = origin{o.Package, j.given, j.cache, strings.Join(o.Tags, " "), o.Test}
 	j.tags, j.oldSDK = o.tags()
 
 	j.dir = j.given

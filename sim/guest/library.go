@@ -189,6 +189,8 @@ func (t toolchain) graft() (graft.Result, error) {
 var linuxLibrary = []string{
 	"archive/tar", "crypto/internal/sysrand", "crypto/x509", "internal/poll", "internal/syscall/unix", "net",
 	"net/http", "os", "os/exec", "os/user", "syscall", "testing", "time",
+	// Only the standard library's own tests import these.
+	"internal/testenv", "net/internal/socktest", "os/exec/internal/fdtest", "vendor/golang.org/x/net/nettest",
 }
 
 // portLibrary changes the grafted files, by path, so that linuxLibrary is built from its Linux files.

@@ -6,7 +6,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+
+	"muster/sim/internal/port"
 )
 
 // listed is a package of a program. go list reports the first fields.
@@ -20,6 +23,8 @@ type listed struct {
 	EmbedPatterns []string `json:",omitempty"`
 	Module        module
 
+	// Tested is set for the package whose test binary is built. It then also stands for its external test package.
+	Tested bool `json:",omitempty"`
 	// Rank is the position of the selected files among the choices that systemsFor offers.
 	Rank int
 	// System names what they are for. It is empty if the package has no files that could be built.
@@ -47,6 +52,14 @@ func (p *listed) own() bool {
 	return m.Main || m.Path == "" || m.Replace != nil && m.Replace.Version == ""
 }
 
+// read returns the files that the package may be built from, for all systems.
+func (p *listed) read() (port.Files, error) {
+	if p.Tested {
+		return port.ReadWithTests(p.Dir)
+	}
+	return port.Read(p.Dir)
+}
+
 // tracePath returns the name of the package's folder in stack traces.
 func (p *listed) tracePath() string {
 	if m := p.Module; m.Version != "" {
@@ -57,23 +70,33 @@ func (p *listed) tracePath() string {
 
 // list returns the packages of the program under an overlay, dependencies first.
 func (j *job) list(ctx context.Context, overlay string) ([]*listed, error) {
-	out, err := output(j.command(ctx, "list", overlay, "-e", "-deps",
-		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,EmbedPatterns,Module"))
+	out, err := output(j.command(ctx, "list", overlay, "-e", "-deps", "-test="+strconv.FormatBool(j.test),
+		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,EmbedPatterns,TestEmbedPatterns,XTestEmbedPatterns,Module"))
 	if err != nil {
 		return nil, err
 	}
 	var all []*listed
 	for decoder := json.NewDecoder(bytes.NewReader(out)); decoder.More(); {
-		p := &listed{}
-		if err := decoder.Decode(p); err != nil {
+		var p struct {
+			listed
+			TestEmbedPatterns, XTestEmbedPatterns []string
+		}
+		if err := decoder.Decode(&p); err != nil {
 			return nil, fmt.Errorf("parsing the output of go list: %w", err)
 		}
-		all = append(all, p)
+		if p.Tested = j.test && !p.DepOnly; p.Tested {
+			p.EmbedPatterns = slices.Concat(p.EmbedPatterns, p.TestEmbedPatterns, p.XTestEmbedPatterns)
+		}
+		all = append(all, &p.listed)
+	}
+	if j.test {
+		return mergeVariants(all)
 	}
 	return all, nil
 }
 
-// packages is the import graph of a program outside the standard library, dependencies first.
+// packages is the import graph of a program outside the standard library, dependencies first. A tested package is
+// always in it.
 type packages []*listed
 
 // find returns a package, or nil.
@@ -84,7 +107,7 @@ func (all packages) find(importPath string) *listed {
 	return nil
 }
 
-// main returns the import path of the main package.
+// main returns the import path of the main package, or of the tested one.
 func (all packages) main() string {
 	if at := slices.IndexFunc(all, func(p *listed) bool { return !p.DepOnly }); at >= 0 {
 		return all[at].ImportPath

@@ -62,7 +62,7 @@ func (o *overlay) add(p *listed, changes port.Files) error {
 // reset undoes add for a package outside the module cache.
 func (o *overlay) reset(p *listed) {
 	maps.DeleteFunc(o.Replace, func(file, _ string) bool {
-		return filepath.Dir(file) == p.Dir && isSource(filepath.Base(file))
+		return filepath.Dir(file) == p.Dir && isSourceOrTest(filepath.Base(file))
 	})
 }
 

@@ -109,7 +109,7 @@ func (j *job) plan(ctx context.Context, setbacks map[string]setback) (*plan, err
 			if pack.Standard {
 				p.Library = append(p.Library, pack.Dir)
 			}
-			if pack.Standard || pack.Dir == "" {
+			if pack.Standard && !pack.Tested || pack.Dir == "" {
 				continue // go build reports a package that is missing
 			}
 			if before := known[pack.ImportPath]; before != nil {
@@ -223,7 +223,7 @@ func (p *listed) edited() bool {
 	if p.Sources == "" {
 		return false
 	}
-	files, err := port.Read(p.Dir)
+	files, err := p.read()
 	return err != nil || hashSources(files) != p.Sources
 }
 

@@ -58,9 +58,14 @@ func (t toolchain) lineFolder(name, dir string) string {
 	return name
 }
 
-// distinguishesGuests reports whether a package selects files by the tags wasip1 or wasm.
-func (j *job) distinguishesGuests(files port.Files) bool {
-	return !sameNames(files.For(j.system(linux)), files.For(j.system(linux.With(wasm.OS, wasm.Arch))))
+// mayKnowGuests reports whether a package's mention of wasip1 or wasm is taken to mean a simulated machine. In a
+// project whose tests are built, it means the real wasip1, which can do much less.
+func (j *job) mayKnowGuests(p *listed) bool { return p.own() && !j.test }
+
+// distinguishesGuests reports whether a package selects files for simulated machines, by the tags wasip1 or wasm.
+func (j *job) distinguishesGuests(p *listed, files port.Files) bool {
+	return j.mayKnowGuests(p) &&
+		!sameNames(files.For(j.system(linux)), files.For(j.system(linux.With(wasm.OS, wasm.Arch))))
 }
 
 func sameNames(a, b port.Files) bool { return slices.Equal(a.Names(), b.Names()) }
@@ -90,7 +95,7 @@ func (s selection) buildable() bool {
 // selections calls try with each distinct selection of a package's files and its rank, until try returns true.
 func (j *job) selections(p *listed, files port.Files, try func(rank int, s selection) bool) error {
 	var tried []port.Files
-	for rank, system := range systemsFor(p.own() && j.distinguishesGuests(files)) {
+	for rank, system := range systemsFor(j.distinguishesGuests(p, files)) {
 		system = j.system(system)
 		shimmed, err := j.shim(p, files, system)
 		if err != nil {
@@ -100,7 +105,8 @@ func (j *job) selections(p *listed, files port.Files, try func(rank int, s selec
 		if slices.ContainsFunc(tried, func(other port.Files) bool { return sameNames(other, s.files) }) {
 			continue
 		}
-		if tried = append(tried, s.files); s.buildable() && try(rank, s) {
+		tried = append(tried, s.files)
+		if s.buildable() && (!p.Tested || j.testable(s, files)) && try(rank, s) {
 			break
 		}
 	}
@@ -110,12 +116,15 @@ func (j *job) selections(p *listed, files port.Files, try func(rank int, s selec
 // port selects a package's files, and returns the changes to its folder. It skips the ranks below p.Rank. If no
 // selection is left, it changes nothing, and the go command reports what is missing.
 func (j *job) port(p *listed) (changes port.Files, _ error) {
-	files, err := port.Read(p.Dir)
+	files, err := p.read()
 	if err != nil {
 		return nil, err
 	}
 	if !j.inModuleCache(p.Dir) {
 		p.Sources = hashSources(files)
+	}
+	if p.Standard {
+		return j.portStandardTests(p, files), nil
 	}
 	err = j.selections(p, files, func(rank int, s selection) bool {
 		if rank < p.Rank {
@@ -127,7 +136,7 @@ func (j *job) port(p *listed) (changes port.Files, _ error) {
 		}
 		switch {
 		case s.system.OS != linux.OS:
-		case p.own():
+		case j.mayKnowGuests(p):
 			s.files = asOnLinux(s.files, `"`+wasm.OS+`"`) // such a file asks whether it is simulated
 		default:
 			s.files = asOnLinux(s.files)

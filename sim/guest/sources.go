@@ -17,7 +17,10 @@ type Source struct {
 }
 
 // origin is what a program was built from. It is a plain value, so that two builds of one program are equal.
-type origin struct{ pack, dir, cache, tags string }
+type origin struct {
+	pack, dir, cache, tags string
+	test                   bool
+}
 
 // Importers returns the files of each package of the program that imports the given one, outside the standard library.
 // It returns none for a program that was found or unpacked rather than built.
@@ -26,6 +29,7 @@ func (p Program) Importers(ctx context.Context, imported string) (packages [][]S
 }
 
 // Sources returns the program's files outside the standard library. Like Importers, it needs a program that was built.
+// For a test binary, they include the test files, and the tested package even if it is a standard one.
 func (p Program) Sources(ctx context.Context) ([]Source, error) {
 	packages, err := p.sources(ctx, func(*listed) bool { return true })
 	return slices.Concat(packages...), err
@@ -37,7 +41,7 @@ func (p Program) sources(ctx context.Context, wanted func(*listed) bool) (packag
 	}
 	from := p.from
 	_, plan, err := planOf(ctx,
-		Options{Package: from.pack, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)})
+		Options{Package: from.pack, Test: from.test, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)})
 	if err != nil {
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)
 	}

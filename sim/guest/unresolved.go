@@ -33,8 +33,7 @@ func (j *job) checkCalls(ctx context.Context, p *plan, module []byte) error {
 	if !callsUndefined(module) {
 		return nil
 	}
-	flags := append(buildFlags(os.DevNull), linkerFlags+" -dumpdep")
-	used, err := j.command(ctx, "build", p.Overlay, flags...).CombinedOutput()
+	used, err := j.buildCommand(ctx, p, os.DevNull, linkerFlags+" -dumpdep").CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("go build: %w", err)
 	}

@@ -38,8 +38,14 @@ func (f Files) Convert(selected Files, built System, folder string) Files {
 }
 
 // neutral returns a name that no longer ends in a system's, and sorts as before: the order of files is the order of
-// initialization.
-func neutral(name string) string { return strings.Replace(name, ".", "_.", 1) }
+// initialization, and of tests.
+func neutral(name string) string {
+	renamed := strings.Replace(name, ".", "_.", 1)
+	if IsTest(name) && !IsTest(renamed) {
+		return strings.TrimSuffix(renamed, ".go") + "_test.go"
+	}
+	return renamed
+}
 
 // unconstrained returns a Go file without its build constraints, except for the language version that they select.
 func unconstrained(source []byte, position string) []byte {

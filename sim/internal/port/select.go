@@ -53,7 +53,12 @@ func (s System) Builds(name string, source []byte) bool {
 type Files map[string][]byte
 
 // Read returns the files of a folder for all systems, without tests.
-func Read(dir string) (Files, error) {
+func Read(dir string) (Files, error) { return read(dir, false) }
+
+// ReadWithTests returns the files of a folder for all systems, with tests.
+func ReadWithTests(dir string) (Files, error) { return read(dir, true) }
+
+func read(dir string, tests bool) (Files, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
@@ -62,7 +67,7 @@ func Read(dir string) (Files, error) {
 	for _, entry := range entries {
 		name := entry.Name()
 		// Editors keep locks and backups under names that the go command ignores.
-		ignored := name[0] == '.' || name[0] == '_' || strings.HasSuffix(name, "_test.go") || entry.IsDir()
+		ignored := name[0] == '.' || name[0] == '_' || IsTest(name) && !tests || entry.IsDir()
 		if ext := filepath.Ext(name); ignored || ext != ".go" && ext != ".s" {
 			continue
 		}
@@ -86,6 +91,22 @@ func (f Files) For(s System) Files {
 	}
 	return selected
 }
+
+// Split separates the test files from the others.
+func (f Files) Split() (code, tests Files) {
+	code, tests = Files{}, Files{}
+	for name, source := range f {
+		if IsTest(name) {
+			tests[name] = source
+		} else {
+			code[name] = source
+		}
+	}
+	return code, tests
+}
+
+// IsTest reports whether a file is built only by go test.
+func IsTest(name string) bool { return strings.HasSuffix(name, "_test.go") }
 
 // HasGo reports whether one of the files is a Go file.
 func (f Files) HasGo() bool { return slices.ContainsFunc(f.Names(), isGo) }
