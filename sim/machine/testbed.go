@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"muster/sim/network"
 )
 
 // Testbed configures a process that runs a test binary. Each of its clock reads takes 25 ns, because many tests require
@@ -77,7 +79,7 @@ func (t *TestProbe) called(number uint64, r *request, err errno) {
 	address, _ := t.process.socketAddress(r.at(1), r.int(2))
 	switch ip := address.inet.Addr().Unmap(); {
 	case !ip.IsValid() || ip.IsUnspecified() || ip == t.process.kernel.Address:
-	case number == numberOfConnect && !ip.IsLoopback():
+	case number == numberOfConnect && (!ip.IsLoopback() || address.inet == network.ResolverAddress):
 		t.missing("reaching another computer")
 	case number == numberOfBind && ip.Is6() && !t.Inside("net.(*ipStackCapabilities).probe"):
 		t.missing("IPv6")

@@ -140,7 +140,9 @@ func (r *packageRun) report(ctx context.Context, results *suite.Results) error {
 		}
 		return s
 	}
-	defer r.ifSlow("delaying goroutines in")()
+	if preempt {
+		defer r.ifSlow("delaying goroutines in")()
+	}
 	for s := range pool.Ordered(ctx, r.Jobs, max(len(tests), 1), slices.Values(tests), search) {
 		why := r.noteOutcome(s.Outcome)
 		switch {

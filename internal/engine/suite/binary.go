@@ -153,7 +153,7 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 			last = append(last, stillRunning(m, e.lasted)...)
 		}
 		e.abort(e.lasted, hung, last)
-	case e.complete && failed && exit.Reason == "", exit.Code == 0 && (e.complete || len(e.tests) == 0):
+	case e.complete && failed && exit.Code == 1, exit.Code == 0 && (e.complete || len(e.tests) == 0):
 		release()
 	case exit.At >= b.Timeout:
 		e.abort(exit.At, hung, last)

@@ -1,0 +1,9 @@
+package native
+
+import "testing"
+
+func TestTwo(t *testing.T) {
+	if two() != 2 {
+		t.Fail()
+	}
+}

@@ -1,0 +1,5 @@
+//go:build broken
+
+package plain
+
+var _ int = "text"
