@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -30,6 +31,17 @@ var realities = []struct {
 	{"clock", nil},
 	{"timers", nil},
 	{"context", nil},
+	{"deadlines", nil},
+	{"yield collect", nil},
+	{"yield free", nil},
+	{"yield stats", nil},
+	{"yield count", nil},
+	{"broken-pipes default", nil},
+	{"broken-pipes ignore", nil},
+	{"file-size", nil},
+	{"second-file", nil},
+	{"full-buffers", nil},
+	{"roomy-maps", nil},
 	{"process with arguments", []difference{
 		{"start a process: <nil>", "start a process: fork/exec /bin/true: function not implemented",
 			"a machine runs one program"},
@@ -220,7 +232,11 @@ func natively(t *testing.T, binary string, arguments []string) ending {
 		}
 		return strings.Split(strings.TrimSuffix(b.String(), "\n"), "\n")
 	}
-	return ending{lines(&output), lines(&errs), command.ProcessState.ExitCode()}
+	code := command.ProcessState.ExitCode()
+	if status := command.ProcessState.Sys().(syscall.WaitStatus); status.Signaled() {
+		code = 128 + int(status.Signal()) // as a shell reports it
+	}
+	return ending{lines(&output), lines(&errs), code}
 }
 
 // asGuest runs a program on a simulated machine.

@@ -166,7 +166,7 @@ func (f fault) Error() string {
 // bytes returns a slice of the program's memory. An out-of-range slice ends the program.
 func (p *Process) bytes(at, size uint64) []byte {
 	if end := at + size; end < at || end > uint64(len(p.memory.data)) {
-		panic(fault{at, size})
+		return p.aliasedBytes(at, size)
 	}
 	return p.memory.data[at : at+size : at+size]
 }

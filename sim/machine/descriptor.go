@@ -58,6 +58,7 @@ type descriptor struct {
 
 	// Of this entry alone, and not of its duplicates.
 	closeOnExec bool
+	registered  bool      // with the runtime's poller
 	armed       direction // directions that the program is waiting for
 	ready       direction // directions to report at the next poll
 	original    int32     // of a duplicate
@@ -193,6 +194,7 @@ func (p *Process) bequeath(d descriptor) {
 	fd := d.duplicates[0]
 	heir := &p.table[fd]
 	d.closeOnExec, d.armed, d.ready, d.duplicates = heir.closeOnExec, heir.armed, heir.ready, d.duplicates[1:]
+	d.registered = heir.registered
 	*heir = d
 	for _, other := range d.duplicates {
 		p.table[other].original = fd

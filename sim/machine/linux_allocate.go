@@ -49,6 +49,11 @@ func linuxAllocate(p *Process, r *request) (int64, errno) {
 	case d.kind != file:
 		return 0, enodev
 	}
+	if how&disk.Extend != 0 {
+		if err := p.checkGrowth(d.inode, uint64(offset)+uint64(length)); err != ok {
+			return 0, err
+		}
+	}
 	p.writeBack(d.inode)
 	if err := p.kernel.Disk.Allocate(d.inode, offset, length, how, p.wall()); err != disk.OK {
 		return 0, errno(err)

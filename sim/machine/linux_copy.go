@@ -25,6 +25,9 @@ func linuxCopyRange(p *Process, r *request) (int64, errno) {
 	if source < 0 || target < 0 || from.inode == to.inode && max(source-target, target-source) < length {
 		return 0, einval
 	}
+	if p.largestFile() > uint64(target) && length > 0 { // a short copy raises no signal
+		length = int64(min(uint64(length), p.largestFile()-uint64(target)))
+	}
 	buffer, done := make([]byte, max(min(length, copyPiece), 0)), int64(0)
 	for done < length {
 		reading, writing := source+done, target+done

@@ -95,10 +95,12 @@ func (p *Process) expire(d *descriptor) {
 	}
 	first := c.value == 0
 	if c.interval == 0 {
+		p.pass(c.due)
 		c.value, c.due = c.value+1, 0
 	} else {
 		times := (p.mono()-c.due)/c.interval + 1
 		c.value, c.due = c.value+uint64(times), c.due+times*c.interval
+		p.pass(c.due - c.interval)
 	}
 	if first {
 		p.objectChanged(d.object, pollIn)

@@ -182,7 +182,15 @@ func (p *Process) writeEntryAt(r *request, d *descriptor, offset *int64, pieces 
 		if len(piece) == 0 {
 			continue
 		}
-		n, err := p.writeFile(d, piece, offset, atEnd)
+		room := p.largestFile() - min(p.largestFile(), uint64(start+total))
+		if room == 0 {
+			if total > 0 {
+				break
+			}
+			p.signalCaller(fileTooLarge)
+			return 0, efbig
+		}
+		n, err := p.writeFile(d, piece[:min(uint64(len(piece)), room)], offset, atEnd)
 		if err != ok && (n > 0 || total == 0) { // with n > 0, the sync has failed
 			return 0, err
 		}
@@ -254,6 +262,9 @@ func linuxSeek(p *Process, r *request) (int64, errno) {
 // map sparse files of gigabytes one at a time, and cut each before they create the next. If a power cut undid that,
 // they would map two, which do not fit into a guest's memory.
 func (p *Process) resize(inode disk.Inode, size int64) errno {
+	if err := p.checkGrowth(inode, uint64(size)); err != ok {
+		return err
+	}
 	before, _ := p.kernel.Disk.Stat(inode)
 	err := p.truncate(inode, size)
 	if err == ok && before.Size-size > windowSize {

@@ -22,15 +22,11 @@ const (
 	adviseDontNeed = 4
 )
 
-// windowSize is how much of a file is mapped when the program asks for more addresses than there are. Databases do
-// that to leave room for growth: etcd asks for 10 GiB.
-const windowSize = 512 << 20
-
 func defineMemoryCalls(t linuxTable) {
 	t["mmap"], t["mremap"], t["msync"] = linuxMap, linuxRemap, linuxSyncMapping
 	t["munmap"] = func(p *Process, r *request) (int64, errno) {
 		begin, end, err := p.pagesOf(r)
-		if err != ok || begin == end {
+		if err != ok || r.at(1) == 0 {
 			return 0, einval
 		}
 		p.unmap(begin, end)
@@ -81,6 +77,10 @@ func (p *Process) pagesOf(r *request) (begin, end uint64, err errno) {
 		return 0, 0, einval
 	}
 	begin, end = r.at(0), r.at(0)+wholePages(r.at(1))
+	if begin >= firstAlias {
+		part := p.unalias(begin, end)
+		return part.begin, part.end, ok
+	}
 	for _, m := range p.mappings {
 		if m.window && m.at <= begin && begin < m.end() {
 			end = min(end, m.end())
@@ -130,11 +130,12 @@ func linuxMap(p *Process, r *request) (int64, errno) {
 
 // addMapping finds memory for a mapping, fills it, and returns its address.
 func (p *Process) addMapping(r *request, m mapping) (int64, errno) {
-	stat, _ := p.kernel.Disk.Stat(m.inode)
-	// The rest of the range must lie beyond the end of the memory: the collector would follow pointers into the heap.
-	if m.window = m.inode != 0 && m.size > maxMemory && stat.Size-m.offset <= windowSize; m.window {
-		m.size = windowSize
+	size := p.windowFor(m)
+	m.window, m.alias = size < m.size, 0
+	if m.window && m.size <= maxMemory { // a larger mapping ends beyond the memory anyway
+		m.alias = p.newAlias()
 	}
+	m.size = size
 	if r.state == 0 && !p.fits(m.size) {
 		return p.unimplemented(r, fmt.Sprintf("mmap of %d MiB more (all memory must fit into 4 GiB)", m.size>>20),
 			enomem)
@@ -149,7 +150,7 @@ func (p *Process) addMapping(r *request, m mapping) (int64, errno) {
 		p.fill(m)
 	}
 	p.mappings = append(p.mappings, m)
-	return int64(m.at), ok
+	return int64(m.alias + m.at), ok
 }
 
 // unmap removes a range from the mappings that overlap it.
@@ -198,7 +199,7 @@ func linuxRemap(p *Process, r *request) (int64, errno) {
 	switch mayMove := r.int(3) != 0; {
 	case size <= old.size && (!mayMove || regionSize(size) == regionSize(old.size) || !p.fits(size)):
 		p.unmap(begin+size, old.end())
-		return int64(begin), ok
+		return int64(r.at(0)), ok
 	case !mayMove:
 		return 0, enomem
 	}

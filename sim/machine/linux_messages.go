@@ -177,6 +177,11 @@ func (p *Process) sendMessage(r *request, d *descriptor, at uint64, flags int32)
 			return 0, einval
 		}
 		what := option{int32(binary.LittleEndian.Uint32(control[8:])), int32(binary.LittleEndian.Uint32(control[12:]))}
+		if what == controlCredentials && !d.kind.networked() && p.revision >= revision1 {
+			if err := p.checkCredentials(control[controlHeaderSize:size]); err != ok {
+				return 0, err
+			}
+		}
 		switch err := e.apply(what, control[controlHeaderSize:size]); err {
 		case ok:
 		case enosys:
@@ -191,6 +196,18 @@ func (p *Process) sendMessage(r *request, d *descriptor, at uint64, flags int32)
 		return 0, err
 	}
 	return p.sendAll(r, d, pieces, &e)
+}
+
+// checkCredentials checks the struct ucred of SCM_CREDENTIALS. Only root may claim other IDs than its own.
+func (p *Process) checkCredentials(claimed []byte) errno {
+	const invalidID = "\xff\xff\xff\xff"
+	switch own := p.appendCredentials(nil); {
+	case len(claimed) != len(own), string(claimed[4:8]) == invalidID, string(claimed[8:]) == invalidID:
+		return einval
+	case string(claimed) != string(own):
+		return eperm
+	}
+	return ok
 }
 
 // apply carries out a control message of a send. It returns ENOSYS for an unknown one.

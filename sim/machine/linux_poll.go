@@ -27,6 +27,7 @@ func (p *Process) timeLeft(r *request, timeout time.Duration) time.Duration {
 	if timeout < 0 || r.state == 0 {
 		return timeout
 	}
+	p.pass(r.state)
 	return time.Duration(max(r.state-p.mono(), 0))
 }
 

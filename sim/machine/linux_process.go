@@ -156,6 +156,9 @@ func defineTimeCalls(t linuxTable) {
 // sleepFor sleeps for the struct timespec at an address, less what has passed.
 func (p *Process) sleepFor(r *request, at uint64, passed time.Duration) (int64, errno) {
 	d, err := p.duration(at)
+	if err == ok && d == passed {
+		p.pass(p.mono())
+	}
 	if err != ok || r.state != 0 || d <= passed {
 		return 0, err
 	}

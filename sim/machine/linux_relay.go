@@ -50,6 +50,7 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 	default:
 		e := out.envelope(0)
 		sent, failed := p.sendOnce(to.fd, out, buffer[:n], &e)
+		p.signalBrokenPipe(out, 0, failed)
 		n, err = int64(sent), failed
 	}
 	switch {

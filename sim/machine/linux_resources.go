@@ -1,15 +1,20 @@
 package machine
 
-import "fmt"
+import (
+	"fmt"
+
+	"muster/sim/disk"
+)
 
 // limit is a struct rlimit.
 type limit struct{ soft, hard uint64 }
 
 // Linux's resources.
 const (
-	resourceStack = 3
-	resourceFiles = 7
-	resources     = 16
+	resourceFileSize = 1
+	resourceStack    = 3
+	resourceFiles    = 7
+	resources        = 16
 
 	noLimit = ^uint64(0)
 )
@@ -21,6 +26,23 @@ func defaultLimits() (limits [resources]limit) {
 	limits[resourceStack].soft = 8 << 20
 	limits[resourceFiles] = limit{maxDescriptors, maxDescriptors}
 	return limits
+}
+
+// largestFile returns RLIMIT_FSIZE, in bytes.
+func (p *Process) largestFile() uint64 {
+	if p.revision < revision1 {
+		return noLimit
+	}
+	return p.self.limits[resourceFileSize].soft
+}
+
+// checkGrowth fails with EFBIG, and raises SIGXFSZ, if RLIMIT_FSIZE keeps a file from growing to size.
+func (p *Process) checkGrowth(inode disk.Inode, size uint64) errno {
+	if size > p.largestFile() && size > uint64(p.sizeOf(inode)) {
+		p.signalCaller(fileTooLarge)
+		return efbig
+	}
+	return ok
 }
 
 // heapLimit returns Program.MemoryLimit, which a program sees as the machine's memory.
@@ -87,8 +109,8 @@ func defineResourceCalls(t linuxTable) {
 	}
 }
 
-// changeLimit reads a new limit and writes the old one, unless their addresses are 0. Only the limit on descriptors has
-// an effect.
+// changeLimit reads a new limit and writes the old one, unless their addresses are 0. Only the limits on descriptors
+// and on the size of files have an effect.
 func (p *Process) changeLimit(resource int32, from, to uint64) errno {
 	if resource < 0 || resource >= resources {
 		return einval

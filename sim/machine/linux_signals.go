@@ -42,3 +42,23 @@ func (p *Process) signalProcess(r *request, pid, signal int32) (int64, errno) {
 	}
 	return 0, ok
 }
+
+// Signals that system calls raise.
+const (
+	brokenPipe   Signal = 13 // SIGPIPE
+	fileTooLarge Signal = 25 // SIGXFSZ
+)
+
+// signalCaller raises a signal that the program gets before its system call returns.
+func (p *Process) signalCaller(s Signal) {
+	if p.revision >= revision1 {
+		p.putUint64(p.words+wordSignal, uint64(p.int64(p.words+wordSignal))|1<<s)
+	}
+}
+
+// signalBrokenPipe raises SIGPIPE if a write to a pipe or a stream has failed with EPIPE.
+func (p *Process) signalBrokenPipe(d *descriptor, flags int32, err errno) {
+	if err == epipe && flags&messageNoSignal == 0 && !p.keepsBounds(d) {
+		p.signalCaller(brokenPipe)
+	}
+}

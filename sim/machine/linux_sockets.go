@@ -95,6 +95,9 @@ func linuxSocket(p *Process, r *request) (int64, errno) {
 		return 0, emfile
 	case inet && socketType == typeStream && (protocol == 0 || protocol == protocolTCP):
 		d.kind, d.socket = stream, p.kernel.Network.OpenTCP(p.kernel.Host)
+		if p.revision < revision1 {
+			p.kernel.Network.UseFormerTCP(d.socket)
+		}
 		p.applyOptions(&d)
 	case inet && socketType == typeDatagram && (protocol == 0 || protocol == protocolUDP):
 		d.kind, d.socket = datagram, p.kernel.Network.OpenUDP(p.kernel.Host)

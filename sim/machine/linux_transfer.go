@@ -47,7 +47,7 @@ type scratch struct {
 const (
 	mostPieces      = 1024       // IOV_MAX
 	largestTransfer = 0x7ffff000 // bytes in one call
-	largestCopy     = 1 << 20    // bytes that are gathered or scattered at a time; no buffer is larger
+	largestCopy     = 1 << 20    // bytes that are gathered or scattered at a time; no message is larger
 )
 
 // space returns size bytes of scratch memory.
@@ -129,6 +129,7 @@ const (
 	messageTruncated        = 0x20
 	messageDontWait         = 0x40
 	messageWaitAll          = 0x100
+	messageNoSignal         = 0x4000
 )
 
 func (k kind) isEntry() bool { return k == file || k == directory || k == virtual || k == notifier }
@@ -237,6 +238,9 @@ func (p *Process) sendAll(r *request, d *descriptor, pieces [][]byte, e *envelop
 	for pieces = skip(pieces, done); ; {
 		content := p.gather(pieces)
 		n, err := p.sendOnce(r.int(0), d, content, e)
+		if done == 0 || d.kind == pipeEnd {
+			p.signalBrokenPipe(d, e.flags, err)
+		}
 		switch {
 		case err != ok && err != eagain && done == 0:
 			return 0, err
@@ -308,6 +312,7 @@ func (p *Process) block(r *request, d *descriptor, flags int32, limit option, do
 		if left := time.Duration(int32(deadline-uint32(now.Milliseconds()))) * time.Millisecond; left > 0 {
 			return p.wait(r, left-now%time.Millisecond, hasBlocked|int64(deadline)<<doneBits|int64(done))
 		}
+		p.pass(int64(now.Truncate(time.Millisecond)))
 	}
 	if done > 0 {
 		return int64(done), ok

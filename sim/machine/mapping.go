@@ -25,6 +25,7 @@ type mapping struct {
 	readOnly bool // it is shared, and its file was not open for writing
 	// window is set if the program asked for more than fits into its memory, and size is what it got.
 	window bool
+	alias  uint64 // what the program adds to at; see firstAlias
 }
 
 func (m mapping) end() uint64 { return m.at + m.size }

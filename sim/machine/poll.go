@@ -9,6 +9,10 @@ func exportPollCalls(e exporter) {
 		p.setWords()
 		return 0
 	})
+	e.export("register", "i", "i", func(p *Process, a arguments) uint64 {
+		return uint64(linuxErrnos[p.register(a.fd(0))])
+	})
+	// Guests of older builds call this instead of register.
 	e.export("pollable", "i", "i", func(p *Process, a arguments) uint64 {
 		if d := p.get(a.fd(0)); d != nil && d.kind.pollable() {
 			return 1
@@ -65,6 +69,18 @@ func (p *Process) events(d *descriptor) events {
 		return pollIn.when(p.hasNotifications(d))
 	}
 	return pollIn | pollOut
+}
+
+// register adds a descriptor to the runtime's poller, with the errors of epoll_ctl.
+func (p *Process) register(fd int32) errno {
+	switch d := p.get(fd); {
+	case d == nil || !d.kind.pollable():
+		return eperm
+	case p.table[fd].registered:
+		return eexist
+	}
+	p.table[fd].registered = true
+	return ok
 }
 
 // arm requests one notification when a descriptor becomes ready.

@@ -274,6 +274,10 @@ func logUniform(random uint64, longest time.Duration) time.Duration {
 
 // exportScheduleCalls exports what sim_point.go and sim_stacks.go in guest/_library/runtime import.
 func exportScheduleCalls(e exporter) {
+	e.export("revision", "i", "", func(p *Process, a arguments) uint64 {
+		p.revision = revision(a[0])
+		return 0
+	})
 	e.export("watch", "i", "", func(p *Process, a arguments) uint64 {
 		p.watched = a[0]
 		return 0

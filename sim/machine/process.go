@@ -81,6 +81,7 @@ type Process struct {
 
 // tables holds the kernel's state of a process, as plain data.
 type tables struct {
+	revision    revision
 	boot        int
 	workLimit   int64
 	slowdown    float64
@@ -302,6 +303,14 @@ func (p *Process) spend(d time.Duration) {
 	p.putUint64(p.words+wordMono, uint64(p.int64(p.words+wordMono)+int64(d)))
 	if !p.kernel.Clock.Frozen() {
 		p.putUint64(p.words+wordWall, uint64(p.int64(p.words+wordWall)+int64(d)))
+	}
+}
+
+// pass moves the program's clocks beyond a deadline that they have just reached. On Linux, no wait ends in the very
+// nanosecond of its deadline. The runtime's own timers need no help (guest/_library/runtime/sim_timer.go).
+func (p *Process) pass(deadline int64) {
+	if p.mono() == deadline && p.revision >= revision1 {
+		p.spend(time.Nanosecond)
 	}
 }
 

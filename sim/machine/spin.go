@@ -77,6 +77,10 @@ func (p *Process) overtime() {
 	if p.meter == 0 || p.watched == 0 || p.workLeft() >= p.int64(p.meter+meterFloor) {
 		return // the runtime's own call, which only keeps the import
 	}
+	// Goroutines without preemption points must not keep the clock from reaching those that were put to sleep.
+	if left := p.spinning.until - p.mono(); left > 0 && p.int64(p.words+wordOverdue) != 0 && p.revision >= revision1 {
+		p.spend(time.Duration(left))
+	}
 	p.checkAfter(firstCheck)
 	p.setOverdue(1)
 }
@@ -119,7 +123,7 @@ func (p *Process) overdue(allocated int64) time.Duration {
 	return sleep
 }
 
-// Timers are exact, except that a wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than
+// Timers are punctual, except that a wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than
 // blink. On Linux, an idle Go program also sleeps for whole milliseconds.
 const (
 	blink      = 50 * time.Microsecond

@@ -87,6 +87,7 @@ func (p *Process) openSocket(k kind, at uint64, make func() (network.Socket, net
 	if err != network.OK {
 		return errno(err)
 	}
+	p.kernel.Network.UseFormerTCP(s)
 	p.putUint32(at, uint32(p.openObject(descriptor{kind: k, socket: s, keep: network.DefaultKeepAlive}, 0)))
 	return ok
 }

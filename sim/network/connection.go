@@ -17,6 +17,7 @@ const (
 	synAckRetries  = 5                             // net.ipv4.tcp_synack_retries: 63 s
 	retries        = 15                            // net.ipv4.tcp_retries2: 924 s
 	orphanRetries  = 8                             // net.ipv4.tcp_orphan_retries: 102 s
+	finTimeout     = int64(60 * time.Second)       // net.ipv4.tcp_fin_timeout
 	longestSilence = int64(924 * time.Second)      // as retries, for a side that waits for a window
 )
 
@@ -82,7 +83,7 @@ func (n *Network) arriveSyn(q *queue.Queue, p *packet) {
 	s.local, s.remote = p.destinationAddress, p.sourceAddress
 	s.remoteHost, s.peer = p.from, p.source
 	s.listener, s.edge = l.id, p.edge
-	s.keep, s.options, s.abrupt = l.keep, l.options, l.abrupt
+	s.keep, s.options, s.abrupt, s.former = l.keep, l.options, l.abrupt, l.former
 	s.sendLimit, s.receiveLimit = l.sendLimit, l.receiveLimit
 	l.half = append(l.half, s.id)
 	n.sendSyn(q, s, synAck)
@@ -208,8 +209,19 @@ func (n *Network) acknowledged(q *queue.Queue, s *socket, received, edge uint64)
 		s.blocked = false
 		n.wake(s)
 	}
-	if s.orphan && s.over() {
+	if s.orphan {
+		n.retire(q, s)
+	}
+}
+
+// retire removes a closed connection that has nothing left to do. It waits for the peer's FIN only for finTimeout.
+func (n *Network) retire(q *queue.Queue, s *socket) {
+	switch {
+	case s.over():
 		n.remove(q, s)
+	case s.done() && !s.expiring && !s.former:
+		s.expiring = true
+		q.Push(finTimeout, queue.Event{Kind: kindFinTimeout, Host: int32(s.host), ID: int32(s.id)})
 	}
 }
 
@@ -298,10 +310,10 @@ func (n *Network) timeout(q *queue.Queue, s *socket) {
 
 // sound reports whether the peer socket exists and both links are free of faults.
 func (n *Network) sound(s *socket) bool {
-	if s.host == s.remoteHost {
-		return true
-	}
 	peer := n.sockets[s.peer]
+	if s.host == s.remoteHost {
+		return peer != nil || s.over() || s.former
+	}
 	return peer != nil && peer.peer == s.id && peer.state != dead &&
 		n.link(s.host, s.remoteHost).sound() && n.link(s.remoteHost, s.host).sound()
 }

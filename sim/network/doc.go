@@ -19,13 +19,14 @@
 //   - A listener with a full backlog drops SYNs. A client in mid-handshake considers itself connected and retransmits.
 //     It is served once there is room, or reset after a minute.
 //   - Bytes arrive once and in order. Send fills a send buffer, and the peer's window closes if it does not read.
-//     Programs can set both sizes.
+//     Together they hold 3.75 MiB, unless programs set their sizes.
 //   - The retransmission timeout starts at about 200 ms and doubles up to 120 s, with one packet in flight. After a cut
 //     a connection can therefore stall for as long as the cut lasted. After 15 tries (924 s) it fails with ETIMEDOUT.
 //   - Keep-alive has Go's defaults: the first probe after 15 s, then every 15 s, and failure after 9. A socket
 //     from OpenTCP has none until SetOptions turns it on.
 //   - Options.UserTimeout replaces the limits on retransmissions and probes.
 //   - Half-close works. A RST follows data to a closed socket, a close with unread data, and a close with linger 0.
+//   - A closed socket waits 60 s for its peer's FIN. After that, the peer's next keep-alive probe gets a RST.
 //
 // Segmentation is not modelled. A Send is one packet, whose chance of loss grows with its size. An ACK is a separate
 // event only if the sender waits for it. Otherwise it takes effect when the data arrives, if the reverse link passes

@@ -25,6 +25,7 @@ const (
 	KindTimer                                     // a socket's retransmission timer fires; Arg is the timer's number
 	KindKeepAlive                                 // a socket's keep-alive timer fires; Arg likewise
 	KindUnreachable                               // ARP times out for a connecting socket
+	kindFinTimeout                                // a closed socket stops waiting for its peer's FIN
 	KindLast        = queue.FirstOfNetwork + 63
 )
 
@@ -222,6 +223,10 @@ func (n *Network) Handle(q *queue.Queue, e queue.Event) {
 		if s := n.sockets[Socket(e.ID)]; s != nil && s.watching && s.watch == e.Arg {
 			s.watching = false
 			n.keepAlive(q, s)
+		}
+	case kindFinTimeout:
+		if s := n.sockets[Socket(e.ID)]; s != nil {
+			n.remove(q, s)
 		}
 	case KindUnreachable:
 		if s := n.sockets[Socket(e.ID)]; s != nil {

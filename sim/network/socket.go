@@ -21,10 +21,10 @@ const (
 
 // Approximately Linux's defaults.
 const (
-	sendBuffer      = 256 << 10 // bytes
-	receiveBuffer   = 256 << 10 // bytes; also the largest window
-	datagramBuffer  = 208 << 10 // net.core.rmem_default
-	datagramCharge  = 768       // the overhead per datagram (SKB_TRUESIZE)
+	sendBuffer      = 3584 << 10 // bytes of payload in the 4 MiB of net.ipv4.tcp_wmem, to which Linux grows it
+	receiveBuffer   = 256 << 10  // bytes; also the largest window
+	datagramBuffer  = 208 << 10  // net.core.rmem_default
+	datagramCharge  = 768        // the overhead per datagram (SKB_TRUESIZE)
 	largestDatagram = 65507
 
 	firstEphemeral uint16 = 32768 // net.ipv4.ip_local_port_range
@@ -44,6 +44,7 @@ type socket struct {
 	sendLimit     int   // bytes; see SetSendBuffer
 	receiveLimit  int   // bytes; see SetReceiveBuffer
 	abrupt        bool  // SO_LINGER is 0
+	former        bool  // see UseFormerTCP
 	options       Options
 
 	// Of a listening socket.
@@ -72,6 +73,7 @@ type socket struct {
 	finishing      bool     // a FIN follows end, and counts as one byte
 	blocked        bool     // its program waits until it can send
 	recovering     bool     // sends one packet at a time until something is acknowledged
+	expiring       bool     // finTimeout runs
 	timing         bool     // a retransmission timer runs
 	timer          uint64   // and this is its number
 	retries        int      // how often it fired since the last progress

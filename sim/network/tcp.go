@@ -248,9 +248,8 @@ func (n *Network) Close(q *queue.Queue, id Socket) Errno {
 			s.finishing = true
 			n.transmit(q, s)
 		}
-		if !s.over() {
-			return OK
-		}
+		n.retire(q, s)
+		return OK
 	}
 	n.remove(q, s)
 	return OK

@@ -16,12 +16,11 @@ const MeterExport = "work_left"
 // meterAddress is in the part of the memory that Go's linker leaves free (cmd/link/internal/ld, wasmMinDataAddr).
 const meterAddress = 4096
 
-// A unit of work is roughly a nanosecond. A loop iteration costs one unit, plus one per unitInstructions and callCost
-// per call. Resuming a goroutine in wasm_pc_f_loop costs switchCost.
+// A unit of work is roughly a nanosecond, or unitInstructions instructions.
 const (
-	unitInstructions = 8
-	callCost         = 16
-	switchCost       = 100
+	unitInstructions = 1 << unitShift
+	unitShift        = 4
+	switchCost       = 100  // the units for resuming a goroutine in wasm_pc_f_loop
 	chunk            = 1024 // the number of units charged at once
 )
 
@@ -29,8 +28,8 @@ const (
 // and lets computation take time.
 //
 // Only loops are metered. An endless run either loops within one call, or keeps resuming goroutines in wasm_pc_f_loop,
-// or overflows its stack. Each call accumulates its loops' cost in a local and charges it a chunk at a time. Shorter
-// loops are not counted, and neither is a finite recursion, however long.
+// or overflows its stack. Each call accumulates the cost of the paths that its loops take in a local, and charges it a
+// chunk at a time. It charges the rest when it returns. A recursion without loops is not counted, however long.
 //
 // When the counter falls below its floor, the module calls the function that it imports as schedule.overtime, if there
 // is one. The host thereby regains control during a long computation, and should lower the floor.
@@ -54,6 +53,7 @@ func (m *module) metered(first func(r *rewriter, function int)) ([]byte, error) 
 		overtime = wasm.AppendU32([]byte{wasm.Call}, index)
 	}
 	names := m.Names(len(imports))
+	calls := callCosts(len(imports), names)
 	m.rewrite(func(r *rewriter, i int) {
 		if first(r, i); r.err != nil {
 			return
@@ -64,7 +64,7 @@ func (m *module) metered(first func(r *rewriter, function int)) ([]byte, error) 
 			call = nil
 		}
 		// Nothing decodes the result again.
-		r.body = r.metered(len(m.signature(i).Parameters), m.signature(i) == wasm.GoSignature, call)
+		r.body = r.metered(len(m.signature(i).Parameters), m.signature(i) == wasm.GoSignature, call, calls)
 	})
 	if err := m.declareMeter(); err != nil {
 		return nil, fmt.Errorf("metering a WebAssembly module: %w", err)
@@ -92,8 +92,8 @@ func (m *module) declareMeter() error {
 }
 
 // metered returns an instrumented body. enterable is true if the function takes PC_B, as all compiled Go functions do.
-// overtime is the code to run below the floor.
-func (r *rewriter) metered(parameters int, enterable bool, overtime []byte) []byte {
+// overtime is the code to run below the floor, and calls is the result of callCosts.
+func (r *rewriter) metered(parameters int, enterable bool, overtime []byte, calls []int32) []byte {
 	c, body := &r.code, r.body
 	if !c.loops() {
 		return body
@@ -108,18 +108,26 @@ func (r *rewriter) metered(parameters int, enterable bool, overtime []byte) []by
 	out := wasm.AppendU32(make([]byte, 0, len(body)+256), groups+1)
 	out = append(append(out, body[len(wasm.AppendU32(nil, groups)):c.start]...), 1, wasm.I32)
 	r.inserted(c.start, len(out))
-	from := c.start
-	for i, in := range c.instructions {
-		if in.Opcode != wasm.Loop {
+	from, looped := c.start, false
+	for i, cost := range c.pathCosts(calls) {
+		in := c.instructions[i]
+		looped = looped || in.Opcode == wasm.Loop
+		returns := looped && c.has(i+1, wasm.I32Const, 0) && c.is(i+2, wasm.Return)
+		if in.Opcode != wasm.Loop && cost == 0 && !returns {
 			continue
 		}
 		out = append(out, body[from:in.End]...)
 		from = in.End
 		begin := len(out)
-		if !enterable && c.switches(i) {
+		switch {
+		case returns:
+			out = settle(out, spent)
+		case in.Opcode != wasm.Loop:
+			out = wasm.AppendU32(append(sum(out, spent, cost), wasm.LocalSet), spent)
+		case !enterable && c.switches(i):
 			out = spend(out, switchCost, overtime)
-		} else {
-			out = turn(out, spent, c.cost(i), overtime)
+		default:
+			out = turn(out, spent, cost, overtime)
 		}
 		r.inserted(begin, len(out))
 	}
@@ -157,26 +165,31 @@ func (c *code) switches(i int) bool {
 	return slices.ContainsFunc(c.loopAt(i), func(in wasm.Instruction) bool { return in.Opcode == wasm.CallIndirect })
 }
 
-// cost returns the cost of one iteration of the loop at i.
-func (c *code) cost(i int) int64 {
-	loop := c.loopAt(i)
-	units := int64(1 + len(loop)/unitInstructions)
-	for _, in := range loop {
-		if in.Opcode == wasm.Call || in.Opcode == wasm.CallIndirect {
-			units += callCost
-		}
-	}
-	return min(units, chunk)
+// sum appends the code that pushes the sum of a local and a cost.
+func sum(out []byte, local int, cost int32) []byte {
+	out = wasm.AppendU32(append(out, wasm.LocalGet), local)
+	return append(wasm.AppendSigned(append(out, wasm.I32Const), int64(cost)), wasm.I32Add)
 }
 
-// turn appends the code that counts one iteration in a local.
-func turn(out []byte, local int, units int64, overtime []byte) []byte {
-	out = wasm.AppendU32(append(out, wasm.LocalGet), local)
-	out = append(wasm.AppendSigned(append(out, wasm.I32Const), units), wasm.I32Add)
-	out = wasm.AppendU32(append(out, wasm.LocalTee), local)
-	out = append(wasm.AppendSigned(append(out, wasm.I32Const), chunk-1), wasm.I32GtS, wasm.If, wasm.NoType)
+// turn appends the code that begins an iteration. It adds a cost to a local, and charges a chunk if that holds one.
+func turn(out []byte, local int, cost int32, overtime []byte) []byte {
+	if cost == 0 {
+		out = wasm.AppendU32(append(out, wasm.LocalGet), local)
+	} else {
+		out = wasm.AppendU32(append(sum(out, local, cost), wasm.LocalTee), local)
+	}
+	out = append(wasm.AppendSigned(append(out, wasm.I32Const), chunk*unitInstructions-1), wasm.I32GtS)
+	out = append(out, wasm.If, wasm.NoType)
 	out = wasm.AppendU32(append(out, wasm.I32Const, 0, wasm.LocalSet), local)
 	return append(spend(out, chunk, overtime), wasm.End)
+}
+
+// settle appends the code that charges what a local holds. The next chunk checks the counter.
+func settle(out []byte, local int) []byte {
+	out = wasm.AppendU32(append(out, wasm.I32Const, 0, wasm.I32Const, 0, wasm.I64Load, 3), meterAddress)
+	out = wasm.AppendU32(append(out, wasm.LocalGet), local)
+	out = append(out, wasm.I32Const, unitShift, wasm.I32ShrU, wasm.I64ExtendI32U, wasm.I64Sub)
+	return wasm.AppendU32(append(out, wasm.I64Store, 3), meterAddress)
 }
 
 // spend appends the code that charges the counter, runs overtime below the floor, and traps below 0.

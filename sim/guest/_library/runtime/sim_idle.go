@@ -119,3 +119,13 @@ func machineSignals() {
 	}
 	machine.signals = 0
 }
+
+// os_sigpipe is called after a write to standard output or error has failed with EPIPE.
+//
+//go:linkname os_sigpipe os.sigpipe
+func os_sigpipe() {
+	const signal = 13
+	if !signal_ignored(signal) && !sigsend(signal) {
+		exit(128 + signal)
+	}
+}

@@ -40,6 +40,12 @@ var machine machineWords
 //go:noescape
 func machine_words(words *machineWords)
 
+// machineRevision selects the behaviour of the machine (sim/machine/revision.go).
+const machineRevision = 1
+
+//go:wasmimport schedule revision
+func machine_revision(revision uint32)
+
 // machineTick advances the clocks, so that time passes for a program that never blocks.
 func machineTick(ns int64) {
 	machine.mono += ns
@@ -63,6 +69,7 @@ func machineClock() {
 		return
 	}
 	if machine.mono == 0 {
+		machine_revision(machineRevision)
 		machine_watch(&sys.Watched)
 		machine_words(&machine)
 		machine_overtime()
@@ -73,6 +80,10 @@ func machineClock() {
 		return
 	}
 	machineTick(1e3)
+	// The clock now runs much faster than the work meter, so other goroutines get their chance by the clock.
+	if machine.mono%1e6 < 1e3 {
+		machine.overdue, sys.Watched = 1, 1
+	}
 }
 
 // machineReseed reseeds the runtime's random numbers, which math/rand also uses, from the simulator. Hash keys do not

@@ -15,6 +15,7 @@ import (
 //
 //graft:begin machinePoll chansend1 chanrecv1 chanrecv2 closechan chanlen selectgo selectnbsend selectnbrecv
 //graft:begin machinePoll reflect_chansend reflect_chanrecv reflect_rselect newproc Gosched
+//graft:begin machinePoll GC ReadMemStats NumGoroutine runtime_debug_freeOSMemory
 //graft:begin machineShuffle runqget
 
 // Package sync/atomic has its own versions of these, with a point before the write barrier.

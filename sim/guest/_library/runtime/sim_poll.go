@@ -32,10 +32,15 @@ func machine_arm(fd int32, mode pollMode)
 //go:noescape
 func machine_poll(ready *uint32, n size) size
 
-// machine_pollable reports whether fd can be waited for. Files cannot, because they are always ready.
+// machine_register announces that goroutines will wait for fd. It returns 0 or one of the errors below.
 //
-//go:wasmimport sim pollable
-func machine_pollable(fd int32) uint32
+//go:wasmimport sim register
+func machine_register(fd int32) int32
+
+const (
+	pollRefused = 1  // EPERM: it is a file, which is always ready
+	pollExists  = 17 // EEXIST: it has been registered since it was opened
+)
 
 func netpollinit() {}
 
@@ -43,10 +48,11 @@ func netpollIsPollDescriptor(fd uintptr) bool {
 	return false
 }
 
-// netpollopen rejects files, as epoll does. They therefore have no deadlines and never block.
+// netpollopen rejects what epoll does: files, and a second os.File for one descriptor. They have no deadlines, and
+// never wait in the poller.
 func netpollopen(fd uintptr, pd *pollDesc) int32 {
-	if machine_pollable(int32(fd)) == 0 {
-		return 1 // EPERM
+	if err := machine_register(int32(fd)); err == pollRefused || err == pollExists && polled[fd] != nil {
+		return err
 	}
 	for uintptr(len(polled)) <= fd {
 		polled = append(polled, nil)

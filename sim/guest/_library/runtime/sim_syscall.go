@@ -47,6 +47,9 @@ func machineSyscall(number, a1, a2, a3, a4, a5, a6 uintptr) int64 {
 		machineBlock(&r, result)
 		result = machine_syscall(&r)
 	}
+	if machine.signals != 0 { // the call has raised one
+		machineSignals()
+	}
 	return result
 }
 
