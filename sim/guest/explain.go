@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,10 +66,17 @@ func Explain(_ context.Context, _ Options, err error) error {
 	}
 	chain := failure.packages.chains()
 	var obstacles []Obstacle
-	mistakesOnly := true
+	mistakesOnly, toShim := true, ""
 	for _, p := range failure.packages {
 		if messages := failure.failed[p.ImportPath]; messages != nil {
 			what, detail, mistake := failure.job.describe(p, messages)
+			incomplete := p
+			if gaps := failure.job.gaps(failure.packages, p, messages); len(gaps) > 0 {
+				incomplete, mistake = gaps[0].pack, false
+				what += fmt.Sprintf("; %s declares %s only in files that are left out", incomplete.ImportPath,
+					strings.TrimPrefix(gaps[0].name, "."))
+			}
+			toShim = cmp.Or(toShim, incomplete.ImportPath)
 			obstacles = append(obstacles, Obstacle{p.ImportPath, chain(p.ImportPath), what, detail, true})
 			mistakesOnly = mistakesOnly && mistake
 		}
@@ -76,7 +84,7 @@ func Explain(_ context.Context, _ Options, err error) error {
 	if len(obstacles) == 0 || mistakesOnly && failure.onLinux != compiles {
 		return err
 	}
-	return &Unbuildable{failure.packages.main(), obstacles, err, failure.job.advice(obstacles[0].Package)}
+	return &Unbuildable{failure.packages.main(), obstacles, err, failure.job.advice(toShim)}
 }
 
 // advice says where a shim for a package belongs.

@@ -2,6 +2,7 @@ package guest_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -60,6 +61,22 @@ func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 			require.True(t, unbuildable.Obstacles[0].Fatal)
 		})
 	}
+}
+
+func TestAdviceNamesThePackageThatLacksAName(t *testing.T) {
+	dir := program(t, map[string]string{
+		"way/way.go":       "package way\n\nimport \"example/hello/far\"\n\nfunc Go() { far.Go() }\n",
+		"far/a_riscv64.go": "package far\n", // the table for another processor must not replace it
+		"far/a_amd64.go":   saying("", "amd64"),
+	})
+	options := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
+	_, err := guest.Build(t.Context(), options)
+	err = guest.Explain(t.Context(), options, err)
+	require.ErrorContains(t, err, "lacks far.Go; example/hello/far declares Go only in files that are left out")
+	folder := filepath.Join(dir, "_shims", "example", "hello", "far")
+	require.ErrorContains(t, err, "put a Go file into "+folder)
+	writeTree(t, folder, map[string]string{"shim.go": saying("", "shim")})
+	require.Equal(t, []string{"<<shim>>"}, markers(t, options))
 }
 
 func TestOrdinaryMistakesAreLeftAlone(t *testing.T) {

@@ -50,6 +50,11 @@ func (j *job) compileWithFallback(ctx context.Context) (_ []byte, _ *receipt, er
 		}
 		progress := false
 		for _, name := range slices.Sorted(maps.Keys(failed)) {
+			if more := j.fillGaps(p.Packages, p.Packages.find(name), failed[name]); len(more) > 0 {
+				maps.Copy(setbacks, more)
+				progress = true
+				continue
+			}
 			if first[name] == nil {
 				first[name] = failed[name]
 			}

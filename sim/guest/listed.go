@@ -14,14 +14,15 @@ import (
 
 // listed is a package of a program. go list reports the first fields.
 type listed struct {
-	ImportPath    string
-	Name          string
-	Dir           string
-	Standard      bool
-	DepOnly       bool
-	Imports       []string
-	EmbedPatterns []string `json:",omitempty"`
-	Module        module
+	ImportPath     string
+	Name           string
+	Dir            string
+	Standard       bool
+	DepOnly        bool
+	Imports        []string
+	EmbedPatterns  []string `json:",omitempty"`
+	InvalidGoFiles []string `json:",omitempty"`
+	Module         module
 
 	// Tested is set for the package whose test binary is built. It then also stands for its external test package.
 	Tested bool `json:",omitempty"`
@@ -71,7 +72,8 @@ func (p *listed) tracePath() string {
 // list returns the packages of the program under an overlay, dependencies first.
 func (j *job) list(ctx context.Context, overlay string) ([]*listed, error) {
 	out, err := output(j.command(ctx, "list", overlay, "-e", "-deps", "-test="+strconv.FormatBool(j.test),
-		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,EmbedPatterns,TestEmbedPatterns,XTestEmbedPatterns,Module"))
+		"-json=ImportPath,Name,Dir,Standard,DepOnly,Imports,InvalidGoFiles,Module,"+
+			"EmbedPatterns,TestEmbedPatterns,XTestEmbedPatterns"))
 	if err != nil {
 		return nil, err
 	}

@@ -118,6 +118,15 @@ func TestWhichFilesADependencyIsBuiltFrom(t *testing.T) {
 			"a.go": broken, "b_arm64.go": "package far\n\nfunc missing() { println(\"<<arm64>>\") }\n",
 			"b_amd64.go": "package far\n\nfunc missing() {}\n",
 		}, "arm64", ""},
+		"a constant and a method that another package has for common processors": {map[string]string{
+			"a_linux.go": "package far\n\nimport other \"example.com/far/b\"\n\n" +
+				"func Go() { other.Value.Print(other.Text) }\n",
+			"z.go":    saying("!linux", "other"),
+			"b/b.go":  "package b\n\nimport \"example.com/far/c\"\n\nvar Value c.T\n",
+			"b/64.go": "//go:build amd64 || arm64\n\npackage b\n\nconst Text = \"<<common>>\"\n",
+			"c/c.go":  "package c\n\ntype T int\n",
+			"c/64.go": "//go:build amd64 || arm64\n\npackage c\n\nfunc (T) Print(s string) { println(s) }\n",
+		}, "common", ""},
 		"assembly": {map[string]string{
 			"a.go": "//go:build !purego\n\npackage far\n\nfunc Go()\n", "b.go": saying("purego", "pure"),
 			"a.s": "//go:build !purego\n\n" + assembly,
@@ -272,7 +281,8 @@ func TestUsersShims(t *testing.T) {
 func TestPortedFilesKeepTheirNames(t *testing.T) {
 	dir := module(t, "")
 	require.NoError(t, os.Remove(filepath.Join(dir, "main.go")))
-	source := "package main\n\nimport \"golang.org/x/sys/unix\"\n\nfunc main() { unix.Mkdir(\"a\", 0) }\n"
+	source := "package main\n\nimport \"golang.org/x/sys/unix\"\nimport \"syscall\"\n\n" +
+		"func main() { unix.Mkdir(\"a\", unix.SYS_RENAMEAT-syscall.SYS_RENAMEAT) }\n" // riscv64 lacks both names
 	writeTree(t, dir, map[string]string{"main_linux.go": source})
 	goIn(t, dir, "get", "golang.org/x/sys/unix@v0.39.0")
 	cache := t.TempDir()

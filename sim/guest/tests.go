@@ -93,8 +93,9 @@ func (j *job) checkTests(ctx context.Context, all packages) error {
 		return err
 	}
 	_, tests := files.Split()
+	forLinux := tests.For(j.system(linux)).HasGo() || tests.For(j.system(production).With("cgo")).HasGo()
 	switch {
-	case len(tests.For(j.system(linux))) == 0 && len(tests.For(j.system(production).With("cgo"))) == 0:
+	case !forLinux && len(p.InvalidGoFiles) == 0: // a file with a malformed constraint may be meant for Linux
 		return ErrNoTests
 	case !slices.ContainsFunc(p.Selected, port.IsTest):
 		err := errors.New("go test:\n" + p.ImportPath + ": none of its tests can be built")
@@ -120,18 +121,24 @@ func (e *CompileError) tryLinux(ctx context.Context) {
 		return
 	}
 	e.onLinux = compiles
-	command := j.linuxCommand(ctx, "test", "-c", "-vet=off", "-o", os.DevNull, "-tags", strings.Join(j.tags, ","), j.pack)
+	tags := strings.Join(j.tags, ",")
+	command := j.linuxCommand(ctx, "test", "-c", "-vet=off", "-o", os.DevNull, "-tags", tags, j.pack)
 	if _, err := output(command); err != nil {
 		e.onLinux, e.err = failsToCompile, err
 	}
 }
 
-// involvesC reports whether one of the packages that failed has files that use cgo.
+// involvesC reports whether a package that failed, or one that lacks a name, has files that use cgo.
 func (e *CompileError) involvesC() bool {
-	return slices.ContainsFunc(e.packages, func(p *listed) bool {
-		if e.failed[p.ImportPath] == nil {
-			return false
+	var involved packages
+	for name, messages := range e.failed {
+		p := e.packages.find(name)
+		involved = append(involved, p)
+		for _, g := range e.job.gaps(e.packages, p, messages) {
+			involved = append(involved, g.pack)
 		}
+	}
+	return slices.ContainsFunc(involved, func(p *listed) bool {
 		files, _ := p.read() // it was read for the plan
 		return files.HasC(e.job.system(production))
 	})

@@ -14,15 +14,16 @@ var linux, wasm = port.System{OS: "linux", Arch: "riscv64"}, port.System{OS: "wa
 
 func TestConvert(t *testing.T) {
 	files := port.Files{
-		"all.go":        []byte("package p\n"),
-		"a_linux.pb.go": []byte("package p\n"),
-		"old.go":        []byte("\ufeff// +build linux\r\n\r\npackage p\r\n\r\nconst s = `\n//go:build kept\n`"),
-		"new.go":        []byte("//go:build unix && go1.21\n\npackage p\n"),
-		"other.go":      []byte("//go:build !linux\n\npackage p\n"),
-		"c.go":          []byte("package p\n\nimport \"C\"\n"),
-		"empty_linux.s": []byte("// nothing\n"),
-		"fast_wasm.s":   []byte("TEXT ·fast(SB),0,$0\n"),
-		"x_windows.go":  []byte("package p\n"),
+		"all.go":          []byte("package p\n"),
+		"a_linux.pb.go":   []byte("package p\n"),
+		"old.go":          []byte("\ufeff// +build linux\r\n\r\npackage p\r\n\r\nconst s = `\n//go:build kept\n`"),
+		"new.go":          []byte("//go:build unix && go1.21\n\npackage p\n"),
+		"other.go":        []byte("//go:build !linux\n\npackage p\n"),
+		"c.go":            []byte("package p\n\nimport \"C\"\n"),
+		"empty_linux.s":   []byte("// nothing\n"),
+		"fast_wasm.s":     []byte("TEXT ·fast(SB),0,$0\n"),
+		"t_linux_test.go": []byte("package p\n"),
+		"x_windows.go":    []byte("package p\n"),
 	}
 	require.True(t, files.HasC(linux))
 	require.Equal(t, []string{"fast"}, files.For(wasm).Assembly())
@@ -32,9 +33,10 @@ func TestConvert(t *testing.T) {
 			"//line m@v1/p/old.go:1:1\n//             \r\n\r\npackage p\r\n\r\nconst s = `\n//go:build kept\n`"),
 		"new_.go": []byte(
 			"//go:build go1.21\n\n//line m@v1/p/new.go:1:1\n//                       \n\npackage p\n"),
-		"empty_linux_.s": []byte("\n"),
-		"other.go":       nil,
-		"fast_wasm.s":    nil,
+		"empty_linux_.s":        []byte("\n"),
+		"t_linux_test__test.go": []byte("//line m@v1/p/t_linux_test.go:1:1\npackage p\n"),
+		"other.go":              nil,
+		"fast_wasm.s":           nil,
 	}, files.Convert(files.For(linux), wasm, "m@v1/p"))
 }
 
