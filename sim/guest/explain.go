@@ -1,14 +1,13 @@
 package guest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
-
-	"muster/sim/internal/port"
 )
 
 // Obstacle is something that a program needs and simulated machines lack.
@@ -36,7 +35,7 @@ func (o Obstacle) String() string {
 
 // Unbuildable is the error for a program that has fatal obstacles.
 type Unbuildable struct {
-	// Package is the import path of the main package.
+	// Package is the import path of the main package, or of the tested one.
 	Package string
 	// Obstacles lists the fatal obstacles, dependencies first.
 	Obstacles []Obstacle
@@ -61,24 +60,31 @@ func (u *Unbuildable) Unwrap() error { return u.Err }
 // Explain converts an error of Build to an *Unbuildable if it recognizes obstacles. It returns any other error, such as
 // an ordinary compile error, unchanged.
 func Explain(_ context.Context, _ Options, err error) error {
-	failure, ok := errors.AsType[*compileError](err)
-	if !ok {
+	failure, ok := errors.AsType[*CompileError](err)
+	if !ok || failure.onLinux == failsToCompile {
 		return err
 	}
 	chain := failure.packages.chains()
 	var obstacles []Obstacle
-	mistakesOnly := true
+	mistakesOnly, toShim := true, ""
 	for _, p := range failure.packages {
 		if messages := failure.failed[p.ImportPath]; messages != nil {
 			what, detail, mistake := failure.job.describe(p, messages)
+			incomplete := p
+			if gaps := failure.job.gaps(failure.packages, p, messages); len(gaps) > 0 {
+				incomplete, mistake = gaps[0].pack, false
+				what += fmt.Sprintf("; %s declares %s only in files that are left out", incomplete.ImportPath,
+					strings.TrimPrefix(gaps[0].name, "."))
+			}
+			toShim = cmp.Or(toShim, incomplete.ImportPath)
 			obstacles = append(obstacles, Obstacle{p.ImportPath, chain(p.ImportPath), what, detail, true})
 			mistakesOnly = mistakesOnly && mistake
 		}
 	}
-	if mistakesOnly {
+	if len(obstacles) == 0 || mistakesOnly && failure.onLinux != compiles {
 		return err
 	}
-	return &Unbuildable{failure.packages.main(), obstacles, err, failure.job.advice(obstacles[0].Package)}
+	return &Unbuildable{failure.packages.main(), obstacles, err, failure.job.advice(toShim)}
 }
 
 // advice says where a shim for a package belongs.
@@ -115,13 +121,16 @@ func (j *job) describe(p *listed, messages []string) (what, detail string, mista
 	if len(missing) > 0 {
 		what = "lacks " + strings.Join(missing, ", ")
 	}
-	files, _ := port.Read(p.Dir) // it was read for the plan
+	files, _ := p.read() // it was read for the plan
 	files, _ = j.shim(p, files, j.system(linux))
 	assembly := append(files.For(j.system(linux)).Assembly(), files.For(j.system(production)).Assembly()...)
 	slices.Sort(assembly)
 	mistake = p.own() && !system
 	if messages[0] == noFiles {
 		what, mistake = "has no Go files that can be built", false
+		if p.Tested {
+			what = "has no tests that can be built"
+		}
 	}
 	if files.HasC(j.system(production)) {
 		what, mistake = what+"; its files that use C (cgo) are left out", false
