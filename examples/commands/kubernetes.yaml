@@ -13,9 +13,14 @@ nodes:
 timeout: 3m
 
 faults:
-  # The StatefulSet creates the pod again by itself, so the undo only waits. muster then waits until the node serves.
+  # Deleting a pod sends SIGTERM first, whatever its grace period, and etcd then hands over its leadership. So this
+  # sends SIGKILL from an ephemeral container. The pod needs shareProcessNamespace: true, because process 1 of a
+  # container cannot be killed from within.
+  #
+  # Kubernetes starts the node again by itself, so the undo only waits. muster then waits until the node serves.
   kill:
-    run: [kubectl, --context=staging, --namespace=registry, delete, pod, "{node}", --grace-period=1]
+    run: [kubectl, --context=staging, --namespace=registry, debug, "{node}", --image=busybox, --attach,
+      --, killall, -KILL, etcd]
     undo: &recreated
       [kubectl, --context=staging, --namespace=registry, rollout, status, statefulset/etcd, --timeout=2m]
   terminate:

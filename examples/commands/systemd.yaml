@@ -23,15 +23,30 @@ faults:
     run: [ssh, -oBatchMode=yes, "{host}", sudo, systemctl, kill, --signal=SIGSTOP, etcd]
     undo: [ssh, -oBatchMode=yes, "{host}", sudo, systemctl, kill, --signal=SIGCONT, etcd]
 
-  # A command with a peer runs once for each directed link. This one drops what the node sends to the peer.
+  # A command with a peer runs once for each directed link. This one drops or rejects what the node sends to the peer.
+  # A plain REJECT answers with ICMP, so TCP needs a rule of its own to get resets.
+  #
+  # An undo also runs after its fault's command has failed. So it removes only what that command adds, and succeeds if
+  # there is nothing to remove. ssh joins its arguments into one script for the node's shell.
   cut: &cut
-    run: [ssh, -oBatchMode=yes, "{host}", sudo, iptables, -w, -I, OUTPUT, -d, "{peer_host}", -j, "{action}"]
-    undo: [ssh, -oBatchMode=yes, "{host}", sudo, iptables, -w, -D, OUTPUT, -d, "{peer_host}", -j, "{action}"]
+    run: [ssh, -oBatchMode=yes, "{host}", set, -e, --, "{peer_host}", "{action}", ";",
+      'add() { sudo iptables -w -I OUTPUT -m comment --comment muster "$@"; };',
+      'add -d $1 -j $2;',
+      'if [ $2 = REJECT ]; then add -d $1 -p tcp -j REJECT --reject-with tcp-reset; fi']
+    undo: [ssh, -oBatchMode=yes, "{host}", set, -e, --, "{peer_host}", "{action}", ";",
+      'sudo iptables -w -S OUTPUT;', # a failure of sudo must not look like a missing rule
+      'remove() { set -- OUTPUT -m comment --comment muster "$@";',
+      'if sudo iptables -w -C "$@"; then sudo iptables -w -D "$@"; fi; };',
+      'remove -d $1 -j $2;',
+      'if [ $2 = REJECT ]; then remove -d $1 -p tcp -j REJECT --reject-with tcp-reset; fi']
   isolate: *cut
   partition: *cut
   bridge: *cut
 
-  # This delays all that the node sends, also to the clients.
+  # This delays all that the node sends, also to the clients. It fails if eth0 has a root qdisc of yours, and the undo
+  # leaves that alone: it knows muster's by the handle.
   slow-link:
-    run: [ssh, -oBatchMode=yes, "{host}", sudo, tc, qdisc, add, dev, eth0, root, netem, delay, "{delay_ms}ms"]
-    undo: [ssh, -oBatchMode=yes, "{host}", sudo, tc, qdisc, del, dev, eth0, root]
+    run: [ssh, -oBatchMode=yes, "{host}", sudo, tc, qdisc, add, dev, eth0, root, handle, "6d75:",
+      netem, delay, "{delay_ms}ms"]
+    undo: [ssh, -oBatchMode=yes, "{host}", 'qdiscs=$(sudo tc qdisc show dev eth0) &&',
+      'case $qdiscs in *"netem 6d75:"*) sudo tc qdisc del dev eth0 root handle 6d75: ;; esac']
