@@ -131,3 +131,14 @@ func TestRebootKeepsTheWallClock(t *testing.T) {
 	wall, _ := lastClock(t, m)
 	require.Equal(t, "00:01:11.000000", wall)
 }
+
+func TestWaitsEndAfterTheirDeadlinesDespiteDrift(t *testing.T) {
+	for _, ppm := range []float64{-999_000, -333_333, -1, 7, 1e6} {
+		l := newLab(t, sim.Options{Seed: 1})
+		m := l.boot("n1", load(t, "reality"), "deadlines")
+		require.NoError(t, m.Clock().Drift(ppm))
+		l.run(time.Hour)
+		require.Equal(t, "no duration: true", last(m), "at %v ppm", ppm)
+		require.NotContains(t, l.said("n1"), "false", "at %v ppm", ppm)
+	}
+}

@@ -60,7 +60,7 @@ func TestSlowSynchronousWrite(t *testing.T) {
 	l.run(950 * time.Millisecond)
 	require.NoError(t, m.SetDiskFaults(disk.Faults{SyncTakes: 50 * time.Millisecond}))
 	l.run(time.Second)
-	require.Contains(t, last(m), " 50ms 5 <nil> <nil>", "only the goroutine that writes waits")
+	require.Contains(t, last(m), " 50.000001ms 5 <nil> <nil>", "only the goroutine that writes waits")
 }
 
 func TestSlowSync(t *testing.T) {
@@ -71,7 +71,7 @@ func TestSlowSync(t *testing.T) {
 
 	require.NoError(t, m.SetDiskFaults(disk.Faults{SyncTakes: 50 * time.Millisecond}))
 	l.run(time.Second)
-	require.Contains(t, last(m), " 50ms 5 <nil> <nil>", "only the goroutine that syncs waits")
+	require.Contains(t, last(m), " 50.000001ms 5 <nil> <nil>", "only the goroutine that syncs waits")
 
 	require.NoError(t, m.SetDiskFaults(disk.Faults{SyncFails: 1}))
 	l.run(time.Second)

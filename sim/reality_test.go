@@ -57,6 +57,7 @@ var realities = []struct {
 	{"changes 30", nil},
 	{"offsets", nil},
 	{"permissions", nil},
+	{"privileges", nil},
 	{"file-calls", nil},
 	{"record-locks", nil},
 	{"notify", nil},

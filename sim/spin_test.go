@@ -47,7 +47,7 @@ func TestContextStopsAnEndlessLoop(t *testing.T) {
 	probe.WorkLimit = 1 << 62
 	l.boot("n1", probe, "endless", "loop")
 	require.ErrorIs(t, l.Run(time.Hour), context.Canceled)
-	require.Equal(t, 100*time.Millisecond, l.Now())
+	require.Equal(t, 100*time.Millisecond+late, l.Now())
 
 	l.SetContext(t.Context())
 	require.ErrorIs(t, l.Run(time.Hour), context.Canceled, "the program is lost")

@@ -54,7 +54,7 @@ func TestWaysToEnd(t *testing.T) {
 			probe.MemoryLimit = 64 << 20
 			m := l.boot("n1", probe, test.probe, "7")
 			other := l.boot("other", probe, "tick")
-			l.run(2 * time.Second)
+			l.run(2*time.Second + 20*late)
 			require.Equal(t, sim.Exited, m.Status())
 			require.Equal(t, test.code, m.Exit().Code)
 			if test.why == "" {
@@ -89,7 +89,7 @@ func TestTerminate(t *testing.T) {
 	require.Equal(t, sim.Running, graceful.Status(), "%s", l.said("graceful"))
 	l.run(2 * time.Second)
 	require.Equal(t, sim.Exited, graceful.Status())
-	require.Equal(t, 2*time.Second, graceful.Exit().At)
+	require.Equal(t, 2*time.Second+late, graceful.Exit().At)
 	require.Equal(t, "waiting\ngot terminated\n", l.said("graceful"))
 	require.ErrorContains(t, graceful.Terminate(), "call Restart first")
 }

@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -30,10 +31,10 @@ func TestSpinningProgram(t *testing.T) {
 				probe.WorkLimit = 2_000_000
 				spinning := l.boot("spinning", probe, "endless", how)
 				other := l.boot("other", probe, "tick")
-				l.run(time.Second)
+				l.run(time.Second + 10*late)
 				require.Equal(t, sim.Exited, spinning.Status())
 				require.Equal(t, machine.SpinCode, spinning.Exit().Code)
-				require.Equal(t, 100*time.Millisecond, spinning.Exit().At)
+				require.Equal(t, 100*time.Millisecond+late, spinning.Exit().At)
 				require.Contains(t, spinning.Exit().Reason, "it spins: it did 200")
 				require.Contains(t, spinning.Exit().Reason, where)
 				require.Equal(t, "and off\n", l.said("spinning"))
@@ -56,7 +57,7 @@ func TestSlowProcessor(t *testing.T) {
 	server := l.boot("server", probe, "serve")
 	client := l.boot("client", probe, "ask", "http://server/hello/client")
 	l.run(950 * time.Millisecond)
-	require.Equal(t, "900ms", last(m), "work takes no time")
+	require.Equal(t, "900.000009ms", last(m), "work takes no time")
 	quick, err := time.ParseDuration(last(client))
 	require.NoError(t, err)
 	require.Less(t, quick, 2*time.Millisecond)
@@ -67,8 +68,8 @@ func TestSlowProcessor(t *testing.T) {
 	words := m.LastWords()
 	before, _ := time.ParseDuration(words[len(words)-2])
 	after, _ := time.ParseDuration(words[len(words)-1])
-	require.Greater(t, after-before, 200*time.Millisecond)
-	require.Less(t, after-before, 800*time.Millisecond)
+	require.InEpsilon(t, 100*time.Millisecond, after-before-100*time.Millisecond, 0.5,
+		"besides its sleep, a hundred times a millisecond of work")
 	slow, err := time.ParseDuration(last(client))
 	require.NoError(t, err)
 	require.Greater(t, slow, 20*quick, "answers come late")
@@ -86,4 +87,15 @@ func TestSlowProcessor(t *testing.T) {
 		"has its processor slowed by a factor of 1000",
 		"has a processor that takes no time",
 	}, l.faults(trace.Slowdown))
+}
+
+// The loop of strconv.Quote has many branches that plain text does not take. It takes about 10 ns for a byte.
+func TestWorkIsAboutAsLongAsOnAProcessor(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1})
+	m := l.boot("n1", load(t, "schedule"), "spin", "quoting")
+	require.NoError(t, m.SetSlowdown(1))
+	l.run(time.Second)
+	took, err := time.ParseDuration(strings.Fields(last(m))[0])
+	require.NoError(t, err)
+	require.InEpsilon(t, 10*time.Millisecond, took, 0.6)
 }

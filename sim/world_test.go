@@ -43,6 +43,9 @@ func load(t testing.TB, name string) sim.Program {
 	return p
 }
 
+// late is how long after its deadline a timer fires.
+const late = time.Nanosecond
+
 // lab is a world whose output is kept.
 type lab struct {
 	*sim.World

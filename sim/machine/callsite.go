@@ -47,7 +47,7 @@ func classifierOf(name string) classifier {
 		return byDestination(2)
 	case "fsync", "fdatasync", "syncfs", "msync":
 		return always("sync")
-	case "renameat2":
+	case "renameat", "renameat2":
 		return always("rename")
 	case "unlinkat":
 		return always("remove")

@@ -68,6 +68,7 @@ func TestNoFileCallBreaksTheSimulator(t *testing.T) {
 		openat:dpon openat:dpon openat:dpon close:d dup:d read:dbn write:dbn pread64:dbnn pwrite64:dbnn preadv:dbnn
 		pwritev:dbnn preadv2:dbnnnf lseek:dnf fstat:db newfstatat:dpbf statx:dpfnb statfs:pb fstatfs:db
 		getdents64:dbn mkdirat:dpn mknodat:dpn unlinkat:dpf renameat2:dpdpf linkat:dpdpf symlinkat:pdp
+		renameat:dpdp
 		readlinkat:dpbn utimensat:dpbf ftruncate:dn truncate:pn fallocate:dfnn fsync:d sync: syncfs:d flock:df
 		fcntl:dfb getcwd:bn chdir:p fchdir:d fchmod:dn fchmodat:dpn fchown:dnn faccessat2:dpff
 		copy_file_range:dfdfnf inotify_init1:f inotify_add_watch:dpn inotify_rm_watch:df pipe2:bf getxattr:p`)
@@ -106,7 +107,9 @@ func TestNoFileCallBreaksTheSimulator(t *testing.T) {
 		stream := random.New(seed).Stream("crash")
 		c.kernel.Disk.Crash(disk.AnyTail, &stream)
 	}
-	for _, name := range []string{"pwrite64", "renameat2", "linkat", "fallocate", "getdents64", "inotify_add_watch"} {
+	for _, name := range []string{
+		"pwrite64", "renameat", "renameat2", "linkat", "fallocate", "getdents64", "inotify_add_watch",
+	} {
 		require.True(t, succeeded[name], name)
 	}
 }

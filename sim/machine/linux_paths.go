@@ -18,6 +18,10 @@ func definePathCalls(t linuxTable) {
 	t["mknodat"] = linuxMknod
 	t["unlinkat"] = linuxUnlink
 	t["renameat2"] = linuxRename
+	t["renameat"] = func(p *Process, r *request) (int64, errno) {
+		r.arguments[4] = 0 // it has no flags
+		return linuxRename(p, r)
+	}
 	t["linkat"] = linuxLink
 	t["symlinkat"] = linuxSymlink
 	t["readlinkat"] = linuxReadlink

@@ -21,6 +21,7 @@ type self struct {
 	umask  uint32
 	nice   int32
 	limits [resources]limit
+	traits traits
 
 	started time.Duration // by the monotonic clock
 }
@@ -32,7 +33,7 @@ const firstPID = 1000
 const parentPID = 1
 
 func newSelf(boot int) self {
-	return self{pid: firstPID + int32(boot), umask: 0o022, limits: defaultLimits()}
+	return self{pid: firstPID + int32(boot), umask: 0o022, limits: defaultLimits(), traits: traits{dumpable: 1}}
 }
 
 // is reports whether a call's argument names the process, as 0 does too.
@@ -46,6 +47,7 @@ func returning(value int64, err errno) linuxCall {
 
 func defineProcessCalls(t linuxTable) {
 	defineIdentityCalls(t)
+	definePrivilegeCalls(t)
 	defineResourceCalls(t)
 	defineSignalCalls(t)
 	defineTimeCalls(t)

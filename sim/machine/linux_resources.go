@@ -1,10 +1,6 @@
 package machine
 
-import (
-	"fmt"
-
-	"muster/sim/disk"
-)
+import "muster/sim/disk"
 
 // limit is a struct rlimit.
 type limit struct{ soft, hard uint64 }
@@ -99,13 +95,6 @@ func defineResourceCalls(t linuxTable) {
 		}
 		p.putUint64(r.at(2), 1)
 		return 8, ok
-	}
-	t["prctl"] = func(p *Process, r *request) (int64, errno) {
-		switch r.int(0) {
-		case 1, 4, 15, 36, 38: // setting the signal at the parent's death, dumps, the name, subreaping, no privileges
-			return 0, ok
-		}
-		return p.unimplemented(r, fmt.Sprint("prctl ", r.int(0)), einval)
 	}
 }
 

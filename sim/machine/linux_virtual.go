@@ -62,7 +62,7 @@ var virtualTree = sync.OnceValue(func() map[string]virtualFile {
 	// The program may create files in the directories that are writable.
 	for name, permissions := range map[string]disk.FileMode{
 		"/": 0o755, "/bin": 0o755, "/dev": 0o755, "/dev/shm": 0o1777, "/etc": 0o755, "/proc": 0o755, "/sys": 0o755,
-		"/proc/self/fd": 0o500, "/proc/self/task": 0o555,
+		"/proc/self/fd": 0o500, "/proc/self/task": 0o555, "/usr": 0o755, "/usr/bin": 0o755,
 	} {
 		tree[name] = virtualFile{mode: disk.TypeDirectory | permissions}
 	}
@@ -127,7 +127,7 @@ func (p *Process) virtualFile(absolute string) virtualFile {
 		return symbolicLinkTo(p.executable())
 	case key == "/proc/self/cwd":
 		return p.linkToDescriptor(atWorkingDirectory)
-	case key == "/proc/self/task" && ofThread:
+	case key == "/proc/self/task" && ofThread, p.revision < revision1 && strings.HasPrefix(key, "/usr"):
 		return virtualFile{}
 	case path.Dir(key) == "/proc/self/fd":
 		fd, err := strconv.ParseUint(path.Base(key), 10, 31)
@@ -154,6 +154,8 @@ func (p *Process) virtualNames(absolute string) []string {
 				names = append(names, strconv.Itoa(fd))
 			}
 		}
+	case key == "/" && p.revision < revision1:
+		return without(names, "usr")
 	case ofThread:
 		return without(names, "task")
 	}

@@ -123,8 +123,8 @@ func (p *Process) overdue(allocated int64) time.Duration {
 	return sleep
 }
 
-// Timers are punctual, except that a wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than
-// blink. On Linux, an idle Go program also sleeps for whole milliseconds.
+// A wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than blink. On Linux, an idle Go
+// program also sleeps for whole milliseconds.
 const (
 	blink      = 50 * time.Microsecond
 	mostBlinks = 1000

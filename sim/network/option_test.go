@@ -23,7 +23,7 @@ func TestNoLinger(t *testing.T) {
 }
 
 func TestBuffersOfOtherSizes(t *testing.T) {
-	const defaults = 2 * 256 << 10
+	const defaults = (3584 + 256) << 10
 	for _, test := range []struct {
 		name          string
 		send, receive int // 0: the default

@@ -58,32 +58,36 @@ func TestBuffersFillAndDrain(t *testing.T) {
 		}
 	}
 	fill()
-	require.Equal(t, 256<<10, sent, "the send buffer")
+	require.Equal(t, 3584<<10, sent, "the send buffer")
 	require.False(t, w.Writable(client))
 	w.TakeReady()
 	w.pass(time.Millisecond)
 	require.Equal(t, []network.Socket{server}, w.TakeReady())
+	w.pass(time.Millisecond)
+	fill()
+	w.pass(time.Minute)
+	require.Equal(t, 3840<<10, sent, "what the other side has is off the send buffer")
+
+	rest := sent
+	for range 5 { // until a third of the send buffer is free
+		w.pass(5 * time.Millisecond)
+		require.False(t, w.Writable(client))
+		got, _ := w.read(server)
+		require.Equal(t, 256<<10, len(got))
+		require.False(t, w.Readable(server))
+		rest -= len(got)
+	}
+	w.TakeReady()
+	w.pass(4 * time.Millisecond) // the window opens in two steps
+	require.Equal(t, []network.Socket{server}, w.TakeReady())
 	require.False(t, w.Writable(client), "who waits hears of it when the acknowledgement comes")
 	w.pass(time.Millisecond)
 	require.Equal(t, []network.Socket{client}, w.TakeReady())
-	require.True(t, w.Writable(client), "what the other side has is off the send buffer")
-	fill()
-	w.pass(time.Minute)
-	require.Equal(t, 512<<10, sent, "both buffers")
-	require.False(t, w.Writable(client))
-
-	got, _ := w.read(server)
-	require.Equal(t, 256<<10, len(got))
-	require.False(t, w.Readable(server))
-	w.TakeReady()
-	w.pass(3 * time.Millisecond)
 	require.True(t, w.Writable(client))
-	require.Equal(t, []network.Socket{server, client}, w.TakeReady())
-	rest := 256 << 10
-	for range 5 {
-		got, _ = w.read(server)
+	for range 10 {
+		got, _ := w.read(server)
 		rest -= len(got)
-		w.pass(3 * time.Millisecond)
+		w.pass(5 * time.Millisecond)
 	}
 	require.Zero(t, rest)
 	w.pass(3 * time.Minute)

@@ -6,11 +6,8 @@ import (
 	"muster/sim/internal/wasm"
 )
 
-// The opcodes that only tests write.
-const (
-	opI32Mul  = 0x6c
-	opI32ShrU = 0x76
-)
+// opI32Mul is an opcode that only tests write.
+const opI32Mul = 0x6c
 
 // sketch is a function in the form that the Go compiler gives to functions.
 type sketch struct {
@@ -80,7 +77,7 @@ var callee = []byte{
 	wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.I32Const, 0xed, 0x9c, 0x99, 0x8e, 0x04, opI32Mul,
 	wasm.I32Const, 0xb9, 0xe0, 0x00, wasm.I32Add,
 	wasm.I32Store, 2, 0,
-	wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.I32Const, 16, opI32ShrU, wasm.I32Const, 1, wasm.I32And,
+	wasm.I32Const, 0, wasm.I32Load, 2, 0, wasm.I32Const, 16, wasm.I32ShrU, wasm.I32Const, 1, wasm.I32And,
 	wasm.End,
 }
 
@@ -211,7 +208,7 @@ func (d *drawn) work(r *random, piece int, wayIn bool, firstPCB []int) []byte {
 		wasm.LocalGet, 2, wasm.I32Add, wasm.LocalTee, 2, wasm.I32Store, 2, 0}
 	code = append(code, mix...)
 	bit := func() []byte {
-		return []byte{wasm.LocalGet, 2, wasm.I32Const, byte(r.below(32)), opI32ShrU, wasm.I32Const, 1, wasm.I32And}
+		return []byte{wasm.LocalGet, 2, wasm.I32Const, byte(r.below(32)), wasm.I32ShrU, wasm.I32Const, 1, wasm.I32And}
 	}
 	target := func() int { return firstPCB[r.below(len(firstPCB))] }
 	if piece == 0 { // one jump at least, so that there is the loop

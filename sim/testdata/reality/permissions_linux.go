@@ -2,13 +2,16 @@ package main
 
 import (
 	"os"
+	"runtime"
 	"syscall"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
 func init() {
 	programs["permissions"] = permissions
+	programs["privileges"] = privileges
 }
 
 func modeOf(path string) os.FileMode { return must(os.Lstat(path)).Mode() }
@@ -22,14 +25,52 @@ func tryOpen(path string, flags int) error {
 	return err
 }
 
-// permissions tries what an ordinary user may do with the user's own files.
-func permissions() {
+// dropRoot makes the program an ordinary user.
+func dropRoot() {
 	if os.Getuid() == 0 {
 		const nobody = 65534
 		mustDo(syscall.Setgroups(nil))
 		mustDo(syscall.Setgid(nobody))
 		mustDo(syscall.Setuid(nobody))
 	}
+}
+
+// privileges tries what an ordinary user may claim to be.
+func privileges() {
+	dropRoot()
+	fd := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))[0]
+	pid, uid, gid := int32(os.Getpid()), uint32(os.Getuid()), uint32(os.Getgid())
+	for _, c := range []unix.Ucred{
+		{Pid: pid, Uid: uid, Gid: gid}, {Uid: uid, Gid: gid}, {Pid: pid, Gid: gid}, {Pid: pid, Uid: uid},
+		{Pid: pid, Uid: ^uint32(0), Gid: gid},
+	} {
+		say("credentials", unix.Sendmsg(fd, []byte{1}, unix.UnixCredentials(&c), nil, 0))
+	}
+
+	runtime.LockOSThread()
+	var header unix.CapUserHeader
+	sets := [2]unix.CapUserData{{Effective: 1}, {Permitted: 1}}
+	say("version", unix.Capget(nil, nil), unix.Capget(&header, nil))
+	say("capabilities", header.Version, unix.Capset(&header, &sets[0]), unix.Capget(&header, &sets[0]))
+	say("none", sets[0].Effective, sets[1].Permitted, unix.Capset(&header, &sets[0]))
+	for _, operations := range [][2]int{
+		{unix.PR_SET_KEEPCAPS, unix.PR_GET_KEEPCAPS}, {unix.PR_SET_DUMPABLE, unix.PR_GET_DUMPABLE},
+		{unix.PR_SET_NO_NEW_PRIVS, unix.PR_GET_NO_NEW_PRIVS},
+	} {
+		for _, value := range []uintptr{1, 0, 2} {
+			say("prctl", operations, unix.Prctl(operations[0], value, 0, 0, 0),
+				result(unix.PrctlRetInt(operations[1], 0, 0, 0, 0)))
+		}
+	}
+	name, read := []byte("a name that is too long\x00"), make([]byte, 16)
+	syscall.Syscall(unix.SYS_PRCTL, unix.PR_SET_NAME, uintptr(unsafe.Pointer(&name[0])), 0)
+	syscall.Syscall(unix.SYS_PRCTL, unix.PR_GET_NAME, uintptr(unsafe.Pointer(&read[0])), 0)
+	say("name", read)
+}
+
+// permissions tries what an ordinary user may do with the user's own files.
+func permissions() {
+	dropRoot()
 	syscall.Umask(0o022)
 	enter()
 	mustDo(os.WriteFile("file", []byte("x"), 0o666))

@@ -46,7 +46,7 @@ func systemFiles() {
 	say("standard streams", quoted("/dev/stdin"), must(os.Stdin.Stat()).Mode(), must(os.Stdout.Stat()).Mode())
 
 	pid := strconv.Itoa(os.Getpid())
-	say("listed", lists("/", "dev", "proc", "sys", "etc", "tmp"), lists("/dev", "null", "fd"),
+	say("listed", lists("/", "dev", "proc", "sys", "etc", "tmp"), lists("/dev", "null", "fd"), lists("/usr", "bin"),
 		lists("/etc", "passwd", "group"), lists("/proc", pid, "self", "stat"), lists("/proc/self/task", pid),
 		lists("/proc/"+pid, "fd", "stat", "net"), lists("/proc/self/fd", "0", "1", "2"))
 	say("links", must(os.Readlink("/proc/self")) == pid, must(os.Readlink("/proc/self/cwd")),

@@ -3,7 +3,10 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"runtime"
+	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -68,6 +71,9 @@ func spin(how string) {
 		for !flag.Load() {
 			sink = make([]byte, 16)
 		}
+	case "quoting":
+		sink = strconv.AppendQuote(nil, strings.Repeat("a", 1e6))
+		os.Getpid() // work becomes time at a system call
 	case "working": // it does not wait at all
 		for range 200_000 {
 			mutex.Lock()
