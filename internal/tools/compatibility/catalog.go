@@ -23,6 +23,7 @@ var catalog = []program{
 	{"goleveldb", "github.com/syndtr/goleveldb", "lock, batch, snapshot, compaction, recovery from the tables", true},
 	{"pebble", "github.com/cockroachdb/pebble/v2",
 		"lock, preallocated logs, checkpoint by hard links, compaction, disk usage", true},
+	{"pogreb", "github.com/akrylysov/pogreb", "two databases, with a mapping of 1 GiB for each file", true},
 	{"raft", "github.com/hashicorp/raft github.com/hashicorp/raft-boltdb/v2",
 		"three nodes over TCP, failover, restart from a snapshot file", true},
 	{"sqlite", "modernc.org/sqlite", "rollback journal and WAL, a locked-out writer, vacuum, integrity check", true},
