@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/checker"
 	"muster/model/run"
@@ -88,7 +89,7 @@ func (m *Machine) reportFailure() {
 	m.expected = m.machine.BootNumber()
 	output := fmt.Sprintf("exit status %d\n%s", exit.Code, strings.Join(m.machine.LastWords(), "\n"))
 	reason := fmt.Sprintf("%s exited unexpectedly at %v: %s\n(if the test expects this, call Exit)",
-		m.Name(), exit.At, cmp.Or(exit.Reason, output))
+		m.Name(), exit.At.Round(time.Microsecond), cmp.Or(exit.Reason, output))
 	v := violated(checker.Running, "No program exits unexpectedly.", "", exit.At, reason)
 	v.Cause, v.Subject = checker.CauseExited, simulated.ExitReason(m.machine)
 	v.Evidence[0].Node, v.Evidence[0].Text = m.Name(), "a program exited with "+v.Subject
