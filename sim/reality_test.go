@@ -38,6 +38,7 @@ var realities = []struct {
 	{"yield count", nil},
 	{"broken-pipes default", nil},
 	{"broken-pipes ignore", nil},
+	{"busy-pipe", nil},
 	{"file-size", nil},
 	{"second-file", nil},
 	{"full-buffers", nil},

@@ -72,7 +72,7 @@ func TestSlowProcessor(t *testing.T) {
 		"besides its sleep, a hundred times a millisecond of work")
 	slow, err := time.ParseDuration(last(client))
 	require.NoError(t, err)
-	require.Greater(t, slow, 20*quick, "answers come late")
+	require.InEpsilon(t, 10*time.Millisecond, slow-quick, 0.5, "an answer takes a thousand times 10 µs")
 
 	require.NoError(t, m.Kill())
 	require.NoError(t, m.Restart())

@@ -48,6 +48,9 @@ func (f function) call(p *Process, stack []uint64) {
 	if f.module != scheduleModule {
 		p.spinning.calls++
 		p.spendWork(callWork)
+		if p.revision >= revision1 {
+			p.timed -= callTime
+		}
 		p.takeTime()
 	}
 	value := f.do(p, stack[:len(f.parameters)])

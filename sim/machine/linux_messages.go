@@ -22,10 +22,11 @@ const (
 
 // More flags of send(2) and recv(2).
 const (
-	messageUrgent     = 0x1
-	messageErrorQueue = 0x2000
-	messageWaitForOne = 0x10000
-	messageFastOpen   = 0x20000000
+	messageUrgent      = 0x1
+	messageErrorQueue  = 0x2000
+	messageWaitForOne  = 0x10000
+	messageFastOpen    = 0x20000000
+	messageCloseOnExec = 0x40000000
 )
 
 func defineMessageCalls(t linuxTable) {
@@ -262,6 +263,9 @@ func (p *Process) receiveMessage(r *request, d *descriptor, at uint64, flags int
 	p.describeReceived(&w, d, &e)
 	if int64(e.original) > n {
 		w.flags |= messageTruncated
+	}
+	if p.revision >= revision1 {
+		w.flags |= uint32(flags & messageCloseOnExec)
 	}
 	p.putUint64(at+headerControlSize, uint64(w.used))
 	p.putUint32(at+headerFlags, w.flags)

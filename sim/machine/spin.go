@@ -46,6 +46,8 @@ type spinning struct {
 	// of checks since that changed.
 	calls, progress int64
 	idle            int
+	// callsBefore is the value of calls at the last overtime.
+	callsBefore int64
 	// blinks counts the program's consecutive waits that were shorter than blink.
 	blinks int
 }
@@ -77,12 +79,23 @@ func (p *Process) overtime() {
 	if p.meter == 0 || p.watched == 0 || p.workLeft() >= p.int64(p.meter+meterFloor) {
 		return // the runtime's own call, which only keeps the import
 	}
-	// Goroutines without preemption points must not keep the clock from reaching those that were put to sleep.
-	if left := p.spinning.until - p.mono(); left > 0 && p.int64(p.words+wordOverdue) != 0 && p.revision >= revision1 {
-		p.spend(time.Duration(left))
+	if p.int64(p.words+wordOverdue) != 0 && p.revision >= revision1 {
+		p.advanceWithoutPoints()
 	}
+	p.spinning.callsBefore = p.spinning.calls
 	p.checkAfter(firstCheck)
 	p.setOverdue(1)
+}
+
+// advanceWithoutPoints lets time pass for a program that has reached no preemption point since the last overtime, as
+// when only the standard library runs. Its timers then fire whenever its goroutines switch.
+func (p *Process) advanceWithoutPoints() {
+	switch s := &p.spinning; {
+	case s.until > p.mono(): // a goroutine that was put to sleep must wake again
+		p.spend(time.Duration(s.until - p.mono()))
+	case s.calls != s.callsBefore && p.workDone() >= freeWork:
+		p.spend(firstCheck)
+	}
 }
 
 func (p *Process) setOverdue(value uint64) {

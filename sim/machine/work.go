@@ -15,6 +15,10 @@ const DefaultWorkLimit = 40_000_000_000
 // callWork is what a system call costs, in the same units (guest/restructure/meter.go).
 const callWork = 100
 
+// callTime is the further work that a system call stands for on a slow processor: Linux's own, and that of the code
+// around the call, which has few loops to meter. It does not count towards the work limit.
+const callTime = 2000
+
 // SpinCode is the exit code of a process that exceeded its work limit. A shell reports the same for SIGXCPU.
 const SpinCode = 152
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"io"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -13,6 +14,7 @@ import (
 func init() {
 	programs["deadlines"] = deadlines
 	programs["yield"] = yield
+	programs["busy-pipe"] = busyPipe
 }
 
 // deadlines waits in every way, and checks that the deadline has then passed.
@@ -100,6 +102,19 @@ func yield() {
 	for range 1000 {
 		runtime.Gosched()
 	}
+	time.Sleep(10 * time.Millisecond)
+	say("done")
+}
+
+// busyPipe sleeps next to goroutines that run only the standard library, and wait only for each other.
+func busyPipe() {
+	r, w, err := os.Pipe()
+	mustDo(err)
+	r2, w2, err := os.Pipe()
+	mustDo(err)
+	must(w.Write([]byte{1}))
+	go io.Copy(w2, r)
+	go io.Copy(w, r2)
 	time.Sleep(10 * time.Millisecond)
 	say("done")
 }

@@ -38,14 +38,16 @@ func dropRoot() {
 // privileges tries what an ordinary user may claim to be.
 func privileges() {
 	dropRoot()
-	fd := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))[0]
+	fds := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))
 	pid, uid, gid := int32(os.Getpid()), uint32(os.Getuid()), uint32(os.Getgid())
 	for _, c := range []unix.Ucred{
 		{Pid: pid, Uid: uid, Gid: gid}, {Uid: uid, Gid: gid}, {Pid: pid, Gid: gid}, {Pid: pid, Uid: uid},
 		{Pid: pid, Uid: ^uint32(0), Gid: gid},
 	} {
-		say("credentials", unix.Sendmsg(fd, []byte{1}, unix.UnixCredentials(&c), nil, 0))
+		say("credentials", unix.Sendmsg(fds[0], []byte{1}, unix.UnixCredentials(&c), nil, 0))
 	}
+	_, _, flags, _, err := unix.Recvmsg(fds[1], make([]byte, 1), nil, unix.MSG_CMSG_CLOEXEC)
+	say("received", flags, err)
 
 	runtime.LockOSThread()
 	var header unix.CapUserHeader
