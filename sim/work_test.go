@@ -77,7 +77,8 @@ func TestSlowProcessor(t *testing.T) {
 	require.NoError(t, m.Kill())
 	require.NoError(t, m.Restart())
 	l.run(2 * time.Second)
-	require.Less(t, len(m.LastWords()), 10, "the processor is as slow for the next program")
+	require.InDelta(t, 2/(after-before).Seconds(), len(m.LastWords()), 1,
+		"the processor is as slow for the next program")
 	require.NoError(t, m.SetSlowdown(0))
 	l.run(5 * time.Second)
 	require.Greater(t, len(m.LastWords()), 45)
