@@ -27,5 +27,5 @@
 //	stack.go        lists the active functions for traps and samples
 //
 // wazero runs the same modules elsewhere, and is the reference: tests compare both on each operator, on random
-// functions and on whole simulations.
+// functions and on whole simulations. The cases of the WebAssembly specification run on this compiler too.
 package jit
