@@ -20,10 +20,12 @@ func wazeroChosen() bool {
 	return chosen == "wazero" || chosen == "checked"
 }
 
-// checkChoice fails if EngineVariable has an unknown value. "own" only keeps the muster command from rebuilding itself.
+// checkChoice fails if EngineVariable has an unknown value. "no-rebuild", formerly "own", only keeps the muster command
+// from rebuilding itself.
 func checkChoice() error {
-	if chosen := os.Getenv(EngineVariable); chosen != "" && chosen != "own" && !wazeroChosen() {
-		return fmt.Errorf("%s is %q, but must be wazero, checked, own or empty", EngineVariable, chosen)
+	chosen := os.Getenv(EngineVariable)
+	if chosen != "" && chosen != "no-rebuild" && chosen != "own" && !wazeroChosen() {
+		return fmt.Errorf("%s is %q, but must be wazero, checked, no-rebuild or empty", EngineVariable, chosen)
 	}
 	return nil
 }

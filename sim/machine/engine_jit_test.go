@@ -83,7 +83,11 @@ func TestWhatCannotBeTranslatedIsNoCrash(t *testing.T) {
 func TestUnknownEngineIsRefused(t *testing.T) {
 	t.Setenv(EngineVariable, "wasero")
 	_, err := NewEngine(t.TempDir())
-	require.EqualError(t, err, `MUSTER_ENGINE is "wasero", but must be wazero, checked, own or empty`)
+	require.EqualError(t, err, `MUSTER_ENGINE is "wasero", but must be wazero, checked, no-rebuild or empty`)
+	for _, value := range []string{"no-rebuild", "own"} {
+		t.Setenv(EngineVariable, value)
+		require.NoError(t, checkChoice())
+	}
 }
 
 // TestLittleAddressSpace runs itself under a limit.

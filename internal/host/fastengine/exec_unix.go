@@ -13,7 +13,7 @@ import (
 func Exec(path string) error {
 	environment := os.Environ()
 	if os.Getenv(machine.EngineVariable) == "" {
-		environment = append(environment, machine.EngineVariable+"=own")
+		environment = append(environment, machine.EngineVariable+"=no-rebuild")
 	}
 	return syscall.Exec(path, os.Args, environment)
 }

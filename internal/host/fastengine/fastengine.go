@@ -24,8 +24,8 @@ import (
 // Build builds the faster muster and returns its path. The path is empty if the running binary should do the work
 // itself. It writes progress and errors to log.
 func Build(ctx context.Context, log io.Writer) string {
-	// Any value but "wazero" keeps this binary. Exec sets "own", so that programs which the faster binary starts do not
-	// rebuild it.
+	// Any value but "wazero" keeps this binary. Exec sets "no-rebuild", so that programs which the faster binary starts
+	// do not rebuild it.
 	chosen := os.Getenv(machine.EngineVariable)
 	if !machine.CanLeaveOutChecks || machine.LeavesOutChecks || chosen != "" && chosen != "wazero" ||
 		machine.Translates() == nil {
