@@ -22,10 +22,11 @@ const (
 
 // More flags of send(2) and recv(2).
 const (
-	messageUrgent     = 0x1
-	messageErrorQueue = 0x2000
-	messageWaitForOne = 0x10000
-	messageFastOpen   = 0x20000000
+	messageUrgent      = 0x1
+	messageErrorQueue  = 0x2000
+	messageWaitForOne  = 0x10000
+	messageFastOpen    = 0x20000000
+	messageCloseOnExec = 0x40000000
 )
 
 func defineMessageCalls(t linuxTable) {
@@ -256,6 +257,9 @@ func (p *Process) receiveMessage(r *request, d *descriptor, at uint64, flags int
 		return 0, err
 	}
 	var w controlWriter
+	if p.revision >= revision1 {
+		w.flags = uint32(flags & messageCloseOnExec)
+	}
 	if size := uint64(p.int64(at + headerControlSize)); size > 0 {
 		w.room = p.bytes(uint64(p.int64(at+headerControl)), size)
 	}
