@@ -50,7 +50,7 @@ parallel := -p 2
 endif
 
 .DEFAULT_GOAL := help
-.PHONY: simulate scenarios live verify test test-slow test-race lint build install clean help
+.PHONY: simulate scenarios live verify test test-slow test-race test-standard lint build install clean help
 .PHONY: build/muster build/registry build/workload
 
 simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
@@ -78,6 +78,12 @@ RACE_PACKAGES += ./scenarios/explore ./scenarios/shrink ./internal/command/explo
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the engine with the race detector; needs a C compiler
 	CGO_ENABLED=1 $(GO) test -race -exec 'env CGO_ENABLED=0' -timeout 30m $(PACKAGES)
+
+# muster test exits with 1 for the expected failures too, so the list decides. It also explains the -skip.
+test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
+	build/muster test -json -short --seeds 1 $(jobs) -skip '^TestPipeIOCloseRace$$' \
+	  $$(awk '/^[a-z]/ {print $$1}' .ci/standard) >build/standard.json || [ $$? = 1 ]
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/standard .ci/standard <build/standard.json
 
 lint: export GOFLAGS += $(stock_flags)
 lint: api ## check formatting, run go vet and staticcheck, and compare the API with the last release

@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         go: [oldstable, stable]
-        part: [lint, drivers, live, race, commands, rest, modules, engines, regress]
+        part: [lint, drivers, live, race, commands, rest, modules, standard, engines, regress]
     steps:
       - uses: actions/checkout@v4
         with:
