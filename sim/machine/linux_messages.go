@@ -22,10 +22,11 @@ const (
 
 // More flags of send(2) and recv(2).
 const (
-	messageUrgent     = 0x1
-	messageErrorQueue = 0x2000
-	messageWaitForOne = 0x10000
-	messageFastOpen   = 0x20000000
+	messageUrgent      = 0x1
+	messageErrorQueue  = 0x2000
+	messageWaitForOne  = 0x10000
+	messageFastOpen    = 0x20000000
+	messageCloseOnExec = 0x40000000
 )
 
 func defineMessageCalls(t linuxTable) {
@@ -177,6 +178,11 @@ func (p *Process) sendMessage(r *request, d *descriptor, at uint64, flags int32)
 			return 0, einval
 		}
 		what := option{int32(binary.LittleEndian.Uint32(control[8:])), int32(binary.LittleEndian.Uint32(control[12:]))}
+		if what == controlCredentials && !d.kind.networked() && p.revision >= revision1 {
+			if err := p.checkCredentials(control[controlHeaderSize:size]); err != ok {
+				return 0, err
+			}
+		}
 		switch err := e.apply(what, control[controlHeaderSize:size]); err {
 		case ok:
 		case enosys:
@@ -191,6 +197,18 @@ func (p *Process) sendMessage(r *request, d *descriptor, at uint64, flags int32)
 		return 0, err
 	}
 	return p.sendAll(r, d, pieces, &e)
+}
+
+// checkCredentials checks the struct ucred of SCM_CREDENTIALS. Only root may claim other IDs than its own.
+func (p *Process) checkCredentials(claimed []byte) errno {
+	const invalidID = "\xff\xff\xff\xff"
+	switch own := p.appendCredentials(nil); {
+	case len(claimed) != len(own), string(claimed[4:8]) == invalidID, string(claimed[8:]) == invalidID:
+		return einval
+	case string(claimed) != string(own):
+		return eperm
+	}
+	return ok
 }
 
 // apply carries out a control message of a send. It returns ENOSYS for an unknown one.
@@ -239,12 +257,18 @@ func (p *Process) receiveMessage(r *request, d *descriptor, at uint64, flags int
 		return 0, err
 	}
 	var w controlWriter
+	if p.revision >= revision1 {
+		w.flags = uint32(flags & messageCloseOnExec)
+	}
 	if size := uint64(p.int64(at + headerControlSize)); size > 0 {
 		w.room = p.bytes(uint64(p.int64(at+headerControl)), size)
 	}
 	p.describeReceived(&w, d, &e)
 	if int64(e.original) > n {
 		w.flags |= messageTruncated
+	}
+	if p.revision >= revision1 {
+		w.flags |= uint32(flags & messageCloseOnExec)
 	}
 	p.putUint64(at+headerControlSize, uint64(w.used))
 	p.putUint32(at+headerFlags, w.flags)

@@ -21,6 +21,7 @@ type self struct {
 	umask  uint32
 	nice   int32
 	limits [resources]limit
+	traits traits
 
 	started time.Duration // by the monotonic clock
 }
@@ -32,7 +33,7 @@ const firstPID = 1000
 const parentPID = 1
 
 func newSelf(boot int) self {
-	return self{pid: firstPID + int32(boot), umask: 0o022, limits: defaultLimits()}
+	return self{pid: firstPID + int32(boot), umask: 0o022, limits: defaultLimits(), traits: traits{dumpable: 1}}
 }
 
 // is reports whether a call's argument names the process, as 0 does too.
@@ -48,6 +49,7 @@ const anotherProgram = "starting another program"
 
 func defineProcessCalls(t linuxTable) {
 	defineIdentityCalls(t)
+	definePrivilegeCalls(t)
 	defineResourceCalls(t)
 	defineSignalCalls(t)
 	defineTimeCalls(t)
@@ -158,6 +160,9 @@ func defineTimeCalls(t linuxTable) {
 // sleepFor sleeps for the struct timespec at an address, less what has passed.
 func (p *Process) sleepFor(r *request, at uint64, passed time.Duration) (int64, errno) {
 	d, err := p.duration(at)
+	if err == ok && d == passed {
+		p.pass(p.mono())
+	}
 	if err != ok || r.state != 0 || d <= passed {
 		return 0, err
 	}

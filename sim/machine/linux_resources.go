@@ -1,15 +1,16 @@
 package machine
 
-import "fmt"
+import "muster/sim/disk"
 
 // limit is a struct rlimit.
 type limit struct{ soft, hard uint64 }
 
 // Linux's resources.
 const (
-	resourceStack = 3
-	resourceFiles = 7
-	resources     = 16
+	resourceFileSize = 1
+	resourceStack    = 3
+	resourceFiles    = 7
+	resources        = 16
 
 	noLimit = ^uint64(0)
 )
@@ -21,6 +22,23 @@ func defaultLimits() (limits [resources]limit) {
 	limits[resourceStack].soft = 8 << 20
 	limits[resourceFiles] = limit{maxDescriptors, maxDescriptors}
 	return limits
+}
+
+// largestFile returns RLIMIT_FSIZE, in bytes.
+func (p *Process) largestFile() uint64 {
+	if p.revision < revision1 {
+		return noLimit
+	}
+	return p.self.limits[resourceFileSize].soft
+}
+
+// checkGrowth fails with EFBIG, and raises SIGXFSZ, if RLIMIT_FSIZE keeps a file from growing to size.
+func (p *Process) checkGrowth(inode disk.Inode, size uint64) errno {
+	if size > p.largestFile() && size > uint64(p.sizeOf(inode)) {
+		p.signalCaller(fileTooLarge)
+		return efbig
+	}
+	return ok
 }
 
 // heapLimit returns Program.MemoryLimit, which a program sees as the machine's memory.
@@ -78,17 +96,10 @@ func defineResourceCalls(t linuxTable) {
 		p.putUint64(r.at(2), 1)
 		return 8, ok
 	}
-	t["prctl"] = func(p *Process, r *request) (int64, errno) {
-		switch r.int(0) {
-		case 1, 4, 15, 36, 38: // setting the signal at the parent's death, dumps, the name, subreaping, no privileges
-			return 0, ok
-		}
-		return p.unimplemented(r, fmt.Sprint("prctl ", r.int(0)), einval)
-	}
 }
 
-// changeLimit reads a new limit and writes the old one, unless their addresses are 0. Only the limit on descriptors has
-// an effect.
+// changeLimit reads a new limit and writes the old one, unless their addresses are 0. Only the limits on descriptors
+// and on the size of files have an effect.
 func (p *Process) changeLimit(resource int32, from, to uint64) errno {
 	if resource < 0 || resource >= resources {
 		return einval

@@ -46,6 +46,8 @@ type spinning struct {
 	// of checks since that changed.
 	calls, progress int64
 	idle            int
+	// callsBefore is the value of calls at the last overtime.
+	callsBefore int64
 	// blinks counts the program's consecutive waits that were shorter than blink.
 	blinks int
 }
@@ -77,8 +79,23 @@ func (p *Process) overtime() {
 	if p.meter == 0 || p.watched == 0 || p.workLeft() >= p.int64(p.meter+meterFloor) {
 		return // the runtime's own call, which only keeps the import
 	}
+	if p.int64(p.words+wordOverdue) != 0 && p.revision >= revision1 {
+		p.advanceWithoutPoints()
+	}
+	p.spinning.callsBefore = p.spinning.calls
 	p.checkAfter(firstCheck)
 	p.setOverdue(1)
+}
+
+// advanceWithoutPoints lets time pass for a program that has reached no preemption point since the last overtime, as
+// when only the standard library runs. Its timers then fire whenever its goroutines switch.
+func (p *Process) advanceWithoutPoints() {
+	switch s := &p.spinning; {
+	case s.until > p.mono(): // a goroutine that was put to sleep must wake again
+		p.spend(time.Duration(s.until - p.mono()))
+	case s.calls != s.callsBefore && p.workDone() >= freeWork:
+		p.spend(firstCheck)
+	}
 }
 
 func (p *Process) setOverdue(value uint64) {
@@ -119,8 +136,8 @@ func (p *Process) overdue(allocated int64) time.Duration {
 	return sleep
 }
 
-// Timers are exact, except that a wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than
-// blink. On Linux, an idle Go program also sleeps for whole milliseconds.
+// A wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than blink. On Linux, an idle Go
+// program also sleeps for whole milliseconds.
 const (
 	blink      = 50 * time.Microsecond
 	mostBlinks = 1000
