@@ -28,7 +28,7 @@ func foundIn(t *testing.T, stdout string) string {
 	return found[1]
 }
 
-// A search takes a few runs to find this defect (docs/explore.md), and stops there.
+// A search takes a few runs to find this defect, and stops there.
 func TestExploreFindsADefect(t *testing.T) {
 	slow.Long(t)
 	t.Parallel()

@@ -30,7 +30,7 @@ var benchSeeds = flag.Int("seeds", 20, "how many seeds BenchmarkSweep sweeps at 
 
 const benchScenario = "leader-isolated"
 
-// BenchmarkSweep measures the figures of docs/sweeps.md: make bench-sweep.
+// BenchmarkSweep measures the overhead and scaling of sweeps: make bench-sweep.
 func BenchmarkSweep(b *testing.B) {
 	out := b.TempDir()
 	muster(b, "simulate", benchScenario, "--out", out)
