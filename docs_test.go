@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -62,6 +63,43 @@ func TestLinksInDocsExist(t *testing.T) {
 			}
 		}
 	}
+}
+
+// linkedFiles returns the paths of the files that a page links to or shows.
+func linkedFiles(page, text string) (paths []string) {
+	for _, link := range localLink.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
+		paths = append(paths, filepath.Join(filepath.Dir(page), link[1]))
+	}
+	return paths
+}
+
+func TestIndexListsEveryPage(t *testing.T) {
+	const index = "docs/README.md"
+	listed := linkedFiles(index, readText(t, index))
+	for page := range docs(t) {
+		if strings.HasPrefix(page, "docs/") && page != index {
+			assert.True(t, slices.Contains(listed, page), "%s does not list %s", index, page)
+		}
+	}
+}
+
+func TestPicturesAreDrawnAndShown(t *testing.T) {
+	picture := regexp.MustCompile(`docs/[\w/-]+\.(?:png|svg|jpe?g|gif|webp)`)
+	pictures := func(texts ...string) []string {
+		return slices.Compact(slices.Sorted(slices.Values(picture.FindAllString(strings.Join(texts, " "), -1))))
+	}
+	var stored, shown []string
+	require.NoError(t, filepath.WalkDir("docs", func(path string, _ os.DirEntry, err error) error {
+		stored = append(stored, path)
+		return err
+	}))
+	for page, text := range docs(t) {
+		shown = append(shown, linkedFiles(page, text)...)
+	}
+	drawn := pictures(regexp.MustCompile(`\npicture:.*(?:\n\t.*)+`).FindString(readText(t, "tools.mk")))
+	require.NotEmpty(t, drawn)
+	assert.Equal(t, drawn, pictures(shown...), "the pages must show exactly the pictures that make picture draws")
+	assert.Equal(t, drawn, pictures(stored...), "docs must hold exactly the pictures that make picture draws")
 }
 
 func TestMakeTargetsInDocsExist(t *testing.T) {
