@@ -134,12 +134,14 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 .PHONY: bench bench-against bench-node bench-sweep timings timings-table
 
 # The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
-# without that commit skips the benchmark.
-baseline := $(if $(shell git cat-file -t d2dfc30 2>/dev/null),build/raft-without-points.wasm)
+# without that commit skips the benchmark. The guest takes minutes to build, so it is left out unless ONLY selects that.
+baseline := $(if $(shell (echo BenchmarkPreemptionOff | grep -Eq -e '$(or $(ONLY),.)' && git cat-file -t d2dfc30) \
+  2>/dev/null),build/raft-without-points.wasm)
 
-bench: $(fast) $(baseline) ## measure the speed of simulations; writes build/bench.json (ONLY=GoKer)
+# The patched wazero is linked in on every platform, so that the engines can be compared.
+bench: $(patched) $(baseline) ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
 	@mkdir -p build
-	$(GO) test -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./scenarios/bench \
+	$(GO) test $(patched_flags) -timeout 30m -run '^$$' -bench '$(or $(ONLY),.)' -benchtime 1x ./scenarios/bench \
 	  -figures $(CURDIR)/build/bench.json -without-points='$(abspath $(baseline))'
 
 build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
@@ -165,7 +167,7 @@ timings: build/muster ## compare the node's timing with that of real Nacos (EXPE
 timings-table: timings ## the same, and name the full table that docs/timings.md summarizes
 	@echo $(OUT)/timings/timings.md
 
-# Generated files and tables in the docs
+# Generated files and tables
 
 .PHONY: generate findings registries bugs defects bench-explain bench-explore mutants programs picture
 
@@ -182,37 +184,40 @@ registries: build/muster ## compare registries; updates docs/registries.md (REGI
 	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries \
 	  --page docs/registries.md
 
-benchexplore = $(GO) run ./internal/tools/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m)
+benchexplore = $(GO) run ./internal/tools/benchexplore -seed $(SEED) -limit $(or $(LIMIT),2m)
 bugs: $(fast) ## search for each bug that the search was not tuned on; updates docs/explore.md (LIMIT=2m SEED=1)
-	$(benchexplore) bugs internal/tools/patches/bugs
+	$(benchexplore) -page docs/explore.md bugs internal/tools/patches/bugs
 
-defects: $(fast) ## search for each built-in defect; updates docs/explore.md (LIMIT=2m SEED=1)
+defects: $(fast) ## search for each built-in defect (LIMIT=2m SEED=1)
 	$(slow_test) -run TestRareDefects ./scenarios
 	$(benchexplore) defects
 
-bench-explore: $(fast) ## compare guided with random search; updates docs/explore.md (SEARCHES=20 LIMIT=2m SEED=1)
+bench-explore: $(fast) ## compare guided with random search (SEARCHES=20 LIMIT=2m SEED=1)
 	$(benchexplore) -searches $(or $(SEARCHES),20) guidance
 
-bench-explain: build/muster ## count the bugs that muster explain locates; updates docs/explain.md (LIMIT=2m ONLY=etcd)
+bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
 	rm -rf build/bench-explain
-	$(GO) run ./internal/tools/benchexplain -page docs/explain.md -budget $(or $(LIMIT),2m) -only '$(ONLY)' \
+	$(GO) run ./internal/tools/benchexplain -budget $(or $(LIMIT),2m) -only '$(ONLY)' \
 	  build/muster build/bench-explain
 
-mutants: $(fast) ## count the mutants of the node that are caught; updates docs/mutants.md (LIMIT=10s ONLY=survivors JOBS=2)
+mutants: $(fast) ## count the mutants of the node that are caught (LIMIT=10s ONLY=survivors JOBS=2)
 	$(GO) run ./internal/tools/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)
 
 programs: $(fast) ## compare widely used programs with their native runs; updates docs/programs.md (PROGRAM=pebble)
 	$(GO) run ./internal/tools/compatibility -page docs/programs.md $(PROGRAM)
 
-picture: build/muster ## redraw the pictures of the README and docs/runs.md; needs chromium
-	build/muster simulate leader-isolated --seed 7 --out build/picture
-	chromium --headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
-	  --disable-component-update --disable-sync --user-data-dir=$$(mktemp -d) --hide-scrollbars \
-	  --window-size=1200,760 --screenshot=$(CURDIR)/docs/leader-isolated.png \
-	  file://$(CURDIR)/build/picture/leader-isolated-seed7/report.html
-	for plot in latency leaders overview; do \
-	  cp build/picture/leader-isolated-seed7/plots/$$plot.svg docs/leader-isolated-$$plot.svg; \
-	done
+screenshot = chromium --headless --no-sandbox --disable-gpu --disable-quic --no-first-run --disable-sync \
+  --disable-background-networking --disable-component-update --user-data-dir=build/picture/browser \
+  --hide-scrollbars --virtual-time-budget=10000
+# stale-local-reads has a violation with any seed. A style hides all of its report but the timeline.
+picture: build/muster ## redraw the pictures of the README and the docs; needs chromium
+	rm -rf build/picture
+	build/muster simulate leader-isolated stale-local-reads --seed 7 --out build/picture $(jobs)
+	$(screenshot) --window-size=1200,760 --screenshot=docs/leader-isolated.png \
+	  'file://$(CURDIR)/build/picture/leader-isolated-seed7/report.html'
+	echo '<style>body > :not(main), main > :not([id=timeline]) { display: none }</style>' | \
+	  cat build/picture/stale-local-reads-seed7/report.html - > build/picture/timeline.html
+	$(screenshot) --window-size=1200,1100 --screenshot=docs/timeline.png 'file://$(CURDIR)/build/picture/timeline.html'
 
 # Releasing
 

@@ -63,6 +63,8 @@ var aims = []figure{
 	{Name: "raft-idle", What: "three idle Raft members", Unit: perSecond, Aim: 570, RatioAim: 5.5},
 	{Name: "load50", What: "three nodes, 10 clients, 50 operations a second", Unit: perSecond, Aim: 30, RatioAim: 4},
 	{Name: "idle", What: "three idle nodes", Unit: perSecond, Aim: 250, RatioAim: 4},
+	{Name: "engine-patched", What: "raft100 on the patched wazero, against muster's engine", Unit: timesCPU, Aim: 1},
+	{Name: "engine-checked", What: "the same on wazero with bounds checks", Unit: timesCPU, Aim: 1},
 	{Name: "native-raft100", What: "a second of raft100", Unit: times, Aim: 1, Cost: true},
 	{Name: "native-raft-idle", What: "a second of raft-idle", Unit: times, Aim: 1, Cost: true},
 	{Name: "native-load50", What: "a second of load50", Unit: times, Aim: 1, Cost: true},

@@ -33,14 +33,20 @@ var checkedEngine = sync.OnceValues(func() (*machine.Engine, error) {
 	return machine.NewCheckedEngine(cache)
 })
 
-// load builds and compiles a main package of this module.
-func load(b *testing.B, w way, path string, tags ...string) sim.Program {
+// build builds a main package of this module.
+func build(b *testing.B, w way, path string, tags ...string) guest.Program {
 	root := moduleRoot(b)
 	built, err := guest.Build(b.Context(), guest.Options{
 		Package: "./" + path, Dir: root, Cache: filepath.Join(root, "build", "guests"), Tags: tags,
 		AsCompiled: w == allOff, PlainLibrary: w == allOff,
 	})
 	require.NoError(b, err)
+	return built
+}
+
+// load builds and compiles a main package of this module.
+func load(b *testing.B, w way, path string, tags ...string) sim.Program {
+	built := build(b, w, path, tags...)
 	if w == fast {
 		program, err := sim.Load(b.Context(), built)
 		require.NoError(b, err)

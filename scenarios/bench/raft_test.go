@@ -43,13 +43,8 @@ const rounds = 5
 // inTurn measures simulated seconds per processor second of two worlds, in alternating rounds of equal length.
 func inTurn(b *testing.B, fast, slow *sim.World, d time.Duration) (fastly, slowly []float64) {
 	for range rounds {
-		for _, each := range []struct {
-			world *sim.World
-			into  *[]float64
-		}{{fast, &fastly}, {slow, &slowly}} {
-			took := cost(b, func() { require.NoError(b, each.world.Run(d)) })
-			*each.into = append(*each.into, d.Seconds()/took.Seconds())
-		}
+		fastly = append(fastly, rateOf(b, fast, d)())
+		slowly = append(slowly, rateOf(b, slow, d)())
 	}
 	require.Equal(b, slow.TraceHash(), fast.TraceHash(), "both worlds did the same")
 	return fastly, slowly

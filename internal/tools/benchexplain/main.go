@@ -1,6 +1,6 @@
 // Command benchexplain counts how often muster explain ranks the function with a bug among its first five.
 //
-//	benchexplain [-budget 2m] [-only NAME] [-page docs/explain.md] MUSTER FOLDER
+//	benchexplain [-budget 2m] [-only NAME] [-page FILE] MUSTER FOLDER
 //
 // It keeps each bug's run and explanation in FOLDER, and resumes from there. Run it in the root of the repository.
 package main
@@ -42,6 +42,7 @@ func main() {
 		log.Fatal("usage: benchexplain [flags] MUSTER FOLDER")
 	}
 	table := "| bug | rank | first suspect | evidence | runs | CPU s |\n|---|--:|---|---|--:|--:|\n"
+	fmt.Print(table)
 	var defects, known explanation.Share
 	for _, b := range bugs {
 		if !strings.Contains(b.name, *only) {

@@ -1,4 +1,4 @@
-// Benchexplore measures how soon muster explore finds defects, and writes the tables of docs/explore.md.
+// Benchexplore measures how soon muster explore finds defects, and prints a table.
 //
 //	benchexplore bugs FOLDER   one guided search for each patch of the node in a folder
 //	benchexplore defects       one guided search for each built-in defect

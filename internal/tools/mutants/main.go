@@ -22,19 +22,17 @@ import (
 	"syscall"
 	"time"
 
-	"muster/internal/host/page"
 	"muster/internal/tools/mutants/mutant"
 	"muster/scenarios"
 )
 
 const (
-	// count is how many mutants are drawn, and fullLimit the CPU time that each gets for the published figure.
+	// count is how many mutants are drawn, and fullLimit the CPU time that each gets in a finished campaign.
 	count     = 100
 	fullLimit = time.Minute
-	// publishedSeed is the seed of the draw that pageFile and reasonsFile describe.
-	publishedSeed = 1
-	pageFile      = "docs/mutants.md"
-	reasonsFile   = "internal/tools/mutants/survivors.txt"
+	// defaultSeed is the seed of the draw that reasonsFile describes.
+	defaultSeed = 1
+	reasonsFile = "internal/tools/mutants/survivors.txt"
 	// tablesFile is the file in the trials' folder that lists all mutants.
 	tablesFile = "mutants.md"
 	// As arguments of run, survivors stands for the mutants that have not been caught, and noticeable for the mutants
@@ -47,7 +45,7 @@ var errMissed = errors.New("the campaign failed")
 
 func main() {
 	var c campaign
-	flag.Uint64Var(&c.seed, "seed", publishedSeed, "the seed of the draw, the recordings and the searches")
+	flag.Uint64Var(&c.seed, "seed", defaultSeed, "the seed of the draw, the recordings and the searches")
 	flag.DurationVar(&c.limit, "limit", fullLimit, "the CPU `time` that each mutant gets")
 	flag.IntVar(&c.jobs, "jobs", runtime.GOMAXPROCS(0), "how many mutants to try at a time")
 	flag.StringVar(&c.out, "out", "", "`folder` for the mutated copy and the trials (default build/mutants)")
@@ -124,8 +122,8 @@ func (c *campaign) command(ctx context.Context, arguments []string) (err error) 
 	return c.report(mutants, reasons, len(sites))
 }
 
-// report prints the score, and writes all tables to the trials' folder. It publishes and checks the score only if the
-// campaign is finished.
+// report prints the score, and writes all tables to the trials' folder. It checks the score only if the campaign is
+// finished.
 func (c *campaign) report(mutants []site, reasons map[string]reason, sites int) (err error) {
 	states := map[string]trial{}
 	for _, m := range append([]site{{name: mutant.Watch}}, mutants...) {
@@ -138,21 +136,16 @@ func (c *campaign) report(mutants []site, reasons map[string]reason, sites int) 
 	if err := os.MkdirAll(string(c.trials), 0o777); err != nil {
 		return err
 	}
-	if err := os.WriteFile(tables, []byte(s.figure()+"\n"+s.tables()), 0o666); err != nil {
+	figure := s.figure() + fmt.Sprintf("The %d mutants were drawn from %d sites with seed %d.\n", len(mutants), sites,
+		c.seed)
+	if err := os.WriteFile(tables, []byte(figure+"\n"+s.tables()), 0o666); err != nil {
 		return err
 	}
-	fmt.Print(survivorTable(s.noticeable), "\n", s.figure(), tables, " lists all mutants.\n")
+	fmt.Print(survivorTable(s.noticeable), "\n", figure, tables, " lists all mutants.\n")
 	if s.unfinished > 0 {
 		fmt.Printf("This is provisional: %d mutants have not been tried for the full %v with this "+
 			"build.\n", s.unfinished, fullLimit)
 		return nil
-	}
-	if c.seed == publishedSeed {
-		result := s.figure() + fmt.Sprintf("The %d mutants were drawn from %d sites with seed %d.\n\n", len(mutants),
-			sites, c.seed) + survivorTable(s.noticeable)
-		if err := page.Replace(filepath.Join(c.root, pageFile), "mutants", result); err != nil {
-			return err
-		}
 	}
 	if err := s.check(); err != nil {
 		return fmt.Errorf("%w: %w", errMissed, err)
