@@ -24,12 +24,10 @@ Each step of a plan gives a time, the kind of fault, the machines that it target
 {"at": "15s", "fault": {"kind": "slow-link", "sides": [["leader"], ["others"]], "delay": "150ms"}}
 ` + "```" + `
 
-Targets are given in ` + "`on`, a list of roles, or in `sides`" + `, a list of such lists. A lasting fault stays
-active until a later step undoes it; the tables say which kinds do so. The run folder records every fault. A run
-whose faults had no effect does not count as passed.
+Targets are given in ` + "`on`, a list of [roles](scenarios.md#roles), or in `sides`" + `, a list of such lists.
+A lasting fault stays active until a later step undoes it. A run whose faults had no effect does not count as passed.
 
-All faults work on simulated machines. The last column says whether a fault also works on real processes
-(` + "`muster live`" + `). If it does not, it is skipped there.
+All faults work on simulated machines, and [most on real processes](#on-real-processes).
 `
 
 const cutsNote = `
@@ -40,30 +38,41 @@ Raft, and 9849 for its other messages to members.
 `
 
 const sitesNote = "\n" +
-	"A site is a line outside the standard library at which a goroutine synchronizes or makes a system call,\n" +
-	"directly or through the standard library. `site` names one (`store.go:88`), or all in a file (`raft.go`),\n" +
-	"folder or module (`github.com/hashicorp/raft`). The parameters of `preempt` are:\n\n" +
+	"[Preemption](preemption.md) explains these faults. `site` is a line (`store.go:88`), a file (`raft.go`), a\n" +
+	"folder or a module (`github.com/hashicorp/raft`). The parameters of `preempt` are:\n\n" +
 	"- `share`: the fraction of the sites that is slow at a time. By default it is drawn again each second.\n" +
-	"- `delay`: the longest delay, 100 ms by default. Delays are log-uniform from 10 µs on.\n" +
-	"- `site`: the only sites that are slow, separated by commas. Without `share`, single lines are slow all " +
-	"the time.\n\n" +
-	"The run folder records each delay in `delays.jsonl`. For the checkers, these faults last until the last\n" +
-	"delayed goroutine has resumed. A fault that delayed no goroutine has had no effect.\n"
+	"- `delay`: the longest delay, 100 ms by default.\n" +
+	"- `site`: the only sites that are slow, separated by commas. Without `share`, single lines are always slow.\n\n" +
+	"For the checkers, these faults last until the last delayed goroutine has resumed.\n"
 
 const disksNote = "\n" +
-	"What survives a crash depends on `\"disk\"` in the scenario's `cluster`:\n\n" +
-	"- `\"ext4\"` (the default): unsynced data is lost. Any sync makes all earlier creations, renames and\n" +
-	"  removals durable, and a file that is renamed over another is written first.\n" +
-	"- `\"strict\"`: a file's name is durable only after its directory is synced, and a sync takes 1 to 4 ms.\n" +
-	"  Unsynced data and names may survive in part and out of order. All names are synced once, when the\n" +
-	"  cluster has started: at twice the load's `warm_up` (at least 5 s), or at the first fault after the\n" +
-	"  warm-up if that is earlier. `\"unsynced_start\": true` leaves that out.\n\n" +
-	"On both disks, a sync covers only what was written before it was called. `muster explore` and the hunts\n" +
-	"in etcd, NATS and Consul use `\"strict\"` in runs with an even seed.\n\n" +
 	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +
-	"wiped or restored. That does not end the run: the node counts as\n" +
-	"[dead](obligations.md#faults-that-stay). After a wipe or a restore, `running`\n" +
-	"[counts the exit](tolerances.md), and a panic violates it.\n"
+	"wiped or restored. It then counts as [dead](obligations.md#faults-that-stay), and the run continues.\n" +
+	"After a wipe or a restore, [an exit is tolerated](tolerances.md), but a panic is not.\n\n" +
+	"### Disk modes\n\n" +
+	"A sync makes durable what was written before the call, and a write with `O_SYNC` its own pages. What else\n" +
+	"survives a crash depends on the mode:\n\n" +
+	"| | `ext4` | `strict` |\n" +
+	"|---|---|---|\n" +
+	"| a creation, rename or removal is durable after | any sync | a sync of its directory |\n" +
+	"| until then, a crash | undoes it | may undo it; a rename is atomic |\n" +
+	"| an unsynced file that is renamed over another | is written first | may be empty |\n" +
+	"| unsynced writes | are lost | may survive in part and out of order |\n" +
+	"| a sync takes | no time | 1 to 4 ms |\n\n" +
+	"A scenario sets the mode in `cluster.disk`. Go tests, `muster explore` and the hunts in etcd, NATS and Consul\n" +
+	"use `strict` for even seeds.\n\n" +
+	"In a scenario, a `strict` disk syncs all names once, unless `cluster.unsynced_start` is set. That happens at\n" +
+	"twice the load's `warm_up` (at least 5 s), or at the first fault after the warm-up if that is earlier.\n"
+
+const liveHeading = `
+## On real processes
+
+In [live runs](limits.md#live-runs), clock faults move only the wall clock of Java servers, through libfaketime. These
+kinds are skipped:
+
+| kinds | why |
+|---|---|
+`
 
 const defectsHeading = `
 ## Defects that are built into the node
@@ -73,7 +82,6 @@ from the start. The fault ` + "`failpoint`" + ` switches one on during a run.
 
 The last column names the scenario and the properties that detect each defect, or else the command or test that does.
 *(varied)* means that the scenario needs different times or a different load than it has in the catalog.
-[Exploring](explore.md) shows how long a search takes to find a defect.
 
 | defect | what goes wrong | modelled on | detected by |
 |---|---|---|---|
@@ -98,8 +106,8 @@ func Write(w io.Writer) error {
 	var page strings.Builder
 	page.WriteString(introduction)
 	for _, f := range families {
-		fmt.Fprintf(&page, "\n## %s\n\n| kind | what it does | targets | parameters | undone by | on real processes |\n"+
-			"|---|---|---|---|---|---|\n", f.title)
+		fmt.Fprintf(&page, "\n## %s\n\n| kind | what it does | targets | parameters | undone by |\n"+
+			"|---|---|---|---|---|\n", f.title)
 		for _, fault := range run.Faults() {
 			if fault.Family == f.family {
 				page.WriteString(faultRow(fault))
@@ -114,6 +122,8 @@ func Write(w io.Writer) error {
 			page.WriteString(disksNote)
 		}
 	}
+	page.WriteString(liveHeading)
+	writeSkipped(&page)
 	page.WriteString(defectsHeading)
 	for _, d := range scenarios.Defects() {
 		fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", d.Name, d.Does, d.Source, d.Noticed)
@@ -142,7 +152,7 @@ func targets(fault run.Fault) string {
 		}
 		return "`sides`: two"
 	}
-	return "`on`: one or more roles"
+	return "`on`"
 }
 
 // faultRow returns the table row of a kind of fault.
@@ -161,12 +171,25 @@ func faultRow(fault run.Fault) string {
 	if fault.Cuts {
 		footnote = "¹"
 	}
-	stage := "yes"
-	if why := live.Cannot(fault.Kind); why != "" {
-		stage = "no: " + why
-	} else if fault.Kind.Family() == run.ClockFamily {
-		stage = "only the wall clock of Java servers, through libfaketime"
+	return fmt.Sprintf("| `%s`%s | %s | %s | %s | %s |\n", fault.Kind, footnote, fault.Does, targets(fault),
+		strings.Join(parameters, ", "), strings.Join(undoing, ", "))
+}
+
+// writeSkipped writes a table row for each reason why live runs skip some kinds of faults.
+func writeSkipped(page *strings.Builder) {
+	var reasons []string
+	kinds := map[string][]string{}
+	for _, kind := range run.Kinds() {
+		why := live.Cannot(kind)
+		if why == "" {
+			continue
+		}
+		if kinds[why] == nil {
+			reasons = append(reasons, why)
+		}
+		kinds[why] = append(kinds[why], "`"+string(kind)+"`")
 	}
-	return fmt.Sprintf("| `%s`%s | %s | %s | %s | %s | %s |\n", fault.Kind, footnote, fault.Does, targets(fault),
-		strings.Join(parameters, ", "), strings.Join(undoing, ", "), stage)
+	for _, why := range reasons {
+		fmt.Fprintf(page, "| %s | %s |\n", strings.Join(kinds[why], ", "), why)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model/run"
+	"muster/scenarios/live"
 )
 
 func TestPageIsCurrentAndHasAllFaults(t *testing.T) {
@@ -17,7 +18,11 @@ func TestPageIsCurrentAndHasAllFaults(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, page.String(), strings.ReplaceAll(string(written), "\r\n", "\n"),
 		"regenerate it: go generate ./internal/command/scenarios/faultpage")
+	tables, rest, _ := strings.Cut(page.String(), liveHeading)
+	skipped, _, _ := strings.Cut(rest, defectsHeading)
 	for _, kind := range run.Kinds() {
-		require.Contains(t, page.String(), "\n| `"+string(kind)+"`", "a family is missing from the page")
+		name := "`" + string(kind) + "`"
+		require.Contains(t, tables, "\n| "+name, "a family is missing from the page")
+		require.Equal(t, live.Cannot(kind) != "", strings.Contains(skipped, name), "whether live runs skip %s", kind)
 	}
 }

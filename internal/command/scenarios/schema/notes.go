@@ -184,7 +184,9 @@ var notes = map[string]note{
 	"load.scripted.actions.until":    {says: "When the repetition ends."},
 	"load.scripted.actions.hang_up":  {says: "With `silent`: closes the connections, as when a process dies."},
 
-	"load.variety.scopes": {says: "Spreads the ephemeral and persistent clients over namespaces, groups and clusters."},
+	"load.variety.scopes": {
+		says: "Spreads the ephemeral and persistent clients over namespaces, groups and clusters. `--registry` " +
+			"and `--target` ignore it."},
 	"load.variety.providers": {says: "Clients that register, change, disable and deregister instances of five " +
 		"shared services."},
 	"load.variety.consumers": {says: "Clients that subscribe to the shared services, and come and go. They need " +
@@ -194,28 +196,44 @@ var notes = map[string]note{
 	"load.variety.pace": withDefault("The mean time between two changes of the shared services, at least 10ms.",
 		model.DefaultPace),
 	"load.variety.quiet_from": {says: "The start of a phase with only heartbeats, subscriptions and observers."},
-	"load.variety.quiet_for":  {says: "The length of that phase."},
-	"load.variety.rivals":     {says: "Clients that write the same persistent instances through different nodes."},
+	"load.variety.quiet_for": {
+		says: "The length of that phase. 200s outlast every timer of muster's node."},
+	"load.variety.rivals": {
+		says: "Clients that write the same persistent instances through different nodes. They expose a write that " +
+			"is applied twice."},
 	"load.variety.rival_pace": withDefault("The mean time between two writes of a rival, at least 10ms.",
 		model.DefaultPace),
-	"load.variety.batchers":       {says: "Clients that register batches over gRPC. They need `ephemeral_clients`."},
-	"load.variety.ballast":        {says: "Makes the batches of the first batcher larger than 1 MiB."},
-	"load.variety.sparse":         {says: "Adds a client that writes three persistent services rarely."},
+	"load.variety.batchers": {
+		says: "Clients that register batches over gRPC. They need `ephemeral_clients` and `nacos2`."},
+	"load.variety.ballast": {
+		says: "Makes the batches of the first batcher larger than 1 MiB, so that nodes replicate them in parts."},
+	"load.variety.sparse": {
+		says: "Adds a client that writes three persistent services rarely, so that no later write hides a missed " +
+			"push."},
 	"load.variety.watchers":       {says: "Adds subscribers of all services at every node."},
 	"load.variety.maintenance":    {says: "The mean time between two commands to Raft, such as a leadership transfer."},
 	"load.variety.administration": {says: "Adds a client that changes and reads namespaces and a switch."},
-	"load.variety.newest_api":     {says: "Each client draws its version of the HTTP API, from 1 to this, at most 3."},
-	"load.variety.grpc_share":     {says: "The share of clients that use gRPC although `protocol` is `http`, 0 to 1."},
-	"load.variety.retries":        {says: "Each client draws when and where it repeats a failed request."},
-	"load.variety.roaming":        {says: "Half of the HTTP clients pick a random node after each write or heartbeat."},
-	"load.variety.subscribing":    {says: "Clients that register over gRPC also subscribe on that connection."},
-	"load.variety.leases":         {says: "Each ephemeral client that sends heartbeats draws its own timeouts."},
-	"load.variety.patches":        {says: "Providers also use partial updates and batches of metadata."},
-	"load.variety.probe":          {says: "How `servers` are checked: `tcp` (the default), `http` or `none`."},
+	"load.variety.newest_api": {
+		says: "Each client draws its version of the HTTP API, from 1 to this. Versions above 1 need `nacos2`."},
+	"load.variety.grpc_share": {
+		says: "The share of clients that use gRPC although `protocol` is `http`. It needs `nacos2`."},
+	"load.variety.retries":     {says: "Each client draws when and where it repeats a failed request."},
+	"load.variety.roaming":     {says: "Half of the HTTP clients pick a random node after each write or heartbeat."},
+	"load.variety.subscribing": {says: "Clients that register over gRPC also subscribe on that connection."},
+	"load.variety.leases": {
+		says: "Each ephemeral client that sends heartbeats draws its own timeouts, which replace the bounds of " +
+			"expiry."},
+	"load.variety.patches": {
+		says: "Providers also use partial updates and batches of metadata. It needs `nacos2`."},
+	"load.variety.probe": {
+		says: "How `servers` are checked: `tcp` (the default), `http` or `none`. With `none`, which needs " +
+			"`nacos2`, they report their own health."},
 	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service," +
 		" for `available`."},
 
-	"load.variety.small_changes":   {says: "Most writes of providers and batchers change only one detail."},
+	"load.variety.small_changes": {
+		says: "Most writes of providers and batchers change only one detail. That exposes checksums that omit a " +
+			"field."},
 	"load.variety.full_heartbeats": {says: "Half of the ephemeral HTTP clients first register with a heartbeat."},
 
 	"plan.at": {says: "When the fault is injected, from the start of the run."},

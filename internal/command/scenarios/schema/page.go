@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -53,9 +54,6 @@ func writeSection(page *strings.Builder, title string, fields []field) {
 	}
 }
 
-// longestChoice is the largest number of valid strings that a table lists.
-const longestChoice = 12
-
 // describe returns the values that a field accepts.
 func (f field) describe() string {
 	choice := "`" + strings.Join(f.values, "`, `") + "`"
@@ -74,9 +72,11 @@ func (f field) describe() string {
 		return "object whose values are " + choice
 	case element.Kind() == reflect.Map:
 		return "object of strings"
-	case isList && len(f.values) > longestChoice:
+	case f.path == "tolerances":
+		return "list of [tolerances](tolerances.md)"
+	case element == reflect.TypeFor[run.Kind]() && isList:
 		return "list of kinds of faults"
-	case len(f.values) > longestChoice:
+	case element == reflect.TypeFor[run.Kind]():
 		return "kind of fault"
 	case isList && f.values != nil:
 		return "list of " + choice
