@@ -162,7 +162,7 @@ bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linu
 timings: build/muster ## compare the node's timing with that of real Nacos (EXPERIMENT=kill-leader SEEDS=8)
 	build/muster timings $(EXPERIMENT) --seed $(SEED) --seeds $(call seeds,8) --out $(OUT)/timings $(jobs)
 
-timings-table: timings ## the same, and name the full table that docs/timings.md summarizes
+timings-table: timings ## the same, and name the file with the table
 	@echo $(OUT)/timings/timings.md
 
 # Generated files and tables in the docs
@@ -178,9 +178,8 @@ findings: build/muster ## reproduce the known bugs; updates docs/findings.md (BU
 
 # Runs are reused only by the same executable, so a commit must not change it.
 registries: stamp := -buildvcs=false
-registries: build/muster ## compare registries; updates docs/registries.md (REGISTRY=etcd SEEDS=3)
-	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries \
-	  --page docs/registries.md
+registries: build/muster ## compare registries; writes runs/registries (REGISTRY=etcd SEEDS=3)
+	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries
 
 benchexplore = $(GO) run ./internal/tools/benchexplore -page docs/explore.md -seed $(SEED) -limit $(or $(LIMIT),2m)
 bugs: $(fast) ## search for each bug that the search was not tuned on; updates docs/explore.md (LIMIT=2m SEED=1)
