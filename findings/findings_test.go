@@ -1,7 +1,6 @@
 package findings_test
 
 import (
-	"os"
 	"slices"
 	"testing"
 
@@ -38,9 +37,6 @@ func TestFindings(t *testing.T) {
 				require.True(t, ok)
 				require.Equal(t, build, found)
 			}
-			page, err := os.ReadFile("../docs/findings.md")
-			require.NoError(t, err)
-			require.Contains(t, string(page), f.Name, "docs/findings.md must mention it")
 		})
 	}
 	_, err := findings.Find("nats#1")

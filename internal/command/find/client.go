@@ -179,10 +179,15 @@ func (f Finder) tabulateClient(ctx context.Context, file string, searches int, b
 		return err
 	}
 	slices.Sort(lengths)
-	row := fmt.Sprintf("| [%s](%s) | %s | %s | %s | %d | %d | %d of %d |\n", bug.Name, bug.Source, bug.Lost,
-		bug.Affected, bug.Control(), searches, lengths[searches/2], len(failed), len(results))
+	row := fmt.Sprintf("%s %d | %d | %d of %d |\n",
+		cellsOfClient(bug), searches, lengths[searches/2], len(failed), len(results))
 	err = page.Update(file, ClientTableBegin, func(old string) string { return withClientRow(old, row) })
 	return errors.Join(err, checkClientControl(bug, failed))
+}
+
+// cellsOfClient returns the cells of a bug's row that need no measurement.
+func cellsOfClient(bug discovery.Bug) string {
+	return fmt.Sprintf("| [%s](%s) | %s | %s | %s |", bug.Name, bug.Source, bug.Lost, bug.Affected, bug.Control())
 }
 
 // withClientRow returns the table of clients with one bug's row replaced or added.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -16,10 +18,18 @@ import (
 // TableBegin is the line in a page that precedes the table of findings.
 const TableBegin = "<!-- table: muster find --table docs/findings.md -->\n"
 
+const emptyPage = "Seeds and CPU seconds are the medians of the searches, up to the first failure.\n" +
+	"CPU time excludes building and judging. All seeds of all searches then run in the controls.\n\n" +
+	TableBegin + page.TableEnd + "\n" + ClientTableBegin + page.TableEnd
+
 // Tabulate measures known bugs with a number of searches each, and rewrites their rows in the table of a page. It
-// measures all if names is empty. The other bugs keep their rows.
+// measures all if names is empty. The other bugs keep their rows. A missing page is created.
 func (f Finder) Tabulate(ctx context.Context, file string, searches int, names ...string) error {
-	if err := page.Check(file, TableBegin); err != nil {
+	err := page.Check(file, TableBegin)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = os.WriteFile(file, []byte(emptyPage), 0o666)
+	}
+	if err != nil {
 		return fmt.Errorf("--table: %w", err)
 	}
 	if len(names) == 0 {
@@ -135,18 +145,23 @@ func failures(attempts []attempt) string {
 
 // row returns the bug's row of the table.
 func (m measurement) row(finding findings.Finding) string {
-	var fixed, control string
+	var control string
 	if finding.HasFix() {
 		control = failures(m.control)
-		if fixed = finding.Mended.Version; fixed == finding.Has.Version {
-			fixed = "`" + strings.TrimPrefix(finding.Mended.Settings, finding.Has.Settings+", ") + "`"
-		}
 	}
 	if len(m.unpreempted) > 0 {
 		control = strings.TrimSpace(control + " (without preemption: " + failures(m.unpreempted) + ")")
 	}
 	seeds, costs := slices.Sorted(slices.Values(m.seeds)), slices.Sorted(slices.Values(m.costs))
-	return fmt.Sprintf("| [%s](%s) | %s | %s | %s | %d | %d | %.1f | %s |\n",
-		finding.Name, finding.Source, finding.Lost, finding.Has.Version, fixed,
-		len(seeds), seeds[len(seeds)/2], costs[len(costs)/2].Seconds(), control)
+	return fmt.Sprintf("%s %d | %d | %.1f | %s |\n",
+		cellsOf(finding), len(seeds), seeds[len(seeds)/2], costs[len(costs)/2].Seconds(), control)
+}
+
+// cellsOf returns the cells of a bug's row that need no measurement.
+func cellsOf(bug findings.Finding) string {
+	fixed := bug.Mended.Version
+	if fixed == bug.Has.Version {
+		fixed = "`" + strings.TrimPrefix(bug.Mended.Settings, bug.Has.Settings+", ") + "`"
+	}
+	return fmt.Sprintf("| [%s](%s) | %s | %s | %s |", bug.Name, bug.Source, bug.Lost, bug.Has.Version, fixed)
 }
