@@ -11,7 +11,9 @@ func newCheckCommand() *cobra.Command {
 		Use:   "check RUN_FOLDER...",
 		Short: "Judge existing runs again",
 		Long: `Judges existing runs, simulated or live, with the current checkers and rewrites their reports. Given a
-folder of runs, it judges all of them and also rewrites the index page and the JUnit file.`,
+folder of runs, it judges all of them and also rewrites the index page and the JUnit file.
+
+` + verdictExitCodes,
 		Example: `  muster check runs/leader-isolated-seed7
   muster check runs`,
 		Args: needs(1, 0, "run folders, or folders of runs"),

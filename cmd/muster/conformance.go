@@ -51,7 +51,7 @@ func newConformanceCommand() *cobra.Command {
 	flags.StringVar(&c.Target, "target", "", "`addresses` of a running cluster, as ip:port,ip:port,ip:port")
 	login.register(command)
 	flags.StringVar(&c.Profile, "profile", "",
-		"the recordings to replay: nacos1 (1.4.8), nacos2 (2.5.1) or auth (2.5.0 with the users in "+
+		"the `recordings` to replay: nacos1 (1.4.8), nacos2 (2.5.1) or auth (2.5.0 with the users in "+
 			"nodes/golden/recordings/accounts); by default all, or nacos2 with --target")
 	flags.StringVar(&c.Only, "only", "", "replay only cases whose name (file/case) contains this `text`")
 	flags.StringVarP(&c.Out, "out", "o", "",

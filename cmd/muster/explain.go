@@ -30,7 +30,7 @@ func newExplainCommand() *cobra.Command {
 	var budget time.Duration
 	command := &cobra.Command{
 		Use:         "explain RUN_FOLDER",
-		Short:       "Find the faults, the moment and the source lines that cause a failure",
+		Short:       "Find the faults and the moment that cause a failure, and suggest source lines",
 		Annotations: simulating,
 		Long:        explainHelp,
 		Example: `  muster explain runs/leader-isolated-leaseReads-seed1

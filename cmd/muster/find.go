@@ -16,8 +16,8 @@ const findHelp = `Without an argument, lists the known bugs, and the servers in 
 
 With BUG, fetches the release that has the bug and builds it, unmodified, for simulated machines. It runs a cluster and
 its official client under faults, seed after seed, until the bug appears, and prints the evidence. Then it runs the same
-seeds on the build that fixes the bug. If the bug needs a goroutine switch, it also runs them without preemption. The
-first build takes a few minutes; a search takes seconds.
+seeds on the build that fixes the bug. If the bug is a race of goroutines, it also runs them without preemption. These
+runs are the controls. The first build takes a few minutes; most searches take seconds.
 
 A BUG of a registry's client library runs in a Go test instead: providers and a consumer that use the library, a
 registry, and faults drawn from the seed. The failure is shrunk. If no release fixes the bug, the control is a
@@ -33,8 +33,9 @@ With the RUN_FOLDER of an earlier search or hunt, tries that run's scenario with
 Each reported run leaves a folder in OUT, for muster replay, shrink, trace and report. A run passes only if its faults
 had an effect and there was enough traffic. Other runs are counted as not exercised.
 
-Exit codes with BUG: 0 the bug was found, and its seed passes in those controls; 1 it was not found, or a control
+Exit codes with BUG: 0 the bug was found, and its seed passes in the controls; 1 it was not found, or a control
 fails; 2 the search could not run or was interrupted, or a control was undecided or not exercised.
+
 Exit codes with SERVER, RUN_FOLDER, --release or --keep-going: 0 no run failed, and at least one passed; 1 a run failed;
 2 every run was undecided or not exercised.`
 
@@ -114,7 +115,7 @@ func newFindCommand() *cobra.Command {
 	flags.StringVarP(&f.Out, "out", "o", "runs", "folder `OUT` for the run folders")
 	renamedFlag(command, &f.Spec.Fixed, "fixed", "mended", "run only the first seed, on the build that fixes the bug")
 	flags.StringVar(&f.Spec.Release, "release", "", "test this `version` of the server instead, such as v2.12.1")
-	flags.StringVar(&table, "table", "", "measure BUG, or all bugs, for the table of `page`, such as docs/findings.md")
+	flags.StringVar(&table, "table", "", "measure BUG, or all bugs, for the table of `page`, such as build/findings.md")
 	countFlag(command, &searches, "searches", "", 5, "with --table: how many searches for each bug")
 	hideFlags(command, "table", "searches")
 	const asArgument = "give the server as the argument, as in muster find etcd@3.5.7"

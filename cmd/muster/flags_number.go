@@ -23,9 +23,13 @@ func countFlag(command *cobra.Command, value *int, name, short string, otherwise
 	command.Flags().VarP(number[int]{value, 1, "4"}, name, short, usage)
 }
 
+// onePerCPU describes the default of --jobs, so that the help is the same on every computer.
+const onePerCPU = "one per CPU"
+
 // jobsFlag adds --jobs, which defaults to the number of processors.
 func jobsFlag(command *cobra.Command, value *int) {
 	countFlag(command, value, "jobs", "j", runtime.NumCPU(), "how many runs to simulate in parallel")
+	command.Flags().Lookup("jobs").DefValue = onePerCPU
 }
 
 // seedFlag adds --seed, which defaults to otherwise.

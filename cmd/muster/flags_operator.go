@@ -31,7 +31,7 @@ func (f *operatorFlags) register(command *cobra.Command) {
 	flags.StringVar(&f.commands, "commands", "", "`file` with your commands that inject faults into the target")
 	flags.BoolVar(&f.allow, "allow-faults", false, "run the commands of --commands, which harm the target")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "print the commands of --commands, and run nothing")
-	flags.Func("undo", "`run`, list or discard the undo commands that an earlier run has left", func(text string) error {
+	flags.Func("undo", "`action` for an earlier run's undo commands: run, list or discard", func(text string) error {
 		f.undo = livecmd.UndoChoice(text)
 		if f.undo != livecmd.UndoRun && f.undo != livecmd.UndoList && f.undo != livecmd.UndoDiscard {
 			return errors.New("must be run, list or discard")

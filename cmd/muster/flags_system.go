@@ -38,7 +38,7 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	for _, hunt := range findings.Hunts() {
 		hunts = append(hunts, hunt.Name)
 	}
-	flags.Func("hunt", "test a released server (`NAME` or NAME@VERSION) with the clients and random faults of muster find: "+
+	flags.Func("hunt", "test this server (`NAME` or NAME@VERSION) as a store, under random faults: "+
 		strings.Join(hunts, ", "), func(text string) error {
 		if name, _, _ := strings.Cut(text, "@"); !slices.Contains(hunts, name) {
 			return fmt.Errorf("choose one of %s", strings.Join(hunts, ", "))
@@ -48,9 +48,9 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	})
 	flags.StringArrayVar(&spec.Defects, "defect", nil,
 		"switch on this deliberate `DEFECT` (repeatable; muster scenarios --defects lists them)")
-	flags.StringVar(&spec.Protocol, "protocol", "", "client protocol: http or grpc (default: the scenario's)")
+	flags.StringVar(&spec.Protocol, "protocol", "", "the clients' `protocol`: http or grpc (default: the scenario's)")
 	flags.StringVar(&spec.Profile, "profile", "",
-		"the Nacos version that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
+		"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")
 
 	var defects []string
 	for _, defect := range scenarios.Defects() {

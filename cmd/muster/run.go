@@ -57,7 +57,7 @@ replaced in its content too.
   preempt-off:2          stop that
   delay:2:12ms:db.go:88  delay the next goroutine that reaches this line, once
 
-A machine does not interrupt a goroutine that can run, so races between goroutines stay hidden. --preempt delays the
+By default, a goroutine runs until it blocks, so races between goroutines stay hidden. --preempt delays the
 goroutines of all machines where they synchronize or make system calls. Try it with many seeds.
 
 At the end, goroutines that are deadlocked or leaked are printed with their stacks on standard error. Programs
@@ -65,9 +65,9 @@ that are still running are named there too, and --goroutines prints all their st
 
 A program also fails if one of its assertions does: Always, AlwaysOrUnreachable or Unreachable of the Antithesis SDK.
 
-The last line of output is a hash of everything that happened. The same seed gives the same output on any computer.
+The last line of output is a hash of everything that happened. The same build and seed give the same output.
 
-Exit codes: 0 no program failed; 1 a program failed or, with --blocked fail, has a goroutine that is blocked for good;
+Exit codes: 0 no program failed; 1 a program failed or, with --blocked fail, has a deadlocked or leaked goroutine;
 2 the programs could not be built or run, or the run was interrupted.`
 
 func newRunCommand() *cobra.Command {
@@ -105,7 +105,7 @@ func newRunCommand() *cobra.Command {
 	flags.BoolVar(&s.Preempt, "preempt", false, "delay goroutines on all machines, to expose races and deadlocks")
 	flags.BoolVar(&s.Delays, "delays", false, "print each delay of a goroutine among the programs' output")
 	flags.StringVar(&s.Blocked, "blocked", run.BlockedModes[0],
-		"`what` to do about goroutines that are blocked for good at the end: report, fail or ignore")
+		"`action` for goroutines that are deadlocked or leaked at the end: report, fail or ignore")
 	completeFlag(command, "blocked", run.BlockedModes...)
 	flags.StringVar(&s.Trace, "trace", "", "write the full trace to this `file`, for muster trace and muster diff")
 	flags.DurationVar(&s.TraceLast, "trace-last", 0,

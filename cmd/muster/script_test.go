@@ -22,7 +22,7 @@ import (
 	"muster/sim/machine"
 )
 
-var update = flag.Bool("update", false, "rewrite the expected output in testdata/script")
+var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and docs/commands.md")
 
 // TestMain puts this binary into PATH as muster.
 func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"muster": main}) }

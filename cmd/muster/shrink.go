@@ -25,7 +25,7 @@ To confirm the cause, it also prints the verdicts of control runs: without the l
 muster's own node in place of --node, and with other seeds.
 
 The result is deterministic, whatever --jobs is. Shrinking takes about 50 runs, most of them short, and a few CPU
-minutes at most; --runs sets another limit, and the control runs come on top. Ctrl-C ends the search and prints the
+minutes at most; --runs sets another limit, and does not count the control runs. Ctrl-C ends the search and prints the
 smallest scenario so far. An earlier result in the same folder is replaced.
 
 Exit codes: 0 the scenario was printed; 2 there is nothing to reduce, or the search was interrupted.`

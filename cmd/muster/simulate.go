@@ -16,8 +16,8 @@ import (
 )
 
 const simulateHelp = `Runs the named scenarios, or the whole catalog, on simulated machines and judges them.
-A SCENARIO is a name, a YAML or JSON file, or a folder of such files (see muster scenarios --help). The same seed
-gives the same run, bit for bit; --verify checks that.
+A SCENARIO is a name, a YAML or JSON file, or a folder of such files (see muster scenarios --help). The same build
+and seed give the same run, bit for bit; --verify checks that.
 
 Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a JUnit file for all its runs, including
 earlier ones. Options that change what is tested add a word to the folder's name, as in SCENARIO-grpc-seedN or
@@ -35,7 +35,7 @@ few seeds of far-leader, since it depends on the timing of a write. muster scena
 its role (see docs/your-registry.md). The clients' history is judged even if it logs none.
 
 --system tests any registry. The file says how its nodes start and what it promises, and names a small adapter for its
-protocol (see docs/system-files.md). The catalog adapts to the promises, and OUT/conformance.html sums up the result.
+protocol (see docs/system-files.md). The catalog adapts to the promises, and OUT/conformance.html summarizes the result.
 
 --registry runs a released server and its official client, both unmodified, and checks the guarantees that this
 server gives and whatever a scenario file expects. It names what it does not judge. The first build takes a few minutes.

@@ -51,6 +51,7 @@ func newSweepCommand() *cobra.Command {
 	s.Jobs = runtime.NumCPU()
 	command.Flags().VarP(number[int]{&s.Jobs, 0, "4"}, "jobs", "j",
 		"how many runs to simulate in parallel on this computer; 0 leaves all runs to other computers")
+	command.Flags().Lookup("jobs").DefValue = onePerCPU
 	command.Flags().StringVarP(&s.Out, "out", "o", "sweep", "folder `OUT` for the results and the queue")
 	systemFlags(command, &s.Spec)
 	preemptFlag(command, &s.Spec, "of --hunt")

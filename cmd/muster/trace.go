@@ -23,7 +23,7 @@ selects the records in which a machine is the actor or the peer.
 folder does not have them yet, muster replays the run and decodes the two minutes before and after --from. These replace
 any messages that were decoded earlier, in the folder and in its report.
 
---delays prints the goroutines that faults delayed instead: up to 20 one by one, and more as a table of sites.`,
+--delays prints only the delays of goroutines: up to 20 one by one, and more as a table of sites.`,
 		Example: `  muster simulate leader-isolated --seed 7 --trace full
   muster trace runs/leader-isolated-seed7 --machine n2 --from 12s --to 13s --kind net
   muster trace runs/leader-isolated-seed7 --kind fault
