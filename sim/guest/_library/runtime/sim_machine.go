@@ -40,6 +40,12 @@ var machine machineWords
 //go:noescape
 func machine_words(words *machineWords)
 
+// machineRevision selects the behaviour of the machine (sim/machine/revision.go).
+const machineRevision = 1
+
+//go:wasmimport schedule revision
+func machine_revision(revision uint32)
+
 // machineTick advances the clocks, so that time passes for a program that never blocks.
 func machineTick(ns int64) {
 	machine.mono += ns
@@ -55,19 +61,29 @@ func machineTick(ns int64) {
 func syscall_Getpagesize() int { return 4096 }
 
 // machineClock accounts for a clock read. Reads take no time, so a program that polls the clock would wait forever.
-// Therefore, after the number of reads that the simulator allows, each further read takes a microsecond.
+// Therefore, after the number of reads that the simulator allows, each further read takes a microsecond. A negative
+// number makes every read take that many nanoseconds.
 func machineClock() {
 	if machine.reads > 0 {
 		machine.reads--
 		return
 	}
 	if machine.mono == 0 {
+		machine_revision(machineRevision)
 		machine_watch(&sys.Watched)
 		machine_words(&machine)
 		machine_overtime()
 		return
 	}
+	if machine.reads < 0 {
+		machineTick(-machine.reads)
+		return
+	}
 	machineTick(1e3)
+	// The clock now runs much faster than the work meter, so other goroutines get their chance by the clock.
+	if machine.mono%1e6 < 1e3 {
+		machine.overdue, sys.Watched = 1, 1
+	}
 }
 
 // machineReseed reseeds the runtime's random numbers, which math/rand also uses, from the simulator. Hash keys do not

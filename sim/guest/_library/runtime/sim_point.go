@@ -15,6 +15,7 @@ import (
 //
 //graft:begin machinePoll chansend1 chanrecv1 chanrecv2 closechan chanlen selectgo selectnbsend selectnbrecv
 //graft:begin machinePoll reflect_chansend reflect_chanrecv reflect_rselect newproc Gosched
+//graft:begin machinePoll GC ReadMemStats NumGoroutine runtime_debug_freeOSMemory
 //graft:begin machineShuffle runqget
 
 // Package sync/atomic has its own versions of these, with a point before the write barrier.
@@ -95,6 +96,9 @@ func machinePoint() {
 	mp := gp.m
 	if gp != mp.curg || mp.locks != 0 || mp.mallocing != 0 || mp.dying != 0 || mp.preemptoff != "" {
 		return
+	}
+	if gp.bubble != nil {
+		return // testing/synctest would take a delay for blocking, and advance its clock
 	}
 	// Walk up to the program's own code. Depths stay valid if the stack moves.
 	pc, depth := sys.GetCallerPC(), gp.stack.hi-sys.GetCallerSP()
