@@ -21,7 +21,12 @@ import (
 )
 
 func main() {
-	client, err := clientv3.New(clientv3.Config{Endpoints: strings.Split(os.Args[1], ",")})
+	// A consumer only listens. Without pings it would keep a dead connection for two hours after etcd has lost power,
+	// and its list would be stale without any compaction.
+	client, err := clientv3.New(clientv3.Config{
+		Endpoints:         strings.Split(os.Args[1], ","),
+		DialKeepAliveTime: 30 * time.Second, DialKeepAliveTimeout: 10 * time.Second,
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
