@@ -174,8 +174,8 @@ timings-table: timings ## the same, and name the file with the table
 generate: ## regenerate the generated files; the node's protobuf code only if protoc is installed
 	$(GO) generate $(if $(shell command -v protoc),,-skip protoc) ./...
 
-findings: build/muster ## reproduce the known bugs; updates docs/findings.md (BUG=raft-612 SEARCHES=20 JOBS=2)
-	build/muster find $(BUG) --table docs/findings.md --searches $(or $(SEARCHES),20) --seed $(SEED) \
+findings: build/muster ## reproduce the known bugs; writes build/findings.md (BUG=raft-612 SEARCHES=20 JOBS=2)
+	build/muster find $(BUG) --table build/findings.md --searches $(or $(SEARCHES),20) --seed $(SEED) \
 	  --out build/findings $(jobs)
 
 # Runs are reused only by the same executable, so a commit must not change it.
