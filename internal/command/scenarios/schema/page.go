@@ -20,7 +20,7 @@ such as ` + "`15s`, `1m30s` or `250ms`, or a number of nanoseconds under the key
 Unless its range is given, it is 0 to 365 days. The times of the load count from the start of the clients, which on
 simulated machines is the start of the run.
 
-See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](runs.md#verdicts),
+See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](properties.md),
 [tolerances](tolerances.md) and [limits](limits.md#sizes-counts-and-intervals).
 `
 
