@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -19,7 +20,7 @@ such as ` + "`15s`, `1m30s` or `250ms`, or a number of nanoseconds under the key
 Unless its range is given, it is 0 to 365 days. The times of the load count from the start of the clients, which on
 simulated machines is the start of the run.
 
-See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](runs.md#verdicts),
+See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](properties.md),
 [tolerances](tolerances.md) and [limits](limits.md#sizes-counts-and-intervals).
 `
 
@@ -53,9 +54,6 @@ func writeSection(page *strings.Builder, title string, fields []field) {
 	}
 }
 
-// longestChoice is the largest number of valid strings that a table lists.
-const longestChoice = 12
-
 // describe returns the values that a field accepts.
 func (f field) describe() string {
 	choice := "`" + strings.Join(f.values, "`, `") + "`"
@@ -74,9 +72,11 @@ func (f field) describe() string {
 		return "object whose values are " + choice
 	case element.Kind() == reflect.Map:
 		return "object of strings"
-	case isList && len(f.values) > longestChoice:
+	case f.path == "tolerances":
+		return "list of [tolerances](tolerances.md)"
+	case element == reflect.TypeFor[run.Kind]() && isList:
 		return "list of kinds of faults"
-	case len(f.values) > longestChoice:
+	case element == reflect.TypeFor[run.Kind]():
 		return "kind of fault"
 	case isList && f.values != nil:
 		return "list of " + choice
