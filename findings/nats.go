@@ -117,7 +117,8 @@ func natsOldValues() Finding {
 func natsKilled() Finding {
 	s := streaming("A stream keeps acknowledged messages while its servers are isolated and killed in turn.",
 		60*time.Second, 100*time.Second)
-	s.Load.OperationsPerSecond, s.Load.ObserveInterval, s.Bounds.Converge = 5, 10*time.Second, 20*time.Second
+	// The stream is unavailable for most of the run, so the rest must have enough traffic for checker.Exercised.
+	s.Load.OperationsPerSecond, s.Load.ObserveInterval, s.Bounds.Converge = 20, 10*time.Second, 20*time.Second
 	for i, node := range allNodes { // each returns with an old log and a new term
 		at := time.Duration(6+18*i) * time.Second
 		s.Plan = append(s.Plan,
