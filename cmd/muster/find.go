@@ -89,7 +89,7 @@ func newFindCommand() *cobra.Command {
 			}
 			if bug, ok := discovery.Find(arguments[0]); ok {
 				if !command.Flags().Changed("seeds") && f.Limit == 0 && !f.KeepGoing && f.Spec.Release == "" {
-					f.Seeds = 500 // the rarest shows in about one seed of fifty
+					f.Seeds = 500
 				}
 				return f.InClient(ctx, bug)
 			}

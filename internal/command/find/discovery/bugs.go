@@ -37,11 +37,9 @@ type Bug struct {
 	Cause checker.Cause
 	// Env holds the settings of the library, as NAME=value.
 	Env []string
-	// Chaos is the length of the phase with faults. Outages makes the faults few and long.
-	Chaos   time.Duration
-	Outages bool
-	// Only limits the faults to some kinds, for a bug that is rare otherwise.
-	Only []run.Kind
+	// Exactly one of these fields defines the faults: a phase of length Chaos with long outages that the seed draws, or
+	// a restart of the registry with its clock set back by SetBack.
+	Chaos, SetBack time.Duration
 }
 
 // Library is a client library, with a program in _services that provides or consumes a service through it.
@@ -116,32 +114,33 @@ func All() []Bug {
 			Name: "etcd-resolver", Source: "https://pkg.go.dev/go.etcd.io/etcd/client/v3/naming/resolver",
 			Lost:    "all later changes of the list: the gRPC resolver ends when its watch meets a compaction",
 			Library: etcdNaming, Affected: "v3.6.16", Trigger: "compact", Cause: checker.CauseStale,
-			Chaos: 2 * time.Minute, Outages: true,
+			Chaos: 2 * time.Minute,
 		},
 		{
 			Name: "go-micro#2895", Source: "https://github.com/micro/go-micro/pull/2895",
 			Lost:    "a live provider: after its lease has expired, it takes itself for registered",
 			Library: goMicro, Affected: "v5.19.1", Fixed: "v5.30.0", Cause: checker.CauseMissing,
-			Chaos: 10 * time.Minute, Outages: true,
+			Chaos: 10 * time.Minute,
 		},
 		{
 			Name: "go-zero#3774", Source: "https://github.com/zeromicro/go-zero/pull/3774",
 			Lost:    "all later changes of the list: a consumer asks for a compacted revision for ever",
 			Library: goZero, Affected: "v1.6.0", Fixed: "v1.6.1", Cause: checker.CauseStale,
-			Chaos: 2 * time.Minute, Outages: true,
+			Chaos: 2 * time.Minute,
 		},
 		{
 			Name: "kitex#11", Source: "https://github.com/kitex-contrib/registry-etcd/issues/11",
 			Lost:    "a live provider: it does not register again after its lease has expired",
 			Library: kitex, Affected: "v0.1.1", Fixed: "v0.2.0", Cause: checker.CauseMissing,
 			// By default the fix gives up after five attempts, which take about a minute.
-			Env: []string{"KITEX_ETCD_REGISTRY_LEASE_TTL=10"}, Chaos: 50 * time.Second, Outages: true,
+			Env: []string{"KITEX_ETCD_REGISTRY_LEASE_TTL=10"}, Chaos: 50 * time.Second,
 		},
 		{
 			Name: "nacos-sdk-go-clock", Source: "https://github.com/alibaba/nacos/issues/9937",
 			Lost:    "a change of the list: a consumer drops it if the server's clock was set back",
 			Library: nacosSDK, Affected: "v2.3.2", Workaround: "ASYNC_UPDATE_SERVICE=1", Cause: checker.CauseStale,
-			Chaos: 30 * time.Second, Only: []run.Kind{run.KindClockJump, run.KindKill},
+			// The test changes the list after three minutes. The clock catches up a minute later, and polls then work.
+			SetBack: 4 * time.Minute,
 		},
 	}
 }

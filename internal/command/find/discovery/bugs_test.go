@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/internal/command/find/discovery"
+	"muster/scenarios"
 	"muster/simtest"
 )
 
@@ -17,16 +18,13 @@ var (
 	control = flag.Bool("control", false, "apply the bug's workaround, and leave out its trigger")
 )
 
-// TestBug runs two providers and a consumer beside a registry, under faults. It knows nothing of a bug's cause.
+// TestBug runs two providers and a consumer beside a registry, under faults.
 func TestBug(t *testing.T) {
 	bug, ok := discovery.Find(*name)
 	if !ok {
 		t.Skip("SKIPPED: run it with muster find BUG")
 	}
-	environment, faults := bug.Env, []simtest.ChaosOption{simtest.Only(bug.Only...)}
-	if bug.Outages {
-		faults = append(faults, simtest.LongOutages())
-	}
+	environment, faults := bug.Env, []simtest.ChaosOption{simtest.LongOutages()}
 	if *control && bug.Workaround != "" {
 		environment = append(environment, bug.Workaround)
 	}
@@ -45,7 +43,15 @@ func TestBug(t *testing.T) {
 		}
 		providers := w.Cluster(2, *program, registry.Endpoints(), "provide", "{ip}")
 		consumer := w.Boot("consumer", *program, registry.Endpoints(), "consume")
-		w.Chaos(bug.Chaos, faults...)
+		if bug.SetBack > 0 {
+			w.Run(10 * time.Second)
+			node := registry.Machines()[0]
+			node.Kill() // while muster's node runs, its timestamps never go back
+			w.Inject(scenarios.ClockJump(scenarios.Role(node.Name()), -bug.SetBack))
+			node.Restart()
+		} else {
+			w.Chaos(bug.Chaos, faults...)
+		}
 		registry.Recovers(3*time.Minute, simtest.Service{
 			Name: "shop", Providers: providers.Machines(), Consumers: []*simtest.Machine{consumer}, Log: "providers:",
 		})
