@@ -99,7 +99,7 @@ func newRoot() *cobra.Command {
 cluster, the clients' load and the faults; the catalog is the set of built-in scenarios. Each run gets one verdict per
 property, such as "no acknowledged write is lost". By default, the registry is muster's own Nacos-compatible node.
 
-On simulated machines, the same seed repeats a run bit for bit. muster live runs the same scenarios on real processes.
+On simulated machines, the same build and seed repeat a run bit for bit. muster live runs scenarios on real processes.
 Every run leaves a folder with the clients' history, the nodes' logs, the verdicts and a report.
 
 ` + verdictExitCodes,

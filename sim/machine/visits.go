@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Most of a unit test happens within microseconds, so a time cannot say which passage of a site to delay. A process with
-// a Testbed counts the visits of each site instead.
+// Most of a unit test happens within microseconds, so a time cannot say which passage of a site to delay. A process
+// with a Testbed counts the visits of each site instead.
 
 // VisitDelay delays the goroutine that makes one visit of a site.
 type VisitDelay struct {

@@ -60,7 +60,7 @@ func (r *packageRun) attribute(t *suite.Test, key string, value any) {
 
 func needs(what string) string { return "not available on simulated machines: " + what }
 
-// noteOutcome adds to a test's output what the seeds have shown. It returns "" if the test has passed or skipped itself.
+// noteOutcome adds to a test's output what the seeds have shown. It returns the cause, if there is one.
 func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 	switch {
 	case o.Needs != "":

@@ -29,7 +29,8 @@ func TestDrawnDelaysKeepToTheirLevel(t *testing.T) {
 	corpus := search.New(domain{})
 	var sites []machine.SiteVisits
 	for round := range 300 {
-		sites = append(sites, machine.SiteVisits{Frame: machine.Frame{File: "a.go", Line: round + 1}, Visits: round + 1})
+		line := machine.Frame{File: "a.go", Line: round + 1}
+		sites = append(sites, machine.SiteVisits{Frame: line, Visits: round + 1})
 		var c Case
 		level := []time.Duration{time.Microsecond, RaceLimit, LongestDelay}[round%3]
 		if round > 0 {

@@ -157,8 +157,8 @@ func (s Search) flakes(ctx context.Context, failed []entry, tried map[string]int
 	return flakes, nil
 }
 
-// draw returns a case whose delays add up to level at most. It delays sites that an earlier run has reached, and prefers
-// those that were tried least.
+// draw returns a case whose delays add up to level at most. It delays sites that an earlier run has reached, and
+// prefers those that were tried least.
 func draw(corpus *search.Corpus[Case, entry], seed uint64, level time.Duration, random *rand.Rand) Case {
 	parent, c := corpus.Parent(random, func(entry) float64 { return 1 }), Case{Seed: seed}
 	if total := parent.Load.Total(); total > 0 && total < level && random.IntN(2) == 0 {
