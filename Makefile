@@ -81,7 +81,7 @@ test-race: $(fast) ## run the tests of the node and the engine with the race det
 
 # muster test exits with 1 for the expected failures too, so the list decides. It also explains the -skip.
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
-	build/muster test -json -short --seeds 1 $(jobs) -skip '^TestPipeIOCloseRace$$' \
+	build/muster test -json -short --seeds 1 $(jobs) \
 	  $$(awk '/^[a-z]/ {print $$1}' .ci/standard) >build/standard.json || [ $$? = 1 ]
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/standard .ci/standard <build/standard.json
 
