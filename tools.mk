@@ -184,8 +184,8 @@ registries: build/muster ## compare registries; writes runs/registries (REGISTRY
 	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries
 
 benchexplore = $(GO) run ./internal/tools/benchexplore -seed $(SEED) -limit $(or $(LIMIT),2m)
-bugs: $(fast) ## search for each bug that the search was not tuned on; updates docs/explore.md (LIMIT=2m SEED=1)
-	$(benchexplore) -page docs/explore.md bugs internal/tools/patches/bugs
+bugs: $(fast) ## search for each bug that the search was not tuned on (LIMIT=2m SEED=1)
+	$(benchexplore) bugs internal/tools/patches/bugs
 
 defects: $(fast) ## search for each built-in defect (LIMIT=2m SEED=1)
 	$(slow_test) -run TestRareDefects ./scenarios

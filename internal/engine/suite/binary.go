@@ -161,6 +161,9 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 		if exit.Reason != "" && !slices.Contains(last, exit.Reason) {
 			last = append(last, "muster: "+exit.Reason)
 		}
+		if exit.Code == 2 && exit.Reason == "" {
+			e.main.missing = "" // package flag has rejected an argument
+		}
 		cause := signature.Of(checker.Verdict{Cause: checker.CauseExited, Subject: exit.Reason}).Kind
 		e.abort(exit.At, cause, append(last, fmt.Sprint("exit status ", exit.Code)))
 	}
@@ -170,7 +173,7 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 // miss records a request for something that machines lack.
 func (e *execution) miss(what string) {
 	e.missed = true
-	if t := e.active(); t.cause == "" {
+	if t := e.active(); t.cause == "" && (len(t.failures()) == 0 || t.needs() != "") {
 		t.missing = cmp.Or(t.missing, what)
 	}
 }

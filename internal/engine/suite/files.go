@@ -103,7 +103,9 @@ func (c *copier) entry(name string, deep bool, parents []fs.FileInfo) error {
 	file := filepath.Join(c.Root, name)
 	info, err := os.Stat(file)
 	if target, notLink := os.Readlink(file); notLink == nil {
-		inside := !filepath.IsAbs(target) && filepath.IsLocal(path.Join(path.Dir(name), target))
+		// The folder testdata is copied before its target would be.
+		inside := !filepath.IsAbs(target) && filepath.IsLocal(path.Join(path.Dir(name), target)) &&
+			path.Base(name) != "testdata"
 		if inside || err != nil || c.spare {
 			c.to.Symlink(target, disk.Root, c.onMachine(name), 0) // it may exist
 			return nil

@@ -21,7 +21,7 @@ func TestCopiedFiles(t *testing.T) {
 		"m/go.mod": file, "m/.git/HEAD": file, "m/far/a": file, "m/far/large": file,
 		"m/p/testdata/.hidden/a": file, "m/p/testdata/empty": {Mode: fs.ModeDir}, "m/p/testdata/large": file,
 		"m/p/testdata/in": link("../../go.mod"), "m/p/testdata/out": link("../../../shared"),
-		"m/p/testdata/dangling": link("/nowhere"),
+		"m/p/testdata/dangling": link("/nowhere"), "m/q/testdata": link("../p/testdata"),
 	}))
 	require.NoError(t, os.Truncate(filepath.Join(root, "m/far/large"), spareBytes+1))
 	source, to := Source{Root: filepath.Join(root, "m"), Module: "example.com/m", Dir: "p"}, disk.New(disk.Options{})
@@ -33,6 +33,8 @@ func TestCopiedFiles(t *testing.T) {
 		_, err := to.StatPath(disk.Root, source.onMachine(name), true)
 		assert.Equal(t, copied, err == disk.OK, name)
 	}
+
+	assert.NoError(t, Source{Root: source.Root, Dir: "q"}.copyTo(disk.New(disk.Options{})))
 
 	require.NoError(t, os.Truncate(filepath.Join(root, "m/p/testdata/large"), mostBytes+1))
 	assert.ErrorContains(t, source.copyTo(disk.New(disk.Options{})), "with p/testdata/large, ")

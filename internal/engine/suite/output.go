@@ -210,7 +210,11 @@ func (s *transcript) begin(name string, at time.Duration) {
 // all that were running, and gives them the program's last lines. It forgets the other tests that had not ended.
 func (s *transcript) abort(at time.Duration, cause string, last []string) {
 	blamed := slices.DeleteFunc(slices.Clone(s.tests), func(t *Test) bool { return t.Status != "" || t.paused })
-	if t := s.current; t != nil && t.parent == nil && t.Status == Fail { // package testing reports it before it panics
+	// Package testing reports a test that panics, and then panics again from one of these functions.
+	again := cause != hung && slices.ContainsFunc(last, func(frame string) bool {
+		return strings.HasPrefix(frame, "testing.tRunner.func1") || strings.HasPrefix(frame, "testing.runExample.func")
+	})
+	if t := s.current; t != nil && t.parent == nil && t.Status == Fail && again {
 		blamed = []*Test{t}
 	}
 	if len(blamed) == 0 {

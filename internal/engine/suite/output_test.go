@@ -39,9 +39,9 @@ var transcripts = []struct{ name, output, want, kind string }{
 		"A:FAIL[\x1b[m\x16PASS]", "A"},
 	{"the first error", "^=== RUN   A\n a.go:1: x\n a.go:2: !\n a.go:3: !\n^--- FAIL: A (0.00s)\n^FAIL",
 		"A:FAIL[ a.go:1: x, a.go:2: !, a.go:3: !]", "a.go:2"},
-	{"a panic beside another test",
+	{"an end after another test has failed",
 		"^=== RUN   A\n^=== PAUSE A\n^=== RUN   B\n^=== CONT  A\n^=== NAME  B\nb\n^--- FAIL: B (0.00s)",
-		"B:FAIL[b,last]", "end"},
+		"A:FAIL[last]B:FAIL[b]", "end"},
 	{"an end in a subtest", "^=== RUN   A\n^=== RUN   A/x\n^=== PAUSE A/x\n^=== RUN   A/y",
 		"A:FAIL[A/x:SKIP[],A/y:FAIL[],last]", "end"},
 }

@@ -138,6 +138,15 @@ func (s Search) flakes(ctx context.Context, failed []entry, tried map[string]int
 	})
 	for len(failed) > 0 && len(flakes) < mostFlakes {
 		first := failed[0]
+		if first.kind == hung {
+			t, _, err := s.execute(ctx, first.Case, 0)
+			if err != nil {
+				return nil, err
+			} else if t.Status != Fail { // it only took longer than the search waits
+				failed = failed[1:]
+				continue
+			}
+		}
 		flake, err := s.shrink(ctx, first)
 		if err != nil {
 			return nil, err
@@ -149,9 +158,7 @@ func (s Search) flakes(ctx context.Context, failed []entry, tried map[string]int
 			}
 			return e.kind == first.kind
 		})
-		if flake.Test.Status == Fail { // otherwise it only took longer than the search waits
-			flakes = append(flakes, flake)
-		}
+		flakes = append(flakes, flake)
 	}
 	slices.SortStableFunc(flakes, func(a, b Flake) int { return cmp.Compare(a.Load.Total(), b.Load.Total()) })
 	return flakes, nil

@@ -30,6 +30,9 @@ type Outcome struct {
 	Failed, Ran int
 	// Needs, if not empty, is what machines lack for the test. Its status is then Skip.
 	Needs string
+
+	// same counts the seeds that failed like Test.
+	same int
 }
 
 // Results are the outcomes of a package.
@@ -80,7 +83,7 @@ func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
 		if p.err != nil {
 			return nil, p.err
 		}
-		if r.add(p.seed, p.processes); plan.FailFast && r.Failed() && !p.processes[0].missed {
+		if r.add(p.seed, p.processes); plan.FailFast && r.Failed() {
 			break
 		}
 	}
@@ -95,7 +98,17 @@ func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
 			return nil, err
 		}
 	}
+	if plan.FailFast && !r.Failed() && slices.ContainsFunc(r.Tests, func(o *Outcome) bool { return o.Needs != "" }) {
+		plan.FailFast = false // a test that is only skipped has stopped the others
+		return b.with("-test.failfast=false").Run(ctx, plan)
+	}
 	return r, nil
+}
+
+// with returns the binary with another flag.
+func (b Binary) with(flag string) *Binary {
+	b.Flags = append(slices.Clip(b.Flags), flag)
+	return &b
 }
 
 // runAll runs the selected tests with one seed. If a test ends its process, the remaining tests get a new one.
@@ -112,9 +125,7 @@ func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []proc
 				ended = append(ended, t.Name)
 			}
 		}
-		failed := slices.ContainsFunc(e.tests, func(t *Test) bool { return t.Status == Fail && t.needs() == "" })
-		// With -test.failfast, a test that needs what machines lack has also stopped the others.
-		if len(ended) == before || plan.FailFast && failed || e.complete && !(plan.FailFast && e.missed) {
+		if len(ended) == before || plan.FailFast || e.complete {
 			return all, nil
 		}
 	}
@@ -151,7 +162,9 @@ func (o *Outcome) add(t *Test, seed uint64, p process) {
 		o.Test, o.Seed, o.Selection = t, seed, p.selection
 	}
 	if o.Ran++; t.Status == Fail {
-		o.Failed++
+		if o.Failed++; t.kind() == o.kind() {
+			o.same++
+		}
 	}
 }
 
@@ -170,8 +183,7 @@ func (b *Binary) isolate(ctx context.Context, o *Outcome, alone Selection, delay
 		o.Test, o.Selection = t, alone
 	}
 	if e.missed && t.Status == Fail && t.needs() == "" { // parallel subtests may have taken each other's requests
-		serial := *b
-		serial.Flags = append(slices.Clip(b.Flags), "-test.parallel=1")
+		serial := b.with("-test.parallel=1")
 		if e, err = serial.execute(ctx, alone, Case{Seed: o.Seed, Load: delays}, 0); err != nil {
 			return err
 		}
@@ -181,9 +193,9 @@ func (b *Binary) isolate(ctx context.Context, o *Outcome, alone Selection, delay
 	return nil
 }
 
-// excuse skips a test that has failed with every seed, if an execution shows that it needs what machines lack.
+// excuse skips a test that fails in one way with every seed, if an execution shows that machines lack something.
 func (o *Outcome) excuse(t *Test) {
-	if t != nil && o.Failed == o.Ran && t.needs() != "" {
+	if t != nil && o.same == o.Ran && t.kind() == o.kind() && t.needs() != "" {
 		o.Test, o.Needs = t, t.needs()
 		o.replaceStatus(Fail, Skip)
 	}

@@ -60,6 +60,10 @@ func (s Search) shrink(ctx context.Context, failed entry) (Flake, error) {
 		return Flake{}, err
 	}
 	t, e, err := s.execute(ctx, r.Best.Case, 0)
+	if err == nil && t.Status != Fail { // shrinking has turned a hang into a long wait
+		r.Best.Case = failed.Case
+		t, e, err = s.execute(ctx, failed.Case, 0)
+	}
 	if err != nil {
 		return Flake{}, err
 	}
