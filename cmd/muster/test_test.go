@@ -122,6 +122,10 @@ func TestTestGoesOnAfterAFailure(t *testing.T) {
 		{"TestIsRefused", "fail", "always", "refused"},
 		{"TestFailsBeforeItsTool", "fail", "always", "wrong"},
 		{"TestFailsBesideItsTool", "fail", "always", ""},
+		{"TestCleansUpWithATool", "fail", "always", ""},
+		{"TestFailsInTwoWays", "fail", "always", ""},
+		{"TestRunsBesideAPanic", "pass", "", ""},
+		{"TestPanicsInParallel", "fail", "always", "panic: bang"},
 		{"TestTossesACoin", "fail", "seed", "tails"},
 	})
 }
@@ -135,6 +139,7 @@ func TestTestFindsTheLineOfAFlake(t *testing.T) {
 		{"TestSound", "pass", "", ""},
 		{"TestAfterSound", "pass", "", ""},
 		{"TestBubble", "pass", "", ""},
+		{"TestRaceInABubble", "fail", "race", "stock.go:11: delayed"},
 		{"TestSlowPath", "pass", "", ""},
 		{"", "fail", "", "TestAfterSound gets no delays"},
 	})
@@ -147,7 +152,7 @@ func TestTestOutcomes(t *testing.T) {
 		code      int
 		output    string
 	}{
-		{"./flaky", 0, "7 tests with 4 seeds\n"},
+		{"./flaky", 0, "8 tests with 4 seeds\n"},
 		{"./flaky --preempt --max-delay 500us -run Sleeps", 0, "51 runs with delays"},
 		{"./flaky --preempt --for 1h -failfast -j1", 1, "1 test with .*1 has a race\n"},
 		{"./flaky --delay stock.go:1#1=1ms", 0, "no run reached --delay stock.go:1#1=1ms"},

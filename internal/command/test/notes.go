@@ -3,12 +3,12 @@ package test
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"muster/internal/engine/suite"
 	"muster/internal/engine/words"
+	"muster/model/run"
 )
 
 // cause is why a test has failed or was skipped. It is the value of the attribute muster.cause.
@@ -149,16 +149,8 @@ func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c s
 	if len(r.Arguments) > 0 {
 		arguments = slices.Concat(arguments, []string{"-args"}, r.Arguments)
 	}
-	for i, word := range arguments {
-		if !plainWord.MatchString(word) {
-			arguments[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
-	}
-	command := strings.Join(arguments, " ")
+	command := run.CommandLine(arguments...)
 	t.Logf("    repeat: %s", command)
 	r.attribute(t, "repeat", command)
 	r.attribute(t, "cause", why)
 }
-
-// plainWord matches what no shell changes.
-var plainWord = regexp.MustCompile(`^[\w./-][\w./=,:@-]*$`)

@@ -103,6 +103,8 @@ type transcript struct {
 	main Test
 	// complete is true once testing.M.Run has printed its result.
 	complete bool
+	// suspects holds the tests whose only failure is that the program ended while they ran.
+	suspects []*Test
 
 	current *Test // nil outside the tests
 	byName  map[string]*Test
@@ -225,6 +227,9 @@ func (s *transcript) abort(at time.Duration, cause string, last []string) {
 		// An earlier error stays the cause, since the end is often its consequence.
 		failures := t.failures()
 		latest := failures[len(failures)-1]
+		if !slices.ContainsFunc(failures, func(t *Test) bool { return t.cause != "" }) {
+			s.suspects = append(s.suspects, t)
+		}
 		latest.cause = cmp.Or(latest.cause, cause)
 		for _, line := range last {
 			t.Output = append(t.Output, Item{Text: line})

@@ -115,7 +115,11 @@ func (b Binary) with(flag string) *Binary {
 func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []process, _ error) {
 	for ended := []string(nil); ; {
 		rest, before := plan.without(ended), len(ended)
-		e, err := b.execute(ctx, rest, Case{Seed: seed, Load: plan.Delays}, 0)
+		c := Case{Seed: seed, Load: plan.Delays}
+		e, err := b.execute(ctx, rest, c, 0)
+		if err == nil && len(e.suspects) > 1 {
+			err = b.dropBystanders(ctx, e, rest, c)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -129,6 +133,29 @@ func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []proc
 			return all, nil
 		}
 	}
+}
+
+// dropBystanders runs each suspect of an execution alone. If some end their process, it drops the others, so that they
+// run again.
+func (b *Binary) dropBystanders(ctx context.Context, e *execution, s Selection, c Case) error {
+	var names []string
+	for _, t := range e.tests {
+		names = append(names, t.Name)
+	}
+	var bystanders []*Test
+	for _, t := range e.suspects {
+		alone, err := b.execute(ctx, s.only(t.Name, names), c, 0)
+		if err != nil {
+			return err
+		}
+		if !slices.Contains(alone.suspects, alone.result(t.Name)) {
+			bystanders = append(bystanders, t)
+		}
+	}
+	if len(bystanders) < len(e.suspects) {
+		e.tests = slices.DeleteFunc(e.tests, func(t *Test) bool { return slices.Contains(bystanders, t) })
+	}
+	return nil
 }
 
 // add counts the processes of one seed.

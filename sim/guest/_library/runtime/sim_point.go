@@ -97,9 +97,6 @@ func machinePoint() {
 	if gp != mp.curg || mp.locks != 0 || mp.mallocing != 0 || mp.dying != 0 || mp.preemptoff != "" {
 		return
 	}
-	if gp.bubble != nil {
-		return // testing/synctest would take a delay for blocking, and advance its clock
-	}
 	// Walk up to the program's own code. Depths stay valid if the stack moves.
 	pc, depth := sys.GetCallerPC(), gp.stack.hi-sys.GetCallerSP()
 	for first := true; ; first = false {
@@ -118,7 +115,7 @@ func machinePoint() {
 	}
 	if machine.overdue != 0 {
 		cache := getMCache(mp)
-		timeSleep(machine_overdue(cache.nextSample + int64(cache.tinyAllocs)))
+		machineDelay(machine_overdue(cache.nextSample + int64(cache.tinyAllocs)))
 	}
 	// The depth tells the callers of a shared helper apart, so that a rare caller gets its own chance.
 	key := (uint64(pc)<<20 ^ uint64(depth) ^ machine.salt) * spread
@@ -139,7 +136,21 @@ func machinePoint() {
 		ns = machine_hit(key, uint64(pc), gp.goid, &skip.left)
 	}
 	releasem(mp)
+	machineDelay(ns)
+}
+
+// machineDelay sleeps by the machine's clock. A bubble of testing/synctest goes on counting the goroutine as running,
+// so that its clock stands still and synctest.Wait waits.
+func machineDelay(ns int64) {
+	gp := getg()
+	bubble, timer := gp.bubble, gp.timer
+	if bubble == nil || ns <= 0 {
+		timeSleep(ns)
+		return
+	}
+	gp.bubble, gp.timer = nil, nil
 	timeSleep(ns)
+	gp.bubble, gp.timer = bubble, timer
 }
 
 func learnFrame(pc uintptr) knownFrame {

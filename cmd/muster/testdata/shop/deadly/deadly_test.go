@@ -81,6 +81,19 @@ func TestFailsBesideItsTool(t *testing.T) {
 	t.Run("wrong", func(t *testing.T) { t.Fail() })
 }
 
+func TestCleansUpWithATool(t *testing.T) {
+	t.Run("wrong", func(t *testing.T) { t.Error("wrong") })
+	exec.Command("tool").Run()
+}
+
+func TestFailsInTwoWays(t *testing.T) {
+	err := exec.Command("tool").Run()
+	if rand.Int()%2 == 0 {
+		t.Fatal("tails")
+	}
+	check(t, err)
+}
+
 func TestTossesACoin(t *testing.T) {
 	if n := rand.New(rand.NewSource(time.Now().Unix())).Int(); n%2 == 0 {
 		t.Error("tails", n)

@@ -59,12 +59,17 @@ func TestAfterSound(t *testing.T) {
 func TestBubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var done atomic.Bool
+		began := time.Now()
 		go func() { done.Store(true) }()
-		if synctest.Wait(); !done.Load() {
+		synctest.Wait()
+		waited := done.Load()
+		if time.Sleep(time.Hour); !waited || !done.Load() || time.Since(began) != time.Hour {
 			t.Fail()
 		}
 	})
 }
+
+func TestRaceInABubble(t *testing.T) { synctest.Test(t, TestRace) }
 
 // TestSlowPath takes longer than a search waits if its goroutine is late, but passes.
 func TestSlowPath(t *testing.T) {

@@ -1,0 +1,17 @@
+package deadly
+
+import (
+	"testing"
+	"time"
+)
+
+func TestRunsBesideAPanic(t *testing.T) {
+	t.Parallel()
+	time.Sleep(time.Minute)
+}
+
+func TestPanicsInParallel(t *testing.T) {
+	t.Parallel()
+	time.Sleep(time.Second)
+	TestPanicsElsewhere(t)
+}
