@@ -30,7 +30,7 @@ func expiry(_ context.Context, in Input) Verdict {
 	e := newExpiries(in)
 	excused := newExcuses(in, "instance", append([]excuse[mistimed]{
 		e.unreplicatedSigns(), e.memoryOnly(), e.protectThreshold(), e.renewingUpdate(), silentConnection(in),
-	}, replacedClient(in)...)...)
+	}, lostInstance(in)...)...)
 	audit, overdue := newAudit(in, "deadline"), overdue{}
 	verdict := judgeExpiry(in, e, excused, audit, overdue)
 	return audit.addTo(excused.addTo(overdue.addTo(verdict)))

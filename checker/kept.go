@@ -24,7 +24,7 @@ func kept(_ context.Context, in Input) Verdict {
 	clock := wallClock(in)
 	rules := append(forwardedHeartbeat(in),
 		excuse[unkept]{clock.tolerance, clock.when, func(u unkept) bool { return clock.applies(u.list) }})
-	for _, rule := range replacedClient(in) {
+	for _, rule := range lostInstance(in) {
 		rules = append(rules, excuse[unkept]{rule.tolerance, rule.when, func(u unkept) bool {
 			return rule.applies(mistimed{id: u.id, list: u.list})
 		}})

@@ -30,7 +30,7 @@ func loss(_ context.Context, in Input) Verdict {
 	silent := facts.Silences(in.History, times.end)
 	actions, ids := ephemeral.ByInstance()
 	judged, afterLapse, lost := 0, 0, wrongViews{verdict: &verdict, audit: audit}
-	excused := newExcuses(in, "instance", replacedClient(in)...)
+	excused := newExcuses(in, "instance", lostInstance(in)...)
 	for _, id := range ids {
 		due := reaching(listedFor(actions[id], silent, times, in.Bounds))
 		before, bounds := audit.Judged, presence.boundsFor(actions[id])
@@ -78,6 +78,11 @@ func loss(_ context.Context, in Input) Verdict {
 			" lacked an instance after a lapse of its heartbeats"
 	}
 	return audit.addTo(excused.addTo(verdict))
+}
+
+// lostInstance returns the rules of the tolerances that explain the loss of a particular instance.
+func lostInstance(in Input) []excuse[mistimed] {
+	return append(replacedClient(in), pausedLeader(in)...)
 }
 
 // listedFor returns the periods in which every node must list an instance, ignoring faults. Each begins Bounds.Sync

@@ -9,7 +9,7 @@ import (
 	"muster/model/spelling"
 )
 
-// Tolerance names a weakness that some registries have by design. If the system under test has it, a checker counts
+// Tolerance names a known weakness of some registries. If the system under test has it, a checker counts
 // the wrong lists that it explains in [Verdict.Excused], and does not report them as violations.
 type Tolerance string
 
@@ -51,6 +51,9 @@ const (
 	// SlowFailover: any list may be wrong until a group has noticed its last change, and a restarted node answers
 	// before it has caught up. It affects the properties of lists, except Kept and Spread.
 	SlowFailover Tolerance = "slow-failover"
+	// PausedLeader: a leader that resumes from a pause revokes the leases that have run out by its own records,
+	// although its successor has renewed them. It affects NoLoss, AsWritten, Kept and Expiry.
+	PausedLeader Tolerance = "paused-leader"
 	// StaleRoute: a read goes to any replica, even to one that has fallen silent, until its connection times out. It
 	// affects Available.
 	StaleRoute Tolerance = "stale-route"
@@ -70,7 +73,7 @@ func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
-		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate,
+		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader,
 	}
 }
 

@@ -120,7 +120,9 @@ func listTolerances(r run.Run) []Tolerance {
 		return append(distro, LateHeartbeat, WallClock)
 	case "r-nacos":
 		return append(distro, LateHeartbeat, WallClock, NeedsMajority)
-	case "etcd", "zookeeper":
+	case "etcd":
+		return []Tolerance{NeedsMajority, PausedLeader}
+	case "zookeeper":
 		return []Tolerance{NeedsMajority}
 	case "consul":
 		return []Tolerance{NeedsMajority, SlowFailover}

@@ -124,6 +124,25 @@ func droppedBehind(port int, from float64) *sketch {
 		fault(run.KindIsolate, 30, 90).with(onPort(port)).observes("n1", from, from+5).observes("n1", 99, 100, subject)
 }
 
+// lostAround has a fault of n2 from 41 s on. n1 lacks a live instance for 2 s. The lease that n2 knows ends at 70 s.
+func lostAround(kind run.Kind, until, from float64) *sketch {
+	return ephemeralSketch(120).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 120).
+		fault(kind, 41, until).on("n2").observes("n1", from, from+2).allObserve(115, 120, with(subject))
+}
+
+// SlowFailover would excuse these lists too, but etcd does not have it.
+func TestAPausedLeaderExcusesAMissingInstance(t *testing.T) {
+	for _, property := range []Property{NoLoss, AsWritten, Expiry} {
+		s := lostAround(run.KindPause, 80, 80)
+		without := s.tolerating(NeedsMajority).judged(t, property)
+		require.Equal(t, Violated, without.Outcome, property)
+		with := s.tolerating(NeedsMajority, PausedLeader).judged(t, property)
+		require.NotEqual(t, Violated, with.Outcome, with.Reason)
+		require.Contains(t, with.Reason, "1 instance excused: paused-leader")
+		require.Equal(t, 4, with.Excused[0].Lists)
+	}
+}
+
 func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	changed := instance(1, "2")
 	tested := map[Tolerance]bool{}
@@ -162,6 +181,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			observes("n1", 66, 69, subject).observes("n2", 66, 69).allObserve(95, 100), Holds, "1 instance", 6},
 		{SlowFailover, NoLoss, clockSet(run.KindKill).observes("n1", 45, 50).allObserve(80, 90, subject),
 			Holds, "1 instance", 10},
+		{PausedLeader, Kept, lostAround(run.KindPause, 80, 80), Holds, "1 instance", 4},
 		{StaleRoute, Available, failsWithoutN1(run.KindIsolate, model.Query, 60), Holds, "1 outage", 1},
 		{FailedDiskCall, Asserted, asserting().fault(run.KindDiskErrors, 10, 20).fails(15, writeError),
 			Holds, "1 failed assertion", 1},
@@ -211,6 +231,10 @@ func TestTolerancesAreNarrow(t *testing.T) {
 		"a write goes to the leader":         {Available, failsWithoutN1(run.KindIsolate, model.Register, 60)},
 		"the closed port was noticed":        {Kept, droppedBehind(run.MembersPort, 65)},
 		"all ports are closed":               {Kept, droppedBehind(0, 45)},
+		"the pause is shorter than a lease":  {Kept, lostAround(run.KindPause, 65, 72)},
+		"the node is still paused":           {Kept, lostAround(run.KindPause, 90, 75)},
+		"the node has long resumed":          {Kept, lostAround(run.KindPause, 80, 105)},
+		"a node that is cut off steps down":  {Kept, lostAround(run.KindIsolate, 80, 80)},
 		"one node survived":                  {Expiry, vanished(12, "n1", "n2")},
 		"the other connection's node is up":  {Spread, reconnected("n1").movedTo("n2")},
 		"a majority has no excuse":           {NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)},
@@ -247,7 +271,7 @@ func TestTolerancesOfSystems(t *testing.T) {
 	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
 	own := slices.Clip(append(distro, LostUpdate, FormerMember, ForwardedHeartbeat))
 	nacos := slices.Concat(distro, []Tolerance{LostUpdate, LateHeartbeat, WallClock})
-	quorum := []Tolerance{NeedsMajority}
+	etcd := []Tolerance{NeedsMajority, PausedLeader}
 	live := func(name, version string) run.Run {
 		return run.Run{Options: options{"node": name + "@" + version}, Versions: options{name: version}}
 	}
@@ -265,10 +289,10 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"Nacos 2":        {live("nacos", "2.5.1"), nacos},
 		"Nacos 1":        {live("nacos", "1.4.8"), append(nacos, LateUpdate, RenewingUpdate)},
 		"a target":       {run.Run{Options: options{"target": "a:1"}, Replay: "muster live calm --target a:1"}, nacos},
-		"etcd as target": {run.Run{Options: options{"target": "a:1"}, Replay: "muster live --registry etcd"}, quorum},
-		"simulated etcd": {run.Run{Options: options{"registry": "etcd@3.6.16"}}, quorum},
+		"etcd as target": {run.Run{Options: options{"target": "a:1"}, Replay: "muster live --registry etcd"}, etcd},
+		"simulated etcd": {run.Run{Options: options{"registry": "etcd@3.6.16"}}, etcd},
 		"a finding":      {run.Run{Options: options{"server": "etcd v3.5.7"}}, nil},
-		"ZooKeeper":      {live("zookeeper", "3.9.3"), quorum},
+		"ZooKeeper":      {live("zookeeper", "3.9.3"), []Tolerance{NeedsMajority}},
 		"Consul":         {live("consul", "1.21.0"), []Tolerance{NeedsMajority, SlowFailover}},
 		"NATS": {live("nats", "2.12.1"),
 			[]Tolerance{WallClock, NeedsMajority, SlowFailover, StaleRoute, FailedDiskCall}},
@@ -283,9 +307,9 @@ func TestTolerancesOfSystems(t *testing.T) {
 		})
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
-	require.Equal(t, []Tolerance{NeedsMajority, ExitAfterDataLoss}, TolerancesOf(live("etcd", "3.6.16")))
+	require.Equal(t, append(etcd, ExitAfterDataLoss), TolerancesOf(live("etcd", "3.6.16")))
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", optionTolerances: noTolerances}}
-	require.Equal(t, quorum, TolerancesOf(older), "a build that did not judge during faults")
+	require.Equal(t, []Tolerance{NeedsMajority}, TolerancesOf(older), "a build that did not judge during faults")
 }
 
 func TestARunWithAnUnknownToleranceIsNotJudged(t *testing.T) {

@@ -28,16 +28,7 @@ func asWritten(_ context.Context, in Input) Verdict {
 			"filters and the protect threshold applied. %s",
 		words.Bound(in.Bounds.Sync), whileOwed(in.Bounds))}
 	m, audit := in.registry(), newAudit(in, "list", wallClock(in))
-	excused := newExcuses(in, "instance", excuse[instanceInView]{
-		LostUpdate, "it shows the state from before a registration whose replication a fault prevented",
-		func(at instanceInView) bool {
-			return !(m.load.Mixed() && m.usesConnection(at.actions[0].Client)) && m.explainedByLoss(at) ||
-				at.ephemeral && m.replaced(at.view, at.id)
-		},
-	}, excuse[instanceInView]{
-		StaleConnection, "it shows a registration over an earlier connection, to a node that a fault has cut off",
-		m.explainedByConnection,
-	})
+	excused := newExcuses(in, "instance", m.excusesOfValues(in)...)
 	instances, wrong := map[instanceID]bool{}, wrongViews{verdict: &verdict, audit: audit}
 	for _, ephemeral := range []bool{true, false} {
 		for _, v := range in.lists(ephemeral) {
@@ -83,6 +74,26 @@ func asWritten(_ context.Context, in Input) Verdict {
 			words.Counted(len(instances), "instance"), words.Counted(audit.Judged, "list"))
 	}
 	return audit.addTo(excused.addTo(verdict))
+}
+
+// excusesOfValues returns the rules of the tolerances that explain how a list shows an instance.
+func (m *registryModel) excusesOfValues(in Input) []excuse[instanceInView] {
+	rules := []excuse[instanceInView]{{
+		LostUpdate, "it shows the state from before a registration whose replication a fault prevented",
+		func(at instanceInView) bool {
+			return !(m.load.Mixed() && m.usesConnection(at.actions[0].Client)) && m.explainedByLoss(at) ||
+				at.ephemeral && m.replaced(at.view, at.id)
+		},
+	}, {
+		StaleConnection, "it shows a registration over an earlier connection, to a node that a fault has cut off",
+		m.explainedByConnection,
+	}}
+	for _, rule := range pausedLeader(in) {
+		rules = append(rules, excuse[instanceInView]{rule.tolerance, rule.when, func(at instanceInView) bool {
+			return at.ephemeral && rule.applies(mistimed{id: at.id, list: at.view})
+		}})
+	}
+	return rules
 }
 
 // instanceInView is an instance that a view shows or lacks.
