@@ -194,6 +194,11 @@ defects: $(fast) ## search for each built-in defect (LIMIT=2m SEED=1)
 bench-explore: $(fast) ## compare guided with random search (SEARCHES=20 LIMIT=2m SEED=1)
 	$(benchexplore) -searches $(or $(SEARCHES),20) guidance
 
+.PHONY: bench-flaky
+bench-flaky: build/muster ## try muster test on public fixes of flaky tests (LIMIT=1m ONLY=TestClose)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/benchflaky -limit $(or $(LIMIT),1m) -only '$(ONLY)' \
+	  build/muster internal/tools/benchflaky/fixes.json build/bench-flaky
+
 bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
 	rm -rf build/bench-explain
 	$(GO) run ./internal/tools/benchexplain -budget $(or $(LIMIT),2m) -only '$(ONLY)' \
