@@ -1,6 +1,6 @@
 // Command benchexplain counts how often muster explain ranks the function with a bug among its first five.
 //
-//	benchexplain [-budget 2m] [-only NAME] [-page FILE] MUSTER FOLDER
+//	benchexplain [-budget 2m] [-only NAME] MUSTER FOLDER
 //
 // It keeps each bug's run and explanation in FOLDER, and resumes from there. Run it in the root of the repository.
 package main
@@ -24,7 +24,6 @@ import (
 	"muster/internal/engine/runner"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
-	"muster/internal/host/page"
 	"muster/internal/tools/patches"
 	"muster/model/run"
 	"muster/scenarios"
@@ -32,8 +31,7 @@ import (
 
 var (
 	budget = flag.Duration("budget", 2*time.Minute, "the CPU `time` for each explanation")
-	only   = flag.String("only", "", "measure only the bugs whose names contain this `text`, and leave the page alone")
-	file   = flag.String("page", "", "the Markdown `file` for the table")
+	only   = flag.String("only", "", "measure only the bugs whose names contain this `text`")
 )
 
 func main() {
@@ -41,8 +39,7 @@ func main() {
 	if flag.Parse(); flag.NArg() != 2 {
 		log.Fatal("usage: benchexplain [flags] MUSTER FOLDER")
 	}
-	table := "| bug | rank | first suspect | evidence | runs | CPU s |\n|---|--:|---|---|--:|--:|\n"
-	fmt.Print(table)
+	fmt.Print("| bug | rank | first suspect | evidence | runs | CPU s |\n|---|--:|---|---|--:|--:|\n")
 	var defects, known explanation.Share
 	for _, b := range bugs {
 		if !strings.Contains(b.name, *only) {
@@ -58,19 +55,13 @@ func main() {
 		} else {
 			defects.Add(hit)
 		}
-		table += row(b.name, rank, e)
 		fmt.Print(row(b.name, rank, e))
 	}
 	if defects.Of+known.Of == 0 {
 		log.Fatalf("no bug's name contains %q", *only)
 	}
-	total := fmt.Sprintf("\nAmong the first five: %v deliberate and %v known bugs, or %.0f %%. The budget was %v.\n",
+	fmt.Printf("\nAmong the first five: %v deliberate and %v known bugs, or %.0f %%. The budget was %v.\n",
 		defects, known, 100*float64(defects.Count+known.Count)/float64(defects.Of+known.Of), *budget)
-	if fmt.Print(total); *file != "" && *only == "" {
-		if err := page.Replace(*file, "explain", table+total); err != nil {
-			log.Fatal(err)
-		}
-	}
 }
 
 func row(name string, rank int, e explanation.Explanation) string {

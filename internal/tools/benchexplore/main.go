@@ -15,8 +15,6 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
-
-	"muster/internal/host/page"
 )
 
 // bench holds the settings that all searches share.
@@ -34,18 +32,17 @@ func main() {
 	flag.Uint64Var(&b.seed, "seed", 1, "the seed of the first search")
 	flag.DurationVar(&b.limit, "limit", 2*time.Minute, "CPU `time` after which a search gives up")
 	flag.StringVar(&b.scratch, "out", "build/bench-explore", "the `folder` that receives the corpus of each search")
-	file := flag.String("page", "", "Markdown `file` in which to replace the table")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := b.run(ctx, flag.Args(), *file); err != nil {
+	if err := b.run(ctx, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "benchexplore:", err)
 		os.Exit(2)
 	}
 }
 
 // run prints a table. If it is interrupted, the table has what was measured until then.
-func (b *bench) run(ctx context.Context, arguments []string, file string) (err error) {
+func (b *bench) run(ctx context.Context, arguments []string) (err error) {
 	tables := map[string]func(context.Context, []string) (string, error){
 		"guidance": b.guidance, "defects": b.defects, "bugs": b.bugs,
 	}
@@ -58,8 +55,5 @@ func (b *bench) run(ctx context.Context, arguments []string, file string) (err e
 	}
 	table, err := tables[arguments[0]](ctx, arguments[1:])
 	fmt.Print(table)
-	if err != nil || file == "" {
-		return err
-	}
-	return page.Replace(file, arguments[0], table)
+	return err
 }
