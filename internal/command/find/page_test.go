@@ -1,31 +1,47 @@
 package find
 
 import (
-	"fmt"
+	"flag"
 	"os"
-	"strings"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/findings"
 	"muster/internal/command/find/discovery"
+	"muster/internal/host/page"
 )
 
+//go:generate go test -vet=off -run ^TestManualListsEveryBug$ . -update
+
+var update = flag.Bool("update", false, "rewrite the tables of bugs in docs/findings.md")
+
 func TestManualListsEveryBug(t *testing.T) {
-	var want, got strings.Builder
+	const file = "../../../docs/findings.md"
+	servers := "| `muster find` | what users lost | affected | fixed |\n|---|---|---|---|\n"
 	for _, bug := range findings.All() {
-		fmt.Fprintln(&want, cellsOf(bug))
+		servers += cellsOf(bug) + "\n"
 	}
+	clients := "| `muster find` | what users lost | affected | control |\n|---|---|---|---|\n"
 	for _, bug := range discovery.All() {
-		fmt.Fprintln(&want, cellsOfClient(bug))
+		clients += cellsOfClient(bug) + "\n"
 	}
-	manual, err := os.ReadFile("../../../docs/findings.md")
-	require.NoError(t, err)
-	for line := range strings.Lines(string(manual)) {
-		if strings.HasPrefix(line, "| [") {
-			got.WriteString(line)
+	for name, table := range map[string]string{"servers": servers, "clients": clients} {
+		begin := "<!-- " + name + ": written by make generate -->\n"
+		if *update {
+			require.NoError(t, page.Update(file, begin, func(string) string { return table }))
 		}
+		manual, err := os.ReadFile(file)
+		require.NoError(t, err)
+		require.Contains(t, string(manual), begin+table+page.TableEnd, "run make generate")
 	}
-	require.Equal(t, want.String(), got.String())
+}
+
+func TestRefusedTableLeavesNoPage(t *testing.T) {
+	for _, name := range []string{"etcd", "etcd#1"} {
+		file := filepath.Join(t.TempDir(), "new.md")
+		require.ErrorContains(t, Finder{}.Tabulate(t.Context(), file, 1, name), name)
+		require.NoFileExists(t, file)
+	}
 }

@@ -25,6 +25,16 @@ const emptyPage = "Seeds and CPU seconds are the medians of the searches, up to 
 // Tabulate measures known bugs with a number of searches each, and rewrites their rows in the table of a page. It
 // measures all if names is empty. The other bugs keep their rows. A missing page is created.
 func (f Finder) Tabulate(ctx context.Context, file string, searches int, names ...string) error {
+	for _, name := range names {
+		if _, ok := discovery.Find(name); ok {
+			continue
+		}
+		if f, err := f.Select(name); err != nil {
+			return err
+		} else if f.OpenEnded() {
+			return fmt.Errorf("--table has rows only for known bugs, and %s is not one", name)
+		}
+	}
 	err := page.Check(file, TableBegin)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = os.WriteFile(file, []byte(emptyPage), 0o666)
@@ -49,9 +59,6 @@ func (f Finder) Tabulate(ctx context.Context, file string, searches int, names .
 		f, err := f.Select(name)
 		if err != nil {
 			return err
-		}
-		if f.OpenEnded() {
-			return fmt.Errorf("--table has rows only for known bugs, and %s is not one", name)
 		}
 		bug := f.finding()
 		m, err := f.measure(ctx, searches)
