@@ -52,8 +52,10 @@ func TestDryRunsOfTheExamples(t *testing.T) {
 		{"kubernetes.yaml", "rolling-restart", 6, ": restart n3\n" + kubectl + "rollout status"},
 		{"systemd.yaml", "", 8, ssh + "10.0.0.3 set -e -- 10.0.0.1 DROP ';' 'add() "},
 		{"systemd.yaml", "one-way-cut", 2, ": heal the network\n" + ssh + "10.0.0.1 set -e -- 10.0.0."},
+		{"systemd.yaml", "one-way-cut", 2, "sudo iptables -w -D "},
 		{"systemd.yaml", "all-restarted", 6, ssh + "10.0.0.2 sudo systemctl start --no-block etcd\n"},
 		{"compose.jsonc", "", 2, ": resume n1\nsh -c 'docker unpause $1 "},
+		{"compose.jsonc", "", 2, "' sh registry-nacos1-1\n"},
 		{"compose.jsonc", "rolling-upgrade", 6, "up --detach --no-deps nacos3\n"},
 	} {
 		scenario, flags := exampleCommand(t, c.file)
