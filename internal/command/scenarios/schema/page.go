@@ -21,7 +21,7 @@ Unless its range is given, it is 0 to 365 days. The times of the load count from
 simulated machines is the start of the run.
 
 See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](properties.md),
-[tolerances](tolerances.md) and [limits](limits.md#sizes-counts-and-intervals).
+[tolerances](tolerances.md) and [bounds on input](bounds.md).
 `
 
 // WritePage writes the reference of all fields as Markdown.
