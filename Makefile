@@ -79,7 +79,7 @@ test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the engine with the race detector; needs a C compiler
 	CGO_ENABLED=1 $(GO) test -race -exec 'env CGO_ENABLED=0' -timeout 30m $(PACKAGES)
 
-# muster test exits with 1 for the expected failures too, so the list decides. It also explains the -skip.
+# muster test exits with 1 for the expected failures too, so the list decides.
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
 	build/muster test -json -short --seeds 1 $(jobs) \
 	  $$(awk '/^[a-z]/ {print $$1}' .ci/standard) >build/standard.json || [ $$? = 1 ]

@@ -5,12 +5,14 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,13 +36,17 @@ func main() {
 // expectation is what the list says about a package.
 type expectation struct {
 	pack    string
-	minimum int      // of top-level tests that pass
-	failing []string // tests or subtests
+	minimum int               // of top-level tests that pass
+	listed  map[string]string // fail or unsupported, by test or subtest
 }
 
-// parseList reads lines with a package and its minimum, each followed by indented lines with a test and the limit that
-// makes it fail. A line that begins with # is a comment.
+// heading matches the beginning of a group of tests that one limit affects.
+var heading = regexp.MustCompile(`^\s+(fail|unsupported) \(.+\):`)
+
+// parseList reads lines with a package and its minimum, each followed by indented lines of the form
+// "RESULT (LIMIT): TESTS". The tests may continue on further lines. A line that begins with # is a comment.
 func parseList(text string) (all []expectation, _ error) {
+	action := ""
 	for i, line := range strings.Split(text, "\n") {
 		words := strings.Fields(line)
 		switch {
@@ -50,12 +56,18 @@ func parseList(text string) (all []expectation, _ error) {
 			if err != nil || minimum < 1 {
 				return nil, fmt.Errorf("line %d: must have a package and a positive number of tests", i+1)
 			}
-			all = append(all, expectation{pack: words[0], minimum: minimum})
-		case len(all) == 0 || len(words) < 2:
-			return nil, fmt.Errorf("line %d: must follow a package, and have a test and its limit", i+1)
+			all, action = append(all, expectation{words[0], minimum, map[string]string{}}), ""
 		default:
-			last := &all[len(all)-1]
-			last.failing = append(last.failing, words[0])
+			if match := heading.FindStringSubmatch(line); match != nil {
+				action, words = match[1], strings.Fields(line[len(match[0]):])
+			}
+			if len(all) == 0 || action == "" {
+				return nil, fmt.Errorf(`line %d: tests must follow a package, and "fail (LIMIT):" or `+
+					`"unsupported (LIMIT):"`, i+1)
+			}
+			for _, test := range words {
+				all[len(all)-1].listed[test] = action
+			}
 		}
 	}
 	if len(all) == 0 {
@@ -66,7 +78,8 @@ func parseList(text string) (all []expectation, _ error) {
 
 // result is how a test or a package ended.
 type result struct {
-	action string // pass, fail or skip; empty if it did not end
+	action string // pass, fail, skip or unsupported; empty if it did not end
+	cause  string // the attribute muster.cause
 	output []byte
 }
 
@@ -77,7 +90,7 @@ type results map[string]result
 func readResults(events io.Reader, out io.Writer) (map[string]results, error) {
 	all := map[string]results{}
 	for decoder := json.NewDecoder(events); ; {
-		var event struct{ Package, Test, Action, Output string }
+		var event struct{ Package, Test, Action, Output, Key, Value string }
 		if err := decoder.Decode(&event); err == io.EOF {
 			return all, nil
 		} else if err != nil {
@@ -94,6 +107,12 @@ func readResults(events io.Reader, out io.Writer) (map[string]results, error) {
 		r.output = append(r.output, event.Output...)
 		if r.action != "fail" && slices.Contains([]string{"pass", "fail", "skip"}, event.Action) {
 			r.action = event.Action
+		}
+		if event.Key == "muster.cause" {
+			r.cause = event.Value
+		}
+		if r.action == "skip" && r.cause == "unsupported" {
+			r.action = r.cause
 		}
 		all[event.Package][event.Test] = r
 	}
@@ -116,20 +135,23 @@ func contains(outer, inner string) bool {
 
 // problems returns an error for each result that is not as expected.
 func (e expectation) problems(all results) (problems []error) {
-	names := slices.Sorted(maps.Keys(all))
+	names, listed := slices.Sorted(maps.Keys(all)), slices.Sorted(maps.Keys(e.listed))
 	for _, name := range names {
-		covers := func(listed string) bool { return listed == name || contains(listed, name) }
+		covers := func(outer string) bool { return outer == name || contains(outer, name) }
 		causes := func(inner string) bool { return contains(name, inner) && all[inner].action == "fail" }
 		switch r, what := all[name], strings.TrimSpace(e.pack+" "+name); {
 		case r.action == "" && !strings.Contains(name, "/"):
 			problems = append(problems, fmt.Errorf("%s did not end\n%s", what, r.output))
-		case r.action == "fail" && !slices.ContainsFunc(e.failing, covers) && !slices.ContainsFunc(names, causes):
+		case r.action == "fail" && !slices.ContainsFunc(listed, covers) && !slices.ContainsFunc(names, causes):
 			problems = append(problems, fmt.Errorf("%s failed, and is not listed with a limit\n%s", what, r.output))
+		case r.action == "unsupported" && !slices.ContainsFunc(listed, covers):
+			problems = append(problems, fmt.Errorf("%s is unsupported, and not listed\n%s", what, r.output))
 		}
 	}
-	for _, name := range e.failing {
-		if all[name].action != "fail" {
-			problems = append(problems, fmt.Errorf("%s %s did not fail: remove it from the list", e.pack, name))
+	for _, name := range listed {
+		if r := all[name]; r.action != e.listed[name] {
+			problems = append(problems, fmt.Errorf("%s %s is listed as %s, got %s\n%s",
+				e.pack, name, e.listed[name], cmp.Or(r.action, "no result"), r.output))
 		}
 	}
 	if passed := all.count("pass"); passed < e.minimum {
@@ -148,12 +170,12 @@ func check(list string, events io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	const row = "%-12v %7v %7v %7v\n"
-	fmt.Fprintf(out, row, "package", "passed", "skipped", "failed")
+	const row = "%-12v %7v %7v %12v %7v\n"
+	fmt.Fprintf(out, row, "package", "passed", "skipped", "unsupported", "failed")
 	var problems []error
 	for _, e := range expected {
 		all := packages[e.pack]
-		fmt.Fprintf(out, row, e.pack, all.count("pass"), all.count("skip"), all.count("fail"))
+		fmt.Fprintf(out, row, e.pack, all.count("pass"), all.count("skip"), all.count("unsupported"), all.count("fail"))
 		problems = append(problems, e.problems(all)...)
 	}
 	return errors.Join(problems...)
