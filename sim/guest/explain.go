@@ -25,12 +25,17 @@ type Obstacle struct {
 }
 
 // String describes the obstacle in a few lines.
-func (o Obstacle) String() string {
-	s := o.Package + ": " + o.What
+func (o Obstacle) String() string { return o.Package + ": " + o.description() }
+
+func (o Obstacle) description() string {
+	s := o.What
 	if o.Detail != "" {
 		s += "\n  " + strings.ReplaceAll(o.Detail, "\n", "\n  ")
 	}
-	return s + "\n  imported by " + strings.Join(o.Chain, " → ")
+	if len(o.Chain) > 1 {
+		s += "\n  imported by " + strings.Join(o.Chain[:len(o.Chain)-1], " → ")
+	}
+	return s
 }
 
 // Unbuildable is the error for a program that has fatal obstacles.
@@ -48,6 +53,9 @@ type Unbuildable struct {
 // Error names the obstacles, and the folder for shims.
 func (u *Unbuildable) Error() string {
 	s := fmt.Sprintf("%s cannot run on simulated machines as it is:", u.Package)
+	if len(u.Obstacles) == 1 && u.Obstacles[0].Package == u.Package {
+		return s + " it " + u.Obstacles[0].description() + u.advice
+	}
 	for _, o := range u.Obstacles {
 		s += "\n" + o.String()
 	}
@@ -93,7 +101,7 @@ func (j *job) advice(importPath string) string {
 	if _, temporary := within(j.cache, j.shims); temporary || j.inModuleCache(j.shims) {
 		where = fmt.Sprintf("FOLDER/%s, and set %s=FOLDER", importPath, shimsVariable)
 	}
-	return "\nTo add or replace declarations of a package for simulated machines only, put a Go file into " + where +
+	return "\nTo supply what is missing, put a Go file into " + where +
 		" (see Shims in muster's docs/machines.md)."
 }
 
@@ -133,6 +141,9 @@ func (j *job) describe(p *listed, messages []string) (what, detail string, mista
 		}
 	}
 	if files.HasC(j.system(production)) {
+		if messages[0] == noFiles {
+			return "needs cgo", strings.Join(others, "\n"), false
+		}
 		what, mistake = what+"; its files that use C (cgo) are left out", false
 	}
 	if len(assembly) > 0 {

@@ -37,7 +37,7 @@ func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 		"more than the compiler lists": {calling(many), "lacks syscall.A0, syscall.A1, "},
 		"the last of them":             {calling(many), ", syscall.A13, syscall.A14\n"},
 		"cgo": {map[string]string{"far/far.go": "package far\n\nimport \"C\"\n\nfunc Go() {}\n"},
-			"example/hello/far: has no Go files that can be built; its files that use C (cgo) are left out\n"},
+			"example/hello/far: needs cgo\n"},
 		"assembly": {map[string]string{"far/far.go": "package far\n\nfunc Go()\n", "far/far_amd64.s": assembly},
 			"example/hello/far: does not compile; its assembly is left out: Go\n  far.go:3:6: missing function body"},
 		"other systems only": {map[string]string{"far/far_windows.go": "package far\n\nfunc Go() {}\n"},
@@ -55,7 +55,7 @@ func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
 			require.ErrorIs(t, explained, err)
 			require.ErrorContains(t, explained, "example/hello cannot run on simulated machines as it is:")
 			require.ErrorContains(t, explained, test.want)
-			require.ErrorContains(t, explained, "imported by example/hello → example/hello/way → example/hello/far")
+			require.ErrorContains(t, explained, "imported by example/hello → example/hello/way\n")
 			var unbuildable *guest.Unbuildable
 			require.ErrorAs(t, explained, &unbuildable)
 			require.True(t, unbuildable.Obstacles[0].Fatal)
@@ -107,7 +107,7 @@ func TestDoubts(t *testing.T) {
 	require.Len(t, doubts, 2, "and none of the standard library")
 	require.Contains(t, doubts[0].String(), "example/hello/c: has C code")
 	require.Contains(t, doubts[1].String(), "starting another fails")
-	require.Contains(t, doubts[1].String(), "imported by example/hello → example/hello/way")
+	require.Regexp(t, "imported by example/hello$", doubts[1].String())
 	require.False(t, doubts[1].Fatal)
 
 	options.Cache = ""

@@ -133,7 +133,8 @@ func TestWhyATestBinaryIsNotBuilt(t *testing.T) {
 	}{
 		"no tests":         {map[string]string{"a.go": inC}, noTests, ""},
 		"tests for others": {map[string]string{"a.go": broken, "a_wasip1_test.go": calling}, noTests, ""},
-		"cgo":              {map[string]string{"a.go": inC, "a_test.go": external}, unbuildable, "cgo"},
+		"cgo": {map[string]string{"a.go": inC, "a_test.go": external}, unbuildable,
+			"example/hello/far cannot run on simulated machines as it is: it needs cgo\nTo supply"},
 		"cgo in another package": {map[string]string{
 			"c/a.go": inC, "c/doc.go": "package far\n",
 			"a_test.go": testFile("p", "A", "far.Go()", "example/hello/far/c"),
