@@ -88,11 +88,23 @@ func TestStoresIntoAMappingSurviveForks(t *testing.T) {
 	require.Equal(t, []uint64{hashes[0], hashes[0], hashes[0]}, hashes)
 }
 
+func TestAFileOutgrowsItsWindow(t *testing.T) {
+	for _, how := range []string{
+		"shared,truncate", "shared,write", "shared,allocate", "private,truncate", "private,write", "private,allocate",
+	} {
+		t.Run(how, func(t *testing.T) {
+			l := newLab(t, sim.Options{Seed: 1})
+			m := l.boot("n1", load(t, "mapper"), "outgrow="+how)
+			l.run(time.Second)
+			require.Contains(t, m.Exit().Reason, "a file has grown beyond the 512 MiB of its mapping")
+		})
+	}
+}
+
 func TestMappingsBeyondTheAddressSpace(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
-	outgrown, huge := l.boot("n1", load(t, "mapper"), "outgrow"), l.boot("n2", load(t, "mapper"), "huge")
+	huge := l.boot("n2", load(t, "mapper"), "huge")
 	l.run(time.Second)
-	require.Contains(t, outgrown.Exit().Reason, "a file has grown beyond the 512 MiB of its mapping")
 	require.Regexp(t, `^muster: .* mmap of 3072 MiB more \(all memory must fit into 4 GiB\), called by main.main .*\n`+
 		`cannot allocate memory\n$`, l.said("n2"))
 	require.Equal(t, sim.Running, huge.Status())

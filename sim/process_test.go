@@ -17,6 +17,13 @@ func TestAnUnimplementedCallIsReportedOnce(t *testing.T) {
 		`(function not implemented\n){2}$`, l.said("n1"))
 }
 
+func TestAnUnimplementedCallOfTheStandardLibraryNamesItsGoroutine(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1})
+	l.boot("n1", load(t, "mapper"), "goroutine")
+	l.run(time.Second)
+	require.Contains(t, l.said("n1"), "ptrace, called by syscall.PtraceAttach at syscall/")
+}
+
 func TestEachStartHasAnotherProcessID(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
 	m, seen := l.boot("n1", load(t, "mapper"), "pid"), map[string]bool{}

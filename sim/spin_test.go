@@ -31,6 +31,14 @@ func TestSpinningStarvesNobody(t *testing.T) {
 	}
 }
 
+// Neither a clock read nor time.Sleep(0) is a preemption point, so no other goroutine runs in the meantime.
+func TestPollingTheClockEnds(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1})
+	m := l.boot("n1", load(t, "schedule"), "spin", "clock")
+	l.run(4 * time.Second)
+	require.Regexp(t, `^3(\.000\d+)?s 0$`, last(m))
+}
+
 func TestUsefulWorkTakesNoTime(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
 	m := l.boot("n1", load(t, "schedule"), "spin", "working")

@@ -257,9 +257,6 @@ func (p *Process) receiveMessage(r *request, d *descriptor, at uint64, flags int
 		return 0, err
 	}
 	var w controlWriter
-	if p.revision >= revision1 {
-		w.flags = uint32(flags & messageCloseOnExec)
-	}
 	if size := uint64(p.int64(at + headerControlSize)); size > 0 {
 		w.room = p.bytes(uint64(p.int64(at+headerControl)), size)
 	}

@@ -48,16 +48,24 @@ func (e outgrownError) Error() string {
 		e.size>>20)
 }
 
+// checkWindows ends the program if a file that reaches to end does not fit into a window onto it. Accesses beyond the
+// window would reach other memory.
+func (p *Process) checkWindows(inode disk.Inode, end int64) {
+	for _, m := range p.mappings {
+		if m.inode == inode && m.window && end-m.offset > int64(m.size) && (m.shared || p.revision >= revision1) {
+			panic(outgrownError{m.size})
+		}
+	}
+}
+
 // updateMappings copies a write into the file's shared mappings.
 func (p *Process) updateMappings(inode disk.Inode, offset int64, written []byte) {
+	p.checkWindows(inode, offset+int64(len(written)))
 	for _, m := range p.mappings {
 		if m.inode != inode || !m.shared {
 			continue
 		}
 		piece, into := written, offset-m.offset
-		if m.window && into+int64(len(piece)) > int64(m.size) {
-			panic(outgrownError{m.size})
-		}
 		if into < 0 {
 			piece, into = piece[min(-into, int64(len(piece))):], 0
 		}
@@ -69,14 +77,12 @@ func (p *Process) updateMappings(inode disk.Inode, offset int64, written []byte)
 
 // truncateMappings zeroes a file's shared mappings beyond its new size.
 func (p *Process) truncateMappings(inode disk.Inode, size int64) {
+	p.checkWindows(inode, size)
 	for _, m := range p.mappings {
 		if m.inode != inode || !m.shared {
 			continue
 		}
 		from := uint64(max(size-m.offset, 0))
-		if m.window && from > m.size {
-			panic(outgrownError{m.size})
-		}
 		p.zero(m.at+min(from, m.size), m.end())
 	}
 }

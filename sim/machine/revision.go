@@ -6,7 +6,8 @@ package machine
 type revision uint32
 
 // revision1 added signals from system calls, waits that end after their deadline, RLIMIT_FSIZE, checks of credentials,
-// windows onto mappings of any size, Linux's TCP buffers and FIN timeout, capabilities, and /usr.
+// windows onto mappings of any size, Linux's TCP buffers and FIN timeout, capabilities, and /usr. It also changed the
+// messages about spinning and about unimplemented calls, which are part of the trace.
 const revision1 revision = 1
 
 // since returns a system call that is not implemented for guests before a revision.

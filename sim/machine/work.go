@@ -104,5 +104,9 @@ func (p *Process) spun(trap error) string {
 	if len(where) > 0 {
 		reason += "; it was in " + strings.Join(where, ", called by ")
 	}
+	if p.revision >= revision1 {
+		reason += "; make a loop that waits use a channel, a lock or an atomic value, " +
+			"and a long computation call runtime.Gosched"
+	}
 	return reason
 }

@@ -47,12 +47,23 @@ func main() {
 			fmt.Printf("%s,%s\n", bytes.Trim(m[:8], "\x00"), bytes.Trim(m[second:][:8], "\x00"))
 		case "outgrow":
 			small := must(os.Create("/small"))
-			must(unix.Mmap(int(small.Fd()), 0, 10<<30, unix.PROT_READ, unix.MAP_SHARED))
-			must(0, small.Truncate(1<<30))
+			sharing, how, _ := strings.Cut(text, ",")
+			flags := map[string]int{"shared": unix.MAP_SHARED, "private": unix.MAP_PRIVATE}[sharing]
+			must(unix.Mmap(int(small.Fd()), 0, 10<<30, unix.PROT_READ, flags))
+			switch how {
+			case "truncate":
+				must(0, small.Truncate(1<<30))
+			case "write":
+				must(small.WriteAt([]byte{1}, 1<<30))
+			case "allocate":
+				must(0, unix.Fallocate(int(small.Fd()), 0, 1<<30, 1))
+			}
 		case "huge":
 			fmt.Println(errorOf(unix.Mmap(-1, 0, 3<<30, unix.PROT_READ, unix.MAP_PRIVATE|unix.MAP_ANON)))
 		case "ptrace":
 			fmt.Println(syscall.PtraceAttach(1))
+		case "goroutine": // it runs only the standard library
+			go syscall.PtraceAttach(1)
 		case "pid":
 			fmt.Println(os.Getpid())
 		case "zone":

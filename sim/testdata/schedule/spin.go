@@ -53,6 +53,10 @@ func spin(how string) {
 	case "deadline":
 		for !flag.Load() && time.Since(began) < 3100*time.Millisecond {
 		}
+	case "clock":
+		for time.Since(began) < 3*time.Second {
+			time.Sleep(0)
+		}
 	case "pair":
 		go func() {
 			for n := range never {
