@@ -37,7 +37,7 @@ func TestSpinningProgram(t *testing.T) {
 				require.Equal(t, 100*time.Millisecond+late, spinning.Exit().At)
 				require.Contains(t, spinning.Exit().Reason, "it spins: it did 200")
 				require.Contains(t, spinning.Exit().Reason, where)
-				require.Contains(t, spinning.Exit().Reason, "a long computation call runtime.Gosched")
+				require.Contains(t, spinning.Exit().Reason, "call runtime.Gosched")
 				require.Equal(t, "and off\n", l.said("spinning"))
 				require.Equal(t, sim.Running, other.Status())
 				require.Len(t, other.LastWords(), 10)

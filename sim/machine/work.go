@@ -105,8 +105,7 @@ func (p *Process) spun(trap error) string {
 		reason += "; it was in " + strings.Join(where, ", called by ")
 	}
 	if p.revision >= revision1 {
-		reason += "; make a loop that waits use a channel, a lock or an atomic value, " +
-			"and a long computation call runtime.Gosched"
+		reason += "; if the loop is intended, call runtime.Gosched in it so that time passes"
 	}
 	return reason
 }
