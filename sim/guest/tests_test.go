@@ -168,3 +168,27 @@ func TestWhyATestBinaryIsNotBuilt(t *testing.T) {
 		})
 	}
 }
+
+func TestPollingInABubbleLetsOthersRun(t *testing.T) {
+	dir := module(t, hello)
+	writeSource(t, dir, "main_test.go", testFile("main", "A", `synctest.Test(t, func(t *testing.T) {
+		var done atomic.Bool
+		began := time.Now()
+		go done.Store(true)
+		for !done.Load() {
+		}
+		println("after", time.Since(began))
+	})`, "sync/atomic", "testing/synctest", "time"))
+	built, err := guest.Build(t.Context(), guest.Options{Package: ".", Test: true, Dir: dir, Cache: newCache(t)})
+	require.NoError(t, err)
+	loaded, err := sim.Load(t.Context(), built)
+	require.NoError(t, err)
+	loaded.WorkLimit = 100_000_000
+	world, err := sim.New(sim.Options{})
+	require.NoError(t, err)
+	defer world.Close()
+	m, err := world.Boot("tests", loaded)
+	require.NoError(t, err)
+	require.NoError(t, world.Run(time.Second))
+	require.Equal(t, []string{"after 0", "PASS"}, m.LastWords(), m.Exit().Reason)
+}

@@ -97,7 +97,7 @@ func machinePoint() {
 	if gp != mp.curg || mp.locks != 0 || mp.mallocing != 0 || mp.dying != 0 || mp.preemptoff != "" {
 		return
 	}
-	if gp.bubble != nil {
+	if gp.bubble != nil && machine.overdue == 0 {
 		return // testing/synctest would take a delay for blocking, and advance its clock
 	}
 	// Walk up to the program's own code. Depths stay valid if the stack moves.
@@ -115,6 +115,11 @@ func machinePoint() {
 		}
 		depth -= uintptr(frame.size)
 		pc = *(*uintptr)(unsafe.Pointer(gp.stack.hi - depth - goarch.PtrSize))
+	}
+	if gp.bubble != nil { // it must not sleep, but may be polling for another goroutine
+		machine.overdue = 0
+		Gosched()
+		return
 	}
 	if machine.overdue != 0 {
 		cache := getMCache(mp)
