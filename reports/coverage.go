@@ -24,5 +24,5 @@ func coverageNote(results []Result) string {
 	if len(shares) == 0 {
 		return ""
 	}
-	return "judged despite the faults: " + strings.Join(shares, ", ")
+	return "share that could be judged: " + strings.Join(shares, ", ")
 }

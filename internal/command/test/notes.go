@@ -19,6 +19,7 @@ const (
 	seed        cause = "seed"
 	race        cause = "race"
 	timing      cause = "timing"
+	delayed     cause = "delay"
 	unsupported cause = "unsupported"
 )
 
@@ -42,6 +43,7 @@ func (t tally) String() string {
 		{seed, "fails with some seeds", "fail with some seeds"},
 		{race, "has a race", "have a race"},
 		{timing, "assumes a fast machine", "assume a fast machine"},
+		{delayed, "fails with --delay", "fail with --delay"},
 		{unsupported, "needs what machines lack", "need what machines lack"},
 	} {
 		if n := t.causes[row.cause]; n > 0 {
@@ -69,6 +71,8 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 		return unsupported
 	case o.Status != suite.Fail:
 		return ""
+	case len(r.Delays) > 0:
+		why = delayed
 	case o.Failed < o.Ran:
 		why = seed
 	default:
