@@ -232,7 +232,7 @@ func TestTolerancesAreNarrow(t *testing.T) {
 		"the closed port was noticed":        {Kept, droppedBehind(run.MembersPort, 65)},
 		"all ports are closed":               {Kept, droppedBehind(0, 45)},
 		"the pause is shorter than a lease":  {Kept, lostAround(run.KindPause, 65, 72)},
-		"the node is still paused":           {Kept, lostAround(run.KindPause, 90, 75)},
+		"the node is still paused":           {Kept, lostAround(run.KindPause, 80, 76)},
 		"the node has long resumed":          {Kept, lostAround(run.KindPause, 80, 105)},
 		"a node that is cut off steps down":  {Kept, lostAround(run.KindIsolate, 80, 80)},
 		"one node survived":                  {Expiry, vanished(12, "n1", "n2")},

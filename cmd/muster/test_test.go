@@ -126,6 +126,7 @@ func TestTestGoesOnAfterAFailure(t *testing.T) {
 		{"TestFailsInTwoWays", "fail", "always", ""},
 		{"TestRunsBesideAPanic", "pass", "", ""},
 		{"TestPanicsInParallel", "fail", "always", "panic: bang"},
+		{"TestHangsInParallel", "fail", "always", "timed out after 1h"},
 		{"TestTossesACoin", "fail", "seed", "tails"},
 	})
 }

@@ -103,8 +103,10 @@ type transcript struct {
 	main Test
 	// complete is true once testing.M.Run has printed its result.
 	complete bool
-	// suspects holds the tests whose only failure is that the program ended while they ran.
-	suspects []*Test
+	// ending is the cause of an early end. blamed holds the tests that it has failed, and blameless those of them that
+	// had no error of their own.
+	ending            string
+	blamed, blameless []*Test
 
 	current *Test // nil outside the tests
 	byName  map[string]*Test
@@ -222,13 +224,14 @@ func (s *transcript) abort(at time.Duration, cause string, last []string) {
 	if len(blamed) == 0 {
 		blamed = []*Test{&s.main}
 	}
+	s.ending, s.blamed = cause, blamed
 	for _, t := range blamed {
 		t.abort(at)
 		// An earlier error stays the cause, since the end is often its consequence.
 		failures := t.failures()
 		latest := failures[len(failures)-1]
 		if !slices.ContainsFunc(failures, func(t *Test) bool { return t.cause != "" }) {
-			s.suspects = append(s.suspects, t)
+			s.blameless = append(s.blameless, t)
 		}
 		latest.cause = cmp.Or(latest.cause, cause)
 		for _, line := range last {

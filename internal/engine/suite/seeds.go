@@ -2,6 +2,7 @@ package suite
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"muster/internal/host/pool"
@@ -117,7 +118,7 @@ func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []proc
 		rest, before := plan.without(ended), len(ended)
 		c := Case{Seed: seed, Load: plan.Delays}
 		e, err := b.execute(ctx, rest, c, 0)
-		if err == nil && len(e.suspects) > 1 {
+		if err == nil && len(e.blamed) > 1 {
 			err = b.dropBystanders(ctx, e, rest, c)
 		}
 		if err != nil {
@@ -135,26 +136,28 @@ func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []proc
 	}
 }
 
-// dropBystanders runs each suspect of an execution alone. If some end their process, it drops the others, so that they
-// run again.
+// dropBystanders runs each blamed test alone. If some end their process in the same way, it drops the others that had
+// no error of their own, so that they run again.
 func (b *Binary) dropBystanders(ctx context.Context, e *execution, s Selection, c Case) error {
 	var names []string
-	for _, t := range e.tests {
-		names = append(names, t.Name)
+	for _, name := range slices.Sorted(maps.Keys(e.byName)) {
+		if e.byName[name].parent == nil {
+			names = append(names, name)
+		}
 	}
-	var bystanders []*Test
-	for _, t := range e.suspects {
+	var culprits []*Test
+	for _, t := range e.blamed {
 		alone, err := b.execute(ctx, s.only(t.Name, names), c, 0)
 		if err != nil {
 			return err
 		}
-		if !slices.Contains(alone.suspects, alone.result(t.Name)) {
-			bystanders = append(bystanders, t)
+		if alone.ending == e.ending && slices.Contains(alone.blamed, alone.result(t.Name)) {
+			culprits = append(culprits, t)
 		}
 	}
-	if len(bystanders) < len(e.suspects) {
-		e.tests = slices.DeleteFunc(e.tests, func(t *Test) bool { return slices.Contains(bystanders, t) })
-	}
+	e.tests = slices.DeleteFunc(e.tests, func(t *Test) bool {
+		return len(culprits) > 0 && slices.Contains(e.blameless, t) && !slices.Contains(culprits, t)
+	})
 	return nil
 }
 

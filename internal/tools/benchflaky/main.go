@@ -62,7 +62,8 @@ func (b benchmark) run(file, only string) error {
 	if err := json.Unmarshal(text, &fixes); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	fmt.Println("| test, with its fix | muster, before the fix | after it | `go test -count`, before it |\n|---|---|---|---|")
+	fmt.Println("| test, with its fix | muster, before the fix | after it | `go test -count`, before it |")
+	fmt.Println("|---|---|---|---|")
 	var problems []error
 	proved, all := 0, 0
 	for _, f := range fixes {
@@ -97,8 +98,9 @@ func (b benchmark) measure(f fix) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	var control result
+	control, level := result{}, ""
 	if found.shown {
+		level = fmt.Sprint(" up to ", cmp.Or(found.level, suite.RaceLimit))
 		// Longer delays would break any test that has a timeout.
 		control, err = after.search(b.muster, cmp.Or(found.level, suite.RaceLimit), max(b.limit/2, 2*found.cpu))
 		if err != nil {
@@ -109,8 +111,8 @@ func (b benchmark) measure(f fix) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	fmt.Printf("| [%s](%s) | %v | %v | %v |\n", f.Test, f.Fix, found, control, native)
-	return found.shown && control.ran && !control.shown, nil
+	fmt.Printf("| [%s](%s) | %v | %v%s | %v |\n", f.Test, f.Fix, found, control, level, native)
+	return found.shown && found.cpu <= b.limit && control.ran && !control.broken && !control.shown, nil
 }
 
 // subject is a fix with a writable copy of one version of its module.

@@ -19,6 +19,8 @@ import (
 type result struct {
 	// ran is true if the test has ended and was not skipped. failed is true for any failure, shown for the symptom.
 	ran, failed, shown bool
+	// broken is true if the test fails with every seed, without delays.
+	broken bool
 	// cause and level are muster's attributes of the symptom.
 	cause string
 	level time.Duration
@@ -61,8 +63,8 @@ func (r *result) spend(limit time.Duration, dir string, arguments ...string) ([]
 	return output, nil
 }
 
-// search runs ever longer searches, each with new seeds, until one shows the symptom. What a search shows after the
-// limit of CPU time does not count.
+// search runs ever longer searches, each with new seeds, until one shows the symptom. The last may exceed the limit
+// of CPU time.
 func (s subject) search(muster string, level, limit time.Duration) (r result, _ error) {
 	const fewest = 5
 	var log []byte
@@ -73,9 +75,7 @@ func (s subject) search(muster string, level, limit time.Duration) (r result, _ 
 		if err != nil {
 			return r, err
 		}
-		if log = append(log, output...); r.cpu > limit {
-			break
-		}
+		log = append(log, output...)
 		if r.read(output, s.fix); !r.ran {
 			break
 		}
@@ -99,7 +99,7 @@ func (r *result) read(events []byte, f fix) {
 			if !r.shown && e.Value != "unsupported" && f.Symptom.Match(text) {
 				r.shown, r.cause, r.level = true, e.Value, level
 			}
-			text = nil
+			text, r.broken = nil, r.broken || e.Value == "always"
 		case e.Test == f.Test && (e.Action == "pass" || e.Action == "fail"):
 			r.ran, r.failed = true, r.failed || e.Action == "fail"
 		}

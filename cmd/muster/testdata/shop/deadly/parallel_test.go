@@ -13,5 +13,11 @@ func TestRunsBesideAPanic(t *testing.T) {
 func TestPanicsInParallel(t *testing.T) {
 	t.Parallel()
 	time.Sleep(time.Second)
+	t.Error("wrong")
 	TestPanicsElsewhere(t)
+}
+
+func TestHangsInParallel(t *testing.T) {
+	t.Parallel()
+	TestHangs(t)
 }
