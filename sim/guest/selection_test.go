@@ -297,3 +297,14 @@ func TestPortedFilesKeepTheirNames(t *testing.T) {
 	}
 	require.False(t, bytes.Contains(content, []byte(cache)) || bytes.Contains(content, []byte(dir)))
 }
+
+func TestAShimFitsAModuleOfAnOldGo(t *testing.T) {
+	options := downloading(t, map[string]string{"a.go": "package far\n"})
+	writeTree(t, options.Dir, map[string]string{
+		"go.mod":  "module github.com/dgraph-io/ristretto\n\ngo 1.12\n",
+		"main.go": "package main\n\nimport _ \"github.com/dgraph-io/ristretto/z\"\n\nfunc main() {}\n",
+		"z/z.go":  "package z\n\nvar _ = mremap\n",
+	})
+	_, err := guest.Build(t.Context(), options)
+	require.NoError(t, err)
+}
