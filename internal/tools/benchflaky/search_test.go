@@ -19,8 +19,9 @@ func TestOnlyAFailureWithTheSymptomCounts(t *testing.T) {
 	}{
 		"a passing test logs it": {[]string{"go: downloading", symptom, end("pass")}, result{ran: true}},
 		"a skipped test":         {[]string{symptom, attribute("cause", "unsupported"), end("skip")}, result{}},
-		"another failure":        {[]string{other, attribute("cause", "race"), end("fail")}, result{ran: true, failed: true}},
-		"with every seed":        {[]string{other, attribute("cause", "always")}, result{broken: true}},
+		"another failure": {[]string{other, attribute("cause", "race"), end("fail")},
+			result{ran: true, failed: true}},
+		"with every seed": {[]string{other, attribute("cause", "always")}, result{broken: true}},
 		"the second kind of failure": {[]string{
 			other, attribute("level", "500µs"), attribute("cause", "race"),
 			symptom, attribute("level", "5ms"), attribute("cause", "timing"), end("fail"),
