@@ -16,10 +16,27 @@ type namespaceRemover interface {
 	RemoveNamespace(ctx context.Context, node int, namespace string) error
 }
 
-// cleanWithDriver removes the instances of the load's persistent services in a namespace. They have no lease, so it
-// keeps trying for a while, and returns an error if some may be left.
-func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) error {
+// cleanWithDriver removes the instances of the load's services in a namespace. It returns an error if a persistent
+// instance may be left.
+func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) (err error) {
 	p.load.Namespace = namespace
+	if p.load.PersistentClients > 0 {
+		err = p.cleanPersistent(ctx)
+	}
+	// A client's withdrawal can fail, or overtake a registration that a slow node still holds. One attempt is enough,
+	// because these instances expire.
+	if err := p.cleanOnce(ctx, p.services("ephemeral", p.load.EphemeralServices), map[string]bool{}); err != nil {
+		log.Warn("workload.left-to-expire", "namespace", namespace, "error", p.redacted(err.Error()))
+	}
+	if err == nil {
+		log.Info("workload.cleaned", "namespace", namespace)
+	}
+	return err
+}
+
+// cleanPersistent removes the instances of the load's persistent services. They have no lease, so it keeps trying for a
+// while.
+func (p process) cleanPersistent(ctx context.Context) error {
 	services, removed := p.services("persistent", p.load.PersistentServices), map[string]bool{}
 	if p.load.FailoverProbe > 0 {
 		services = append(services, p.named(model.FailoverService))
@@ -27,7 +44,6 @@ func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slo
 	for deadline := time.Now().Add(cleanRounds * cleanPause); ; {
 		err := p.cleanOnce(ctx, services, removed)
 		if err == nil {
-			log.Info("workload.cleaned", "namespace", namespace)
 			return nil
 		}
 		if time.Now().After(deadline) {
@@ -84,7 +100,7 @@ func (p process) cleanNode(
 		}
 		for _, instance := range instances {
 			key := service.String() + "/" + instance.Address()
-			if removed[key] || instance.Ephemeral {
+			if removed[key] {
 				continue
 			}
 			deregister := func(ctx context.Context) error { return driven.Deregister(ctx, node, service, instance) }
@@ -94,7 +110,7 @@ func (p process) cleanNode(
 			removed[key] = true
 		}
 	}
-	if remover, ok := driven.(namespaceRemover); ok {
+	if remover, ok := driven.(namespaceRemover); ok && p.load.PersistentClients > 0 {
 		return limited(func(ctx context.Context) error { return remover.RemoveNamespace(ctx, node, p.load.Namespace) })
 	}
 	return nil

@@ -43,17 +43,27 @@ func TestCleanWithDriver(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			mine := model.Service{Namespace: "mine", Group: model.DefaultGroup, Name: "persistent-2"}
 			theirs := model.Service{Namespace: "theirs", Group: model.DefaultGroup, Name: "persistent-2"}
+			leased := model.Service{Namespace: "mine", Group: model.DefaultGroup, Name: "ephemeral-1"}
 			driver := &storingDriver{down: down, stored: map[model.Service][]model.Instance{
-				mine: {{Port: 1}, {Port: 2}}, theirs: {{Port: 1}},
+				mine: {{Port: 1}, {Port: 2}}, theirs: {{Port: 1}}, leased: {{Port: 1, Ephemeral: true}},
 			}}
-			p := process{nodes: make([]node, 3), driver: driver, load: model.Load{PersistentServices: 2}}
+			load := model.Load{PersistentClients: 1, PersistentServices: 2, EphemeralServices: 1}
+			p := process{nodes: make([]node, 3), driver: driver, load: load}
 			if err := p.clean(t.Context(), "mine", slog.New(slog.DiscardHandler)); failure == "" {
 				require.NoError(t, err)
 			} else {
 				require.ErrorContains(t, err, failure)
 			}
 			require.Empty(t, driver.stored[mine])
+			require.Empty(t, driver.stored[leased])
 			require.Len(t, driver.stored[theirs], 1)
 		})
 	}
+}
+
+func TestCleanWithDriverLetsUnreachableLeasesExpire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := process{nodes: make([]node, 3), driver: &storingDriver{down: 3}, load: model.Load{EphemeralServices: 1}}
+		require.NoError(t, p.clean(t.Context(), "mine", slog.New(slog.DiscardHandler)))
+	})
 }

@@ -257,9 +257,6 @@ func (t *Target) flags() []string {
 
 // clean empties the run's namespace.
 func (t *Target) clean(ctx context.Context) error {
-	if t.driver != nil && t.scenarioLoad.PersistentClients == 0 {
-		return nil // the clients have withdrawn their ephemeral instances, or these expire
-	}
 	arguments := append([]string{"--nodes", t.nodes, "--clean", t.namespace}, t.workloadFlags()...)
 	if t.driver != nil || !t.access.API.Administers() {
 		load, err := json.Marshal(t.scenarioLoad) // these clients cannot list services
