@@ -69,12 +69,14 @@ func (s *stage) awaitServing(ctx context.Context, since time.Duration) error {
 	}
 	within := s.session.Commands.ReadyWithin
 	for limit := s.Now() + within; ; {
-		missing := s.tracker.notServing(since)
+		missing, certain := s.tracker.notServing(since)
 		switch {
 		case len(missing) == 0:
 			return nil
-		case s.Now() >= limit:
-			return fmt.Errorf("%s did not serve within %v (ready_within)", strings.Join(missing, ", "), within)
+		case s.Now() >= limit && certain: // a poll that is still open may be the only evidence of the fault
+			err := fmt.Errorf("%s did not serve within %v (ready_within)", strings.Join(missing, ", "), within)
+			s.say("%v", err) // the verdicts follow only after the attempts to empty the namespace
+			return err
 		}
 		if err := s.Target.Advance(ctx, s.Now()+pollEvery/5); err != nil {
 			return err

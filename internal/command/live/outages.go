@@ -133,17 +133,19 @@ func (t *tracker) all() []outage {
 	return slices.Clone(t.outages)
 }
 
-// notServing returns the sorted names of the nodes that have an outage, or have not served since a time.
-func (t *tracker) notServing(since time.Duration) (names []string) {
+// notServing returns the sorted names of the nodes that have an outage, or have not served since a time. certain
+// reports whether all of them have an outage. The next polls decide about the others.
+func (t *tracker) notServing(since time.Duration) (names []string, certain bool) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
+	certain = true
 	for name, n := range t.nodes {
 		if n.current > 0 || n.served < since {
-			names = append(names, name)
+			names, certain = append(names, name), certain && n.current > 0
 		}
 	}
 	slices.Sort(names)
-	return names
+	return names, certain
 }
 
 // faultsOf returns outages as the faults of a plan. It omits the elections that a node's absence causes: they are the

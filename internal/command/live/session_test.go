@@ -246,13 +246,14 @@ func TestNoFaultFollowsANodeThatStaysDown(t *testing.T) {
 	r := newRig(t, 1)
 	r.pauseWith(stop, "true", pauseOne, scenarios.At(1100*time.Millisecond, scenarios.Resume(scenarios.Victims)),
 		scenarios.At(1200*time.Millisecond, scenarios.Pause(scenarios.Node(1))))
-	r.Commands.ReadyWithin = time.Second
+	r.Commands.ReadyWithin = pollTimeout / 10 // it ends before a poll can fail
 	_, wait := r.start()
-	r.await("n1 does not answer")
-	time.Sleep(time.Second)
+	r.await("n1 did not serve within 100ms")
 	require.NoError(t, r.nodes[0].Signal(syscall.SIGCONT)) // so that the namespace can be emptied
 	require.Equal(t, exit.Failed, wait())
-	require.Contains(t, r.output(), "n1 did not serve within 1s")
+	_, ran, faults := r.result()
+	require.Contains(t, ran.Interrupted, "n1 did not serve within 100ms")
+	require.Contains(t, faults[0].Evidence, "n1 does not answer")
 	require.Equal(t, 1, strings.Count(r.output(), "kill -STOP"))
 }
 
