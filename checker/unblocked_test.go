@@ -79,7 +79,7 @@ func TestOnlyReleasedServersMayLeak(t *testing.T) {
 	examined := func(option, value string) run.Run {
 		return run.Run{Options: map[string]string{option: value}, Blockage: &run.Blockage{}}
 	}
-	require.Equal(t, []Tolerance{NeedsMajority, GoroutineLeak},
+	require.Equal(t, []Tolerance{NeedsMajority, PausedLeader, GoroutineLeak},
 		SystemTolerances(examined(run.OptionRegistry, "etcd@3.6.2")))
 	require.Contains(t, SystemTolerances(examined("server", "nats-server v2.12.3")), GoroutineLeak)
 	require.NotContains(t, SystemTolerances(examined(run.OptionNode, "./mine")), GoroutineLeak)

@@ -157,7 +157,8 @@ func TestTestOutcomes(t *testing.T) {
 		{"./flaky --preempt --max-delay 500us -run Sleeps", 0, "51 runs with delays"},
 		{"./flaky --preempt --for 1h -failfast -j1", 1, "1 test with .*1 has a race\n"},
 		{"./flaky --delay stock.go:1#1=1ms", 0, "no run reached --delay stock.go:1#1=1ms"},
-		{"./flaky -run Sleeps --delay stock_test.go:27#1=1s", 1, "; 1 fails with --delay\n"},
+		{"./flaky -run Sleeps --delay stock_test.go:27#1=1s", 0, "1 test with 4 seeds\n"}, // the go statement
+		{"./flaky -run Sleeps --delay stock_test.go:27#2=1s", 1, "; 1 fails with --delay\n"},
 		{"./native", 0, `cgo.*\[cannot be built for simulated machines\]`},
 		{"./deadly -run StartsATool", 0, "--- SKIP: TestStartsATool.*another program\nok"},
 		{"./deadly -failfast -run 'StartsItself|Refused'", 1, "Refused.* 2 tests"},

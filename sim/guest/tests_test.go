@@ -183,7 +183,7 @@ func TestPollingInABubbleLetsOthersRun(t *testing.T) {
 	require.NoError(t, err)
 	loaded, err := sim.Load(t.Context(), built)
 	require.NoError(t, err)
-	loaded.WorkLimit = 100_000_000
+	loaded.WorkLimit = 300_000_000 // as outside a bubble, the first 200 million units are not interrupted
 	world, err := sim.New(sim.Options{})
 	require.NoError(t, err)
 	defer world.Close()
