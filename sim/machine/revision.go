@@ -10,6 +10,9 @@ type revision uint32
 // messages about spinning and about unimplemented calls, which are part of the trace.
 const revision1 revision = 1
 
+// revision2 made runs independent of a program's memory layout.
+const revision2 revision = 2
+
 // since returns a system call that is not implemented for guests before a revision.
 func since(first revision, name string, call linuxCall) linuxCall {
 	return func(p *Process, r *request) (int64, errno) {

@@ -41,7 +41,7 @@ var machine machineWords
 func machine_words(words *machineWords)
 
 // machineRevision selects the behaviour of the machine (sim/machine/revision.go).
-const machineRevision = 1
+const machineRevision = 2
 
 //go:wasmimport schedule revision
 func machine_revision(revision uint32)
