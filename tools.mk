@@ -5,7 +5,7 @@ RELEASE  := 306bc930
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
-conformance examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
+conformance generated examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
@@ -25,7 +25,7 @@ guests: $(fast)
 # Checks
 
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
-.PHONY: sweep-examples test-modules list-modules build/skips
+.PHONY: generated sweep-examples test-modules list-modules build/skips
 
 # apidiff covers every package outside internal/. It also lists programs, which nobody can import. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and the
@@ -71,6 +71,10 @@ conformance: $(fast) ## replay the Nacos recordings against the node, simulated 
 
 differential: build/registry ## send the same random requests to Nacos and the node (SEED=7 FOR=1h TARGET=ip:port)
 	$(GO) run ./internal/tools/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
+
+generated: $(fast) ## compare simulated machines with this Linux, on generated programs (SEED=1 PROGRAMS=10000)
+	$(GO) test -count=1 -timeout 0 -v -run TestGeneratedPrograms ./sim \
+	  -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
 
 examples: $(fast) ## test the examples, and released servers on simulated machines
 	$(slow_test) -run TestExamples ./cmd/muster

@@ -16,5 +16,5 @@ func TestRealityOfExt4(t *testing.T) {
 	arguments := []string{"ext4"}
 	simulated := asGuest(t, load(t, "reality"), arguments)
 	require.Zero(t, simulated.code, simulated.errors)
-	require.Empty(t, compareEndings(natively(t, buildReality(t), arguments), simulated, nil))
+	require.Empty(t, compareEndings(natively(t, buildNatively(t, "reality"), arguments), simulated, nil))
 }

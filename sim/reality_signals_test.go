@@ -33,7 +33,7 @@ func TestRealityOfSignals(t *testing.T) {
 		{syscall.SIGTERM, machine.Terminate, 0},
 	}
 
-	command := exec.Command(buildReality(t), "signals")
+	command := exec.Command(buildNatively(t, "reality"), "signals")
 	output, err := command.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, command.Start())

@@ -133,7 +133,7 @@ const attempts = 5
 
 // TestReality compares simulated machines with the host.
 func TestReality(t *testing.T) {
-	binary, program := buildReality(t), load(t, "reality")
+	binary, program := buildNatively(t, "reality"), load(t, "reality")
 	for _, reality := range realities {
 		t.Run(reality.arguments, func(t *testing.T) {
 			arguments := strings.Fields(reality.arguments)
@@ -150,11 +150,11 @@ func TestReality(t *testing.T) {
 	}
 }
 
-// buildReality builds the programs for this machine.
-func buildReality(t *testing.T) string {
+// buildNatively builds a program in testdata for this machine.
+func buildNatively(t *testing.T, name string) string {
 	slow.Long(t)
-	binary := filepath.Join(t.TempDir(), "reality")
-	build := exec.Command("go", "build", "-o", binary, "./testdata/reality")
+	binary := filepath.Join(t.TempDir(), name)
+	build := exec.Command("go", "build", "-o", binary, "./testdata/"+name)
 	build.Env = append(os.Environ(), "CGO_ENABLED=0") // or names would be looked up by the C library
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
