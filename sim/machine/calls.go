@@ -84,6 +84,7 @@ func functions() (all []function) {
 	exportSocketCalls(sim)
 	exportLinuxCall(sim)
 	exportScheduleCalls(exporter{scheduleModule, &all})
+	exportOverslept(exporter{scheduleModule, &all})
 	return all
 }
 

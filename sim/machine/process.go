@@ -136,8 +136,8 @@ type State struct {
 	Canceled bool
 	// PowerCut is true if a CallFault stopped the process. The caller must crash its machine.
 	PowerCut bool
-	// Failed is set if this computer could not run the process, which says nothing about the program. It cannot run
-	// again.
+	// Failed is set if this computer or muster could not run the process, which says nothing about the program. It
+	// cannot run again.
 	Failed error
 	// Until is the monotonic time of a blocked process's next timer, or 0 for none.
 	Until int64
@@ -230,6 +230,9 @@ func (p *Process) Run() State {
 	if _, failed := errors.AsType[*jit.Failure](err); failed {
 		return State{Failed: fmt.Errorf("running the program of %s: %w; %s=wazero selects another engine",
 			p.kernel.Name, err, EngineVariable)}
+	}
+	if overslept, failed := errors.AsType[oversleptError](err); failed {
+		return State{Failed: fmt.Errorf("%s %w", p.kernel.Name, overslept)}
 	}
 	state := State{Exited: true, Code: TrapCode}
 	var exit *sys.ExitError

@@ -64,6 +64,7 @@ func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
 			return nil, false
 		}
 		machine.until = pollUntil
+		machineCheckPause()
 		machinePause()
 		if machine.reseed != 0 {
 			machine.reseed = 0

@@ -18,6 +18,9 @@ func (t *timer) modify(when, period int64, f func(any, uintptr, int64), arg any,
 		}
 		when++
 	}
+	if !t.isFake && t.state&timerHeaped != 0 {
+		earliestMoved = min(earliestMoved, when)
+	}
 	return t.modifyExactly(when, period, f, arg, seq)
 }
 
