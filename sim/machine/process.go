@@ -77,6 +77,7 @@ type Process struct {
 	request    request // the system call in progress
 	scratch    scratch
 	probe      *TestProbe // nil without a Testbed
+	overslept  error      // see exportOverslept
 	tables
 }
 
@@ -218,6 +219,9 @@ func (p *Process) Run() State {
 	err := p.instance.run()
 	p.takeTime()
 	p.kernel.Network.SetAhead(0)
+	if p.overslept != nil {
+		return State{Failed: p.overslept}
+	}
 	if err == nil {
 		return p.waiting()
 	}
@@ -230,9 +234,6 @@ func (p *Process) Run() State {
 	if _, failed := errors.AsType[*jit.Failure](err); failed {
 		return State{Failed: fmt.Errorf("running the program of %s: %w; %s=wazero selects another engine",
 			p.kernel.Name, err, EngineVariable)}
-	}
-	if overslept, failed := errors.AsType[oversleptError](err); failed {
-		return State{Failed: fmt.Errorf("%s %w", p.kernel.Name, overslept)}
 	}
 	state := State{Exited: true, Code: TrapCode}
 	var exit *sys.ExitError

@@ -12,7 +12,7 @@ package runtime
 // earliestMoved is not later than any timer that is due before its place in the heap says.
 var earliestMoved int64 = maxWhen
 
-// machine_overslept ends the run. until is 0 if the pause has no end.
+// machine_overslept ends the run at the next pause. until is 0 if the pause has no end.
 //
 //go:wasmimport schedule overslept
 func machine_overslept(due, until int64)
