@@ -54,8 +54,12 @@ func machinePause()
 // a file descriptor that a goroutine waits for is ready. If there is nothing to wait for, it returns so that the
 // scheduler detects the deadlock.
 //
+// The time that the scheduler passes is ignored. It overlooks timers that were moved forward, and the scheduler
+// corrects that only after this call.
+//
 //go:yeswritebarrierrec
-func beforeIdle(now, pollUntil int64) (gp *g, otherReady bool) {
+func beforeIdle(_, _ int64) (gp *g, otherReady bool) {
+	pollUntil := getg().m.p.ptr().timers.wakeTime()
 	for {
 		if machineWake() {
 			return nil, true
@@ -102,8 +106,10 @@ func machineWake() bool {
 
 // Signals that end a Go program unless it handles or ignores them, by Linux's numbers. It discards the others.
 const (
-	killingSignals  = 1<<1 | 1<<2 | 1<<15                                     // HUP, INT, TERM
-	throwingSignals = 1<<3 | 1<<4 | 1<<5 | 1<<6 | 1<<7 | 1<<8 | 1<<11 | 1<<31 // QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, SYS
+	// HUP, INT and TERM
+	killingSignals = 1<<1 | 1<<2 | 1<<15
+	// QUIT, ILL, TRAP, ABRT, BUS, FPE, SEGV, STKFLT and SYS
+	throwingSignals = 1<<3 | 1<<4 | 1<<5 | 1<<6 | 1<<7 | 1<<8 | 1<<11 | 1<<16 | 1<<31
 )
 
 // machineSignals passes signals to os/signal.
