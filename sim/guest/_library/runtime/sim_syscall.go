@@ -56,7 +56,7 @@ func machineSyscall(number, a1, a2, a3, a4, a5, a6 uintptr) int64 {
 func machineBlock(r *machineRequest, next int64) {
 	switch next {
 	case nextSleep:
-		timeSleep(r.amount)
+		machineDelay(r.amount) // not by the clock of a bubble
 	case nextWait:
 		machineWait(r.amount)
 	case nextStack:
