@@ -24,7 +24,8 @@ func defineSignalCalls(t linuxTable) {
 	t["tgkill"] = func(p *Process, r *request) (int64, errno) { return p.signalProcess(r, r.int(0), r.int(2)) }
 }
 
-// signalProcess queues a signal that the program sends. It gets it when all its goroutines have blocked.
+// signalProcess raises a signal that the program sends. Guests before revision2 get it when all their goroutines have
+// blocked, unless their runtime takes that for a deadlock.
 func (p *Process) signalProcess(r *request, pid, signal int32) (int64, errno) {
 	switch {
 	case signal < 0 || signal > 64:
@@ -37,6 +38,8 @@ func (p *Process) signalProcess(r *request, pid, signal int32) (int64, errno) {
 		panic(sys.NewExitError(128 + killSignal))
 	case signal == stopSignal || signal >= realTimeSignal:
 		return p.unimplemented(r, fmt.Sprint("sending signal ", signal), einval)
+	case signal != 0 && p.revision >= revision2:
+		p.signalCaller(Signal(signal))
 	case signal != 0:
 		p.Signal(Signal(signal))
 	}
