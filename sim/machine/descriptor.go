@@ -217,7 +217,9 @@ func (p *Process) release(d *descriptor) errno {
 	case stream, datagram:
 		delete(p.sockets, d.socket)
 		return errno(p.kernel.Network.Close(p.kernel.Queue, d.socket))
-	case pipeEnd, unixSocket, netlinkSocket:
+	case pipeEnd:
+		p.closePipe(d)
+	case unixSocket, netlinkSocket:
 		p.closeEndpoint(p.endpoint(d))
 	case eventTimer:
 		p.objects.timers = without(p.objects.timers, d.object)

@@ -12,7 +12,7 @@ func defineDescriptorCalls(t linuxTable) {
 	t["close"] = linuxClose
 	t["dup"] = func(p *Process, r *request) (int64, errno) { return p.duplicateFrom(r.int(0), 0, false) }
 	t["dup3"] = linuxDup3
-	t["fcntl"] = withDescriptor(linuxFcntl)
+	t["fcntl"] = withAnyDescriptor(linuxFcntl)
 	t["ioctl"] = withDescriptor(linuxIoctl)
 	t["pipe2"] = linuxPipe
 	defineTransferCalls(t)
@@ -25,7 +25,8 @@ func defineDescriptorCalls(t linuxTable) {
 // descriptorCall implements a system call whose first argument is the open descriptor d.
 type descriptorCall func(p *Process, r *request, d *descriptor) (int64, errno)
 
-func withDescriptor(call descriptorCall) linuxCall {
+// withAnyDescriptor is like withDescriptor, and also accepts one that was opened with O_PATH.
+func withAnyDescriptor(call descriptorCall) linuxCall {
 	return func(p *Process, r *request) (int64, errno) {
 		d := p.get(r.int(0))
 		if d == nil {
@@ -33,6 +34,21 @@ func withDescriptor(call descriptorCall) linuxCall {
 		}
 		return call(p, r, d)
 	}
+}
+
+func withDescriptor(call descriptorCall) linuxCall {
+	return func(p *Process, r *request) (int64, errno) {
+		d := p.get(r.int(0))
+		if d == nil || p.onlyPath(d) {
+			return 0, ebadf
+		}
+		return call(p, r, d)
+	}
+}
+
+// onlyPath reports whether most calls refuse a descriptor, because it was opened with O_PATH.
+func (p *Process) onlyPath(d *descriptor) bool {
+	return d.entry.opened&openPath != 0 && p.revision >= revision2
 }
 
 // lingerStep is how often a close that waits because of SO_LINGER looks at its connection.
@@ -115,6 +131,9 @@ func linuxFcntl(p *Process, r *request, d *descriptor) (int64, errno) {
 		openChangeable                          = openDirect | openNoAtime
 	)
 	fd, command, value := r.int(0), r.int(1), r.int(2)
+	if p.onlyPath(d) && command > getFlags && command != dupCloseOnExec {
+		return 0, ebadf
+	}
 	switch command {
 	case dupFD, dupCloseOnExec:
 		return p.duplicateFrom(fd, value, command == dupCloseOnExec)
@@ -229,7 +248,7 @@ func (p *Process) unread(d *descriptor) (int64, errno) {
 		if e := p.pipeReader(d); e != nil {
 			return int64(e.inbox.size()), ok
 		}
-		return 0, ok
+		return int64(p.endpoint(d).inbox.size()), ok // see closePipe
 	case unixSocket:
 		return p.endpoint(d).unread()
 	case notifier:

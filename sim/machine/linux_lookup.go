@@ -56,7 +56,13 @@ const (
 	followLink  following = iota
 	followSlash           // only if a slash comes after it
 	followNever           // for calls that change the directory
+	followPlain           // only if no slash comes after it, for a call that may create a regular file
 )
+
+// follows reports whether a link at the end of a path is followed.
+func (f following) follows(slash bool) bool {
+	return f == followLink || f == followSlash && slash || f == followPlain && !slash
+}
 
 // The special descriptor and the flags of the calls whose names end in "at".
 const (
@@ -141,7 +147,8 @@ func (p *Process) child(parent node, name string) node {
 	return node{}
 }
 
-// resolve follows a path that is relative to the directory fd.
+// resolve follows a path that is relative to the directory fd. After an error, the result has a parent only if the
+// last name is at fault.
 func (p *Process) resolve(fd int32, name string, follow following) (found, errno) {
 	if name == "" {
 		return found{}, enoent
@@ -167,11 +174,13 @@ func (p *Process) resolve(fd int32, name string, follow following) (found, errno
 			return found{}, enotdir
 		case !f.parent.permits(mayExecute):
 			return found{}, eacces
+		case len(f.name) > longestName && rest == "":
+			return found{parent: f.parent}, enametoolong
 		case len(f.name) > longestName:
 			return found{}, enametoolong
 		}
 		f.node = p.child(f.parent, f.name)
-		if !f.is(disk.TypeLink) || rest == "" && (follow == followNever || follow == followSlash && !f.slash) {
+		if !f.is(disk.TypeLink) || rest == "" && !follow.follows(f.slash) {
 			continue
 		}
 		if links++; links > mostLinks {
@@ -188,7 +197,7 @@ func (p *Process) resolve(fd int32, name string, follow following) (found, errno
 		}
 		f.node, f.name, rest = f.parent, ".", strings.TrimLeft(target+"/"+rest, "/")
 	}
-	if f.slash && follow != followNever && f.exists() && !f.is(disk.TypeDirectory) {
+	if f.slash && follow.follows(true) && f.exists() && !f.is(disk.TypeDirectory) {
 		return found{}, enotdir
 	}
 	return f, ok

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"math"
 	"net/netip"
 )
 
@@ -137,6 +138,11 @@ func (p *Process) sendDatagrams(fd int32, d *descriptor, content []byte, e *enve
 		if header.To, err = d.destination(e.peer); err != ok {
 			return 0, err
 		}
+	}
+	// The size is checked before a pending error, and above what the header can hold also before the destination.
+	addressed := e.peer.family != familyNone || p.connected(d)
+	if p.revision >= revision2 && (len(content) > math.MaxUint16 || len(content) > largest && addressed) {
+		return 0, emsgsize
 	}
 	if e.segment == 0 || len(content) <= e.segment || len(content) > largest {
 		return p.send(fd, d, content, header)

@@ -96,7 +96,12 @@ func linuxOpen(p *Process, r *request) (int64, errno) {
 		return 0, emfile
 	}
 	follow := followLink
-	if exclusive || flags&openNoFollow != 0 {
+	switch creates, direct := flags&openCreate != 0 && p.revision >= revision2, exclusive || flags&openNoFollow != 0; {
+	case creates && direct:
+		follow = followNever
+	case creates:
+		follow = followPlain
+	case direct:
 		follow = followSlash
 	}
 	f, err := p.resolveAt(r.int(0), r.at(1), follow)

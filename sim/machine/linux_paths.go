@@ -167,11 +167,15 @@ func linuxRename(p *Process, r *request) (int64, errno) {
 	default:
 		return 0, einval
 	}
-	from, err := p.resolveAt(r.int(0), r.at(1), followNever)
-	if err != ok {
-		return 0, err
+	from, fromErr := p.resolveAt(r.int(0), r.at(1), followNever)
+	if fromErr != ok && (!from.parent.exists() || p.revision < revision2) {
+		return 0, fromErr
 	}
 	to, err := p.resolveAt(r.int(2), r.at(3), followNever)
+	if to.parent.exists() && p.revision >= revision2 {
+		err = renameError(from, to, fromErr, err, r.int(4) == renameNoReplace)
+		from.slash, to.slash = false, false // they have no further meaning
+	}
 	switch {
 	case err != ok:
 		return 0, err
@@ -192,6 +196,28 @@ func linuxRename(p *Process, r *request) (int64, errno) {
 	}
 	return 0, p.changed(p.kernel.Disk.Rename(from.parent.inode, from.last(), parent, to.last(), p.wall()),
 		"rename "+from.traced+" "+to.traced)
+}
+
+// renameError returns the first error that Linux finds in the last names of two paths whose parents exist. fromErr and
+// toErr are the errors of their lookups.
+func renameError(from, to found, fromErr, toErr errno, noReplace bool) errno {
+	switch {
+	case from.isDots() || to.isDots() && !noReplace:
+		return ebusy
+	case to.isDots():
+		return eexist
+	case fromErr != ok:
+		return fromErr
+	case !from.exists():
+		return enoent
+	case toErr != ok:
+		return toErr
+	case to.exists() && noReplace:
+		return eexist
+	case !from.is(disk.TypeDirectory) && (from.slash || to.slash):
+		return enotdir
+	}
+	return ok
 }
 
 func linuxLink(p *Process, r *request) (int64, errno) {

@@ -80,6 +80,15 @@ func (p *Process) writePipe(d *descriptor, content []byte) (int, errno) {
 	return n, ok
 }
 
+// closePipe closes one end. The writing end takes over the unread bytes, which FIONREAD still counts.
+func (p *Process) closePipe(d *descriptor) {
+	e := p.endpoint(d)
+	if writer := p.peerOf(e); d.readable && writer != nil && p.revision >= revision2 {
+		writer.inbox = e.inbox
+	}
+	p.closeEndpoint(e)
+}
+
 // resizePipe implements F_GETPIPE_SZ and, with change, F_SETPIPE_SZ.
 func (p *Process) resizePipe(d *descriptor, change bool, size int32) (int64, errno) {
 	e := p.pipeReader(d)

@@ -10,6 +10,11 @@ type relayEnd struct {
 // either.
 func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind, nonblocking bool) (int64, errno) {
 	in, out := p.get(from.fd), p.get(to.fd)
+	if p.revision >= revision2 {
+		if ends, err := p.relayEndsEarly(from, to, size, needed == pipeEnd); ends {
+			return 0, err
+		}
+	}
 	switch {
 	case in == nil || out == nil:
 		return 0, ebadf
@@ -41,6 +46,9 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 	switch {
 	case err == eagain:
 		return wait(in)
+	case err == ok && in.kind == pipeEnd && out.kind == pipeEnd && p.pipeReader(out) == nil && p.revision >= revision2:
+		p.signalBrokenPipe(out, 0, epipe) // even if the source is at its end
+		return 0, epipe
 	case err != ok || n == 0:
 		return 0, err
 	case out.kind.isEntry():
@@ -64,4 +72,28 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 		p.receiveOnce(in, buffer[:n], &envelope{})
 	}
 	return n, ok
+}
+
+// relayEndsEarly makes the checks that Linux makes before it looks at the kinds of the descriptors.
+func (p *Process) relayEndsEarly(from, to relayEnd, size uint64, splices bool) (bool, errno) {
+	in, out := p.usable(from.fd), p.usable(to.fd)
+	switch {
+	case splices && size == 0:
+		return true, ok
+	case in == nil || splices && out == nil:
+		return true, ebadf
+	case splices && (from.offset != 0 && in.kind == pipeEnd || to.offset != 0 && out.kind == pipeEnd):
+		return true, espipe
+	case in.status()&openAccess == openWriteOnly:
+		return true, ebadf
+	case !splices && from.offset != 0 && in.kind.isEntry() && p.int64(from.offset) < 0:
+		return true, einval
+	case out == nil || out.status()&openAccess == 0:
+		return true, ebadf
+	case in.kind == pipeEnd && out.kind == pipeEnd && p.endpoint(in).peer == out.object:
+		return true, einval
+	case !splices && in.kind == directory && (size > 0 || out.flags&flagAppend != 0):
+		return true, einval
+	}
+	return !splices && in.kind == directory, ok
 }

@@ -223,6 +223,8 @@ func (p *Process) accept(r *request, listener *descriptor, flags int32) (int64, 
 	case d.kind == stream:
 		s, failed := p.kernel.Network.Accept(p.kernel.Queue, listener.socket)
 		d.socket, d.settings, err = s, listener.settings, errno(failed)
+	case p.staysEmpty(listener) && p.endpoint(listener).listening && !listener.waits(0):
+		err = eagain
 	case d.kind == unixSocket:
 		d.object, err = p.acceptUnix(p.endpoint(listener))
 	default:
@@ -253,6 +255,9 @@ func linuxShutdown(p *Process, r *request, d *descriptor) (int64, errno) {
 	case d.kind == datagram && p.connected(d):
 		return p.unimplemented(r, "shutdown of a UDP socket", enotconn)
 	case p.kernel.Network.Status(d.socket).State != network.Listening:
+		if read && p.revision >= revision2 {
+			p.kernel.Network.ShutdownUnconnected(d.socket)
+		}
 		return 0, errno(p.kernel.Network.Shutdown(p.kernel.Queue, d.socket, read, write))
 	case read:
 		return 0, errno(p.kernel.Network.StopListening(p.kernel.Queue, d.socket))

@@ -20,7 +20,7 @@ type status struct {
 }
 
 func defineStatCalls(t linuxTable) {
-	t["fstat"] = withDescriptor(func(p *Process, r *request, _ *descriptor) (int64, errno) {
+	t["fstat"] = withAnyDescriptor(func(p *Process, r *request, _ *descriptor) (int64, errno) {
 		n, _ := p.nodeOf(r.int(0))
 		p.putStatus(r.at(1), p.statusOf(n))
 		return 0, ok
@@ -53,7 +53,7 @@ func defineStatCalls(t linuxTable) {
 		}
 		return 0, err
 	}
-	t["fstatfs"] = withDescriptor(func(p *Process, r *request, _ *descriptor) (int64, errno) {
+	t["fstatfs"] = withAnyDescriptor(func(p *Process, r *request, _ *descriptor) (int64, errno) {
 		n, _ := p.nodeOf(r.int(0))
 		p.putFileSystem(r.at(1), mountOf(n))
 		return 0, ok

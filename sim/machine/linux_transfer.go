@@ -141,6 +141,9 @@ func (p *Process) readPieces(r *request, d *descriptor, pieces [][]byte) (int64,
 		}
 		return p.receiveAll(r, d, pieces, &envelope{})
 	}
+	if p.refusesEmptyRead(d, pieces) {
+		return 0, ebadf
+	}
 	var total int64
 	for _, piece := range pieces {
 		n, err := p.readEntryAt(d, piece, &d.offset)
@@ -177,6 +180,9 @@ func (p *Process) receiveAll(r *request, d *descriptor, pieces [][]byte, e *enve
 		} else {
 			into = p.space(min(totalSize(pieces), largestCopy))
 		}
+		if done > 0 && d.kind == stream && p.revision >= revision2 && p.onlyErrorLeft(d) {
+			return int64(done), ok // the next call reports it
+		}
 		n, err := p.receiveOnce(d, into, e)
 		switch {
 		case err == eagain:
@@ -197,6 +203,11 @@ func (p *Process) receiveAll(r *request, d *descriptor, pieces [][]byte, e *enve
 	}
 }
 
+// onlyErrorLeft reports whether a TCP socket has failed, and all its bytes have been read.
+func (p *Process) onlyErrorLeft(d *descriptor) bool {
+	return p.kernel.Network.Status(d.socket).Unread == 0 && p.kernel.Network.Poll(d.socket).Failed
+}
+
 // keepsBounds reports whether a descriptor is a socket that carries messages instead of a stream.
 func (p *Process) keepsBounds(d *descriptor) bool {
 	return d.kind.isSocket() && p.socketType(d) != typeStream
@@ -207,6 +218,9 @@ func (p *Process) receiveOnce(d *descriptor, into []byte, e *envelope) (int, err
 	peek := e.flags&messagePeek != 0
 	switch d.kind {
 	case stream:
+		if len(into) == 0 && p.revision >= revision2 && !p.kernel.Network.Readable(d.socket) && p.connected(d) {
+			return 0, eagain
+		}
 		receive := p.kernel.Network.Receive
 		if peek {
 			receive = p.kernel.Network.Peek
@@ -220,6 +234,9 @@ func (p *Process) receiveOnce(d *descriptor, into []byte, e *envelope) (int, err
 	case pipeEnd:
 		return p.readPipe(d, into, peek)
 	case unixSocket, netlinkSocket:
+		if p.staysEmpty(d) && p.socketType(d) == typeDatagram && !d.waits(e.flags) {
+			return 0, eagain
+		}
 		return p.receiveUnix(p.endpoint(d), into, e)
 	case eventCounter, eventTimer:
 		return p.readCounter(d, into)
@@ -261,7 +278,11 @@ func (p *Process) sendAll(r *request, d *descriptor, pieces [][]byte, e *envelop
 func (p *Process) sendOnce(fd int32, d *descriptor, content []byte, e *envelope) (int, errno) {
 	switch d.kind {
 	case stream:
-		return p.send(fd, d, content, network.Header{})
+		n, err := p.send(fd, d, content, network.Header{})
+		if err == enotconn && p.revision >= revision2 { // it listens
+			err = epipe
+		}
+		return n, err
 	case datagram:
 		return p.sendDatagrams(fd, d, content, e)
 	case pipeEnd:
@@ -296,10 +317,15 @@ const (
 // done returns how much a call had transferred when it blocked.
 func (r *request) done() int { return int(r.state & (1<<doneBits - 1)) }
 
+// waits reports whether a transfer with the given flags may block.
+func (d *descriptor) waits(flags int32) bool {
+	return d.flags&flagNonblock == 0 && flags&messageDontWait == 0
+}
+
 // block ends a call that cannot go on now, after it has transferred done bytes or messages. It waits, unless the
 // descriptor or the flags say not to, or the time in the option has passed.
 func (p *Process) block(r *request, d *descriptor, flags int32, limit option, done int) (int64, errno) {
-	if d.flags&flagNonblock == 0 && flags&messageDontWait == 0 {
+	if d.waits(flags) {
 		timeout := time.Duration(d.option(limit))
 		if timeout == 0 {
 			return p.wait(r, 0, hasBlocked|int64(done))

@@ -3,6 +3,7 @@ package machine
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"muster/sim/disk"
 )
@@ -16,6 +17,9 @@ type unixName struct {
 
 // messageCharge is what a message takes of a socket's buffer beyond its bytes.
 const messageCharge = 768
+
+// messageReserve is how much smaller than the buffer the largest message is.
+const messageReserve = 32
 
 func checkUnixType(socketType, protocol int32) errno {
 	switch {
@@ -56,7 +60,7 @@ func linuxSocketPair(p *Process, r *request) (int64, errno) {
 
 func (p *Process) bindUnix(e *endpoint, a socketAddress) (err errno) {
 	if e.address.path != "" {
-		return einval
+		return p.rebindError(a)
 	}
 	if a.path == "" {
 		a.path = fmt.Sprintf("\x00%05x", e.id&0xfffff)
@@ -72,6 +76,23 @@ func (p *Process) bindUnix(e *endpoint, a socketAddress) (err errno) {
 	}
 	e.address, e.name, p.objects.names[name] = a, name, e.id
 	return ok
+}
+
+// rebindError returns the result of binding a socket that has an address. Linux tries to create the file first.
+func (p *Process) rebindError(a socketAddress) errno {
+	switch {
+	case p.revision < revision2 || strings.HasPrefix(a.path, "\x00"):
+		return einval
+	case a.path == "":
+		return ok
+	}
+	switch f, err := p.resolve(atWorkingDirectory, a.path, followNever); {
+	case err != ok:
+		return err
+	case f.exists():
+		return eaddrinuse
+	}
+	return einval
 }
 
 // findUnix returns the socket at an address that e connects or sends to.
@@ -116,10 +137,15 @@ func (p *Process) connectUnix(e *endpoint, a socketAddress) errno {
 	case e.socketType == typeDatagram && other.peer != 0 && other.peer != e.id:
 		return eperm
 	case e.socketType == typeDatagram:
+		if e.peer != other.id {
+			p.leavePeer(e)
+		}
 		e.peer, e.peerAddress = other.id, other.address
 		return ok
 	case !other.listening || other.readClosed:
 		return econnrefused
+	case len(other.waiting) > other.backlog && p.revision >= revision2:
+		return eagain
 	case e.peer != 0:
 		return eisconn
 	case e.listening:
@@ -134,6 +160,19 @@ func (p *Process) connectUnix(e *endpoint, a socketAddress) errno {
 	p.objectChanged(other.id, pollIn)
 	p.objectChanged(e.id, pollOut)
 	return ok
+}
+
+// leavePeer disconnects a datagram socket. It drops what it has not read, and a peer that is connected to it is told.
+func (p *Process) leavePeer(e *endpoint) {
+	if peer := p.peerOf(e); e.peer != 0 && len(e.inbox.messages) > 0 && p.revision >= revision2 {
+		e.inbox = inbox{}
+		p.wakeSenders(e)
+		if peer != nil && peer != e && peer.peer == e.id {
+			peer.err = econnreset
+			p.objectChanged(peer.id, pollError)
+		}
+	}
+	e.peer, e.peerAddress = 0, socketAddress{}
 }
 
 func (p *Process) acceptUnix(e *endpoint) (objectID, errno) {
@@ -171,8 +210,30 @@ func (e *endpoint) roomFor(sender *endpoint) int {
 	return sender.capacity - e.inbox.size() - messageCharge*len(e.inbox.messages)
 }
 
+// sendError returns the error of a send that Linux finds before it looks for the receiver.
+func (e *endpoint) sendError(size int, to socketAddress) errno {
+	switch {
+	case e.socketType == typeStream && e.peer == 0 && to.family != familyNone:
+		return enotsup
+	case e.socketType == typeStream:
+		return ok
+	case e.socketType == typeDatagram && size > e.capacity-messageReserve:
+		return emsgsize
+	case e.err != ok:
+		return e.takeError()
+	case e.socketType == typeDatagram && e.writeClosed:
+		return epipe
+	}
+	return ok
+}
+
 // sendUnix sends to the peer, unless to is an address.
 func (p *Process) sendUnix(e *endpoint, content []byte, to socketAddress) (int, errno) {
+	if p.revision >= revision2 {
+		if err := e.sendError(len(content), to); err != ok {
+			return 0, err
+		}
+	}
 	receiver, err := p.peerOf(e), ok
 	switch {
 	case to.family != familyNone && e.socketType == typeDatagram:
@@ -182,18 +243,21 @@ func (p *Process) sendUnix(e *endpoint, content []byte, to socketAddress) (int, 
 	case e.peer == 0:
 		err = enotconn
 	case receiver == nil && e.socketType == typeDatagram:
-		e.peer, e.peerAddress, err = 0, socketAddress{}, econnrefused
+		p.leavePeer(e)
+		err = econnrefused
 	}
 	switch {
 	case err != ok:
 		return 0, err
-	case e.writeClosed || receiver == nil || receiver.readClosed:
+	case e.writeClosed || receiver == nil || receiver.readClosed && p.revision < revision2:
 		return 0, epipe
 	case receiver.peer != 0 && receiver.peer != e.id:
 		return 0, eperm
+	case receiver.readClosed:
+		return 0, epipe
 	case e.socketType == typeStream && len(content) == 0:
 		return 0, ok
-	case e.socketType != typeStream && len(content) > e.capacity-32:
+	case e.socketType != typeStream && len(content) > e.capacity-messageReserve:
 		return 0, emsgsize
 	case receiver.roomFor(e) <= 0:
 		receiver.await(e.id)
@@ -227,6 +291,17 @@ func (p *Process) wakeSenders(e *endpoint) {
 	}
 }
 
+// staysEmpty reports whether d is a Unix socket for datagrams or connections that was shut down for reading and has
+// nothing left. Only a blocking call takes that for the end; any other gets EAGAIN.
+func (p *Process) staysEmpty(d *descriptor) bool {
+	if d.kind != unixSocket || p.revision < revision2 {
+		return false
+	}
+	e := p.endpoint(d)
+	return (e.socketType == typeDatagram || e.listening) && e.readClosed && e.err == ok &&
+		len(e.inbox.messages)+len(e.waiting) == 0
+}
+
 // receiveUnix reads from a Unix or netlink socket.
 func (p *Process) receiveUnix(e *endpoint, into []byte, with *envelope) (int, errno) {
 	size, peek := min(len(into), e.inbox.size()), with.flags&messagePeek != 0
@@ -236,6 +311,8 @@ func (p *Process) receiveUnix(e *endpoint, into []byte, with *envelope) (int, er
 		return 0, einval
 	case e.socketType == typePackets && e.peer == 0:
 		return 0, enotconn
+	case e.socketType != typeStream && e.err != ok && p.revision >= revision2:
+		return 0, e.takeError()
 	case len(e.inbox.messages) > 0:
 		size, from = e.inbox.messages[0].size, e.inbox.messages[0].from
 		if with.original = size; !peek {
@@ -261,7 +338,8 @@ func (p *Process) receiveUnix(e *endpoint, into []byte, with *envelope) (int, er
 
 func (p *Process) unixEvents(e *endpoint) events {
 	if e.listening {
-		return pollIn.when(len(e.waiting) > 0 || e.readClosed)
+		shut := pollPeerClosed.when(e.readClosed) | pollHangup.when(e.readClosed && e.writeClosed)
+		return pollIn.when(len(e.waiting) > 0 || e.readClosed) | shut.when(p.revision >= revision2)
 	}
 	writable := true
 	if peer := p.peerOf(e); peer != nil && peer.roomFor(e) <= 0 {

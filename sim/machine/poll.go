@@ -106,6 +106,7 @@ func (p *Process) checkReady(fd int32) {
 	} else {
 		e := p.events(shared)
 		readable, writable = e&(pollIn|pollHangup|pollError) != 0, e&(pollOut|pollHangup|pollError) != 0
+		readable = readable && !p.staysEmpty(shared) // or its reader would spin, where Linux reports only changes
 	}
 	if !readable {
 		now &^= toRead

@@ -11,6 +11,10 @@ type revision uint32
 const revision1 revision = 1
 
 // revision2 made runs independent of a program's memory layout.
+//
+// It also delivers a signal that a program sends to itself at once, and follows Linux in more cases: the errors of
+// rename, open, ftruncate, readv, sendfile, splice and of descriptors with O_PATH; Unix sockets that are shut down,
+// reset or connected again; TCP sockets without a connection or with a pending error; and oversized datagrams.
 const revision2 revision = 2
 
 // since returns a system call that is not implemented for guests before a revision.

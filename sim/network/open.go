@@ -115,6 +115,7 @@ func (n *Network) Dial(q *queue.Queue, id Socket, remote netip.AddrPort) Errno {
 		return EADDRNOTAVAIL
 	}
 	s.local, s.err = local, OK
+	s.readClosed = s.readClosed && s.state == idle // a failed attempt undoes ShutdownUnconnected
 	if !s.bound {
 		n.hold(s)
 	}

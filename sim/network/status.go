@@ -21,7 +21,7 @@ func (n *Network) Poll(id Socket) Readiness {
 	case udp:
 		r.Readable = len(s.datagrams) > 0
 	case idle:
-		r.Closed = true
+		r.Readable, r.PeerClosed, r.Closed = s.readClosed, s.readClosed, true
 	case dead:
 		r.PeerClosed, r.Closed = true, true
 	case open:

@@ -167,6 +167,9 @@ func (n *Network) receive(q *queue.Queue, id Socket, p []byte, peek bool) (int, 
 		size, _, err := n.ReceiveDatagram(id, p, peek)
 		return min(size, len(p)), err
 	case listening, idle:
+		if s.state == idle && s.readClosed {
+			return 0, OK
+		}
 		return 0, ENOTCONN
 	case connecting, accepting:
 		return 0, EAGAIN
@@ -226,6 +229,15 @@ func (n *Network) Shutdown(q *queue.Queue, id Socket, read, write bool) Errno {
 		n.wake(s)
 	}
 	return OK
+}
+
+// ShutdownUnconnected closes the read side of a TCP socket that neither listens nor connects. Linux does that although
+// it reports ENOTCONN. Any other socket stays as it is.
+func (n *Network) ShutdownUnconnected(id Socket) {
+	if s := n.get(id); s != nil && s.state == idle {
+		s.readClosed = true
+		n.wake(s)
+	}
 }
 
 // Close closes a socket. Queued data is still sent, followed by a FIN. With unread data or a linger of 0 it sends a RST
