@@ -3,7 +3,6 @@ package sim_test
 import (
 	"flag"
 	"fmt"
-	"os"
 	"os/exec"
 	"strings"
 	"sync"
@@ -54,14 +53,15 @@ func compareGenerated(binary, folder string, program sim.Program, seed uint64) e
 	if err != nil {
 		return fmt.Errorf("on an idle machine: %w", err)
 	}
-	delayed, err := simulateGenerated(program, seed, &sim.Preemption{Share: 0.3, Longest: 5 * time.Millisecond}, argument)
+	delays := &sim.Preemption{Share: 0.3, Longest: 5 * time.Millisecond}
+	delayed, err := simulateGenerated(program, seed, delays, argument)
 	if err != nil {
 		return fmt.Errorf("with preemption: %w", err)
 	}
 	command := exec.Command(binary, argument)
-	command.Env = append(os.Environ(), "TMPDIR="+folder)
+	command.Dir, command.Env = folder, []string{"TMPDIR=."} // the path of a Unix socket must be short
 	output, err := command.CombinedOutput()
-	native := strings.Split(strings.TrimSuffix(string(output), "\n"), "\n")
+	native := strings.FieldsFunc(string(output), func(r rune) bool { return r == '\n' })
 	if err != nil {
 		return fmt.Errorf("the generator expects what Linux does not do: %w\n%s", err, lastLines(native))
 	}

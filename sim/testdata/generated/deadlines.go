@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"runtime"
 	"time"
 )
 
@@ -28,6 +29,7 @@ func deadlines(p *part) {
 				b.round(p, false)
 			}
 			b.round(p, true)
+			runtime.KeepAlive(b) // a finalizer would close the other end
 		})
 	}
 	p.wait()

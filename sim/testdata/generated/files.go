@@ -155,13 +155,38 @@ func (t *tree) offset() int64 {
 	return pick(t.part, 0, t.Int64N(20), t.Int64N(20), t.Int64N(20), 4090+t.Int64N(12), t.Int64N(20_000), -t.Int64N(9))
 }
 
+// lock locks a range for an open file. Of several locks in the way, F_OFD_GETLK may describe any.
+func (t *tree) lock(d named, offset int64, regular bool) {
+	mode := pick[int16](t.part, unix.F_RDLCK, unix.F_WRLCK, unix.F_UNLCK)
+	lock := unix.Flock_t{Type: mode, Start: offset, Len: t.offset()}
+	if regular {
+		lock.Whence = int16(t.IntN(3))
+	}
+	if lock.Type == unix.F_UNLCK || t.oneIn(2) {
+		t.record(d.name, "lock", lock.Type, lock.Whence, lock.Start, lock.Len,
+			unix.FcntlFlock(uintptr(d.fd), unix.F_OFD_SETLK, &lock))
+		return
+	}
+	t.record(d.name, "test lock", lock.Type, lock.Whence, lock.Start, lock.Len)
+	err := unix.FcntlFlock(uintptr(d.fd), unix.F_OFD_GETLK, &lock)
+	t.record(err, "free:", lock.Type == unix.F_UNLCK)
+}
+
+func (t *tree) list(d named) {
+	buffer := make([]byte, 4096)
+	n, err := unix.Getdents(d.fd, buffer)
+	_, _, names := unix.ParseDirent(buffer[:max(n, 0)], -1, nil)
+	slices.Sort(names)
+	t.record(d.name, "list", names, err, "rewind", outcome(unix.Seek(d.fd, 0, 0)))
+}
+
 func (t *tree) useDescriptor(i int) {
 	d, offset := t.open[i], t.offset()
 	text, buffer := t.text(12), make([]byte, pick(t.part, 0, 1, 8, 32))
 	var status unix.Stat_t
 	t.must(unix.Fstat(d.fd, &status))
 	regular := status.Mode&unix.S_IFMT == unix.S_IFREG
-	switch t.IntN(18) {
+	switch t.IntN(22) {
 	case 0, 1:
 		t.record(d.name, "write", len(text), outcome(unix.Write(d.fd, text)))
 	case 2:
@@ -207,6 +232,18 @@ func (t *tree) useDescriptor(i int) {
 		to := pick(t.part, t.open...)
 		n, err := unix.CopyFileRange(d.fd, nil, to.fd, nil, len(buffer), 0)
 		t.record(d.name, "copy to", to.name, len(buffer), outcome(n, err))
+	case 18:
+		to, at := pick(t.part, t.open...), pick(t.part, nil, &offset)
+		var other unix.Stat_t
+		if t.must(unix.Fstat(to.fd, &other)); other.Ino == status.Ino {
+			break // Linux would overwrite pages while it reads them
+		}
+		t.record(d.name, "sendfile to", to.name, len(buffer), at != nil, offset,
+			outcome(unix.Sendfile(to.fd, d.fd, at, len(buffer))), offset)
+	case 19, 20:
+		t.lock(d, offset, regular)
+	case 21:
+		t.list(d)
 	}
 	if regular && slices.Contains(t.open, d) {
 		t.record(d.name, "is at", outcome(unix.Seek(d.fd, 0, 1)))

@@ -17,14 +17,20 @@ func localSockets(p *part) {
 	p.record("type", l.socketType)
 	l.path = p.folder()
 	defer os.RemoveAll(l.path)
+	var err error
+	l.epoll, err = unix.EpollCreate1(0)
+	p.must(err)
 	for range 10 + p.IntN(50) {
 		if len(l.open) == 0 || p.oneIn(20) {
 			l.create()
 		}
 		i := p.IntN(len(l.open))
-		if l.socketType != 0 && p.oneIn(3) {
+		switch {
+		case p.oneIn(8):
+			l.useEpoll(i)
+		case l.socketType != 0 && p.oneIn(3):
 			l.useAddress(l.open[i])
-		} else {
+		default:
 			l.use(i)
 		}
 		for _, d := range l.open {
@@ -37,6 +43,7 @@ type local struct {
 	*part
 	socketType  int // 0 for pipes
 	path        string
+	epoll       int
 	open        []named
 	made, sends int
 }
@@ -90,7 +97,17 @@ func (l *local) address(name string) *unix.SockaddrUnix {
 
 func (l *local) use(i int) {
 	d := l.open[i]
-	switch l.IntN(14) {
+	switch l.IntN(16) {
+	case 14:
+		if to := pick(l.part, l.open...); l.sends < maxSends {
+			n, err := unix.Splice(d.fd, nil, to.fd, nil, l.IntN(9), unix.SPLICE_F_NONBLOCK)
+			l.record(d.name, "splice to", to.name, outcome(n, err))
+			l.sent(err)
+		}
+	case 15:
+		buffer := make([]byte, pick(l.part, 0, 3, 64))
+		n, err := unix.Readv(d.fd, [][]byte{buffer[:len(buffer)/2], buffer[len(buffer)/2:]})
+		l.record(d.name, "readv", len(buffer), filled(buffer, n, err))
 	case 0, 1, 2, 3:
 		if text := l.text(8); l.sends < maxSends {
 			n, err := unix.Write(d.fd, text)
@@ -103,7 +120,8 @@ func (l *local) use(i int) {
 		how := l.IntN(3)
 		l.record(d.name, "shutdown", how, unix.Shutdown(d.fd, how))
 	case 11:
-		l.record(d.name, "close", unix.Close(d.fd))
+		// A registration would outlive the descriptor if it has a duplicate, and meet whichever gets its number.
+		l.record(d.name, "close", unix.EpollCtl(l.epoll, unix.EPOLL_CTL_DEL, d.fd, nil), unix.Close(d.fd))
 		l.open = slices.Delete(l.open, i, i+1)
 	case 12:
 		takeError(l.part, d.name, d.fd)
@@ -112,6 +130,24 @@ func (l *local) use(i int) {
 		l.must(err)
 		l.record(d.name, "dup", l.add(fd))
 	}
+}
+
+// useEpoll changes what is watched, and takes the events. It has no EPOLLET, with which Linux may report more.
+func (l *local) useEpoll(i int) {
+	d, change := l.open[i], pick(l.part, unix.EPOLL_CTL_ADD, unix.EPOLL_CTL_ADD, unix.EPOLL_CTL_MOD, unix.EPOLL_CTL_DEL)
+	wanted := pick[uint32](l.part, 0, unix.EPOLLIN, unix.EPOLLOUT, unix.EPOLLIN|unix.EPOLLOUT|unix.EPOLLRDHUP) |
+		pick[uint32](l.part, 0, 0, unix.EPOLLONESHOT)
+	err := unix.EpollCtl(l.epoll, change, d.fd, &unix.EpollEvent{Events: wanted, Fd: int32(i)})
+	l.record(d.name, "epoll_ctl", change, fmt.Sprintf("%#x", wanted), err)
+	events := make([]unix.EpollEvent, 64)
+	n, err := unix.EpollWait(l.epoll, events, 0)
+	l.must(err)
+	var ready []string
+	for _, e := range events[:n] {
+		ready = append(ready, fmt.Sprintf("%d:%#x", e.Fd, e.Events))
+	}
+	slices.Sort(ready)
+	l.record("epoll_wait", ready)
 }
 
 func (l *local) sent(err error) {

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"sync"
 )
 
@@ -34,6 +35,7 @@ var kinds = []kind{
 	{"files", files},
 	{"local", localSockets},
 	{"tcp", tcpSockets},
+	{"listeners", listeners},
 	{"udp", udpSockets},
 }
 
@@ -97,7 +99,7 @@ func pick[T any](p *part, choices ...T) T { return choices[p.IntN(len(choices))]
 func (p *part) folder() string {
 	name, err := os.MkdirTemp("", "generated")
 	p.must(err)
-	return name
+	return filepath.Clean(name)
 }
 
 // text returns up to limit random letters.

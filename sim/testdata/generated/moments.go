@@ -17,13 +17,15 @@ const tolerance = 10 * time.Microsecond
 
 // short returns a duration to wait for. Whole milliseconds are frequent, so that timers coincide.
 func (p *part) short() time.Duration {
-	ms := time.Millisecond
-	return pick(p, -ms, 0, 1, ms, ms, 2*ms, 3*ms, time.Duration(p.Int64N(int64(ms))), time.Duration(p.Int64N(int64(5*ms))))
+	const ms = time.Millisecond
+	return pick(p, -ms, 0, 1, ms, ms, 2*ms, 3*ms, p.below(ms), p.below(5*ms))
 }
+
+func (p *part) below(d time.Duration) time.Duration { return time.Duration(p.Int64N(int64(d))) }
 
 // long returns a duration that does not end while the program runs.
 func (p *part) long() time.Duration {
-	return pick(p, distant, 2*distant, distant+time.Duration(p.Int64N(int64(distant))), 1<<63-1)
+	return pick(p, distant, 2*distant, distant+p.below(distant), 1<<63-1)
 }
 
 // moment is an interval that contains the exact time of an event.

@@ -20,6 +20,7 @@ type tcpEnd struct {
 	peer     *tcpEnd
 	gone     bool // its descriptor is closed
 	finished bool // it has sent a FIN or a RST
+	sent     int  // bytes, before it was accepted
 	abrupt   bool // SO_LINGER is 0
 }
 
@@ -99,11 +100,13 @@ func useUnconnected(p *part, name string, fd int) {
 	}
 }
 
-func tcpState(p *part, fd int) uint8 {
+func tcpInfo(p *part, fd int) *unix.TCPInfo {
 	info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
 	p.must(err)
-	return info.State
+	return info
 }
+
+func tcpState(p *part, fd int) uint8 { return tcpInfo(p, fd).State }
 
 func (e *tcpEnd) unread(p *part) int {
 	n, err := unread(e.fd)
@@ -145,7 +148,8 @@ func (e *tcpEnd) use(p *part) {
 		p.record(e.name, "getpeername", err)
 	case 13:
 		e.abrupt = true
-		p.record(e.name, "linger 0", unix.SetsockoptLinger(e.fd, unix.SOL_SOCKET, unix.SO_LINGER, &unix.Linger{Onoff: 1}))
+		err := unix.SetsockoptLinger(e.fd, unix.SOL_SOCKET, unix.SO_LINGER, &unix.Linger{Onoff: 1})
+		p.record(e.name, "linger 0", err)
 	}
 }
 

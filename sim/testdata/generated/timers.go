@@ -90,8 +90,8 @@ func (t *timer) reset(p *part) {
 func (t *timer) stopped(p *part, active bool) {
 	switch {
 	case t.C != nil || !t.pending || !t.soon:
-		p.check(active == t.pending, "Stop or Reset returned %v", active)
-		p.record("active:", active)
+		// On a busy machine, another thread may still be abandoning a send that an earlier call has canceled.
+		p.check(active == t.pending || active && t.C != nil && !*idle, "Stop or Reset returned %v", active)
 	case active:
 		p.notOverdue("a function", time.Now(), t.due)
 	default:
