@@ -13,7 +13,8 @@ type Clock struct{ machine *Machine }
 // Clock returns the machine's clock.
 func (m *Machine) Clock() Clock { return Clock{m} }
 
-// Skew returns how far the machine's wall clock is ahead of the true time.
+// Skew returns how far the machine's wall clock is ahead of the true time. It leaves out the error of up to 100 µs that
+// even a correct clock has.
 func (c Clock) Skew() time.Duration { return c.machine.clock.Skew(c.now()) }
 
 // Wall returns what the machine's wall clock shows.

@@ -54,6 +54,7 @@ type Machine struct {
 	clock   clock.Clock
 	random  random.Stream
 	tears   random.Stream // where a crash tears files
+	starts  random.Stream // see vary
 	losses  []disk.Loss   // of the last crash; never modified
 
 	slowdown  float64
@@ -136,6 +137,7 @@ func (m *Machine) LastWords() []string { return append([]string(nil), m.words...
 func (m *Machine) seed(streams random.Streams) {
 	m.disk.Reseed(streams.Stream("disk/" + m.name))
 	m.random, m.tears = streams.Stream("machine/"+m.name), streams.Stream("crash/"+m.name)
+	m.starts = streams.Stream("start/" + m.name)
 	delays := streams.Stream("preempt/" + m.name)
 	m.preempter.Reseed(delays.Uint64())
 }
@@ -157,6 +159,10 @@ func (m *Machine) load(program Program, args []string) (*machine.Process, error)
 
 // start installs a process and queues its start event.
 func (m *Machine) start(process *machine.Process, program Program, args []string) {
+	var wait time.Duration
+	if program.code.Varies() {
+		wait = m.vary(m.boot == 0 || m.status == Crashed)
+	}
 	process.SetSlowdown(m.slowdown)
 	m.process, m.program, m.args = process, program, slices.Clone(args)
 	m.boot++
@@ -165,7 +171,7 @@ func (m *Machine) start(process *machine.Process, program Program, args []string
 	m.world.record(trace.Record{
 		Kind: trace.Boot, Machine: m.name, Number: int64(m.boot), Text: strings.Join(args, " "),
 	})
-	m.world.queue.Push(0, queue.Event{Kind: kindStart, Host: int32(m.host), Arg: uint64(m.boot)})
+	m.world.queue.Push(int64(wait), queue.Event{Kind: kindStart, Host: int32(m.host), Arg: uint64(m.boot)})
 }
 
 func (m *Machine) kernel() machine.Kernel {

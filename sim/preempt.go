@@ -32,7 +32,20 @@ type Delay struct {
 	Operation string
 	// Frame is the innermost frame outside the standard library.
 	Frame
+	// Visit counts the preemption points of that line at that time, from 1 on.
+	Visit int
 }
+
+// Recorded holds the delays of an earlier run, for Options.Follow.
+type Recorded struct {
+	// Until is the true time at which that run ended.
+	Until time.Duration `json:"until_ns"`
+	// Machines holds the delays by the machines' names. Their lines must be those of the present programs.
+	Machines map[string][]RecordedDelay `json:"machines,omitempty"`
+}
+
+// RecordedDelay is a Delay of an earlier run.
+type RecordedDelay = machine.RecordedDelay
 
 // String returns a sentence such as "n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:88".
 func (d Delay) String() string {
@@ -101,6 +114,6 @@ func (w *World) SetDelayed(delayed func(Delay)) { w.options.Delayed = delayed }
 func (m *Machine) delayed(goroutine int64, lasts time.Duration, operation string, at Frame) {
 	m.delays++
 	if report := m.world.options.Delayed; report != nil {
-		report(Delay{m.world.Now(), lasts, m.name, goroutine, operation, at})
+		report(Delay{m.world.Now(), lasts, m.name, goroutine, operation, at, m.process.LastVisit()})
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // Program is a compiled guest. Copy it to boot a machine with another Env or other limits.
 type Program struct {
-	// Name is the program's os.Args[0].
+	// Name is the program's file in /bin, and so the last element of its os.Args[0].
 	Name string
 	// SHA256 is the hash of the WebAssembly module.
 	SHA256 string

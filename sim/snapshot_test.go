@@ -186,7 +186,7 @@ func TestForksDrawOtherNumbers(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
 	l.boot("n1", load(t, "probe"), "draw")
 	l.boot("n2", load(t, "probe"), "draw")
-	l.run(time.Second + 20*late)
+	l.run(l.AllStarted() + time.Second + 20*late)
 	past, err := l.Snapshot()
 	require.NoError(t, err)
 	defer past.Close()

@@ -20,7 +20,7 @@ func TestSystem(t *testing.T) {
 		"n1 <nil>",
 		"/ <nil>",
 		"HOME=/root PATH=/bin PWD=/ TMPDIR=/tmp COLOUR=red",
-		"probe system with arguments",
+		"/bin/probe system with arguments",
 		"[127.0.0.1/8 10.0.0.1/16] <nil>",
 		"1 lo  up|loopback|running [127.0.0.1/8]",
 		"2 eth0 02:00:0a:00:00:01 up|broadcast|running [10.0.0.1/16]",
@@ -54,7 +54,7 @@ func TestWaysToEnd(t *testing.T) {
 			probe.MemoryLimit = 64 << 20
 			m := l.boot("n1", probe, test.probe, "7")
 			other := l.boot("other", probe, "tick")
-			l.run(2*time.Second + 20*late)
+			l.run(l.AllStarted() + 2*time.Second + 20*late)
 			require.Equal(t, sim.Exited, m.Status())
 			require.Equal(t, test.code, m.Exit().Code)
 			if test.why == "" {

@@ -31,7 +31,7 @@ func TestSpinningProgram(t *testing.T) {
 				probe.WorkLimit = 2_000_000
 				spinning := l.boot("spinning", probe, "endless", how)
 				other := l.boot("other", probe, "tick")
-				l.run(time.Second + 10*late)
+				l.run(l.AllStarted() + time.Second + 10*late)
 				require.Equal(t, sim.Exited, spinning.Status())
 				require.Equal(t, machine.SpinCode, spinning.Exit().Code)
 				require.Equal(t, 100*time.Millisecond+late, spinning.Exit().At)

@@ -39,6 +39,9 @@ type Options struct {
 	Tail disk.Tail
 	// Disk is the mode of the machines' disks. The default is disk.Ext4.
 	Disk disk.Mode
+	// Follow, if not nil, replaces the delays that Machine.Preempt would draw, so that a run survives an edit which
+	// adds sites. The seed draws a machine's delays again once it has missed one of these, and after Follow.Until.
+	Follow *Recorded
 }
 
 // Line is a line that a program printed.
@@ -63,10 +66,12 @@ type World struct {
 	clogs    []way      // in the order of Clog
 	due      []*Machine // to be run at this instant
 	hits     *hitLog
-	settling bool
-	closed   bool
-	ctx      context.Context // may be nil
-	lost     error           // why a program was stopped while it ran
+	// nextStart is just after the latest start of a program, which may be to come.
+	nextStart time.Duration
+	settling  bool
+	closed    bool
+	ctx       context.Context // may be nil
+	lost      error           // why a program was stopped while it ran
 }
 
 // New returns a world without machines.
@@ -100,6 +105,9 @@ func (w *World) Seed() uint64 { return w.options.Seed }
 // TraceHash returns the hash of everything that has happened so far. Two runs with the same hash were the same.
 func (w *World) TraceHash() uint64 { return w.trace.Hash() }
 
+// Fingerprint summarizes what the machines have done so far. Unlike TraceHash, it ignores what they have printed.
+func (w *World) Fingerprint() trace.Fingerprint { return w.trace.Fingerprint() }
+
 // TraceRecords returns the number of records in the trace.
 func (w *World) TraceRecords() uint64 { return w.trace.Count() }
 
@@ -116,8 +124,9 @@ func (w *World) Machine(name string) *Machine {
 	return nil
 }
 
-// Boot adds a machine and starts a program on it, which first runs in the next Run. The machine gets a disk, a correct
-// clock, a DNS name, and the next address from 10.0.0.1 on.
+// Boot adds a machine and starts a program on it, which first runs in the next Run. Programs that are booted at the
+// same time start in that order, up to 4 ms apart; see AllStarted. The machine gets a disk, a correct clock, a DNS name,
+// and the next address from 10.0.0.1 on.
 func (w *World) Boot(name string, program Program, args ...string) (*Machine, error) {
 	m, err := w.prepare(name)
 	if err != nil {
@@ -158,6 +167,9 @@ func (w *World) prepare(name string) (*Machine, error) {
 		clock:   clock.New(w.queue.Now()),
 	}
 	m.seed(w.streams)
+	if earlier := w.options.Follow; earlier != nil {
+		m.preempter.Follow(earlier.Machines[name], earlier.Until)
+	}
 	return m, nil
 }
 

@@ -22,7 +22,8 @@ type Clock struct {
 	wall int64 // nanoseconds since 1970
 	ppb  int64 // how much faster than true time they run, in parts per billion
 
-	frozen bool // the wall clock is frozen
+	error  int64 // see SetError
+	frozen bool  // the wall clock is frozen
 	strobe strobe
 
 	reboots int
@@ -67,7 +68,7 @@ func (c *Clock) elapsed(now int64) int64 {
 func (c *Clock) Mono(now int64) int64 { return c.mono + c.elapsed(now) }
 
 // Wall returns what the wall clock shows, in nanoseconds since 1970.
-func (c *Clock) Wall(now int64) int64 { return c.steadyWall(now) + c.strobe.at(now) }
+func (c *Clock) Wall(now int64) int64 { return c.steadyWall(now) + c.strobe.at(now) + c.error }
 
 // steadyWall returns the wall time without the strobe.
 func (c *Clock) steadyWall(now int64) int64 {
@@ -77,8 +78,16 @@ func (c *Clock) steadyWall(now int64) int64 {
 	return c.wall + c.elapsed(now)
 }
 
-// Skew returns how far the wall clock is ahead of the true time.
-func (c *Clock) Skew(now int64) time.Duration { return time.Duration(c.Wall(now) - trueWall(now)) }
+// Skew returns how far the wall clock is ahead of the true time, apart from its error.
+func (c *Clock) Skew(now int64) time.Duration {
+	return time.Duration(c.Wall(now) - c.error - trueWall(now))
+}
+
+// SetError sets how far the wall clock is ahead of the true time when it is correct, as after Reset.
+func (c *Clock) SetError(ahead time.Duration) { c.error = int64(ahead) }
+
+// AddUptime advances the monotonic clock alone.
+func (c *Clock) AddUptime(d time.Duration) { c.mono += int64(d) }
 
 // WhenMono returns the first true time from now on at which the monotonic clock shows at least mono, or Never.
 func (c *Clock) WhenMono(now, mono int64) int64 {

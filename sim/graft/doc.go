@@ -5,13 +5,14 @@
 // removes the original's declaration of the same name. Everything else keeps its line number. Directives do more:
 //
 //	//graft:keep NAME     before a function: rename the original to NAME, so that the patch can call it
-//	//graft:embed TYPE    before a struct: embed it in the original's struct TYPE
+//	//graft:embed TYPE    before a struct: embed it at the end of the original's struct TYPE
 //	//graft:drop NAME…    remove these declarations, or files if NAME ends in .go
 //	//graft:take FILE…    build these files regardless of their build constraints
 //	//graft:inline NAME…  remove go:noinline from these functions
-//	//graft:begin F NAME… make these functions begin with a call of F
+//	//graft:begin F NAME… make these functions begin with a call of F, or with the call F(A,B)
 //
-// Assembly functions are replaced by name too.
+// Several calls that begin one function come in the order of their files' names. Assembly functions are replaced by
+// name too.
 //
 // [Accepted] holds the hashes of the touched declarations in each reviewed release of the original. Another release
 // fits if every touched declaration matches one of them.

@@ -3,9 +3,11 @@ package graft
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"go/ast"
 	"go/parser"
 	"go/printer"
+	"go/scanner"
 	"go/token"
 	"path"
 	"slices"
@@ -33,9 +35,7 @@ func (w wanted) graft(name string, source []byte, built []int, touch func(name, 
 		return w.graftAssembler(source, built, touch), nil
 	}
 	o := &original{source: source, set: token.NewFileSet()}
-	var err error
-	const how = parser.ParseComments | parser.SkipObjectResolution
-	if o.file, err = parser.ParseFile(o.set, name, source, how); err != nil {
+	if err := o.parse(name); err != nil {
 		return nil, err
 	}
 	if x, ok := w.of(name, built); ok && x.action == dropped { // the whole file
@@ -72,6 +72,22 @@ func (w wanted) graft(name string, source []byte, built []int, touch func(name, 
 	return o.result(), nil
 }
 
+// parse accepts methods with type parameters, which Go 1.27 has. The parser of Go 1.26 reports and skips them.
+func (o *original) parse(name string) (err error) {
+	const how = parser.ParseComments | parser.SkipObjectResolution | parser.AllErrors
+	o.file, err = parser.ParseFile(o.set, name, o.source, how)
+	list, ok := errors.AsType[scanner.ErrorList](err)
+	if !ok {
+		return err
+	}
+	return scanner.ErrorList(slices.DeleteFunc(list, func(e *scanner.Error) bool {
+		return slices.ContainsFunc(o.file.Decls, func(declaration ast.Decl) bool {
+			f, ok := declaration.(*ast.FuncDecl)
+			return ok && f.Recv != nil && e.Pos.Offset == o.offset(f.Name.End()) && o.source[e.Pos.Offset] == '['
+		})
+	})).Err()
+}
+
 // graftFunction applies an action to a function and returns the text to hash.
 func (o *original) graftFunction(function *ast.FuncDecl, x want) string {
 	switch x.action {
@@ -79,7 +95,7 @@ func (o *original) graftFunction(function *ast.FuncDecl, x want) string {
 		return o.text(function.Type)
 	case prefixed:
 		if function.Body != nil {
-			o.replace(function.Body.Lbrace+1, function.Body.Lbrace+1, x.as+"();")
+			o.replace(function.Body.Lbrace+1, function.Body.Lbrace+1, x.as)
 			return o.text(function.Type)
 		}
 	case kept:
@@ -108,7 +124,7 @@ func (w wanted) graftGeneral(o *original, general *ast.GenDecl, built []int, tou
 			}
 			if x.action == embedded {
 				if structure, ok := spec.Type.(*ast.StructType); ok {
-					o.replace(structure.Fields.Opening+1, structure.Fields.Opening+1, x.as+";")
+					o.embed(structure.Fields, x.as)
 				}
 				touch(spec.Name.Name, "struct")
 				continue
@@ -128,6 +144,15 @@ func (w wanted) graftGeneral(o *original, general *ast.GenDecl, built []int, tou
 			}
 		}
 	}
+}
+
+// embed adds a last field. The compiler knows the offsets of the first fields of some structs.
+func (o *original) embed(fields *ast.FieldList, name string) {
+	line := func(at token.Pos) int { return o.set.Position(at).Line }
+	if n := len(fields.List); n > 0 && line(fields.List[n-1].End()) == line(fields.Closing) {
+		name = ";" + name
+	}
+	o.replace(fields.Closing, fields.Closing, name)
 }
 
 func (o *original) values(spec *ast.ValueSpec) string {

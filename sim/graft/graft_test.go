@@ -27,10 +27,15 @@ func TestDirectives(t *testing.T) {
 			"import _ \"os\"\n\n\n\nvar V int"},
 		"constant": {"const (A = iota; B)", "const A = 7", "const (_ = iota; B)"},
 		"keep":     {"func F() {}", "//graft:keep old\nfunc F() {}", "func old() {}"},
-		"embed":    {"type T struct{a int}", "//graft:embed T\ntype more struct{}", "type T struct{more;a int}"},
-		"drop":     {"func F() {}\nfunc G() {}", "//graft:drop F", "\nfunc G() {}"},
-		"begin":    {"func F() {\nG()\n}", "//graft:begin first F", "func F() {first();\nG()\n}"},
-		"inline":   {"//go:noinline\nfunc F() {}\nfunc G() {}", "//graft:inline F G", "//\nfunc F() {}\nfunc G() {}"},
+		"embed":    {"type T struct{a int}", "//graft:embed T\ntype more struct{}", "type T struct{a int;more}"},
+		"embed after a comment": {"type T struct{\na int // b\n}", "//graft:embed T\ntype more struct{}",
+			"type T struct{\na int // b\nmore}"},
+		"generic method": {"func (T) M[P any]() {}\nfunc F() {}", "//graft:drop F", "func (T) M[P any]() {}\n"},
+		"begin twice": {"func F(a, b int) {}", "//graft:begin first F\n//graft:begin second(a,&b) F",
+			"func F(a, b int) {first();second(a,&b);}"},
+		"drop":   {"func F() {}\nfunc G() {}", "//graft:drop F", "\nfunc G() {}"},
+		"begin":  {"func F() {\nG()\n}", "//graft:begin first F", "func F() {first();\nG()\n}"},
+		"inline": {"//go:noinline\nfunc F() {}\nfunc G() {}", "//graft:inline F G", "//\nfunc F() {}\nfunc G() {}"},
 	} {
 		made, err := into(t, c.original, c.ours)
 		require.NoError(t, err, name)

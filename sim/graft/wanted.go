@@ -28,7 +28,7 @@ const (
 // want is a patch's action on one declaration.
 type want struct {
 	action action
-	as     string // kept: the new name; embedded: the type to embed; prefixed: the function to call
+	as     string // kept: the new name; embedded: the type to embed; prefixed: the calls
 	built  []int  // indices of the systems that it applies to
 	found  bool
 }
@@ -36,7 +36,15 @@ type want struct {
 // wanted holds a patch's actions on one package, by name: F, or T.F for a method.
 type wanted map[string][]*want
 
-func (w wanted) set(name string, x want) { w[name] = append(w[name], &x) }
+func (w wanted) set(name string, x want) {
+	for _, earlier := range w[name] {
+		if x.action == prefixed && earlier.action == prefixed && slices.Equal(earlier.built, x.built) {
+			earlier.as += x.as
+			return
+		}
+	}
+	w[name] = append(w[name], &x)
+}
 
 // of returns the action for a declaration in a file that is built on the given systems, and marks it as found.
 func (w wanted) of(name string, built []int) (want, bool) {
@@ -100,7 +108,10 @@ func (w wanted) add(name string, source []byte, built []int) error {
 			}
 			x, names := want{action: how, built: built}, strings.Fields(rest)
 			if how == prefixed && len(names) > 0 {
-				x.as, names = names[0], names[1:]
+				if x.as, names = names[0], names[1:]; !strings.HasSuffix(x.as, ")") {
+					x.as += "()"
+				}
+				x.as += ";"
 			}
 			for _, name := range names {
 				w.set(name, x)

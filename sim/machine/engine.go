@@ -42,6 +42,7 @@ type Code struct {
 	parsed  *wasm.Module
 	initial *image // the initial memory; nil if the module has a form that only wazero knows
 	meter   uint64 // the address of the work counter; 0 if the program is not metered
+	varies  bool
 
 	translated *jit.Module // nil if only wazero runs it
 	functions  func() (functab.Table, bool)
@@ -154,7 +155,7 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 		return nil, err
 	}
 	code := &Code{
-		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed),
+		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed), varies: hasRevision2(parsed),
 		modules: map[checking]wazero.CompiledModule{},
 	}
 	code.functions = sync.OnceValues(code.findFunctions)

@@ -79,7 +79,11 @@ type Preempter struct {
 	on       bool
 	settings Preemption // never modified
 	pending  []pendingDelay
-	changes  uint64 // counts the changes of all of the above
+	// While following is set, the delays are those in recorded, which is never modified. See Follow.
+	following bool
+	recorded  []RecordedDelay
+	until     time.Duration
+	changes   uint64 // counts the changes of all of the above
 }
 
 type pendingDelay struct {
@@ -124,17 +128,39 @@ type preempted struct {
 	salt    uint64
 	// A site is slow if the upper half of its key is below slow.
 	slow uint64
-	hits map[uint64]hits // of the epoch, by key
+	// Lines share a key if they do the same in one function. Both maps are of the epoch.
+	hits  map[siteLine]hits
+	lines map[uint64]uint64 // how many were hit, by key
 
 	points map[uint64]point // by return address
-	sites  int              // about how many the program has reached
+	// sites estimates the program's size. From revision2 on it counts the lines in delayed, which a new site does not
+	// change unless it is delayed.
+	sites   int
+	delayed map[uint32]bool
+	// visit is the RecordedDelay.Visit of the last delay.
+	visit int
 }
 
-// hits counts how often a slow site was reached, and how often the program reported that.
-type hits struct{ all, reported uint64 }
+type siteLine struct {
+	key  uint64
+	line uint32 // a hash of the file and line; 0 before revision2
+}
+
+// hits counts how often a slow line was reached, and how often the program reported that. seed is that of its draws.
+type hits struct{ seed, all, reported uint64 }
+
+// visit is a program's report of a goroutine at a site.
+type visit struct {
+	siteLine
+	pc        uint64 // the return address
+	goroutine int64
+	number    int // see RecordedDelay.Visit
+	logging   bool
+}
 
 func (s preempted) clone() preempted {
-	s.hits, s.points = maps.Clone(s.hits), maps.Clone(s.points)
+	s.hits, s.lines = maps.Clone(s.hits), maps.Clone(s.lines)
+	s.points, s.delayed = maps.Clone(s.points), maps.Clone(s.delayed)
 	return s
 }
 
@@ -160,31 +186,43 @@ func (p *Process) beginEpoch() {
 	if r == nil {
 		return
 	}
-	second := p.kernel.Queue.Now() / int64(epochLasts)
+	defer p.reportSites()
+	r.recordedAt(p.now())
+	second := int64(p.now() / epochLasts)
 	if r.changes == s.changes && (second == s.second || !r.on) {
 		return
 	}
 	s.second, s.changes, s.salt, s.slow = second, r.changes, mix(r.seed, uint64(second)), 0
 	clear(s.hits)
+	clear(s.lines)
 	shuffle := uint64(0)
 	if r.on {
-		s.slow = s.slowShare(r.settings)
+		s.slow = s.slowShare(r.settings, p.revision)
 		if !r.settings.exact() {
 			shuffle = mix(s.salt, 1) | 1
 		}
 	}
-	reported := s.slow
-	if len(r.pending) > 0 {
-		reported = allSites
-	}
 	p.putUint64(p.words+wordSalt, s.salt)
-	p.putUint64(p.words+wordSlow, reported)
 	p.putUint64(p.words+wordChanges, s.changes)
 	p.putUint64(p.words+wordShuffle, shuffle)
 }
 
+func (p *Process) now() time.Duration { return time.Duration(p.kernel.Queue.Now()) }
+
+// reportSites tells the program which share of its sites to report.
+func (p *Process) reportSites() {
+	r, reported := p.kernel.Preempter, p.preempted.slow
+	switch {
+	case len(r.pending) > 0 || r.recordedAt(p.now()):
+		reported = allSites
+	case r.following:
+		reported = 0
+	}
+	p.putUint64(p.words+wordSlow, reported)
+}
+
 // slowShare returns the share of slow sites for an epoch, as a fraction of allSites.
-func (s *preempted) slowShare(settings Preemption) uint64 {
+func (s *preempted) slowShare(settings Preemption, of revision) uint64 {
 	switch {
 	case settings.Share > 0:
 		return uint64(math.Ceil(settings.Share * allSites))
@@ -194,6 +232,9 @@ func (s *preempted) slowShare(settings Preemption) uint64 {
 	// Some races need one slow site in a system at full speed, others need several. So the number of slow sites is
 	// log-uniform, between a handful and all.
 	halvings := max(2, bits.Len(uint(s.sites))-3)
+	if of >= revision2 {
+		halvings = max(2, bits.Len(uint(s.sites))-2)
+	}
 	if len(settings.Sites) > 0 {
 		halvings = min(halvings, 4)
 	}
@@ -212,57 +253,94 @@ func (p *Process) watch() {
 // needsStack asks the program to pass its stack and report the hit again.
 const needsStack = -1
 
-// hit decides about a goroutine at the site with the given key and return address. It returns the delay or needsStack,
-// and how many further hits of the site the program need not report.
-func (p *Process) hit(key, pc uint64, goroutine int64) (delay time.Duration, skip int64) {
-	r, s := p.kernel.Preempter, &p.preempted
+// hit decides about a visit. It returns the delay or needsStack, and how many further hits of the line the program need
+// not report in this epoch.
+func (p *Process) hit(v visit) (delay time.Duration, skip int64) {
+	s := &p.preempted
 	if stack := p.takeStack(); stack != nil {
 		if s.points == nil {
 			s.points = map[uint64]point{}
 		}
-		s.points[pc] = pointOf(stack)
+		s.points[v.pc] = pointOf(stack)
 	}
-	at, known := s.points[pc]
+	at, known := s.points[v.pc]
 	switch {
 	case !known:
 		return needsStack, 0
 	case at.frame.File == "":
 		return 0, math.MaxInt64
-	}
-	if p.probe != nil {
-		delay, skip = p.probe.visit(pc, at)
-	} else if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return at.frame.Matches(d.site) }); i >= 0 {
-		delay = r.pending[i].lasts
-		if r.pending = slices.Delete(r.pending, i, i+1); len(r.pending) == 0 {
-			p.putUint64(p.words+wordSlow, s.slow)
-			p.watch()
-		}
-	} else if key>>32 >= s.slow ||
-		len(r.settings.Sites) > 0 && !slices.ContainsFunc(r.settings.Sites, at.frame.Matches) {
-		return 0, math.MaxInt64
-	} else {
-		delay, skip = s.draw(key, cmp.Or(r.settings.Longest, defaultLongest))
+	case p.probe != nil:
+		delay, skip = p.probe.visit(v, at)
+	default:
+		delay, skip = p.chooseDelay(v, at.frame)
 	}
 	if delay > 0 {
-		p.kernel.note(trace.Record{Kind: trace.Delay, Number: goroutine, Size: int64(delay), Text: at.text})
-		p.kernel.Delayed(goroutine, delay, at.operation, at.frame)
+		s.count(v)
+		p.kernel.note(trace.Record{Kind: trace.Delay, Number: v.goroutine, Size: int64(delay), Text: at.text})
+		p.kernel.Delayed(v.goroutine, delay, at.operation, at.frame)
 	}
 	return delay, skip
 }
 
-// draw delays half of the reported hits of a slow site. The gaps between reports grow with the number of hits, so a
-// site with n hits in an epoch gets about 4 ln n delays.
-func (s *preempted) draw(key uint64, longest time.Duration) (delay time.Duration, skip int64) {
-	h := s.hits[key]
+// count notes a delayed visit.
+func (s *preempted) count(v visit) {
+	if s.visit = v.number; v.line == 0 || s.delayed[v.line] {
+		return
+	}
+	if s.delayed == nil {
+		s.delayed = map[uint32]bool{}
+	}
+	s.delayed[v.line] = true
+	s.sites++
+}
+
+// LastVisit returns the RecordedDelay.Visit of the delay that Kernel.Delayed is receiving. It is 0 for guests of older
+// builds.
+func (p *Process) LastVisit() int { return p.preempted.visit }
+
+// chooseDelay applies the orders of the Preempter. Its results are those of hit.
+func (p *Process) chooseDelay(v visit, at Frame) (delay time.Duration, skip int64) {
+	r, s := p.kernel.Preempter, &p.preempted
+	recorded := r.takeRecorded(p.now(), at, v.number)
+	if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return d.fits(at, v.logging) }); i >= 0 {
+		delay = r.pending[i].lasts
+		r.pending = slices.Delete(r.pending, i, i+1)
+		p.reportSites()
+		p.watch()
+		return delay, 0
+	}
+	switch {
+	case r.following:
+		return recorded, 0
+	case v.key>>32 >= s.slow, v.logging && !r.settings.exact(),
+		len(r.settings.Sites) > 0 && !slices.ContainsFunc(r.settings.Sites, at.Matches):
+		return 0, math.MaxInt64
+	}
+	return s.draw(v.siteLine, cmp.Or(r.settings.Longest, defaultLongest))
+}
+
+// fits reports whether the delay is for a site. One that only logs must be named by its line.
+func (d pendingDelay) fits(at Frame, logging bool) bool {
+	return at.Matches(d.site) && (!logging || strings.Contains(d.site, ":"))
+}
+
+// draw delays half of the reported hits of a slow line. The gaps between reports grow with the number of hits, so a
+// line with n hits in an epoch gets about 4 ln n delays.
+func (s *preempted) draw(at siteLine, longest time.Duration) (delay time.Duration, skip int64) {
+	if s.hits == nil {
+		s.hits, s.lines = map[siteLine]hits{}, map[uint64]uint64{}
+	}
+	h, known := s.hits[at]
+	if !known {
+		h.seed = at.key + s.lines[at.key] // and not the line, which an edit moves
+		s.lines[at.key]++
+	}
 	if h.reported == mostReports {
 		return 0, math.MaxInt64
 	}
-	random := mix(key, h.reported)
+	random := mix(h.seed, h.reported)
 	gap := mix(random, 0) % (1 + h.all/4)
-	if s.hits == nil {
-		s.hits = map[uint64]hits{}
-	}
-	s.hits[key] = hits{h.all + 1 + gap, h.reported + 1}
+	s.hits[at] = hits{h.seed, h.all + 1 + gap, h.reported + 1}
 	if random&1 == 0 {
 		return 0, int64(gap)
 	}
@@ -278,7 +356,7 @@ func logUniform(random uint64, longest time.Duration) time.Duration {
 	return cmp.Or(delay.Truncate(time.Microsecond), delay)
 }
 
-// exportScheduleCalls exports what sim_point.go and sim_stacks.go in guest/_library/runtime import.
+// exportScheduleCalls exports what sim_point.go, sim_frames.go and sim_stacks.go import.
 func exportScheduleCalls(e exporter) {
 	e.export("revision", "i", "", func(p *Process, a arguments) uint64 {
 		p.revision = revision(a[0])
@@ -288,6 +366,21 @@ func exportScheduleCalls(e exporter) {
 		p.watched = a[0]
 		return 0
 	})
+	e.export("describe", "ii", "", func(p *Process, a arguments) uint64 {
+		for i, field := range describeFrame(p.takeStack(), a[1] != 0) {
+			p.putUint32(a[0]+4*uint64(i), field)
+		}
+		return 0
+	})
+	report := func(p *Process, v visit, skipAt uint64) uint64 {
+		delay, skip := p.hit(v)
+		p.putUint64(skipAt, uint64(skip))
+		return uint64(delay)
+	}
+	e.export("visit", "IIIiiii", "I", func(p *Process, a arguments) uint64 {
+		return report(p, visit{siteLine{a[0], uint32(a[4])}, a[1], int64(a[2]), int(a[5]), a[6] != 0}, a[3])
+	})
+	// Guests before revision2 call these two instead.
 	e.export("origin", "ii", "i", func(p *Process, a arguments) uint64 {
 		origin := originOf(string(p.bytes(a[0], a[1])))
 		if origin == ofProgram {
@@ -296,9 +389,7 @@ func exportScheduleCalls(e exporter) {
 		return uint64(origin)
 	})
 	e.export("hit", "IIIi", "I", func(p *Process, a arguments) uint64 {
-		delay, skip := p.hit(a[0], a[1], int64(a[2]))
-		p.putUint64(a[3], uint64(skip))
-		return uint64(delay)
+		return report(p, visit{siteLine: siteLine{key: a[0]}, pc: a[1], goroutine: int64(a[2])}, a[3])
 	})
 	e.export("overtime", "", "", func(p *Process, _ arguments) uint64 {
 		p.overtime()

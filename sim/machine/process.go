@@ -166,6 +166,9 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 		sockets:     map[network.Socket]int32{},
 		self:        newSelf(program.Boot),
 	}
+	if program.Code.varies && len(p.arguments) > 0 {
+		p.arguments = append([]string{p.executable()}, p.arguments[1:]...)
+	}
 	p.self.started = time.Duration(kernel.Clock.Mono(kernel.Queue.Now()))
 	return p, nil
 }
@@ -270,6 +273,8 @@ const (
 	wordChanges = 104
 	wordShuffle = 112
 	wordInspect = 120
+
+	wordInstant = 128 // from revision2 on
 )
 
 // freeReads is how many consecutive clock reads take no time. Real work needs a few thousand at most, and a busy wait
@@ -293,6 +298,10 @@ func (p *Process) setWords() {
 		frozen = 1
 	}
 	binary.LittleEndian.PutUint64(words[wordFrozen:], frozen)
+	// Each clock read of a test binary takes time, so a log line would move all its later instants.
+	if p.revision >= revision2 && p.probe == nil {
+		p.putUint64(p.words+wordInstant, uint64(now))
+	}
 	if p.watched != 0 {
 		p.beginEpoch()
 		p.setOverdue(0)

@@ -30,7 +30,7 @@ func (f Frame) wrapsCalls() bool {
 	return f.Standard() || strings.HasPrefix(f.File, "golang.org/x/sys")
 }
 
-// The origins of code (guest/_library/runtime/sim_point.go).
+// The origins of code (guest/_library/runtime/sim_frames.go).
 const (
 	ofProgram = iota
 	ofLibrary
@@ -45,7 +45,7 @@ var standardText string
 
 var standardFolders = slices.Sorted(strings.FieldsSeq(standardText))
 
-// origins caches originOf, which programs ask whenever a frame has left their own small cache.
+// origins caches originOf, which each process asks for each of its frames.
 var origins sync.Map
 
 func originOf(file string) int {

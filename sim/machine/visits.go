@@ -53,12 +53,15 @@ func (t *TestProbe) publish() {
 	}
 }
 
-// visit counts a visit of the point with a return address. Its results are those of Process.hit.
-func (t *TestProbe) visit(pc uint64, at point) (delay time.Duration, skip int64) {
-	site := t.byPC[pc]
+// visit counts a visit of a point. Its results are those of Process.hit.
+func (t *TestProbe) visit(v visit, at point) (delay time.Duration, skip int64) {
+	if v.logging && !slices.ContainsFunc(t.bed.Delays, func(d VisitDelay) bool { return at.frame.Matches(d.Site) }) {
+		return 0, math.MaxInt64
+	}
+	site := t.byPC[v.pc]
 	if site == nil {
 		site = t.siteOf(at)
-		t.byPC[pc] = site
+		t.byPC[v.pc] = site
 	}
 	if site.Visits == mostVisits {
 		return 0, math.MaxInt64

@@ -3,6 +3,7 @@ package trace
 import (
 	"encoding/binary"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -31,6 +32,8 @@ type Recorder struct {
 	marked time.Duration // when the last mark was
 	buffer []byte
 	sink   Sink
+
+	fingerprint fingerprinter
 }
 
 // markEvery is the interval between two marks of a trace.
@@ -57,6 +60,7 @@ func NewRecorder(sink Sink) Recorder {
 func (r *Recorder) Clone(sink Sink) Recorder {
 	c := *r
 	c.buffer, c.sink = nil, sink
+	c.fingerprint.Sums = slices.Clip(c.fingerprint.Sums) // they are only appended to
 	return c
 }
 
@@ -84,6 +88,7 @@ func (r *Recorder) Add(record Record) {
 	r.buffer = record.append(r.buffer[:0])
 	r.hash.Write(r.buffer)
 	r.hash.Write(record.Content)
+	r.fingerprint.add(&record)
 	if r.sink != nil && record.Kind.Level() <= r.sink.Level() {
 		if len(record.Content) > 0 {
 			record.Sum = xxhash.Sum64(record.Content)

@@ -27,9 +27,11 @@ type machineWords struct {
 	overdue int64  // non-zero: report the next preemption point
 	salt    uint64 // part of each site's key
 	slow    uint64 // report the hits of sites whose keys' upper halves are below this
-	changes uint64 // differs whenever skips is out of date
-	shuffle uint64 // non-zero: the state of the generator that shuffles the run queue
+	changes uint64 // differs whenever machineSkips is out of date
+	shuffle uint64 // non-zero: shuffle the run queue, with this salt
 	inspect int64  // non-zero: run machineInspect
+
+	instant int64 // the true time at which the program was resumed, for machineCount; written by the simulator
 }
 
 var machine machineWords

@@ -3,7 +3,6 @@
 package runtime
 
 import (
-	"internal/abi"
 	"internal/goarch"
 	"internal/runtime/sys"
 	"unsafe"
@@ -16,7 +15,6 @@ import (
 //graft:begin machinePoll chansend1 chanrecv1 chanrecv2 closechan chanlen selectgo selectnbsend selectnbrecv
 //graft:begin machinePoll reflect_chansend reflect_chanrecv reflect_rselect newproc Gosched
 //graft:begin machinePoll GC ReadMemStats NumGoroutine runtime_debug_freeOSMemory
-//graft:begin machineShuffle runqget
 
 // Package sync/atomic has its own versions of these, with a point before the write barrier.
 //
@@ -40,25 +38,13 @@ func machine_overtime()
 //go:wasmimport schedule overdue
 func machine_overdue(allocated int64) int64
 
-// machine_hit reports a point at a site that may be slow. It returns how long the goroutine must sleep, in nanoseconds,
-// or a negative number to ask for its stack first. It sets skip to the number of further hits to leave unreported.
+// machine_visit reports a point at a site that may be slow. It returns how long the goroutine must sleep, in
+// nanoseconds, or a negative number to ask for its stack first. It sets skip to the number of further hits to leave
+// unreported. visit counts the points of that line at this instant.
 //
-//go:wasmimport schedule hit
+//go:wasmimport schedule visit
 //go:noescape
-func machine_hit(key, pc, goroutine uint64, skip *int64) int64
-
-// machine_origin returns the origin of a source file.
-//
-//go:wasmimport schedule origin
-//go:noescape
-func machine_origin(file string) uint32
-
-// The origins of code, in the simulator's encoding.
-const (
-	ofProgram = iota
-	ofLibrary
-	ofRuntime
-)
+func machine_visit(key, pc, goroutine uint64, skip *int64, line, visit uint32, logging bool) int64
 
 func machinePoll() {
 	if sys.Watched != 0 {
@@ -66,25 +52,11 @@ func machinePoll() {
 	}
 }
 
-// knownFrames caches what the walk in machinePoint needs, by return address. The runtime's unwinder is a hundred times
-// slower.
-var knownFrames [1 << 13]knownFrame
-
-type knownFrame struct {
-	pc     uintptr
-	size   uint32 // in bytes, with the return address
-	origin uint32
+// machineSkips holds, by site and line, how many more hits the simulator does not want to see in this epoch.
+var machineSkips struct {
+	machineTable[int64]
+	epoch uint64
 }
-
-// skips holds, by site, how many more hits the simulator does not want to see.
-var skips [1 << 12]struct {
-	key  uint64
-	left int64
-}
-
-// spread is 2⁶⁴ divided by the golden ratio. The upper bits of a product with it depend on all bits of the other
-// factor.
-const spread = 0x9e3779b97f4a7c15
 
 // machinePoint has write barriers only after it has found that the program, and not the runtime, called the operation.
 //
@@ -99,88 +71,65 @@ func machinePoint() {
 	}
 	// Walk up to the program's own code. Depths stay valid if the stack moves.
 	pc, depth := sys.GetCallerPC(), gp.stack.hi-sys.GetCallerSP()
+	var frame *knownFrame
+	var callee, origins uint32
 	for first := true; ; first = false {
-		frame := &knownFrames[uint64(pc)*spread>>(64-13)]
-		if frame.pc != pc {
-			*frame = learnFrame(pc)
-		}
-		if frame.origin == ofProgram {
-			break
-		}
+		frame = machineFrame(pc)
 		if frame.origin == ofRuntime && !first {
 			return // the top of the stack, or the runtime's own synchronization, where sleeping is not safe
 		}
-		depth -= uintptr(frame.size)
-		pc = *(*uintptr)(unsafe.Pointer(gp.stack.hi - depth - goarch.PtrSize))
+		origins |= frame.origin
+		if depth -= uintptr(frame.size); frame.site != 0 {
+			break
+		}
+		callee, pc = frame.outer, gp.returnAddress(depth)
+	}
+	if origins&ofCache != 0 {
+		return
+	}
+	site, line, caller := frame.site, frame.line, frame.caller
+	if frame.callee != 0 {
+		callee = frame.callee
 	}
 	if machine.overdue != 0 {
 		cache := getMCache(mp)
-		machineDelay(machine_overdue(cache.nextSample + int64(cache.tinyAllocs)))
+		machineSleep(machine_overdue(cache.nextSample + int64(cache.tinyAllocs)))
 	}
-	// The depth tells the callers of a shared helper apart, so that a rare caller gets its own chance.
-	key := (uint64(pc)<<20 ^ uint64(depth) ^ machine.salt) * spread
-	key = (key ^ key>>32) * spread
-	if key>>32 >= machine.slow || mp.lockedInt != 0 { // the latter while packages are initialized
+	if machine.slow == 0 || mp.lockedInt != 0 { // the latter while packages are initialized
 		return
 	}
-	skip := &skips[key>>16%uint64(len(skips))]
-	if skip.key == key+machine.changes && skip.left > 0 {
-		skip.left--
-		return
+	// The caller is part of the key, so that a rare caller of a shared helper gets its own chance.
+	if caller == 0 {
+		caller = machineFrame(gp.returnAddress(depth)).inner
 	}
-	acquirem() // no other goroutine may talk to the simulator in between
-	skip.key = key + machine.changes
-	ns := machine_hit(key, uint64(pc), gp.goid, &skip.left)
-	if ns < 0 {
+	key := machineMix(machine.salt^uint64(site)<<32^uint64(callee), uint64(caller)<<32|uint64(origins&ofLogging))
+	if visit := machineCount(subjectLine | uint64(line)); key>>32 < machine.slow {
+		machineSleep(machineVisit(key, pc, line, visit, origins&ofLogging != 0))
+	}
+}
+
+// returnAddress returns the address at which the caller of a frame continues. depth is the distance of the caller's
+// frame from the start of the stack.
+func (gp *g) returnAddress(depth uintptr) uintptr {
+	return *(*uintptr)(unsafe.Pointer(gp.stack.hi - depth - goarch.PtrSize))
+}
+
+// machineVisit returns the delay at a slow site, in nanoseconds.
+func machineVisit(key uint64, pc uintptr, line, visit uint32, logging bool) (ns int64) {
+	if epoch := machine.salt + machine.changes; machineSkips.epoch != epoch {
+		machineSkips.clear()
+		machineSkips.epoch = epoch
+	}
+	skip := machineSkips.at(key + uint64(line))
+	if *skip > 0 {
+		*skip--
+		return 0
+	}
+	gp, mp := getg(), acquirem() // no other goroutine may talk to the simulator in between
+	if ns = machine_visit(key, uint64(pc), gp.goid, skip, line, visit, logging); ns < 0 {
 		machineStack(gp)
-		ns = machine_hit(key, uint64(pc), gp.goid, &skip.left)
+		ns = machine_visit(key, uint64(pc), gp.goid, skip, line, visit, logging)
 	}
 	releasem(mp)
-	machineDelay(ns)
-}
-
-// machineDelay sleeps by the machine's clock. A bubble of testing/synctest goes on counting the goroutine as running,
-// so that its clock stands still and synctest.Wait waits.
-func machineDelay(ns int64) {
-	gp := getg()
-	bubble, timer := gp.bubble, gp.timer
-	if bubble == nil || ns <= 0 {
-		timeSleep(ns)
-		return
-	}
-	gp.bubble, gp.timer = nil, nil
-	timeSleep(ns)
-	gp.bubble, gp.timer = bubble, timer
-}
-
-func learnFrame(pc uintptr) knownFrame {
-	f := findfunc(pc)
-	if !f.valid() || f.flag&(abi.FuncFlagTopFrame|abi.FuncFlagSPWrite) != 0 {
-		return knownFrame{pc: pc, origin: ofRuntime}
-	}
-	frame := knownFrame{pc: pc, size: uint32(funcspdelta(f, pc)) + goarch.PtrSize, origin: ofLibrary}
-	if f.funcID != abi.FuncIDWrapper {
-		file, _ := funcline1(f, f.entry(), false)
-		frame.origin = machine_origin(file)
-	}
-	return frame
-}
-
-func machineShuffle() {
-	if machine.shuffle != 0 {
-		machinePick()
-	}
-}
-
-// machinePick moves a random goroutine to the head of the run queue.
-func machinePick() {
-	pp := getg().m.p.ptr()
-	if pp == nil || pp.runqtail-pp.runqhead < 2 {
-		return
-	}
-	machine.shuffle += 2 * spread & (1<<64 - 1) // it stays odd, and so not 0
-	random := (machine.shuffle ^ machine.shuffle>>32) * spread >> 32
-	const size = uint32(len(pp.runq))
-	head, other := pp.runqhead%size, (pp.runqhead+uint32(random)%(pp.runqtail-pp.runqhead))%size
-	pp.runq[head], pp.runq[other] = pp.runq[other], pp.runq[head]
+	return ns
 }

@@ -18,8 +18,16 @@ func (t *timer) modify(when, period int64, f func(any, uintptr, int64), arg any,
 		}
 		when++
 	}
+	if !t.isFake {
+		machineTimers++
+		t.rand = machineTimers
+	}
 	return t.modifyExactly(when, period, f, arg, seq)
 }
+
+// machineTimers numbers the timers as they are set. Of two that are due at the same time, the older fires first, as on
+// Linux. Otherwise the shape of the heap would decide, which any other timer changes.
+var machineTimers uint32
 
 // machinePass moves the clocks past the present nanosecond.
 //

@@ -7,9 +7,12 @@ import (
 	"unsafe"
 )
 
-// Every atomic operation is a preemption point, which covers most of this package. Cond uses none.
+// Every atomic operation is a preemption point, which covers most of this package. Cond uses none, and the ones
+// inside a Map do not count, because their number depends on addresses.
 //
 //graft:begin machinePoint Cond.Wait Cond.Signal Cond.Broadcast
+//graft:begin machinePoint Map.Load Map.Store Map.Clear Map.LoadOrStore Map.LoadAndDelete Map.Delete Map.Swap
+//graft:begin machinePoint Map.CompareAndSwap Map.CompareAndDelete Map.Range
 
 func machinePoint() { sys.Point() }
 

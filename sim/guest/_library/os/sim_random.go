@@ -1,0 +1,10 @@
+//go:build linux
+
+package os
+
+import _ "unsafe" // for go:linkname
+
+// runtime_rand does not depend on the runtime's own draws; see runtime/sim_random.go.
+//
+//go:linkname runtime_rand runtime.osRand
+func runtime_rand() uint64

@@ -1,0 +1,127 @@
+package sim_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/sim"
+)
+
+// neutralRun is a run of the guest neutral.
+type neutralRun struct {
+	choices []string
+	delays  *sim.Recorded
+}
+
+// runNeutral runs the guest neutral with edits of some kinds.
+func runNeutral(t *testing.T, o sim.Options, preempt bool, editSeed int, kinds ...string) neutralRun {
+	l := newLab(t, o)
+	r := neutralRun{delays: &sim.Recorded{Until: time.Hour, Machines: map[string][]sim.RecordedDelay{}}}
+	l.SetDelayed(func(d sim.Delay) {
+		r.delays.Machines[d.Machine] = append(r.delays.Machines[d.Machine],
+			sim.RecordedDelay{At: d.At, For: d.For, File: d.File, Line: d.Line, Visit: d.Visit})
+	})
+	m := l.boot("n1", load(t, "neutral"), append([]string{fmt.Sprint(editSeed)}, kinds...)...)
+	if preempt {
+		require.NoError(t, m.Preempt(sim.Preemption{}))
+	}
+	l.run(time.Hour)
+	require.Equal(t, sim.Exit{At: m.Exit().At}, m.Exit(), m.LastWords())
+	require.Equal(t, sim.Exited, m.Status())
+	for _, line := range l.lines {
+		if line.Stream == 1 {
+			r.choices = append(r.choices, line.Text)
+		}
+	}
+	return r
+}
+
+func TestSeedSurvivesNeutralEdits(t *testing.T) {
+	withoutSites := []string{"allocation", "finalizer", "stack", "map", "assertion", "log"}
+	all := append(slices.Clone(withoutSites), "mutex", "goroutine", "timer")
+	for name, c := range map[string]struct {
+		preempt, follow bool
+		kinds           []string
+	}{
+		"without preemption":           {kinds: all},
+		"preemption by the seed":       {preempt: true, kinds: withoutSites},
+		"preemption as it is recorded": {preempt: true, follow: true, kinds: all},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(4) {
+				o := sim.Options{Seed: seed}
+				original := runNeutral(t, o, c.preempt, 0)
+				require.Equal(t, c.preempt, len(original.delays.Machines) > 0)
+				if c.follow {
+					o.Follow = original.delays
+				}
+				for editSeed := range 2 {
+					edited := runNeutral(t, o, c.preempt, editSeed, c.kinds...)
+					require.Equal(t, original, edited, "seed %d, edits %d", seed, editSeed)
+				}
+			}
+		})
+	}
+}
+
+func TestSeedsVaryEveryChoice(t *testing.T) {
+	const seeds = 6
+	outcomes := map[string]map[string]bool{}
+	for seed := range uint64(seeds) {
+		for _, line := range runNeutral(t, sim.Options{Seed: seed}, false, 0).choices {
+			kind, choices, _ := strings.Cut(line, ":")
+			if outcomes[kind] == nil {
+				outcomes[kind] = map[string]bool{}
+			}
+			outcomes[kind][choices] = true
+		}
+	}
+	require.Len(t, outcomes, 11)
+	for kind, different := range outcomes {
+		assert.Len(t, different, seeds, kind)
+	}
+}
+
+// On Linux, two equal maps are usually walked in different orders, and so is one map twice.
+func TestEqualMapsHaveDifferentOrders(t *testing.T) {
+	choices := runNeutral(t, sim.Options{Seed: 1}, false, 0).choices
+	line := choices[slices.IndexFunc(choices, func(c string) bool { return strings.HasPrefix(c, "small map:") })]
+	keys := strings.Fields(strings.Trim(strings.TrimPrefix(line, "small map: "), "[]"))
+	orders := map[string]bool{}
+	for walk := range slices.Chunk(keys[:50], 5) { // these ten happen at one instant
+		require.ElementsMatch(t, []string{"a", "b", "c", "d", "e"}, walk)
+		orders[strings.Join(walk, "")] = true
+	}
+	require.Greater(t, len(orders), 1)
+}
+
+func TestSeedDrawsDelaysOnceARecordedOneIsMissed(t *testing.T) {
+	original := runNeutral(t, sim.Options{Seed: 1}, true, 0).delays.Machines["n1"]
+	first := original[0]
+	gone := first
+	gone.Line = 1
+	for name, c := range map[string]struct {
+		follow sim.Recorded
+		drawn  bool
+	}{
+		"none is missed":  {sim.Recorded{Until: time.Hour}, false},
+		"a line is gone":  {sim.Recorded{Until: time.Hour, Machines: map[string][]sim.RecordedDelay{"n1": {gone}}}, true},
+		"the run is over": {sim.Recorded{Until: first.At}, true},
+	} {
+		delays := runNeutral(t, sim.Options{Seed: 1, Follow: &c.follow}, true, 0).delays.Machines["n1"]
+		assert.Equal(t, c.drawn, len(delays) > 0, name)
+	}
+}
+
+func TestMapsWithPointerKeysMayChangeDuringARange(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1})
+	m := l.boot("n1", load(t, "probe"), "walks")
+	l.run(time.Hour)
+	require.Equal(t, []string{"sum 4950"}, m.LastWords())
+}
