@@ -152,7 +152,7 @@ func clearFolder(folder run.Folder) error {
 var runFiles = []string{
 	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
 	run.DelaysFile, run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
-	run.AssertionsFile, run.OmittedFile, run.CheckpointsFolder, run.RunFile,
+	run.AssertionsFile, run.OmittedFile, run.RerunFile, run.CheckpointsFolder, run.RunFile,
 }
 
 // emptyFolder removes a run's files.

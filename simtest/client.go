@@ -92,6 +92,12 @@ func (c *Client) dial(ctx context.Context, network, address string) (net.Conn, e
 	if err := s.wait(turn{what: what}); err != nil {
 		return nil, err
 	}
+	// Programs that were booted together start one after the other, and a test expects them to be listening.
+	if started := s.sim.AllStarted(); s.sim.Now() < started {
+		if err := s.wait(turn{what: what, ready: func() bool { return s.sim.Now() >= started }}); err != nil {
+			return nil, err
+		}
+	}
 	c.asked, _, _ = net.SplitHostPort(address) // resolve reports the error
 	to, err := c.resolve(network, address)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/gotest"
+	"muster/sim"
 	"muster/sim/clock"
 )
 
@@ -22,6 +23,8 @@ type execution struct {
 	// given replaces what the seed would draw, and draw varies the rest.
 	given gotest.Case
 	draw  gotest.Draw
+	// follow, if not nil, holds the delays of the run that the execution repeats.
+	follow *sim.Recorded
 	// quiet keeps all messages and failures from the real test.
 	quiet bool
 	// experiment is nil unless the execution is for -muster.explain.
@@ -48,7 +51,7 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) gotest
 	})
 	e.mutex.Lock()
 	r := e.recorded
-	r.Given = e.given
+	r.Given, r.Followed = e.given, e.follow
 	r.Actual.Seed, r.Skipped, r.Verdicts = a.seed, skipped, slices.Clone(e.verdicts)
 	e.mutex.Unlock()
 	for _, v := range r.Judge(outer.Context()) {

@@ -54,6 +54,9 @@ func newFailureKinds() *failureKinds { return &failureKinds{first: map[signature
 func (s *session) shrink(t *testing.T, a *attempt, failed gotest.Result) {
 	t.Helper()
 	if a.blameless || len(failed.Actual.Phases)+len(failed.Actual.Load) == 0 {
+		if !a.blameless && a.save() == nil { // keep reports an error
+			saveRecord(t, a.file(), failed)
+		}
 		s.show(t, a, failed, "")
 		return
 	}
@@ -67,6 +70,7 @@ func (s *session) shrink(t *testing.T, a *attempt, failed gotest.Result) {
 	if file, err := a.saveCase(shrunk.Case()); err != nil {
 		t.Logf("saving the case: %v", err)
 	} else {
+		saveRecord(t, file, shrunk.Result)
 		t.Log("its faults and calls are saved in " + file)
 	}
 }

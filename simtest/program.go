@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"muster/internal/engine/assertions"
@@ -54,6 +55,9 @@ func (w *World) load(program string) sim.Program {
 	})
 	w.execution.coverage.declare(loaded.declared)
 	w.record.Programs = append(w.record.Programs, loaded.SHA256)
+	if !slices.Contains(w.record.Names, program) {
+		w.record.Names, w.record.Built = append(w.record.Names, program), append(w.record.Built, loaded.Guest())
+	}
 	loaded.Env = w.environment
 	return loaded.Program
 }

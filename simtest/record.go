@@ -116,7 +116,7 @@ func (w *World) close() {
 	w.execution.viewBefore(world, w.Now()+1)
 	r := w.record
 	r.Closed, r.Lasted, r.Strikes = true, w.Now(), w.injector.Injections()
-	r.TraceHash, r.TraceRecords = world.TraceHash(), world.TraceRecords()
+	r.TraceHash, r.TraceRecords, r.Fingerprint = world.TraceHash(), world.TraceRecords(), world.Fingerprint()
 	for _, m := range world.Machines() {
 		machine := run.Machine{Name: m.Name(), Address: m.Address().String(), Role: "workload"}
 		if w.program(m.Name()) != nil {

@@ -2,12 +2,14 @@ package simtest
 
 import (
 	"cmp"
+	"context"
 	"flag"
 	"fmt"
 	"testing"
 	"time"
 
 	"muster/internal/engine/gotest"
+	"muster/internal/engine/rerun"
 	"muster/internal/engine/worldview"
 	"muster/model/run"
 	"muster/sim"
@@ -30,8 +32,14 @@ func (s *session) repeat(exchange run.Folder) error {
 	if err = cmp.Or(err, a.chooseDisk()); err != nil {
 		return fmt.Errorf("%s: %w", gotest.OriginFile, err)
 	}
+	record, err := rerun.ReadFolder(request.From)
+	if err != nil {
+		return err
+	}
+	plan, moved := adapt(s.outer.Context(), record, &given)
 	s.outer.Run(fmt.Sprintf("seed=%d", a.seed), func(t *testing.T) { // the test may use its name
-		e := &execution{TB: t, given: given, quiet: true, recording: request.Recording}
+		e := &execution{TB: t, given: given, follow: plan.Follow, quiet: true, recording: request.Recording}
+		e.response.Moved = moved
 		r := s.execute(a, e)
 		if r.Failed() && (a.blameless || !r.Closed) {
 			t.Fatal(gotest.Describe(r.Failures()[0]))
@@ -52,6 +60,9 @@ func (s *session) repeat(exchange run.Folder) error {
 // writeFolder writes an execution as a run folder that commands can repeat.
 func (a *attempt) writeFolder(folder run.Folder, r gotest.Result) error {
 	if err := r.WriteFolder(folder, a.test, a.command()); err != nil {
+		return err
+	}
+	if err := r.Record(context.Background()).Write(folder.Path(run.RerunFile)); err != nil {
 		return err
 	}
 	return gotest.Origin{

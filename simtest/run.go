@@ -15,6 +15,7 @@ import (
 
 	"muster/internal/engine/gotest"
 	"muster/model/run"
+	"muster/sim"
 )
 
 var (
@@ -87,7 +88,7 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 	}
 	for _, c := range saved {
 		t.Log("replaying " + c.file)
-		r, first := s.executeSeed(t, a, c.Case)
+		r, first := s.executeSaved(t, a, c.Case, c.file)
 		if first {
 			s.show(t, a, r, c.file+" still fails")
 		}
@@ -101,7 +102,13 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 			t.Errorf("%s no longer fits the test: %s; correct or delete that file", c.file, misfit)
 		}
 	}
-	r, first := s.executeSeed(t, a, *cmp.Or(found, &gotest.Case{Seed: a.seed}))
+	var r gotest.Result
+	var first bool
+	if found != nil {
+		r, first = s.executeSeed(t, a, *found, nil)
+	} else {
+		r, first = s.executeSaved(t, a, gotest.Case{Seed: a.seed}, a.file())
+	}
 	switch s.count(r); {
 	case first:
 		s.shrink(t, a, r)
@@ -114,10 +121,12 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 //
 // A log cannot be taken back. So without -v, seeds other than -muster.seed run quietly, and only a new kind of failure
 // is executed again for its log.
-func (s *session) executeSeed(t *testing.T, a *attempt, c gotest.Case) (r gotest.Result, first bool) {
+func (s *session) executeSeed(
+	t *testing.T, a *attempt, c gotest.Case, follow *sim.Recorded,
+) (r gotest.Result, first bool) {
 	t.Helper()
 	quiet := !testing.Verbose() && !picksSeeds() && a.seed != *firstSeed
-	if r = s.execute(a, &execution{TB: t, given: c, quiet: quiet}); !r.Failed() {
+	if r = s.execute(a, &execution{TB: t, given: c, follow: follow, quiet: quiet}); !r.Failed() {
 		return r, false
 	}
 	s.explain()
@@ -128,7 +137,7 @@ func (s *session) executeSeed(t *testing.T, a *attempt, c gotest.Case) (r gotest
 		return r, false
 	}
 	// A world that got stuck would cost the same real time again.
-	if quiet && (!r.Closed || !s.execute(a, &execution{TB: t, given: c}).Failed()) {
+	if quiet && (!r.Closed || !s.execute(a, &execution{TB: t, given: c, follow: follow}).Failed()) {
 		for _, v := range r.Failures() {
 			t.Error(gotest.Describe(v))
 		}

@@ -65,7 +65,7 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 	}
 	world, err := sim.New(sim.Options{
 		Seed: a.seed, Disk: a.disk, Output: w.print, Asserted: w.asserted, Delayed: w.delayed, Changed: w.changed,
-		Trace: trace.NewCompactWriter(&w.trace, e.recording.Trace, a.seed),
+		Trace: trace.NewCompactWriter(&w.trace, e.recording.Trace, a.seed), Follow: e.follow,
 	})
 	if err != nil {
 		t.Fatal(err)

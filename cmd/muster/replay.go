@@ -26,6 +26,10 @@ func newReplayCommand() *cobra.Command {
 		Long: `Repeats a run and compares the two traces bit for bit. It uses the scenario and seed stored in the run
 folder, even if the catalog has changed since. The simulated programs are built from the current sources.
 
+If you have edited them, the replay follows the run's recorded delays, and ignores what the programs print. It says
+whether the run stayed the same, or when it first differed, and which verdicts have changed. So you can add a log line
+and read it in the folder of --out, or see a fix take effect.
+
 --until shows the state at a moment instead: the machines, each node's view of the cluster, faults, connections, the
 latest output, and the clients' pending operations.
 
@@ -38,8 +42,8 @@ nearest checkpoint and takes less than a second. --checkpoints saves them for th
 
 The run of a Go test is repeated with go test, always from its start. Run muster in the test's module.
 
-Exit codes: 0 the runs are identical, or the moment was shown; 1 the runs differ (the first differing record is
-printed); 2 the run could not be repeated.`,
+Exit codes: 0 the run stayed the same, or the moment was shown; 1 the runs differ (the first difference is printed); 2
+the run could not be repeated.`,
 		Example: `  muster replay runs/leader-isolated-seed7
   muster replay runs/leader-isolated-seed7 --out again        # also keep the new run
   muster replay runs/leader-isolated-seed7 --until 34.2s      # the state of all machines at 34.2 s
@@ -62,10 +66,9 @@ printed); 2 the run could not be repeated.`,
 				}
 				return inspection.Run(command.Context())
 			}
-			before, err := replay.Compare(command.Context(), folder, run.Folder(keep), command.ErrOrStderr())
+			report, err := replay.Compare(command.Context(), folder, run.Folder(keep), command.ErrOrStderr())
 			if err == nil {
-				fmt.Fprintf(command.OutOrStdout(), "%s: the same run, bit for bit: %d trace records, %s\n",
-					folder, before.TraceRecords, before.TraceHash)
+				fmt.Fprintf(command.OutOrStdout(), "%s: %s\n", folder, report)
 			}
 			return err
 		},

@@ -33,6 +33,8 @@ const (
 	ReportFile         = "report.html"
 	LogsFolder         = "logs"
 	PlotsFolder        = "plots"
+	// RerunFile holds what repeats a simulated run on an edited program.
+	RerunFile = "rerun.json"
 	// CheckpointsFolder holds snapshots from which a simulated run can resume.
 	CheckpointsFolder = "checkpoints"
 )

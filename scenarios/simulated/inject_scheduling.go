@@ -36,8 +36,9 @@ var schedulingFaults = map[run.Kind]translation{
 func (s *Stage) Delayed(d sim.Delay) run.Delay {
 	delay := run.Delay{
 		T: d.At, For: d.For, Machine: d.Machine, Goroutine: d.Goroutine, Operation: d.Operation,
-		Function: d.Function, File: d.File, Line: d.Line, Fault: s.causeOf(d),
+		Function: d.Function, File: d.File, Line: d.Line, Visit: d.Visit, Fault: s.causeOf(d),
 	}
+	s.delayed[delay.Site()] = true
 	if cause := s.injected[delay.Fault]; cause != nil {
 		cause.hits++
 		cause.until = max(cause.until, d.At+d.For)

@@ -13,8 +13,10 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/engine/rerun"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim"
 )
 
 // Replay starts a replay of a run. A forked run is replayed up to its fork point first. The caller closes
@@ -63,6 +65,7 @@ type Replayer struct {
 	programs *Programs
 	folder   run.Folder
 	before   run.Run
+	followed *sim.Recorded
 }
 
 // ErrOtherBuild means that a run used different builds of the guests.
@@ -84,7 +87,11 @@ func NewReplayer(programs *Programs, folder run.Folder) (*Replayer, error) {
 		return nil, fmt.Errorf("%s: %w: %s now starts it differently; run it again before inspecting it",
 			folder, ErrOtherBuild, before.Options[run.OptionSystem])
 	}
-	return &Replayer{programs: programs, folder: folder, before: before}, nil
+	followed, err := rerun.Followed(folder)
+	if err != nil {
+		return nil, err
+	}
+	return &Replayer{programs: programs, folder: folder, before: before, followed: followed}, nil
 }
 
 // ReplayStart describes how a replay reached its target time.
@@ -124,6 +131,7 @@ func (r *Replayer) goTo(
 			"use its parent",
 			r.folder, at, fork.At, fork.Seed)
 	}
+	options.Follow = r.followed
 	var start ReplayStart
 	if past != "" {
 		// A partial trace cannot be continued. Keep the checkpoints, since ReplayTo can still use them.

@@ -45,6 +45,8 @@ type Options struct {
 	Capture *trace.Capture
 	// CallSites makes nodes list the sites of their system calls for Stage.CallSites. That does not change the run.
 	CallSites bool
+	// Follow is the world's sim.Options.Follow.
+	Follow *sim.Recorded
 }
 
 // Stage executes one run on simulated machines. Create one with New for each run, and use it from one goroutine.
@@ -89,6 +91,8 @@ type memory struct {
 	defects []string
 	// armed holds, by machine, the numbers of the faults that may still delay its goroutines.
 	armed map[string][]int
+	// delayed holds the sites at which goroutines were delayed.
+	delayed map[string]bool
 	// startup says when the names on the nodes' disks are synced.
 	startup startup
 	// waiting lists the indexes of the nodes whose first start is not due yet.
@@ -108,7 +112,7 @@ func New(programs *Programs, options Options) *Stage {
 			reported: map[string]int{}, failpoints: map[string][]string{}, enabled: map[string]int{},
 			armed: map[string][]int{}, injected: map[int]*injected{}, misled: map[string][]string{},
 			installed: map[string]folderCopy{}, backups: map[string]folderCopy{},
-			upgrades: map[string]launch{}, upgraded: map[string]bool{},
+			upgrades: map[string]launch{}, upgraded: map[string]bool{}, delayed: map[string]bool{},
 		},
 	}
 }
@@ -134,7 +138,9 @@ func (s *Stage) Boot(
 	if err := s.createTrace(deployment); err != nil {
 		return nil, err
 	}
-	s.world, err = sim.New(sim.Options{Seed: deployment.Seed, Disk: mode, Output: s.printed, Trace: s.trace})
+	s.world, err = sim.New(sim.Options{
+		Seed: deployment.Seed, Disk: mode, Output: s.printed, Trace: s.trace, Follow: s.options.Follow,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -378,7 +384,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	s.resume(ctx)
 	err := s.world.Close()
 	ending.CPU, ending.Shared = s.shared+s.meter.stop(), s.shared
-	return ending, err
+	return ending, errors.Join(err, s.writeRerun(ctx))
 }
 
 // Close releases the world, whatever its state.

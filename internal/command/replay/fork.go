@@ -80,8 +80,11 @@ func (f Fork) parent(
 		return nil, err
 	}
 	fmt.Fprintf(log, "%v; simulating the run again with the current build before forking it\n", err)
-	parent, err := simulated.Replay(ctx, on.Programs, before,
-		simulated.Options{Trace: simulated.TraceLevelOf(before)}, scratch)
+	options, _, err := adapt(ctx, on, f.Folder, &before)
+	if err != nil {
+		return nil, err
+	}
+	parent, err := simulated.Replay(ctx, on.Programs, before, options, scratch)
 	if err != nil {
 		return nil, err
 	}

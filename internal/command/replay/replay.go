@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"muster/internal/engine/exit"
 	"muster/internal/engine/gotest"
-	"muster/internal/engine/runner"
+	"muster/internal/engine/rerun"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
 	"muster/model/run"
@@ -53,46 +54,73 @@ func CheckSimulated(before run.Run) error {
 		before.Replay)
 }
 
-// Compare repeats a run with the current sources, and compares the two bit for bit. It keeps the new run in the folder
-// keep, unless that is empty.
-func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (run.Run, error) {
+// Compare repeats a run with the current sources, and returns a report if it has stayed the same. Otherwise the error
+// has the code exit.Unexpected. It keeps the new run in the folder keep, unless that is empty.
+func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (string, error) {
 	before, err := runs.Read(original)
 	if err != nil || !gotest.Made(before) {
 		before, err = Read(original, "replay")
 	}
 	if err != nil {
-		return before, err
+		return "", err
 	}
 	if runs.SameFolder(original, keep) {
-		return before, fmt.Errorf("--out %s would overwrite the original run; choose another folder", keep)
+		return "", fmt.Errorf("--out %s would overwrite the original run; choose another folder", keep)
 	}
 	again := keep
 	if keep == "" {
 		scratch, err := os.MkdirTemp("", "muster-replay-")
 		if err != nil {
-			return before, err
+			return "", err
 		}
 		defer os.RemoveAll(scratch)
 		again = run.Folder(scratch)
 	}
 	if gotest.Made(before) {
-		if _, err := repeatTest(ctx, original, before, gotest.Recording{}, again, log); err != nil {
-			return before, err
+		response, err := repeatTest(ctx, original, before, gotest.Recording{}, again, log)
+		if err != nil {
+			return "", err
 		}
-		return before, runner.SameRun(original, again)
+		return compare(ctx, original, again, before, response.Moved)
 	}
 	on, err := system.Open(ctx, system.Of(before), log)
 	if err != nil {
-		return before, err
+		return "", err
 	}
-	err = Repeat(ctx, on, before, simulated.Options{Trace: simulated.TraceLevelOf(before)}, again)
-	switch {
+	options, moved, err := adapt(ctx, on, original, &before)
+	if err != nil {
+		return "", err
+	}
+	switch err = Repeat(ctx, on, before, options, again); {
 	case keep != "" && errors.Is(err, context.Canceled):
-		return before, exit.Failedf("interrupted: the partial run is kept in %s", keep)
+		return "", exit.Failedf("interrupted: the partial run is kept in %s", keep)
 	case err != nil:
-		return before, err
+		return "", err
 	}
-	return before, runner.SameRun(original, again)
+	return compare(ctx, original, again, before, moved)
+}
+
+// adapt prepares a run for the present programs, which may have been edited. It updates the lines that the run's faults
+// name, and returns the options of the stage and a sentence for each line that has moved.
+func adapt(
+	ctx context.Context, on *system.System, folder run.Folder, before *run.Run,
+) (options simulated.Options, moved []string, _ error) {
+	record, err := rerun.ReadFolder(folder)
+	if err != nil {
+		return options, nil, err
+	}
+	scenario, err := scenarios.Parse(before.Details)
+	if err != nil {
+		return options, nil, err
+	}
+	plan := record.Plan(ctx, on.Programs.Built())
+	for i := range scenario.Plan {
+		moved = append(moved, plan.Aim(&scenario.Plan[i].Fault)...)
+	}
+	if len(moved) > 0 {
+		before.Details, err = scenario.JSON()
+	}
+	return simulated.Options{Trace: simulated.TraceLevelOf(*before), Follow: plan.Follow}, slices.Compact(moved), err
 }
 
 // Repeat repeats a whole run into folder.

@@ -14,6 +14,7 @@ import (
 
 	"muster/internal/command/replay"
 	"muster/internal/engine/gotest"
+	"muster/internal/engine/rerun"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
 	"muster/internal/host/programs"
@@ -105,6 +106,9 @@ func captureMessages(
 		return err
 	}
 	options := simulated.Options{Trace: trace.None, Capture: capture}
+	if options.Follow, err = rerun.Followed(folder); err != nil {
+		return err
+	}
 	if err := replay.Repeat(ctx, on, before, options, run.Folder(scratch)); err != nil {
 		return err
 	}

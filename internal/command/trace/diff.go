@@ -12,6 +12,7 @@ import (
 	"muster/internal/command/replay"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/gotest"
+	"muster/internal/engine/rerun"
 	"muster/internal/engine/system"
 	"muster/model/run"
 	"muster/scenarios/simulated"
@@ -112,7 +113,7 @@ func compareInFull(
 		if seen.Left != nil || seen.Right != nil {
 			until = min(until, seen.At+diffContext)
 		}
-		if err := repeatInFull(ctx, before, until, again, log); err != nil {
+		if err := repeatInFull(ctx, folder, before, until, again, log); err != nil {
 			return nil, fmt.Errorf("%s: %w", folder, err)
 		}
 	}
@@ -120,7 +121,9 @@ func compareInFull(
 }
 
 // repeatInFull repeats a run into folder with a full trace, up to until. It fails if a guest has changed.
-func repeatInFull(ctx context.Context, before run.Run, until time.Duration, folder run.Folder, log io.Writer) error {
+func repeatInFull(
+	ctx context.Context, original run.Folder, before run.Run, until time.Duration, folder run.Folder, log io.Writer,
+) error {
 	on, err := system.Reopen(ctx, before, log)
 	if err != nil {
 		return err
@@ -130,7 +133,11 @@ func repeatInFull(ctx context.Context, before run.Run, until time.Duration, fold
 			return fmt.Errorf("the run used a different build of the guest %s", guest.Name)
 		}
 	}
-	execution, err := simulated.Replay(ctx, on.Programs, before, simulated.Options{Trace: trace.Full}, folder)
+	options := simulated.Options{Trace: trace.Full}
+	if options.Follow, err = rerun.Followed(original); err != nil {
+		return err
+	}
+	execution, err := simulated.Replay(ctx, on.Programs, before, options, folder)
 	if err != nil {
 		return err
 	}

@@ -92,15 +92,17 @@ type Request struct {
 	Seed      uint64
 	Case      json.RawMessage
 	TraceHash string
-	// Out is the new run folder.
-	Out run.Folder
+	// From is the run's folder, and Out the new one.
+	From, Out run.Folder
 }
 
 // Response holds what a Recording asks for beyond the run folder.
 type Response struct {
 	TraceHash string
-	View      *worldview.View
-	Capture   *trace.Capture
+	// Moved has a sentence for each line of the run's faults that an edit has moved.
+	Moved   []string
+	View    *worldview.View
+	Capture *trace.Capture
 	// Explanation is nil unless the run was reproduced and has failed.
 	Explanation *explanation.Explanation
 }
@@ -152,10 +154,11 @@ func Repeat(ctx context.Context, folder run.Folder, before run.Run, what Recordi
 		return Response{}, err
 	}
 	defer os.RemoveAll(scratch)
-	absolute, err := filepath.Abs(string(out))
+	from, errFrom := filepath.Abs(string(folder))
+	to, errTo := filepath.Abs(string(out))
 	exchange, test := run.Folder(scratch), before.Options[run.OptionTest]
-	request := Request{what, test, before.Seed, origin.Case, before.TraceHash, run.Folder(absolute)}
-	if err := cmp.Or(err, exchange.WriteJSON(requestFile, request)); err != nil {
+	request := Request{what, test, before.Seed, origin.Case, before.TraceHash, run.Folder(from), run.Folder(to)}
+	if err := cmp.Or(errFrom, errTo, exchange.WriteJSON(requestFile, request)); err != nil {
 		return Response{}, err
 	}
 	command := exec.CommandContext(ctx, "go", "test", origin.Package, "-count=1", "-vet=off", "-run="+Pattern(test),

@@ -2,15 +2,19 @@ package gotest
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"slices"
 	"time"
 
 	"muster/checker"
 	"muster/internal/engine/history"
+	"muster/internal/engine/rerun"
 	"muster/internal/engine/signature"
 	"muster/model/run"
 	"muster/sim"
+	"muster/sim/guest"
+	"muster/sim/trace"
 )
 
 // The properties of a test's own checks.
@@ -35,6 +39,11 @@ type Result struct {
 	SkippedFaults int
 	// Programs holds the hashes of the programs that were booted.
 	Programs []string
+	// Built holds each of them once, and Names how the test has named them.
+	Built []guest.Program
+	Names []string
+	// Followed, if not nil, has replaced the delays that the seed would draw.
+	Followed *sim.Recorded
 	// Verdicts includes the verdicts that hold.
 	Verdicts []checker.Verdict
 	// Sometimes maps the names of the test's conditions to when they were first met, or to Never.
@@ -55,6 +64,21 @@ type Result struct {
 	// Trace is in the compact format.
 	Trace                   []byte
 	TraceHash, TraceRecords uint64
+	Fingerprint             trace.Fingerprint
+}
+
+// Record returns what repeats the execution on an edited program, apart from its delays.
+func (r Result) Record(ctx context.Context) rerun.Record {
+	ended := rerun.Run{Programs: r.Built, Lasted: r.Lasted, Fingerprint: r.Fingerprint, Followed: r.Followed}
+	for _, site := range run.DelaysBySite(r.Delays) {
+		ended.Sites = append(ended.Sites, site.Longest.Site())
+	}
+	for _, f := range r.Actual.Faults() {
+		ended.Sites = append(ended.Sites, f.Sites()...)
+	}
+	record := ended.Record(ctx)
+	record.Names = r.Names
+	return record
 }
 
 // Case returns the case that repeats the execution. Clients that were running freely still do.

@@ -1,0 +1,176 @@
+package replay
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/internal/engine/exit"
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/rerun"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// compare returns a report on a run and its repetition. If they differ, the report is an error with the code
+// exit.Unexpected. Edited programs may print other things; otherwise the runs must be identical bit for bit.
+func compare(ctx context.Context, original, again run.Folder, before run.Run, notes []string) (string, error) {
+	exact := runner.SameRun(original, again)
+	if exact == nil {
+		return fmt.Sprintf("the same run, bit for bit: %d trace records, %s", before.TraceRecords, before.TraceHash), nil
+	}
+	was, err := rerun.Read(original.Path(run.RerunFile))
+	if err != nil {
+		return "", err
+	}
+	now, err := rerun.Read(again.Path(run.RerunFile))
+	if err != nil {
+		return "", err
+	}
+	if was == nil || now == nil || slices.Equal(was.Programs, now.Programs) {
+		return "", exact
+	}
+	sentence, same := was.Compare(now.Fingerprint())
+	answer, err := firstOtherAnswer(original, again)
+	if err != nil {
+		return "", err
+	}
+	if same && answer != "" { // the clients' own program was edited
+		sentence, same = "the machines did the same, but the clients recorded another history", false
+	}
+	if answer != "" {
+		notes = append(notes, answer)
+	} else if !same {
+		notes = append(notes, "no client saw a difference")
+	}
+	verdicts, err := compareVerdicts(ctx, original, again, before)
+	if err != nil {
+		return "", err
+	}
+	if notes = append(notes, verdicts...); same {
+		notes = append(notes, compareLogs(original, again, before)...)
+	}
+	report := strings.Join(append([]string{"with the edited program, " + sentence}, notes...), "\n  ")
+	if !same {
+		return "", exit.Unexpectedf("%s", report)
+	}
+	return report, nil
+}
+
+// maxShown limits a record of a history in a report, in bytes.
+const maxShown = 200
+
+// firstOtherAnswer describes the first records in which two histories differ. It returns "" if there are none.
+func firstOtherAnswer(original, again run.Folder) (string, error) {
+	var both [2][]model.Record
+	for i, folder := range []run.Folder{original, again} {
+		history, err := folder.ReadHistory()
+		if err != nil {
+			return "", err
+		}
+		both[i] = history.Records
+	}
+	was, now, at := both[0], both[1], 0
+	for at < min(len(was), len(now)) && reflect.DeepEqual(was[at], now[at]) {
+		at++
+	}
+	if at == max(len(was), len(now)) {
+		return "", nil
+	}
+	// The first line of the file is its header.
+	return fmt.Sprintf("the clients' histories first differ in line %d of %s:\n    was: %s\n    now: %s",
+		at+2, run.HistoryFile, describe(was[at:], now[at:]), describe(now[at:], was[at:])), nil
+}
+
+// describe summarizes the first of some records, and adds the part in which it differs from the first of the others.
+func describe(records, others []model.Record) string {
+	if len(records) == 0 {
+		return "nothing more"
+	}
+	summary := func(r model.Record) string {
+		text := fmt.Sprintf("at %v, %s: %s %s", r.T, r.Client, r.Call, r.Phase)
+		if r.Node != "" {
+			text += " on " + r.Node
+		}
+		if r.Instances != nil {
+			text += ", with " + words.Counted(len(r.Instances), "instance")
+		}
+		return text
+	}
+	text := summary(records[0])
+	if len(others) == 0 || summary(others[0]) != text {
+		return text
+	}
+	own, _ := records[0].AppendJSON(nil) // both were just read from JSON
+	other, _ := others[0].AppendJSON(nil)
+	common := 0
+	for common < min(len(own), len(other)) && own[common] == other[common] {
+		common++
+	}
+	own = own[bytes.LastIndexAny(own[:common], ",{")+1:]
+	return text + ": …" + strings.ToValidUTF8(string(own[:min(len(own), maxShown)]), "")
+}
+
+// compareVerdicts returns a sentence for each property that has failed in one of two runs.
+func compareVerdicts(ctx context.Context, original, again run.Folder, before run.Run) (sentences []string, _ error) {
+	var both [2][]checker.Verdict
+	for i, folder := range []run.Folder{original, again} {
+		var err error
+		if both[i], err = verdictsOf(ctx, folder, before); err != nil {
+			return nil, err
+		}
+	}
+	outcome := func(verdicts []checker.Verdict, p checker.Property) checker.Outcome {
+		if i := slices.IndexFunc(verdicts, func(v checker.Verdict) bool { return v.Property == p }); i >= 0 {
+			return verdicts[i].Outcome
+		}
+		return checker.Holds // a Go test has a verdict on its own checks only if one has failed
+	}
+	for _, v := range slices.Concat(both[:]...) {
+		was, now := outcome(both[0], v.Property), outcome(both[1], v.Property)
+		sentence := fmt.Sprintf("%s: %s, was %s", v.Property, now, was)
+		if was == now {
+			sentence = fmt.Sprintf("%s: %s, as before", v.Property, now)
+		}
+		if (was != now || now == checker.Violated) && !slices.Contains(sentences, sentence) {
+			sentences = append(sentences, sentence)
+		}
+	}
+	return sentences, nil
+}
+
+// verdictsOf judges a run with the present checkers. Only a Go test can judge its own.
+func verdictsOf(ctx context.Context, folder run.Folder, before run.Run) ([]checker.Verdict, error) {
+	if gotest.Made(before) {
+		return checker.ReadVerdicts(folder)
+	}
+	in, expected, err := checker.ReadInput(folder)
+	if err != nil {
+		return nil, err
+	}
+	in.Folder = "" // no pictures
+	return checker.Judge(ctx, in, expected), ctx.Err()
+}
+
+// compareLogs names the machines that have printed other things.
+func compareLogs(original, again run.Folder, before run.Run) []string {
+	var changed []string
+	for _, m := range before.Machines {
+		was, _ := original.ReadLogs(m.Name) // a log that cannot be read differs
+		now, _ := again.ReadLogs(m.Name)
+		if !slices.Equal(was, now) {
+			changed = append(changed, m.Name)
+		}
+	}
+	if len(changed) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("the output of %s differs; --out FOLDER keeps it in FOLDER/%s",
+		words.ListOf(changed), run.LogsFolder)}
+}

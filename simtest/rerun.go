@@ -1,0 +1,76 @@
+package simtest
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"muster/internal/engine/gotest"
+	"muster/internal/engine/rerun"
+	"muster/sim/guest"
+)
+
+// recordFile returns where the record of a saved seed or case is: 7.rerun for the seed 7, and 7.json.rerun for 7.json.
+func recordFile(saved string) string { return saved + ".rerun" }
+
+// savedSums limits the fingerprint of a record in testdata, which users commit.
+const savedSums = 512
+
+// saveRecord saves what repeats a failure on an edited program, beside its saved seed or case.
+func saveRecord(t *testing.T, saved string, failed gotest.Result) {
+	t.Helper()
+	if !failed.Closed {
+		return
+	}
+	failed.Fingerprint = failed.Fingerprint.AtMost(savedSums)
+	record := failed.Record(t.Context())
+	record.SetDelays(failed.Delays)
+	if err := record.Write(recordFile(saved)); err != nil {
+		t.Logf("saving the record of the run: %v", err)
+	}
+}
+
+// adapt prepares a recorded case for the present programs, which may have been edited. It updates the lines that the
+// case's faults name, and returns a sentence for each that has moved. record may be nil.
+func adapt(ctx context.Context, record *rerun.Record, c *gotest.Case) (plan rerun.Plan, moved []string) {
+	if record == nil {
+		return plan, nil
+	}
+	var present []guest.Program
+	for _, name := range record.Names {
+		if strings.Contains(name, "@") {
+			continue // a release cannot be edited
+		}
+		if loaded, err := load(ctx, name); err == nil { // otherwise the test reports it, if it still boots that program
+			present = append(present, loaded.Guest())
+		}
+	}
+	plan = record.Plan(ctx, present)
+	for _, phase := range c.Phases {
+		for i := range phase.Faults {
+			moved = append(moved, plan.Aim(&phase.Faults[i].Fault)...)
+		}
+	}
+	return plan, moved
+}
+
+// executeSaved is like executeSeed, for a case that may have a record beside the file saved. It logs whether the run
+// has stayed the same.
+func (s *session) executeSaved(t *testing.T, a *attempt, c gotest.Case, saved string) (r gotest.Result, first bool) {
+	t.Helper()
+	record, err := rerun.Read(recordFile(saved))
+	if err != nil {
+		a.blameless = true
+		s.explain()
+		t.Fatal(err)
+	}
+	plan, moved := adapt(t.Context(), record, &c)
+	for _, sentence := range moved {
+		t.Log(sentence)
+	}
+	if r, first = s.executeSeed(t, a, c, plan.Follow); record != nil && r.Closed {
+		sentence, _ := record.Compare(r.Fingerprint)
+		t.Log("compared with the saved failure, " + sentence)
+	}
+	return r, first
+}
