@@ -131,7 +131,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 # Measurements
 
-.PHONY: bench bench-against bench-node bench-sweep timings timings-table
+.PHONY: bench bench-against bench-edits bench-node bench-sweep timings timings-table
 
 # The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
 # without that commit skips the benchmark. The guest takes minutes to build, so it is left out unless ONLY selects that.
@@ -154,6 +154,10 @@ build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
 bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/benchagainst -limit $(or $(LIMIT),3m) -seed $(SEED) \
 	  -only '$(ONLY)' build/muster build/bench-against
+
+bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/benchedits -seed $(SEED) -seeds $(call seeds,2) \
+	  -only '$(ONLY)' build/muster build/bench-edits
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
 	$(GO) run ./internal/tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))

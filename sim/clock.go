@@ -7,18 +7,18 @@ import (
 	"muster/sim/trace"
 )
 
-// Clock controls a machine's clocks. See package clock for the model.
+// Clock controls a machine's clocks. See package clock for the model. Its methods leave out the error of less than
+// 100 µs by which even a correct wall clock is ahead.
 type Clock struct{ machine *Machine }
 
 // Clock returns the machine's clock.
 func (m *Machine) Clock() Clock { return Clock{m} }
 
-// Skew returns how far the machine's wall clock is ahead of the true time. It leaves out the error of up to 100 µs that
-// even a correct clock has.
+// Skew returns how far the machine's wall clock is ahead of the true time.
 func (c Clock) Skew() time.Duration { return c.machine.clock.Skew(c.now()) }
 
 // Wall returns what the machine's wall clock shows.
-func (c Clock) Wall() time.Time { return time.Unix(0, c.machine.clock.Wall(c.now())).UTC() }
+func (c Clock) Wall() time.Time { return c.machine.world.WallTime().Add(c.Skew()) }
 
 // Offset sets the wall clock to the true time plus skew.
 func (c Clock) Offset(skew time.Duration) {

@@ -10,50 +10,45 @@ import (
 	"muster/sim"
 )
 
-// clockError returns how far a machine's correct clock is ahead.
-func (l *lab) clockError(m *sim.Machine) time.Duration {
-	return m.Clock().Wall().Sub(l.WallTime()) - m.Clock().Skew()
-}
-
-// lastClock returns what the clock probe said last: its wall clock without the error, and what its monotonic clock has
-// counted.
-func (l *lab) lastClock(m *sim.Machine) (wall string, counted time.Duration) {
-	const layout = "15:04:05.000000"
-	t, words := l.t, m.LastWords()
+// lastClock returns what the clock probe said last: its wall clock, less the error that even a correct one has, and
+// what its monotonic clock has counted.
+func lastClock(t *testing.T, m *sim.Machine) (wall string, counted time.Duration) {
+	words := m.LastWords()
 	var text string
 	_, err := fmt.Sscan(words[len(words)-1], &wall, &text)
 	require.NoError(t, err)
 	counted, err = time.ParseDuration(text)
 	require.NoError(t, err)
+	const layout = "15:04:05.000000"
 	read, err := time.Parse(layout, wall)
 	require.NoError(t, err)
-	return read.Add(-l.clockError(m)).Round(2 * time.Microsecond).Format(layout), counted
+	return read.Truncate(100 * time.Microsecond).Format(layout), counted
 }
 
 func TestClocks(t *testing.T) {
 	l := newLab(t, sim.Options{Seed: 1})
 	m := l.boot("n1", load(t, "probe"), "clock")
 	l.run(1500 * time.Millisecond)
-	wall, counted := l.lastClock(m)
+	wall, counted := lastClock(t, m)
 	require.Equal(t, "00:00:01.000000", wall)
 	require.Equal(t, time.Second, counted)
 
 	m.Clock().Offset(time.Hour)
 	l.run(time.Second)
-	wall, counted = l.lastClock(m)
+	wall, counted = lastClock(t, m)
 	require.Equal(t, "01:00:02.000000", wall)
 	require.Equal(t, 2*time.Second, counted, "the monotonic clock does not jump")
 	require.Equal(t, time.Hour, m.Clock().Skew())
 
 	m.Clock().Jump(-2 * time.Hour)
 	l.run(time.Second)
-	wall, _ = l.lastClock(m)
+	wall, _ = lastClock(t, m)
 	require.Equal(t, "23:00:03.000000", wall, "of the day before")
 
 	m.Clock().Reset()
 	require.NoError(t, m.Clock().Drift(100_000)) // a tenth too fast, from 3.5 s on
 	l.run(10 * time.Second)
-	_, counted = l.lastClock(m)
+	_, counted = lastClock(t, m)
 	require.Equal(t, 14*time.Second, counted, "eleven ticks in ten seconds")
 	require.Equal(t, time.Second, m.Clock().Skew())
 
@@ -67,7 +62,7 @@ func TestClocks(t *testing.T) {
 
 	require.ErrorContains(t, m.Clock().Drift(2e6), "n1")
 	require.Zero(t, m.Clock().Skew())
-	require.WithinDuration(t, l.WallTime(), m.Clock().Wall(), 100*time.Microsecond)
+	require.Equal(t, l.WallTime(), m.Clock().Wall())
 }
 
 func TestWallClockAlone(t *testing.T) {
@@ -76,24 +71,24 @@ func TestWallClockAlone(t *testing.T) {
 	l.run(1500 * time.Millisecond)
 	m.Clock().Freeze()
 	l.run(2 * time.Second)
-	wall, counted := l.lastClock(m)
+	wall, counted := lastClock(t, m)
 	require.Equal(t, "00:00:01.500000", wall)
 	require.Equal(t, 3*time.Second, counted, "timers keep running")
 	m.Clock().Unfreeze()
 	l.run(time.Second)
-	wall, _ = l.lastClock(m)
+	wall, _ = lastClock(t, m)
 	require.Equal(t, "00:00:02.000000", wall)
 	m.Clock().Reset()
 
 	require.NoError(t, m.Clock().Strobe(time.Hour, time.Second)) // at 4.5 s
 	l.run(time.Second)
-	wall, _ = l.lastClock(m)
+	wall, _ = lastClock(t, m)
 	require.Equal(t, "01:00:05.000000", wall)
 	l.run(time.Second)
-	wall, _ = l.lastClock(m)
+	wall, _ = lastClock(t, m)
 	require.Equal(t, "00:00:06.000000", wall)
 	l.run(time.Second)
-	wall, counted = l.lastClock(m)
+	wall, counted = lastClock(t, m)
 	require.Equal(t, "01:00:07.000000", wall)
 	require.Equal(t, 7*time.Second, counted)
 	require.ErrorContains(t, m.Clock().Strobe(time.Hour, 0), "interval must be positive")
@@ -123,7 +118,7 @@ func TestPause(t *testing.T) {
 	require.ErrorContains(t, clock.Resume(), "not paused")
 	l.run(10 * time.Millisecond)
 	require.Equal(t, before+1, answers(l))
-	wall, counted := l.lastClock(clock)
+	wall, counted := lastClock(t, clock)
 	require.Equal(t, "00:00:12.500000", wall, "its timer fired late")
 	require.Equal(t, (12500*time.Millisecond - l.AllStarted()).Round(time.Microsecond), counted)
 }
@@ -137,7 +132,7 @@ func TestRebootKeepsTheWallClock(t *testing.T) {
 	l.run(5 * time.Second)
 	require.NoError(t, m.Restart())
 	l.run(1500 * time.Millisecond)
-	wall, _ := l.lastClock(m)
+	wall, _ := lastClock(t, m)
 	require.Equal(t, "00:01:11.000000", wall)
 }
 

@@ -11,8 +11,8 @@ const (
 	// starts are maxStartLag behind, as in a large world, the gaps are a hundredth of that.
 	minStartGap, maxStartGap = 200 * time.Microsecond, 4 * time.Millisecond
 	maxStartLag              = 20 * time.Millisecond
-	// maxClockError is half the shortest delay of network.LAN, so no message seems to arrive before it was sent.
-	maxClockError = 100 * time.Microsecond
+	// maxClockError is below half the shortest delay of network.LAN, so no message seems to arrive before it was sent.
+	maxClockError = 99 * time.Microsecond
 	// maxUptime is how much longer one machine may have run than another before its first program starts.
 	maxUptime = time.Second
 )

@@ -64,7 +64,7 @@ func TestMistakesFailOneSeed(t *testing.T) {
 			require.Regexp(t, want, logOf(test+"/seed=1", all))
 			require.Contains(t, all, "--- FAIL: "+test+"/seed=1 ")
 			require.Contains(t, all, "--- PASS: "+test+"/seed=2 ")
-			require.Equal(t, "1\n", run("ls testdata/simtest/"+test))
+			require.Equal(t, "1\n", run("ls testdata/simtest/"+test+" | grep -v rerun"))
 		})
 	}
 	require.Regexp(t, "TestParallelSubtest/seed=1: "+at+"has called t.Parallel inside a world", parallel)

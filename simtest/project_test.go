@@ -101,7 +101,7 @@ func TestWhatFailsIsNamed(t *testing.T) {
 			for _, want := range c.want {
 				require.Contains(t, output, want)
 			}
-			require.Equal(t, c.kept, run("ls testdata/simtest/"+c.test) == "1\n", output)
+			require.Equal(t, c.kept, run("ls testdata/simtest/"+c.test+" | grep -v rerun") == "1\n", output)
 		})
 	}
 }
@@ -120,4 +120,24 @@ func TestResultsAreKeptUntilAProgramChanges(t *testing.T) {
 	output := run(command + " .")
 	require.Contains(t, output, "ok")
 	require.NotContains(t, output, "(cached)")
+}
+
+func TestSavedCaseFollowsAnEdit(t *testing.T) {
+	t.Parallel()
+	run := project(t)
+	run("go test -c -o project.test")
+	const command = "./project.test -test.v -test.run '^TestDeposits$'"
+	require.Contains(t, run(command), "its faults and calls are saved in testdata/simtest/TestDeposits/1.json")
+
+	run(`sed -i 's/^\tbefore := balance$/&\n\tprintln("read", before)\n\tprintln()\n\tprintln()/' bank/main.go`)
+	output := run(command)
+	require.Regexp(t, `main.go:1\d is now \S*main.go:2\d`, output)
+	require.Contains(t, output, "bank: read 0")
+	require.Contains(t, output, "compared with the saved failure, the run stayed the same: ")
+	require.Contains(t, output, "1.json still fails")
+
+	run(`sed -i 's/balance = before + 1/balance++/' bank/main.go`)
+	output = run(command)
+	require.Regexp(t, `compared with the saved failure, the run (stayed the same until|differs from its start)`, output)
+	require.Contains(t, output, "--- PASS: TestDeposits/seed=1")
 }

@@ -19,7 +19,7 @@ const savedSums = 512
 // saveRecord saves what repeats a failure on an edited program, beside its saved seed or case.
 func saveRecord(t *testing.T, saved string, failed gotest.Result) {
 	t.Helper()
-	if !failed.Closed {
+	if !failed.Closed || len(failed.Built) == 0 {
 		return
 	}
 	failed.Fingerprint = failed.Fingerprint.AtMost(savedSums)

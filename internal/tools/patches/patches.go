@@ -5,6 +5,7 @@
 //	bugs         bugs from public reports, on which the search was not tuned
 //	regressions  bugs on which the search and the comparison were tuned
 //	harmless     changes that alter the schedule of runs, but not what clients can expect
+//	neutral      edits that change no logic, written without knowledge of the simulator
 package patches
 
 import (

@@ -93,3 +93,11 @@ func TestAsserts(t *testing.T) {
 }
 
 func TestCatalogAsserts(t *testing.T) { simtest.Catalog(t, os.Getenv("PROGRAM"), "calm") }
+
+func TestDeposits(t *testing.T) {
+	simtest.Run(t, func(w *simtest.World) {
+		w.Boot("bank", "./bank")
+		w.Preempt()
+		w.Run(time.Minute)
+	})
+}
