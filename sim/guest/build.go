@@ -31,6 +31,8 @@ type Options struct {
 	// Test builds the package's test binary, as go test -c does. The package may then be any one package, also of a
 	// dependency or of the standard library. If it has no test files for Linux, the error is ErrNoTests.
 	Test bool
+	// GoTest makes a test binary resemble the one that go test builds.
+	GoTest GoTest
 	// Dir is where the go command runs, in the module that the package belongs to; the current directory if empty.
 	Dir string
 	// Cache is the folder for built guests. Processes may share it. Above 2 GiB, the least recently used files are
@@ -212,11 +214,15 @@ var building = make(chan struct{}, 1)
 
 // No debugger reads a guest, and DWARF is a tenth of compiling. The runtime marks some names as open to go:linkname
 // only in its files for Linux.
-const linkerFlags = "-ldflags=-w -checklinkname=0"
+const (
+	linkerArguments = "-w -checklinkname=0"
+	linkerFlags     = "-ldflags=" + linkerArguments
+)
 
 // buildCommand returns the go command that builds the program into the file product.
 func (j *job) buildCommand(ctx context.Context, p *plan, product string, flags ...string) *exec.Cmd {
-	flags = append([]string{"-trimpath", "-gcflags=all=-dwarf=false", linkerFlags, "-o", product}, flags...)
+	flags = slices.Concat([]string{"-trimpath", "-gcflags=all=-dwarf=false", linkerFlags, "-o", product},
+		j.goTest.toolFlags(), flags)
 	if j.test {
 		return j.command(ctx, "test", p.Overlay, append(flags, "-c", "-vet=off")...)
 	}

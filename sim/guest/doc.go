@@ -6,7 +6,8 @@
 // reach the simulator, clocks read memory that the simulator writes, and an idle program returns to the simulator.
 // docs/machines.md has the rules of selection.
 //
-// A test binary is built in the same way, with the test files as part of the tested package.
+// A test binary is built in the same way, with the test files as part of the tested package. GoTest brings it closer to
+// the binary of go test: its flags, and its files for the user's own packages.
 //
 // A receipt records the inputs of each build. While they stay the same, the go command is not run at all.
 //

@@ -206,10 +206,11 @@ func (j *job) nextRank(p *listed, without string) (next int, found bool) {
 	// An error in a user's own Linux files is usually a mistake. Files for other systems would hide it.
 	mistake := p.own() && without == "" && !files.HasC(j.system(linux))
 	forGuests := mistake && j.distinguishesGuests(p, files)
+	firstForMachines := len(j.nativeSystems(p, files))
 	_ = j.selections(p, files, func(rank int, s selection) bool { // the plan has reported errors in shims
 		switch {
 		case rank <= p.Rank || without != "" && s.files.Imports(without):
-		case !mistake, forGuests && p.System != wasm.String():
+		case !mistake, rank <= firstForMachines, forGuests && p.System != wasm.String():
 			next, found = rank, true
 		case !forGuests && s.system.OS == linux.OS && s.system.Arch != anyProcessor.Arch && s.system.Arch != linux.Arch:
 			next, found = rank, true // it may be written for common processors only

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -18,6 +19,8 @@ type job struct {
 	test  bool   // whether the program is the test binary of pack
 	tags  []string
 	tools toolchain
+
+	goTest GoTest
 
 	given   string // Options.Dir, as an absolute path
 	dir     string // the same folder, by a path outside the module cache
@@ -55,7 +58,9 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if j.test {
 		j.name += ".test"
 	}
-	key := sha256.Sum256([]byte(strings.Join(append([]string{j.given, o.Package, j.tools.Version}, o.Tags...), "\n")))
+	j.goTest = o.GoTest.in(j.given)
+	configuration := strings.Join(append([]string{j.given, o.Package, j.tools.Version}, o.Tags...), "\n")
+	key := sha256.Sum256([]byte(configuration + j.goTest.key()))
 	j.stem = filepath.Join(j.cache, j.name+"-"+hex.EncodeToString(key[:4]))
 	if o.PlainLibrary {
 		j.stem += "-plain"
@@ -63,7 +68,7 @@ func newJob(ctx context.Context, o Options) (*job, error) {
 	if j.module = j.stem + ".wasm"; o.AsCompiled {
 		j.module = j.compiled()
 	}
-	j.from = origin{o.Package, j.given, j.cache, strings.Join(o.Tags, " "), o.Test}
+	j.from = origin{o.Package, j.given, j.cache, strings.Join(o.Tags, " "), j.goTest.key(), o.Test}
 	j.tags, j.oldSDK = o.tags()
 
 	j.dir = j.given
@@ -91,7 +96,7 @@ func (j *job) compiled() string { return j.stem + ".compiled.wasm" }
 func (j *job) command(ctx context.Context, verb, overlay string, flags ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, cmp.Or(j.tools.program, "go"), verb, "-overlay", overlay,
 		"-tags", strings.Join(j.tags, ","))
-	command.Args = append(append(command.Args, flags...), j.pack)
+	command.Args = slices.Concat(command.Args, j.goTest.moduleFlags(), flags, []string{j.pack})
 	command.Dir = j.dir
 	// Pin the variables that affect the output. PWD gives the go command our spelling of the folder.
 	command.Env = append(j.tools.environment(), "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "PWD="+j.dir)

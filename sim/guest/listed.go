@@ -26,7 +26,7 @@ type listed struct {
 
 	// Tested is set for the package whose test binary is built. It then also stands for its external test package.
 	Tested bool `json:",omitempty"`
-	// Rank is the position of the selected files among the choices that systemsFor offers.
+	// Rank is the position of the selected files among the choices of nativeSystems and systemsFor.
 	Rank int
 	// System names what they are for. It is empty if the package has no files that could be built.
 	System   string

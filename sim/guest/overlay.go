@@ -110,7 +110,7 @@ func (o *overlay) write() (string, error) {
 // replaceModules creates the symlinks, and makes the program's go.work or go.mod use them. Each replaces only the
 // selected version, so the module graph stays the same.
 func (o *overlay) replaceModules() error {
-	file := cmp.Or(o.job.workspace(), o.job.tools.Module)
+	file := cmp.Or(o.job.workspace(), o.job.goTest.ModFile, o.job.tools.Module)
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return err

@@ -165,6 +165,9 @@ func (j *job) moduleFiles(all packages) []string {
 			}
 		}
 	}
+	for _, file := range j.goTest.moduleFiles() {
+		files[file] = true
+	}
 	for _, p := range all {
 		if p.own() && p.Module.GoMod != "" {
 			files[p.Module.GoMod] = true

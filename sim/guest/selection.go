@@ -95,7 +95,7 @@ func (s selection) buildable() bool {
 // selections calls try with each distinct selection of a package's files and its rank, until try returns true.
 func (j *job) selections(p *listed, files port.Files, try func(rank int, s selection) bool) error {
 	var tried []port.Files
-	for rank, system := range systemsFor(j.distinguishesGuests(p, files)) {
+	for rank, system := range append(j.nativeSystems(p, files), systemsFor(j.distinguishesGuests(p, files))...) {
 		system = j.system(system)
 		shimmed, err := j.shim(p, files, system)
 		if err != nil {
@@ -140,6 +140,12 @@ func (j *job) port(p *listed) (changes port.Files, _ error) {
 			s.files = asOnLinux(s.files, `"`+wasm.OS+`"`) // such a file asks whether it is simulated
 		default:
 			s.files = asOnLinux(s.files)
+		}
+		if rank < len(j.nativeSystems(p, files)) {
+			s.files = asOnProcessor(s.files, s.system.Arch)
+		}
+		if j.goTest.covers(p) {
+			s.files = marked(s.files)
 		}
 		changes = files.Convert(s.files, j.system(wasm), j.tools.lineFolder(p.tracePath(), j.builtIn(p)))
 		return true

@@ -2,6 +2,7 @@ package guest
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
@@ -19,6 +20,7 @@ type Source struct {
 // origin is what a program was built from. It is a plain value, so that two builds of one program are equal.
 type origin struct {
 	pack, dir, cache, tags string
+	goTest                 string // GoTest.key
 	test                   bool
 }
 
@@ -40,8 +42,9 @@ func (p Program) sources(ctx context.Context, wanted func(*listed) bool) (packag
 		return nil, nil
 	}
 	from := p.from
-	_, plan, err := planOf(ctx,
-		Options{Package: from.pack, Test: from.test, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)})
+	o := Options{Package: from.pack, Test: from.test, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)}
+	_ = json.Unmarshal([]byte(from.goTest), &o.GoTest) // it is empty if nothing was set
+	_, plan, err := planOf(ctx, o)
 	if err != nil {
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)
 	}

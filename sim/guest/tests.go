@@ -121,8 +121,8 @@ func (e *CompileError) tryLinux(ctx context.Context) {
 		return
 	}
 	e.onLinux = compiles
-	tags := strings.Join(j.tags, ",")
-	command := j.linuxCommand(ctx, "test", "-c", "-vet=off", "-o", os.DevNull, "-tags", tags, j.pack)
+	command := j.linuxCommand(ctx, "test", "-c", "-vet=off", "-o", os.DevNull, "-tags", strings.Join(j.tags, ","))
+	command.Args = slices.Concat(command.Args, j.goTest.moduleFlags(), []string{j.pack})
 	if _, err := output(command); err != nil {
 		e.onLinux, e.err = failsToCompile, err
 	}
