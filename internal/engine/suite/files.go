@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -22,6 +23,9 @@ type Source struct {
 	Dir string
 	// Extra lists further folders of that kind that its tests need.
 	Extra []string
+	// Installed is true for Go itself and for a downloaded module. The go command has made their files read-only, and
+	// the copies are not.
+	Installed bool
 }
 
 // sources is the folder of the machine below which modules are.
@@ -47,11 +51,13 @@ type copier struct {
 	bytes, files int64
 	// locatesItself is true if some code derives a path from the name of its source file.
 	locatesItself bool
+	// modes holds the permissions of what has been copied, by its name in the module.
+	modes map[string]fs.FileMode
 }
 
 // copyTo copies the package's folder and testdata, and then the rest of the module from near to far, as far as it fits.
 func (s Source) copyTo(to *disk.Disk) error {
-	c := &copier{Source: s, to: to, seen: map[string]bool{}}
+	c := &copier{Source: s, to: to, seen: map[string]bool{}, modes: map[string]fs.FileMode{}}
 	for i, dir := range slices.Concat([]string{s.Dir, path.Join(s.Dir, "testdata")}, s.Extra) {
 		if err := c.folder(dir, i > 0, nil); err != nil && !os.IsNotExist(err) {
 			return fmt.Errorf("copying the package's files to the machine: %w", err)
@@ -72,8 +78,22 @@ func (s Source) copyTo(to *disk.Disk) error {
 		// Guests are built with -trimpath, so such a path is relative and starts with the module's path.
 		to.Symlink(path.Join(sources, first), disk.Root, s.onMachine(path.Join(s.Dir, first)), 0)
 	}
+	c.setModes()
 	to.SyncAllNames()
 	return nil
+}
+
+// setModes gives the copies the permissions of their originals.
+func (c *copier) setModes() {
+	for _, name := range slices.Sorted(maps.Keys(c.modes)) {
+		mode := c.modes[name]
+		if c.Installed {
+			mode |= 0o200
+		}
+		if copied, failed := c.to.StatPath(disk.Root, c.onMachine(name), true); failed == disk.OK {
+			c.to.Chmod(copied.Inode, disk.FileMode(mode), clock.Epoch.UnixNano())
+		}
+	}
 }
 
 // folder copies the files of a folder and, with deep, its subfolders. parents are the folders that led to it.
@@ -86,6 +106,9 @@ func (c *copier) folder(dir string, deep bool, parents []fs.FileInfo) error {
 		if name == '/' && at > 0 {
 			c.to.Mkdir(disk.Root, c.onMachine(dir)[:at], clock.Epoch.UnixNano()) // it may exist
 		}
+	}
+	if info, err := os.Stat(filepath.Join(c.Root, dir)); err == nil {
+		c.modes[dir] = info.Mode().Perm()
 	}
 	for _, entry := range entries {
 		if c.spare && c.files >= spareFiles {
@@ -131,8 +154,9 @@ func (c *copier) file(name string, info fs.FileInfo) error {
 		return fmt.Errorf("with %s, the package's folder and testdata exceed the limit of 1 GiB", name)
 	}
 	content, err := os.ReadFile(filepath.Join(c.Root, name))
+	c.modes[name] = info.Mode().Perm()
 	if os.IsPermission(err) {
-		return nil // no test could read it either
+		c.modes[name] &^= 0o400 // it may belong to another user; on the machine, it is the test's
 	} else if err != nil {
 		return err
 	}
@@ -142,10 +166,6 @@ func (c *copier) file(name string, info fs.FileInfo) error {
 	}
 	if failed := c.to.WriteFile(c.onMachine(name), content, clock.Epoch.UnixNano()); failed != disk.OK {
 		return fmt.Errorf("writing %s: error %d", name, failed)
-	}
-	if info.Mode()&0o100 != 0 {
-		written, _ := c.to.StatPath(disk.Root, c.onMachine(name), true)
-		c.to.Chmod(written.Inode, 0o755, clock.Epoch.UnixNano())
 	}
 	return nil
 }
