@@ -81,7 +81,7 @@ func (b benchmark) run(file, only string) error {
 	return errors.Join(problems...)
 }
 
-// highestLevel is ten times the default of --max-delay, since tests flake on overloaded CI machines.
+// highestLevel is far above the default of --max-delay, since tests flake on overloaded CI machines.
 const highestLevel = 500 * time.Millisecond
 
 // measure prints the row of a fix. It reports whether muster shows the symptom only before the fix.
@@ -136,7 +136,7 @@ func (b benchmark) prepare(f fix, version string) (subject, error) {
 	if _, err := mustRun(s.dir, "go", "list", "-mod=mod", "-deps", "-test", f.Package); err != nil {
 		return s, err
 	}
-	_, err = mustRun(s.dir, b.muster, "test", "--seeds=1", "-list", f.Test, f.Package)
+	_, err = mustRun(s.dir, b.muster, "test", "-vet=off", "--seeds=1", "-list", f.Test, f.Package)
 	return s, err
 }
 

@@ -71,7 +71,8 @@ func (s subject) search(muster string, level, limit time.Duration) (r result, _ 
 	for runs, seed := fewest, 1; limit > 0 && runs >= fewest && !r.shown; seed += 1_000_000 {
 		spent := r.cpu
 		output, err := r.spend(3*limit, s.dir, muster, "test", s.Package, "-json", "-run=^"+s.Test+"$", "--preempt",
-			"--jobs=1", fmt.Sprint("--max-delay=", level), fmt.Sprint("--runs=", runs), fmt.Sprint("--seed=", seed))
+			"-vet=off", "--jobs=1", fmt.Sprint("--max-delay=", level), fmt.Sprint("--runs=", runs),
+			fmt.Sprint("--seed=", seed))
 		if err != nil {
 			return r, err
 		}
