@@ -18,11 +18,23 @@ import (
 // inShop runs a command line in a module that does not depend on muster. It returns the standard output and exit code.
 func inShop(t *testing.T, line string) (string, int) {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "sh", "-c", line)
-	command.Dir, command.Stderr = "testdata/shop", t.Output()
-	command.Env = append(os.Environ(), "GOFLAGS=-gcflags=all=-dwarf=false", machine.EngineVariable+"=own")
+	return inFolder(t, "testdata/shop", line)
+}
+
+// inFolder runs a command line. It returns the standard output and exit code.
+func inFolder(t *testing.T, dir, line string) (string, int) {
+	t.Helper()
+	command := shell(t, dir, line)
+	command.Stderr = t.Output()
 	output, _ := command.Output()
 	return string(output), command.ProcessState.ExitCode()
+}
+
+func shell(t *testing.T, dir, line string) *exec.Cmd {
+	command := exec.CommandContext(t.Context(), "sh", "-c", line)
+	command.Dir = dir
+	command.Env = append(os.Environ(), "GOFLAGS=-gcflags=all=-dwarf=false", machine.EngineVariable+"=own")
+	return command
 }
 
 // testResult is what -json says of a test. attributes holds the first value of each.
@@ -133,10 +145,10 @@ func TestTestGoesOnAfterAFailure(t *testing.T) {
 
 func TestTestFindsTheLineOfAFlake(t *testing.T) {
 	t.Parallel()
-	checkDiagnoses(t, "muster test -json --preempt --runs 200 ./flaky", []diagnosis{
+	checkDiagnoses(t, "muster test -json --preempt --max-delay 50ms --runs 200 ./flaky", []diagnosis{
 		{"TestRace", "fail", "race", "stock.go:11: delayed \\S+ before `Int32.Add\\(\\)`[^\n]*\n +rate: 10 of 10.*#3="},
 		{"TestSleeps", "fail", "timing", `takes ([789][.\d]*|10)ms.*stock_test.go:27: delayed`},
-		{"TestLosesAWakeUp", "fail", "race", `\[chan receive\].*stock_test.go:42: delayed`},
+		{"TestLosesAWakeUp", "fail", "race", `stock_test.go:42: delayed.*repeat: .*\[chan receive\]`},
 		{"TestSound", "pass", "", ""},
 		{"TestAfterSound", "pass", "", ""},
 		{"TestBubble", "pass", "", ""},
@@ -155,11 +167,13 @@ func TestTestOutcomes(t *testing.T) {
 	}{
 		{"./flaky", 0, "8 tests with 4 seeds\n"},
 		{"./flaky --preempt --max-delay 500us -run Sleeps", 0, "51 runs with delays"},
+		{"./flaky --preempt -run Sleeps", 0, "51 runs with delays of up to 500µs"},
+		{"./crowd", 1, `timed out.*repeat: [^\n]*\n([^\n]*\n){10,20} +muster: with -v.* 5\d other goroutines\nFAIL`},
+		{"./crowd -v", 1, `timed out.*repeat: .*(crowd.wait\(.*){80}`},
 		{"./flaky --preempt --for 1h -failfast -j1", 1, "1 test with .*1 has a race\n"},
 		{"./flaky --delay stock.go:1#1=1ms", 0, "no run reached --delay stock.go:1#1=1ms"},
 		{"./flaky -run Sleeps --delay stock_test.go:27#1=1s", 0, "1 test with 4 seeds\n"}, // the go statement
 		{"./flaky -run Sleeps --delay stock_test.go:27#2=1s", 1, "; 1 fails with --delay\n"},
-		{"./native", 0, `cgo.*\[cannot be built for simulated machines\]`},
 		{"./deadly -run StartsATool", 0, "--- SKIP: TestStartsATool.*another program\nok"},
 		{"./deadly -failfast -run 'StartsItself|Refused'", 1, "Refused.* 2 tests"},
 		{"./deadly -failfast -run 'Refused|Before'", 1, "Refused.* 1 test "},
@@ -170,6 +184,12 @@ func TestTestOutcomes(t *testing.T) {
 		{"./deadly -args -unknown", 1, "flag provided but not defined: -unknown"},
 		{"-race ./flaky", 2, "no race detector"},
 		{"-shrot", 2, "--short"},
+		{"-overlay x.json", 2, "does not support --overlay"},
+		{"-C missing", 2, "-C must be a folder"},
+		{"-mod=all", 2, "must be mod, readonly or vendor"},
+		{"-covermode=all", 2, "must be set, count or atomic"},
+		{`-ldflags "-X 'a"`, 2, "-ldflags: the quote"},
+		{"./deadly -ginkgo.skip=x", 1, "flag provided but not defined: -ginkgo.skip"},
 		{"-run '('", 2, "-run: .*missing closing"},
 		{"-shuffle yes", 2, "must be off, on or a number"},
 		{"-timeout -1s", 2, "must not be negative"},
@@ -181,6 +201,26 @@ func TestTestOutcomes(t *testing.T) {
 	} {
 		t.Run(row.arguments, func(t *testing.T) {
 			output, code := inShop(t, "muster test "+row.arguments+" 2>&1")
+			assert.Regexp(t, "(?s)"+row.output, output)
+			assert.Equal(t, row.code, code)
+		})
+	}
+}
+
+func TestTestChecksGOFLAGS(t *testing.T) {
+	t.Parallel()
+	for _, row := range []struct {
+		flags  string
+		code   int
+		output string
+	}{
+		{"-race", 0, `ignoring -race in GOFLAGS: .*ok .* \[left out: -race\]`},
+		{"-seed=7", 2, "GOFLAGS: unknown flag -seed"},
+		{"-count=x", 2, "in GOFLAGS: .*whole number"},
+		{"-run", 2, "-run needs a value"},
+	} {
+		t.Run(row.flags, func(t *testing.T) {
+			output, code := inShop(t, `GOFLAGS="$GOFLAGS `+row.flags+`" muster test ./flaky 2>&1`)
 			assert.Regexp(t, "(?s)"+row.output, output)
 			assert.Equal(t, row.code, code)
 		})

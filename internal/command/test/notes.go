@@ -3,8 +3,10 @@ package test
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/internal/engine/suite"
 	"muster/internal/engine/words"
@@ -21,11 +23,13 @@ const (
 	timing      cause = "timing"
 	delayed     cause = "delay"
 	unsupported cause = "unsupported"
+	excluded    cause = "excluded"
 )
 
 // tally counts what the command has done.
 type tally struct {
 	tests, runs int
+	level       time.Duration
 	causes      map[cause]int
 }
 
@@ -33,7 +37,7 @@ type tally struct {
 func (t tally) String() string {
 	text := ""
 	if t.runs > 0 {
-		text = fmt.Sprintf(", and %s with delays", words.Counted(t.runs, "run"))
+		text = fmt.Sprintf(", and %s with delays of up to %v", words.Counted(t.runs, "run"), t.level)
 	}
 	for _, row := range []struct {
 		cause
@@ -45,6 +49,7 @@ func (t tally) String() string {
 		{timing, "assumes a fast machine", "assume a fast machine"},
 		{delayed, "fails with --delay", "fail with --delay"},
 		{unsupported, "needs what machines lack", "need what machines lack"},
+		{excluded, "is in a file that was left out", "are in files that were left out"},
 	} {
 		if n := t.causes[row.cause]; n > 0 {
 			text += "; " + words.Plural(n, row.one, row.many)
@@ -78,29 +83,13 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 	default:
 		why = always
 	}
+	dump := cutDump(o.Test)
 	o.Logf("muster: fails with %d of %s", o.Failed, words.Counted(o.Ran, "seed"))
 	if why == always && len(r.cgo) > 0 {
 		o.Logf("    cgo is off, so the C code of %s was left out", words.SomeOf(r.cgo))
 	}
-	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.Delays})
+	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.Delays}, dump.lines(r.Verbose))
 	return why
-}
-
-// noteFlakes returns the test of the first flake, with the output and the delays of all, and its cause.
-func (r *packageRun) noteFlakes(flakes []suite.Flake, alone suite.Selection) (*suite.Test, cause) {
-	t := flakes[0].Test
-	for i, f := range flakes {
-		if i > 0 {
-			t.Logf("muster: it also fails in another way:")
-			var text strings.Builder
-			(&printer{to: &text}).results(f.Test, "")
-			// Tools would take the lines of results for those of further tests.
-			_, output, _ := strings.Cut(strings.ReplaceAll(text.String(), "--- FAIL: ", "in "), "\n")
-			t.Logf("%s", strings.TrimSuffix(output, "\n"))
-		}
-		r.noteFlake(t, f, alone)
-	}
-	return t, causeOf(flakes[0])
 }
 
 func causeOf(f suite.Flake) cause {
@@ -113,23 +102,37 @@ func causeOf(f suite.Flake) cause {
 	return timing
 }
 
-func (r *packageRun) noteFlake(t *suite.Test, f suite.Flake, alone suite.Selection) {
+// noteFlake adds a flake's delays to the output of its test.
+func (r *packageRun) noteFlake(f suite.Flake, alone suite.Selection) {
+	t := f.Test
+	dump := cutDump(t)
 	t.Logf("muster: %s", map[cause]string{
 		seed:   "fails with some seeds, without any delay",
 		race:   fmt.Sprintf("a race: %v of delay is enough", f.Load.Total()),
 		timing: fmt.Sprintf("the test assumes a fast machine: it takes %v of delay to fail", f.Load.Total()),
 	}[causeOf(f)])
 	for _, d := range f.Delayed {
-		t.Logf("    %s: delayed %v before `%s` in %s", r.shortSite(d.Site()), d.For, d.Operation, path.Base(d.Function))
+		t.Logf("    %s: delayed %v before `%s` in %s",
+			r.shortSite(d.Site()), d.For, d.Operation, shortFunction(d.Function))
 	}
-	if len(f.Load) == 0 {
+	switch {
+	case !f.Reduced:
+		t.Logf("    the search was interrupted before it had reduced these delays")
+	case len(f.Load) == 0:
 		t.Logf("    rate: %d of %d other seeds", f.Repeats, suite.OtherSeeds)
-	} else {
-		t.Logf("    rate: %d of %d other seeds with these delays; %d of %s with random delays of up to %v",
-			f.Repeats, suite.OtherSeeds, f.Failed, words.Counted(f.Runs, "run"), f.Level)
+	default:
+		t.Logf("    rate: %d of %d other seeds with these delays", f.Repeats, suite.OtherSeeds)
 	}
 	r.attribute(t, "level", f.Level)
-	r.noteRepeat(t, causeOf(f), alone, f.Case)
+	r.noteRepeat(t, causeOf(f), alone, f.Case, dump.lines(false))
+}
+
+// typeArguments matches those of a generic function. majorVersion matches the end of an import path such as a.b/c/v2.
+var typeArguments, majorVersion = regexp.MustCompile(`\[.*\]`), regexp.MustCompile(`/v\d+\.`)
+
+// shortFunction names a function with the usual name of its package.
+func shortFunction(name string) string {
+	return path.Base(majorVersion.ReplaceAllString(typeArguments.ReplaceAllString(name, ""), "."))
 }
 
 // shortSite names a line of the package as go test does. Lines of other packages keep their import paths.
@@ -137,8 +140,8 @@ func (r *packageRun) shortSite(site string) string {
 	return strings.TrimPrefix(site, path.Join(r.binary.Source.Module, r.binary.Source.Dir)+"/")
 }
 
-// noteRepeat adds the command that repeats a run.
-func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c suite.Case) {
+// noteRepeat adds the command that repeats a run, and then the lines of the run's goroutine dump.
+func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c suite.Case, dump []string) {
 	arguments := slices.Concat([]string{r.Name, "test", r.pack.argument()}, r.Typed)
 	if s.Run != "" {
 		arguments = append(arguments, "-run", s.Run)
@@ -155,6 +158,9 @@ func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c s
 	}
 	command := run.CommandLine(arguments...)
 	t.Logf("    repeat: %s", command)
+	for _, line := range dump {
+		t.Output = append(t.Output, suite.Item{Text: line})
+	}
 	r.attribute(t, "repeat", command)
 	r.attribute(t, "cause", why)
 }

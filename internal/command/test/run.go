@@ -3,17 +3,14 @@ package test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"muster/internal/engine/suite"
-	"muster/internal/host/pool"
 	"muster/internal/host/programs"
-	"muster/internal/host/progress"
 	"muster/sim/guest"
 )
 
@@ -21,10 +18,17 @@ import (
 type packageRun struct {
 	*Command
 	pack   listed
-	out    *printer
 	binary *suite.Binary
+	// linked holds the packages of go test's binary outside the standard library. sources holds the files of muster's.
+	linked  []listed
+	sources []guest.Source
+	omitted omissions
 	// cgo holds the binary's packages that have C code. It is set only after a failure.
 	cgo []string
+
+	// printing guards out and the tally while runs overlap.
+	printing sync.Mutex
+	out      *printer
 }
 
 // memoryLimit leaves half of a machine's address space for mappings.
@@ -37,16 +41,24 @@ func (r *packageRun) run(ctx context.Context) (passed bool, _ error) {
 		r.out.buildFailed("setup", "# "+r.pack.ImportPath+"\n"+r.pack.Error.Err, r.Stderr)
 		return false, nil
 	}
-	if len(r.pack.TestGoFiles)+len(r.pack.XTestGoFiles) == 0 {
-		r.out.skipped("no test files")
-		return true, nil
+	if len(r.pack.tests()) == 0 && !r.pack.linuxTests {
+		if accepted, err := r.vet(ctx); !accepted {
+			return false, err
+		}
+		return true, r.withoutTests()
 	}
 	err := r.build(ctx)
+	// A guest of the same files shows that they compile, which is all that is left to check.
+	if proven := err == nil && r.Vet == "off" && len(r.BuildFlags)+len(r.omitted.files) == 0; !proven {
+		if accepted, err := r.vet(ctx); !accepted {
+			return false, err
+		}
+	}
 	if _, unbuildable := errors.AsType[*guest.Unbuildable](err); unbuildable {
 		for line := range strings.SplitSeq("muster: "+strings.TrimSpace(err.Error()), "\n") {
 			r.out.line("", "%s", line)
 		}
-		r.out.skipped("cannot be built for simulated machines")
+		r.skip("cannot be built for simulated machines")
 		return true, nil
 	}
 	switch broken, _ := errors.AsType[*guest.CompileError](err); {
@@ -54,7 +66,7 @@ func (r *packageRun) run(ctx context.Context) (passed bool, _ error) {
 		r.out.buildFailed("build", broken.Output, r.Stderr)
 		return false, nil
 	case errors.Is(err, guest.ErrNoTests):
-		r.out.skipped("its test files need cgo or another processor")
+		r.skip("its test files need cgo or another system")
 		return true, nil
 	case err != nil:
 		return false, err
@@ -62,25 +74,37 @@ func (r *packageRun) run(ctx context.Context) (passed bool, _ error) {
 	return r.test(ctx)
 }
 
-// ifSlow says what takes long, until stop is called. With -json it is silent.
-func (r *packageRun) ifSlow(doing string) (stop func()) {
-	if r.JSON {
-		return func() {}
-	}
-	return progress.IfSlow(r.Stderr, doing+" the tests of "+r.pack.ImportPath+" …")
+// skip reports a package that has no binary, with the tests that go test would run.
+func (r *packageRun) skip(why string) {
+	r.reportExcluded(r.testsIn(r.pack.tests()))
+	r.out.skipped(why)
 }
 
 func (r *packageRun) build(ctx context.Context) error {
-	defer r.ifSlow("building")()
+	defer r.ifSlow("building the tests of " + r.pack.ImportPath)()
 	cache, err := programs.Cache()
 	if err != nil {
 		return err
 	}
-	options := guest.Options{Package: r.pack.ImportPath, Dir: ".", Cache: cache, Tags: r.Tags, Test: true}
+	if r.linked, err = r.listLinked(ctx, nil, r.pack.ImportPath); err != nil {
+		return err
+	}
+	options := guest.Options{
+		Package: r.pack.ImportPath, Dir: ".", Cache: cache, Tags: r.Tags, Test: true, GoTest: r.GoTest,
+	}
+	for _, p := range r.linked {
+		if r.covers(p) {
+			options.GoTest.Covered = append(options.GoTest.Covered, p.ImportPath)
+		}
+	}
 	built, err := guest.Build(ctx, options)
 	if err != nil {
 		return guest.Explain(ctx, options, err)
 	}
+	if r.sources, err = built.Sources(ctx); err != nil {
+		return err
+	}
+	r.omitted = r.findOmissions()
 	program, err := programs.Compile(ctx, io.Discard, built)
 	if err != nil {
 		return err
@@ -88,102 +112,112 @@ func (r *packageRun) build(ctx context.Context) error {
 	program.Env, program.MemoryLimit = r.Env, memoryLimit
 	r.binary = &suite.Binary{
 		Program: program, Source: r.pack.source(), Timeout: r.Timeout, Flags: r.Flags, Arguments: r.Arguments,
+		FullPath: r.FullPath,
 	}
 	return r.binary.Install()
 }
 
-// test runs the binary.
+// test runs the binary. After an interrupt, it prints the failures so far.
 func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
-	began, stop := time.Now(), r.ifSlow("running")
-	results, err := r.binary.Run(ctx, r.Plan)
-	stop()
-	if err == nil && results.Failed() {
-		r.cgo, err = r.withCgo(ctx, r.pack)
+	began := time.Now()
+	plan, stop := r.watched()
+	results, err := r.binary.Run(ctx, plan)
+	if stop(); results == nil {
+		return false, err
+	}
+	if results.Failed() {
+		r.findCgo(ctx)
+	}
+	// A failure outside the tests would be blamed on each of them.
+	preempt := r.Preempt && err == nil && results.Main.Status != suite.Fail && !(r.FailFast && results.Failed())
+	var passing []*suite.Outcome
+	for _, o := range results.Tests {
+		if preempt && o.Status == suite.Pass {
+			passing = append(passing, o)
+		} else if err == nil || o.Status == suite.Fail {
+			r.report(o)
+		}
 	}
 	if err == nil {
-		err = r.report(ctx, results)
+		err = r.searchAll(ctx, results, passing)
 	}
 	if err != nil {
+		if ctx.Err() != nil && results.Failed() {
+			r.reportMain(results)
+			r.out.line("", "FAIL\t%s [interrupted]", r.pack.ImportPath)
+			r.out.end("", suite.Fail, time.Since(began))
+		}
 		return false, err
 	}
 	for _, d := range results.Unreached {
 		r.out.line("", "muster: no run reached --delay %s; if the code has changed, search again with --preempt",
 			suite.FormatDelay(d))
 	}
-	r.conclude(results, time.Since(began))
-	return !results.Failed(), nil
+	return !results.Failed(), r.conclude(results, time.Since(began))
 }
 
-// searched is the result of a test's search.
-type searched struct {
-	*suite.Outcome
-	alone  suite.Selection
-	flakes []suite.Flake
-	runs   int
-	err    error
+// findCgo sets r.cgo. That only adds a hint to a failure, so an error does not matter.
+func (r *packageRun) findCgo(ctx context.Context) {
+	all, _ := r.listLinked(ctx, withCgo, r.pack.ImportPath)
+	for _, p := range slices.DeleteFunc(all, func(p listed) bool { return len(p.CgoFiles) == 0 }) {
+		r.cgo = append(r.cgo, p.ImportPath)
+	}
 }
 
-// report prints the tests in order. With Preempt, it first searches each passing test, and updates its outcome.
-func (r *packageRun) report(ctx context.Context, results *suite.Results) error {
-	var tests []searched
-	for _, o := range results.Tests {
-		tests = append(tests, searched{Outcome: o, alone: results.Only(r.Selection, o)})
-	}
-	// A failure outside the tests would be blamed on each of them.
-	preempt := r.Preempt && results.Main.Status != suite.Fail && !(r.FailFast && results.Failed())
-	search := func(ctx context.Context, s searched) searched {
-		if preempt && s.Status == suite.Pass {
-			s.flakes, s.runs, s.err = suite.Search{
-				Binary: r.binary, Name: s.Name, Selection: s.alone, Seed: r.Seed, Runs: r.Runs, For: r.For,
-				MaxDelay: r.MaxDelay, FailFast: r.FailFast,
-			}.Run(ctx)
-		}
-		return s
-	}
-	if preempt {
-		defer r.ifSlow("delaying goroutines in")()
-	}
-	for s := range pool.Ordered(ctx, r.Jobs, max(len(tests), 1), slices.Values(tests), search) {
-		why := r.noteOutcome(s.Outcome)
-		switch {
-		case errors.Is(s.err, suite.ErrNotAlone):
-			r.out.line("", "muster: %s gets no delays, because %v", s.Name, s.err)
-		case s.err != nil:
-			return s.err
-		case len(s.flakes) > 0:
-			s.Test, why = r.noteFlakes(s.flakes, s.alone)
-		case s.Needs != "" && !r.out.verbose:
-			r.out.result(s.Test, "")
-			r.out.line(s.Name, "    muster: %s", needs(s.Needs))
-		}
-		r.tally.tests, r.tally.runs = r.tally.tests+1, r.tally.runs+s.runs
-		r.tally.causes[why]++
-		if r.out.test(s.Test); r.FailFast && len(s.flakes) > 0 {
-			break
+// report prints a test's outcome under the seeds.
+func (r *packageRun) report(o *suite.Outcome) {
+	why := r.noteOutcome(o)
+	skipped, lacked := o.Test, o.Needs
+	if lacked == "" && o.Status != suite.Fail {
+		if skipped, lacked = o.SkippedFor(); skipped != nil {
+			skipped.Logf("muster: %s", needs(lacked))
+			why = unsupported
 		}
 	}
-	return ctx.Err()
+	if lacked != "" {
+		if r.omitted.tests++; !r.out.verbose {
+			r.out.result(skipped, "")
+			r.out.line(skipped.Name, "    muster: %s", needs(lacked))
+		}
+	}
+	r.tally.tests++
+	r.tally.causes[why]++
+	r.out.test(o.Test)
 }
 
-// conclude prints the output outside the tests, and the package's result.
-func (r *packageRun) conclude(results *suite.Results, took time.Duration) {
+// reportMain prints the output outside the tests.
+func (r *packageRun) reportMain(results *suite.Results) {
 	r.noteOutcome(&results.Main)
 	if r.out.verbose || r.List || results.Failed() {
 		for _, item := range results.Main.Output {
 			r.out.line("", "%s", item.Text)
 		}
 	}
-	if results.Main.Needs != "" {
-		r.out.skipped(needs(results.Main.Needs))
-		return
+}
+
+// conclude prints what was left out, the output outside the tests, and the package's result.
+func (r *packageRun) conclude(results *suite.Results, took time.Duration) error {
+	omitted := r.reportOmissions(results)
+	r.reportMain(results)
+	lacked := results.Main.Needs
+	if lacked == "" && !r.List {
+		_, lacked = results.Main.SkippedFor()
 	}
-	status, word, suffix, covered := suite.Pass, "ok  ", "", r.coverage()
+	if lacked != "" {
+		r.out.skipped(needs(lacked))
+		return nil
+	}
+	covered, err := r.coverage()
+	if err != nil {
+		return err
+	}
+	status, word, suffix := suite.Pass, "ok  ", ""
 	if covered != "" {
 		suffix = "\t" + covered
 	}
 	if results.Failed() {
-		status, word, suffix = suite.Fail, "FAIL", ""
-	} else if len(results.Tests) == 0 && !r.List {
+		status, word, suffix, omitted = suite.Fail, "FAIL", "", ""
+	} else if len(results.Tests) == 0 && !r.List && r.omitted.tests == 0 {
 		suffix += " [no tests to run]"
 	}
 	if r.out.verbose || status == suite.Fail {
@@ -191,20 +225,7 @@ func (r *packageRun) conclude(results *suite.Results, took time.Duration) {
 			r.out.line("", "%s", covered)
 		}
 	}
-	r.out.line("", "%s\t%s\t%.3fs%s", word, r.pack.ImportPath, took.Seconds(), suffix)
+	r.out.line("", "%s\t%s\t%.3fs%s%s", word, r.pack.ImportPath, took.Seconds(), suffix, omitted)
 	r.out.end("", status, took)
-}
-
-// coverage limits the profile to what go test would measure, and returns go test's line about it, or "".
-func (r *packageRun) coverage() string {
-	if r.Profile == nil {
-		return ""
-	}
-	covered, all := r.Profile.Narrow(r.binary.Program, func(file string) bool {
-		return !strings.HasSuffix(file, "_test.go") && (r.CoverAll || r.shortSite(file) == path.Base(file))
-	})
-	if all == 0 {
-		return "coverage: [no statements]"
-	}
-	return fmt.Sprintf("coverage: %.1f%% of statements", 100*float64(covered)/float64(all))
+	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"muster/internal/engine/exit"
 	"muster/internal/engine/suite"
 	"muster/internal/engine/words"
+	"muster/sim/guest"
 )
 
 // Command holds the arguments of muster test.
@@ -22,20 +23,30 @@ type Command struct {
 	suite.Plan
 	// Patterns name the packages, as for go test.
 	Patterns, Tags []string
+	// BuildFlags are the other flags that the go command builds with, and Vet is the value of -vet. GoTest holds what
+	// they mean for guests.
+	BuildFlags []string
+	Vet        string
+	GoTest     guest.GoTest
+	// Ignored holds the flags in GOFLAGS that muster does not support.
+	Ignored []string
+	// Doubtful holds those flags of the tests that resemble one of muster's, each with the error for a misspelling.
+	Doubtful map[string]error
 	// Flags and Arguments are those of suite.Binary. Env holds variables as NAME=VALUE.
 	Flags, Arguments, Env []string
 	// Timeout is in simulated time.
 	Timeout       time.Duration
 	Verbose, JSON bool
+	FullPath      bool
 	// List is true if Flags make the binaries list their tests.
 	List bool
 	// Preempt searches each passing test. Runs, For and MaxDelay are those of suite.Search.
 	Preempt       bool
 	Runs          int
 	For, MaxDelay time.Duration
-	// Profile is nil unless coverage is measured. Without CoverAll, the tests of a package cover only that package.
-	Profile  *coverage.Profile
-	CoverAll bool
+	// Profile is nil unless coverage is measured. Without Covered, the tests of a package cover only that package.
+	Profile *coverage.Profile
+	Covered coverage.Packages
 	// Name is how muster was started. Typed holds the other flags that a command needs to repeat a run.
 	Name           string
 	Typed          []string
@@ -49,19 +60,23 @@ func (c *Command) Run(ctx context.Context) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	packages, err := c.list(ctx, append([]string{"-find", "--"}, c.Patterns...)...)
+	packages, err := c.packages(ctx)
 	if err != nil {
 		return err
 	}
 	if len(packages) == 0 {
 		return errors.New("no packages to test")
 	}
-	c.tally.causes = map[cause]int{}
+	if err := c.checkSpelling(ctx); err != nil {
+		return err
+	}
+	c.tally.level, c.tally.causes = c.MaxDelay, map[cause]int{}
 	failed := false
 	for _, p := range packages {
 		out := &printer{to: c.Stdout, pack: p.ImportPath, verbose: c.Verbose || c.JSON, json: c.JSON}
 		passed, err := (&packageRun{Command: c, pack: p, out: out}).run(ctx)
 		if ctx.Err() != nil {
+			c.summarize()
 			return exit.Failedf("interrupted while testing %s", p.ImportPath)
 		} else if err != nil {
 			return fmt.Errorf("%s: %w", p.ImportPath, err)
@@ -73,14 +88,18 @@ func (c *Command) Run(ctx context.Context) error {
 	if failed && !c.JSON && len(c.Patterns) > 0 {
 		fmt.Fprintln(c.Stdout, "FAIL")
 	}
+	if c.summarize(); failed {
+		return exit.With(exit.Unexpected, nil)
+	}
+	return nil
+}
+
+// summarize prints the tally.
+func (c *Command) summarize() {
 	if c.tally.tests > 0 && !c.JSON { // some readers of -json take any other output for an error
 		fmt.Fprintf(c.Stderr, "muster: %s with %s%s\n",
 			words.Counted(c.tally.tests, "test"), words.Counted(c.Seeds, "seed"), c.tally)
 	}
-	if failed {
-		return exit.With(exit.Unexpected, nil)
-	}
-	return nil
 }
 
 func (c *Command) check() error {

@@ -1,19 +1,19 @@
 package coverage
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
+	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 
-	"golang.org/x/mod/modfile"
-
 	"muster/sim"
+	"muster/sim/guest"
 )
 
 // ErrEmpty means that no selected code ran.
@@ -21,10 +21,15 @@ var ErrEmpty = errors.New("no simulated program ran any of the selected packages
 
 // Profile records what the programs of this process reach. It is safe for concurrent use.
 type Profile struct {
+	// Mode is the mode that the file declares; set if it is empty. In any mode, a block's count is 0 or 1.
+	Mode string
+
 	path string
 
 	mutex    sync.Mutex
 	programs map[*sim.Probes]*profiled
+	// idle holds blocks that are listed even if no program has them.
+	idle Blocks
 }
 
 // profiled is a program with probes.
@@ -70,23 +75,45 @@ func (p *Profile) Add(program sim.Program, reached Set) {
 	}
 }
 
-// Narrow removes those blocks of a program from the profile whose files keep rejects. It returns how many statements of
-// the other blocks have run, and how many there are.
-func (p *Profile) Narrow(program sim.Program, keep func(file string) bool) (covered, all int) {
+// Include lists all blocks of some files in the profile, even those that no program has. It returns their number of
+// statements.
+func (p *Profile) Include(files []guest.Source) (statements int, _ error) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	for _, file := range files {
+		parsed, err := parseSource(file.Path)
+		if err != nil {
+			return 0, err
+		}
+		for _, b := range parsed.blocks {
+			b.File, statements = file.Name, statements+b.Statements
+		}
+		p.idle = append(p.idle, parsed.blocks...)
+	}
+	return statements, nil
+}
+
+// Narrow removes the blocks of a program from the profile, except for those in some files. It returns how many of their
+// statements have run.
+func (p *Profile) Narrow(program sim.Program, files []guest.Source) (covered int) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	known := p.programs[program.Probes()]
 	if known == nil {
-		return 0, 0
+		return 0
+	}
+	kept := map[string]bool{}
+	for _, file := range files {
+		kept[file.Name] = true
 	}
 	known.update(program.Probes())
-	known.blocks = slices.DeleteFunc(known.blocks, func(b *Block) bool { return !keep(b.File) })
+	known.blocks = slices.DeleteFunc(known.blocks, func(b *Block) bool { return !kept[b.File] })
 	for _, b := range known.blocks {
-		if all += b.Statements; b.In(known.reached) {
+		if b.In(known.reached) {
 			covered += b.Statements
 		}
 	}
-	return covered, all
+	return covered
 }
 
 // update adds the probes that this process has reached.
@@ -103,40 +130,42 @@ func (p *profiled) update(probes *sim.Probes) {
 func (p *Profile) Write() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	counts, module := map[string]int{}, currentModule()
-	for probes, program := range p.programs {
-		if program.update(probes); len(program.reached) == 0 {
-			continue
-		}
-		for _, b := range program.blocks {
+	counts, modules := map[string]int{}, mainModules()
+	add := func(blocks Blocks, reached Set) {
+		for _, b := range blocks {
 			name, count := b.File, 0
+			inMain := slices.ContainsFunc(modules, func(m string) bool { return strings.HasPrefix(name, m+"/") })
 			// go tool cover finds other modules only by their folders.
-			if b.Begin.Filename != "" && (!strings.HasPrefix(name, module+"/") || strings.Contains(name, "@")) {
+			if b.Begin.Filename != "" && (!inMain || strings.Contains(name, "@")) {
 				name = b.Begin.Filename
 			}
-			if b.In(program.reached) {
+			if b.In(reached) {
 				count = 1
 			}
 			counts[fmt.Sprintf("%s:%d.%d,%d.%d %d",
 				name, b.Begin.Line, b.Begin.Column, b.End.Line, b.End.Column, b.Statements)] |= count
 		}
 	}
+	add(p.idle, nil)
+	for probes, program := range p.programs {
+		if program.update(probes); len(program.reached) > 0 {
+			add(program.blocks, program.reached)
+		}
+	}
 	if len(counts) == 0 {
 		return ErrEmpty
 	}
-	content := []byte("mode: set\n")
+	content := []byte("mode: " + cmp.Or(p.Mode, "set") + "\n")
 	for _, block := range slices.Sorted(maps.Keys(counts)) {
 		content = fmt.Appendln(content, block, counts[block])
 	}
 	return os.WriteFile(p.path, content, 0o666)
 }
 
-// currentModule returns the path of the module that holds the working directory, or "".
-func currentModule() string {
-	for folder, _ := os.Getwd(); folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
-		if content, err := os.ReadFile(filepath.Join(folder, "go.mod")); err == nil {
-			return modfile.ModulePath(content)
-		}
-	}
-	return ""
+// mainModules returns the path of the module that holds the working directory, or those of its workspace.
+func mainModules() []string {
+	command := exec.Command("go", "list", "-m")
+	command.Env = append(os.Environ(), "GOFLAGS=-buildvcs=false") // with -mod=mod, it could edit go.mod
+	paths, _ := command.Output()                                  // without them, files are named by their paths, which works too
+	return strings.Fields(string(paths))
 }

@@ -49,6 +49,12 @@ func (ps Packages) Probe(ctx context.Context, p sim.Program) (sim.Program, error
 		}
 		module, _, versioned := strings.Cut(file, "@")
 		own := !versioned || strings.HasPrefix(main, module+"@") || module == p.Guest().Release
-		return own && (len(ps) == 0 || slices.Contains(ps, ".")) || slices.ContainsFunc(ps, frame.Matches)
+		return ps.Selects(file, own)
 	})
+}
+
+// Selects reports whether a file or a package is selected. own says whether it is in the program's own module.
+func (ps Packages) Selects(name string, own bool) bool {
+	return own && (len(ps) == 0 || slices.Contains(ps, ".")) ||
+		slices.ContainsFunc(ps, machine.Frame{File: name}.Matches)
 }

@@ -26,12 +26,24 @@ type Binary struct {
 	Timeout time.Duration
 	// Flags are further flags of package testing, and Arguments those of the tests.
 	Flags, Arguments []string
+	// FullPath names the module's files in the tests' logs by their paths on this computer. It needs -test.fullpath.
+	FullPath bool
 
 	disk *disk.Disk
+	// observe is that of each transcript.
+	observe func(*Test)
 }
 
 // Selection holds the patterns of -run and -skip.
 type Selection struct{ Run, Skip string }
+
+// MayHave reports whether the selection may have a top-level test. It errs towards true for patterns of subtests.
+func (s Selection) MayHave(name string) bool {
+	run, rest, _ := strings.Cut(s.Run, "/")
+	runs, err := regexp.MatchString(run, name)
+	skipped, _ := regexp.MatchString(s.Skip, name)
+	return (runs || err != nil || strings.Contains(rest, "|")) && !(s.Skip != "" && skipped)
+}
 
 // without returns the selection less some top-level tests.
 func (s Selection) without(names []string) Selection {
@@ -104,6 +116,7 @@ var errorFunctions = []string{
 }
 
 // execute runs the selected tests in one process. If patience is not 0, it takes them for hung after that long.
+// After an interrupt, it returns the tests that had ended, with the error.
 func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time.Duration) (*execution, error) {
 	world, err := sim.New(sim.Options{Seed: c.Seed})
 	if err != nil {
@@ -115,7 +128,7 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 	if err != nil {
 		return nil, err
 	}
-	e := &execution{}
+	e := &execution{transcript: transcript{observe: b.observe}}
 	probe, err := m.SetTestbed(machine.Testbed{
 		Dir: b.Source.onMachine(b.Source.Dir), Shuffle: c.Seed%2 == 0, Delays: c.Load, Missing: e.miss,
 	})
@@ -135,7 +148,7 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 			release()
 		}
 		if e.lasted = l.At; l.Stream == 1 {
-			e.add(l.Text, l.At, func() bool { return probe.Inside(errorFunctions...) })
+			e.add(b.withFullPath(l.Text), l.At, func() bool { return probe.Inside(errorFunctions...) })
 		} else {
 			last = append(last, l.Text)
 		}
@@ -143,7 +156,8 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 	world.SetDelayed(func(d sim.Delay) { e.delayed = append(e.delayed, d) })
 	// The timeout of package testing does not cover TestMain. As in go test, that has another minute.
 	if err := world.Run(cmp.Or(patience, b.Timeout+time.Minute)); err != nil {
-		return nil, err
+		e.dropUnfinished()
+		return e, err
 	}
 	exit := m.Exit()
 	e.sites, e.lasted = probe.Sites(), exit.At
@@ -154,7 +168,9 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 		}
 		e.abort(e.lasted, hung, last)
 	case e.complete && failed && exit.Code == 1, exit.Code == 0 && (e.complete || len(e.tests) == 0):
-		release()
+		if release(); !e.complete {
+			e.main.Status = Skip // TestMain has not run the tests
+		}
 	case exit.At >= b.Timeout:
 		e.abort(exit.At, hung, last)
 	default:
@@ -168,6 +184,14 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 		e.abort(exit.At, cause, append(last, fmt.Sprint("exit status ", exit.Code)))
 	}
 	return e, nil
+}
+
+// withFullPath applies FullPath to a line of output.
+func (b *Binary) withFullPath(line string) string {
+	if !b.FullPath {
+		return line
+	}
+	return strings.Replace(line, "    "+b.Source.Module+"/", "    "+b.Source.Root+"/", 1)
 }
 
 // miss records a request for something that machines lack.

@@ -83,6 +83,20 @@ func (t *Test) needs() (what string) {
 	return what
 }
 
+// SkippedFor returns the test or its first subtest that has skipped itself after a request for something that machines
+// lack, and that thing. It returns nil if there is none.
+func (t *Test) SkippedFor() (skipped *Test, what string) {
+	if t.Status == Skip && t.missing != "" {
+		return t, t.missing
+	}
+	for _, item := range t.Output {
+		if item.Subtest != nil && skipped == nil {
+			skipped, what = item.Subtest.SkippedFor()
+		}
+	}
+	return skipped, what
+}
+
 // replaceStatus changes a status of the test and its subtests.
 func (t *Test) replaceStatus(old, now Status) {
 	if t.Status == old {
@@ -107,6 +121,9 @@ type transcript struct {
 	// had no error of their own.
 	ending            string
 	blamed, blameless []*Test
+
+	// observe, if not nil, is called when a top-level test starts, resumes or ends.
+	observe func(*Test)
 
 	current *Test // nil outside the tests
 	byName  map[string]*Test
@@ -170,6 +187,7 @@ func (s *transcript) frame(line string, at time.Duration) bool {
 		s.current = s.byName[found[2]]
 		s.current.Status = Status(found[1])
 		s.current.Elapsed, _ = time.ParseDuration(found[3]) // 0 will do otherwise
+		s.changed(s.current)
 		return true
 	}
 	found := updateLine.FindStringSubmatch(line)
@@ -184,6 +202,7 @@ func (s *transcript) frame(line string, at time.Duration) bool {
 	case s.current == nil:
 	case action == "PAUSE" || action == "CONT":
 		s.current.paused = action == "PAUSE"
+		s.changed(s.current)
 	case action == "ATTR":
 		key, value, _ := strings.Cut(found[3], " ")
 		s.current.Output = append(s.current.Output, Item{Attribute: key, Text: value})
@@ -208,6 +227,13 @@ func (s *transcript) begin(name string, at time.Duration) {
 		s.byName = map[string]*Test{}
 	}
 	s.byName[name], s.complete = t, false
+	s.changed(t)
+}
+
+func (s *transcript) changed(t *Test) {
+	if s.observe != nil && t.parent == nil && !t.paused && t != &s.main {
+		s.observe(t)
+	}
 }
 
 // abort handles a program that ended at a true time, before its tests had. It fails the test that has panicked, or else
@@ -238,6 +264,13 @@ func (s *transcript) abort(at time.Duration, cause string, last []string) {
 			t.Output = append(t.Output, Item{Text: line})
 		}
 	}
+	if len(blamed) == 1 { // among several, some may be bystanders
+		s.changed(blamed[0])
+	}
+	s.dropUnfinished()
+}
+
+func (s *transcript) dropUnfinished() {
 	s.tests = slices.DeleteFunc(s.tests, func(t *Test) bool { return t.Status == "" })
 }
 

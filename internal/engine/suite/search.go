@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"math/bits"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"muster/internal/engine/search"
+	"muster/sim"
 	"muster/sim/machine"
 )
 
@@ -31,6 +31,10 @@ type Search struct {
 	MaxDelay time.Duration
 	// FailFast ends the search at its first failure.
 	FailFast bool
+	// Found is called with each kind of failure as soon as it is reduced, and again if shorter delays cause it too.
+	Found func(Flake)
+	// Doing, if not nil, is called with a description of each step, such as "run 3 of 50".
+	Doing func(step string)
 
 	// patience is the simulated time after which a run counts as hung.
 	patience time.Duration
@@ -51,47 +55,65 @@ type entry struct {
 const (
 	// calmRuns is the number of seeds among which a test must pass alone.
 	calmRuns = 8
-	// mostFlakes limits the kinds of failure that are shrunk for one test.
+	// mostFlakes limits the failures that are reduced for one test.
 	mostFlakes = 3
 )
 
-// Run returns the kinds of failure that it has found, those with the shortest delays first, and its number of runs.
-// Without For, the result depends only on the fields and the binary.
-func (s Search) Run(ctx context.Context) (flakes []Flake, runs int, err error) {
-	corpus, began, levels := search.New(domain{}), time.Now(), s.levels()
-	var failed []entry
-	corpus.Adding = func(e entry, _ []search.Feature) {
-		if e.kind != "" {
-			failed = append(failed, entry{Case: e.Case, level: e.level, kind: e.kind})
-		}
+// Rate says that Failed of a search's Runs have failed the test.
+type Rate struct{ Failed, Runs int }
+
+// searching is the state of a Search.
+type searching struct {
+	Search
+	corpus *search.Search[Case, entry]
+	rate   Rate
+	// gentlest holds the shortest total delay that was reported for each kind of failure. reports counts all reports.
+	gentlest map[string]time.Duration
+	reports  int
+}
+
+// Run searches, and returns its rate of failures, even with an error. Without For, all results depend only on the
+// fields and the binary.
+func (s Search) Run(ctx context.Context) (Rate, error) {
+	state := &searching{Search: s, corpus: search.New(domain{}), gentlest: map[string]time.Duration{}}
+	began := time.Now()
+	err := state.begin(ctx)
+	if err == nil {
+		err = state.delay(ctx, began)
 	}
-	if err := s.begin(ctx, corpus); err != nil {
-		return nil, corpus.Runs, err
-	}
-	calm := corpus.Rounds
-	err = corpus.Run(ctx, search.Plan[Case, entry]{
+	return state.rate, cmp.Or(err, ctx.Err())
+}
+
+// delay runs the test with random delays, level by level.
+func (s *searching) delay(ctx context.Context, began time.Time) error {
+	calm, levels := s.corpus.Rounds, s.levels()
+	return s.corpus.Run(ctx, search.Plan[Case, entry]{
 		Seed: s.Seed, Jobs: 1,
 		Next: func(number int, random *rand.Rand) search.Round[entry] {
 			level := levels[(number-calm)/s.Runs%len(levels)]
-			c := draw(corpus.Corpus, s.Seed+uint64(number), level, random)
+			c := draw(s.corpus.Corpus, s.Seed+uint64(number), level, random)
 			return func(ctx context.Context) ([]entry, error) {
+				s.doing(fmt.Sprintf("run %d, with delays of up to %v", number-calm+1, level))
 				t, e, err := s.execute(ctx, c, s.patience)
 				if err != nil {
 					return nil, err
 				}
-				return []entry{{c, level, t.kind(), e.sites}}, nil
+				tried := entry{c, level, t.kind(), e.sites}
+				return []entry{tried}, s.count(ctx, tried, t, e.delayed)
 			}
 		},
 		More: func() (bool, error) {
-			more := s.For == 0 && corpus.Rounds-calm < s.Runs*len(levels) || time.Since(began) < s.For
+			more := s.For == 0 && s.corpus.Rounds-calm < s.Runs*len(levels) || time.Since(began) < s.For
 			// A test without sites has nothing to delay.
-			return more && len(corpus.Kept) > 0 && !(s.FailFast && len(failed) > 0), nil
+			return more && len(s.corpus.Kept) > 0 && !(s.FailFast && s.reports > 0), nil
 		},
 	})
-	if err = cmp.Or(err, ctx.Err()); err == nil {
-		flakes, err = s.flakes(ctx, failed, corpus.Tried)
+}
+
+func (s Search) doing(step string) {
+	if s.Doing != nil {
+		s.Doing(step)
 	}
-	return flakes, corpus.Runs, err
 }
 
 // levels returns the levels in rising order.
@@ -103,17 +125,30 @@ func (s Search) levels() (levels []time.Duration) {
 }
 
 // begin runs the test without delays until it passes, which shows its sites and how long it takes.
-func (s *Search) begin(ctx context.Context, corpus *search.Search[Case, entry]) error {
+func (s *searching) begin(ctx context.Context) error {
+	var failed []func() error // they count only if the test can pass alone
 	for i := range uint64(calmRuns) {
 		c := Case{Seed: s.Seed + i}
 		t, e, err := s.execute(ctx, c, 0)
 		if err != nil {
 			return err
 		}
-		s.patience = 10 * (time.Second + e.lasted + s.MaxDelay)
-		if err := corpus.Record([]entry{{c, 0, t.kind(), e.sites}}); err != nil || t.Status == Pass {
+		tried := entry{c, 0, t.kind(), e.sites}
+		if err := s.corpus.Record([]entry{tried}); err != nil {
 			return err
 		}
+		if t.Status != Pass {
+			failed = append(failed, func() error { return s.count(ctx, tried, t, nil) })
+			continue
+		}
+		s.patience = 10 * (time.Second + e.lasted + s.MaxDelay)
+		s.rate.Runs++
+		for _, count := range failed {
+			if err := count(); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 	return ErrNotAlone
 }
@@ -131,37 +166,32 @@ func (s Search) execute(ctx context.Context, c Case, patience time.Duration) (*T
 	return t, e, nil
 }
 
-// flakes shrinks the gentlest run of each kind of failure. tried counts the runs by their traits.
-func (s Search) flakes(ctx context.Context, failed []entry, tried map[string]int) (flakes []Flake, _ error) {
-	slices.SortStableFunc(failed, func(a, b entry) int {
-		return cmp.Or(cmp.Compare(a.level, b.level), cmp.Compare(len(a.Load), len(b.Load)))
-	})
-	for len(failed) > 0 && len(flakes) < mostFlakes {
-		first := failed[0]
-		if first.kind == hung {
-			t, _, err := s.execute(ctx, first.Case, 0)
-			if err != nil {
-				return nil, err
-			} else if t.Status != Fail { // it only took longer than the search waits
-				failed = failed[1:]
-				continue
-			}
-		}
-		flake, err := s.shrink(ctx, first)
+// count adds a run to the rate. It reduces and reports a failure that is new, or needs less delay than before.
+func (s *searching) count(ctx context.Context, tried entry, t *Test, delayed []sim.Delay) error {
+	before, known := s.gentlest[tried.kind]
+	if tried.kind == hung && !known {
+		again, e, err := s.execute(ctx, tried.Case, 0)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		flake.Level, flake.Runs = first.level, tried[first.level.String()]
-		failed = slices.DeleteFunc(failed, func(e entry) bool {
-			if e.kind == first.kind && e.level == first.level {
-				flake.Failed++
-			}
-			return e.kind == first.kind
-		})
-		flakes = append(flakes, flake)
+		t, delayed = again, e.delayed // it may only have taken longer than the search waits
 	}
-	slices.SortStableFunc(flakes, func(a, b Flake) int { return cmp.Compare(a.Load.Total(), b.Load.Total()) })
-	return flakes, nil
+	if s.rate.Runs++; t.Status != Fail {
+		return nil
+	}
+	if s.rate.Failed++; known && before <= tried.level || s.reports == mostFlakes {
+		return nil
+	}
+	s.doing("it has failed; reducing the delays")
+	flake, err := s.shrink(ctx, tried)
+	if err != nil && ctx.Err() != nil {
+		flake = Flake{Case: tried.Case, Test: t, Delayed: delayed, Level: tried.level}
+	} else if err != nil || flake.Test.Status != Fail {
+		return err
+	}
+	s.gentlest[tried.kind], s.reports = flake.Load.Total(), s.reports+1
+	s.Found(flake)
+	return err
 }
 
 // domain implements search.Domain.
@@ -169,7 +199,7 @@ type domain struct{}
 
 // Summarize gives a run a feature for each site, with the magnitude of its visits.
 func (domain) Summarize(e entry) search.Summary[Case] {
-	s := search.Summary[Case]{Case: e.Case, Failed: e.kind != "", Variable: true, Traits: []string{e.level.String()}}
+	s := search.Summary[Case]{Case: e.Case, Failed: e.kind != "", Variable: true}
 	for _, site := range e.sites {
 		s.Features = append(s.Features, search.Feature(fmt.Sprint(site.Site(), " ", bits.Len(uint(site.Visits)))))
 	}

@@ -19,6 +19,10 @@ type Plan struct {
 	Delays Delays
 	// FailFast starts no test after a failure.
 	FailFast bool
+	// Running is called when a top-level test starts or resumes. Failing is called as soon as one fails, unless it has
+	// asked for what machines lack. Both may be nil, and must be safe for concurrent use.
+	Running func(name string, seed uint64)
+	Failing func(t *Test, seed uint64)
 }
 
 // Outcome is the result of a top-level test under all seeds.
@@ -39,7 +43,8 @@ type Outcome struct {
 // Results are the outcomes of a package.
 type Results struct {
 	Tests []*Outcome
-	// Main is the outcome of what ran outside the tests, such as TestMain. It has a status only if that failed.
+	// Main is the outcome of what ran outside the tests, such as TestMain. It has a status only if that failed,
+	// or ran no tests on purpose.
 	Main Outcome
 	// Unreached holds the plan's delays that occurred in no run.
 	Unreached Delays
@@ -47,7 +52,8 @@ type Results struct {
 
 // Failed reports whether the package fails.
 func (r *Results) Failed() bool {
-	return r.Main.Status == Fail || slices.ContainsFunc(r.Tests, func(o *Outcome) bool { return o.Status == Fail })
+	return r.Main.Failed > 0 && r.Main.Needs == "" ||
+		slices.ContainsFunc(r.Tests, func(o *Outcome) bool { return o.Status == Fail })
 }
 
 // Only returns the part of a selection that has one of the tests.
@@ -65,7 +71,8 @@ type process struct {
 	selection Selection
 }
 
-// Run runs the selected tests once for each seed, together in one process, as go test does.
+// Run runs the selected tests once for each seed, together in one process, as go test does. After an interrupt,
+// it returns the results so far, with the error.
 func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
 	type pass struct {
 		seed      uint64
@@ -73,7 +80,7 @@ func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
 		err       error
 	}
 	seeds := func(yield func(uint64) bool) {
-		for i := 0; i < plan.Seeds && yield(plan.Seed+uint64(i)); i++ {
+		for i := 0; i < plan.Seeds && ctx.Err() == nil && yield(plan.Seed+uint64(i)); i++ {
 		}
 	}
 	r := &Results{Unreached: slices.Clone(plan.Delays)}
@@ -81,23 +88,28 @@ func (b *Binary) Run(ctx context.Context, plan Plan) (*Results, error) {
 		processes, err := b.runAll(ctx, plan, seed)
 		return pass{seed, processes, err}
 	}) {
-		if p.err != nil {
+		if p.err != nil && ctx.Err() == nil {
 			return nil, p.err
+		}
+		if len(p.processes) == 0 {
+			continue
 		}
 		if r.add(p.seed, p.processes); plan.FailFast && r.Failed() {
 			break
 		}
 	}
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	if len(r.Tests) == 0 {
+	if len(r.Tests) == 0 && r.Main.Ran > 0 {
 		r.Main.excuse(r.Main.Test)
 	}
 	for _, o := range r.Tests {
-		if err := b.isolate(ctx, o, r.Only(plan.Selection, o), plan.Delays); err != nil {
+		if err := b.isolate(ctx, o, r.Only(plan.Selection, o), plan.Delays); ctx.Err() != nil {
+			o.excuse(o.Test)
+		} else if err != nil {
 			return nil, err
 		}
+	}
+	if err := ctx.Err(); err != nil {
+		return r, err
 	}
 	if plan.FailFast && !r.Failed() && slices.ContainsFunc(r.Tests, func(o *Outcome) bool { return o.Needs != "" }) {
 		plan.FailFast = false // a test that is only skipped has stopped the others
@@ -114,17 +126,21 @@ func (b Binary) with(flag string) *Binary {
 
 // runAll runs the selected tests with one seed. If a test ends its process, the remaining tests get a new one.
 func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []process, _ error) {
+	observed := *b
+	observed.observe = func(t *Test) { plan.observe(t, seed) }
 	for ended := []string(nil); ; {
 		rest, before := plan.without(ended), len(ended)
 		c := Case{Seed: seed, Load: plan.Delays}
-		e, err := b.execute(ctx, rest, c, 0)
+		e, err := observed.execute(ctx, rest, c, 0)
 		if err == nil && len(e.blamed) > 1 {
 			err = b.dropBystanders(ctx, e, rest, c)
 		}
-		if err != nil {
-			return nil, err
+		if e != nil {
+			all = append(all, process{e, rest})
 		}
-		all = append(all, process{e, rest})
+		if err != nil {
+			return all, err
+		}
 		for _, t := range e.tests {
 			if !slices.Contains(ended, t.Name) {
 				ended = append(ended, t.Name)
@@ -133,6 +149,15 @@ func (b *Binary) runAll(ctx context.Context, plan Plan, seed uint64) (all []proc
 		if len(ended) == before || plan.FailFast || e.complete {
 			return all, nil
 		}
+	}
+}
+
+func (p Plan) observe(t *Test, seed uint64) {
+	switch {
+	case t.Status == "" && p.Running != nil:
+		p.Running(t.Name, seed)
+	case t.Status == Fail && t.needs() == "" && p.Failing != nil:
+		p.Failing(t, seed)
 	}
 }
 
@@ -201,7 +226,7 @@ func (o *Outcome) add(t *Test, seed uint64, p process) {
 // isolate runs a failed test alone. That gives a shorter command if it fails in the same way. It also shows what the
 // test itself asks of the machine, which parallel tests and cached results hide.
 func (b *Binary) isolate(ctx context.Context, o *Outcome, alone Selection, delays Delays) error {
-	if o.Status != Fail {
+	if o.Status != Fail || ctx.Err() != nil {
 		return nil
 	}
 	e, err := b.execute(ctx, alone, Case{Seed: o.Seed, Load: delays}, 0)

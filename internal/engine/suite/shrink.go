@@ -21,9 +21,10 @@ type Flake struct {
 	// Test is the execution of that case, and Delayed holds its delays as they occurred.
 	Test    *Test
 	Delayed []sim.Delay
-	// Level is the lowest level at which the search saw the failure: in Failed of Runs runs.
-	Level        time.Duration
-	Failed, Runs int
+	// Level is the level at which the search saw the failure.
+	Level time.Duration
+	// Reduced is false if an interrupt came first. The case is then the one that the search drew, and Repeats is 0.
+	Reduced bool
 	// Repeats is how many of OtherSeeds seeds fail in the same way with the case's delays.
 	Repeats int
 }
@@ -67,7 +68,7 @@ func (s Search) shrink(ctx context.Context, failed entry) (Flake, error) {
 	if err != nil {
 		return Flake{}, err
 	}
-	flake := Flake{Case: r.Best.Case, Test: t, Delayed: e.delayed}
+	flake := Flake{Case: r.Best.Case, Test: t, Delayed: e.delayed, Level: failed.level, Reduced: true}
 	for i := range uint64(OtherSeeds) {
 		other, err := r.Run(ctx, Case{Seed: flake.Seed + 1 + i, Load: flake.Load})
 		if err != nil {

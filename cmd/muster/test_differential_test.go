@@ -1,0 +1,144 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
+)
+
+// unpacked returns a folder with a module from testdata/gotest.
+func unpacked(t *testing.T, module string) string {
+	archive, err := txtar.ParseFile(filepath.Join("testdata", "gotest", module+".txtar"))
+	require.NoError(t, err)
+	dir := t.TempDir()
+	require.NoError(t, txtar.Write(archive, dir))
+	if module == "flags" { // an archive has no modes
+		require.NoError(t, os.Chmod(filepath.Join(dir, "testdata", "secret"), 0o400))
+		require.NoError(t, os.Chmod(filepath.Join(dir, "testdata"), 0o700))
+	}
+	return dir
+}
+
+var coverageLine = regexp.MustCompile(`coverage: (\S+%|\[no statements\])`)
+
+// verdicts runs a line in which TEST stands for a tool's test command. It returns the exit code, and the result and
+// coverage of each package and test.
+func verdicts(t *testing.T, dir, tool, line string) (code int, results map[string]string) {
+	// GOFLAGS carries -json, since -C must be the first argument.
+	line = `GOFLAGS="$GOFLAGS -json"; ` + strings.Replace(line, "TEST", tool+" test", 1)
+	output, code := inFolder(t, dir, line)
+	results = map[string]string{}
+	for line := range strings.Lines(output) {
+		var e struct{ Action, Package, Test, Output string }
+		require.NoError(t, json.Unmarshal([]byte(line), &e), line)
+		name := strings.TrimSpace(e.Package + " " + e.Test)
+		if found := coverageLine.FindString(e.Output); found != "" {
+			results[name+" coverage"] = found
+		}
+		if e.Action == "run" || e.Action == "fail" || e.Action == "pass" || e.Action == "skip" {
+			// go test reports no result for a test that ends its process.
+			results[name] = strings.Replace(e.Action, "run", "fail", 1)
+		}
+	}
+	return code, results
+}
+
+func TestTestAgreesWithGoTest(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
+	const quick, thorough = false, true
+	for _, row := range []struct {
+		module string
+		slow   bool
+		code   int
+		line   string
+	}{
+		{"builds", quick, 1, "TEST ./broken ./vet ./vetnotests"},
+		{"builds", thorough, 1, "TEST ./native ./cycle/... ./unusual"},
+		{"builds", thorough, 1, "TEST -vet=off ./broken ./vet ./vetnotests ./native"},
+		{"builds", thorough, 1, "TEST -vet=assign ./vet ./unusual"},
+		{"files", quick, 1, "CGO_ENABLED=0 TEST ./arch"},
+		{"files", thorough, 1, "CGO_ENABLED=0 TEST ./c"},
+		{"files", thorough, 1, "CGO_ENABLED=1 TEST ./arch ./user"},
+		{"flags", quick, 1, `GOFLAGS="$GOFLAGS -tags=integration -short -ldflags=-X=example.com/m.Version=a" ` +
+			`TEST -short=false -ldflags "-s -X 'example.com/m.Version=a b'" . -port 80 -race=false ./rest`},
+		{"flags", thorough, 0, `GOFLAGS="$GOFLAGS -tags=integration -run=Tagged" TEST -tags= -run=Tagged\|Mode`},
+		{"flags", thorough, 1, `GOFLAGS="$GOFLAGS -run=Mode -test.run=Short -short -u" TEST`},
+		{"flags", thorough, 1, `echo "GOFLAGS=$GOFLAGS -tags=integration" >env; GOENV=$PWD/env GOFLAGS= TEST`},
+		{"flags", thorough, 0, "cd lib; TEST -C .. -modfile other.mod -tags lib -mod=mod -gcflags='-N -l' -p 1"},
+		{"flags", thorough, 1, "TEST -tags lib"},
+		{"flags", thorough, 0, "TEST -count=0 -short -fullpath -cpu=1 -buildvcs=false"},
+		{"endings", thorough, 1, "TEST -timeout=3s ./..."},
+		{"cover", quick, 0, "TEST -cover ./a/... ./b/used ./b/empty"},
+		{"cover", thorough, 0, "TEST -covermode=atomic ./b/..."},
+		{"cover", thorough, 0, "TEST -coverpkg ./b/used,./a ./a"},
+	} {
+		t.Run(row.module+"/"+row.line, func(t *testing.T) {
+			if row.slow {
+				slow.Test(t, "each case builds its packages twice")
+			}
+			dir := unpacked(t, row.module)
+			wantCode, want := verdicts(t, dir, "go", row.line)
+			require.Equal(t, row.code, wantCode, "the case must show what it is meant to")
+			code, got := verdicts(t, dir, "muster", row.line)
+			assert.Equal(t, wantCode, code)
+			assert.Equal(t, want, got)
+		})
+	}
+}
+
+func TestTestNamesWhatItLeavesOut(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
+	dir := unpacked(t, "files")
+	for i, row := range []struct{ line, output string }{
+		{"TEST ./asm", `--- SKIP: TestFast.*: a.go and b_test.go\nok .* \[left out: 1 test, 2 files\]\n`},
+		{"TEST ./calls", `: a.go\nok .* \[left out: 1 file\]\n`},
+		{"INTEGRATION=1 TEST ./tool", `--- SKIP: TestTool.*another program.*\[left out: 1 test, \$INTEGRATION\]\n`},
+		{"CGO_ENABLED=1 TEST ./c", `cgo.*--- SKIP: TestC.*\[cannot be built for simulated machines\]`},
+		{"TEST ./main", `\?.*\[not available on simulated machines: starting another program\]`},
+	} {
+		t.Run(row.line, func(t *testing.T) {
+			if i > 0 {
+				slow.Test(t, "each case builds its package twice")
+			}
+			code, _ := verdicts(t, dir, "go", row.line)
+			require.Equal(t, 1, code)
+			output, code := inFolder(t, dir, strings.Replace(row.line, "TEST", "muster test", 1))
+			assert.Regexp(t, "(?s)"+row.output, output)
+			assert.Zero(t, code)
+		})
+	}
+}
+
+func TestTestCoversWhatGoTestCovers(t *testing.T) {
+	slow.Test(t, "it builds a workspace twice")
+	t.Parallel()
+	dir := unpacked(t, "cover")
+	table := func(tool string) string {
+		output, code := inFolder(t, dir, fmt.Sprintf(
+			"%s test -coverprofile=%[1]s.out ./a/... ./b/... >&2 && go tool cover -func %[1]s.out", tool))
+		require.Zero(t, code)
+		return output
+	}
+	assert.Equal(t, table("go"), table("muster"))
+}
+
+func TestTestPrintsFullPaths(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
+	file, err := filepath.Abs("testdata/shop/deadly/deadly_test.go")
+	require.NoError(t, err)
+	output, _ := inShop(t, "muster test -fullpath --seeds 1 -run Refused ./deadly")
+	assert.Contains(t, output, "    "+file+":")
+}

@@ -1,0 +1,150 @@
+package test
+
+import (
+	"go/ast"
+	"go/doc"
+	"go/parser"
+	"go/token"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"muster/internal/engine/suite"
+	"muster/internal/engine/words"
+)
+
+// omissions is what go test would have used for a package, and muster has not. Any of it may hide a failure.
+type omissions struct {
+	// files holds Go files of the package by their names, and those of the user's other packages with import paths.
+	files []string
+	// variables holds the environment variables that the tests read, and that are set only on this computer.
+	variables []string
+	// tests counts the tests that were not run, or not to their end.
+	tests int
+}
+
+// findOmissions compares the binary with that of go test.
+func (r *packageRun) findOmissions() (o omissions) {
+	built := map[string]bool{}
+	for _, file := range r.sources {
+		built[file.Path] = true
+	}
+	add := func(p listed, prefix string, names []string) {
+		for _, name := range names {
+			if !built[filepath.Join(p.Dir, name)] {
+				o.files = append(o.files, path.Join(prefix, name))
+			}
+		}
+	}
+	add(r.pack, "", append(r.pack.code(), r.pack.tests()...))
+	for _, p := range r.linked {
+		if p.own() && p.Dir != r.pack.Dir {
+			add(p, p.ImportPath, p.code())
+		}
+	}
+	o.variables = r.missingVariables()
+	return o
+}
+
+// variableUse matches a call that reads or sets an environment variable with a literal name.
+var variableUse = regexp.MustCompile(`\.(Getenv|LookupEnv|Setenv)\("(\w+)"`)
+
+// ofComputer lists the variables that describe a computer, and so must not be passed to another.
+var ofComputer = []string{"HOME", "HOSTNAME", "PATH", "PWD", "SHELL", "TMPDIR", "USER"}
+
+func (r *packageRun) missingVariables() (names []string) {
+	given := slices.Clone(ofComputer)
+	for _, variable := range r.Env {
+		name, _, _ := strings.Cut(variable, "=")
+		given = append(given, name)
+	}
+	if os.Getenv("GODEBUG") != "" { // the standard library reads it
+		names = append(names, "GODEBUG")
+	}
+	for _, use := range variableUse.FindAllStringSubmatch(string(r.pack.read(r.pack.tests())), -1) {
+		if use[1] == "Setenv" {
+			given = append(given, use[2])
+		} else if os.Getenv(use[2]) != "" {
+			names = append(names, use[2])
+		}
+	}
+	return words.SortedNames(slices.DeleteFunc(names, func(name string) bool { return slices.Contains(given, name) }))
+}
+
+// reportOmissions prints the omissions, and returns the suffix that they add to the package's result.
+func (r *packageRun) reportOmissions(results *suite.Results) (suffix string) {
+	o := &r.omitted
+	r.reportExcluded(slices.DeleteFunc(r.testsIn(o.files), func(t excludedTest) bool {
+		// A file for other processors has a test of the same name.
+		return slices.ContainsFunc(results.Tests, func(ran *suite.Outcome) bool { return ran.Name == t.name })
+	}))
+	var parts []string
+	if o.tests > 0 {
+		parts = append(parts, words.Counted(o.tests, "test"))
+	}
+	if len(o.files) > 0 {
+		r.out.line("", "muster: left out, because machines cannot build or run them as go test does: %s",
+			words.ListOf(o.files))
+		parts = append(parts, words.Counted(len(o.files), "file"))
+	}
+	for _, name := range o.variables {
+		r.out.line("", `muster: the tests read %s, which machines do not inherit; add --env %[1]s="$%[1]s"`, name)
+		parts = append(parts, "$"+name)
+	}
+	if parts = append(parts, r.Ignored...); len(parts) == 0 {
+		return ""
+	}
+	return " [left out: " + strings.Join(parts, ", ") + "]"
+}
+
+// excludedTest is a test, fuzz test or example in a file that is not in the binary.
+type excludedTest struct{ name, file string }
+
+// reportExcluded prints tests as skipped.
+func (r *packageRun) reportExcluded(tests []excludedTest) {
+	if r.List {
+		return
+	}
+	for _, e := range tests {
+		t := &suite.Test{Name: e.name, Status: suite.Skip}
+		if t.Logf("muster: not run: %s is left out", e.file); !r.out.verbose {
+			r.out.result(t, "")
+			r.out.line(t.Name, "%s", t.Output[0].Text)
+		}
+		r.attribute(t, "cause", excluded)
+		r.out.test(t)
+		r.omitted.tests, r.tally.tests = r.omitted.tests+1, r.tally.tests+1
+		r.tally.causes[excluded]++
+	}
+}
+
+// testName matches the names of the functions that go test runs, apart from examples.
+var testName = regexp.MustCompile(`^(Test|Fuzz)($|\P{Ll})`)
+
+// testsIn returns the selected tests in some files. It ignores those that are not test files of the package.
+func (r *packageRun) testsIn(files []string) (tests []excludedTest) {
+	for _, name := range files {
+		if !slices.Contains(r.pack.tests(), name) {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(r.pack.Dir, name), nil, parser.ParseComments)
+		if err != nil {
+			continue // go test has accepted it, so it has changed since
+		}
+		for _, declaration := range file.Decls {
+			f, is := declaration.(*ast.FuncDecl)
+			if is && f.Recv == nil && testName.MatchString(f.Name.Name) && f.Name.Name != "TestMain" {
+				tests = append(tests, excludedTest{f.Name.Name, name})
+			}
+		}
+		for _, example := range doc.Examples(file) {
+			if example.Output != "" || example.EmptyOutput {
+				tests = append(tests, excludedTest{"Example" + example.Name, name})
+			}
+		}
+	}
+	return slices.DeleteFunc(tests, func(t excludedTest) bool { return !r.Selection.MayHave(t.name) })
+}
