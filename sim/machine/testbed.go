@@ -30,6 +30,7 @@ type TestProbe struct {
 	bed     Testbed
 	process *Process
 	sites   []*visitedSite // in the order of their first visits
+	order   []int          // see Visits
 	byPC    map[uint64]*visitedSite
 }
 

@@ -29,10 +29,25 @@ type SiteVisits struct {
 
 const mostVisits = 10_000
 
+// Visits is what a program has visited.
+type Visits struct {
+	// Sites is in the order of first visits.
+	Sites []SiteVisits `json:"sites"`
+	// Order holds the index in Sites of each visit, for the first MaxOrdered.
+	Order []int `json:"order"`
+}
+
+// MaxOrdered limits Visits.Order.
+const MaxOrdered = 50_000
+
+// Visits returns the visits so far.
+func (t *TestProbe) Visits() Visits { return Visits{t.Sites(), slices.Clip(t.order)} }
+
 // visitedSite is a site with its delays.
 type visitedSite struct {
 	SiteVisits
 	delays []VisitDelay
+	index  int // in TestProbe.sites
 }
 
 // Sites returns the sites that the program has reached, in the order of their first visits.
@@ -66,7 +81,9 @@ func (t *TestProbe) visit(v visit, at point) (delay time.Duration, skip int64) {
 	if site.Visits == mostVisits {
 		return 0, math.MaxInt64
 	}
-	site.Visits++
+	if site.Visits++; len(t.order) < MaxOrdered {
+		t.order = append(t.order, site.index)
+	}
 	for _, d := range site.delays {
 		if d.Visit == site.Visits {
 			delay += d.For
@@ -85,6 +102,7 @@ func (t *TestProbe) siteOf(at point) *visitedSite {
 	elsewhere := func(d VisitDelay) bool { return !at.frame.Matches(d.Site) }
 	site := &visitedSite{
 		SiteVisits{Frame: at.frame, Operation: at.operation}, slices.DeleteFunc(slices.Clone(t.bed.Delays), elsewhere),
+		len(t.sites),
 	}
 	t.sites = append(t.sites, site)
 	return site

@@ -76,7 +76,7 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 		return unsupported
 	case o.Status != suite.Fail:
 		return ""
-	case len(r.Delays) > 0:
+	case len(r.delays) > 0:
 		why = delayed
 	case o.Failed < o.Ran:
 		why = seed
@@ -88,7 +88,7 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 	if why == always && len(r.cgo) > 0 {
 		o.Logf("    cgo is off, so the C code of %s was left out", words.SomeOf(r.cgo))
 	}
-	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.Delays}, dump.lines(r.Verbose))
+	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.delays}, dump.lines(r.Verbose))
 	return why
 }
 
@@ -157,6 +157,7 @@ func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c s
 		arguments = slices.Concat(arguments, []string{"-args"}, r.Arguments)
 	}
 	command := run.CommandLine(arguments...)
+	r.keepSteps(t, s, c)
 	t.Logf("    repeat: %s", command)
 	for _, line := range dump {
 		t.Output = append(t.Output, suite.Item{Text: line})

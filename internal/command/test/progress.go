@@ -47,6 +47,7 @@ func (r *packageRun) watched() (plan suite.Plan, stop func()) {
 	doing, notices, stopped := newActivity("starting"), map[string]*time.Timer{}, false
 	stopProgress := r.ifSlow("running the tests of "+r.pack.ImportPath, doing.of(r.pack.ImportPath))
 	plan = r.Plan
+	plan.Delays = r.delays
 	plan.Running = func(name string, seed uint64) { doing.set(fmt.Sprintf("%s with seed %d", name, seed)) }
 	plan.Failing = func(t *suite.Test, seed uint64) {
 		r.printing.Lock()

@@ -23,6 +23,8 @@ type packageRun struct {
 	linked  []listed
 	sources []guest.Source
 	omitted omissions
+	// delays are those of the command, at their present lines.
+	delays suite.Delays
 	// cgo holds the binary's packages that have C code. It is set only after a failure.
 	cgo []string
 
@@ -120,6 +122,7 @@ func (r *packageRun) build(ctx context.Context) error {
 // test runs the binary. After an interrupt, it prints the failures so far.
 func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
 	began := time.Now()
+	compare := r.followEdits(ctx)
 	plan, stop := r.watched()
 	results, err := r.binary.Run(ctx, plan)
 	if stop(); results == nil {
@@ -149,6 +152,7 @@ func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
 		}
 		return false, err
 	}
+	compare(results)
 	for _, d := range results.Unreached {
 		r.out.line("", "muster: no run reached --delay %s; if the code has changed, search again with --preempt",
 			suite.FormatDelay(d))

@@ -46,11 +46,12 @@ func anchorsOf(source string) (anchors []Anchor) {
 // The degrees to which a line is like an anchor, in rising order.
 const (
 	unlike = iota
-	// sameText is enough only if no other line has that text.
+	// rewrittenInPlace may also be the call of a function to which the line has moved.
+	rewrittenInPlace
+	// sameText counts only if no other line has that text.
 	sameText
 	oneNeighbour
 	oneNeighbourInFunction
-	rewrittenInPlace
 	bothNeighbours
 	bothNeighboursInFunction
 	// samePosition is for the same one of equally many such lines in the same function.

@@ -1,7 +1,6 @@
 package rerun
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"os"
@@ -105,29 +104,27 @@ func (s sources) find(anchors Anchors) Moves {
 }
 
 // nearest returns the line of some files that is most like an anchor, and of several the one nearest to where it was.
-func (s sources) nearest(was sim.Frame, anchor Anchor, files []string) (best sim.Frame) {
+func (s sources) nearest(was sim.Frame, anchor Anchor, files []string) sim.Frame {
 	distance := func(f sim.Frame) int {
 		if f.File != was.File {
 			return 1 << 30
 		}
 		return max(f.Line-was.Line, was.Line-f.Line)
 	}
-	highest, candidates := unlike, 0
+	var like [samePosition + 1][]sim.Frame
 	for _, name := range files {
 		for i, line := range s[name]() {
-			score, at := anchor.likeness(line), sim.Frame{File: name, Line: i + 1}
-			if score == unlike {
-				continue
-			}
-			if candidates++; cmp.Or(score-highest, distance(best)-distance(at)) > 0 {
-				best, highest = at, score
+			if degree := anchor.likeness(line); degree != unlike {
+				like[degree] = append(like[degree], sim.Frame{File: name, Line: i + 1})
 			}
 		}
 	}
-	if highest == sameText && candidates > 1 {
-		return sim.Frame{}
+	for degree, lines := range slices.Backward(like[:]) {
+		if len(lines) == 1 || len(lines) > 1 && degree != sameText {
+			return slices.MinFunc(lines, func(a, b sim.Frame) int { return distance(a) - distance(b) })
+		}
 	}
-	return best
+	return sim.Frame{}
 }
 
 // Of returns where a line is now, or the zero Frame if it is gone.

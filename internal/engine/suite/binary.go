@@ -160,7 +160,11 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 		return e, err
 	}
 	exit := m.Exit()
-	e.sites, e.lasted = probe.Sites(), exit.At
+	visits := probe.Visits()
+	e.sites, e.lasted = visits.Sites, exit.At
+	for _, t := range append(slices.Clip(e.tests), &e.main) {
+		t.Visits = visits
+	}
 	switch failed := slices.ContainsFunc(e.tests, func(t *Test) bool { return t.Status == Fail }); {
 	case m.Status() != sim.Exited:
 		if e.lasted = world.Now(); patience == 0 {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"muster/sim/machine"
 )
 
 // Status is the result of a test, as go test prints it.
@@ -26,6 +28,8 @@ type Test struct {
 	// Elapsed is simulated time.
 	Elapsed time.Duration
 	Output  []Item
+	// Visits are those of the whole process. Only top-level tests have them.
+	Visits machine.Visits
 
 	parent *Test
 	paused bool

@@ -1,0 +1,75 @@
+package test
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/google/renameio/v2"
+
+	"muster/internal/engine/rerun"
+	"muster/internal/engine/suite"
+	"muster/sim/guest"
+	"muster/sim/prune"
+)
+
+// A repeat command is too short to describe its run. So the steps of each reported failure are kept in the user's
+// cache, where the command finds them by its arguments. Without them, it runs all the same.
+
+// maxKept limits that folder, in bytes.
+const maxKept = 64 << 20
+
+// stepsFile returns where the steps of a run are kept.
+func (r *packageRun) stepsFile(s suite.Selection, c suite.Case) (string, error) {
+	cache, err := os.UserCacheDir()
+	key := sha256.Sum256(fmt.Appendf(nil, "%q %d %v %q",
+		[]string{r.pack.Dir, s.Run, s.Skip}, c.Seed, c.Load, [][]string{r.Tags, r.Flags, r.Arguments, r.Env}))
+	return filepath.Join(cache, "muster", "repeats", fmt.Sprintf("%x.json", key[:16])), err
+}
+
+// keepSteps stores the steps of a failure. It ignores errors.
+func (r *packageRun) keepSteps(t *suite.Test, s suite.Selection, c suite.Case) {
+	file, err := r.stepsFile(s, c)
+	if err != nil || os.MkdirAll(filepath.Dir(file), 0o777) != nil {
+		return
+	}
+	encoded, _ := json.Marshal(rerun.StepsOf(context.Background(), r.binary.Program.Guest(), t.Visits))
+	_ = renameio.WriteFile(file, encoded, 0o666)
+	_ = prune.To(filepath.Dir(file), maxKept, time.Hour, time.Now())
+}
+
+// followEdits moves the delays to their present lines, if the command repeats a failure and the code has been edited
+// since. It returns the function that prints how the run compares with that failure.
+func (r *packageRun) followEdits(ctx context.Context) (compare func(*suite.Results)) {
+	r.delays, compare = r.Delays, func(*suite.Results) {}
+	file, err := r.stepsFile(r.Selection, suite.Case{Seed: r.Seed, Load: r.Delays})
+	if err != nil || r.Seeds != 1 || r.Preempt {
+		return compare
+	}
+	var was rerun.Steps
+	encoded, _ := os.ReadFile(file)
+	if json.Unmarshal(encoded, &was) != nil || !was.Valid() || was.Program == r.binary.Program.SHA256 {
+		return compare
+	}
+	moves := was.Anchors.Find(ctx, []guest.Program{r.binary.Program.Guest()})
+	r.delays = nil
+	for _, d := range r.Delays {
+		now, exists := moves.Site(d.Site)
+		switch {
+		case !exists:
+			r.out.line("", "muster: the line that was %s is gone, and so is its delay", d.Site)
+			continue
+		case now != d.Site:
+			r.out.line("", "muster: %s is now %s", d.Site, now)
+		}
+		d.Site = now
+		r.delays = append(r.delays, d)
+	}
+	return func(results *suite.Results) {
+		r.out.line("", "muster: with the edited code, %s", was.Compare(results.Main.Visits, moves, r.shortSite))
+	}
+}
