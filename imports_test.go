@@ -19,6 +19,7 @@ const (
 	host    = "internal/host"
 	tools   = "internal/tools"
 	support = "internal/testing"
+	visible = "internal/visible"
 )
 
 // importRules lists, for each folder, the folders that it may import besides itself. A folder includes its subfolders.
@@ -28,14 +29,14 @@ var importRules = map[string][]string{
 	"nodes": {"model"},
 	"checker": {
 		"model", story, engine + "/facts", engine + "/linearizability", engine + "/minimize", engine + "/records",
-		engine + "/verdict", engine + "/words",
+		engine + "/verdict", engine + "/words", visible,
 	},
 	"reports": {
 		engine + "/explanation",
 		"model", "checker", story, engine + "/facts", engine + "/records", engine + "/regression",
-		engine + "/signature", engine + "/words",
+		engine + "/signature", engine + "/words", visible,
 	},
-	"scenarios": {"model", "checker", "sim", "registries", engine, host},
+	"scenarios": {"model", "checker", "sim", "registries", engine, host, visible},
 	"cmd": {
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
 		engine, story, command, host,
@@ -53,18 +54,19 @@ var importRules = map[string][]string{
 	"simtest": {"model", "checker", "sim", "scenarios", engine, host},
 
 	// The engine runs and judges. It knows no command and no report.
-	engine: {"model", "nodes/client", "checker", "sim", "scenarios", "findings", "registries", host},
+	engine: {"model", "nodes/client", "checker", "sim", "scenarios", "findings", "registries", host, visible},
 	// Stories read verdicts. They run nothing.
-	story: {"model", "checker", engine + "/facts", engine + "/verdict", engine + "/words"},
+	story: {"model", "checker", engine + "/facts", engine + "/verdict", engine + "/words", visible},
 	command: {
 		"model", "sim", "nodes", "checker", "reports", "scenarios", "conformance", "findings", "registries", "sweep",
-		engine, story, host,
+		engine, story, host, visible,
 	},
 	// This computer: its processes, terminal and builds. It judges nothing.
-	host: {"model", "sim", "scenarios", "registries"},
+	host: {"model", "sim", "scenarios", "registries", visible},
 	// No other folder may import the maintainers' tools.
 	tools:   {"model", "sim", "nodes", "checker", "scenarios", "conformance", "registries", engine, host},
 	support: {},
+	visible: {},
 }
 
 // packageRules replaces the rule of its folder for a single package, which may then import only what is listed.

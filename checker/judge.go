@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 
 	"muster/internal/engine/facts"
+	"muster/internal/visible"
 )
 
 // judge adapts a function to Checker.
@@ -59,7 +60,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		}
 		verdict.Expected = outcome
 		verdict.Reason += adviceOn(in, verdict).String()
-		verdicts = append(verdicts, verdict)
+		verdicts = append(verdicts, verdict.inSingleLines())
 	}
 	for _, property := range sortedKeys(expected, cmp.Compare[Property]) {
 		if !known[property] {
@@ -69,6 +70,16 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		}
 	}
 	return verdicts
+}
+
+// inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict
+// quotes. Every command prints these sentences within its own lines.
+func (v Verdict) inSingleLines() Verdict {
+	v.Reason = visible.OneLine(v.Reason)
+	for i := range v.Evidence {
+		v.Evidence[i].Text = visible.OneLine(v.Evidence[i].Text)
+	}
+	return v
 }
 
 // check runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.

@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/signature"
+	"muster/internal/visible"
 )
 
 // Failure groups the runs that failed in the same way: same property, outcome and kind.
@@ -117,7 +118,7 @@ func (f *Failures) List() []Failure {
 func (f Failure) String() string {
 	says := f.Kind
 	if len(f.Shortest) > 0 {
-		says = f.Shortest[0].Says
+		says = visible.OneLine(f.Shortest[0].Says)
 	}
 	if f.Property == "" {
 		return "ended early: " + says

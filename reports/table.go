@@ -15,6 +15,7 @@ import (
 	"muster/checker"
 	"muster/internal/engine/words"
 	"muster/internal/story/narrative"
+	"muster/internal/visible"
 	"muster/model/run"
 )
 
@@ -32,7 +33,8 @@ var columns = map[checker.Property]string{
 
 // Table writes one row per run, in at most 120 columns, followed by a line for each unexpected verdict. The symbols are
 // ✓ holds, ✗ violated, ? undecided and – not judged, with ! for an unexpected outcome. colour adds ANSI colours.
-// What the runs left out is named once for all of them, with the reasons.
+// What the runs left out is named once for all of them, with the reasons. Control characters in the runs' text are
+// escaped.
 func Table(w io.Writer, results []Result, colour bool) error {
 	all := groups(results)
 	heading := takeCommonRegistry(all)
@@ -67,7 +69,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 		below.WriteString(wrapped(note))
 	}
 	for _, defects := range slices.Sorted(maps.Keys(broken)) {
-		fmt.Fprintf(&below, "enabled defects: %s\n", defects)
+		fmt.Fprintf(&below, "enabled defects: %s\n", escaped(defects))
 	}
 	for _, line := range lines {
 		below.WriteString(line + "\n")
@@ -79,9 +81,10 @@ func Table(w io.Writer, results []Result, colour bool) error {
 		below.WriteString(wrapped(line))
 	}
 	if at := slices.IndexFunc(results, Result.explainable); at >= 0 {
-		fmt.Fprintln(&below, "to look for the cause:", run.CommandLine("muster", "explain", string(results[at].Folder)))
+		fmt.Fprintln(&below, "to look for the cause:",
+			escaped(run.CommandLine("muster", "explain", string(results[at].Folder))))
 	}
-	_, err := fmt.Fprintf(w, "%s%s\n%s%s%s\n", heading, rows, legendOf(results), &below, summary)
+	_, err := fmt.Fprintf(w, "%s%s\n%s%s%s\n", visible.Text(heading), rows, legendOf(results), &below, summary)
 	return err
 }
 
@@ -116,7 +119,7 @@ const tableWidth = 120
 
 // wrapped breaks a note into lines that fit a terminal.
 func wrapped(note string) (lines string) {
-	for line := range strings.Lines(text.WrapSoft(note, tableWidth)) {
+	for line := range strings.Lines(text.WrapSoft(visible.Text(note), tableWidth)) {
 		lines += strings.TrimRight(line, " \n") + "\n"
 	}
 	return lines
@@ -145,14 +148,14 @@ func renderRows(all []group, properties []checker.Property, colour bool) string 
 	writer := emptyTable(properties)
 	for _, g := range all {
 		for i, r := range g.results {
-			row := table.Row{"", r.Seed()}
+			row := table.Row{"", escaped(r.Seed())}
 			if i == 0 {
-				row[0] = g.title()
+				row[0] = escaped(g.title())
 			}
 			for _, property := range properties {
 				row = append(row, tableCell(r, property, colour))
 			}
-			writer.AppendRow(append(row, lastedOf(r), r.missing()))
+			writer.AppendRow(append(row, lastedOf(r), escaped(r.missing())))
 		}
 	}
 	return writer.Render()
@@ -160,8 +163,9 @@ func renderRows(all []group, properties []checker.Property, colour bool) string 
 
 // unexpectedLines returns the lines below the table about a run: one for each verdict that is not the one expected.
 func unexpectedLines(title string, r Result, colour bool) []string {
+	name, folder := escaped(title+" seed "+r.Seed()), escaped(r.Folder)
 	if !r.Judged {
-		return []string{fmt.Sprintf("%s seed %s was not judged\n    %s", title, r.Seed(), r.Folder)}
+		return []string{fmt.Sprintf("%s was not judged\n    %s", name, folder)}
 	}
 	var lines []string
 	early := r.EndedEarly()
@@ -171,15 +175,19 @@ func unexpectedLines(title string, r Result, colour bool) []string {
 			undecided++ // the interruption is reported once
 			continue
 		}
-		lines = append(lines, fmt.Sprintf("%s seed %s: %s is %s, expected %s: %s\n    %s", title, r.Seed(), v.Property,
-			coloured(strings.ToUpper(string(v.Outcome)), v, colour), v.Expected, v.Reason, r.Folder))
+		lines = append(lines, fmt.Sprintf("%s: %s is %s, expected %s: %s\n    %s", name, escaped(v.Property),
+			coloured(escaped(strings.ToUpper(string(v.Outcome))), v, colour), escaped(v.Expected), escaped(v.Reason),
+			folder))
 	}
 	if undecided > 0 {
-		lines = append(lines, fmt.Sprintf("%s seed %s ended early, with %s undecided: %s\n    %s",
-			title, r.Seed(), words.Plural(undecided, "property", "properties"), early, r.Folder))
+		lines = append(lines, fmt.Sprintf("%s ended early, with %s undecided: %s\n    %s",
+			name, words.Plural(undecided, "property", "properties"), escaped(early), folder))
 	}
 	return lines
 }
+
+// escaped returns a value as visible text on one line. The table has colours, so no writer can escape it as a whole.
+func escaped[Text ~string](value Text) string { return visible.Text(visible.OneLine(string(value))) }
 
 // EndedEarly returns why the run ended early, or "". Log paths in it are relative to the working directory.
 func (r Result) EndedEarly() string {
@@ -206,7 +214,7 @@ func emptyTable(properties []checker.Property) table.Writer {
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
 	}
 	for _, property := range properties {
-		head = append(head, cmp.Or(columns[property], string(property)))
+		head = append(head, cmp.Or(columns[property], escaped(property)))
 		aligned = append(aligned, table.ColumnConfig{
 			Number: len(head), Align: text.AlignCenter, AlignHeader: text.AlignCenter,
 		})
@@ -313,5 +321,5 @@ func describeRun(g group, r Result, alone bool) []string {
 	if len(lines) == 0 || alone {
 		return lines
 	}
-	return append([]string{fmt.Sprintf("%s seed %s, what happened:", g.title(), r.Seed())}, lines...)
+	return append([]string{escaped(fmt.Sprintf("%s seed %s, what happened:", g.title(), r.Seed()))}, lines...)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -156,6 +157,7 @@ func (r *Recorder) Asserted(a run.Assertion) {
 // A stage calls it for every exit that it did not force. The run continues if the program was asked to end, if the
 // node is no longer a member, or if a disk fault explains the exit (run.Fault.Fells).
 func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
+	reason = strings.ToValidUTF8(reason, "\uFFFD") // as run.json will have it
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if r.roster.mayEnd(machine) || r.roster.excuseExit(machine, t, reason) ||

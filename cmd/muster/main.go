@@ -18,6 +18,7 @@ import (
 	"muster/internal/engine/exit"
 	"muster/internal/host/fastengine"
 	"muster/internal/host/progress"
+	"muster/internal/host/terminal"
 	"muster/model/spelling"
 	"muster/scenarios"
 )
@@ -47,8 +48,11 @@ func main() {
 	os.Exit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// execute runs a command line and returns its exit code.
-func execute(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
+// execute runs a command line and returns its exit code. Whatever the command prints arrives as visible text.
+func execute(ctx context.Context, arguments []string, rawStdout, rawStderr io.Writer) int {
+	stdout, stderr := terminal.NewWriter(rawStdout), terminal.NewWriter(rawStderr)
+	defer stderr.Flush()
+	defer stdout.Flush()
 	root := newRoot()
 	root.SetArgs(withGoTestFlags(root, arguments))
 	root.SetOut(stdout)

@@ -65,7 +65,7 @@ func (t *trial) run(ctx context.Context, named func(string) model.Service) error
 	for node, name := range t.nodes {
 		t.step.Store("List of an unknown service at " + name)
 		if _, err := t.call(ctx, node, model.Record{Call: model.Query, Service: named("unknown")}); err != nil {
-			return fmt.Errorf("%w\nIt must return no instances and no error. If the node does not answer, check that "+
+			return fmt.Errorf("%w. It must return no instances and no error. If the node does not answer, check that "+
 				"it listens at {{.Address}}, or raise startup", err)
 		}
 	}
@@ -214,6 +214,6 @@ func difference(registered, listed model.Instance) error {
 	if len(fields) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s\nIf the registry lacks these fields, store the instance as JSON in one that it has",
+	return fmt.Errorf("%s. If the registry lacks these fields, store the instance as JSON in one that it has",
 		strings.Join(fields, "; "))
 }

@@ -137,7 +137,8 @@ func (c *Cluster) last(name string) string {
 	if err != nil {
 		return err.Error()
 	}
-	return strings.TrimSpace(strings.ToValidUTF8(string(text[max(0, len(text)-outputTail):]), ""))
+	tail := strings.TrimSpace(strings.ToValidUTF8(string(text[max(0, len(text)-outputTail):]), ""))
+	return strings.ReplaceAll(tail, "\n", "\n    ") // so that no line looks like muster's own
 }
 
 // Close stops all nodes and removes their files.

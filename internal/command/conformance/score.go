@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"muster/internal/engine/exit"
+	"muster/internal/visible"
 	"muster/nodes/golden"
 )
 
@@ -107,7 +108,7 @@ func (c Check) printIncompatible(results []golden.Result, deliberate map[string]
 		}
 		for _, d := range r.Differences {
 			if !d.Minor {
-				fmt.Fprintf(c.Stdout, "    %s\n", d.Text)
+				fmt.Fprintf(c.Stdout, "    %s\n", visible.OneLine(d.Text))
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"muster/internal/command/find/discovery"
 	"muster/internal/engine/exit"
 	"muster/internal/host/page"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -105,7 +106,7 @@ func (f Finder) explainClient(ctx context.Context, search discovery.Search, seed
 			return err
 		}
 		for _, step := range plan.Strikes {
-			fmt.Fprintf(f.Stdout, "%9.3f s  %s\n", step.At.Seconds(), step.Text)
+			fmt.Fprintf(f.Stdout, "%9.3f s  %s\n", step.At.Seconds(), visible.OneLine(step.Text))
 		}
 		fmt.Fprintf(f.Stdout, "%9.3f s  %s\n  promised: %s\n  source:   %s\n  report:   %s\n\n",
 			r.Failure.Evidence[0].T.Seconds(), r.Failure.Reason, r.Failure.Guarantee, search.Bug.Source,

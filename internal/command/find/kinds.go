@@ -14,6 +14,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/engine/signature"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -163,7 +164,7 @@ func label(v checker.Verdict) string {
 	if _, line, _ := strings.Cut(v.Subject, ": "); json.Unmarshal([]byte(line), &lastWords) == nil {
 		kind = cmp.Or(lastWords.Msg, kind) // the server has a log in JSON
 	}
-	text := []rune(string(v.Property) + ": " + strings.TrimPrefix(kind, "exit status …, "))
+	text := []rune(string(v.Property) + ": " + visible.OneLine(strings.TrimPrefix(kind, "exit status …, ")))
 	if len(text) > width {
 		text = append(text[:width-1], '…')
 	}

@@ -24,6 +24,7 @@ import (
 	"muster/internal/engine/runner"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/system"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -194,7 +195,8 @@ func (s Session) missingStatus(probes []probe, scenario scenarios.Scenario) (boo
 	if at < 0 {
 		return false, nil
 	}
-	why := fmt.Errorf("%s does not report its status: %w", probes[at].address, probes[at].noStatus)
+	why := fmt.Errorf("%s does not report its status: %s", probes[at].address,
+		visible.OneLine(probes[at].noStatus.Error()))
 	for _, step := range scenario.Drawn(s.Seed).Plan {
 		for _, role := range slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...)) {
 			if role == scenarios.Leader || role == scenarios.Follower {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/internal/host/terminal"
+	"muster/internal/visible"
 	"muster/sim"
 	"muster/sim/trace"
 )
@@ -44,8 +45,8 @@ var palette = []string{"\x1b[36m", "\x1b[33m", "\x1b[35m", "\x1b[32m", "\x1b[34m
 // newConsole returns a console that prints to out. It uses colours on a terminal, unless NO_COLOR is set.
 func newConsole(out io.Writer, machines []machine) *console {
 	c := &console{out: out, ended: map[string]int{}}
-	if terminal.Is(out) && os.Getenv("NO_COLOR") == "" {
-		c.colours = map[string]string{}
+	if screen := terminal.Screen(out); screen != nil && os.Getenv("NO_COLOR") == "" {
+		c.out, c.colours = screen, map[string]string{}
 	}
 	for i, m := range machines {
 		c.width = max(c.width, len(m.name))
@@ -105,7 +106,7 @@ func (c *console) addExits(world *sim.World) {
 			text += ": " + exit.Reason
 		}
 		if exit.Code != 0 || exit.Reason != "" {
-			c.failed = append(c.failed, fmt.Sprintf("%s (%s)", m.Name(), text))
+			c.failed = append(c.failed, fmt.Sprintf("%s (%s)", m.Name(), visible.OneLine(text)))
 		}
 		c.add(exit.At, m.Name(), bold, "— "+text)
 	}
@@ -131,7 +132,8 @@ func (c *console) flush(ctx context.Context) error {
 			format = faint + "%11.6fs" + plain + "  " + c.colours[line.machine] + "%-*s" + plain + "  " +
 				line.style + "%s" + plain + "\n"
 		}
-		if _, err := fmt.Fprintf(c.out, format, line.at.Seconds(), c.width, line.machine, line.text); err != nil {
+		machine, text := visible.Text(line.machine), visible.Text(visible.OneLine(line.text))
+		if _, err := fmt.Fprintf(c.out, format, line.at.Seconds(), c.width, machine, text); err != nil {
 			return err
 		}
 	}

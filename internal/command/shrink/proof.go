@@ -10,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/internal/engine/shrink"
 	"muster/internal/story/narrative"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -55,7 +56,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	p.lines = []string{fmt.Sprintf("%s: %s is %s: %s.", s.again(), s.failure.Property, verdict.Outcome, verdict.Reason)}
 	if story != nil {
 		for _, paragraph := range narrative.Paragraphs(narrative.Brief(story())) {
-			p.lines = append(p.lines, paragraph.Heading+": "+paragraph.Text())
+			p.lines = append(p.lines, visible.OneLine(paragraph.Heading+": "+paragraph.Text()))
 		}
 	}
 	type control struct {

@@ -147,7 +147,11 @@ func Table(w io.Writer, results []reports.Result) (code int, err error) {
 	for _, r := range results {
 		code = exit.Worse(code, exit.ForRun(r.Run, r.Judged, r.Verdicts))
 	}
-	return code, cmp.Or(reports.Table(w, results, terminal.Is(w)), printMissedRates(w, results))
+	table, screen := w, terminal.Screen(w)
+	if screen != nil {
+		table = screen
+	}
+	return code, cmp.Or(reports.Table(table, results, screen != nil), printMissedRates(w, results))
 }
 
 // printMissedRates prints a line for each scenario whose clients never reached its rate in some run.

@@ -13,6 +13,7 @@ import (
 	"muster/internal/engine/exit"
 	"muster/internal/engine/gotest"
 	"muster/internal/engine/system"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
@@ -51,6 +52,7 @@ func (d Diff) Run(ctx context.Context) error {
 			difference = exact
 		}
 	}
+	inSingleLines(difference)
 	fmt.Fprint(d.Stdout, difference.Explain(d.Left, d.Right))
 	if difference.CommandsOnly {
 		return nil
@@ -172,6 +174,20 @@ func printInputs(out io.Writer, one, other run.Folder) {
 		if l, r := left.Guests[i], right.Guests[i]; l.SHA256 != r.SHA256 {
 			fmt.Fprintf(out, "The programs differ: %s (build %.12s) and %s (build %.12s).\n", l.Name,
 				l.SHA256, r.Name, r.SHA256)
+		}
+	}
+}
+
+// inSingleLines escapes the newlines that programs have put into the records of a difference.
+func inSingleLines(d *trace.Difference) {
+	for _, record := range []*trace.Record{d.Left, d.Right} {
+		if record != nil {
+			record.Text = visible.OneLine(record.Text)
+		}
+	}
+	for _, records := range [][]trace.Record{d.Before, d.LeftAfter, d.RightAfter} {
+		for i := range records {
+			records[i].Text = visible.OneLine(records[i].Text)
 		}
 	}
 }

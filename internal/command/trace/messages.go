@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"muster/internal/engine/runs"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/sim/trace"
 )
@@ -62,7 +63,8 @@ func (t Trace) printMessages(ctx context.Context, filter trace.Filter) error {
 }
 
 func printMessage(out io.Writer, m run.Message, body bool) {
-	fmt.Fprintf(out, "%14.9fs  %-7s > %-7s  %-6s  %s", m.Sent.Seconds(), m.From, m.To, m.Protocol, m.Summary)
+	fmt.Fprintf(out, "%14.9fs  %-7s > %-7s  %-6s  %s", m.Sent.Seconds(), m.From, m.To, m.Protocol,
+		visible.OneLine(m.Summary))
 	if m.Arrived == 0 {
 		fmt.Fprint(out, " (never arrived)")
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/internal/engine/runs"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/sim/trace"
 )
@@ -78,7 +79,7 @@ func (s selector) print(stdout, stderr io.Writer, file io.Reader, path string) e
 		last = record.At
 		if s.filter.Wants(&record) {
 			shown++
-			line := record.Line()
+			line := visible.OneLine(record.Line())
 			if s.JSON {
 				text, err := record.JSON(index)
 				if err != nil {

@@ -15,6 +15,7 @@ import (
 	"muster/internal/engine/records"
 	"muster/internal/engine/runs"
 	"muster/internal/engine/worldview"
+	"muster/internal/visible"
 	"muster/model"
 	"muster/model/run"
 )
@@ -87,7 +88,7 @@ func (s state) clusterViews(out io.Writer, events []run.NodeEvent) {
 		}
 		slices.Sort(states)
 		row := strings.Join([]string{node, raft, leader, strings.Join(states, ", ")}, "\t")
-		fmt.Fprintf(table, "  %s\n", strings.TrimRight(row, "\t"))
+		fmt.Fprintf(table, "  %s\n", visible.OneLine(strings.TrimRight(row, "\t")))
 	}
 	table.Flush()
 }

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"muster/internal/engine/words"
+	"muster/internal/visible"
 )
 
 // Top is the number of source lines that are shown. The file has more.
@@ -123,7 +124,7 @@ func (e Explanation) String() string {
 		} else {
 			last = heading
 		}
-		fmt.Fprintf(table, "  %-8s %s\n", heading, content)
+		fmt.Fprintf(table, "  %-8s %s\n", heading, visible.OneLine(content))
 	}
 	if e.Reduced != "" {
 		row("Run", "Times and machines are those of "+e.Reduced+e.NodesText()+".")

@@ -19,6 +19,7 @@ import (
 	"sync"
 
 	"muster/internal/engine/nacosapi"
+	"muster/internal/visible"
 	"muster/model"
 	"muster/registries/access"
 	"muster/scenarios"
@@ -181,7 +182,7 @@ func (c Cluster) runCheck(
 		if err := json.Unmarshal(line, &f); err != nil {
 			return nil, fmt.Errorf("trying the clients: %w", err)
 		}
-		f.Error = strings.ReplaceAll(f.Error, "not done: ", "")
+		f.Error = visible.OneLine(strings.ReplaceAll(f.Error, "not done: ", ""))
 		failures = append(failures, f)
 	}
 	return failures, nil

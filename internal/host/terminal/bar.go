@@ -4,22 +4,15 @@ package terminal
 import (
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
 
-	"github.com/mattn/go-isatty"
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
 	"muster/internal/host/progress"
+	"muster/internal/visible"
 )
-
-// Is reports whether w is a terminal.
-func Is(w io.Writer) bool {
-	file, ok := w.(*os.File)
-	return ok && isatty.IsTerminal(file.Fd())
-}
 
 // Bar shows the progress of runs. On a terminal it is a bar with an estimate. Otherwise it is a line per finished run,
 // and periodic lines with an estimate.
@@ -40,8 +33,8 @@ const barSteps = 1000
 // NewBar returns a display on w for total runs, each of which is made passes times.
 func NewBar(w io.Writer, total, passes int) *Bar {
 	b := &Bar{lines: w, total: total, meter: progress.NewMeter(total, passes)}
-	if Is(w) {
-		b.draw(w)
+	if screen := Screen(w); screen != nil {
+		b.draw(screen)
 	} else {
 		b.stop = b.meter.Report(lockedWriter{&b.mutex, w})
 	}
@@ -69,7 +62,7 @@ func (b *Bar) draw(w io.Writer, options ...mpb.ContainerOption) {
 		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO),
 			decor.Any(func(decor.Statistics) string { return "  " + b.meter.Estimate() })),
 	)
-	b.lines = b.bars
+	b.lines = NewWriter(b.bars)
 }
 
 // Advanced records that a run of length lasts has reached the time now.
@@ -90,7 +83,8 @@ func (b *Bar) Finished(name, outcome string, passed bool) {
 	defer b.mutex.Unlock()
 	b.meter.Finished(name)
 	if b.bar == nil || !passed {
-		fmt.Fprintf(b.lines, "[%*d/%d] %s: %s\n", len(fmt.Sprint(b.total)), b.meter.Done(), b.total, name, outcome)
+		fmt.Fprintf(b.lines, "[%*d/%d] %s: %s\n", len(fmt.Sprint(b.total)), b.meter.Done(), b.total, name,
+			visible.OneLine(outcome))
 	}
 	b.move()
 }

@@ -9,6 +9,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/story"
+	"muster/internal/visible"
 )
 
 // Paragraph holds consecutive sentences on one topic.
@@ -131,7 +132,7 @@ const Indent = "    "
 
 // Section returns a heading and its wrapped text, indented. Several texts make a list.
 func Section(heading string, texts ...string) []string {
-	lines := []string{"  " + heading + ":"}
+	lines := []string{"  " + visible.Text(visible.OneLine(heading)) + ":"}
 	first, others := Indent, Indent
 	if len(texts) > 1 {
 		first, others = Indent+"- ", Indent+"  "
@@ -149,9 +150,10 @@ func Section(heading string, texts ...string) []string {
 var word = regexp.MustCompile(`\S*\d s\b\S*|\S+`)
 
 // Wrapped breaks text into lines of at most the given number of characters. A longer word gets a line of its own.
+// Newlines become spaces, and other control characters are escaped, so that they count with their visible width.
 func Wrapped(text string, width int) []string {
 	lines := []string{""}
-	for _, w := range word.FindAllString(text, -1) {
+	for _, w := range word.FindAllString(visible.Text(text), -1) {
 		switch last := &lines[len(lines)-1]; {
 		case *last == "":
 			*last = w
