@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"muster/model"
@@ -18,10 +20,14 @@ const (
 	// and its service cannot be deleted until then.
 	cleanRounds = 15
 	cleanPause  = 2 * time.Second
+	// fewestRounds deregister the instances, delete the services and confirm that, with one round to spare.
+	fewestRounds = 4
+	// cleanLimit ends the rounds early if they take long, as with silent nodes. A user cannot interrupt them.
+	cleanLimit = 2 * time.Minute
 )
 
-// clean removes all instances and services of the default group in a namespace. It refuses the default namespace, which
-// never belongs to a run.
+// clean reverts the writes of a run, and removes all instances and services of the default group in its namespace. It
+// refuses the default namespace, which never belongs to a run.
 func (p process) clean(ctx context.Context, namespace string, log *slog.Logger) error {
 	if namespace == model.DefaultNamespace {
 		return fmt.Errorf("--clean %s: refusing to empty the shared default namespace; name the namespace that the "+
@@ -30,16 +36,20 @@ func (p process) clean(ctx context.Context, namespace string, log *slog.Logger) 
 	if p.driver != nil {
 		return p.cleanWithDriver(ctx, namespace, log)
 	}
-	if !p.access.API.Administers() {
-		return p.cleanAsClient(ctx, namespace, log)
-	}
-	registry, _, err := p.client(cleanTimeout, 1)
+	p.load.Namespace = namespace
+	w, err := p.worker(nil, time.Now(), "clean", cleanTimeout)
 	if err != nil {
 		return err
 	}
-	defer registry.HangUp()
-	var left error
-	for round := range cleanRounds {
+	defer w.close()
+	defer w.registry.HangUp()
+	sweep := func() error { return sweepAsAdministrator(ctx, w.registry, namespace) }
+	if !p.access.API.Administers() {
+		sweep = func() error { return p.sweepAsClient(ctx, w) }
+	}
+	var left, cause error
+	pending := p.written
+	for round := 0; round < cleanRounds && (round < fewestRounds || time.Since(w.began) < cleanLimit); round++ {
 		if round > 0 {
 			select {
 			case <-ctx.Done():
@@ -47,21 +57,50 @@ func (p process) clean(ctx context.Context, namespace string, log *slog.Logger) 
 			case <-time.After(cleanPause):
 			}
 		}
-		services, answer := registry.ListServices(ctx, client.From(0), namespace, model.DefaultGroup)
-		if answer.Outcome != model.OK {
-			left = fmt.Errorf("list the services of %s: %w", namespace, answer.Err)
-			continue
+		if round == 1 { // the clients' last requests may have arrived after the first round
+			pending = slices.DeleteFunc(pending, isPersistentInstance)
+			for _, write := range p.written {
+				if isPersistentInstance(write) {
+					pending = append(pending, write)
+				}
+			}
 		}
-		if len(services) == 0 {
+		pending, cause = w.undoAll(ctx, pending)
+		lasting := slices.DeleteFunc(slices.Clone(pending), expires)
+		if left = also(notUndone(lasting, cause), sweep()); left == nil && round > 0 {
+			if len(pending) > 0 {
+				log.Warn("workload.left-to-expire", "error", p.redacted(toExpire(notUndone(pending, cause))))
+			}
 			log.Info("workload.cleaned", "namespace", namespace)
 			return nil
 		}
-		left = fmt.Errorf("%d services are left in %s", len(services), namespace)
-		for _, service := range services {
-			if err := cleanService(ctx, registry, service); err != nil {
-				left = errors.Join(left, err)
-			}
-		}
+	}
+	return left
+}
+
+// also joins two errors, of which either may be nil, on one line.
+func also(first, second error) error {
+	if first == nil || second == nil {
+		return cmp.Or(first, second)
+	}
+	return fmt.Errorf("%w; %w", first, second)
+}
+
+// toExpire describes a failure to remove ephemeral instances.
+func toExpire(err error) string { return "ephemeral instances are left to expire: " + err.Error() }
+
+// sweepAsAdministrator removes what a namespace lists. It returns nil only if the namespace was empty.
+func sweepAsAdministrator(ctx context.Context, registry *client.Client, namespace string) error {
+	services, answer := registry.ListServices(ctx, client.From(0), namespace, model.DefaultGroup)
+	if answer.Outcome != model.OK {
+		return fmt.Errorf("list the services of %s: %w", namespace, answer.Err)
+	}
+	if len(services) == 0 {
+		return nil
+	}
+	left := fmt.Errorf("%d services are left in %s", len(services), namespace)
+	for _, service := range services {
+		left = also(left, cleanService(ctx, registry, service))
 	}
 	return left
 }
@@ -72,14 +111,14 @@ func cleanService(ctx context.Context, registry *client.Client, service model.Se
 	if answer.Outcome != model.OK {
 		return fmt.Errorf("list %s: %w", service, answer.Err)
 	}
-	var failed []error
+	var failed error
 	for _, instance := range instances {
 		if answer := registry.Deregister(ctx, client.From(0), service, instance); answer.Outcome != model.OK {
-			failed = append(failed, fmt.Errorf("deregister %s of %s: %w", instance.Address(), service, answer.Err))
+			failed = cmp.Or(failed, fmt.Errorf("deregister %s of %s: %w", instance.Address(), service, answer.Err))
 		}
 	}
 	if len(instances) > 0 {
-		return errors.Join(failed...)
+		return failed
 	}
 	if answer := registry.DeleteService(ctx, client.From(0), service); answer.Outcome != model.OK {
 		return fmt.Errorf("delete %s: %w", service, answer.Err)

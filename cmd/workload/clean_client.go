@@ -2,48 +2,27 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
-	"time"
 
 	"muster/model"
 )
 
-// cleanAsClient removes the instances of the load's services in a namespace, without Nacos's admin API. Nacos then
-// removes the empty services itself.
-func (p process) cleanAsClient(ctx context.Context, namespace string, log *slog.Logger) error {
-	p.load.Namespace = namespace
+// sweepAsClient removes the listed instances of the load's services, without Nacos's admin API. Nacos then removes the
+// empty services itself. It returns nil only if a node listed none.
+func (p process) sweepAsClient(ctx context.Context, w *worker) error {
 	services := slices.Concat(
 		p.withScripted(p.services("ephemeral", p.load.EphemeralServices), true),
 		p.withScripted(p.services("persistent", p.load.PersistentServices), false),
 		[]model.Service{p.service("probed", 0), p.named(model.FailoverService)},
 	)
-	w, err := p.worker(nil, time.Now(), "clean", cleanTimeout)
+	found, err := w.deregisterAll(ctx, w.preferred, services)
 	if err != nil {
-		return err
+		w.preferred = (w.preferred + 1) % len(w.nodes)
+	} else if found > 0 {
+		err = fmt.Errorf("%d instances are left in %s", found, p.load.Namespace)
 	}
-	defer w.close()
-	var left error
-	for round, node := 0, 0; round < cleanRounds; round++ {
-		found, err := w.deregisterAll(ctx, node, services)
-		switch {
-		case err != nil:
-			left, node = err, (node+1)%len(p.nodes)
-		case found > 0:
-			left = fmt.Errorf("%d instances are left in %s", found, namespace)
-		case round > 0: // the first lists may lack the clients' last writes
-			log.Info("workload.cleaned", "namespace", namespace)
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return errors.Join(left, ctx.Err())
-		case <-time.After(cleanPause):
-		}
-	}
-	return left
+	return err
 }
 
 // deregisterAll deregisters the instances that a node lists, and returns their number.

@@ -26,7 +26,7 @@ func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slo
 	// A client's withdrawal can fail, or overtake a registration that a slow node still holds. One attempt is enough,
 	// because these instances expire.
 	if err := p.cleanOnce(ctx, p.services("ephemeral", p.load.EphemeralServices), map[string]bool{}); err != nil {
-		log.Warn("workload.left-to-expire", "namespace", namespace, "error", p.redacted(err.Error()))
+		log.Warn("workload.left-to-expire", "namespace", namespace, "error", p.redacted(toExpire(err)))
 	}
 	if err == nil {
 		log.Info("workload.cleaned", "namespace", namespace)
@@ -57,9 +57,9 @@ func (p process) cleanPersistent(ctx context.Context) error {
 	}
 }
 
-// cleanOnce removes what each node lists for services of the load's namespace. A majority of the nodes must succeed,
-// since a minority may not know every instance. removed holds the instances that are gone, which a stale node may still
-// list.
+// cleanOnce removes what each node lists for services of the load's namespace, and the persistent instances that were
+// written there. A majority of the nodes must succeed, since a minority may not know every instance. removed holds the
+// instances that are gone, which a stale node may still list.
 func (p process) cleanOnce(ctx context.Context, services []model.Service, removed map[string]bool) error {
 	driven, err := p.connectDriver(cleanTimeout)
 	if err != nil {
@@ -97,6 +97,11 @@ func (p process) cleanNode(
 			return err
 		}); err != nil {
 			return fmt.Errorf("list %s: %w", service, err)
+		}
+		for _, write := range p.written { // a list may omit an instance
+			if write.Service == service && isPersistentInstance(write) {
+				instances = append(instances, *write.Instance)
+			}
 		}
 		for _, instance := range instances {
 			key := service.String() + "/" + instance.Address()

@@ -52,6 +52,8 @@ type process struct {
 	withdraws bool
 	// patience, if not 0, selects a trial, which waits this long for the effect of a write.
 	patience time.Duration
+	// written holds, for a clean-up, the writes that may have taken effect.
+	written []model.Record
 }
 
 // actor is a client. Its work returns when it has nothing left to do or ctx ends.

@@ -1,14 +1,12 @@
 package live
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
@@ -45,7 +43,9 @@ type Target struct {
 	// scenarioLoad is what the clients do.
 	scenarioLoad model.Load
 	// heard is the function given to Listen, or nil.
-	heard func(run.LogLine)
+	heard    func(run.LogLine)
+	writes   writes
+	warnings io.Writer
 }
 
 // ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
@@ -79,7 +79,9 @@ func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 // NewTarget returns a stage for a running cluster. token names the run's namespace: it must be new to the cluster, and
 // consist of lowercase letters and digits. login may be empty. Its password is never written to the run folder.
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
-	return &Target{workload: workload, addresses: addresses, login: login, namespace: "muster-" + token}
+	return &Target{
+		workload: workload, addresses: addresses, login: login, namespace: "muster-" + token, warnings: io.Discard,
+	}
 }
 
 // Secure sets the TLS and the login of the clients. Call it before Boot. No secret is written to the run folder.
@@ -167,6 +169,9 @@ func (t *Target) newProcess(arguments []string) *process {
 		environment: append(environment(t.login), t.access.Environment()...),
 		since:       t.began,
 		printed: func(line run.LogLine) {
+			if line.Stream == 1 {
+				t.writes.add(line.Text)
+			}
 			if t.heard != nil {
 				t.heard(line)
 			}
@@ -253,24 +258,6 @@ func (t *Target) flags() []string {
 		flags = append(flags, "--username", t.login.Name)
 	}
 	return append(flags, t.driver...)
-}
-
-// clean empties the run's namespace.
-func (t *Target) clean(ctx context.Context) error {
-	arguments := append([]string{"--nodes", t.nodes, "--clean", t.namespace}, t.workloadFlags()...)
-	if t.driver != nil || !t.access.API.Administers() {
-		load, err := json.Marshal(t.scenarioLoad) // these clients cannot list services
-		if err != nil {
-			return err
-		}
-		arguments = append(arguments, "--load", string(load))
-	}
-	command := exec.CommandContext(ctx, t.workload, arguments...)
-	command.Env = append(environment(t.login), t.access.Environment()...)
-	if output, err := command.CombinedOutput(); err != nil {
-		return fmt.Errorf("emptying the namespace %s of the target: %w: %s", t.namespace, err, bytes.TrimSpace(output))
-	}
-	return nil
 }
 
 // Close kills the workload if it still runs.

@@ -39,6 +39,8 @@ type offer struct {
 	// routes matches the HTTP paths. If it is empty, the HTTP port is closed.
 	routes      string
 	grpc, login bool
+	// refuses, if not nil, selects HTTP requests that the proxy answers with 400.
+	refuses func(*http.Request) bool
 }
 
 // proxied is muster's node behind a proxy.
@@ -91,6 +93,10 @@ func (o offer) start(t *testing.T) *proxied {
 		go http.Serve(listen(p.address), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if !routes.MatchString(r.URL.Path) {
 				http.NotFound(w, r)
+				return
+			}
+			if o.refuses != nil && o.refuses(r) {
+				http.Error(w, "refused", http.StatusBadRequest)
 				return
 			}
 			if strings.HasSuffix(r.URL.Path, "/login") {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/internal/command/live/runbook"
+	"muster/internal/visible"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -55,7 +56,7 @@ func (s *stage) watches() bool { return s.injector == nil }
 // say prints a line of progress with both clocks, since reports show true time and the cluster's logs the time of day.
 func (s *stage) say(format string, arguments ...any) {
 	fmt.Fprintf(s.log, "%s %7.1f s  %s\n", time.Now().Format(time.TimeOnly), s.Now().Seconds(),
-		fmt.Sprintf(format, arguments...))
+		visible.OneLine(fmt.Sprintf(format, arguments...)))
 }
 
 // Boot starts the clients and the polls.
@@ -212,9 +213,6 @@ func (s *stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		undone = errors.Join(undone, s.undoAll(ctx))
 	}
 	ending, err := s.Target.Finish(ctx)
-	if err != nil && !s.watches() && closed(s.interrupted) { // an interrupted run shows no other error
-		s.say("%v", err)
-	}
 	if ending.Options == nil { // the clients never started
 		return ending, errors.Join(undone, err)
 	}

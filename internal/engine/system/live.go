@@ -50,11 +50,11 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 	switch workload := options.Programs.Workload; {
 	case len(spec.Target) > 0 && registry != nil:
 		system.NewStage = func(simulated.Options) scenarios.Stage {
-			return live.NewRegistryTarget(workload, spec.Target, token(), registry).Secure(spec.Access)
+			return live.NewRegistryTarget(workload, spec.Target, token(), registry).Secure(spec.Access).WarnTo(log)
 		}
 	case len(spec.Target) > 0:
 		system.NewStage = func(simulated.Options) scenarios.Stage {
-			return live.NewTarget(workload, spec.Target, token(), spec.Login).Secure(spec.Access)
+			return live.NewTarget(workload, spec.Target, token(), spec.Login).Secure(spec.Access).WarnTo(log)
 		}
 	default:
 		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }

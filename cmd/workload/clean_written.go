@@ -1,0 +1,89 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"muster/model"
+	"muster/nodes/client"
+)
+
+// readWrites reads the invocations of the writes that may have taken effect in a run, as lines of JSON.
+func readWrites(from io.Reader) (writes []model.Record, _ error) {
+	for decoder := json.NewDecoder(from); decoder.More(); {
+		var write model.Record
+		if err := decoder.Decode(&write); err != nil {
+			return nil, err
+		}
+		if write.Instance == nil && write.Call != model.CreateNamespace {
+			return nil, fmt.Errorf("write %d must have an instance or create a namespace", len(writes)+1)
+		}
+		writes = append(writes, write)
+	}
+	return writes, nil
+}
+
+// expires reports whether the effect of a write is temporary.
+func expires(write model.Record) bool { return write.Instance != nil && write.Instance.Ephemeral }
+
+func isPersistentInstance(write model.Record) bool {
+	return write.Instance != nil && !write.Instance.Ephemeral
+}
+
+// undoAll reverts writes without looking for them first: Nacos's lists omit disabled instances, and some omit other
+// clusters. It tries the nodes in turn, and returns the writes that none has reverted, with the last error.
+func (w *worker) undoAll(ctx context.Context, writes []model.Record) (left []model.Record, err error) {
+	left = slices.Clone(writes)
+	for node := range w.nodes {
+		answers := true
+		left = slices.DeleteFunc(left, func(write model.Record) bool {
+			if !answers { // each further request would wait for its timeout
+				return false
+			}
+			answer := w.undo(ctx, node, write)
+			if answer.Err != nil {
+				err, answers = answer.Err, answer.Status != 0
+			}
+			return answer.Err == nil
+		})
+	}
+	return left, err
+}
+
+func (w *worker) undo(ctx context.Context, node int, write model.Record) client.Answer {
+	switch {
+	case write.Call == model.CreateNamespace:
+		return w.registry.DeleteNamespace(ctx, client.Only(node), write.Service.Namespace)
+	case expires(write) && w.pinned != nil:
+		return client.Answer{} // it has ended with the connection that registered it
+	}
+	write.Call = model.Deregister
+	_, answer := w.atNode(ctx, node, write)
+	return answer
+}
+
+// mostNamed limits the writes that an error names.
+const mostNamed = 10
+
+// notUndone returns an error that names writes and the cause, or nil if there are none.
+func notUndone(writes []model.Record, cause error) error {
+	if len(writes) == 0 {
+		return nil
+	}
+	var names []string
+	for _, write := range writes[:min(len(writes), mostNamed)] {
+		if write.Instance == nil {
+			names = append(names, "the namespace "+write.Service.Namespace)
+		} else {
+			names = append(names, fmt.Sprintf("%s of %s", write.Instance.Address(), write.Service))
+		}
+	}
+	if more := len(writes) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return fmt.Errorf("could not remove %s: %w", strings.Join(names, ", "), cause)
+}
