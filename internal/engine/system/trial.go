@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/internal/host/progress"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -37,12 +39,36 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 	if err != nil {
 		return err
 	}
-	folder := run.Folder(scratch)
-	ran, err := scenarios.Drive(ctx, trialStage{s.NewStage(simulated.Options{}), patience}, calm, 1, folder)
+	defer os.RemoveAll(scratch)
+	folder, stage := run.Folder(scratch), s.NewStage(simulated.Options{})
+	ran, err := scenarios.Drive(ctx, trialStage{stage, patience}, calm, 1, folder)
+	unclosed := stage.Close()
 	if err = s.diagnose(folder, ran, err); err == nil || ctx.Err() != nil {
-		return cmp.Or(ctx.Err(), os.RemoveAll(scratch))
+		return cmp.Or(ctx.Err(), unclosed)
 	}
-	return fmt.Errorf("%s failed its first check: %w\nThe logs of that run are in %s", s.Spec.System, err, scratch)
+	kept, lost := keepFailedCheck(scratch, s.Spec.Slug())
+	if lost != nil {
+		return fmt.Errorf("%s failed its first check: %w\nThe logs of that run could not be kept: %v",
+			s.Spec.System, err, lost)
+	}
+	return fmt.Errorf("%s failed its first check: %w\nThe logs of that run are in %s", s.Spec.System, err, kept)
+}
+
+// keepFailedCheck copies a trial's folder to the user's cache, and returns the copy. It replaces the previous one
+// of that name, so that failures do not pile up.
+func keepFailedCheck(folder, name string) (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", err
+	}
+	kept := filepath.Join(cache, "muster", "failed-checks", name)
+	if err := os.RemoveAll(kept); err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(kept, 0o700); err != nil {
+		return "", err
+	}
+	return kept, os.CopyFS(kept, os.DirFS(folder))
 }
 
 // trialStage is a stage whose clients only try each call.
@@ -66,7 +92,7 @@ func (s *System) diagnose(folder run.Folder, ran run.Run, ended error) error {
 	for _, line := range lines {
 		if event, ok := run.ParseNodeEvent(end.Machine, line); ok && event.Name == run.EventTrial {
 			if problem := event.Text("problem"); problem != "" {
-				return errors.New(problem)
+				return errors.New(visible.OneLine(problem))
 			}
 			return s.checkLeader(folder)
 		}
