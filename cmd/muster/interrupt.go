@@ -14,11 +14,11 @@ import (
 
 // endAtSecondSignal makes a second Ctrl-C or SIGTERM exit the process, until stop is called. The first signal
 // cancels the command's context. That stops all guests at once, but the command still reports what has finished.
-// Commands that start processes must not use it: they would be orphaned.
+// Commands that start processes must not use it: they must stop them in order.
 func endAtSecondSignal(stderr io.Writer) (stop func()) {
 	signals, over := make(chan os.Signal, 2), make(chan struct{})
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	go awaitSecond(signals, over, stderr, os.Exit)
+	go awaitSecond(signals, over, stderr, quit)
 	return func() {
 		signal.Stop(signals)
 		close(over)
@@ -53,14 +53,6 @@ func secondSignal() (second <-chan struct{}, stop func()) {
 
 // sameSignal is the time within which two signals count as one. Programs such as timeout send theirs twice.
 const sameSignal = 100 * time.Millisecond
-
-// outliveReaders turns SIGPIPE into a write error until stop is called. Commands that start processes use it, so that
-// muster up etcd | head does not orphan them.
-func outliveReaders() (stop func()) {
-	unread := make(chan os.Signal, 1)
-	signal.Notify(unread, syscall.SIGPIPE)
-	return func() { signal.Stop(unread) }
-}
 
 // awaitSecond prints a notice at the first signal and calls quit at the second.
 func awaitSecond(signals <-chan os.Signal, over <-chan struct{}, stderr io.Writer, quit func(int)) {

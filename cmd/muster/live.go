@@ -58,7 +58,6 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 		},
 		ValidArgsFunction: completeOneScenario,
 		RunE: func(command *cobra.Command, names []string) error {
-			defer outliveReaders()()
 			ctx, log := command.Context(), command.ErrOrStderr()
 			if err := operated.check(command, addresses != ""); err != nil {
 				return err

@@ -34,18 +34,24 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ending...)
 	defer stop()
+	outliveReaders()
+	confine()
+	defer cleanUp(func() {}) // after a panic
+	var stdout, stderr io.Writer = os.Stdout, os.Stderr
 	if command, _, err := newRoot().Find(os.Args[1:]); err != nil || !slices.Contains(startProcesses, command.Name()) {
-		go awaitDeadline(notifyTermination(ending), os.Stderr, os.Exit)
+		stdout, stderr = vitalStream{os.Stdout}, vitalStream{os.Stderr}
+		go awaitDeadline(notifyTermination(ending), stderr, quit)
 	}
 	if simulates(os.Args[1:]) {
 		raiseHeapFloor()
-		if path := fastengine.Build(ctx, os.Stderr); path != "" {
-			fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) // returns only on failure
+		if path := fastengine.Build(ctx, stderr); path != "" {
+			cleanUp(func() { fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) }) // returns only on failure
+			confine()
 		}
 	}
 	meter := progress.NewMeter(0, 1) // for the long runs of commands that have no display of their own
-	meter.Report(os.Stderr)
-	os.Exit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], os.Stdout, os.Stderr))
+	meter.Report(terminal.NewWriter(stderr))
+	quit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], stdout, stderr))
 }
 
 // execute runs a command line and returns its exit code. Whatever the command prints arrives as visible text.

@@ -35,7 +35,6 @@ A run whose fault was skipped or had no effect is shown as not measured, and the
   muster registries --no-run                            # print the tables of earlier runs again`,
 		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
-			defer outliveReaders()()
 			if c.Publish != "" && !command.Flags().Changed("seeds") {
 				c.Seeds = registries.PublishedSeeds
 			}

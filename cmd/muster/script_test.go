@@ -36,7 +36,8 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"muster": mai
 //
 // The conditions [short] and [slow] name the tier. A script starts in a folder with the scenarios brief.json and
 // short.json. $TESTDATA is the folder testdata, and $FREE1 to $FREE3 are loopback addresses at which nothing listens.
-// Sessions print these names instead of their values.
+// Sessions print these names instead of their values. No script may leave a temporary file, and no command of exits or
+// session may print a control character.
 //
 // After a change of wording, run go test ./cmd/muster -run TestScripts -update, and review the difference. That never
 // changes an expected exit code.
@@ -67,8 +68,15 @@ func setUpScript(env *testscript.Env) error {
 		return err
 	}
 	// With the test's own environment, all scripts share the caches of the go command and of the guests.
-	env.Vars = append(env.Vars, "HOME=", "TMPDIR=")
+	temp := env.Getenv("TMPDIR")
+	env.Vars = append(env.Vars, "HOME=")
 	env.Vars = append(env.Vars, os.Environ()...)
+	env.Setenv("TMPDIR", temp)
+	env.Defer(func() {
+		if left, err := os.ReadDir(temp); err != nil || len(left) > 0 {
+			env.T().Fatal("the script's commands left temporary files: ", left, err)
+		}
+	})
 	env.Setenv("XDG_STATE_HOME", filepath.Join(env.WorkDir, ".state"))
 	env.Setenv(machine.EngineVariable, cmp.Or(os.Getenv(machine.EngineVariable), "own")) // else it may rebuild itself
 	var names []string
@@ -105,6 +113,9 @@ func runInScript(ts *testscript.TestScript, want string, words []string) (stdout
 	ts.Check(err)
 	if strconv.Itoa(code) != want {
 		ts.Fatalf("%q exited with %d, want %s", words, code, want)
+	}
+	if found := controlCharacter(ts.ReadFile("stdout") + ts.ReadFile("stderr")); found != "" {
+		ts.Fatalf("%q printed the control character %q", words, found)
 	}
 	return ts.ReadFile("stdout"), progressLines.ReplaceAllString(ts.ReadFile("stderr"), "")
 }

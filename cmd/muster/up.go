@@ -26,7 +26,6 @@ removes its data. On first use, Go, Maven or Cargo fetches the server into the u
 		Args:              needs(1, 1, "a REGISTRY: "+strings.Join(system.Registries(), ", ")),
 		ValidArgsFunction: cobra.FixedCompletions(system.Registries(), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(command *cobra.Command, names []string) error {
-			defer outliveReaders()()
 			return up.Run(command.Context(), names[0], nodes, command.OutOrStdout(), command.ErrOrStderr())
 		},
 	}

@@ -115,6 +115,9 @@ func ip(arguments ...string) error {
 func (m *Mark) unmount() error {
 	var failed []error
 	for _, path := range named(m.Folder, "") {
+		if !isMountPoint(path) {
+			continue
+		}
 		err := unix.Unmount(path, unix.MNT_DETACH|unix.UMOUNT_NOFOLLOW)
 		// Nothing is mounted there, or this user may not mount anything.
 		if !errors.Is(err, unix.EINVAL) && !errors.Is(err, unix.EPERM) {
@@ -122,4 +125,11 @@ func (m *Mark) unmount() error {
 		}
 	}
 	return errors.Join(failed...)
+}
+
+// isMountPoint reports whether a path is on another device than its folder. Most commands mount nothing, and must not
+// call umount, for which a seccomp filter may kill them.
+func isMountPoint(path string) bool {
+	var own, parent unix.Stat_t
+	return unix.Lstat(path, &own) == nil && unix.Lstat(filepath.Dir(path), &parent) == nil && own.Dev != parent.Dev
 }

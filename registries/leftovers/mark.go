@@ -1,5 +1,5 @@
-// Package leftovers marks the processes, networks and folders that muster creates. If muster is killed, the next muster
-// process finds them by their mark and removes them.
+// Package leftovers marks the processes, networks and folders that muster creates, and removes them by their mark. If
+// muster is killed, the next muster process does that.
 package leftovers
 
 import (
@@ -11,18 +11,23 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 )
 
-// Mark is a tag in the names and the environment of everything that belongs to one run or cluster.
+// Mark is a tag in the names and the environment of everything that belongs to one run, cluster or process.
 type Mark struct {
 	// Name is the prefix of network interface and namespace names. It is unique and nameLength bytes long.
 	Name string
 	// Folder is for files, and removed with the mark.
 	Folder string
 	// record is a file that holds the folder's path. It stays locked until this process exits, for whatever reason.
-	record *os.File
+	record  *os.File
+	closing sync.Mutex
 }
+
+// open holds the marks that this process has created and not closed.
+var open sync.Map
 
 const (
 	// variable is the environment variable that marks a process.
@@ -36,14 +41,26 @@ const (
 	folderPrefix = "muster-"
 )
 
+// The folders of records. Those of whole processes are apart, because every command removes them, and says nothing.
+const (
+	clusterRecords = "running"
+	processRecords = "commands"
+)
+
 // New creates a mark and its folder.
-func New() (*Mark, error) {
+func New() (*Mark, error) { return newMark(clusterRecords) }
+
+func newMark(kind string) (*Mark, error) {
 	name := prefix
 	for len(name) < nameLength {
 		name += string(digits[rand.IntN(len(digits))])
 	}
-	m := &Mark{Name: name, Folder: filepath.Join(os.TempDir(), folderPrefix+name)}
-	err := inRecords(func(records string) (err error) {
+	folder, err := filepath.Abs(filepath.Join(tempDir(), folderPrefix+name))
+	if err != nil {
+		return nil, fmt.Errorf("creating a cleanup marker: %w", err)
+	}
+	m := &Mark{Name: name, Folder: folder}
+	err = inRecords(kind, func(records string) (err error) {
 		m.record, err = os.OpenFile(filepath.Join(records, name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return fmt.Errorf("%w: %w", errNoRecords, err)
@@ -60,22 +77,51 @@ func New() (*Mark, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("creating a cleanup marker: %w", err), m.forget())
 	}
+	open.Store(m, nil)
 	return m, nil
 }
 
 // Environment returns the environment entry that marks a process.
 func (m *Mark) Environment() string { return variable + "=" + m.Name }
 
-// Close removes the folder. Everything else that has the mark must be gone. A folder that cannot be removed is left to
-// the next Remove.
+// Close removes whatever still has the mark, and the folder. What cannot be removed is left to the next Remove.
 func (m *Mark) Close() error {
-	if err := os.RemoveAll(m.Folder); err != nil {
-		if m.record != nil {
-			m.record.Close()
-		}
-		return err
+	m.closing.Lock()
+	defer m.closing.Unlock()
+	if _, isOpen := open.Load(m); !isOpen {
+		return nil
 	}
-	return m.forget()
+	defer open.Delete(m) // not earlier: an exit must wait for this call
+	_, err := m.remove()
+	return err
+}
+
+// remove removes whatever has the mark, and returns what it found. After an error, it keeps the record and unlocks it.
+func (m *Mark) remove() (found []string, err error) {
+	if found, err = m.clear(); err == nil {
+		_, absent := os.Stat(m.Folder)
+		if err = removeFolder(m.Folder); err == nil && absent == nil {
+			found = append(found, "the folder "+m.Folder)
+		}
+	}
+	if err == nil {
+		return found, m.forget()
+	}
+	if m.record != nil {
+		m.record.Close()
+	}
+	return found, err
+}
+
+// removeFolder tries several times, because other goroutines may still write there when a process exits at once.
+func removeFolder(path string) (err error) {
+	const attempts = 10
+	for range attempts {
+		if err = os.RemoveAll(path); !errors.Is(err, syscall.ENOTEMPTY) {
+			break
+		}
+	}
+	return err
 }
 
 // forget removes the record.
@@ -94,10 +140,10 @@ func (m *Mark) forget() error {
 // killed muster process cannot be found later.
 var errNoRecords = errors.New("no folder for cleanup markers")
 
-// inRecords runs a function with the folder of records locked.
-func inRecords(do func(records string) error) error {
+// inRecords runs a function with a folder of records locked.
+func inRecords(kind string, do func(records string) error) error {
 	cache, err := os.UserCacheDir()
-	records := filepath.Join(cache, "muster", "running")
+	records := filepath.Join(cache, "muster", kind)
 	if err == nil {
 		err = os.MkdirAll(records, 0o700)
 	}
@@ -116,9 +162,11 @@ func inRecords(do func(records string) error) error {
 }
 
 // Remove cleans up after every muster process that has died. It returns a line for each.
-func Remove() (removed []string, err error) {
+func Remove() (removed []string, err error) { return removeDead(clusterRecords) }
+
+func removeDead(kind string) (removed []string, err error) {
 	var dead []*Mark
-	err = inRecords(func(records string) error {
+	err = inRecords(kind, func(records string) error {
 		entries, err := os.ReadDir(records)
 		for _, entry := range entries {
 			if m := ofDead(filepath.Join(records, entry.Name())); m != nil {
@@ -132,15 +180,7 @@ func Remove() (removed []string, err error) {
 	}
 	failed := []error{err}
 	for _, m := range dead {
-		found, err := m.clear()
-		if err != nil {
-			m.record.Close() // the next Remove tries again
-		} else {
-			_, absent := os.Stat(m.Folder)
-			if err = m.Close(); err == nil && absent == nil {
-				found = append(found, "the folder "+m.Folder)
-			}
-		}
+		found, err := m.remove()
 		if err != nil {
 			failed = append(failed, fmt.Errorf("cleaning up after a killed muster process (marker %s): %w",
 				m.Name, err))

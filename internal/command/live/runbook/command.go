@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/registries/leftovers"
 )
 
 const (
@@ -64,6 +65,7 @@ func (c Command) execute(ctx context.Context, secrets Secrets) (string, error) {
 	defer cancel()
 	command := exec.CommandContext(ctx, c.Arguments[0], c.Arguments[1:]...)
 	command.Dir, command.Stdout, command.Stderr = c.Folder, printed, printed
+	command.Env = leftovers.Unconfined(command.Environ()) // a server that it restarts must outlive muster
 	// In its own session, the command does not receive Ctrl-C. The session also makes a prompt for a password fail
 	// instead of hang.
 	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
