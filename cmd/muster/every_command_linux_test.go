@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"io"
@@ -20,9 +21,10 @@ import (
 )
 
 // untidyGo stands in for the go command. It leaves a temporary folder and a detached process, prints control
-// characters, and then fails or hangs.
+// characters, and then fails or hangs. With LINGER, a child keeps its output open after it is killed.
 const untidyGo = `#!/bin/sh
 mktemp -d >/dev/null
+[ -z "$LINGER" ] || sleep 600 &
 setsid sleep 600 >/dev/null 2>&1 &
 printf 'no \033[31m\007\r\377 tea\n' >&2
 echo $! >>"$STARTED"
@@ -170,6 +172,23 @@ func TestAbruptEndsLeaveNoTrace(t *testing.T) {
 		command.Stdout = pipe
 		require.Error(t, command.Run())
 		require.Equal(t, syscall.SIGPIPE, command.ProcessState.Sys().(syscall.WaitStatus).Signal())
+		s.requireNoTrace()
+	})
+	t.Run("it is interrupted twice", func(t *testing.T) {
+		s := newSandbox(t, bin)
+		command := s.muster("replay", "testdata/released-run")
+		command.Env = append(command.Env, "LINGER=1")
+		said, err := command.StderrPipe()
+		require.NoError(t, err)
+		s.startHanging(command)
+		lines := bufio.NewScanner(said)
+		for _, want := range []string{"interrupt again", "interrupted twice"} {
+			require.NoError(t, command.Process.Signal(os.Interrupt))
+			for !strings.Contains(lines.Text(), want) {
+				require.True(t, lines.Scan(), "it never said %q", want)
+			}
+		}
+		require.Error(t, command.Wait())
 		s.requireNoTrace()
 	})
 	t.Run("it is killed", func(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/registries/leftovers"
 )
 
 func script(t *testing.T, text string, arguments ...string) Command {
@@ -28,6 +30,18 @@ func TestExecute(t *testing.T) {
 	_, err = Command{Arguments: []string{"./absent"}, Folder: t.TempDir(), Timeout: time.Minute}.Execute(t.Context(),
 		nil)
 	require.ErrorIs(t, err, errNotStarted)
+}
+
+// A server that an undo command starts must keep running, with its temporary files, when muster exits.
+func TestCommandsAreNotConfined(t *testing.T) {
+	temp := t.TempDir()
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("TMPDIR", temp)
+	want := temp + " " + os.Getenv("MUSTER_MARK") + "\n"
+	defer leftovers.Confine()()
+	output, err := script(t, `echo "$TMPDIR $MUSTER_MARK"`).Execute(t.Context(), nil)
+	require.NoError(t, err)
+	require.Equal(t, want, output)
 }
 
 func TestTimeoutEndsChildrenToo(t *testing.T) {
