@@ -18,6 +18,7 @@ import (
 	"muster/internal/engine/exit"
 	"muster/internal/host/fastengine"
 	"muster/internal/host/progress"
+	"muster/internal/host/terminal"
 	"muster/model/spelling"
 	"muster/scenarios"
 )
@@ -33,22 +34,31 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ending...)
 	defer stop()
+	outliveReaders()
+	confine()
+	defer cleanUp(func() {}) // after a panic
+	var stdout, stderr io.Writer = os.Stdout, os.Stderr
 	if command, _, err := newRoot().Find(os.Args[1:]); err != nil || !slices.Contains(startProcesses, command.Name()) {
-		go awaitDeadline(notifyTermination(ending), os.Stderr, os.Exit)
+		stdout, stderr = vitalStream{os.Stdout}, vitalStream{os.Stderr}
+		go awaitDeadline(notifyTermination(ending), stderr, quit)
 	}
 	if simulates(os.Args[1:]) {
 		raiseHeapFloor()
-		if path := fastengine.Build(ctx, os.Stderr); path != "" {
-			fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) // returns only on failure
+		if path := fastengine.Build(ctx, stderr); path != "" {
+			cleanUp(func() { fmt.Fprintf(os.Stderr, "muster: %v\n", fastengine.Exec(path)) }) // returns only on failure
+			confine()
 		}
 	}
 	meter := progress.NewMeter(0, 1) // for the long runs of commands that have no display of their own
-	meter.Report(os.Stderr)
-	os.Exit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], os.Stdout, os.Stderr))
+	meter.Report(terminal.NewWriter(stderr))
+	quit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], stdout, stderr))
 }
 
-// execute runs a command line and returns its exit code.
-func execute(ctx context.Context, arguments []string, stdout, stderr io.Writer) int {
+// execute runs a command line and returns its exit code. Whatever the command prints arrives as visible text.
+func execute(ctx context.Context, arguments []string, rawStdout, rawStderr io.Writer) int {
+	stdout, stderr := terminal.NewWriter(rawStdout), terminal.NewWriter(rawStderr)
+	defer stderr.Flush()
+	defer stdout.Flush()
 	root := newRoot()
 	root.SetArgs(withGoTestFlags(root, arguments))
 	root.SetOut(stdout)
