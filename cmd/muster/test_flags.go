@@ -234,8 +234,8 @@ func repeatedFlags(command *cobra.Command, c *test.Command) (all []string) {
 	if dir, _ := command.Flags().GetString("chdir"); dir != "" {
 		all = append(all, "-C", dir)
 	}
-	all = append(all, spelled(command, slices.Concat(binaryFlags,
-		[]string{"timeout", "vet", "mod", "modfile", "gcflags", "ldflags", "coverpkg"})...)...)
+	all = append(all, slices.Compact(spelled(command, slices.Concat(binaryFlags, // GOFLAGS may repeat a flag
+		[]string{"timeout", "vet", "mod", "modfile", "gcflags", "ldflags", "coverpkg"})...))...)
 	if c.Profile != nil && len(c.Covered) == 0 { // covered code is compiled differently
 		all = append(all, "-cover")
 	}
