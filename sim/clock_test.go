@@ -10,7 +10,8 @@ import (
 	"muster/sim"
 )
 
-// lastClock returns what the clock probe said last: its wall clock, and what its monotonic clock has counted.
+// lastClock returns what the clock probe said last: its wall clock, less the error that even a correct one has, and
+// what its monotonic clock has counted.
 func lastClock(t *testing.T, m *sim.Machine) (wall string, counted time.Duration) {
 	words := m.LastWords()
 	var text string
@@ -18,7 +19,10 @@ func lastClock(t *testing.T, m *sim.Machine) (wall string, counted time.Duration
 	require.NoError(t, err)
 	counted, err = time.ParseDuration(text)
 	require.NoError(t, err)
-	return wall, counted
+	const layout = "15:04:05.000000"
+	read, err := time.Parse(layout, wall)
+	require.NoError(t, err)
+	return read.Truncate(100 * time.Microsecond).Format(layout), counted
 }
 
 func TestClocks(t *testing.T) {
@@ -116,7 +120,7 @@ func TestPause(t *testing.T) {
 	require.Equal(t, before+1, answers(l))
 	wall, counted := lastClock(t, clock)
 	require.Equal(t, "00:00:12.500000", wall, "its timer fired late")
-	require.Equal(t, 12500*time.Millisecond, counted)
+	require.Equal(t, (12500*time.Millisecond - l.AllStarted()).Round(time.Microsecond), counted)
 }
 
 func TestRebootKeepsTheWallClock(t *testing.T) {

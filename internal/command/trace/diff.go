@@ -12,7 +12,9 @@ import (
 	"muster/internal/command/replay"
 	"muster/internal/engine/exit"
 	"muster/internal/engine/gotest"
+	"muster/internal/engine/rerun"
 	"muster/internal/engine/system"
+	"muster/internal/visible"
 	"muster/model/run"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
@@ -51,6 +53,7 @@ func (d Diff) Run(ctx context.Context) error {
 			difference = exact
 		}
 	}
+	inSingleLines(difference)
 	fmt.Fprint(d.Stdout, difference.Explain(d.Left, d.Right))
 	if difference.CommandsOnly {
 		return nil
@@ -112,7 +115,7 @@ func compareInFull(
 		if seen.Left != nil || seen.Right != nil {
 			until = min(until, seen.At+diffContext)
 		}
-		if err := repeatInFull(ctx, before, until, again, log); err != nil {
+		if err := repeatInFull(ctx, folder, before, until, again, log); err != nil {
 			return nil, fmt.Errorf("%s: %w", folder, err)
 		}
 	}
@@ -120,7 +123,9 @@ func compareInFull(
 }
 
 // repeatInFull repeats a run into folder with a full trace, up to until. It fails if a guest has changed.
-func repeatInFull(ctx context.Context, before run.Run, until time.Duration, folder run.Folder, log io.Writer) error {
+func repeatInFull(
+	ctx context.Context, original run.Folder, before run.Run, until time.Duration, folder run.Folder, log io.Writer,
+) error {
 	on, err := system.Reopen(ctx, before, log)
 	if err != nil {
 		return err
@@ -130,7 +135,11 @@ func repeatInFull(ctx context.Context, before run.Run, until time.Duration, fold
 			return fmt.Errorf("the run used a different build of the guest %s", guest.Name)
 		}
 	}
-	execution, err := simulated.Replay(ctx, on.Programs, before, simulated.Options{Trace: trace.Full}, folder)
+	options := simulated.Options{Trace: trace.Full}
+	if options.Follow, err = rerun.Followed(original); err != nil {
+		return err
+	}
+	execution, err := simulated.Replay(ctx, on.Programs, before, options, folder)
 	if err != nil {
 		return err
 	}
@@ -172,6 +181,20 @@ func printInputs(out io.Writer, one, other run.Folder) {
 		if l, r := left.Guests[i], right.Guests[i]; l.SHA256 != r.SHA256 {
 			fmt.Fprintf(out, "The programs differ: %s (build %.12s) and %s (build %.12s).\n", l.Name,
 				l.SHA256, r.Name, r.SHA256)
+		}
+	}
+}
+
+// inSingleLines escapes the newlines that programs have put into the records of a difference.
+func inSingleLines(d *trace.Difference) {
+	for _, record := range []*trace.Record{d.Left, d.Right} {
+		if record != nil {
+			record.Text = visible.OneLine(record.Text)
+		}
+	}
+	for _, records := range [][]trace.Record{d.Before, d.LeftAfter, d.RightAfter} {
+		for i := range records {
+			records[i].Text = visible.OneLine(records[i].Text)
 		}
 	}
 }
