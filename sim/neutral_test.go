@@ -106,12 +106,13 @@ func TestSeedDrawsDelaysOnceARecordedOneIsMissed(t *testing.T) {
 	first := original[0]
 	gone := first
 	gone.Line = 1
+	missed := map[string][]sim.RecordedDelay{"n1": {gone}}
 	for name, c := range map[string]struct {
 		follow sim.Recorded
 		drawn  bool
 	}{
 		"none is missed":  {sim.Recorded{Until: time.Hour}, false},
-		"a line is gone":  {sim.Recorded{Until: time.Hour, Machines: map[string][]sim.RecordedDelay{"n1": {gone}}}, true},
+		"a line is gone":  {sim.Recorded{Until: time.Hour, Machines: missed}, true},
 		"the run is over": {sim.Recorded{Until: first.At}, true},
 	} {
 		delays := runNeutral(t, sim.Options{Seed: 1, Follow: &c.follow}, true, 0).delays.Machines["n1"]

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/sim"
+	"muster/sim/clock"
 )
 
 func TestMachinesThatBootTogetherDiffer(t *testing.T) {
@@ -36,7 +37,8 @@ func TestMachinesThatBootTogetherDiffer(t *testing.T) {
 			var wall int64
 			_, err := fmt.Sscan(line.Text, &wall)
 			require.NoError(t, err)
-			require.InDelta(t, 50_000, time.Unix(0, wall).Sub(l.WallTime().Add(line.At-l.Now())), 50_000, "its clock's error")
+			ahead := time.Unix(0, wall).Sub(clock.Epoch.Add(line.At))
+			require.True(t, 0 <= ahead && ahead < 100*time.Microsecond, ahead)
 			walls[line.Text] = true
 		}
 		phases[l.lines[1].At] = true

@@ -125,8 +125,8 @@ func (w *World) Machine(name string) *Machine {
 }
 
 // Boot adds a machine and starts a program on it, which first runs in the next Run. Programs that are booted at the
-// same time start in that order, up to 4 ms apart; see AllStarted. The machine gets a disk, a correct clock, a DNS name,
-// and the next address from 10.0.0.1 on.
+// same time start in that order, up to 4 ms apart; see AllStarted. The machine gets a disk, a correct clock, a DNS
+// name, and the next address from 10.0.0.1 on.
 func (w *World) Boot(name string, program Program, args ...string) (*Machine, error) {
 	m, err := w.prepare(name)
 	if err != nil {

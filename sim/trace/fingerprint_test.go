@@ -46,7 +46,8 @@ func TestFingerprintShowsWhenRunsDiffer(t *testing.T) {
 		changed := slices.Clone(records)
 		changed[i].Sum++
 		for _, other := range [][]trace.Record{changed, records[:i], slices.Delete(slices.Clone(records), i, i+1)} {
-			for _, pair := range [][2]trace.Fingerprint{{original, fingerprintOf(other)}, {fingerprintOf(other), original}} {
+			later := fingerprintOf(other)
+			for _, pair := range [][2]trace.Fingerprint{{original, later}, {later, original}} {
 				from, to, differs := pair[0].Differs(pair[1])
 				require.True(t, differs)
 				require.True(t, from <= at && at < to, "%v is not from %v to %v", at, from, to)

@@ -23,7 +23,8 @@ import (
 func compare(ctx context.Context, original, again run.Folder, before run.Run, notes []string) (string, error) {
 	exact := runner.SameRun(original, again)
 	if exact == nil {
-		return fmt.Sprintf("the same run, bit for bit: %d trace records, %s", before.TraceRecords, before.TraceHash), nil
+		return fmt.Sprintf("the same run, bit for bit: %d trace records, %s",
+			before.TraceRecords, before.TraceHash), nil
 	}
 	was, err := rerun.Read(original.Path(run.RerunFile))
 	if err != nil {

@@ -4,7 +4,7 @@ package runtime
 
 import (
 	"structs"
-	_ "unsafe" // for go:linkname
+	"unsafe"
 )
 
 // Linux stands for GOOS in the packages that are built from their Linux files.
@@ -83,8 +83,11 @@ type machineCaller struct {
 var machineCallers []*machineCaller
 
 func machineWait(timeout int64) {
-	c := new(machineCaller)
-	machineCallers = append(machineCallers, c)
+	c, grows := new(machineCaller), len(machineCallers) == cap(machineCallers)
+	machineOwns(unsafe.Pointer(c))
+	if machineCallers = append(machineCallers, c); grows {
+		machineOwns(unsafe.Pointer(&machineCallers[0]))
+	}
 	if timeout > 0 {
 		c.timeout.init(machineTimeout, c)
 		c.timeout.reset(nanotime()+timeout, 0)
