@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/sim"
+	"muster/sim/machine"
 )
 
 // neutralRun is a run of the guest neutral.
@@ -43,15 +44,16 @@ func runNeutral(t *testing.T, o sim.Options, preempt bool, editSeed int, kinds .
 }
 
 func TestSeedSurvivesNeutralEdits(t *testing.T) {
-	withoutSites := []string{"allocation", "finalizer", "stack", "map", "assertion", "log"}
-	all := append(slices.Clone(withoutSites), "mutex", "goroutine", "timer")
+	withoutSites := []string{"allocation", "finalizer", "stack", "map", "pointers", "assertion", "log"}
+	withSites := append(slices.Clone(withoutSites), "mutex")
+	all := append(slices.Clone(withSites), "goroutine", "timer", "extraction")
 	for name, c := range map[string]struct {
 		preempt, follow bool
 		kinds           []string
 	}{
 		"without preemption":           {kinds: all},
 		"preemption by the seed":       {preempt: true, kinds: withoutSites},
-		"preemption as it is recorded": {preempt: true, follow: true, kinds: all},
+		"preemption as it is recorded": {preempt: true, follow: true, kinds: withSites},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(4) {
@@ -67,6 +69,27 @@ func TestSeedSurvivesNeutralEdits(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestShuffleSurvivesAMovedGoStatement(t *testing.T) {
+	noDelays := sim.Options{Seed: 1, Follow: &sim.Recorded{Until: time.Hour}}
+	shuffled := runNeutral(t, noDelays, true, 0)
+	require.NotEqual(t, runNeutral(t, noDelays, false, 0), shuffled)
+	require.Equal(t, shuffled, runNeutral(t, noDelays, true, 0, "extraction"))
+}
+
+func TestForkDrawsItsOwnDelays(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1, Follow: &sim.Recorded{Until: time.Hour, Forks: []uint64{2}}})
+	require.NoError(t, l.boot("n1", load(t, "neutral"), "0").Preempt(sim.Preemption{Share: 1}))
+	l.run(100 * time.Millisecond)
+	past, err := l.Snapshot()
+	require.NoError(t, err)
+	defer past.Close()
+	for seed, draws := range map[uint64]bool{1: false, 2: false, 3: true} {
+		w := fork(t, past, seed)
+		require.NoError(t, w.Run(time.Second))
+		assert.Equal(t, draws, w.Machine("n1").Delays() > 0, "seed %d", seed)
 	}
 }
 
@@ -88,17 +111,26 @@ func TestSeedsVaryEveryChoice(t *testing.T) {
 	}
 }
 
-// On Linux, two equal maps are usually walked in different orders, and so is one map twice.
+// On Linux, 200 equal maps have all rotations of their keys if they are small, and mostly different orders otherwise.
 func TestEqualMapsHaveDifferentOrders(t *testing.T) {
-	choices := runNeutral(t, sim.Options{Seed: 1}, false, 0).choices
-	line := choices[slices.IndexFunc(choices, func(c string) bool { return strings.HasPrefix(c, "small map:") })]
-	keys := strings.Fields(strings.Trim(strings.TrimPrefix(line, "small map: "), "[]"))
-	orders := map[string]bool{}
-	for walk := range slices.Chunk(keys[:50], 5) { // these ten happen at one instant
-		require.ElementsMatch(t, []string{"a", "b", "c", "d", "e"}, walk)
-		orders[strings.Join(walk, "")] = true
-	}
-	require.Greater(t, len(orders), 1)
+	l := newLab(t, sim.Options{Seed: 1})
+	m := l.boot("n1", load(t, "probe"), "orders")
+	l.run(time.Second)
+	var small, large, presized, pointers, synchronized int
+	_, err := fmt.Sscan(last(m), &small, &large, &presized, &pointers, &synchronized)
+	require.NoError(t, err, m.LastWords())
+	require.Equal(t, 5, small)
+	require.Greater(t, min(large, presized, pointers, synchronized), 100, last(m))
+}
+
+// Each clock read of a test binary takes time, so the runtime must not make more of them after an allocation.
+func TestCollectionsTakeNoTimeInATestBinary(t *testing.T) {
+	l := newLab(t, sim.Options{Seed: 1})
+	m := l.boot("n1", load(t, "probe"), "collect")
+	_, err := m.SetTestbed(machine.Testbed{Dir: "/"})
+	require.NoError(t, err)
+	l.run(time.Second)
+	require.Equal(t, []string{"1 duration; finalized: true"}, m.LastWords())
 }
 
 func TestSeedDrawsDelaysOnceARecordedOneIsMissed(t *testing.T) {

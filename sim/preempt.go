@@ -42,6 +42,8 @@ type Recorded struct {
 	Until time.Duration `json:"until_ns"`
 	// Machines holds the delays by the machines' names. Their lines must be those of the present programs.
 	Machines map[string][]RecordedDelay `json:"machines,omitempty"`
+	// Forks holds the seeds with which that run was forked. A fork with any other seed draws its own delays.
+	Forks []uint64 `json:"forks,omitempty"`
 }
 
 // RecordedDelay is a Delay of an earlier run.

@@ -168,8 +168,14 @@ func (m *Machine) clone(w *World) *Machine {
 func (w *World) reseed(seed uint64) {
 	w.options.Seed, w.streams = seed, random.New(seed)
 	w.network.Reseed(w.streams)
+	leaves := w.options.Follow != nil && !slices.Contains(w.options.Follow.Forks, seed)
 	for _, m := range w.machines {
-		m.seed(w.streams)
+		if m.seed(w.streams); leaves {
+			m.preempter.StopFollowing()
+		}
+	}
+	if leaves {
+		w.options.Follow = nil
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 // oldest member, or seed their random numbers from the clock. So the seed draws small differences.
 const (
 	// A program that would start together with another starts between minStartGap and maxStartGap after it. Once the
-	// starts are maxStartLag behind, as in a large world, the gaps are a hundredth of that.
+	// starts are maxStartLag behind, as in a large world, the gaps are a hundred times shorter.
 	minStartGap, maxStartGap = 200 * time.Microsecond, 4 * time.Millisecond
 	maxStartLag              = 20 * time.Millisecond
 	// maxClockError is below half the shortest delay of network.LAN, so no message seems to arrive before it was sent.

@@ -42,7 +42,8 @@ type Code struct {
 	parsed  *wasm.Module
 	initial *image // the initial memory; nil if the module has a form that only wazero knows
 	meter   uint64 // the address of the work counter; 0 if the program is not metered
-	varies  bool
+	// revision2 is true if the program will announce that revision or a later one.
+	revision2 bool
 
 	translated *jit.Module // nil if only wazero runs it
 	functions  func() (functab.Table, bool)
@@ -155,7 +156,7 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 		return nil, err
 	}
 	code := &Code{
-		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed), varies: hasRevision2(parsed),
+		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed), revision2: hasRevision2(parsed),
 		modules: map[checking]wazero.CompiledModule{},
 	}
 	code.functions = sync.OnceValues(code.findFunctions)

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ var (
 
 // describeFrame returns the fields of a guest's knownFrame. inlined holds the functions that share the frame, innermost
 // first. generated is true if the outermost is a wrapper that the compiler has made.
-func describeFrame(inlined []Frame, generated bool) [7]uint32 {
+func describeFrame(inlined []Frame, generated bool) [8]uint32 {
 	last := len(inlined) - 1
 	origin := ofLibrary
 	if !generated {
@@ -48,7 +49,14 @@ func describeFrame(inlined []Frame, generated bool) [7]uint32 {
 		break
 	}
 	outer, inner := hashOfName(inlined[last].Function), hashOfName(inlined[0].Function)
-	return [...]uint32{uint32(origin), outer, inner, site, line, callee, caller}
+	pack := hashOfName(packageOf(inlined[last].Function))
+	return [...]uint32{uint32(origin), outer, inner, pack, site, line, callee, caller}
+}
+
+func packageOf(function string) string {
+	folder, name := path.Split(withoutTypeArguments(function))
+	name, _, _ = strings.Cut(name, ".")
+	return folder + name
 }
 
 func flagsOf(function string) int {

@@ -1,12 +1,18 @@
 package machine
 
-import "muster/sim/network"
+import (
+	"time"
+
+	"muster/sim/network"
+)
 
 // exportPollCalls exports what guest/_library/runtime imports.
 func exportPollCalls(e exporter) {
 	e.export("words", "i", "", func(p *Process, a arguments) uint64 {
 		p.words = a[0]
-		p.setWords()
+		if p.setWords(); p.revision >= revision2 { // the machine may have waited since Start, and drawn its uptime
+			p.self.started = time.Duration(p.mono())
+		}
 		return 0
 	})
 	e.export("register", "i", "i", func(p *Process, a arguments) uint64 {

@@ -167,7 +167,7 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 		sockets:     map[network.Socket]int32{},
 		self:        newSelf(program.Boot),
 	}
-	if program.Code.varies && len(p.arguments) > 0 {
+	if program.Code.revision2 && len(p.arguments) > 0 {
 		p.arguments = append([]string{p.executable()}, p.arguments[1:]...)
 	}
 	p.self.started = time.Duration(kernel.Clock.Mono(kernel.Queue.Now()))

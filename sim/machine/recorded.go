@@ -28,11 +28,16 @@ func (r *Preempter) Follow(delays []RecordedDelay, until time.Duration) {
 	r.changes++
 }
 
+// StopFollowing undoes Follow.
+func (r *Preempter) StopFollowing() {
+	r.following, r.recorded = false, nil
+	r.changes++
+}
+
 // recordedAt reports whether a recorded delay is still to come at a time. It stops following if one was missed.
 func (r *Preempter) recordedAt(now time.Duration) bool {
 	if r.following && (now > r.until || len(r.recorded) > 0 && r.recorded[0].At < now) {
-		r.following, r.recorded = false, nil
-		r.changes++
+		r.StopFollowing()
 	}
 	return len(r.recorded) > 0 && r.recorded[0].At == now
 }

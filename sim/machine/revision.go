@@ -16,7 +16,8 @@ type revision uint32
 // messages about spinning and about unimplemented calls, which are part of the trace.
 const revision1 revision = 1
 
-// revision2 made runs independent of a program's memory layout.
+// revision2 made runs independent of a program's memory layout, gave machines different starts and clocks, and made
+// os.Args[0] a path.
 //
 // It also delivers a signal that a program sends to itself at once, and follows Linux in more cases: the errors of
 // rename, open, ftruncate, readv, sendfile, splice and of descriptors with O_PATH; Unix sockets that are shut down,
@@ -33,7 +34,7 @@ func hasRevision2(m *wasm.Module) bool {
 
 // Varies reports whether the start and the clocks of the program's machine may differ a little from those of others.
 // That is false for guests of older builds, whose stored runs must repeat.
-func (c *Code) Varies() bool { return c.varies }
+func (c *Code) Varies() bool { return c.revision2 }
 
 // since returns a system call that is not implemented for guests before a revision.
 func since(first revision, name string, call linuxCall) linuxCall {

@@ -35,6 +35,8 @@ func (f *fingerprinter) add(r *Record) {
 		return
 	case Exit:
 		size = uint64(r.Number)
+	case Write, Sync, Disk:
+		sum = xxhash.Sum64(r.Content) + 3*xxhash.Sum64String(r.Text) + uint64(r.Number)
 	}
 	f.Step = max(f.Step, firstStep)
 	for r.At/f.Step >= maxSteps {

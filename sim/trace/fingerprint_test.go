@@ -24,6 +24,16 @@ func fingerprintOf(records []trace.Record) trace.Fingerprint {
 	return recorder.Fingerprint()
 }
 
+func TestFingerprintCoversDisks(t *testing.T) {
+	for _, pair := range [][2]trace.Record{
+		{{Kind: trace.Write, Content: []byte("1")}, {Kind: trace.Write, Content: []byte("2")}},
+		{{Kind: trace.Sync, Number: 1}, {Kind: trace.Sync, Number: 2}},
+		{{Kind: trace.Disk, Text: "create a"}, {Kind: trace.Disk, Text: "unlink a"}},
+	} {
+		require.NotEqual(t, fingerprintOf(pair[:1]), fingerprintOf(pair[1:]))
+	}
+}
+
 func TestFingerprintShowsWhenRunsDiffer(t *testing.T) {
 	random := rand.New(rand.NewPCG(salt.Mix(1), 0))
 	for range 300 {

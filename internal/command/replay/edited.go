@@ -57,7 +57,7 @@ func compare(ctx context.Context, original, again run.Folder, before run.Run, no
 	if notes = append(notes, verdicts...); same {
 		notes = append(notes, compareLogs(original, again, before)...)
 	}
-	report := strings.Join(append([]string{"with the edited program, " + sentence}, notes...), "\n  ")
+	report := strings.Join(append([]string{"with the changed program, " + sentence}, notes...), "\n  ")
 	if !same {
 		return "", exit.Unexpectedf("%s", report)
 	}

@@ -42,31 +42,31 @@ func (f Fork) Run(ctx context.Context, b simulate.Batch) error {
 		return fmt.Errorf("--at must be after 0 and before %s, when %s ends; got %s",
 			runs.Seconds(before.Lasted), f.Folder, runs.Seconds(f.At))
 	}
-	jobs, err := f.jobs(before)
-	if err != nil {
-		return err
-	}
 	scratch, err := os.MkdirTemp("", "muster-fork-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	parent, err := f.parent(ctx, before, run.Folder(scratch), b.Stderr)
+	parent, err := f.parent(ctx, &before, run.Folder(scratch), b.Stderr)
 	if err != nil {
 		return err
 	}
 	stage := parent.Stage().(*simulated.Stage)
 	defer stage.Close()
 	stage.Rest()
+	jobs, err := f.jobs(before)
+	if err != nil {
+		return errors.Join(err, parent.Abandon())
+	}
 	b.Runner.Parent = &runner.Parent{Execution: parent}
 	return errors.Join(b.Report(ctx, f.Out, jobs), parent.Abandon())
 }
 
-// parent returns the original run, paused at the time of the fork.
+// parent returns the original run, paused at the time of the fork. If its programs have changed, it adapts before.
 func (f Fork) parent(
-	ctx context.Context, before run.Run, scratch run.Folder, log io.Writer,
+	ctx context.Context, before *run.Run, scratch run.Folder, log io.Writer,
 ) (*scenarios.Execution, error) {
-	on, err := system.Reopen(ctx, before, log)
+	on, err := system.Reopen(ctx, *before, log)
 	if err != nil {
 		return nil, err
 	}
@@ -80,11 +80,11 @@ func (f Fork) parent(
 		return nil, err
 	}
 	fmt.Fprintf(log, "%v; simulating the run again with the current build before forking it\n", err)
-	options, _, err := adapt(ctx, on, f.Folder, &before)
+	options, _, err := adapt(ctx, on, f.Folder, before)
 	if err != nil {
 		return nil, err
 	}
-	parent, err := simulated.Replay(ctx, on.Programs, before, options, scratch)
+	parent, err := simulated.Replay(ctx, on.Programs, *before, options, scratch)
 	if err != nil {
 		return nil, err
 	}

@@ -114,6 +114,11 @@ func adapt(
 		return options, nil, err
 	}
 	plan := record.Plan(ctx, on.Programs.Built())
+	if plan.Edited {
+		for seed, fork := before.Seed, before.Fork; fork != nil; seed, fork = fork.Seed, fork.Of {
+			plan.Follow.Forks = append(plan.Follow.Forks, seed)
+		}
+	}
 	for i := range scenario.Plan {
 		moved = append(moved, plan.Aim(&scenario.Plan[i].Fault)...)
 	}

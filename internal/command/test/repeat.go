@@ -34,7 +34,7 @@ func (r *packageRun) stepsFile(s suite.Selection, c suite.Case) (string, error) 
 // keepSteps stores the steps of a failure. It ignores errors.
 func (r *packageRun) keepSteps(t *suite.Test, s suite.Selection, c suite.Case) {
 	file, err := r.stepsFile(s, c)
-	if err != nil || os.MkdirAll(filepath.Dir(file), 0o777) != nil {
+	if err != nil || file == r.repeated || os.MkdirAll(filepath.Dir(file), 0o777) != nil {
 		return
 	}
 	encoded, _ := json.Marshal(rerun.StepsOf(context.Background(), r.binary.Program.Guest(), t.Visits))
@@ -56,7 +56,7 @@ func (r *packageRun) followEdits(ctx context.Context) (compare func(*suite.Resul
 		return compare
 	}
 	moves := was.Anchors.Find(ctx, []guest.Program{r.binary.Program.Guest()})
-	r.delays = nil
+	r.delays, r.repeated = nil, file
 	for _, d := range r.Delays {
 		now, exists := moves.Site(d.Site)
 		switch {
@@ -70,6 +70,6 @@ func (r *packageRun) followEdits(ctx context.Context) (compare func(*suite.Resul
 		r.delays = append(r.delays, d)
 	}
 	return func(results *suite.Results) {
-		r.out.line("", "muster: with the edited code, %s", was.Compare(results.Main.Visits, moves, r.shortSite))
+		r.out.line("", "muster: with the changed program, %s", was.Compare(results.Main.Visits, moves, r.shortSite))
 	}
 }

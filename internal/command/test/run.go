@@ -25,6 +25,8 @@ type packageRun struct {
 	omitted omissions
 	// delays are those of the command, at their present lines.
 	delays suite.Delays
+	// repeated is the file with the steps that the run is compared with, if any.
+	repeated string
 	// cgo holds the binary's packages that have C code. It is set only after a failure.
 	cgo []string
 

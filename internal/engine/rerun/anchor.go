@@ -12,6 +12,8 @@ type Anchor struct {
 	Function uint32 `json:"function"`
 	Nth      int    `json:"nth"`
 	Of       int    `json:"of"`
+	// InPackage counts the lines of the package with that text.
+	InPackage int `json:"in_package"`
 	// Before and After are the nearest lines that are neither blank nor a comment.
 	Before uint32 `json:"before"`
 	After  uint32 `json:"after"`

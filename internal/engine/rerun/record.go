@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"math/bits"
 	"slices"
 	"strings"
@@ -108,7 +109,6 @@ func (r Record) Write(file string) error {
 const (
 	maxBytes = 256 << 20
 	maxSums  = 1 << 16
-	maxStep  = 24 * time.Hour
 )
 
 // Read reads what Write wrote. It returns nil if there is no such file.
@@ -136,10 +136,12 @@ func decode(encoded []byte) (r Record, err error) {
 		return r, fmt.Errorf("unsupported format %d; this build reads formats 1 to %d", r.Format, format)
 	case err != nil:
 		return r, err
-	case r.Step > maxStep || r.Step%time.Millisecond != 0 || bits.OnesCount64(uint64(r.Step/time.Millisecond)) != 1:
-		return r, fmt.Errorf("step_ns must be a power of two of milliseconds, up to a day; got %d", r.Step)
+	case r.Step%time.Millisecond != 0 || bits.OnesCount64(uint64(r.Step/time.Millisecond)) != 1:
+		return r, fmt.Errorf("step_ns must be a power of two of milliseconds, got %d", r.Step)
 	case len(r.Sums) == 0 || len(r.Sums)%4 != 0 || len(r.Sums) > 4*maxSums:
 		return r, fmt.Errorf("sums must hold 1 to %d sums of four bytes, got %d bytes", maxSums, len(r.Sums))
+	case r.Step > math.MaxInt64/4/time.Duration(len(r.Sums)/4):
+		return r, fmt.Errorf("step_ns is too long for that many sums, got %d", r.Step)
 	}
 	return r, nil
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"muster/sim"
 	"muster/sim/guest"
@@ -17,9 +18,12 @@ import (
 // Anchors holds anchors by their lines, such as "example.com/shop/store.go:88".
 type Anchors map[string]Anchor
 
-// file returns the anchors of a file's lines. It reads the file once, so that an edit during a long search does not
-// change them.
+// file returns the anchors of a file's lines, without InPackage. It reads the file at its first call. A file that was
+// edited after its program was built has none, because its lines are not the program's.
 type file func() []Anchor
+
+// began is when this process started. It has checked or built its programs since.
+var began = time.Now()
 
 // sources holds the files of programs, by their names in stack traces.
 type sources map[string]file
@@ -38,6 +42,9 @@ func sourcesOf(ctx context.Context, programs []guest.Program) sources {
 			for _, f := range files {
 				if !strings.Contains(f.Name, "@") {
 					own[f.Name] = sync.OnceValue(func() []Anchor {
+						if modified := modTime(f.Path); modified.After(began) && modified.After(modTime(program.Path)) {
+							return nil
+						}
 						text, _ := os.ReadFile(f.Path)
 						return anchorsOf(string(text))
 					})
@@ -48,6 +55,14 @@ func sourcesOf(ctx context.Context, programs []guest.Program) sources {
 		maps.Copy(all, list.(func() sources)())
 	}
 	return all
+}
+
+// modTime returns the zero time for a missing file.
+func modTime(file string) (at time.Time) {
+	if info, err := os.Stat(file); err == nil {
+		at = info.ModTime()
+	}
+	return at
 }
 
 // lineOf parses a site. It reports false unless the site names a line.
@@ -72,11 +87,27 @@ func (s sources) anchors(sites []string) Anchors {
 		for name, lines := range s {
 			at := sim.Frame{File: name, Line: named.Line}
 			if isLine && strings.HasSuffix(name, path.Base(named.File)) && at.Matches(site) && at.Line <= len(lines()) {
-				anchors[at.Site()] = lines()[at.Line-1]
+				anchor := lines()[at.Line-1]
+				anchor.InPackage = s.count(path.Dir(name), anchor.Text)
+				anchors[at.Site()] = anchor
 			}
 		}
 	}
 	return anchors
+}
+
+// count returns the number of lines in a package that have a text.
+func (s sources) count(pack string, text uint32) (n int) {
+	for name, lines := range s {
+		if path.Dir(name) == pack {
+			for _, line := range lines() {
+				if line.Text == text {
+					n++
+				}
+			}
+		}
+	}
+	return n
 }
 
 // Moves holds the present places of anchored lines, by their former ones. A line that is gone has the zero Frame.
@@ -118,6 +149,10 @@ func (s sources) nearest(was sim.Frame, anchor Anchor, files []string) sim.Frame
 				like[degree] = append(like[degree], sim.Frame{File: name, Line: i + 1})
 			}
 		}
+	}
+	// If such a line was removed, the ones that merely resemble the anchor are others.
+	if s.count(path.Dir(was.File), anchor.Text) < anchor.InPackage {
+		clear(like[sameText:bothNeighboursInFunction])
 	}
 	for degree, lines := range slices.Backward(like[:]) {
 		if len(lines) == 1 || len(lines) > 1 && degree != sameText {

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"runtime"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -34,6 +35,13 @@ var edits = map[string]func(){
 			sum += n
 		}
 	},
+	"pointers": func() {
+		m := map[*item]int{}
+		for i, known := range items {
+			m[known] = i
+		}
+		sink = m
+	},
 	"assertion": func() {
 		sink = []any{1, "a", 2.5, time.Second}[editRandom.IntN(4)]
 		if _, ok := sink.(fmt.Stringer); ok {
@@ -45,6 +53,7 @@ var edits = map[string]func(){
 		log.Print("log")
 		slog.Info("slog")
 	},
+	"extraction": func() {}, // see start
 	"mutex": func() {
 		extra.Lock()
 		defer extra.Unlock()
@@ -67,6 +76,17 @@ func edit() {
 		chosen[editRandom.IntN(len(chosen))]()
 	}
 }
+
+// start is a go statement that an edit may have moved to another function.
+func start(work func()) {
+	if slices.Contains(os.Args, "extraction") {
+		extracted(work)
+	} else {
+		go func() { work() }()
+	}
+}
+
+func extracted(work func()) { go func() { work() }() }
 
 func deep(levels int) int {
 	var frame [64]int

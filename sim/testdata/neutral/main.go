@@ -98,8 +98,13 @@ func largeMap(name string) {
 	}
 }
 
+type item struct{ number int }
+
+// items holds the latest keys of a map, for edits.
+var items []*item
+
 func pointerKeys(name string) {
-	type item struct{ number int }
+	items = nil
 	type pair struct {
 		item *item
 		side string
@@ -107,7 +112,8 @@ func pointerKeys(name string) {
 	byPointer, byPair := map[*item]int{}, map[any]int{}
 	for i := range 40 {
 		edit()
-		byPointer[&item{i}], byPair[pair{&item{i}, "left"}] = i, i
+		items = append(items, &item{i})
+		byPointer[items[i]], byPair[pair{&item{i}, "left"}] = i, i
 	}
 	for _, number := range byPointer {
 		saw(name, number)
@@ -146,11 +152,13 @@ func syncMap(name string) {
 func queue(name string) {
 	var running sync.WaitGroup
 	for i := range 300 {
-		running.Go(func() {
+		running.Add(1)
+		start(func() {
 			for range rand.IntN(3) {
 				runtime.Gosched()
 			}
 			saw(name, i)
+			running.Done()
 		})
 	}
 	running.Wait()

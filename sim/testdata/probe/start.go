@@ -41,3 +41,23 @@ func allocations([]string) error {
 	fmt.Printf("%d objects, %d bytes\n", after.Mallocs-before.Mallocs, after.TotalAlloc-before.TotalAlloc)
 	return nil
 }
+
+var garbage []byte
+
+// collect counts the different times that the same steps take with other allocations between them.
+func collect([]string) error {
+	took := map[time.Duration]bool{}
+	for megabytes := range 20 {
+		began := time.Now()
+		for range 3 {
+			garbage = make([]byte, megabytes<<20)
+			runtime.Gosched()
+		}
+		took[time.Since(began)] = true
+	}
+	finalized := false
+	runtime.SetFinalizer(new([64]int), func(*[64]int) { finalized = true })
+	runtime.GC()
+	fmt.Printf("%d duration; finalized: %v\n", len(took), finalized)
+	return nil
+}

@@ -6,7 +6,50 @@ import (
 	"math"
 	"math/rand/v2"
 	"runtime"
+	"slices"
+	"sync"
 )
+
+// orders prints how many orders it has seen among equal maps of each kind.
+func orders([]string) error {
+	filled := func(m map[int]bool, size int) []int {
+		for i := range size {
+			m[i] = true
+		}
+		return slices.Collect(maps.Keys(m))
+	}
+	var numbers [12]int
+	for _, walk := range []func() []int{
+		func() []int { return filled(map[int]bool{}, 5) },
+		func() []int { return filled(map[int]bool{}, 12) },
+		func() []int { return filled(make(map[int]bool, 12), 12) },
+		func() []int {
+			m := map[*int]int{}
+			for i := range numbers {
+				m[&numbers[i]] = i
+			}
+			return slices.Collect(maps.Values(m))
+		},
+		func() (keys []int) {
+			var m sync.Map
+			for i := range 12 {
+				m.Store(i, true)
+			}
+			for key := range m.Range {
+				keys = append(keys, key.(int))
+			}
+			return keys
+		},
+	} {
+		seen := map[string]bool{}
+		for range 200 {
+			seen[fmt.Sprint(walk())] = true
+		}
+		fmt.Print(len(seen), " ")
+	}
+	fmt.Println()
+	return nil
+}
 
 // walks checks the language's rules for changing a map during a range, with keys that hold pointers.
 func walks([]string) error {

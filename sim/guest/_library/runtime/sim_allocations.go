@@ -6,7 +6,8 @@ import "unsafe"
 
 // A test may count its allocations. Those that the program would not make on Linux are left out.
 
-var machineAllocated struct{ objects, bytes uint64 }
+// machineCollected is the value of machineAllocated at the last collection, which has freed most of those objects.
+var machineAllocated, machineCollected struct{ objects, bytes uint64 }
 
 // machineOwns leaves a new object out of the program's statistics.
 //
@@ -21,7 +22,10 @@ func readmemstats_m(stats *MemStats) {
 	readmemstatsOriginal(stats)
 	stats.Mallocs -= machineAllocated.objects
 	stats.TotalAlloc -= machineAllocated.bytes
-	stats.Frees -= min(stats.Frees, machineAllocated.objects)
+	stats.Frees -= min(stats.Frees, machineCollected.objects)
+	stats.HeapObjects = stats.Mallocs - stats.Frees
+	stats.HeapAlloc -= machineAllocated.bytes - machineCollected.bytes
+	stats.Alloc = stats.HeapAlloc
 }
 
 // The heap of timers begins large, so that it does not grow for the timer of a delay.

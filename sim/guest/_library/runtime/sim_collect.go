@@ -18,10 +18,13 @@ func gcStart(trigger gcTrigger) {
 	for gcStartOriginal(trigger); gcphase == _GCmark; gcMarkDone() {
 		work.mode = gcForceBlockMode // sweep at once too
 		machineMark(gp)
+		machineCollected = machineAllocated
 	}
 	gp.bubble, machine.reads = bubble, reads
 	if trigger.kind == gcTriggerCycle {
-		mcall(gosched_m) // runtime.GC blocks on Linux, and callers expect finalizers to run
+		// On Linux, runtime.GC blocks, and finalizers usually run meanwhile. The first switch only wakes them.
+		mcall(gosched_m)
+		mcall(gosched_m)
 	}
 }
 
@@ -40,6 +43,12 @@ func gcBgMarkStartWorkers() {}
 
 // wake leaves the scavenger asleep. WebAssembly cannot return memory.
 func (s *scavengerState) wake() {}
+
+// gcPaceScavenger sets no goal, so that the allocator neither scavenges nor reads the clock to time that.
+func gcPaceScavenger(int64, uint64, uint64) {
+	scavenge.gcPercentGoal.Store(^uint64(0))
+	scavenge.memoryLimitGoal.Store(^uint64(0))
+}
 
 // startTheWorldWithSema does not poll the network, which would let goroutines overtake others after a collection.
 //

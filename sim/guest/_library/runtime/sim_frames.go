@@ -16,12 +16,13 @@ import (
 func machine_describe(frame *knownFrame, generated bool)
 
 // knownFrame describes a frame by its return address (sim/machine/frames.go). Functions appear as hashes of their
-// names, which do not change if code moves or is inlined.
+// names, which do not change if lines move or a call is inlined.
 type knownFrame struct {
 	_      structs.HostLayout
 	origin uint32
 	// outer is the function that has the frame, and inner the innermost one that is inlined in it.
 	outer, inner uint32
+	pack         uint32 // the package of outer
 	// site is the innermost function of the program, and line its line. callee and caller are the functions on either
 	// side of it, or 0 if those have other frames.
 	site, line, callee, caller uint32

@@ -50,13 +50,17 @@ func runqget(*p) (gp *g, inheritTime bool) {
 
 // machineShuffle gives each goroutine that has arrived a turn after that of the running one. The distance is roughly
 // exponential, so every waiting goroutine is about equally likely to be next. Unlike with a random index into the
-// queue, one more goroutine does not change the order of the others.
+// queue, a goroutine of the runtime or of another package does not change the order of the others.
 func machineShuffle() {
 	q := &machineQueue
 	for !q.arrived.empty() {
 		gp := q.arrived.pop()
-		start := machineFrame(gp.startpc).outer
-		random := machineMix(machineDraw(subjectGoroutine|uint64(start)), machine.shuffle)
+		// The name of its function would change if the go statement moved.
+		subject := subjectGoroutine | uint64(machineFrame(gp.startpc).pack)<<1
+		if gp.sched.pc == gp.startpc { // it is new
+			subject |= 1
+		}
+		random := machineMix(machineDraw(subject), machine.shuffle)
 		gp.turn = q.turn + uint64(sys.TrailingZeros32(uint32(random)))<<24 + random>>40
 		gp.left, gp.right = 0, 0
 		q.shuffled = machineMerge(q.shuffled, gp.guintptr())
@@ -78,15 +82,10 @@ func machineMerge(a, b guintptr) (merged guintptr) {
 	return merged
 }
 
-// newproc1 fixes at which of a goroutine's switches the scheduler reads the clock for its statistics. Go draws that,
-// and in a test binary each read takes time.
+//graft:begin machineUntrack(gp) casgstatus
+
+// machineUntrack keeps the scheduler from timing a goroutine for its statistics. It does that at every eighth change of
+// status, which includes those for collections, and in a test binary each clock read takes time.
 //
-//graft:keep newproc1Original
-func newproc1(fn *funcval, callergp *g, callerpc uintptr, parked bool, waitreason waitReason) *g {
-	reads := machine.reads
-	machine.reads = 1 << 62
-	gp := newproc1Original(fn, callergp, callerpc, parked, waitreason)
-	machine.reads = reads
-	gp.tracking, gp.trackingSeq = false, 1
-	return gp
-}
+//go:nosplit
+func machineUntrack(gp *g) { gp.tracking, gp.trackingSeq = false, 1 }

@@ -35,7 +35,7 @@ var machineCounts struct {
 	salt    uint64 // differs for each instant, and whenever the table was full
 }
 
-// maxSubjects limits the memory of machineCounts. The instant of a test binary lasts for its whole run.
+// maxSubjects limits the memory of machineCounts.
 const maxSubjects = 1 << 17
 
 // machineCount returns how often it has been called with a subject at this instant, from 1 on.
@@ -55,7 +55,7 @@ func machineCount(subject uint64) uint32 {
 
 // machineDraw returns a random number for a choice. subject describes what is chosen, and must not depend on addresses.
 // The result depends on the seed, the instant and the earlier draws for that subject at that instant. So code that adds
-// a draw does not change those of other subjects, nor any later ones.
+// a draw changes none of other subjects or other instants. The instant of a test binary lasts for its whole run.
 //
 //go:linkname machineDraw internal/runtime/maps.machineDraw
 func machineDraw(subject uint64) uint64 {
@@ -68,7 +68,7 @@ const (
 	subjectSelect = (iota + 1) << 56
 	subjectFakeTimer
 	subjectGoroutine
-	subjectPointer
+	subjectTrie
 	subjectLine
 )
 

@@ -2,5 +2,20 @@
 
 package sync
 
-// runtime_rand gives each sync.Map the same seed. Its order still varies, because each process has its own hash keys.
-func runtime_rand() uint64 { return 0 }
+import "unsafe"
+
+// machineTrieSeed is implemented in package runtime.
+//
+//go:linkname machineTrieSeed
+func machineTrieSeed(trie unsafe.Pointer) uintptr
+
+// initSlow replaces the seed, which the original takes from the runtime's shared stream.
+//
+//graft:keep initOriginal
+//go:noinline
+func (ht *HashTrieMap[K, V]) initSlow() {
+	if ht.inited.Load() == 0 {
+		ht.initOriginal()
+		ht.seed = machineTrieSeed(unsafe.Pointer(ht))
+	}
+}
