@@ -45,10 +45,19 @@ func settingOf(dir, named string) setting {
 		}
 	}
 	for below := ""; dir != below; below, dir = dir, filepath.Dir(dir) {
+		fmt.Fprintln(f, isTempRoot(dir))
 		f.read(filepath.Join(dir, "go.mod"))
 		f.read(filepath.Join(dir, "go.work"))
 	}
 	return setting{root, f.sum()}
+}
+
+// isTempRoot reports whether a folder is that for temporary files, where the go command ignores a go.mod. Nothing else
+// about TMPDIR affects a build, and each muster process has its own.
+func isTempRoot(dir string) bool {
+	folder, err := os.Stat(dir)
+	temp, tempErr := os.Stat(os.TempDir())
+	return err == nil && tempErr == nil && os.SameFile(folder, temp)
 }
 
 // affectsBuilds reports whether an environment variable may change what the go command builds.
@@ -56,7 +65,7 @@ func affectsBuilds(name string) bool {
 	switch name {
 	case "GOCOVERDIR", "GOGC", "GOMAXPROCS", "GOMEMLIMIT", "GOTRACEBACK":
 		return false
-	case "HOME", "TMPDIR": // the default GOPATH is in the first, and a go.mod in the second is ignored
+	case "HOME": // the default GOPATH is there
 		return true
 	}
 	return strings.HasPrefix(name, "GO")
