@@ -20,12 +20,12 @@ import (
 	"muster/internal/testing/slow"
 )
 
-// untidyGo stands in for the go command. It leaves a temporary folder and a detached process, prints control
+// untidyGo stands in for the go command. It leaves a temporary folder and an orphaned process, prints control
 // characters, and then fails or hangs. With LINGER, a child keeps its output open after it is killed.
 const untidyGo = `#!/bin/sh
 mktemp -d >/dev/null
 [ -z "$LINGER" ] || sleep 600 &
-setsid sleep 600 >/dev/null 2>&1 &
+sleep 600 >/dev/null 2>&1 &
 printf 'no \033[31m\007\r\377 tea\n' >&2
 echo $! >>"$STARTED"
 [ -z "$HANG" ] || exec sleep 600
@@ -67,7 +67,7 @@ func (s sandbox) startHanging(command *exec.Cmd) {
 	require.Eventually(s, func() bool { return len(s.detached()) > 0 }, time.Minute, 5*time.Millisecond)
 }
 
-// detached returns the IDs of the processes that untidyGo has detached.
+// detached returns the IDs of the processes that untidyGo has orphaned.
 func (s sandbox) detached() []string {
 	ids, _ := os.ReadFile(s.started)
 	return strings.Fields(string(ids))

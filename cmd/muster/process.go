@@ -25,7 +25,8 @@ func confine() {
 	confinement.release = leftovers.Confine()
 }
 
-// cleanUp removes what this process has left, and then calls end. Every way to end or replace the process leads here.
+// cleanUp removes what this process has left, and then calls end. A fatal error, a panic outside the main goroutine and
+// a signal that is not handled bypass it, and leave the work to a later command.
 func cleanUp(end func()) {
 	confinement.Lock()
 	defer confinement.Unlock()

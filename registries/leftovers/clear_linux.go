@@ -1,7 +1,6 @@
 package leftovers
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -16,64 +15,76 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// clear kills the marked processes, and removes the mark's networks and mounts. It returns what it found.
-func (m *Mark) clear() (found []string, err error) {
-	processes, err := m.kill()
+// clear kills the marked processes, and removes the mark's networks and mounts. It returns what it found, and
+// whether it has spared a daemon.
+func (m *Mark) clear() (found []string, spared bool, err error) {
+	processes, spared, err := m.kill()
 	if processes > 0 {
 		found = append(found, fmt.Sprintf("processes (%d)", processes))
 	}
 	if err != nil {
-		return found, err
+		return found, spared, err
 	}
 	if spaces := RemoveNetwork(m.Name); spaces > 0 {
 		found = append(found, fmt.Sprintf("network namespaces (%d)", spaces))
 	}
-	return found, m.unmount()
+	return found, spared, m.unmount()
 }
 
 // killTimeout is how long a killed process may take to exit.
 const killTimeout = 10 * time.Second
 
-// kill kills all marked processes, waits until they are gone, and returns their number.
-func (m *Mark) kill() (int, error) {
+// kill kills all marked processes but shared daemons, waits until they are gone, and returns their number.
+func (m *Mark) kill() (_ int, spared bool, _ error) {
 	killed := map[string]bool{}
 	for limit := time.Now().Add(killTimeout); ; time.Sleep(killTimeout / 1000) {
 		paths, err := filepath.Glob("/proc/[0-9]*")
 		if err != nil {
-			return len(killed), err
+			return len(killed), spared, err
 		}
 		left := 0
 		for _, path := range paths {
-			if m.killOne(filepath.Base(path)) {
+			signalled, daemon := m.killOne(filepath.Base(path))
+			if spared = spared || daemon; signalled {
 				killed[path] = true
 				left++
 			}
 		}
 		if left == 0 {
-			return len(killed), nil
+			return len(killed), spared, nil
 		}
 		if time.Now().After(limit) {
-			return len(killed), fmt.Errorf("%d processes did not exit after SIGKILL", left)
+			return len(killed), spared, fmt.Errorf("%d processes did not exit after SIGKILL", left)
 		}
 	}
 }
 
-// killOne kills a process if it has the mark. It takes a handle first, so that the pid cannot be reused in between.
-func (m *Mark) killOne(number string) bool {
+// killOne kills a process if it has the mark, unless it is a shared daemon. It takes a handle first, so that the pid
+// cannot be reused in between.
+func (m *Mark) killOne(number string) (signalled, daemon bool) {
 	id, err := strconv.Atoi(number)
 	if err != nil {
-		return false
+		return false, false
 	}
 	process, err := os.FindProcess(id)
 	if err != nil {
-		return false
+		return false, false
 	}
 	defer process.Release()
-	environment, err := os.ReadFile("/proc/" + number + "/environ")
-	marked := slices.ContainsFunc(bytes.Split(environment, []byte{0}), func(one []byte) bool {
-		return string(one) == m.Environment()
-	})
-	return err == nil && marked && process.Signal(syscall.SIGKILL) == nil
+	environment := listOf(id, "environ")
+	if !slices.Contains(environment, m.Environment()) {
+		return false, false
+	}
+	if m.isSharedDaemon(id, environment) {
+		return false, true
+	}
+	return process.Signal(syscall.SIGKILL) == nil, false
+}
+
+// listOf returns a process's arguments or environment. It is empty if the process has exited or is another user's.
+func listOf(id int, file string) []string {
+	content, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", id, file))
+	return strings.Split(string(content), "\x00")
 }
 
 // RemoveNetwork removes the network namespaces and interfaces of a mark, and returns the number of namespaces. It

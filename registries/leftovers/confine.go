@@ -11,6 +11,10 @@ import (
 // tempVariable names the folder for temporary files, for Go and for most other programs.
 const tempVariable = "TMPDIR"
 
+// Owned is the environment entry for a program that muster starts in a new session, without the mark of a cluster. It
+// keeps the program from being taken for a shared daemon.
+const Owned = "MUSTER_OWNED=1"
+
 // surroundings is what Confine has replaced.
 type surroundings struct {
 	temp string
@@ -27,6 +31,9 @@ var replaced = []string{tempVariable, variable}
 // Confine gives this whole process a mark. Its temporary files, and those of the programs that it starts, then go into
 // the mark's folder. release kills what is left of these programs, removes the folder, and closes every other mark that
 // is still open. So nothing depends on a deferred call, which an exit skips, or on a killed program's own clean-up.
+//
+// Daemons that these programs start are spared, since the user's other programs may share them. The empty folder then
+// stays until a later Confine finds them gone.
 //
 // Confine first removes what confined processes have left that were killed. Without a usable folder for temporary
 // files it confines nothing, since many commands need none.
@@ -70,8 +77,9 @@ func Unconfined(environment []string) []string {
 	}), former.environment...)
 }
 
-// tempDir returns the user's folder for temporary files. Marks' folders are not nested, because a folder with a mounted
-// disk can only be removed through its own mark.
+// tempDir returns the folder for temporary files as it was before Confine. So the marks of one process have their
+// folders side by side: a folder with a mounted disk can only be removed through its own mark. Those of a muster that
+// this process starts are inside this process's folder.
 func tempDir() string {
 	if former := outside.Load(); former != nil {
 		return former.temp

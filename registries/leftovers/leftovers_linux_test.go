@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -42,6 +43,7 @@ func TestRemove(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, removed, "both live")
 	require.NoError(t, dead.record.Close(), "as its death does")
+	open.Delete(dead)
 	removed, err = Remove()
 	require.NoError(t, err)
 	require.Equal(t, []string{want + "the folder " + dead.Folder}, removed)
@@ -87,5 +89,28 @@ func TestMarksNeedNoCache(t *testing.T) {
 		require.Empty(t, removed)
 		require.NoError(t, mark.Close())
 		require.NoDirExists(t, mark.Folder)
+	}
+}
+
+// Muster starts its own programs in new sessions too.
+func TestConfineSparesOnlyDaemons(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("TMPDIR", t.TempDir())
+	release := Confine()
+	cluster, err := New()
+	require.NoError(t, err)
+	start := func(environment ...string) *exec.Cmd {
+		process := exec.CommandContext(t.Context(), "sleep", "1000")
+		process.Env, process.SysProcAttr = append(os.Environ(), environment...), &syscall.SysProcAttr{Setsid: true}
+		require.NoError(t, process.Start())
+		require.Eventually(t, func() bool { return len(listOf(process.Process.Pid, "environ")) > 1 },
+			time.Minute, time.Millisecond)
+		return process
+	}
+	daemon, server, clients := start(), start(cluster.Environment()), start(Owned)
+	require.NoError(t, release())
+	for process, want := range map[*exec.Cmd]string{daemon: "terminated", server: "killed", clients: "killed"} {
+		require.NoError(t, process.Process.Signal(syscall.SIGTERM))
+		require.ErrorContains(t, process.Wait(), want)
 	}
 }

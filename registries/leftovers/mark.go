@@ -21,7 +21,10 @@ type Mark struct {
 	Name string
 	// Folder is for files, and removed with the mark.
 	Folder string
-	// record is a file that holds the folder's path. It stays locked until this process exits, for whatever reason.
+	// session is the ID of the owner's session if the mark is that of a whole process, and otherwise empty.
+	session string
+	// record is a file that holds the folder's path and the session. It stays locked until this process exits, for
+	// whatever reason.
 	record  *os.File
 	closing sync.Mutex
 }
@@ -39,6 +42,8 @@ const (
 	nameLength = len(prefix) + 6
 	// folderPrefix begins the name of a mark's folder. The mark's name follows.
 	folderPrefix = "muster-"
+	// sessionSeparator precedes the session in a record. No path contains it.
+	sessionSeparator = "\x00"
 )
 
 // The folders of records. Those of whole processes are apart, because every command removes them, and says nothing.
@@ -59,7 +64,11 @@ func newMark(kind string) (*Mark, error) {
 	if err != nil {
 		return nil, fmt.Errorf("creating a cleanup marker: %w", err)
 	}
-	m := &Mark{Name: name, Folder: folder}
+	m, content := &Mark{Name: name, Folder: folder}, folder
+	if kind == processRecords {
+		m.session = sessionOf(os.Getpid())
+		content += sessionSeparator + m.session
+	}
 	err = inRecords(kind, func(records string) (err error) {
 		m.record, err = os.OpenFile(filepath.Join(records, name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
@@ -68,7 +77,7 @@ func newMark(kind string) (*Mark, error) {
 		if err := syscall.Flock(int(m.record.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 			return err
 		}
-		_, err = io.WriteString(m.record, m.Folder)
+		_, err = io.WriteString(m.record, content)
 		return err
 	})
 	if err == nil || errors.Is(err, errNoRecords) {
@@ -96,15 +105,19 @@ func (m *Mark) Close() error {
 	return err
 }
 
-// remove removes whatever has the mark, and returns what it found. After an error, it keeps the record and unlocks it.
+// remove removes whatever has the mark, and returns what it found. After an error, or while a daemon needs the
+// folder, it keeps the record and unlocks it.
 func (m *Mark) remove() (found []string, err error) {
-	if found, err = m.clear(); err == nil {
+	found, spared, err := m.clear()
+	if err == nil && spared {
+		err = emptyFolder(m.Folder) // it is the daemon's TMPDIR, without which sccache fails every build
+	} else if err == nil {
 		_, absent := os.Stat(m.Folder)
 		if err = removeFolder(m.Folder); err == nil && absent == nil {
 			found = append(found, "the folder "+m.Folder)
 		}
 	}
-	if err == nil {
+	if err == nil && !spared {
 		return found, m.forget()
 	}
 	if m.record != nil {
@@ -120,6 +133,15 @@ func removeFolder(path string) (err error) {
 		if err = os.RemoveAll(path); !errors.Is(err, syscall.ENOTEMPTY) {
 			break
 		}
+	}
+	return err
+}
+
+// emptyFolder removes the contents of a folder.
+func emptyFolder(path string) (err error) {
+	entries, _ := os.ReadDir(path) // the folder may not exist
+	for _, entry := range entries {
+		err = errors.Join(err, removeFolder(filepath.Join(path, entry.Name())))
 	}
 	return err
 }
@@ -200,9 +222,10 @@ func ofDead(path string) *Mark {
 		return nil
 	}
 	if syscall.Flock(int(record.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) == nil {
-		folder, err := io.ReadAll(record)
-		if err == nil && len(name) == nameLength && filepath.Base(string(folder)) == folderPrefix+name {
-			return &Mark{Name: name, Folder: string(folder), record: record}
+		content, err := io.ReadAll(record)
+		folder, session, _ := strings.Cut(string(content), sessionSeparator)
+		if err == nil && len(name) == nameLength && filepath.Base(folder) == folderPrefix+name {
+			return &Mark{Name: name, Folder: folder, session: session, record: record}
 		}
 	}
 	record.Close()

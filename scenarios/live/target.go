@@ -17,6 +17,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
+	"muster/registries/leftovers"
 	"muster/scenarios"
 )
 
@@ -166,7 +167,7 @@ func (t *Target) newProcess(arguments []string) *process {
 	return &process{
 		name:        targetClients,
 		arguments:   arguments,
-		environment: append(environment(t.login), t.access.Environment()...),
+		environment: slices.Concat(environment(t.login), t.access.Environment(), []string{leftovers.Owned}),
 		since:       t.began,
 		printed: func(line run.LogLine) {
 			if line.Stream == 1 {
