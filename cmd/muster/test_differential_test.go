@@ -64,6 +64,7 @@ func TestTestAgreesWithGoTest(t *testing.T) {
 		line   string
 	}{
 		{"builds", quick, 1, "TEST ./broken ./vet ./vetnotests"},
+		{"builds", thorough, 1, "GOFLAGS=-json TEST -vet=off ./elsewhere"}, // without any build flag
 		{"builds", thorough, 1, "TEST ./native ./cycle/... ./unusual"},
 		{"builds", thorough, 1, "TEST -vet=off ./broken ./vet ./vetnotests ./native"},
 		{"builds", thorough, 1, "TEST -vet=assign ./vet ./unusual"},

@@ -50,11 +50,8 @@ func (r *packageRun) run(ctx context.Context) (passed bool, _ error) {
 		return true, r.withoutTests()
 	}
 	err := r.build(ctx)
-	// A guest of the same files shows that they compile, which is all that is left to check.
-	if proven := err == nil && r.Vet == "off" && len(r.BuildFlags)+len(r.omitted.files) == 0; !proven {
-		if accepted, err := r.vet(ctx); !accepted {
-			return false, err
-		}
+	if accepted, err := r.vet(ctx); !accepted {
+		return false, err
 	}
 	if _, unbuildable := errors.AsType[*guest.Unbuildable](err); unbuildable {
 		for line := range strings.SplitSeq("muster: "+strings.TrimSpace(err.Error()), "\n") {
