@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 
 	"muster/internal/host/programs"
@@ -18,11 +19,12 @@ import (
 // ReadGoEnv asks the go command what it builds for, and returns the flags of GOFLAGS, also those of go env -w.
 func (c *Command) ReadGoEnv(ctx context.Context) (flags []string, _ error) {
 	var env struct {
-		GOFLAGS, GOARCH string
-		Cgo             string `json:"CGO_ENABLED"`
+		GOFLAGS, GOARCH, GOHOSTARCH string
+		Cgo                         string `json:"CGO_ENABLED"`
 	}
 	// GOFLAGS applies to go env too, and may hold -u for go get, or a stray -w of -ldflags.
-	output, err := goOutput(ctx, "env", "-u=false", "-w=false", "-json", "GOFLAGS", "GOARCH", "CGO_ENABLED")
+	output, err := goOutput(ctx, "env", "-u=false", "-w=false", "-json",
+		"GOFLAGS", "GOARCH", "GOHOSTARCH", "CGO_ENABLED")
 	if err == nil {
 		err = json.Unmarshal(output, &env)
 	}
@@ -33,6 +35,10 @@ func (c *Command) ReadGoEnv(ctx context.Context) (flags []string, _ error) {
 		return nil, err
 	}
 	c.GoTest.Processor, c.GoTest.Cgo = env.GOARCH, env.Cgo == "1"
+	// Machines have 64-bit, little-endian words, whichever files are built for them.
+	if !slices.Contains([]string{env.GOHOSTARCH, "amd64", "arm64"}, env.GOARCH) {
+		c.GoTest.Processor, c.Ignored = env.GOHOSTARCH, append(c.Ignored, "GOARCH="+env.GOARCH)
+	}
 	if flags, err = fields(env.GOFLAGS); err != nil {
 		return nil, fmt.Errorf("in GOFLAGS: %w", err)
 	}

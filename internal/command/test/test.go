@@ -28,7 +28,7 @@ type Command struct {
 	BuildFlags []string
 	Vet        string
 	GoTest     guest.GoTest
-	// Ignored holds the flags in GOFLAGS that muster does not support.
+	// Ignored holds the flags in GOFLAGS that muster does not support, and such a GOARCH.
 	Ignored []string
 	// Doubtful holds those flags of the tests that resemble one of muster's, each with the error for a misspelling.
 	Doubtful map[string]error
