@@ -122,6 +122,30 @@ func TestTestNamesWhatItLeavesOut(t *testing.T) {
 	}
 }
 
+func TestTestNamesWhatItIgnoresOfTheEnvironment(t *testing.T) {
+	slow.Long(t)
+	t.Parallel()
+	dir := unpacked(t, "environment")
+	for _, row := range []struct {
+		slow          bool
+		line, omitted string
+	}{
+		{false, "CODE=1 CONSTANT=1 EMPTY= HELPER=1 IMPORTED=1 REPLACED=1 SET=1 TZ=Asia/Tokyo UNREAD=1 muster test",
+			"1 file, $CODE, $CONSTANT, $EMPTY, $HELPER, $IMPORTED, $REPLACED, $SET, $TZ"},
+		{false, "CODE=1 SET= TZ=UTC muster test --env CODE=1", "1 file"},
+		{true, "TZ= GOARCH=386 muster test ./word", "GOARCH=386"},
+	} {
+		t.Run(row.line, func(t *testing.T) {
+			if row.slow {
+				slow.Test(t, "it compiles the standard library for another processor")
+			}
+			output, code := inFolder(t, dir, row.line)
+			assert.Contains(t, output, " [left out: "+row.omitted+"]\n")
+			assert.Zero(t, code)
+		})
+	}
+}
+
 func TestTestCoversWhatGoTestCovers(t *testing.T) {
 	slow.Test(t, "it builds a workspace twice")
 	t.Parallel()

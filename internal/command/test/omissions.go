@@ -5,7 +5,6 @@ import (
 	"go/doc"
 	"go/parser"
 	"go/token"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -20,7 +19,7 @@ import (
 type omissions struct {
 	// files holds Go files of the package by their names, and those of the user's other packages with import paths.
 	files []string
-	// variables holds the environment variables that the tests read, and that are set only on this computer.
+	// variables holds the environment variables that the code reads, and that are set only on this computer.
 	variables []string
 	// tests counts the tests that were not run, or not to their end.
 	tests int
@@ -41,37 +40,12 @@ func (r *packageRun) findOmissions() (o omissions) {
 	}
 	add(r.pack, "", append(r.pack.code(), r.pack.tests()...))
 	for _, p := range r.linked {
-		if p.own() && p.Dir != r.pack.Dir {
+		if p.local() && p.Dir != r.pack.Dir {
 			add(p, p.ImportPath, p.code())
 		}
 	}
 	o.variables = r.missingVariables()
 	return o
-}
-
-// variableUse matches a call that reads or sets an environment variable with a literal name.
-var variableUse = regexp.MustCompile(`\.(Getenv|LookupEnv|Setenv)\("(\w+)"`)
-
-// ofComputer lists the variables that describe a computer, and so must not be passed to another.
-var ofComputer = []string{"HOME", "HOSTNAME", "PATH", "PWD", "SHELL", "TMPDIR", "USER"}
-
-func (r *packageRun) missingVariables() (names []string) {
-	given := slices.Clone(ofComputer)
-	for _, variable := range r.Env {
-		name, _, _ := strings.Cut(variable, "=")
-		given = append(given, name)
-	}
-	if os.Getenv("GODEBUG") != "" { // the standard library reads it
-		names = append(names, "GODEBUG")
-	}
-	for _, use := range variableUse.FindAllStringSubmatch(string(r.pack.read(r.pack.tests())), -1) {
-		if use[1] == "Setenv" {
-			given = append(given, use[2])
-		} else if os.Getenv(use[2]) != "" {
-			names = append(names, use[2])
-		}
-	}
-	return words.SortedNames(slices.DeleteFunc(names, func(name string) bool { return slices.Contains(given, name) }))
 }
 
 // reportOmissions prints the omissions, and returns the suffix that they add to the package's result.

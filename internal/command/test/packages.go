@@ -35,6 +35,7 @@ type listed struct {
 type module struct {
 	Path, Version, Dir string
 	Main               bool
+	Replace            *module
 }
 
 // withCgo makes the go command select files for Linux with cgo, so that no package that needs it goes unmentioned.
@@ -131,6 +132,11 @@ func (p listed) tests() []string { return slices.Concat(p.TestGoFiles, p.XTestGo
 
 // own reports whether the package is in the user's module or workspace.
 func (p listed) own() bool { return p.Module != nil && p.Module.Main }
+
+// local reports whether the package is the user's own, or in a folder that replaces a module.
+func (p listed) local() bool {
+	return p.own() || p.Module != nil && p.Module.Replace != nil && p.Module.Replace.Version == ""
+}
 
 // read returns the contents of some of the package's files, one after the other.
 func (p listed) read(names []string) (all []byte) {
