@@ -170,6 +170,7 @@ func TestTestOutcomes(t *testing.T) {
 		{"./flaky --preempt -run Sleeps", 0, "51 runs with delays of up to 500µs"},
 		{"./crowd", 1, `timed out.*repeat: [^\n]*\n([^\n]*\n){10,20} +muster: with -v.* 5\d other goroutines\nFAIL`},
 		{"./crowd -v", 1, `timed out.*repeat: .*(crowd.wait\(.*){80}`},
+		{"./crowd -json", 1, `timed out.*repeat: .*(crowd.wait\(.*){80}`},
 		{"./flaky --preempt --for 1h -failfast -j1", 1, "1 test with .*1 has a race\n"},
 		{"./flaky --delay stock.go:1#1=1ms", 0, "no run reached --delay stock.go:1#1=1ms"},
 		{"./flaky -run Sleeps --delay stock_test.go:27#1=1s", 0, "1 test with 4 seeds\n"}, // the go statement

@@ -88,7 +88,7 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 	if why == always && len(r.cgo) > 0 {
 		o.Logf("    cgo is off, so the C code of %s was left out", words.SomeOf(r.cgo))
 	}
-	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.delays}, dump.lines(r.Verbose))
+	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.delays}, dump.lines(r.out.verbose))
 	return why
 }
 
