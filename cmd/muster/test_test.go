@@ -158,6 +158,24 @@ func TestTestFindsTheLineOfAFlake(t *testing.T) {
 	})
 }
 
+func TestTestEndsEachTestOnceInJSON(t *testing.T) {
+	t.Parallel()
+	output, _ := inShop(t, "muster test -json --preempt --runs 200 ./twice")
+	require.GreaterOrEqual(t, strings.Count(output, `"Key":"muster.repeat"`), 2, output)
+	actions := map[string]string{}
+	for line := range strings.Lines(output) {
+		var e struct{ Action, Test string }
+		require.NoError(t, json.Unmarshal([]byte(line), &e))
+		if e.Action != "output" && e.Action != "attr" {
+			actions[e.Test] = strings.TrimSpace(actions[e.Test] + " " + e.Action)
+		}
+	}
+	assert.Equal(t, map[string]string{
+		"": "start fail", "TestTwice": "run fail",
+		"TestTwice/first": "run fail", "TestTwice/second": "run fail", "TestTwice/sound": "run pass",
+	}, actions)
+}
+
 func TestTestOutcomes(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -83,13 +84,24 @@ func (p *printer) test(t *suite.Test) {
 
 // progress prints what go test -v prints while a test runs.
 func (p *printer) progress(t *suite.Test) {
+	p.begin(t)
+	if p.output(t, p.progress); p.json {
+		p.finish(t)
+	}
+}
+
+func (p *printer) begin(t *suite.Test) {
 	p.emit(event{Action: "run", Test: t.Name})
 	p.line(t.Name, "=== RUN   %s", t.Name)
 	p.last = t.Name
+}
+
+// output prints a test's lines and attributes, and passes its subtests to a function.
+func (p *printer) output(t *suite.Test, subtest func(*suite.Test)) {
 	for _, item := range t.Output {
 		switch {
 		case item.Subtest != nil:
-			p.progress(item.Subtest)
+			subtest(item.Subtest)
 			continue
 		case item.Attribute != "":
 			p.emit(event{Action: "attr", Test: t.Name, Key: item.Attribute, Value: item.Text})
@@ -101,9 +113,40 @@ func (p *printer) progress(t *suite.Test) {
 		}
 		p.last = t.Name
 	}
-	if p.json {
-		p.result(t, "")
-		p.end(t.Name, t.Status, t.Elapsed)
+}
+
+// finish prints the result of a test as JSON.
+func (p *printer) finish(t *suite.Test) {
+	p.result(t, "")
+	p.end(t.Name, t.Status, t.Elapsed)
+}
+
+// flakePrinter prints several failed executions of a test. In JSON, the test and each subtest begin and end only once,
+// because readers count these events.
+type flakePrinter struct {
+	*printer
+	// open holds what has begun, in that order. For each name, it has the first failure, or else the first execution.
+	open []*suite.Test
+}
+
+func (p *flakePrinter) add(t *suite.Test) {
+	if !p.json {
+		p.test(t)
+		return
+	}
+	if at := slices.IndexFunc(p.open, func(begun *suite.Test) bool { return begun.Name == t.Name }); at < 0 {
+		p.begin(t)
+		p.open = append(p.open, t)
+	} else if t.Status == suite.Fail && p.open[at].Status != suite.Fail {
+		p.open[at] = t
+	}
+	p.output(t, p.add)
+}
+
+// close ends the tests, each after its subtests.
+func (p *flakePrinter) close() {
+	for _, t := range slices.Backward(p.open) {
+		p.finish(t)
 	}
 }
 

@@ -39,6 +39,7 @@ func (r *packageRun) searchAll(ctx context.Context, results *suite.Results, pass
 func (r *packageRun) search(ctx context.Context, o *suite.Outcome, alone suite.Selection) error {
 	doing := newActivity("running it alone")
 	stop := r.ifSlow("delaying goroutines in "+o.Name+" of "+r.pack.ImportPath, doing.of(o.Name))
+	flakes := flakePrinter{printer: r.out}
 	rate, err := suite.Search{
 		Binary: r.binary, Name: o.Name, Selection: alone, Seed: r.Seed, Runs: r.Runs, For: r.For,
 		MaxDelay: r.MaxDelay, FailFast: r.FailFast, Doing: doing.set,
@@ -50,12 +51,13 @@ func (r *packageRun) search(ctx context.Context, o *suite.Outcome, alone suite.S
 				r.tally.causes[causeOf(f)]++
 			}
 			r.noteFlake(f, alone)
-			r.out.test(f.Test)
+			flakes.add(f.Test)
 		},
 	}.Run(ctx)
 	stop()
 	r.printing.Lock()
 	defer r.printing.Unlock()
+	flakes.close()
 	r.tally.runs += rate.Runs
 	if errors.Is(err, suite.ErrNotAlone) {
 		r.out.line("", "muster: %s gets no delays, because %v", o.Name, err)
