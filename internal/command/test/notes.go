@@ -116,8 +116,10 @@ func (r *packageRun) noteFlake(f suite.Flake, alone suite.Selection) {
 			r.shortSite(d.Site()), d.For, d.Operation, shortFunction(d.Function))
 	}
 	switch {
-	case !f.Reduced:
+	case f.Interrupted:
 		t.Logf("    the search was interrupted before it had reduced these delays")
+	case !f.Reduced:
+		t.Logf("    these delays are not reduced, because the failure did not recur with them")
 	case len(f.Load) == 0:
 		t.Logf("    rate: %d of %d other seeds", f.Repeats, suite.OtherSeeds)
 	default:

@@ -95,6 +95,8 @@ type execution struct {
 	lasted  time.Duration
 	// missed is true if anything asked for what machines lack.
 	missed bool
+	// cutShort is true if the run has outlasted its patience. It might still have passed.
+	cutShort bool
 }
 
 // result returns the first failed execution of a top-level test, or else its first, or nil.
@@ -167,7 +169,7 @@ func (b *Binary) execute(ctx context.Context, s Selection, c Case, patience time
 	}
 	switch failed := slices.ContainsFunc(e.tests, func(t *Test) bool { return t.Status == Fail }); {
 	case m.Status() != sim.Exited:
-		if e.lasted = world.Now(); patience == 0 {
+		if e.lasted, e.cutShort = world.Now(), patience != 0; !e.cutShort {
 			last = append(last, stillRunning(m, e.lasted)...)
 		}
 		e.abort(e.lasted, hung, last)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"muster/internal/engine/search"
-	"muster/sim"
 	"muster/sim/machine"
 )
 
@@ -33,11 +32,13 @@ type Search struct {
 	FailFast bool
 	// Found is called with each kind of failure as soon as it is reduced, and again if shorter delays cause it too.
 	Found func(Flake)
-	// Doing, if not nil, is called with a description of each step, such as "run 3 of 50".
+	// Doing, if not nil, is called with a description of each step, such as "run 3, with delays of up to 5ms".
 	Doing func(step string)
 
 	// patience is the simulated time after which a run counts as hung.
 	patience time.Duration
+	// runBinary replaces Binary in tests.
+	runBinary func(context.Context, Selection, Case, time.Duration) (*execution, error)
 }
 
 // ErrNotAlone means that a test does not pass without the other tests, so delays cannot be blamed for its failures.
@@ -99,7 +100,7 @@ func (s *searching) delay(ctx context.Context, began time.Time) error {
 					return nil, err
 				}
 				tried := entry{c, level, t.kind(), e.sites}
-				return []entry{tried}, s.count(ctx, tried, t, e.delayed)
+				return []entry{tried}, s.count(ctx, tried, t, e)
 			}
 		},
 		More: func() (bool, error) {
@@ -138,7 +139,7 @@ func (s *searching) begin(ctx context.Context) error {
 			return err
 		}
 		if t.Status != Pass {
-			failed = append(failed, func() error { return s.count(ctx, tried, t, nil) })
+			failed = append(failed, func() error { return s.count(ctx, tried, t, e) })
 			continue
 		}
 		s.patience = 10 * (time.Second + e.lasted + s.MaxDelay)
@@ -155,7 +156,11 @@ func (s *searching) begin(ctx context.Context) error {
 
 // execute runs the test alone. A failure outside the test, such as a check for leaks in TestMain, counts as its own.
 func (s Search) execute(ctx context.Context, c Case, patience time.Duration) (*Test, *execution, error) {
-	e, err := s.Binary.execute(ctx, s.Selection, c, patience)
+	run := s.runBinary
+	if run == nil {
+		run = s.Binary.execute
+	}
+	e, err := run(ctx, s.Selection, c, patience)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -167,27 +172,23 @@ func (s Search) execute(ctx context.Context, c Case, patience time.Duration) (*T
 }
 
 // count adds a run to the rate. It reduces and reports a failure that is new, or needs less delay than before.
-func (s *searching) count(ctx context.Context, tried entry, t *Test, delayed []sim.Delay) error {
-	before, known := s.gentlest[tried.kind]
-	if tried.kind == hung && !known {
-		again, e, err := s.execute(ctx, tried.Case, 0)
-		if err != nil {
+func (s *searching) count(ctx context.Context, tried entry, t *Test, e *execution) (err error) {
+	if e.cutShort { // it may only take longer than the search waits
+		if t, e, err = s.execute(ctx, tried.Case, 0); err != nil {
 			return err
 		}
-		t, delayed = again, e.delayed // it may only have taken longer than the search waits
 	}
 	if s.rate.Runs++; t.Status != Fail {
 		return nil
 	}
+	before, known := s.gentlest[tried.kind]
 	if s.rate.Failed++; known && before <= tried.level || s.reports == mostFlakes {
 		return nil
 	}
 	s.doing("it has failed; reducing the delays")
 	flake, err := s.shrink(ctx, tried)
-	if err != nil && ctx.Err() != nil {
-		flake = Flake{Case: tried.Case, Test: t, Delayed: delayed, Level: tried.level}
-	} else if err != nil || flake.Test.Status != Fail {
-		return err
+	if err != nil || flake.Test.Status != Fail { // the test has failed all the same
+		flake = Flake{Case: tried.Case, Test: t, Delayed: e.delayed, Level: tried.level, Interrupted: err != nil}
 	}
 	s.gentlest[tried.kind], s.reports = flake.Load.Total(), s.reports+1
 	s.Found(flake)

@@ -23,8 +23,9 @@ type Flake struct {
 	Delayed []sim.Delay
 	// Level is the level at which the search saw the failure.
 	Level time.Duration
-	// Reduced is false if an interrupt came first. The case is then the one that the search drew, and Repeats is 0.
-	Reduced bool
+	// Reduced is false if the reduction was Interrupted, or the failure did not recur. The case is then the one that
+	// the search drew, and Repeats is 0.
+	Reduced, Interrupted bool
 	// Repeats is how many of OtherSeeds seeds fail in the same way with the case's delays.
 	Repeats int
 }
