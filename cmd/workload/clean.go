@@ -27,15 +27,23 @@ const (
 )
 
 // clean reverts the writes of a run, and removes all instances and services of the default group in its namespace. It
-// refuses the default namespace, which never belongs to a run.
+// refuses the default namespace, which never belongs to a run, and instances outside the run's namespaces.
 func (p process) clean(ctx context.Context, namespace string, log *slog.Logger) error {
 	if namespace == model.DefaultNamespace {
 		return fmt.Errorf("--clean %s: refusing to empty the shared default namespace; name the namespace that the "+
 			"run used", namespace)
 	}
+	var outside []model.Record
+	p.written, outside = confineWrites(p.written, namespace, p.alsoIn)
+	refused := notUndone(outside, fmt.Errorf("refusing to remove an instance outside the namespace %s", namespace))
 	if p.driver != nil {
-		return p.cleanWithDriver(ctx, namespace, log)
+		return also(refused, p.cleanWithDriver(ctx, namespace, log))
 	}
+	return also(refused, p.cleanNacos(ctx, namespace, log))
+}
+
+// cleanNacos is clean for a registry with Nacos's API.
+func (p process) cleanNacos(ctx context.Context, namespace string, log *slog.Logger) error {
 	p.load.Namespace = namespace
 	w, err := p.worker(nil, time.Now(), "clean", cleanTimeout)
 	if err != nil {

@@ -27,6 +27,18 @@ func readWrites(from io.Reader) (writes []model.Record, _ error) {
 	return writes, nil
 }
 
+// confineWrites sets the instances apart that are in neither namespace. alsoIn may be empty.
+func confineWrites(writes []model.Record, namespace, alsoIn string) (inside, outside []model.Record) {
+	for _, write := range writes {
+		if in := write.Service.Namespace; write.Instance == nil || in == namespace || in == alsoIn && in != "" {
+			inside = append(inside, write)
+		} else {
+			outside = append(outside, write)
+		}
+	}
+	return inside, outside
+}
+
 // expires reports whether the effect of a write is temporary.
 func expires(write model.Record) bool { return write.Instance != nil && write.Instance.Ephemeral }
 

@@ -29,3 +29,27 @@ func TestCleanNamesTheWritesThatItCannotRevert(t *testing.T) {
 		require.NotContains(t, err.Error(), "10.3.0.2")
 	})
 }
+
+func TestCleanRevertsNothingOutsideItsNamespaces(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, p := leftovers(t)
+		var err error
+		p.alsoIn = "staging"
+		p.written, err = readWrites(strings.NewReader(`
+			{"call": "register", "service": "mine/DEFAULT_GROUP/s", "instance": {"ip": "10.3.0.1", "port": 1}}
+			{"call": "register", "service": "staging/DEFAULT_GROUP/s", "instance": {"ip": "10.3.0.2", "port": 1}}
+			{"call": "register", "service": "public/DEFAULT_GROUP/s", "instance": {"ip": "10.3.0.3", "port": 1}}
+			{"call": "register", "service": "theirs/DEFAULT_GROUP/s", "instance": {"ip": "10.3.0.4", "port": 1}}`))
+		require.NoError(t, err)
+		removed := map[string]bool{}
+		s.registry.disturb = func(_ int, r *http.Request) disturbance {
+			if ip := r.FormValue("ip"); r.Method == http.MethodDelete && strings.HasPrefix(ip, "10.3.") {
+				removed[ip] = true
+			}
+			return nothing
+		}
+		err = p.clean(t.Context(), "mine", slog.New(slog.DiscardHandler))
+		require.Equal(t, map[string]bool{"10.3.0.1": true, "10.3.0.2": true}, removed)
+		require.ErrorContains(t, err, "10.3.0.3:1 of public/DEFAULT_GROUP/s, 10.3.0.4:1 of theirs/DEFAULT_GROUP/s: ")
+	})
+}

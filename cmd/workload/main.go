@@ -116,6 +116,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 		"the `API` that a Nacos cluster offers: v1, v3, v3-client or grpc; with it, all clients share one login")
 	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	written := flags.Bool("written", false, "with --clean, also revert the invocations on standard input (JSON lines)")
+	alsoIn := flags.String("also-in", "", "with --written, also revert instances in this `NAMESPACE` (servers_also_in)")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
 	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
@@ -157,6 +158,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 		return options{process: p, length: *length, check: model.Protocol(*check), persistent: *persistent}, nil
 	}
 	if *written {
+		p.alsoIn = *alsoIn
 		if p.written, err = readWrites(os.Stdin); err != nil {
 			return options{}, fmt.Errorf("--written: %w", err)
 		}

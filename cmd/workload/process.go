@@ -54,6 +54,8 @@ type process struct {
 	patience time.Duration
 	// written holds, for a clean-up, the writes that may have taken effect.
 	written []model.Record
+	// alsoIn, if not empty, is a second namespace in which the clean-up may revert writes.
+	alsoIn string
 }
 
 // actor is a client. Its work returns when it has nothing left to do or ctx ends.

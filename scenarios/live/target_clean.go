@@ -60,6 +60,9 @@ func (t *Target) clean(ctx context.Context) error {
 // runCleanUp runs the workload's clean-up, and returns its log.
 func (t *Target) runCleanUp(ctx context.Context, written []byte) ([]byte, error) {
 	arguments := append([]string{"--nodes", t.nodes, "--clean", t.namespace, "--written"}, t.workloadFlags()...)
+	if also := t.scenarioLoad.ServersAlsoIn; also != "" {
+		arguments = append(arguments, "--also-in", also)
+	}
 	if t.driver != nil || !t.access.API.Administers() {
 		load, err := json.Marshal(t.scenarioLoad) // these clients cannot list services
 		if err != nil {
