@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -62,13 +63,28 @@ func keepFailedCheck(folder, name string) (string, error) {
 		return "", err
 	}
 	kept := filepath.Join(cache, "muster", "failed-checks", name)
-	if err := os.RemoveAll(kept); err != nil {
+	if err := os.MkdirAll(filepath.Dir(kept), 0o700); err != nil {
 		return "", err
 	}
-	if err := os.MkdirAll(kept, 0o700); err != nil {
+	// Another muster may do the same, so only whole folders are moved in and out.
+	work, err := os.MkdirTemp(filepath.Dir(kept), ".new-")
+	if err != nil {
 		return "", err
 	}
-	return kept, os.CopyFS(kept, os.DirFS(folder))
+	defer os.RemoveAll(work)
+	copied := filepath.Join(work, "copy")
+	if err := os.CopyFS(copied, os.DirFS(folder)); err != nil {
+		return "", err
+	}
+	for attempt := 0; ; attempt++ {
+		if err := os.Rename(copied, kept); !errors.Is(err, fs.ErrExist) {
+			return kept, err
+		}
+		err := os.Rename(kept, filepath.Join(work, fmt.Sprint("old-", attempt)))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return "", err
+		}
+	}
 }
 
 // trialStage is a stage whose clients only try each call.

@@ -3,8 +3,11 @@ package system
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -41,4 +44,36 @@ func TestFirstCheckLeavesOnlyItsLogsInTheCache(t *testing.T) {
 	left, err := os.ReadDir(temp)
 	require.NoError(t, err)
 	require.Empty(t, left)
+}
+
+func TestConcurrentFailedChecksKeepOneWholeCopy(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("HOME", t.TempDir())
+	const files, copies = 20, 8
+	var all sync.WaitGroup
+	var kept [copies]string
+	var failed [copies]error
+	for i := range copies {
+		folder := t.TempDir()
+		for name := range files {
+			require.NoError(t, os.WriteFile(filepath.Join(folder, fmt.Sprint(name)), []byte{byte(i)}, 0o666))
+		}
+		all.Go(func() {
+			for round := 0; round < 5 && failed[i] == nil; round++ {
+				kept[i], failed[i] = keepFailedCheck(folder, "mine")
+			}
+		})
+	}
+	all.Wait()
+	require.NoError(t, errors.Join(failed[:]...))
+	origins := map[string]bool{}
+	for name := range files {
+		content, err := os.ReadFile(filepath.Join(kept[0], fmt.Sprint(name)))
+		require.NoError(t, err)
+		origins[string(content)] = true
+	}
+	require.Len(t, origins, 1)
+	siblings, err := os.ReadDir(filepath.Dir(kept[0]))
+	require.NoError(t, err)
+	require.Len(t, siblings, 1)
 }
