@@ -187,7 +187,7 @@ func unexpectedLines(title string, r Result, colour bool) []string {
 }
 
 // escaped returns a value as visible text on one line. The table has colours, so no writer can escape it as a whole.
-func escaped[Text ~string](value Text) string { return visible.Text(visible.OneLine(string(value))) }
+func escaped[Text ~string](value Text) string { return visible.Line(string(value)) }
 
 // EndedEarly returns why the run ended early, or "". Log paths in it are relative to the working directory.
 func (r Result) EndedEarly() string {

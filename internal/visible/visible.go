@@ -47,3 +47,6 @@ func acts(r rune) bool {
 
 // OneLine escapes newlines, so that a value cannot begin a line that looks like muster's own.
 func OneLine(value string) string { return strings.ReplaceAll(value, "\n", `\n`) }
+
+// Line applies both [OneLine] and [Text], for a value in output that does not pass through Text as a whole.
+func Line(value string) string { return Text(OneLine(value)) }

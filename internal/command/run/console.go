@@ -132,7 +132,7 @@ func (c *console) flush(ctx context.Context) error {
 			format = faint + "%11.6fs" + plain + "  " + c.colours[line.machine] + "%-*s" + plain + "  " +
 				line.style + "%s" + plain + "\n"
 		}
-		machine, text := visible.Text(line.machine), visible.Text(visible.OneLine(line.text))
+		machine, text := visible.Text(line.machine), visible.Line(line.text)
 		if _, err := fmt.Fprintf(c.out, format, line.at.Seconds(), c.width, machine, text); err != nil {
 			return err
 		}

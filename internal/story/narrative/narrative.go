@@ -132,7 +132,7 @@ const Indent = "    "
 
 // Section returns a heading and its wrapped text, indented. Several texts make a list.
 func Section(heading string, texts ...string) []string {
-	lines := []string{"  " + visible.Text(visible.OneLine(heading)) + ":"}
+	lines := []string{"  " + visible.Line(heading) + ":"}
 	first, others := Indent, Indent
 	if len(texts) > 1 {
 		first, others = Indent+"- ", Indent+"  "
