@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"muster/internal/engine/suite"
-	"muster/internal/host/programs"
+	"muster/internal/host/goflags"
 )
 
 // listed is a package, as go list describes it.
@@ -45,7 +45,7 @@ var withCgo = []string{"GOOS=linux", "CGO_ENABLED=1"}
 func (c *Command) goCommand(ctx context.Context, verb string, arguments ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, "go",
 		slices.Concat([]string{verb, "-tags=" + strings.Join(c.Tags, ",")}, c.BuildFlags, arguments)...)
-	command.Env = append(os.Environ(), programs.NoFlags)
+	command.Env = append(os.Environ(), goflags.None)
 	return command
 }
 

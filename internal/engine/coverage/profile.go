@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"muster/internal/host/goflags"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -165,7 +166,7 @@ func (p *Profile) Write() error {
 // mainModules returns the path of the module that holds the working directory, or those of its workspace.
 func mainModules() []string {
 	command := exec.Command("go", "list", "-m")
-	command.Env = append(os.Environ(), "GOFLAGS=-buildvcs=false") // with -mod=mod, it could edit go.mod
-	paths, _ := command.Output()                                  // without them, files are named by their paths, which works too
+	command.Env = append(os.Environ(), goflags.None)
+	paths, _ := command.Output() // without them, files are named by their paths, which works too
 	return strings.Fields(string(paths))
 }

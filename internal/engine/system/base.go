@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"muster/internal/engine/systemfile"
+	"muster/internal/host/goflags"
 	"muster/internal/host/programs"
 	"muster/internal/host/progress"
 	"muster/internal/host/revision"
@@ -148,7 +149,7 @@ func packageFolder(ctx context.Context, pack string) (string, error) {
 		return pack, nil
 	}
 	list := exec.CommandContext(ctx, "go", "list", "-find", "-f", "{{.Dir}}", "--", pack)
-	list.Env = append(os.Environ(), "GOFLAGS=-buildvcs=false") // -mod=mod would edit the go.mod
+	list.Env = append(os.Environ(), goflags.None)
 	folder, err := list.Output()
 	if err != nil {
 		return "", fmt.Errorf("a revision needs the sources of --node, but there is no package at %s", pack)

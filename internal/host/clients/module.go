@@ -17,6 +17,8 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/semver"
+
+	"muster/internal/host/goflags"
 )
 
 // mainModule is the generated module.
@@ -181,7 +183,7 @@ func resolve(ctx context.Context, folder string) error {
 func goCommand(ctx context.Context, folder string, environment []string, arguments ...string) (string, error) {
 	command := exec.CommandContext(ctx, "go", arguments...)
 	command.Dir = folder
-	command.Env = append(append(command.Environ(), "GOFLAGS=-buildvcs=false"), environment...)
+	command.Env = append(append(command.Environ(), goflags.None), environment...)
 	var stderr bytes.Buffer
 	command.Stderr = &stderr
 	out, err := command.Output()

@@ -21,6 +21,7 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"muster/internal/host/goflags"
 	"muster/internal/host/progress"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -28,10 +29,6 @@ import (
 	"muster/sim/guest"
 	"muster/sim/guest/release"
 )
-
-// NoFlags overrides the go command's default flags. The flags that make sets name muster's module, and -mod=mod would
-// let the go command edit a go.mod. An empty value would not override go env -w.
-const NoFlags = "GOFLAGS=-buildvcs=false"
 
 // SourceTree returns the root of muster's sources and the folder for the programs built from them.
 func SourceTree() (root, built string, err error) {
@@ -221,7 +218,7 @@ func Native(ctx context.Context, pack, name string, tags ...string) (string, err
 	goCommand := func(arguments ...string) (string, error) {
 		command := exec.CommandContext(ctx, "go",
 			append(arguments, "-tags", strings.Join(tags, ","), "--", options.Package)...)
-		command.Dir, command.Env = options.Dir, append(os.Environ(), NoFlags)
+		command.Dir, command.Env = options.Dir, append(os.Environ(), goflags.None)
 		var stderr strings.Builder
 		command.Stderr = &stderr
 		output, err := command.Output()
