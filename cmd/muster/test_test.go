@@ -158,6 +158,24 @@ func TestTestFindsTheLineOfAFlake(t *testing.T) {
 	})
 }
 
+func TestTestEndsEachTestOnceInJSON(t *testing.T) {
+	t.Parallel()
+	output, _ := inShop(t, "muster test -json --preempt --runs 200 ./twice")
+	require.GreaterOrEqual(t, strings.Count(output, `"Key":"muster.repeat"`), 2, output)
+	actions := map[string]string{}
+	for line := range strings.Lines(output) {
+		var e struct{ Action, Test string }
+		require.NoError(t, json.Unmarshal([]byte(line), &e))
+		if e.Action != "output" && e.Action != "attr" {
+			actions[e.Test] = strings.TrimSpace(actions[e.Test] + " " + e.Action)
+		}
+	}
+	assert.Equal(t, map[string]string{
+		"": "start fail", "TestTwice": "run fail",
+		"TestTwice/first": "run fail", "TestTwice/second": "run fail", "TestTwice/sound": "run pass",
+	}, actions)
+}
+
 func TestTestOutcomes(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {
@@ -170,6 +188,7 @@ func TestTestOutcomes(t *testing.T) {
 		{"./flaky --preempt -run Sleeps", 0, "51 runs with delays of up to 500µs"},
 		{"./crowd", 1, `timed out.*repeat: [^\n]*\n([^\n]*\n){10,20} +muster: with -v.* 5\d other goroutines\nFAIL`},
 		{"./crowd -v", 1, `timed out.*repeat: .*(crowd.wait\(.*){80}`},
+		{"./crowd -json", 1, `timed out.*repeat: .*(crowd.wait\(.*){80}`},
 		{"./flaky --preempt --for 1h -failfast -j1", 1, "1 test with .*1 has a race\n"},
 		{"./flaky --delay stock.go:1#1=1ms", 0, "no run reached --delay stock.go:1#1=1ms"},
 		{"./flaky -run Sleeps --delay stock_test.go:27#1=1s", 0, "1 test with 4 seeds\n"}, // the go statement
