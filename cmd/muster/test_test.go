@@ -113,7 +113,11 @@ func checkDiagnoses(t *testing.T, line string, rows []diagnosis) {
 			if row.action == "fail" && row.test != "" {
 				own, _, _ := strings.Cut(got.output, "    muster: ")
 				again := resultsOf(t, got.attributes["muster.repeat"]+" -json")[row.test]
-				assert.Contains(t, again.output, own+"    muster: fails with 1 of 1 seed")
+				seeds := "1 of 1 seed"
+				if row.test == "TestFailsInTwoWays" { // one seed would not tell it from a test that needs a tool
+					seeds = "32 of 32 seeds"
+				}
+				assert.Contains(t, again.output, own+"    muster: fails with "+seeds)
 			}
 		})
 	}

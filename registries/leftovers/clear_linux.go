@@ -1,6 +1,7 @@
 package leftovers
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -71,7 +72,7 @@ func (m *Mark) killOne(number string) (signalled, daemon bool) {
 		return false, false
 	}
 	defer process.Release()
-	environment := listOf(id, "environ")
+	environment := environmentOf(id)
 	if !slices.Contains(environment, m.Environment()) {
 		return false, false
 	}
@@ -79,6 +80,32 @@ func (m *Mark) killOne(number string) (signalled, daemon bool) {
 		return false, true
 	}
 	return process.Signal(syscall.SIGKILL) == nil, false
+}
+
+// environmentOf returns a process's environment. That reads as empty while the process is in execve, so it waits for
+// the end of that call.
+func environmentOf(id int) []string {
+	for limit := time.Now().Add(time.Second); ; time.Sleep(time.Millisecond) {
+		loading := isLoading(id)
+		if environment := listOf(id, "environ"); environment[0] != "" || time.Now().After(limit) {
+			return environment
+		}
+		// The call may also have begun and ended during the read.
+		if !loading && !isLoading(id) {
+			return listOf(id, "environ")
+		}
+	}
+}
+
+// isLoading reports whether a process of this user has a program, but no place for its environment yet.
+func isLoading(id int) bool {
+	if _, err := os.Readlink(fmt.Sprintf("/proc/%d/exe", id)); err != nil {
+		return false
+	}
+	const environmentEnd = 51 // the field of proc_pid_stat(5); the second is the name, in parentheses
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", id))
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	return len(fields) > environmentEnd-3 && fields[environmentEnd-3] == "0"
 }
 
 // listOf returns a process's arguments or environment. It is empty if the process has exited or is another user's.

@@ -28,6 +28,9 @@ var (
 // first. generated is true if the outermost is a wrapper that the compiler has made.
 func describeFrame(inlined []Frame, generated bool) [8]uint32 {
 	last := len(inlined) - 1
+	if last < 0 {
+		return [8]uint32{ofRuntime}
+	}
 	origin := ofLibrary
 	if !generated {
 		origin = originOf(inlined[last].File)

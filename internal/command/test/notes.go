@@ -88,7 +88,11 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 	if why == always && len(r.cgo) > 0 {
 		o.Logf("    cgo is off, so the C code of %s was left out", words.SomeOf(r.cgo))
 	}
-	r.noteRepeat(o.Test, why, o.Selection, suite.Case{Seed: o.Seed, Load: r.delays}, dump.lines(r.out.verbose))
+	c, seeds := suite.Case{Seed: o.Seed, Load: r.delays}, 1
+	if o.NeedsAllSeeds() {
+		c.Seed, seeds = r.Seed, r.Seeds
+	}
+	r.noteRepeat(o.Test, why, o.Selection, c, seeds, dump.lines(r.out.verbose))
 	return why
 }
 
@@ -126,7 +130,7 @@ func (r *packageRun) noteFlake(f suite.Flake, alone suite.Selection) {
 		t.Logf("    rate: %d of %d other seeds with these delays", f.Repeats, suite.OtherSeeds)
 	}
 	r.attribute(t, "level", f.Level)
-	r.noteRepeat(t, causeOf(f), alone, f.Case, dump.lines(false))
+	r.noteRepeat(t, causeOf(f), alone, f.Case, 1, dump.lines(false))
 }
 
 // typeArguments matches those of a generic function. majorVersion matches the end of an import path such as a.b/c/v2.
@@ -142,8 +146,8 @@ func (r *packageRun) shortSite(site string) string {
 	return strings.TrimPrefix(site, path.Join(r.binary.Source.Module, r.binary.Source.Dir)+"/")
 }
 
-// noteRepeat adds the command that repeats a run, and then the lines of the run's goroutine dump.
-func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c suite.Case, dump []string) {
+// noteRepeat adds the command that repeats a run with some seeds, and then the lines of the run's goroutine dump.
+func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c suite.Case, seeds int, dump []string) {
 	arguments := slices.Concat([]string{r.Name, "test", r.pack.argument()}, r.Typed)
 	if s.Run != "" {
 		arguments = append(arguments, "-run", s.Run)
@@ -151,7 +155,7 @@ func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c s
 	if s.Skip != "" {
 		arguments = append(arguments, "-skip", s.Skip)
 	}
-	arguments = append(arguments, "--seed", fmt.Sprint(c.Seed), "--seeds", "1")
+	arguments = append(arguments, "--seed", fmt.Sprint(c.Seed), "--seeds", fmt.Sprint(seeds))
 	for _, d := range c.Load {
 		arguments = append(arguments, "--delay", suite.FormatDelay(d))
 	}
@@ -159,7 +163,9 @@ func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c s
 		arguments = slices.Concat(arguments, []string{"-args"}, r.Arguments)
 	}
 	command := run.CommandLine(arguments...)
-	r.keepSteps(t, s, c)
+	if seeds == 1 {
+		r.keepSteps(t, s, c)
+	}
 	t.Logf("    repeat: %s", command)
 	for _, line := range dump {
 		t.Output = append(t.Output, suite.Item{Text: line})

@@ -40,6 +40,10 @@ type Outcome struct {
 	same int
 }
 
+// NeedsAllSeeds reports whether the failure would count as a skip if its seed ran alone. It came after a request for
+// what machines lack, and only the other seeds show that this is not its cause.
+func (o *Outcome) NeedsAllSeeds() bool { return o.Status == Fail && o.needs() != "" }
+
 // Results are the outcomes of a package.
 type Results struct {
 	Tests []*Outcome

@@ -34,7 +34,7 @@ func (w *Writer) Write(written []byte) (int, error) {
 		}
 	}
 	w.partial = text[whole:]
-	if _, err := io.WriteString(w.to, visible.Text(text[:whole])); err != nil {
+	if _, err := w.to.Write([]byte(visible.Text(text[:whole]))); err != nil {
 		return 0, err
 	}
 	return len(written), nil
@@ -45,7 +45,7 @@ func (w *Writer) Flush() {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	if w.partial != "" {
-		_, _ = io.WriteString(w.to, visible.Text(w.partial)) // there is nowhere to report a failed write
+		_, _ = w.to.Write([]byte(visible.Text(w.partial))) // there is nowhere to report a failed write
 		w.partial = ""
 	}
 }

@@ -50,6 +50,8 @@ func gcPaceScavenger(int64, uint64, uint64) {
 	scavenge.memoryLimitGoal.Store(^uint64(0))
 }
 
+func init() { gcPaceScavenger(0, 0, 0) }
+
 // startTheWorldWithSema does not poll the network, which would let goroutines overtake others after a collection.
 //
 //graft:keep startTheWorldOriginal
