@@ -44,7 +44,7 @@ func runNeutral(t *testing.T, o sim.Options, preempt bool, editSeed int, kinds .
 }
 
 func TestSeedSurvivesNeutralEdits(t *testing.T) {
-	withoutSites := []string{"allocation", "finalizer", "stack", "map", "pointers", "assertion", "log"}
+	withoutSites := []string{"allocation", "finalizer", "stack", "map", "pointers", "assertion", "log", "defer"}
 	withSites := append(slices.Clone(withoutSites), "mutex")
 	all := append(slices.Clone(withSites), "goroutine", "timer", "extraction")
 	for name, c := range map[string]struct {

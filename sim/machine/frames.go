@@ -13,15 +13,18 @@ const (
 	// ofCache marks code whose number of atomic operations depends on addresses or on garbage collection. It has no
 	// preemption points.
 	ofCache = 1 << 2
-	// ofLogging marks code that only logs. Its points are delayed only if an order names their line, so that adding a
-	// log line does not add a site.
-	ofLogging = 1 << 3
+	// ofIncidental marks code that logs or unlocks. Its points are delayed only if an order names their line, so that
+	// a new log line or a deferred unlock changes no site. A delay at the goroutine's next point does as well.
+	ofIncidental = 1 << 3
 )
 
 // The standard functions with those flags, by the start of their names.
 var (
-	cacheFunctions   = []string{"sync.(*Pool).pin", "internal/sync.(*HashTrieMap[", "unique.", "weak."}
-	loggingFunctions = []string{"log.", "log/slog.", "os.(*File).writeOutput", "testing.(*common).Log"}
+	cacheFunctions      = []string{"sync.(*Pool).pin", "internal/sync.(*HashTrieMap[", "unique.", "weak."}
+	incidentalFunctions = []string{
+		"log.", "log/slog.", "os.(*File).writeOutput", "testing.(*common).Log",
+		"sync.(*Mutex).Unlock", "sync.(*RWMutex).Unlock", "sync.(*RWMutex).RUnlock",
+	}
 )
 
 // describeFrame returns the fields of a guest's knownFrame. inlined holds the functions that share the frame, innermost
@@ -67,8 +70,8 @@ func flagsOf(function string) int {
 	switch {
 	case slices.ContainsFunc(cacheFunctions, begins):
 		return ofCache
-	case slices.ContainsFunc(loggingFunctions, begins):
-		return ofLogging
+	case slices.ContainsFunc(incidentalFunctions, begins):
+		return ofIncidental
 	}
 	return 0
 }

@@ -152,10 +152,10 @@ type hits struct{ seed, all, reported uint64 }
 // visit is a program's report of a goroutine at a site.
 type visit struct {
 	siteLine
-	pc        uint64 // the return address
-	goroutine int64
-	number    int // see RecordedDelay.Visit
-	logging   bool
+	pc         uint64 // the return address
+	goroutine  int64
+	number     int // see RecordedDelay.Visit
+	incidental bool
 }
 
 func (s preempted) clone() preempted {
@@ -302,7 +302,7 @@ func (p *Process) LastVisit() int { return p.preempted.visit }
 func (p *Process) chooseDelay(v visit, at Frame) (delay time.Duration, skip int64) {
 	r, s := p.kernel.Preempter, &p.preempted
 	recorded := r.takeRecorded(p.now(), at, v.number)
-	if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return d.fits(at, v.logging) }); i >= 0 {
+	if i := slices.IndexFunc(r.pending, func(d pendingDelay) bool { return d.fits(at, v.incidental) }); i >= 0 {
 		delay = r.pending[i].lasts
 		r.pending = slices.Delete(r.pending, i, i+1)
 		p.reportSites()
@@ -312,16 +312,16 @@ func (p *Process) chooseDelay(v visit, at Frame) (delay time.Duration, skip int6
 	switch {
 	case r.following:
 		return recorded, 0
-	case v.key>>32 >= s.slow, v.logging && !r.settings.exact(),
+	case v.key>>32 >= s.slow, v.incidental && !r.settings.exact(),
 		len(r.settings.Sites) > 0 && !slices.ContainsFunc(r.settings.Sites, at.Matches):
 		return 0, math.MaxInt64
 	}
 	return s.draw(v.siteLine, cmp.Or(r.settings.Longest, defaultLongest))
 }
 
-// fits reports whether the delay is for a site. One that only logs must be named by its line.
-func (d pendingDelay) fits(at Frame, logging bool) bool {
-	return at.Matches(d.site) && (!logging || strings.Contains(d.site, ":"))
+// fits reports whether the delay is for a site. An incidental one must be named by its line.
+func (d pendingDelay) fits(at Frame, incidental bool) bool {
+	return at.Matches(d.site) && (!incidental || strings.Contains(d.site, ":"))
 }
 
 // draw delays half of the reported hits of a slow line. The gaps between reports grow with the number of hits, so a

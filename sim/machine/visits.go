@@ -70,7 +70,7 @@ func (t *TestProbe) publish() {
 
 // visit counts a visit of a point. Its results are those of Process.hit.
 func (t *TestProbe) visit(v visit, at point) (delay time.Duration, skip int64) {
-	if v.logging && !slices.ContainsFunc(t.bed.Delays, func(d VisitDelay) bool { return at.frame.Matches(d.Site) }) {
+	if v.incidental && !slices.ContainsFunc(t.bed.Delays, func(d VisitDelay) bool { return at.frame.Matches(d.Site) }) {
 		return 0, math.MaxInt64
 	}
 	site := t.byPC[v.pc]

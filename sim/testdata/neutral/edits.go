@@ -53,6 +53,7 @@ var edits = map[string]func(){
 		log.Print("log")
 		slog.Info("slog")
 	},
+	"defer":      func() {}, // see saw
 	"extraction": func() {}, // see start
 	"mutex": func() {
 		extra.Lock()

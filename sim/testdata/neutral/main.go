@@ -16,12 +16,13 @@ import (
 	"os"
 	"reflect"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 )
 
 var (
-	mutex sync.Mutex
+	mutex sync.RWMutex
 	seen  = map[string][]any{}
 )
 
@@ -29,8 +30,12 @@ var (
 func saw(kind string, choice any) {
 	edit()
 	mutex.Lock()
-	defer mutex.Unlock()
 	seen[kind] = append(seen[kind], choice)
+	if slices.Contains(os.Args, "defer") {
+		defer mutex.Unlock()
+	} else {
+		mutex.Unlock()
+	}
 }
 
 var choosers = []struct {

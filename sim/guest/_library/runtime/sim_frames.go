@@ -37,8 +37,8 @@ const (
 	ofRuntime
 
 	// These two are added to ofProgram or ofLibrary.
-	ofCache   = 1 << 2
-	ofLogging = 1 << 3
+	ofCache      = 1 << 2
+	ofIncidental = 1 << 3
 )
 
 // knownFrames makes walking a stack a hundred times faster than with the runtime's unwinder.

@@ -44,7 +44,7 @@ func machine_overdue(allocated int64) int64
 //
 //go:wasmimport schedule visit
 //go:noescape
-func machine_visit(key, pc, goroutine uint64, skip *int64, line, visit uint32, logging bool) int64
+func machine_visit(key, pc, goroutine uint64, skip *int64, line, visit uint32, incidental bool) int64
 
 func machinePoll() {
 	if sys.Watched != 0 {
@@ -102,9 +102,9 @@ func machinePoint() {
 	if caller == 0 {
 		caller = machineFrame(gp.returnAddress(depth)).inner
 	}
-	key := machineMix(machine.salt^uint64(site)<<32^uint64(callee), uint64(caller)<<32|uint64(origins&ofLogging))
+	key := machineMix(machine.salt^uint64(site)<<32^uint64(callee), uint64(caller)<<32|uint64(origins&ofIncidental))
 	if visit := machineCount(subjectLine | uint64(line)); key>>32 < machine.slow {
-		machineSleep(machineVisit(key, pc, line, visit, origins&ofLogging != 0))
+		machineSleep(machineVisit(key, pc, line, visit, origins&ofIncidental != 0))
 	}
 }
 
@@ -115,7 +115,7 @@ func (gp *g) returnAddress(depth uintptr) uintptr {
 }
 
 // machineVisit returns the delay at a slow site, in nanoseconds.
-func machineVisit(key uint64, pc uintptr, line, visit uint32, logging bool) (ns int64) {
+func machineVisit(key uint64, pc uintptr, line, visit uint32, incidental bool) (ns int64) {
 	if epoch := machine.salt + machine.changes; machineSkips.epoch != epoch {
 		machineSkips.clear()
 		machineSkips.epoch = epoch
@@ -126,9 +126,9 @@ func machineVisit(key uint64, pc uintptr, line, visit uint32, logging bool) (ns 
 		return 0
 	}
 	gp, mp := getg(), acquirem() // no other goroutine may talk to the simulator in between
-	if ns = machine_visit(key, uint64(pc), gp.goid, skip, line, visit, logging); ns < 0 {
+	if ns = machine_visit(key, uint64(pc), gp.goid, skip, line, visit, incidental); ns < 0 {
 		machineStack(gp)
-		ns = machine_visit(key, uint64(pc), gp.goid, skip, line, visit, logging)
+		ns = machine_visit(key, uint64(pc), gp.goid, skip, line, visit, incidental)
 	}
 	releasem(mp)
 	return ns
