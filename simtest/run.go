@@ -95,6 +95,7 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 		if r.Failed() {
 			return
 		}
+		t.Log(c.file + " passes")
 		if misfit := r.Misfit(c.Case); misfit != "" && testing.Short() { // the test may leave out steps then
 			t.Logf("%s does not fit the short test: %s", c.file, misfit)
 		} else if misfit != "" {

@@ -79,7 +79,7 @@ func NewReplayer(programs *Programs, folder run.Folder) (*Replayer, error) {
 	}
 	for i, guest := range programs.guests {
 		if i >= len(before.Guests) || before.Guests[i].SHA256 != guest.SHA256 {
-			return nil, fmt.Errorf("%s: %w %s; run it again before inspecting it",
+			return nil, fmt.Errorf("%s: %w %s; run it again before inspecting it, as with muster replay --out FOLDER",
 				folder, ErrOtherBuild, guest.Name)
 		}
 	}

@@ -19,8 +19,11 @@ import (
 )
 
 // compare returns a report on a run and its repetition. If they differ, the report is an error with the code
-// exit.Unexpected. Edited programs may print other things; otherwise the runs must be identical bit for bit.
-func compare(ctx context.Context, original, again run.Folder, before run.Run, notes []string) (string, error) {
+// exit.Unexpected. Edited programs may print other things; otherwise the runs must be identical bit for bit. kept is
+// true if the folder again stays.
+func compare(
+	ctx context.Context, original, again run.Folder, kept bool, before run.Run, notes []string,
+) (string, error) {
 	exact := runner.SameRun(original, again)
 	if exact == nil {
 		return fmt.Sprintf("the same run, bit for bit: %d trace records, %s",
@@ -47,7 +50,7 @@ func compare(ctx context.Context, original, again run.Folder, before run.Run, no
 	}
 	if answer != "" {
 		notes = append(notes, answer)
-	} else if !same {
+	} else if !same && before.HistoryRecords > 0 {
 		notes = append(notes, "no client saw a difference")
 	}
 	verdicts, err := compareVerdicts(ctx, original, again, before)
@@ -55,7 +58,7 @@ func compare(ctx context.Context, original, again run.Folder, before run.Run, no
 		return "", err
 	}
 	if notes = append(notes, verdicts...); same {
-		notes = append(notes, compareLogs(original, again, before)...)
+		notes = append(notes, compareLogs(original, again, before, kept)...)
 	}
 	report := strings.Join(append([]string{"with the changed program, " + sentence}, notes...), "\n  ")
 	if !same {
@@ -160,7 +163,7 @@ func verdictsOf(ctx context.Context, folder run.Folder, before run.Run) ([]check
 }
 
 // compareLogs names the machines that have printed other things.
-func compareLogs(original, again run.Folder, before run.Run) []string {
+func compareLogs(original, again run.Folder, before run.Run, kept bool) []string {
 	var changed []string
 	for _, m := range before.Machines {
 		was, _ := original.ReadLogs(m.Name) // a log that cannot be read differs
@@ -172,6 +175,9 @@ func compareLogs(original, again run.Folder, before run.Run) []string {
 	if len(changed) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("the output of %s differs; --out FOLDER keeps it in FOLDER/%s",
-		words.ListOf(changed), run.LogsFolder)}
+	where := "keep it with --out"
+	if kept {
+		where = "see " + again.Path(run.LogsFolder)
+	}
+	return []string{fmt.Sprintf("the output of %s differs; %s", words.ListOf(changed), where)}
 }

@@ -18,7 +18,7 @@ func ReproduceTest(
 	response, err := repeatTest(ctx, folder, before, what, out, log)
 	if err == nil && response.TraceHash != before.TraceHash {
 		err = fmt.Errorf("the test does not reproduce %s: it or its programs have changed, or it is not "+
-			"deterministic; for a new run folder, run %s", folder, before.Replay)
+			"deterministic; for a new run folder, run %s, or muster replay --out FOLDER", folder, before.Replay)
 	}
 	return response, err
 }

@@ -81,7 +81,7 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 		if err != nil {
 			return "", err
 		}
-		return compare(ctx, original, again, before, response.Moved)
+		return compare(ctx, original, again, keep != "", before, response.Moved)
 	}
 	on, err := system.Open(ctx, system.Of(before), log)
 	if err != nil {
@@ -97,7 +97,7 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 	case err != nil:
 		return "", err
 	}
-	return compare(ctx, original, again, before, moved)
+	return compare(ctx, original, again, keep != "", before, moved)
 }
 
 // adapt prepares a run for the present programs, which may have been edited. It updates the lines that the run's faults

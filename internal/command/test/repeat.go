@@ -61,7 +61,7 @@ func (r *packageRun) followEdits(ctx context.Context) (compare func(*suite.Resul
 		now, exists := moves.Site(d.Site)
 		switch {
 		case !exists:
-			r.out.line("", "muster: the line that was %s is gone, and so is its delay", d.Site)
+			r.out.line("", "muster: %s with --preempt", rerun.Gone(d.Site))
 			continue
 		case now != d.Site:
 			r.out.line("", "muster: %s is now %s", d.Site, now)

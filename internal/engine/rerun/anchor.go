@@ -1,7 +1,11 @@
 package rerun
 
 import (
+	"cmp"
+	"go/scanner"
+	"go/token"
 	"hash/crc32"
+	"slices"
 	"strings"
 )
 
@@ -12,32 +16,34 @@ type Anchor struct {
 	Function uint32 `json:"function"`
 	Nth      int    `json:"nth"`
 	Of       int    `json:"of"`
-	// InPackage counts the lines of the package with that text.
-	InPackage int `json:"in_package"`
+	// InPackage counts the lines of the package with that text. Others is the sum of Function over all but this one.
+	InPackage int    `json:"in_package"`
+	Others    uint32 `json:"others"`
 	// Before and After are the nearest lines that are neither blank nor a comment.
 	Before uint32 `json:"before"`
 	After  uint32 `json:"after"`
 }
 
-// anchorsOf returns the anchor of each line of a Go file. Those of blank lines and comments are zero.
-func anchorsOf(source string) (anchors []Anchor) {
+// anchorsOf returns the anchor of each line of a Go file, without InPackage and Others. Those of blank lines and
+// comments are zero.
+func anchorsOf(source string) []Anchor {
+	lines := codeOf(source)
+	anchors := make([]Anchor, len(lines))
 	var function uint32
 	seen, last := map[[2]uint32]int{}, -1
-	for line := range strings.Lines(source) {
-		code := strings.Join(strings.Fields(line), "")
-		if code == "" || strings.HasPrefix(code, "//") {
-			anchors = append(anchors, Anchor{})
+	for i, line := range slices.Collect(strings.Lines(source)) {
+		if lines[i] == "" {
 			continue
 		}
-		a := Anchor{Text: crc32.ChecksumIEEE([]byte(code))}
-		if strings.HasPrefix(line, "func ") {
+		a := &anchors[i]
+		if a.Text = crc32.ChecksumIEEE([]byte(lines[i])); strings.HasPrefix(line, "func ") {
 			function = a.Text
 		}
 		seen[[2]uint32{function, a.Text}]++
 		if a.Function, a.Nth = function, seen[[2]uint32{function, a.Text}]; last >= 0 {
 			a.Before, anchors[last].After = anchors[last].Text, a.Text
 		}
-		last, anchors = len(anchors), append(anchors, a)
+		last = i
 	}
 	for i, a := range anchors {
 		anchors[i].Of = seen[[2]uint32{a.Function, a.Text}]
@@ -45,12 +51,25 @@ func anchorsOf(source string) (anchors []Anchor) {
 	return anchors
 }
 
+// codeOf returns each line of a Go file without its spaces and comments.
+func codeOf(source string) []string {
+	lines, file := make([]string, strings.Count(source, "\n")+1), token.NewFileSet().AddFile("", -1, len(source))
+	var s scanner.Scanner
+	s.Init(file, []byte(source), nil, 0)
+	for at, kind, text := s.Scan(); kind != token.EOF; at, kind, text = s.Scan() {
+		if kind != token.SEMICOLON {
+			lines[file.PositionFor(at, false).Line-1] += cmp.Or(text, kind.String())
+		}
+	}
+	return lines
+}
+
 // The degrees to which a line is like an anchor, in rising order.
 const (
 	unlike = iota
 	// rewrittenInPlace may also be the call of a function to which the line has moved.
 	rewrittenInPlace
-	// sameText counts only if no other line has that text.
+	// sameText counts only if the other lines with that text are still in their functions.
 	sameText
 	oneNeighbour
 	oneNeighbourInFunction

@@ -200,13 +200,18 @@ func (p Plan) Aim(fault *scenarios.Fault) (notes []string) {
 	for i, site := range sites {
 		switch now, exists := p.moves.Site(site); {
 		case !exists:
-			notes = append(notes, fmt.Sprintf("the line that was %s is gone", site))
+			notes = append(notes, Gone(site))
 		case now != site:
 			notes, sites[i] = append(notes, fmt.Sprintf("%s is now %s", site, now)), now
 			fault.Site = strings.Join(sites, ",")
 		}
 	}
 	return notes
+}
+
+// Gone returns the sentence for a site whose line was not found.
+func Gone(site string) string {
+	return fmt.Sprintf("the line that was %s is gone, so a pass does not show a fix; search again", site)
 }
 
 // Compare returns whether a later run is the same as the recorded one, and a sentence that says so or when it first

@@ -18,7 +18,7 @@ import (
 // Anchors holds anchors by their lines, such as "example.com/shop/store.go:88".
 type Anchors map[string]Anchor
 
-// file returns the anchors of a file's lines, without InPackage. It reads the file at its first call. A file that was
+// file returns the anchors of a file's lines, which it reads at its first call. A file that was
 // edited after its program was built has none, because its lines are not the program's.
 type file func() []Anchor
 
@@ -88,7 +88,8 @@ func (s sources) anchors(sites []string) Anchors {
 			at := sim.Frame{File: name, Line: named.Line}
 			if isLine && strings.HasSuffix(name, path.Base(named.File)) && at.Matches(site) && at.Line <= len(lines()) {
 				anchor := lines()[at.Line-1]
-				anchor.InPackage = s.count(path.Dir(name), anchor.Text)
+				anchor.InPackage, anchor.Others = s.count(path.Dir(name), anchor.Text)
+				anchor.Others -= anchor.Function
 				anchors[at.Site()] = anchor
 			}
 		}
@@ -96,18 +97,18 @@ func (s sources) anchors(sites []string) Anchors {
 	return anchors
 }
 
-// count returns the number of lines in a package that have a text.
-func (s sources) count(pack string, text uint32) (n int) {
+// count returns the number of lines in a package that have a text, and the sum of their functions.
+func (s sources) count(pack string, text uint32) (n int, functions uint32) {
 	for name, lines := range s {
 		if path.Dir(name) == pack {
 			for _, line := range lines() {
 				if line.Text == text {
-					n++
+					n, functions = n+1, functions+line.Function
 				}
 			}
 		}
 	}
-	return n
+	return n, functions
 }
 
 // Moves holds the present places of anchored lines, by their former ones. A line that is gone has the zero Frame.
@@ -142,16 +143,18 @@ func (s sources) nearest(was sim.Frame, anchor Anchor, files []string) sim.Frame
 		}
 		return max(f.Line-was.Line, was.Line-f.Line)
 	}
+	count, functions := s.count(path.Dir(was.File), anchor.Text)
 	var like [samePosition + 1][]sim.Frame
 	for _, name := range files {
 		for i, line := range s[name]() {
-			if degree := anchor.likeness(line); degree != unlike {
+			degree := anchor.likeness(line)
+			if degree != unlike && (degree != sameText || functions-line.Function == anchor.Others) {
 				like[degree] = append(like[degree], sim.Frame{File: name, Line: i + 1})
 			}
 		}
 	}
 	// If such a line was removed, the ones that merely resemble the anchor are others.
-	if s.count(path.Dir(was.File), anchor.Text) < anchor.InPackage {
+	if count < anchor.InPackage {
 		clear(like[sameText:bothNeighboursInFunction])
 	}
 	for degree, lines := range slices.Backward(like[:]) {

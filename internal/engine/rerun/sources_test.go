@@ -50,22 +50,26 @@ func TestAnchorsFindTheirLines(t *testing.T) {
 	}
 	extracted := replace(write, "\ts.set(left)\n")
 	extracted["set.go"] = "package shop\n\nfunc (s *Store) set(left int) {\n" + write + "}\n"
+	deferred := replace(write, "\ts.set(left)\n")
+	deferred["store.go"] += "func (s *Store) set(n int) {\n\ts.mutex.Lock()\n\tdefer s.mutex.Unlock()\n\ts.left = n\n}\n"
 	for name, c := range map[string]struct {
 		files map[string]string
 		want  string
 	}{
-		"unchanged":        {replace("", ""), "store.go:7"},
-		"CRLF":             {map[string]string{"store.go": strings.ReplaceAll(store, "\n", "\r\n")}, "store.go:7"},
-		"a log line":       {replace(write, "\tlog.Print(left)\n"+write), "store.go:8"},
-		"three lines":      {replace("\n\n", "\n\nimport \"log\"\n\nvar x int\n"), "store.go:10"},
-		"the same again":   {replace("{\n", "{\n\ts.mutex.Lock()\n\ts.mutex.Unlock()\n"), "store.go:9"},
-		"indented":         {replace(write, "\tif true {\n\t"+write+"\t}\n"), "store.go:8"},
-		"renamed":          {replace("Unlock()\n\ts.mutex.Lock()", "Unlock()\n\ts.mu.Lock()"), "store.go:7"},
-		"extracted":        {extracted, "set.go:4"},
-		"the file moved":   {map[string]string{"stock.go": store}, "stock.go:7"},
-		"fixed":            {replace("\ts.mutex.Unlock()\n\ts.mutex.Lock()\n", ""), ""},
-		"only one is left": {map[string]string{"store.go": store[strings.LastIndex(store, "func"):]}, ""},
-		"nothing is left":  {map[string]string{"store.go": "package shop\n"}, ""},
+		"unchanged":            {replace("", ""), "store.go:7"},
+		"CRLF":                 {map[string]string{"store.go": strings.ReplaceAll(store, "\n", "\r\n")}, "store.go:7"},
+		"a log line":           {replace(write, "\tlog.Print(left)\n"+write), "store.go:8"},
+		"three lines":          {replace("\n\n", "\n\nimport \"log\"\n\nvar x int\n"), "store.go:10"},
+		"the same again":       {replace("{\n", "{\n\ts.mutex.Lock()\n\ts.mutex.Unlock()\n"), "store.go:9"},
+		"indented":             {replace(write, "\tif true {\n\t"+write+"\t}\n"), "store.go:8"},
+		"renamed":              {replace("Unlock()\n\ts.mutex.Lock()", "Unlock()\n\ts.mu.Lock()"), "store.go:7"},
+		"extracted":            {extracted, "set.go:4"},
+		"extracted with defer": {deferred, "store.go:16"},
+		"with a comment":       {replace(write, "\tprintln()\n\ts.mutex.Lock() // why?\n\tprintln()\n"), "store.go:8"},
+		"the file moved":       {map[string]string{"stock.go": store}, "stock.go:7"},
+		"fixed":                {replace("\ts.mutex.Unlock()\n\ts.mutex.Lock()\n", ""), ""},
+		"only one is left":     {map[string]string{"store.go": store[strings.LastIndex(store, "func"):]}, ""},
+		"nothing is left":      {map[string]string{"store.go": "package shop\n"}, ""},
 	} {
 		anchors := sourcesWith(map[string]string{"store.go": store}).anchors([]string{"store.go:7", "shop", "x.go:1"})
 		require.Len(t, anchors, 1)

@@ -3,6 +3,7 @@ package rerun
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 
 	"muster/sim"
@@ -36,6 +37,8 @@ func (s Steps) Valid() bool {
 // Compare returns a sentence that says whether a later run has made the same steps, or where it first differed. moves
 // are those of the anchors, and name formats a site.
 func (s Steps) Compare(later machine.Visits, moves Moves, name func(site string) string) string {
+	cut := len(s.Order) == machine.MaxOrdered && len(later.Order) == machine.MaxOrdered
+	s.Visits, later = withoutMain(s.Visits), withoutMain(later)
 	step := func(v machine.Visits, i int) (operation string, at sim.Frame) {
 		if i >= len(v.Order) {
 			return "", sim.Frame{}
@@ -52,7 +55,11 @@ func (s Steps) Compare(later machine.Visits, moves Moves, name func(site string)
 		}
 		return fmt.Sprintf("`%s` at %s", operation, name(at.Site()))
 	}
-	for i := range max(len(s.Order), len(later.Order)) {
+	steps := max(len(s.Order), len(later.Order))
+	if cut {
+		steps = min(len(s.Order), len(later.Order))
+	}
+	for i := range steps {
 		was, wasAt := step(s.Visits, i)
 		now, nowAt := step(later, i)
 		if wasAt = moves.Of(wasAt); was != now || wasAt != nowAt {
@@ -60,8 +67,16 @@ func (s Steps) Compare(later machine.Visits, moves Moves, name func(site string)
 				i+1, len(s.Order), describe(now, nowAt), describe(was, wasAt))
 		}
 	}
-	if len(s.Order) == machine.MaxOrdered {
-		return fmt.Sprintf("the run stayed the same for its first %d steps; later ones are not recorded", len(s.Order))
+	if cut {
+		return fmt.Sprintf("the run stayed the same for its first %d steps; later ones are not compared", steps)
 	}
 	return fmt.Sprintf("the run stayed the same, in all of its %d steps", len(s.Order))
+}
+
+// withoutMain leaves out the steps of the main function that go test generates, which change with each added test.
+func withoutMain(v machine.Visits) machine.Visits {
+	v.Order = slices.DeleteFunc(slices.Clone(v.Order), func(site int) bool {
+		return path.Base(v.Sites[site].File) == "_testmain.go"
+	})
+	return v
 }
