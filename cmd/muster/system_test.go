@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -166,8 +167,14 @@ func TestDiscoveryStaysSplit(t *testing.T) {
 	const example = "../../examples/discovery/"
 	out := t.TempDir()
 	withCode(t, exit.OK, "simulate", "calm", "--system", example+"system.yaml", "--out", t.TempDir())
-	withCode(t, exit.Unexpected, "simulate", example+"cold-start.yaml", "--system", example+"system.yaml", "--out", out)
-	result, err := reports.ReadResult(soleRun(t, out))
+	// Two nodes must start within a round trip of each other, as they do with about one seed in four.
+	withCode(t, exit.Unexpected,
+		"simulate", example+"cold-start.yaml", "--system", example+"system.yaml", "--seeds", "32", "--out", out)
+	folders, err := run.Find(out)
 	require.NoError(t, err)
-	require.Equal(t, checker.CauseDiverged, result.Unexpected()[0].Cause)
+	require.True(t, slices.ContainsFunc(folders, func(folder run.Folder) bool {
+		result, err := reports.ReadResult(folder)
+		require.NoError(t, err)
+		return len(result.Unexpected()) > 0 && result.Unexpected()[0].Cause == checker.CauseDiverged
+	}))
 }

@@ -1,5 +1,5 @@
 name: cold-start
-claim: Three nodes that start in the same moment form one cluster.
+claim: Three nodes that start at about the same moment form one cluster.
 profiles: [nacos2]
 cluster: {nodes: 3}
 plan:
