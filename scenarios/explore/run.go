@@ -28,23 +28,26 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	trunk, err := s.begin(ctx, r.trunk, scenarios.NoFolder)
+	witness := runner.WitnessOf(ctx)
+	folder := witness.Folder()
+	trunk, err := s.begin(ctx, r.trunk, folder)
 	if err != nil {
 		return nil, err
 	}
 	if len(r.branches) == 0 {
-		entry, err := conclude(ctx, trunk, r.trunk, r.known)
+		entry, err := conclude(ctx, trunk, folder, r.trunk, r.known)
 		return []Entry{entry}, err
 	}
 	defer trunk.Stage().Close()
 	defer trunk.Abandon()
 	var entries []Entry
 	for _, b := range r.branches {
-		running, err := s.fork(ctx, trunk, b, scenarios.NoFolder)
+		folder := witness.Folder()
+		running, err := s.fork(ctx, trunk, b, folder)
 		if err != nil {
 			return nil, err
 		}
-		entry, err := conclude(ctx, running, b.Case, r.known)
+		entry, err := conclude(ctx, running, folder, b.Case, r.known)
 		if err != nil {
 			return nil, err
 		}
@@ -74,12 +77,25 @@ func (s *Search) fork(
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
-func conclude(ctx context.Context, running *scenarios.Execution, c Case, known Coverage) (Entry, error) {
-	entry := Entry{Case: c}
+func conclude(
+	ctx context.Context, running *scenarios.Execution, folder run.Folder, c Case, known Coverage,
+) (Entry, error) {
 	result, in := runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
+		return Entry{Case: c}, err
+	}
+	entry, err := entryOf(running, c, known, result, in)
+	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return entry, err
 	}
+	return entry, runner.WitnessOf(ctx).Judged(folder, result)
+}
+
+// entryOf returns the entry of a judged run.
+func entryOf(
+	running *scenarios.Execution, c Case, known Coverage, result runner.Result, in checker.Input,
+) (Entry, error) {
+	entry := Entry{Case: c}
 	entry.Coverage = coverageOf(running).without(known)
 	entry.Assertions.Add(in.Assertions...)
 	failure := func(v checker.Verdict) *Failure {
@@ -128,5 +144,5 @@ func conclude(ctx context.Context, running *scenarios.Execution, c Case, known C
 			entry.Failure = failure(v)
 		}
 	}
-	return entry, ctx.Err()
+	return entry, nil
 }

@@ -1,0 +1,74 @@
+package generate
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// expect expects every property to hold that the manual says the load and the plan can decide.
+func (d *draft) expect() {
+	l, v := d.Load, d.Load.Variety
+	observed := l.ObserveInterval > 0
+	ephemeral := observed && l.EphemeralClients > 0
+	heartbeats := l.Protocol != model.GRPC && v.GRPCShare < 1
+	linearizableReads := l.ReadShare > 0 && !slices.Equal(l.ReadModes, []model.ReadMode{model.ReadLocal})
+	expires := slices.ContainsFunc(l.Silences, func(s model.Silence) bool { return s.For == 0 })
+	dies := slices.ContainsFunc(l.Outages, func(o model.Outage) bool { return o.For == 0 })
+	calm := len(d.Plan) == 0 && d.Draw == nil
+	raft, majority := !d.forgets, !d.noMajority
+
+	d.Expect = scenarios.Expect{}
+	for property, decidable := range map[checker.Property]bool{
+		checker.Linearizable: raft && d.writesPersistent() && linearizableReads,
+		checker.Durable:      raft && majority && observed && d.writesPersistent(),
+		checker.Probed:       raft && majority && observed && l.Servers >= 2 && dies,
+		checker.Converged:    majority && ephemeral && d.Cluster.Nodes > 1,
+		checker.NoLoss:       ephemeral,
+		checker.NoGhost:      ephemeral && (d.writes() || l.Leaving > 0 || expires),
+		checker.Expiry:       majority && ephemeral && expires,
+		checker.Kept:         ephemeral && heartbeats,
+		checker.Spread:       ephemeral && d.separates && d.writes(),
+		// Nacos's design lets a client read an older state when it moves to another node.
+		checker.MonotonicReads: calm && !v.Roaming && d.writes() && l.ReadShare > 0,
+		checker.AsWritten:      raft && (ephemeral || observed && d.writes()),
+		checker.Scoped:         ephemeral || observed && d.writes(),
+		checker.Services:       raft && majority && observed && (v.Operators > 0 || v.Administration),
+		checker.Pushed:         ephemeral && l.Subscribers > 0,
+		checker.NoRepeat:       calm && ephemeral && l.Subscribers > 0 && l.Protocol == model.GRPC,
+		checker.Available:      raft && (observed || l.OperationsPerSecond > 0),
+		checker.OneLeader:      raft,
+		checker.Running:        true,
+		checker.Unblocked:      !d.stays,
+		// It simulates five more minutes, and a second cluster.
+		checker.Released:  !d.stays && d.chance(0.1),
+		checker.Exercised: d.operations() >= 400,
+	} {
+		if decidable {
+			d.Expect[property] = checker.Holds
+		}
+	}
+	if d.Expect[checker.Exercised] != "" && d.Expect[checker.Expiry] != "" && l.OperationsPerSecond > 0 &&
+		l.Protocol != model.GRPC && v.GRPCShare == 0 && calm {
+		d.Sometimes = []checker.Condition{checker.InstanceExpired}
+	}
+}
+
+// writes reports whether the clients write after their first registrations.
+func (d *draft) writes() bool { return d.Load.OperationsPerSecond > 0 && d.Load.ReadShare < 1 }
+
+func (d *draft) writesPersistent() bool { return d.writes() && d.Load.PersistentClients > 0 }
+
+// operations estimates how many operations the clients attempt.
+func (d *draft) operations() float64 {
+	l := d.Load
+	rate := l.OperationsPerSecond
+	if l.Lockstep > 0 {
+		rate = min(rate, float64(l.EphemeralClients+l.PersistentClients)*float64(time.Second)/float64(l.Lockstep))
+	}
+	return rate * (cmp.Or(l.Stop, d.Lasts) - l.WarmUp).Seconds()
+}

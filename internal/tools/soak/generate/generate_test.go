@@ -1,0 +1,103 @@
+package generate
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// files is how many files the tests generate.
+const files = 900
+
+// neverWritten gives the reason for each documented field that no generated file has. It includes the fields within.
+var neverWritten = map[string]string{
+	"file":               "muster writes it",
+	"command":            "muster writes it",
+	"bounds":             "the defaults must suit every scenario",
+	"tolerances":         "the node is correct only with its own",
+	"cluster.failpoints": "the node must be undamaged",
+}
+
+func TestFilesAreValid(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "generated.yaml")
+	for number := range files {
+		text := File(uint64(number%3), number)
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		_, err := scenarios.ReadFile(path)
+		require.NoError(t, err, text)
+	}
+}
+
+func TestFileDependsOnSeedAndNumber(t *testing.T) {
+	load := func(seed uint64, number int) string {
+		_, rest, _ := strings.Cut(File(seed, number), "\nseed:")
+		return rest
+	}
+	for number := range 50 {
+		assert.Equal(t, File(7, number), File(7, number))
+		assert.NotEqual(t, load(7, number), load(8, number))
+		assert.NotEqual(t, load(7, number), load(7, number+1))
+	}
+}
+
+func TestFilesCoverTheManual(t *testing.T) {
+	written := map[string]bool{}
+	for number := range files {
+		var file any
+		require.NoError(t, yaml.Unmarshal([]byte(File(1, number)), &file))
+		collect(written, "", file)
+	}
+	for _, field := range documentedFields(t) {
+		top, _, _ := strings.Cut(field, ".")
+		excluded := neverWritten[field] != "" || neverWritten[top] != ""
+		assert.Equal(t, !excluded, written[field], "whether a file has the field %s", field)
+	}
+	for _, kind := range run.Kinds() {
+		assert.True(t, written["plan.fault.kind="+string(kind)], "no plan has the kind %s", kind)
+	}
+}
+
+// collect adds the path of every field within a value, and PATH=VALUE for every scalar.
+func collect(written map[string]bool, path string, value any) {
+	switch value := value.(type) {
+	case map[string]any:
+		for key, member := range value {
+			field := strings.TrimPrefix(path+"."+key, ".")
+			written[field] = true
+			collect(written, field, member)
+		}
+	case []any:
+		for _, element := range value {
+			collect(written, path, element)
+		}
+	default:
+		written[fmt.Sprintf("%s=%v", path, value)] = true
+	}
+}
+
+// documentedFields returns the paths of the fields in docs/fields.md, which is generated from the schema.
+func documentedFields(t *testing.T) (fields []string) {
+	page, err := os.ReadFile("../../../../docs/fields.md")
+	require.NoError(t, err)
+	heading, row := regexp.MustCompile("^## `(.+)`"), regexp.MustCompile("^\\| \\**`([a-z_]+)`")
+	within := ""
+	for line := range strings.Lines(string(page)) {
+		if match := heading.FindStringSubmatch(line); match != nil {
+			within = match[1] + "."
+		} else if match := row.FindStringSubmatch(line); match != nil {
+			fields = append(fields, within+match[1])
+		}
+	}
+	require.Greater(t, len(fields), 100)
+	return fields
+}

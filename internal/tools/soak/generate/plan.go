@@ -1,0 +1,147 @@
+package generate
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// consequences is what a plan means for the schedule and the expectations.
+type consequences struct {
+	// lastFault is the latest time at which a fault begins, and lastStep that of any step.
+	lastFault, lastStep time.Duration
+	// stays is set if a fault is never undone, or may leave a node dead.
+	stays bool
+	// noMajority is set if that fault leaves no stable majority.
+	noMajority bool
+	// forgets is set if a node may silently lose data, after which Raft guarantees nothing.
+	forgets bool
+	// changesVoter is set if a voter joins, leaves or loses its data.
+	changesVoter bool
+	// separates is set if a minority is down or cut off for at least 10 s.
+	separates bool
+}
+
+// episode is a fault with the steps that prepare and undo it.
+type episode struct {
+	// begin holds the steps that inject the fault, two seconds apart. end holds those that undo it.
+	begin, end []scenarios.Fault
+	// mayStay is set if a majority of the nodes can work although the fault is never undone. splits is set if the fault
+	// may stay, but then leaves no stable majority.
+	mayStay, splits bool
+	// separates is set if the fault takes a minority of the nodes from the rest.
+	separates bool
+	// changesVoter and forgets are as in consequences.
+	changesVoter, forgets bool
+	// mayIdle is set if the fault can lack an effect under an ordinary load.
+	mayIdle bool
+	// spare is set if the fault starts a spare node.
+	spare bool
+}
+
+// drawPlan draws zero to four faults, or leaves them to the run's seed.
+func (d *draft) drawPlan() {
+	at := max(d.Load.WarmUp, 6*time.Second) + d.duration(2*time.Second, 12*time.Second)
+	if d.Cluster.Nodes >= 3 && d.Cluster.Accounts == nil && d.chance(0.07) {
+		d.drawDraw(at)
+		return
+	}
+	faults := pick(d.dice, 0, 1, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 4, 4)
+	var end time.Duration
+	for i := range faults {
+		overlaps := at < end
+		// Roles such as leader are unknown while the cluster recovers.
+		e := d.drawEpisode(target{draft: d, settled: i == 0 || at > end+15*time.Second})
+		for j, fault := range e.begin {
+			fault.Optional = !fault.Kind.Ends() && (e.mayIdle || overlaps || d.chance(0.05))
+			step := scenarios.At(at+time.Duration(j)*2*time.Second, fault)
+			d.Plan, d.lastFault = append(d.Plan, step), max(d.lastFault, step.At)
+		}
+		lasts := d.scaledDuration(2*time.Second, time.Duration(70/(faults+1))*time.Second+10*time.Second)
+		until := at + time.Duration(len(e.begin)-1)*2*time.Second + lasts.Round(100*time.Millisecond)
+		// Only the last fault may stay, and not after a lost voter, so that a majority survives.
+		if i == faults-1 && !d.changesVoter && (e.mayStay || e.splits) && d.chance(0.3) {
+			d.stays, d.noMajority, lasts = true, e.splits, time.Hour
+		} else {
+			for _, fault := range e.end {
+				d.Plan = append(d.Plan, scenarios.At(until, fault))
+			}
+		}
+		d.note(e, lasts)
+		end = max(end, until)
+		at = pick(d.dice, d.duration(at, until), end+d.duration(time.Second, 20*time.Second))
+	}
+	d.order()
+}
+
+// note records the consequences of an episode.
+func (d *draft) note(e episode, lasts time.Duration) {
+	d.changesVoter = d.changesVoter || e.changesVoter
+	d.forgets = d.forgets || e.forgets
+	d.stays = d.stays || e.forgets // the node may refuse to start
+	d.separates = d.separates || e.separates && lasts >= 10*time.Second
+	if e.spare {
+		d.Cluster.Spares = d.between(1, 2)
+	}
+	kinds := d.Plan.Kinds()
+	if slices.Contains(kinds, run.KindLyingDisk) && slices.ContainsFunc(kinds, cutsPower) {
+		d.forgets, d.stays = true, true
+	}
+}
+
+func cutsPower(kind run.Kind) bool {
+	return slices.Contains(
+		[]run.Kind{run.KindCrash, run.KindTornCrash, run.KindCrashBeforeCall, run.KindCrashAfterCall}, kind)
+}
+
+// order sorts the plan, and lets some steps come at a random time. One step undoes all overlapping faults of its sort,
+// so order drops the steps that are left with nothing to undo.
+func (d *draft) order() {
+	slices.SortStableFunc(d.Plan, func(a, b scenarios.Step) int { return cmp.Compare(a.At, b.At) })
+	var plan scenarios.Plan
+	var active []run.Kind
+	for _, step := range d.Plan {
+		undoes := step.Fault.Kind.Undoes()
+		undone := func(kind run.Kind) bool { return slices.Contains(undoes, kind) }
+		// After a disk fault, a restart is for a node that may have exited.
+		afterRepair := step.Fault.Kind == run.KindRestart && len(plan) > 0 &&
+			plan[len(plan)-1].Fault.Kind == run.KindDiskRepair
+		if len(undoes) > 0 && !slices.ContainsFunc(active, undone) && !afterRepair {
+			continue
+		}
+		plan, active = append(plan, step), append(slices.DeleteFunc(active, undone), step.Fault.Kind)
+	}
+	for i := range plan {
+		room := 3 * time.Second
+		if i+1 < len(plan) {
+			room = min(room, plan[i+1].At-plan[i].At)
+		}
+		plan[i].Within = sometimes(d.dice, 0.3, d.duration(0, room))
+		d.lastStep = plan[i].At + plan[i].Within
+	}
+	d.Plan = plan
+}
+
+// drawDraw leaves the faults to the run's seed.
+func (d *draft) drawDraw(from time.Duration) {
+	d.Draw = &scenarios.Draw{
+		From: from, Until: from + d.duration(15*time.Second, 45*time.Second), Stretch: sometimes(d.dice, 0.2, 2),
+	}
+	var kinds []run.Kind
+	for _, kind := range run.Kinds() {
+		_, drawable := scenarios.DrawFault(kind, d.random)
+		if drawable && kind.Fault().Nodes <= d.Cluster.Nodes && !slices.Contains(destructive, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	for _, i := range d.random.Perm(len(kinds))[:d.between(3, 10)] {
+		d.Draw.Kinds = append(d.Draw.Kinds, kinds[i])
+	}
+	d.lastFault, d.lastStep = d.Draw.Until, d.Draw.Until
+}
+
+// destructive lists the kinds that can destroy acknowledged data if the seed may combine them freely.
+var destructive = []run.Kind{run.KindLyingDisk, run.KindBitRot, run.KindWipeDisk, run.KindRestoreDisk}

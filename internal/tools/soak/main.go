@@ -1,0 +1,90 @@
+// Soak runs the undamaged node in generated scenarios and in searches, and counts the verdicts. Each violation is a bug
+// of the node or of a checker. Soak exits with 1 if there is one, or if too many generated scenarios are undecided.
+//
+// The folders gen and explored receive the runs that did not pass. A scenario's file is beside its run folder.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime"
+	"syscall"
+
+	"muster/internal/engine/system"
+)
+
+// soak holds the settings of both campaigns.
+type soak struct {
+	seed uint64
+	// scenarios is the number of generated scenarios, and first the number of the first.
+	scenarios, first int
+	// runs is the number of explored runs, and perSearch the number after which another search begins.
+	runs, perSearch int
+	jobs            int
+	out             string
+	// keep also keeps the runs that passed.
+	keep bool
+	// log receives a line for each run that did not pass.
+	log io.Writer
+}
+
+func main() {
+	s := soak{log: os.Stderr}
+	flag.Uint64Var(&s.seed, "seed", 1, "the seed of the scenarios and the searches")
+	flag.IntVar(&s.scenarios, "scenarios", 2000, "number of generated scenarios")
+	flag.IntVar(&s.first, "first", 1, "the `number` of the first generated scenario")
+	flag.IntVar(&s.runs, "runs", 3000, "number of explored runs")
+	flag.IntVar(&s.perSearch, "per-search", 500, "number of `runs` in each search")
+	flag.IntVar(&s.jobs, "jobs", runtime.GOMAXPROCS(0), "number of concurrent runs; it does not change the results")
+	flag.StringVar(&s.out, "out", "build/soak", "the `folder` that receives the runs")
+	flag.BoolVar(&s.keep, "keep", false, "also keep the runs that passed")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	switch passed, err := s.run(ctx, os.Stdout); {
+	case err != nil:
+		fmt.Fprintln(os.Stderr, "soak:", err)
+		os.Exit(2)
+	case !passed:
+		os.Exit(1)
+	}
+}
+
+// maxUndecided is the share of the generated scenarios that may be undecided.
+const maxUndecided = 0.05
+
+// run runs both campaigns and prints their totals. If it is interrupted, they cover the runs until then.
+func (s soak) run(ctx context.Context, stdout io.Writer) (passed bool, _ error) {
+	if flag.NArg() > 0 || min(s.scenarios, s.runs, s.first) < 0 || min(s.perSearch, s.jobs) < 1 {
+		return false, errors.New("usage: soak [flags]; counts must be 0 or more, and -per-search and -jobs at least 1")
+	}
+	node, err := system.Open(ctx, system.Spec{}, s.log)
+	if err != nil {
+		return false, err
+	}
+	generated, err := s.generated(ctx, node)
+	generated.print(stdout, "generated scenarios")
+	if err != nil {
+		return false, err
+	}
+	explored, err := s.explored(ctx, node)
+	explored.print(stdout, "explored runs")
+	if err != nil {
+		return false, err
+	}
+	switch {
+	case generated.failed()+explored.failed() > 0:
+		fmt.Fprintf(stdout, "FAIL: the undamaged node failed; the runs are in %s\n", s.out)
+	case float64(generated.runs[undecided]) > maxUndecided*float64(s.scenarios):
+		fmt.Fprintf(stdout, "FAIL: more than %g %% of the generated scenarios are undecided; the runs are in %s\n",
+			100*maxUndecided, s.out)
+	default:
+		return true, nil
+	}
+	return false, nil
+}

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"sync"
+
+	"muster/checker"
+	"muster/internal/engine/runner"
+	"muster/model/run"
+)
+
+// class is what came of a run. A higher class takes precedence.
+type class int
+
+const (
+	passed class = iota
+	undecided
+	// broken is a run that ended early, although it violated nothing.
+	broken
+	violated
+)
+
+func (c class) String() string { return [...]string{"passed", "undecided", "broken", "violated"}[c] }
+
+// finding is a reason for which a run did not pass.
+type finding struct {
+	class class
+	// what is the property and the cause.
+	what string
+}
+
+// tally counts the runs of a campaign. Its method add is safe for concurrent use.
+type tally struct {
+	mutex    sync.Mutex
+	log      io.Writer
+	runs     [violated + 1]int
+	findings map[finding]int
+	// constrained and checks sum up the coverage of no-loss.
+	constrained, checks int
+}
+
+func newTally(log io.Writer) *tally { return &tally{log: log, findings: map[finding]int{}} }
+
+// add counts a run, logs why it did not pass, and returns its class. playable says that the plan must be possible to
+// carry out. A search's plan need not be, and such a run is undecided.
+func (t *tally) add(name string, result runner.Result, playable bool) (worst class) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	note := func(c class, what, reason string) {
+		worst = max(worst, c)
+		t.findings[finding{c, what}]++
+		if playable || c != undecided { // a search judges properties that its load cannot decide
+			fmt.Fprintf(t.log, "%s: %s: %s: %s\n", name, c, what, reason)
+		}
+	}
+	switch ending := result.Run.Ending().Kind; {
+	case result.Err != nil:
+		note(broken, "error", result.Err.Error())
+	case ending == run.InjectionFailed && !playable:
+		note(undecided, string(ending), result.Run.Interrupted)
+	case ending != run.Completed:
+		note(broken, string(ending), result.Run.Interrupted)
+	}
+	for _, v := range result.Verdicts {
+		switch what := fmt.Sprintf("%s (%s)", v.Property, v.Cause); {
+		case v.Outcome == checker.Violated:
+			note(violated, what, v.Reason)
+		case v.Outcome == checker.Undecided && !v.AsExpected():
+			note(undecided, what, v.Reason)
+		}
+		if v.Property == checker.NoLoss {
+			t.constrained, t.checks = t.constrained+v.Coverage.Judged, t.checks+v.Coverage.Total
+		}
+	}
+	t.runs[worst]++
+	return worst
+}
+
+// failed returns the number of runs that a correct node with correct checkers never has.
+func (t *tally) failed() int { return t.runs[violated] + t.runs[broken] }
+
+// print prints the totals, unless there were no runs.
+func (t *tally) print(w io.Writer, campaign string) {
+	total := t.runs[passed] + t.runs[undecided] + t.failed()
+	if total == 0 {
+		return
+	}
+	fmt.Fprintf(w, "%d %s: %d passed, %d violated, %d broken, %d undecided (%.1f %%)\n", total, campaign,
+		t.runs[passed], t.runs[violated], t.runs[broken], t.runs[undecided], percent(t.runs[undecided], total))
+	for _, f := range slices.SortedFunc(maps.Keys(t.findings), func(a, b finding) int {
+		return cmp.Or(cmp.Compare(b.class, a.class), t.findings[b]-t.findings[a], cmp.Compare(a.what, b.what))
+	}) {
+		fmt.Fprintf(w, "  %5d %-9s %s\n", t.findings[f], f.class, f.what)
+	}
+	fmt.Fprintf(w, "  %s constrained %d of %d checks (%.1f %%)\n", checker.NoLoss, t.constrained, t.checks,
+		percent(t.constrained, t.checks))
+}
+
+func percent(part, whole int) float64 { return 100 * float64(part) / float64(max(whole, 1)) }
