@@ -7,6 +7,7 @@ import (
 
 	"muster/checker"
 	"muster/model"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -32,21 +33,22 @@ func (d *draft) expect() {
 		checker.NoGhost:      ephemeral && (d.writes() || l.Leaving > 0 || expires),
 		checker.Expiry:       majority && ephemeral && expires,
 		checker.Kept:         ephemeral && heartbeats,
-		checker.Spread:       ephemeral && d.separates && d.writes(),
-		// Nacos's design lets a client read an older state when it moves to another node.
-		checker.MonotonicReads: calm && !v.Roaming && d.writes() && l.ReadShare > 0,
-		checker.AsWritten:      raft && (ephemeral || observed && d.writes()),
-		checker.Scoped:         ephemeral || observed && d.writes(),
-		checker.Services:       raft && majority && observed && (v.Operators > 0 || v.Administration),
-		checker.Pushed:         ephemeral && l.Subscribers > 0,
-		checker.NoRepeat:       calm && ephemeral && l.Subscribers > 0 && l.Protocol == model.GRPC,
-		checker.Available:      raft && (observed || l.OperationsPerSecond > 0),
-		checker.OneLeader:      raft,
-		checker.Running:        true,
-		checker.Unblocked:      !d.stays,
+		checker.Spread:       ephemeral && d.separates && d.writesSettle(),
+		// Nacos's design lets a client read an older state from another node, or from one that has restarted.
+		checker.MonotonicReads: d.Cluster.Nodes == 1 && !slices.ContainsFunc(d.Plan.Kinds(), changesNodes) &&
+			d.writes() && l.ReadShare > 0,
+		checker.AsWritten: raft && (ephemeral || observed && d.writes()),
+		checker.Scoped:    ephemeral || observed && d.writes(),
+		checker.Services:  raft && majority && observed && (v.Operators > 0 || v.Administration),
+		checker.Pushed:    ephemeral && l.Subscribers > 0,
+		checker.NoRepeat:  calm && ephemeral && l.Subscribers > 0 && l.Protocol == model.GRPC,
+		checker.Available: raft && (observed || l.OperationsPerSecond > 0),
+		checker.OneLeader: raft,
+		checker.Running:   true,
+		checker.Unblocked: !d.stays,
 		// It simulates five more minutes, and a second cluster.
 		checker.Released:  !d.stays && d.chance(0.1),
-		checker.Exercised: d.operations() >= 400,
+		checker.Exercised: d.operations() >= 400 && d.operations()*d.rarestShare() >= 60,
 	} {
 		if decidable {
 			d.Expect[property] = checker.Holds
@@ -71,4 +73,23 @@ func (d *draft) operations() float64 {
 		rate = min(rate, float64(l.EphemeralClients+l.PersistentClients)*float64(time.Second)/float64(l.Lockstep))
 	}
 	return rate * (cmp.Or(l.Stop, d.Lasts) - l.WarmUp).Seconds()
+}
+
+// writesSettle reports whether ephemeral writes are frequent, but each instance often stays unchanged for 5 s.
+func (d *draft) writesSettle() bool {
+	l := d.Load
+	perClient := l.OperationsPerSecond * (1 - l.ReadShare) / float64(l.EphemeralClients+l.PersistentClients)
+	return perClient <= 0.3 && perClient*float64(l.EphemeralClients) >= 1
+}
+
+// rarestShare estimates the share of the rarest kind of operation.
+func (d *draft) rarestShare() float64 {
+	l := d.Load
+	all := l.EphemeralClients + l.PersistentClients
+	fewer := cmp.Or(min(l.EphemeralClients, l.PersistentClients), all)
+	return float64(fewer) / float64(all) * min(cmp.Or(l.ReadShare, 1), 1-l.ReadShare)
+}
+
+func changesNodes(kind run.Kind) bool {
+	return kind.Fault().Stops || kind.Family() == run.MembershipFamily
 }

@@ -115,7 +115,7 @@ func (t target) link() (episode, bool) {
 	case run.KindLongTail:
 		f.Share, f.Delay = t.scaled(0.01, 0.5), t.scaledDuration(50*time.Millisecond, 2*time.Second)
 	case run.KindNarrowLink:
-		f.Rate = int64(t.count(2_000, 1_000_000))
+		f.Rate = int64(t.count(1_000, 100_000))
 	case run.KindDuplicatingLink, run.KindReorderingLink:
 		f.Sides, f.Share, mild, datagrams = nil, t.scaled(0.05, 1), true, true
 	}
