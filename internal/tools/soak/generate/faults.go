@@ -140,6 +140,8 @@ func (t target) resolver() (episode, bool) {
 	e.begin, e.mayIdle = append(e.begin, scenarios.ResetConnections(clients, roles{scenarios.All})), true
 	if kind == run.KindStaleResolver {
 		e.begin = append(e.begin, scenarios.Terminate(t.node()), scenarios.Move(scenarios.Victims))
+		e.changesVoter = true
+		return e, t.Cluster.Nodes >= 3
 	}
 	return e, true
 }
@@ -168,17 +170,16 @@ func (t target) clock() (episode, bool) {
 func (t target) stop() (episode, bool) {
 	chosen, minority := t.some()
 	kind := pick(t.dice, run.KindCrash, run.KindCrash, run.KindKill, run.KindKill, run.KindTerminate, run.KindTornCrash)
-	e := undoneBy(fault{Kind: kind, On: chosen}, t.boot())
-	e.mayStay, e.separates, e.mayIdle = minority, minority, kind == run.KindTornCrash
-	return e, kind != run.KindTornCrash || t.writesPersistent()
-}
-
-// boot returns a kind that starts stopped machines.
-func (t target) boot() run.Kind {
-	if t.chance(0.8) {
-		return run.KindRestart
+	boot := run.KindRestart
+	if t.chance(0.1) {
+		boot = run.KindUpgrade
+	} else if minority && t.chance(0.2) { // a majority with new addresses needs an operator's --reset-members
+		boot = run.KindMove
 	}
-	return pick(t.dice, run.KindMove, run.KindUpgrade)
+	e := undoneBy(fault{Kind: kind, On: chosen}, boot)
+	e.mayStay, e.separates, e.mayIdle = minority, minority, kind == run.KindTornCrash
+	e.changesVoter = boot == run.KindMove
+	return e, kind != run.KindTornCrash || t.writesPersistent()
 }
 
 func (t target) stall() (episode, bool) {

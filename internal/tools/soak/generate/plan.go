@@ -19,7 +19,7 @@ type consequences struct {
 	noMajority bool
 	// forgets is set if a node may silently lose data, after which Raft guarantees nothing.
 	forgets bool
-	// changesVoter is set if a voter joins, leaves or loses its data.
+	// changesVoter is set if a voter joins, leaves, moves or loses its data.
 	changesVoter bool
 	// separates is set if a minority is down or cut off for at least 10 s.
 	separates bool
@@ -112,6 +112,9 @@ func (d *draft) order() {
 		if len(undoes) > 0 && !slices.ContainsFunc(active, undone) && !afterRepair {
 			continue
 		}
+		if step.Fault.Kind == run.KindMove && slices.ContainsFunc(without(active, undone), mayStop) {
+			step.Fault.Kind = run.KindRestart // the victims could be a majority
+		}
 		plan, active = append(plan, step), append(slices.DeleteFunc(active, undone), step.Fault.Kind)
 	}
 	for i := range plan {
@@ -123,6 +126,17 @@ func (d *draft) order() {
 		d.lastStep = plan[i].At + plan[i].Within
 	}
 	d.Plan = plan
+}
+
+// without returns the kinds except for the first that matches.
+func without(kinds []run.Kind, matches func(run.Kind) bool) []run.Kind {
+	i := slices.IndexFunc(kinds, matches)
+	return slices.Concat(kinds[:i], kinds[i+1:])
+}
+
+// mayStop reports whether a fault can leave a node stopped. A node may exit when its disk fails.
+func mayStop(kind run.Kind) bool {
+	return slices.Contains(run.KindRestart.Undoes(), kind) || slices.Contains(run.KindDiskRepair.Undoes(), kind)
 }
 
 // drawDraw leaves the faults to the run's seed.
