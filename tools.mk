@@ -5,7 +5,7 @@ RELEASE  := 306bc930
 API_BASE := $(RELEASE)
 
 # These targets run simulations through the go command.
-conformance generated examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
+conformance generated soak examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
 slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
@@ -25,7 +25,7 @@ guests: $(fast)
 # Checks
 
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
-.PHONY: generated sweep-examples test-modules list-modules build/skips
+.PHONY: generated soak sweep-examples test-modules list-modules build/skips
 
 # apidiff covers every package outside internal/. It also lists programs, which nobody can import. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and the
@@ -75,6 +75,11 @@ differential: build/registry ## send the same random requests to Nacos and the n
 generated: $(fast) ## compare simulated machines with this Linux, on generated programs (SEED=1 PROGRAMS=10000)
 	$(GO) test -count=1 -timeout 0 -v -run TestGeneratedPrograms ./sim \
 	  -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
+
+soak: $(fast) ## look for false alarms on the undamaged node (SEED=1 SCENARIOS=2000 RUNS=3000 JOBS=2 KEEP=1)
+	rm -rf build/soak
+	$(GO) run ./internal/tools/soak -seed $(SEED) -scenarios $(or $(SCENARIOS),2000) -runs $(or $(RUNS),3000) \
+	  -out build/soak $(jobs) $(if $(KEEP),-keep)
 
 examples: $(fast) ## test the examples, and released servers on simulated machines
 	$(slow_test) -run TestExamples ./cmd/muster

@@ -23,6 +23,7 @@ const searchSeeds = 1000
 // the number of jobs changes its runs.
 func (s soak) explored(ctx context.Context, node *system.System) (*tally, error) {
 	t := newTally(s.log)
+	t.explored = true
 	if s.runs == 0 {
 		return t, nil
 	}
@@ -75,7 +76,7 @@ func (w *witness) Folder() run.Folder {
 	return run.Folder(filepath.Join(w.scratch, strconv.Itoa(w.begun)))
 }
 
-// Judged implements runner.Witness. It counts a run, and moves its folder out of the scratch folder if it is to be kept.
+// Judged implements runner.Witness. It counts a run, and saves its folder if it is to be kept.
 func (w *witness) Judged(folder run.Folder, result runner.Result) error {
 	if w.judged == w.wanted { // the rest of the last round
 		return nil
@@ -85,7 +86,7 @@ func (w *witness) Judged(folder run.Folder, result runner.Result) error {
 	if err := os.RemoveAll(kept); err != nil {
 		return err
 	}
-	if w.tally.add(kept, result, false) == passed && !w.soak.keep {
+	if w.tally.add(kept, result) == passed && !w.soak.keep {
 		return nil
 	}
 	return cmp.Or(checker.WriteVerdicts(folder, result.Verdicts), os.Rename(string(folder), kept))

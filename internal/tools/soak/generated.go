@@ -34,7 +34,7 @@ func (s soak) generated(ctx context.Context, node *system.System) (*tally, error
 		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
-		if t.add(folder, result, true) == passed && !s.keep {
+		if t.add(folder, result) == passed && !s.keep {
 			return errors.Join(os.RemoveAll(folder), os.Remove(file))
 		}
 		return nil

@@ -6,7 +6,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -44,25 +43,26 @@ func main() {
 	flag.StringVar(&s.out, "out", "build/soak", "the `folder` that receives the runs")
 	flag.BoolVar(&s.keep, "keep", false, "also keep the runs that passed")
 	flag.Parse()
+	if flag.NArg() > 0 || min(s.scenarios, s.runs, s.first) < 0 || min(s.perSearch, s.jobs) < 1 {
+		fmt.Fprintln(os.Stderr, "usage: soak [flags]; counts must be 0 or more, and -per-search and -jobs at least 1")
+		os.Exit(2)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	switch passed, err := s.run(ctx, os.Stdout); {
+	switch ok, err := s.run(ctx, os.Stdout); {
 	case err != nil:
 		fmt.Fprintln(os.Stderr, "soak:", err)
 		os.Exit(2)
-	case !passed:
+	case !ok:
 		os.Exit(1)
 	}
 }
 
-// maxUndecided is the share of the generated scenarios that may be undecided.
-const maxUndecided = 0.05
+// maxUndecided is the percentage of the generated scenarios that may be undecided.
+const maxUndecided = 5
 
 // run runs both campaigns and prints their totals. If it is interrupted, they cover the runs until then.
-func (s soak) run(ctx context.Context, stdout io.Writer) (passed bool, _ error) {
-	if flag.NArg() > 0 || min(s.scenarios, s.runs, s.first) < 0 || min(s.perSearch, s.jobs) < 1 {
-		return false, errors.New("usage: soak [flags]; counts must be 0 or more, and -per-search and -jobs at least 1")
-	}
+func (s soak) run(ctx context.Context, stdout io.Writer) (ok bool, _ error) {
 	node, err := system.Open(ctx, system.Spec{}, s.log)
 	if err != nil {
 		return false, err
@@ -77,14 +77,20 @@ func (s soak) run(ctx context.Context, stdout io.Writer) (passed bool, _ error) 
 	if err != nil {
 		return false, err
 	}
+	reason := failure(generated, explored)
+	if reason != "" {
+		fmt.Fprintf(stdout, "FAIL: %s; the runs are in %s\n", reason, s.out)
+	}
+	return reason == "", nil
+}
+
+// failure returns why a soak has failed, or "".
+func failure(generated, explored *tally) string {
 	switch {
 	case generated.failed()+explored.failed() > 0:
-		fmt.Fprintf(stdout, "FAIL: the undamaged node failed; the runs are in %s\n", s.out)
-	case float64(generated.runs[undecided]) > maxUndecided*float64(s.scenarios):
-		fmt.Fprintf(stdout, "FAIL: more than %g %% of the generated scenarios are undecided; the runs are in %s\n",
-			100*maxUndecided, s.out)
-	default:
-		return true, nil
+		return "the undamaged node failed"
+	case percent(generated.runs[undecided], generated.total()) > maxUndecided:
+		return fmt.Sprintf("more than %d %% of the generated scenarios are undecided", maxUndecided)
 	}
-	return false, nil
+	return ""
 }

@@ -35,8 +35,11 @@ type finding struct {
 
 // tally counts the runs of a campaign. Its method add is safe for concurrent use.
 type tally struct {
-	mutex    sync.Mutex
-	log      io.Writer
+	mutex sync.Mutex
+	log   io.Writer
+	// explored is set for the runs of searches. They also judge properties that their load cannot decide, and try plans
+	// that cannot be carried out. Such runs count as undecided, and are not logged.
+	explored bool
 	runs     [violated + 1]int
 	findings map[finding]int
 	// constrained and checks sum up the coverage of no-loss.
@@ -45,22 +48,21 @@ type tally struct {
 
 func newTally(log io.Writer) *tally { return &tally{log: log, findings: map[finding]int{}} }
 
-// add counts a run, logs why it did not pass, and returns its class. playable says that the plan must be possible to
-// carry out. A search's plan need not be, and such a run is undecided.
-func (t *tally) add(name string, result runner.Result, playable bool) (worst class) {
+// add counts a run, logs why it did not pass, and returns its class.
+func (t *tally) add(name string, result runner.Result) (worst class) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	note := func(c class, what, reason string) {
 		worst = max(worst, c)
 		t.findings[finding{c, what}]++
-		if playable || c != undecided { // a search judges properties that its load cannot decide
+		if !t.explored || c != undecided {
 			fmt.Fprintf(t.log, "%s: %s: %s: %s\n", name, c, what, reason)
 		}
 	}
 	switch ending := result.Run.Ending().Kind; {
 	case result.Err != nil:
 		note(broken, "error", result.Err.Error())
-	case ending == run.InjectionFailed && !playable:
+	case ending == run.InjectionFailed && t.explored:
 		note(undecided, string(ending), result.Run.Interrupted)
 	case ending != run.Completed:
 		note(broken, string(ending), result.Run.Interrupted)
@@ -83,9 +85,11 @@ func (t *tally) add(name string, result runner.Result, playable bool) (worst cla
 // failed returns the number of runs that a correct node with correct checkers never has.
 func (t *tally) failed() int { return t.runs[violated] + t.runs[broken] }
 
+func (t *tally) total() int { return t.runs[passed] + t.runs[undecided] + t.failed() }
+
 // print prints the totals, unless there were no runs.
 func (t *tally) print(w io.Writer, campaign string) {
-	total := t.runs[passed] + t.runs[undecided] + t.failed()
+	total := t.total()
 	if total == 0 {
 		return
 	}

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/internal/engine/runner"
+	"muster/internal/engine/system"
+	"muster/internal/testing/slow"
+	"muster/model/run"
+	"muster/scenarios/explore"
+)
+
+func TestUndamagedNodeViolatesNothing(t *testing.T) {
+	slow.Test(t, "it simulates 30 scenarios")
+	s := soak{seed: 1, first: 1, scenarios: 30, jobs: runtime.GOMAXPROCS(0), out: t.TempDir(), log: t.Output()}
+	node, err := system.Open(t.Context(), system.Spec{}, s.log)
+	require.NoError(t, err)
+	generated, err := s.generated(t.Context(), node)
+	require.NoError(t, err)
+	require.Equal(t, s.scenarios, generated.total())
+	require.Zero(t, generated.failed(), "make soak SEED=%d SCENARIOS=%d RUNS=0 keeps these runs", s.seed, s.scenarios)
+}
+
+func TestKeptRunsAreThoseOfAPlainSearch(t *testing.T) {
+	slow.Test(t, "it makes a search twice")
+	s := soak{seed: 1, runs: 4, perSearch: 4, jobs: 1, keep: true, out: t.TempDir(), log: t.Output()}
+	node, err := system.Open(t.Context(), system.Spec{}, s.log)
+	require.NoError(t, err)
+	explored, err := s.explored(t.Context(), node)
+	require.NoError(t, err)
+	require.Equal(t, s.runs, explored.total())
+
+	folders, err := filepath.Glob(filepath.Join(s.out, "explored", "*"))
+	require.NoError(t, err)
+	require.Len(t, folders, s.runs)
+	probed, err := node.Programs.Probed(t.Context())
+	require.NoError(t, err)
+	search, err := explore.Open(t.TempDir(), probed, explore.Options{Seed: searchSeeds})
+	require.NoError(t, err)
+	defer search.Close()
+	seen := &hashes{Witness: runner.WitnessOf(t.Context())}
+	require.NoError(t, search.Run(runner.WithWitness(t.Context(), seen), func(p explore.Progress) bool {
+		return p.Runs < s.runs
+	}))
+	for i, folder := range folders {
+		kept, err := run.Folder(folder).ReadRun()
+		require.NoError(t, err)
+		assert.Equal(t, seen.traces[i], kept.TraceHash)
+		_, _, err = checker.JudgeFolder(t.Context(), run.Folder(folder))
+		assert.NoError(t, err)
+	}
+}
+
+// hashes notes the trace hashes of a search that keeps its runs in memory.
+type hashes struct {
+	runner.Witness
+	traces []string
+}
+
+func (h *hashes) Judged(_ run.Folder, result runner.Result) error {
+	h.traces = append(h.traces, result.Run.TraceHash)
+	return nil
+}
+
+// finished returns a run that completed with a verdict on no-loss.
+func finished(outcome checker.Outcome, cause checker.Cause) runner.Result {
+	return runner.Result{Run: run.Run{Lasted: 1}, Verdicts: []checker.Verdict{{
+		Property: checker.NoLoss, Outcome: outcome, Expected: checker.Holds, Cause: cause,
+		Coverage: checker.Coverage{Judged: 3, Total: 4},
+	}}}
+}
+
+func TestTotalsDecideTheResult(t *testing.T) {
+	generated, explored := newTally(io.Discard), newTally(io.Discard)
+	for range 19 {
+		generated.add("run", finished(checker.Holds, ""))
+	}
+	generated.add("run", finished(checker.Undecided, checker.CauseTooShort))
+	explored.add("run", finished(checker.Undecided, checker.CauseTooShort))
+	assert.Empty(t, failure(generated, explored))
+
+	var printed strings.Builder
+	generated.print(&printed, "scenarios")
+	assert.Equal(t, `20 scenarios: 19 passed, 0 violated, 0 broken, 1 undecided (5.0 %)
+      1 undecided no-loss (too-short)
+  no-loss constrained 60 of 80 checks (75.0 %)
+`, printed.String())
+
+	generated.add("run", finished(checker.Undecided, checker.CauseTooShort))
+	assert.Contains(t, failure(generated, explored), "undecided")
+
+	for _, result := range []runner.Result{finished(checker.Violated, checker.CauseMissing), {Err: errors.New("bug")}} {
+		explored = newTally(io.Discard)
+		explored.add("run", result)
+		assert.Contains(t, failure(newTally(io.Discard), explored), "failed")
+	}
+}
