@@ -63,7 +63,7 @@ func (t target) cut() (episode, bool) {
 	switch f.Kind {
 	case run.KindPartition:
 		f.Sides = scenarios.Between(chosen, roles{scenarios.Others})
-		if t.Cluster.Nodes > 2 && t.chance(0.25) { // three sides, or two and nodes that reach both
+		if t.members() > 2 && t.chance(0.25) { // three sides, or two and nodes that reach both
 			pair := t.numbered(2)
 			f.Sides, minority = scenarios.Between(pair[:1], pair[1:]), false
 			if t.chance(0.5) {
@@ -92,7 +92,7 @@ func (t target) cut() (episode, bool) {
 	e := undoneBy(f, run.KindHeal)
 	e.mayStay, e.splits, e.mayIdle = minority, overlapping, f.Port != 0 || !betweenNodes
 	e.separates = minority && betweenNodes && f.Period == 0 && f.Port == 0 && f.Kind != run.KindCut
-	return e, t.Cluster.Nodes >= nodes
+	return e, t.members() >= nodes
 }
 
 func (t target) link() (episode, bool) {
@@ -274,9 +274,9 @@ func (t target) membership() (episode, bool) {
 		e.begin, e.spare = faults{scenarios.AddNode(spare)}, true
 		return e, true
 	case 2:
-		e.begin = faults{scenarios.RemoveNode(t.one())}
+		e.begin, e.shrinks = faults{scenarios.RemoveNode(t.leaver())}, true
 	case 3:
-		e.begin, e.spare = faults{scenarios.ReplaceNode(t.one(), spare)}, true
+		e.begin, e.shrinks, e.spare = faults{scenarios.ReplaceNode(t.leaver(), spare)}, true, true
 	case 4:
 		e.begin, e.end, e.mayStay = faults{scenarios.UnlistNode(node)}, faults{scenarios.RelistNode(node)}, true
 	case 5:

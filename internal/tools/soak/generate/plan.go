@@ -23,6 +23,8 @@ type consequences struct {
 	changesVoter bool
 	// separates is set if a minority is down or cut off for at least 10 s.
 	separates bool
+	// shrunk is set once a member has been removed.
+	shrunk bool
 }
 
 // episode is a fault with the steps that prepare and undo it.
@@ -40,6 +42,8 @@ type episode struct {
 	mayIdle bool
 	// spare is set if the fault starts a spare node.
 	spare bool
+	// shrinks is set if it removes a member.
+	shrinks bool
 }
 
 // drawPlan draws zero to four faults, or leaves them to the run's seed.
@@ -54,7 +58,7 @@ func (d *draft) drawPlan() {
 	for i := range faults {
 		overlaps := at < end
 		// Roles such as leader are unknown while the cluster recovers.
-		e := d.drawEpisode(target{draft: d, settled: i == 0 || at > end+15*time.Second})
+		e := d.drawEpisode(target{draft: d, settled: i == 0 || at > end+15*time.Second, last: i == faults-1})
 		for j, fault := range e.begin {
 			fault.Optional = !fault.Kind.Ends() && (e.mayIdle || overlaps || d.chance(0.05))
 			step := scenarios.At(at+time.Duration(j)*2*time.Second, fault)
@@ -80,6 +84,7 @@ func (d *draft) drawPlan() {
 // note records the consequences of an episode.
 func (d *draft) note(e episode, lasts time.Duration) {
 	d.changesVoter = d.changesVoter || e.changesVoter
+	d.shrunk = d.shrunk || e.shrinks
 	d.forgets = d.forgets || e.forgets
 	d.stays = d.stays || e.forgets // the node may refuse to start
 	d.separates = d.separates || e.separates && lasts >= 10*time.Second
