@@ -76,15 +76,46 @@ func validateTolerances(r run.Run) error {
 	return nil
 }
 
-// SystemTolerances returns the tolerances that the design of a run's system needs. Unknown systems get none.
+// SystemTolerances returns the tolerances of a run's system, for a run that has recorded none. Unknown systems get
+// none. It leaves out ExitAfterDataLoss, which a run of any system records only if it has such an exit.
 //
-// It leaves out ExitAfterDataLoss, which a run of any system records only if it has such an exit.
-//
-// Where Unblocked is judged, released servers also get GoroutineLeak: one harmless leak would fail every run of a hunt.
+// Drivers declare their tolerances ([run.Weaknesses]), and runs record them. This function is a frozen copy of the
+// declarations from before that, so that stored runs keep their verdicts. Do not add systems or tolerances to it.
 func SystemTolerances(r run.Run) []Tolerance {
-	tolerances := listTolerances(r)
-	name, _ := systemOf(r)
-	if name != ownNode && r.Blockage != nil {
+	name, version := systemOf(r)
+	distro := []Tolerance{UnreplicatedWrite, MemoryOnly}
+	if name != ownNode || r.Profile != "nacos2" || r.Options[run.OptionNode] != "" {
+		distro = append(distro, ProtectThreshold)
+	}
+	if r.Profile == "nacos1" || name == "nacos" && strings.HasPrefix(version, "1.") {
+		distro = append(distro, LateUpdate, RenewingUpdate)
+	}
+	if r.Protocol != string(model.GRPC) {
+		distro = append(distro, LostUpdate)
+	}
+	if load, _ := loadOf(Input{Run: r}); r.Protocol == string(model.GRPC) || load.Mixed() {
+		distro = append(distro, StaleConnection)
+	}
+	var tolerances []Tolerance
+	switch name {
+	case ownNode:
+		return append(distro, FormerMember, ForwardedHeartbeat)
+	case "nacos":
+		tolerances = append(distro, LateHeartbeat, WallClock)
+	case "r-nacos":
+		tolerances = append(distro, LateHeartbeat, WallClock, NeedsMajority)
+	case "etcd":
+		tolerances = []Tolerance{NeedsMajority, PausedLeader}
+	case "zookeeper":
+		tolerances = []Tolerance{NeedsMajority}
+	case "consul":
+		tolerances = []Tolerance{NeedsMajority, SlowFailover}
+	case "eureka", "eureka-preserving":
+		tolerances = []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}
+	case "nats":
+		tolerances = []Tolerance{WallClock, NeedsMajority, SlowFailover, StaleRoute}
+	}
+	if r.Blockage != nil {
 		tolerances = append(tolerances, GoroutineLeak)
 	}
 	if name == "nats" || strings.HasPrefix(name, "nats-server ") { // as --registry and muster find name it
@@ -93,52 +124,14 @@ func SystemTolerances(r run.Run) []Tolerance {
 	return tolerances
 }
 
-// listTolerances returns the tolerances of a run's system that excuse wrong lists.
-func listTolerances(r run.Run) []Tolerance {
-	name, version := systemOf(r)
-	distro := []Tolerance{UnreplicatedWrite, MemoryOnly, ProtectThreshold}
-	if r.Profile == "nacos1" || name == "nacos" && strings.HasPrefix(version, "1.") {
-		distro = append(distro, LateUpdate, RenewingUpdate)
-	}
-	switch load, _ := loadOf(Input{Run: r}); {
-	case r.Protocol == string(model.GRPC):
-		distro = append(distro, StaleConnection)
-	case load.Mixed():
-		distro = append(distro, LostUpdate, StaleConnection)
-	default:
-		distro = append(distro, LostUpdate)
-	}
-	switch name {
-	case ownNode:
-		// muster can neither change the members of a real Nacos, nor cut one of its ports.
-		distro = append(distro, FormerMember, ForwardedHeartbeat)
-		if r.Profile == "nacos2" && r.Options[run.OptionNode] == "" { // it protects only services that have a threshold
-			return slices.DeleteFunc(distro, func(t Tolerance) bool { return t == ProtectThreshold })
-		}
-		return distro
-	case "nacos":
-		return append(distro, LateHeartbeat, WallClock)
-	case "r-nacos":
-		return append(distro, LateHeartbeat, WallClock, NeedsMajority)
-	case "etcd":
-		return []Tolerance{NeedsMajority, PausedLeader}
-	case "zookeeper":
-		return []Tolerance{NeedsMajority}
-	case "consul":
-		return []Tolerance{NeedsMajority, SlowFailover}
-	case "eureka", "eureka-preserving":
-		return []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}
-	case "nats": // a message's age is measured from its timestamp, and any replica may answer a read
-		return []Tolerance{WallClock, NeedsMajority, SlowFailover, StaleRoute}
-	}
-	return nil
-}
-
 // optionServer is the key in run.Run.Options that names the server of a run of muster find.
 const optionServer = "server"
 
-// optionTarget is the key in run.Run.Options that lists the nodes of a cluster which muster did not start.
-const optionTarget = "target"
+// The keys in run.Run.Options for a cluster that muster did not start: its nodes, and the name of its driver.
+const (
+	optionTarget         = "target"
+	optionTargetRegistry = "target-registry"
+)
 
 // ownNode is the system of a run of muster's node, or of a program that replaces it (--node).
 const ownNode = ""
@@ -149,7 +142,9 @@ func systemOf(r run.Run) (name, version string) {
 	switch {
 	case r.Options[optionServer] != "": // a run of muster find
 		system = r.Options[optionServer]
-	case r.Options[optionTarget] != "": // only the replay command names the driver
+	case r.Options[optionTargetRegistry] != "":
+		system = r.Options[optionTargetRegistry]
+	case r.Options[optionTarget] != "": // older releases name the driver only in the replay command
 		system = "nacos"
 		arguments := strings.Fields(r.Replay)
 		if at := slices.Index(arguments, "--registry"); at >= 0 && at+1 < len(arguments) {

@@ -290,6 +290,7 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"Nacos 1":        {live("nacos", "1.4.8"), append(nacos, LateUpdate, RenewingUpdate)},
 		"a target":       {run.Run{Options: options{"target": "a:1"}, Replay: "muster live calm --target a:1"}, nacos},
 		"etcd as target": {run.Run{Options: options{"target": "a:1"}, Replay: "muster live --registry etcd"}, etcd},
+		"a named target": {run.Run{Options: options{"target": "a:1", "target-registry": "etcd"}}, etcd},
 		"simulated etcd": {run.Run{Options: options{"registry": "etcd@3.6.16"}}, etcd},
 		"a finding":      {run.Run{Options: options{"server": "etcd v3.5.7"}}, nil},
 		"ZooKeeper":      {live("zookeeper", "3.9.3"), []Tolerance{NeedsMajority}},

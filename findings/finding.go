@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -232,6 +233,11 @@ func (f Finding) Server(build Build) simulated.Server {
 	}
 	server.Flags = append(f.flags(build), f.preempting.Flags()...)
 	server.Options = map[string]string{optionServer: build.String(), optionVersion: build.Version}
+	// One harmless leak would fail every run of a hunt. The weaknesses of a server as a registry do not apply, since
+	// they would excuse the bugs that are to be found.
+	weaknesses := *cmp.Or(server.Weaknesses, &run.Weaknesses{})
+	weaknesses.Always = append(slices.Clip(weaknesses.Always), string(checker.GoroutineLeak))
+	server.Weaknesses = &weaknesses
 	return server
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"muster/checker"
 	"muster/model"
+	"muster/model/run"
 	natsserver "muster/registries/nats"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -24,6 +25,7 @@ func (nats) Clients() string { return "findings/clients/nats" }
 func (nats) Server(settings string) simulated.Server {
 	server := simulated.ServerOf(natsserver.With(settings), "")
 	server.Scheme = "nats"
+	server.Weaknesses = &run.Weaknesses{Always: []string{string(checker.FailedDiskCall)}}
 	return server
 }
 

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"muster/model/run"
 	"muster/registries/access"
 )
 
@@ -64,7 +65,9 @@ type Facts struct {
 	Promises Promises
 	// Unpromised names the properties that are not judged although Promises implies them, such as "kept".
 	Unpromised []string
-	// Tolerances, if not empty, replace those that package checker knows for this name.
+	// Weaknesses are the tolerances that the registry's design needs. Tolerances, if not empty, replace them with a
+	// fixed list, as a scenario's own list does.
+	Weaknesses *run.Weaknesses
 	Tolerances []string
 	// Adapter is the folder of the package whose function Connect returns an [Adapter]. It is absolute, or relative to
 	// muster's sources. A registry with its own protocol needs it on simulated machines.

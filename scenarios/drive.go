@@ -354,7 +354,7 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	e.run.Guests, e.run.Versions = ending.Guests, ending.Versions
 	maps.Copy(e.run.Options, ending.Options)
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
-		tolerances := checker.SystemTolerances(e.run)
+		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
 		if len(e.recorder.dataLoss().Exits) > 0 { // every system has it, but few runs need it
 			tolerances = append(tolerances, checker.ExitAfterDataLoss)
 		}

@@ -213,6 +213,8 @@ type Ending struct {
 	Options map[string]string
 	// Flags are the replay command's arguments beyond scenario, seed and defects, such as "--node", "./registry".
 	Flags []string
+	// Weaknesses are what the system under test declares. If they are nil, checker.SystemTolerances applies.
+	Weaknesses *run.Weaknesses
 	// TraceHash and TraceRecords identify the trace of a simulated run.
 	TraceHash    string
 	TraceRecords uint64

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -55,6 +56,7 @@ func (Registry) Facts() registries.Facts {
 			Breaks: true, Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
 			MayOmit: true, MayLag: true,
 		},
+		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "slow-failover", "goroutine-leak"}},
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/mod/semver"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -55,6 +56,7 @@ func (Registry) Facts() registries.Facts {
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Linearizable: true, Agrees: true,
 		},
+		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority", "paused-leader", "goroutine-leak"}},
 	}
 }
 

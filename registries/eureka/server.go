@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -71,6 +72,9 @@ func (r Registry) Facts() registries.Facts {
 		Apart:    true,
 		Java:     true,
 		Promises: promises,
+		Weaknesses: &run.Weaknesses{
+			Always: []string{"unreplicated-write", "memory-only", "late-heartbeat", "wall-clock"},
+		},
 	}
 }
 

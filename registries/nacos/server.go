@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/fetch"
@@ -45,6 +46,12 @@ func (Registry) Facts() registries.Facts {
 		Java:     true,
 		Promises: registries.Promises{
 			Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true,
+		},
+		Weaknesses: &run.Weaknesses{
+			Always: []string{"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock"},
+			HTTP:   []string{"lost-update"},
+			GRPC:   []string{"stale-connection"},
+			Nacos1: []string{"late-update", "renewing-update"},
 		},
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -66,6 +67,11 @@ func (Registry) Facts() registries.Facts {
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Breaks: true, Persistent: true, Agrees: true,
 		},
+		Weaknesses: &run.Weaknesses{Always: []string{
+			"needs-majority", "slow-failover", "failed-disk-call", "goroutine-leak",
+			"stale-route", // any replica may answer a read
+			"wall-clock",  // a message's age is measured from its timestamp
+		}},
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
 )
@@ -40,6 +41,15 @@ func (Registry) Facts() registries.Facts {
 		Restarts: 5 * time.Second,
 		Promises: registries.Promises{
 			Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true,
+		},
+		Weaknesses: &run.Weaknesses{
+			Always: []string{
+				"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock",
+				"needs-majority",
+			},
+			HTTP:   []string{"lost-update"},
+			GRPC:   []string{"stale-connection"},
+			Nacos1: []string{"late-update", "renewing-update"},
 		},
 	}
 }

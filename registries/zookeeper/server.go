@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/fetch"
@@ -47,6 +48,7 @@ func (Registry) Facts() registries.Facts {
 			Leads: true, Lease: 15 * time.Second, Slack: 10 * time.Second, Renewal: 5 * time.Second,
 			Breaks: true, Persistent: true, Agrees: true, Sessions: true,
 		},
+		Weaknesses: &run.Weaknesses{Always: []string{"needs-majority"}},
 	}
 }
 

@@ -323,12 +323,13 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		spent += s.processes[name].spent()
 	}
 	said := scenarios.Ending{
-		Guests:   guests,
-		Versions: versions(),
-		Options:  map[string]string{"network": s.host.describe()},
-		Flags:    s.flags(),
-		CPU:      spent,
-		Host:     host,
+		Guests:     guests,
+		Versions:   versions(),
+		Options:    map[string]string{"network": s.host.describe()},
+		Flags:      s.flags(),
+		CPU:        spent,
+		Host:       host,
+		Weaknesses: scenarios.NodeWeaknesses(s.options.Node != ""),
 	}
 	if load := loadAverage(); load != "" {
 		said.Options[OptionLoad] = load
@@ -336,6 +337,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	if release := s.options.Release; release != nil {
 		said.Versions[release.Facts().Name], said.Options[run.OptionNode] = release.Version, release.String()
 		maps.Copy(said.Options, release.Facts().Options)
+		said.Weaknesses = release.Facts().Weaknesses
 	}
 	if s.api != "" {
 		said.Options[optionAPI] = string(s.api)

@@ -16,8 +16,10 @@ import (
 	"muster/internal/engine/nacosapi"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/leftovers"
+	"muster/registries/nacos"
 	"muster/scenarios"
 )
 
@@ -41,6 +43,8 @@ type Target struct {
 	nodes   string
 	// driver is the --registry flag for the workload and for muster. It is nil for the Nacos protocols.
 	driver []string
+	// facts describe the registry that the cluster runs.
+	facts registries.Facts
 	// scenarioLoad is what the clients do.
 	scenarioLoad model.Load
 	// heard is the function given to Listen, or nil.
@@ -82,6 +86,7 @@ func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
 	return &Target{
 		workload: workload, addresses: addresses, login: login, namespace: "muster-" + token, warnings: io.Discard,
+		facts: nacos.Registry{}.Facts(),
 	}
 }
 
@@ -233,17 +238,20 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 		failed = append(failed, err)
 	}
 	guests, err := Programs{Workload: t.workload}.identify()
-	options := map[string]string{"target": strings.Join(t.addresses, ","), "namespace": t.namespace}
+	options := map[string]string{
+		"target": strings.Join(t.addresses, ","), "target-registry": t.facts.Name, "namespace": t.namespace,
+	}
 	if t.access.API != "" {
 		options[optionAPI] = string(t.access.API)
 	}
 	return scenarios.Ending{
-		Guests:   guests,
-		Versions: versions(),
-		Options:  options,
-		Flags:    t.flags(),
-		CPU:      spent,
-		Host:     host,
+		Guests:     guests,
+		Versions:   versions(),
+		Options:    options,
+		Flags:      t.flags(),
+		CPU:        spent,
+		Host:       host,
+		Weaknesses: t.facts.Weaknesses,
 	}, errors.Join(append(failed, err)...)
 }
 

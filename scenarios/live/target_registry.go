@@ -17,6 +17,7 @@ func ForRegistryTarget(
 // NewRegistryTarget is like NewTarget, for a scenario from ForRegistryTarget.
 func NewRegistryTarget(workload string, addresses []string, token string, registry registries.Registry) *Target {
 	t := NewTarget(workload, addresses, token, scenarios.Login{})
-	t.driver = []string{"--registry", registry.Facts().Name}
+	t.facts = registry.Facts()
+	t.driver = []string{"--registry", t.facts.Name}
 	return t
 }

@@ -51,6 +51,7 @@ func RegistryServer(registry registries.Registry, version string) Server {
 	if maps.Copy(server.Options, facts.Options); len(facts.Flags) > 0 {
 		server.Flags = facts.Flags
 	}
+	server.Weaknesses = facts.Weaknesses
 	if facts.Own {
 		server.clientArguments = []string{"--registry", facts.Name}
 	}

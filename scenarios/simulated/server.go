@@ -35,6 +35,8 @@ type Server struct {
 	Options map[string]string
 	// Flags are added to the replay command.
 	Flags []string
+	// Weaknesses are the tolerances that the server's design needs.
+	Weaknesses *run.Weaknesses
 
 	// launcher is a Start that can fail. self is the node's index.
 	launcher func(self int, nodes []run.Machine) (launch, error)

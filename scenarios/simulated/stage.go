@@ -372,10 +372,14 @@ func (s *Stage) guests() []run.Guest {
 // Finish closes the world and its trace, and returns the run's hash and cost.
 func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	ending := scenarios.Ending{
-		Guests:   s.guests(),
-		Versions: withEngine(versions()),
-		Options:  s.optionsGiven(),
-		Flags:    s.flagsGiven(),
+		Guests:     s.guests(),
+		Versions:   withEngine(versions()),
+		Options:    s.optionsGiven(),
+		Flags:      s.flagsGiven(),
+		Weaknesses: scenarios.NodeWeaknesses(s.programs.node != ""),
+	}
+	if server := s.programs.server; server != nil {
+		ending.Weaknesses = server.Weaknesses
 	}
 	if s.world == nil {
 		return ending, nil

@@ -1,0 +1,50 @@
+package scenarios
+
+import (
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// NodeWeaknesses returns the weaknesses of muster's node or, if replaced is set, of a program that runs in its place.
+func NodeWeaknesses(replaced bool) *run.Weaknesses {
+	w := &run.Weaknesses{
+		Always: []string{"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat"},
+		HTTP:   []string{"lost-update"},
+		GRPC:   []string{"stale-connection"},
+		// As nacos2, the node protects only the services that have a threshold.
+		Nacos1: []string{"late-update", "renewing-update", "protect-threshold"},
+	}
+	if replaced {
+		w.Always = append(w.Always, "protect-threshold")
+	}
+	return w
+}
+
+// tolerancesOf returns the declared tolerances that apply to a run with the given load.
+func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []checker.Tolerance {
+	if declared == nil {
+		return checker.SystemTolerances(r)
+	}
+	names := slices.Clone(declared.Always)
+	if load.Protocol != model.GRPC {
+		names = append(names, declared.HTTP...)
+	}
+	if load.Protocol == model.GRPC || load.Mixed() {
+		names = append(names, declared.GRPC...)
+	}
+	if r.Profile == string(Nacos1) || strings.HasPrefix(r.Registry(), "nacos@1.") {
+		names = append(names, declared.Nacos1...)
+	}
+	var tolerances []checker.Tolerance
+	for _, name := range names {
+		// Only a run whose goroutines were examined can need GoroutineLeak.
+		if tolerance := checker.Tolerance(name); tolerance != checker.GoroutineLeak || r.Blockage != nil {
+			tolerances = append(tolerances, tolerance)
+		}
+	}
+	return tolerances
+}

@@ -1,0 +1,73 @@
+package scenarios_test
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/findings"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries/known"
+	"muster/registries/nacos"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+// A run must get the same verdicts whether or not it has recorded its tolerances. If a driver's declaration changes,
+// list the difference here: checker.SystemTolerances is frozen.
+func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
+	type options = map[string]string
+	type system struct {
+		options   options
+		declared  *run.Weaknesses
+		simulated bool
+	}
+	systems := []system{
+		{nil, scenarios.NodeWeaknesses(false), true},
+		{options{run.OptionNode: "./mine"}, scenarios.NodeWeaknesses(true), true},
+		{options{run.OptionRegistry: "nacos@1.4.8"}, nacos.Registry{}.Facts().Weaknesses, false},
+	}
+	for _, registry := range known.All() {
+		facts := registry.Facts()
+		target := options{"target": "a:1", "target-registry": facts.Name}
+		systems = append(systems, system{target, facts.Weaknesses, false})
+		if facts.Guest != nil {
+			server := simulated.RegistryServer(registry, facts.Versions[0])
+			systems = append(systems, system{server.Options, server.Weaknesses, true})
+		}
+	}
+	for _, finding := range slices.Concat(findings.All(), findings.Hunts()) {
+		server := finding.Server(finding.Has)
+		systems = append(systems, system{server.Options, server.Weaknesses, true})
+	}
+	loads := []model.Load{
+		{Protocol: model.HTTP}, {Protocol: model.GRPC}, {Protocol: model.HTTP, Variety: model.Variety{GRPCShare: 0.5}},
+	}
+	for _, s := range systems {
+		require.NotNil(t, s.declared, "%v", s.options)
+		for _, load := range loads {
+			details, err := json.Marshal(map[string]model.Load{"load": load})
+			require.NoError(t, err)
+			for _, profile := range []scenarios.Profile{scenarios.Nacos1, scenarios.Nacos2} {
+				r := run.Run{
+					Options: s.options, Profile: string(profile), Protocol: string(load.Protocol), Details: details,
+				}
+				agree := func() {
+					declared := scenarios.TolerancesOf(r, load, s.declared)
+					slices.Sort(declared)
+					require.ElementsMatch(t, checker.SystemTolerances(r), slices.Compact(declared),
+						"%v, %s, %s", s.options, profile, details)
+				}
+				agree()
+				if s.simulated {
+					r.Blockage = &run.Blockage{}
+					agree()
+				}
+			}
+		}
+	}
+}
