@@ -29,9 +29,22 @@ func (d *Distro) deregistrationsOf(clientID string) (all []Deregistration, size 
 // deregister applies the deregistrations of a message; late is the message's delay.
 func (d *Distro) deregister(all []Deregistration, late time.Duration) {
 	for _, one := range all {
-		d.config.Registry.ApplyDeregistration(one.ClientID, registry.Deregistration{
-			Service: model.Service{Namespace: one.Namespace, Group: one.Group, Name: one.Name},
-			Age:     older(milliseconds(one.AgeMillis), late),
-		})
+		d.config.Registry.ApplyDeregistration(one.ClientID, one.received(late))
+	}
+}
+
+// byClient groups the deregistrations of a message by client id; late is the message's delay.
+func byClient(all []Deregistration, late time.Duration) map[string][]registry.Deregistration {
+	grouped := map[string][]registry.Deregistration{}
+	for _, one := range all {
+		grouped[one.ClientID] = append(grouped[one.ClientID], one.received(late))
+	}
+	return grouped
+}
+
+func (d Deregistration) received(late time.Duration) registry.Deregistration {
+	return registry.Deregistration{
+		Service: model.Service{Namespace: d.Namespace, Group: d.Group, Name: d.Name},
+		Age:     older(milliseconds(d.AgeMillis), late),
 	}
 }

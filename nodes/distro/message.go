@@ -34,6 +34,8 @@ type DistroDataRequest struct {
 	Changed  []registry.ClientData `json:"changed,omitempty"`
 	Removed  []Mention             `json:"removed,omitempty"`
 	Verified []Mention             `json:"verified,omitempty"`
+	// LagMillis holds the registry.Summary.Lags of the clients in Verified, by id. Older nodes send none.
+	LagMillis map[string][]int64 `json:"lagMillis,omitempty"`
 	// Deregistered holds the recent deregistrations of the clients in Changed and Removed.
 	Deregistered []Deregistration `json:"deregistered,omitempty"`
 	// Lists is used with Config.Lists. For Verify it holds the lists that the sender is responsible for. For Change it
@@ -63,6 +65,29 @@ type Mention struct {
 	Revision int64  `json:"revision,omitempty"`
 	// SilentMillis is the time since the sender last heard of the client.
 	SilentMillis int64 `json:"silentMillis"`
+	// Mergeable, in Removed, is that of registry.ClientData. Older nodes do not send it.
+	Mergeable bool `json:"mergeable,omitempty"`
+}
+
+// mention adds a client to a verification.
+func (r *DistroDataRequest) mention(clientID string, s registry.Summary) {
+	r.Verified = append(r.Verified,
+		Mention{ClientID: clientID, Revision: s.Revision, SilentMillis: s.Silent.Milliseconds()})
+	for _, lag := range s.Lags {
+		if r.LagMillis == nil {
+			r.LagMillis = map[string][]int64{}
+		}
+		r.LagMillis[clientID] = append(r.LagMillis[clientID], lag.Milliseconds())
+	}
+}
+
+// summary is the inverse of mention; late is the message's delay.
+func (r *DistroDataRequest) summary(m Mention, late time.Duration) registry.Summary {
+	s := registry.Summary{Revision: m.Revision, Silent: older(m.silent(), late)}
+	for _, lag := range r.LagMillis[m.ClientID] {
+		s.Lags = append(s.Lags, milliseconds(lag))
+	}
+	return s
 }
 
 func (m Mention) silent() time.Duration { return milliseconds(m.SilentMillis) }

@@ -10,6 +10,9 @@ import (
 // still fit rpc.MaxMessage.
 const room = 1 << 20
 
+// maxLags is the number of DistroDataRequest.LagMillis that fill a message.
+const maxLags = room / len("180000,")
+
 // sizeOf estimates the JSON size of an instance, in bytes.
 func sizeOf(p registry.ServicePublished) int {
 	size := 256 + len(p.Service.Namespace) + len(p.Service.Group) + len(p.Service.Name) +

@@ -51,9 +51,11 @@ func (d *Distro) Handle(server *rpc.Server) {
 const RemovalIgnored defect.Name = "distro/removalIgnored"
 
 func (d *Distro) change(request *DistroDataRequest, late time.Duration) (offered []registry.ClientData) {
+	deregistered := byClient(request.Deregistered, late)
 	for _, data := range request.Changed {
 		data.Silent = older(data.Silent, late)
 		if whole, complete := d.parts.add(request.Source, data, request.Part, request.MoreParts); complete {
+			whole.Deregistered = deregistered[whole.ID]
 			d.apply(request.Source, whole, ChangeFromAnyone)
 		}
 	}
@@ -61,11 +63,14 @@ func (d *Distro) change(request *DistroDataRequest, late time.Duration) (offered
 		if defect.On(RemovalIgnored) {
 			break
 		}
-		silent := older(gone.silent(), late)
-		if defect.On(DeleteFromAnyone) {
-			silent = 0
+		data := registry.ClientData{
+			ID: gone.ClientID, Silent: older(gone.silent(), late),
+			Mergeable: gone.Mergeable, Deregistered: deregistered[gone.ClientID],
 		}
-		d.note(request.Source, gone.ClientID, d.config.Registry.RemoveSynced(gone.ClientID, silent))
+		if defect.On(DeleteFromAnyone) {
+			data.Silent, data.Mergeable = 0, false
+		}
+		d.note(request.Source, gone.ClientID, d.config.Registry.ApplyRemoval(data))
 	}
 	if !defect.On(RemovalIgnored) {
 		d.deregister(request.Deregistered, late)
@@ -113,7 +118,7 @@ func (d *Distro) drop(from string, clientIDs []string) {
 // apply stores a client's state. If the defect fresh is on, it pretends that the sender just heard from the client.
 func (d *Distro) apply(from string, data registry.ClientData, fresh defect.Name) {
 	if defect.On(fresh) {
-		data.Silent = 0
+		data.Silent, data.Mergeable = 0, false
 	}
 	d.note(from, data.ID, d.config.Registry.ApplySync(data))
 }
@@ -132,7 +137,7 @@ func (d *Distro) verified(
 	listed := make(map[string]bool, len(request.Verified))
 	for _, v := range request.Verified {
 		listed[v.ClientID] = true
-		if !d.config.Registry.Renew(v.ClientID, v.Revision, older(v.silent(), late)) {
+		if !d.config.Registry.ApplySummary(v.ClientID, request.summary(v, late)) {
 			unknown = append(unknown, v.ClientID)
 		}
 	}

@@ -169,8 +169,9 @@ func (t *target) sendBatch(ctx context.Context, clientIDs []string) (sent int, e
 			if size += sizeOfMention(id); size > room && sent > 0 {
 				break
 			}
-			silent := t.distro.config.Registry.Silent(id)
-			request.Removed = append(request.Removed, Mention{ClientID: id, SilentMillis: silent.Milliseconds()})
+			gone, _ := t.distro.config.Registry.Summary(id)
+			request.Removed = append(request.Removed,
+				Mention{ClientID: id, SilentMillis: gone.Silent.Milliseconds(), Mergeable: gone.Mergeable})
 		}
 		request.Deregistered = append(request.Deregistered, deregistered...)
 		sent++
@@ -221,17 +222,17 @@ func (t *target) verify(ctx context.Context) {
 	for after, last := "", false; !last; {
 		now := time.Now()
 		request := DistroDataRequest{DataOperation: Verify, Living: t.distro.config.Membership.Living(), After: after}
-		some := ids[:mentionable(ids)]
-		if last = len(some) == len(ids); !last {
-			request.Until = some[len(some)-1]
-		}
-		ids, after = ids[len(some):], request.Until
-		for _, id := range some {
-			if revision, exists := t.distro.config.Registry.Revision(id); exists {
-				silent := t.distro.config.Registry.Silent(id)
-				request.Verified = append(request.Verified, Mention{id, revision, silent.Milliseconds()})
+		count := 0
+		for limit, lags := mentionable(ids), 0; count < limit && lags < maxLags; count++ {
+			if summary, exists := t.distro.config.Registry.Summary(ids[count]); exists {
+				request.mention(ids[count], summary)
+				lags += len(summary.Lags)
 			}
 		}
+		if last = count == len(ids); !last {
+			request.Until = ids[count-1]
+		}
+		ids, after = ids[count:], request.Until
 		response, err := t.distro.call(ctx, t.peer, now, request)
 		if err != nil {
 			return // the next one comes soon; membership notices a dead peer

@@ -57,6 +57,10 @@ func (d deregistration) size(clientID string) int64 {
 func (r *Registry) Deregistrations(clientID string) []Deregistration {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
+	return r.deregistrations(clientID)
+}
+
+func (r *Registry) deregistrations(clientID string) []Deregistration {
 	var all []Deregistration
 	for _, d := range r.deregistered[clientID] {
 		all = append(all, Deregistration{d.service, time.Since(d.at)})
@@ -99,14 +103,18 @@ func (r *Registry) publishes(clientID string, key model.Service) bool {
 func (r *Registry) remember(clientID string, d deregistration) {
 	size := d.size(clientID)
 	later := func(known deregistration) bool { return known.service == d.service && !known.at.Before(d.at) }
-	if size > maxDeregistrationSize || slices.ContainsFunc(r.deregistered[clientID], later) ||
-		r.fits("a deregistration", size, 0) != nil {
+	if slices.ContainsFunc(r.deregistered[clientID], later) {
+		return
+	}
+	if size > maxDeregistrationSize || r.fits("a deregistration", size, 0) != nil {
+		r.overflowed = time.Now()
 		return
 	}
 	r.forget(clientID, func(known deregistration) bool { return known.service == d.service })
 	if all := r.deregistered[clientID]; len(all) == maxDeregistrations {
 		oldest := slices.MinFunc(all, func(a, b deregistration) int { return a.at.Compare(b.at) })
 		r.forget(clientID, func(known deregistration) bool { return known.service == oldest.service })
+		r.overflowed = time.Now()
 	}
 	r.deregistered[clientID] = append(r.deregistered[clientID], d)
 	r.kept += size
@@ -139,8 +147,8 @@ func (r *Registry) listsDeregistered(data ClientData, theirs time.Time) bool {
 }
 
 // noteRegistrations adopts the registration times of a peer's copy if they are later.
-func (c *client) noteRegistrations(data ClientData, theirs time.Time) {
-	for _, listed := range data.Published {
+func (c *client) noteRegistrations(list []ServicePublished, theirs time.Time) {
+	for _, listed := range list {
 		registered := theirs.Add(-listed.RegisteredFor)
 		if p := c.published.of(listed.Service); p != nil && registered.After(p.registered) {
 			p.registered = registered

@@ -23,7 +23,7 @@
 //
 // State changes in three ways:
 //   - From clients: RegisterEphemeral, DeregisterEphemeral and Beat. OnClientChange reports each change to Distro.
-//   - From peers: ApplySync, RemoveSynced, ApplyDeregistration, Renew, DropUnlisted and Adopt.
+//   - From peers: ApplySync, ApplyRemoval, ApplyDeregistration, ApplySummary, DropUnlisted and Adopt.
 //   - From Raft: ApplyCommand. This state is the same on every node: persistent instances, explicitly created services
 //     and operators' metadata.
 //
@@ -36,7 +36,8 @@
 // sending heartbeats on the other side. Here the node that last heard from the client wins. Every message states the
 // time since the client's last registration, deregistration or heartbeat, and a receiver with more recent information
 // refuses it. Only durations are compared, so clock offsets do not matter. A deregistration also wins over heartbeats
-// that arrive after it, which may have been delayed (deregistered.go).
+// that arrive after it, which may have been delayed (deregistered.go). If an address is in several services, the
+// winner takes over the instances that it has missed (merge.go).
 //
 // A Registry is safe for concurrent use. It starts no goroutines other than timers. It must not know about requests
 // (httpapi), expiry (liveness), peers (distro) or Raft (consensus).

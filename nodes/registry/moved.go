@@ -62,14 +62,14 @@ func (r *Registry) anySuperseded(c *client, key model.Service) bool {
 }
 
 // confirm records a peer's report that the client is alive. Its superseded instances become visible again.
-func (r *Registry) confirm(c *client, now, beat time.Time) {
+func (r *Registry) confirm(c *client, now time.Time) {
 	var shown []*service
 	for _, key := range c.published.services() {
 		if r.anySuperseded(c, key) {
 			shown = append(shown, r.services[key])
 		}
 	}
-	c.renew(now, beat)
+	c.verified = now
 	for _, s := range shown {
 		r.changed(s)
 	}

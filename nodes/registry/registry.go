@@ -45,6 +45,8 @@ type Registry struct {
 	tombstones map[string]tombstone
 	// deregistered holds each HTTP client's recent deregistrations.
 	deregistered map[string][]deregistration
+	// overflowed is when a deregistration last found no room in deregistered.
+	overflowed time.Time
 	// orphans records since when instance metadata have existed without their service.
 	orphans map[model.Service]time.Time
 	// serviceMetadata, instanceMetadata, namespaces and the persistent clients are written by ApplyCommand and
@@ -318,14 +320,6 @@ func (r *Registry) MarkUnhealthy(key model.Service, clientID string, beat time.T
 	r.mu.Unlock()
 	r.report(clientID, false)
 	return true
-}
-
-// renew marks the client as verified at now, and advances its instances' last heartbeat.
-func (c *client) renew(now, beat time.Time) {
-	c.verified = now
-	for _, p := range c.published {
-		p.noteBeat(beat)
-	}
 }
 
 // newClient adds an empty client and drops its tombstone.

@@ -22,6 +22,11 @@ type ClientData struct {
 	Silent time.Duration
 	// Published is what the client publishes, in the order of services; the instances of a batch follow each other.
 	Published []ServicePublished
+	// Mergeable is true if the sender reports each instance's Lag and remembers all recent deregistrations, so that the
+	// receiver can tell which instances the sender has missed. It is false in the copies of older nodes.
+	Mergeable bool
+	// Deregistered holds the sender's Deregistrations. They travel beside the copy, and the receiver fills them in.
+	Deregistered []Deregistration
 }
 
 // ServicePublished is an instance with the service that it belongs to.
@@ -31,6 +36,9 @@ type ServicePublished struct {
 	// RegisteredFor is how long the instance had been registered when its client was last heard from. It is zero for
 	// connections and in the copies of older nodes.
 	RegisteredFor time.Duration
+	// Lag is how long the instance had been silent when its client was last heard from, about another service. It is
+	// zero where RegisteredFor is.
+	Lag time.Duration `json:"-"`
 }
 
 // ErrStale means that this node heard from the client more recently than the sender. The sender must not retry; it will
@@ -45,7 +53,7 @@ func (r *Registry) Snapshot(clientID string) (ClientData, bool) {
 	if c == nil || c.revision == 0 && (c.connection != nil || c.socket != nil) {
 		return ClientData{}, false
 	}
-	data := ClientData{ID: c.id, Revision: c.revision, Silent: time.Since(c.lastHeard())}
+	data := ClientData{ID: c.id, Revision: c.revision, Silent: time.Since(c.lastHeard()), Mergeable: r.mergeable(c.id)}
 	for _, p := range c.published {
 		var registeredFor time.Duration
 		if !IsConnection(c.id) {
@@ -55,10 +63,45 @@ func (r *Registry) Snapshot(clientID string) (ClientData, bool) {
 			if s := r.services[*p.service]; s != nil && s.superseded(c, p.at(i)) {
 				continue
 			}
-			data.Published = append(data.Published, ServicePublished{*p.service, *p.at(i), registeredFor})
+			data.Published = append(data.Published, ServicePublished{*p.service, *p.at(i), registeredFor, c.lag(p)})
 		}
 	}
 	return data, true
+}
+
+// lag returns ServicePublished.Lag of one of the client's publications.
+func (c *client) lag(p *publication) time.Duration {
+	if IsConnection(c.id) {
+		return 0
+	}
+	return max(c.heard.Sub(p.beat), 0).Truncate(time.Millisecond)
+}
+
+// Summary is what a verification or a removal says about a client. Its fields are those of ClientData.
+type Summary struct {
+	Revision int64
+	Silent   time.Duration
+	// Lags holds each instance's Lag, in the order of services. It is nil if all are zero.
+	Lags      []time.Duration
+	Mergeable bool
+}
+
+// Summary returns the summary of a client, and whether the client exists. A removed client has no revision or lags.
+func (r *Registry) Summary(clientID string) (Summary, bool) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	s := Summary{Silent: r.silent(clientID), Mergeable: r.mergeable(clientID)}
+	c := r.clients[clientID]
+	if c == nil {
+		return s, false
+	}
+	s.Revision = c.revision
+	if slices.ContainsFunc(c.published, func(p *publication) bool { return c.lag(p) > 0 }) {
+		for _, p := range c.published {
+			s.Lags = append(s.Lags, c.lag(p))
+		}
+	}
+	return s, true
 }
 
 // Revision returns a client's revision; false if there is no such client.
@@ -77,6 +120,10 @@ func (r *Registry) Revision(clientID string) (int64, bool) {
 func (r *Registry) Silent(clientID string) time.Duration {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
+	return r.silent(clientID)
+}
+
+func (r *Registry) silent(clientID string) time.Duration {
 	if c := r.clients[clientID]; c != nil {
 		return time.Since(c.lastHeard())
 	}
@@ -106,7 +153,8 @@ func knowsBetter(heard, heardHere, theirs time.Time) bool {
 }
 
 // ApplySync replaces a client's state with a peer's. It returns ErrStale if this node has more recent information, and
-// then reports the client as changed so that the peer is corrected.
+// then reports the client as changed so that the peer is corrected. In either case, instances that one of the two
+// nodes has missed are merged (merge.go).
 func (r *Registry) ApplySync(data ClientData) error {
 	if !isEphemeralID(data.ID) {
 		return fmt.Errorf("client %q is persistent, but Distro replicates only ephemeral clients", data.ID)
@@ -121,8 +169,8 @@ func (r *Registry) ApplySync(data ClientData) error {
 		return ErrStale
 	}
 	if c != nil && c.knownBetter(theirs, data.Published) {
-		c.noteRegistrations(data, theirs)
-		differs := c.revision != data.Revision
+		differs := r.takeMissed(data, theirs) || c.revision != data.Revision
+		c.noteRegistrations(data.Published, theirs)
 		r.mu.Unlock()
 		if differs {
 			r.report(data.ID, false)
@@ -130,20 +178,29 @@ func (r *Registry) ApplySync(data ClientData) error {
 		return ErrStale
 	}
 	if g, found := r.tombstones[data.ID]; c == nil && found && knowsBetter(g.heard, g.heardHere, theirs) {
+		revived := r.takeMissed(data, theirs)
 		r.mu.Unlock()
-		r.report(data.ID, true)
+		r.report(data.ID, !revived)
 		return ErrStale
 	}
 	if c == nil {
 		c = r.newClient(data.ID)
+	} else if r.keepMissed(c, data, theirs) {
+		differs := c.revision != data.Revision
+		r.mu.Unlock()
+		if differs {
+			r.report(data.ID, false)
+		}
+		return nil
 	}
 	r.replace(c, data.Published, theirs)
-	c.noteRegistrations(data, theirs)
+	c.noteRegistrations(data.Published, theirs)
+	c.noteBeats(data.Published, theirs)
 	c.heard, c.revision = theirs, data.Revision
 	if defect.On(CopyWithoutRevision) {
 		c.revision = 0
 	}
-	r.confirm(c, now, theirs)
+	r.confirm(c, now)
 	r.mu.Unlock()
 	return nil
 }
@@ -162,12 +219,21 @@ func (r *Registry) replace(c *client, list []ServicePublished, heard time.Time) 
 		}
 		listed[key] = true
 		if old := c.published.of(key); old == nil || !old.publishes(instances) {
-			r.publish(c, key, instances, heard)
+			r.publish(c, key, instances, heard.Add(-list[first].Lag))
 		}
 	}
 	for _, key := range c.published.services() {
 		if !listed[key] {
 			r.unpublish(c, key)
+		}
+	}
+}
+
+// noteBeats advances the last heartbeats of the client's instances to those of a copy.
+func (c *client) noteBeats(list []ServicePublished, heard time.Time) {
+	for _, listed := range list {
+		if p := c.published.of(listed.Service); p != nil {
+			p.noteBeat(heard.Add(-listed.Lag))
 		}
 	}
 }
@@ -193,6 +259,13 @@ func (c *client) knownBetter(theirs time.Time, published []ServicePublished) boo
 // more recent information, and then reports the client as changed. But if the client has expired by that information
 // too, the removal is applied. An unknown client gets a tombstone, because other nodes may have a copy.
 func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
+	return r.ApplyRemoval(ClientData{ID: clientID, Silent: silent})
+}
+
+// ApplyRemoval is RemoveSynced for a copy without instances. If that is Mergeable, the instances that the peer has
+// missed stay, and the result is ErrStale.
+func (r *Registry) ApplyRemoval(data ClientData) error {
+	clientID, silent := data.ID, data.Silent
 	theirs := time.Now().Add(-max(silent, 0))
 	r.mu.Lock()
 	c := r.clients[clientID]
@@ -203,7 +276,7 @@ func (r *Registry) RemoveSynced(clientID string, silent time.Duration) error {
 		r.mu.Unlock()
 		return nil
 	}
-	if !c.knownBetter(theirs, nil) {
+	if !c.knownBetter(theirs, nil) && !r.keepMissed(c, data, theirs) {
 		c.heard = theirs // otherwise the tombstone keeps the later time, to refuse copies from in between
 	} else if !r.expired(c) {
 		r.mu.Unlock()
@@ -267,17 +340,30 @@ func (r *Registry) bury(id string, heard, heardHere time.Time) bool {
 // Renew handles a peer's verification. If the revision matches, it renews the client and returns true. Otherwise the
 // peer must send the whole client. Revision 0 matches any.
 func (r *Registry) Renew(clientID string, revision int64, silent time.Duration) bool {
+	return r.ApplySummary(clientID, Summary{Revision: revision, Silent: silent})
+}
+
+// ApplySummary is Renew for a client whose instances may have been silent for different times.
+func (r *Registry) ApplySummary(clientID string, s Summary) bool {
 	now := time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	c := r.clients[clientID]
-	if c == nil || !c.ephemeral || revision != 0 && c.revision != revision {
+	if c == nil || !c.ephemeral || s.Revision != 0 && c.revision != s.Revision {
 		return false
 	}
-	if theirs := now.Add(-max(silent, 0)); theirs.After(c.heard) {
+	theirs := now.Add(-max(s.Silent, 0))
+	if theirs.After(c.heard) {
 		c.heard = theirs
 	}
-	r.confirm(c, now, c.heard)
+	for i, p := range c.published {
+		if len(s.Lags) == len(c.published) {
+			p.noteBeat(theirs.Add(-s.Lags[i]))
+		} else {
+			p.noteBeat(theirs)
+		}
+	}
+	r.confirm(c, now)
 	return true
 }
 
@@ -289,7 +375,7 @@ func (r *Registry) DropUnclaimed(since time.Time, spared map[string]bool) []stri
 	})
 }
 
-// syncJSON is Nacos's ClientSyncData with two differences. It adds silentMillis and registeredMillis. It keeps id,
+// syncJSON is Nacos's ClientSyncData with two differences. It adds times and the flag mergeable. It keeps id,
 // weight and enabled outside extendDatum, where a client's metadata could overwrite them.
 type syncJSON struct {
 	ClientID   string `json:"clientId"`
@@ -297,6 +383,7 @@ type syncJSON struct {
 		ClientAttributes struct {
 			Revision     int64 `json:"revision"`
 			SilentMillis int64 `json:"silentMillis"`
+			Mergeable    bool  `json:"mergeable,omitempty"`
 		} `json:"clientAttributes"`
 	} `json:"attributes"`
 	Namespaces []string      `json:"namespaces"`
@@ -320,6 +407,8 @@ type publishJSON struct {
 	Metadata   map[string]string `json:"extendDatum"`
 	// RegisteredMillis is ServicePublished.RegisteredFor.
 	RegisteredMillis int64 `json:"registeredMillis,omitempty"`
+	// LagMillis is ServicePublished.Lag.
+	LagMillis int64 `json:"lagMillis,omitempty"`
 }
 
 // MarshalJSON writes Nacos's form.
@@ -328,6 +417,7 @@ func (d ClientData) MarshalJSON() ([]byte, error) {
 	out.ClientID = d.ID
 	out.Attributes.ClientAttributes.Revision = d.Revision
 	out.Attributes.ClientAttributes.SilentMillis = d.Silent.Milliseconds()
+	out.Attributes.ClientAttributes.Mergeable = d.Mergeable
 	for _, p := range d.Published {
 		out.Namespaces = append(out.Namespaces, p.Service.Namespace)
 		out.Groups = append(out.Groups, p.Service.Group)
@@ -335,7 +425,7 @@ func (d ClientData) MarshalJSON() ([]byte, error) {
 		out.Instances = append(out.Instances, publishJSON{
 			IP: p.IP, Port: p.Port, Healthy: p.Healthy, Cluster: p.Cluster,
 			Weight: p.Weight, Enabled: p.Enabled, InstanceID: p.InstanceID, App: p.App, Metadata: p.Metadata,
-			RegisteredMillis: p.RegisteredFor.Milliseconds(),
+			RegisteredMillis: p.RegisteredFor.Milliseconds(), LagMillis: p.Lag.Milliseconds(),
 		})
 	}
 	return json.Marshal(out)
@@ -359,7 +449,7 @@ func (d *ClientData) UnmarshalJSON(text []byte) error {
 			in.ClientID, attributes.SilentMillis, maxMillis)
 	}
 	silent := time.Duration(attributes.SilentMillis) * time.Millisecond
-	*d = ClientData{ID: in.ClientID, Revision: attributes.Revision, Silent: silent}
+	*d = ClientData{ID: in.ClientID, Revision: attributes.Revision, Silent: silent, Mergeable: attributes.Mergeable}
 	for i, p := range in.Instances {
 		d.Published = append(d.Published, ServicePublished{
 			Service: model.Service{Namespace: in.Namespaces[i], Group: in.Groups[i], Name: in.Names[i]},
@@ -368,6 +458,7 @@ func (d *ClientData) UnmarshalJSON(text []byte) error {
 				Weight: p.Weight, Enabled: p.Enabled, InstanceID: p.InstanceID, App: p.App, Metadata: p.Metadata,
 			},
 			RegisteredFor: time.Duration(min(max(p.RegisteredMillis, 0), maxMillis)) * time.Millisecond,
+			Lag:           time.Duration(min(max(p.LagMillis, 0), maxMillis)) * time.Millisecond,
 		})
 	}
 	return nil

@@ -1,0 +1,139 @@
+package registry
+
+import (
+	"slices"
+	"time"
+
+	"muster/model"
+)
+
+// An address in several services is one client and is replicated as a whole, but each request concerns one service.
+// The node that heard from the client last may therefore have missed a write in another service:
+//
+//	client   register X          register Y   deregister X
+//	node A   has X      paused                has nothing    must take Y
+//	node B   has X               has X and Y                 must remove X, and keep Y
+//
+// So of two copies the later one is only the basis. An instance of the earlier copy is merged into it if the later
+// copy's node has clearly missed it. Both nodes apply the same rule, and so arrive at the same copy.
+
+// replica is one node's copy of an HTTP client.
+type replica struct {
+	// heard is when the client was last heard from. The durations in published count back from it.
+	heard        time.Time
+	published    []ServicePublished
+	deregistered []Deregistration
+}
+
+func (d ClientData) replica(heard time.Time) replica {
+	return replica{heard, d.Published, d.Deregistered}
+}
+
+// replicaOf returns this node's copy of a client, which it need not have.
+func (r *Registry) replicaOf(clientID string) replica {
+	own := replica{heard: r.tombstones[clientID].heard, deregistered: r.deregistrations(clientID)}
+	if c := r.clients[clientID]; c != nil {
+		own.heard = c.heard
+		for _, p := range c.published {
+			own.published = append(own.published, ServicePublished{
+				Service: *p.service, Published: p.Published,
+				RegisteredFor: c.heard.Sub(p.registered), Lag: c.heard.Sub(p.beat),
+			})
+		}
+	}
+	return own
+}
+
+func (c replica) beat(p ServicePublished) time.Time       { return c.heard.Add(-p.Lag) }
+func (c replica) registered(p ServicePublished) time.Time { return c.heard.Add(-p.RegisteredFor) }
+
+// merge returns the later copy's instances with those that its node has missed, or nil if it has missed none.
+func (r *Registry) merge(later, earlier replica) []ServicePublished {
+	if len(later.published)+len(later.deregistered) == 0 {
+		return nil // the client has expired as a whole
+	}
+	basis := make(map[model.Service]ServicePublished, len(later.published))
+	for _, p := range later.published {
+		basis[p.Service] = p
+	}
+	var merged []ServicePublished
+	for _, p := range earlier.published {
+		beat, registered := earlier.beat(p), earlier.registered(p)
+		// A deregistration that is close to the registration may have followed it.
+		ended := func(d Deregistration) bool {
+			return d.Service == p.Service && time.Since(registered)+clearlyLater >= d.Age
+		}
+		if q, listed := basis[p.Service]; listed {
+			if beat.Sub(later.beat(q)) <= tolerance || later.registered(q).Sub(registered) > clearlyLater {
+				continue
+			}
+		} else if slices.ContainsFunc(later.deregistered, ended) {
+			continue
+		}
+		if r.farFromExpiry(p, beat) {
+			p.Lag, p.RegisteredFor = later.heard.Sub(beat), later.heard.Sub(registered)
+			merged = append(merged, p)
+			delete(basis, p.Service)
+		}
+	}
+	if merged == nil {
+		return nil
+	}
+	for _, p := range later.published {
+		if _, stays := basis[p.Service]; stays {
+			merged = append(merged, p)
+		}
+	}
+	return merged
+}
+
+// farFromExpiry reports whether no node can have removed an instance for its silence yet, even with a fast clock. It is
+// false for an instance that never expires: if that was deregistered, a merge would bring it back permanently.
+func (r *Registry) farFromExpiry(p ServicePublished, beat time.Time) bool {
+	one := []Publication{{Service: p.Service, Published: p.Published, Beat: beat}}
+	if cover, set := r.instanceMetadata[p.Service][p.metadataID()]; set {
+		one[0].Cover = &cover
+	}
+	return r.canExpire(one) && livesAt(one, time.Now().Add(Untold))
+}
+
+// mergeable reports whether an instance that this node's copy of a client lacks has either expired, or has a
+// remembered deregistration, or was never known here.
+func (r *Registry) mergeable(clientID string) bool {
+	return !IsConnection(clientID) && (r.overflowed.IsZero() || time.Since(r.overflowed) > tombstoneAge)
+}
+
+// keepMissed applies a peer's later copy of a client, except for the instances that the peer has missed. If there are
+// none, it changes nothing and returns false.
+func (r *Registry) keepMissed(c *client, data ClientData, theirs time.Time) bool {
+	if !data.Mergeable || IsConnection(c.id) {
+		return false
+	}
+	return r.store(c.id, r.merge(data.replica(theirs), r.replicaOf(c.id)), theirs)
+}
+
+// takeMissed takes the instances that this node has missed from a peer's earlier copy of a client. It reports whether
+// there were any.
+func (r *Registry) takeMissed(data ClientData, theirs time.Time) bool {
+	if !data.Mergeable || !r.mergeable(data.ID) {
+		return false
+	}
+	own := r.replicaOf(data.ID)
+	return r.store(data.ID, r.merge(own, data.replica(theirs)), own.heard)
+}
+
+// store makes a client publish the result of a merge, and reports whether there is one.
+func (r *Registry) store(clientID string, merged []ServicePublished, heard time.Time) bool {
+	if merged == nil {
+		return false
+	}
+	c := r.clients[clientID]
+	if c == nil {
+		c = r.newClient(clientID)
+	}
+	r.replace(c, merged, heard)
+	c.noteRegistrations(merged, heard)
+	c.noteBeats(merged, heard)
+	c.heard, c.verified, c.revision = heard, time.Now(), c.contentRevision()
+	return true
+}
