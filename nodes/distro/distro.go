@@ -96,8 +96,8 @@ type Distro struct {
 	// Loading.
 	tried   bool
 	sending map[string]bool
-	// paged holds the client ids of the snapshot that each peer is fetching.
-	paged map[string][]string
+	// paged holds the snapshot that each peer is fetching.
+	paged map[string]paging
 
 	parts  assembly
 	claims claims
@@ -118,7 +118,7 @@ func New(config Config) *Distro {
 	d := &Distro{
 		config: config, loaded: make(chan struct{}), loadable: make(chan struct{}, 1),
 		delays:  delays{began: time.Now(), senders: map[string]sender{}, tickets: map[string]int64{}},
-		sending: map[string]bool{}, paged: map[string][]string{}, queue: make(chan struct{}, 1),
+		sending: map[string]bool{}, paged: map[string]paging{}, queue: make(chan struct{}, 1),
 	}
 	d.retarget()
 	config.Membership.OnChange(func([]string) { d.retarget() })
@@ -160,6 +160,19 @@ func (d *Distro) retarget() {
 		}
 	}
 	d.peers = targets
+}
+
+// releaseAbandoned frees the state of the transfers that a peer has not continued: the parts of a large client, and the
+// ids of a snapshot. A peer does not announce that it gives up, and may never start another transfer.
+func (d *Distro) releaseAbandoned(peer string) {
+	// The peer gives up after one SyncTimeout. The margin allows for a peer with a longer one.
+	before := time.Now().Add(-10 * d.config.SyncTimeout)
+	d.parts.expire(peer, before)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.paged[peer].asked.Before(before) {
+		delete(d.paged, peer)
+	}
 }
 
 // targets returns the current targets.

@@ -212,15 +212,24 @@ func (d *Distro) page(request *DistroDataRequest) (response DistroDataResponse) 
 	return response
 }
 
+// paging is a snapshot that a peer is fetching.
+type paging struct {
+	ids []string
+	// asked is when the peer requested the last page.
+	asked time.Time
+}
+
 // idsFor returns the client ids of a peer's snapshot. They are collected and sorted once, at its first request. Later
 // changes reach the peer by sync.
 func (d *Distro) idsFor(request *DistroDataRequest) []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if request.After == "" && request.Part == 0 || d.paged[request.Source] == nil {
-		d.paged[request.Source] = d.config.Registry.EphemeralClients()
+	ids := d.paged[request.Source].ids
+	if request.After == "" && request.Part == 0 || ids == nil {
+		ids = d.config.Registry.EphemeralClients()
 	}
-	return d.paged[request.Source]
+	d.paged[request.Source] = paging{ids, time.Now()}
+	return ids
 }
 
 func (d *Distro) forgetIDs(peer string) {

@@ -2,6 +2,7 @@ package distro
 
 import (
 	"sync"
+	"time"
 
 	"muster/nodes/registry"
 )
@@ -71,6 +72,8 @@ type assembly struct {
 type partial struct {
 	data  registry.ClientData
 	parts int
+	// at is when the last part arrived.
+	at time.Time
 }
 
 // add adds a part and returns the client once it is complete. It discards the client if a part is out of sequence or
@@ -94,7 +97,7 @@ func (a *assembly) add(
 	if !more {
 		return p.data, true
 	}
-	p.parts++
+	p.parts, p.at = p.parts+1, time.Now()
 	if a.unfinished == nil {
 		a.unfinished = map[string]*partial{}
 	}
@@ -107,6 +110,15 @@ func (a *assembly) forget(peer string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.unfinished, peer)
+}
+
+// expire drops a peer's unfinished client if its last part arrived before a time.
+func (a *assembly) expire(peer string, before time.Time) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if p := a.unfinished[peer]; p != nil && p.at.Before(before) {
+		delete(a.unfinished, peer)
+	}
 }
 
 // awaits reports whether a peer has an unfinished client.

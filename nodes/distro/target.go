@@ -109,6 +109,7 @@ func (t *target) run(ctx context.Context) {
 			}
 		}
 		if now := time.Now(); !now.Before(verifyAt) {
+			t.distro.releaseAbandoned(t.peer)
 			t.verify(ctx)
 			verifyAt = time.Now().Add(t.distro.config.VerifyEvery)
 		}
