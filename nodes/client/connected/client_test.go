@@ -249,6 +249,28 @@ func TestUnansweredWritesAreUnknown(t *testing.T) {
 	})
 }
 
+// A caller that retries a deregistration cannot know whether the redo loop has been quicker.
+func TestADeregistrationCanBeRetriedAfterItWasRedone(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		cluster := newCluster(t, one)
+		c := cluster.client(nil)
+		require.Equal(t, model.Fail, c.Deregister(t.Context(), orders).Outcome, "nothing was ever registered")
+		require.NoError(t, c.Register(t.Context(), orders, first).Err)
+		expired, cancel := context.WithCancel(t.Context())
+		cancel()
+		for c.Published(orders) != connected.Leaving { // it may give up before it takes its turn
+			require.Error(t, c.Deregister(expired, orders).Err)
+		}
+		time.Sleep(4 * time.Second)
+		require.Equal(t, connected.Absent, c.Published(orders))
+
+		require.NoError(t, c.Deregister(t.Context(), orders).Err)
+		require.Equal(t, connected.Absent, c.Published(orders))
+		time.Sleep(4 * time.Second)
+		require.Empty(t, cluster.listed(one))
+	})
+}
+
 func TestTurnsAreWaitedForNoLongerThanAllowed(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t, one)

@@ -90,6 +90,7 @@ func (c *Client) publish(
 }
 
 // Deregister removes the client's instances from a service. After a failure it is redone while the connection lasts.
+// It may be repeated, but fails if the client has never registered in the service.
 func (c *Client) Deregister(ctx context.Context, service model.Service) client.Answer {
 	p, err := c.turnOf(ctx, service)
 	if err != nil {
@@ -198,7 +199,8 @@ func (c *Client) deregister(ctx context.Context, service model.Service, p *publi
 		if defect.On(RedoUnwanted) {
 			p.former, p.formerOn = p.instances, on
 		}
-		p.touched, p.registered, p.instances = "", false, nil
+		// One instance is kept, because a repeated deregistration must name one.
+		p.touched, p.registered, p.instances = "", false, []model.Instance{p.instances[0]}
 	case on != "":
 		p.touched = on
 	}
