@@ -185,7 +185,7 @@ type step struct {
 
 // steps returns the changes that fit a scenario to the system, in order.
 func (s Spec) steps() []step {
-	all := []step{{s.Variant.apply, protocolReasons(s.Protocol)}}
+	all := []step{{s.vary, protocolReasons(s.Protocol)}}
 	if s.Live {
 		all = append(all, step{forRealProcesses, reasons{
 			"": "only simulated nodes can be measured", "cluster.disk": "real processes cannot lose power",

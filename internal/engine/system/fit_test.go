@@ -47,3 +47,19 @@ func TestRunOfAnUnknownVersionIsRefused(t *testing.T) {
 	_, err := Reopen(t.Context(), stored, io.Discard)
 	require.ErrorContains(t, err, `unknown etcd version "2.0.0"`)
 }
+
+// A run is judged by its scenario's first profile, so its nodes must start with that profile.
+func TestNodesStartWithTheFirstProfileOfAScenario(t *testing.T) {
+	scenario, err := scenarios.Find("calm")
+	require.NoError(t, err)
+	fitted, err := Spec{}.Fit(scenario)
+	require.NoError(t, err)
+	require.Empty(t, fitted.Cluster.Arguments)
+
+	scenario.Profiles = []scenarios.Profile{scenarios.Nacos1, scenarios.Nacos2}
+	for range 2 { // a stored scenario is fitted again
+		scenario, err = Spec{}.Fit(scenario)
+		require.NoError(t, err)
+		require.Equal(t, []string{"--profile", "nacos1"}, scenario.Cluster.Arguments)
+	}
+}

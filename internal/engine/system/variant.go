@@ -49,6 +49,19 @@ func (v Variant) Flags() (flags []string) {
 	return flags
 }
 
+// vary returns the scenario in the spec's variant. Without a profile there, the scenario's first profile applies. Nodes
+// start as nacos2, so they must be given nacos1 even then, unless the scenario's own arguments choose the profile.
+func (s Spec) vary(scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	variant := s.Variant
+	choosesProfile := func(argument string) bool { return strings.HasPrefix(argument, "--profile") }
+	if registry, _ := s.Driver(); registry == nil && len(s.Target) == 0 && variant.Profile == "" &&
+		slices.Index(scenario.Profiles, scenarios.Nacos1) == 0 &&
+		!slices.ContainsFunc(scenario.Cluster.Arguments, choosesProfile) {
+		variant.Profile = string(scenarios.Nacos1)
+	}
+	return variant.apply(scenario)
+}
+
 // apply returns the scenario in this variant.
 func (v Variant) apply(s scenarios.Scenario) (scenarios.Scenario, error) {
 	s.Cluster = s.Cluster.With(v.Defects...)
