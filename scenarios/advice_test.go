@@ -143,7 +143,7 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 	followAll(t, []adviceCase{
 		{checker.Linearizable, calling + ephemeral + "load.persistent_clients=0", "persistent_clients"},
 		{checker.Linearizable, calling + "load.read_share=1; load.read_modes=[local]", "read_share read_modes"},
-		{checker.Linearizable, calling + "load.operations_per_second=0.01", "operations_per_second"},
+		{checker.Linearizable, calling + "load.operations_per_second=0.01", ""},
 		{checker.MonotonicReads, calling + "load.warm_up=20s; lasts=12s", "warm_up"},
 		{checker.Durable, calling + "load.observe_interval=1m; lasts=9s", "observe_interval"},
 		{checker.Durable, calling + observed + resumed, "lasts"},

@@ -69,8 +69,8 @@ type ephemeralClient struct {
 	redone atomic.Int64
 
 	// The times of the next actions. Zero means never.
-	aliveAt, operateAt, stopAt, silentAt time.Time
-	silences                             []model.Silence
+	aliveAt, operateAt, stopAt, silentAt, absentAt time.Time
+	silences                                       []model.Silence
 }
 
 func newEphemeralClient(w *worker, load model.Load, clients, number int, service model.Service) *ephemeralClient {
@@ -107,7 +107,10 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 			c.silences = append(c.silences, silence)
 		}
 	}
-	c.restless = number%2 == 0 && len(c.silences) == 0 && !c.leaves
+	if number == departing(load) {
+		c.planDeparture()
+	}
+	c.restless = number%2 == 0 && len(c.silences) == 0 && !c.leaves && c.absentAt.IsZero()
 	c.awaitSilence()
 	c.renew()
 	return c
@@ -148,7 +151,10 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 	for _, next := range []struct {
 		at time.Time
 		do func(context.Context)
-	}{{c.silentAt, c.fallSilent}, {c.stopAt, c.stop}, {c.aliveAt, c.stayAlive}, {c.operateAt, c.operate}} {
+	}{
+		{c.silentAt, c.fallSilent}, {c.stopAt, c.stop}, {c.aliveAt, c.stayAlive}, {c.operateAt, c.operate},
+		{c.absentAt, c.beAbsent},
+	} {
 		if !next.at.IsZero() && (do == nil || next.at.Before(moment)) {
 			moment, do = next.at, next.do
 		}
@@ -159,13 +165,18 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 // stop ends the client's operations. Heartbeats continue unless the client leaves.
 func (c *ephemeralClient) stop(ctx context.Context) {
 	c.operateAt, c.stopAt, c.hasStopped = time.Time{}, time.Time{}, true
-	if c.leaves && !time.Now().Before(c.comes) && time.Now().UnixNano() >= c.redone.Load() {
+	if c.leaves && c.mayLeave() {
 		c.leave(ctx)
 	}
 	c.happened(model.ClientStopped)
 }
 
-// leave deregisters the instance permanently, trying each node in turn until one succeeds.
+// mayLeave reports whether no registration of unknown outcome can still take effect.
+func (c *ephemeralClient) mayLeave() bool {
+	return !time.Now().Before(c.comes) && time.Now().UnixNano() >= c.redone.Load()
+}
+
+// leave deregisters the instance, trying each node in turn until one succeeds.
 func (c *ephemeralClient) leave(ctx context.Context) {
 	if c.wanted {
 		c.unknown = 0 // the open write is a register, which a deregister does not repeat

@@ -56,6 +56,9 @@ type persistentClient struct {
 	// onceAt is when the next write-once address is due, and oncePause the mean pause after that.
 	onceAt    time.Time
 	oncePause time.Duration
+	// opening is the number of writes that it begins with, at opensAt. acknowledged counts all its successful writes.
+	opening, acknowledged int
+	opensAt               time.Time
 }
 
 // slot is an address that the client owns.
@@ -80,7 +83,7 @@ func newPersistentClient(w *worker, load model.Load, clients, number int, servic
 	c := &persistentClient{
 		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
 		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
-		rewriteAll: load.RewriteAll,
+		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, number), opensAt: w.at(load.WarmUp),
 	}
 	if len(c.reads) == 0 {
 		c.reads = []model.ReadMode{model.ReadLinearizable}
@@ -94,6 +97,12 @@ func newPersistentClient(w *worker, load model.Load, clients, number int, servic
 
 // work performs operations until the stop time. A delayed client does not catch up.
 func (c *persistentClient) work(ctx context.Context) {
+	if c.opening > 0 {
+		c.begin(ctx)
+		if now := time.Now(); c.first.Before(now) {
+			c.first = now
+		}
+	}
 	for moment := c.first; c.pace > 0 && (c.end.IsZero() || moment.Before(c.end)); {
 		if !c.until(ctx, moment) {
 			return
@@ -182,6 +191,7 @@ func (c *persistentClient) write(ctx context.Context, w openWrite) {
 	number := c.number()
 	answer := c.ask(ctx, c.preferred, w.operation)
 	if answer.Outcome == model.OK {
+		c.acknowledged++
 		c.owned[w.slot].registered = w.operation.Call == model.Register
 		if c.open != nil {
 			c.owned[w.slot].quiet = time.Now().Add(settling)

@@ -113,7 +113,8 @@ var notes = map[string]note{
 	"load.operations_per_second": {says: "The total rate of the ephemeral and persistent clients, without " +
 		"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
 		"so. At 0, ephemeral clients only register and send heartbeats."},
-	"load.read_share": {most: 1, says: "The share of the operations that are queries."},
+	"load.read_share": {most: 1, says: "The share of the operations that are queries. A load that would " +
+		"rarely write still begins with 12 persistent writes, and one of its ephemeral clients deregisters."},
 	"load.read_modes": {values: words(model.ReadLinearizable, model.ReadLocal),
 		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
 			"`local-reads-linearizable` needs `local`."},

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"muster/model"
+)
+
+// Checkers need some persistent writes and a deregistered ephemeral instance. Most loads produce both by chance. The
+// others get the operations in this file, in addition to those that their rate and read share ask for.
+const (
+	// A load writes rarely if its share of reads is above mostlyReads, or if a client can expect fewer than fewWrites
+	// writes. A load that never stops is taken to run for usualLength.
+	mostlyReads = 0.75
+	fewWrites   = 5
+	usualLength = 40 * time.Second
+	// openingWrites is how many persistent writes such a load begins with. A client pauses for about openingPause
+	// before each.
+	openingWrites = 12
+	openingPause  = 200 * time.Millisecond
+	// An absence begins absentAfter after the warm-up. It lasts absentFor, three times the default of bounds.sync.
+	absentAfter = 20 * time.Second
+	absentFor   = 15 * time.Second
+)
+
+// writesRarely reports whether a load has operations, but may draw too few writes for a verdict.
+func writesRarely(load model.Load) bool {
+	busy := cmp.Or(load.Stop, load.WarmUp+usualLength) - load.WarmUp
+	writes := load.OperationsPerSecond * (1 - load.ReadShare) * busy.Seconds()
+	return load.OperationsPerSecond > 0 &&
+		(load.ReadShare > mostlyReads || writes < fewWrites*float64(load.EphemeralClients+load.PersistentClients))
+}
+
+// openingWritesOf returns how many writes a persistent client begins with.
+func openingWritesOf(load model.Load, number int) int {
+	if !writesRarely(load) || number > openingWrites {
+		return 0
+	}
+	return (openingWrites + load.PersistentClients - number) / load.PersistentClients
+}
+
+// begin writes until the client's opening writes are acknowledged, and then reads them. It returns early if the client
+// must stop.
+func (c *persistentClient) begin(ctx context.Context) {
+	for moment := c.opensAt; ; {
+		moment = moment.Add(c.jitter(openingPause))
+		if !c.end.IsZero() && !moment.Before(c.end) || !c.until(ctx, moment) || c.mustStop() {
+			return
+		}
+		before := c.acknowledged
+		switch {
+		case before >= c.opening:
+			c.query(ctx, c.service, false, c.reads[c.random.IntN(len(c.reads))])
+			return
+		case c.open != nil:
+			c.write(ctx, *c.open)
+		default:
+			c.write(ctx, c.draw())
+		}
+		switch moment = time.Now(); {
+		case c.open != nil:
+			moment = c.open.againAt
+		case c.writeAt.After(moment):
+			moment = c.writeAt
+		case c.acknowledged == before:
+			moment = moment.Add(firstBackoff)
+		}
+	}
+}
+
+// departing returns the number of the ephemeral client that must deregister because no other is likely to do so for
+// long enough, or 0.
+func departing(load model.Load) int {
+	if load.OperationsPerSecond == 0 || load.Leaving > 0 && load.Stop > 0 {
+		return 0
+	}
+	var last [2]int // the last even and the last odd client that never falls silent
+	for number := load.EphemeralClients; number > 0 && (last[0] == 0 || last[1] == 0); number-- {
+		if !slices.ContainsFunc(load.Silences, func(s model.Silence) bool { return s.Client == number }) {
+			last[number%2] = cmp.Or(last[number%2], number)
+		}
+	}
+	restless, steady := last[0], last[1]
+	if restless > 0 && !writesRarely(load) && awayHeartbeats*load.BeatInterval > absentFor/2 {
+		return 0
+	}
+	return cmp.Or(steady, restless)
+}
+
+// planDeparture makes the client leave when the load stops, since faults are usually over by then. If the load never
+// stops, or has no other instance to list, the client is absent for a while instead.
+func (c *ephemeralClient) planDeparture() {
+	switch from := c.load.WarmUp + absentAfter; {
+	case c.load.Stop > 0 && c.load.EphemeralClients > 1:
+		c.leaves = true
+	case c.load.Stop == 0 || from+absentFor < c.load.Stop:
+		c.absentAt = c.at(from)
+	}
+}
+
+// beAbsent deregisters the instance, does nothing for a while, and registers it again.
+func (c *ephemeralClient) beAbsent(ctx context.Context) {
+	c.absentAt = time.Time{}
+	if c.hasStopped || !c.mayLeave() {
+		return
+	}
+	c.leave(ctx)
+	if c.until(ctx, time.Now().Add(absentFor)) {
+		c.wanted = true
+		c.renew()
+		c.register(ctx)
+	}
+}

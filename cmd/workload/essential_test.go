@@ -1,0 +1,88 @@
+package main
+
+import (
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+)
+
+func TestEveryLoadWritesAndDeregisters(t *testing.T) {
+	const length = time.Minute
+	for name, change := range map[string]func(*model.Load){
+		"mostly reads":     func(l *model.Load) { l.ReadShare = 0.95 },
+		"only reads":       func(l *model.Load) { l.ReadShare = 1 },
+		"never stops":      func(l *model.Load) { l.ReadShare, l.Stop = 1, 0 },
+		"a low rate":       func(l *model.Load) { l.OperationsPerSecond = 0.001 },
+		"quick heartbeats": func(l *model.Load) { l.BeatInterval = time.Second },
+		"one of each":      func(l *model.Load) { l.EphemeralClients, l.PersistentClients, l.Stop = 1, 1, 45*time.Second },
+		"many clients":     func(l *model.Load) { l.EphemeralClients, l.PersistentClients = 30, 30 },
+		"the last is silent": func(l *model.Load) {
+			l.ReadShare, l.Silences = 1, []model.Silence{{Client: 3, From: time.Second}, {Client: 4, From: time.Second}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				load := standard()
+				load.OperationsPerSecond, load.ObserveInterval = 5, 0
+				change(&load)
+				writes, reads, longest := 0, 0, time.Duration(0)
+				gone := map[string]time.Duration{}
+				for _, o := range newStage(t).run(t, load, 7, length).Operations() {
+					switch i := o.Invoked; {
+					case !i.Ephemeral && isWrite(o):
+						writes++
+					case !i.Ephemeral && writes > 0:
+						reads++
+					case i.Call == model.Deregister:
+						gone[i.Client] = i.T
+					case i.Call == model.Register && gone[i.Client] > 0:
+						longest = max(longest, i.T-gone[i.Client])
+						delete(gone, i.Client)
+					}
+				}
+				for _, since := range gone {
+					longest = max(longest, length-since)
+				}
+				require.GreaterOrEqual(t, writes, openingWrites)
+				require.Positive(t, reads)
+				require.GreaterOrEqual(t, longest, absentFor)
+				require.Less(t, len(gone), load.EphemeralClients, "an instance is left to list")
+			})
+		})
+	}
+}
+
+func TestOpeningWritesOutlastAnElection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, began := newStage(t), time.Now()
+		s.registry.disturb = func(node int, _ *http.Request) disturbance {
+			if time.Since(began) < 15*time.Second {
+				return []disturbance{refused, notDone, doneAndHung}[node]
+			}
+			return nothing
+		}
+		load := standard()
+		load.EphemeralClients, load.ObserveInterval, load.ReadShare = 0, 0, 1
+		acknowledged := 0
+		for _, o := range s.run(t, load, 7, 40*time.Second).Operations() {
+			if isWrite(o) && o.Completed.Phase == model.OK {
+				acknowledged++
+			}
+		}
+		require.Equal(t, openingWrites, acknowledged)
+	})
+}
+
+func TestOtherLoadsGetNoFurtherOperations(t *testing.T) {
+	idle := standard()
+	idle.OperationsPerSecond, idle.ReadShare = 0, 1
+	for _, load := range []model.Load{standard(), idle} {
+		require.Zero(t, openingWritesOf(load, 1))
+		require.Zero(t, departing(load))
+	}
+}
