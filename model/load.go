@@ -38,7 +38,7 @@ type Load struct {
 	// and send heartbeats.
 	OperationsPerSecond float64 `json:"operations_per_second"`
 	// ReadShare is the share of operations that are queries, 0 to 1. A load that would rarely write still begins with
-	// some persistent writes, and one of its ephemeral clients deregisters.
+	// some writes, and one of its ephemeral clients deregisters.
 	ReadShare float64 `json:"read_share"`
 	// ReadModes are chosen from uniformly for each query of a persistent service. Empty means ReadLinearizable.
 	ReadModes []ReadMode `json:"read_modes,omitempty"`

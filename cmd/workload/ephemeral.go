@@ -48,6 +48,8 @@ type ephemeralClient struct {
 	pace     time.Duration // mean time between operations
 	share    float64       // of queries among operations
 	leaves   bool          // it deregisters when it stops
+	// opening is how many of its next operations are writes, whatever the share.
+	opening int
 	// lease is metadata that all its writes have.
 	lease map[string]string
 	load  model.Load
@@ -89,7 +91,7 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 		c.lease = oneOf(c.random, leases...)
 	}
 	c.announces = load.Variety.FullHeartbeats && c.random.IntN(2) == 0
-	c.pace = paceOf(load, clients)
+	c.pace, c.opening = paceOf(load, clients), openingWritesOf(load, load.EphemeralClients, number)
 	// Spread the first registrations over at most one second, however slow the pace.
 	spread := time.Second
 	if c.pace > 0 {
@@ -283,6 +285,9 @@ func (c *ephemeralClient) deregister(ctx context.Context) {
 func (c *ephemeralClient) operate(ctx context.Context) {
 	c.operateAt = c.operateAt.Add(c.jitter(c.pace))
 	read := c.random.Float64() < c.share
+	if c.opening > 0 && c.registered {
+		c.opening, read = c.opening-1, false
+	}
 	switch now := time.Now(); {
 	case c.going:
 		c.deregister(ctx)

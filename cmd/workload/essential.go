@@ -9,7 +9,7 @@ import (
 	"muster/model"
 )
 
-// Checkers need some persistent writes and a deregistered ephemeral instance. Most loads produce both by chance. The
+// Checkers need some writes and a deregistered ephemeral instance. Most loads produce both by chance. The
 // others get the operations in this file, in addition to those that their rate and read share ask for.
 const (
 	// A load writes rarely if its share of reads is above mostlyReads, or if a client can expect fewer than fewWrites
@@ -17,10 +17,10 @@ const (
 	mostlyReads = 0.75
 	fewWrites   = 5
 	usualLength = 40 * time.Second
-	// openingWrites is how many persistent writes such a load begins with. A client pauses for about openingPause
-	// before each.
+	// openingWrites is how many writes of each kind such a load begins with. A persistent client pauses for about
+	// openingPause before each.
 	openingWrites = 12
-	openingPause  = 200 * time.Millisecond
+	openingPause  = 50 * time.Millisecond
 	// An absence begins absentAfter after the warm-up. It lasts absentFor, three times the default of bounds.sync.
 	absentAfter = 20 * time.Second
 	absentFor   = 15 * time.Second
@@ -34,12 +34,12 @@ func writesRarely(load model.Load) bool {
 		(load.ReadShare > mostlyReads || writes < fewWrites*float64(load.EphemeralClients+load.PersistentClients))
 }
 
-// openingWritesOf returns how many writes a persistent client begins with.
-func openingWritesOf(load model.Load, number int) int {
+// openingWritesOf returns how many writes a client begins with, given the number of clients of its kind.
+func openingWritesOf(load model.Load, clients, number int) int {
 	if !writesRarely(load) || number > openingWrites {
 		return 0
 	}
-	return (openingWrites + load.PersistentClients - number) / load.PersistentClients
+	return (openingWrites + clients - number) / clients
 }
 
 // begin writes until the client's opening writes are acknowledged, and then reads them. It returns early if the client

@@ -30,7 +30,7 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 				load := standard()
 				load.OperationsPerSecond, load.ObserveInterval = 5, 0
 				change(&load)
-				writes, reads, longest := 0, 0, time.Duration(0)
+				writes, updates, reads, longest := 0, 0, 0, time.Duration(0)
 				gone := map[string]time.Duration{}
 				for _, o := range newStage(t).run(t, load, 7, length).Operations() {
 					switch i := o.Invoked; {
@@ -38,6 +38,8 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 						writes++
 					case !i.Ephemeral && writes > 0:
 						reads++
+					case i.Call == model.Update:
+						updates++
 					case i.Call == model.Deregister:
 						gone[i.Client] = i.T
 					case i.Call == model.Register && gone[i.Client] > 0:
@@ -50,6 +52,9 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 				}
 				require.GreaterOrEqual(t, writes, openingWrites)
 				require.Positive(t, reads)
+				if load.ReadShare == 1 && len(load.Silences) == 0 {
+					require.Equal(t, openingWrites, updates)
+				}
 				require.GreaterOrEqual(t, longest, absentFor)
 				require.Less(t, len(gone), load.EphemeralClients, "an instance is left to list")
 			})
@@ -82,7 +87,7 @@ func TestOtherLoadsGetNoFurtherOperations(t *testing.T) {
 	idle := standard()
 	idle.OperationsPerSecond, idle.ReadShare = 0, 1
 	for _, load := range []model.Load{standard(), idle} {
-		require.Zero(t, openingWritesOf(load, 1))
+		require.Zero(t, openingWritesOf(load, 1, 1))
 		require.Zero(t, departing(load))
 	}
 }

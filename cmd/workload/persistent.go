@@ -83,7 +83,8 @@ func newPersistentClient(w *worker, load model.Load, clients, number int, servic
 	c := &persistentClient{
 		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
 		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
-		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, number), opensAt: w.at(load.WarmUp),
+		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, load.PersistentClients, number),
+		opensAt: w.at(load.WarmUp),
 	}
 	if len(c.reads) == 0 {
 		c.reads = []model.ReadMode{model.ReadLinearizable}
