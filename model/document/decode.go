@@ -214,6 +214,7 @@ type field struct {
 	// numeric is true if a key may have the suffix _ns.
 	numeric bool
 	index   []int
+	typ     reflect.Type
 }
 
 // fieldsOf returns the tagged fields of a struct, including embedded ones.
@@ -222,7 +223,7 @@ func fieldsOf(t reflect.Type) []field {
 	for _, f := range reflect.VisibleFields(t) {
 		if keys := Keys(f); keys != nil {
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-			fields = append(fields, field{keys, strings.HasSuffix(name, nanoseconds), f.Index})
+			fields = append(fields, field{keys, strings.HasSuffix(name, nanoseconds), f.Index, f.Type})
 		}
 	}
 	return fields
@@ -247,10 +248,10 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 		}
 		key := f.keys[0]
 		if before, twice := seen[key]; twice {
-			d.Errorf(written, "%s and %s set the same field; remove one", below(path, before), written)
+			d.repeated(path, before, m.key)
 			continue
 		}
-		seen[key] = m.key
+		seen[key], d.set[below(path, key)] = m.key, m.value.kind != kindNull
 		switch at, target := below(path, key), into.FieldByIndex(f.index); {
 		case !f.numeric:
 			d.decode(m.value, target, at)
@@ -264,6 +265,19 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 			d.Errorf(at, `got %s, but the value must be a number of nanoseconds, or a string such as "15s" under the `+
 				"key without %s", d.describe(m.value), nanoseconds)
 		}
+	}
+}
+
+// repeated records the error for a key that sets the same field of the object at path as an earlier key.
+func (d *Document) repeated(path, before, key string) {
+	switch written := below(path, key); {
+	case before != key:
+		d.Errorf(written, "%s and %s set the same field; remove one", below(path, before), written)
+	case strings.HasSuffix(path, "]"):
+		d.Errorf(written, `this field is set twice; if the list's next entry begins here, put "- " before it, `+
+			"or braces around it")
+	default:
+		d.Errorf(written, "this field is set twice; remove one")
 	}
 }
 
@@ -292,13 +306,32 @@ func (d *Document) unknown(fields []field, path, key string) {
 	}
 	key = shortened(key, 100)
 	hint := spelling.Hint(key, keys)
-	switch {
+	switch owners := ownersOf(fields, key); {
+	case len(owners) > 0:
+		hint = "it belongs under " + strings.Join(owners, " or ") + "; indent it, or move it there"
 	case strings.HasPrefix(key, "\u00a0"):
 		hint = "it is indented with no-break spaces (U+00A0); use ordinary ones"
 	case strings.Contains(key, ":"):
 		hint = "put a space after the colon"
 	}
 	d.Errorf(path, "unknown field %q: %s", key, hint)
+}
+
+// ownersOf returns the keys of the fields that are objects with the given key.
+func ownersOf(fields []field, key string) (owners []string) {
+	for _, f := range fields {
+		t := f.typ
+		if t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+		if t.Kind() != reflect.Struct {
+			continue
+		}
+		if _, _, found := fieldFor(fieldsOf(t), key); found {
+			owners = append(owners, f.keys[0])
+		}
+	}
+	return owners
 }
 
 func (d *Document) decodeMap(from *value, into reflect.Value, path string) {

@@ -59,7 +59,9 @@ type Document struct {
 
 	root *value
 	// at holds the positions of the decoded values by path.
-	at     map[string]position
+	at map[string]position
+	// set holds the paths of the decoded fields that are not null.
+	set    map[string]bool
 	fields map[reflect.Type][]field
 	wrong  []error
 	unsaid int // errors beyond maxErrors
@@ -137,11 +139,18 @@ func Parse(name string, content []byte) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Document{root: root, at: map[string]position{"": root.position}, fields: map[reflect.Type][]field{}}, nil
+	return &Document{
+		root: root, at: map[string]position{"": root.position}, set: map[string]bool{},
+		fields: map[reflect.Type][]field{},
+	}, nil
 }
 
 // IsList reports whether the document is a list. Several YAML documents in one file count as a list.
 func (d *Document) IsList() bool { return d.root.kind == kindList }
+
+// Has reports whether the decoded document sets the struct field at a path, even to zero, but not to null. Paths are
+// those of [Document.Errorf].
+func (d *Document) Has(path string) bool { return d.set[path] }
 
 // Errorf records an error about the decoded value at a path, such as "users[2].name". Paths of durations omit _ns. An
 // absent value gets the position of the nearest enclosing one.
