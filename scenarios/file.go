@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"muster/checker"
 	"muster/model/document"
@@ -22,6 +23,9 @@ var unreserved = []string{
 // with optional comments and trailing commas; see package document. A duration may be written "at": "15s" instead of
 // "at_ns": 15000000000.
 //
+// A file needs only a plan, a draw or a load. Unless it sets all of name, claim, profiles, cluster.nodes, load.timeout,
+// lasts and expect, the fields that it omits get defaults; see also [Scenario.WithDefaultsFor].
+//
 // Names must differ from the catalog's, so that runs and figures are not mixed up. Errors name the line, the column and
 // the field.
 func ReadFile(path string) ([]Scenario, error) {
@@ -38,6 +42,14 @@ func ReadFile(path string) ([]Scenario, error) {
 
 // exampleHint follows errors about a file without scenarios.
 const exampleHint = "`muster scenarios --json leader-isolated` prints an example"
+
+// planHint shows the least that a scenario needs.
+const planHint = `a plan is enough, such as "plan": [{"at": "15s", "fault": {"kind": "kill", "on": ["leader"]}}]`
+
+// forAll reports whether a condition holds for each field.
+func forAll(fields []string, holds func(string) bool) bool {
+	return !slices.ContainsFunc(fields, func(field string) bool { return !holds(field) })
+}
 
 // decodeFile decodes and validates the scenarios in a file's text.
 func decodeFile(path string, written []byte) ([]Scenario, error) {
@@ -73,6 +85,21 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 		complain := func(field, format string, arguments ...any) {
 			if errs++; errs <= maxProblems {
 				d.Errorf(within+field, format, arguments...)
+			}
+		}
+		if given := func(field string) bool { return d.Has(within + field) }; !forAll(completing, given) {
+			if !slices.ContainsFunc([]string{"plan", "draw", "load"}, given) {
+				d.Errorf(strings.TrimSuffix(within, "."), "the scenario has no plan, draw or load; %s", planHint)
+				errs++
+				continue
+			}
+			if !given("name") && d.IsList() {
+				s.Name = defaultName(path, i+1)
+			} else if !given("name") {
+				s.Name = defaultName(path, 0)
+			}
+			if len(s.limitProblems()) == 0 { // sums of times beyond the limits could overflow
+				s.fillDefaults(given)
 			}
 		}
 		wrong := s.problems()

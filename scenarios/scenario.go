@@ -54,6 +54,8 @@ type Scenario struct {
 	// Tolerances are the weaknesses that checkers excuse. Nil means the tolerances of the system under test, and an
 	// empty list means none.
 	Tolerances []checker.Tolerance `json:"tolerances,omitzero"`
+
+	open open
 }
 
 // Profile is a generation of Nacos. It decides the nodes' data model and replication.

@@ -23,10 +23,12 @@ func newScenariosCommand() *cobra.Command {
 		Short: "List the built-in scenarios, faults or defects",
 		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests.
 
-To write your own, save the closest scenario with --yaml or --json. Rename it, then edit its faults (--faults lists
-them) and other fields (--fields). Pass the file, or a folder of such files, to muster simulate in place of a name. It
-must end in .yaml, .yml, .json or .jsonc. JSON may have comments and trailing commas. Write times as text ("at": "15s")
-or as nanoseconds ("at_ns": 15000000000). With the file that --schema prints, editors complete and check the fields.`,
+Your own file needs only a plan of faults (--faults lists them). The other fields (--fields) have defaults, which --yaml
+and --json fill in. You can also save the closest scenario with one of these flags, then rename and edit it.
+
+Pass the file, or a folder of such files, to muster simulate in place of a name. It must end in .yaml, .yml, .json or
+.jsonc. JSON may have comments and trailing commas. Write times as text ("at": "15s") or as nanoseconds ("at_ns":
+15000000000). With the file that --schema prints, editors complete and check the fields.`,
 		Example: `  muster scenarios                                  # names and claims
   muster scenarios --json leader-killed             # its cluster, load, plan and expected verdicts
   muster scenarios --json zone-cut-off > zone.json  # edit it, then: muster simulate zone.json

@@ -15,8 +15,10 @@ import (
 
 // Fit adapts a scenario to a registry: clients renew at its interval, and only what it promises is judged. A scenario
 // without faults may also keep NoLoss and NoGhost. Times are stretched for a long lease. The plan, expectations and
-// bounds of a scenario file apply as written, whatever the registry promises. If the registry has no leader, the roles
-// Leader and Follower become Any. Fit returns an error for a scenario that needs muster's own node.
+// bounds of a scenario file apply as written, whatever the registry promises; its defaults follow the promises. If the
+// registry has no leader, the roles Leader and Follower become Any.
+//
+// Fit returns an error for a scenario that needs muster's own node.
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
 	facts := registry.Facts()
 	if why := onlyOurs(scenario, facts); why != "" {
@@ -28,7 +30,7 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 	}
 	fitLoad(&scenario, promises)
 	fitExpectations(&scenario, registry)
-	fitBounds(&scenario, promises)
+	fitBounds(&scenario, registry)
 	if scenario.Tolerances == nil {
 		for _, name := range facts.Tolerances {
 			scenario.Tolerances = append(scenario.Tolerances, checker.Tolerance(name))
@@ -73,15 +75,21 @@ func fitLoad(scenario *scenarios.Scenario, promises registries.Promises) {
 	}
 }
 
+// judges reports whether a registry is judged by a property in a scenario, unless a file says otherwise.
+func judges(registry registries.Registry, scenario *scenarios.Scenario, property checker.Property) bool {
+	facts := registry.Facts()
+	// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
+	obvious := property == checker.NoLoss ||
+		property == checker.NoGhost && (len(scenario.Load.Silences) == 0 || !facts.Promises.Preserves)
+	return Promises(registry, property) ||
+		obvious && isCalm(scenario) && !slices.Contains(facts.Unpromised, string(property))
+}
+
 func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry) {
 	facts, load, fromFile := registry.Facts(), scenario.Load, scenario.File != ""
 	expect := scenarios.Expect{}
 	for property, outcome := range scenario.Expect {
-		// Without faults, every registry lists live instances, and drops dead ones unless it preserves them.
-		obvious := property == checker.NoLoss ||
-			property == checker.NoGhost && (len(load.Silences) == 0 || !facts.Promises.Preserves)
-		if fromFile || Promises(registry, property) ||
-			obvious && isCalm(scenario) && !slices.Contains(facts.Unpromised, string(property)) {
+		if fromFile || judges(registry, scenario, property) {
 			expect[property] = outcome
 		}
 	}
@@ -104,7 +112,8 @@ func fitExpectations(scenario *scenarios.Scenario, registry registries.Registry)
 }
 
 // fitBounds sets the bounds that a scenario file leaves open, and lengthens the run for them.
-func fitBounds(scenario *scenarios.Scenario, promises registries.Promises) {
+func fitBounds(scenario *scenarios.Scenario, registry registries.Registry) {
+	promises := registry.Facts().Promises
 	var written checker.Bounds
 	if scenario.File != "" {
 		written = scenario.Bounds
@@ -133,6 +142,9 @@ func fitBounds(scenario *scenarios.Scenario, promises registries.Promises) {
 	if _, judged := scenario.Expect[checker.NoGhost]; judged && promises.Converges > 0 && scenario.File == "" {
 		leaveAfterRecovery(scenario)
 	}
+	*scenario = scenario.WithDefaultsFor(func(p checker.Property) bool {
+		return p == checker.Running || judges(registry, scenario, p)
+	})
 	if promises.Preserves && promises.Agrees { // its lists are judged, but no expiry is ever due
 		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
 	}

@@ -156,7 +156,7 @@ func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (sce
 		if load.Stop > 0 {
 			load.Stop += facts.Restarts
 		}
-		scenario.Lasts = max(scenario.Lasts, planned+facts.Restarts)
+		scenario.Lasts = max(scenario.Lasts, planned+facts.Restarts, load.Stop)
 	}
 	scenario.Lasts += quiet
 	return scenario, nil

@@ -232,7 +232,7 @@ func forRealProcesses(s scenarios.Scenario) (scenarios.Scenario, error) {
 }
 
 // withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. The
-// expectations of a scenario file stay, and their verdicts are undecided.
+// expectations that a scenario file names stay, and their verdicts are undecided.
 func withoutPersistent(s scenarios.Scenario) (scenarios.Scenario, error) {
 	s.Load.EphemeralClients += s.Load.PersistentClients
 	s.Load.EphemeralServices = max(s.Load.EphemeralServices, 1)
@@ -240,7 +240,7 @@ func withoutPersistent(s scenarios.Scenario) (scenarios.Scenario, error) {
 	if s.File == "" {
 		s.Expect = s.Expect.Without(checker.Durable).Without(checker.Linearizable).Without(checker.LocalReads)
 	}
-	return s, nil
+	return s.WithDefaultsFor(nil), nil
 }
 
 // hasFaults reports whether a scenario has planned or randomly drawn faults.

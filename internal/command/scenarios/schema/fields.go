@@ -45,6 +45,14 @@ func fieldsOf(t reflect.Type, path string) (fields []field) {
 	return fields
 }
 
+// meaning returns the field's description, with its default.
+func (f field) meaning() string {
+	if f.usual == "" {
+		return f.says
+	}
+	return f.says + " *Default: " + f.usual + ".*"
+}
+
 func (f field) isDuration() bool { return f.typ == reflect.TypeFor[time.Duration]() }
 
 // spellings returns all keys that set the field.

@@ -15,6 +15,8 @@ type note struct {
 	// says describes the field in Markdown.
 	says     string
 	required bool
+	// usual is the field's default in a file that is not complete.
+	usual string
 	// internal fields belong to the scenarios of muster find, and a file cannot use them.
 	internal bool
 	// values are the valid strings, and keys the valid keys of a map. pattern matches the valid strings.
@@ -59,23 +61,25 @@ func withDefault(says string, value any) note {
 
 // notes holds a note for each field, by path.
 var notes = map[string]note{
-	"name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
+	"name": {pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
 		says: "Lower-case letters, digits and single hyphens. It must differ from the catalog's names. Random choices " +
-			"depend on the name as well as the seed."},
-	"claim":   {required: true, positive: true, says: "One sentence on what the scenario shows."},
+			"depend on the name as well as the seed.", usual: "the file's name"},
+	"claim":   {positive: true, says: "One sentence on what the scenario shows.", usual: "one that names the faults"},
 	"source":  {says: "What motivates it, such as a link to an incident report."},
 	"file":    {says: "Written by muster, and replaced by the path of the file that it reads."},
 	"command": {says: "Written by muster: the command that repeats a run, if it is not `simulate` or `live`."},
 	"seed":    {says: "The default of `--seed`. `explore` and `shrink` write it."},
-	"profiles": {required: true, positive: true, values: words(scenarios.Nacos1, scenarios.Nacos2),
+	"profiles": {usual: "`nacos2`, and `nacos1` if the load allows it",
+		positive: true, values: words(scenarios.Nacos1, scenarios.Nacos2),
 		says: "The generations of Nacos that it suits. The first is the default of `--profile`."},
-	"cluster": {required: true, says: "The nodes."},
-	"load":    {required: true, says: "The clients."},
+	"cluster": {says: "The nodes."},
+	"load":    {says: "The clients."},
 	"plan":    {says: "The faults, in order of time."},
 	"draw":    {says: "Lets the seed choose the faults. It excludes `plan`."},
-	"lasts": {required: true, positive: true,
+	"lasts": {usual: "long enough for the recovery and a full expiry", positive: true,
 		says: "The length of the run. Leave about 30 s after the last fault, or verdicts stay undecided."},
-	"expect": {required: true, positive: true, keys: words(checker.Properties...),
+	"expect": {usual: "`holds` for what the system promises and the run can decide",
+		positive: true, keys: words(checker.Properties...),
 		values: words(checker.Holds, checker.Violated, checker.Undecided),
 		says:   "The expected outcome of each property that is to be judged."},
 	"bounds": {says: "The times and counts that checkers allow."},
@@ -84,9 +88,11 @@ var notes = map[string]note{
 	"tolerances": {values: words(checker.Tolerances()...),
 		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
 
-	"cluster.nodes": {required: true, positive: true, says: "The number of members, named `n1`, `n2`, …"},
-	"cluster.spares": {says: "Further nodes, numbered after the members. They start when `add-node` or " +
-		"`replace-node` names them, and count towards the limit of nodes."},
+	"cluster.nodes": {positive: true, says: "The number of members, named `n1`, `n2`, …",
+		usual: "3, or as many as the plan needs"},
+	"cluster.spares": {usual: "those that the plan adds",
+		says: "Further nodes, numbered after the members. They start when `add-node` or " +
+			"`replace-node` names them, and count towards the limit of nodes."},
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
@@ -100,44 +106,56 @@ var notes = map[string]note{
 	"cluster.accounts.login.name":     {says: "The user's name."},
 	"cluster.accounts.login.password": {says: "The user's password. It is stored in the run folder."},
 
-	"load.ephemeral_clients": {says: "Clients `e1`, `e2`, … Each registers one ephemeral instance and keeps it " +
-		"alive. It also queries, updates, deregisters and registers again."},
-	"load.persistent_clients":  {says: "Clients `p1`, `p2`, … They write persistent instances and query them."},
-	"load.ephemeral_services":  {says: "The services that ephemeral clients and subscribers are spread over."},
-	"load.persistent_services": {says: "The services that persistent clients are spread over."},
+	"load.ephemeral_clients": {usual: "8, if the load names no clients that register",
+		says: "Clients `e1`, `e2`, … Each registers one ephemeral instance and keeps it " +
+			"alive. It also queries, updates, deregisters and registers again."},
+	"load.persistent_clients": {usual: "4, if the load names no clients that register",
+		says: "Clients `p1`, `p2`, … They write persistent instances and query them."},
+	"load.ephemeral_services": {usual: "1 to 100, by the number of clients",
+		says: "The services that ephemeral clients and subscribers are spread over."},
+	"load.persistent_services": {usual: "1 to 100, by the number of clients",
+		says: "The services that persistent clients are spread over."},
 	"load.protocol": {values: protocols,
 		says: "Over `http`, the default, heartbeats keep instances alive. Over `grpc`, connections do; it needs " +
 			"`nacos2`. Observers always use HTTP."},
-	"load.subscribers": {says: "Clients that each subscribe to one ephemeral service, and record every update. Over " +
-		"HTTP they poll every 10 s, and get UDP pushes in between. `pushed` and `no-repeat` need them."},
-	"load.operations_per_second": {says: "The total rate of the ephemeral and persistent clients, without " +
-		"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
-		"so. At 0, ephemeral clients only register and send heartbeats."},
-	"load.read_share": {most: 1, says: "The share of the operations that are queries. A load that would " +
-		"rarely write still begins with 12 persistent writes, and one of its ephemeral clients deregisters."},
+	"load.subscribers": {usual: "3, with the default clients",
+		says: "Clients that each subscribe to one ephemeral service, and record every update. Over " +
+			"HTTP they poll every 10 s, and get UDP pushes in between. `pushed` and `no-repeat` need them."},
+	"load.operations_per_second": {usual: "20",
+		says: "The total rate of the ephemeral and persistent clients, without " +
+			"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
+			"so. At 0, ephemeral clients only register and send heartbeats."},
+	"load.read_share": {usual: "0.5",
+		most: 1, says: "The share of the operations that are queries. A load that would " +
+			"rarely write still begins with 12 writes of each kind, and one of its ephemeral clients deregisters."},
 	"load.read_modes": {values: words(model.ReadLinearizable, model.ReadLocal),
 		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
 			"`local-reads-linearizable` needs `local`."},
-	"load.timeout": {required: true, positive: true,
+	"load.timeout": {usual: "3s", positive: true,
 		says: "The time limit of each request. The outcome of a write that times out is unknown."},
-	"load.heartbeat_interval": {
+	"load.heartbeat_interval": {usual: "5s",
 		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
 	},
-	"load.observe_interval": {says: "How often an observer at each node lists each service. At 0 there are no " +
-		"observers, which most properties need."},
+	"load.observe_interval": {usual: "500ms, or 2s for more than 20 services",
+		says: "How often an observer at each node lists each service. At 0 there are no " +
+			"observers, which most properties need."},
 	"load.failover_probe": {says: "The time between the persistent writes of a probe that measures outages. It " +
 		"writes to each node in turn, and does not wait for answers. At 0 there is no probe."},
-	"load.warm_up": {says: "How long clients wait before their first operation."},
-	"load.stop": {says: "When clients stop their operations; 0 means never. Heartbeats and observers continue. It " +
-		"must not be after `lasts`."},
+	"load.warm_up": {usual: "8s, or less before an early step",
+		says: "How long clients wait before their first operation."},
+	"load.stop": {usual: "after the recovery, or shortly before a given `lasts`",
+		says: "When clients stop their operations; 0 means never. Heartbeats and observers continue. It " +
+			"must not be after `lasts`."},
 	"load.lockstep": {says: "Clients act only at multiples of this time, so that their requests contend."},
 	"load.rewrite_all": {
 		says: "Persistent clients keep rewriting a few addresses. Lists stay short, but a later write can hide a loss.",
 	},
-	"load.leaving": {most: model.MaxClients,
+	"load.leaving": {usual: "2, but at most half of the clients",
+		most: model.MaxClients,
 		says: "How many ephemeral clients, counted from the last, deregister at `stop`."},
-	"load.silences": {says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +
-		"needs one."},
+	"load.silences": {usual: "`e1` after the recovery, with the default clients",
+		says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +
+			"needs one."},
 	"load.silences.client": {required: true, positive: true, most: model.MaxClients,
 		says: "The number of the ephemeral client."},
 	"load.silences.from": {says: "When the silence begins."},

@@ -24,6 +24,7 @@ func Write(w io.Writer) error {
 	scenario["not"] = object{
 		"required": []string{"plan", "draw"}, "properties": object{"plan": object{"minItems": 1}},
 	}
+	scenario["anyOf"] = requiring([]string{"plan", "draw", "load"})["anyOf"]
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
@@ -59,7 +60,7 @@ func requiring(keys []string) object {
 
 // keySchema returns the schema of a field's value under one of its spellings.
 func keySchema(f field, key string) object {
-	schema, says := valueSchema(f, f.typ), f.says
+	schema, says := valueSchema(f, f.typ), f.meaning()
 	short, numeric := strings.CutSuffix(key, nanoseconds)
 	if short != f.key {
 		says = "The former name of " + f.key + "."

@@ -100,6 +100,8 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 		accepts(".json", s.Text())
 		accepts(".yaml", s.YAML())
 	}
+	accepts(".yaml", "plan: [{at: 15s, fault: {kind: kill, on: [leader]}}]")
+	accepts(".yaml", "load: {ephemeral_clients: 20}")
 	released, err := os.ReadFile("../../../../scenarios/testdata/release-52a3a8d.json")
 	require.NoError(t, err)
 	accepts(".json", string(released))
@@ -111,7 +113,8 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		for _, found := range block.FindAllStringSubmatch(string(text), -1) {
-			if strings.Contains(found[2], "claim") && strings.Contains(found[2], "lasts") {
+			if strings.Contains(found[2], "claim") && strings.Contains(found[2], "lasts") ||
+				filepath.Base(page) == "scenarios.md" {
 				accepts("."+found[1], found[2])
 				shown++
 			}
@@ -132,13 +135,13 @@ func TestSchemaAndMusterRefuseTheSame(t *testing.T) {
 	const fault = `"kind": "kill", "on": ["all"]`
 	for _, change := range [][2]string{
 		{valid, `[]`}, {valid, `3`}, {`"own"`, `"Own"`}, {`"It works."`, `""`}, {`"claim"`, `"clam"`},
-		{`"lasts": "1m",`, ``}, {`"1m"`, `60`}, {`"1m"`, `"1 minute"`}, {`"1m"`, `"-1m"`}, {`"1m"`, `null`},
+		{valid, `{"name": "own"}`}, {`"1m"`, `60`}, {`"1m"`, `"1 minute"`}, {`"1m"`, `"-1m"`}, {`"1m"`, `null`},
 		{`"lasts": "1m"`, `"lasts": "1m", "lasts_ns": 60000000000`}, {`"lasts": "1m"`, `"lasts_ns": 1e18`},
 		{`["nacos2"]`, `[]`}, {`"nacos2"`, `"nacos3"`}, {`["nacos2"]`, `"nacos2"`},
 		{`"nodes": 3`, `"nodes": 0`}, {`"nodes": 3`, `"nodes": null`}, {`"nodes": 3`, `"nodes": 2.5`},
 		{`"nodes": 3`, `"nodes": "3"`}, {`"nodes": 3`, `"nodes": 100000`}, {`"nodes": 3`, `"nodes": 3, "disk": "zfs"`},
 		{`"durable": "holds"`, ``}, {`"durable"`, `"durble"`}, {`"holds"`, `"yes"`}, {`"holds"`, `""`},
-		{`"timeout": "3s", `, ``}, {`"stop": 0`, `"read_share": 2`}, {`"stop": 0`, `"protocol": "udp"`},
+		{`"3s"`, `"-3s"`}, {`"stop": 0`, `"read_share": 2`}, {`"stop": 0`, `"protocol": "udp"`},
 		{`"stop": 0`, `"observe_interval_ns": 1`}, {`"stop": 0`, `"operations_per_second": 1e9`},
 		{`"stop": 0`, `"store": "keys"`}, {`"stop": 0`, `"read_modes": ["any"]`}, {`"stop": 0`, `"leaving": -1`},
 		{`"stop": 0`, `"silences": [{"from": "1s"}]`}, {`"stop": 0`, `"scripted": [{"name": "s"}]`},

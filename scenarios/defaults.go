@@ -1,0 +1,210 @@
+package scenarios
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// completing lists the fields that make a scenario file complete. In a complete file, an omitted field means zero. Any
+// other file gets a default for each field that it omits.
+var completing = []string{"name", "claim", "profiles", "cluster.nodes", "load.timeout", "lasts", "expect"}
+
+// open records which of the defaults that depend on the system under test a scenario has.
+type open struct{ stop, lasts, silences, expect bool }
+
+// WithDefaultsFor returns the scenario with its default stop, length, silence and expectations computed again, for its
+// present bounds and load, and for a system that promises the given properties. A nil promised stands for muster's
+// node. Only [ReadFile] returns scenarios with such defaults; what their file sets stays as it is.
+func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario {
+	if promised == nil {
+		promised = func(p checker.Property) bool { return p != checker.MonotonicReads }
+	}
+	s.fillTimes(promised(checker.Expiry))
+	if s.open.expect {
+		s.Expect = Expect{}
+		for _, property := range s.decidable() {
+			if promised(property) {
+				s.Expect[property] = checker.Holds
+			}
+		}
+	}
+	return s
+}
+
+// fillDefaults gives a scenario the defaults of the fields that its file does not set, except the name. given reports
+// whether the file sets the field at a path.
+func (s *Scenario) fillDefaults(given func(path string) bool) {
+	if !given("claim") {
+		s.Claim = s.defaultClaim()
+	}
+	if !given("profiles") {
+		s.Profiles = []Profile{Nacos2}
+		if s.Load.Protocol != model.GRPC && s.Load.Variety.NeedsNacos2() == "" {
+			s.Profiles = append(s.Profiles, Nacos1)
+		}
+	}
+	if !given("cluster.nodes") {
+		s.Cluster.Nodes = s.defaultNodes()
+	}
+	if _, last := s.Plan.spares(); !given("cluster.spares") {
+		s.Cluster.Spares = max(0, last-s.Cluster.Nodes)
+	}
+	s.open = open{stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect")}
+	s.fillLoad(func(field string) bool { return given("load." + field) })
+	*s = s.WithDefaultsFor(nil)
+}
+
+// notInNames matches what a file's name may have, but a scenario's may not.
+var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
+
+// defaultName returns a valid name for a scenario in the file at path. number counts the scenarios of a list from 1,
+// and is 0 for a single one.
+func defaultName(path string, number int) string {
+	const longest = 100
+	name := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	name = notInNames.ReplaceAllString(strings.ToLower(name), "-")
+	name = strings.Trim(name[:min(len(name), longest)], "-")
+	if number > 0 {
+		name = strings.TrimPrefix(fmt.Sprintf("%s-%d", name, number), "-")
+	}
+	if _, err := Find(name); err == nil || !nameForm.MatchString(name) {
+		return strings.TrimSuffix("own-"+name, "-")
+	}
+	return name
+}
+
+func (s Scenario) defaultClaim() string {
+	const claim = "The registry keeps its guarantees "
+	var faults []string
+	for _, kind := range s.Plan.Kinds() {
+		if !kind.Ends() {
+			faults = append(faults, string(kind))
+		}
+	}
+	switch {
+	case s.Draw != nil:
+		return claim + "under random faults."
+	case len(faults) == 0:
+		return claim + "without faults."
+	}
+	return claim + "under these faults: " + strings.Join(faults, ", ") + "."
+}
+
+// defaultNodes returns the number of nodes before the plan's first spare. Without spares, it returns the smallest odd
+// number, from 3, that has a node for each role.
+func (s Scenario) defaultNodes() int {
+	if first, _ := s.Plan.spares(); first > 1 {
+		return first - 1
+	}
+	nodes := 3
+	for _, step := range s.Plan {
+		roles := slices.DeleteFunc(step.Fault.roles(), func(r Role) bool { return r == Clients })
+		nodes = max(nodes, step.Fault.Kind.Fault().Nodes, len(roles))
+		for _, role := range roles {
+			nodes = max(nodes, role.number(nodePrefix))
+		}
+	}
+	for _, client := range s.Load.Scripted {
+		nodes = max(nodes, client.Node, client.Owner)
+	}
+	return min(nodes|1, MaxNodes) // beyond the limit, the error then names the role
+}
+
+// spares returns the lowest and the highest number of the nodes that a plan adds before it otherwise names them, or
+// zeros.
+func (p Plan) spares() (first, last int) {
+	named := map[Role]bool{}
+	for _, step := range p {
+		var added []Role
+		switch fault := step.Fault; {
+		case fault.Kind == run.KindAddNode:
+			added = fault.On
+		case fault.Kind == run.KindReplaceNode && len(fault.Sides) == 2:
+			added = fault.Sides[1]
+		}
+		for _, role := range added {
+			if number := role.number(nodePrefix); number > 0 && number <= MaxNodes && !named[role] {
+				if first == 0 || number < first {
+					first = number
+				}
+				last = max(last, number)
+			}
+		}
+		for _, role := range step.Fault.roles() {
+			named[role] = true
+		}
+	}
+	return first, last
+}
+
+// number returns the number that follows a prefix in the role, or 0.
+func (r Role) number(prefix string) int {
+	text, found := strings.CutPrefix(string(r), prefix)
+	number, err := strconv.Atoi(text)
+	if !found || err != nil {
+		return 0
+	}
+	return number
+}
+
+// fillLoad fills in the load's fields, apart from those of fillTimes. given reports whether the file sets one.
+func (s *Scenario) fillLoad(given func(field string) bool) {
+	l := &s.Load
+	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.Shares() &&
+		l.Variety.Rivals == 0 {
+		ephemeral, persistent := s.namedClients()
+		fill(&l.EphemeralClients, given("ephemeral_clients"), max(8, ephemeral, l.Leaving))
+		fill(&l.PersistentClients, given("persistent_clients"), max(4, persistent))
+		fill(&l.Subscribers, given("subscribers"), min(l.EphemeralClients, subscribersOver))
+		s.open.silences = !given("silences") && l.EphemeralClients > 0
+	}
+	fill(&l.EphemeralServices, given("ephemeral_services"), max(servicesFor(l.EphemeralClients), min(l.Subscribers, 1)))
+	fill(&l.PersistentServices, given("persistent_services"), servicesFor(l.PersistentClients))
+	if l.EphemeralClients+l.PersistentClients > 0 {
+		fill(&l.OperationsPerSecond, given("operations_per_second"), 20)
+		fill(&l.ReadShare, given("read_share"), 0.5)
+	}
+	fill(&l.Leaving, given("leaving"), min(l.EphemeralClients/2, 2))
+	fill(&l.Timeout, given("timeout"), 3*time.Second)
+	fill(&l.BeatInterval, given("heartbeat_interval"), 5*time.Second)
+	// Observers list every service at every node, so with many services they would make most of the calls.
+	observe := 500 * time.Millisecond
+	if l.EphemeralServices+l.PersistentServices > 20 {
+		observe = 2 * time.Second
+	}
+	fill(&l.ObserveInterval, given("observe_interval"), observe)
+	fill(&l.WarmUp, given("warm_up"), s.defaultWarmUp())
+}
+
+// fill sets a field, unless the file has set it.
+func fill[T any](field *T, given bool, value T) {
+	if !given {
+		*field = value
+	}
+}
+
+// servicesFor returns the default number of services for some clients.
+func servicesFor(clients int) int { return max(0, min((clients+1)/2, max(3, clients/20), 100)) }
+
+// namedClients returns the highest numbers of the clients that roles and silences name.
+func (s Scenario) namedClients() (ephemeral, persistent int) {
+	for _, step := range s.Plan {
+		for _, role := range step.Fault.roles() {
+			ephemeral = max(ephemeral, role.number(nodeOfPrefix+"e"))
+			persistent = max(persistent, role.number(nodeOfPrefix+"p"))
+		}
+	}
+	for _, silence := range s.Load.Silences {
+		ephemeral = max(ephemeral, silence.Client)
+	}
+	return min(ephemeral, model.MaxClients), min(persistent, model.MaxClients)
+}

@@ -1,0 +1,121 @@
+package scenarios
+
+import (
+	"slices"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+)
+
+// decidable returns the properties for which the scenario's load and plan can give a verdict.
+func (s Scenario) decidable() (properties []checker.Property) {
+	var (
+		l          = s.Load
+		end        = s.outlook()
+		operates   = l.OperationsPerSecond > 0 && l.EphemeralClients+l.PersistentClients > 0
+		observed   = l.ObserveInterval > 0
+		persistent = operates && l.PersistentClients > 0
+		ephemeral  = observed && (l.EphemeralClients > 0 || l.Variety.Shares())
+		strong     = len(l.ReadModes) == 0 || slices.Contains(l.ReadModes, model.ReadLinearizable)
+		settles    = observed && end.group
+		heartbeats = l.EphemeralClients > 0 && l.Protocol != model.GRPC
+		subscribed = l.Subscribers+l.Variety.Consumers > 0
+		departs    = l.Leaving > 0 && l.Stop > 0 || s.showsExpiry()
+	)
+	for property, decides := range map[checker.Property]bool{
+		checker.Running:        true,
+		checker.Exercised:      operates,
+		checker.Linearizable:   persistent && strong && l.ReadShare > 0,
+		checker.MonotonicReads: operates && l.ReadShare > 0,
+		checker.Durable:        persistent && settles && end.majority && !end.failing,
+		checker.Probed:         settles && end.majority && l.Servers > 1 && len(l.Outages) > 0,
+		checker.Converged:      ephemeral && settles,
+		checker.NoLoss:         ephemeral && settles,
+		checker.NoGhost:        ephemeral && settles && departs,
+		checker.Expiry:         ephemeral && settles && end.majority && !end.zoned && s.showsExpiry(),
+		checker.Kept:           observed && heartbeats && end.survivors,
+		checker.Spread:         ephemeral && settles && end.reduced && operates && l.EphemeralClients >= 4,
+		checker.AsWritten:      observed && end.survivors && (ephemeral || persistent),
+		checker.Scoped:         observed && (l.Variety.Scopes || l.Variety.Shares()),
+		checker.Services:       settles && end.majority && l.Variety.Operators > 0,
+		checker.Pushed:         ephemeral && settles && subscribed && !end.zoned && !end.datagrams,
+		checker.Available:      settles,
+	} {
+		if decides {
+			properties = append(properties, property)
+		}
+	}
+	return properties
+}
+
+// outlook is what a plan leaves of the cluster, as far as that is known before its roles are resolved.
+type outlook struct {
+	// survivors is set if some nodes run in the end, group if they are stable, and majority if they are a majority too.
+	survivors, group, majority bool
+	// reduced is set if a majority runs without the other nodes for so long that instances come and go meanwhile.
+	reduced bool
+	// zoned is set if some clients stay cut off from the majority.
+	zoned bool
+	// datagrams is set if the network keeps disturbing pushes over UDP.
+	datagrams bool
+	// failing is set if a disk keeps failing, so that its node may exit long after the last step.
+	failing bool
+}
+
+func (s Scenario) outlook() (o outlook) {
+	const longEnough = 30 * time.Second
+	nodes, lost, impaired := s.Cluster.Nodes, 0, false
+	for i, step := range s.Plan {
+		kind := step.Fault.Kind.Fault()
+		if len(kind.UndoneBy) == 0 && !kind.Fells {
+			continue
+		}
+		until, stays := s.Lasts, true
+		undoes := func(later Step) bool { return slices.Contains(kind.UndoneBy, later.Fault.Kind) }
+		if j := slices.IndexFunc(s.Plan[i+1:], undoes); j >= 0 {
+			until, stays = s.Plan[i+1+j].At, false
+		}
+		out, clean := step.Fault.loses(nodes, s.Bounds.OrDefaults().Sync)
+		o.reduced = o.reduced || clean && !kind.Fells && out > 0 && 2*out < nodes && until-step.At >= longEnough
+		if stays || kind.Stays {
+			lost, impaired = lost+out, impaired || !clean
+			o.zoned = o.zoned || kind.Kind == run.KindZone || slices.Contains(step.Fault.roles(), Clients)
+			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink
+			o.failing = o.failing || kind.Fells && !kind.Stops
+		}
+	}
+	o.survivors, o.group, o.majority = lost < nodes, !impaired && lost < nodes, !impaired && 2*lost < nodes
+	return o
+}
+
+// loses returns how many of the nodes a fault takes from the largest group. clean is false if the fault leaves no clear
+// groups, because it makes them overlap, or impairs links or nodes. sync is that bound.
+func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
+	count := func(roles []Role) int {
+		if slices.Contains(roles, All) || slices.Contains(roles, Others) {
+			return nodes - (len(f.roles()) - len(roles))
+		}
+		return len(slices.DeleteFunc(slices.Clone(roles), func(r Role) bool { return r == Clients }))
+	}
+	switch kind := f.Kind.Fault(); {
+	case kind.Family == run.ClockFamily || kind.Family == run.DefectFamily || f.Kind == run.KindLyingDisk:
+		return 0, true
+	case f.Kind == run.KindDuplicatingLink || f.Kind == run.KindReorderingLink:
+		return 0, true
+	case (f.Kind == run.KindSlowLink || f.Kind == run.KindSlowDisk) && f.Delay <= sync/25:
+		return 0, true
+	case kind.Stops || kind.Fells:
+		return count(f.On), true
+	case !kind.Cuts || f.Period > 0 || f.Port > 0 || f.Kind == run.KindBridge || f.Kind == run.KindMajorityRing:
+		return 0, false
+	case len(f.Sides) == 0:
+		return min(count(f.On), nodes-1), true
+	}
+	all, largest := 0, 0
+	for _, side := range f.Sides {
+		all, largest = all+count(side), max(largest, count(side))
+	}
+	return nodes - largest, all >= nodes // a node on no side reaches all sides
+}

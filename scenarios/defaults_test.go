@@ -1,0 +1,164 @@
+package scenarios
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model"
+)
+
+// planOf returns a file with only a plan. Each step is a time, and then a kind with its further fields.
+func planOf(steps ...string) string {
+	text := "plan:\n"
+	for _, step := range steps {
+		at, fault, _ := strings.Cut(step, " ")
+		text += "  - {at: " + at + ", fault: {kind: " + fault + "}}\n"
+	}
+	return text
+}
+
+// filled reads a file, and checks that the scenario means the same after an export.
+func filled(t *testing.T, text string) Scenario {
+	t.Helper()
+	read, err := decodeFile("own.yaml", []byte(text))
+	require.NoError(t, err, text)
+	again, err := decodeFile("own.yaml", []byte(read[0].YAML()))
+	require.NoError(t, err, text)
+	require.Equal(t, read[0].YAML(), again[0].YAML())
+	return read[0]
+}
+
+const killsLeader = "15s kill, on: [leader]"
+
+func TestDefaultNames(t *testing.T) {
+	for path, want := range map[string]string{
+		"a/lost-host.yaml": "lost-host", "Lost Host_2.v1.JSON": "lost-host-2-v1", "split.yml": "own-split",
+		"3-nodes.yaml": "own-3-nodes", "故障.yaml": "own", strings.Repeat("a", 250) + ".yaml": strings.Repeat("a", 100),
+	} {
+		assert.Equal(t, want, defaultName(path, 0))
+	}
+	read, err := decodeFile("zone.yaml", []byte(planOf(killsLeader)+"---\n"+planOf(killsLeader)))
+	require.NoError(t, err)
+	require.Equal(t, []string{"zone-1", "zone-2"}, []string{read[0].Name, read[1].Name})
+}
+
+func TestDefaultClusters(t *testing.T) {
+	for text, want := range map[string]Cluster{
+		planOf(killsLeader):              Nodes(3),
+		planOf("15s kill, on: [node:6]"): Nodes(7),
+		planOf("15s majority-ring"):      Nodes(5),
+		planOf("15s partition, sides: [[leader, follower], [any, others]]"): Nodes(5),
+		planOf("15s add-node, on: [node:6, node:7]"):                        Nodes(5).WithSpares(2),
+		planOf("15s replace-node, sides: [[leader], [node:4]]"):             Nodes(3).WithSpares(1),
+		planOf("15s add-node, on: [node:5]") + "cluster: {nodes: 3}":        Nodes(3).WithSpares(2),
+		planOf(killsLeader) + "cluster: {disk: strict}":                     {Nodes: 3, Disk: StrictDisk},
+		"draw: {until: 40s, kinds: [kill]}":                                 Nodes(3),
+	} {
+		assert.Equal(t, want, filled(t, text).Cluster, text)
+	}
+}
+
+func TestDefaultLoads(t *testing.T) {
+	// Ephemeral clients and their services, persistent clients and theirs, subscribers, silences.
+	for text, want := range map[string][6]int{
+		planOf(killsLeader):                                         {8, 3, 4, 2, 3, 1},
+		planOf("15s kill, on: [node-of:e12]"):                       {12, 3, 4, 2, 3, 1},
+		"load: {ephemeral_clients: 20}":                             {20, 3, 0, 0, 0, 0},
+		"load: {ephemeral_clients: 5000}":                           {5000, 100, 0, 0, 0, 0},
+		"load: {ephemeral_clients: 0}":                              {0, 0, 4, 2, 0, 0},
+		"load: {persistent_clients: 1, subscribers: 2}":             {0, 1, 1, 1, 2, 0},
+		"load: {subscribers: 0, silences: []}":                      {8, 3, 4, 2, 0, 0},
+		"load: {protocol: grpc, silences: [{client: 9, from: 9s}]}": {9, 3, 4, 2, 3, 1},
+		"load: {variety: {providers: 2}}":                           {},
+	} {
+		l := filled(t, text).Load
+		assert.Equal(t, want, [6]int{
+			l.EphemeralClients, l.EphemeralServices, l.PersistentClients, l.PersistentServices, l.Subscribers,
+			len(l.Silences),
+		}, text)
+	}
+	l := filled(t, "load: {observe_interval: 0, operations_per_second: 0, stop: 0, beat_interval_ns: 1e9}").Load
+	assert.Zero(t, l.ObserveInterval+l.Stop)
+	assert.Zero(t, l.OperationsPerSecond)
+	assert.Equal(t, time.Second, l.BeatInterval)
+}
+
+func TestDefaultTimes(t *testing.T) {
+	// warm_up, stop and lasts, in seconds.
+	for text, want := range map[string][3]float64{
+		planOf(killsLeader):                            {8, 45, 84},
+		planOf("5s kill, on: [node-of:e1]"):            {3, 35, 74},
+		planOf(killsLeader) + "bounds: {converge: 1m}": {8, 85, 124},
+		planOf(killsLeader) + "lasts: 10m":             {8, 581, 600},
+		planOf(killsLeader) + "lasts: 25s":             {8, 20, 25},
+		planOf(killsLeader) + "load: {stop: 2m}":       {8, 120, 139},
+		planOf("15s full-disk, on: [any]"):             {8, 45, 144},
+		"draw: {from: 15s, until: 40s, kinds: [kill]}": {8, 70, 109},
+		"load: {ephemeral_clients: 20}":                {8, 38, 57},
+		"load: {silences: [{client: 1, from: 100s}]}":  {8, 105, 144},
+	} {
+		s := filled(t, text)
+		assert.Equal(t, want, [3]float64{s.Load.WarmUp.Seconds(), s.Load.Stop.Seconds(), s.Lasts.Seconds()}, text)
+	}
+}
+
+func TestDefaultExpectations(t *testing.T) {
+	for _, c := range []struct{ text, with, without string }{
+		{planOf(killsLeader), "linearizable durable no-loss no-ghost expiry kept spread pushed", "monotonic-reads"},
+		{planOf(killsLeader, "20s restart, on: [victims]"), "durable expiry", "spread"},
+		{planOf("15s kill, on: [leader, follower]"), "linearizable converged", "durable expiry spread"},
+		{planOf("15s kill, on: [all]"), "exercised", "durable converged"},
+		{planOf("15s partition, sides: [[leader], [others]]"), "durable spread", ""},
+		{planOf("15s zone, on: [leader]"), "durable", "expiry pushed"},
+		{planOf("15s bridge, on: [any]"), "linearizable kept", "converged durable"},
+		{planOf("15s bridge, on: [any]", "30s heal"), "converged durable", "spread"},
+		{planOf("15s slow-link, delay: 50ms"), "converged durable", "spread"},
+		{planOf(killsLeader) + "lasts: 1m", "no-ghost", "expiry"},
+		{planOf(killsLeader) + "expect: {durable: violated}", "durable", "linearizable"},
+		{"load: {protocol: grpc}", "no-loss", "kept spread"},
+		{"load: {ephemeral_clients: 20}", "no-loss no-ghost", "durable linearizable expiry pushed"},
+		{"load: {read_modes: [local]}", "durable", "linearizable local-reads-linearizable"},
+		{"load: {observe_interval: 0}", "linearizable", "converged available"},
+	} {
+		expect := filled(t, c.text).Expect
+		for _, property := range strings.Fields(c.with) {
+			assert.Contains(t, expect, checker.Property(property), c.text)
+		}
+		for _, property := range strings.Fields(c.without) {
+			assert.NotContains(t, expect, checker.Property(property), c.text)
+		}
+	}
+}
+
+func TestCompleteFilesGetNoDefaults(t *testing.T) {
+	s := filled(t, `{name: own, claim: It works., profiles: [nacos2], cluster: {nodes: 3}, lasts: 1m,
+  expect: {durable: holds}, load: {persistent_clients: 1, persistent_services: 1, timeout: 1s}}`)
+	require.Equal(t, model.Load{PersistentClients: 1, PersistentServices: 1, Timeout: time.Second}, s.Load)
+	require.Equal(t, s, s.WithDefaultsFor(func(checker.Property) bool { return false }))
+}
+
+func TestMistakesInShortFiles(t *testing.T) {
+	for text, want := range map[string]string{
+		"{}":                               "the scenario has no plan, draw or load; a plan is enough",
+		"name: own\nplan:\n":               "the scenario has no plan, draw or load",
+		"plan: []\nlasts: 0":               "lasts must be above 0",
+		"load: {}\nstop: 40s":              `line 2, column 1: stop: unknown field "stop": it belongs under load; indent it`,
+		"plan: []\nnodes: 5":               "it belongs under cluster",
+		"plan: []\nplan: []":               "plan: this field is set twice; remove one",
+		planOf("2000000h heal"):            "at must be at most 365 days",
+		planOf("15s murder"):               `unknown kind of fault "murder"`,
+		planOf("15s kill, on: [node:500]"): "the node must be 1 to 100",
+		"plan:\n  - at: 1s\n    fault: {kind: heal}\n    at: 2s": `line 4, column 5: plan[0].at: this field is ` +
+			`set twice; if the list's next entry begins here, put "- " before it`,
+	} {
+		_, err := decodeFile("own.yaml", []byte(text))
+		if assert.ErrorContains(t, err, want) {
+			assert.NotContains(t, err.Error(), "\n", "one mistake gives one error")
+		}
+	}
+}

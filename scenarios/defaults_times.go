@@ -1,0 +1,127 @@
+package scenarios
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"muster/model"
+)
+
+// The default times of a scenario file follow from its last fault and its bounds:
+//
+//	warm_up    faults       recovery     stop         lasts
+//	|--------|=========|---------------|---|--quiet--|
+//	                                   |-- a silent client's instance expires --|
+
+// defaultWarmUp returns the catalog's warm-up, or less if something happens early that needs running clients.
+func (s Scenario) defaultWarmUp() time.Duration {
+	moments := []time.Duration{s.Load.Stop, s.Lasts / 2}
+	for _, step := range s.Plan {
+		moments = append(moments, step.At)
+	}
+	for _, silence := range s.Load.Silences {
+		moments = append(moments, silence.From)
+	}
+	wait := warmUp
+	for _, moment := range moments {
+		if moment > 0 {
+			wait = min(wait, max(moment/2, moment-2*time.Second))
+		}
+	}
+	return wait
+}
+
+// fillTimes computes the default silence, stop and length. expires says whether the system expires silent instances.
+func (s *Scenario) fillTimes(expires bool) {
+	l, bounds := &s.Load, s.Bounds.OrDefaults()
+	if s.open.silences {
+		l.Silences = nil
+		silence := model.Silence{Client: 1, From: s.recovered()}
+		if expires && (s.open.lasts || s.expired(silence) <= s.Lasts) {
+			l.Silences = []model.Silence{silence}
+		}
+	}
+	// Time for the last write to be answered, to reach all nodes and subscribers, and to be observed.
+	quiet := l.Timeout + 3*bounds.Sync + 2*l.ObserveInterval
+	switch busy := s.lastEvent(); {
+	case s.open.stop && s.open.lasts:
+		l.Stop = max(s.recovered(), busy) + bounds.Sync
+	case s.open.stop:
+		l.Stop = max(0, min(s.Lasts, max(s.Lasts-quiet, (busy+s.Lasts)/2)))
+	}
+	if !s.open.lasts {
+		return
+	}
+	s.Lasts = max(l.Stop, s.recovered(), s.lastEvent()) + quiet
+	for _, silence := range l.Silences {
+		s.Lasts = max(s.Lasts, s.expired(silence))
+	}
+	if s.outlook().failing {
+		s.Lasts += time.Minute // the node may exit late, and the others must then recover
+	}
+	for _, outage := range l.Outages {
+		s.Lasts = max(s.Lasts, outage.From+outage.For+max(bounds.ProbedDown, bounds.ProbedUp)+quiet)
+	}
+}
+
+// lastFault returns the latest time of a step, or of the clients' start.
+func (s Scenario) lastFault() time.Duration {
+	last := s.Load.WarmUp
+	for _, step := range s.Plan {
+		last = max(last, step.At+step.Within+step.Fault.Delay)
+	}
+	if s.Draw != nil {
+		last = max(last, s.Draw.Until)
+	}
+	return last
+}
+
+// lastEvent is like lastFault, but includes what the load schedules, except the default silence.
+func (s Scenario) lastEvent() time.Duration {
+	variety := s.Load.Variety
+	last := max(s.lastFault(), variety.CanaryAt, variety.QuietFrom+variety.QuietFor)
+	for _, client := range s.Load.Scripted {
+		for _, action := range client.Deeds {
+			last = max(last, action.At, action.Until)
+		}
+	}
+	if !s.open.silences {
+		for _, silence := range s.Load.Silences {
+			last = max(last, silence.From+silence.For)
+		}
+	}
+	return last
+}
+
+// recovered returns the time by which the cluster must be stable after its last fault.
+func (s Scenario) recovered() time.Duration {
+	bounds := s.Bounds.OrDefaults()
+	return s.lastFault() + max(bounds.Converge, bounds.Detect, bounds.Elect)
+}
+
+// lease returns the time after which a silent instance must be gone.
+func (s Scenario) lease() time.Duration {
+	const longestDrawn = 40 * time.Second // with Variety.Leases
+	bounds := s.Bounds.OrDefaults()
+	if s.Load.Variety.Leases {
+		bounds.RemovedAfter = max(bounds.RemovedAfter, longestDrawn)
+	}
+	return bounds.RemovedAfter + bounds.ExpirySlack
+}
+
+// expired returns the time by which observers have seen a silent instance gone. Faults restart its deadline.
+func (s Scenario) expired(silence model.Silence) time.Duration {
+	from := silence.From
+	if len(s.Plan) > 0 || s.Draw != nil {
+		from = max(from, s.recovered())
+	}
+	return from + s.lease() + s.Bounds.OrDefaults().Sync + 2*s.Load.ObserveInterval
+}
+
+// showsExpiry reports whether a silence and the run are long enough for an instance to expire.
+func (s Scenario) showsExpiry() bool {
+	return slices.ContainsFunc(s.Load.Silences, func(silence model.Silence) bool {
+		return s.expired(silence) <= min(s.Lasts, silence.From+cmp.Or(silence.For, s.Lasts))
+	})
+}

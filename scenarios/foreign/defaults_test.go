@@ -1,0 +1,39 @@
+package foreign
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/registries/known"
+	"muster/scenarios"
+)
+
+func TestDefaultsOfAFileFollowTheRegistry(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "own.yaml")
+	require.NoError(t, os.WriteFile(path, []byte("plan: [{at: 15s, fault: {kind: kill, on: [leader]}}]"), 0o666))
+	read, err := scenarios.ReadFile(path)
+	require.NoError(t, err)
+	for _, name := range []string{"etcd", "zookeeper", "consul", "eureka", "eureka-preserving"} {
+		registry, _, err := known.Find(name)
+		require.NoError(t, err)
+		s, err := Fit(read[0], registry)
+		require.NoError(t, err)
+		require.NoError(t, s.Validate())
+		for property := range s.Expect {
+			require.True(t, property == checker.Running || Promises(registry, property), "%s: %s", name, property)
+		}
+		bounds := s.Bounds.OrDefaults()
+		require.Greater(t, s.Load.Stop, 15*time.Second+max(bounds.Converge, bounds.Detect), name)
+		if !Promises(registry, checker.Expiry) {
+			require.Empty(t, s.Load.Silences, name)
+			continue
+		}
+		require.Contains(t, s.Expect, checker.Expiry, name)
+		require.Greater(t, s.Lasts, s.Load.Silences[0].From+bounds.RemovedAfter+bounds.ExpirySlack, name)
+	}
+}
