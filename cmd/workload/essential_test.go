@@ -19,8 +19,10 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 		"never stops":      func(l *model.Load) { l.ReadShare, l.Stop = 1, 0 },
 		"a low rate":       func(l *model.Load) { l.OperationsPerSecond = 0.001 },
 		"quick heartbeats": func(l *model.Load) { l.BeatInterval = time.Second },
-		"one of each":      func(l *model.Load) { l.EphemeralClients, l.PersistentClients, l.Stop = 1, 1, 45*time.Second },
-		"many clients":     func(l *model.Load) { l.EphemeralClients, l.PersistentClients = 30, 30 },
+		"one of each": func(l *model.Load) {
+			l.EphemeralClients, l.PersistentClients, l.Stop = 1, 1, 45*time.Second
+		},
+		"many clients": func(l *model.Load) { l.EphemeralClients, l.PersistentClients = 30, 30 },
 		"the last is silent": func(l *model.Load) {
 			l.ReadShare, l.Silences = 1, []model.Silence{{Client: 3, From: time.Second}, {Client: 4, From: time.Second}}
 		},
