@@ -48,6 +48,8 @@ type ephemeralClient struct {
 	pace     time.Duration // mean time between operations
 	share    float64       // of queries among operations
 	leaves   bool          // it deregisters when it stops
+	// opening is how many of its next operations are writes, whatever the share.
+	opening int
 	// lease is metadata that all its writes have.
 	lease map[string]string
 	load  model.Load
@@ -69,8 +71,8 @@ type ephemeralClient struct {
 	redone atomic.Int64
 
 	// The times of the next actions. Zero means never.
-	aliveAt, operateAt, stopAt, silentAt time.Time
-	silences                             []model.Silence
+	aliveAt, operateAt, stopAt, silentAt, absentAt time.Time
+	silences                                       []model.Silence
 }
 
 func newEphemeralClient(w *worker, load model.Load, clients, number int, service model.Service) *ephemeralClient {
@@ -89,7 +91,7 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 		c.lease = oneOf(c.random, leases...)
 	}
 	c.announces = load.Variety.FullHeartbeats && c.random.IntN(2) == 0
-	c.pace = paceOf(load, clients)
+	c.pace, c.opening = paceOf(load, clients), openingWritesOf(load, load.EphemeralClients, number)
 	// Spread the first registrations over at most one second, however slow the pace.
 	spread := time.Second
 	if c.pace > 0 {
@@ -107,7 +109,10 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 			c.silences = append(c.silences, silence)
 		}
 	}
-	c.restless = number%2 == 0 && len(c.silences) == 0 && !c.leaves
+	if number == departing(load) {
+		c.planDeparture()
+	}
+	c.restless = number%2 == 0 && len(c.silences) == 0 && !c.leaves && c.absentAt.IsZero()
 	c.awaitSilence()
 	c.renew()
 	return c
@@ -148,7 +153,10 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 	for _, next := range []struct {
 		at time.Time
 		do func(context.Context)
-	}{{c.silentAt, c.fallSilent}, {c.stopAt, c.stop}, {c.aliveAt, c.stayAlive}, {c.operateAt, c.operate}} {
+	}{
+		{c.silentAt, c.fallSilent}, {c.stopAt, c.stop}, {c.aliveAt, c.stayAlive}, {c.operateAt, c.operate},
+		{c.absentAt, c.beAbsent},
+	} {
 		if !next.at.IsZero() && (do == nil || next.at.Before(moment)) {
 			moment, do = next.at, next.do
 		}
@@ -159,13 +167,18 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 // stop ends the client's operations. Heartbeats continue unless the client leaves.
 func (c *ephemeralClient) stop(ctx context.Context) {
 	c.operateAt, c.stopAt, c.hasStopped = time.Time{}, time.Time{}, true
-	if c.leaves && !time.Now().Before(c.comes) && time.Now().UnixNano() >= c.redone.Load() {
+	if c.leaves && c.mayLeave() {
 		c.leave(ctx)
 	}
 	c.happened(model.ClientStopped)
 }
 
-// leave deregisters the instance permanently, trying each node in turn until one succeeds.
+// mayLeave reports whether no registration of unknown outcome can still take effect.
+func (c *ephemeralClient) mayLeave() bool {
+	return !time.Now().Before(c.comes) && time.Now().UnixNano() >= c.redone.Load()
+}
+
+// leave deregisters the instance, trying each node in turn until one succeeds.
 func (c *ephemeralClient) leave(ctx context.Context) {
 	if c.wanted {
 		c.unknown = 0 // the open write is a register, which a deregister does not repeat
@@ -272,6 +285,9 @@ func (c *ephemeralClient) deregister(ctx context.Context) {
 func (c *ephemeralClient) operate(ctx context.Context) {
 	c.operateAt = c.operateAt.Add(c.jitter(c.pace))
 	read := c.random.Float64() < c.share
+	if c.opening > 0 && c.registered {
+		c.opening, read = c.opening-1, false
+	}
 	switch now := time.Now(); {
 	case c.going:
 		c.deregister(ctx)
