@@ -19,15 +19,18 @@ func File(seed uint64, number int) string {
 	d.Name, d.Claim = Name(seed, number), "A correct registry keeps its promises."
 	d.Source = fmt.Sprintf("Generated as scenario %d of seed %d.", number, seed)
 	d.Seed = new(uint64(d.between(1, 1_000_000)))
+	d.omits = drawOmissions(dice{rand.New(rand.NewPCG(seed, ^uint64(number)))})
 	d.drawCluster()
 	d.drawClients()
+	d.assumeDefaults()
 	d.drawPlan()
 	d.drawSchedule()
 	d.expect()
+	d.omit()
 	return d.YAML()
 }
 
-// Name returns the name of the scenario that File generates.
+// Name returns the name of the scenario that File generates. Give it to the file too, whose text may omit it.
 func Name(seed uint64, number int) string { return fmt.Sprintf("soak-%d-%04d", seed, number) }
 
 // draft is a scenario while it is generated.
@@ -35,6 +38,7 @@ type draft struct {
 	scenarios.Scenario
 	dice
 	consequences
+	omits omissions
 }
 
 func (d *draft) drawCluster() {

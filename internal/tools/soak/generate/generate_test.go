@@ -67,6 +67,24 @@ func TestFilesCoverTheManual(t *testing.T) {
 	}
 }
 
+func TestSomeFilesRelyOnDefaults(t *testing.T) {
+	optional := []string{"name", "claim", "profiles", "cluster", "load", "lasts", "expect"}
+	byOmitted := make([]int, len(optional)+1)
+	for number := range files {
+		var file map[string]any
+		require.NoError(t, yaml.Unmarshal([]byte(File(1, number)), &file))
+		omitted := 0
+		for _, field := range optional {
+			if file[field] == nil {
+				omitted++
+			}
+		}
+		byOmitted[omitted]++
+	}
+	assert.NotContains(t, byOmitted, 0)
+	assert.InDelta(t, 2.0/3, float64(byOmitted[0])/files, 0.07)
+}
+
 // collect adds the path of every field within a value, and PATH=VALUE for every scalar.
 func collect(written map[string]bool, path string, value any) {
 	switch value := value.(type) {

@@ -54,6 +54,9 @@ func (d *draft) drawPlan() {
 		return
 	}
 	faults := pick(d.dice, 0, 1, 1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 4, 4)
+	if d.omits.load { // a file needs a plan or a load
+		faults = max(faults, 1)
+	}
 	var end time.Duration
 	for i := range faults {
 		overlaps := at < end
