@@ -27,6 +27,9 @@ const (
 	Down       State = "DOWN"
 )
 
+// starting is the state that a member reports after SetStarting. Its peers consider it UP.
+const starting State = "STARTING"
+
 // failuresAllowed is how many failed reports in a row leave a member SUSPICIOUS; one more makes it DOWN (Nacos:
 // nacos.core.member.fail-access-cnt).
 const failuresAllowed = 3
@@ -51,6 +54,8 @@ type Member struct {
 	Failures int
 	// Refreshed is the time of its last report or response, or zero.
 	Refreshed time.Time
+	// starting is true while the member declines its share; see SetStarting.
+	starting bool
 }
 
 // Caller sends a request to a peer. *rpc.Pool implements it.
@@ -87,7 +92,7 @@ type Membership struct {
 	config Config
 
 	mu sync.RWMutex
-	// members are sorted by address; servers are the addresses of the members that are not DOWN.
+	// members are sorted by address; servers is what Living returns.
 	members  []Member
 	servers  []string
 	onChange []func(listed []string)
@@ -170,11 +175,22 @@ func (m *Membership) Owner(tag string) string {
 // Responsible reports whether this node is responsible for a tag.
 func (m *Membership) Responsible(tag string) bool { return m.Owner(tag) == m.config.Self }
 
-// Living returns the sorted addresses of the members that are not DOWN. Owner chooses among them.
+// Living returns the sorted addresses of the members that are neither DOWN nor starting. Owner chooses among them.
 func (m *Membership) Living() []string {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return slices.Clone(m.servers)
+}
+
+// SetStarting sets whether this node is unable to serve clients yet, and reports that to all peers. A starting member
+// stays UP, so that it receives all changes, but the other members take its share. Older releases ignore this.
+func (m *Membership) SetStarting(ctx context.Context, is bool) {
+	m.update(m.config.Self, "", func(self *Member) { self.starting = is })
+	var wait sync.WaitGroup
+	for _, peer := range m.Peers() {
+		wait.Go(func() { m.report(ctx, peer) })
+	}
+	wait.Wait()
 }
 
 // Handle registers the handler for peers' reports.
@@ -185,7 +201,7 @@ func (m *Membership) Handle(server *rpc.Server) {
 			return MemberReportResponse{}, &rpc.Error{Code: rpc.CodeInvalid, Message: message}
 		}
 		from := request.Node.Address
-		if from == m.config.Self || !m.alive(from) {
+		if from == m.config.Self || !m.alive(from, request.Node.State) {
 			message := fmt.Sprintf("%q is not a peer of %s", from, m.config.Self)
 			return MemberReportResponse{}, &rpc.Error{Code: rpc.CodeInvalid, Message: message}
 		}
@@ -257,7 +273,7 @@ func (m *Membership) report(ctx context.Context, to string) {
 	err := m.config.Peers.Call(limited, to, MemberReportRequest{m.describe()}, &response)
 	switch {
 	case err == nil:
-		m.alive(to)
+		m.alive(to, response.Node.State)
 	case ctx.Err() != nil: // this node is stopping
 	default:
 		if errors.Is(err, context.DeadlineExceeded) {
@@ -270,13 +286,20 @@ func (m *Membership) report(ctx context.Context, to string) {
 func (m *Membership) describe() ReportedMember {
 	host, text, _ := net.SplitHostPort(m.config.Self) // checked by New
 	port, _ := strconv.Atoi(text)
-	return ReportedMember{IP: host, Port: port, State: Up, Address: m.config.Self}
+	self := ReportedMember{IP: host, Port: port, State: Up, Address: m.config.Self}
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if m.members[m.find(m.config.Self)].starting {
+		self.State = starting
+	}
+	return self
 }
 
 // alive marks a member UP. It returns false for an unknown address.
-func (m *Membership) alive(address string) bool {
+func (m *Membership) alive(address string, reported State) bool {
 	return m.update(address, "", func(member *Member) {
 		member.State, member.Failures, member.Refreshed = Up, 0, time.Now()
+		member.starting = reported == starting
 	})
 }
 
@@ -324,13 +347,16 @@ func (m *Membership) find(address string) int {
 	return slices.IndexFunc(m.members, func(member Member) bool { return member.Address == address })
 }
 
-// living returns the addresses of members that are not DOWN. The caller holds mu.
+// living computes Living. If no member can serve, this node remains responsible. The caller holds mu.
 func (m *Membership) living() []string {
 	var servers []string
 	for _, member := range m.members {
-		if member.State != Down {
+		if member.State != Down && !member.starting {
 			servers = append(servers, member.Address)
 		}
+	}
+	if servers == nil {
+		return []string{m.config.Self}
 	}
 	return servers
 }

@@ -234,7 +234,7 @@ func TestDownWhenRefused(t *testing.T) {
 		require.Contains(t, events.String(), `"member":"b:2","state":"DOWN","failures":1`)
 
 		n.set(isolated("b:2", context.DeadlineExceeded))
-		nodes["a:1"].alive("b:2")
+		nodes["a:1"].alive("b:2", Up)
 		time.Sleep(8 * time.Second)
 		requireState(t, nodes["a:1"], "b:2", Suspicious) // silence is not a refusal
 	})
@@ -315,6 +315,33 @@ func TestStartsSlowly(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		for _, member := range nodes["a:1"].Members() {
 			require.Equal(t, member.Address == "a:1", member.Refreshed.IsZero(), member.Address)
+		}
+	})
+}
+
+func TestAStartingMemberStaysUpWithoutAShare(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, nodes, _ := cluster(t)
+		requireLiving := func(want ...string) {
+			t.Helper()
+			for _, after := range []time.Duration{0, time.Minute} {
+				time.Sleep(after)
+				for self, m := range nodes {
+					require.Equal(t, want, m.Living(), "at %s after %v", self, after)
+					requireState(t, m, "b:2", Up)
+				}
+			}
+		}
+		nodes["b:2"].SetStarting(t.Context(), true)
+		requireLiving("a:1", "c:3")
+		nodes["b:2"].SetStarting(t.Context(), false)
+		requireLiving("a:1", "b:2", "c:3")
+
+		for _, m := range nodes {
+			m.SetStarting(t.Context(), true)
+		}
+		for self, m := range nodes {
+			require.Equal(t, self, m.Owner("any"), "no member can serve")
 		}
 	})
 }

@@ -55,3 +55,21 @@ func catchUp(ctx context.Context, from sources, log *slog.Logger) {
 		}
 	}
 }
+
+// declineShare leaves this node's share of the clients to its peers if it takes unusually long to start, until serving
+// is closed. Otherwise the peers would forward heartbeats to its closed port, and it would expire the instances.
+func declineShare(ctx context.Context, serving <-chan struct{}, setStarting func(context.Context, bool)) {
+	select {
+	case <-ctx.Done():
+		return
+	case <-serving:
+		return
+	case <-time.After(2 * catchUpTime):
+	}
+	setStarting(ctx, true)
+	select {
+	case <-ctx.Done():
+	case <-serving:
+		setStarting(ctx, false)
+	}
+}

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"testing"
 	"testing/synctest"
@@ -62,4 +63,21 @@ func TestStoppedNodeDoesNotCatchUp(t *testing.T) {
 			led: func() bool { return true }}, slog.New(slog.DiscardHandler))
 		require.Equal(t, time.Second, time.Since(began))
 	})
+}
+
+func TestOnlyASlowStartDeclinesTheShare(t *testing.T) {
+	for takes, want := range map[time.Duration][]string{
+		catchUpTime: nil,
+		time.Minute: {"true at 10s", "false at 1m0s"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began, serving := time.Now(), make(chan struct{})
+			time.AfterFunc(takes, func() { close(serving) })
+			var got []string
+			declineShare(t.Context(), serving, func(_ context.Context, is bool) {
+				got = append(got, fmt.Sprint(is, " at ", time.Since(began)))
+			})
+			require.Equal(t, want, got)
+		})
+	}
 }

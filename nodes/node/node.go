@@ -55,6 +55,8 @@ type Node struct {
 	started time.Time
 	// seeded is closed when the node knows the cluster's accounts.
 	seeded chan struct{}
+	// serving is closed when the client ports are open.
+	serving chan struct{}
 	// broken receives the first error of a component.
 	broken chan error
 	cancel context.CancelFunc
@@ -81,7 +83,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	}
 	n := &Node{
 		started: time.Now(), crowded: crowded, broken: make(chan error, 1), peers: rpc.NewPool(rpc.ClusterAddress),
-		rpc: rpc.NewServer(o.Log),
+		rpc: rpc.NewServer(o.Log), serving: make(chan struct{}),
 	}
 	n.raftPeers = n.peers
 	if defect.On(consensus.KeepBrokenConnections) {
@@ -119,6 +121,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		}
 		n.loop(func() error { return clients.serve(listener) })
 	}
+	close(n.serving)
 	return n, nil
 }
 
@@ -202,6 +205,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.loop(func() error { return n.consensus.WatchCluster(ctx) })
 	n.loop(func() error { n.datagrams.Serve(); return nil })
 	n.loop(func() error { n.membership.Run(ctx); return nil })
+	n.loop(func() error { declineShare(ctx, n.serving, n.membership.SetStarting); return nil })
 	if o.MembersFile != "" {
 		n.loop(func() error { n.membership.Follow(ctx, o.MembersFile, membersFileEvery, o.Reload); return nil })
 	}
