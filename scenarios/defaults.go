@@ -19,14 +19,17 @@ import (
 var completing = []string{"name", "claim", "profiles", "cluster.nodes", "load.timeout", "lasts", "expect"}
 
 // open records which of the defaults that depend on the system under test a scenario has.
-type open struct{ stop, lasts, silences, expect bool }
+type open struct{ stop, lasts, silences, subscribers, expect bool }
 
-// WithDefaultsFor returns the scenario with its default stop, length, silence and expectations computed again, for its
-// present bounds and load, and for a system that promises the given properties. A nil promised stands for muster's
-// node. Only [ReadFile] returns scenarios with such defaults; what their file sets stays as it is.
+// WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,
+// for its present bounds and load, and for a system that promises the given properties. A nil promised stands for
+// muster's node. Only [ReadFile] returns scenarios with such defaults; what their file sets stays as it is.
 func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario {
 	if promised == nil {
 		promised = func(p checker.Property) bool { return p != checker.MonotonicReads }
+	}
+	if s.open.subscribers && !promised(checker.Pushed) {
+		s.Load.Subscribers = 0 // their lists would still be compared with the nodes'
 	}
 	s.fillTimes(promised(checker.Expiry))
 	if s.open.expect {
@@ -165,6 +168,7 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		fill(&l.EphemeralClients, given("ephemeral_clients"), max(8, ephemeral, l.Leaving))
 		fill(&l.PersistentClients, given("persistent_clients"), max(4, persistent))
 		fill(&l.Subscribers, given("subscribers"), min(l.EphemeralClients, subscribersOver))
+		s.open.subscribers = !given("subscribers")
 		s.open.silences = !given("silences") && l.EphemeralClients > 0
 	}
 	fill(&l.EphemeralServices, given("ephemeral_services"), max(servicesFor(l.EphemeralClients), min(l.Subscribers, 1)))

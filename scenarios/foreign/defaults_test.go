@@ -27,6 +27,7 @@ func TestDefaultsOfAFileFollowTheRegistry(t *testing.T) {
 		for property := range s.Expect {
 			require.True(t, property == checker.Running || Promises(registry, property), "%s: %s", name, property)
 		}
+		require.Equal(t, Promises(registry, checker.Pushed), s.Load.Subscribers > 0, name)
 		bounds := s.Bounds.OrDefaults()
 		require.Greater(t, s.Load.Stop, 15*time.Second+max(bounds.Converge, bounds.Detect), name)
 		if !Promises(registry, checker.Expiry) {
