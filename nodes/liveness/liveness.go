@@ -57,12 +57,14 @@ type Options struct {
 	// Unlisted, if not nil, reports whether this node is off the member list. The members then take its clients'
 	// heartbeats, so silence here means nothing.
 	Unlisted func() bool
+	// Reassigned, if not nil, signals that other nodes may now be responsible for some clients.
+	Reassigned <-chan struct{}
 }
 
 // Liveness records heartbeats and checks for missing ones.
 type Liveness struct {
 	options Options
-	// owned holds the clients that this node was responsible for at the last check, sorted.
+	// owned holds the clients that this node has been responsible for since the last check, sorted.
 	owned []string
 	// listening records since when this node could hear a client, after a takeover or a pause.
 	listening map[string]time.Time
@@ -88,6 +90,9 @@ func (l *Liveness) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
+		case <-l.options.Reassigned:
+			// A client that leaves and returns between two checks has been taken over too.
+			l.owned = slices.DeleteFunc(l.owned, func(id string) bool { return !l.options.Registry.Responsible(id) })
 		case <-timer.C:
 			now := time.Now()
 			l.Check(now)

@@ -31,17 +31,19 @@ type node struct {
 	// owner is the address of the node that is responsible for everything.
 	owner atomic.Value
 	log   bytes.Buffer
+	// reassigned is Options.Reassigned.
+	reassigned chan struct{}
 }
 
 func inVirtualTime(t *testing.T, test func(t *testing.T, n *node)) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &node{}
+		n := &node{reassigned: make(chan struct{}, 1)}
 		n.owner.Store(self)
 		n.registry = registry.New(registry.Options{
 			Self: self, Owner: func(string) string { return n.owner.Load().(string) },
 		})
 		n.liveness = liveness.New(liveness.Options{
-			Registry: n.registry, Log: slog.New(slog.NewJSONHandler(&n.log, nil)),
+			Registry: n.registry, Log: slog.New(slog.NewJSONHandler(&n.log, nil)), Reassigned: n.reassigned,
 		})
 		ctx, cancel := context.WithCancel(t.Context())
 		go n.liveness.Run(ctx)
@@ -429,5 +431,23 @@ func TestBeatWrongInstance(t *testing.T) {
 		}
 		require.Equal(t, "gone", n.state(80))
 		require.Equal(t, "healthy", n.state(81))
+	})
+}
+
+// The other node may have acknowledged a heartbeat, and lost the client again before it could report that.
+func TestATakeoverBetweenTwoChecksRestartsTheWait(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, n *node) {
+		time.Sleep(time.Second)
+		n.register(t, 80, nil)
+		time.Sleep(10 * time.Second)
+		for _, owner := range []string{"10.0.0.2:8848", self} {
+			n.owner.Store(owner)
+			n.reassigned <- struct{}{}
+			time.Sleep(time.Second)
+		}
+		time.Sleep(unhealthyAfter - time.Second)
+		require.Equal(t, "healthy", n.state(80))
+		time.Sleep(2 * liveness.CheckInterval)
+		require.NotEqual(t, "healthy", n.state(80))
 	})
 }

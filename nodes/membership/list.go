@@ -25,7 +25,7 @@ func (m *Membership) Set(listed []string) error {
 	m.mu.Lock()
 	before := m.members
 	m.members = m.view(listed)
-	m.servers = m.living()
+	m.reassign()
 	m.unlisted = !slices.Contains(listed, m.config.Self)
 	added, removed := differences(before, m.members)
 	listeners := slices.Clone(m.onChange)

@@ -102,6 +102,7 @@ type Membership struct {
 	serves time.Time
 	// unhealthy wakes reportToUnhealthy, and joined wakes Run.
 	unhealthy, joined chan struct{}
+	reassigned        chan struct{}
 }
 
 // New validates the configuration and returns a Membership. All members start as UP, as in Nacos.
@@ -127,7 +128,7 @@ func New(config Config) (*Membership, error) {
 			config.Self, config.Members)
 	}
 	m.members = m.view(config.Members)
-	m.servers = m.living()
+	m.servers, m.reassigned = m.living(), make(chan struct{}, 1)
 	return m, nil
 }
 
@@ -181,6 +182,9 @@ func (m *Membership) Living() []string {
 	defer m.mu.RUnlock()
 	return slices.Clone(m.servers)
 }
+
+// Reassigned returns a channel that signals each change of Living. It is for one receiver.
+func (m *Membership) Reassigned() <-chan struct{} { return m.reassigned }
 
 // SetStarting sets whether this node is unable to serve clients yet, and reports that to all peers. A starting member
 // stays UP, so that it receives all changes, but the other members take its share. Older releases ignore this.
@@ -333,7 +337,7 @@ func (m *Membership) update(address, reason string, change func(*Member)) bool {
 	before := m.members[at].State
 	change(&m.members[at])
 	after := m.members[at]
-	m.servers = m.living()
+	m.reassign()
 	m.mu.Unlock()
 	if after.State != before {
 		m.config.Logger.Info(run.EventMemberState,
@@ -345,6 +349,17 @@ func (m *Membership) update(address, reason string, change func(*Member)) bool {
 // find returns a member's index, or -1. The caller holds mu.
 func (m *Membership) find(address string) int {
 	return slices.IndexFunc(m.members, func(member Member) bool { return member.Address == address })
+}
+
+// reassign updates Living after a change of the members. The caller holds mu.
+func (m *Membership) reassign() {
+	if living := m.living(); !slices.Equal(living, m.servers) {
+		m.servers = living
+		select {
+		case m.reassigned <- struct{}{}:
+		default:
+		}
+	}
 }
 
 // living computes Living. If no member can serve, this node remains responsible. The caller holds mu.

@@ -345,3 +345,14 @@ func TestAStartingMemberStaysUpWithoutAShare(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyAChangeOfTheLivingIsSignaled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network, nodes, _ := cluster(t)
+		time.Sleep(time.Minute)
+		require.Empty(t, nodes["a:1"].Reassigned())
+		network.set(func(_, _ string) error { return errRefused })
+		time.Sleep(time.Minute)
+		require.Len(t, nodes["a:1"].Reassigned(), 1)
+	})
+}

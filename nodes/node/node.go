@@ -163,7 +163,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.membership.OnChange(n.consensus.SetMembers)
 	expiry := liveness.Options{
 		Registry: n.state, Intervals: o.CleanEvery, Log: o.Log,
-		Propose: n.propose, Leads: n.leads, Unlisted: n.membership.Unlisted,
+		Propose: n.propose, Leads: n.leads, Unlisted: n.membership.Unlisted, Reassigned: n.membership.Reassigned(),
 	}
 	format := push.UDP
 	if nacos1 {
