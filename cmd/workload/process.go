@@ -93,15 +93,15 @@ func (p process) run(parent context.Context, output io.Writer) (operations int, 
 	for _, a := range actors {
 		working.Go(func() { a.work(ctx) })
 	}
-	working.Wait()
 	// The stage expects this process to live until the end. A guest waits for no signal, so without a timer the Go
-	// runtime would report a deadlock.
+	// runtime would report a deadlock once all clients are done or silent.
 	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
 		case <-time.After(time.Hour):
 		}
 	}
+	working.Wait()
 	if p.withdraws {
 		withdraw(actors)
 	}
