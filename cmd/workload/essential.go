@@ -84,7 +84,8 @@ func departing(load model.Load) int {
 		}
 	}
 	restless, steady := last[0], last[1]
-	if restless > 0 && !writesRarely(load) && awayHeartbeats*load.BeatInterval > absentFor/2 {
+	returns := load.Stop == 0 || load.WarmUp+(stayHeartbeats+awayHeartbeats)*load.BeatInterval <= load.Stop
+	if restless > 0 && returns && !writesRarely(load) && awayHeartbeats*load.BeatInterval > absentFor/2 {
 		return 0
 	}
 	return cmp.Or(steady, restless)
