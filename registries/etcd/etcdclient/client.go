@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/status"
 
 	"muster/model"
@@ -302,18 +303,24 @@ func parse(value []byte) (model.Instance, error) {
 	})
 }
 
-// Watch reports the list, and reports it again after each change. It ends if the node loses its leader.
+// Watch reports the list, and reports it again after each change. It ends if the node loses its leader, or the
+// client its connection.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
 	at, err := c.at(node)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(clientv3.WithRequireLeader(ctx))
+	defer cancel(nil)
 	instances, revision, err := c.first(ctx, at, service)
 	if err != nil {
 		return err
 	}
+	go func() { // etcd's client would wait for its only endpoint for ever
+		if at.ActiveConnection().WaitForStateChange(ctx, connectivity.Ready) {
+			cancel(errors.New("the connection was lost"))
+		}
+	}()
 	learned(instances)
 	known := map[string]model.Instance{}
 	for _, instance := range instances {
@@ -332,7 +339,7 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 		}
 		learned(registries.Sorted(known))
 	}
-	return ctx.Err()
+	return context.Cause(ctx)
 }
 
 // first returns the initial list of a watch.
