@@ -250,10 +250,11 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 		record.Skipped, record.SkipCause = err.Error(), run.SkipNoTarget
 	default:
 		e.gather(injection.Undone, true)
-		if e.stage.Name() != StageSimulated {
-			record.Began = record.At
-		}
+		began := record.At
 		record.At, err = e.stage.Strike(ctx, injection)
+		if e.stage.Name() != StageSimulated || record.At > began && len(record.Machines) > 1 {
+			record.Began = began
+		}
 		switch {
 		case errors.Is(err, ErrUnsupported):
 			record.At, record.Skipped, record.SkipCause = e.stage.Now(), err.Error(), run.SkipUnsupported

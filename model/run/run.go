@@ -232,7 +232,8 @@ type Injection struct {
 	At    time.Duration `json:"at_ns"`
 	Until time.Duration `json:"until_ns,omitempty"`
 	// Began is when a live stage began to inject the step. That may take long: a user's command may be slow, and a
-	// restart waits until the node is ready. It is 0 in simulated runs and in runs of older builds.
+	// restart waits until the node is ready. A simulated step has it only if it waited for several targets in turn, as
+	// torn-crash does. It is 0 in runs of older builds.
 	Began time.Duration `json:"began_ns,omitempty"`
 	Kind  Kind          `json:"kind"`
 	// Text describes it with roles resolved: "isolate n2 (leader)".
