@@ -9,10 +9,12 @@ import (
 // ages remembers when each link of a cluster last changed, and derives the epochs from that.
 type ages struct {
 	*cluster
-	bounds Bounds
-	// elections are the events of nodes that became leader, from the next one on. leader is the last such node, or -1.
+	pace
+	// elections are the events of nodes that became leader or ceased to be, from the next one on. leader is the last
+	// node that became one, or -1. elected is when it did, or never once it has stepped down.
 	elections []run.NodeEvent
 	leader    int
+	elected   time.Duration
 	// seen is parallel to cluster.links, and starts to cluster.states.
 	seen   []linkAge
 	starts []int
@@ -39,6 +41,8 @@ type linkAge struct {
 	// booted is set if the change was the start of a machine. healed is when the link was last healed, or longAgo.
 	booted bool
 	healed time.Duration
+	// leaks is set if it is cut in one direction only.
+	leaks bool
 	// leaderStayed is set if the link was severed while the leader stayed with the majority.
 	leaderStayed bool
 }
@@ -49,18 +53,18 @@ type lastTime struct {
 	ended time.Duration
 }
 
-// within notes whether the condition holds now, and reports whether it has held in the last period of a length.
-func (l *lastTime) within(holds bool, now, length time.Duration) bool {
+// within notes whether the condition holds now, and reports whether it holds or its aftermath lasts.
+func (l *lastTime) within(holds bool, now time.Duration, until func(time.Duration) time.Duration) bool {
 	if l.holds && !holds {
 		l.ended = now
 	}
 	l.holds = holds
-	return holds || now < l.ended+length
+	return holds || now < until(l.ended)
 }
 
-func newAges(c *cluster, bounds Bounds, elections []run.NodeEvent) *ages {
+func newAges(c *cluster, p pace, elections []run.NodeEvent) *ages {
 	a := &ages{
-		cluster: c, bounds: bounds, elections: elections, leader: -1, seen: make([]linkAge, len(c.links)),
+		cluster: c, pace: p, elections: elections, leader: -1, seen: make([]linkAge, len(c.links)),
 		starts: make([]int, c.machines), diskFaulty: make([]lastTime, len(c.nodes)),
 		scrambledAt: lastTime{ended: longAgo}, voters: c.members, joined: make([]time.Duration, len(c.nodes)),
 		previous: epoch{members: c.members},
@@ -78,22 +82,30 @@ func newAges(c *cluster, bounds Bounds, elections []run.NodeEvent) *ages {
 
 func (a *ages) age(x, y int) *linkAge { return &a.seen[min(x, y)*a.machines+max(x, y)] }
 
+// converged returns when the time to recover from a change is over.
+func (a *ages) converged(change time.Duration) time.Duration {
+	return a.latest(change, a.bounds.Converge)
+}
+
 // epochAt returns the epoch that begins now. The cluster must be in its state of that time.
 func (a *ages) epochAt(now time.Duration) epoch {
 	for ; len(a.elections) > 0 && a.elections[0].T <= now; a.elections = a.elections[1:] {
-		a.leader = -1
-		if node := a.number(a.elections[0].Machine); node < len(a.nodes) {
-			a.leader = node
+		a.leader, a.elected = -1, never
+		if event, node := a.elections[0], a.number(a.elections[0].Machine); node < len(a.nodes) {
+			if a.leader = node; leads(event) {
+				a.elected = event.T
+			}
 		}
 	}
 	nodes, homes := len(a.nodes), a.machines-len(a.nodes)
 	e := epoch{
-		from: now, members: a.members, slowness: a.slowness(), horizons: make([]time.Duration, nodes),
+		from: now, members: a.members, horizons: make([]time.Duration, nodes),
 		reach: make([]nodeSet, nodes), linked: make([]nodeSet, nodes), settled: make([]nodeSet, nodes),
-		heard: make([]nodeSet, nodes), audible: make([]nodeSet, nodes), prompt: make([]nodeSet, nodes),
+		heard: make([]nodeSet, nodes), prompt: make([]nodeSet, nodes),
 		sources: make([]nodeSet, nodes),
 		reached: make([]nodeSet, homes), served: make([]nodeSet, homes), dropped: make([]nodeSet, homes),
-		scrambled: a.scrambledAt.within(a.scrambled > 0, now, a.bounds.Converge),
+		connected: make([]nodeSet, homes),
+		scrambled: a.scrambledAt.within(a.scrambled > 0, now, a.converged),
 	}
 	for node := range e.members.minus(a.previous.members).all() {
 		a.joined[node] = now
@@ -123,22 +135,27 @@ func (a *ages) noteChanges(e *epoch) {
 			age := a.age(x, y)
 			now := linkAge{
 				quality: a.quality(x, y), since: e.from, resets: a.link(x, y).resets, healed: age.healed,
+				leaks:  a.leaks(x, y),
 				booted: booted[x] && !a.states[x].returned || booted[y] && !a.states[y].returned,
 			}
-			if age.quality > slowLink && !now.booted {
+			if age.quality > good && !now.booted {
 				now.healed = e.from
 			}
 			broke := now.resets != age.resets || woke[x] || woke[y]
-			if age.resets = now.resets; now.quality != age.quality || now.quality != severed && broke {
+			if x < len(a.nodes) && y >= len(a.nodes) {
+				e.dropped[y-len(a.nodes)].set(x, broke)
+			}
+			if now.quality != age.quality || now.quality != severed && broke || now.leaks && !age.leaks && !now.booted {
 				*age = now
 			}
+			age.resets, age.leaks = now.resets, now.leaks
 		}
 	}
 }
 
 // findLinks sets what each node and each machine of the clients reaches.
 func (a *ages) findLinks(e *epoch) {
-	lasted := func(x, y int, length time.Duration) bool { return a.age(x, y).since+length <= e.from }
+	lasted := func(x, y int, length time.Duration) bool { return a.latest(a.age(x, y).since, length) <= e.from }
 	for node := range a.nodes {
 		e.running.set(node, a.age(node, node).quality != severed)
 		e.gone.set(node, a.states[node].stopped && !e.running.has(node) && lasted(node, node, a.detection(node)))
@@ -148,8 +165,7 @@ func (a *ages) findLinks(e *epoch) {
 			e.reach[node].set(peer, q != severed)
 			e.linked[node].set(peer, q == good)
 			e.settled[node].set(peer, q == good && lasted(node, peer, a.bounds.Converge))
-			e.audible[node].set(peer, q <= slowLink)
-			e.heard[node].set(peer, q <= slowLink && (peer == node || age.healed+a.bounds.Converge <= e.from))
+			e.heard[node].set(peer, q == good && (peer == node || a.latest(age.healed, a.bounds.Converge) <= e.from))
 			e.prompt[node].set(peer, e.settled[node].has(peer) ||
 				q == good && age.booted && age.since == a.age(peer, peer).since && a.age(peer, peer).booted)
 		}
@@ -157,7 +173,7 @@ func (a *ages) findLinks(e *epoch) {
 			age := a.age(node, len(a.nodes)+home)
 			e.reached[home].set(node, age.quality == good)
 			e.served[home].set(node, age.quality == good && lasted(node, len(a.nodes)+home, a.bounds.Converge))
-			e.dropped[home].set(node, age.since == e.from)
+			e.connected[home].set(node, a.established(node, len(a.nodes)+home) == good)
 		}
 	}
 }
@@ -175,7 +191,7 @@ func (a *ages) detection(node int) time.Duration {
 func (a *ages) findGroups(e *epoch) {
 	var closed, elected nodeSet
 	for node := range a.nodes {
-		e.faulty.set(node, a.diskFaulty[node].within(a.states[node].diskFaults > 0, e.from, a.bounds.Converge))
+		e.faulty.set(node, a.diskFaulty[node].within(a.states[node].diskFaults > 0, e.from, a.converged))
 	}
 	for node := range e.running.all() {
 		group := e.reach[node]
@@ -186,6 +202,10 @@ func (a *ages) findGroups(e *epoch) {
 		if closed.has(node) && 2*group.size() > e.members.size() {
 			e.quorum = group
 		}
+	}
+	led := a.leader >= 0 && a.latest(a.elected, a.bounds.Elect) <= e.from
+	if a.leader >= 0 && !led && a.mayDepose(e.from, a.bounds) {
+		e.quorum = nodeSet{}
 	}
 	leaderStayed := a.leader >= 0 && e.quorum.has(a.leader) && a.previous.majority.contains(e.quorum)
 	for node := range e.running.all() {
@@ -198,8 +218,8 @@ func (a *ages) findGroups(e *epoch) {
 				if a.members.has(peer) { // a node that starts, or gains a member, has to notice whom it cannot reach
 					since = max(since, a.age(node, node).since, a.joined[peer])
 				}
-				quiet = quiet && since+a.detection(peer) <= e.from
-				ready = ready && (age.leaderStayed || age.since+a.bounds.Elect <= e.from)
+				quiet = quiet && a.latest(since, a.detection(peer)) <= e.from
+				ready = ready && (age.leaderStayed || a.latest(age.since, a.bounds.Elect) <= e.from)
 			}
 		}
 		e.quiet.set(node, quiet)
@@ -220,11 +240,19 @@ func (a *ages) findGroups(e *epoch) {
 		2*votes.size() > a.voters.size() {
 		e.majority = e.quorum
 	}
+	if e.quorum.empty() && led {
+		// Raft needs only the leader's links. A bad link or a bridge elsewhere takes nothing from its followers.
+		followers := e.settled[a.leader].minus(e.faulty)
+		if followers.has(a.leader) && 2*followers.intersection(a.voters).minus(a.novices).size() > a.voters.size() &&
+			2*followers.size() > e.members.size() {
+			e.majority = followers
+		}
+	}
 	if !e.majority.empty() && e.stable.contains(e.majority) {
 		a.voters, a.novices = e.members, a.novices.minus(e.majority)
 	}
 	e.calm = e.hasStableMajority() && e.running == e.majority && !e.scrambled
 	for node := range a.nodes { // the clients of a node that was outside the group need time to move
-		e.calm = e.calm && (e.running.has(node) || a.age(node, node).since+a.detection(node) <= e.from)
+		e.calm = e.calm && (e.running.has(node) || a.latest(a.age(node, node).since, a.detection(node)) <= e.from)
 	}
 }

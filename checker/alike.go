@@ -73,7 +73,8 @@ func replicasIdentical(_ context.Context, in Input) Verdict {
 	for _, node := range nodes {
 		for _, other := range slices.Backward(reads) {
 			read, ahead := last[node], other.Completed.Data.Revision
-			if ahead > read.Completed.Data.Revision && other.Completed.T+in.Bounds.Sync <= read.Invoked.T {
+			due := groupsOf(in).latest(other.Completed.T, in.Bounds.Sync)
+			if ahead > read.Completed.Data.Revision && due <= read.Invoked.T {
 				behind = append(behind, node)
 				complain(read, "although %s had reached revision %d at "+
 					"%s", other.Invoked.Node, ahead, words.Seconds(other.Completed.T))

@@ -1,13 +1,16 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
 	"muster/model"
+	"muster/model/run"
 )
 
 // available judges whether the nodes serve the requests that they owe an answer; see groups.answers. Without it, a
@@ -37,12 +40,16 @@ func available(_ context.Context, in Input) Verdict {
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
+		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) }) {
+			continue
+		}
 		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
 			members = append(members, exit.Machine)
 		}
 	}
-	served := map[string]bool{}
+	served, asked := map[string]bool{}, map[string]bool{}
 	for _, o := range in.operations() {
+		asked[nodeOf(o)] = asked[nodeOf(o)] || o.Invoked.T >= f.latest(times.settled, in.Bounds.Sync)
 		if o.Completed.Phase == model.OK && o.Invoked.T >= times.settled {
 			served[nodeOf(o)] = true
 		}
@@ -52,26 +59,40 @@ func available(_ context.Context, in Input) Verdict {
 	}
 	verdict.Evidence = f.evidence
 	idle := slices.DeleteFunc(slices.Clone(members), func(node string) bool { return served[node] })
+	var ending doubt
+	if len(idle) > 0 || len(members) == 0 {
+		cause := CauseUnobserved
+		if !slices.ContainsFunc(idle, func(node string) bool { return asked[node] }) && f.coverage.Judged > 0 {
+			cause = CauseLoadStopped
+		}
+		ending = cmp.Or(unsettled(in, times.settled), doubtf(cause, "%d of %s answered no request after %s",
+			len(idle), words.Counted(len(members), "node"), words.Seconds(times.settled)))
+	} else if last := f.unrecovered(); last != nil {
+		ending = doubtf(CauseLoadStopped, "writes were still failing at %s, and the clients stopped before the "+
+			"survivors owed them an answer", words.Seconds(last.Invoked.T))
+	}
 	switch {
 	case len(f.evidence) > 0:
 		verdict = verdict.violated(CauseRefused, "nodes keep failing requests that they owe an answer, in %s",
 			words.Counted(len(f.evidence), "case"))
-	case len(idle) > 0 && unsettled(in, times.settled).exists():
-		verdict = verdict.undecidedBy(unsettled(in, times.settled))
-	case len(idle) > 0 || len(members) == 0:
-		verdict = verdict.undecided(CauseUnobserved,
-			"%d of %s answered no request after %s", len(idle), words.Counted(len(members), "node"),
-			words.Seconds(times.settled))
-	case f.unrecovered() != nil:
-		last := f.unrecovered()
-		verdict = verdict.undecided(CauseLoadStopped, "writes were still failing at %s, and the clients stopped "+
-			"before the survivors owed them an answer", words.Seconds(last.Invoked.T))
+	case ending.exists() && f.coverage.Judged == 0:
+		verdict = verdict.undecidedBy(ending)
+	case ending.exists():
+		verdict = verdict.holds("the nodes served their clients while they had to").without(ending)
 	case len(members) == 1:
 		verdict = verdict.holds("%s served its clients", members[0])
 	default:
 		verdict = verdict.holds("all %s served their clients", words.Counted(len(members), "node"))
 	}
 	return f.coverage.addTo(f.excused.addTo(verdict))
+}
+
+// cripples reports whether a step has left a node that exited without a usable disk: it damaged the data, or is a fault
+// that was never undone.
+func cripples(s run.Injection, exit run.Exit) bool {
+	fault := s.Kind.Fault()
+	return s.Skipped == "" && fault.Fells && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
+		(fault.Stays || fault.Stops || s.Until == 0)
 }
 
 // series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs
@@ -154,7 +175,7 @@ func (f *failures) add(o *model.Operation) {
 		case !owed:
 		case !failing || !f.owes(o, period):
 			f.since[s] = took.From
-		case took.From-since >= f.bounds.Sync && !f.reported[s]:
+		case took.From >= f.latest(since, f.bounds.Sync) && !f.reported[s]:
 			f.report(s, o, period)
 		}
 	}
@@ -191,24 +212,17 @@ func needsLeader(o *model.Operation) bool {
 	return writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
 }
 
-// impatient reports whether an operation failed because its timeout is too short for the slight delays in force.
-func (f *failures) impatient(o *model.Operation, took span) bool {
-	timeout := f.load.Timeout
+// impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
+func (g *groups) impatient(o *model.Operation, took span) bool {
+	timeout, trips := g.load.Timeout, time.Duration(facts.WriteTrips)
 	if o.Invoked.Call == model.Observe {
-		timeout = min(timeout, f.load.ObserveInterval)
+		timeout = min(timeout, g.load.ObserveInterval)
 	}
-	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && timeout > 0 &&
-		took.Length() >= soonest(timeout) &&
-		!f.always(took, func(e *epoch) bool { return timeout >= roundTrips(o)*2*e.slowness })
-}
-
-// roundTrips returns how many round trips an operation may need: to connect and to ask, and unless it is a local read
-// also to be forwarded twice and committed.
-func roundTrips(o *model.Operation) time.Duration {
 	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {
-		return 2
+		trips = facts.ReadTrips
 	}
-	return 6
+	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && 0 < timeout && timeout <= g.needs(took, trips) &&
+		took.To >= g.soonest(took.From, timeout)
 }
 
 func (f *failures) owes(o *model.Operation, period span) bool {

@@ -29,7 +29,8 @@ func TestAvailable(t *testing.T) {
 		{"a node never answers again", persistentSketch().fault("kill", 10, 40).observes("n2", 0, 100).
 			observes("n3", 0, 100).failsEach("n1", model.Observe, 10, 99), Violated,
 			"no observe request succeeded at n1"},
-		{"nobody asked", persistentSketch().observes("n1", 0, 100), Undecided, "2 of 3 nodes answered no request"},
+		{"nobody asked", persistentSketch().observes("n1", 0, 100), Holds,
+			"not checked: 2 of 3 nodes answered no request"},
 		{"a spare does not run before it joins", persistentSketch().fault(run.KindAddNode, 30, 30).
 			failsEach("n1", model.Register, 1, 29).allObserve(31, 100), Holds, ""},
 	})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -70,25 +71,35 @@ func (b Bounds) OfConnections() Bounds {
 	return b
 }
 
-// boundsFor returns the bounds for the ephemeral instance with the given actions. They differ from the run's if it
-// has a connection while others send heartbeats, or if it was registered with its own timeouts.
+// boundsFor returns the bounds for the ephemeral instance with the given actions. They differ from the run's if its
+// client uses another protocol, or if it was registered with its own timeouts.
 func (g *groups) boundsFor(actions []action) Bounds {
 	b := g.bounds
 	if len(actions) == 0 {
 		return b
 	}
-	if g.load.Mixed() && g.usesConnection(actions[0].Client) {
+	switch connected := g.usesConnection(actions[0].Client); {
+	case connected && g.protocol != model.GRPC:
 		return b.OfConnections()
+	case !connected && g.protocol == model.GRPC:
+		d := DefaultBounds()
+		b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = d.UnhealthyAfter, d.RemovedAfter, d.ExpirySlack
 	}
 	unhealthy, removed := actions[0].Instance.Lease()
 	b.UnhealthyAfter, b.RemovedAfter = cmp.Or(unhealthy, b.UnhealthyAfter), cmp.Or(removed, b.RemovedAfter)
 	return b
 }
 
-// boundsOf returns the bounds of a run, with defaults. A short Converge also shortens the default time to notice a node
-// that is dead for good, so that such a run need not last longer than its scenario allows for.
+// boundsOf returns the bounds of a run, with the defaults for its protocol and size. A short Converge also shortens
+// the default time to notice a node that is dead for good, so that such a run need not last longer than its scenario
+// allows for.
 func boundsOf(in Input) Bounds {
 	b := in.Bounds.OrDefaults()
+	if of := b.OfConnections(); in.Run.Protocol == string(model.GRPC) {
+		b.UnhealthyAfter = cmp.Or(in.Bounds.UnhealthyAfter, of.UnhealthyAfter)
+		b.RemovedAfter = cmp.Or(in.Bounds.RemovedAfter, of.RemovedAfter)
+		b.ExpirySlack = cmp.Or(in.Bounds.ExpirySlack, of.ExpirySlack)
+	}
 	dies := len(in.Plan.Exits) > 0 || slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
 		return s.Skipped == "" && s.Kind.Fault().Stops && s.Until == 0
 	})
@@ -96,5 +107,11 @@ func boundsOf(in Input) Bounds {
 		b.Detect = cmp.Or(in.Bounds.Detect, min(b.Detect, 2*b.Converge))
 		b.Elect = cmp.Or(in.Bounds.Elect, min(b.Elect, 2*b.Converge))
 	}
+	if peers := time.Duration(len(firstMembers(in)) - 1); in.Bounds.Detect == 0 && peers > defaultPeers {
+		b.Detect = b.Detect * peers / defaultPeers
+	}
 	return b
 }
+
+// defaultPeers is the number of peers that the default Detect allows for. Nacos asks its peers in turn.
+const defaultPeers = 4

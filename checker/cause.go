@@ -93,6 +93,20 @@ func (d doubt) exists() bool { return d.cause != "" }
 // undecidedBy concludes a verdict with a doubt.
 func (v Verdict) undecidedBy(d doubt) Verdict { return v.undecided(d.cause, "%s", d.reason) }
 
+// without qualifies a concluded verdict with a doubt about a part of the run. A verdict that holds says what it could
+// not check. For one that had nothing to judge, the doubt is the better reason. A node that should have answered and
+// did not may hide anything, so that leaves a verdict undecided.
+func (v Verdict) without(d doubt) Verdict {
+	switch {
+	case !d.exists() || v.Outcome == Violated:
+	case v.Outcome == Undecided || d.cause == CauseUnobserved:
+		return v.undecidedBy(d)
+	default:
+		v.Reason, v.Unchecked = v.Reason+"; not checked: "+d.reason, d.reason
+	}
+	return v
+}
+
 // about sets the Subject of a verdict.
 func (v Verdict) about(subject string) Verdict {
 	v.Subject = subject

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -13,29 +14,13 @@ import (
 type quality int
 
 const (
-	// good links deliver, at most slightly late.
+	// good links deliver, in the time that pace allows.
 	good quality = iota
-	// A slowLink delivers in time to keep a lease alive, but perhaps not within Bounds.Sync.
-	slowLink
 	// impaired links may or may not deliver. So may the links of a machine that is starved or has a defect switched on.
 	impaired
 	// severed links deliver nothing. Neither do the links of a machine that is stopped or paused.
 	severed
 )
-
-// slightShare is how many times a delay must fit into Bounds.Sync to be slight. A call then has time for a dozen round
-// trips.
-const slightShare = 25
-
-// A link is slow rather than impaired up to a loss of slowLoss, and a delay that fits slowShare times into Bounds.Sync.
-// TCP then hardly ever needs longer than a failure detector waits.
-const (
-	slowLoss  = 0.1
-	slowShare = 5
-)
-
-// mostDrift is the drift, in parts per million, up to which a node's timers still meet the bounds.
-const mostDrift = 100_000
 
 // cluster holds the state of machines and links while the faults of a run are replayed; see cluster_changes.go.
 // Machines are numbered: the nodes first, and then the clients' machines.
@@ -44,11 +29,9 @@ type cluster struct {
 	numbers map[string]int
 	// machines counts the nodes and the clients' machines.
 	machines int
-	// slight and slow are the longest delays of a good link and of a slow one.
-	slight, slow time.Duration
-	// operated is set if a user's commands inject the faults. vague is set if the plan has no parameters of faults,
-	// because an older build wrote it.
-	operated, vague bool
+	bounds   Bounds
+	// operated is set if a user's commands inject the faults.
+	operated bool
 	// protocol and ports decide what the cut of a port does; see ports.go.
 	protocol protocol
 	ports    map[int]protocol
@@ -63,6 +46,8 @@ type cluster struct {
 	states  []machineState
 	// links holds the faults in force on each link, at [a*machines+b] for a <= b.
 	links []linkState
+	// blocked counts the cuts in force from one machine to another.
+	blocked map[[2]int]int
 	// novices are the nodes that have joined, moved or lost their data, and that the others may not count on yet.
 	novices nodeSet
 	// scrambled counts the faults in force that duplicate or reorder datagrams, and healing the heals in progress.
@@ -78,26 +63,29 @@ type machineState struct {
 	unlisted bool
 	// lingers is set while a machine that was asked to shut down is too slow to do so at once.
 	lingers bool
+	// stuck is set while a machine that has started on a faulty disk may not have got past that.
+	stuck bool
 	// changing counts the steps that are being injected into it.
 	changing int
 	// starts counts the starts of its program since the run began.
 	starts int
 	// returned is set if its last start is the end of an observed outage, which may have been a pause or a cut instead.
 	returned bool
-	// impairments, slowdowns and diskFaults count the faults in force. syncDelay is the sum of the slight delays of its
-	// disk.
+	// impairments, slowdowns and diskFaults count the faults in force.
 	impairments, slowdowns, diskFaults int
-	syncDelay                          time.Duration
 }
 
 type linkState struct {
-	cuts, impairments, slowdowns, resets int
-	delay                                time.Duration
+	// unresolved counts the faults of resolvers.
+	cuts, impairments, unresolved, resets int
+	delay                                 time.Duration
 }
 
 func newCluster(in Input, of protocol) *cluster {
-	c := &cluster{numbers: map[string]int{}, slight: in.Bounds.Sync / slightShare, slow: in.Bounds.Sync / slowShare}
-	c.operated, c.vague = in.Run.Options[optionTarget] != "", in.Run.Options[optionRule] == ""
+	c := &cluster{
+		numbers: map[string]int{}, blocked: map[[2]int]int{},
+		bounds: in.Bounds, operated: in.Run.Options[optionTarget] != "",
+	}
 	c.protocol, c.ports = of, portsOf(in.Run)
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)
@@ -177,14 +165,27 @@ func (c *cluster) link(a, b int) *linkState { return &c.links[min(a, b)*c.machin
 
 // quality returns the present state of a link. That of a machine with itself is the state of the machine.
 func (c *cluster) quality(a, b int) quality {
+	if c.link(a, b).unresolved > 0 {
+		return max(c.established(a, b), impaired)
+	}
+	return c.established(a, b)
+}
+
+// leaks reports whether a link between running machines is cut in one direction only. A connection that is already
+// open may then deliver in the other, so that a lost peer seems to be back.
+func (c *cluster) leaks(a, b int) bool {
+	return (c.blocked[[2]int{a, b}] == 0) != (c.blocked[[2]int{b, a}] == 0) &&
+		c.quality(a, a) != severed && c.quality(b, b) != severed
+}
+
+// established is like quality for the connections that are already open.
+func (c *cluster) established(a, b int) quality {
 	link, q := c.link(a, b), good
 	switch {
 	case link.cuts > 0 && c.healing == 0:
 		return severed
-	case link.cuts > 0 || link.impairments > 0 || link.delay > c.slow:
+	case link.cuts > 0 || link.impairments > 0 || link.delay > facts.MaxDelay(c.bounds.Sync):
 		q = impaired
-	case link.slowdowns > 0 || link.delay > c.slight:
-		q = slowLink
 	}
 	for _, m := range []machineState{c.states[a], c.states[b]} {
 		switch {
@@ -192,22 +193,9 @@ func (c *cluster) quality(a, b int) quality {
 			return severed
 		case m.unlisted && a != b && max(a, b) < len(c.nodes):
 			return severed
-		case m.changing > 0 || m.impairments > 0 || m.lingers || m.unlisted:
+		case m.changing > 0 || m.impairments > 0 || m.lingers || m.unlisted || m.stuck && m.diskFaults > 0:
 			q = impaired
-		case m.slowdowns > 0:
-			q = max(q, slowLink)
 		}
 	}
 	return q
-}
-
-// slowness returns the longest delay that a link or a disk adds at present.
-func (c *cluster) slowness() (longest time.Duration) {
-	for _, link := range c.links {
-		longest = max(longest, min(link.delay, c.slight))
-	}
-	for _, m := range c.states {
-		longest = max(longest, m.syncDelay)
-	}
-	return longest
 }

@@ -2,7 +2,6 @@ package checker
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -35,7 +34,7 @@ func (c *cluster) changes(in Input) []change {
 // transition returns the changes of a step that took more than a moment to inject. Until that is over, its targets or
 // the links that it heals may be in either state.
 func (c *cluster) transition(s run.Injection) []change {
-	if s.Began == 0 || s.At-s.Began <= c.slow || leavesRunning(s) {
+	if s.Began == 0 || s.At-s.Began <= facts.MaxDelay(c.bounds.Sync) || facts.LeavesRunning(s) {
 		return nil
 	}
 	meanwhile := run.Injection{At: s.Began, Until: s.At, Machines: s.Machines}
@@ -49,7 +48,7 @@ func (c *cluster) transition(s run.Injection) []change {
 func (c *cluster) changesOf(s run.Injection, later []run.Injection) []change {
 	fault := s.Kind.Fault()
 	switch {
-	case leavesRunning(s):
+	case facts.LeavesRunning(s):
 		return nil
 	case s.Kind == run.KindWrongMembers:
 		return append(c.lasting(s, c.impair), c.each(s.At, s, c.restartRunning))
@@ -71,22 +70,16 @@ func (c *cluster) changesOf(s run.Injection, later []run.Injection) []change {
 		return append(c.linkChanges(s), c.sideEffects(s)...)
 	case fault.Family == run.DiskFamily:
 		return c.diskChanges(s, later)
-	case fault.Family == run.SchedulingFamily && s.Delay <= c.slow && !c.vague:
+	case fault.Family == run.SchedulingFamily && facts.Slows(s, c.bounds.Sync):
 		return c.lasting(s, c.slowDown)
 	}
 	return c.lasting(s, c.impair)
 }
 
-// leavesRunning reports whether a step neither delays nor stops anything.
-func leavesRunning(s run.Injection) bool {
-	return s.Kind.Fault().Harmless || s.Kind == run.KindLyingDisk ||
-		s.Kind.Family() == run.ClockFamily && math.Abs(s.Drift) <= mostDrift
-}
-
-// excusesNothing reports whether a fault is a normal state of a cluster: a wrong clock or a slight delay.
+// excusesNothing reports whether a fault is a normal state of a cluster: a wrong clock, or a fault that only
+// moves deadlines.
 func excusesNothing(s run.Injection, bounds Bounds) bool {
-	slows := s.Kind == run.KindSlowLink || s.Kind == run.KindSlowDisk
-	return leavesRunning(s) || slows && s.Delay > 0 && s.Delay <= bounds.Sync/slightShare
+	return facts.LeavesRunning(s) || facts.Slows(s, bounds.Sync)
 }
 
 // each returns a change of every target of a step.
@@ -137,6 +130,8 @@ func (c *cluster) resume(machine int) { c.states[machine].paused = false }
 func (c *cluster) start(machine int) {
 	m := &c.states[machine]
 	m.stopped, m.paused, m.lingers, m.returned, m.starts = m.removed, false, false, false, m.starts+1
+	m.stuck = m.diskFaults > 0
+	m.unlisted = machine < len(c.nodes) && !c.members.has(machine)
 }
 
 func (c *cluster) restartRunning(machine int) {
@@ -208,10 +203,13 @@ func (c *cluster) stops(s run.Injection, later []run.Injection) []change {
 
 // diskChanges returns the changes of a disk's fault. It matters only to writes that need a disk, unless the node exits.
 func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []change {
-	if s.Kind == run.KindSlowDisk && s.Delay > 0 && s.Delay <= c.slight {
-		return c.lasting(s, func(machine, n int) { c.states[machine].syncDelay += time.Duration(n) * s.Delay })
+	if facts.Slows(s, c.bounds.Sync) {
+		return nil
 	}
-	changes := c.lasting(s, func(machine, n int) { c.states[machine].diskFaults += n })
+	changes := c.lasting(s, func(machine, n int) {
+		m := &c.states[machine]
+		m.diskFaults, m.stuck = m.diskFaults+n, m.stuck && m.diskFaults > 0
+	})
 	if s.Kind.Fault().Fells {
 		changes = append(changes, c.unnoticedExits(s, later)...)
 	}
@@ -259,18 +257,25 @@ func (c *cluster) linkChanges(s run.Injection) []change {
 	switch {
 	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink:
 		return whileInForce(s, func(n int) { c.scrambled += n })
+	case s.Kind == run.KindSilentResolver, s.Kind == run.KindFailingResolver, s.Kind == run.KindStaleResolver:
+		return onLinks(func(link *linkState, n int) { link.unresolved += n })
 	case s.Kind == run.KindReset:
 		return onLinks(func(link *linkState, _ int) { link.resets++ })[:1]
 	case cutsPort(s) && c.portQuality(s) == good:
 		return whileInForce(s, func(int) {}) // all protocols need the same epochs
 	case cutsPort(s) && c.portQuality(s) == impaired:
 	case exact && s.Period == 0 && (s.Kind.Cuts() || s.Kind == run.KindCloggedLink):
-		return onLinks(func(link *linkState, n int) { link.cuts += n })
+		return append(onLinks(func(link *linkState, n int) { link.cuts += n }), whileInForce(s, func(n int) {
+			for from, all := range s.Links {
+				for _, to := range all {
+					c.blocked[[2]int{c.number(from), c.number(to)}] += n
+				}
+			}
+		})...)
 	case exact && s.Kind == run.KindSlowLink:
 		return onLinks(func(link *linkState, n int) { link.delay += time.Duration(n) * s.Delay })
-	case exact && s.Kind == run.KindLossyLink && s.Share <= slowLoss,
-		exact && s.Kind == run.KindLongTail && s.Delay <= c.slow:
-		return onLinks(func(link *linkState, n int) { link.slowdowns += n })
+	case facts.Slows(s, c.bounds.Sync):
+		return whileInForce(s, func(int) {}) // the pace changes, so an epoch begins
 	}
 	return onLinks(func(link *linkState, n int) { link.impairments += n })
 }

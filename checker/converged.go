@@ -28,14 +28,11 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 	times, g := timesOf(in), groupsOf(in)
 	ephemeral := in.record(true)
 	observed := ephemeral.Observed()
-	for _, v := range observed {
-		audit.count(g.calm(v.During()) || !v.Pushed() && g.stable(v))
-	}
 	found := in.registry().withoutProtection(differences(observed, ephemeral.Actions, 0, lookAll), ephemeral.Actions)
 	for _, d := range oddOneLast(in.registry().lasting(found)) {
 		evidence := d.evidence()
-		evidence.T = d.owed                            // until then a correct registry may differ, too
-		d.owed = max(d.owed, d.span.To-in.Bounds.Sync) // an excuse must last as long as the difference
+		evidence.T = d.owed                           // until then a correct registry may differ, too
+		d.owed = max(d.owed, g.replicated(d.span.To)) // an excuse must last as long as the difference
 		if tolerance := excused.find(d); tolerance != "" {
 			excused.count(excusedCase{tolerance: tolerance, id: d.id}, evidence)
 		} else if !slices.ContainsFunc(d.nodes[:], func(node string) bool {
@@ -44,38 +41,38 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 			verdict.Evidence = append(verdict.Evidence, evidence)
 		}
 	}
+	instances, late, listed := in.registry().compared(observed, ephemeral.Actions, &audit.Coverage)
 	observed = slices.DeleteFunc(observed, func(v view) bool { return v.Asked < min(times.healed, times.settled) })
-	instances, listed := compared(in, observed, ephemeral.Actions, times.settled)
-	switch why := unobserved(in, observed, times.settled); {
+	ending := cmp.Or(unobserved(in, observed, times.settled), unsettled(in, times.settled))
+	switch {
+	case ending.exists():
+	case !g.final().stable.contains(g.survivors()):
+		ending = cmp.Or(neverSettles(in), doubtf(CauseFaultRemains, "no group of nodes is stable"))
+	case late == 0 && instances > 0:
+		ending = doubtf(CauseNothingToJudge, "no instance went unchanged for %s after %s", in.Bounds.Sync,
+			words.Seconds(times.settled))
+	}
+	counted := words.Counted(instances, "instance")
+	switch {
 	case len(verdict.Evidence) > 0:
 		return verdict.violated(CauseDiverged,
 			"nodes disagree for longer than %s although they reach each other, in %s",
 			in.Bounds.Sync, words.Counted(len(verdict.Evidence), "case"))
-	case why.exists():
-		return verdict.undecidedBy(why)
-	case !g.final().stable.contains(g.survivors()):
-		return verdict.undecidedBy(cmp.Or(neverSettles(in), doubtf(CauseFaultRemains, "no group of nodes is stable")))
-	case instances == 0 && unsettled(in, times.settled).exists():
-		return verdict.undecidedBy(unsettled(in, times.settled))
 	case listed == 0:
-		return verdict.undecided(CauseNothingToJudge,
-			"no node listed any ephemeral instance after %s", words.Seconds(times.healed))
+		return verdict.undecided(CauseNothingToJudge, "no node listed any ephemeral instance").without(ending)
 	case instances == 0:
-		return verdict.undecided(CauseNothingToJudge,
-			"nothing can be compared: of %s listed, none went unchanged for more than %s while all nodes were "+
-				"observed after %s",
-			words.Counted(listed, "instance"), in.Bounds.Sync, words.Seconds(times.settled))
+		return verdict.undecided(CauseNothingToJudge, "nothing can be compared: of %s listed, none went unchanged for "+
+			"more than %s while two nodes of a stable group were observed",
+			words.Counted(listed, "instance"), in.Bounds.Sync).without(ending)
+	case ending.exists():
+		return verdict.holds("%s listed identically in stable groups", counted).without(ending)
 	case times.settled == 0:
-		return verdict.holds("%s listed identically by "+
-			"%s", words.Counted(instances, "instance"), words.Counted(len(survivors(in)), "node"))
+		return verdict.holds("%s listed identically by %s", counted, words.Counted(len(survivors(in)), "node"))
+	case g.survivors() != g.final().members:
+		return verdict.holds("%s listed identically by the survivors, %s", counted, words.ListOf(survivors(in)))
 	}
-	if g.survivors() != g.final().members {
-		return verdict.holds("%s listed identically by the survivors, %s", words.Counted(instances, "instance"),
-			words.ListOf(survivors(in)))
-	}
-	return verdict.holds("%s listed identically by %s, starting %s after the last fault",
-		words.Counted(instances, "instance"), words.Counted(len(survivors(in)), "node"),
-		words.Seconds(in.convergedAt(observed, times)-times.healed))
+	return verdict.holds("%s listed identically by %s, starting %s after the last fault", counted,
+		words.Counted(len(survivors(in)), "node"), words.Seconds(in.convergedAt(observed, times)-times.healed))
 }
 
 // withoutProtection cuts the differences that the protect threshold may explain at each write to their service. The
@@ -116,35 +113,51 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 	return found
 }
 
-// lasting returns the differences that lasted longer than Bounds.Sync, and into a period in which their nodes were in
-// one stable group. The time that a group has to converge counts towards that length. A subscriber must agree with all
-// nodes while the cluster is calm.
-func (m *registryModel) lasting(all []difference) (found []difference) {
-	type pair struct {
-		nodes     [2]string
-		committed bool
+// pair is two viewers of a service. committed is set if they are compared on something that a majority must commit.
+type pair struct {
+	viewers   [2]string
+	service   model.Service
+	committed bool
+}
+
+// together returns the periods in which two viewers must agree: two nodes in one stable group, or a subscriber with any
+// viewer while the cluster is calm.
+func (m *registryModel) together(p pair) []span {
+	if all, cached := m.pairs[p]; cached {
+		return all
 	}
-	g, together := m.groups, map[pair][]span{}
+	a, knownA := m.numbers[p.viewers[0]]
+	b, knownB := m.numbers[p.viewers[1]]
+	var all, behind []span
+	for _, viewer := range p.viewers {
+		if _, known := m.numbers[viewer]; !known {
+			behind = joined(slices.Concat(behind, m.catchingUp(viewer, p.service), m.clientLosses))
+		}
+	}
+	for _, period := range m.periods(func(e *epoch) bool {
+		if knownA && knownB {
+			return e.stable.has(a) && e.reach[a].has(b) && (!p.committed || e.commits(a))
+		}
+		return e.calm && (!knownA || e.running.has(a)) && (!knownB || e.running.has(b))
+	}) {
+		all = append(all, period.Without(behind)...)
+	}
+	m.pairs[p] = all
+	return all
+}
+
+// lasting returns the differences that lasted longer than Bounds.Sync, and into a period in which their viewers had to
+// agree. The time that a group has to converge counts towards that length.
+func (m *registryModel) lasting(all []difference) (found []difference) {
 	for _, d := range all {
-		if d.span.Length() <= g.bounds.Sync {
+		if d.span.Length() <= m.bounds.Sync {
 			continue
 		}
-		p := pair{d.nodes, m.dependsOnCommits(d.id)}
-		if _, cached := together[p]; !cached {
-			a, knownA := g.numbers[d.nodes[0]]
-			b, knownB := g.numbers[d.nodes[1]]
-			together[p] = g.periods(func(e *epoch) bool {
-				if knownA && knownB {
-					return e.stable.has(a) && e.reach[a].has(b) && (!p.committed || e.commits(a))
-				}
-				return e.calm && (!knownA || e.running.has(a)) && (!knownB || e.running.has(b))
-			})
-		}
-		for _, period := range d.span.Among(together[p]) {
+		for _, period := range d.span.Among(m.together(pair{d.nodes, d.id.Service, m.dependsOnCommits(d.id)})) {
 			part := d
-			part.span = span{From: max(d.span.From, period.From-g.bounds.Converge), To: min(d.span.To, period.To)}
+			part.span = span{From: max(d.span.From, period.From-m.bounds.Converge), To: min(d.span.To, period.To)}
 			part.owed = max(part.span.From, period.From)
-			if part.span.Length() > g.bounds.Sync && part.span.To > part.owed {
+			if part.span.Length() > m.sync(part.span.From) && part.span.To > part.owed {
 				found = append(found, part)
 			}
 		}
@@ -166,32 +179,48 @@ func (in Input) convergedAt(observed []view, t times) time.Duration {
 	return in.index.converged
 }
 
-// compared counts the listed instances, and the listed instances that can be compared after from. That requires
-// observing all nodes for longer than Bounds.Sync with no operation on the instance in flight. An instance that is
-// written more often could differ everywhere unnoticed.
-func compared(in Input, observed []view, actions []action, from time.Duration) (instances, listed int) {
-	changing := changingTimes(actions, 0)
+// compared counts the instances that could be compared, those among them that could be after the last fault, and all
+// listed ones. That requires a viewer and a node that must agree, and are observed for longer than Bounds.Sync with no
+// write of the instance in flight. The lists of such periods count as judged. A sole survivor agrees with itself.
+func (m *registryModel) compared(observed []view, actions []action, coverage *Coverage) (instances, late, listed int) {
+	changing, survivors := changingTimes(actions, 0), m.named(m.survivors())
 	ofService, services := byService(observed)
 	for _, service := range services {
-		common := span{From: from, To: never}
-		ofNode, _ := facts.ByNode(ofService[service])
-		for _, node := range survivors(in) {
-			first, last := never, time.Duration(0)
-			for _, v := range ofNode[node] {
-				first, last = min(first, v.Answered), max(last, v.Asked)
+		ofNode, viewers := facts.ByNode(ofService[service])
+		var all []span
+		for _, viewer := range viewers {
+			var own []span
+			for _, node := range m.nodes {
+				a, b := ofNode[viewer], ofNode[node]
+				if len(b) == 0 || viewer == node && !slices.Equal(survivors, []string{node}) {
+					continue
+				}
+				common := span{From: max(a[0].Asked, b[0].Asked), To: min(a[len(a)-1].Answered, b[len(b)-1].Answered)}
+				own = append(own, common.Within(m.together(pair{[2]string{viewer, node}, service, false}))...)
 			}
-			common = span{From: max(common.From, first), To: min(common.To, last)}
+			own = joined(own)
+			for _, v := range ofNode[viewer] {
+				coverage.count(len(v.During().Among(own)) > 0)
+			}
+			all = append(all, own...)
 		}
+		all = joined(all)
 		for _, key := range listedKeys(ofService[service]) {
-			listed++
-			if slices.ContainsFunc(common.Without(changing[instanceID{Service: service, Key: key}]), func(s span) bool {
-				return s.Length() > in.Bounds.Sync
-			}) {
+			comparable := func(periods []span) bool {
+				return slices.ContainsFunc(periods, func(p span) bool {
+					return slices.ContainsFunc(p.Without(changing[instanceID{Service: service, Key: key}]),
+						func(s span) bool { return s.Length() > m.sync(s.From) })
+				})
+			}
+			if listed++; comparable(all) {
 				instances++
+			}
+			if comparable(span{From: m.times.settled, To: never}.Within(all)) {
+				late++
 			}
 		}
 	}
-	return instances, listed
+	return instances, late, listed
 }
 
 // changingTimes returns, for each instance, the merged spans of its writes, each extended by after.
@@ -222,18 +251,43 @@ func unobserved(in Input, observed []view, from time.Duration) doubt {
 	if len(nodes(in)) == 0 {
 		return doubtf(CauseUnobserved, "the run names no nodes")
 	}
+	missed := func(reason string, arguments ...any) doubt {
+		g := groupsOf(in)
+		if timeout := min(g.load.Timeout, g.load.ObserveInterval); 0 < timeout &&
+			timeout <= g.needs(span{From: endOf(in), To: endOf(in)}, facts.ReadTrips) {
+			return doubtf(CauseFaultRemains,
+				"the observers give up after %s, which is too soon for the slow links", timeout)
+		}
+		if g.latest(from, 2*g.load.ObserveInterval+g.bounds.Sync) > endOf(in) {
+			return cmp.Or(unsettled(in, from), doubtf(CauseTooShort,
+				"the run ended too early, at %s: the nodes have until %s to recover",
+				words.Seconds(endOf(in)), words.Seconds(from)))
+		}
+		return cmp.Or(unsettled(in, from), doubtf(CauseUnobserved, reason, arguments...))
+	}
 	if len(services) == 0 {
-		return cmp.Or(unsettled(in, from),
-			doubtf(CauseUnobserved, "no observer listed a relevant service after %s", words.Seconds(from)))
+		return missed("no observer listed a relevant service after %s", words.Seconds(from))
 	}
 	for _, service := range sortedKeys(services, model.Service.Compare) {
 		for _, node := range survivors(in) {
 			if n := looks[place{service, node}]; n < 2 {
-				return cmp.Or(unsettled(in, from), doubtf(CauseUnobserved,
-					"%s listed %s to its observer %s after %s; at least 2 lists are needed",
-					node, service, words.Counted(n, "time"), words.Seconds(from)))
+				return missed("%s listed %s to its observer %s after %s; at least 2 lists are needed",
+					node, service, words.Counted(n, "time"), words.Seconds(from))
 			}
 		}
 	}
 	return doubt{}
+}
+
+// divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the
+// copies of it.
+func divergedConnection(in Input) excuse[difference] {
+	g := groupsOf(in)
+	actions, _ := in.record(true).ByInstance()
+	when := "the instance was registered over a connection to a node that a fault has cut off"
+	return excuse[difference]{StaleConnection, when, func(d difference) bool {
+		sent := actions[d.id][:facts.Sent(actions[d.id], d.span.To)]
+		fromNodes, fromClients := g.stranded(view{Node: d.nodes[1], Asked: d.owed, Answered: d.owed}, sent)
+		return !fromNodes.union(fromClients).empty() && (!g.load.Mixed() || g.usesConnection(sent[0].Client))
+	}}
 }

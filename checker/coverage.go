@@ -8,9 +8,15 @@ import (
 
 // Coverage says how much of a run a verdict has judged.
 type Coverage struct {
-	// Total counts what would have been judged without faults. Judged is the part that the nodes owed despite them.
+	// Total counts the checks that concern the property. Judged is the part in which the nodes owed something.
 	Judged int `json:"judged"`
 	Total  int `json:"total"`
+	// Unconstrained is the rest of Total. Older builds wrote none.
+	Unconstrained int `json:"unconstrained,omitempty"`
+	// Excused and Wrong are parts of Judged, whose other checks are right. Only the properties that compare lists with
+	// the allowed states count them: NoLoss, NoGhost, Kept, Spread, Expiry, AsWritten and MonotonicReads.
+	Excused int `json:"excused,omitempty"`
+	Wrong   int `json:"wrong,omitempty"`
 	// Unit names what is counted, in the singular: "list".
 	Unit string `json:"unit"`
 }
@@ -19,6 +25,8 @@ type Coverage struct {
 func (c *Coverage) count(owed bool) bool {
 	if c.Total++; owed {
 		c.Judged++
+	} else {
+		c.Unconstrained++
 	}
 	return owed
 }
@@ -30,7 +38,7 @@ func (c *Coverage) addTo(v Verdict) Verdict {
 		v.Coverage = *c
 	}
 	if c.Judged < c.Total {
-		v.Reason += fmt.Sprintf("; %d of %s judged, the others fell into a failover or a fault",
+		v.Reason += fmt.Sprintf("; %d of %s judged, the others fell into a change or a fault",
 			c.Judged, words.Counted(c.Total, c.Unit))
 	}
 	return v

@@ -175,8 +175,8 @@ func sameInstance(a, b model.Instance) bool {
 		a.Ephemeral == b.Ephemeral && sameMetadata(a.Metadata, b.Metadata)
 }
 
-// markGaps sets view.resumes for each observer's view that follows the last one by more than twice the
-// median interval and a second, unless the cluster was calm meanwhile.
+// markGaps sets view.resumes for each observer's view that follows the last one by more than two usual
+// intervals, so that it has missed a round, unless the cluster was calm meanwhile.
 func (g *groups) markGaps(views []view) {
 	type observer struct {
 		place
@@ -197,7 +197,7 @@ func (g *groups) markGaps(views []view) {
 	}
 	for i, v := range views {
 		views[i].Resumes = lengths[i] > 0 && !g.calm(span{From: v.Asked - lengths[i], To: v.Asked}) &&
-			lengths[i] > 2*percentile(gaps[observer{place{v.Service, v.Node}, v.Client}], 50)+time.Second
+			lengths[i] > 2*percentile(gaps[observer{place{v.Service, v.Node}, v.Client}], 50)
 	}
 }
 

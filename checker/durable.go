@@ -46,7 +46,7 @@ func judgeDurability(in Input, audit *audit) Verdict {
 	}
 	writes, ids := persistent.ByInstance()
 	wrong := wrongViews{verdict: &verdict}
-	judgeLists(in, ledgersOf(writes, ids), &wrong, audit)
+	shown := judgeLists(in, ledgersOf(writes, ids), &wrong, audit)
 	parted := disagreements(in, persistent)
 	verdict.Evidence = append(verdict.Evidence, parted...)
 	judged, unheard := seenInTheEnd(in, times, writes, ids)
@@ -59,14 +59,15 @@ func judgeDurability(in Input, audit *audit) Verdict {
 			"nodes disagree on persistent instances %s, each time for longer than %s, after all faults and writes "+
 				"have ended",
 			words.Counted(len(parted), "time"), in.Bounds.Sync)
-	case unheard.exists():
-		return verdict.undecidedBy(unheard)
-	case judged == 0 && unsettled(in, times.agreed).exists():
-		return verdict.undecidedBy(unsettled(in, times.agreed))
-	case judged == 0:
-		return verdict.undecided(CauseTooShort,
+	case unheard.exists() || judged == 0:
+		ending := cmp.Or(unheard, unsettled(in, times.agreed), doubtf(CauseTooShort,
 			"the run ended too early, at %s: it must continue for %s after the last fault and %s after the last write",
-			words.Seconds(times.end), in.Bounds.Converge, in.Bounds.Sync)
+			words.Seconds(times.end), in.Bounds.Converge, in.Bounds.Sync))
+		if shown == 0 {
+			return verdict.undecidedBy(ending)
+		}
+		return verdict.holds("%s acknowledged, and none contradicted in %s", words.Counted(acknowledged, "write"),
+			words.Counted(len(persistent.Views), "list")).without(ending)
 	}
 	return verdict.holds("%s acknowledged, and none contradicted in %s; final state of %s checked at %s",
 		words.Counted(acknowledged, "write"), words.Counted(len(persistent.Views), "list"), words.Counted(judged,
@@ -74,15 +75,19 @@ func judgeDurability(in Input, audit *audit) Verdict {
 		strings.Join(survivors(in), ", "))
 }
 
-// judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger.
-func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit) {
+// judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger. It
+// returns how often a list had to show a write.
+func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit) (shown int) {
 	horizons := newHorizons(in)
 	copies := map[model.InstanceKey]int{}
 	for _, v := range in.record(false).Views {
 		service := ledgers[v.Service]
 		always, h := horizons.next(v, service.newestShown(v))
-		audit.count(h.at >= v.Asked-in.Bounds.Sync)
+		audit.count(h.at >= horizons.groups.replicated(v.Asked))
 		judge := func(l *ledger, listed *model.Instance) {
+			if l.due(h.at) != nil {
+				shown++
+			}
 			if l.allows(listed, h.at, v.Answered) {
 				return
 			}
@@ -110,6 +115,7 @@ func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongV
 			}
 		}
 	}
+	return shown
 }
 
 // seenInTheEnd counts the instances whose final state was observed at all nodes, after the faults and the last write. A
@@ -136,10 +142,10 @@ func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []insta
 // disagreements returns evidence of nodes that kept listing an instance differently, with no fault or write in
 // progress. An unanswered write may take effect at any time, but must do so at all nodes.
 func disagreements(in Input, persistent record) []Evidence {
-	agreed, g, bounds := timesOf(in).agreed, groupsOf(in), in.Bounds
+	agreed, g := timesOf(in).agreed, groupsOf(in)
 	observed := slices.DeleteFunc(persistent.Observed(), func(v view) bool { return v.Asked < agreed || !g.current(v) })
 	var evidence []Evidence
-	brief := func(d difference) bool { return d.span.Length() <= bounds.Sync }
+	brief := func(d difference) bool { return d.span.Length() <= g.sync(d.span.From) }
 	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.Actions, 0, facts.Showing),
 		brief)) {
 		evidence = append(evidence, d.evidence())

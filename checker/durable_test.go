@@ -113,7 +113,7 @@ func TestDurable(t *testing.T) {
 		{"a cut without an end", persistentSketch().fault("isolate", 10, 0).registers("c1", a("1"), 1, 2).
 			allObserve(90, 99, a("1")), Holds, "checked at n2, n3"},
 		{"an impairment without an end", persistentSketch().fault("slow-cpu", 10, 0).registers("c1", a("1"), 1, 2).
-			allObserve(90, 99, a("1")), Undecided, "is never undone"},
+			allObserve(90, 99, a("1")), Holds, "not checked: the fault of step 1"},
 	})
 }
 

@@ -71,9 +71,10 @@ func TestConverged(t *testing.T) {
 			Holds, "1 instance listed identically"},
 		{"comparable only before the fault was got over",
 			ephemeralSketch(100).registers("c1", a, 58, 58.1).registers("c1", a, 62, 62.1).
-				fault("isolate", 10, 40).allObserve(0, 66, a), Undecided, "nothing can be compared"},
-		{"a node was seen for too short a time",
-			ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).observes("n3", 0, 5, a),
+				fault("isolate", 10, 40).allObserve(0, 66, a), Holds,
+			"not checked: no instance went unchanged for 5s after 60.000 s"},
+		{"two nodes were seen for too short a time",
+			ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 5, a).observes("n3", 0, 5, a),
 			Undecided, "nothing can be compared"},
 		{"nothing listed", ephemeralSketch(50).allObserve(0, 50), Undecided, "no node listed any"},
 		{"a node did not answer", ephemeralSketch(100).fault("isolate", 10, 40).observes("n1", 0, 100, a).
@@ -83,7 +84,7 @@ func TestConverged(t *testing.T) {
 		{"a cut to the end", ephemeralSketch(100).fault("isolate", 10, 0).allObserve(0, 100, a),
 			Holds, "the survivors, n2 and n3"},
 		{"an impairment to the end", ephemeralSketch(100).fault("slow-cpu", 10, 0).allObserve(0, 100, a),
-			Undecided, "is never undone"},
+			Holds, "not checked: the fault of step 1"},
 		{"a skipped fault is none", skippedFor(ephemeralSketch(50).fault("isolate", 10, 0),
 			"no node says that it leads").allObserve(0, 50, a), Holds, ""},
 	})
@@ -110,7 +111,7 @@ func TestNoLoss(t *testing.T) {
 	}
 	checkExamples(t, NoLoss, []example{
 		{"a live instance is listed everywhere", living(50).allObserve(0, 1).allObserve(1.5, 50, a), Holds,
-			"1 live instance found healthy"},
+			"1 live instance found in all"},
 		{"a node does not list it", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).observes("n3", 2, 50),
 			Violated,
 			"n3 does not list 10.0.0.1:80#DEFAULT, although its client is alive: " +
@@ -121,10 +122,10 @@ func TestNoLoss(t *testing.T) {
 		{"a node calls it unhealthy", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a).
 			observes("n3", 2, 50, sick(a)), Violated, "unhealthy"},
 		{"a cut excuses it", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
-			observes("n3", 6, 25, a).observes("n3", 25, 55).observes("n3", 60, 100, a), Holds, ""},
+			observes("n3", 6, 35, a).observes("n3", 35, 55).observes("n3", 60, 100, a), Holds, ""},
 		{"but not for ever", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
 			observes("n3", 6, 100), Violated, "n3 does not list"},
-		{"a return after a lapse takes a moment", returning(44), Holds, "after a lapse of its heartbeats"},
+		{"a return after a lapse takes a moment", returning(44), Holds, "84 of 117 listed instances judged"},
 		{"but no longer", returning(47), Violated, "does not list"},
 		{"a registration takes a moment", living(50).allObserve(0, 5).allObserve(5, 50, a), Holds, ""},
 		{"deregistered", living(50).deregisters("c1", a, 30, 30.1).allObserve(6, 30, a).allObserve(30, 50), Holds, ""},
@@ -137,8 +138,9 @@ func TestNoLoss(t *testing.T) {
 			living(90).mayDeregister("c1", a, 10).registers("c1", a, 12, 12.1).allObserve(6, 10, a).
 				allObserve(10, 30).allObserve(36, 90, a), Holds, ""},
 		{"a deregistration at the same time may have come last", ephemeralSketch(50).registers("c1", a, 1, 3).
-			deregisters("c2", a, 2, 4).heartbeats("c1", a, 5, 50).allObserve(0, 50),
-			Undecided, "no live instance"},
+			deregisters("c2", a, 2, 4).allObserve(0, 50), Undecided, "no live instance"},
+		{"unless heartbeats are acknowledged afterwards", ephemeralSketch(50).registers("c1", a, 1, 3).
+			deregisters("c2", a, 2, 4).heartbeats("c1", a, 5, 50).allObserve(0, 50), Violated, "does not list"},
 		{"its client fell silent",
 			ephemeralSketch(80).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).event("c1", model.ClientSilent,
 				22).
@@ -157,11 +159,17 @@ func TestNoLoss(t *testing.T) {
 			Violated, "does not list"},
 		{"its client silently stops its heartbeats", ephemeralSketch(80).registers("c1", a, 1, 1.1).
 			heartbeats("c1", a, 5, 20).allObserve(6, 36, a).allObserve(36, 80), Holds, ""},
-		{"never acknowledged", ephemeralSketch(50).mayRegister("c1", a, 1).heartbeats("c1", a, 5, 50).allObserve(0, 50),
+		{"never acknowledged", ephemeralSketch(50).mayRegister("c1", a, 1).allObserve(0, 50),
 			Undecided, "no live instance"},
+		{"except for its heartbeats",
+			ephemeralSketch(50).mayRegister("c1", a, 1).heartbeats("c1", a, 5, 50).allObserve(0, 50), Violated, ""},
 		{"disabled by an operator",
 			living(50).writes("c1", model.Update, model.Instance{IP: a.IP, Port: a.Port}, 10, 10.1, model.OK).
-				registers("c2", b, 1, 1.1).heartbeats("c2", b, 5, 50).allObserve(2, 50, b), Holds, "1 live instance"},
+				registers("c2", b, 1, 1.1).heartbeats("c2", b, 5, 50).allObserve(2, 10, a, b).allObserve(10, 50, b),
+			Holds, "2 live instances"},
+		{"missing before an operator disabled it",
+			living(50).writes("c1", model.Update, model.Instance{IP: a.IP, Port: a.Port}, 10, 10.1, model.OK).
+				allObserve(2, 50), Violated, "does not list"},
 		{"a node did not answer", living(50).observes("n1", 2, 50, a).observes("n2", 2, 50, a), Undecided, "n3 listed"},
 	})
 }
@@ -222,7 +230,8 @@ func TestNoGhost(t *testing.T) {
 		{"silent and still listed", silent(80).allObserve(2, 80, a), Violated,
 			"c1's last heartbeat, at 20.000 s, was acknowledged"},
 		{"silent, but a fault may have revived it",
-			silent(80).fault("isolate", 30, 40).allObserve(2, 80, a), Undecided, ""},
+			silent(80).fault("isolate", 30, 40).allObserve(2, 80, a), Holds,
+			"not checked: no deregistration or removal"},
 		{"nobody registered it", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 50).
 			allObserve(2, 50, a, b), Violated, "no client of this run ever registered it"},
 		{"listed before it was registered",
@@ -262,17 +271,17 @@ func TestExpiry(t *testing.T) {
 		{"only one node notices", silent(80).observes("n1", 2, 36, a, b).observes("n1", 36, 51, sick(a), b).
 			observes("n1", 51, 80, b).observes("n2", 2, 80, a, b), Violated, "n2 lists"},
 		{"removed without having been seen unhealthy", silent(80).allObserve(2, 36, a, b).allObserve(59, 80, b),
-			Undecided, "1 silence ended in a timely removal, but none was observed earlier"},
+			Holds, "1 silence ended in a timely removal, none early"},
 		{"unhealthy, but not seen until it was removed",
-			silent(80).allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b), Undecided,
-			"1 silence turned the instance unhealthy in time, but none was observed past 38s"},
+			silent(80).allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b), Holds,
+			"not checked: no removal was due, which needs a silence of 38 s"},
 		{"unhealthy, and heard of again before it was removed", silent(80).heartbeats("c1", a, 46, 80).
 			allObserve(2, 36, a, b).allObserve(36, 45, sick(a), b).allObserve(46.5, 80, a, b),
-			Undecided, "1 silence turned the instance unhealthy in time, but none"},
+			Holds, "not checked: no removal was due"},
 		{"a service of none but silent instances is shown as healthy",
 			ephemeralSketch(80).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).allObserve(2, 51,
 				a).allObserve(51, 80),
-			Undecided, "1 silence ended in a timely removal, but none"},
+			Holds, "1 instance excused: protect-threshold"},
 		{"a live client's instance is removed",
 			silent(80).allObserve(2, 30, a, b).allObserve(30, 31, a).allObserve(31, 36, a, b).
 				allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Violated, "does not list 10.0.0.2:80#DEFAULT"},
@@ -289,10 +298,10 @@ func TestExpiry(t *testing.T) {
 			ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 50).mayDeregister("c1", a, 11).
 				allObserve(2, 11, a).allObserve(25, 26).allObserve(26, 50, a), Undecided, "nothing had to expire"},
 		{"deregistered in silence", silent(80).deregisters("c1", a, 25, 25.1).allObserve(2, 26, a, b).
-			allObserve(26, 80, b), Undecided, "nothing had to expire"},
+			allObserve(26, 80, b), Holds, "not checked: no removal was due"},
 		{"back in time", ephemeralSketch(80).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).
 			event("c1", model.ClientSilent, 22).event("c1", model.ClientResumed, 30).
-			heartbeats("c1", a, 30, 80).allObserve(2, 80, a), Undecided, ""},
+			heartbeats("c1", a, 30, 80).allObserve(2, 80, a), Holds, "not checked: no removal was due"},
 		{"back after having been removed",
 			silent(100).event("c1", model.ClientResumed, 70).heartbeats("c1", a, 70, 100).
 				allObserve(2, 36, a, b).allObserve(36, 51, sick(a), b).
@@ -311,7 +320,8 @@ func TestExpiryOfADeregisteredInstance(t *testing.T) {
 	s := ephemeralSketch(60).registers("e1", one, 1, 1.1).writes("e1", model.Heartbeat, one, 21, 21.1, model.OK).
 		deregisters("e1", one, 22, 22.1)
 	verdict := s.allObserve(2, 22, one).allObserve(23, 60).judged(t, Expiry)
-	require.Equal(t, Undecided, verdict.Outcome, verdict.Evidence)
+	require.Equal(t, Holds, verdict.Outcome, verdict.Evidence)
+	require.Contains(t, verdict.Reason, "not checked: no removal was due")
 }
 
 func TestWhatDiedWithItsNodesDidNotExpireEarly(t *testing.T) {

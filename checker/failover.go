@@ -20,9 +20,13 @@ type audit struct {
 
 // newAudit returns an audit that counts checks in a unit, and applies some more tolerances first.
 func newAudit(in Input, unit string, more ...excuse[view]) *audit {
+	return &audit{Coverage{Unit: unit}, newExcuses(in, "instance", append(more, viewExcuses(in)...)...)}
+}
+
+// viewExcuses returns the rules of the tolerances under which a whole list may be out of date.
+func viewExcuses(in Input) []excuse[view] {
 	g := groupsOf(in)
-	more = append(more, g.formerMember()...)
-	return &audit{Coverage{Unit: unit}, newExcuses(in, "instance", append(more,
+	return append(g.formerMember(),
 		excuse[view]{NeedsMajority, "its node does not reach a majority whose disks work", func(v view) bool {
 			return !g.from(v, func(e *epoch) nodeSet {
 				if e.faulty.intersection(e.quorum).empty() {
@@ -33,7 +37,22 @@ func newAudit(in Input, unit string, more ...excuse[view]) *audit {
 		}},
 		excuse[view]{SlowFailover, "its node's group has not had time to notice a change", func(v view) bool {
 			return !g.stable(v)
-		}})...)}
+		}})
+}
+
+// wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.
+func wallClock(in Input) excuse[view] {
+	t := timesOf(in)
+	var set []span
+	for _, s := range in.Plan.Strikes {
+		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && s.Kind != run.KindClockDrift &&
+			facts.HitsNode(in.Run, s) {
+			set = append(set, t.periodOf(s))
+		}
+	}
+	when := fmt.Sprintf("a node's wall clock is wrong, or was wrong within the last %s", words.Bound(t.converge))
+	wrong := extended(set, t.converge)
+	return excuse[view]{WallClock, when, func(v view) bool { return len(v.During().Among(wrong)) > 0 }}
 }
 
 // excuses reports whether a tolerance explains a wrong list, and then counts it.

@@ -149,12 +149,7 @@ func Measure(in Input) Figures {
 			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind]))
 		}
 	}
-	for _, e := range newExpiries(in).measured() {
-		figures.Expiries = append(figures.Expiries, ExpiryFigures{
-			Node: e.node, Service: e.silence.id.Service.String(), Instance: e.silence.id.Key.String(),
-			Unhealthy: unlessZero(e.unhealthy), Removed: unlessZero(e.removed),
-		})
-	}
+	figures.Expiries = expiryFigures(in)
 	return figures
 }
 
@@ -297,7 +292,7 @@ func convergenceOf(in Input) *float64 {
 		return nil
 	}
 	at := in.convergedAt(observed, times)
-	instances, _ := compared(in, observed, ephemeral.Actions, times.settled)
+	_, instances, _ := in.registry().compared(observed, ephemeral.Actions, &Coverage{})
 	if instances == 0 || unobserved(in, observed, at).exists() {
 		return nil
 	}

@@ -19,8 +19,11 @@ import (
 //	majority       ==|<- Elect ->|==================|<- Converge ->|===============
 //
 // Meanwhile, and where a bridge or an impaired link leaves no such groups, a node still owes what does not depend on
-// the change. See knowledge.go for writes, presence.go for live instances, and serving.go for clients.
+// the change. See knowledge.go for writes, leases.go for live instances, and serving.go for clients.
 type groups struct {
+	pace
+	// paces holds the pace of each node.
+	paces   []pace
 	bounds  Bounds
 	nodes   []string
 	numbers map[string]int
@@ -33,8 +36,15 @@ type groups struct {
 	protocol model.Protocol
 	// load is empty for a run without a scenario.
 	load model.Load
-	// known caches knowledge.
-	known map[delivery][]nodeSet
+	// pollers holds the subscribers, once Input.registry has been called.
+	// pushLease is how long a node pushes to one after its last poll.
+	pollers   map[place]poller
+	pushLease time.Duration
+	// clientLosses are the periods in which clients lose packets, and may not have recovered from that.
+	clientLosses []span
+	// known caches knowledge, and behind catchingUp.
+	known  map[delivery][]nodeSet
+	behind map[place][]span
 }
 
 // epoch is a period in which the cluster does not change, and no time limit ends. Its slices have an element per node.
@@ -51,17 +61,15 @@ type epoch struct {
 	reach, linked, settled []nodeSet
 	// forwards is like reach for forwarded requests. It is nil if no port is ever cut.
 	forwards []nodeSet
-	// heard holds the nodes that a node has certainly heard of in time for a lease, over good or slow links, since they
-	// started or for Bounds.Converge. prompt holds the nodes whose new writes reach it within Bounds.Sync: the settled
-	// ones, and any that started after it, and so cannot have given up on it.
+	// heard holds the linked nodes whose links have not just healed. prompt holds the nodes whose new writes reach it
+	// within Bounds.Sync: the settled ones, and any that started after it, and so cannot have given up on it.
 	heard, prompt []nodeSet
-	// audible is like heard, but includes links that have just healed.
-	audible []nodeSet
 	// quiet are the running nodes that have had time to notice the last change of each of their links. stable are the
 	// nodes of the groups in which all are quiet.
 	quiet, stable nodeSet
 	// quorum is the group that has a majority of the members, if there is one. majority is that group once it has had
-	// time to elect a leader, while its disks work.
+	// time to elect a leader, while its disks work. Without such a group, it is a leader and the followers that it
+	// reaches, if they are enough.
 	quorum, majority nodeSet
 	// faulty are the nodes whose disks have a fault, or had one in the last Bounds.Converge.
 	faulty nodeSet
@@ -71,15 +79,14 @@ type epoch struct {
 	// sources holds, for each started node, the peers whose state it must show from its first answer.
 	sources []nodeSet
 	// reached has an element per machine of the clients: the nodes that it certainly reaches. served holds the nodes
-	// that it has reached for Bounds.Converge. dropped holds the nodes to which it has lost its connections at from.
-	reached, served, dropped []nodeSet
+	// that it has reached for Bounds.Converge. connected is like reached for the connections that it has, which need
+	// no resolver. dropped holds the nodes to which it has lost its connections at from.
+	reached, served, connected, dropped []nodeSet
 	// scrambled is set while datagrams are duplicated or reordered, and for Bounds.Converge afterwards.
 	scrambled bool
 	// calm is set if there is a stable majority that serves all clients, and any other member has been stopped or
 	// paused for Bounds.Detect.
 	calm bool
-	// slowness is the longest of the slight delays in force.
-	slowness time.Duration
 }
 
 // hasStableMajority reports whether there is a majority that has noticed its last change, and that all clients reach.
@@ -96,12 +103,13 @@ func (e *epoch) hasStableMajority() bool {
 // complete reports whether the cluster is calm, and no paused member can hold a write that the others lack.
 func (e *epoch) complete() bool { return e.calm && e.members.minus(e.gone) == e.running }
 
-// unimpaired returns the running nodes none of whose links is impaired.
-func (e *epoch) unimpaired() (nodes nodeSet) {
-	for node := range e.running.all() {
-		nodes.set(node, e.linked[node] == e.reach[node])
+// linkedToAll returns the nodes that each of some nodes certainly reaches.
+func (e *epoch) linkedToAll(nodes nodeSet) nodeSet {
+	common := e.members
+	for node := range nodes.all() {
+		common = common.intersection(e.linked[node])
 	}
-	return nodes
+	return common
 }
 
 // groupsOf returns the groups of a run. Copies of an indexed input share them.
@@ -129,11 +137,12 @@ func newGroups(in Input) *groups {
 func groupsFor(in Input, of protocol) *groups {
 	c := newCluster(in, of)
 	g := &groups{
-		bounds: in.Bounds, nodes: c.nodes, numbers: map[string]int{}, homes: map[string]int{},
+		pace: paceOf(in), bounds: in.Bounds, nodes: c.nodes, numbers: map[string]int{}, homes: map[string]int{},
 		scripts: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol), known: map[delivery][]nodeSet{},
+		behind: map[place][]span{},
 	}
 	for number, name := range c.nodes {
-		g.numbers[name] = number
+		g.numbers[name], g.paces = number, append(g.paces, g.of(name))
 	}
 	for machine, clients := range in.Run.Clients {
 		for _, client := range clients {
@@ -141,17 +150,29 @@ func groupsFor(in Input, of protocol) *groups {
 		}
 	}
 	g.load, _ = loadOf(in)
+	for _, s := range g.slowdowns {
+		if s.hitsClients {
+			g.clientLosses = joined(append(g.clientLosses, span{From: s.From, To: g.latest(s.To, g.lossStaleness())}))
+		}
+	}
 	for _, script := range g.load.Scripted {
 		g.scripts[script.Name] = script.Protocol == model.GRPC
 	}
 	changes := c.changes(in)
 	moments := []time.Duration{0}
 	for _, change := range changes {
-		at := min(max(change.at, 0), never/2)
-		moments = append(moments, at, at+g.bounds.Converge, at+g.bounds.Detect, at+g.bounds.Elect)
+		at := min(max(change.at, 0), never/4)
+		moments = append(moments, at, g.latest(at, g.bounds.Converge), g.latest(at, g.bounds.Detect),
+			g.latest(at, g.bounds.Elect))
+	}
+	elections := leaderships(in.Events)
+	if len(changes) > 0 {
+		for _, event := range elections {
+			moments = append(moments, max(event.T, 0), g.latest(max(event.T, 0), g.bounds.Elect))
+		}
 	}
 	slices.Sort(moments)
-	ages := newAges(c, g.bounds, leaderEvents(in.Events))
+	ages := newAges(c, g.pace, elections)
 	for _, at := range slices.Compact(moments) {
 		for ; len(changes) > 0 && changes[0].at <= at; changes = changes[1:] {
 			changes[0].apply()
@@ -220,15 +241,9 @@ func (g *groups) since(moment time.Duration, holds func(*epoch) bool) time.Durat
 }
 
 // calm reports whether the whole cluster owes everything throughout a period. It then has no fault, except for wrong
-// clocks, slight delays and a minority of members that are long dead.
+// clocks, slow links and a minority of members that are long dead.
 func (g *groups) calm(period span) bool {
 	return g.always(period, func(e *epoch) bool { return e.calm })
-}
-
-// undisturbed reports whether a node has had no fault of its own during a period, or Bounds.Converge before it.
-func (g *groups) undisturbed(name string, period span) bool {
-	node, known := g.numbers[name]
-	return !known || g.always(period, func(e *epoch) bool { return e.settled[node].has(node) })
 }
 
 // member reports whether the node of a view belonged to the cluster when it answered. A subscriber counts as a member.
@@ -281,7 +296,7 @@ func (g *groups) findHorizons() {
 			joins := !e.sources[node].empty() && e.sources[node] == before.majority
 			switch {
 			case joins || before.majority.has(node) && !e.forgetful.has(node):
-				e.horizons[node] = max(e.from-g.bounds.Sync, 0)
+				e.horizons[node] = max(g.replicated(e.from), 0)
 			case !e.forgetful.has(node):
 				e.horizons[node] = before.horizons[node]
 			}

@@ -47,18 +47,31 @@ func TestGroupsOverTime(t *testing.T) {
 		{"a wrong clock", plain().fault(run.KindClockOffset, 10, 0), 11, all, all, true},
 		{"a slightly slow link", plain().onLinks(run.KindSlowLink, 10, 0, "n1", "n2").
 			with(delayed(150 * time.Millisecond)), 11, all, all, true},
-		{"two slight delays add up", plain().onLinks(run.KindSlowLink, 10, 0, "n1", "n2").
-			with(delayed(150*time.Millisecond)).onLinks(run.KindSlowLink, 10, 0, "n2", "n1").
-			with(delayed(150 * time.Millisecond)), 99, "", "", false},
+		{"two delays add up", plain().onLinks(run.KindSlowLink, 10, 0, "n1", "n2").
+			with(delayed(600*time.Millisecond)).onLinks(run.KindSlowLink, 10, 0, "n2", "n1").
+			with(delayed(600 * time.Millisecond)), 99, "", "", false},
 		{"a cut is new", isolated(), 24, "", "", false},
 		{"a leader must be elected", isolated(), 25, "", "n1 n2", false},
 		{"the leader has stayed", leads(isolated(), "n1"), 10, "", "n1 n2", false},
 		{"the leader is cut off", leads(isolated(), "n3"), 10, "", "", false},
+		{"a follower has bad links", leads(plain().onLinks(run.KindLossyLink, 10, 0, "n3", "n1", "n2"), "n1"), 20,
+			"", "n1 n2", false},
+		{"the leader has bad links", leads(plain().onLinks(run.KindLossyLink, 10, 0, "n3", "n1", "n2"), "n3"), 20,
+			"", "", false},
+		{"the leader is a bridge", leads(plain().onLinks(run.KindCut, 10, 0, "n1", "n3"), "n2"), 20, "", all, false},
+		{"the leader beside a bridge has stepped down", leads(plain().onLinks(run.KindCut, 10, 0, "n1", "n3"), "n1").
+			logs(19, "n1", run.EventRaftState, map[string]any{"state": "follower"}), 20, "", "", false},
+		{"a small loss", plain().onLinks(run.KindLossyLink, 10, 0, "n3", "n1", "n2").
+			with(func(s *run.Injection) { s.Share = 0.05 }), 11, all, all, true},
+		{"a long distance", plain().onLinks(run.KindSlowLink, 10, 0, "n3", "n1", "n2").with(delayed(time.Second)),
+			11, all, all, true},
 		{"a cut has been noticed", isolated(), 35, all, "n1 n2", false},
 		{"a heal is new", isolated(), 119, "", "", false},
 		{"a heal is over", isolated(), 120, all, all, true},
 		{"a fault outside the group", isolated().fault(run.KindKill, 50, 55).on("n3").
 			fault(run.KindSlowCPU, 56, 90).on("n3"), 60, "n1 n2", "n1 n2", false},
+		{"a lost node resumes, and can send", plain().fault(run.KindPause, 10, 50).on("n3").
+			onLinks(run.KindCut, 50, 0, "n1", "n3").onLinks(run.KindCut, 50, 0, "n2", "n3"), 70, "", "n1 n2", false},
 		{"one direction is cut", plain().onLinks(run.KindCut, 10, 0, "n3", "n1", "n2"), 35, all, "n1 n2", false},
 		{"Raft's port is cut", isolated().with(onPort(run.RaftPort)), 11, all, "", false},
 		{"Raft has a new leader", isolated().with(onPort(run.RaftPort)), 25, all, "n1 n2", false},
@@ -158,17 +171,17 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 	cut := func(s *sketch, one string, others ...string) *sketch {
 		return s.onLinks(run.KindCut, 20, 100, one, others...)
 	}
-	// resumed has no heartbeat acknowledged from 20 s until a moment. n2 lacks the instance for a second.
+	// resumed has no heartbeat acknowledged from 20 s until a moment. n2 lists it as unhealthy for a second.
 	resumed := func(beat, lacking float64) *sketch {
 		return cut(ephemeralSketch(130).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).heartbeats("c1", a, beat,
 			130).
-			observes("n2", lacking, lacking+1).allObserve(125, 130, a), "n3", "n1", "n2")
+			observes("n2", lacking, lacking+1, sick(a)).allObserve(125, 130, a), "n3", "n1", "n2")
 	}
 	checkExamples(t, NoLoss, []example{
 		{"a late heartbeat while the group notices a cut", resumed(34, 36), Holds, ""},
-		{"once it is replicated", resumed(34, 40), Violated, "n2 does not list"},
+		{"once it is replicated", resumed(34, 40), Violated, "unhealthy"},
 		{"a first heartbeat just before a heal", resumed(98, 104), Holds, ""},
-		{"one after the heal has settled", resumed(98, 128.5), Violated, "n2 does not list"},
+		{"one after the heal has settled", resumed(98, 128.5), Violated, "unhealthy"},
 		{"a wrong clock", lacks("n2", 30).fault(run.KindClockJump, 20, 0), Violated, "n2 does not list"},
 		{"a node outside the group has just died", lacks("n2", 22).fault(run.KindCrash, 20, 100).on("n3"),
 			Violated, "n2 does not list"},
@@ -176,8 +189,9 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 		{"a cut has just healed", cut(lacks("n2", 110), "n3", "n1", "n2"), Violated, "n2 does not list"},
 		{"the other side, within the lease", cut(lacks("n3", 28), "n3", "n1", "n2"), Violated, "n3 does not list"},
 		{"the other side, of a connection", connected(cut(lacks("n3", 28), "n3", "n1", "n2")), Holds, ""},
-		{"the other side, later", cut(lacks("n3", 40), "n3", "n1", "n2"), Holds,
-			"; 30 of 32 listed instances judged, the others fell into a failover or a fault"},
+		{"the other side, until the removal", cut(lacks("n3", 38), "n3", "n1", "n2"), Violated, "n3 does not list"},
+		{"the other side, later", cut(lacks("n3", 46), "n3", "n1", "n2"), Holds,
+			"; 30 of 32 listed instances judged, the others fell into a change or a fault"},
 		{"the other side, soon after the heal", cut(lacks("n3", 115), "n3", "n1", "n2"), Holds, ""},
 		{"a bridge reaches all holders", cut(lacks("n2", 60), "n1", "n3"), Violated, "n2 does not list"},
 		{"the bridge may have forwarded the heartbeats", cut(lacks("n2", 60), "n2", "n3"), Holds, ""},
@@ -243,7 +257,7 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 			Violated, "at n2"},
 		{"while it notices the cut", cut(persistentSketch().failsEach("n2", model.Register, 10, 39)), Holds, ""},
 		{"until the clients stop", cut(persistentSketch().failsEach("n2", model.Register, 10, 30)),
-			Undecided, "writes were still failing at 30.000 s"},
+			Holds, "not checked: writes were still failing at 30.000 s"},
 		{"in the minority", cut(persistentSketch().failsEach("n3", model.Register, 10, 99)), Holds, ""},
 		{"ephemeral writes in the minority", cut(ephemeralSketch(100).failsEach("n3", model.Register, 36, 43)),
 			Violated, "at n3"},

@@ -74,11 +74,10 @@ type historyIndex struct {
 	converged time.Duration
 	// lists caches followed.
 	lists *facts.Lists
-	// The rest caches endOf, timesOf, groupsOf, presence and subscriptions.
+	// The rest caches endOf, timesOf, groupsOf and subscriptions.
 	end           time.Duration
 	times         *times
 	groups        *groups
-	presence      *presence
 	subscriptions []*subscription
 }
 
@@ -259,10 +258,22 @@ func nodes(in Input) []string {
 
 // leaderEvents returns the events in which a node became leader.
 func leaderEvents(events []run.NodeEvent) []run.NodeEvent {
-	return slices.DeleteFunc(slices.Clone(events), func(e run.NodeEvent) bool {
-		return e.Name != run.EventRaftState || e.Text("state") != "leader"
-	})
+	return slices.DeleteFunc(leaderships(events), func(e run.NodeEvent) bool { return !leads(e) })
 }
+
+// leaderships returns the events in which a node became leader, or in which the latest such node stepped down.
+func leaderships(events []run.NodeEvent) (all []run.NodeEvent) {
+	for _, e := range events {
+		last := len(all) - 1
+		ofLeader := last >= 0 && leads(all[last]) && all[last].Machine == e.Machine
+		if e.Name == run.EventRaftState && (leads(e) || ofLeader) {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+func leads(e run.NodeEvent) bool { return e.Text("state") == "leader" }
 
 // listsAs phrases what a node shows of an instance. The empty string means that the instance is absent.
 func listsAs(key model.InstanceKey, shows string) string {

@@ -51,7 +51,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		case !named:
 			continue
 		}
-		verdict := check(ctx, checker, in)
+		verdict := checkSafely(ctx, checker, in)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
 			verdict = verdict.undecided(CauseInterrupted, "the run was interrupted; until then, %s", verdict.Reason)
 		}
@@ -75,15 +75,15 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 // inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict
 // quotes. Every command prints these sentences within its own lines.
 func (v Verdict) inSingleLines() Verdict {
-	v.Reason = visible.OneLine(v.Reason)
+	v.Reason, v.Unchecked = visible.OneLine(v.Reason), visible.OneLine(v.Unchecked)
 	for i := range v.Evidence {
 		v.Evidence[i].Text = visible.OneLine(v.Evidence[i].Text)
 	}
 	return v
 }
 
-// check runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
-func check(ctx context.Context, checker Checker, in Input) (verdict Verdict) {
+// checkSafely runs one checker. If it panics, the verdict is Undecided, and the other checkers still run.
+func checkSafely(ctx context.Context, checker Checker, in Input) (verdict Verdict) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			slog.ErrorContext(ctx, "a checker failed", "property", checker.Property(), "reason", reason,

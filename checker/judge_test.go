@@ -110,7 +110,7 @@ func (panicking) Property() Property                   { return Durable }
 func (panicking) Check(context.Context, Input) Verdict { panic("index out of range") }
 
 func TestJudgeSurvivesAPanickingChecker(t *testing.T) {
-	verdict := check(context.Background(), panicking{}, Input{})
+	verdict := checkSafely(context.Background(), panicking{}, Input{})
 	require.Equal(t, Durable, verdict.Property)
 	require.Equal(t, Undecided, verdict.Outcome)
 	require.Contains(t, verdict.Reason, "index out of range")

@@ -4,13 +4,20 @@ import "time"
 
 // This file says which acknowledged writes a node must show.
 
-// holders returns the nodes that may hold an ephemeral write when it is acknowledged: the node that was asked, and any
-// to which that node can have forwarded it. It returns no node for a node that is unknown or was not running.
-func (g *groups) holders(write action) (holders nodeSet) {
+// asked returns the node that got a write. Behind a load balancer, that may be any running node.
+func (g *groups) asked(write action) nodeSet {
 	if node, known := g.numbers[write.Node]; known {
-		for _, e := range g.during(span{From: write.Invoked, To: write.Returned}) {
-			holders = holders.union(e.forwardsTo(node))
-		}
+		return setOf(node)
+	}
+	return g.epochs[g.at(write.Invoked)].running
+}
+
+// holders returns the nodes that may hold an ephemeral write when it is acknowledged: the node that was asked, and any
+// to which that node can have forwarded it. It returns no node for a node that was not running.
+func (g *groups) holders(write action) (holders nodeSet) {
+	epochs := g.during(span{From: write.Invoked, To: write.Returned})
+	for i := range epochs {
+		holders = holders.union(epochs[i].forwardedFrom(g.asked(write)))
 	}
 	return holders
 }
@@ -58,13 +65,13 @@ func (g *groups) knowledge(d delivery, last int) []nodeSet {
 
 // shows reports whether a view must show an acknowledged write, or one that followed it.
 func (g *groups) shows(v view, write action, ephemeral bool) bool {
-	due := write.Returned + g.bounds.Sync
+	due := g.due(write)
 	switch {
 	case !write.Acknowledged() || due >= v.Asked:
 		return false
 	case !ephemeral:
 		return write.Returned < g.horizon(v)
-	case g.always(v.During(), (*epoch).complete):
+	case g.complete(v):
 		return true
 	}
 	origins := g.origins(v)
@@ -80,13 +87,14 @@ func (g *groups) shows(v view, write action, ephemeral bool) bool {
 	return true
 }
 
+// complete reports whether a view must show every write that is due.
+func (g *groups) complete(v view) bool {
+	return g.always(v.During(), (*epoch).complete) && !g.origins(v).empty()
+}
+
 // horizon returns the time before which a view must show all acknowledged persistent writes; 0 if it need show none.
 func (g *groups) horizon(v view) time.Duration {
-	horizon := v.Asked - g.bounds.Sync
-	if g.calm(v.During()) {
-		return horizon
-	}
-	origins := g.origins(v)
+	horizon, origins := g.replicated(v.Asked), g.origins(v)
 	if origins.empty() {
 		return 0
 	}
@@ -108,25 +116,19 @@ func (g *groups) stable(v view) bool {
 	return g.from(v, func(e *epoch) nodeSet { return e.stable })
 }
 
-// from reports whether the cluster is calm during a view, or the view comes from nodes that are in a set throughout.
+// from reports whether a view comes from nodes that are in a set throughout.
 func (g *groups) from(v view, set func(*epoch) nodeSet) bool {
-	if g.calm(v.During()) {
-		return true
-	}
 	origins := g.origins(v)
 	return !origins.empty() && g.always(v.During(), func(e *epoch) bool { return set(e).contains(origins) })
 }
 
 // timersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
-// each change of a group, because a new leader or responsible node cannot know the last heartbeat. ok is false unless
-// the view comes from a stable group.
-func (g *groups) timersStart(v view) (start time.Duration, ok bool) {
+// each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
+// unless the view comes from a stable group.
+func (g *groups) timersStart(v view) time.Duration {
 	if !g.stable(v) {
-		return 0, false
+		return never
 	}
 	nodes := g.origins(v)
-	if nodes.empty() {
-		nodes = g.epochs[g.at(v.Asked)].majority
-	}
-	return g.since(v.Asked, func(e *epoch) bool { return e.stable.contains(nodes) }), true
+	return g.since(v.Asked, func(e *epoch) bool { return e.stable.contains(nodes) })
 }

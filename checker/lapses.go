@@ -251,3 +251,26 @@ func gonePeriods(actions []action, absent []span, end time.Duration, bounds Boun
 	}
 	return slices.DeleteFunc(gone, func(s span) bool { return s.Length() <= 0 })
 }
+
+// heardAgain returns when the registry first answered a sign of life of an instance after a moment; far in the future
+// if it did not.
+func heardAgain(actions []action, after time.Duration) time.Duration {
+	first := never / 2 // so that adding a bound does not overflow
+	for _, a := range actions[facts.Sent(actions, after-1):] {
+		if a.Invoked >= first {
+			break
+		}
+		if facts.SignOfLife(a) && a.Acknowledged() {
+			first = min(first, a.Returned)
+		}
+	}
+	return first
+}
+
+// disabled reports whether any write disabled the instance, or registered it as unhealthy.
+func disabled(actions []action) bool {
+	return slices.ContainsFunc(actions, func(a action) bool {
+		return a.Call == model.Update && !a.Instance.Enabled ||
+			a.Call == model.Register && !(a.Instance.Enabled && a.Instance.Healthy)
+	})
+}

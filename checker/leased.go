@@ -58,7 +58,7 @@ func leased(_ context.Context, in Input) Verdict {
 		}
 		for _, read := range reads {
 			found, all := l.keysIn(read), len(l.grant.Invoked.Data.Entries)
-			since := read.Invoked.T - l.grant.Invoked.Data.TTL - in.Bounds.Sync
+			since := g.earliest(read.Invoked.T, l.grant.Invoked.Data.TTL+in.Bounds.Sync)
 			alive := l.grant.Completed.T < read.Invoked.T && read.Completed.T < l.until
 			idle := span{From: since, To: read.Invoked.T}
 			dead := l.touched < since && g.always(idle, (*epoch).hasStableMajority) && len(idle.Among(moved)) == 0
@@ -110,8 +110,8 @@ var leaseCauses = map[leaseRule]Cause{
 	leaseTorn: CauseWrongData,
 }
 
-// lease is a lease whose grant was not refused.
-type lease struct {
+// storeLease is a lease whose grant was not refused.
+type storeLease struct {
 	grant   *model.Operation
 	renewed *model.Operation // the last acknowledged renewal, or the grant; nil if that got no answer
 	until   time.Duration    // its earliest possible expiry
@@ -121,8 +121,8 @@ type lease struct {
 }
 
 // leasesOf returns the leases of a run and the answered range reads.
-func leasesOf(in Input) (leases []*lease, reads []*model.Operation) {
-	numbered, owners := map[int64]*lease{}, map[string][]*lease{}
+func leasesOf(in Input) (leases []*storeLease, reads []*model.Operation) {
+	numbered, owners := map[int64]*storeLease{}, map[string][]*storeLease{}
 	for _, o := range in.operations() {
 		asked, answered := o.Invoked.Data, o.Completed.Phase == model.OK && o.Completed.Data != nil
 		switch {
@@ -130,7 +130,7 @@ func leasesOf(in Input) (leases []*lease, reads []*model.Operation) {
 		case o.Invoked.Call == model.Range && answered:
 			reads = append(reads, o)
 		case o.Invoked.Call == model.Grant && o.Completed.Phase != model.Fail && len(asked.Entries) > 0:
-			l := &lease{grant: o, touched: o.Completed.T}
+			l := &storeLease{grant: o, touched: o.Completed.T}
 			if leases = append(leases, l); answered {
 				numbered[o.Completed.Data.Lease], l.renewed, l.until = l, o, o.Invoked.T+asked.TTL
 			}
@@ -158,7 +158,7 @@ func leasesOf(in Input) (leases []*lease, reads []*model.Operation) {
 }
 
 // renew records an attempt to renew the lease.
-func (l *lease) renew(o *model.Operation) {
+func (l *storeLease) renew(o *model.Operation) {
 	switch ttl := l.grant.Invoked.Data.TTL; {
 	case refusedFor(o, "not found"):
 		l.refused = earlierRecord(l.refused, &o.Completed)
@@ -173,7 +173,7 @@ func (l *lease) renew(o *model.Operation) {
 }
 
 // keysIn counts the lease's keys that a read found.
-func (l *lease) keysIn(read *model.Operation) (found int) {
+func (l *storeLease) keysIn(read *model.Operation) (found int) {
 	for _, own := range l.grant.Invoked.Data.Entries {
 		if slices.ContainsFunc(read.Completed.Data.Entries, func(e kv.Entry) bool { return e.Key == own.Key }) {
 			found++

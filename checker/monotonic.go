@@ -2,9 +2,9 @@ package checker
 
 import (
 	"cmp"
-	"context"
+	"fmt"
 	"slices"
-	"strings"
+	"sort"
 	"time"
 
 	"muster/internal/engine/facts"
@@ -12,113 +12,131 @@ import (
 	"muster/model"
 )
 
-// monotonicReads judges whether each client's lists of an instance follow the order of the instance's writes. A list
-// may be stale, but not older than one that the same client got before:
+// readers follows what each client has read. That narrows the writes which its next list may show, under any fault:
 //
 //	register v1  [--]
 //	register v2        [--]
 //	list at n1               [--] v2
 //	list at n2                     [--] v1: went back
 //
-// It cannot see a step back to the absence of an ephemeral instance, which looks like an expiry, unless the same
-// registration is listed again later. It ignores contents that no client wrote, which other properties judge.
-func monotonicReads(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: MonotonicReads,
-		Guarantee: "A client never reads an older state of an instance than it has already read, even at another node."}
-	reads, changes, moves, regressions := 0, 0, 0, wrongViews{verdict: &verdict}
-	for _, ephemeral := range []bool{false, true} {
-		record := in.record(ephemeral)
-		lists := slices.DeleteFunc(slices.Clone(record.Views), func(v view) bool {
-			return v.Call != model.Query && v.Call != model.Observe
-		})
-		actions, ids := record.ByInstance()
-		ofClient, clients := facts.Grouped(lists, func(v view) string { return v.Client }, strings.Compare)
-		for _, client := range clients {
-			own := ofClient[client]
-			for i, v := range own {
-				if reads++; i > 0 && v.Node != own[i-1].Node {
-					moves++
-				}
-			}
-			ofService, _ := byService(own)
-			for _, id := range ids {
-				if views := ofService[id.Service]; len(views) > 0 {
-					changes += followReads(views, id, statesOf(actions[id]), ephemeral, &regressions)
-				}
-			}
-		}
-	}
-	switch {
-	case regressions.lists > 0:
-		return verdict.violated(CauseStale, "a client read an older state than before, %s in %s",
-			words.Counted(regressions.lists, "time"), words.Counted(reads, "read"))
-	case changes == 0:
-		return verdict.undecided(CauseNothingToJudge, "no client saw an instance change, in %s",
-			words.Counted(reads, "read"))
-	}
-	return verdict.holds("%s showed %s in order; clients switched nodes %s",
-		words.Counted(reads, "read"), words.Counted(changes, "change"), words.Counted(moves, "time"))
+// A step back to the absence of an ephemeral instance looks like an expiry, unless the same registration is listed
+// again later.
+type readers struct {
+	all   map[readerID]*reader
+	nodes map[readerID]string
+	// reads counts the lists, changes the steps of their instances, and moves how often a client changed its node.
+	reads, changes, moves int
 }
 
-// statesOf maps each state of an instance to the periods in which a write may have established it, in the order of
-// invocation. A state is what model.Listing.Shows returns. The instance is absent before the run.
-func statesOf(actions []action) map[string][]span {
-	states := map[string][]span{"": {{From: -1, To: -1}}}
-	for _, a := range actions {
-		state := ""
-		switch a.Call {
-		case model.Heartbeat:
-			continue
-		case model.Register, model.Update:
-			state = model.NewListing([]model.Instance{a.Instance}).Shows(a.ID.Key)
-		}
-		states[state] = append(states[state], span{From: a.Invoked, To: a.Effective()})
-	}
-	return states
+type readerID struct {
+	client    string
+	service   model.Service
+	ephemeral bool
 }
 
-// followReads checks one client's views of an instance. It adds each view that shows an older state than an earlier
-// view to regressions, and returns the number of changes that the client saw. A change needs a write of the new state
-// that
-//
-//   - was sent before the list was answered,
-//   - may have taken effect after the write of the previous state, and
-//   - does not already account for an earlier appearance of that state, since a write takes effect once.
-func followReads(
-	views []view, id instanceID, states map[string][]span, expires bool, regressions *wrongViews,
-) (changes int) {
-	current, since := "", time.Duration(-1) // since is the earliest time at which current can have been established
-	appeared := map[string]int{"": 1}
-	var previous view
-	for _, v := range views {
-		state := ""
-		if instance, listed := v.Find(id.Key); listed {
-			state = model.NewListing([]model.Instance{instance}).Shows(id.Key)
-		}
-		writes := states[state]
-		sent, _ := slices.BinarySearchFunc(writes, v.Answered+1, func(w span, t time.Duration) int {
-			return cmp.Compare(w.From, t)
-		})
-		switch {
-		case sent == 0:
-			continue // nobody wrote it
-		case state == current:
-		case state == "" && expires:
-			changes++
-		default:
-			changes++
-			appeared[state]++
-			first := slices.IndexFunc(writes[:sent], func(w span) bool { return w.To >= since })
-			if first >= 0 && appeared[state] <= sent {
-				since = max(since, writes[first].From)
-				break
-			}
-			regressions.add(v, id, "%s to %s, which had already read a later state from %s at %s: "+
-				"%s", listsAs(id.Key, state), v.Client,
-				previous.Node, words.Seconds(previous.Answered), cmp.Or(current, "absent"))
-			since, appeared = -1, map[string]int{state: 1} // a return to the newer state is not a second violation
-		}
-		current, previous = state, v
+// reader is one client's progress through the writes of each instance of one service.
+type reader struct {
+	*readers
+	instances []position
+	// why describes the last step back.
+	why string
+}
+
+// position is the state of an instance that a client read last, in the format of model.Listing.Shows.
+type position struct {
+	state string
+	shown *model.Instance
+	list  *list
+	// since is the earliest time at which a write can have established the state. appeared counts the states read.
+	since    time.Duration
+	appeared map[string]int
+}
+
+// next returns the reader of a client's next view.
+func (all *readers) next(v view, ephemeral bool) *reader {
+	if all.all == nil {
+		all.all, all.nodes = map[readerID]*reader{}, map[readerID]string{}
 	}
-	return changes
+	client, id := readerID{client: v.Client, ephemeral: ephemeral}, readerID{v.Client, v.Service, ephemeral}
+	if all.reads++; cmp.Or(all.nodes[client], v.Node) != v.Node {
+		all.moves++
+	}
+	if all.nodes[client] = v.Node; all.all[id] == nil {
+		all.all[id] = &reader{readers: all}
+	}
+	return all.all[id]
+}
+
+// follow advances a reader, which may be nil, by the check with a number in its list. A change needs a write of the new
+// state that was sent before the answer, may have taken effect after the write of the previous state, and does not
+// already account for an earlier appearance of its state.
+func (r *reader) follow(c *check, number int) (found mismatch) {
+	if r == nil || len(c.actions) == 0 {
+		return 0
+	}
+	if number == len(r.instances) {
+		r.instances = append(r.instances, position{since: -1, list: &list{}})
+	}
+	p, state := &r.instances[number], ""
+	if c.shown == p.shown || c.shown != nil && p.shown != nil && sameInstance(*c.shown, *p.shown) {
+		p.list = c.list
+		return 0
+	}
+	if c.shown != nil {
+		state = facts.Showing(view{Listed: []model.Instance{*c.shown}}, c.id.Key)
+	}
+	writes := c.writesOf(state)
+	writes = writes[:sort.Search(len(writes), func(i int) bool { return writes[i].From > c.Answered })]
+	if p.appeared == nil {
+		p.appeared = map[string]int{"": 1}
+	}
+	switch first := slices.IndexFunc(writes, func(w span) bool { return w.To >= p.since }); {
+	case len(writes) == 0: // nobody wrote it, which is another mismatch
+		return 0
+	case state == p.state:
+	case state == "" && c.ephemeral:
+		r.changes++
+	case first >= 0 && p.appeared[state] < len(writes):
+		r.changes++
+		p.appeared[state]++
+		p.since = max(p.since, writes[first].From)
+	default:
+		r.changes++
+		r.why = fmt.Sprintf("%s to %s, which had already read a later state from %s at %s: %s",
+			listsAs(c.id.Key, state), c.Client, p.list.Node, words.Seconds(p.list.Answered), cmp.Or(p.state, "absent"))
+		// A return to the newer state is not a second violation.
+		found, p.since, p.appeared = regressed, -1, map[string]int{state: 1}
+	}
+	p.state, p.shown, p.list = state, c.shown, c.list
+	return found
+}
+
+// writesOf returns the periods in which a write may have established a state, in the order of invocation. The instance
+// is absent before the run, and while it is disabled.
+func (i *instanceModel) writesOf(state string) []span {
+	if i.states == nil {
+		i.states = map[string][]span{"": {{From: -1, To: -1}}}
+		var overrides []string // they outlive the instance, and return with its next registration
+		for _, a := range i.actions {
+			written, period := "", span{From: a.Invoked, To: a.Effective()}
+			if (a.Call == model.Register || a.Call == model.Update) && a.Instance.Enabled {
+				written = facts.Showing(view{Listed: []model.Instance{a.Instance}}, i.id.Key)
+			}
+			if a.Call != model.Heartbeat {
+				i.states[written] = append(i.states[written], period)
+			}
+			switch {
+			case a.Call == model.Register:
+				for _, state := range overrides {
+					i.states[state] = append(i.states[state], period)
+				}
+			case a.Call != model.Update || len(i.overrides.writes) == 0:
+			case a.Acknowledged():
+				overrides = []string{written}
+			default:
+				overrides = append(overrides, written)
+			}
+		}
+	}
+	return i.states[state]
 }

@@ -24,7 +24,7 @@ func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews, coverage *C
 	}
 	ofNamespace, ids := facts.Grouped(writes, func(a action) string { return a.ID.Service.Namespace }, strings.Compare)
 	for _, id := range ids {
-		written := timelineOf(ofNamespace[id], m.bounds.Sync, nil)
+		written := m.timelineOf(ofNamespace[id], action.Effective, nil)
 		for _, o := range lists {
 			v, listed := viewOf(o), slices.Contains(o.Completed.Names, id)
 			possible, unwritten := written.possible(reading{span: v.During()})

@@ -55,6 +55,14 @@ func (e *epoch) forwardsTo(node int) nodeSet {
 	return e.forwards[node]
 }
 
+// forwardedFrom returns the nodes to which any of some nodes may forward a write.
+func (e *epoch) forwardedFrom(nodes nodeSet) (all nodeSet) {
+	for node := range nodes.all() {
+		all = all.union(e.forwardsTo(node))
+	}
+	return all
+}
+
 // undivided reports whether the nodes of the majority are also in one group for Distro.
 func (e *epoch) undivided() bool {
 	for node := range e.majority.all() {

@@ -36,7 +36,7 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 		id instanceID
 		span
 	}
-	downs, ups := map[noticed]bool{}, map[noticed]bool{}
+	downs, ups, healthy := map[noticed]bool{}, map[noticed]bool{}, 0
 	for _, s := range p.servers {
 		for _, v := range views[s.id.Service] {
 			if v.Answered >= s.withdrawn ||
@@ -52,7 +52,7 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 			case !listed:
 				wrong.add(v, s.id, "does not list %s at %s, which nobody deregistered", s.id.Key,
 					words.Seconds(v.Answered))
-			case listsTwice(v, s.id.Key):
+			case v.Next(s.id.Key, v.Next(s.id.Key, 0)+1) < len(v.Listed):
 				wrong.add(v, s.id, "lists %s twice at %s", s.id.Key, words.Seconds(v.Answered))
 			case mustBeDown && !p.unprotected(s, v):
 			case mustBeDown && instance.Healthy:
@@ -63,6 +63,8 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 				why = fmt.Sprintf("although its server has been up since %s", words.Seconds(back.From))
 			case mustBeUp && len(s.down) > 0 && back.From > s.down[0].From:
 				ups[noticed{s.id, back}] = true
+			case mustBeUp:
+				healthy++
 			}
 			if why != "" {
 				health := "unhealthy"
@@ -77,13 +79,16 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 	case wrong.lists > 0:
 		return verdict.violated(CauseWrongData, "the wrong health is shown in %s", words.Counted(wrong.lists, "list"))
 	case len(downs) == 0:
-		return verdict.undecided(CauseNothingToJudge,
-			"of %s, none was down for more than %s while the network was healthy and another "+
-				"server was up",
+		none := doubtf(CauseNothingToJudge,
+			"of %s, none was down for more than %s while the network was healthy and another server was up",
 			words.Counted(len(p.servers), "server"), in.Bounds.ProbedDown)
+		if healthy+len(ups) == 0 {
+			return verdict.undecidedBy(none)
+		}
+		return verdict.holds("no server was listed as unhealthy while it was up").without(none)
 	case len(ups) == 0:
-		return verdict.undecided(CauseNothingToJudge, "%s detected in time, but no server was back up for more than %s",
-			words.Counted(len(downs), "outage"), in.Bounds.ProbedUp)
+		return verdict.holds("%s detected in time, none early", words.Counted(len(downs), "outage")).
+			without(doubtf(CauseNothingToJudge, "no server was back up for more than %s", in.Bounds.ProbedUp))
 	}
 	return verdict.holds("%s and %s detected in time, none early",
 		words.Counted(len(downs), "outage"), words.Counted(len(ups), "return"))
@@ -148,7 +153,7 @@ type probes struct {
 func (p probes) judges(v view, spans []span, confirmed, within time.Duration) (span, bool) {
 	for _, s := range spans {
 		since := max(s.From, confirmed, p.since(v.Asked, (*epoch).hasStableMajority))
-		if v.Asked > since+within && v.Answered < s.To {
+		if v.Asked > p.latest(since, within) && v.Answered < s.To {
 			return s, true
 		}
 	}

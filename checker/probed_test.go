@@ -43,9 +43,9 @@ func TestProbed(t *testing.T) {
 		{"nobody came back", persistentSketch().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
 			serves(b, model.ServerListens, 1).registers("v2", b, 1, 2).
 			serves(a, model.ServerGone, 20).allObserve(3, 25, a, b).allObserve(25, 90, sick(a), b),
-			Undecided, "no server was back"},
+			Holds, "no server was back"},
 		{"during a cut nothing is judged, after it everything is", two().fault("isolate", 22, 30).
-			allObserve(3, 59, a, b).allObserve(61, 90, a, b), Undecided, "none was down"},
+			allObserve(3, 59, a, b).allObserve(61, 90, a, b), Holds, "not checked: of 2 servers, none was down"},
 		{"never registered", persistentSketch().serves(a, model.ServerListens, 1).serves(a, model.ServerGone, 20).
 			allObserve(3, 90, a), Undecided, "of 0 servers"},
 	})

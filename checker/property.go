@@ -23,14 +23,13 @@ const (
 	NoLoss = verdict.NoLoss
 	// Kept: a node lists the instances whose heartbeats it acknowledges, even during faults.
 	Kept = verdict.Kept
-	// Spread: while nodes are down or cut off, an ephemeral write reaches the rest of its group within Bounds.Sync.
+	// Spread: an ephemeral write reaches the rest of its group within Bounds.Sync, even while other nodes are down.
 	Spread = verdict.Spread
 	// NoGhost: an instance whose client deregistered it, or died, is listed by no node in the end.
 	NoGhost = verdict.NoGhost
-	// Expiry: a silent client's instance turns unhealthy and is removed, neither early nor late. Both must be observed.
+	// Expiry: a silent client's instance turns unhealthy and is removed, neither early nor late.
 	Expiry = verdict.Expiry
-	// Probed: a persistent instance is unhealthy while its server is down, and healthy while it is up. Both must be
-	// observed.
+	// Probed: a persistent instance is unhealthy while its server is down, and healthy while it is up.
 	Probed = verdict.Probed
 	// AsWritten: lists show every field of an instance as it was written, and apply filters and the protect threshold.
 	AsWritten = verdict.AsWritten
@@ -82,10 +81,10 @@ var Properties = []Property{
 // All returns all checkers, in the order of Properties.
 func All() []Checker {
 	return []Checker{
-		newLinearizable(), newLocalReads(), judge{MonotonicReads, monotonicReads}, judge{Durable, durability},
-		judge{Converged, convergence}, judge{NoLoss, loss}, judge{Kept, kept}, judge{Spread, spread},
-		judge{NoGhost, ghost}, judge{Expiry, expiry}, judge{Probed, probed},
-		judge{AsWritten, asWritten}, judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
+		newLinearizable(), newLocalReads(), listChecker(MonotonicReads), judge{Durable, durability},
+		judge{Converged, convergence}, listChecker(NoLoss), listChecker(Kept), listChecker(Spread),
+		listChecker(NoGhost), listChecker(Expiry), judge{Probed, probed},
+		listChecker(AsWritten), judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
 		judge{NoRepeat, repeats}, judge{Available, available}, judge{OneLeader, oneLeader}, judge{Released, released},
 		judge{Unblocked, unblocked},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},

@@ -31,17 +31,15 @@ func pushes(_ context.Context, in Input) Verdict {
 		words.Bound(limit), words.Bound(in.Bounds.Converge))}
 	m := in.registry()
 	all := in.subscriptions()
-	terms, coverage := map[*subscription][]term{}, Coverage{Unit: "pushed list"}
+	terms := map[*subscription][]term{}
 	for _, s := range all {
 		terms[s] = m.termsOf(s)
-		for _, push := range s.pushes {
-			coverage.count(!m.origins(push).empty())
-		}
 	}
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
 	// A subscription that differed for too long is wrong only if polls have confirmed that.
 	differed, confirmed := map[*subscription]bool{}, map[*subscription]bool{}
-	tooLong := func(d difference) bool { return d.span.Length() > limit && d.shows[0] != d.shows[1] }
+	long := func(s span) bool { return s.To > m.latest(s.From, limit) }
+	tooLong := func(d difference) bool { return long(d.span) && d.shows[0] != d.shows[1] }
 	excused := newExcuses(in, "wrong list", m.formerMember()...)
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
@@ -90,13 +88,17 @@ func pushes(_ context.Context, in Input) Verdict {
 							}
 							outside = joined(outside)
 							for _, c := range s.compared(key, aspect.shows, agreed[t.nodes], outside) {
-								if c.span.Length() <= limit || !polled(allOfNode, m.named(t.nodes), c.span) {
+								known := polledBy(allOfNode, m.named(t.nodes), c.span.From)
+								if c.shows[0] != c.shows[1] && s.pushedAt(c.span.From) {
+									c.span.From = known
+								}
+								if known > c.span.To || !long(c.span) {
 									continue
 								}
 								if judged[s], c.id = true, id; !tooLong(c) {
 									continue
 								}
-								if confirmed[s] = true; !wrong[s] && !m.excusePush(excused, s, c, limit) {
+								if confirmed[s] = true; !wrong[s] && !m.excusePush(excused, s, c, long) {
 									wrong[s] = true
 									verdict.Evidence = append(verdict.Evidence, c.evidence())
 								}
@@ -124,13 +126,18 @@ func pushes(_ context.Context, in Input) Verdict {
 	if n := len(differed) - len(confirmed); n > 0 {
 		verdict.Reason += "; not judged: " + words.Counted(n, "subscription") + " differed only between polls"
 	}
+	coverage := Coverage{Unit: "subscription"}
+	for _, s := range all {
+		if long(s.span) {
+			coverage.count(judged[s])
+		}
+	}
 	return coverage.addTo(excused.addTo(verdict))
 }
 
 // excusePush reports whether a subscriber's difference exceeds the limit only because of FormerMember, and then counts
 // it.
-func (g *groups) excusePush(excused *excuses[view], s *subscription, d difference, limit time.Duration) bool {
-	tooLong := func(rest span) bool { return rest.Length() > limit }
+func (g *groups) excusePush(excused *excuses[view], s *subscription, d difference, tooLong func(span) bool) bool {
 	polls := s.polls || !g.usesConnection(s.client)
 	if !polls || !excused.grants(FormerMember) || slices.ContainsFunc(d.span.Without(g.departures()), tooLong) {
 		return false
@@ -171,14 +178,27 @@ func unseen(views []view, writes []span) (periods []span) {
 	return periods
 }
 
-// polled reports whether observers listed each of the nodes during a period. Between two lists that agree, a state can
-// come and go without any write, as when a heartbeat is late.
-func polled(views map[string][]view, nodes []string, period span) bool {
-	return !slices.ContainsFunc(nodes, func(node string) bool {
+// polledBy returns when observers had next listed each of the nodes, or never. Between two lists that agree, a state
+// can come and go without any write, as when a heartbeat is late. So a push is known to differ only from then on.
+func polledBy(views map[string][]view, nodes []string, from time.Duration) time.Duration {
+	by := from
+	for _, node := range nodes {
 		of := views[node]
-		next := sort.Search(len(of), func(i int) bool { return of[i].Answered >= period.From })
-		return next == len(of) || of[next].Asked > period.To
+		next := sort.Search(len(of), func(i int) bool { return of[i].Answered >= from })
+		if next == len(of) {
+			return never
+		}
+		by = max(by, of[next].Asked)
+	}
+	return by
+}
+
+// pushedAt reports whether a push arrived at a moment.
+func (s *subscription) pushedAt(moment time.Duration) bool {
+	_, found := slices.BinarySearchFunc(s.pushes, moment, func(v view, t time.Duration) int {
+		return cmp.Compare(v.Answered, t)
 	})
+	return found
 }
 
 // aspect is the part of an instance that is compared. doubts, if not nil, returns the periods in which it may
@@ -214,7 +234,7 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 	}
 	for i, push := range s.pushes {
 		held := span{From: push.Answered, To: s.until(i)}
-		read := reading{span: span{From: held.From - m.bounds.Sync, To: held.To}}
+		read := reading{span: span{From: m.replicated(held.From), To: held.To}}
 		if len(writes) > 0 && len(m.services[s.service].settingsAt(read)) > 1 {
 			doubts = append(doubts, held)
 		}

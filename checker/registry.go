@@ -19,13 +19,22 @@ const (
 	retainedAtLeast = retained - 5*time.Second // allows for nodes that count from different moments
 )
 
-// registryModel is what the writes of a history say about a Nacos registry at any moment. AsWritten, Scoped, Services
-// and Pushed compare reads with it.
+// registryModel is what the writes of a history say about a Nacos registry at any moment. allowed.go derives from it
+// what a list may show.
 type registryModel struct {
-	*presence
+	*groups
 	times times
-	// unsettled are the periods in which the cluster is not calm.
+	// unsettled are the periods in which the cluster is not calm. silences holds those of each client.
 	unsettled []span
+	silences  map[string][]span
+	// failures holds the times at which each client with a connection may have lost it: it hung up, or began a call
+	// that a fault made fail.
+	failures map[string][]time.Duration
+	// sightings holds when the nodes began to list each ephemeral instance.
+	sightings map[instanceID][]sighting
+	// classes caches the result of Input.tallyOf, and pairs those of the method together.
+	classes *classes
+	pairs   map[pair][]span
 	// nacos1 is true if an update replaces the instance, instead of overriding it.
 	nacos1 bool
 	// retains is true if an override must survive a new registration. Only the clients of a model.Variety rely on that.
@@ -49,33 +58,56 @@ type serviceModel struct {
 type instanceModel struct {
 	id        instanceID
 	ephemeral bool
-	// probed is true if a server listens at its address at times.
-	probed  bool
-	actions []action
+	// probed is true if a server listens at its address at times, and connected if it belongs to a connection.
+	probed, connected bool
+	// promises are the bounds of its expiry.
+	promises Bounds
+	actions  []action
+	// arrived[i] is the latest time at which a sign of life among actions[:i+1] can have arrived.
+	arrived []time.Duration
+	// leases are those that its group gives each node, and ownLeases those that a node takes on by its own answers.
+	leases, ownLeases leases
+	// states caches writesOf.
+	states map[string][]span
 	// published holds its registrations and deregistrations. lossy holds the same, but assumes that an ephemeral write
 	// affected by a fault may have been lost.
 	published, lossy timeline
 	overrides        timeline
-	// registered are the periods in which a cluster without faults must have the instance. present are the periods in
-	// which every node certainly had it, and vacant the long gaps between them.
-	registered, present, vacant []span
+	// present are the periods in which every node certainly had it, and vacant the long gaps between them.
+	present, vacant []span
 }
 
 // registry returns the model of the history. Copies of an indexed input share it.
 func (in Input) registry() *registryModel {
-	if in = in.indexed(); in.index.model != nil {
+	if in = in.indexed(); in.index.model != nil && in.index.model.groups == groupsOf(in) {
 		return in.index.model
 	}
 	m := &registryModel{
-		presence: in.presence(), times: timesOf(in), nacos1: in.Run.Profile == profileNacos1,
-		services: map[model.Service]*serviceModel{},
+		groups: groupsOf(in), times: timesOf(in), nacos1: in.Run.Profile == profileNacos1,
+		services: map[model.Service]*serviceModel{}, failures: map[string][]time.Duration{},
+		pairs: map[pair][]span{},
 	}
-	m.unsettled = m.troubled()
-	silent, servers := facts.Silences(in.History, m.times.end), serversOf(in, in.record(false))
+	m.pollers, m.pushLease = pollersOf(in, m.groups), pushLeaseOf(in.Run.Profile)
+	m.sightings = m.sightingsOf(in.record(true).Observed())
+	m.unsettled, m.silences = m.troubled(), facts.Silences(in.History, m.times.end)
+	for _, o := range in.operations() {
+		took, client := span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}, o.Invoked.Client
+		if o.Completed.Phase != model.OK && m.usesConnection(client) && (!m.calm(took) || m.impatient(o, took)) {
+			m.failures[client] = append(m.failures[client], took.From)
+		}
+	}
+	for _, script := range m.load.Scripted {
+		if m.scripts[script.Name] && slices.ContainsFunc(script.Deeds, func(a model.Action) bool { return a.HangUp }) {
+			for _, silence := range m.silences[script.Name] {
+				m.failures[script.Name] = append(m.failures[script.Name], silence.From)
+			}
+		}
+	}
+	servers := serversOf(in, in.record(false))
 	for _, ephemeral := range []bool{true, false} {
 		actions, ids := in.record(ephemeral).ByInstance()
 		for _, id := range ids {
-			i := m.instanceOf(id, ephemeral, actions[id], silent)
+			i := m.instanceOf(id, ephemeral, actions[id])
 			i.probed = slices.ContainsFunc(servers, func(s served) bool { return s.id == id })
 			s := m.service(id.Service)
 			s.instances, s.occupied = append(s.instances, i), append(s.occupied, i.present...)
@@ -93,7 +125,7 @@ func (in Input) registry() *registryModel {
 	ofService, written := facts.Grouped(writes, func(a action) model.Service { return a.ID.Service },
 		model.Service.Compare)
 	for _, service := range written {
-		m.service(service).settings = timelineOf(ofService[service], in.Bounds.Sync, nil)
+		m.service(service).settings = m.timelineOf(ofService[service], action.Effective, nil)
 	}
 	m.names = sortedKeys(m.services, model.Service.Compare)
 	for _, s := range m.services {
@@ -112,9 +144,7 @@ func (m *registryModel) service(name model.Service) *serviceModel {
 	return m.services[name]
 }
 
-func (m *registryModel) instanceOf(
-	id instanceID, ephemeral bool, actions []action, silent map[string][]span,
-) *instanceModel {
+func (m *registryModel) instanceOf(id instanceID, ephemeral bool, actions []action) *instanceModel {
 	var published, overrides []action
 	for _, a := range actions {
 		switch {
@@ -127,29 +157,69 @@ func (m *registryModel) instanceOf(
 			published = append(published, a)
 		}
 	}
-	i := &instanceModel{
-		id: id, ephemeral: ephemeral, actions: actions, published: timelineOf(published, m.bounds.Sync, nil),
-		overrides: timelineOf(overrides, m.bounds.Sync, nil),
-	}
-	i.lossy = timelineOf(published, m.bounds.Sync, func(a action) bool {
-		afterwards := view{Node: a.Node, Asked: a.Invoked, Answered: m.times.end}
-		return ephemeral && !m.calm(span{From: a.Invoked, To: a.Returned + m.bounds.Sync}) && !m.stable(afterwards)
-	})
-	var doubtful []span
+	i := &instanceModel{id: id, ephemeral: ephemeral, actions: actions, promises: m.boundsFor(actions)}
+	ended := action.Effective
 	if ephemeral {
-		doubtful = append(doubtful, lapses(actions, m.boundsFor(actions))...)
-	} else if at := slices.IndexFunc(published, unansweredRemoval); at >= 0 {
-		doubtful = append(doubtful, span{From: published[at].Invoked, To: never})
+		ended = m.times.lateUntil
 	}
-	doubtful = joined(doubtful)
-	for _, s := range joined(registeredFor(actions, silent, m.times, m.bounds)) {
-		i.registered = append(i.registered, s.Without(doubtful)...)
+	i.published, i.overrides = m.timelineOf(published, ended, nil), m.timelineOf(overrides, action.Effective, nil)
+	i.lossy = m.timelineOf(published, ended, func(a action) bool {
+		afterwards := view{Node: a.Node, Asked: a.Invoked, Answered: m.times.end}
+		return ephemeral && !m.calm(span{From: a.Invoked, To: m.due(a)}) && !m.stable(afterwards)
+	})
+	if ephemeral {
+		m.followSigns(i)
 	}
-	for _, s := range i.registered {
+	for _, s := range joined(m.registered(i)) {
 		i.present = append(i.present, s.Without(m.unsettled)...)
 	}
 	i.vacant = vacancies(i.present)
 	return i
+}
+
+// followSigns sets when the signs of life of an ephemeral instance must and can have arrived.
+func (m *registryModel) followSigns(i *instanceModel) {
+	var failures []time.Duration
+	clients, last := map[string]bool{}, longAgo
+	for _, a := range i.actions {
+		if !clients[a.Client] {
+			clients[a.Client], i.connected = true, i.connected || m.usesConnection(a.Client)
+			failures = append(failures, m.failures[a.Client]...)
+		}
+		if facts.SignOfLife(a) {
+			arrived := m.times.arrival(a)
+			if i.connected { // any traffic until the next heartbeat keeps a connection alive
+				until := arrived + m.load.BeatInterval
+				for _, s := range (span{From: a.Invoked, To: until}).Among(m.silences[a.Client]) {
+					until = min(until, max(s.From, arrived))
+				}
+				arrived = until
+			}
+			last = max(last, arrived)
+		} else if last == longAgo && m.nacos1 { // the first write registers, even if it is an update
+			last = m.times.arrival(a)
+		}
+		i.arrived = append(i.arrived, last)
+	}
+	m.grantLeases(i, failures)
+}
+
+// registered returns the periods in which the nodes of a calm cluster must have an instance.
+func (m *registryModel) registered(i *instanceModel) (all []span) {
+	for _, l := range slices.Concat(i.leases...) {
+		all = append(all, span{From: l.pushed, To: min(l.To, m.soonest(l.sign.Invoked, i.promises.UnhealthyAfter))})
+	}
+	for n, to := len(i.published.writes)-1, never; n >= 0 && !i.ephemeral; n-- {
+		w := i.published.writes[n]
+		var s states
+		s.add(i.published.possible(reading{span: span{From: m.due(w) + 1, To: m.due(w) + 1}}))
+		if w.Call == model.Deregister {
+			to = w.Invoked
+		} else if !s.removed {
+			all = append(all, span{From: m.due(w), To: to})
+		}
+	}
+	return slices.DeleteFunc(all, func(s span) bool { return s.Length() <= 0 })
 }
 
 // dependsOnCommits reports whether lists show an ephemeral instance with overrides or settings, which only a majority
@@ -163,28 +233,9 @@ func (m *registryModel) dependsOnCommits(id instanceID) bool {
 
 // has reports whether the nodes behind a view must have an instance.
 func (m *registryModel) has(v view, i *instanceModel) bool {
-	if i.ephemeral {
-		return facts.Within(i.registered, v.Asked, v.Answered) && m.owes(v, i.id)
-	}
-	return facts.Within(i.registered, m.horizon(v)+m.bounds.Sync, v.Answered)
-}
-
-func unansweredRemoval(a action) bool { return a.Call == model.Deregister && !a.Acknowledged() }
-
-// lapses returns the periods in which the client of an ephemeral instance had been silent for so long that the instance
-// may have turned unhealthy.
-func lapses(actions []action, bounds Bounds) (all []span) {
-	var until time.Duration
-	for _, a := range actions {
-		if !facts.SignOfLife(a) {
-			continue
-		}
-		if until > 0 && a.Invoked > until {
-			all = append(all, span{From: until, To: a.Returned + bounds.Sync})
-		}
-		until = a.Invoked + bounds.UnhealthyAfter
-	}
-	return append(all, span{From: until, To: never})
+	c := m.newCheck(i, m.listOf(v, i.ephemeral))
+	must, _ := c.exists(c.allowed)
+	return must
 }
 
 // vacancies returns the gaps in present that are long enough for Nacos to expire unused data.
@@ -234,7 +285,7 @@ func (m *registryModel) overridesAt(i *instanceModel, read reading) (all []*acti
 		if read.shows != nil || !m.outlived(i, w, read.From) {
 			all = append(all, w)
 		}
-		none = none || mayExpire(i.vacant, 0, span{From: w.Invoked - m.bounds.Sync, To: read.To}) ||
+		none = none || mayExpire(i.vacant, 0, span{From: m.replicated(w.Invoked), To: read.To}) ||
 			!m.retains && i.writtenSince(w, read.To) ||
 			slices.ContainsFunc(m.services[i.id.Service].settings.writes, func(a action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
@@ -264,8 +315,8 @@ func (m *registryModel) outlived(i *instanceModel, override *action, by time.Dur
 		if off.Returned+overridesGone >= by {
 			break
 		}
-		gone := span{From: off.Returned + 2*m.bounds.Sync, To: off.Returned + overridesGone}
-		if off.Call == model.Deregister && off.Invoked > override.Returned+m.bounds.Sync && gone.To < by &&
+		gone := span{From: off.Returned + 2*m.sync(off.Returned), To: off.Returned + overridesGone}
+		if off.Call == model.Deregister && off.Invoked > m.due(*override) && gone.To < by &&
 			m.calm(span{From: off.Invoked, To: gone.To}) && i.absent(gone) {
 			return true
 		}
@@ -274,12 +325,7 @@ func (m *registryModel) outlived(i *instanceModel, override *action, by time.Dur
 }
 
 // absent reports whether the instance is certainly not registered during a period.
-func (i *instanceModel) absent(during span) bool { return onlyRemovals(i.lossy, reading{span: during}) }
-
-// deregistered is like absent, but assumes that no write was lost.
-func (i *instanceModel) deregistered(read reading) bool { return onlyRemovals(i.published, read) }
-
-func onlyRemovals(published timeline, read reading) bool {
-	writes, _ := published.possible(read)
+func (i *instanceModel) absent(during span) bool {
+	writes, _ := i.lossy.possible(reading{span: during})
 	return !slices.ContainsFunc(writes, func(w *action) bool { return w.Call != model.Deregister })
 }

@@ -28,7 +28,7 @@ func repeats(_ context.Context, in Input) Verdict {
 	m := in.registry()
 	judged, wrong := 0, wrongViews{verdict: &verdict}
 	for _, s := range in.subscriptions() {
-		explained, transparent := m.services[s.service].writeTimes(m.bounds)
+		explained, transparent := m.services[s.service].writeTimes(m.groups)
 		if !transparent || s.filter != (model.Filter{}) || len(s.pushes) == 0 {
 			continue
 		}
@@ -37,7 +37,7 @@ func repeats(_ context.Context, in Input) Verdict {
 			stable = append(stable, periods...)
 		}
 		explained = joined(slices.Concat(explained, s.span.Without(joined(stable)),
-			[]span{{From: s.span.From, To: s.span.From + m.bounds.Sync}}))
+			[]span{{From: s.span.From, To: m.latest(s.span.From, m.bounds.Sync)}}))
 		if len(s.span.Without(explained)) > 0 {
 			judged++
 		}
@@ -64,7 +64,7 @@ func repeats(_ context.Context, in Input) Verdict {
 
 // writeTimes returns the periods in which a write to the service may cause a push. transparent is false if the service
 // can change without a change of its list. s may be nil.
-func (s *serviceModel) writeTimes(bounds Bounds) (periods []span, transparent bool) {
+func (s *serviceModel) writeTimes(g *groups) (periods []span, transparent bool) {
 	if s == nil || len(s.settings.writes) > 0 {
 		return nil, false
 	}
@@ -75,7 +75,7 @@ func (s *serviceModel) writeTimes(bounds Bounds) (periods []span, transparent bo
 		for _, w := range i.published.writes {
 			period := span{From: w.Invoked, To: never}
 			if w.Acknowledged() {
-				period.To = w.Returned + bounds.Sync
+				period.To = g.due(w)
 			}
 			periods = append(periods, period)
 		}

@@ -17,23 +17,24 @@ func (g *groups) usesConnection(client string) bool {
 	return g.protocol == model.GRPC || g.load.Mixed() && g.load.ProtocolOf(client) == model.GRPC
 }
 
-// origins returns the nodes whose state a view can show: the node that answered, or the nodes that serve a subscriber.
-// It returns none if the view owes nothing, because that node was not a running member or the subscriber was not
-// served.
+// origins returns the nodes whose state a view can show: the node that answered, any running node behind a load
+// balancer, or the nodes that serve a subscriber. It returns none if the view may be arbitrarily old, because that node
+// was not a running member or the subscriber was not served.
 func (g *groups) origins(v view) nodeSet {
-	if v.Pushed() {
-		epochs := g.during(v.During())
-		origins := g.publishers(&epochs[0], v)
-		if !g.always(v.During(), func(e *epoch) bool { return g.publishers(e, v) == origins }) {
-			return nodeSet{}
+	first := &g.epochs[g.at(v.Asked)]
+	origins, serves := first.running, func(e *epoch) bool { return e.calm }
+	if node, known := g.numbers[v.Node]; known {
+		origins, serves = setOf(node), func(e *epoch) bool { return e.running.has(node) }
+	} else if v.Pushed() {
+		origins = g.publishers(first, v)
+		serves = func(e *epoch) bool {
+			return g.publishers(e, v) == origins && len(v.During().Among(g.catchingUp(v.Client, v.Service))) == 0
 		}
-		return origins
 	}
-	node, known := g.numbers[v.Node]
-	if !known || !g.always(v.During(), func(e *epoch) bool { return e.running.has(node) }) {
+	if !g.always(v.During(), serves) {
 		return nodeSet{}
 	}
-	return setOf(node)
+	return origins
 }
 
 // publishers returns the nodes that keep a subscriber up to date in an epoch, given its last push; none if it is not
@@ -71,7 +72,7 @@ func (g *groups) formerMember() []excuse[view] {
 
 // terms returns the periods in which a subscription is served and a condition holds, by the nodes that serve it.
 func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet) bool) map[nodeSet][]span {
-	terms := map[nodeSet][]span{}
+	terms, behind := map[nodeSet][]span{}, joined(slices.Concat(g.catchingUp(s.client, s.service), g.clientLosses))
 	for i := -1; i < len(s.pushes); i++ {
 		push := view{Client: s.client, Node: s.client, Answered: s.span.From}
 		if i >= 0 {
@@ -87,12 +88,14 @@ func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet)
 				term.From = max(term.From, s.span.From+g.bounds.Converge)
 			}
 			nodes := g.publishers(e, push)
-			switch all := terms[nodes]; {
-			case nodes.empty() || term.Length() <= 0 || !holds(e, nodes):
-			case len(all) > 0 && all[len(all)-1].To == term.From:
-				all[len(all)-1].To = term.To
-			default:
-				terms[nodes] = append(all, term)
+			for _, term := range term.Without(behind) {
+				switch all := terms[nodes]; {
+				case nodes.empty() || !holds(e, nodes):
+				case len(all) > 0 && all[len(all)-1].To == term.From:
+					all[len(all)-1].To = term.To
+				default:
+					terms[nodes] = append(all, term)
+				}
 			}
 		}
 	}

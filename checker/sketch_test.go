@@ -109,10 +109,19 @@ func (s *sketch) lists(client string, from, to float64, listed ...model.Instance
 func (s *sketch) observes(node string, from, to float64, listed ...model.Instance) *sketch {
 	for t := from; t < to; t += 0.5 {
 		s.does("observer-"+node, model.Observe, node, t, t+0.01, model.OK, func(_, completed *model.Record) {
-			completed.Instances = listed
+			completed.Instances = s.ofKind(listed)
 		})
 	}
 	return s
+}
+
+// ofKind marks instances as ephemeral if the sketch's service is.
+func (s *sketch) ofKind(listed []model.Instance) []model.Instance {
+	listed = slices.Clone(listed)
+	for i := range listed {
+		listed[i].Ephemeral = listed[i].Ephemeral || s.ephemeral
+	}
+	return listed
 }
 
 // allObserve has all three nodes list the same.

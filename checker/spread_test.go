@@ -18,9 +18,9 @@ func TestSpread(t *testing.T) {
 	down := func() *sketch { return registered(run.KindCrash, 10, 50) }
 	// moved has the client register at n3 first, and deregister at n1. It may have left n3 in order.
 	moved := func(protocol model.Protocol, left bool) *sketch {
-		s := ephemeralSketch(60).fault(run.KindCrash, 10, 50).registers("c1", a, 5, 5.1)
+		s := ephemeralSketch(60).fault(run.KindCrash, 10, 50).registers("c1", a, 4, 4.1)
 		if left {
-			s.deregisters("c1", a, 6, 6.1)
+			s.deregisters("c1", a, 4.5, 4.6)
 		}
 		for i := range s.records {
 			s.records[i].Node = "n3"
@@ -42,13 +42,15 @@ func TestSpread(t *testing.T) {
 		{"the other connection had nothing left", moved(model.GRPC, true), Violated, "its deregistration"},
 		{"undone at once", down().deregisters("c1", a, 22, 22.1).observes("n2", 20, 30), Holds, "5 lists"},
 		{"perhaps undone", down().mayDeregister("c1", a, 12).observes("n2", 20, 30), Undecided, "stayed unchanged"},
-		{"nobody is down", registered(run.KindCrash, 40, 50).observes("n2", 20, 30), Undecided, ""},
+		{"late although nobody is down", registered(run.KindCrash, 40, 50).observes("n2", 20, 30), Violated, "5.400 s"},
+		{"nobody is down", registered(run.KindCrash, 40, 50).observes("n2", 20, 30, a), Holds,
+			"not checked: no change was due while nodes were down"},
 		{"written at an isolated node", down().fault(run.KindIsolate, 10, 50).observes("n2", 20, 30), Undecided, ""},
 		{"it may have died with its owner", registered(run.KindCrash, 20.5, 50).observes("n2", 20, 30), Undecided, ""},
 		{"the node is back", registered(run.KindCrash, 10, 22).observes("n2", 20, 30), Undecided, ""},
 		{"one of the nodes is back", down().fault(run.KindRestart, 22, 0).observes("n2", 20, 30), Undecided, ""},
 		{"a subscriber of the node that is down", down().pushed("s1", 5).observes("n2", 20, 30, a), Holds, ""},
-		{"seen at no other node", down().observes("n1", 20, 30, a), Undecided, "only at"},
+		{"seen at no other node", down().observes("n1", 20, 30, a), Undecided, "another node of its group"},
 		{"links were bad, too", down().fault(run.KindLossyLink, 12, 15).observes("n2", 20, 30), Undecided, ""},
 		{"it has expired", registered(run.KindCrash, 10, 60).observes("n2", 51, 60), Undecided, ""},
 	})

@@ -131,7 +131,7 @@ func TestStoryDescribesTheFailure(t *testing.T) {
 			},
 		},
 		"an expiry between heartbeats": {
-			unrecovered(), Expiry, []string{"although its heartbeats were acknowledged from 20.010 s to 55.010 s."},
+			unrecovered(), Expiry, []string{"although its heartbeats were acknowledged until 55.010 s."},
 		},
 		"one node that differs from the others": {
 			ephemeralSketch(60).registers("e1", instance(1, "2"), 1, 1.1).observes("n1", 2, 60, with(instance(1, "1"))).

@@ -81,7 +81,7 @@ func subscriptionsOf(h model.History) []*subscription {
 func subscriberViews(subscriptions []*subscription) []view {
 	var views []view
 	for _, s := range subscriptions {
-		if s.announced {
+		if s.announced || !s.ephemeral {
 			continue
 		}
 		for i, push := range s.pushes {

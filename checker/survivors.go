@@ -17,7 +17,7 @@ func (g *groups) survivors() nodeSet {
 	e := g.final()
 	found := e.majority.intersection(e.stable)
 	for node := range e.stable.all() {
-		if e.majority.empty() && e.reach[node].size() > found.size() {
+		if (e.majority.empty() || e.quorum.empty()) && e.reach[node].size() > found.size() {
 			found = e.reach[node]
 		}
 	}
@@ -35,8 +35,8 @@ func (g *groups) survivors() nodeSet {
 func (g *groups) settled() time.Duration {
 	final, survivors := g.final(), g.survivors()
 	return g.since(final.from, func(e *epoch) bool {
-		return e.quiet.contains(survivors) && e.majority == final.majority && e.calm == final.calm &&
-			e.stable.intersection(survivors) == final.stable.intersection(survivors) &&
+		return e.quiet.contains(survivors) && (e.majority == final.majority || final.quorum.empty()) &&
+			e.calm == final.calm && e.stable.intersection(survivors) == final.stable.intersection(survivors) &&
 			slices.EqualFunc(e.served, final.served, func(now, last nodeSet) bool {
 				return now.contains(last.intersection(survivors))
 			})

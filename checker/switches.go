@@ -17,7 +17,7 @@ func (m *registryModel) checkSwitch(in Input, wrong *wrongViews, coverage *Cover
 			writes = append(writes, actionOf(o))
 		}
 	}
-	written := timelineOf(writes, m.bounds.Sync, nil)
+	written := m.timelineOf(writes, action.Effective, nil)
 	for _, o := range in.operations() {
 		if o.Invoked.Call != model.ReadSwitch || o.Completed.Phase != model.OK || o.Completed.Settings == nil {
 			continue

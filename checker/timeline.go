@@ -20,22 +20,23 @@ type timeline struct {
 	// final are the indices of the writes that replace earlier ones. due[i] is when final[:i+1] must all be visible.
 	final []int
 	due   []time.Duration
-	// returned[i] is when the acknowledged ones among writes[:i+1] had all returned.
-	returned []time.Duration
-	// open are the indices of the writes that were not acknowledged.
+	// ended[i] is the latest time at which writes[i] can take effect, and returned[i] the latest of these times among
+	// writes[:i+1], apart from the open ones.
+	ended, returned []time.Duration
+	// open are the indices of the writes that can take effect at any time.
 	open []int
 }
 
-// timelineOf indexes writes. An acknowledged write replaces earlier ones after lag, unless mayBeLost returns true for
-// it. mayBeLost may be nil.
-func timelineOf(writes []action, lag time.Duration, mayBeLost func(action) bool) timeline {
+// timelineOf indexes writes. ended gives the latest time at which a write can take effect. An acknowledged write
+// replaces earlier ones when it is due, unless mayBeLost returns true for it. mayBeLost may be nil.
+func (g *groups) timelineOf(writes []action, ended func(action) time.Duration, mayBeLost func(action) bool) timeline {
 	l := timeline{writes: writes}
 	var returned, due time.Duration
 	for i, w := range writes {
-		if !w.Acknowledged() {
+		if l.ended = append(l.ended, ended(w)); l.ended[i] == never {
 			l.open = append(l.open, i)
-		} else if returned = max(returned, w.Returned); mayBeLost == nil || !mayBeLost(w) {
-			due = max(due, w.Returned+lag)
+		} else if returned = max(returned, l.ended[i]); w.Acknowledged() && (mayBeLost == nil || !mayBeLost(w)) {
+			due = max(due, g.due(w))
 			l.final, l.due = append(l.final, i), append(l.due, due)
 		}
 		l.returned = append(l.returned, returned)
@@ -51,7 +52,7 @@ type reading struct {
 
 // reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
 func (g *groups) reading(v view, ephemeral bool) reading {
-	if g.always(v.During(), (*epoch).complete) {
+	if g.complete(v) {
 		return reading{span: v.During()}
 	}
 	return reading{v.During(), func(write action) bool { return g.shows(v, write, ephemeral) }}
@@ -75,8 +76,8 @@ func (l timeline) possible(read reading) (writes []*action, unwritten bool) {
 	}
 	final := l.writes[first]
 	for i := first - 1; i >= 0 && l.returned[i] >= final.Invoked; i-- {
-		w := &l.writes[i]
-		if w.Acknowledged() && (w.Returned > final.Invoked || w.Returned == final.Invoked && w.Client != final.Client) {
+		w, ended := &l.writes[i], l.ended[i]
+		if ended != never && (ended > final.Invoked || ended == final.Invoked && w.Client != final.Client) {
 			writes = append(writes, w)
 		}
 	}

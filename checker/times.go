@@ -13,15 +13,14 @@ import (
 // times holds when faults can have delayed or lost a request, and when the last of them is over. What the nodes owe
 // meanwhile is in groups.
 type times struct {
-	end time.Duration
+	groups *groups
+	end    time.Duration
 	// nodes are the cluster's first members.
 	nodes []string
 	// holding are the periods in which a fault, or the recovery after it, may hold up a request. They are joined.
 	holding []span
-	// lossy are the periods of the faults that lose or hold back TCP's packets, in order.
+	// lossy are the periods of the faults that lose or hold back TCP's packets. They are joined.
 	lossy []span
-	// losses indexes lossy.
-	losses window
 	// delaying are the periods in which a fault, or the recovery after it, may hold up replication.
 	delaying []span
 	// stalls are the periods in which a node was paused, slowed down or preempted. Requests wait meanwhile.
@@ -54,7 +53,7 @@ func timesOf(in Input) times {
 }
 
 func newTimes(in Input) times {
-	t := times{end: endOf(in), converge: in.Bounds.Converge, nodes: firstMembers(in)}
+	t := times{groups: groupsOf(in), end: endOf(in), converge: in.Bounds.Converge, nodes: firstMembers(in)}
 	faults := slices.Clone(in.Plan.Strikes)
 	for _, exit := range in.Plan.Exits {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
@@ -71,10 +70,10 @@ func newTimes(in Input) times {
 		}
 	}
 	slices.SortStableFunc(t.delaying, func(a, b span) int { return cmp.Compare(a.From, b.From) })
-	t.holding, t.losses = joined(t.holding), windowOver(t.lossy, func(s span) span { return s })
+	t.holding, t.lossy = joined(t.holding), joined(t.lossy)
 	g := groupsOf(in)
 	t.settled = g.settled()
-	if t.agreed = t.settled; g.final().majority.intersection(g.survivors()).empty() {
+	if t.agreed = t.settled; g.final().majority.intersection(g.final().quorum).intersection(g.survivors()).empty() {
 		t.agreed = max(t.settled, t.end) + t.converge
 	}
 	if g.survivors().empty() {
@@ -104,6 +103,10 @@ func asIsolation(s run.Injection, later []run.Injection) run.Injection {
 // add records the periods of one fault.
 func (t *times) add(in Input, s run.Injection) {
 	fault := t.periodOf(s)
+	stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
+	if facts.HitsNode(in.Run, s) && stalls {
+		t.stalls = append(t.stalls, fault)
+	}
 	if t.healed = max(t.healed, s.At, s.Until); excusesNothing(s, in.Bounds) {
 		return
 	}
@@ -117,10 +120,6 @@ func (t *times) add(in Input, s run.Injection) {
 		recovery.From = fault.To
 	}
 	t.delaying = append(t.delaying, recovery)
-	stalls := slices.Contains(s.Kind.UndoneBy(), run.KindResume) || s.Kind.Family() == run.SchedulingFamily
-	if facts.HitsNode(in.Run, s) && stalls {
-		t.stalls = append(t.stalls, fault)
-	}
 	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) {
 		t.lossy = append(t.lossy, fault)
 	}
@@ -137,7 +136,7 @@ func (t *times) periodOf(s run.Injection) span { return span{From: s.At, To: cmp
 
 // heldUntil returns the time until which faults may have held up an unanswered request, without the recovery.
 func (t *times) heldUntil(a action) time.Duration {
-	until := a.Returned
+	until := t.groups.latest(a.Returned, 0)
 	for _, period := range (span{From: a.Invoked, To: t.retransmitted(a)}).Among(t.holding) {
 		until = max(until, period.To-t.converge)
 	}
@@ -156,29 +155,26 @@ func endOf(in Input) time.Duration {
 	return end
 }
 
-// longestBackoff is the longest pause between two retransmissions (Linux: TCP_RTO_MAX).
-const longestBackoff = 2 * time.Minute
-
 // retransmitted returns the time by which a request has got past the network faults that delayed it. TCP doubles its
 // backoff, even after the sender has given up. So the next attempt can come as long after a heal as the cut had lasted.
 func (t *times) retransmitted(a action) time.Duration {
 	by := a.Returned
-	for i := t.losses.first(a.Invoked); t.losses.begins(i, by); i++ {
-		if fault := t.lossy[i]; fault.From <= by && a.Invoked < fault.To {
-			by = max(by, fault.To+min(fault.To-a.Invoked, longestBackoff))
+	for _, fault := range (span{From: a.Invoked, To: never}).Among(t.lossy) {
+		if fault.From > by {
+			break
 		}
+		by = max(by, fault.To+min(fault.To-a.Invoked, longestBackoff))
 	}
 	return by
 }
 
-// lastUpdate returns the time by which all updates that a view may reflect have arrived; 0 if there are none.
-func (t *times) lastUpdate(actions []action, v view) (last time.Duration) {
-	for _, a := range actions[:facts.Sent(actions, v.Answered)] {
-		if a.Call == model.Update {
-			last = max(last, t.arrival(a))
-		}
+// lateUntil returns the latest time at which an ephemeral write can take effect. If its outcome is unknown, a fault may
+// have delayed it until the recovery, or until TCP's next retransmission.
+func (t *times) lateUntil(a action) time.Duration {
+	if a.Acknowledged() {
+		return a.Returned
 	}
-	return last
+	return max(t.heldUntil(a)+t.converge, t.groups.latest(t.retransmitted(a), t.groups.bounds.Sync))
 }
 
 // arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
@@ -193,10 +189,10 @@ func (t *times) arrival(sign action) time.Duration {
 	return t.heldUntil(sign)
 }
 
-// diedBeforeSpread returns the first time at which a node lost its memory after an ephemeral write and before the write
-// was due at all nodes. Any node counts, because the history does not show where the write was forwarded.
-func (t *times) diedBeforeSpread(write action, bounds Bounds) (at time.Duration, died bool) {
-	due := write.Returned + bounds.Sync
+// diedBeforeSpread returns the first time at which a holder of an ephemeral write lost its memory before the write was
+// due at all nodes.
+func (t *times) diedBeforeSpread(write action) (at time.Duration, died bool) {
+	due, holders := t.groups.due(write), t.groups.named(t.groups.holders(write))
 	for _, delay := range t.delaying {
 		if delay.From > due {
 			break
@@ -204,7 +200,8 @@ func (t *times) diedBeforeSpread(write action, bounds Bounds) (at time.Duration,
 		due = max(due, delay.To)
 	}
 	for _, s := range t.forgetting {
-		if write.Invoked <= s.At && s.At <= due {
+		held := slices.ContainsFunc(s.Machines, func(node string) bool { return slices.Contains(holders, node) })
+		if held && write.Invoked <= s.At && s.At <= due {
 			return s.At, true
 		}
 	}

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,23 +14,22 @@ import (
 // the wrong lists that it explains in [Verdict.Excused], and does not report them as violations.
 type Tolerance string
 
-// The tolerances. [TolerancesOf] says which of them apply to a run.
+// The tolerances. [TolerancesOf] says which of them apply to a run, and a verdict's guarantee which apply to its
+// property.
 const (
 	// UnreplicatedWrite: a node acknowledges an ephemeral write before it replicates it, so the write can die with the
-	// node. It affects NoGhost and Expiry.
+	// node.
 	UnreplicatedWrite Tolerance = "unreplicated-write"
-	// MemoryOnly: ephemeral instances are not stored on disk, so they are gone once all nodes have died. It affects
-	// Expiry.
+	// MemoryOnly: ephemeral instances are not stored on disk, so they are gone once all nodes have died.
 	MemoryOnly Tolerance = "memory-only"
-	// LateHeartbeat: a heartbeat that waited in a stalled node undoes a later deregistration. It affects NoGhost.
+	// LateHeartbeat: a heartbeat that waited in a stalled node undoes a later deregistration.
 	LateHeartbeat Tolerance = "late-heartbeat"
-	// LateUpdate: an update registers, so one that arrives late undoes a deregistration. It affects NoGhost and Spread.
+	// LateUpdate: an update registers, so one that arrives late undoes a deregistration.
 	LateUpdate Tolerance = "late-update"
 	// RenewingUpdate: an update restarts an instance's timers like a heartbeat. It affects Expiry and NoGhost.
 	RenewingUpdate Tolerance = "renewing-update"
 	// LostUpdate: the copy of an instance that had the latest heartbeat wins, so a fault can undo a repeated
-	// registration and leave the earlier values, or undo one of an address that is in other services too. It affects
-	// AsWritten, NoLoss, Kept and Expiry.
+	// registration and leave the earlier values, or undo one of an address that is in other services too.
 	LostUpdate Tolerance = "lost-update"
 	// StaleConnection: an instance belongs to a connection, and cannot be deregistered over another. It affects
 	// NoGhost, Expiry, Spread, Converged and AsWritten.
@@ -38,12 +38,12 @@ const (
 	// does not hand its subscribers over. It affects Pushed, and subscribers' lists in the properties of lists.
 	FormerMember Tolerance = "former-member"
 	// ForwardedHeartbeat: heartbeats are forwarded over one port and replicated over another. If only the second is
-	// cut, a node acknowledges heartbeats that its group never learns of. It affects Kept.
+	// cut, a node acknowledges heartbeats that its group never learns of.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
-	// properties of ephemeral instances, except Expiry and Spread.
+	// properties of lists, except Expiry and Spread.
 	WallClock Tolerance = "wall-clock"
-	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy. It affects Expiry.
+	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy.
 	ProtectThreshold Tolerance = "protect-threshold"
 	// NeedsMajority: every request and every expiry goes through a leader, so nodes without a majority refuse requests
 	// and keep their old lists. It affects Available and the properties of lists.
@@ -52,7 +52,7 @@ const (
 	// before it has caught up. It affects the properties of lists, except Kept and Spread.
 	SlowFailover Tolerance = "slow-failover"
 	// PausedLeader: a leader that resumes from a pause revokes the leases that have run out by its own records,
-	// although its successor has renewed them. It affects NoLoss, AsWritten, Kept and Expiry.
+	// although its successor has renewed them.
 	PausedLeader Tolerance = "paused-leader"
 	// StaleRoute: a read goes to any replica, even to one that has fallen silent, until its connection times out. It
 	// affects Available.
@@ -88,8 +88,9 @@ func (t Tolerance) Validate() error {
 // Excuse counts the cases that would have violated a property without a tolerance.
 type Excuse struct {
 	Tolerance Tolerance `json:"tolerance"`
-	// Count is the number of deregistrations, for NoGhost and Spread, of goroutines, for Unblocked, or else of
-	// instances. Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions,
+	// Count is the number of deregistrations that NoGhost or Spread found undone, of goroutines, for Unblocked, or else
+	// of instances.
+	// Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions,
 	// for Running exits, and for Pushed wrong lists.
 	Count int `json:"count"`
 	Lists int `json:"lists"`
@@ -111,7 +112,9 @@ type excuses[W any] struct {
 	noun, subject string
 	rules         []excuse[W]
 	counts        map[Tolerance]*Excuse
-	seen          map[excusedCase]bool
+	// nouns replaces noun for some tolerances.
+	nouns map[Tolerance]string
+	seen  map[excusedCase]bool
 }
 
 // excusedCase identifies what Excuse.Count counts. client and op identify a deregistration, or a subscriber
@@ -127,6 +130,7 @@ func newExcuses[W any](in Input, noun string, rules ...excuse[W]) *excuses[W] {
 	granted := TolerancesOf(in.Run)
 	return &excuses[W]{
 		noun: noun, subject: "A wrong list", counts: map[Tolerance]*Excuse{}, seen: map[excusedCase]bool{},
+		nouns: map[Tolerance]string{},
 		rules: slices.DeleteFunc(rules, func(r excuse[W]) bool { return !slices.Contains(granted, r.tolerance) }),
 	}
 }
@@ -169,8 +173,9 @@ func (e *excuses[W]) addTo(v Verdict) Verdict {
 	for _, rule := range e.rules {
 		conditions = append(conditions, fmt.Sprintf("%s (%s)", rule.when, rule.tolerance))
 		if total := e.counts[rule.tolerance]; total != nil {
+			noun := cmp.Or(e.nouns[rule.tolerance], e.noun)
 			v.Excused = append(v.Excused, *total)
-			v.Reason += fmt.Sprintf("; %s excused: %s", words.Counted(total.Count, e.noun), rule.tolerance)
+			v.Reason += fmt.Sprintf("; %s excused: %s", words.Counted(total.Count, noun), rule.tolerance)
 		}
 	}
 	if len(conditions) > 0 {

@@ -168,7 +168,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{LostUpdate, AsWritten, provides(60, with(subject)).fault(run.KindIsolate, 10, 30).
 			registers("c1", changed, 20, 20.1).observes("n1", 55, 60, with(subject)), Undecided, "1 instance", 10},
 		{RenewingUpdate, Expiry, updatedLast(61), Holds, "1 instance", 24},
-		{RenewingUpdate, NoGhost, updatedLast(61), Holds, "1 deregistration", 15},
+		{RenewingUpdate, NoGhost, updatedLast(61), Holds, "1 instance", 15},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
 		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
 		{ForwardedHeartbeat, Kept, droppedBehind(run.MembersPort, 45), Holds, "1 instance", 10},

@@ -43,6 +43,8 @@ type Verdict struct {
 	Wording string `json:"wording,omitempty"`
 	// Excused counts what would have been a violation without the run's tolerances. Reason says so, too.
 	Excused []Excuse `json:"excused,omitempty"`
+	// Unchecked says why a verdict that holds could not check a part of its property. Reason says so, too.
+	Unchecked string `json:"unchecked,omitempty"`
 	// Coverage says how much was judged despite the faults. It is zero for the properties that do not count.
 	Coverage Coverage `json:"coverage,omitzero"`
 }

@@ -235,8 +235,8 @@ const watchSetup = time.Second
 // client resumes a watch and is still waiting for the same write, the times add up.
 func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []silentWatch) {
 	times := timesOf(in)
-	troubled := groupsOf(in).troubled()       // the history need not say which node serves a watch
-	for _, cut := range joined(times.lossy) { // TCP may wait as long again before it retransmits
+	troubled := groupsOf(in).troubled() // the history need not say which node serves a watch
+	for _, cut := range times.lossy {   // TCP may wait as long again before it retransmits
 		troubled = append(troubled, span{From: cut.From, To: cut.To + min(cut.Length(), longestBackoff)})
 	}
 	last, waited := map[string]silentWatch{}, map[string]time.Duration{} // by client
@@ -253,7 +253,7 @@ func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []sile
 		for _, calm := range (span{From: from, To: s.until}).Without(excused) {
 			waited[client] += calm.Length()
 		}
-		if waited[client] > in.Bounds.Sync {
+		if waited[client] > max(groupsOf(in).sync(from), groupsOf(in).sync(s.until)) {
 			found = append(found, s)
 		}
 	}

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"muster/checker"
@@ -25,4 +26,38 @@ func coverageNote(results []Result) string {
 		return ""
 	}
 	return "share that could be judged: " + strings.Join(shares, ", ")
+}
+
+// uncheckedNotes names the properties that hold although a part of them could not be checked. For a single run it gives
+// the reasons.
+func uncheckedNotes(results []Result) (notes []string) {
+	var reasons, all []string
+	properties, runs := map[string][]string{}, 0
+	for _, r := range results {
+		partly := false
+		for _, v := range r.Verdicts {
+			if v.Unchecked == "" || v.Outcome != checker.Holds {
+				continue
+			}
+			if partly = true; properties[v.Unchecked] == nil {
+				reasons = append(reasons, v.Unchecked)
+			}
+			if name := string(v.Property); !slices.Contains(all, name) {
+				all = append(all, name)
+			}
+			properties[v.Unchecked] = append(properties[v.Unchecked], string(v.Property))
+		}
+		if partly {
+			runs++
+		}
+	}
+	if runs > 0 && len(results) > 1 {
+		return []string{fmt.Sprintf("checked only in part in %d of %d runs, whose reports say why: %s",
+			runs, len(results), strings.Join(all, ", "))}
+	}
+	for _, reason := range reasons {
+		names := strings.Join(properties[reason], ", ")
+		notes = append(notes, fmt.Sprintf("checked only in part: %s (%s)", names, reason))
+	}
+	return notes
 }

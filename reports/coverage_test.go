@@ -19,3 +19,18 @@ func TestCoverageAddsUpOverRuns(t *testing.T) {
 	require.Equal(t, "share that could be judged: no-loss 99%", coverageNote([]Result{result(999)}), "rounded down")
 	require.Empty(t, coverageNote([]Result{result(1000)}))
 }
+
+func TestVerdictsThatAreCheckedInPartAreNamed(t *testing.T) {
+	whole := Result{Verdicts: []checker.Verdict{{Property: checker.NoLoss, Outcome: checker.Holds}}}
+	brief := Result{Verdicts: []checker.Verdict{
+		{Property: checker.Durable, Outcome: checker.Holds, Unchecked: "it is too short"},
+		{Property: checker.NoLoss, Outcome: checker.Holds, Unchecked: "it is too short"},
+		{Property: checker.Expiry, Outcome: checker.Holds, Unchecked: "no removal was due"},
+	}}
+	require.Empty(t, uncheckedNotes([]Result{whole, whole}))
+	require.Equal(t, []string{
+		"checked only in part: durable, no-loss (it is too short)", "checked only in part: expiry (no removal was due)",
+	}, uncheckedNotes([]Result{brief}))
+	require.Equal(t, []string{"checked only in part in 1 of 2 runs, whose reports say why: durable, no-loss, expiry"},
+		uncheckedNotes([]Result{whole, brief}))
+}

@@ -77,7 +77,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	if note := coverageNote(results); note != "" {
 		below.WriteString(wrapped(note))
 	}
-	for _, line := range omissionsOf(results...).lines() {
+	for _, line := range append(uncheckedNotes(results), omissionsOf(results...).lines()...) {
 		below.WriteString(wrapped(line))
 	}
 	if at := slices.IndexFunc(results, Result.explainable); at >= 0 {

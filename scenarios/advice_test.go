@@ -132,7 +132,9 @@ func TestFollowingAdviceDecidesTheVerdict(t *testing.T) {
 		// In the other profile, a local read may be half a second old even on one node.
 		{checker.LocalReads, nacos1, "operations_per_second read_share read_modes"},
 		{checker.Converged, "", "ephemeral_clients observe_interval"},
-		{checker.Durable, calling + observed + paused, "plan lasts"},
+		{checker.Durable, calling + observed + paused, ""},
+		{checker.Durable, calling + observed + `plan[]={at: 3.001s, fault: {kind: pause, on: [any]}}; lasts=7s`,
+			"plan lasts"},
 		{checker.NoLoss, provider + observed + "lasts=12s", ""},
 		{checker.Exercised, calling + resumed + "load.stop=4s; bounds.min_operations=1", "stop"},
 	})
@@ -146,7 +148,7 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 		{checker.Linearizable, calling + "load.operations_per_second=0.01", ""},
 		{checker.MonotonicReads, calling + "load.warm_up=20s; lasts=12s", "warm_up"},
 		{checker.Durable, calling + "load.observe_interval=1m; lasts=9s", "observe_interval"},
-		{checker.Durable, calling + observed + resumed, "lasts"},
+		{checker.Durable, calling + observed + resumed, ""},
 		{checker.Durable, calling + observed + `plan[]={at: 5s, fault: {kind: kill, on: [any]}}; lasts=7s`, "plan"},
 		{checker.Converged, calling + ephemeral + observed + "load.operations_per_second=40; lasts=8s", "stop"},
 		{checker.NoLoss, provider, "observe_interval lasts"},

@@ -76,7 +76,7 @@ func recoveryScenarios() []Scenario {
 				At(17*time.Second, SlowLink(Node(3), Others, 150*time.Millisecond)),
 				At(18*time.Second, Restart(Victims)),
 			},
-			Lasts:     39 * time.Second,
+			Lasts:     42 * time.Second,
 			Bounds:    bounds,
 			Expect:    expectUnderLightLoad,
 			Sometimes: []checker.Condition{checker.SnapshotLoaded},

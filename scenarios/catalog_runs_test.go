@@ -99,7 +99,7 @@ func TestCatalog(t *testing.T) {
 			judged, total = judged+of[checker.NoLoss].Coverage.Judged, total+of[checker.NoLoss].Coverage.Total
 		}
 		t.Logf("no-loss has judged %d of %d listed instances", judged, total)
-		require.Greater(t, float64(judged), 0.75*float64(total), "faults excuse too many listed instances")
+		require.Greater(t, float64(judged), 0.85*float64(total), "faults excuse too many listed instances")
 	}
 }
 
@@ -107,6 +107,7 @@ func asExpected(t *testing.T, job scenarios.Job, verdicts map[checker.Property]c
 	for property, expected := range job.Scenario.Expect {
 		verdict := verdicts[property]
 		if verdict.Outcome == expected {
+			assert.Empty(t, verdict.Unchecked, "the catalog must check all of %s", property)
 			continue
 		}
 		t.Errorf("%s is %s, not %s: %s", property, verdict.Outcome, expected, verdict.Reason)

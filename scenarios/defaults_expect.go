@@ -1,10 +1,12 @@
 package scenarios
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"muster/checker"
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -15,6 +17,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		l          = s.Load
 		end        = s.outlook()
 		operates   = l.OperationsPerSecond > 0 && l.EphemeralClients+l.PersistentClients > 0
+		operations = l.OperationsPerSecond * (cmp.Or(l.Stop, s.Lasts) - l.WarmUp).Seconds()
 		observed   = l.ObserveInterval > 0
 		persistent = operates && l.PersistentClients > 0
 		ephemeral  = observed && (l.EphemeralClients > 0 || l.Variety.Shares())
@@ -26,7 +29,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 	)
 	for property, decides := range map[checker.Property]bool{
 		checker.Running:        true,
-		checker.Exercised:      operates,
+		checker.Exercised:      operates && operations >= 4*float64(s.Bounds.OrDefaults().MinOperations),
 		checker.Linearizable:   persistent && strong && l.ReadShare > 0,
 		checker.MonotonicReads: operates && l.ReadShare > 0,
 		checker.Durable:        persistent && settles && end.majority && !end.failing,
@@ -82,7 +85,8 @@ func (s Scenario) outlook() (o outlook) {
 		if stays || kind.Stays {
 			lost, impaired = lost+out, impaired || !clean
 			o.zoned = o.zoned || kind.Kind == run.KindZone || slices.Contains(step.Fault.roles(), Clients)
-			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink
+			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
+				kind.Kind == run.KindLossyLink
 			o.failing = o.failing || kind.Fells && !kind.Stops
 		}
 	}
@@ -99,12 +103,11 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 		}
 		return len(slices.DeleteFunc(slices.Clone(roles), func(r Role) bool { return r == Clients }))
 	}
+	step := run.Injection{Kind: f.Kind, Delay: f.Delay, Share: f.Share, Drift: f.Drift}
 	switch kind := f.Kind.Fault(); {
-	case kind.Family == run.ClockFamily || kind.Family == run.DefectFamily || f.Kind == run.KindLyingDisk:
+	case facts.LeavesRunning(step) || facts.Slows(step, sync) || kind.Family == run.DefectFamily:
 		return 0, true
 	case f.Kind == run.KindDuplicatingLink || f.Kind == run.KindReorderingLink:
-		return 0, true
-	case (f.Kind == run.KindSlowLink || f.Kind == run.KindSlowDisk) && f.Delay <= sync/25:
 		return 0, true
 	case kind.Stops || kind.Fells:
 		return count(f.On), true

@@ -41,6 +41,9 @@ func (s Span) Without(others []Span) []Span {
 	return left
 }
 
+// Within returns the parts of s that others cover. The others must be sorted and disjoint.
+func (s Span) Within(others []Span) []Span { return s.Without(s.Without(others)) }
+
 // Among returns the spans among others that overlap s. The others must be sorted and disjoint.
 func (s Span) Among(others []Span) []Span {
 	others = others[sort.Search(len(others), func(i int) bool { return others[i].To >= s.From }):]

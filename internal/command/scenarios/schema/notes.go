@@ -77,7 +77,7 @@ var notes = map[string]note{
 	"plan":    {says: "The faults, in order of time."},
 	"draw":    {says: "Lets the seed choose the faults. It excludes `plan`."},
 	"lasts": {usual: "long enough for the recovery and a full expiry", positive: true,
-		says: "The length of the run. Leave about 30 s after the last fault, or verdicts stay undecided."},
+		says: "The length of the run. Leave about 30 s after the last fault, or the recovery is not checked."},
 	"expect": {usual: "`holds` for what the system promises and the run can decide",
 		positive: true, keys: words(checker.Properties...),
 		values: words(checker.Holds, checker.Violated, checker.Undecided),

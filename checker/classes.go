@@ -1,0 +1,275 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"muster/internal/engine/facts"
+	"muster/model"
+)
+
+// This file compares every list with the model in allowed.go. Each instance of each list is one check, and falls into
+// one class for each property that it concerns: right, unconstrained, excused or wrong.
+
+// intent is what the client of an ephemeral instance wants at the time of a list, whatever the faults.
+type intent int
+
+const (
+	// changing: it has not registered yet, or its last change is not due.
+	changing intent = iota
+	// live: it is registered and sends heartbeats. silent: it is registered and has stopped.
+	live
+	silent
+	// withdrawn: it is deregistered.
+	withdrawn
+)
+
+// situation is a check with the facts by which the properties choose their checks.
+type situation struct {
+	*check
+	intent intent
+	// write is the last acknowledged write that is due, or nil.
+	write *action
+	// mute is set if the client is silent.
+	mute bool
+}
+
+func (c *check) situation() situation {
+	s := situation{check: c}
+	if !c.ephemeral {
+		return s
+	}
+	writes, unwritten := c.published.possible(reading{span: c.During()})
+	removals := 0
+	for _, w := range writes {
+		if w.Call == model.Deregister {
+			removals++
+		}
+		if s.write == nil && w.Acknowledged() && c.due(*w) < c.Asked {
+			s.write = w
+		}
+	}
+	last := lastSign(c.actions, c.Answered)
+	s.mute = last == nil || c.Answered > last.Invoked+c.promises.UnhealthyAfter ||
+		len(c.During().Among(c.silences[last.Client])) > 0
+	switch {
+	case unwritten || last == nil:
+	case removals == len(writes):
+		s.intent = withdrawn
+	case removals == 0 && s.mute:
+		s.intent = silent
+	case removals == 0:
+		s.intent = live
+	}
+	return s
+}
+
+// tally holds the classes of one property's checks.
+type tally struct {
+	*listProperty
+	Coverage
+	wrong   wrongViews
+	verdict Verdict
+	excused *excuses[*check]
+	rules   []widening
+	// right holds the instances that had a right check.
+	right map[instanceID]bool
+	// early counts the wrong checks that lack the instance, or show it as unhealthy.
+	early int
+	// reduced is set if a check was constrained at a node that did not reach all members.
+	reduced bool
+}
+
+// classes holds the tallies of all properties of lists.
+type classes struct {
+	tallies []*tally
+	// persistent is set once the lists of persistent instances are counted. Few properties need them.
+	persistent bool
+	expiries   expiries
+	readers    readers
+}
+
+func (all *classes) of(property Property) *tally {
+	return all.tallies[slices.IndexFunc(all.tallies, func(t *tally) bool { return t.property == property })]
+}
+
+// tallyOf returns the tally of a property. Copies of an indexed input share the work.
+func (in Input) tallyOf(property Property) (*tally, *classes) {
+	in = in.indexed()
+	m := in.registry()
+	all := m.classes
+	if m.classes = nil; all == nil { // a panic must not leave half of the counts to the next property
+		all = &classes{}
+		rules := m.widenings(in)
+		for n := range listProperties {
+			all.tallies = append(all.tallies, newTally(in, &listProperties[n], rules))
+		}
+		m.classify(in, all, true)
+	}
+	t := all.of(property)
+	if t.persistent && !all.persistent {
+		all.persistent = true
+		m.classify(in, all, false)
+	}
+	m.classes = all
+	return t, all
+}
+
+func newTally(in Input, p *listProperty, rules []widening) *tally {
+	t := &tally{listProperty: p, Coverage: Coverage{Unit: p.unit}, right: map[instanceID]bool{}}
+	t.wrong.verdict = &t.verdict
+	var named []excuse[*check]
+	for _, rule := range rules {
+		if slices.Contains(rule.properties, p.property) {
+			t.rules, named = append(t.rules, rule), append(named, excuse[*check]{rule.tolerance, rule.when, nil})
+		}
+	}
+	t.excused = newExcuses(in, "instance", named...)
+	return t
+}
+
+// classify counts the checks of all lists of ephemeral or of persistent instances.
+func (m *registryModel) classify(in Input, all *classes, ephemeral bool) {
+	r := in.record(ephemeral)
+	views := slices.Concat(r.Views, r.Selections)
+	for _, s := range in.subscriptions() {
+		if s.ephemeral == ephemeral && (s.announced || !s.ephemeral) { // the others are among the views
+			views = append(views, s.pushes...)
+		}
+	}
+	var checks []check
+	for n, v := range views {
+		l, service := m.listOf(v, ephemeral), m.services[v.Service]
+		if service == nil {
+			service = &serviceModel{}
+		}
+		checks = m.checksOf(service, l, ephemeral, checks[:0])
+		m.protect(service, l, checks)
+		var reader *reader
+		if n < len(r.Views) {
+			reader = all.readers.next(v, ephemeral)
+		}
+		for number := range checks {
+			s := checks[number].situation()
+			found := s.mismatch(s.allowed) | reader.follow(s.check, number)
+			all.expiries.note(s, found)
+			for _, t := range all.tallies {
+				t.add(s, found, reader)
+			}
+		}
+	}
+}
+
+// checksOf appends a check for each instance that was written to a service or that a list shows.
+func (m *registryModel) checksOf(s *serviceModel, l *list, ephemeral bool, checks []check) []check {
+	for _, i := range s.instances {
+		if i.ephemeral == ephemeral {
+			checks = append(checks, m.newCheck(i, l))
+		}
+	}
+	written := len(checks)
+	for n := range l.Listed {
+		listed := &l.Listed[n]
+		at, known := slices.BinarySearchFunc(checks[:written], listed.Key(), func(c check, key model.InstanceKey) int {
+			return c.id.Key.Compare(key)
+		})
+		if !known {
+			unwritten := m.instanceOf(instanceID{Service: l.Service, Key: listed.Key()}, ephemeral, nil)
+			at, checks = len(checks), append(checks, m.newCheck(unwritten, l))
+		}
+		if c := &checks[at]; c.shown == nil {
+			c.shown = listed
+		} else {
+			c.second = listed
+		}
+	}
+	return checks
+}
+
+// add puts a check into its class, if it concerns the property. A mismatch that the property names always does.
+func (t *tally) add(s situation, found mismatch, r *reader) {
+	if !s.ephemeral && !t.persistent {
+		return
+	}
+	switch {
+	case found != 0 && t.names(s, found):
+		t.count(true)
+		t.addMismatch(s, found, r)
+	case t.concerns(s, r) && t.count(t.property == MonotonicReads || s.constrained()):
+		if s.shown != nil || t.property == NoGhost {
+			t.right[s.id] = true
+		}
+		t.reduced = t.reduced || t.property == Spread &&
+			!s.always(s.During(), func(e *epoch) bool { return e.linkedToAll(s.origins) == e.members })
+	}
+}
+
+// addMismatch counts a check as excused if the property's tolerances add the state that it shows, and else as wrong.
+func (t *tally) addMismatch(s situation, found mismatch, r *reader) {
+	widened, left := s.allowed, found
+	for _, rule := range t.rules {
+		rule.widen(s.check, &widened)
+		if left = s.mismatch(widened); left&miswritten != 0 {
+			// A late update explains an instance that lingers with its values, and none with other values.
+			left |= found & lingering
+		}
+		if !t.names(s, left) {
+			of := excusedCase{tolerance: rule.tolerance, id: s.id}
+			if found&lingering != 0 && s.write != nil && t.property != AsWritten {
+				of.client, of.op, t.excused.nouns[rule.tolerance] = s.write.Client, s.write.Op, "deregistration"
+			}
+			t.Excused++
+			t.excused.count(of, viewEvidence(s.view, s.id, "%s", t.why(s, found, r)))
+			return
+		}
+	}
+	if t.Wrong++; found&tooSoon != 0 {
+		t.early++
+	}
+	if t.property == NoGhost { // its deregistration may be excused, and its age not
+		found = left
+	}
+	t.wrong.add(s.view, s.id, "%s", t.why(s, found, r))
+}
+
+// expiries notes what the lists have shown of silent instances.
+type expiries struct {
+	// unhealthy and removed hold the silences in which an instance was seen so, after the deadline to turn unhealthy.
+	unhealthy, removed map[silence]bool
+	// delayed holds by how much a list was past the deadline that it would have had without faults.
+	delayed map[silence]time.Duration
+}
+
+// silence identifies a silence by the last arrival before it.
+type silence struct {
+	id    instanceID
+	since time.Duration
+}
+
+func (e *expiries) note(s situation, found mismatch) {
+	if s.intent != silent || found&mistimed != 0 {
+		return
+	}
+	if e.removed == nil {
+		*e = expiries{map[silence]bool{}, map[silence]bool{}, map[silence]time.Duration{}}
+	}
+	of, age := silence{s.id, s.lastArrival()}, s.promises.RemovedAfter
+	hides, _ := s.hidden(s.allowed)
+	switch due := s.late(s.allowed, s.promises.UnhealthyAfter); {
+	case s.shown == nil:
+		if due && !hides {
+			e.removed[of] = true
+		}
+		return
+	case s.shown.Healthy && !s.allowed.mayProtect:
+		age = s.promises.UnhealthyAfter
+	case due && !s.shown.Healthy:
+		e.unhealthy[of] = true
+	}
+	if by := s.Asked - s.latest(of.since, age+s.promises.ExpirySlack); by > 0 && !s.origins.empty() {
+		e.delayed[of] = max(e.delayed[of], by)
+	}
+}
+
+// sentBy returns the instance's actions that were sent before the list was answered.
+func (c *check) sentBy() []action { return c.actions[:facts.Sent(c.actions, c.Answered)] }

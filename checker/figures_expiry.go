@@ -1,0 +1,81 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+
+	"muster/internal/engine/facts"
+	"muster/model"
+)
+
+// expiryFigures measures, for each silence that no fault disturbed, when each node was seen to list the instance as
+// unhealthy and to drop it. The times count from the last answered sign of life.
+func expiryFigures(in Input) (all []ExpiryFigures) {
+	g, t, r := groupsOf(in), timesOf(in), in.record(true)
+	views, _ := byService(r.Observed())
+	actions, ids := r.ByInstance()
+	for _, id := range ids {
+		for _, s := range gapsOf(actions[id], t, g.boundsFor(actions[id])) {
+			if disabled(actions[id]) || !g.calm(span{From: s.answered, To: s.To}) {
+				continue
+			}
+			ofNode, nodes := facts.ByNode(views[id.Service])
+			for _, node := range nodes {
+				if unhealthy, removed := s.seen(ofNode[node], id.Key); unhealthy > 0 || removed > 0 {
+					all = append(all, ExpiryFigures{
+						Node: node, Service: id.Service.String(), Instance: id.Key.String(),
+						Unhealthy: unlessZero(unhealthy), Removed: unlessZero(removed),
+					})
+				}
+			}
+		}
+	}
+	return all
+}
+
+// gap is a period in which no sign of life of an instance can have arrived. answered is when the last one was
+// acknowledged.
+type gap struct {
+	span
+	answered time.Duration
+}
+
+// gapsOf returns the gaps of an instance that are long enough for an expiry.
+func gapsOf(actions []action, t times, bounds Bounds) (all []gap) {
+	var last gap
+	registered := false
+	for _, a := range append(slices.Clip(actions), action{Call: model.Deregister, Invoked: t.end}) {
+		if a.Call == model.Update {
+			continue
+		}
+		if last.To = a.Invoked; registered && last.answered > 0 && last.Length() > bounds.UnhealthyAfter {
+			all = append(all, last)
+		}
+		if registered = facts.SignOfLife(a); registered {
+			if last.From = max(last.From, t.arrival(a)); a.Acknowledged() {
+				last.answered = max(last.answered, a.Returned)
+			}
+		}
+	}
+	return all
+}
+
+// seen returns when the views of one node first showed an instance as unhealthy and as removed; 0 if they did not.
+func (s gap) seen(views []view, key model.InstanceKey) (unhealthy, removed time.Duration) {
+	had := false
+	for _, v := range views[sort.Search(len(views), func(i int) bool { return views[i].Asked >= s.From }):] {
+		if v.Answered >= s.To {
+			break
+		}
+		instance, listed := v.Find(key)
+		switch had = had || listed; {
+		case !listed && had:
+			removed = cmp.Or(removed, v.Answered-s.answered)
+		case listed && !instance.Healthy:
+			unhealthy = cmp.Or(unhealthy, v.Answered-s.answered)
+		}
+	}
+	return unhealthy, removed
+}

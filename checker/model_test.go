@@ -1,0 +1,159 @@
+package checker
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// alive returns a sketch in which subject is registered at n1 at 1 s, and has heartbeats there to the end.
+func alive(lasts float64) *sketch {
+	return ephemeralSketch(lasts).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, lasts)
+}
+
+func losing(share float64) func(*run.Injection) { return func(s *run.Injection) { s.Share = share } }
+
+func TestSlownessMovesDeadlines(t *testing.T) {
+	// reaches has a registration at 40 s, which n2 shows only from a moment on.
+	reaches := func(from float64, kind run.Kind, parameter func(*run.Injection), other string) *sketch {
+		return ephemeralSketch(100).registers("e1", subject, 40, 40.1).heartbeats("e1", subject, 45, 100).
+			onLinks(kind, 30, 0, "n1", other).with(parameter).
+			observes("n1", 41, 100, subject).observes("n3", 41, 100, subject).
+			observes("n2", 41, from).observes("n2", from, 100, subject)
+	}
+	far := delayed(250 * time.Millisecond)
+	checkExamples(t, NoLoss, []example{
+		{"a delay, in time", reaches(48, run.KindSlowLink, far, "n2"), Holds, ""},
+		{"a delay, too late", reaches(49, run.KindSlowLink, far, "n2"), Violated, "48.510 s n2 does not list"},
+		{"a delay between other nodes", reaches(48, run.KindSlowLink, far, "n3"), Violated, "45.510 s n2"},
+		{"a loss, in time", reaches(51, run.KindLossyLink, losing(0.05), "n2"), Holds, ""},
+		{"a loss, too late", reaches(52, run.KindLossyLink, losing(0.05), "n2"), Violated, "51.510 s n2"},
+	})
+	// expires has the last heartbeat at 20 s, and the removal at a moment.
+	expires := func(at float64, drift float64) *sketch {
+		s := ephemeralSketch(100).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 20).
+			allObserve(2, 37, subject).allObserve(37, at, sick(subject)).allObserve(at, 100)
+		for _, node := range []string{"n1", "n2"} {
+			s.fault(run.KindClockDrift, 2, 0).on(node).with(func(s *run.Injection) { s.Drift = drift })
+		}
+		return s
+	}
+	checkExamples(t, Expiry, []example{
+		{"fast clocks", expires(47.5, 100_000), Holds, ""},
+		{"too early even for them", expires(47, 100_000), Violated, "too early in 3 lists"},
+		{"slow clocks", expires(62, -100_000), Holds, ""},
+		{"too late even for them", expires(63, -100_000), Violated, "too late in 3 lists"},
+	})
+}
+
+func TestASubscriberHasItsOwnPolling(t *testing.T) {
+	// learns has a subscriber of a service that is empty until 40 s. It learns of the instance at a moment.
+	learns := func(at float64) *sketch {
+		return ephemeralSketch(400).registers("e1", subject, 40, 40.1).heartbeats("e1", subject, 45, 400).
+			allObserve(1, 40).allObserve(40.5, 400, subject).pushed("s1", 0.5).pushed("s1", at, with(subject))
+	}
+	for _, property := range []Property{NoLoss, Converged, Pushed, AsWritten} {
+		checkExamples(t, property, []example{
+			{"its polls have become rare", learns(75), Holds, ""},
+			{"but not that rare", learns(130), Violated, "s1"},
+			{"it is pushed an empty list during an outage", alive(400).allObserve(2, 400, subject).
+				pushed("s1", 2, subject).pushed("s1", 52).onLinks(run.KindIsolate, 50, 55, "clients", "n1", "n2", "n3"),
+				Violated, "s1"},
+		})
+	}
+	keeps := func(until float64) *sketch {
+		return ephemeralSketch(200).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 55).
+			deregisters("e1", subject, 60, 60.1).allObserve(2, 60, subject).allObserve(61, 200).
+			pushed("s1", 2, subject).pushed("s1", until).
+			onLinks(run.KindLossyLink, 10, 0, "clients", "n3").with(losing(0.001))
+	}
+	checkExamples(t, NoGhost, []example{
+		{"a push is lost", keeps(75), Holds, ""},
+		{"and no poll makes up for it", keeps(100), Violated, "s1 lists"},
+	})
+}
+
+func TestTolerancesAddOnlyTheirOwnStates(t *testing.T) {
+	other := instance(2, "1")
+	lacks := func(s *sketch, node string, from, to float64) *sketch {
+		return s.observes(node, 2, from, subject).observes(node, from, to).observes(node, to, 150, subject)
+	}
+	checkExamples(t, NoLoss, []example{
+		{"a node dies that never had the heartbeats", lacks(alive(150), "n2", 101.5, 110).tolerating(UnreplicatedWrite).
+			onLinks(run.KindIsolate, 20, 120, "n3", "n1", "n2").fault(run.KindKill, 101, 0).on("n3"), Violated, "n2"},
+		{"connections are not forwarded", lacks(alive(150), "n1", 36, 50).speaking(model.GRPC, "nacos2").
+			onLinks(run.KindPartition, 30, 100, "n3", "n1", "n2").with(onPort(run.MembersPort)).
+			tolerating(ForwardedHeartbeat), Violated, "n1"},
+	})
+	checkExamples(t, AsWritten, []example{
+		{"a persistent instance is not protected", persistentSketch().tolerating(ProtectThreshold).
+			registers("p1", sick(subject), 1, 1.1).registers("p1", other, 2, 2.1).allObserve(10, 50, subject, other),
+			Violated, "as healthy"},
+		{"no tolerance adds a value", alive(100).fault(run.KindIsolate, 10, 0).tolerating(Tolerances()...).
+			observes("n1", 50, 51, instance(1, "never written")), Violated, "never written"},
+	})
+	checkExamples(t, Expiry, []example{
+		{"a threshold of 0 with a live instance", alive(100).speaking(model.HTTP, "nacos1").
+			sets(model.CreateService, 0.2, 0).registers("e2", other, 1, 1.1).
+			allObserve(2, 35, subject, other).allObserve(35, 100, subject), Violated, "must be unhealthy"},
+		{"an update was the only write", ephemeralSketch(100).speaking(model.HTTP, "nacos1").
+			writes("e1", model.Update, subject, 50, 50.1, model.OK).allObserve(51, 100, subject),
+			Violated, "must be gone"},
+	})
+}
+
+func TestAnyClientOfAnInstanceMayLoseItsConnection(t *testing.T) {
+	s := ephemeralSketch(100).speaking(model.GRPC, "nacos2").tolerating().
+		registers("a", subject, 1, 1.1).deregisters("a", subject, 2, 2.1).
+		registers("b", subject, 3, 3.1).heartbeats("b", subject, 5, 40).fault(run.KindKill, 41, 0).on("n3").
+		writes("b", model.Heartbeat, subject, 45, 46, model.Unknown).
+		registers("b", subject, 50, 50.1).heartbeats("b", subject, 55, 100)
+	for _, node := range []string{"n1", "n2"} {
+		s.observes(node, 4, 46, subject).observes(node, 46, 50).observes(node, 50.5, 100, subject)
+	}
+	require.Equal(t, Holds, s.judged(t, NoLoss).Outcome)
+}
+
+func TestANodeOwesWhatItHasShown(t *testing.T) {
+	// shown has a registration at 40 s, behind bad links. n2 lists it from 42 s until a moment.
+	shown := func(until float64) *sketch {
+		return ephemeralSketch(100).registers("e1", subject, 40, 40.1).
+			onLinks(run.KindLossyLink, 30, 0, "n1", "n2", "n3").with(losing(0.5)).
+			observes("n2", 30, 42).observes("n2", 42, until, subject).observes("n2", until, 100)
+	}
+	checkExamples(t, Expiry, []example{
+		{"for a whole lease", shown(70), Holds, ""},
+		{"and no less", shown(69), Violated, "69.010 s n2 does not list"},
+	})
+}
+
+func TestWritesThatHideOrReturnAreNoStepBack(t *testing.T) {
+	hidden, override := subject, instance(1, "override")
+	hidden.Enabled = false
+	checkExamples(t, MonotonicReads, []example{
+		{"it is disabled", persistentSketch().registers("p1", subject, 1, 1.1).registers("p1", hidden, 10, 10.1).
+			observes("n1", 2, 10, subject).observes("n1", 11, 20), Holds, ""},
+		{"an override outlives its instance", ephemeralSketch(30).registers("e1", subject, 1, 1.1).
+			writes("e1", model.Update, override, 2, 2.1, model.OK).deregisters("e1", subject, 5, 5.1).
+			registers("e1", subject, 10, 10.1).
+			observes("n1", 3, 5, override).observes("n1", 6, 10).observes("n1", 11, 20, override), Holds, ""},
+	})
+}
+
+func TestANodeThatExitsOwesAnswersUnlessItsDiskIsLost(t *testing.T) {
+	exits := func(kind run.Kind, until float64) *sketch {
+		s := persistentSketch().fault(kind, 10, until).on("n3").observes("n1", 0, 100).observes("n2", 0, 100).
+			failsEach("n3", model.Observe, 12, 99)
+		s.in.Plan.Exits = []run.Exit{{At: at(11), Machine: "n3"}}
+		return s
+	}
+	checkExamples(t, Available, []example{
+		{"its disk failed for a moment", exits(run.KindDiskErrors, 12), Violated, "at n3"},
+		{"its disk keeps failing", exits(run.KindDiskErrors, 0), Holds, ""},
+		{"its data is damaged", exits(run.KindBitRot, 10), Holds, ""},
+	})
+}

@@ -1,0 +1,171 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"muster/internal/engine/facts"
+	"muster/model"
+)
+
+// This file says when a subscriber has had its last chance to learn, by its own polling and timeouts.
+
+// A Nacos subscriber over HTTP polls after firstPoll, and once a node has answered every pollInterval (HostReactor).
+// Each poll that fails or finds no instance doubles the wait, up to pollLimit.
+const (
+	firstPoll    = time.Second
+	pollInterval = 10 * time.Second
+	pollLimit    = time.Minute
+)
+
+// poller is what a history shows of the polls of one subscriber.
+type poller struct {
+	// empty are the periods in which a poll may have found no instance, and filled the times of the other lists.
+	empty  []span
+	filled []time.Duration
+	// unanswered are the polls that failed before its first instance, or for lost packets.
+	unanswered []span
+}
+
+// pollersOf returns the subscribers of a run. Only a node that lists no instance makes a poll find none, so a
+// subscriber's wrong empty list excuses nothing for long.
+func pollersOf(in Input, g *groups) map[place]poller {
+	all := map[place]poller{}
+	observed, _ := byService(slices.Concat(in.record(true).Observed(), in.record(false).Observed()))
+	type selection struct {
+		service model.Service
+		filter  model.Filter
+	}
+	vacant := map[selection][]span{}
+	for _, s := range in.subscriptions() {
+		p, of := all[place{s.service, s.client}], selection{s.service, s.filter}
+		for i, push := range s.pushes {
+			if len(push.Listed) > 0 {
+				p.filled = append(p.filled, push.Answered)
+				continue
+			}
+			if vacant[of] == nil {
+				vacant[of] = emptyAtNodes(observed[s.service], s.filter)
+			}
+			unseen := span{From: push.Answered, To: push.Answered + g.load.ObserveInterval + g.bounds.Sync}
+			held := span{From: max(push.Answered, s.span.From+firstPoll), To: s.until(i)}
+			p.empty = append(p.empty, held.Within(joined(append(slices.Clip(held.Among(vacant[of])), unseen)))...)
+		}
+		all[place{s.service, s.client}] = p
+	}
+	for i := range in.History.Records {
+		if r := &in.History.Records[i]; r.Call == model.ClientUnserved {
+			p := all[place{r.Service, r.Client}]
+			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) {
+				p.unanswered = append(p.unanswered, span{From: r.T, To: r.T + firstPoll})
+				all[place{r.Service, r.Client}] = p
+			}
+		}
+	}
+	return all
+}
+
+// emptyAtNodes returns the periods in which a node may have listed no instance that passes a filter.
+func emptyAtNodes(observed []view, filter model.Filter) []span {
+	ofNode, nodes := facts.ByNode(slices.DeleteFunc(slices.Clone(observed), view.Pushed))
+	if len(nodes) == 0 {
+		return []span{{To: never}}
+	}
+	var all []span
+	for _, node := range nodes {
+		since, empty := time.Duration(0), true
+		for _, v := range ofNode[node] {
+			was := empty
+			empty = !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return filter.Includes(i.Cluster) })
+			if was || empty || v.Resumes {
+				all = append(all, span{From: since, To: v.Answered})
+			}
+			since = v.Asked
+		}
+		if empty {
+			all = append(all, span{From: since, To: never})
+		}
+	}
+	return joined(all)
+}
+
+// losesPackets reports whether clients lose packets at a moment, or did lately.
+func (g *groups) losesPackets(at time.Duration) bool {
+	return len(span{From: at, To: at}.Among(g.clientLosses)) > 0
+}
+
+// wait returns the longest wait for the next poll, after polls have failed during a period.
+func (p poller) wait(failing span) time.Duration {
+	wait := 2 * pollInterval
+	for range failing.Among(joined(p.unanswered)) {
+		wait = min(2*wait, pollLimit)
+	}
+	for left := failing.Length(); left >= wait && wait < pollLimit; wait *= 2 {
+		left -= wait
+	}
+	return min(wait, pollLimit)
+}
+
+// catchingUp returns the periods in which a subscriber may be behind although its nodes are not. After a fault, a call
+// that began earlier must time out first, and then the next poll must come.
+func (g *groups) catchingUp(client string, service model.Service) []span {
+	at, home := place{service, client}, g.homes[client]
+	if all, cached := g.behind[at]; cached {
+		return all
+	}
+	var all []span
+	add := func(p span, wait time.Duration) {
+		all = append(all, span{From: p.From, To: g.latest(p.To, wait+g.load.Timeout)})
+	}
+	outages := g.periods(func(e *epoch) bool { return e.reached[home].empty() })
+	for _, p := range outages {
+		add(p, 0)
+	}
+	if g.usesConnection(client) {
+		for _, p := range g.pollers[at].unanswered {
+			add(p, g.bounds.Converge)
+		}
+	} else {
+		for _, p := range g.periods(func(e *epoch) bool { return !e.reached[home].contains(e.members.minus(e.gone)) }) {
+			add(p, pollInterval)
+		}
+		all = append(all, g.forgotten(g.pollers[at], joined(slices.Concat(outages, g.pollers[at].unanswered)))...)
+	}
+	g.behind[at] = joined(all)
+	return g.behind[at]
+}
+
+// forgotten returns the periods in which no node may know of a subscriber, because it polls too rarely.
+func (g *groups) forgotten(of poller, outages []span) (all []span) {
+	failing := span{From: longAgo, To: longAgo} // from the first failure in a row to the next poll
+	for _, p := range joined(slices.Concat(outages, of.empty)) {
+		if p.From > failing.To {
+			failing.From = p.From
+		}
+		wait := of.wait(span{From: failing.From, To: p.To})
+		failing.To = g.latest(p.To, wait+g.load.Timeout)
+		// Once the pushes for its earlier polls have ended, a list proves that it has polled again.
+		next, _ := slices.BinarySearch(of.filled, g.latest(p.To, g.pushLease+g.load.Timeout))
+		if next < len(of.filled) {
+			failing.To = min(failing.To, of.filled[next]-1)
+		}
+		if len(span{From: failing.From, To: p.To}.Among(outages)) > 0 {
+			all = append(all, span{From: p.From, To: failing.To})
+		} else if wait > g.pushLease {
+			all = append(all, span{From: failing.From + g.pushLease, To: failing.To})
+		}
+	}
+	return all
+}
+
+// lossStaleness returns how much older a subscriber's list may be while it loses packets. A lost datagram is not sent
+// again, and a connection may stall until the client replaces it.
+func (g *groups) lossStaleness() time.Duration { return g.bounds.Converge + g.load.Timeout }
+
+// pushLeaseOf returns for how long the nodes of a profile push to a subscriber after its last poll.
+func pushLeaseOf(profile string) time.Duration {
+	if profile == profileNacos1 {
+		return pollInterval
+	}
+	return 3 * pollInterval
+}
