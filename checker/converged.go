@@ -287,7 +287,9 @@ func divergedConnection(in Input) excuse[difference] {
 	when := "the instance was registered over a connection to a node that a fault has cut off"
 	return excuse[difference]{StaleConnection, when, func(d difference) bool {
 		sent := actions[d.id][:facts.Sent(actions[d.id], d.span.To)]
-		fromNodes, fromClients := g.stranded(view{Node: d.nodes[1], Asked: d.owed, Answered: d.owed}, sent)
-		return !fromNodes.union(fromClients).empty() && (!g.load.Mixed() || g.usesConnection(sent[0].Client))
+		return slices.ContainsFunc(d.nodes[:], func(node string) bool {
+			cutOff, unserved := g.stranded(view{Node: node, Asked: d.owed, Answered: d.owed}, sent)
+			return !cutOff.union(unserved).empty() && (!g.load.Mixed() || g.usesConnection(sent[0].Client))
+		})
 	}}
 }

@@ -62,8 +62,8 @@ type lessor struct {
 	*instanceModel
 	// withdrawn is the latest time at which a deregistration, or the loss of a connection, may have taken effect.
 	withdrawn time.Duration
-	// first is the first registration since then.
-	first *action
+	// off is the last deregistration, and first the first registration since then.
+	off, first *action
 	// lastDue holds, for each node, the last sign of life whose time for replication is over.
 	lastDue []*action
 	// series holds, for each node, the signs that it has acknowledged without a break: from the first answer to the
@@ -86,7 +86,8 @@ func (m *registryModel) grantLeases(i *instanceModel, failures []time.Duration) 
 	for n := range i.actions {
 		switch a := &i.actions[n]; {
 		case a.Call == model.Deregister:
-			changes = append(changes, change{a.Invoked, func() { l.withdraw(a.Invoked, m.times.lateUntil(*a)) }})
+			changes = append(changes, change{a.Invoked, func() { l.off = a }},
+				change{a.Invoked, func() { l.withdraw(a.Invoked, m.times.lateUntil(*a)) }})
 		case facts.SignOfLife(*a) && a.Acknowledged():
 			changes = append(changes, change{a.Returned, func() { l.renew(a); l.keep(a) }})
 			if a.Call == model.Register {
@@ -141,8 +142,18 @@ func (l *lessor) connects(e *epoch, sign *action) bool {
 
 // stands reports whether nothing has withdrawn a sign by a moment, and a condition has held since it was sent.
 func (l *lessor) stands(sign *action, until time.Duration, holds func(*epoch) bool) bool {
-	return (sign.Invoked > l.withdrawn || sign.Invoked == l.withdrawn && sign.Call == model.Register) &&
+	later := sign.Invoked > l.withdrawn || sign.Invoked == l.withdrawn && sign.Call == model.Register
+	return later && !l.stale(sign) &&
 		l.always(span{From: sign.Invoked, To: until}, func(e *epoch) bool { return holds(e) && l.connects(e, sign) })
+}
+
+// stale reports whether a heartbeat may have renewed a copy from before the last deregistration, at a node that has yet
+// to learn of that.
+func (l *lessor) stale(sign *action) bool {
+	via, then := l.asked(*sign), view{Node: sign.Node, Client: sign.Client, Asked: sign.Invoked, Answered: sign.Invoked}
+	return sign.Call == model.Heartbeat && !l.connected && l.off != nil && l.off.Acknowledged() &&
+		!l.holders(*l.off).contains(via) && !l.shows(then, *l.off, true) &&
+		(l.first == nil || !l.holders(*l.first).contains(via))
 }
 
 // reaches is like stands, and also requires that neither a node nor any holder of the sign has restarted.
@@ -175,6 +186,12 @@ func (l *lessor) begin(node int, now time.Duration) {
 		e.reach[node].contains(l.asked(*sign)) && l.stands(sign, now, func(*epoch) bool { return true }) {
 		l.grant(l.leases, node, sign, now)
 	}
+}
+
+// noticing reports whether a node's group has lost a member and is not yet sure of that. Two of the holders of a
+// heartbeat may then both think that they are responsible for its instance, and only one of them hears it.
+func (e *epoch) noticing(node int, holders nodeSet) bool {
+	return !e.quiet.has(node) && e.prompt[node].contains(holders) && !e.reach[node].contains(e.members)
 }
 
 // sighting is a period in which a node began to list an instance: from a list without it to the next, which has it.
@@ -229,9 +246,8 @@ func (l *lessor) renew(sign *action) {
 		held, arrives := l.leases.open(node), l.dueAt(node, sign)
 		inTime := l.healthy(held, arrives) || via == setOf(node) && l.healthy(held, sign.Returned)
 		hears := func(e *epoch) bool {
-			// While a group notices a loss, two nodes may think that they are responsible, and only one hears the sign.
-			noticing := !e.quiet.has(node) && e.prompt[node].contains(holders) && !e.reach[node].contains(e.members)
-			return e.heard[node].contains(via) && e.linked[node].contains(holders) && (l.connected || !noticing)
+			return e.heard[node].contains(via) && e.linked[node].contains(holders) &&
+				(l.connected || !e.noticing(node, holders))
 		}
 		if inTime && (!l.connected || held.sign.Node == sign.Node) && l.reaches(node, sign, arrives, hears) {
 			l.grant(l.leases, node, sign, sign.Returned)

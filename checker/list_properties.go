@@ -151,7 +151,8 @@ var listProperties = []listProperty{{
 	property: AsWritten, persistent: true, unit: "listed instance",
 	concerns: func(situation, *reader) bool { return true },
 	names: func(s situation, found mismatch) bool {
-		return found&(lingering|miswritten|misjudged) != 0 || found&tooSoon != 0 && !s.mute
+		return found&(miswritten|misjudged) != 0 || found&lingering != 0 && !s.undone() ||
+			found&tooSoon != 0 && !s.mute
 	},
 	why: miswrittenText,
 	guarantee: func(b Bounds) string {
@@ -246,6 +247,14 @@ func (s situation) ownLease() states {
 		own.heard.From = sentAt(s.ownLeases.sign(node, s.view))
 	}
 	return own
+}
+
+// undone reports whether the listed instance is one whose deregistration a fault may have undone. That contradicts no
+// value, so it is only a ghost.
+func (s situation) undone() bool {
+	earlier := states{overrides: s.allowed.overrides}
+	earlier.add(s.lossy.possible(s.read))
+	return s.ephemeral && earlier.explain(s.shown)
 }
 
 // spreads reports whether the instance was written within a lease of the list, in a group that

@@ -157,3 +157,41 @@ func TestANodeThatExitsOwesAnswersUnlessItsDiskIsLost(t *testing.T) {
 		{"its data is damaged", exits(run.KindBitRot, 10), Holds, ""},
 	})
 }
+
+func TestNotEveryAcknowledgedHeartbeatIsHeard(t *testing.T) {
+	beatsAt := func(s *sketch, node string, times ...float64) *sketch {
+		for _, from := range times {
+			s.does("e1", model.Heartbeat, node, from, from+0.01, model.OK,
+				func(invoked, _ *model.Record) { invoked.Instance = new(with(subject)) })
+		}
+		return s
+	}
+	// renewed has n3 renew its old copy in a cut, after n1 has deregistered the instance and registered it again.
+	renewed := beatsAt(ephemeralSketch(100).registers("e1", subject, 1, 1.1).deregisters("e1", subject, 20, 20.1).
+		registers("e1", subject, 30, 30.1).onLinks(run.KindIsolate, 10, 49, "n3", "n1", "n2"), "n3", 37).
+		observes("n1", 7, 20, subject).observes("n3", 51, 53).allObserve(90, 100)
+	// missed has heartbeats every 10 s while n1 and n2 notice a cut. n2 calls the instance unhealthy for a second.
+	missed := func(from float64) *sketch {
+		return beatsAt(ephemeralSketch(100).registers("e1", subject, 1, 1.1), "n1", 11, 21, 31, 41, 51).
+			onLinks(run.KindIsolate, 15, 0, "n3", "n1", "n2").
+			observes("n1", 7, 15, subject).observes("n2", from, from+1, sick(subject)).allObserve(95, 100).
+			tolerating(ForwardedHeartbeat)
+	}
+	checkExamples(t, NoLoss, []example{
+		{"the deregistration reaches the old copy first", renewed, Holds, ""},
+		{"one is missed while the group notices a loss", missed(38), Holds, "excused: forwarded-heartbeat"},
+		{"none is missed afterwards", missed(48), Violated, "unhealthy"},
+	})
+}
+
+func TestADeregistrationThatAFaultUndoesIsOnlyAGhost(t *testing.T) {
+	returns := func(listed model.Instance) *sketch {
+		return ephemeralSketch(100).registers("e1", subject, 1, 1.1).fault(run.KindIsolate, 10, 20).
+			deregisters("e1", subject, 25, 25.1).allObserve(7, 10, subject).allObserve(45, 50, listed).tolerating()
+	}
+	checkExamples(t, NoGhost, []example{{"it returns", returns(subject), Violated, "deregistration"}})
+	checkExamples(t, AsWritten, []example{
+		{"as it was written", returns(subject), Holds, ""},
+		{"with other values", returns(instance(1, "other")), Violated, "deregistered it"},
+	})
+}

@@ -23,7 +23,7 @@ type poller struct {
 	// empty are the periods in which a poll may have found no instance, and filled the times of the other lists.
 	empty  []span
 	filled []time.Duration
-	// unanswered are the polls that failed before its first instance, or for lost packets.
+	// unanswered are the polls that failed before its first instance, or during a fault.
 	unanswered []span
 }
 
@@ -56,8 +56,10 @@ func pollersOf(in Input, g *groups) map[place]poller {
 	for i := range in.History.Records {
 		if r := &in.History.Records[i]; r.Call == model.ClientUnserved {
 			p := all[place{r.Service, r.Client}]
-			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) {
-				p.unanswered = append(p.unanswered, span{From: r.T, To: r.T + firstPoll})
+			failed := span{From: r.T, To: r.T + firstPoll}
+			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) ||
+				!g.usesConnection(r.Client) && !g.calm(failed) {
+				p.unanswered = append(p.unanswered, failed)
 				all[place{r.Service, r.Client}] = p
 			}
 		}

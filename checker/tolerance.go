@@ -37,8 +37,8 @@ const (
 	// FormerMember: only the nodes that a subscriber has polled push to it over UDP, and a node that leaves the cluster
 	// does not hand its subscribers over. It affects Pushed, and subscribers' lists in the properties of lists.
 	FormerMember Tolerance = "former-member"
-	// ForwardedHeartbeat: heartbeats are forwarded over one port and replicated over another. If only the second is
-	// cut, a node acknowledges heartbeats that its group never learns of.
+	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
+	// nodes think that they are responsible, or if only the port for replication is cut.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
 	// properties of lists, except Expiry and Spread.

@@ -72,7 +72,7 @@ func (m *registryModel) widenings(in Input) []widening {
 			s.mayProtect = s.mayProtect || c.surelyHealthy == 0 && (c.ephemeral || m.nacos1)
 		},
 	}}
-	rules = append(append(rules, m.forwardedHeartbeat(in)...), m.pausedLeader(in, losses)...)
+	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)
 	for _, rule := range append([]excuse[view]{wallClock(in)}, viewExcuses(in)...) {
 		properties := slices.DeleteFunc(slices.Clone(all), func(p Property) bool {
 			return p == Spread || rule.tolerance == WallClock && p == Expiry || rule.tolerance != WallClock && p == Kept
@@ -301,25 +301,30 @@ func (g *groups) restarted(node int, period span) bool {
 	return !g.always(period, func(e *epoch) bool { return e.from <= period.From || !e.started.has(node) })
 }
 
-// forwardedHeartbeat returns the rule of ForwardedHeartbeat, or none if the members' port is never cut.
-func (m *registryModel) forwardedHeartbeat(in Input) []widening {
+// forwardedHeartbeat returns the rule of ForwardedHeartbeat.
+func (m *registryModel) forwardedHeartbeat(in Input) widening {
 	var cuts []span
 	for _, s := range in.Plan.Strikes {
 		if cutsPort(s) && s.Port == run.MembersPort {
 			cuts = append(cuts, m.times.periodOf(s))
 		}
 	}
-	if len(cuts) == 0 {
-		return nil
-	}
 	closed := extended(cuts, m.bounds.Sync)
-	when := "the members' port was cut at the last heartbeat, and the node's group was not yet stable"
-	properties := []Property{NoLoss, Kept, Expiry, AsWritten}
-	return []widening{{ForwardedHeartbeat, properties, when, func(c *check, s *states) {
-		sent := min(sentAt(c.sign), sentAt(lastSign(c.actions, c.Asked)))
-		then := view{Node: c.Node, Client: c.Client, Asked: sent, Answered: sent}
-		s.loseIf(!c.connected && facts.Within(closed, sent, sent) && !m.stable(then))
-	}}}
+	when := "it lacks a heartbeat that came before the node's group had noticed a lost member, or a cut of the " +
+		"members' port"
+	return widening{ForwardedHeartbeat, []Property{NoLoss, Kept, Expiry, AsWritten}, when, func(c *check, s *states) {
+		if c.connected || c.sign == nil {
+			return
+		}
+		last := cmp.Or(lastSign(c.actions, min(c.sign.Invoked, c.Asked)), c.sign)
+		then := view{Node: c.Node, Client: c.Client, Asked: last.Invoked, Answered: last.Invoked}
+		s.loseIf(facts.Within(closed, then.Asked, then.Asked) && !m.stable(then))
+		for node := range c.origins.all() { // it may miss one heartbeat, and no more
+			if last.Call == model.Heartbeat && m.epochs[m.at(last.Invoked)].noticing(node, m.holders(*last)) {
+				s.heard.From = min(s.heard.From, sentAt(lastSign(c.actions, last.Invoked-1)))
+			}
+		}
+	}}
 }
 
 // pausedLeader returns the rule of PausedLeader, or none if no node resumes from a pause. Any node counts, because a
