@@ -67,6 +67,8 @@ func available(_ context.Context, in Input) Verdict {
 		}
 		ending = cmp.Or(unsettled(in, times.settled), doubtf(cause, "%d of %s answered no request after %s",
 			len(idle), words.Counted(len(members), "node"), words.Seconds(times.settled)))
+	} else if leaderless(in).exists() {
+		ending = leaderless(in)
 	} else if last := f.unrecovered(); last != nil {
 		ending = doubtf(CauseLoadStopped, "writes were still failing at %s, and the clients stopped before the "+
 			"survivors owed them an answer", words.Seconds(last.Invoked.T))

@@ -256,7 +256,7 @@ func unobserved(in Input, observed []view, from time.Duration) doubt {
 		if timeout := min(g.load.Timeout, g.load.ObserveInterval); 0 < timeout &&
 			timeout <= g.needs(span{From: endOf(in), To: endOf(in)}, facts.ReadTrips) {
 			return doubtf(CauseFaultRemains,
-				"the observers give up after %s, which is too soon for the slow links", timeout)
+				"the observers give up after %s, which is too soon for the slow links; raise load.observe_interval", timeout)
 		}
 		if g.latest(from, 2*g.load.ObserveInterval+g.bounds.Sync) > endOf(in) {
 			return cmp.Or(unsettled(in, from), doubtf(CauseTooShort,

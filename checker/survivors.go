@@ -76,6 +76,15 @@ func neverSettles(in Input) doubt {
 	return doubt{}
 }
 
+// leaderless explains that a run ended without an established leader, while things were slow enough to cause that.
+func leaderless(in Input) doubt {
+	if g, end := groupsOf(in), endOf(in); g.mayDepose(end, g.bounds) && g.epochs[g.at(end)].majority.empty() &&
+		g.epochs[g.at(end)].stable == g.final().members {
+		return doubtf(CauseFaultRemains, "the cluster is so slow that no leader stays in office")
+	}
+	return doubt{}
+}
+
 // unsettled explains why a run shows no recovered cluster from a moment on, such as times.settled. There is no doubt if
 // the run continued for Bounds.Sync after that, or was interrupted.
 func unsettled(in Input, from time.Duration) doubt {
@@ -86,6 +95,8 @@ func unsettled(in Input, from time.Duration) doubt {
 	}
 	switch lost := g.final().members.minus(g.survivors()); {
 	case in.Run.Interrupted != "" || recovered+in.Bounds.Sync <= t.end:
+	case leaderless(in).exists():
+		return leaderless(in)
 	case recovered != g.settled():
 		return neverSettles(in)
 	case !lost.empty():

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/engine/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -178,15 +179,26 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		fill(&l.ReadShare, given("read_share"), 0.5)
 	}
 	fill(&l.Leaving, given("leaving"), min(l.EphemeralClients/2, 2))
-	fill(&l.Timeout, given("timeout"), 3*time.Second)
+	trip := 2 * s.Plan.longestLinkDelay()
+	fill(&l.Timeout, given("timeout"), max(3*time.Second, (facts.WriteTrips+1)*trip))
 	fill(&l.BeatInterval, given("heartbeat_interval"), 5*time.Second)
 	// Observers list every service at every node, so with many services they would make most of the calls.
 	observe := 500 * time.Millisecond
 	if l.EphemeralServices+l.PersistentServices > 20 {
 		observe = 2 * time.Second
 	}
-	fill(&l.ObserveInterval, given("observe_interval"), observe)
+	fill(&l.ObserveInterval, given("observe_interval"), max(observe, (facts.ReadTrips+1)*trip))
 	fill(&l.WarmUp, given("warm_up"), s.defaultWarmUp())
+}
+
+// longestLinkDelay returns the longest delay of a slow link that still works with the default bounds.
+func (p Plan) longestLinkDelay() (longest time.Duration) {
+	for _, step := range p {
+		if f := step.Fault; f.Kind == run.KindSlowLink && f.Delay <= facts.MaxDelay(checker.DefaultBounds().Sync) {
+			longest = max(longest, f.Delay)
+		}
+	}
+	return longest
 }
 
 // fill sets a field, unless the file has set it.

@@ -35,8 +35,8 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		checker.Durable:        persistent && settles && end.majority && !end.failing,
 		checker.Probed:         settles && end.majority && l.Servers > 1 && len(l.Outages) > 0,
 		checker.Converged:      ephemeral && settles,
-		checker.NoLoss:         ephemeral && settles,
-		checker.NoGhost:        ephemeral && settles && departs,
+		checker.NoLoss:         ephemeral && end.survivors,
+		checker.NoGhost:        ephemeral && end.survivors && departs,
 		checker.Expiry:         ephemeral && settles && end.majority && !end.zoned && s.showsExpiry(),
 		checker.Kept:           observed && heartbeats && end.survivors,
 		checker.Spread:         ephemeral && settles && end.reduced && operates && l.EphemeralClients >= 4,
@@ -44,7 +44,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		checker.Scoped:         observed && (l.Variety.Scopes || l.Variety.Shares()),
 		checker.Services:       settles && end.majority && l.Variety.Operators > 0,
 		checker.Pushed:         ephemeral && settles && subscribed && !end.zoned && !end.datagrams,
-		checker.Available:      settles,
+		checker.Available:      observed && end.survivors,
 	} {
 		if decides {
 			properties = append(properties, property)
@@ -86,7 +86,7 @@ func (s Scenario) outlook() (o outlook) {
 			lost, impaired = lost+out, impaired || !clean
 			o.zoned = o.zoned || kind.Kind == run.KindZone || slices.Contains(step.Fault.roles(), Clients)
 			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
-				kind.Kind == run.KindLossyLink
+				kind.Kind == run.KindLossyLink && (len(step.Fault.Sides) == 0 || o.zoned)
 			o.failing = o.failing || kind.Fells && !kind.Stops
 		}
 	}

@@ -82,6 +82,9 @@ func TestDefaultLoads(t *testing.T) {
 			len(l.Silences),
 		}, text)
 	}
+	far := filled(t, planOf("15s slow-link, delay: 250ms")).Load
+	assert.Equal(t, [2]time.Duration{3500 * time.Millisecond, 1500 * time.Millisecond},
+		[2]time.Duration{far.Timeout, far.ObserveInterval})
 	l := filled(t, "load: {observe_interval: 0, operations_per_second: 0, stop: 0, beat_interval_ns: 1e9}").Load
 	assert.Zero(t, l.ObserveInterval+l.Stop)
 	assert.Zero(t, l.OperationsPerSecond)
@@ -115,9 +118,10 @@ func TestDefaultExpectations(t *testing.T) {
 		{planOf("15s kill, on: [all]"), "exercised", "durable converged"},
 		{planOf("15s partition, sides: [[leader], [others]]"), "durable spread", ""},
 		{planOf("15s zone, on: [leader]"), "durable", "expiry pushed"},
-		{planOf("15s bridge, on: [any]"), "linearizable kept", "converged durable"},
+		{planOf("15s bridge, on: [any]"), "linearizable kept no-loss no-ghost available", "converged durable"},
 		{planOf("15s bridge, on: [any]", "30s heal"), "converged durable", "spread"},
 		{planOf("15s slow-link, delay: 50ms"), "converged durable", "spread"},
+		{planOf("15s lossy-link, sides: [[leader], [follower]], share: 0.05"), "converged durable pushed", ""},
 		{planOf(killsLeader) + "lasts: 1m", "no-ghost", "expiry"},
 		{planOf(killsLeader) + "expect: {durable: violated}", "durable", "linearizable"},
 		{"load: {protocol: grpc}", "no-loss", "kept spread"},

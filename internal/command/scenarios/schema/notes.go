@@ -131,14 +131,14 @@ var notes = map[string]note{
 	"load.read_modes": {values: words(model.ReadLinearizable, model.ReadLocal),
 		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
 			"`local-reads-linearizable` needs `local`."},
-	"load.timeout": {usual: "3s", positive: true,
+	"load.timeout": {usual: "3s; longer with a slow link", positive: true,
 		says: "The time limit of each request. The outcome of a write that times out is unknown."},
 	"load.heartbeat_interval": {usual: "5s",
 		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
 	},
-	"load.observe_interval": {usual: "500ms, or 2s for more than 20 services",
-		says: "How often an observer at each node lists each service. At 0 there are no " +
-			"observers, which most properties need."},
+	"load.observe_interval": {usual: "500ms; longer for more than 20 services, or a slow link",
+		says: "How often an observer at each node lists each service, and how long it waits for an answer. " +
+			"At 0 there are no observers, which most properties need."},
 	"load.failover_probe": {says: "The time between the persistent writes of a probe that measures outages. It " +
 		"writes to each node in turn, and does not wait for answers. At 0 there is no probe."},
 	"load.warm_up": {usual: "8s, or less before an early step",
