@@ -72,7 +72,7 @@ var importRules = map[string][]string{
 // packageRules replaces the rule of its folder for a single package, which may then import only what is listed.
 var packageRules = map[string][]string{
 	// The catalog is the same on every stage, so it must not know one.
-	"scenarios": {"model", "checker", engine + "/records"},
+	"scenarios": {"model", "checker", engine + "/facts", engine + "/records"},
 	// checker and the catalog import it.
 	engine + "/records": {"model"},
 	// The benchmarks also measure reports.
