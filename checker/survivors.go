@@ -1,10 +1,13 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"muster/internal/engine/facts"
 	"muster/internal/engine/words"
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -131,4 +134,46 @@ func obstacle(in Input, property Property) *run.Injection {
 		}
 	}
 	return nil
+}
+
+// unobserved explains which node was observed too little since from. There is no doubt if every node listed every
+// observed service at least twice. A single list cannot show lasting agreement.
+func unobserved(in Input, observed []view, from time.Duration) doubt {
+	looks := map[place]int{}
+	services := map[model.Service]bool{}
+	for _, v := range observed {
+		if v.Asked >= from {
+			looks[place{v.Service, v.Node}]++
+			services[v.Service] = true
+		}
+	}
+	if len(nodes(in)) == 0 {
+		return doubtf(CauseUnobserved, "the run names no nodes")
+	}
+	missed := func(reason string, arguments ...any) doubt {
+		g := groupsOf(in)
+		if timeout := min(g.load.Timeout, g.load.ObserveInterval); 0 < timeout &&
+			timeout <= g.needs(span{From: endOf(in), To: endOf(in)}, facts.ReadTrips) {
+			return doubtf(CauseFaultRemains,
+				"the observers give up after %s, which is too soon for the slow links; raise load.observe_interval", timeout)
+		}
+		if g.latest(from, 2*g.load.ObserveInterval+g.bounds.Sync) > endOf(in) {
+			return cmp.Or(unsettled(in, from), doubtf(CauseTooShort,
+				"the run ended too early, at %s: the nodes have until %s to recover",
+				words.Seconds(endOf(in)), words.Seconds(from)))
+		}
+		return cmp.Or(unsettled(in, from), doubtf(CauseUnobserved, reason, arguments...))
+	}
+	if len(services) == 0 {
+		return missed("no observer listed a relevant service after %s", words.Seconds(from))
+	}
+	for _, service := range sortedKeys(services, model.Service.Compare) {
+		for _, node := range survivors(in) {
+			if n := looks[place{service, node}]; n < 2 {
+				return missed("%s listed %s to its observer %s after %s; at least 2 lists are needed",
+					node, service, words.Counted(n, "time"), words.Seconds(from))
+			}
+		}
+	}
+	return doubt{}
 }

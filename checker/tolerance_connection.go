@@ -1,0 +1,91 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"muster/internal/engine/facts"
+	"muster/model"
+)
+
+// This file holds the rules of StaleConnection.
+
+// copyAge is how long a node keeps its copy of a connection that no peer confirms (nacos.naming.client.expired.time).
+const copyAge = 3 * time.Minute
+
+// staleConnection is the rule of StaleConnection. Only the node of a connection can end its instances, or notice their
+// silence.
+func (c *check) staleConnection(s *states) {
+	last := lastSign(c.actions, c.Answered)
+	if !c.ephemeral || last == nil || c.load.Mixed() && !c.connected {
+		return
+	}
+	cutOff, unserved := c.stranded(c.view, c.sentBy())
+	stranded := cutOff.union(unserved)
+	c.addSent(s, func(a *action) bool { return a.Call == model.Register && stranded.contains(c.asked(*a)) })
+	earlier := c.published.writes[:max(facts.Sent(c.published.writes, c.Answered)-1, 0)]
+	s.twice = s.twice || slices.ContainsFunc(earlier, func(a action) bool { return stranded.contains(c.asked(a)) })
+	if viewer, known := c.numbers[c.Node]; known && !c.restarted(viewer, span{To: c.Answered}) {
+		cutOff.set(viewer, false) // after a restart it may have loaded a peer's copy of its own connection
+	}
+	whole := c.periods(func(e *epoch) bool { return e.calm && e.running == e.members })
+	removed := slices.ContainsFunc(whole, func(p span) bool {
+		return min(p.To, c.Asked) > c.latest(max(p.From, last.Returned), c.promises.RemovedAfter+c.promises.ExpirySlack)
+	})
+	if !cutOff.empty() && !removed && s.heard.To < never/2 {
+		s.heard.To = max(s.heard.To, c.allowed.heard.To+copyAge-c.promises.RemovedAfter)
+	}
+}
+
+// stranded returns the nodes whose connections may still have a registration among some actions, and cannot account for
+// it to a view's nodes. A node that is cutOff is out of touch with them, or was so until lately. Or it has restarted,
+// and a silent member keeps its peers from concluding that no node has the connection. One that is unserved is out of
+// touch with clients.
+func (g *groups) stranded(v view, actions []action) (cutOff, unserved nodeSet) {
+	origins := g.origins(v)
+	registered := map[int]time.Duration{} // by node, since its last deregistration that could reach the view's nodes
+	for _, a := range actions {
+		node, known := g.numbers[a.Node]
+		since, found := registered[node]
+		linked := func(e *epoch) bool { return e.linked[node].contains(origins) }
+		switch {
+		case known && a.Call == model.Register && !found:
+			registered[node] = a.Invoked
+		case known && a.Call == model.Deregister && a.Acknowledged() &&
+			!g.restarted(node, span{From: since, To: a.Invoked}) &&
+			g.always(span{From: a.Invoked, To: g.due(a)}, linked):
+			delete(registered, node)
+		}
+	}
+	for node, since := range registered {
+		restarted := g.restarted(node, span{From: since, To: v.Answered})
+		cutOff.set(node, !g.always(v.During(), func(e *epoch) bool {
+			return e.settled[node].contains(origins.union(setOf(node))) && e.settled[node] == e.reach[node] &&
+				(!restarted || e.reach[node] == e.members)
+		}))
+		unserved.set(node, !g.always(v.During(), func(e *epoch) bool {
+			return !slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.has(node) })
+		}))
+	}
+	return cutOff, unserved
+}
+
+// restarted reports whether a node has started during a period.
+func (g *groups) restarted(node int, period span) bool {
+	return !g.always(period, func(e *epoch) bool { return e.from <= period.From || !e.started.has(node) })
+}
+
+// divergedConnection is the rule of StaleConnection for nodes that disagree. Only the node of a connection repairs the
+// copies of it.
+func divergedConnection(in Input) excuse[difference] {
+	g := groupsOf(in)
+	actions, _ := in.record(true).ByInstance()
+	when := "the instance was registered over a connection to a node that a fault has cut off"
+	return excuse[difference]{StaleConnection, when, func(d difference) bool {
+		sent := actions[d.id][:facts.Sent(actions[d.id], d.span.To)]
+		return slices.ContainsFunc(d.nodes[:], func(node string) bool {
+			cutOff, unserved := g.stranded(view{Node: node, Asked: d.owed, Answered: d.owed}, sent)
+			return !cutOff.union(unserved).empty() && (!g.load.Mixed() || g.usesConnection(sent[0].Client))
+		})
+	}}
+}
