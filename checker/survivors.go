@@ -159,7 +159,7 @@ func unobserved(in Input, observed []view, from time.Duration) doubt {
 		}
 		if g.latest(from, 2*g.load.ObserveInterval+g.bounds.Sync) > endOf(in) {
 			return cmp.Or(unsettled(in, from), doubtf(CauseTooShort,
-				"the run ended too early, at %s: the nodes have until %s to recover",
+				"the run ended too early, at %s: the observers need two rounds after %s",
 				words.Seconds(endOf(in)), words.Seconds(from)))
 		}
 		return cmp.Or(unsettled(in, from), doubtf(CauseUnobserved, reason, arguments...))
