@@ -33,6 +33,10 @@ func (l *lessor) sighted(seen sighting) {
 		l.lost(e, seen.node, l.first) || !l.reaches(seen.node, l.first, seen.To, func(*epoch) bool { return true }) {
 		return
 	}
+	// Unless it must know of the last deregistration, it may have got a copy from before that.
+	if l.off != nil && !l.shows(view{Node: l.nodes[seen.node], Asked: seen.From, Answered: seen.To}, *l.off, true) {
+		return
+	}
 	l.grant(l.leases, seen.node, l.first, seen.To)
 	l.leases.open(seen.node).pushed = l.latest(seen.To, l.bounds.Sync)
 }
