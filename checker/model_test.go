@@ -128,8 +128,8 @@ func TestANodeOwesWhatItHasShown(t *testing.T) {
 	checkExamples(t, Expiry, []example{
 		{"for a whole lease", shown(70), Holds, ""},
 		{"and no less", shown(69), Violated, "69.010 s n2 does not list"},
-		{"unless it may be an old copy", shown(50).registers("e1", subject, 0, 0.1).deregisters("e1", subject, 31, 31.1).
-			observes("n2", 7, 29, subject), Holds, ""},
+		{"unless it may be an old copy", shown(50).registers("e1", subject, 0, 0.1).
+			deregisters("e1", subject, 31, 31.1).observes("n2", 7, 29, subject), Holds, ""},
 	})
 }
 

@@ -208,8 +208,7 @@ func (n *Node) start(servers []raft.Server, log *raftLog, logger *raftLogger) er
 	settings.LocalID = raft.ServerID(n.config.Self)
 	settings.HeartbeatTimeout = n.config.ElectionTimeout
 	settings.ElectionTimeout = n.config.ElectionTimeout
-	// A leader steps down if no answer comes within its lease, so that must cover a round trip between distant sites.
-	settings.LeaderLeaseTimeout = min(n.config.ElectionTimeout, max(n.config.ElectionTimeout/2, time.Second))
+	settings.LeaderLeaseTimeout = n.config.ElectionTimeout / 2
 	settings.CommitTimeout = n.config.CommitInterval
 	settings.SnapshotThreshold = n.config.SnapshotEvery
 	settings.TrailingLogs = n.config.SnapshotEvery / 2

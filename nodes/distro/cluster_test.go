@@ -33,7 +33,6 @@ type cluster struct {
 	nodes map[string]*node
 	// syncDelay of nodes that are started from now on; zero for the default.
 	syncDelay time.Duration
-	staggered bool
 	// profile of nodes that are started from now on.
 	profile registry.Profile
 
@@ -140,7 +139,6 @@ func (c *cluster) start(name string) *node {
 	n.registry = registry.New(registry.Options{Profile: c.profile, Self: name, Owner: n.membership.Owner})
 	config := Config{
 		Registry: n.registry, Membership: n.membership, Peers: wire{c, name}, Logger: logger, SyncDelay: c.syncDelay,
-		Staggered: c.staggered,
 	}
 	config.Lists = c.profile == registry.Nacos1
 	n.distro = New(config)

@@ -74,9 +74,6 @@ type Config struct {
 	RetryDelay time.Duration
 	// VerifyEvery is the interval between verifications. The default is 5 s.
 	VerifyEvery time.Duration
-	// Staggered sends each peer its first verification at a random time within VerifyEvery. Nodes that start together
-	// otherwise verify at the same moments for ever.
-	Staggered bool
 	// LoadRetry is the longest pause between attempts to load a snapshot. The default is 30 s. Early attempts come
 	// sooner, because the peers may be starting too.
 	LoadRetry time.Duration

@@ -538,22 +538,3 @@ func TestNewMembersLearnAndFormerOnesAreLeftAlone(t *testing.T) {
 		c.requireKnown(late, all)
 	})
 }
-
-func TestStaggeredVerificationsAreOutOfPhase(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		began, c := time.Now(), newCluster(t)
-		c.staggered = true
-		for _, name := range names {
-			c.start(name)
-		}
-		time.Sleep(11 * time.Second)
-		firsts := map[time.Duration]bool{}
-		for _, link := range []string{"a:1>b:2", "a:1>c:3", "b:2>a:1", "b:2>c:3", "c:3>a:1", "c:3>b:2"} {
-			_, after := c.sent(link, Verify, began)
-			require.GreaterOrEqual(t, len(after), 2, link)
-			require.Less(t, after[0], 6*time.Second, link)
-			firsts[after[0]] = true
-		}
-		require.Greater(t, len(firsts), 1)
-	})
-}

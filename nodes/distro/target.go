@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -87,9 +86,6 @@ func (t *target) take(now time.Time) (clientIDs []string, next time.Time) {
 // run syncs and verifies until ctx ends or the peer leaves.
 func (t *target) run(ctx context.Context) {
 	verifyAt, sentAt := time.Now().Add(t.distro.config.VerifyEvery), time.Time{}
-	if t.distro.config.Staggered {
-		verifyAt = verifyAt.Add(-rand.N(t.distro.config.VerifyEvery))
-	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {

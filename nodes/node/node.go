@@ -192,7 +192,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.pusher = push.New(n.state, n.sdk)
 	n.datagrams = push.NewDatagrams(n.state, listeners.pushes, format(n.state), o.Log)
 	replication = distro.New(distro.Config{
-		Registry: n.state, Membership: n.membership, Peers: n.peers, Logger: o.Log, Lists: nacos1, Staggered: true,
+		Registry: n.state, Membership: n.membership, Peers: n.peers, Logger: o.Log, Lists: nacos1,
 	})
 	n.membership.Handle(n.rpc)
 	n.consensus.Handle(n.rpc)
