@@ -71,12 +71,12 @@ test: $(fast) ## run the tests, including every scenario (PACKAGES=./sim/...)
 test-slow: $(fast) ## run the tests, including the slow ones
 	MUSTER_SLOW=1 $(GO) test -p 1 -timeout 2h $(PACKAGES)
 
-# The node, and the engine that runs cases in parallel. .ci/run reads these lines.
-RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/engine/... ./internal/host/pool
+# The node, and the harness that runs cases in parallel. .ci/run reads these lines.
+RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/harness/... ./internal/base/pool
 RACE_PACKAGES += ./scenarios/explore ./scenarios/shrink ./internal/command/explore ./internal/command/shrink
 # The race detector needs cgo. The programs that the tests build do not.
 test-race: PACKAGES = $(RACE_PACKAGES)
-test-race: $(fast) ## run the tests of the node and the engine with the race detector; needs a C compiler
+test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
 	CGO_ENABLED=1 $(GO) test -race -exec 'env CGO_ENABLED=0' -timeout 30m $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.

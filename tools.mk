@@ -30,7 +30,7 @@ guests: $(fast)
 # apidiff covers every package outside internal/. It also lists programs, which nobody can import. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and the
 # former path of an internal type that exported fields have. It also drops the package of a type that has moved to
-# internal/ and left an alias; moved_test.go guards its fields. A line whose two sides are then equal is no change.
+# internal/ and left an alias; internal/repo guards its fields. A line whose two sides are then equal is no change.
 APIDIFF := GOFLAGS='$(stock_flags)' $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the last release
 	$(APIDIFF) -m -w build/api $$($(GO) list -m)
@@ -40,7 +40,7 @@ api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the 
 	@git grep -E '^type [A-Z][[:alnum:]]* = [a-z]+\.' -- '*.go' ':!internal' | sed -En \
 	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|internal/[a-z/]*\3)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
 	  >> build/api.sed
-	@echo 's;muster/internal/assertions;muster/internal/engine/assertions;g' >> build/api.sed
+	@echo 's;muster/internal/assertions;muster/internal/inspect/assertions;g' >> build/api.sed
 	@sed -E -f build/api.sed build/api.txt > build/api-renamed.txt
 	@! grep '^- ' build/api-renamed.txt | grep -v ': changed from \(.*\) to \1$$' | \
 	  grep -Ev '^- (\./|package [^ ]*/)(cmd/|conformance/differential)'

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

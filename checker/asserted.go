@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 

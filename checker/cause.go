@@ -3,7 +3,7 @@ package checker
 import (
 	"fmt"
 
-	"muster/internal/engine/verdict"
+	"muster/internal/base/verdict"
 )
 
 // Cause says why a verdict is Violated or Undecided. Programs decide by it, because a Reason may be reworded. A cause

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -101,14 +101,14 @@ func newCluster(in Input, of protocol) *cluster {
 		}
 	}
 	for _, name := range names {
-		if _, known := c.numbers[name]; !known && len(c.nodes) < mostNodes {
+		if _, known := c.numbers[name]; !known && len(c.nodes) < maxNodes {
 			c.members.set(len(c.nodes), slices.Contains(first, name) && !spare[name])
 			c.numbers[name], c.nodes = len(c.nodes), append(c.nodes, name)
 		}
 	}
 	c.machines = len(c.nodes)
 	for _, m := range in.Run.Machines {
-		if _, known := c.numbers[m.Name]; !known && m.Role == "workload" && c.machines < 2*mostNodes {
+		if _, known := c.numbers[m.Name]; !known && m.Role == "workload" && c.machines < 2*maxNodes {
 			c.numbers[m.Name], c.machines = c.machines, c.machines+1
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model/run"
 )
 

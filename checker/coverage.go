@@ -3,7 +3,7 @@ package checker
 import (
 	"fmt"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // Coverage says how much of a run a verdict has judged.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"slices"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -117,13 +117,13 @@ func withSkipped(plan run.Plan, v Verdict) Verdict {
 		}
 		skipped = append(skipped, fmt.Sprintf("%s at %s", s.Text, words.Seconds(s.At)))
 	}
-	const mostNamed = 3
+	const maxNamed = 3
 	switch {
 	case v.Outcome != Holds || len(skipped) == 0:
 	case len(skipped) == len(effective)+len(idle):
 		v = v.undecided(CauseFaultSkipped, "%s; without any fault, %s", noEffect(first).Text, v.Reason)
-	case len(skipped) > mostNamed:
-		skipped = append(skipped[:mostNamed], words.Counted(len(skipped)-mostNamed, "other fault"))
+	case len(skipped) > maxNamed:
+		skipped = append(skipped[:maxNamed], words.Counted(len(skipped)-maxNamed, "other fault"))
 		fallthrough
 	default:
 		v.Reason += "; not injected, and so not judged: " + words.ListOf(skipped)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 )
 

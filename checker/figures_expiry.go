@@ -6,7 +6,7 @@ import (
 	"sort"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"muster/internal/engine/records"
+	"muster/internal/base/records"
 	"muster/model/run"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

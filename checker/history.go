@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )

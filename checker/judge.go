@@ -6,8 +6,8 @@ import (
 	"log/slog"
 	"runtime/debug"
 
-	"muster/internal/engine/facts"
-	"muster/internal/visible"
+	"muster/internal/base/facts"
+	"muster/internal/base/visible"
 )
 
 // judge adapts a function to Checker.

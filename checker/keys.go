@@ -11,9 +11,9 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/linearizability"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/linearizability"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

@@ -1,7 +1,7 @@
 package checker
 
 import (
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 )
 

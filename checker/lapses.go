@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 

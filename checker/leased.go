@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/kv"
 )

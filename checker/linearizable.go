@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/linearizability"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/linearizability"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

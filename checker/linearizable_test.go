@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/linearizability"
+	"muster/internal/base/linearizability"
 	"muster/model"
 	"muster/model/run"
 )

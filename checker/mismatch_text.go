@@ -6,8 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/words"
-	"muster/internal/story/claim"
+	"muster/internal/base/words"
 	"muster/model"
 )
 
@@ -93,7 +92,7 @@ func signText(actions []action, before time.Duration) string {
 		return "no sign of life"
 	}
 	return fmt.Sprintf("%s's last %s, at %s, was %s",
-		sign.Client, claim.Nouns[sign.Call], words.Seconds(sign.Invoked), outcomeOf(*sign))
+		sign.Client, words.Nouns[sign.Call], words.Seconds(sign.Invoked), outcomeOf(*sign))
 }
 
 func lostText(s situation, _ mismatch, _ *reader) string {
@@ -120,5 +119,5 @@ func unkeptText(s situation, _ mismatch, _ *reader) string {
 
 func unspreadText(s situation, _ mismatch, _ *reader) string {
 	return fmt.Sprintf("%s, %s after %s acknowledged its %s", s.lists(),
-		words.Seconds(s.Asked-s.write.Returned), s.write.Node, claim.Nouns[s.write.Call])
+		words.Seconds(s.Asked-s.write.Returned), s.write.Node, words.Nouns[s.write.Call])
 }

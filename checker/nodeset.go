@@ -5,11 +5,11 @@ import (
 	"math/bits"
 )
 
-// mostNodes is the size of the largest nodeSet. It is above the limit of scenarios.
-const mostNodes = 128
+// maxNodes is the size of the largest nodeSet. It is above the limit of scenarios.
+const maxNodes = 128
 
 // nodeSet is a set of nodes, by their index in cluster.nodes.
-type nodeSet [mostNodes / 64]uint64
+type nodeSet [maxNodes / 64]uint64
 
 // setOf returns the set of one node.
 func setOf(node int) (s nodeSet) {

@@ -5,22 +5,22 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/linearizability"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/linearizability"
+	"muster/internal/base/words"
 	"muster/model"
 )
 
-// mostOrdered limits the operations in an explanation. mostPerReason limits the orders listed per reason.
+// maxOrdered limits the operations in an explanation. maxPerReason limits the orders listed per reason.
 const (
-	mostOrdered   = 8
-	mostPerReason = 3
+	maxOrdered   = 8
+	maxPerReason = 3
 )
 
 // whyNoOrder reduces non-linearizable steps to a minimal set and explains why each of its orders fails. It returns ""
 // if the set is too large to follow.
 func whyNoOrder(steps []step, b *linearizability.Budget) string {
-	if steps = smallest(steps, b); len(steps) > mostOrdered || len(steps) < 2 {
+	if steps = smallest(steps, b); len(steps) > maxOrdered || len(steps) < 2 {
 		return ""
 	}
 	keys := instanceNames(steps)
@@ -37,8 +37,8 @@ func whyNoOrder(steps []step, b *linearizability.Budget) string {
 		text += " Their timing puts " + words.ListOf(fixed) + "."
 	}
 	for _, f := range failedOrders(steps, keys) {
-		if len(f.orders) > mostPerReason {
-			f.orders = append(f.orders[:mostPerReason], words.Counted(len(f.orders)-mostPerReason, "other"))
+		if len(f.orders) > maxPerReason {
+			f.orders = append(f.orders[:maxPerReason], words.Counted(len(f.orders)-maxPerReason, "other"))
 		}
 		text += fmt.Sprintf(" In any order that begins %s, %s.", strings.Join(f.orders, " or "), f.why)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/linearizability"
+	"muster/internal/base/linearizability"
 	"muster/model"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model/run"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/linearizability"
+	"muster/internal/base/facts"
+	"muster/internal/base/linearizability"
 	"muster/model/run"
 )
 

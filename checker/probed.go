@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

@@ -1,6 +1,6 @@
 package checker
 
-import "muster/internal/engine/verdict"
+import "muster/internal/base/verdict"
 
 // Property names what a checker judges. Its value is the name in scenario files and reports, such as "no-loss".
 type Property = verdict.Property

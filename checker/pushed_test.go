@@ -57,7 +57,7 @@ func TestASubscriberOfYears(t *testing.T) {
 		s := ephemeralSketch(60).pushed("s1", 1, instance(1, "v1"))
 		history := model.History{Header: model.Header{End: end}, Records: s.records}
 		views := subscriberViews(subscriptionsOf(history))
-		require.InDelta(t, mostSamples, len(views), 2)
+		require.InDelta(t, maxSamples, len(views), 2)
 		require.Equal(t, end-1, views[len(views)-1].Asked, "what it believed in the end is looked at")
 	}
 }

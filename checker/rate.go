@@ -48,14 +48,14 @@ func missedRate(in Input) *MissedRate {
 		}
 	}
 	slices.Sort(invoked)
-	period, most, first := min(busy, max(time.Second, time.Duration(rateSample/asked*float64(time.Second)))), 0, 0
+	period, maximum, first := min(busy, max(time.Second, time.Duration(rateSample/asked*float64(time.Second)))), 0, 0
 	for last, at := range invoked {
 		for invoked[first] <= at-period {
 			first++
 		}
-		most = max(most, last-first+1)
+		maximum = max(maximum, last-first+1)
 	}
-	if peak := float64(most) / period.Seconds(); peak < rateReached*asked {
+	if peak := float64(maximum) / period.Seconds(); peak < rateReached*asked {
 		return &MissedRate{Asked: asked, Peak: peak}
 	}
 	return nil

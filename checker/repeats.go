@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

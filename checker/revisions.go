@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

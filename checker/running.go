@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/internal/engine/linearizability"
+	"muster/internal/base/linearizability"
 	"muster/model"
 )
 

@@ -3,7 +3,7 @@ package checker
 import (
 	"slices"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 )
 

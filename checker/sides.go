@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/facts"
-	"muster/internal/story"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -181,7 +180,7 @@ func missingOf(in Input) (all []MissingFigures, living int) {
 			return cmp.Compare(a.Span.Length(), b.Span.Length())
 		}).Span
 		all = append(all, MissingFigures{
-			holder, len(story.FirstLapses(of[holder])), milliseconds(longest.Length()), milliseconds(longest.From),
+			holder, len(facts.FirstLapses(of[holder])), milliseconds(longest.Length()), milliseconds(longest.From),
 		})
 	}
 	slices.SortStableFunc(all, func(a, b MissingFigures) int { return cmp.Compare(b.Longest, a.Longest) })

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )

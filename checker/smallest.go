@@ -3,8 +3,8 @@ package checker
 import (
 	"slices"
 
-	"muster/internal/engine/linearizability"
-	"muster/internal/engine/minimize"
+	"muster/internal/base/linearizability"
+	"muster/internal/base/minimize"
 	"muster/model"
 )
 

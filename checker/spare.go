@@ -3,7 +3,7 @@ package checker
 import (
 	"slices"
 
-	"muster/internal/engine/linearizability"
+	"muster/internal/base/linearizability"
 )
 
 type stepID struct {

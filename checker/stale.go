@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/linearizability"
-	"muster/internal/engine/words"
+	"muster/internal/base/linearizability"
+	"muster/internal/base/words"
 	"muster/model"
 )
 
@@ -102,7 +102,7 @@ func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
 
 // pickContradictions returns up to most contradictions: the stalest, then the earliest ones. drawn is the index of
 // the very earliest, which has the smallest picture.
-func pickContradictions(found []contradiction, most int) (picked []contradiction, drawn int) {
+func pickContradictions(found []contradiction, maximum int) (picked []contradiction, drawn int) {
 	byTime := slices.Clone(found)
 	slices.SortStableFunc(byTime, func(a, b contradiction) int { return cmp.Compare(a.read.returned, b.read.returned) })
 	stalest := 0
@@ -116,7 +116,7 @@ func pickContradictions(found []contradiction, most int) (picked []contradiction
 	}
 	first := byTime[stalest]
 	picked = slices.Insert(slices.Delete(byTime, stalest, stalest+1), 0, first)
-	return picked[:min(len(picked), most)], drawn
+	return picked[:min(len(picked), maximum)], drawn
 }
 
 // describe returns a short description of the step.

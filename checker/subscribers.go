@@ -6,11 +6,11 @@ import (
 	"muster/model"
 )
 
-// A subscriber's view is sampled every sampleEvery, but at most mostSamples times between two pushes. The limit keeps a
+// A subscriber's view is sampled every sampleEvery, but at most maxSamples times between two pushes. The limit keeps a
 // history with absurd times from filling the memory.
 const (
 	sampleEvery = 500 * time.Millisecond
-	mostSamples = 10_000
+	maxSamples  = 10_000
 )
 
 // subscription is what one client received of one service.
@@ -90,7 +90,7 @@ func subscriberViews(subscriptions []*subscription) []view {
 				push.Asked, push.Answered, push.Sampled = at, at, at > from
 				views = append(views, push)
 			}
-			step := max(sampleEvery, (to-from)/mostSamples)
+			step := max(sampleEvery, (to-from)/maxSamples)
 			for left := to - from; left > 0; left -= step {
 				look(to - left)
 			}

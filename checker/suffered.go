@@ -5,7 +5,7 @@ import (
 	"sort"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -127,7 +127,7 @@ func obstacle(in Input, property Property) *run.Injection {
 		}
 		survived := excusesNothing(s, in.Bounds) || s.Kind.Fault().Stops && groupsOf(in).final().hasStableMajority()
 		if property == Released || property == Unblocked {
-			survived = !outlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
+			survived = !facts.OutlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
 		}
 		if !survived {
 			return &s

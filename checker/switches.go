@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 )
 

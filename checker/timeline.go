@@ -4,7 +4,7 @@ import (
 	"sort"
 	"time"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 )
 
 // timeline holds the writes of one value, and determines which of them a lagging read can show:

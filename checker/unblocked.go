@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -32,7 +33,7 @@ func unblocked(_ context.Context, in Input) Verdict {
 		verdict.Guarantee += fmt.Sprintf(" It is excused if it does not wait for a lock (%s).", GoroutineLeak)
 	}
 	active := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool {
-		return outlastsRun(s) || s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= endOf(in)
+		return facts.OutlastsRun(s) || s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= endOf(in)
 	})
 	var deadlocked, leaked, excused, doubtful []run.Blocked
 	for _, b := range found.Blocked {

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"time"
 
-	"muster/internal/engine/verdict"
+	"muster/internal/base/verdict"
 	"muster/model"
 	"muster/model/run"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/kv"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 )
 

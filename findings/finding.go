@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/words"
 	"muster/internal/testing/salt"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/shrink"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
 	"muster/sim/guest/release"
@@ -243,7 +243,7 @@ func (f Finding) Server(build Build) simulated.Server {
 
 // Of returns the finding that a run belongs to, and the build that its nodes ran; ok is false for other runs.
 func Of(r run.Run) (f Finding, build Build, ok bool) {
-	f, err := Find(strings.TrimSuffix(r.Scenario, shrink.Suffix))
+	f, err := Find(strings.TrimSuffix(r.Scenario, words.ShrunkSuffix))
 	version := r.Options[optionVersion]
 	switch {
 	case err != nil || version == "":

@@ -269,13 +269,13 @@ func (l Load) validatePauses() fieldErrors {
 }
 
 // pausesInvalid sorts pauses by start, and validates them. Valid numbers run from 1 to most.
-func pausesInvalid(pauses []pause, what, whose string, most int) (wrong fieldErrors) {
+func pausesInvalid(pauses []pause, what, whose string, maximum int) (wrong fieldErrors) {
 	slices.SortStableFunc(pauses, func(a, b pause) int { return cmp.Compare(a.from, b.from) })
 	last := map[int]pause{}
 	for _, p := range pauses {
 		switch before, again := last[p.number]; {
-		case p.number < 1 || p.number > most:
-			wrong.add(p.field, "%s %d: must be %s, 1 to %d", what, p.number, whose, most)
+		case p.number < 1 || p.number > maximum:
+			wrong.add(p.field, "%s %d: must be %s, 1 to %d", what, p.number, whose, maximum)
 		case p.from < 0 || p.lasts < 0:
 			wrong.add(p.field, "%s %d from %v for %v: times must not be negative", what, p.number, p.from, p.lasts)
 		case again && (before.lasts == 0 || before.from+before.lasts > p.from):

@@ -44,8 +44,8 @@ func (f StoreFeatures) problems(l Load) (wrong fieldErrors) {
 	if f != (StoreFeatures{}) && l.Store != Keys && l.Store != Streams {
 		wrong.add(field, "%s is set, but store is %q; it must be %q or %q", field, l.Store, Keys, Streams)
 	}
-	if least := min(f.DefragmentInterval, f.TransferInterval, f.RemoveAt, f.LoginsAt); least < 0 {
-		wrong.add(field, "%s has the time %v; its times must be 0 or more", field, least)
+	if minimum := min(f.DefragmentInterval, f.TransferInterval, f.RemoveAt, f.LoginsAt); minimum < 0 {
+		wrong.add(field, "%s has the time %v; its times must be 0 or more", field, minimum)
 	}
 	if f.PastReads && !f.Transactions {
 		wrong.add(field+".past_reads", "past_reads is set without transactions; set both or neither")

@@ -8,9 +8,9 @@ import (
 	"io"
 	"strings"
 
-	"muster/internal/engine/regression"
-	"muster/internal/engine/words"
-	"muster/internal/story/narrative"
+	"muster/internal/base/words"
+	"muster/internal/results/narrative"
+	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/reports/plots"
 )
@@ -22,7 +22,7 @@ type Changes regression.Report
 const ComparisonFile = "comparison.html"
 
 // The most suspicions and unreached lines that are shown without a click.
-const mostSuspicions, mostUnreached = 3, 5
+const maxSuspicions, maxUnreached = 3, 5
 
 // shownChanges has the parts that all formats share.
 type shownChanges struct {
@@ -51,7 +51,7 @@ func (c Changes) shown() shownChanges {
 		s.Headline += ", nothing was compared"
 	case len(hidden) > 0:
 		s.Headline += ", too few runs to confirm " + words.Counted(len(hidden), "large change")
-		n := min(len(hidden), mostSuspicions)
+		n := min(len(hidden), maxSuspicions)
 		findings, hidden = hidden[:n], hidden[n:]
 	case len(c.Caveats) == 0:
 		s.Headline += ", the builds have no measure in common"
@@ -114,9 +114,9 @@ func (c Changes) WriteText(w io.Writer) error {
 		}
 	}
 	if n := len(c.Unreached); n > 0 {
-		fmt.Fprintf(&out, "%s:\n   %s\n", s.UnreachedTitle, strings.Join(c.Unreached[:min(n, mostUnreached)], "\n   "))
-		if n > mostUnreached {
-			fmt.Fprintf(&out, "   and %d more\n", n-mostUnreached)
+		fmt.Fprintf(&out, "%s:\n   %s\n", s.UnreachedTitle, strings.Join(c.Unreached[:min(n, maxUnreached)], "\n   "))
+		if n > maxUnreached {
+			fmt.Fprintf(&out, "   and %d more\n", n-maxUnreached)
 		}
 	}
 	_, err := io.WriteString(w, out.String())

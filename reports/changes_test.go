@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/regression"
+	"muster/internal/results/regression"
 )
 
 func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {

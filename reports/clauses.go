@@ -2,7 +2,7 @@ package reports
 
 import (
 	"muster/checker"
-	"muster/internal/story/narrative"
+	"muster/internal/results/narrative"
 )
 
 // shownClause is a clause of the story. Its number links it to its source.

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/regression"
+	"muster/internal/results/regression"
 )
 
 // CompareOptions set the thresholds of a comparison. Zero values mean the defaults.
@@ -342,6 +342,6 @@ func (o CompareOptions) relevant(f FigureSet, before, now []float64) bool {
 
 // spans reports whether the values of both sides lie so far apart that some division of them has a relevant change.
 func (o CompareOptions) spans(f FigureSet, pooled []float64) bool {
-	least, most := []float64{slices.Min(pooled)}, []float64{slices.Max(pooled)}
-	return o.relevant(f, least, most) || o.relevant(f, most, least)
+	minimum, maximum := []float64{slices.Min(pooled)}, []float64{slices.Max(pooled)}
+	return o.relevant(f, minimum, maximum) || o.relevant(f, maximum, minimum)
 }

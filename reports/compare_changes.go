@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/regression"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
+	"muster/internal/results/regression"
 	"muster/model/run"
 )
 
@@ -91,7 +91,7 @@ func (s ScenarioSet) among(results []Result) []Result {
 // seeds, because the runs that raised a suspicion are not evidence for it.
 func (c Comparison) decide(suspicions []regression.Finding, baseline, current []Result) string {
 	var titles, against, before, after []string
-	for _, f := range suspicions[:min(len(suspicions), mostSuspicions)] {
+	for _, f := range suspicions[:min(len(suspicions), maxSuspicions)] {
 		titles = append(titles, f.Case)
 	}
 	if len(titles) == 0 && len(c.Verdicts) > 0 {
@@ -202,10 +202,10 @@ func (c Comparison) uncompared() (parts []string) {
 		parts = append(parts, words.Plural(gone, "verdict that is", "verdicts that are")+" no longer judged")
 	}
 	if names := c.goneFigures(); len(names) > 0 {
-		const mostNames = 3
+		const maxNames = 3
 		count := words.Counted(len(names), "figure")
-		if len(names) > mostNames {
-			names = append(names[:mostNames], "…")
+		if len(names) > maxNames {
+			names = append(names[:maxNames], "…")
 		}
 		parts = append(parts, fmt.Sprintf("%s without current values (%s)", count, strings.Join(names, ", ")))
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/regression"
+	"muster/internal/results/regression"
 )
 
 // question is a statistical test that awaits the correction for multiple tests.
@@ -31,16 +31,16 @@ func (c *Comparison) judge() {
 		questions = append(questions, c.tendencyQuestion(&c.Tendencies[i]))
 	}
 	worse, better := make([]float64, len(questions)), make([]float64, len(questions))
-	leastWorse, leastBetter := make([]float64, len(questions)), make([]float64, len(questions))
+	minWorse, minBetter := make([]float64, len(questions)), make([]float64, len(questions))
 	varying := 0
 	for i, q := range questions {
-		worse[i], better[i], leastWorse[i], leastBetter[i] = q.High, q.Low, q.LeastHigh, q.LeastLow
+		worse[i], better[i], minWorse[i], minBetter[i] = q.High, q.Low, q.LeastHigh, q.LeastLow
 		if q.LeastHigh < 1 {
 			varying++
 		}
 	}
-	isWorse, canTell := regression.Significant(worse, leastWorse, c.Options.FalseAlarm)
-	isBetter, _ := regression.Significant(better, leastBetter, c.Options.FalseAlarm)
+	isWorse, canTell := regression.Significant(worse, minWorse, c.Options.FalseAlarm)
+	isBetter, _ := regression.Significant(better, minBetter, c.Options.FalseAlarm)
 	for i, q := range questions {
 		switch {
 		case isWorse[i] && (q.relevant || q.large):
@@ -149,8 +149,8 @@ func (c *Comparison) figureQuestions(known regression.Ranking) []question {
 	return open
 }
 
-// leastScenarios is the minimum for a test across scenarios. With fewer, the normal approximation may not hold.
-const leastScenarios = 5
+// minScenarios is the minimum for a test across scenarios. With fewer, the normal approximation may not hold.
+const minScenarios = 5
 
 // tendencies returns the figures that enough scenarios have on both sides, in order of first appearance.
 func (c *Comparison) tendencies() []FigureTendency {
@@ -180,7 +180,7 @@ func (c *Comparison) tendencies() []FigureTendency {
 				changes = append(changes, (is-was)/math.Abs(was))
 			}
 		}
-		if t.Scenarios = t.ranks.Pairs; t.Scenarios >= leastScenarios && len(changes) > 0 {
+		if t.Scenarios = t.ranks.Pairs; t.Scenarios >= minScenarios && len(changes) > 0 {
 			t.Change = spreadOf(changes).median
 			all = append(all, t)
 		}

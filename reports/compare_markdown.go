@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // WriteMarkdown writes the comparison for a pull request: its Changes, and then the details.
@@ -144,11 +144,11 @@ func (f FigureSet) summary() string {
 		return "–"
 	}
 	s := spreadOf(f.Values)
-	if s.least == s.greatest {
+	if s.minimum == s.greatest {
 		return fmt.Sprintf("%s (%d)", quantity(s.median, f.Unit), len(f.Values))
 	}
 	return fmt.Sprintf("%s (%s to %s; %d)",
-		quantity(s.median, f.Unit), quantity(s.least, ""), quantity(s.greatest, ""), len(f.Values))
+		quantity(s.median, f.Unit), quantity(s.minimum, ""), quantity(s.greatest, ""), len(f.Values))
 }
 
 // summary formats the change: "worse by a median of 21 %; worse in 38 of them".

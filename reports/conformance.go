@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/reports/plots"
 )
 
@@ -48,18 +48,18 @@ func distributions(samplesOf func(figure string) []plots.Sample, oneRun string) 
 
 const everyRun = "Each triangle is one run; the number after a name is the number of runs."
 
-// mostRows limits the scenarios in one picture.
-const mostRows = 20
+// maxRows limits the scenarios in one picture.
+const maxRows = 20
 
-// longest returns the mostRows samples with the greatest medians, and a note if it left any out.
+// longest returns the maxRows samples with the greatest medians, and a note if it left any out.
 func longest(samples []plots.Sample) (shown []plots.Sample, note string) {
 	slices.SortStableFunc(samples, func(a, b plots.Sample) int { return -cmp.Compare(a.Median(), b.Median()) })
-	if len(samples) <= mostRows {
+	if len(samples) <= maxRows {
 		return samples, ""
 	}
-	leftOut := words.Plural(len(samples)-mostRows,
+	leftOut := words.Plural(len(samples)-maxRows,
 		"scenario with shorter times is left out", "scenarios with shorter times are left out")
-	return samples[:mostRows], " " + leftOut + "; see the figures above."
+	return samples[:maxRows], " " + leftOut + "; see the figures above."
 }
 
 // samplesOf returns a figure's values for each scenario that measured it, converted from milliseconds to seconds.
@@ -81,7 +81,7 @@ func (set Set) samplesOf(name string) []plots.Sample {
 }
 
 // spread is a sample's minimum, median and maximum.
-type spread struct{ least, median, greatest float64 }
+type spread struct{ minimum, median, greatest float64 }
 
 func spreadOf(values []float64) spread {
 	if len(values) == 0 {

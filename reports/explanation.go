@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"muster/internal/engine/explanation"
+	"muster/internal/base/explanation"
 	"muster/model/run"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/explanation"
+	"muster/internal/base/explanation"
 	"muster/model/run"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/signature"
-	"muster/internal/visible"
+	"muster/internal/base/visible"
+	"muster/internal/results/signature"
 )
 
 // Failure groups the runs that failed in the same way: same property, outcome and kind.
@@ -31,8 +31,8 @@ type Sighting struct {
 	Run  Result
 }
 
-// mostSightings limits Failure.Shortest.
-const mostSightings = 3
+// maxSightings limits Failure.Shortest.
+const maxSightings = 3
 
 // Failures groups the failures of many runs. A failure without a cause, from an older build, joins the one that has
 // the same text, unless several do. The zero value is ready to use.
@@ -78,11 +78,11 @@ func (r Result) firstEvidence(v checker.Verdict) Sighting {
 // keep adds a sighting to Shortest if it belongs there, and reports whether it does.
 func (f *Failure) keep(seen Sighting) bool {
 	place, again := slices.BinarySearchFunc(f.Shortest, seen, compareSightings)
-	if again || place == mostSightings { // a run that was made twice must not push another one out
+	if again || place == maxSightings { // a run that was made twice must not push another one out
 		return again
 	}
 	f.Shortest = slices.Insert(f.Shortest, place, seen)
-	f.Shortest = f.Shortest[:min(len(f.Shortest), mostSightings)]
+	f.Shortest = f.Shortest[:min(len(f.Shortest), maxSightings)]
 	return true
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -119,7 +119,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		for _, f := range set.Scenarios[0].Figures {
 			s := spreadOf(f.Values)
 			one.Figures = append(one.Figures, indexFigure{
-				Name: figureName(f.Name), Median: quantity(s.median, f.Unit), Least: quantity(s.least, f.Unit),
+				Name: figureName(f.Name), Median: quantity(s.median, f.Unit), Least: quantity(s.minimum, f.Unit),
 				Greatest: quantity(s.greatest, f.Unit), Runs: fmt.Sprint(len(f.Values)),
 			})
 		}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/text"
 )
 
@@ -15,9 +15,9 @@ const longestCell = 2000
 func cell(plain string) string { return text.Markdown(brief(plain, longestCell)) }
 
 // brief cuts a text after a number of characters.
-func brief(plain string, most int) string {
-	if runes := []rune(plain); len(runes) > most {
-		return string(runes[:most]) + "…"
+func brief(plain string, maximum int) string {
+	if runes := []rune(plain); len(runes) > maximum {
+		return string(runes[:maximum]) + "…"
 	}
 	return plain
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // matrix shows many runs at a glance, with a row for each scenario and a column for each property. Failures gather in
@@ -127,8 +127,8 @@ func newMatrix(rows []matrixRow) (m matrix) {
 	return m
 }
 
-// mostSeeds is how many single runs a row links to.
-const mostSeeds = 5
+// maxSeeds is how many single runs a row links to.
+const maxSeeds = 5
 
 // matrixRow returns the group's row. runs has an entry for each result.
 func (g group) matrixRow(runs []indexRun) matrixRow {
@@ -144,8 +144,8 @@ func (g group) matrixRow(runs []indexRun) matrixRow {
 		row.Seeds = append(row.Seeds, indexCell{Mood: mood, Symbol: r.Seed(), Link: runs[i].Link, Title: title})
 	}
 	slices.SortStableFunc(row.Seeds, func(a, b indexCell) int { return severity(b.Mood) - severity(a.Mood) })
-	if len(row.Seeds) > mostSeeds {
-		row.Seeds = append(row.Seeds[:mostSeeds-1], indexCell{Symbol: "…", Link: row.Link, Title: "all seeds"})
+	if len(row.Seeds) > maxSeeds {
+		row.Seeds = append(row.Seeds[:maxSeeds-1], indexCell{Symbol: "…", Link: row.Link, Title: "all seeds"})
 	}
 	if len(runs) == 1 {
 		row.Link = runs[0].Link

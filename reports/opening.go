@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // This file has the words of a run's first screen.
@@ -20,14 +20,14 @@ func headline(r Result) (text, mood string) {
 				names = append(names, string(v.Property))
 			}
 		}
-		const most = 4
+		const maximum = 4
 		switch {
 		case len(names) == 0:
 			return ""
 		case len(names) == 1:
 			return names[0] + " " + one
-		case len(names) > most:
-			names = append(names[:most-1], fmt.Sprint(len(names)-most+1, " more"))
+		case len(names) > maximum:
+			names = append(names[:maximum-1], fmt.Sprint(len(names)-maximum+1, " more"))
 		}
 		return words.ListOf(names) + " " + many
 	}
@@ -84,8 +84,8 @@ func (r Result) violated() []checker.Verdict {
 	return slices.DeleteFunc(r.byUrgency(), func(v checker.Verdict) bool { return v.Outcome != checker.Violated })
 }
 
-// mostOpening is the number of sentences on the first screen.
-const mostOpening = 3
+// maxOpening is the number of sentences on the first screen.
+const maxOpening = 3
 
 // opening returns the sentences of the first screen: the story's summary. That explains only violations with evidence,
 // so the reason for any other result that needs attention precedes it.
@@ -99,10 +99,10 @@ func (r Result) opening(whole []checker.Sentence) []checker.Sentence {
 	if len(r.violated()) == 0 { // the least harm comes last, whereas a violation's summary ends with a caveat
 		count := 0
 		for i, s := range sentences {
-			if count += max(len(s.Clauses), 1); count > mostOpening && i > 0 {
+			if count += max(len(s.Clauses), 1); count > maxOpening && i > 0 {
 				return sentences[:i]
 			}
 		}
 	}
-	return sentences[:min(len(sentences), mostOpening)]
+	return sentences[:min(len(sentences), maxOpening)]
 }

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/net/html"
 
 	"muster/checker"
-	"muster/internal/story/narrative"
+	"muster/internal/results/narrative"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/kv"

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -37,7 +37,7 @@ func (s *story) showOverview(narrow bool) shownOverview {
 }
 
 // These limits keep the overview on the first screen: the number of nodes, and the rows of calls of all nodes together.
-const mostBlocks, mostCallRows, mostNarrowCallRows = 7, 12, 6
+const maxBlocks, maxCallRows, maxNarrowCallRows = 7, 12, 6
 
 // The blocks for what belongs to no node.
 const anyNode, subscribers = "any node", "subscribers"
@@ -53,13 +53,13 @@ func (s *story) overview(narrow bool) plots.Overview {
 		o.Violations = append(o.Violations, mark)
 	}
 	o.Windows, o.Blocks = s.withSilences(o.Windows), s.blocks()
-	if nodes := len(s.Run.Nodes()); nodes > mostBlocks {
-		o.Blocks = append(mostAffected(o.Blocks[:nodes], o.Violations), o.Blocks[nodes:]...)
-		o.Note = fmt.Sprintf("The %d most affected of %d nodes.", mostBlocks, nodes)
+	if nodes := len(s.Run.Nodes()); nodes > maxBlocks {
+		o.Blocks = append(maxAffected(o.Blocks[:nodes], o.Violations), o.Blocks[nodes:]...)
+		o.Note = fmt.Sprintf("The %d most affected of %d nodes.", maxBlocks, nodes)
 	}
-	rows := mostCallRows
+	rows := maxCallRows
 	if narrow {
-		rows = mostNarrowCallRows
+		rows = maxNarrowCallRows
 	}
 	o.Kinds = mergeKinds(o.Blocks, rows, narrow)
 	return o
@@ -211,9 +211,9 @@ func wrongPeriods(wrong []checker.WrongLists) (all []plots.Window) {
 	return all
 }
 
-// mostAffected returns mostBlocks of the blocks, in their order. It prefers the nodes that show a violation, then
+// maxAffected returns maxBlocks of the blocks, in their order. It prefers the nodes that show a violation, then
 // leaders, and then the nodes that were down, wrong or failing for longest.
-func mostAffected(blocks []plots.Block, violations []plots.Violation) []plots.Block {
+func maxAffected(blocks []plots.Block, violations []plots.Violation) []plots.Block {
 	rank, trouble := map[string]int{}, map[string]time.Duration{}
 	for _, b := range blocks {
 		for _, s := range b.Stretches {
@@ -238,7 +238,7 @@ func mostAffected(blocks []plots.Block, violations []plots.Violation) []plots.Bl
 	}
 	chosen := slices.SortedStableFunc(slices.Values(blocks), func(a, b plots.Block) int {
 		return cmp.Or(cmp.Compare(rank[b.Node], rank[a.Node]), cmp.Compare(trouble[b.Node], trouble[a.Node]))
-	})[:mostBlocks]
+	})[:maxBlocks]
 	return slices.DeleteFunc(slices.Clone(blocks), func(b plots.Block) bool {
 		return !slices.ContainsFunc(chosen, func(one plots.Block) bool { return one.Node == b.Node })
 	})

@@ -20,7 +20,7 @@ import (
 // Limits on the characters and on the instance names in a table cell.
 const (
 	longestPairCell = 240
-	mostNamed       = 4
+	maxNamed        = 4
 )
 
 // WritePair compares two runs of one seed in Markdown: what was changed, where their behaviour diverged, and the
@@ -235,8 +235,8 @@ func listedOnly(some, others map[string]model.Record) map[string]string {
 			delete(listed, name)
 		}
 		names := slices.Sorted(maps.Keys(listed))
-		if len(names) > mostNamed {
-			names = append(names[:mostNamed], fmt.Sprintf("and %d more", len(names)-mostNamed))
+		if len(names) > maxNamed {
+			names = append(names[:maxNamed], fmt.Sprintf("and %d more", len(names)-maxNamed))
 		}
 		only[where] = strings.Join(names, ", ")
 	}

@@ -17,8 +17,8 @@ const (
 	messageSlack = 5 * time.Second
 	// counterpartSlack is how far apart two messages may be that are shown as each other's counterpart.
 	counterpartSlack = time.Second
-	// mostDirections is the maximum number of directions shown for a protocol's requests, and for its answers.
-	mostDirections = 2
+	// maxDirections is the maximum number of directions shown for a protocol's requests, and for its answers.
+	maxDirections = 2
 )
 
 // traffic is the requests of a protocol, or its answers.
@@ -90,7 +90,7 @@ func (t transcript) lacks(u sentMessage) []string {
 // message on the same topic, preferably one with the same first statement. A different request that both runs made does
 // not count.
 func (t transcript) counterpart(u sentMessage, own transcript) (found sentMessage, ok bool) {
-	var least time.Duration
+	var minimum time.Duration
 	for _, other := range t.sentMessages {
 		distance := (other.Sent - u.Sent).Abs()
 		if other.channel != u.channel || other.topic != u.topic || distance > counterpartSlack {
@@ -102,8 +102,8 @@ func (t transcript) counterpart(u sentMessage, own transcript) (found sentMessag
 			}
 			distance += counterpartSlack
 		}
-		if !ok || distance < least {
-			found, least, ok = other, distance, true
+		if !ok || distance < minimum {
+			found, minimum, ok = other, distance, true
 		}
 	}
 	return found, ok
@@ -152,7 +152,7 @@ func messagePartings(transcripts [2]transcript, from, until time.Duration) (part
 		exchange, others := [2]int{u.side, u.Exchange}, parted[u.channel.traffic]
 		echo := exchanges[exchange]
 		exchanges[exchange] = true
-		if echo || len(others) == mostDirections || slices.Contains(others, u.channel) {
+		if echo || len(others) == maxDirections || slices.Contains(others, u.channel) {
 			continue
 		}
 		parted[u.channel.traffic] = append(others, u.channel)

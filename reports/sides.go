@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
-// A summary has at most mostCuts tables of calls, each with at most mostSides rows.
-const mostCuts, mostSides = 3, 7
+// A summary has at most maxCuts tables of calls, each with at most maxSides rows.
+const maxCuts, maxSides = 3, 7
 
 // shownSides holds a table of the successful calls on each side of each cut.
 type shownSides struct {
@@ -33,15 +33,15 @@ func (r Result) sides() (shown shownSides) {
 		return len(cut.Sides) == 0
 	})
 	var omitted []string
-	if len(cuts) > mostCuts {
-		omitted = append(omitted, words.Counted(len(cuts)-mostCuts, "shorter cut"))
+	if len(cuts) > maxCuts {
+		omitted = append(omitted, words.Counted(len(cuts)-maxCuts, "shorter cut"))
 		slices.SortStableFunc(cuts, func(a, b checker.CutFigures) int { return cmp.Compare(b.To-b.From, a.To-a.From) })
-		cuts = cuts[:mostCuts]
+		cuts = cuts[:maxCuts]
 		slices.SortStableFunc(cuts, func(a, b checker.CutFigures) int { return cmp.Compare(a.From, b.From) })
 	}
 	sides := 0
 	for _, cut := range cuts {
-		sides += max(0, len(cut.Sides)-mostSides)
+		sides += max(0, len(cut.Sides)-maxSides)
 		shown.Cuts = append(shown.Cuts, showCut(cut))
 	}
 	if sides > 0 {
@@ -58,10 +58,10 @@ func showCut(cut checker.CutFigures) shownCut {
 		Title: fmt.Sprintf("Successful calls from %.1f s to %.1f s (%s)", cut.From/1000, cut.To/1000, cut.Text),
 		Head:  []string{"side"},
 	}
-	sides := cut.Sides[:min(len(cut.Sides), mostSides)]
+	sides := cut.Sides[:min(len(cut.Sides), maxSides)]
 	for _, side := range sides {
 		name := strings.Join(side.Nodes, ", ")
-		if n := len(side.Nodes); n > mostSides {
+		if n := len(side.Nodes); n > maxSides {
 			name = fmt.Sprintf("%d nodes", n)
 		}
 		if side.Off {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/story/narrative"
+	"muster/internal/results/narrative"
 )
 
 // wholeStory returns the run's story. Older builds did not say what clients suffered, so it derives that part from the

@@ -81,9 +81,9 @@ func TestTablesOfSidesStaySmall(t *testing.T) {
 		r.Figures.Cuts = append(r.Figures.Cuts, cut)
 	}
 	shown := r.sides()
-	require.Len(t, shown.Cuts, mostCuts)
+	require.Len(t, shown.Cuts, maxCuts)
 	require.Equal(t, "Successful calls from 20.0 s to 22.0 s (cut)", shown.Cuts[0].Title)
-	require.Len(t, shown.Cuts[0].Rows, mostSides)
+	require.Len(t, shown.Cuts[0].Rows, maxSides)
 	require.Equal(t, "figures.json has 2 shorter cuts and 39 more sides.", shown.Omitted)
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // junit returns a suite for each scenario, with a case for each property over all seeds and the distributions as its

@@ -13,9 +13,9 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/checker"
-	"muster/internal/engine/words"
-	"muster/internal/story/narrative"
-	"muster/internal/visible"
+	"muster/internal/base/visible"
+	"muster/internal/base/words"
+	"muster/internal/results/narrative"
 	"muster/model/run"
 )
 
@@ -48,7 +48,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 				broken[defects] = true
 			}
 			lines = append(lines, unexpectedLines(g.title(), r, colour)...)
-			if r.Judged && described < mostDescribedRuns && (len(results) <= mostDescribedRuns || !r.AsExpected()) {
+			if r.Judged && described < maxDescribedRuns && (len(results) <= maxDescribedRuns || !r.AsExpected()) {
 				described++
 				lines = append(lines, describeRun(g, r, len(results) == 1)...)
 			}
@@ -294,11 +294,11 @@ func speedOf(results []Result) string {
 	if len(speeds) == 0 {
 		return ""
 	}
-	least, greatest := fmt.Sprintf("%.0f", slices.Min(speeds)), fmt.Sprintf("%.0f", slices.Max(speeds))
-	if least == greatest {
-		return least
+	minimum, greatest := fmt.Sprintf("%.0f", slices.Min(speeds)), fmt.Sprintf("%.0f", slices.Max(speeds))
+	if minimum == greatest {
+		return minimum
 	}
-	return least + " to " + greatest
+	return minimum + " to " + greatest
 }
 
 func lastedOf(r Result) string {
@@ -308,8 +308,8 @@ func lastedOf(r Result) string {
 	return seconds(r.Run.Lasted)
 }
 
-// mostDescribedRuns limits the runs described below a table. If there are more, only unexpected ones are described.
-const mostDescribedRuns = 3
+// maxDescribedRuns limits the runs described below a table. If there are more, only unexpected ones are described.
+const maxDescribedRuns = 3
 
 // describeRun returns a run's story, or only its summary if the run passed. A run that is alone needs no title.
 func describeRun(g group, r Result, alone bool) []string {

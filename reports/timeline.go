@@ -11,10 +11,10 @@ import (
 )
 
 // pageLimit is the size limit of a run's page, in bytes. The timeline gets the space that is left, but at least
-// leastRoom.
+// minRoom.
 const (
 	pageLimit = 5_000_000
-	leastRoom = 1_000_000
+	minRoom   = 1_000_000
 )
 
 // render returns a run's page with the data of its timeline.
@@ -39,7 +39,7 @@ func (s *story) render(shown runPage) ([]byte, error) {
 	if r.Messages, err = s.Folder.ReadMessages(s.Run); err != nil {
 		return nil, err
 	}
-	packed, err := timeline.Pack(r, max(pageLimit-len(text), leastRoom))
+	packed, err := timeline.Pack(r, max(pageLimit-len(text), minRoom))
 	if err != nil {
 		return nil, fmt.Errorf("packing the timeline: %w", err)
 	}

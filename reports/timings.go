@@ -10,7 +10,7 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/table"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/run"
 	"muster/model/timing"
 	"muster/reports/plots"
@@ -175,15 +175,15 @@ const scaleStep = 3
 
 // atScale splits pairs at the largest ratio between neighbouring maxima, if that is at least scaleStep.
 func atScale(pairs []plots.Pair) (short, long []plots.Pair) {
-	var most []float64
+	var maximum []float64
 	for _, p := range pairs {
-		most = append(most, p.Most())
+		maximum = append(maximum, p.Most())
 	}
-	slices.Sort(most)
+	slices.Sort(maximum)
 	limit, widest := math.Inf(1), float64(scaleStep)
-	for i := 1; i < len(most); i++ {
-		if below := max(most[i-1], 1); most[i] >= widest*below {
-			limit, widest = most[i], most[i]/below
+	for i := 1; i < len(maximum); i++ {
+		if below := max(maximum[i-1], 1); maximum[i] >= widest*below {
+			limit, widest = maximum[i], maximum[i]/below
 		}
 	}
 	for _, p := range pairs {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/timing"
 )
 

@@ -75,7 +75,7 @@ func (c adviceCase) follow(t *testing.T) {
 			edited(t, file, checker.Edit{Field: field, Value: value})
 		}
 	}
-	const mostEdits = 10
+	const maxEdits = 10
 	var changed []string
 	for {
 		text, err := yaml.Marshal(file)
@@ -102,7 +102,7 @@ func (c adviceCase) follow(t *testing.T) {
 			edited(t, file, e)
 			changed = append(changed, strings.TrimSuffix(strings.TrimPrefix(e.Field, "load."), "[]"))
 		}
-		require.LessOrEqual(t, len(changed), mostEdits)
+		require.LessOrEqual(t, len(changed), maxEdits)
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )

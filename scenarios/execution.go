@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -139,8 +140,9 @@ func (e *Execution) examine(ctx context.Context) (err error) {
 	var drained func(*run.Drain) bool
 	if _, expected := e.scenario.Expect[checker.Released]; expected {
 		drained = func(sample *run.Drain) bool {
-			in := checker.Input{Run: run.Run{Drain: sample}, Plan: e.plan}
-			return checker.Judge(ctx, in, Expect{checker.Released: checker.Holds})[0].Outcome != checker.Violated
+			// Waiting longer is pointless while a fault remains.
+			return len(sample.Left) == 0 || slices.ContainsFunc(e.plan.Strikes, facts.OutlastsRun) ||
+				len(sample.Exited) == 0 && len(facts.Leaks(sample, nil)) == 0
 		}
 	}
 	if _, blockage := e.scenario.Expect[checker.Unblocked]; blockage || drained != nil {

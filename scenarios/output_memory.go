@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/records"
+	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
 )

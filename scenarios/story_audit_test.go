@@ -12,11 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/internal/results/narrative"
 	"muster/internal/story"
 	"muster/internal/story/claim"
-	"muster/internal/story/narrative"
 	"muster/model"
 	"muster/model/run"
 )
@@ -327,7 +327,7 @@ func (a *audit) outage(c claim.Outage) {
 
 // heartbeats checks that each named client had a series of failed heartbeats, and that no other had a long one.
 func (a *audit) heartbeats(c claim.MissedHeartbeats) {
-	series, most := map[string][]model.Operation{}, map[string]int{}
+	series, maximum := map[string][]model.Operation{}, map[string]int{}
 	var longest time.Duration
 	for _, o := range a.operations {
 		client := o.Invoked.Client
@@ -337,7 +337,7 @@ func (a *audit) heartbeats(c claim.MissedHeartbeats) {
 		if failedOrHung(o) && c.During.Holds(o.Invoked.T) {
 			series[client] = append(series[client], o)
 		}
-		most[client] = max(most[client], len(series[client]))
+		maximum[client] = max(maximum[client], len(series[client]))
 		if len(series[client]) > 0 && slices.Contains(c.Clients, client) && c.During.Holds(o.Completed.T) {
 			longest = max(longest, o.Completed.T-series[client][0].Invoked.T)
 		}
@@ -345,9 +345,9 @@ func (a *audit) heartbeats(c claim.MissedHeartbeats) {
 			series[client] = nil
 		}
 	}
-	a.says(c.Of, len(most))
+	a.says(c.Of, len(maximum))
 	a.says(c.Longest, longest)
-	for client, n := range most {
+	for client, n := range maximum {
 		named := slices.Contains(c.Clients, client)
 		assert.True(a.t, named && n >= 3 || !named && n < 5, "%s: %d of %s failed in a row", c, n, client)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )

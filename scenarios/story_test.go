@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/facts"
+	"muster/internal/base/facts"
+	"muster/internal/results/narrative"
 	"muster/internal/story/claim"
-	"muster/internal/story/narrative"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"

@@ -49,11 +49,11 @@ func TestSpeedChangesNothing(t *testing.T) {
 		return boot{name, []string{"-name", name, "-members", "n1,n2,n3", "-every", "50ms"}}
 	}
 	for _, test := range []struct {
-		guest string
-		boots []boot
-		lasts time.Duration
-		least uint64 // records in the trace
-		says  string
+		guest   string
+		boots   []boot
+		lasts   time.Duration
+		minimum uint64 // records in the trace
+		says    string
 	}{
 		{"control", []boot{{"n1", nil}}, time.Second, 10, "closures and methods 56\n"},
 		{"echo", []boot{{"server", []string{"-listen", ":7"}}, {"client", []string{"-dial", "server:7"}}},
@@ -82,7 +82,7 @@ func TestSpeedChangesNothing(t *testing.T) {
 			require.Contains(t, fast.said(test.boots[0].name), test.says)
 			require.Equal(t, slow.lines, fast.lines)
 			require.Equal(t, slow.TraceHash(), fast.TraceHash())
-			require.Greater(t, fast.TraceRecords(), test.least)
+			require.Greater(t, fast.TraceRecords(), test.minimum)
 			for _, m := range slow.Machines() {
 				require.Equal(t, m.MemorySize(), fast.Machine(m.Name()).MemorySize())
 			}

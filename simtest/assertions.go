@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"muster/internal/engine/assertions"
+	"muster/internal/inspect/assertions"
 	"muster/model/run"
 )
 

@@ -88,7 +88,7 @@ func contain(outer *testing.T, report testing.TB, body func(*bubble)) (skipped b
 
 // run is the bubble's main goroutine. It runs none of the test's code itself, so it outlives whatever that does.
 func (b *bubble) run(body func(*bubble)) {
-	b.id.Store(self().bubble)
+	b.id.Store(currentGoroutine().bubble)
 	bubbles.Store(b.id.Load(), b)
 	time.Sleep(time.Until(clock.Epoch)) // a bubble begins in 2000, and its time costs nothing
 	ctx, cancel := context.WithCancel(context.Background())
@@ -108,13 +108,13 @@ func (b *bubble) call(f func()) {
 	b.stopped.Store(false)
 	go func() {
 		defer close(done)
-		b.current.Store(self().id)
+		b.current.Store(currentGoroutine().id)
 		returned := false
 		defer func() {
 			if problem := recover(); problem != nil {
 				b.complainOfPanic(problem)
 			} else if !returned && !b.stopped.Load() {
-				b.complain(exitHint(self()))
+				b.complain(exitHint(currentGoroutine()))
 			}
 		}()
 		f()
@@ -169,7 +169,7 @@ func (b *bubble) outside(f func()) {
 
 // enclosing returns the execution that the calling goroutine belongs to, or nil.
 func enclosing() *bubble {
-	found, _ := bubbles.Load(self().bubble)
+	found, _ := bubbles.Load(currentGoroutine().bubble)
 	b, _ := found.(*bubble)
 	return b
 }
@@ -178,8 +178,8 @@ func enclosing() *bubble {
 func refuseNesting(t *testing.T, function string) {
 	t.Helper()
 	if b := enclosing(); b != nil {
-		b.Fatalf("%s has called %s inside a world, but worlds cannot be nested", self().name(), function)
-	} else if self().bubble != 0 {
+		b.Fatalf("%s has called %s inside a world, but worlds cannot be nested", currentGoroutine().name(), function)
+	} else if currentGoroutine().bubble != 0 {
 		t.Fatalf("%s was called inside synctest.Test, but makes its own bubble: remove synctest.Test", function)
 	}
 }
@@ -252,7 +252,8 @@ func (b *bubble) Logf(format string, args ...any) { b.Helper(); b.Log(fmt.Sprint
 func (b *bubble) Error(args ...any) {
 	b.Helper()
 	if !b.use(func() { b.Helper(); b.TB.Error(args...) }) && b.isStranger() {
-		b.outer.Errorf("%s has used the World of %s after its test: %s", self().name(), b.Name(), fmt.Sprintln(args...))
+		b.outer.Errorf("%s has used the World of %s after its test: %s", currentGoroutine().name(), b.Name(),
+			fmt.Sprintln(args...))
 	}
 }
 
@@ -281,7 +282,7 @@ func (b *bubble) FailNow() {
 		b.Fail()
 		b.outer.FailNow()
 	}
-	if g := self(); b.returned.Load() && g.id != b.current.Load() {
+	if g := currentGoroutine(); b.returned.Load() && g.id != b.current.Load() {
 		b.Logf("%s was still running when the test's function returned: %s", g.name(), stopHint)
 	}
 	b.Fail()
@@ -297,7 +298,7 @@ func (b *bubble) SkipNow() { b.skipped.Store(true); b.exit() }
 func (b *bubble) Skipped() bool { return b.skipped.Load() }
 
 func (b *bubble) exit() {
-	switch g := self(); {
+	switch g := currentGoroutine(); {
 	case g.id == b.current.Load():
 		b.stopped.Store(true)
 	case g.isSubtest(): // package testing panics if it exits, unless a test above it has stopped
@@ -309,4 +310,4 @@ func (b *bubble) exit() {
 }
 
 // isStranger reports whether the calling goroutine is from outside the bubble.
-func (b *bubble) isStranger() bool { return self().bubble != b.id.Load() }
+func (b *bubble) isStranger() bool { return currentGoroutine().bubble != b.id.Load() }

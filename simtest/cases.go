@@ -8,13 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/model/text"
 )
 
 // savedCase is a case from testdata.
 type savedCase struct {
-	gotest.Case
+	simtestcore.Case
 	file string
 }
 
@@ -34,7 +34,7 @@ func (a *attempt) savedCases() (cases []savedCase, err error) {
 		c := savedCase{file: filepath.Join(seedFolder(a.test), entry.Name())}
 		written, err := text.ReadAtMost(c.file, maxCaseBytes)
 		if err == nil {
-			c.Case, err = gotest.Decode(written, a.seed)
+			c.Case, err = simtestcore.Decode(written, a.seed)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w; correct or delete that file", c.file, err)
@@ -45,11 +45,11 @@ func (a *attempt) savedCases() (cases []savedCase, err error) {
 }
 
 // saveCase saves a case beside the seed's earlier cases, which guard against other bugs. It returns the file.
-func (a *attempt) saveCase(c gotest.Case) (string, error) {
+func (a *attempt) saveCase(c simtestcore.Case) (string, error) {
 	file := a.file() + ".json"
 	for number := 2; ; number++ {
 		if _, err := os.Stat(file); err != nil {
-			return file, os.WriteFile(file, gotest.Encode(c), 0o644)
+			return file, os.WriteFile(file, simtestcore.Encode(c), 0o644)
 		}
 		file = fmt.Sprintf("%s.%d.json", a.file(), number)
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/cases"
-	"muster/internal/engine/chaos"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/chaos"
 	"muster/model/run"
 )
 
@@ -99,17 +99,18 @@ func (w *World) space(d time.Duration, options []ChaosOption) (chaos.Space, erro
 	space := chaos.Space{Lasts: d, Programs: namesOf(w.machines), Clients: w.callers(), Long: s.long}
 	kinds, targets := chaos.Kinds(), len(s.singles)
 	for _, c := range s.clusters {
-		group := chaos.Group{Machines: c.Names(), Most: len(c.machines), SparesDisks: c.isDependency}
+		group := chaos.Group{Machines: c.Names(), MaxAffected: len(c.machines), SparesDisks: c.isDependency}
 		if s.minority {
-			group.Most = (len(c.machines) - 1) / 2
+			group.MaxAffected = (len(c.machines) - 1) / 2
 		}
 		for _, f := range c.own {
 			group.Own = append(group.Own, f.kind)
 		}
-		space.Groups, kinds, targets = append(space.Groups, group), append(kinds, group.Own...), targets+group.Most
+		space.Groups, kinds = append(space.Groups, group), append(kinds, group.Own...)
+		targets += group.MaxAffected
 	}
 	if len(s.singles) > 0 {
-		space.Groups = append(space.Groups, chaos.Group{Machines: namesOf(s.singles), Most: len(s.singles)})
+		space.Groups = append(space.Groups, chaos.Group{Machines: namesOf(s.singles), MaxAffected: len(s.singles)})
 	}
 	if w.preempting { // the end of a drawn preemption would end that too
 		s.except = append(s.except, run.KindPreempt)

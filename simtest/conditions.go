@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 )
 
 // pollEvery is the interval at which Always and Sometimes call their conditions.
@@ -18,8 +18,8 @@ func (w *World) Eventually(d time.Duration, condition func() bool) {
 	end, interval := w.Now()+d, min(max(d/100, time.Millisecond), time.Second)
 	for w.Sim(); !condition(); w.Run(min(interval, end-w.Now())) {
 		if w.Now() >= end {
-			w.Fatal(violated(gotest.Eventually, "A condition of the test becomes true in time.", testLine(), w.Now(),
-				fmt.Sprintf("the condition is still false after %v", d)))
+			w.Fatal(violated(simtestcore.Eventually, "A condition of the test becomes true in time.",
+				testLine(), w.Now(), fmt.Sprintf("the condition is still false after %v", d)))
 		}
 	}
 }
@@ -31,7 +31,7 @@ func (w *World) Always(name string, condition func() bool) {
 		if condition() {
 			return true
 		}
-		w.Error(violated(gotest.Always, "A condition of the test is always true.", "always "+name, w.Now(),
+		w.Error(violated(simtestcore.Always, "A condition of the test is always true.", "always "+name, w.Now(),
 			fmt.Sprintf("%q must always be true, but is false at %v", name, w.Now().Round(time.Microsecond))))
 		return false
 	})
@@ -44,7 +44,7 @@ func (w *World) Always(name string, condition func() bool) {
 func (w *World) Sometimes(name string, condition func() bool) {
 	w.Sim()
 	if _, known := w.record.Sometimes[name]; !known {
-		w.record.Sometimes[name] = gotest.Never
+		w.record.Sometimes[name] = simtestcore.Never
 	}
 	w.watch(name, func() bool {
 		met := condition()

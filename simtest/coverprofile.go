@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	code "muster/internal/engine/coverage"
+	code "muster/internal/inspect/coverage"
 )
 
 var (

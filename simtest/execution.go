@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/sim"
 	"muster/sim/clock"
 )
@@ -21,27 +21,27 @@ import (
 type execution struct {
 	testing.TB
 	// given replaces what the seed would draw, and draw varies the rest.
-	given gotest.Case
-	draw  gotest.Draw
+	given simtestcore.Case
+	draw  simtestcore.Draw
 	// follow, if not nil, holds the delays of the run that the execution repeats.
 	follow *sim.Recorded
 	// quiet keeps all messages and failures from the real test.
 	quiet bool
 	// experiment is nil unless the execution is for -muster.explain.
-	experiment *gotest.Experiment
+	experiment *simtestcore.Experiment
 	// coverage holds the assertions that its programs declare.
 	coverage coverage
 	// recording is what a command wants to inspect, and response collects that.
-	recording gotest.Recording
-	response  gotest.Response
+	recording simtestcore.Recording
+	response  simtestcore.Response
 
 	mutex    sync.Mutex
 	verdicts []checker.Verdict
-	recorded gotest.Result // set when the world is closed
+	recorded simtestcore.Result // set when the world is closed
 }
 
 // execute calls f in a new world and judges what that has recorded. outer is the test that called Run.
-func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) gotest.Result {
+func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) simtestcore.Result {
 	e.Helper()
 	skipped := contain(outer, e, func(b *bubble) {
 		w := newWorld(b, a, e)
@@ -56,7 +56,7 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) gotest
 	e.mutex.Unlock()
 	for _, v := range r.Judge(outer.Context()) {
 		if r.Verdicts = append(r.Verdicts, v); !v.AsExpected() && !e.quiet {
-			e.TB.Error(gotest.Describe(v))
+			e.TB.Error(simtestcore.Describe(v))
 		}
 	}
 	return r
@@ -65,7 +65,7 @@ func (e *execution) execute(outer *testing.T, a *attempt, f func(*World)) gotest
 // violation is an argument of Error that brings its own verdict.
 type violation checker.Verdict
 
-func (v violation) String() string { return gotest.Describe(checker.Verdict(v)) }
+func (v violation) String() string { return simtestcore.Describe(checker.Verdict(v)) }
 
 // violated returns the violation of a property at a time. subject identifies it among others of that property.
 func violated(property checker.Property, guarantee, subject string, at time.Duration, reason string) violation {
@@ -95,9 +95,9 @@ func (e *execution) Fail() {
 
 // add keeps the verdict for the arguments of Error.
 func (e *execution) add(args ...any) {
-	v := violated(gotest.Test, "The test reports no failure.", testLine(), time.Since(clock.Epoch),
+	v := violated(simtestcore.Test, "The test reports no failure.", testLine(), time.Since(clock.Epoch),
 		strings.TrimSpace(fmt.Sprintln(args...)))
-	if self().bubble == 0 {
+	if currentGoroutine().bubble == 0 {
 		v.Evidence = nil // the time is not the world's
 	}
 	for _, arg := range args {
@@ -113,7 +113,7 @@ func (e *execution) add(args ...any) {
 // testLine returns the innermost line of a test file among the callers, or "" if there is none. It tells failures apart
 // better than their messages do, which contain values.
 func testLine() string {
-	if self().bubble == 0 {
+	if currentGoroutine().bubble == 0 {
 		return ""
 	}
 	callers := make([]uintptr, 64)

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	code "muster/internal/engine/coverage"
-	"muster/internal/engine/explanation"
-	"muster/internal/engine/gotest"
+	"muster/internal/base/explanation"
+	"muster/internal/harness/simtestcore"
+	code "muster/internal/inspect/coverage"
 	"muster/model/run"
 )
 
@@ -19,7 +19,7 @@ var explainFor = flag.Duration("muster.explain", 0,
 	"the CPU `time` to spend on finding the cause of a failure, such as 2m")
 
 // findCause applies -muster.explain to a failure whose run folder has been written.
-func (s *session) findCause(t *testing.T, a *attempt, failed gotest.Result, folder run.Folder) {
+func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result, folder run.Folder) {
 	t.Helper()
 	if a.repeats {
 		return
@@ -47,10 +47,10 @@ func (s *session) findCause(t *testing.T, a *attempt, failed gotest.Result, fold
 	}
 }
 
-// causeOf explains a failure; see gotest.Explainer.
+// causeOf explains a failure; see simtestcore.Explainer.
 func (s *session) causeOf(
-	t *testing.T, a *attempt, failed gotest.Result, budget time.Duration, packages code.Packages,
-) (*explanation.Explanation, gotest.Result, error) {
+	t *testing.T, a *attempt, failed simtestcore.Result, budget time.Duration, packages code.Packages,
+) (*explanation.Explanation, simtestcore.Result, error) {
 	ctx := t.Context()
 	if deadline, ok := s.outer.Deadline(); ok {
 		var cancel context.CancelFunc
@@ -58,13 +58,15 @@ func (s *session) causeOf(
 		defer cancel()
 	}
 	// All seeds get this seed's disk, and so the command for them must name it.
-	seeds := run.CommandLine("go", "test", a.pack, "-run", gotest.Pattern(a.test)) + diskFlag + a.disk.String()
+	seeds := run.CommandLine("go", "test", a.pack, "-run", simtestcore.Pattern(a.test)) + diskFlag + a.disk.String()
 	if len(buildTags) > 0 {
 		seeds += " -muster.tags=" + strings.Join(buildTags, ",")
 	}
-	explainer := gotest.Explainer{
+	explainer := simtestcore.Explainer{
 		Failed: failed, Packages: packages, Test: a.test, Seeds: seeds,
-		Execute: func(c gotest.Case, x *gotest.Experiment, what gotest.Recording) (gotest.Result, gotest.Response) {
+		Execute: func(
+			c simtestcore.Case, x *simtestcore.Experiment, what simtestcore.Recording,
+		) (simtestcore.Result, simtestcore.Response) {
 			e := &execution{TB: t, given: c, quiet: true, experiment: x, recording: what}
 			r := e.execute(s.outer, &attempt{pack: a.pack, test: a.test, seed: c.Seed, disk: a.disk}, s.f)
 			return r, e.response

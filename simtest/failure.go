@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/signature"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/results/signature"
 	"muster/model/run"
 )
 
@@ -40,10 +40,10 @@ func (a *attempt) claim(t *testing.T, failures []checker.Verdict) bool {
 		}
 	}
 	if a.repeats {
-		const mostLines = 10
+		const maxLines = 10
 		lines := strings.Split(failures[0].Reason, "\n")
 		t.Errorf("fails in the same way as seed %d: %s", a.kinds.first[signature.Of(failures[0])],
-			strings.Join(lines[:min(len(lines), mostLines)], "\n"))
+			strings.Join(lines[:min(len(lines), maxLines)], "\n"))
 	}
 	return !a.repeats
 }
@@ -51,7 +51,7 @@ func (a *attempt) claim(t *testing.T, failures []checker.Verdict) bool {
 func newFailureKinds() *failureKinds { return &failureKinds{first: map[signature.Signature]uint64{}} }
 
 // shrink shrinks, saves and shows a failure.
-func (s *session) shrink(t *testing.T, a *attempt, failed gotest.Result) {
+func (s *session) shrink(t *testing.T, a *attempt, failed simtestcore.Result) {
 	t.Helper()
 	if a.blameless || len(failed.Actual.Phases)+len(failed.Actual.Load) == 0 {
 		if !a.blameless && a.save() == nil { // keep reports an error
@@ -63,7 +63,7 @@ func (s *session) shrink(t *testing.T, a *attempt, failed gotest.Result) {
 	_ = a.save() // in case the process is interrupted; keep reports an error
 	ctx, cancel := context.WithDeadline(t.Context(), s.deadline(*shrinkFor, lastRun))
 	defer cancel()
-	shrunk := gotest.Shrink(ctx, failed, func(c gotest.Case) gotest.Result {
+	shrunk := simtestcore.Shrink(ctx, failed, func(c simtestcore.Case) simtestcore.Result {
 		return s.execute(a, &execution{TB: t, given: c, quiet: true})
 	})
 	s.show(t, a, shrunk.Result, shrunk.Summary(failed))
@@ -76,7 +76,7 @@ func (s *session) shrink(t *testing.T, a *attempt, failed gotest.Result) {
 }
 
 // show writes the run folder of a failure. If there is a heading, it also logs the story.
-func (s *session) show(t *testing.T, a *attempt, failed gotest.Result, heading string) {
+func (s *session) show(t *testing.T, a *attempt, failed simtestcore.Result, heading string) {
 	t.Helper()
 	if a.blameless || !failed.Closed {
 		return

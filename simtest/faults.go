@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/cases"
-	"muster/internal/engine/chaos"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/chaos"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

@@ -46,8 +46,8 @@ func dumpStacks(all bool) string {
 	}
 }
 
-// self returns the calling goroutine.
-func self() goroutine { return parseGoroutine(dumpStacks(false)) }
+// currentGoroutine returns the calling goroutine.
+func currentGoroutine() goroutine { return parseGoroutine(dumpStacks(false)) }
 
 // goroutines returns the bubble's goroutines, the oldest first, without the ones that only run the bubble.
 func (b *bubble) goroutines() (found []goroutine) {

@@ -18,7 +18,7 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
@@ -45,26 +45,26 @@ func (l *logged) Error(args ...any) { l.Log(args...) }
 func (l *logged) Fail()             {}
 
 // execute runs f once on ext4, and returns its result and its log.
-func execute(t *testing.T, c gotest.Case, f func(*World)) (gotest.Result, string) {
+func execute(t *testing.T, c simtestcore.Case, f func(*World)) (simtestcore.Result, string) {
 	log := &logged{TB: t}
 	r := (&execution{TB: log, given: c}).execute(t, &attempt{seed: c.Seed, disk: disk.Ext4}, f)
 	return r, log.text.String()
 }
 
 // shrunk returns the first seed's failure after shrinking.
-func shrunk(t *testing.T, f func(*World)) gotest.Shrunk {
-	quietly := func(c gotest.Case) gotest.Result {
+func shrunk(t *testing.T, f func(*World)) simtestcore.Shrunk {
+	quietly := func(c simtestcore.Case) simtestcore.Result {
 		return (&execution{TB: t, given: c, quiet: true}).execute(t, &attempt{seed: c.Seed, disk: disk.Ext4}, f)
 	}
 	for seed := uint64(1); seed <= 200; seed++ {
-		if r := quietly(gotest.Case{Seed: seed}); r.Failed() {
-			s := gotest.Shrink(t.Context(), r, quietly)
+		if r := quietly(simtestcore.Case{Seed: seed}); r.Failed() {
+			s := simtestcore.Shrink(t.Context(), r, quietly)
 			t.Logf("seed %d %s:\n%s", seed, s.Summary(r), s.Story())
 			return s
 		}
 	}
 	t.Fatal("no seed fails")
-	return gotest.Shrunk{}
+	return simtestcore.Shrunk{}
 }
 
 // askJournal sends a line to testdata/journal, and returns all lines.
@@ -103,12 +103,12 @@ func TestCorrectProgramPassesAndRepeats(t *testing.T) {
 	// The journal does not repair a write that was cut short.
 	f := journalTest(nil, Except(run.KindTornCrash, run.KindFullDisk, run.KindDiskErrors))
 	for seed := uint64(1); seed <= 8; seed++ {
-		first, log := execute(t, gotest.Case{Seed: seed}, f)
+		first, log := execute(t, simtestcore.Case{Seed: seed}, f)
 		require.Empty(t, first.Failures(), log)
-		again, _ := execute(t, gotest.Case{Seed: seed}, f)
+		again, _ := execute(t, simtestcore.Case{Seed: seed}, f)
 		require.Equal(t, first.TraceHash, again.TraceHash)
 
-		saved, err := gotest.Decode(gotest.Encode(first.Case()), seed)
+		saved, err := simtestcore.Decode(simtestcore.Encode(first.Case()), seed)
 		require.NoError(t, err)
 		again, _ = execute(t, saved, f)
 		require.Equal(t, first.TraceHash, again.TraceHash, "explicit faults give the same run")
@@ -190,7 +190,7 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 		scenarios.StaleResolver("n1"), scenarios.BackUpDisk("n2"), scenarios.WipeDisk("n2"),
 		scenarios.RestoreDisk("n2"),
 	}
-	r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+	r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 		w.Cluster(4, "./testdata/journal")
 		w.Go(func() {
 			for w.Context().Err() == nil {
@@ -209,7 +209,7 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 		if slices.ContainsFunc(r.Strikes, func(s run.Injection) bool { return s.Kind == kind }) {
 			continue
 		}
-		r, _ := execute(t, gotest.Case{Seed: 1}, func(w *World) { w.Inject(scenarios.Fault{Kind: kind}) })
+		r, _ := execute(t, simtestcore.Case{Seed: 1}, func(w *World) { w.Inject(scenarios.Fault{Kind: kind}) })
 		require.Regexp(t, "call Machine.RestartWith|use a partition|muster's own node", r.Failures()[0].Reason, kind)
 	}
 	require.Contains(t, log, "— isolate n1 had no effect: 0 packets dropped")
@@ -221,7 +221,7 @@ func TestEveryKindCanBeInjected(t *testing.T) {
 
 func TestFaultsThroughSimAreLogged(t *testing.T) {
 	slow.Long(t)
-	r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+	r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 		w.Boot("n1", "./testdata/journal").Pause()
 		world := w.Sim()
 		world.Machine("n1").Clock().Jump(time.Hour)
@@ -319,9 +319,9 @@ func TestWhatFailsAnExecution(t *testing.T) {
 		"kill n1: no program is running": func(w *World) { n1 := journal(w).Machines()[0]; n1.Kill(); n1.Kill() },
 		"call it after Boot":             func(w *World) { w.Preempt() },
 	} {
-		r, log := execute(t, gotest.Case{Seed: 1}, f)
+		r, log := execute(t, simtestcore.Case{Seed: 1}, f)
 		require.True(t, r.Failed(), want)
-		require.Contains(t, gotest.Describe(r.Failures()[0]), want)
+		require.Contains(t, simtestcore.Describe(r.Failures()[0]), want)
 		require.Contains(t, log, want)
 	}
 }
@@ -351,9 +351,9 @@ func TestHTTPClientsRepeat(t *testing.T) {
 		w.Chaos(10*time.Second, Only("crash", "partition", "pause"))
 	}
 	for seed := uint64(1); seed <= 3; seed++ {
-		first, log := execute(t, gotest.Case{Seed: seed}, f)
+		first, log := execute(t, simtestcore.Case{Seed: seed}, f)
 		require.Empty(t, first.Failures(), log)
-		again, _ := execute(t, gotest.Case{Seed: seed}, f)
+		again, _ := execute(t, simtestcore.Case{Seed: seed}, f)
 		require.Equal(t, first.TraceHash, again.TraceHash)
 	}
 	require.Positive(t, timeouts.Load())

@@ -8,7 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/internal/engine/history"
+	"muster/internal/harness/history"
 	"muster/model"
 )
 

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/history"
+	"muster/internal/harness/history"
+	"muster/internal/harness/simtestcore"
 	"muster/sim/random"
 )
 
@@ -19,10 +19,10 @@ const (
 	requestTimeout = 2 * time.Second
 	// lastCall is how long clients that are stopped may take to return.
 	lastCall = 10 * time.Second
-	// After the test's function has returned, the world runs for at least leastRecovery. Clients that have not made a
-	// history meaningful by then get up to mostRecovery.
-	leastRecovery = 2 * time.Second
-	mostRecovery  = time.Minute
+	// After the test's function has returned, the world runs for at least minRecovery. Clients that have not made a
+	// history meaningful by then get up to maxRecovery.
+	minRecovery = 2 * time.Second
+	maxRecovery = time.Minute
 )
 
 // clientGroup holds the clients of one call of Clients.
@@ -32,7 +32,7 @@ type clientGroup struct {
 	began time.Duration
 	// fixed is set if the calls are given, and not drawn.
 	fixed    bool
-	calls    []gotest.Call
+	calls    []simtestcore.Call
 	stopping bool
 	running  atomic.Int64
 }
@@ -65,7 +65,7 @@ func (w *World) Clients(n int, f func(c *Client)) (stop func()) {
 		g.fixed, g.calls, w.record.FixedCalls = true, given[g.index].Calls, true
 	}
 	w.loads = append(w.loads, g)
-	w.record.Actual.Load = append(w.record.Actual.Load, gotest.Load{Began: g.began})
+	w.record.Actual.Load = append(w.record.Actual.Load, simtestcore.Load{Began: g.began})
 	w.drive(g.began)
 	g.running.Add(int64(n))
 	for _, c := range clients {
@@ -81,11 +81,11 @@ func (w *World) Clients(n int, f func(c *Client)) (stop func()) {
 // run makes the calls of one client.
 func (g *clientGroup) run(c *Client, f func(*Client)) {
 	w, name := c.world, c.machine.Name()
-	given := slices.DeleteFunc(slices.Clone(g.calls), func(call gotest.Call) bool { return call.Client != name })
+	given := slices.DeleteFunc(slices.Clone(g.calls), func(call simtestcore.Call) bool { return call.Client != name })
 	pauses := random.New(w.Seed()).Stream("pauses/" + name)
 	stopped := func() bool { return g.stopping && !g.fixed || w.ending.Load() }
 	for round := 1; !g.fixed || round <= len(given); round++ {
-		call := gotest.Call{Client: name, Round: round}
+		call := simtestcore.Call{Client: name, Round: round}
 		call.At = (w.Now() - g.began + pauses.Exponential(meanPause)).Truncate(time.Millisecond) + time.Millisecond
 		if g.fixed {
 			call = given[round-1]
@@ -128,14 +128,14 @@ func (w *World) finish() {
 	}
 	began := w.Now()
 	if len(w.loads)+len(w.record.Actual.Phases) > 0 {
-		w.Run(leastRecovery)
+		w.Run(minRecovery)
 	}
 	lacking := func(h *history.History) bool {
 		h.Calm = w.calm()
 		return h.Lacks(w.record.LeastSuccesses()) != ""
 	}
 	drawing := func(g *clientGroup) bool { return !g.fixed && !g.stopping && g.running.Load() > 0 }
-	for !w.Failed() && w.Now() < began+mostRecovery && slices.ContainsFunc(w.loads, drawing) &&
+	for !w.Failed() && w.Now() < began+maxRecovery && slices.ContainsFunc(w.loads, drawing) &&
 		slices.ContainsFunc(w.record.Histories, lacking) {
 		w.Run(time.Second)
 	}

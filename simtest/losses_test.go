@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 )
 
 func TestTheLogAndTheStorySayWhatACrashLost(t *testing.T) {
@@ -14,7 +14,7 @@ func TestTheLogAndTheStorySayWhatACrashLost(t *testing.T) {
 		"as a fault":  func(w *World) { w.program("n1").Crash() },
 		"through Sim": func(w *World) { require.NoError(w, w.Sim().Machine("n1").Crash()) },
 	} {
-		r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+		r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 			w.Boot("n1", "./testdata/journal", "no sync").WriteFile("/journal", []byte("milk\n"))
 			w.Run(time.Second)
 			_, err := askJournal(w.Client, "n1", "tea")

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/engine/cases"
-	"muster/internal/engine/chaos"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/chaos"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

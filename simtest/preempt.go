@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/cases"
-	"muster/internal/engine/chaos"
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/chaos"
+	"muster/internal/harness/simtestcore"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -49,7 +49,7 @@ func (w *World) CheckBlocked(machines ...*Machine) {
 	in.Plan.Strikes = slices.DeleteFunc(w.injector.Injections(), func(s run.Injection) bool {
 		return w.preempting && s.Kind.Family() == run.SchedulingFamily // it never ends, and its delays are short
 	})
-	if v := gotest.JudgeOne(context.Background(), in, checker.Unblocked); !v.AsExpected() {
+	if v := simtestcore.JudgeOne(context.Background(), in, checker.Unblocked); !v.AsExpected() {
 		w.Error(violation(v))
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
-	"muster/internal/engine/assertions"
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
+	"muster/internal/inspect/assertions"
 	"muster/model/run"
 	"muster/sim"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
 	"muster/internal/testing/slow"
 	"muster/simtest"
 )

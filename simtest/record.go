@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/assertions"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/worldview"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/inspect/assertions"
+	"muster/internal/inspect/worldview"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -143,7 +143,7 @@ func (w *World) noteIneffective(all bool) {
 		over := s.Kind.Lasts() && s.Until > 0
 		if !s.Bit && s.Skipped == "" && (all || over) && !w.ineffective[i] {
 			w.ineffective[i] = true
-			w.note(gotest.DescribeInjection(s))
+			w.note(simtestcore.DescribeInjection(s))
 		}
 	}
 }

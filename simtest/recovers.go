@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -90,7 +90,7 @@ func (r *Registry) await(s Service, d time.Duration, when string, gone *Machine)
 			w.note(r.kind.Name, "still lists", gone.Name(), when+", so the consumers had no change to follow")
 			return
 		case late:
-			v := violated(gotest.Eventually,
+			v := violated(simtestcore.Eventually,
 				"Some time after the last fault, every living provider is listed, and every consumer's list equals "+
 					"the registry's.", wrong.kind, w.Now(), when+", "+wrong.text)
 			v.Cause = wrong.cause

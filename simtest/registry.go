@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/dependency"
+	"muster/internal/harness/dependency"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/disk"

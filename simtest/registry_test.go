@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
@@ -41,7 +41,7 @@ func TestRecovers(t *testing.T) {
 		"neither":       {providers: 1, want: "either Log or URL"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+			r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 				nacos := w.Nacos(1)
 				shops := w.Cluster(test.providers, listed,
 					"-nacos", nacos.Endpoints(), "-register", "{ip}", test.provider)
@@ -68,7 +68,7 @@ func TestRecovers(t *testing.T) {
 
 func TestRecoversNeedsARunningConsumer(t *testing.T) {
 	slow.Long(t)
-	_, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+	_, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 		nacos := w.Nacos(1)
 		shops := w.Cluster(1, listed, "-nacos", nacos.Endpoints(), "-register", "{ip}")
 		front := w.Boot("front", listed, "-nacos", nacos.Endpoints())
@@ -134,13 +134,13 @@ func TestRegistryEtcd(t *testing.T) {
 		require.Error(w, etcd.Compact())
 		etcd.Recovers(time.Second, Service{Name: "shop", Providers: []*Machine{shop}})
 	}
-	first, log := execute(t, gotest.Case{Seed: 1}, f)
+	first, log := execute(t, simtestcore.Case{Seed: 1}, f)
 	require.Len(t, first.Failures(), 1, log)
 	require.Contains(t, first.Failures()[0].Reason, "the registry fails: etcd1")
 	require.True(t, slices.ContainsFunc(first.Strikes,
 		func(s run.Injection) bool { return s.Kind == "compact" && s.Bit }))
 
-	saved, err := gotest.Decode(gotest.Encode(first.Case()), 1)
+	saved, err := simtestcore.Decode(simtestcore.Encode(first.Case()), 1)
 	require.NoError(t, err)
 	again, _ := execute(t, saved, f)
 	require.Equal(t, first.TraceHash, again.TraceHash)
@@ -149,7 +149,7 @@ func TestRegistryEtcd(t *testing.T) {
 func TestRegistryNATS(t *testing.T) {
 	slow.Test(t, "it builds nats-server")
 	for _, size := range []int{1, 3} {
-		r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+		r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 			nats := w.NATS(size)
 			shops := w.Cluster(2, "./testdata/bucket", nats.Endpoints(), "shop.{n}", "{ip}:80").Machines()
 			w.Eventually(10*time.Second, func() bool {
@@ -172,7 +172,7 @@ func TestRegistryConsul(t *testing.T) {
 	slow.Test(t, "it builds Consul")
 	const checked = "./testdata/checked"
 	for _, size := range []int{1, 3} {
-		r, log := execute(t, gotest.Case{Seed: 1}, func(w *World) {
+		r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 			consul := w.Consul(size)
 			shops := w.Cluster(2, checked, consul.Endpoints(), "{ip}").Machines()
 			front := w.Boot("front", checked, consul.Endpoints())

@@ -8,29 +8,29 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/rerun"
-	"muster/internal/engine/worldview"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/inspect/worldview"
+	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/trace"
 )
 
-var repeatFolder = flag.String(gotest.RepeatFlag, "", "set by muster replay: the `folder` with its request")
+var repeatFolder = flag.String(simtestcore.RepeatFlag, "", "set by muster replay: the `folder` with its request")
 
 // repeat answers the request of a command that inspects a run folder. It shrinks and saves nothing.
 func (s *session) repeat(exchange run.Folder) error {
-	request, err := gotest.ReadRequest(exchange)
+	request, err := simtestcore.ReadRequest(exchange)
 	if err != nil || request.Test != s.outer.Name() {
 		return err
 	}
-	if earlier, err := gotest.ReadResponse(exchange); err == nil && earlier.TraceHash == request.TraceHash {
+	if earlier, err := simtestcore.ReadResponse(exchange); err == nil && earlier.TraceHash == request.TraceHash {
 		return nil // the run is from an earlier call of Run in this test
 	}
 	a := &attempt{pack: s.pack, test: request.Test, seed: request.Seed}
-	given, err := gotest.Decode(request.Case, request.Seed)
+	given, err := simtestcore.Decode(request.Case, request.Seed)
 	if err = cmp.Or(err, a.chooseDisk()); err != nil {
-		return fmt.Errorf("%s: %w", gotest.OriginFile, err)
+		return fmt.Errorf("%s: %w", simtestcore.OriginFile, err)
 	}
 	record, err := rerun.ReadFolder(request.From)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *session) repeat(exchange run.Folder) error {
 		e.response.Moved = moved
 		r := s.execute(a, e)
 		if r.Failed() && (a.blameless || !r.Closed) {
-			t.Fatal(gotest.Describe(r.Failures()[0]))
+			t.Fatal(simtestcore.Describe(r.Failures()[0]))
 		}
 		e.response.TraceHash = trace.FormatHash(r.TraceHash)
 		if request.ExplainFor > 0 && r.Failed() && e.response.TraceHash == request.TraceHash {
@@ -58,15 +58,16 @@ func (s *session) repeat(exchange run.Folder) error {
 }
 
 // writeFolder writes an execution as a run folder that commands can repeat.
-func (a *attempt) writeFolder(folder run.Folder, r gotest.Result) error {
+func (a *attempt) writeFolder(folder run.Folder, r simtestcore.Result) error {
 	if err := r.WriteFolder(folder, a.test, a.command()); err != nil {
 		return err
 	}
 	if err := r.Record(context.Background()).Write(folder.Path(run.RerunFile)); err != nil {
 		return err
 	}
-	return gotest.Origin{
-		Package: a.pack, Disk: a.disk.String(), Tags: buildTags, Short: testing.Short(), Case: gotest.Encode(r.Given),
+	return simtestcore.Origin{
+		Package: a.pack, Disk: a.disk.String(), Tags: buildTags, Short: testing.Short(),
+		Case: simtestcore.Encode(r.Given),
 	}.Write(folder)
 }
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/rerun"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/stage/rerun"
 	"muster/sim/guest"
 )
 
@@ -17,7 +17,7 @@ func recordFile(saved string) string { return saved + ".rerun" }
 const savedSums = 512
 
 // saveRecord saves what repeats a failure on an edited program, beside its saved seed or case.
-func saveRecord(t *testing.T, saved string, failed gotest.Result) {
+func saveRecord(t *testing.T, saved string, failed simtestcore.Result) {
 	t.Helper()
 	if !failed.Closed || len(failed.Built) == 0 {
 		return
@@ -32,7 +32,7 @@ func saveRecord(t *testing.T, saved string, failed gotest.Result) {
 
 // adapt prepares a recorded case for the present programs, which may have been edited. It updates the lines that the
 // case's faults name, and returns a sentence for each that has moved. record may be nil.
-func adapt(ctx context.Context, record *rerun.Record, c *gotest.Case) (plan rerun.Plan, moved []string) {
+func adapt(ctx context.Context, record *rerun.Record, c *simtestcore.Case) (plan rerun.Plan, moved []string) {
 	if record == nil {
 		return plan, nil
 	}
@@ -56,7 +56,9 @@ func adapt(ctx context.Context, record *rerun.Record, c *gotest.Case) (plan reru
 
 // executeSaved is like executeSeed, for a case that may have a record beside the file saved. It logs whether the run
 // has stayed the same.
-func (s *session) executeSaved(t *testing.T, a *attempt, c gotest.Case, saved string) (r gotest.Result, first bool) {
+func (s *session) executeSaved(
+	t *testing.T, a *attempt, c simtestcore.Case, saved string,
+) (r simtestcore.Result, first bool) {
 	t.Helper()
 	record, err := rerun.Read(recordFile(saved))
 	if err != nil {

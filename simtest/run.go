@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/model/run"
 	"muster/sim"
 )
@@ -78,7 +78,7 @@ type session struct {
 
 // runSeed runs the cases that were saved for a seed, and then the seed itself, up to the first failure. If found is not
 // nil, it runs only that case.
-func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
+func (s *session) runSeed(t *testing.T, a *attempt, found *simtestcore.Case) {
 	t.Helper()
 	saved, err := a.savedCases()
 	if err = cmp.Or(err, a.chooseDisk()); err != nil {
@@ -103,12 +103,12 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 			t.Errorf("%s no longer fits the test: %s; correct or delete that file", c.file, misfit)
 		}
 	}
-	var r gotest.Result
+	var r simtestcore.Result
 	var first bool
 	if found != nil {
 		r, first = s.executeSeed(t, a, *found, nil)
 	} else {
-		r, first = s.executeSaved(t, a, gotest.Case{Seed: a.seed}, a.file())
+		r, first = s.executeSaved(t, a, simtestcore.Case{Seed: a.seed}, a.file())
 	}
 	switch s.count(r); {
 	case first:
@@ -123,8 +123,8 @@ func (s *session) runSeed(t *testing.T, a *attempt, found *gotest.Case) {
 // A log cannot be taken back. So without -v, seeds other than -muster.seed run quietly, and only a new kind of failure
 // is executed again for its log.
 func (s *session) executeSeed(
-	t *testing.T, a *attempt, c gotest.Case, follow *sim.Recorded,
-) (r gotest.Result, first bool) {
+	t *testing.T, a *attempt, c simtestcore.Case, follow *sim.Recorded,
+) (r simtestcore.Result, first bool) {
 	t.Helper()
 	quiet := !testing.Verbose() && !picksSeeds() && a.seed != *firstSeed
 	if r = s.execute(a, &execution{TB: t, given: c, follow: follow, quiet: quiet}); !r.Failed() {
@@ -140,14 +140,14 @@ func (s *session) executeSeed(
 	// A world that got stuck would cost the same real time again.
 	if quiet && (!r.Closed || !s.execute(a, &execution{TB: t, given: c, follow: follow}).Failed()) {
 		for _, v := range r.Failures() {
-			t.Error(gotest.Describe(v))
+			t.Error(simtestcore.Describe(v))
 		}
 	}
 	return r, true
 }
 
 // execute calls the test's function.
-func (s *session) execute(a *attempt, e *execution) gotest.Result {
+func (s *session) execute(a *attempt, e *execution) simtestcore.Result {
 	e.Helper()
 	r := e.execute(s.outer, a, s.f)
 	s.coverage.declare(e.coverage.calls())
@@ -162,14 +162,14 @@ func (s *session) explain() {
 }
 
 // count notes an execution's build, and which conditions of Sometimes it has met.
-func (s *session) count(r gotest.Result) {
+func (s *session) count(r simtestcore.Result) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.runs++; r.Actual.Seed == *firstSeed && s.build == "" {
 		s.build = fmt.Sprint(r.Programs, r.TraceHash)
 	}
 	for name, at := range r.Sometimes {
-		s.met[name] = s.met[name] || at != gotest.Never
+		s.met[name] = s.met[name] || at != simtestcore.Never
 	}
 }
 

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/search"
-	"muster/internal/host/executable"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/search"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/host/self"
 )
 
 var corpusFolder = flag.String("muster.corpus", "",
@@ -27,13 +27,15 @@ func (s *session) search() {
 		t.Fatalf("-muster.corpus: %v", err)
 	} else if err != nil {
 		t.Logf("the search starts from scratch and cannot be resumed: %v", err)
-		corpus = gotest.NewSearch()
+		corpus = simtestcore.NewSearch()
 	}
 	defer corpus.Close()
 	began, earlier := time.Now(), corpus.Runs
 	ctx, cancel := context.WithDeadline(t.Context(), s.deadline(*searchFor, min(*shrinkFor, time.Minute)+lastRun))
 	defer cancel()
-	failed, err := gotest.Search(ctx, corpus, *firstSeed+seedCount(), parallel(), func(d gotest.Draw) gotest.Result {
+	failed, err := simtestcore.Search(ctx, corpus, *firstSeed+seedCount(), parallel(), func(
+		d simtestcore.Draw,
+	) simtestcore.Result {
 		defer takeSlot()()
 		a := &attempt{pack: s.pack, test: t.Name(), seed: d.Seed}
 		_ = a.chooseDisk() // it can fail only for a saved seed, and the saved seeds have passed
@@ -61,12 +63,12 @@ func (s *session) search() {
 }
 
 // openCorpus returns the test's search, as an earlier go test has left it.
-func (s *session) openCorpus() (*search.Search[gotest.Draw, gotest.Entry], error) {
-	corpus, folder := gotest.NewSearch(), *corpusFolder
+func (s *session) openCorpus() (*search.Search[simtestcore.Draw, simtestcore.Entry], error) {
+	corpus, folder := simtestcore.NewSearch(), *corpusFolder
 	if folder == "off" {
 		return corpus, nil
 	}
-	binary, err := executable.Hash()
+	binary, err := self.BuildHash()
 	if folder == "" && err == nil {
 		folder, err = cacheFolder("corpus")
 	}

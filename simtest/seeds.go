@@ -13,8 +13,8 @@ import (
 	"sync"
 	"testing"
 
-	"muster/internal/engine/gotest"
-	"muster/internal/host/pool"
+	"muster/internal/base/pool"
+	"muster/internal/harness/simtestcore"
 	"muster/model/text"
 	"muster/sim/disk"
 )
@@ -169,7 +169,7 @@ func (a *attempt) file() string {
 
 // command returns the command that repeats the seed.
 func (a *attempt) command() string {
-	pattern := strings.ReplaceAll(gotest.Pattern(a.test), "'", `'\''`)
+	pattern := strings.ReplaceAll(simtestcore.Pattern(a.test), "'", `'\''`)
 	again := fmt.Sprintf("go test %s -run '%s/^seed=%d$'", a.pack, pattern, a.seed)
 	if len(buildTags) > 0 {
 		again += " -muster.tags=" + strings.Join(buildTags, ",")

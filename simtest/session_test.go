@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 )
@@ -107,12 +107,13 @@ func TestSession(t *testing.T) {
 
 	// A seed that fails although its case passes gets another case.
 	file := filepath.Join(folder, seedFolder(t.Name()), "3.json")
-	require.NoError(t, os.WriteFile(file, gotest.Encode(gotest.Case{Load: make(gotest.Loads, 1)}), 0o666))
+	saved := simtestcore.Encode(simtestcore.Case{Load: make(simtestcore.Loads, 1)})
+	require.NoError(t, os.WriteFile(file, saved, 0o666))
 	require.Contains(t, test("loses", false, "-muster.shrink=0"), "not shrunk: there was no time")
 	require.Equal(t, []string{"3", "3.2.json", "3.json"}, saved())
 
-	stranger := gotest.Case{Load: []gotest.Load{{Calls: []gotest.Call{{Client: "c9", Round: 1}}}}}
-	require.NoError(t, os.WriteFile(file, gotest.Encode(stranger), 0o666))
+	stranger := simtestcore.Case{Load: []simtestcore.Load{{Calls: []simtestcore.Call{{Client: "c9", Round: 1}}}}}
+	require.NoError(t, os.WriteFile(file, simtestcore.Encode(stranger), 0o666))
 	require.Contains(t, test("fixed", false), "3.json no longer fits the test: none of its client calls was made")
 
 	require.NoError(t, os.WriteFile(file, []byte("{"), 0o666))

@@ -152,11 +152,11 @@ func (b *bubble) complainOfLeftovers() {
 		}
 	}
 	b.complain(fmt.Sprintf("the test has ended, but not all of its goroutines:\n%s\n\n%s",
-		strings.Join(hints[:min(len(hints), mostShown)], "\n"), stacks(all)))
+		strings.Join(hints[:min(len(hints), maxShown)], "\n"), stacks(all)))
 }
 
-// mostShown limits the goroutines in a message.
-const mostShown = 8
+// maxShown limits the goroutines in a message.
+const maxShown = 8
 
 // stacks formats the stacks of the test's goroutines.
 func stacks(all []goroutine) string {
@@ -166,8 +166,8 @@ func stacks(all []goroutine) string {
 			shown = append(shown, g.String())
 		}
 	}
-	if more := len(shown) - mostShown; more > 0 {
-		shown = append(shown[:mostShown], fmt.Sprintf("and %d more goroutines", more))
+	if more := len(shown) - maxShown; more > 0 {
+		shown = append(shown[:maxShown], fmt.Sprintf("and %d more goroutines", more))
 	}
 	return strings.Join(shown, "\n\n")
 }

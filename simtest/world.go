@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/engine/gotest"
+	"muster/internal/harness/simtestcore"
 	"muster/internal/testing/salt"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -54,14 +54,14 @@ type World struct {
 	ineffective map[int]bool
 	// events counts the invocations and returns of operations.
 	events int64
-	record gotest.Result
+	record simtestcore.Result
 	trace  bytes.Buffer
 }
 
 func newWorld(t *bubble, a *attempt, e *execution) *World {
 	w := &World{
 		TB: t, bubble: t, attempt: a, execution: e, disk: a.disk, clients: map[string]*Client{},
-		ineffective: map[int]bool{}, record: gotest.Result{Sometimes: map[string]time.Duration{}},
+		ineffective: map[int]bool{}, record: simtestcore.Result{Sometimes: map[string]time.Duration{}},
 	}
 	world, err := sim.New(sim.Options{
 		Seed: a.seed, Disk: a.disk, Output: w.print, Asserted: w.asserted, Delayed: w.delayed, Changed: w.changed,

@@ -114,9 +114,9 @@ func unpacked(body []byte) string {
 }
 
 // printable truncates text and replaces unprintable characters with a dot.
-func printable(text string, most int) string {
-	if len(text) > most {
-		text = fmt.Sprintf("%s… (%d more bytes)", text[:most], len(text)-most)
+func printable(text string, maximum int) string {
+	if len(text) > maximum {
+		text = fmt.Sprintf("%s… (%d more bytes)", text[:maximum], len(text)-maximum)
 	}
 	return strings.Map(func(r rune) rune {
 		if r != '\n' && (r == unicode.ReplacementChar || !unicode.IsPrint(r)) {

@@ -8,9 +8,9 @@ import (
 
 // needs returns a validator for least to most arguments; a most of 0 means no limit. Its error describes the expected
 // arguments and shows the command's examples.
-func needs(least, most int, what string) cobra.PositionalArgs {
+func needs(minimum, maximum int, what string) cobra.PositionalArgs {
 	return func(command *cobra.Command, arguments []string) error {
-		if n := len(arguments); n >= least && (most == 0 || n <= most) {
+		if n := len(arguments); n >= minimum && (maximum == 0 || n <= maximum) {
 			return nil
 		}
 		got := ""

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
 )
 
 func newBuildCommand() *cobra.Command {

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/check"
+	"muster/internal/command/stored"
 )
 
 func newCheckCommand() *cobra.Command {
@@ -18,7 +18,7 @@ folder of runs, it judges all of them and also rewrites the index page and the J
   muster check runs`,
 		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
-			return check.Run(command.Context(), paths, command.OutOrStdout())
+			return stored.Check(command.Context(), paths, command.OutOrStdout())
 		},
 	}
 }

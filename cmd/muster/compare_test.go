@@ -8,7 +8,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/host/cpuprofile"
+	"muster/internal/inspect/cpuprofile"
 )
 
 // addCPUProfile adds --cpuprofile to a command that runs guests.

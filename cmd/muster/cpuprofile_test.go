@@ -8,7 +8,7 @@ import (
 	"github.com/google/pprof/profile"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/sim/machine"
 )

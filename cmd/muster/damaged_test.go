@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/scenarios"
 )

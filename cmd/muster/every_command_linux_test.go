@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 )
 

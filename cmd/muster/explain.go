@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/checker"
+	"muster/internal/base/explanation"
 	"muster/internal/command/explain"
-	"muster/internal/engine/explanation"
 	"muster/model/run"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/command/simulate"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/scenarios/explore"
 )

@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/findings"
+	"muster/internal/base/markdown"
 	"muster/internal/command/find"
 	"muster/internal/command/find/discovery"
-	"muster/internal/engine/exit"
-	"muster/internal/host/page"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 )
 
@@ -64,7 +64,7 @@ func TestExamplesOfFindings(t *testing.T) {
 	// The second find is of the same release. It gets a row in a table, in which another bug keeps its own.
 	const kept = "| [raft#612](somewhere) | as it was |\n"
 	file := filepath.Join(t.TempDir(), "page.md")
-	require.NoError(t, os.WriteFile(file, []byte(find.TableBegin+kept+page.TableEnd), 0o666))
+	require.NoError(t, os.WriteFile(file, []byte(find.TableBegin+kept+markdown.TableEnd), 0o666))
 	code, stdout, stderr = invoke(t, "find", "nats#7567", "--out", out, "--table", file, "--searches", "1")
 	require.Equal(t, exit.OK, code, "%s%s", stdout, stderr)
 	table, err := os.ReadFile(file)

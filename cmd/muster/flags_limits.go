@@ -32,13 +32,13 @@ func limitFlags(command *cobra.Command) {
 	command.Flags().VisitAll(func(f *pflag.Flag) {
 		switch f.Value.Type() {
 		case "number", "int":
-			most := uint64(maxCount)
+			maximum := uint64(maxCount)
 			for _, key := range []string{"--" + f.Name, command.Name() + " --" + f.Name} {
 				if listed, ok := largestNumbers[key]; ok {
-					most = listed
+					maximum = listed
 				}
 			}
-			f.Value = limited{f.Value, func(text string) error { return checkNumber(text, most) }}
+			f.Value = limited{f.Value, func(text string) error { return checkNumber(text, maximum) }}
 		case "duration":
 			if f.DefValue == "0s" {
 				f.DefValue = "" // pflag omits this default from the help only for its own type
@@ -62,9 +62,9 @@ func (l limited) Set(text string) error {
 	return l.Value.Set(text)
 }
 
-func checkNumber(text string, most uint64) error {
-	if typed, ok := new(big.Int).SetString(text, 0); ok && typed.Cmp(new(big.Int).SetUint64(most)) > 0 {
-		return fmt.Errorf("must be at most %d", most)
+func checkNumber(text string, maximum uint64) error {
+	if typed, ok := new(big.Int).SetString(text, 0); ok && typed.Cmp(new(big.Int).SetUint64(maximum)) > 0 {
+		return fmt.Errorf("must be at most %d", maximum)
 	}
 	return nil
 }

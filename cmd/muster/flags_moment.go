@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
 )
 
 // momentFlag adds a flag that takes a time since the run began.

@@ -11,8 +11,8 @@ import (
 
 // number is a flag value that holds an integer with a lower bound.
 type number[N int | uint64] struct {
-	value *N
-	least N
+	value   *N
+	minimum N
 	// like is an example value for error messages.
 	like string
 }
@@ -44,8 +44,8 @@ func (n number[N]) Set(text string) error {
 	if err != nil {
 		return errors.New("must be a whole number such as " + n.like)
 	}
-	if N(typed) < n.least {
-		return fmt.Errorf("must be at least %d", n.least)
+	if N(typed) < n.minimum {
+		return fmt.Errorf("must be at least %d", n.minimum)
 	}
 	*n.value = N(typed)
 	return nil

@@ -11,8 +11,8 @@ import (
 
 	"muster/findings"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/model"
 	"muster/scenarios"
 )

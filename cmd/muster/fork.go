@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/replay"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runs"
 	"muster/model/run"
 )
 

@@ -16,9 +16,9 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/serve"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/history"
+	"muster/internal/harness/history"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
@@ -41,7 +41,7 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 			From: 2 * number, To: 2*number + 1, Invoked: at, Returned: at + time.Millisecond,
 		}
 	}
-	r := gotest.Result{
+	r := simtestcore.Result{
 		Lasted: 3 * time.Second, Trace: traced.Bytes(), Machines: []run.Machine{{Name: "n1", Role: "node"}},
 		Lines: []sim.Line{{Machine: "n1", Text: "ready"}},
 		Strikes: []run.Injection{
@@ -107,7 +107,7 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 	t.Chdir(out)
 	expect(exit.Failed, "run muster in that test's module", "replay")
 	for _, name := range []string{"-x", "./shop", "/shop", "muster/...", "muster/../shop", ""} {
-		require.NoError(t, gotest.Origin{Package: name}.Write(run.Folder(folder)))
+		require.NoError(t, simtestcore.Origin{Package: name}.Write(run.Folder(folder)))
 		expect(exit.Failed, "package must be an import path", "replay")
 	}
 }

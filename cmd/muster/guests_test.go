@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 )
 
 func TestBuildingNeedsGo(t *testing.T) {

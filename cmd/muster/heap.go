@@ -7,8 +7,8 @@ import (
 	"runtime/metrics"
 )
 
-// leastGarbage is how many bytes a simulating command may allocate between two collections.
-const leastGarbage = 256 << 20
+// minGarbage is how many bytes a simulating command may allocate between two collections.
+const minGarbage = 256 << 20
 
 // raiseHeapFloor makes collections of a small heap rarer, unless GOGC is set. A large heap grows as usual.
 func raiseHeapFloor() {
@@ -17,7 +17,7 @@ func raiseHeapFloor() {
 	}
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	const usual, most = 100, 400 // percent
-	debug.SetGCPercent(int(min(max(leastGarbage*100/max(live[0].Value.Uint64(), 1), usual), most)))
+	const usual, maximum = 100, 400 // percent
+	debug.SetGCPercent(int(min(max(minGarbage*100/max(live[0].Value.Uint64(), 1), usual), maximum)))
 	runtime.AddCleanup(new([64]byte), func(struct{}) { raiseHeapFloor() }, struct{}{}) // after the next collection
 }

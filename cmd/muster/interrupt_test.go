@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 )

@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	livecmd "muster/internal/command/live"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/scenarios"
 )
 

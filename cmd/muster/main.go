@@ -15,10 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"muster/internal/engine/exit"
-	"muster/internal/host/fastengine"
-	"muster/internal/host/progress"
+	"muster/internal/command/fastengine"
 	"muster/internal/host/terminal"
+	"muster/internal/results/exit"
 	"muster/model/spelling"
 	"muster/scenarios"
 )
@@ -49,7 +48,7 @@ func main() {
 			confine()
 		}
 	}
-	meter := progress.NewMeter(0, 1) // for the long runs of commands that have no display of their own
+	meter := terminal.NewMeter(0, 1) // for the long runs of commands that have no display of their own
 	meter.Report(terminal.NewWriter(stderr))
 	quit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], stdout, stderr))
 }

@@ -13,9 +13,9 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner/runnertest"
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner/runnertest"
-	"muster/internal/engine/signature"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/results/exit"
+	"muster/internal/results/signature"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/prune"
+	"muster/internal/command/stored"
 )
 
 func newPruneCommand() *cobra.Command {
@@ -19,7 +19,7 @@ Given a folder of runs, it prunes all of them.`,
   muster prune runs`,
 		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
-			return prune.Run(paths, command.OutOrStdout())
+			return stored.Prune(paths, command.OutOrStdout())
 		},
 	}
 }

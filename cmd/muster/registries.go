@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/registries"
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
 	"muster/scenarios"
 )
 

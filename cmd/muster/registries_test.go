@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/story/narrative"
+	"muster/internal/results/exit"
+	"muster/internal/results/narrative"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 )

@@ -9,7 +9,7 @@ import (
 
 	"muster/internal/command/replay"
 	tracecmd "muster/internal/command/trace"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
 	"muster/model/run"
 	"muster/sim/trace"
 )

@@ -3,8 +3,8 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/report"
-	"muster/internal/engine/runs"
+	"muster/internal/command/stored"
+	"muster/internal/harness/runs"
 )
 
 func newReportCommand() *cobra.Command {
@@ -23,13 +23,14 @@ of runs, it rewrites all their reports, the index page and the JUnit file.`,
 		Args: needs(1, 0, "run folders, or folders of runs"),
 		RunE: func(command *cobra.Command, paths []string) error {
 			if markdown || linked != "" {
-				return report.WriteMarkdown(command.OutOrStdout(), paths, linked)
+				return stored.WriteMarkdown(command.OutOrStdout(), paths, linked)
 			}
 			decoded := given(command, "around", &around)
 			if messages {
 				decoded = &around
 			}
-			return report.Rewrite(command.Context(), paths, decoded, command.OutOrStdout(), command.ErrOrStderr())
+			return stored.RewriteReports(command.Context(), paths, decoded, command.OutOrStdout(),
+				command.ErrOrStderr())
 		},
 	}
 	command.Flags().BoolVar(&markdown, "markdown", false, "print a Markdown table of the runs instead")

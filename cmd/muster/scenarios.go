@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	scenarioscmd "muster/internal/command/scenarios"
-	"muster/internal/command/scenarios/faultpage"
 	"muster/internal/command/scenarios/schema"
 	"muster/model/document"
 	"muster/scenarios"
@@ -47,7 +46,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 				what  string
 				write func(io.Writer) error
 			}{
-				{listFaults, "--faults lists all faults", faultpage.Write},
+				{listFaults, "--faults lists all faults", scenarioscmd.WriteFaultPage},
 				{listFields, "--fields lists all fields", schema.WritePage},
 				{printSchema, "--schema prints the schema of all scenarios", schema.Write},
 			} {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner/runnertest"
 	"muster/internal/testing/salt"
 	"muster/internal/testing/slow"
 	"muster/nodes/loopback"

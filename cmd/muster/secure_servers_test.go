@@ -18,8 +18,8 @@ import (
 	"github.com/nats-io/nkeys"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/system"
-	"muster/internal/engine/target"
+	"muster/internal/harness/system"
+	"muster/internal/harness/target"
 	"muster/internal/testing/slow"
 	"muster/internal/testing/tlstest"
 	"muster/model"

@@ -23,9 +23,9 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/target"
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
+	"muster/internal/harness/target"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/internal/testing/tlstest"
 	"muster/model"

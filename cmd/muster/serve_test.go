@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/command/serve"
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 )

@@ -9,8 +9,8 @@ import (
 
 	"muster/internal/command/against"
 	scenarioscmd "muster/internal/command/scenarios"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/scenarios"
 	"muster/sim/trace"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/command/sweep"
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner/runnertest"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/test"
-	"muster/internal/engine/suite"
 )
 
 func newTestCommand() *cobra.Command {
@@ -49,13 +48,13 @@ or was interrupted.`,
 	countFlag(command, &c.Seeds, "seeds", "", 4, "how many seeds to run all tests with")
 	jobsFlag(command, &c.Jobs)
 	flags.BoolVar(&c.Preempt, "preempt", false, "search each passing test for delays of goroutines that make it fail")
-	flags.DurationVar(&c.MaxDelay, "max-delay", suite.RaceLimit,
+	flags.DurationVar(&c.MaxDelay, "max-delay", test.RaceLimit,
 		"with --preempt, the most that the delays of a run add up to; more also fails tests that assume a fast machine")
 	countFlag(command, &c.Runs, "runs", "", 50, "with --preempt, how often to run a test at each level")
 	flags.DurationVar(&c.For, "for", 0, "with --preempt, search each test for this much real time")
 	flags.Func("delay", "delay one visit of a line, given as `FILE:LINE#VISIT=LENGTH`; may be repeated",
 		func(text string) error {
-			d, err := suite.ParseDelay(text)
+			d, err := test.ParseDelay(text)
 			c.Delays = append(c.Delays, d)
 			return err
 		})

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/internal/command/up"
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
 	"muster/registries/known"
 )
 

@@ -135,7 +135,7 @@ func TestAJobThatKillsItsWorkersIsGivenUp(t *testing.T) {
 // sweepWith sweeps a plan with one worker, until the given number of results is reported. The worker's error ends the
 // sweep.
 func sweepWith(
-	t *testing.T, queue *sweep.Queue, p sweep.Plan, w sweep.Worker, most int,
+	t *testing.T, queue *sweep.Queue, p sweep.Plan, w sweep.Worker, maximum int,
 ) (reported []sweep.Result, err error) {
 	var worker sync.WaitGroup
 	defer worker.Wait()
@@ -148,7 +148,7 @@ func sweepWith(
 	})
 	err = queue.Sweep(ctx, p, func(r sweep.Result) bool {
 		reported = append(reported, r)
-		return len(reported) != most
+		return len(reported) != maximum
 	})
 	return reported, err
 }
@@ -161,12 +161,12 @@ func single(seeds int) sweep.Plan {
 // TestASweepResumes: a sweep that is stopped and restarted with more or fewer seeds reports each result once.
 func TestASweepResumes(t *testing.T) {
 	queue := connect(t)
-	for _, c := range []struct{ seeds, most, want, earlier int }{
+	for _, c := range []struct{ seeds, maximum, want, earlier int }{
 		{70, 7, 7, 0}, {70, 0, 70, 7}, {200, 0, 200, 70}, {5, 0, 5, 5},
 	} {
 		p := single(c.seeds)
 		p.First = math.MaxUint64 - 2
-		reported, err := sweepWith(t, queue, p, answering(build), c.most)
+		reported, err := sweepWith(t, queue, p, answering(build), c.maximum)
 		require.NoError(t, err)
 		seeds := map[uint64]bool{}
 		for i, r := range reported {

@@ -170,11 +170,11 @@ func (s *settings) complete(members, accounts string, rest []string) error {
 	if s.Data == "" {
 		return errors.New("--data is empty; give a folder or omit the flag")
 	}
-	for name, most := range map[string]int64{
+	for name, maximum := range map[string]int64{
 		"connections":             int64(s.Connections.All),
 		"connections-per-address": int64(s.Connections.PerAddress), "data-limit": s.DataMiB,
 	} {
-		if most == 0 {
+		if maximum == 0 {
 			return fmt.Errorf("--%s: must be at least 1, got 0", name)
 		}
 	}

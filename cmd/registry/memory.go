@@ -12,10 +12,10 @@ import (
 // GC tuning, unless GOGC is set. A registry's heap is long-lived and requests leave little garbage, so GOGC=50 saves a
 // quarter of the memory. A small node would then spend an eighth of its CPU time collecting, so there is a floor.
 const (
-	// garbage is the GC percentage; leastGarbage is the floor in bytes.
-	garbage, leastGarbage = 50, 16 << 20
-	// mostGarbage caps the percentage. Go's minimum heap is 4 MiB times the percentage, which then equals leastGarbage.
-	mostGarbage = 400
+	// garbage is the GC percentage; minGarbage is the floor in bytes.
+	garbage, minGarbage = 50, 16 << 20
+	// maxGarbage caps the percentage. Go's minimum heap is 4 MiB times the percentage, which then equals minGarbage.
+	maxGarbage = 400
 )
 
 func init() {
@@ -38,5 +38,5 @@ func setGarbage(before int) {
 
 // garbageFor returns the GC percentage for a live heap in bytes.
 func garbageFor(held uint64) int {
-	return int(min(max(leastGarbage*100/max(held, 1), garbage), mostGarbage))
+	return int(min(max(minGarbage*100/max(held, 1), garbage), maxGarbage))
 }

@@ -22,10 +22,10 @@ func TestGarbageFor(t *testing.T) {
 
 // A node whose heap grows large switches to the smaller GC percentage automatically.
 func TestGarbageFollowsWhatIsHeld(t *testing.T) {
-	before := debug.SetGCPercent(mostGarbage)
+	before := debug.SetGCPercent(maxGarbage)
 	defer debug.SetGCPercent(before)
 	held := make([]byte, 64<<20)
-	setGarbage(mostGarbage)
+	setGarbage(maxGarbage)
 	measure := []metrics.Sample{{Name: "/gc/gogc:percent"}}
 	require.Eventually(t, func() bool {
 		runtime.GC()

@@ -78,8 +78,8 @@ func (w *worker) undo(ctx context.Context, node int, write model.Record) client.
 	return answer
 }
 
-// mostNamed limits the writes that an error names.
-const mostNamed = 10
+// maxNamed limits the writes that an error names.
+const maxNamed = 10
 
 // notUndone returns an error that names writes and the cause, or nil if there are none.
 func notUndone(writes []model.Record, cause error) error {
@@ -87,7 +87,7 @@ func notUndone(writes []model.Record, cause error) error {
 		return nil
 	}
 	var names []string
-	for _, write := range writes[:min(len(writes), mostNamed)] {
+	for _, write := range writes[:min(len(writes), maxNamed)] {
 		if write.Instance == nil {
 			names = append(names, "the namespace "+write.Service.Namespace)
 		} else {

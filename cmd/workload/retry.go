@@ -39,6 +39,6 @@ func (w *worker) retryAt(usual time.Duration) time.Time {
 	if w.retry.first == 0 {
 		return time.Now().Add(usual)
 	}
-	const mostDoublings = 16
-	return time.Now().Add(min(w.retry.first<<min(max(w.failures-1, 0), mostDoublings), w.retry.longest))
+	const maxDoublings = 16
+	return time.Now().Add(min(w.retry.first<<min(max(w.failures-1, 0), maxDoublings), w.retry.longest))
 }

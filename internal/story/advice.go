@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/verdict"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )

@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/verdict"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/model"
 	"muster/model/run"
 )

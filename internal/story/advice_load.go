@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/verdict"
+	"muster/internal/base/verdict"
 	"muster/model"
 )
 

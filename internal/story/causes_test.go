@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/verdict"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/internal/story/claim"
 	"muster/model"
 	"muster/model/run"

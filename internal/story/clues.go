@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/verdict"
-	"muster/internal/engine/words"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model/run"
 )
 
 const (
-	// mostDelays is how many delays of one fault a story lists. It summarizes more.
-	mostDelays = 3
+	// maxDelays is how many delays of one fault a story lists. It summarizes more.
+	maxDelays = 3
 	// delaysAfter is how long after a violation's first evidence a delay still belongs to the story. That evidence is
 	// often the call of an operation that the delay then affects.
 	delaysAfter = 3 * time.Second
@@ -22,7 +22,7 @@ const (
 // describeDelays describes the delays that the numbered fault caused: each in a sentence, or else all in one clause.
 func describeDelays(delays []run.Delay, fault int) (each []Sentence, summary []clause) {
 	delays = slices.DeleteFunc(slices.Clone(delays), func(d run.Delay) bool { return d.Fault != fault })
-	if len(delays) <= mostDelays {
+	if len(delays) <= maxDelays {
 		for _, d := range delays {
 			each = append(each, sentence(d.T, "", stating(claim.Delayed{Delay: d}, citeDelay(d))))
 		}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model/run"
 )
@@ -32,9 +32,9 @@ type focus struct {
 	violated bool
 }
 
-// A story describes all events of a run if there are at most mostEvents, or mostWithViolation. Otherwise it describes
+// A story describes all events of a run if there are at most maxEvents, or maxWithViolation. Otherwise it describes
 // the decisive events, and adds other events up to that number.
-const mostEvents, mostWithViolation = 16, 8
+const maxEvents, maxWithViolation = 16, 8
 
 // suspected reports whether an event involves a node that was wrong.
 func (f focus) suspected(h event) bool { return shareName(h.machines, f.suspects) }
@@ -74,9 +74,9 @@ func (f focus) describe(in Input, all []event) (cluster []Sentence) {
 // choose reports which events to describe. Beyond the decisive events, it prefers the relevant events that are closest
 // to an incident.
 func (f focus) choose(all []event, relevant func(event) bool) []bool {
-	most, until := mostEvents, facts.Never
+	maximum, until := maxEvents, facts.Never
 	if f.violated {
-		most, until = mostWithViolation, 0
+		maximum, until = maxWithViolation, 0
 		for _, one := range f.incidents {
 			until = max(until, one.at)
 		}
@@ -87,12 +87,12 @@ func (f focus) choose(all []event, relevant func(event) bool) []bool {
 			chosen[i] = true
 		}
 	}
-	room := most
+	room := maximum
 	var others []int
 	for i, h := range all {
 		if chosen[i] {
 			room--
-		} else if len(all) <= most || h.during.From <= until && relevant(h) {
+		} else if len(all) <= maximum || h.during.From <= until && relevant(h) {
 			others = append(others, i)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/verdict"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
 	"muster/internal/story/claim"
 )
 
@@ -55,8 +55,8 @@ func (h harm) shows(e verdict.Evidence) bool {
 	return slices.ContainsFunc(h.lapses, func(l facts.Lapse) bool { return lapseShows(l, e) })
 }
 
-// mostHarms is how many harms of one kind a story describes. It counts the others.
-const mostHarms = 3
+// maxHarms is how many harms of one kind a story describes. It counts the others.
+const maxHarms = 3
 
 // harmsOf returns what clients suffered: first what a violation belongs to, then wrong lists, then outages. An expiry
 // precedes the wrong lists that it caused, unless the client was dead.
@@ -78,14 +78,14 @@ func harmsOf(d *diagnosis, violations []verdict.Evidence) []harm {
 func worst(all []harm) []harm {
 	byTime := func(a, b harm) int { return cmp.Compare(a.span.From, b.span.From) }
 	slices.SortStableFunc(all, byTime)
-	if len(all) <= mostHarms+1 {
+	if len(all) <= maxHarms+1 {
 		return all
 	}
 	bySeverity := slices.Clone(all)
 	slices.SortStableFunc(bySeverity, func(a, b harm) int { return cmp.Compare(b.weight, a.weight) })
 	var described, others []harm
 	for i, h := range bySeverity {
-		if h.decisive || i < mostHarms {
+		if h.decisive || i < maxHarms {
 			described = append(described, h)
 		} else {
 			others = append(others, h)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model"
 )
@@ -123,8 +123,8 @@ func citeCalls(failed []*model.Operation) string {
 		first.Op, first.Client, words.Seconds(first.T))
 }
 
-// mostCauses is how many causes of failed calls a story names.
-const mostCauses = 4
+// maxCauses is how many causes of failed calls a story names.
+const maxCauses = 4
 
 // describeCalls counts the clients' calls, unless there are none, and has a sentence for each cause of their failures.
 func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
@@ -143,7 +143,7 @@ func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
 	const shown = "the history, without the observers' polls"
 	all := d.causesOf(failed)
 	for i, c := range all {
-		if i == mostCauses && len(all) > mostCauses+1 {
+		if i == maxCauses && len(all) > maxCauses+1 {
 			others := claim.OtherCauses{Calls: all[i:].Calls(), Causes: len(all) - i}
 			causes = append(causes, about(AboutFailedCalls, 0, stating(others, shown)))
 			break

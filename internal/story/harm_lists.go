@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/verdict"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model"
 )
@@ -60,16 +60,6 @@ func lapseShows(l facts.Lapse, e verdict.Evidence) bool {
 		e.Instance == l.ID.Key.String()
 }
 
-// FirstLapses returns the first lapse of each instance.
-func FirstLapses(lapses []facts.Lapse) []facts.Lapse {
-	seen := map[instanceID]bool{}
-	return slices.DeleteFunc(slices.Clone(lapses), func(l facts.Lapse) bool {
-		again := seen[l.ID]
-		seen[l.ID] = true
-		return again
-	})
-}
-
 // wrongLists says when, where and for how long how many instances had a flaw.
 func wrongLists(in Input, e episode[facts.Lapse]) claim.WrongLists {
 	c := claim.WrongLists{
@@ -87,7 +77,7 @@ func wrongLists(in Input, e episode[facts.Lapse]) claim.WrongLists {
 // placesOf groups nodes and subscribers by the number of instances that they had wrong, the largest first.
 func placesOf(lapses []facts.Lapse) (places []claim.Place) {
 	ofHolder, names := facts.Grouped(lapses, func(l facts.Lapse) string { return l.Holder }, strings.Compare)
-	count := func(name string) int { return len(FirstLapses(ofHolder[name])) }
+	count := func(name string) int { return len(facts.FirstLapses(ofHolder[name])) }
 	with, counts := facts.Grouped(names, count, func(a, b int) int { return cmp.Compare(b, a) })
 	for _, n := range counts {
 		p := claim.Place{Instances: n}
@@ -106,7 +96,7 @@ func placesOf(lapses []facts.Lapse) (places []claim.Place) {
 // countFlaws counts instances by the flaw of their first lapse.
 func countFlaws(lapses []facts.Lapse) claim.Flaws {
 	count := claim.Flaws{}
-	for _, l := range FirstLapses(lapses) {
+	for _, l := range facts.FirstLapses(lapses) {
 		count[l.Flaw]++
 	}
 	return count
@@ -115,7 +105,7 @@ func countFlaws(lapses []facts.Lapse) claim.Flaws {
 // whichInstances names the clients of an episode's ephemeral instances, unless all were affected. It counts persistent
 // ones by their flaws, if these differ.
 func whichInstances(in Input, e episode[facts.Lapse]) []clause {
-	first := FirstLapses(e.parts)
+	first := facts.FirstLapses(e.parts)
 	var names, owners []string
 	for _, l := range first {
 		names, owners = append(names, l.ID.Key.String()), append(owners, in.Lists.Owners[l.ID])
@@ -134,8 +124,8 @@ func whichInstances(in Input, e episode[facts.Lapse]) []clause {
 
 // remaining counts the instances that were wrong until the end, if only some were.
 func remaining(lapses []facts.Lapse) []clause {
-	left := FirstLapses(slices.DeleteFunc(slices.Clone(lapses), func(l facts.Lapse) bool { return !l.ToTheEnd }))
-	if len(left) == 0 || len(left) == len(FirstLapses(lapses)) {
+	left := facts.FirstLapses(slices.DeleteFunc(slices.Clone(lapses), func(l facts.Lapse) bool { return !l.ToTheEnd }))
+	if len(left) == 0 || len(left) == len(facts.FirstLapses(lapses)) {
 		return nil
 	}
 	shown := fmt.Sprintf("for example %s in %s", left[0].ID.Key, citeView(left[0].Lists[len(left[0].Lists)-1]))

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/verdict"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model"
 	"muster/model/run"
@@ -128,8 +128,8 @@ func about(topic string, t time.Duration, clauses ...clause) Sentence {
 	return s
 }
 
-// mostLives limits the instances whose lives a story follows.
-const mostLives = 3
+// maxLives limits the instances whose lives a story follows.
+const maxLives = 3
 
 // Write returns the story of a run, in the order that checker.Tell documents.
 func Write(in Input, violated []Violation) []Sentence {
@@ -202,7 +202,7 @@ func describeViolations(in Input, violated []Violation) (sentences []Sentence, f
 		began := e.T
 		if e.Service != nil && e.Instance != "" && !selfExplaining[v.Property] {
 			name := e.Service.String() + " " + e.Instance
-			if _, followed := lives[name]; !followed && len(lives) < mostLives {
+			if _, followed := lives[name]; !followed && len(lives) < maxLives {
 				for _, ephemeral := range []bool{false, true} {
 					if life, since := lifeOf(in, ephemeral, v.Property, e); len(life) > 0 {
 						clauses, began, lives[name] = append(clauses, life...), since, since

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/verdict"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model"
 	"muster/model/run"
@@ -43,8 +43,8 @@ func summarizeHarms(harms []harm, totals []clause, failedCalls []Sentence) (summ
 	return summary
 }
 
-// mostSuspects is the number of faults beyond which closeness in time says little about a violation's cause.
-const mostSuspects = 3
+// maxSuspects is the number of faults beyond which closeness in time says little about a violation's cause.
+const maxSuspects = 3
 
 // summarizeViolation returns the summary of a run with a violation: what was wrong, and what may have caused it.
 func summarizeViolation(in Input, v Violation, one incident, harms []harm, events []event) []Sentence {
@@ -74,7 +74,7 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 // suspects says in at most two sentences what may have caused a violation.
 func (one incident) suspects(in Input, e verdict.Evidence, events []event, began time.Duration) (summary []Sentence) {
 	preceded, why := precededBy(in, e.T), one.circumstances(in, events, began, 2)
-	noisy := preceded.Faults > mostSuspects || preceded.Delays > mostDelays
+	noisy := preceded.Faults > maxSuspects || preceded.Delays > maxDelays
 	if noisy {
 		why = one.circumstances(in, slices.DeleteFunc(slices.Clone(events), func(h event) bool {
 			return h.role != stateChange
@@ -112,7 +112,7 @@ func precededBy(in Input, at time.Duration) claim.Preceded {
 func delayDuring(delays []run.Delay, e verdict.Evidence) (found []clause) {
 	var longest time.Duration
 	for _, d := range delays {
-		if len(delays) > mostDelays && d.Machine == e.Node && d.T <= e.T && e.T <= d.T+d.For && d.For > longest {
+		if len(delays) > maxDelays && d.Machine == e.Node && d.T <= e.T && e.T <= d.T+d.For && d.For > longest {
 			found = []clause{stating(claim.Circumstance{Event: claim.Delayed{Delay: d}}, citeDelay(d))}
 			longest = d.For
 		}
@@ -123,7 +123,7 @@ func delayDuring(delays []run.Delay, e verdict.Evidence) (found []clause) {
 // circumstances describes the events that are most likely to explain an incident, in order. The candidates began before
 // its onset, and ended no longer ago than the system takes to converge, or after the write. Those on the wrong nodes
 // are preferred, and then the most recent. began is the time that the preceding sentence gives.
-func (one incident) circumstances(in Input, events []event, began time.Duration, most int) (clauses []clause) {
+func (one incident) circumstances(in Input, events []event, began time.Duration, maximum int) (clauses []clause) {
 	since := one.onset - in.Bounds.Converge
 	if one.since > 0 {
 		since = min(since, one.since)
@@ -144,7 +144,7 @@ func (one incident) circumstances(in Input, events []event, began time.Duration,
 		return cmp.Or(cmp.Compare(elsewhere(a), elsewhere(b)),
 			cmp.Compare(min(b.during.To, one.onset), min(a.during.To, one.onset)), cmp.Compare(b.T, a.T))
 	})
-	found = found[:min(len(found), most)]
+	found = found[:min(len(found), maximum)]
 	slices.SortStableFunc(found, func(a, b event) int { return cmp.Compare(a.T, b.T) })
 	for i, h := range found {
 		stated := h.claims[0]

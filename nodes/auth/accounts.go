@@ -23,8 +23,8 @@ const DefaultTokenSeconds = 18000
 // maxTokenSeconds keeps a token's lifetime within the range of time.Duration.
 const maxTokenSeconds = 100 * 365 * 24 * 60 * 60
 
-// leastKeyBytes is the minimum length of the signing key (RFC 7518, section 3.2).
-const leastKeyBytes = 32
+// minKeyBytes is the minimum length of the signing key (RFC 7518, section 3.2).
+const minKeyBytes = 32
 
 // Accounts is the content of the accounts file.
 type Accounts struct {
@@ -171,9 +171,9 @@ func (a Accounts) validate(complain func(field, format string, arguments ...any)
 // key returns the secret key's bytes.
 func (a Accounts) key() ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(a.SecretKey)
-	if err != nil || len(key) < leastKeyBytes {
+	if err != nil || len(key) < minKeyBytes {
 		return nil, fmt.Errorf("must be at least %d random bytes in Base64, for example from `openssl rand -base64 "+
-			"%[1]d`", leastKeyBytes)
+			"%[1]d`", minKeyBytes)
 	}
 	return key, nil
 }

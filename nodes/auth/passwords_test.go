@@ -21,7 +21,7 @@ type queue struct {
 }
 
 func newQueue() queue {
-	return queue{newTurns(1), make(chan struct{}), make(chan string, 4*mostWaiting)}
+	return queue{newTurns(1), make(chan struct{}), make(chan string, 4*maxWaiting)}
 }
 
 func (q queue) ask(ctx context.Context, from string) {
@@ -65,13 +65,13 @@ func TestQueueLimits(t *testing.T) {
 		ctx, leave := context.WithCancel(t.Context())
 		q.ask(ctx, "works")
 		synctest.Wait()
-		for range mostWaitingPerAddress {
+		for range maxWaitingPerAddress {
 			q.ask(ctx, "10.0.0.1")
 		}
 		synctest.Wait()
 		q.ask(ctx, "10.0.0.1")
 		require.Equal(t, "refused 10.0.0.1", <-q.results)
-		for i := range mostWaiting - mostWaitingPerAddress {
+		for i := range maxWaiting - maxWaitingPerAddress {
 			q.ask(ctx, fmt.Sprint(i))
 		}
 		synctest.Wait()

@@ -12,9 +12,9 @@ import (
 
 // Limits on password hashing. One hash takes about 50 ms of CPU.
 const (
-	// mostWaiting bounds the queue. One address may fill half, so that guessing from there cannot lock others out.
-	mostWaiting           = 8192
-	mostWaitingPerAddress = mostWaiting / 2
+	// maxWaiting bounds the queue. One address may fill half, so that guessing from there cannot lock others out.
+	maxWaiting           = 8192
+	maxWaitingPerAddress = maxWaiting / 2
 	// maxWait bounds the wait; clients time out by then.
 	maxWait = 20 * time.Second
 )
@@ -26,7 +26,7 @@ func hashedAtOnce() int { return max(runtime.GOMAXPROCS(0)/2, 1) }
 func DescribeLimits() string {
 	return fmt.Sprintf("password hashing uses half of the processors; up to %d checks wait for up to %v, at most %d "+
 		"per address, and addresses take turns; a correct password is cached for %v",
-		mostWaiting, maxWait, mostWaitingPerAddress, rememberedFor)
+		maxWaiting, maxWait, maxWaitingPerAddress, rememberedFor)
 }
 
 // ErrBusy is returned if the queue of password checks is full or too slow.
@@ -74,7 +74,7 @@ func (t *turns) enter(from string) (turn chan struct{}, err error) {
 		close(turn)
 		return turn, nil
 	}
-	if t.waiting >= mostWaiting || len(t.lines[from]) >= mostWaitingPerAddress {
+	if t.waiting >= maxWaiting || len(t.lines[from]) >= maxWaitingPerAddress {
 		return nil, ErrBusy
 	}
 	if len(t.lines[from]) == 0 {

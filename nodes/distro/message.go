@@ -94,8 +94,8 @@ func (m Mention) silent() time.Duration { return milliseconds(m.SilentMillis) }
 
 // milliseconds converts n to a duration, clamped to the non-negative range.
 func milliseconds(n int64) time.Duration {
-	const most = math.MaxInt64 / int64(time.Millisecond)
-	return time.Duration(min(max(n, 0), most)) * time.Millisecond
+	const maximum = math.MaxInt64 / int64(time.Millisecond)
+	return time.Duration(min(max(n, 0), maximum)) * time.Millisecond
 }
 
 // DistroDataResponse is the response to a DistroDataRequest.

@@ -21,16 +21,16 @@ type Case struct {
 
 // Nodes returns the number of nodes that the case uses.
 func (c Case) Nodes() int {
-	most := 0
+	maximum := 0
 	for _, raw := range c.Steps {
 		var asked struct {
 			Node int `json:"node"`
 		}
 		if json.Unmarshal(raw, &asked) == nil {
-			most = max(most, asked.Node)
+			maximum = max(maximum, asked.Node)
 		}
 	}
-	return most + 1
+	return maximum + 1
 }
 
 // recordings holds the cases and the lists of deliberate differences.

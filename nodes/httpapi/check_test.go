@@ -53,9 +53,9 @@ func TestWhatIsChecked(t *testing.T) {
 // Each node applies its own rules, independently of other nodes in the process.
 func TestRulesOfANode(t *testing.T) {
 	for _, test := range []struct {
-		rules           paramcheck.Rules
-		length          int
-		odd, long, most int
+		rules              paramcheck.Rules
+		length             int
+		odd, long, maximum int
 	}{
 		{paramcheck.Rules{}, 1025, 400, 400, 200},
 		{paramcheck.Rules{Metadata: 2000}, 2001, 400, 400, 200},
@@ -67,7 +67,7 @@ func TestRulesOfANode(t *testing.T) {
 				"metadata=k="+strings.Repeat("v", length-1))
 			return status
 		}
-		require.Equal(t, []int{test.odd, test.long, test.most},
+		require.Equal(t, []int{test.odd, test.long, test.maximum},
 			[]int{register("two words", 2), register("orders", test.length), register("orders", test.length-1)},
 			"%+v", test.rules)
 	}

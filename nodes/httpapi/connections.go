@@ -134,13 +134,13 @@ func (s *Server) loads(r *request) (answer, *failure) {
 		Address string            `json:"address"`
 		Metric  map[string]string `json:"metric"`
 	}
-	lines, total, least, most := []line{}, 0, 0, 0
+	lines, total, minimum, maximum := []line{}, 0, 0, 0
 	for i, load := range loads {
 		lines = append(lines, line{load.Address, load.Metrics()})
 		total += load.SDK
-		most = max(most, load.SDK)
-		if i == 0 || load.SDK < least {
-			least = load.SDK
+		maximum = max(maximum, load.SDK)
+		if i == 0 || load.SDK < minimum {
+			minimum = load.SDK
 		}
 	}
 	average := balancer.Average(loads)
@@ -155,7 +155,8 @@ func (s *Server) loads(r *request) (answer, *failure) {
 		Detail    []line `json:"detail"`
 		Completed bool   `json:"completed"`
 	}{
-		total, least, average, most, len(s.options.Members()), len(loads), double(float64(average) * 1.1), lines, all,
+		total, minimum, average, maximum, len(s.options.Members()), len(loads),
+		double(float64(average) * 1.1), lines, all,
 	}, nil
 }
 

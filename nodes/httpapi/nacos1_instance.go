@@ -19,8 +19,8 @@ import (
 // defaultApp is the application of an instance that names none.
 const defaultApp = "DEFAULT"
 
-// leastWeight is the minimum of positive weights (Nacos 1.x: Service.onChange).
-const leastWeight = 0.01
+// minWeight is the minimum of positive weights (Nacos 1.x: Service.onChange).
+const minWeight = 0.01
 
 // legalService matches valid grouped names (Nacos 1.x: Service.validate).
 var legalService = regexp.MustCompile(`^[0-9a-zA-Z@.:_-]+$`)
@@ -50,7 +50,7 @@ func (s *Server) publishNacos1(r *request, service model.Service, p registry.Pub
 		return cmp.Or(s.makeServiceNacos1(r, service, ephemeral), failed)
 	}
 	if p.Weight > 0 {
-		p.Weight = min(max(p.Weight, leastWeight), maxWeight)
+		p.Weight = min(max(p.Weight, minWeight), maxWeight)
 	}
 	p.InstanceID = s.instanceIDNacos1(service, p, ephemeral)
 	if ephemeral {

@@ -51,9 +51,9 @@ func (s *Server) catalogPaceNacos1(r *request) (answer, *failure) {
 		Worst int64  `json:"checkRTWorst"`
 		Now   int64  `json:"checkRTNormalized"`
 	}
-	clusters, least := []pace{}, int64(s.options.Registry.Switches().TCPHealth.Min)
+	clusters, minimum := []pace{}, int64(s.options.Registry.Switches().TCPHealth.Min)
 	for _, name := range s.clustersOf(info) {
-		clusters = append(clusters, pace{Name: name, Best: math.MaxInt64, Now: least})
+		clusters = append(clusters, pace{Name: name, Best: math.MaxInt64, Now: minimum})
 	}
 	return map[string][]pace{"clusters": clusters}, nil
 }

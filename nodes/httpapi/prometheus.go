@@ -88,16 +88,16 @@ func (s *Server) monitor(counts registry.Counts, counters Counters) map[string]f
 		leads = 1
 	}
 	udp, grpc := s.options.Pushes(false), counters.Pushes
-	average, most := float64(unmeasured), float64(unmeasured)
+	average, maximum := float64(unmeasured), float64(unmeasured)
 	if grpc.Acknowledged > 0 {
 		average = float64(grpc.Took.Milliseconds()) / float64(grpc.Acknowledged)
-		most = float64(grpc.Longest.Milliseconds())
+		maximum = float64(grpc.Longest.Milliseconds())
 	}
 	return map[string]float64{
 		"serviceCount": float64(counts.Services), "ipCount": float64(counts.Instances),
 		"subscriberCount": float64(counts.Subscribers), "leaderStatus": leads,
 		"totalPush": float64(udp.Total + grpc.Total), "failedPush": float64(udp.Failed + grpc.Failed),
-		"emptyPush": float64(grpc.Empty), "avgPushCost": average, "maxPushCost": most,
+		"emptyPush": float64(grpc.Empty), "avgPushCost": average, "maxPushCost": maximum,
 		"totalPushCountForAvg": float64(grpc.Acknowledged), "totalPushCostForAvg": float64(grpc.Took.Milliseconds()),
 		"tcpHealthCheck": float64(counters.Checks["TCP"]), "httpHealthCheck": float64(counters.Checks["HTTP"]),
 		"mysqlHealthCheck": float64(counters.Checks["MYSQL"]),

@@ -20,8 +20,8 @@ func (r *request) inSets() {
 	}
 }
 
-// leastBuckets is the initial capacity of a java.util.HashMap. It doubles above a load of 3/4.
-const leastBuckets = 16
+// minBuckets is the initial capacity of a java.util.HashMap. It doubles above a load of 3/4.
+const minBuckets = 16
 
 // inHashSet returns the distinct texts in the iteration order of a java.util.HashSet.
 func inHashSet(texts []string) []string {
@@ -33,7 +33,7 @@ func inHashSet(texts []string) []string {
 			set = append(set, text)
 		}
 	}
-	buckets := uint32(leastBuckets)
+	buckets := uint32(minBuckets)
 	for int(buckets)*3/4 < len(set) {
 		buckets *= 2
 	}

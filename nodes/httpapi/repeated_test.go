@@ -26,7 +26,7 @@ func TestHashSetOrder(t *testing.T) {
 		}
 		require.Equal(t, want, strings.Join(inHashSet(texts), separator))
 	}
-	many := append([]string{"A", "P"}, slices.Repeat([]string{"A"}, leastBuckets)...)
+	many := append([]string{"A", "P"}, slices.Repeat([]string{"A"}, minBuckets)...)
 	require.Equal(t, []string{"P", "A"}, inHashSet(many), "the buckets are as many as two texts need")
 }
 

@@ -154,14 +154,14 @@ func boolean(field func(*registry.Switches) *bool) func(*registry.Switches, stri
 }
 
 // atLeast returns the setter of a duration in ms with a minimum.
-func atLeast(least int64, name string, field func(*registry.Switches) *int64) func(*registry.Switches, string) error {
+func atLeast(minimum int64, name string, field func(*registry.Switches) *int64) func(*registry.Switches, string) error {
 	return func(s *registry.Switches, value string) error {
 		n, err := jackson.ParseLong(value)
 		if err != nil {
 			return err
 		}
-		if n < least {
-			return fmt.Errorf("%s is too small(<%d)", name, least)
+		if n < minimum {
+			return fmt.Errorf("%s is too small(<%d)", name, minimum)
 		}
 		*field(s) = n
 		return nil
@@ -211,17 +211,17 @@ func setPushVersion(s *registry.Switches, value string) error {
 
 // health returns the setter of a health check's intervals.
 func health(field func(*registry.Switches) *registry.HealthParams) func(*registry.Switches, string) error {
-	const leastMin, leastMax = 500, 3000
+	const minMin, minMax = 500, 3000
 	return func(s *registry.Switches, value string) error {
 		var params registry.HealthParams
 		switch err := jackson.Unmarshal([]byte(value), &params); {
 		case err != nil:
 			//lint:ignore ST1005 Nacos says it with its full stop
 			return errors.New("json param invalid.")
-		case params.Min < leastMin:
-			return fmt.Errorf("min check time for http or tcp is too small(<%d)", leastMin)
-		case params.Max < leastMax:
-			return fmt.Errorf("max check time for http or tcp is too small(<%d)", leastMax)
+		case params.Min < minMin:
+			return fmt.Errorf("min check time for http or tcp is too small(<%d)", minMin)
+		case params.Max < minMax:
+			return fmt.Errorf("max check time for http or tcp is too small(<%d)", minMax)
 		case !(params.Factor >= 0 && params.Factor <= 1):
 			return errors.New("malformed factor")
 		}

@@ -127,8 +127,8 @@ func (l *Liveness) nextAfter(now time.Time) time.Time {
 			}
 		}
 	}
-	if least := now.Add(pace); next.Before(least) {
-		return least
+	if minimum := now.Add(pace); next.Before(minimum) {
+		return minimum
 	}
 	return next
 }

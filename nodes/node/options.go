@@ -224,8 +224,8 @@ func (o Options) checkAccess() error {
 
 func (o Options) checkLimits() error {
 	for _, limit := range []struct {
-		option       string
-		value, least int64
+		option         string
+		value, minimum int64
 	}{
 		{"Connections.All", int64(o.Connections.All), 1},
 		{"Connections.PerAddress", int64(o.Connections.PerAddress), 1},
@@ -233,9 +233,9 @@ func (o Options) checkLimits() error {
 		{"SDKConnectionsPerAddress", int64(o.SDKConnectionsPerAddress), 0},
 		{"DataMiB", o.DataMiB, 1},
 	} {
-		if limit.value < limit.least || limit.value > maxLimit {
+		if limit.value < limit.minimum || limit.value > maxLimit {
 			return &OptionError{limit.option, fmt.Errorf("%d: must be between %d and %d",
-				limit.value, limit.least, maxLimit)}
+				limit.value, limit.minimum, maxLimit)}
 		}
 	}
 	return nil

@@ -15,9 +15,9 @@ import (
 )
 
 // refuser returns the function that rejects a connection over the per-address limit, in the port's protocol.
-func refuser(offset, most int) func(net.Conn) {
+func refuser(offset, maximum int) func(net.Conn) {
 	why := fmt.Sprintf(
-		"too many connections from this address; the limit is %d per port (--connections-per-address)", most)
+		"too many connections from this address; the limit is %d per port (--connections-per-address)", maximum)
 	switch offset {
 	case 0:
 		return func(connection net.Conn) { refuseHTTP(connection, why) }

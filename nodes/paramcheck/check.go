@@ -52,7 +52,7 @@ func (rules Rules) Check(p Params) error {
 	}
 	for _, c := range []struct {
 		name, value string
-		most        int
+		maximum     int
 		legal       func(string) bool
 	}{
 		{"namespaceShowName", p.ShowName, maxShowName, legalShowName},
@@ -60,7 +60,7 @@ func (rules Rules) Check(p Params) error {
 		{"serviceName", p.Service, maxService, legalService},
 		{"group", p.Group, maxGroup, legalGroup},
 	} {
-		if err := checkText(c.name, c.value, c.most, c.legal); err != nil {
+		if err := checkText(c.name, c.value, c.maximum, c.legal); err != nil {
 			return err
 		}
 	}
@@ -79,18 +79,18 @@ func (rules Rules) Check(p Params) error {
 	for name, value := range p.Metadata {
 		total += units(name) + units(value)
 	}
-	if most := cmp.Or(rules.Metadata, DefaultMetadata); total > most {
-		return tooLong("Metadata", most)
+	if maximum := cmp.Or(rules.Metadata, DefaultMetadata); total > maximum {
+		return tooLong("Metadata", maximum)
 	}
 	return nil
 }
 
-func checkText(name, value string, most int, legal func(string) bool) error {
+func checkText(name, value string, maximum int, legal func(string) bool) error {
 	switch {
 	case jackson.Blank(value):
 		return nil
-	case units(value) > most:
-		return tooLong(name, most)
+	case units(value) > maximum:
+		return tooLong(name, maximum)
 	case !legal(value):
 		return problem(name, "illegal characters should not appear in the param.")
 	}
@@ -144,8 +144,8 @@ func isChineseOrBlank(c rune) bool {
 	return c >= '\u4e00' && c <= '\u9fa5' || c == ' ' || c >= '\t' && c <= '\r'
 }
 
-func tooLong(name string, most int) error {
-	return problem(name, "the param length should not exceed "+strconv.Itoa(most)+".")
+func tooLong(name string, maximum int) error {
+	return problem(name, "the param length should not exceed "+strconv.Itoa(maximum)+".")
 }
 
 func problem(name, what string) error { return errors.New("Param '" + name + "' is illegal, " + what) }

@@ -144,8 +144,8 @@ func (p *Prober) Run(ctx context.Context) {
 
 // watch checks a client until it is gone or the context ends.
 func (p *Prober) watch(ctx context.Context, clientID string) {
-	most := p.options.Registry.Switches().TCPHealth.Max
-	jitter := rand.N(time.Duration(1+rand.IntN(max(most, 1))) * time.Millisecond)
+	maximum := p.options.Registry.Switches().TCPHealth.Max
+	jitter := rand.N(time.Duration(1+rand.IntN(max(maximum, 1))) * time.Millisecond)
 	t := &task{clientID: clientID, interval: firstInterval + jitter, counts: map[model.Service]*count{}}
 	for p.check(ctx, t) {
 		select {
@@ -265,17 +265,17 @@ func (p *Prober) propose(ctx context.Context, publication registry.Publication, 
 
 // adapt moves the interval towards what the check took (Nacos: HealthCheckCommonV2.reEvaluateCheckRt).
 func (t *task) adapt(found finding, took time.Duration, params registry.HealthParams) {
-	least, most := time.Duration(params.Min)*time.Millisecond, time.Duration(params.Max)*time.Millisecond
+	minimum, maximum := time.Duration(params.Min)*time.Millisecond, time.Duration(params.Max)*time.Millisecond
 	switch {
 	case found.verdict == passed:
 	case found.busy:
 		took = 2 * t.interval
 	default:
-		took = most
+		took = maximum
 	}
 	factor := float64(params.Factor)
 	t.interval = time.Duration(factor*float64(t.interval) + (1-factor)*float64(took))
-	t.interval = max(min(t.interval, most), least, time.Millisecond)
+	t.interval = max(min(t.interval, maximum), minimum, time.Millisecond)
 }
 
 // healthParams returns the interval bounds for a kind of check.

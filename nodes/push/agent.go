@@ -17,13 +17,13 @@ func Takes(agent string, switches registry.Switches) bool {
 	if !switches.PushEnabled {
 		return false
 	}
-	for _, kind := range []struct{ prefix, least string }{
+	for _, kind := range []struct{ prefix, minimum string }{
 		{javaAgent, switches.PushJavaVersion}, {"Nacos-Go-Client", switches.PushGoVersion},
 		{"Nacos-C-Client", switches.PushCVersion}, {"vip-client4cpp", switches.PushCVersion},
 		{"Nacos-DNS", switches.PushPythonVersion}, {"Nacos-CSharp-Client", switches.PushCSharpVersion},
 	} {
 		if strings.HasPrefix(agent, kind.prefix) {
-			return atLeast(agent, kind.least)
+			return atLeast(agent, kind.minimum)
 		}
 	}
 	return false
@@ -37,8 +37,8 @@ func KnowsGroups(agent string) bool {
 
 func atLeast(agent, version string) bool {
 	_, stated, _ := strings.Cut(agent, ":v")
-	numbers, least := versionOf(stated), versionOf(version)
-	return slices.Compare(numbers[:], least[:]) >= 0
+	numbers, minimum := versionOf(stated), versionOf(version)
+	return slices.Compare(numbers[:], minimum[:]) >= 0
 }
 
 // versionOf returns the leading numbers of a version's first three parts (Jackson: VersionUtil.parseVersion).

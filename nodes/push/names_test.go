@@ -36,9 +36,9 @@ func TestNamesAreLookedUpAFewAtATimeAndNotForLong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		state, socket := registry.New(registry.Options{}), sink{sent: make(chan string, 2*lookUpsAtOnce)}
 		d := NewDatagrams(state, socket, UDP(state), slog.New(slog.DiscardHandler))
-		var asked, most atomic.Int64
+		var asked, maximum atomic.Int64
 		d.lookUp = func(ctx context.Context, _, name string) ([]netip.Addr, error) {
-			most.Store(max(most.Load(), asked.Add(1)))
+			maximum.Store(max(maximum.Load(), asked.Add(1)))
 			defer asked.Add(-1)
 			if name == "known" {
 				return []netip.Addr{netip.MustParseAddr("10.0.0.7")}, nil
@@ -67,7 +67,7 @@ func TestNamesAreLookedUpAFewAtATimeAndNotForLong(t *testing.T) {
 		time.Sleep(registry.ViewDelay)
 		synctest.Wait()
 		require.Equal(t, "10.0.0.8:4000", <-socket.sent)
-		require.EqualValues(t, lookUpsAtOnce, most.Load())
+		require.EqualValues(t, lookUpsAtOnce, maximum.Load())
 		time.Sleep(lookUpTimeout)
 		synctest.Wait()
 		require.Zero(t, asked.Load(), "none takes longer")

@@ -95,7 +95,7 @@ func FuzzInflow(f *testing.F) {
 // When partly received messages exceed the limit, the connection that holds the most is closed; the others continue.
 func TestUnfinishedMessages(t *testing.T) {
 	c := newCrowd(t, SDKOptions{})
-	c.server.unfinished.most = 100 << 10
+	c.server.unfinished.maximum = 100 << 10
 	begins := func(bytes int) (cut chan struct{}) {
 		ours, theirs := net.Pipe()
 		c.listener.connections <- guest{theirs, "10.0.0.9", 4000 + bytes}
@@ -118,10 +118,10 @@ func TestUnfinishedMessages(t *testing.T) {
 		return cut
 	}
 	begins(20 << 10)
-	most := begins(50 << 10)
+	largest := begins(50 << 10)
 	begins(40 << 10)
 	select {
-	case <-most:
+	case <-largest:
 	case <-within(t, 10*time.Second).Done():
 		require.Fail(t, "the connection with most that is unfinished stays")
 	}

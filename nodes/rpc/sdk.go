@@ -194,15 +194,16 @@ func (s *SDK) enter(c *Connection) error {
 		return status.Error(codes.AlreadyExists,
 			"the connection is already being set up; send one ConnectionSetupRequest at a time")
 	}
-	if most := s.options.Most; most > 0 && len(s.entered) >= most {
+	if maximum := s.options.Most; maximum > 0 && len(s.entered) >= maximum {
 		s.refused++
 		return status.Errorf(codes.ResourceExhausted, "this node has reached its limit of %d connections; try "+
-			"another node", most)
+			"another node", maximum)
 	}
-	if most := s.options.MostPerIP; most > 0 && s.hosts[c.host] >= most {
+	if maximum := s.options.MostPerIP; maximum > 0 && s.hosts[c.host] >= maximum {
 		s.refused++
 		return status.Errorf(codes.ResourceExhausted,
-			"this node has reached its limit of %d connections from %s; close some or try another node", most, c.host)
+			"this node has reached its limit of %d connections from %s; close some or try another node",
+			maximum, c.host)
 	}
 	s.entered[c.ID] = true
 	s.hosts[c.host]++

@@ -10,7 +10,7 @@ const maxUnfinished = 128 << 20
 
 // unfinished counts the bytes of partly received messages that a server holds.
 type unfinished struct {
-	most int64
+	maximum int64
 
 	mu   sync.Mutex
 	held int64
@@ -20,8 +20,8 @@ type unfinished struct {
 	closed uint64
 }
 
-func newUnfinished(most int64) *unfinished {
-	return &unfinished{most: most, holders: map[net.Conn]int64{}}
+func newUnfinished(maximum int64) *unfinished {
+	return &unfinished{maximum: maximum, holders: map[net.Conn]int64{}}
 }
 
 // add adjusts a connection's count. Beyond the limit it closes the connection that holds the most.
@@ -39,7 +39,7 @@ func (u *unfinished) count(to net.Conn, more int64) (greatest net.Conn) {
 	if u.holders[to] += more; u.holders[to] == 0 {
 		delete(u.holders, to)
 	}
-	if u.held <= u.most {
+	if u.held <= u.maximum {
 		return nil
 	}
 	for holder, bytes := range u.holders {

@@ -19,23 +19,23 @@ type Pair struct {
 
 // Most returns the greatest value of both sides; 0 without any.
 func (p Pair) Most() float64 {
-	most := 0.0
+	maximum := 0.0
 	for _, side := range []*Extent{p.One, p.Other} {
 		if side != nil {
-			most = max(most, side.Greatest)
+			maximum = max(maximum, side.Greatest)
 		}
 	}
-	return most
+	return maximum
 }
 
 // Beside plots each pair as a row with two bars from least to greatest, each with a line at the median.
 func Beside(name, title, caption, unit, one, other string, pairs []Pair) Picture {
-	most := 0.0
+	maximum := 0.0
 	var names []string
 	for _, pair := range pairs {
-		most, names = max(most, pair.Most()), append(names, pair.Name)
+		maximum, names = max(maximum, pair.Most()), append(names, pair.Name)
 	}
-	p := namedRows(names, 26, unit, cmp.Or(most, 1)*1.06)
+	p := namedRows(names, 26, unit, cmp.Or(maximum, 1)*1.06)
 	for i, pair := range pairs {
 		p.add(besideRow{pair, -float64(i)})
 	}

@@ -26,19 +26,19 @@ func Clocks(t Timeline, clocks []Clock) Picture {
 			low, high = min(low, sample.Offset), max(high, sample.Offset)
 		}
 	}
-	most := max(high, -low)
+	maximum := max(high, -low)
 	unit, name := time.Second, "s"
 	switch {
-	case most == 0:
-		unit, name, most = time.Millisecond, "ms", time.Millisecond
-	case most < time.Millisecond:
+	case maximum == 0:
+		unit, name, maximum = time.Millisecond, "ms", time.Millisecond
+	case maximum < time.Millisecond:
 		unit, name = time.Microsecond, "µs"
-	case most < time.Second:
+	case maximum < time.Second:
 		unit, name = time.Millisecond, "ms"
 	}
 	p := t.panel("clock minus true time, in "+name, 110)
-	p.plot.Y.Min = float64(low-most/12) / float64(unit)
-	p.plot.Y.Max = float64(high+most/12) / float64(unit)
+	p.plot.Y.Min = float64(low-maximum/12) / float64(unit)
+	p.plot.Y.Max = float64(high+maximum/12) / float64(unit)
 	p.plot.Y.Tick.Marker = ticker(fewTicks)
 	p.add(gridlines{horizontal: true})
 	for i, clock := range clocks {

@@ -82,16 +82,16 @@ func (r row) Plot(c draw.Canvas, p *plot.Plot) {
 
 // rangeOf returns an upper end for an axis from 0 that holds all values.
 func rangeOf(samples []Sample) float64 {
-	most := 0.0
+	maximum := 0.0
 	for _, s := range samples {
 		for _, v := range s.Values {
-			most = max(most, v)
+			maximum = max(maximum, v)
 		}
 	}
-	if most == 0 {
+	if maximum == 0 {
 		return 1
 	}
-	return most * 1.06
+	return maximum * 1.06
 }
 
 // percents labels an axis of shares.

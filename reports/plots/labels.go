@@ -49,14 +49,14 @@ func (l placedLabel) bare() placedLabel {
 
 // stack puts each label into the first row in which it overlaps no other. crowded are the labels that would need more
 // than the given number of rows.
-func stack(labels []placedLabel, most int) (rows [][]placedLabel, crowded []placedLabel) {
+func stack(labels []placedLabel, maximum int) (rows [][]placedLabel, crowded []placedLabel) {
 	for _, label := range labels {
 		overlaps := func(other placedLabel) bool { return label.from < other.until && other.from < label.until }
 		free := slices.IndexFunc(rows, func(row []placedLabel) bool { return !slices.ContainsFunc(row, overlaps) })
 		switch {
 		case free >= 0:
 			rows[free] = append(rows[free], label)
-		case len(rows) < most:
+		case len(rows) < maximum:
 			rows = append(rows, []placedLabel{label})
 		default:
 			crowded = append(crowded, label)

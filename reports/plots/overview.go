@@ -116,8 +116,8 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 }
 
 // ticks labels the axis in seconds, and in a live run also with the time of day.
-func (o Overview) ticks(scale timeScale, most int) (ticks plot.ConstantTicks) {
-	for _, tick := range ticksAbout(0, o.length().Seconds(), most) {
+func (o Overview) ticks(scale timeScale, maximum int) (ticks plot.ConstantTicks) {
+	for _, tick := range ticksAbout(0, o.length().Seconds(), maximum) {
 		tick.Label += " s"
 		at := time.Duration(tick.Value * float64(time.Second))
 		clock := o.Began.Add(at).Format(time.TimeOnly)
@@ -155,8 +155,8 @@ func (o Overview) blockRows() (rows []overviewRow) {
 	return rows
 }
 
-// mostLabelRows limits the rows of violations, and those of faults.
-const mostLabelRows = 3
+// maxLabelRows limits the rows of violations, and those of faults.
+const maxLabelRows = 3
 
 func (o Overview) violationRows(scale timeScale) []overviewRow {
 	var labels []placedLabel
@@ -176,7 +176,7 @@ func (o Overview) faultRows(scale timeScale) []overviewRow {
 	for _, w := range o.Windows {
 		labels = append(labels, scale.over(w))
 	}
-	if _, crowded := stack(labels, mostLabelRows); len(crowded) == 0 {
+	if _, crowded := stack(labels, maxLabelRows); len(crowded) == 0 {
 		return labelledRows("faults", labels, strip.fault)
 	}
 	// Too many to name in full: a row for each family keeps the picture short.
@@ -194,7 +194,7 @@ func (o Overview) faultRows(scale timeScale) []overviewRow {
 
 // labelledRows stacks labels into rows. Those that find no room get one more row, without their texts.
 func labelledRows(name string, labels []placedLabel, drawOne func(strip, placedLabel)) (rows []overviewRow) {
-	stacked, crowded := stack(labels, mostLabelRows)
+	stacked, crowded := stack(labels, maxLabelRows)
 	if len(crowded) > 0 {
 		for i := range crowded {
 			crowded[i] = crowded[i].bare()

@@ -166,8 +166,8 @@ func TestOnlyCoveredPointsAreLeftOut(t *testing.T) {
 }
 
 func TestTicksAreRound(t *testing.T) {
-	labels := func(low, high float64, most int) (all []string) {
-		for _, tick := range ticksAbout(low, high, most) {
+	labels := func(low, high float64, maximum int) (all []string) {
+		for _, tick := range ticksAbout(low, high, maximum) {
 			all = append(all, tick.Label)
 		}
 		return all

@@ -78,14 +78,14 @@ func roundTicks(low, high float64) []plot.Tick { return ticksAbout(low, high, 12
 
 func fewTicks(low, high float64) []plot.Tick { return ticksAbout(low, high, 4) }
 
-func ticksAbout(low, high float64, most int) []plot.Tick {
+func ticksAbout(low, high float64, maximum int) []plot.Tick {
 	span := high - low
 	if !(span > 0) || math.IsInf(span, 0) {
 		return nil
 	}
-	step := math.Pow(10, math.Floor(math.Log10(span/float64(most))))
+	step := math.Pow(10, math.Floor(math.Log10(span/float64(maximum))))
 	for _, factor := range []float64{1, 2, 5, 10} {
-		if span/(step*factor) <= float64(most) {
+		if span/(step*factor) <= float64(maximum) {
 			step *= factor
 			break
 		}

@@ -34,7 +34,7 @@ type NodeViews struct {
 func Views(t Timeline, nodes []NodeViews) Picture {
 	listed := t.panel("instances that the node lists", 110)
 	missing := t.panel("instances that only other nodes list", 90)
-	mostListed, mostMissing := 1, 1
+	maxListed, maxMissing := 1, 1
 	for i, node := range nodes {
 		var listedPoints, missingPoints []point
 		for j, v := range node.Views {
@@ -45,7 +45,7 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 			l, m := math.NaN(), math.NaN()
 			if v.Known {
 				l, m = float64(v.Listed), float64(v.Missing)
-				mostListed, mostMissing = max(mostListed, v.Listed), max(mostMissing, v.Missing)
+				maxListed, maxMissing = max(maxListed, v.Listed), max(maxMissing, v.Missing)
 			}
 			listedPoints = append(listedPoints, point{v.At.Seconds(), l})
 			missingPoints = append(missingPoints, point{v.At.Seconds(), m})
@@ -57,8 +57,8 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 		listed.legend = append(listed.legend, entry{node.Node, nodeHue(i), line})
 		missing.legend = append(missing.legend, entry{node.Node, nodeHue(i), line})
 	}
-	listed.countTo(mostListed)
-	missing.countTo(mostMissing)
+	listed.countTo(maxListed)
+	missing.countTo(maxMissing)
 	return render("views", "What each node lists",
 		"Each node's lists of the ephemeral services, as its observer saw them; a gap means that the node did not "+
 			"answer. Observers do not poll at the same instant, so a difference shorter than their interval "+
@@ -67,8 +67,8 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 }
 
 // countTo gives a panel a vertical axis of whole numbers from 0.
-func (p *panel) countTo(most int) {
-	p.plot.Y.Min, p.plot.Y.Max = -0.05*float64(most), 1.1*float64(most)
+func (p *panel) countTo(maximum int) {
+	p.plot.Y.Min, p.plot.Y.Max = -0.05*float64(maximum), 1.1*float64(maximum)
 	p.plot.Y.Tick.Marker = ticker(wholeTicks)
 	p.add(gridlines{horizontal: true})
 }

@@ -50,18 +50,18 @@ const few = 5000
 // around Messages.Around, or else around the first violation. The timeline then says that it is partial.
 func Pack(r Run, room int) ([]byte, error) {
 	operations := withEvents(r.Operations, r.History)
-	most := limits{min(len(operations), 250_000), min(len(r.Log), 50_000), min(len(r.Messages.Messages), 60_000)}
+	maximum := limits{min(len(operations), 250_000), min(len(r.Log), 50_000), min(len(r.Messages.Messages), 60_000)}
 	for {
-		text, err := r.tables(operations, most).encode()
+		text, err := r.tables(operations, maximum).encode()
 		switch {
-		case err != nil || len(text) <= room || most == limits{}:
+		case err != nil || len(text) <= room || maximum == limits{}:
 			return text, err
-		case most.messages > few:
-			most.messages /= 2
-		case most.lines > few:
-			most.lines /= 2
+		case maximum.messages > few:
+			maximum.messages /= 2
+		case maximum.lines > few:
+			maximum.lines /= 2
 		default:
-			most = limits{most.operations * 2 / 3, most.lines * 2 / 3, most.messages * 2 / 3}
+			maximum = limits{maximum.operations * 2 / 3, maximum.lines * 2 / 3, maximum.messages * 2 / 3}
 		}
 	}
 }
@@ -124,7 +124,7 @@ func (t *tables) encode() ([]byte, error) {
 	return base64.StdEncoding.AppendEncode(nil, packed.Bytes()), err
 }
 
-func (r Run) tables(operations []operation, most limits) *tables {
+func (r Run) tables(operations []operation, maximum limits) *tables {
 	t := &tables{
 		Lasted: r.Lasted.Microseconds(), Nodes: []string{}, Lists: [][]int64{}, Partial: map[string][2]int64{},
 		texts: map[string]int64{}, lists: map[string]int64{}, versions: map[version]int64{},
@@ -149,16 +149,16 @@ func (r Run) tables(operations []operation, most limits) *tables {
 		}
 	}
 	focus := cmp.Or(r.Messages.Around, t.addEvidence(r.Verdicts))
-	for _, l := range nearest(t, "log lines", r.Log, most.lines, focus, func(l Line) time.Duration { return l.T }) {
+	for _, l := range nearest(t, "log lines", r.Log, maximum.lines, focus, func(l Line) time.Duration { return l.T }) {
 		t.Lines.add(l.T.Microseconds(), t.text(l.Node), t.text(l.Name), t.text(l.Text))
 	}
 	invoked := func(o operation) time.Duration { return o.invoked.T }
-	t.addOperations(nearest(t, "operations", operations, most.operations, focus, invoked))
+	t.addOperations(nearest(t, "operations", operations, maximum.operations, focus, invoked))
 	if m := r.Messages; len(m.Messages) > 0 && m.Until-m.From < r.Lasted {
 		t.Partial["messages"] = [2]int64{m.From.Microseconds(), m.Until.Microseconds()}
 	}
 	sent := func(m run.Message) time.Duration { return m.Sent }
-	t.addMessages(nearest(t, "messages", r.Messages.Messages, most.messages, focus, sent))
+	t.addMessages(nearest(t, "messages", r.Messages.Messages, maximum.messages, focus, sent))
 	return t
 }
 
@@ -197,12 +197,12 @@ func (t *tables) addMessages(messages []run.Message) {
 }
 
 // nearest returns up to most rows around focus. If it drops any, it records the range in t.Partial.
-func nearest[T any](t *tables, name string, rows []T, most int, focus time.Duration, at func(T) time.Duration) []T {
-	if len(rows) <= most {
+func nearest[T any](t *tables, name string, rows []T, maximum int, focus time.Duration, at func(T) time.Duration) []T {
+	if len(rows) <= maximum {
 		return rows
 	}
 	middle, _ := slices.BinarySearchFunc(rows, focus, func(r T, f time.Duration) int { return cmp.Compare(at(r), f) })
-	first := max(0, min(middle-most/2, len(rows)-max(most, 1)))
-	t.Partial[name] = [2]int64{at(rows[first]).Microseconds(), at(rows[first+max(most, 1)-1]).Microseconds()}
-	return rows[first : first+most]
+	first := max(0, min(middle-maximum/2, len(rows)-max(maximum, 1)))
+	t.Partial[name] = [2]int64{at(rows[first]).Microseconds(), at(rows[first+max(maximum, 1)-1]).Microseconds()}
+	return rows[first : first+maximum]
 }

@@ -206,18 +206,18 @@ func dead(outages []Outage) string {
 }
 
 func missing(outages []Outage) string {
-	var most []int
+	var maximum []int
 	var longest []time.Duration
 	for _, o := range outages {
-		most, longest = append(most, o.Missing), append(longest, o.MissingTime)
+		maximum, longest = append(maximum, o.Missing), append(longest, o.MissingTime)
 	}
 	switch {
-	case slices.Max(most) == 0:
+	case slices.Max(maximum) == 0:
 		return "none"
-	case median(most) == 0:
-		return fmt.Sprintf("none (up to %d for %s)", slices.Max(most), seconds(slices.Max(longest)))
+	case median(maximum) == 0:
+		return fmt.Sprintf("none (up to %d for %s)", slices.Max(maximum), seconds(slices.Max(longest)))
 	}
-	return fmt.Sprintf("%d for %s", median(most), spread(longest))
+	return fmt.Sprintf("%d for %s", median(maximum), spread(longest))
 }
 
 func lost(outages []Outage) string {
@@ -258,11 +258,11 @@ func median[T int | time.Duration](values []T) T {
 
 // spread returns the median of times, and their range if they differ.
 func spread(times []time.Duration) string {
-	least, most := slices.Min(times), slices.Max(times)
-	if seconds(least) == seconds(most) {
-		return seconds(most)
+	minimum, maximum := slices.Min(times), slices.Max(times)
+	if seconds(minimum) == seconds(maximum) {
+		return seconds(maximum)
 	}
-	return fmt.Sprintf("%s (%.1f–%.1f)", seconds(median(times)), least.Seconds(), most.Seconds())
+	return fmt.Sprintf("%s (%.1f–%.1f)", seconds(median(times)), minimum.Seconds(), maximum.Seconds())
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

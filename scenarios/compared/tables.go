@@ -16,7 +16,7 @@ type tables struct {
 
 // busy is the range of the host's load averages. It is reported because load slows everything down.
 type busy struct {
-	least, most float64
+	minimum, maximum float64
 	// processors is the host's number of processors, or 0 if the load is unknown.
 	processors int
 }
@@ -32,7 +32,7 @@ func (b *busy) add(other busy) {
 	case b.processors == 0:
 		*b = other
 	case other.processors != 0:
-		*b = busy{min(b.least, other.least), max(b.most, other.most), other.processors}
+		*b = busy{min(b.minimum, other.minimum), max(b.maximum, other.maximum), other.processors}
 	}
 }
 
@@ -41,8 +41,8 @@ func tablesOf(rows []Row) tables {
 	for _, row := range rows {
 		for _, text := range row.Loads {
 			var of busy
-			if _, err := fmt.Sscanf(text, "%f on %d processors", &of.least, &of.processors); err == nil {
-				of.most = of.least
+			if _, err := fmt.Sscanf(text, "%f on %d processors", &of.minimum, &of.processors); err == nil {
+				of.maximum = of.minimum
 				t.busy.add(of)
 			}
 		}
@@ -70,7 +70,7 @@ func parseTables(text string) tables {
 		}
 		if between, says := strings.CutPrefix(line, averages); says {
 			// A malformed line is ignored.
-			_, _ = fmt.Sscanf(between, "%f to %f, on %d processors", &t.least, &t.most, &t.processors)
+			_, _ = fmt.Sscanf(between, "%f to %f, on %d processors", &t.minimum, &t.maximum, &t.processors)
 		}
 	}
 	return t
@@ -125,7 +125,7 @@ func (t tables) String() string {
 		}
 	}
 	if t.processors > 0 {
-		fmt.Fprintf(&text, "\n%s%.1f to %.1f, on %d processors.\n", averages, t.least, t.most, t.processors)
+		fmt.Fprintf(&text, "\n%s%.1f to %.1f, on %d processors.\n", averages, t.minimum, t.maximum, t.processors)
 	}
 	return text.String()
 }

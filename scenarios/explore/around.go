@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

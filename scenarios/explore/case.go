@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/timescale"
+	"muster/internal/stage/timescale"
 	"muster/model"
 	"muster/registries"
 	"muster/scenarios"

@@ -2,8 +2,8 @@ package explore
 
 import (
 	"muster/checker"
-	"muster/internal/engine/assertions"
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
+	"muster/internal/inspect/assertions"
 )
 
 // Entry is a case and the result of its run.
@@ -80,10 +80,10 @@ type Progress struct {
 	Calm int
 }
 
-// corpus is the engine's corpus, with the statistics that only this search keeps.
+// corpus is the corpus of package search, with the statistics that only this search keeps.
 type corpus struct {
 	*search.Search[Case, Entry]
-	// counted holds the fields of Progress that the engine does not count.
+	// counted holds the fields of Progress that package search does not count.
 	counted Progress
 	// unshared holds this search's novel entries until they are sent to other searches.
 	unshared []Entry

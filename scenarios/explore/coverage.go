@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"muster/internal/engine/coverage"
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
+	"muster/internal/inspect/coverage"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -105,15 +105,15 @@ func (s *Search) isCalm(number int) bool {
 
 // calm returns a case without faults, with many usages that few such cases have had.
 func (s *Search) calm(random *rand.Rand) (best Case) {
-	most := -1.0
+	maximum := -1.0
 	for range 4 * candidates {
 		c, score := s.options.Space.draw(random), 0.0
 		c.Background = nil
 		for _, usage := range c.uses() {
 			score += 1 / float64(1+10*s.corpus.calmRuns[usage])
 		}
-		if score > most {
-			best, most = c, score
+		if score > maximum {
+			best, maximum = c, score
 		}
 	}
 	return best

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
 )
 
 // JournalFile holds the corpus in a search's folder: a header, then the entries of each round on a line.

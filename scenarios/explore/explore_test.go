@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/search"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/search"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/search"
-	"muster/internal/engine/signature"
+	"muster/internal/harness/search"
+	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
 	"muster/scenarios"
 )
 
@@ -56,11 +56,11 @@ func (s *Search) next(number int, random *rand.Rand) round {
 // improve returns the case with the highest-scoring faults that it finds. It first draws whole plans, then new endings
 // for the best one. It keeps the load, or cheap and busy clients would crowd out the others.
 func (s *Search) improve(best Case, random *rand.Rand) Case {
-	most := s.corpus.worth(best)
+	maximum := s.corpus.worth(best)
 	redraw := func(keptUntil, from time.Duration) {
 		c := s.planner(best.before(keptUntil), random).finish(from)
-		if worth := s.corpus.worth(c); worth > most {
-			best, most = c, worth
+		if worth := s.corpus.worth(c); worth > maximum {
+			best, maximum = c, worth
 		}
 	}
 	for range candidates {

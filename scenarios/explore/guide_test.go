@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
 	"muster/scenarios"
 )
 

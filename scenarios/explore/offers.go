@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
+	"muster/internal/harness/runner"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

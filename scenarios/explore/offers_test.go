@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/runner"
+	"muster/internal/harness/runner"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

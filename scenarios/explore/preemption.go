@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -68,8 +68,8 @@ func (c *Case) contend(random *rand.Rand) {
 	}
 }
 
-// mostDelays limits the delays that the corpus keeps of a run, which has thousands.
-const mostDelays = 32
+// maxDelays limits the delays that the corpus keeps of a run, which has thousands.
+const maxDelays = 32
 
 // sampleDelays returns delays of a run during which a node could be stopped, each at another site. Every site has the
 // same chance, however often it was reached.
@@ -85,7 +85,7 @@ func sampleDelays(in checker.Input, from, until time.Duration) []Moment {
 		all = append(all, m)
 	}
 	sample := oneForEachLabel(all, random)
-	return sample[:min(len(sample), mostDelays)]
+	return sample[:min(len(sample), maxDelays)]
 }
 
 // oneForEachLabel draws one of the moments with each label, and returns them in random order.

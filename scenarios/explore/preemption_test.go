@@ -87,7 +87,7 @@ func TestANodeIsStoppedWhileAGoroutineSleeps(t *testing.T) {
 	c.Scenario.Load.Variety.CanaryAt, c.Scenario.Expect = 0, scenarios.Expect{checker.Linearizable: checker.Holds}
 	parent, err := s.Try(t.Context(), c)
 	require.NoError(t, err)
-	require.Len(t, parent.Delays, mostDelays)
+	require.Len(t, parent.Delays, maxDelays)
 	m := parent.Delays[0]
 	var b branch
 	for random, possible := rand.New(rand.NewPCG(1, 1)), false; !possible; {

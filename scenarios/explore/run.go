@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/signature"
+	"muster/internal/harness/runner"
+	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

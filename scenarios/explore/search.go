@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/search"
+	"muster/internal/harness/search"
 	"muster/model"
 	"muster/model/spelling"
 	"muster/scenarios"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/systemfile"
+	"muster/internal/harness/systemfile"
 	"muster/scenarios"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"muster/internal/engine/nacosapi"
+	"muster/internal/stage/nacosapi"
 	"muster/registries/nacos"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"muster/internal/host/postmortem"
+	"muster/internal/stage/postmortem"
 	"muster/model/run"
 )
 

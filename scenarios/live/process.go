@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"muster/internal/host/postmortem"
+	"muster/internal/stage/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
 )

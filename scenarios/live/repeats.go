@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"slices"
 
-	"muster/internal/host/executable"
+	"muster/internal/host/self"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -14,7 +14,7 @@ const versionBuild = "build"
 
 // ownBuild identifies muster's executable. It returns "" if that cannot be read.
 func ownBuild() string {
-	hash, err := executable.Hash()
+	hash, err := self.BuildHash()
 	if err != nil {
 		return ""
 	}

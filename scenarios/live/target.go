@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/nacosapi"
+	"muster/internal/stage/nacosapi"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"muster/internal/visible"
+	"muster/internal/base/visible"
 	"muster/model/run"
 )
 

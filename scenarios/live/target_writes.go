@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"muster/internal/engine/records"
+	"muster/internal/base/records"
 	"muster/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"muster/internal/host/postmortem"
+	"muster/internal/stage/postmortem"
 	"muster/scenarios"
 	"muster/sim"
 )

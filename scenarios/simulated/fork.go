@@ -9,7 +9,7 @@ import (
 	"io"
 	"slices"
 
-	"muster/internal/host/executable"
+	"muster/internal/host/self"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -101,7 +101,7 @@ func (s *Stage) Keep(w io.Writer) error {
 	if s.world == nil {
 		return errors.New("nothing has been booted yet")
 	}
-	build, err := executable.Hash()
+	build, err := self.BuildHash()
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *
 	if err := json.Unmarshal(line, &c); err != nil {
 		return fmt.Errorf("reading the checkpoint: %w", err)
 	}
-	build, err := executable.Hash()
+	build, err := self.BuildHash()
 	if err != nil {
 		return err
 	}

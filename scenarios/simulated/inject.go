@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/engine/worldview"
+	"muster/internal/inspect/worldview"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

@@ -3,7 +3,7 @@ package simulated
 import (
 	"context"
 
-	"muster/internal/engine/coverage"
+	"muster/internal/inspect/coverage"
 	"muster/sim"
 )
 

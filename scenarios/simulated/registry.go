@@ -8,7 +8,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"muster/internal/host/clients"
+	"muster/internal/stage/clients"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios/foreign"

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"muster/internal/host/executable"
+	"muster/internal/host/self"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -70,7 +70,7 @@ func optionsOf(r run.Run, more map[string]string) map[string]string {
 // Build returns a hash of the guests and of muster itself. A run depends only on these, its scenario, its seed and its
 // options.
 func (p *Programs) Build() (string, error) {
-	if _, err := executable.Hash(); err != nil {
+	if _, err := self.BuildHash(); err != nil {
 		return "", fmt.Errorf("hashing this executable: %w", err)
 	}
 	parts := []any{versions(), p.guests}

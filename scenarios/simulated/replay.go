@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/engine/rerun"
+	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

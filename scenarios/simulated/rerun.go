@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"muster/internal/engine/rerun"
+	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/sim/guest"
 )

@@ -15,9 +15,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/assertions"
-	"muster/internal/host/executable"
-	"muster/internal/host/postmortem"
+	"muster/internal/host/self"
+	"muster/internal/inspect/assertions"
+	"muster/internal/stage/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -409,7 +409,7 @@ func (s *Stage) Close() error {
 // versions returns the versions that a simulated run depends on, apart from its guests.
 func versions() map[string]string {
 	found := map[string]string{"go": runtime.Version()}
-	if hash, err := executable.Hash(); err == nil {
+	if hash, err := self.BuildHash(); err == nil {
 		found[versionBuild] = hash[:12]
 	}
 	if build, ok := debug.ReadBuildInfo(); ok {

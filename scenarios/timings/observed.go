@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/records"
+	"muster/internal/base/records"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"

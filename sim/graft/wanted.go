@@ -48,18 +48,18 @@ func (w wanted) set(name string, x want) {
 
 // of returns the action for a declaration in a file that is built on the given systems, and marks it as found.
 func (w wanted) of(name string, built []int) (want, bool) {
-	var most *want
+	var maximum *want
 	for _, x := range w[name] {
 		together := slices.ContainsFunc(x.built, func(i int) bool { return slices.Contains(built, i) })
-		if together && (most == nil || most.action == called) {
-			most = x
+		if together && (maximum == nil || maximum.action == called) {
+			maximum = x
 		}
 	}
-	if most == nil {
+	if maximum == nil {
 		return want{}, false
 	}
-	most.found = true
-	return *most, true
+	maximum.found = true
+	return *maximum, true
 }
 
 // leftOver returns an error if the target of a directive was not found.

@@ -98,9 +98,9 @@ func hashOf(content []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// A cache holds up to mostCached bytes, about fifty programs. Files used within spareCached are never removed.
+// A cache holds up to maxCached bytes, about fifty programs. Files used within spareCached are never removed.
 const (
-	mostCached  = 2 << 30
+	maxCached   = 2 << 30
 	spareCached = time.Hour
 )
 
@@ -137,7 +137,7 @@ func build(ctx context.Context, o Options) (Program, error) {
 	if program, ok := j.upToDate(); ok {
 		return program, nil
 	}
-	_ = prune.To(cache, mostCached, spareCached, time.Now()) // a cache that cannot be pruned still works
+	_ = prune.To(cache, maxCached, spareCached, time.Now()) // a cache that cannot be pruned still works
 	content, r, err := j.compileWithFallback(ctx)
 	if err != nil {
 		return Program{}, err

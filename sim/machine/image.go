@@ -23,20 +23,20 @@ type image struct {
 // span is a range of whole pages.
 type span struct{ begin, end uint64 }
 
-// maxPieces limits an image's spans. Each is a mapping in every memory filled from it, and hosts allow only tens of
-// thousands per process (vm.max_map_count on Linux).
-const maxPieces = 64
+// maxImagePieces limits an image's spans. Each is a mapping in every memory filled from it, and hosts allow only tens
+// of thousands per process (vm.max_map_count on Linux).
+const maxImagePieces = 64
 
 // smallestGap is the gap up to which spans are always merged. A mapping costs about as much as a few pages.
 const smallestGap = 32 << 10
 
-// union merges two lists into at most maxPieces sorted spans, bridging small gaps.
+// union merges two lists into at most maxImagePieces sorted spans, bridging small gaps.
 func union(one, other []span) []span {
 	pieces := slices.Concat(one, other)
 	slices.SortFunc(pieces, func(a, b span) int { return cmp.Compare(a.begin, b.begin) })
 	for gap := uint64(smallestGap); ; gap *= 2 {
 		pieces = join(pieces, gap)
-		if len(pieces) <= maxPieces {
+		if len(pieces) <= maxImagePieces {
 			return pieces
 		}
 	}

@@ -11,8 +11,8 @@ import (
 
 // TestImagesKeepWhatChanged freezes a memory over and over while it changes and grows, and thaws each image in the end.
 func TestImagesKeepWhatChanged(t *testing.T) {
-	const most = 64 * pageSize
-	m := newLinearMemory(most)
+	const maximum = 64 * pageSize
+	m := newLinearMemory(maximum)
 	require.NotNil(t, m.Reallocate(32*pageSize))
 	draw := random.New(1).Stream("bytes")
 	draw.Fill(m.data)
@@ -57,14 +57,14 @@ func TestImagesKeepWhatChanged(t *testing.T) {
 		images[i], images[j], contents[i], contents[j] = images[j], images[i], contents[j], contents[i]
 	})
 	for n, i := range images {
-		thawed := newLinearMemory(most)
+		thawed := newLinearMemory(maximum)
 		require.NotNil(t, thawed.Reallocate(i.size))
 		require.NoError(t, i.fill(thawed))
 		i.free()
 		require.True(t, bytes.Equal(contents[n], thawed.data), "of size %d with %d pieces", i.size, len(i.changed))
 		thawed.data[0]++
 		next := thawed.freeze()
-		other := newLinearMemory(most)
+		other := newLinearMemory(maximum)
 		require.NotNil(t, other.Reallocate(next.size))
 		require.NoError(t, next.fill(other))
 		require.True(t, bytes.Equal(thawed.data, other.data))

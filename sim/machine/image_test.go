@@ -75,7 +75,7 @@ func TestUnion(t *testing.T) {
 		many = append(many, span{at * mib, at*mib + 4096})
 	}
 	pieces := union(many[:500], many[500:])
-	require.LessOrEqual(t, len(pieces), maxPieces)
+	require.LessOrEqual(t, len(pieces), maxImagePieces)
 	require.Equal(t, many[0].begin, pieces[0].begin)
 	require.Equal(t, many[999].end, pieces[len(pieces)-1].end)
 }

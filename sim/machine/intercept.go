@@ -74,8 +74,8 @@ type siteRecord struct {
 	sample      [8]time.Duration
 }
 
-// mostSites limits the sites that are listed. A recursive program can have any number.
-const mostSites = 4096
+// maxSites limits the sites that are listed. A recursive program can have any number.
+const maxSites = 4096
 
 // Clone returns a copy that shares no mutable state.
 func (n *Interceptor) Clone() Interceptor {
@@ -113,7 +113,7 @@ func (n *Interceptor) Sites() (all []ReachedSite) {
 func (n *Interceptor) reach(call CallHit, boot int) {
 	i, known := n.index[call.Site.Call+call.Site.Stack]
 	if !known {
-		if i = len(n.sites); i == mostSites {
+		if i = len(n.sites); i == maxSites {
 			return
 		} else if i == 0 {
 			n.index = map[string]int{}

@@ -83,14 +83,14 @@ func (p *Process) wakeCallers() bool {
 	return true
 }
 
-// mostReported limits the lines about unimplemented calls that one process prints.
-const mostReported = 100
+// maxReported limits the lines about unimplemented calls that one process prints.
+const maxReported = 100
 
 // unimplemented fails a call with err. The first time for each what, such as "ioctl 0x5413", it prints a line with the
 // caller. Nothing may have been changed before, since the call may be made again.
 func (p *Process) unimplemented(r *request, what string, err errno) (int64, errno) {
 	p.probe.missing(what)
-	if slices.Contains(p.callers.reported, what) || len(p.callers.reported) == mostReported {
+	if slices.Contains(p.callers.reported, what) || len(p.callers.reported) == maxReported {
 		return 0, err
 	}
 	stack := p.takeStack()

@@ -3,8 +3,8 @@ package machine
 // copyPiece is how many bytes a copy moves at a time. It is the size of io.Copy's buffer.
 const copyPiece = 32 << 10
 
-// mostCopied limits the bytes of one call, so that a long copy counts as work.
-const mostCopied = 16 << 20
+// maxCopied limits the bytes of one call, so that a long copy counts as work.
+const maxCopied = 16 << 20
 
 func linuxCopyRange(p *Process, r *request) (int64, errno) {
 	from, to := p.usable(r.int(0)), p.usable(r.int(2))
@@ -21,7 +21,7 @@ func linuxCopyRange(p *Process, r *request) (int64, errno) {
 		return 0, ebadf
 	}
 	source, target := p.offsetAt(r.at(1), from), p.offsetAt(r.at(3), to)
-	length := min(int64(min(r.at(4), mostCopied)), p.sizeOf(from.inode)-source)
+	length := min(int64(min(r.at(4), maxCopied)), p.sizeOf(from.inode)-source)
 	if source < 0 || target < 0 || from.inode == to.inode && max(source-target, target-source) < length {
 		return 0, einval
 	}

@@ -77,7 +77,7 @@ const (
 
 // Linux's limits on the links in a path and on the length of a name.
 const (
-	mostLinks   = 40
+	maxLinks    = 40
 	longestName = 255
 )
 
@@ -183,7 +183,7 @@ func (p *Process) resolve(fd int32, name string, follow following) (found, errno
 		if !f.is(disk.TypeLink) || rest == "" && !follow.follows(f.slash) {
 			continue
 		}
-		if links++; links > mostLinks {
+		if links++; links > maxLinks {
 			return found{}, eloop
 		}
 		target, direct := p.linkTarget(f.node)

@@ -82,7 +82,7 @@ func withFlags(i int, call descriptorCall) linuxCall {
 func (p *Process) batch(r *request, d *descriptor,
 	transfer func(*Process, *request, *descriptor, uint64, int32) (int64, errno), limit option) (int64, errno) {
 	flags, state, done := r.int(3), r.state, r.done()
-	for ; done < int(min(uint32(r.int(2)), mostPieces)); done++ {
+	for ; done < int(min(uint32(r.int(2)), maxPieces)); done++ {
 		at := r.at(1) + uint64(done)*headerSize
 		r.state = 0
 		n, err := transfer(p, r, d, at, flags|messageDontWait)
@@ -131,7 +131,7 @@ func (e *envelope) result(n int64) int64 {
 
 // sendDatagrams sends content as one UDP datagram, or as several with UDP_SEGMENT.
 func (p *Process) sendDatagrams(fd int32, d *descriptor, content []byte, e *envelope) (int, errno) {
-	const largest, mostSegments = 65507, 128
+	const largest, maxSegments = 65507, 128
 	header := e.header
 	if e.peer.family != familyNone {
 		var err errno
@@ -147,7 +147,7 @@ func (p *Process) sendDatagrams(fd int32, d *descriptor, content []byte, e *enve
 	if e.segment == 0 || len(content) <= e.segment || len(content) > largest {
 		return p.send(fd, d, content, header)
 	}
-	if len(content) > e.segment*mostSegments {
+	if len(content) > e.segment*maxSegments {
 		return 0, einval
 	}
 	for rest := content; len(rest) > 0; {

@@ -25,9 +25,9 @@ const (
 
 // Linux's default limits. The one on watches counts for each notifier here.
 const (
-	mostNotices   = 16384
-	mostWatches   = 1 << 16
-	mostNotifiers = 128
+	maxNotices   = 16384
+	maxWatches   = 1 << 16
+	maxNotifiers = 128
 )
 
 // inotify is the state of a notifier.
@@ -71,7 +71,7 @@ func defineNotifyCalls(t linuxTable) {
 		switch {
 		case r.int(0)&^createFlags != 0:
 			return 0, einval
-		case p.full() || len(p.files.notifiers) == mostNotifiers:
+		case p.full() || len(p.files.notifiers) == maxNotifiers:
 			return 0, emfile
 		}
 		id := p.objects.newID()
@@ -125,7 +125,7 @@ func linuxAddWatch(p *Process, r *request, n *inotify) (int64, errno) {
 		return 0, eacces
 	case watched && mask&notifyCreateMask != 0:
 		return 0, eexist
-	case !watched && len(n.watches) == mostWatches:
+	case !watched && len(n.watches) == maxWatches:
 		return 0, enospc
 	case !watched:
 		n.lastWatch++
@@ -191,9 +191,9 @@ func (p *Process) DiskChanged() bool {
 // enqueue adds a notice, unless it repeats the last one or the queue is full.
 func (p *Process) enqueue(n *inotify, e notice) {
 	switch last := len(n.queue) - 1; {
-	case len(n.queue) >= mostNotices && n.overflowed:
+	case len(n.queue) >= maxNotices && n.overflowed:
 		return
-	case len(n.queue) >= mostNotices:
+	case len(n.queue) >= maxNotices:
 		e, n.overflowed = notice{watch: -1, mask: notifyOverflow}, true
 	case last >= 0 && n.queue[last].watch == e.watch && n.queue[last].mask == e.mask && n.queue[last].name == e.name:
 		return

@@ -58,8 +58,8 @@ func definePrivilegeCalls(t linuxTable) {
 // changeTrait carries out an operation of prctl. It returns ENOSYS for an unknown one.
 func (p *Process) changeTrait(operation int32, argument uint64) (int64, errno) {
 	const nameSize = 16
-	set := func(trait *uint64, least, most uint64) (int64, errno) {
-		if argument < least || argument > most {
+	set := func(trait *uint64, minimum, maximum uint64) (int64, errno) {
+		if argument < minimum || argument > maximum {
 			return 0, einval
 		}
 		*trait = argument

@@ -82,9 +82,9 @@ func systemContents() virtualContents {
 
 		"/proc/sys/fs/file-max":                   fixed(fmt.Sprintln(maxDescriptors)),
 		"/proc/sys/fs/nr_open":                    fixed(fmt.Sprintln(maxDescriptors)),
-		"/proc/sys/fs/inotify/max_queued_events":  fixed(fmt.Sprintln(mostNotices)),
-		"/proc/sys/fs/inotify/max_user_watches":   fixed(fmt.Sprintln(mostWatches)),
-		"/proc/sys/fs/inotify/max_user_instances": fixed(fmt.Sprintln(mostNotifiers)),
+		"/proc/sys/fs/inotify/max_queued_events":  fixed(fmt.Sprintln(maxNotices)),
+		"/proc/sys/fs/inotify/max_user_watches":   fixed(fmt.Sprintln(maxWatches)),
+		"/proc/sys/fs/inotify/max_user_instances": fixed(fmt.Sprintln(maxNotifiers)),
 		"/proc/sys/kernel/hostname":               func(p *Process) string { return p.kernel.Name + "\n" },
 		"/proc/sys/kernel/osrelease":              fixed(kernelRelease + "\n"),
 		"/proc/sys/kernel/ostype":                 fixed("Linux\n"),

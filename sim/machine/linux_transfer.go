@@ -45,7 +45,7 @@ type scratch struct {
 }
 
 const (
-	mostPieces      = 1024       // IOV_MAX
+	maxPieces       = 1024       // IOV_MAX
 	largestTransfer = 0x7ffff000 // bytes in one call
 	largestCopy     = 1 << 20    // bytes that are gathered or scattered at a time; no message is larger
 )
@@ -64,7 +64,7 @@ func (p *Process) onePiece(at, size uint64) [][]byte {
 
 // pieces returns the buffers of an array of struct iovec.
 func (p *Process) pieces(at, count uint64) ([][]byte, errno) {
-	if count > mostPieces {
+	if count > maxPieces {
 		return nil, einval
 	}
 	p.scratch.pieces = p.scratch.pieces[:0]

@@ -14,7 +14,7 @@ type memoryPool struct {
 }
 
 // The limits of a memoryPool and of each memory in it, in bytes.
-const mostPooled, largestPooled = 512 << 20, 128 << 20
+const maxPooled, largestPooled = 512 << 20, 128 << 20
 
 var memories memoryPool
 
@@ -49,7 +49,7 @@ func (p *memoryPool) put(m *linearMemory, initial *image) {
 	*m = linearMemory{}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	for p.spare, p.size = append(p.spare, kept), p.size+kept.stale; p.size > mostPooled; {
+	for p.spare, p.size = append(p.spare, kept), p.size+kept.stale; p.size > maxPooled; {
 		p.remove(0).Free()
 	}
 }

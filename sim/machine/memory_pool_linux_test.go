@@ -51,7 +51,7 @@ func TestReusedMemoryIsLikeNew(t *testing.T) {
 func TestPoolIsBounded(t *testing.T) {
 	initial := newImage(make([]byte, pageSize))
 	var pool memoryPool
-	for range mostPooled/largestPooled + 2 {
+	for range maxPooled/largestPooled + 2 {
 		m := newLinearMemory(largestPooled)
 		m.Reallocate(pageSize)
 		require.NoError(t, initial.fill(m))
@@ -59,5 +59,5 @@ func TestPoolIsBounded(t *testing.T) {
 		m.Reallocate(largestPooled)
 		pool.put(m, initial)
 	}
-	require.Len(t, pool.spare, mostPooled/largestPooled)
+	require.Len(t, pool.spare, maxPooled/largestPooled)
 }

@@ -36,8 +36,8 @@ const (
 	shortestDelay  = 10 * time.Microsecond
 	// epochLasts is how long the same sites stay slow.
 	epochLasts = time.Second
-	// mostReports limits the hits of one site that are considered in an epoch.
-	mostReports = 64
+	// maxReports limits the hits of one site that are considered in an epoch.
+	maxReports = 64
 )
 
 // Check returns an error for invalid settings.
@@ -335,7 +335,7 @@ func (s *preempted) draw(at siteLine, longest time.Duration) (delay time.Duratio
 		h.seed = at.key + s.lines[at.key] // and not the line, which an edit moves
 		s.lines[at.key]++
 	}
-	if h.reported == mostReports {
+	if h.reported == maxReports {
 		return 0, math.MaxInt64
 	}
 	random := mix(h.seed, h.reported)
@@ -351,8 +351,8 @@ func (s *preempted) draw(at siteLine, longest time.Duration) (delay time.Duratio
 // It uses no logarithm, whose last bit differs between processors.
 func logUniform(random uint64, longest time.Duration) time.Duration {
 	halvings := max(1, bits.Len64(uint64(longest/shortestDelay))-1)
-	most := longest >> (mix(random, 1) % uint64(halvings))
-	delay := most - time.Duration(mix(random, 2)%uint64(most/2+1))
+	maximum := longest >> (mix(random, 1) % uint64(halvings))
+	delay := maximum - time.Duration(mix(random, 2)%uint64(maximum/2+1))
 	return cmp.Or(delay.Truncate(time.Microsecond), delay)
 }
 

@@ -136,11 +136,11 @@ func (p *Process) overdue(allocated int64) time.Duration {
 	return sleep
 }
 
-// A wait lasts at least coarseWait after mostBlinks waits in a row that were shorter than blink. On Linux, an idle Go
+// A wait lasts at least coarseWait after maxBlinks waits in a row that were shorter than blink. On Linux, an idle Go
 // program also sleeps for whole milliseconds.
 const (
 	blink      = 50 * time.Microsecond
-	mostBlinks = 1000
+	maxBlinks  = 1000
 	coarseWait = time.Millisecond
 )
 
@@ -148,7 +148,7 @@ const (
 func (s *spinning) slacken(now, until int64) int64 {
 	if until == 0 || until-now >= int64(blink) {
 		s.blinks = 0
-	} else if s.blinks++; s.blinks > mostBlinks {
+	} else if s.blinks++; s.blinks > maxBlinks {
 		return now + int64(coarseWait)
 	}
 	return until

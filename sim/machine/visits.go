@@ -27,7 +27,7 @@ type SiteVisits struct {
 	Visits int
 }
 
-const mostVisits = 10_000
+const maxVisits = 10_000
 
 // Visits is what a program has visited.
 type Visits struct {
@@ -78,7 +78,7 @@ func (t *TestProbe) visit(v visit, at point) (delay time.Duration, skip int64) {
 		site = t.siteOf(at)
 		t.byPC[v.pc] = site
 	}
-	if site.Visits == mostVisits {
+	if site.Visits == maxVisits {
 		return 0, math.MaxInt64
 	}
 	if site.Visits++; len(t.order) < MaxOrdered {

@@ -14,16 +14,16 @@ import (
 func TestLeastRecentlyUsedIsRemoved(t *testing.T) {
 	now := time.Now()
 	for name, test := range map[string]struct {
-		most  int64
-		spare time.Duration
-		want  []string
+		maximum int64
+		spare   time.Duration
+		want    []string
 	}{
-		"nothing is too much":     {most: 400, want: []string{"_kept/a", "a", "b", "below/c", "read"}},
-		"one is too much":         {most: 399, want: []string{"_kept/a", "b", "below/c", "read"}},
-		"two are too much":        {most: 200, want: []string{"_kept/a", "b", "read"}},
-		"all are":                 {most: 0, want: []string{"_kept/a"}},
-		"what is new is spared":   {most: 0, spare: 90 * time.Minute, want: []string{"_kept/a", "b"}},
-		"so is what is used, too": {most: 0, spare: 150 * time.Minute, want: []string{"_kept/a", "b", "read"}},
+		"nothing is too much":     {maximum: 400, want: []string{"_kept/a", "a", "b", "below/c", "read"}},
+		"one is too much":         {maximum: 399, want: []string{"_kept/a", "b", "below/c", "read"}},
+		"two are too much":        {maximum: 200, want: []string{"_kept/a", "b", "read"}},
+		"all are":                 {maximum: 0, want: []string{"_kept/a"}},
+		"what is new is spared":   {maximum: 0, spare: 90 * time.Minute, want: []string{"_kept/a", "b"}},
+		"so is what is used, too": {maximum: 0, spare: 150 * time.Minute, want: []string{"_kept/a", "b", "read"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder := t.TempDir()
@@ -35,7 +35,7 @@ func TestLeastRecentlyUsedIsRemoved(t *testing.T) {
 				require.NoError(t, os.WriteFile(path, make([]byte, 100), 0o666))
 				require.NoError(t, os.Chtimes(path, now.Add(-times.read*time.Hour), now.Add(-times.written*time.Hour)))
 			}
-			require.NoError(t, prune.To(folder, test.most, test.spare, now))
+			require.NoError(t, prune.To(folder, test.maximum, test.spare, now))
 			var left []string
 			require.NoError(t, filepath.WalkDir(folder, func(path string, entry os.DirEntry, err error) error {
 				if !entry.IsDir() {

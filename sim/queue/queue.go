@@ -94,17 +94,17 @@ func (q *Queue) sink(e Event) {
 		if child >= len(q.heap) {
 			break
 		}
-		least := child
+		minimum := child
 		for other := child + 1; other < min(child+fanout, len(q.heap)); other++ {
-			if q.heap[other].before(&q.heap[least]) {
-				least = other
+			if q.heap[other].before(&q.heap[minimum]) {
+				minimum = other
 			}
 		}
-		if !q.heap[least].before(&e) {
+		if !q.heap[minimum].before(&e) {
 			break
 		}
-		q.heap[i] = q.heap[least]
-		i = least
+		q.heap[i] = q.heap[minimum]
+		i = minimum
 	}
 	q.heap[i] = e
 }

@@ -48,9 +48,9 @@ type Mark struct {
 
 // table is a dictionary of values. When it is full, writer and reader clear it at the same point.
 type table[K comparable] struct {
-	most   int
-	places map[K]uint64 // the writer's
-	values []K          // the reader's
+	maximum int
+	places  map[K]uint64 // the writer's
+	values  []K          // the reader's
 }
 
 // Sizes of tables.
@@ -60,10 +60,12 @@ const (
 	maxSums      = 1 << 8
 )
 
-func newTable[K comparable](most int) table[K] { return table[K]{most: most, places: map[K]uint64{}} }
+func newTable[K comparable](maximum int) table[K] {
+	return table[K]{maximum: maximum, places: map[K]uint64{}}
+}
 
 func (t *table[K]) clone() table[K] {
-	return table[K]{most: t.most, places: maps.Clone(t.places), values: slices.Clone(t.values)}
+	return table[K]{maximum: t.maximum, places: maps.Clone(t.places), values: slices.Clone(t.values)}
 }
 
 // place returns a value's number, from 1; 0 for one that is new, which must be written out.
@@ -71,7 +73,7 @@ func (t *table[K]) place(value K) uint64 {
 	if place, known := t.places[value]; known {
 		return place
 	}
-	if len(t.places) == t.most {
+	if len(t.places) == t.maximum {
 		clear(t.places)
 	}
 	t.places[value] = uint64(len(t.places)) + 1
@@ -80,7 +82,7 @@ func (t *table[K]) place(value K) uint64 {
 
 // add appends a new value on the reader's side.
 func (t *table[K]) add(value K) {
-	if len(t.values) == t.most {
+	if len(t.values) == t.maximum {
 		t.values = t.values[:0]
 	}
 	t.values = append(t.values, value)

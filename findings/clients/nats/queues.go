@@ -75,14 +75,14 @@ func (q queues) Do(ctx context.Context, call model.Call, asked kv.Data) (answer 
 
 // drain takes the waiting messages from all consumers, and returns them after the messages that were taken before.
 func drain(ctx context.Context) ([]kv.Entry, error) {
-	const most = 1000
+	const maximum = 1000
 	consumed.Lock()
 	defer consumed.Unlock()
 	for _, consumer := range consumed.consumers {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		batch, err := consumer.FetchNoWait(most)
+		batch, err := consumer.FetchNoWait(maximum)
 		if err != nil {
 			return nil, err
 		}

@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"muster/internal/command/simulate"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
 	"muster/scenarios"
 )
 
@@ -33,7 +33,7 @@ type Options struct {
 	Seed *uint64
 	Jobs int
 	// The comparison ends Limit after both builds are ready, or when it has confirmed StopAfter regressions. It then
-	// repeats at most mostReruns runs for the report.
+	// repeats at most maxReruns runs for the report.
 	Limit     time.Duration
 	StopAfter int
 	// Again ignores what earlier comparisons have cached.
@@ -71,7 +71,7 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	if err != nil {
 		return err
 	}
-	c.ignored, c.mostCases = ignored, limit
+	c.ignored, c.maxCases = ignored, limit
 	space := spaceOf(c.named.Spec, ignored)
 	if err := space.Validate(); err != nil {
 		return err

@@ -9,15 +9,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/changes"
-	"muster/internal/engine/coverage"
-	"muster/internal/engine/regression"
+	"muster/internal/inspect/changes"
+	"muster/internal/inspect/coverage"
+	"muster/internal/results/regression"
 	"muster/scenarios"
 )
 
 func named(names string) (all []*candidate) {
 	for name := range strings.FieldsSeq(names) {
-		all = append(all, &candidate{scenario: scenarios.Scenario{Name: name}, seed: 1, least: 1})
+		all = append(all, &candidate{scenario: scenarios.Scenario{Name: name}, seed: 1, minimum: 1})
 	}
 	return all
 }

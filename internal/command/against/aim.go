@@ -9,9 +9,9 @@ import (
 	"sort"
 	"time"
 
-	"muster/internal/engine/changes"
-	"muster/internal/engine/coverage"
-	"muster/internal/host/progress"
+	"muster/internal/host/terminal"
+	"muster/internal/inspect/changes"
+	"muster/internal/inspect/coverage"
 	"muster/sim"
 )
 
@@ -38,7 +38,7 @@ type visit struct {
 
 // locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
 func (c *comparison) locateChanges(ctx context.Context) {
-	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
+	defer terminal.IfSlow(c.Stderr, "locating the changed lines …")()
 	err := ctx.Err() // with warm caches, locate may never look at ctx
 	if err == nil {
 		err = c.aim.locate(ctx, &c.builds)

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/regression"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
+	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

@@ -13,12 +13,12 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
 	"muster/sim/prune"
 )
 
-// mostCached is the size of the cache in bytes, which is enough for over ten thousand runs.
-const mostCached = 64 << 20
+// maxCached is the size of the cache in bytes, which is enough for over ten thousand runs.
+const maxCached = 64 << 20
 
 // cache stores values by keys, both as JSON. It only saves time, so it ignores all errors. gzip's checksum detects a
 // damaged file. Several processes may share the cache.
@@ -34,7 +34,7 @@ func openCache(writeOnly bool) cache {
 	if err != nil || os.MkdirAll(folder, 0o777) != nil {
 		return cache{}
 	}
-	_ = prune.To(folder, mostCached, time.Hour, time.Now())
+	_ = prune.To(folder, maxCached, time.Hour, time.Now())
 	return cache{folder, writeOnly}
 }
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/regression"
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
+	"muster/internal/results/regression"
 	"muster/model/run"
 )
 
@@ -68,7 +68,7 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 		if len(c.ignored) > 0 {
 			ignored = []string{"--ignore", strings.Join(c.ignored, ",")}
 		}
-		commands = append(commands, c.command("explore", c.Spec, ignored, seed, countFlag("--runs", c.mostCases)))
+		commands = append(commands, c.command("explore", c.Spec, ignored, seed, countFlag("--runs", c.maxCases)))
 	}
 	return strings.Join(commands, "\n"), err
 }

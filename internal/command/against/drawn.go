@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/explore"

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"math/rand/v2"
 
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
 	"muster/scenarios"
 )
 
@@ -22,7 +22,7 @@ func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 		s = c.withoutDefects(s)
 		l.waiting = append(l.waiting, &candidate{
 			scenario: s.WithFailoverProbe(), seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
-			least: cmp.Or(c.seeds, (fewestPairs+len(fitted)-1)/len(fitted)),
+			minimum: cmp.Or(c.seeds, (fewestPairs+len(fitted)-1)/len(fitted)),
 		})
 	}
 	if !named { // the catalog is sorted by topic, and the time may not suffice for all of it

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/regression"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
-	"muster/internal/engine/words"
-	"muster/internal/host/pool"
-	"muster/internal/host/progress"
+	"muster/internal/base/pool"
+	"muster/internal/base/words"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
+	"muster/internal/host/terminal"
+	"muster/internal/results/regression"
 	"muster/scenarios"
 )
 
@@ -30,8 +30,8 @@ type candidate struct {
 	// seed is the next unused one.
 	seed uint64
 	// least is how many pairs of runs it gets if it reaches the change. If the user has named it, it always gets them.
-	least int
-	named bool
+	minimum int
+	named   bool
 
 	// visits are those of its first run, if that reached the change.
 	visits []visit
@@ -71,8 +71,8 @@ type comparison struct {
 	// rerun repeats a run into its folder, and reruns counts its calls.
 	rerun  func(context.Context, *system.System, scenarios.Job) runner.Result
 	reruns int
-	// seeds is the value of --seeds, and mostCases that of --runs. They are 0 if the flag is not given.
-	seeds, mostCases int
+	// seeds is the value of --seeds, and maxCases that of --runs. They are 0 if the flag is not given.
+	seeds, maxCases int
 	// lost names the scenarios that the new build refuses and the base accepts.
 	lost []string
 
@@ -116,7 +116,7 @@ func (c *comparison) loop(ctx context.Context) error {
 	c.worst, c.failing = map[string]float64{}, map[string]task{}
 	var status atomic.Value
 	status.Store("no run has ended")
-	defer progress.IfSlow(c.Stderr, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
+	defer terminal.IfSlow(c.Stderr, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
 		func() string { return status.Load().(string) })()
 	tasks := func(yield func(task) bool) {
 		for t := c.next(); t.candidate != nil && yield(t); t = c.next() {
@@ -187,7 +187,7 @@ func (c *comparison) search(suspects []*candidate) task {
 	}
 	var neediest *candidate
 	for _, s := range c.started {
-		needy := s.finished > 0 && s.dropped == "" && s.planned < s.least
+		needy := s.finished > 0 && s.dropped == "" && s.planned < s.minimum
 		if needy && (neediest == nil || s.planned < neediest.planned) {
 			neediest = s
 		}
@@ -260,7 +260,7 @@ func (c *comparison) screen(t task) {
 	}
 	if c.aim.relevant(functions) {
 		t.visits, c.reaching = visits, c.reaching+1
-		t.paired = t.paired || t.least > 0 || c.reaching <= alwaysPaired || c.reaching%pairedEvery == 0 ||
+		t.paired = t.paired || t.minimum > 0 || c.reaching <= alwaysPaired || c.reaching%pairedEvery == 0 ||
 			slices.ContainsFunc(t.changed.Sample.Figures, func(f checker.Figure) bool {
 				worst, known := c.worst[f.Name]
 				return !known || badness(f) > worst
@@ -269,7 +269,7 @@ func (c *comparison) screen(t task) {
 	if t.paired {
 		c.due = append(c.due, t)
 	} else {
-		t.least = 0
+		t.minimum = 0
 	}
 }
 

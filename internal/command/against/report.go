@@ -14,21 +14,21 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/base/words"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/regression"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
-	"muster/internal/engine/words"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
+	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
 )
 
 const (
-	// mostReruns limits the runs that are repeated for the report, after the time of --for.
-	mostReruns = 4
-	outOfTime  = "the time ran out (--for)"
+	// maxReruns limits the runs that are repeated for the report, after the time of --for.
+	maxReruns = 4
+	outOfTime = "the time ran out (--for)"
 )
 
 // report presents what is known, even if the loop has ended with an error. Its own error carries the exit code.
@@ -117,9 +117,9 @@ func (c *comparison) specOfFiles() system.Spec {
 }
 
 // keep repeats a run of the new build into a run folder, with a scenario file beside it. It returns the run's replay
-// command and the URL of its report. After mostReruns it writes only the file, and there is no report.
+// command and the URL of its report. After maxReruns it writes only the file, and there is no report.
 func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (replay, page string, _ error) {
-	if c.reruns >= mostReruns {
+	if c.reruns >= maxReruns {
 		file, err := c.saveScenario(of, seed)
 		command := []string{"muster", "simulate", file, "--seed", fmt.Sprint(seed)}
 		if of.scenario.Load.FailoverProbe != 0 {
@@ -178,7 +178,7 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 		if why == "" && slices.Contains(uncompared, s.scenario.Name) {
 			why = "the base ends early"
 		}
-		if why == "" && s.finished < s.least && r.Outcome != regression.Worse {
+		if why == "" && s.finished < s.minimum && r.Outcome != regression.Worse {
 			why, unfinished, named = ended, append(unfinished, s), named || s.named
 		}
 		if why != "" {
@@ -188,12 +188,12 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 	for _, o := range c.builds.changed.NotRun {
 		byReason[o.Why] = append(byReason[o.Why], o.What)
 	}
-	const mostNames = 20
+	const maxNames = 20
 	count := 0
 	for _, why := range slices.Sorted(maps.Keys(byReason)) {
 		names := slices.Sorted(slices.Values(byReason[why]))
-		if count += len(names); len(names) > mostNames {
-			names = append(names[:mostNames], fmt.Sprintf("and %d more", len(names)-mostNames))
+		if count += len(names); len(names) > maxNames {
+			names = append(names[:maxNames], fmt.Sprintf("and %d more", len(names)-maxNames))
 		}
 		r.Notes = append(r.Notes, fmt.Sprintf("Not compared, because %s: %s.", why, strings.Join(names, ", ")))
 	}

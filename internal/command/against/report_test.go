@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/regression"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
+	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -69,7 +69,7 @@ func took(ms float64, violated ...checker.Property) *outcome {
 
 func TestAFailureThatTheBaseHasNotRunIsUndecided(t *testing.T) {
 	s, cases := stage(t), named("fine broken")
-	cases[1].least, cases[1].seed = 0, 7
+	cases[1].minimum, cases[1].seed = 0, 7
 	s.first(cases[0], took(2000), took(2000))
 	s.first(cases[1], nil, took(2000, checker.Durable))
 	code, text := s.result(t)
@@ -83,7 +83,7 @@ func TestTheDecidingCommandsCoverEveryOpenCase(t *testing.T) {
 	s := stage(t)
 	s.listed, s.Seed, s.seeds = named("slow also late"), new(uint64(40)), 20
 	for _, c := range s.listed {
-		c.named, c.seed, c.least = true, 40, 20
+		c.named, c.seed, c.minimum = true, 40, 20
 	}
 	s.first(s.listed[0], took(2000), took(9000))
 	s.first(s.listed[1], took(2000), took(8000))
@@ -96,7 +96,7 @@ func TestTheDecidingCommandsCoverEveryOpenCase(t *testing.T) {
 	require.FileExists(t, filepath.Join(s.folder, "also-seed41.json"))
 
 	s = stage(t)
-	s.Seed, s.mostCases = new(uint64(40)), 5
+	s.Seed, s.maxCases = new(uint64(40)), 5
 	_, text = s.result(t)
 	require.Contains(t, text, " muster explore --seed 40 --runs 5 --against main --for 10m\n")
 }
@@ -170,7 +170,7 @@ func TestARegressionDoesNotHideAFailureOfBothBuilds(t *testing.T) {
 
 func TestCommandsNameAScenarioOfTheCatalog(t *testing.T) {
 	s := stage(t)
-	s.listed, s.reruns, s.Spec.Protocol = named("split"), mostReruns, "grpc"
+	s.listed, s.reruns, s.Spec.Protocol = named("split"), maxReruns, "grpc"
 	s.listed[0].scenario.Load.FailoverProbe = time.Second
 	s.first(s.listed[0], took(2000), took(9000))
 	_, text := s.result(t)

@@ -14,9 +14,9 @@ import (
 	"strings"
 
 	"muster/internal/command/against"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/regression"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
+	"muster/internal/results/exit"
+	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/reports"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/model/run"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"muster/internal/command/replay"
 	tracecmd "muster/internal/command/trace"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
 	"muster/model/run"
 	"muster/reports"
 	"muster/sim/trace"

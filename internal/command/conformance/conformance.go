@@ -14,10 +14,10 @@ import (
 	"sync"
 
 	"muster/conformance"
-	"muster/internal/engine/nacosapi"
-	"muster/internal/engine/target"
-	"muster/internal/host/pool"
-	"muster/internal/host/progress"
+	"muster/internal/base/pool"
+	"muster/internal/harness/target"
+	"muster/internal/host/terminal"
+	"muster/internal/stage/nacosapi"
 	"muster/model/run"
 	"muster/nodes/golden"
 	"muster/scenarios"
@@ -128,7 +128,7 @@ func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result
 	if err != nil {
 		return nil, err
 	}
-	stop := progress.IfSlow(c.Stderr, "building the programs for simulated machines …")
+	stop := terminal.IfSlow(c.Stderr, "building the programs for simulated machines …")
 	built, err := conformance.Build(ctx, root)
 	stop()
 	if err != nil {

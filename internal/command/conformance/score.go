@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/exit"
-	"muster/internal/visible"
+	"muster/internal/base/visible"
+	"muster/internal/results/exit"
 	"muster/nodes/golden"
 )
 

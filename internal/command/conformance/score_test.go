@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/nodes/golden"
 )
 

@@ -1,4 +1,4 @@
-// Package explain implements muster explain. It runs the scenarios that the engine's package explain asks for, and
+// Package explain implements muster explain. It runs the scenarios that package diagnose asks for, and
 // stores the result in the run folder.
 package explain
 
@@ -12,17 +12,17 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/explanation"
 	"muster/internal/command/replay"
 	"muster/internal/command/shrink"
 	"muster/internal/command/simulate"
 	"muster/internal/command/trace"
-	"muster/internal/engine/cases"
-	"muster/internal/engine/coverage"
-	"muster/internal/engine/explain"
-	"muster/internal/engine/explanation"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/runs"
-	"muster/internal/host/cpu"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/diagnose"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/host/self"
+	"muster/internal/inspect/coverage"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -47,7 +47,7 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if gotest.Made(before) {
+	if simtestcore.Made(before) {
 		return r.explainTest(ctx, before)
 	}
 	failure, err := shrink.OpenFailure(ctx, r.Folder, r.Property, "explain", r.Stderr)
@@ -58,10 +58,10 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	began := cpu.Used()
-	result, err := explain.Explain(ctx, s, explain.Options{
+	began := self.CPUTime()
+	result, err := diagnose.Explain(ctx, s, diagnose.Options{
 		Code: &s.code, Budget: r.Budget, Progress: func(stage string) {
-			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (cpu.Used() - began).Seconds(), stage)
+			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (self.CPUTime() - began).Seconds(), stage)
 		},
 	})
 	if err := errors.Join(err, s.forks.Close()); err != nil {
@@ -82,7 +82,7 @@ func (r Request) Run(ctx context.Context) error {
 	result.Lead(messages.Messages, reduced.Run.Nodes())
 	result.TraceHash, result.Property = before.TraceHash, string(failure.Property)
 	result.Nodes = explanation.Share{Count: len(reduced.Run.Nodes()), Of: len(before.Nodes())}
-	result.CPU = cpu.Used() - began
+	result.CPU = self.CPUTime() - began
 	return r.save(ctx, result.Explanation)
 }
 
@@ -102,7 +102,7 @@ func (r Request) explainTest(ctx context.Context, before run.Run) error {
 	}
 	defer os.RemoveAll(scratch)
 	made := filepath.Join(scratch, "run")
-	what := gotest.Recording{ExplainFor: r.Budget, Packages: r.Packages}
+	what := simtestcore.Recording{ExplainFor: r.Budget, Packages: r.Packages}
 	response, err := replay.ReproduceTest(ctx, r.Folder, before, what, run.Folder(made), r.Stderr)
 	if err != nil {
 		return err

@@ -12,12 +12,12 @@ import (
 
 	"muster/checker"
 	shrinkcmd "muster/internal/command/shrink"
-	"muster/internal/engine/cases"
-	"muster/internal/engine/coverage"
-	"muster/internal/engine/explain"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/shrink"
-	"muster/internal/engine/signature"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/diagnose"
+	"muster/internal/harness/reduce"
+	"muster/internal/harness/runner"
+	"muster/internal/inspect/coverage"
+	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -27,16 +27,16 @@ import (
 
 type (
 	candidate = cases.Case[cases.Setup]
-	trial     = shrink.Trial[cases.Setup, struct{}]
+	trial     = reduce.Trial[cases.Setup, struct{}]
 )
 
-// subject implements explain.Subject for a scenario.
+// subject implements diagnose.Subject for a scenario.
 type subject struct {
 	failure shrinkcmd.Failure
 	// file will hold the reduced scenario.
 	file  string
-	forks shrink.Forks
-	code  explain.Code
+	forks reduce.Forks
+	code  diagnose.Code
 	// first is the verdict of the first run.
 	first *checker.Verdict
 }
@@ -50,7 +50,7 @@ func newSubject(ctx context.Context, f shrinkcmd.Failure, packages coverage.Pack
 		return nil, errors.New("--coverpkg selects no code of the server; give import paths that it uses")
 	}
 	probed = probed.WithSteps()
-	s := &subject{failure: f, file: file, forks: shrink.Forks{Seed: f.Run.Seed, NewStage: func() scenarios.Stage {
+	s := &subject{failure: f, file: file, forks: reduce.Forks{Seed: f.Run.Seed, NewStage: func() scenarios.Stage {
 		return simulated.New(probed, simulated.Options{Trace: trace.None})
 	}}}
 	return s, s.code.Add(ctx, probed.Node())
@@ -59,7 +59,7 @@ func newSubject(ctx context.Context, f shrinkcmd.Failure, packages coverage.Pack
 // slack is added to the end of the reduced case. A variation would otherwise pass by showing the failure a little late.
 const slack = 2 * time.Second
 
-func (s *subject) Shrink(ctx context.Context, observe func(explain.Run) bool) (_ candidate, err error) {
+func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (_ candidate, err error) {
 	more := true
 	try := func(c candidate) (trial, error) {
 		running, err := s.forks.Begin(ctx, cases.Scenario(c), scenarios.NoFolder)
@@ -73,10 +73,10 @@ func (s *subject) Shrink(ctx context.Context, observe func(explain.Run) bool) (_
 		more = observe(r.Run)
 		return s.failure.Trial(c, r.verdict, *s.first, r.delays), nil
 	}
-	shrinker := shrink.Shrinker[cases.Setup, struct{}]{
+	shrinker := reduce.Shrinker[cases.Setup, struct{}]{
 		Key: s.key, Run: func(_ context.Context, c candidate) (trial, error) {
 			if !more {
-				return trial{}, shrink.ErrBudget
+				return trial{}, reduce.ErrBudget
 			}
 			return try(c)
 		},
@@ -84,7 +84,7 @@ func (s *subject) Shrink(ctx context.Context, observe func(explain.Run) bool) (_
 	if shrinker.Best, err = try(cases.Of(s.failure.Scenario, s.forks.Seed)); err != nil {
 		return candidate{}, err
 	}
-	if err := shrink.Scenario(ctx, &shrinker); err != nil && !errors.Is(err, shrink.ErrBudget) {
+	if err := reduce.Scenario(ctx, &shrinker); err != nil && !errors.Is(err, reduce.ErrBudget) {
 		return candidate{}, err
 	}
 	longer := shrinker.Best.Clone()
@@ -105,33 +105,33 @@ func (s *subject) key(c candidate) string {
 	return s.failure.Key(c)
 }
 
-func (s *subject) Run(ctx context.Context, c candidate, at time.Duration, seed uint64) (explain.Run, error) {
+func (s *subject) Run(ctx context.Context, c candidate, at time.Duration, seed uint64) (diagnose.Run, error) {
 	if s.key(c) == "" {
-		return explain.Run{}, nil
+		return diagnose.Run{}, nil
 	}
 	running, err := s.forks.Branch(ctx, cases.Scenario(c), at, seed)
 	if err != nil {
-		return explain.Run{}, err
+		return diagnose.Run{}, err
 	}
 	r, err := s.conclude(ctx, running)
 	return r.Run, err
 }
 
-func (s *subject) Controls(reduced candidate) (controls []explain.Control[cases.Setup]) {
-	for fewer, what := range shrink.WithoutEachPause(cases.Scenario(reduced)) {
-		controls = append(controls, explain.Control[cases.Setup]{Case: cases.Of(fewer, reduced.Seed), Text: what})
+func (s *subject) Controls(reduced candidate) (controls []diagnose.Control[cases.Setup]) {
+	for fewer, what := range reduce.WithoutEachPause(cases.Scenario(reduced)) {
+		controls = append(controls, diagnose.Control[cases.Setup]{Case: cases.Of(fewer, reduced.Seed), Text: what})
 	}
 	return controls
 }
 
-func (s *subject) Checks(reduced candidate) []explain.Check {
-	check := func(name string, scenario scenarios.Scenario) explain.Check {
+func (s *subject) Checks(reduced candidate) []diagnose.Check {
+	check := func(name string, scenario scenarios.Scenario) diagnose.Check {
 		scenario.Expect, scenario.Sometimes = s.failure.Scenario.Expect, nil
-		return explain.Check{Case: name, Run: func(ctx context.Context, seed uint64) (explain.Run, error) {
+		return diagnose.Check{Case: name, Run: func(ctx context.Context, seed uint64) (diagnose.Run, error) {
 			stage := s.forks.NewStage()
 			running, err := scenarios.Begin(ctx, stage, scenario, seed, scenarios.NoFolder)
 			if err != nil {
-				return explain.Run{}, errors.Join(err, stage.Close())
+				return diagnose.Run{}, errors.Join(err, stage.Close())
 			}
 			r, err := s.conclude(ctx, running)
 			return r.Run, err
@@ -141,19 +141,19 @@ func (s *subject) Checks(reduced candidate) []explain.Check {
 	// A fix moves the lines that a fault names, and the scenario of a finding has no file.
 	namesLines := slices.ContainsFunc(reduced.Faults(), func(f cases.Fault) bool { return len(f.Sites()) > 0 })
 	if namesLines || spec.Finding != "" {
-		return []explain.Check{original}
+		return []diagnose.Check{original}
 	}
 	small := check("the reduced scenario", cases.Scenario(reduced))
 	small.Command = func(seeds int) string {
 		words := []string{"muster", "simulate", s.file, "--seeds", strconv.Itoa(seeds)}
 		return run.CommandLine(append(words, spec.Flags()...)...)
 	}
-	return []explain.Check{small, original}
+	return []diagnose.Check{small, original}
 }
 
 // concluded is a run with what the shrinker needs of it.
 type concluded struct {
-	explain.Run
+	diagnose.Run
 	verdict checker.Verdict
 	delays  []run.Delay
 }
@@ -169,15 +169,15 @@ func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r
 	if end == run.Completed || end == s.failure.Run.Ending().Kind {
 		r.verdict, _ = result.Verdict(s.failure.Property)
 	}
-	violated, outcome := r.verdict.Outcome == checker.Violated, explain.Passes
+	violated, outcome := r.verdict.Outcome == checker.Violated, diagnose.Passes
 	if s.first == nil {
 		if s.first = new(r.verdict); !violated {
 			return r, fmt.Errorf("%w: %s is not violated (muster replay shows whether the run has changed)",
-				explain.ErrNotRepeated, s.failure.Property)
+				diagnose.ErrNotRepeated, s.failure.Property)
 		}
 	}
 	if signature.Of(r.verdict) == signature.Of(*s.first) {
-		outcome = explain.Fails
+		outcome = diagnose.Fails
 	} else if violated || end != run.Completed {
 		return r, nil
 	}
@@ -188,7 +188,7 @@ func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r
 			lines = append(lines, sim.Line{At: line.T, Machine: node, Text: line.Text})
 		}
 	}
-	r.Run, r.delays = explain.NewRun(in, outcome, r.verdict), in.Delays
+	r.Run, r.delays = diagnose.NewRun(in, outcome, r.verdict), in.Delays
 	r.Steps = s.code.Steps(world, lines)
 	return r, nil
 }

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"muster/internal/command/simulate"
-	"muster/internal/engine/coverage"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
+	"muster/internal/inspect/coverage"
+	"muster/internal/results/exit"
 	"muster/scenarios"
 	"muster/scenarios/explore"
 	"muster/scenarios/simulated"

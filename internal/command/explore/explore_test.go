@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/scenarios/explore"
 )

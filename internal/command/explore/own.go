@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/explore"

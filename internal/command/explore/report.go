@@ -11,9 +11,9 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
-	"muster/internal/story/narrative"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
+	"muster/internal/results/narrative"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports"

@@ -12,9 +12,9 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/signature"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
+	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

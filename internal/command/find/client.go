@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/markdown"
+	"muster/internal/base/visible"
 	"muster/internal/command/find/discovery"
-	"muster/internal/engine/exit"
-	"muster/internal/host/page"
-	"muster/internal/visible"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 )
@@ -153,7 +153,7 @@ const ClientTableBegin = "<!-- table of clients: muster find --table docs/findin
 
 // tabulateClient measures a bug as Tabulate does, and rewrites its row.
 func (f Finder) tabulateClient(ctx context.Context, file string, searches int, bug discovery.Bug) error {
-	if err := page.Check(file, ClientTableBegin); err != nil {
+	if err := markdown.Check(file, ClientTableBegin); err != nil {
 		return fmt.Errorf("--table: %w", err)
 	}
 	search, err := f.buildClient(ctx, discovery.Search{Bug: bug})
@@ -182,7 +182,7 @@ func (f Finder) tabulateClient(ctx context.Context, file string, searches int, b
 	slices.Sort(lengths)
 	row := fmt.Sprintf("%s %d | %d | %d of %d |\n",
 		cellsOfClient(bug), searches, lengths[searches/2], len(failed), len(results))
-	err = page.Update(file, ClientTableBegin, func(old string) string { return withClientRow(old, row) })
+	err = markdown.Update(file, ClientTableBegin, func(old string) string { return withClientRow(old, row) })
 	return errors.Join(err, checkClientControl(bug, failed))
 }
 

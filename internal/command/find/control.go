@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
 	"muster/reports"
 )
 

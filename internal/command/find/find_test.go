@@ -10,9 +10,9 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/assertions"
-	"muster/internal/engine/exit"
+	"muster/internal/inspect/assertions"
+	"muster/internal/results/exit"
 )
 
 // Hunt runs seeds until one fails, or with KeepGoing all of them. It keeps the folders of failing and undecided runs: a

@@ -13,8 +13,8 @@ import (
 	"text/tabwriter"
 
 	"muster/checker"
-	"muster/internal/engine/signature"
-	"muster/internal/visible"
+	"muster/internal/base/visible"
+	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -172,12 +172,12 @@ func label(v checker.Verdict) string {
 }
 
 // seedsOf lists the seeds of the first few runs.
-func seedsOf(runs []attempt, most int) string {
+func seedsOf(runs []attempt, maximum int) string {
 	var seeds []string
-	for _, a := range runs[:min(len(runs), most)] {
+	for _, a := range runs[:min(len(runs), maximum)] {
 		seeds = append(seeds, strconv.FormatUint(a.Job.Seed, 10))
 	}
-	if len(runs) > most {
+	if len(runs) > maximum {
 		seeds = append(seeds, "…")
 	}
 	return strings.Join(seeds, " ")

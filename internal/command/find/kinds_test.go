@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
+	"muster/internal/harness/runner"
 	"muster/scenarios"
 )
 

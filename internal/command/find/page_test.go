@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/findings"
+	"muster/internal/base/markdown"
 	"muster/internal/command/find/discovery"
-	"muster/internal/host/page"
 )
 
 //go:generate go test -vet=off -run ^TestManualListsEveryBug$ . -update
@@ -30,11 +30,11 @@ func TestManualListsEveryBug(t *testing.T) {
 	for name, table := range map[string]string{"servers": servers, "clients": clients} {
 		begin := "<!-- " + name + ": written by make generate -->\n"
 		if *update {
-			require.NoError(t, page.Update(file, begin, func(string) string { return table }))
+			require.NoError(t, markdown.Update(file, begin, func(string) string { return table }))
 		}
 		manual, err := os.ReadFile(file)
 		require.NoError(t, err)
-		require.Contains(t, string(manual), begin+table+page.TableEnd, "run make generate")
+		require.Contains(t, string(manual), begin+table+markdown.TableEnd, "run make generate")
 	}
 }
 

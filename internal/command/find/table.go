@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"muster/findings"
+	"muster/internal/base/markdown"
 	"muster/internal/command/find/discovery"
-	"muster/internal/host/page"
 )
 
 // TableBegin is the line in a page that precedes the table of findings.
@@ -20,7 +20,7 @@ const TableBegin = "<!-- table: muster find --table docs/findings.md -->\n"
 
 const emptyPage = "Seeds and CPU seconds are the medians of the searches, up to the first failure.\n" +
 	"CPU time excludes building and judging. All seeds of all searches then run in the controls.\n\n" +
-	TableBegin + page.TableEnd + "\n" + ClientTableBegin + page.TableEnd
+	TableBegin + markdown.TableEnd + "\n" + ClientTableBegin + markdown.TableEnd
 
 // Tabulate measures known bugs with a number of searches each, and rewrites their rows in the table of a page. It
 // measures all if names is empty. The other bugs keep their rows. A missing page is created.
@@ -35,7 +35,7 @@ func (f Finder) Tabulate(ctx context.Context, file string, searches int, names .
 			return fmt.Errorf("--table has rows only for known bugs, and %s is not one", name)
 		}
 	}
-	err := page.Check(file, TableBegin)
+	err := markdown.Check(file, TableBegin)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = os.WriteFile(file, []byte(emptyPage), 0o666)
 	}
@@ -63,7 +63,7 @@ func (f Finder) Tabulate(ctx context.Context, file string, searches int, names .
 		bug := f.finding()
 		m, err := f.measure(ctx, searches)
 		if err == nil {
-			err = page.Update(file, TableBegin, func(table string) string { return withRow(table, m.row(bug)) })
+			err = markdown.Update(file, TableBegin, func(table string) string { return withRow(table, m.row(bug)) })
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", bug.Name, err)

@@ -7,8 +7,8 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -21,9 +21,9 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/conformance"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/nacosapi"
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
+	"muster/internal/stage/nacosapi"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/nodes/auth"

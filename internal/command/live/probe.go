@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"muster/internal/command/live/runbook"
-	"muster/internal/engine/nacosapi"
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
+	"muster/internal/stage/nacosapi"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/known"

@@ -17,9 +17,9 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/live/runbook"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/system"
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"

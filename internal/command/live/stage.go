@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/base/visible"
 	"muster/internal/command/live/runbook"
-	"muster/internal/visible"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"muster/internal/engine/system"
-	"muster/internal/engine/target"
+	"muster/internal/harness/system"
+	"muster/internal/harness/target"
 	"muster/model"
 	"muster/registries/access"
 	"muster/scenarios"

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"sync"
 
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
-	"muster/internal/engine/timescale"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
+	"muster/internal/stage/timescale"
 	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/live"

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/markdown"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/exit"
-	"muster/internal/host/page"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -75,7 +75,7 @@ func (c Comparison) check() error {
 	if c.Seeds < PublishedSeeds && !c.NoRun {
 		return fmt.Errorf("--page needs at least %d seeds, got --seeds %d", PublishedSeeds, c.Seeds)
 	}
-	if err := page.Check(c.Publish, TableBegin); err != nil {
+	if err := markdown.Check(c.Publish, TableBegin); err != nil {
 		return fmt.Errorf("--page: %w", err)
 	}
 	return nil
@@ -115,7 +115,7 @@ func (c Comparison) Run(ctx context.Context) error {
 	fmt.Fprintln(c.Stderr, filepath.Join(c.Out, reports.ConformanceFile))
 	fmt.Fprintln(c.Stderr, filepath.Join(c.Out, PageFile))
 	if len(published) > 0 {
-		failed = append(failed, page.Update(c.Publish, TableBegin, func(table string) string {
+		failed = append(failed, markdown.Update(c.Publish, TableBegin, func(table string) string {
 			return compared.Update(table, published) + "\n"
 		}))
 	}

@@ -12,11 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runner/runnertest"
-	"muster/internal/engine/system"
-	"muster/internal/host/page"
+	"muster/internal/base/markdown"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -61,7 +61,7 @@ func TestWithheldRows(t *testing.T) {
 
 func TestPageNeedsThreeSeeds(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "page.md")
-	require.NoError(t, os.WriteFile(file, []byte(TableBegin+page.TableEnd), 0o600))
+	require.NoError(t, os.WriteFile(file, []byte(TableBegin+markdown.TableEnd), 0o600))
 	c := Comparison{Publish: file, Seeds: 2}
 	require.EqualError(t, c.check(), "--page needs at least 3 seeds, got --seeds 2")
 	c.NoRun = true

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/rerun"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/results/exit"
+	"muster/internal/stage/rerun"
 	"muster/model"
 	"muster/model/run"
 )
@@ -151,7 +151,7 @@ func compareVerdicts(ctx context.Context, original, again run.Folder, before run
 
 // verdictsOf judges a run with the present checkers. Only a Go test can judge its own.
 func verdictsOf(ctx context.Context, folder run.Folder, before run.Run) ([]checker.Verdict, error) {
-	if gotest.Made(before) {
+	if simtestcore.Made(before) {
 		return checker.ReadVerdicts(folder)
 	}
 	in, expected, err := checker.ReadInput(folder)

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"muster/internal/command/simulate"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"

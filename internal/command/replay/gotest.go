@@ -6,15 +6,15 @@ import (
 	"io"
 	"os"
 
-	"muster/internal/engine/gotest"
-	"muster/internal/host/progress"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/host/terminal"
 	"muster/model/run"
 )
 
 // ReproduceTest repeats the run of a Go test into out, and fails unless the new run is identical.
 func ReproduceTest(
-	ctx context.Context, folder run.Folder, before run.Run, what gotest.Recording, out run.Folder, log io.Writer,
-) (gotest.Response, error) {
+	ctx context.Context, folder run.Folder, before run.Run, what simtestcore.Recording, out run.Folder, log io.Writer,
+) (simtestcore.Response, error) {
 	response, err := repeatTest(ctx, folder, before, what, out, log)
 	if err == nil && response.TraceHash != before.TraceHash {
 		err = fmt.Errorf("the test does not reproduce %s: it or its programs have changed, or it is not "+
@@ -24,14 +24,14 @@ func ReproduceTest(
 }
 
 func repeatTest(
-	ctx context.Context, folder run.Folder, before run.Run, what gotest.Recording, out run.Folder, log io.Writer,
-) (gotest.Response, error) {
+	ctx context.Context, folder run.Folder, before run.Run, what simtestcore.Recording, out run.Folder, log io.Writer,
+) (simtestcore.Response, error) {
 	if err := folder.Intact(before); err != nil {
-		return gotest.Response{}, err
+		return simtestcore.Response{}, err
 	}
 	if entries, err := os.ReadDir(string(out)); len(entries) > 0 || err != nil && !os.IsNotExist(err) {
-		return gotest.Response{}, fmt.Errorf("--out %s must be a new or empty folder", out)
+		return simtestcore.Response{}, fmt.Errorf("--out %s must be a new or empty folder", out)
 	}
-	defer progress.IfSlow(log, "repeating the run with go test …")()
-	return gotest.Repeat(ctx, folder, before, what, out)
+	defer terminal.IfSlow(log, "repeating the run with go test …")()
+	return simtestcore.Repeat(ctx, folder, before, what, out)
 }

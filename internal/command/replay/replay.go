@@ -10,11 +10,11 @@ import (
 	"os"
 	"slices"
 
-	"muster/internal/engine/exit"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/rerun"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
+	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -58,7 +58,7 @@ func CheckSimulated(before run.Run) error {
 // has the code exit.Unexpected. It keeps the new run in the folder keep, unless that is empty.
 func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (string, error) {
 	before, err := runs.Read(original)
-	if err != nil || !gotest.Made(before) {
+	if err != nil || !simtestcore.Made(before) {
 		before, err = Read(original, "replay")
 	}
 	if err != nil {
@@ -76,8 +76,8 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 		defer os.RemoveAll(scratch)
 		again = run.Folder(scratch)
 	}
-	if gotest.Made(before) {
-		response, err := repeatTest(ctx, original, before, gotest.Recording{}, again, log)
+	if simtestcore.Made(before) {
+		response, err := repeatTest(ctx, original, before, simtestcore.Recording{}, again, log)
 		if err != nil {
 			return "", err
 		}

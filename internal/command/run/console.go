@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/visible"
 	"muster/internal/host/terminal"
-	"muster/internal/visible"
 	"muster/sim"
 	"muster/sim/trace"
 )

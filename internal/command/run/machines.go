@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
 	"muster/sim"
 )
 

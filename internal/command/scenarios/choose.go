@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
 	"muster/model/document"
 	"muster/registries/known"
 	"muster/scenarios"

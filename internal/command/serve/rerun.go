@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
+	"muster/internal/results/exit"
 	"muster/model/run"
 )
 

@@ -13,8 +13,8 @@ import (
 	"os/exec"
 	"time"
 
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
+	"muster/internal/results/exit"
 	"muster/reports"
 )
 

@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/delays"
+	"muster/internal/base/words"
 	"muster/internal/command/replay"
-	"muster/internal/engine/cases"
-	"muster/internal/engine/delays"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/shrink"
-	"muster/internal/engine/system"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/reduce"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -102,9 +103,9 @@ func property(folder run.Folder, before run.Run, wanted checker.Property, verb s
 
 // first returns the first scenario of the search: the run's own, renamed, with the faults as they were injected.
 func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios.Scenario {
-	scenario = shrink.Settled(scenario, f.Run.Seed, injected)
+	scenario = reduce.Settled(scenario, f.Run.Seed, injected)
 	scenario.Source = fmt.Sprintf("%s with seed %d, reduced by muster shrink.", scenario.Name, f.Run.Seed)
-	scenario.Name = strings.TrimSuffix(scenario.Name, shrink.Suffix) + shrink.Suffix
+	scenario.Name = strings.TrimSuffix(scenario.Name, words.ShrunkSuffix) + words.ShrunkSuffix
 	scenario.File, scenario.Profiles = "", scenario.Profiles[:1]
 	if f.System.Spec.Finding == "" {
 		scenario.Command, scenario.Seed = "", &f.Run.Seed
@@ -118,7 +119,7 @@ func (f Failure) Key(c candidate) string {
 	if c.Load.Bounds != f.Scenario.Bounds && f.System.Spec.Finding+f.System.Spec.Registry != "" {
 		return "" // the default bounds are what Nacos promises, not this server
 	}
-	return shrink.ScenarioKey(c)
+	return reduce.ScenarioKey(c)
 }
 
 // Trial compares the verdict on a case with the first verdict. recorded holds the delays of the case's run.
@@ -130,7 +131,7 @@ func (f Failure) Trial(c candidate, verdict, first checker.Verdict, recorded []r
 			t.At = e.T
 		}
 	}
-	if !t.Fails || !shrink.Preempts(c) {
+	if !t.Fails || !reduce.Preempts(c) {
 		return t
 	}
 	for _, d := range recorded {

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runner/runnertest"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/engine/shrink"
-	"muster/internal/story/narrative"
-	"muster/internal/visible"
+	"muster/internal/base/visible"
+	"muster/internal/harness/reduce"
+	"muster/internal/results/narrative"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -21,7 +21,7 @@ func (s *reduction) proven(
 	ctx context.Context, smallest scenarios.Scenario, first checker.Verdict,
 ) (scenarios.Scenario, []string, error) {
 	best, err := s.prove(ctx, smallest)
-	for _, longer := range shrink.CalmEndings(smallest) {
+	for _, longer := range reduce.CalmEndings(smallest) {
 		if err != nil || best.unproven == 0 {
 			break
 		}
@@ -65,7 +65,7 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 		scenario scenarios.Scenario
 	}
 	var controls []control
-	if fewer, what := shrink.WithoutLastFault(smallest); what != "" {
+	if fewer, what := reduce.WithoutLastFault(smallest); what != "" {
 		controls = append(controls, control{"Without its last fault, " + what, s.main, fewer})
 	}
 	healthy := smallest

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"muster/checker"
-	"muster/internal/engine/cases"
-	"muster/internal/engine/shrink"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/reduce"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -16,7 +16,7 @@ const budget = 1_500_000
 
 type (
 	candidate = cases.Case[cases.Setup]
-	trial     = shrink.Trial[cases.Setup, struct{}]
+	trial     = reduce.Trial[cases.Setup, struct{}]
 )
 
 // smallest reduces a scenario that has just failed with a verdict. It returns the best result even with an error.
@@ -38,7 +38,7 @@ func (s *reduction) smallest(
 		idle <- w
 	}
 	size := sizeOf(failing)
-	s.shrinker = shrink.Shrinker[cases.Setup, struct{}]{
+	s.shrinker = reduce.Shrinker[cases.Setup, struct{}]{
 		Jobs: s.Jobs, Budget: budget, Best: original,
 		Run: func(ctx context.Context, c candidate) (trial, error) {
 			w := <-idle
@@ -63,17 +63,17 @@ func (s *reduction) smallest(
 	}
 	if s.Runs > 0 {
 		s.shrinker.Budget = uint64(s.Runs)
-	} else if shrink.Preempts(original.Case) {
+	} else if reduce.Preempts(original.Case) {
 		s.shrinker.Budget *= 2
 	}
-	err = shrink.Scenario(ctx, &s.shrinker)
+	err = reduce.Scenario(ctx, &s.shrinker)
 	return cases.Scenario(s.shrinker.Best.Case), err
 }
 
 // trialOf is like Failure.Trial for the run in a folder.
 func (s *reduction) trialOf(c candidate, verdict, first checker.Verdict, folder run.Folder) (_ trial, err error) {
 	var recorded []run.Delay
-	if sameFailure(verdict, first) && shrink.Preempts(c) {
+	if sameFailure(verdict, first) && reduce.Preempts(c) {
 		recorded, err = folder.Delays()
 	}
 	return s.failure.Trial(c, verdict, first, recorded), err

@@ -1,4 +1,4 @@
-// Package shrink implements muster shrink. It runs the scenarios that the engine's shrinker proposes, and proves the
+// Package shrink implements muster shrink. It runs the scenarios that package reduce proposes, and proves the
 // result with control runs.
 package shrink
 
@@ -16,12 +16,12 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/cases"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/shrink"
-	"muster/internal/engine/signature"
-	"muster/internal/engine/system"
+	"muster/internal/harness/cases"
+	"muster/internal/harness/reduce"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
+	"muster/internal/results/signature"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -63,7 +63,7 @@ type reduction struct {
 	own *system.System
 	// main makes the first run and the runs of the proof.
 	main     *worker
-	shrinker shrink.Shrinker[cases.Setup, struct{}]
+	shrinker reduce.Shrinker[cases.Setup, struct{}]
 	// cpu is the CPU time of all runs so far, in nanoseconds.
 	cpu atomic.Int64
 }
@@ -85,7 +85,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 	}
 	scenario.Claim = first.Guarantee
 	smallest, ended := s.smallest(ctx, scenario, first)
-	if ended != nil && !errors.Is(ended, shrink.ErrBudget) && ctx.Err() == nil {
+	if ended != nil && !errors.Is(ended, reduce.ErrBudget) && ctx.Err() == nil {
 		return ended
 	}
 	var comments []string

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runner/runnertest"
-	"muster/internal/engine/shrink"
+	"muster/internal/harness/reduce"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runner/runnertest"
 	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
@@ -133,7 +133,7 @@ func TestTheFirstScenarioRepeatsTheRun(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, run.SkipNoTarget, injected.Strikes[0].SkipCause)
 
-	first := shrink.Settled(scenario, 1, injected)
+	first := reduce.Settled(scenario, 1, injected)
 	again := runner.Runner{System: on}.One(t.Context(), scenarios.Job{Scenario: first, Seed: 1, Folder: folder})
 	require.NoError(t, again.Err)
 	require.Equal(t, before.Run.TraceHash, again.Run.TraceHash)

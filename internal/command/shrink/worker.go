@@ -6,9 +6,9 @@ import (
 	"os"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/shrink"
-	"muster/internal/engine/system"
+	"muster/internal/harness/reduce"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -17,14 +17,14 @@ import (
 
 // worker runs one scenario at a time, on one system with one seed.
 type worker struct {
-	forks shrink.Forks
+	forks reduce.Forks
 	// scratch is the folder of its latest run.
 	scratch run.Folder
 }
 
 func newWorker(on *system.System, seed uint64) (*worker, error) {
 	scratch, err := os.MkdirTemp("", "muster-shrink-")
-	return &worker{scratch: run.Folder(scratch), forks: shrink.Forks{Seed: seed, NewStage: func() scenarios.Stage {
+	return &worker{scratch: run.Folder(scratch), forks: reduce.Forks{Seed: seed, NewStage: func() scenarios.Stage {
 		return on.NewStage(simulated.Options{Trace: trace.None})
 	}}}, err
 }

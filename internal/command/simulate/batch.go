@@ -13,10 +13,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/assertions"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner"
+	"muster/internal/harness/runner"
 	"muster/internal/host/terminal"
+	"muster/internal/inspect/assertions"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"

@@ -10,10 +10,10 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner/runnertest"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"

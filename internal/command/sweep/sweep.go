@@ -15,9 +15,9 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sweep"

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/engine/assertions"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner"
+	"muster/internal/harness/runner"
+	"muster/internal/inspect/assertions"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 	"muster/sweep"

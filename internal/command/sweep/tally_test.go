@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner/runnertest"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sweep"

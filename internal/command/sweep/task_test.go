@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/findings"
-	"muster/internal/engine/runner/runnertest"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/harness/system"
 	"muster/scenarios"
 	"muster/sweep"
 )

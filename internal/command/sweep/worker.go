@@ -14,9 +14,9 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/engine/assertions"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
+	"muster/internal/inspect/assertions"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"

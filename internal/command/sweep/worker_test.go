@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runner/runnertest"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
 )

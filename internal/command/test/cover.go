@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/suite"
 	"muster/sim/guest"
 )
 
@@ -60,6 +59,6 @@ func (r *packageRun) withoutTests() error {
 		return nil
 	}
 	r.out.line("", "\t%s\t\t%s", r.pack.ImportPath, percentage(0, all))
-	r.out.end("", suite.Pass, 0)
+	r.out.end("", Pass, 0)
 	return nil
 }

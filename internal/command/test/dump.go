@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/suite"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/sim/machine"
 )
 
@@ -34,8 +33,8 @@ var (
 )
 
 // cutDump removes the stack traces from the output of a test and its failed subtests, and returns them.
-func cutDump(t *suite.Test) (d dump) {
-	var kept []suite.Item
+func cutDump(t *Test) (d dump) {
+	var kept []Item
 	line := func(i int) string {
 		if i >= len(t.Output) || t.Output[i].Attribute != "" {
 			return ""
@@ -43,7 +42,7 @@ func cutDump(t *suite.Test) (d dump) {
 		return t.Output[i].Text
 	}
 	for i := 0; i < len(t.Output); i++ {
-		if sub := t.Output[i].Subtest; sub != nil && sub.Status == suite.Fail {
+		if sub := t.Output[i].Subtest; sub != nil && sub.Status == Fail {
 			d = append(d, cutDump(sub)...)
 		}
 		heading := headingLine.FindStringSubmatch(line(i))

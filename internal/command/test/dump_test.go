@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-
-	"muster/internal/engine/suite"
 )
 
 func TestDumps(t *testing.T) {
@@ -28,9 +26,9 @@ func TestDumps(t *testing.T) {
 		{"a heading without a stack", "goroutine 1 [running]:\ntext", "goroutine 1 [running]:\ntext", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			test := &suite.Test{}
+			test := &Test{}
 			for line := range strings.SplitSeq(row.output, "\n") {
-				test.Output = append(test.Output, suite.Item{Text: line})
+				test.Output = append(test.Output, Item{Text: line})
 			}
 			assert.Equal(t, row.short, strings.Join(cutDump(test).lines(false), "\n"))
 			var rest []string

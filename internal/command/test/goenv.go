@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/host/goflags"
+	"muster/internal/host/self"
 	"muster/sim/guest"
 )
 
@@ -111,7 +111,7 @@ func ImportPaths(list string) string {
 			continue
 		}
 		command := exec.Command("go", "list", "-e", "-find", "-f", "{{if not .Error}}{{.ImportPath}}{{end}}", pattern)
-		command.Env = append(os.Environ(), goflags.None)
+		command.Env = append(os.Environ(), self.NoGoFlags)
 		if paths, _ := command.Output(); len(bytes.TrimSpace(paths)) > 0 { // otherwise it is checked as it was given
 			patterns[i] = strings.Join(strings.Fields(string(paths)), ",")
 		}

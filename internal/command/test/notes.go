@@ -8,8 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/suite"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -59,22 +58,22 @@ func (t tally) String() string {
 }
 
 // attribute adds an attribute for programs that read -json.
-func (r *packageRun) attribute(t *suite.Test, key string, value any) {
+func (r *packageRun) attribute(t *Test, key string, value any) {
 	if r.JSON && t.Name != "" {
-		t.Output = append(t.Output, suite.Item{Attribute: "muster." + key, Text: fmt.Sprint(value)})
+		t.Output = append(t.Output, Item{Attribute: "muster." + key, Text: fmt.Sprint(value)})
 	}
 }
 
 func needs(what string) string { return "not available on simulated machines: " + what }
 
 // noteOutcome adds to a test's output what the seeds have shown. It returns the cause, if there is one.
-func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
+func (r *packageRun) noteOutcome(o *Outcome) (why cause) {
 	switch {
 	case o.Needs != "":
 		o.Logf("muster: %s", needs(o.Needs))
 		r.attribute(o.Test, "cause", unsupported)
 		return unsupported
-	case o.Status != suite.Fail:
+	case o.Status != Fail:
 		return ""
 	case len(r.delays) > 0:
 		why = delayed
@@ -88,7 +87,7 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 	if why == always && len(r.cgo) > 0 {
 		o.Logf("    cgo is off, so the C code of %s was left out", words.SomeOf(r.cgo))
 	}
-	c, seeds := suite.Case{Seed: o.Seed, Load: r.delays}, 1
+	c, seeds := Case{Seed: o.Seed, Load: r.delays}, 1
 	if o.NeedsAllSeeds() {
 		c.Seed, seeds = r.Seed, r.Seeds
 	}
@@ -96,18 +95,18 @@ func (r *packageRun) noteOutcome(o *suite.Outcome) (why cause) {
 	return why
 }
 
-func causeOf(f suite.Flake) cause {
+func causeOf(f Flake) cause {
 	switch {
 	case len(f.Load) == 0:
 		return seed
-	case f.Load.Total() <= suite.RaceLimit:
+	case f.Load.Total() <= RaceLimit:
 		return race
 	}
 	return timing
 }
 
 // noteFlake adds a flake's delays to the output of its test.
-func (r *packageRun) noteFlake(f suite.Flake, alone suite.Selection) {
+func (r *packageRun) noteFlake(f Flake, alone Selection) {
 	t := f.Test
 	dump := cutDump(t)
 	t.Logf("muster: %s", map[cause]string{
@@ -125,9 +124,9 @@ func (r *packageRun) noteFlake(f suite.Flake, alone suite.Selection) {
 	case !f.Reduced:
 		t.Logf("    these delays are not reduced, because the failure did not recur with them")
 	case len(f.Load) == 0:
-		t.Logf("    rate: %d of %d other seeds", f.Repeats, suite.OtherSeeds)
+		t.Logf("    rate: %d of %d other seeds", f.Repeats, OtherSeeds)
 	default:
-		t.Logf("    rate: %d of %d other seeds with these delays", f.Repeats, suite.OtherSeeds)
+		t.Logf("    rate: %d of %d other seeds with these delays", f.Repeats, OtherSeeds)
 	}
 	r.attribute(t, "level", f.Level)
 	r.noteRepeat(t, causeOf(f), alone, f.Case, 1, dump.lines(false))
@@ -147,7 +146,7 @@ func (r *packageRun) shortSite(site string) string {
 }
 
 // noteRepeat adds the command that repeats a run with some seeds, and then the lines of the run's goroutine dump.
-func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c suite.Case, seeds int, dump []string) {
+func (r *packageRun) noteRepeat(t *Test, why cause, s Selection, c Case, seeds int, dump []string) {
 	arguments := slices.Concat([]string{r.Name, "test", r.pack.argument()}, r.Typed)
 	if s.Run != "" {
 		arguments = append(arguments, "-run", s.Run)
@@ -157,7 +156,7 @@ func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c s
 	}
 	arguments = append(arguments, "--seed", fmt.Sprint(c.Seed), "--seeds", fmt.Sprint(seeds))
 	for _, d := range c.Load {
-		arguments = append(arguments, "--delay", suite.FormatDelay(d))
+		arguments = append(arguments, "--delay", FormatDelay(d))
 	}
 	if len(r.Arguments) > 0 {
 		arguments = slices.Concat(arguments, []string{"-args"}, r.Arguments)
@@ -168,7 +167,7 @@ func (r *packageRun) noteRepeat(t *suite.Test, why cause, s suite.Selection, c s
 	}
 	t.Logf("    repeat: %s", command)
 	for _, line := range dump {
-		t.Output = append(t.Output, suite.Item{Text: line})
+		t.Output = append(t.Output, Item{Text: line})
 	}
 	r.attribute(t, "repeat", command)
 	r.attribute(t, "cause", why)

@@ -11,8 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/engine/suite"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // omissions is what go test would have used for a package, and muster has not. Any of it may hide a failure.
@@ -49,11 +48,11 @@ func (r *packageRun) findOmissions() (o omissions) {
 }
 
 // reportOmissions prints the omissions, and returns the suffix that they add to the package's result.
-func (r *packageRun) reportOmissions(results *suite.Results) (suffix string) {
+func (r *packageRun) reportOmissions(results *Results) (suffix string) {
 	o := &r.omitted
 	r.reportExcluded(slices.DeleteFunc(r.testsIn(o.files), func(t excludedTest) bool {
 		// A file for other processors has a test of the same name.
-		return slices.ContainsFunc(results.Tests, func(ran *suite.Outcome) bool { return ran.Name == t.name })
+		return slices.ContainsFunc(results.Tests, func(ran *Outcome) bool { return ran.Name == t.name })
 	}))
 	var parts []string
 	if o.tests > 0 {
@@ -83,7 +82,7 @@ func (r *packageRun) reportExcluded(tests []excludedTest) {
 		return
 	}
 	for _, e := range tests {
-		t := &suite.Test{Name: e.name, Status: suite.Skip}
+		t := &Test{Name: e.name, Status: Skip}
 		if t.Logf("muster: not run: %s is left out", e.file); !r.out.verbose {
 			r.out.result(t, "")
 			r.out.line(t.Name, "%s", t.Output[0].Text)

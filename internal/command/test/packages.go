@@ -14,8 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/engine/suite"
-	"muster/internal/host/goflags"
+	"muster/internal/host/self"
 )
 
 // listed is a package, as go list describes it.
@@ -45,7 +44,7 @@ var withCgo = []string{"GOOS=linux", "CGO_ENABLED=1"}
 func (c *Command) goCommand(ctx context.Context, verb string, arguments ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, "go",
 		slices.Concat([]string{verb, "-tags=" + strings.Join(c.Tags, ",")}, c.BuildFlags, arguments)...)
-	command.Env = append(os.Environ(), goflags.None)
+	command.Env = append(os.Environ(), self.NoGoFlags)
 	return command
 }
 
@@ -148,13 +147,13 @@ func (p listed) read(names []string) (all []byte) {
 }
 
 // source returns where the package's files are.
-func (p listed) source() suite.Source {
-	s := suite.Source{Root: p.Dir, Module: p.ImportPath}
+func (p listed) source() Source {
+	s := Source{Root: p.Dir, Module: p.ImportPath}
 	switch {
 	case p.Standard:
-		s = suite.Source{Root: p.Root, Extra: []string{"lib/time"}}
+		s = Source{Root: p.Root, Extra: []string{"lib/time"}}
 	case p.Module != nil && p.Module.Dir != "":
-		s = suite.Source{Root: p.Module.Dir, Module: strings.TrimSuffix(p.Module.Path+"@"+p.Module.Version, "@")}
+		s = Source{Root: p.Module.Dir, Module: strings.TrimSuffix(p.Module.Path+"@"+p.Module.Version, "@")}
 	}
 	s.Installed = p.Standard || p.Module != nil && p.Module.Version != ""
 	dir, _ := filepath.Rel(s.Root, p.Dir) // both are absolute

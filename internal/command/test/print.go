@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"muster/internal/engine/suite"
 )
 
 // printer prints the results of one package as go test does.
@@ -48,7 +46,7 @@ func (p *printer) line(test, format string, arguments ...any) {
 }
 
 // end reports the result of a test or the package.
-func (p *printer) end(test string, status suite.Status, elapsed time.Duration) {
+func (p *printer) end(test string, status Status, elapsed time.Duration) {
 	p.emit(event{
 		Action: strings.ToLower(string(status)), Test: test, Elapsed: new(elapsed.Round(time.Millisecond).Seconds()),
 	})
@@ -69,11 +67,11 @@ func (p *printer) buildFailed(step, output string, stderr io.Writer) {
 // skipped reports a package of which no test runs.
 func (p *printer) skipped(why string) {
 	p.line("", "?   \t%s\t[%s]", p.pack, why)
-	p.end("", suite.Skip, 0)
+	p.end("", Skip, 0)
 }
 
 // test prints a top-level test.
-func (p *printer) test(t *suite.Test) {
+func (p *printer) test(t *Test) {
 	if p.verbose {
 		p.progress(t)
 	}
@@ -83,21 +81,21 @@ func (p *printer) test(t *suite.Test) {
 }
 
 // progress prints what go test -v prints while a test runs.
-func (p *printer) progress(t *suite.Test) {
+func (p *printer) progress(t *Test) {
 	p.begin(t)
 	if p.output(t, p.progress); p.json {
 		p.finish(t)
 	}
 }
 
-func (p *printer) begin(t *suite.Test) {
+func (p *printer) begin(t *Test) {
 	p.emit(event{Action: "run", Test: t.Name})
 	p.line(t.Name, "=== RUN   %s", t.Name)
 	p.last = t.Name
 }
 
 // output prints a test's lines and attributes, and passes its subtests to a function.
-func (p *printer) output(t *suite.Test, subtest func(*suite.Test)) {
+func (p *printer) output(t *Test, subtest func(*Test)) {
 	for _, item := range t.Output {
 		switch {
 		case item.Subtest != nil:
@@ -116,7 +114,7 @@ func (p *printer) output(t *suite.Test, subtest func(*suite.Test)) {
 }
 
 // finish prints the result of a test as JSON.
-func (p *printer) finish(t *suite.Test) {
+func (p *printer) finish(t *Test) {
 	p.result(t, "")
 	p.end(t.Name, t.Status, t.Elapsed)
 }
@@ -126,18 +124,18 @@ func (p *printer) finish(t *suite.Test) {
 type flakePrinter struct {
 	*printer
 	// open holds what has begun, in that order. For each name, it has the first failure, or else the first execution.
-	open []*suite.Test
+	open []*Test
 }
 
-func (p *flakePrinter) add(t *suite.Test) {
+func (p *flakePrinter) add(t *Test) {
 	if !p.json {
 		p.test(t)
 		return
 	}
-	if at := slices.IndexFunc(p.open, func(begun *suite.Test) bool { return begun.Name == t.Name }); at < 0 {
+	if at := slices.IndexFunc(p.open, func(begun *Test) bool { return begun.Name == t.Name }); at < 0 {
 		p.begin(t)
 		p.open = append(p.open, t)
-	} else if t.Status == suite.Fail && p.open[at].Status != suite.Fail {
+	} else if t.Status == Fail && p.open[at].Status != Fail {
 		p.open[at] = t
 	}
 	p.output(t, p.add)
@@ -151,8 +149,8 @@ func (p *flakePrinter) close() {
 }
 
 // results prints the results of a test and its subtests. Without -v, it prints only failures, with their output.
-func (p *printer) results(t *suite.Test, indent string) {
-	if !p.verbose && t.Status != suite.Fail {
+func (p *printer) results(t *Test, indent string) {
+	if !p.verbose && t.Status != Fail {
 		return
 	}
 	p.result(t, indent)
@@ -165,6 +163,6 @@ func (p *printer) results(t *suite.Test, indent string) {
 	}
 }
 
-func (p *printer) result(t *suite.Test, indent string) {
+func (p *printer) result(t *Test, indent string) {
 	p.line(t.Name, "%s--- %s: %s (%.2fs)", indent, t.Status, t.Name, t.Elapsed.Seconds())
 }

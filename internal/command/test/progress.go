@@ -6,8 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/engine/suite"
-	"muster/internal/host/progress"
+	"muster/internal/host/terminal"
 )
 
 // ifSlow says what takes long, until stop is called. With -json it is silent.
@@ -15,7 +14,7 @@ func (r *packageRun) ifSlow(doing string, details ...func() string) (stop func()
 	if r.JSON {
 		return func() {}
 	}
-	return progress.IfSlow(r.Stderr, doing+" …", details...)
+	return terminal.IfSlow(r.Stderr, doing+" …", details...)
 }
 
 // activity is the latest step of some work. It is safe for concurrent use.
@@ -43,13 +42,13 @@ const (
 
 // watched returns the plan with callbacks that show its progress, until stop is called. A test's report needs all
 // seeds, so a failure gets a short notice if those take long.
-func (r *packageRun) watched() (plan suite.Plan, stop func()) {
+func (r *packageRun) watched() (plan Plan, stop func()) {
 	doing, notices, stopped := newActivity("starting"), map[string]*time.Timer{}, false
 	stopProgress := r.ifSlow("running the tests of "+r.pack.ImportPath, doing.of(r.pack.ImportPath))
 	plan = r.Plan
 	plan.Delays = r.delays
 	plan.Running = func(name string, seed uint64) { doing.set(fmt.Sprintf("%s with seed %d", name, seed)) }
-	plan.Failing = func(t *suite.Test, seed uint64) {
+	plan.Failing = func(t *Test, seed uint64) {
 		r.printing.Lock()
 		defer r.printing.Unlock()
 		if notices[t.Name] != nil {
@@ -85,10 +84,10 @@ func (r *packageRun) notice(lines []string) {
 }
 
 // firstLines returns the beginning of the output of a test and its failed subtests.
-func firstLines(t *suite.Test) (lines []string) {
+func firstLines(t *Test) (lines []string) {
 	for _, item := range t.Output {
 		switch {
-		case item.Subtest != nil && item.Subtest.Status == suite.Fail:
+		case item.Subtest != nil && item.Subtest.Status == Fail:
 			lines = append(lines, firstLines(item.Subtest)...)
 		case item.Subtest == nil && item.Attribute == "" && item.Text != "":
 			lines = append(lines, "    "+strings.TrimSpace(item.Text))

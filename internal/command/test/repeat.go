@@ -11,8 +11,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/engine/rerun"
-	"muster/internal/engine/suite"
+	"muster/internal/stage/rerun"
 	"muster/sim/guest"
 	"muster/sim/prune"
 )
@@ -24,7 +23,7 @@ import (
 const maxKept = 64 << 20
 
 // stepsFile returns where the steps of a run are kept.
-func (r *packageRun) stepsFile(s suite.Selection, c suite.Case) (string, error) {
+func (r *packageRun) stepsFile(s Selection, c Case) (string, error) {
 	cache, err := os.UserCacheDir()
 	key := sha256.Sum256(fmt.Appendf(nil, "%q %d %v %q",
 		[]string{r.pack.Dir, s.Run, s.Skip}, c.Seed, c.Load, [][]string{r.Tags, r.Flags, r.Arguments, r.Env}))
@@ -32,7 +31,7 @@ func (r *packageRun) stepsFile(s suite.Selection, c suite.Case) (string, error) 
 }
 
 // keepSteps stores the steps of a failure. It ignores errors.
-func (r *packageRun) keepSteps(t *suite.Test, s suite.Selection, c suite.Case) {
+func (r *packageRun) keepSteps(t *Test, s Selection, c Case) {
 	file, err := r.stepsFile(s, c)
 	if err != nil || file == r.repeated || os.MkdirAll(filepath.Dir(file), 0o777) != nil {
 		return
@@ -44,9 +43,9 @@ func (r *packageRun) keepSteps(t *suite.Test, s suite.Selection, c suite.Case) {
 
 // followEdits moves the delays to their present lines, if the command repeats a failure and the code has been edited
 // since. It returns the function that prints how the run compares with that failure.
-func (r *packageRun) followEdits(ctx context.Context) (compare func(*suite.Results)) {
-	r.delays, compare = r.Delays, func(*suite.Results) {}
-	file, err := r.stepsFile(r.Selection, suite.Case{Seed: r.Seed, Load: r.Delays})
+func (r *packageRun) followEdits(ctx context.Context) (compare func(*Results)) {
+	r.delays, compare = r.Delays, func(*Results) {}
+	file, err := r.stepsFile(r.Selection, Case{Seed: r.Seed, Load: r.Delays})
 	if err != nil || r.Seeds != 1 || r.Preempt {
 		return compare
 	}
@@ -69,7 +68,7 @@ func (r *packageRun) followEdits(ctx context.Context) (compare func(*suite.Resul
 		d.Site = now
 		r.delays = append(r.delays, d)
 	}
-	return func(results *suite.Results) {
+	return func(results *Results) {
 		r.out.line("", "muster: with the changed program, %s", was.Compare(results.Main.Visits, moves, r.shortSite))
 	}
 }

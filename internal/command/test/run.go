@@ -9,8 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"muster/internal/engine/suite"
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
 	"muster/sim/guest"
 )
 
@@ -18,13 +17,13 @@ import (
 type packageRun struct {
 	*Command
 	pack   listed
-	binary *suite.Binary
+	binary *Binary
 	// linked holds the packages of go test's binary outside the standard library. sources holds the files of muster's.
 	linked  []listed
 	sources []guest.Source
 	omitted omissions
 	// delays are those of the command, at their present lines.
-	delays suite.Delays
+	delays Delays
 	// repeated is the file with the steps that the run is compared with, if any.
 	repeated string
 	// cgo holds the binary's packages that have C code. It is set only after a failure.
@@ -111,7 +110,7 @@ func (r *packageRun) build(ctx context.Context) error {
 		return err
 	}
 	program.Env, program.MemoryLimit = r.Env, memoryLimit
-	r.binary = &suite.Binary{
+	r.binary = &Binary{
 		Program: program, Source: r.pack.source(), Timeout: r.Timeout, Flags: r.Flags, Arguments: r.Arguments,
 		FullPath: r.FullPath,
 	}
@@ -131,12 +130,12 @@ func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
 		r.findCgo(ctx)
 	}
 	// A failure outside the tests would be blamed on each of them.
-	preempt := r.Preempt && err == nil && results.Main.Status != suite.Fail && !(r.FailFast && results.Failed())
-	var passing []*suite.Outcome
+	preempt := r.Preempt && err == nil && results.Main.Status != Fail && !(r.FailFast && results.Failed())
+	var passing []*Outcome
 	for _, o := range results.Tests {
-		if preempt && o.Status == suite.Pass {
+		if preempt && o.Status == Pass {
 			passing = append(passing, o)
-		} else if err == nil || o.Status == suite.Fail {
+		} else if err == nil || o.Status == Fail {
 			r.report(o)
 		}
 	}
@@ -147,14 +146,14 @@ func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
 		if ctx.Err() != nil && results.Failed() {
 			r.reportMain(results)
 			r.out.line("", "FAIL\t%s [interrupted]", r.pack.ImportPath)
-			r.out.end("", suite.Fail, time.Since(began))
+			r.out.end("", Fail, time.Since(began))
 		}
 		return false, err
 	}
 	compare(results)
 	for _, d := range results.Unreached {
 		r.out.line("", "muster: no run reached --delay %s; if the code has changed, search again with --preempt",
-			suite.FormatDelay(d))
+			FormatDelay(d))
 	}
 	return !results.Failed(), r.conclude(results, time.Since(began))
 }
@@ -168,10 +167,10 @@ func (r *packageRun) findCgo(ctx context.Context) {
 }
 
 // report prints a test's outcome under the seeds.
-func (r *packageRun) report(o *suite.Outcome) {
+func (r *packageRun) report(o *Outcome) {
 	why := r.noteOutcome(o)
 	skipped, lacked := o.Test, o.Needs
-	if lacked == "" && o.Status != suite.Fail {
+	if lacked == "" && o.Status != Fail {
 		if skipped, lacked = o.SkippedFor(); skipped != nil {
 			skipped.Logf("muster: %s", needs(lacked))
 			why = unsupported
@@ -189,7 +188,7 @@ func (r *packageRun) report(o *suite.Outcome) {
 }
 
 // reportMain prints the output outside the tests.
-func (r *packageRun) reportMain(results *suite.Results) {
+func (r *packageRun) reportMain(results *Results) {
 	r.noteOutcome(&results.Main)
 	if r.out.verbose || r.List || results.Failed() {
 		for _, item := range results.Main.Output {
@@ -199,7 +198,7 @@ func (r *packageRun) reportMain(results *suite.Results) {
 }
 
 // conclude prints what was left out, the output outside the tests, and the package's result.
-func (r *packageRun) conclude(results *suite.Results, took time.Duration) error {
+func (r *packageRun) conclude(results *Results, took time.Duration) error {
 	omitted := r.reportOmissions(results)
 	r.reportMain(results)
 	lacked := results.Main.Needs
@@ -214,16 +213,16 @@ func (r *packageRun) conclude(results *suite.Results, took time.Duration) error 
 	if err != nil {
 		return err
 	}
-	status, word, suffix := suite.Pass, "ok  ", ""
+	status, word, suffix := Pass, "ok  ", ""
 	if covered != "" {
 		suffix = "\t" + covered
 	}
 	if results.Failed() {
-		status, word, suffix, omitted = suite.Fail, "FAIL", "", ""
+		status, word, suffix, omitted = Fail, "FAIL", "", ""
 	} else if len(results.Tests) == 0 && !r.List && r.omitted.tests == 0 {
 		suffix += " [no tests to run]"
 	}
-	if r.out.verbose || status == suite.Fail {
+	if r.out.verbose || status == Fail {
 		if r.out.line("", "%s", status); covered != "" {
 			r.out.line("", "%s", covered)
 		}

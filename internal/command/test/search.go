@@ -4,28 +4,27 @@ import (
 	"context"
 	"errors"
 
-	"muster/internal/engine/suite"
-	"muster/internal/engine/words"
-	"muster/internal/host/pool"
+	"muster/internal/base/pool"
+	"muster/internal/base/words"
 )
 
 // searchAll searches passing tests for delays that make them fail, and updates their outcomes. It prints each result as
 // soon as it is known.
-func (r *packageRun) searchAll(ctx context.Context, results *suite.Results, passing []*suite.Outcome) error {
-	alone := map[*suite.Outcome]suite.Selection{}
+func (r *packageRun) searchAll(ctx context.Context, results *Results, passing []*Outcome) error {
+	alone := map[*Outcome]Selection{}
 	for _, o := range passing { // now, since the searches change the outcomes
 		alone[o] = results.Only(r.Selection, o)
 	}
 	errDone := errors.New("a test has failed")
 	searching, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	pool.Each(r.Jobs, passing, func(o *suite.Outcome) {
+	pool.Each(r.Jobs, passing, func(o *Outcome) {
 		if searching.Err() != nil {
 			return
 		}
 		if err := r.search(searching, o, alone[o]); err != nil {
 			cancel(err)
-		} else if r.FailFast && o.Status == suite.Fail {
+		} else if r.FailFast && o.Status == Fail {
 			cancel(errDone)
 		}
 	})
@@ -36,17 +35,17 @@ func (r *packageRun) searchAll(ctx context.Context, results *suite.Results, pass
 }
 
 // search searches one test.
-func (r *packageRun) search(ctx context.Context, o *suite.Outcome, alone suite.Selection) error {
+func (r *packageRun) search(ctx context.Context, o *Outcome, alone Selection) error {
 	doing := newActivity("running it alone")
 	stop := r.ifSlow("delaying goroutines in "+o.Name+" of "+r.pack.ImportPath, doing.of(o.Name))
 	flakes := flakePrinter{printer: r.out}
-	rate, err := suite.Search{
+	rate, err := Search{
 		Binary: r.binary, Name: o.Name, Selection: alone, Seed: r.Seed, Runs: r.Runs, For: r.For,
 		MaxDelay: r.MaxDelay, FailFast: r.FailFast, Doing: doing.set,
-		Found: func(f suite.Flake) {
+		Found: func(f Flake) {
 			r.printing.Lock()
 			defer r.printing.Unlock()
-			if o.Status != suite.Fail {
+			if o.Status != Fail {
 				o.Test, r.tally.tests = f.Test, r.tally.tests+1
 				r.tally.causes[causeOf(f)]++
 			}
@@ -59,11 +58,11 @@ func (r *packageRun) search(ctx context.Context, o *suite.Outcome, alone suite.S
 	defer r.printing.Unlock()
 	flakes.close()
 	r.tally.runs += rate.Runs
-	if errors.Is(err, suite.ErrNotAlone) {
+	if errors.Is(err, ErrNotAlone) {
 		r.out.line("", "muster: %s gets no delays, because %v", o.Name, err)
 		err = nil
 	}
-	if o.Status == suite.Fail {
+	if o.Status == Fail {
 		r.out.line("", "muster: %s failed in %d of %s of its search",
 			o.Name, rate.Failed, words.Counted(rate.Runs, "run"))
 	} else if err == nil {

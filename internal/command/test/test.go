@@ -1,5 +1,3 @@
-// Package test implements muster test. It runs the existing tests of Go packages on simulated machines, and prints
-// their results as go test does.
 package test
 
 import (
@@ -11,16 +9,15 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/coverage"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/suite"
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
+	"muster/internal/inspect/coverage"
+	"muster/internal/results/exit"
 	"muster/sim/guest"
 )
 
 // Command holds the arguments of muster test.
 type Command struct {
-	suite.Plan
+	Plan
 	// Patterns name the packages, as for go test.
 	Patterns, Tags []string
 	// BuildFlags are the other flags that the go command builds with, and Vet is the value of -vet. GoTest holds what
@@ -32,7 +29,7 @@ type Command struct {
 	Ignored []string
 	// Doubtful holds those flags of the tests that resemble one of muster's, each with the error for a misspelling.
 	Doubtful map[string]error
-	// Flags and Arguments are those of suite.Binary. Env holds variables as NAME=VALUE.
+	// Flags and Arguments are those of Binary. Env holds variables as NAME=VALUE.
 	Flags, Arguments, Env []string
 	// Timeout is in simulated time.
 	Timeout       time.Duration
@@ -40,7 +37,7 @@ type Command struct {
 	FullPath      bool
 	// List is true if Flags make the binaries list their tests.
 	List bool
-	// Preempt searches each passing test. Runs, For and MaxDelay are those of suite.Search.
+	// Preempt searches each passing test. Runs, For and MaxDelay are those of Search.
 	Preempt       bool
 	Runs          int
 	For, MaxDelay time.Duration
@@ -108,7 +105,7 @@ func (c *Command) check() error {
 		return fmt.Errorf("-timeout must not be negative; got %v", c.Timeout)
 	case c.For < 0:
 		return fmt.Errorf("--for must be positive, such as 30s; got %v", c.For)
-	case c.MaxDelay < time.Microsecond || c.MaxDelay > suite.LongestDelay:
+	case c.MaxDelay < time.Microsecond || c.MaxDelay > LongestDelay:
 		return fmt.Errorf("--max-delay must be from 1us to 1m; got %v", c.MaxDelay)
 	case c.Preempt && len(c.Delays) > 0:
 		return errors.New("--delay repeats one schedule, and --preempt searches for others; give only one of them")

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // ofComputer lists the variables that describe a computer, and so must not be passed to another.

@@ -15,9 +15,9 @@ import (
 
 	"muster/checker"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/model/timing"
 	"muster/reports"

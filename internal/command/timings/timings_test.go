@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/engine/exit"
+	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
 )

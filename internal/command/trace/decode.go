@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"muster/internal/command/replay"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/rerun"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
-	"muster/internal/host/programs"
-	"muster/internal/host/progress"
+	"muster/internal/harness/programs"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/harness/system"
+	"muster/internal/host/terminal"
+	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios/simulated"
@@ -35,7 +35,7 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 	if err != nil {
 		return err
 	}
-	if !gotest.Made(before) {
+	if !simtestcore.Made(before) {
 		err = replay.CheckRepeatable(before)
 	}
 	if err := errors.Join(err, folder.Intact(before)); err != nil {
@@ -52,7 +52,7 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 	if err := captureMessages(ctx, folder, before, capture, log); err != nil {
 		return err
 	}
-	stop := progress.IfSlow(log, "decoding the messages; the first build of the decoder takes a minute …")
+	stop := terminal.IfSlow(log, "decoding the messages; the first build of the decoder takes a minute …")
 	all, err := runDecoder(ctx, capture)
 	stop()
 	if err != nil {
@@ -93,8 +93,8 @@ func captureMessages(
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	if gotest.Made(before) {
-		what := gotest.Recording{Trace: trace.None, CaptureUntil: capture.Until}
+	if simtestcore.Made(before) {
+		what := simtestcore.Recording{Trace: trace.None, CaptureUntil: capture.Until}
 		response, err := replay.ReproduceTest(ctx, folder, before, what, run.Folder(scratch), log)
 		if response.Capture != nil {
 			*capture = *response.Capture

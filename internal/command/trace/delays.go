@@ -6,7 +6,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
 	"muster/model/run"
 	"muster/sim/trace"
 )

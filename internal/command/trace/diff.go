@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"time"
 
+	"muster/internal/base/visible"
 	"muster/internal/command/replay"
-	"muster/internal/engine/exit"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/rerun"
-	"muster/internal/engine/system"
-	"muster/internal/visible"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/harness/system"
+	"muster/internal/results/exit"
+	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/scenarios/simulated"
 	"muster/sim/trace"
@@ -101,8 +101,8 @@ func compareInFull(
 		}
 		again := run.Folder(filepath.Join(scratch, fmt.Sprint(i)))
 		folders = append(folders, again)
-		if gotest.Made(before) {
-			full := gotest.Recording{Trace: trace.Full}
+		if simtestcore.Made(before) {
+			full := simtestcore.Recording{Trace: trace.Full}
 			if _, err := replay.ReproduceTest(ctx, folder, before, full, again, log); err != nil {
 				return nil, err
 			}

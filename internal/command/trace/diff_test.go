@@ -11,9 +11,9 @@ import (
 
 	"muster/internal/command/replay"
 	"muster/internal/command/simulate"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runner/runnertest"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runner/runnertest"
+	"muster/internal/harness/runs"
 	"muster/model/run"
 	"muster/scenarios"
 )

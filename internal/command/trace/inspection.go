@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"muster/internal/command/replay"
-	"muster/internal/engine/gotest"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
-	"muster/internal/engine/worldview"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/simtestcore"
+	"muster/internal/harness/system"
+	"muster/internal/inspect/worldview"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -54,7 +54,7 @@ func (in Inspection) Run(ctx context.Context) error {
 	if in.Trace != nil {
 		return in.printTrace(ctx, before, run.Folder(scratch))
 	}
-	if gotest.Made(before) {
+	if simtestcore.Made(before) {
 		return in.printStateOfTest(ctx, before, run.Folder(scratch))
 	}
 	return in.printState(ctx, before, run.Folder(scratch))
@@ -96,11 +96,12 @@ func (in Inspection) printTrace(ctx context.Context, before run.Run, scratch run
 
 // retrace leaves a trace in scratch that covers the selected period.
 func (in Inspection) retrace(ctx context.Context, before run.Run, selected selector, scratch run.Folder) error {
-	if gotest.Made(before) {
+	if simtestcore.Made(before) {
 		if err := selected.From.Within("--from", before.Lasted); err != nil {
 			return fmt.Errorf("%s: %w", in.Folder, err)
 		}
-		_, err := replay.ReproduceTest(ctx, in.Folder, before, gotest.Recording{Trace: in.Level}, scratch, in.Stderr)
+		_, err := replay.ReproduceTest(ctx, in.Folder, before, simtestcore.Recording{Trace: in.Level},
+			scratch, in.Stderr)
 		return err
 	}
 	replayer, err := in.open(ctx, before, "--from", selected.From)
@@ -162,7 +163,8 @@ func (in Inspection) printStateOfTest(ctx context.Context, before run.Run, scrat
 	if err = cmp.Or(err, in.Until.Within("--until", before.Lasted)); err != nil {
 		return fmt.Errorf("%s: %w", in.Folder, err)
 	}
-	response, err := replay.ReproduceTest(ctx, in.Folder, before, gotest.Recording{ViewAt: &at}, scratch, in.Stderr)
+	response, err := replay.ReproduceTest(ctx, in.Folder, before, simtestcore.Recording{ViewAt: &at}, scratch,
+		in.Stderr)
 	if err != nil {
 		return err
 	} else if response.View == nil {

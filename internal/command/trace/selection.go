@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/runs"
-	"muster/internal/visible"
+	"muster/internal/base/visible"
+	"muster/internal/harness/runs"
 	"muster/model/run"
 	"muster/sim/trace"
 )

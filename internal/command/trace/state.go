@@ -12,10 +12,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"muster/internal/engine/records"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/worldview"
-	"muster/internal/visible"
+	"muster/internal/base/records"
+	"muster/internal/base/visible"
+	"muster/internal/harness/runs"
+	"muster/internal/inspect/worldview"
 	"muster/model"
 	"muster/model/run"
 )

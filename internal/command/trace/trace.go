@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"muster/internal/command/replay"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
 	"muster/model/run"
 	"muster/scenarios/simulated"
 )

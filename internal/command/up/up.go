@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/system"
-	"muster/internal/host/progress"
+	"muster/internal/harness/system"
+	"muster/internal/host/terminal"
 	"muster/registries/cluster"
 	"muster/registries/known"
 	"muster/scenarios/live"
@@ -36,7 +36,7 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 	if err != nil {
 		return err
 	}
-	starting := progress.IfSlow(log, "starting "+release.String()+" …")
+	starting := terminal.IfSlow(log, "starting "+release.String()+" …")
 	began := time.Now()
 	started, err := cluster.Start(ctx, release, release.Fetched, members)
 	starting()

@@ -1,4 +1,4 @@
-// Package terminal adapts output to whether a person is watching it.
+// Package terminal shows the progress of slow steps, and adapts output to whether a person is watching it.
 package terminal
 
 import (
@@ -10,8 +10,7 @@ import (
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
-	"muster/internal/host/progress"
-	"muster/internal/visible"
+	"muster/internal/base/visible"
 )
 
 // Bar shows the progress of runs. On a terminal it is a bar with an estimate. Otherwise it is a line per finished run,
@@ -22,7 +21,7 @@ type Bar struct {
 	bars  *mpb.Progress
 	bar   *mpb.Bar
 	total int
-	meter *progress.Meter
+	meter *Meter
 	// stop ends the periodic lines. It is nil on a terminal.
 	stop func()
 }
@@ -32,7 +31,7 @@ const barSteps = 1000
 
 // NewBar returns a display on w for total runs, each of which is made passes times.
 func NewBar(w io.Writer, total, passes int) *Bar {
-	b := &Bar{lines: w, total: total, meter: progress.NewMeter(total, passes)}
+	b := &Bar{lines: w, total: total, meter: NewMeter(total, passes)}
 	if screen := Screen(w); screen != nil {
 		b.draw(screen)
 	} else {

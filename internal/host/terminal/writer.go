@@ -8,7 +8,7 @@ import (
 
 	"github.com/mattn/go-isatty"
 
-	"muster/internal/visible"
+	"muster/internal/base/visible"
 )
 
 // Writer passes on what is written to it as visible.Text. It does so for files and pipes too, since they end up on

@@ -5,8 +5,8 @@ package claim
 import (
 	"fmt"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 )
 
 // Claim is one statement about a run.

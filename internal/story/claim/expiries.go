@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 )
 
 // Expired states that nodes removed instances for want of heartbeats.

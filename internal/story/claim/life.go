@@ -5,16 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 	"muster/model"
 )
-
-// Nouns names the calls on an instance.
-var Nouns = map[model.Call]string{
-	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
-	model.Heartbeat: "heartbeat",
-}
 
 // Acknowledged states that a node acknowledged a write.
 type Acknowledged struct {
@@ -25,7 +19,7 @@ type Acknowledged struct {
 }
 
 func (c Acknowledged) String() string {
-	return fmt.Sprintf("%s acknowledged %s's %s of %s at %s", c.Node, c.Client, Nouns[c.Call],
+	return fmt.Sprintf("%s acknowledged %s's %s of %s at %s", c.Node, c.Client, words.Nouns[c.Call],
 		strings.TrimSuffix(c.Instance.String(), "#"+model.DefaultCluster), words.Tenths(c.At))
 }
 
@@ -46,7 +40,7 @@ type Listing struct {
 }
 
 func (c Listed) String() string {
-	const mostPeriods = 3
+	const maxPeriods = 3
 	what := "listed it"
 	if c.Version {
 		what = "listed that version"
@@ -55,10 +49,10 @@ func (c Listed) String() string {
 		return fmt.Sprintf("%s never %s after that", words.ListOf(c.Nodes), what)
 	}
 	var when []string
-	for _, l := range c.Periods[:min(len(c.Periods), mostPeriods)] {
+	for _, l := range c.Periods[:min(len(c.Periods), maxPeriods)] {
 		when = append(when, l.describe())
 	}
-	if more := len(c.Periods) - mostPeriods; more > 0 {
+	if more := len(c.Periods) - maxPeriods; more > 0 {
 		when = append(when, fmt.Sprintf("and %s more", words.Counted(more, "time")))
 	}
 	return fmt.Sprintf("%s %s %s", words.ListOf(c.Nodes), what, strings.Join(when, ", "))

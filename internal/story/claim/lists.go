@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/facts"
-	"muster/internal/engine/words"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
 )
 
 // states describes each flaw.
@@ -73,7 +73,7 @@ func (c WrongLists) String() string {
 	}
 	var places []string
 	for i, p := range c.Places {
-		if i == words.MostNames {
+		if i == words.MaxNames {
 			places = append(places, "fewer elsewhere")
 			break
 		}

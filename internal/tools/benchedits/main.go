@@ -21,8 +21,8 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"muster/internal/engine/exit"
-	"muster/internal/engine/runs"
+	"muster/internal/harness/runs"
+	"muster/internal/results/exit"
 	"muster/internal/tools/patches"
 	"muster/model/run"
 )

@@ -20,10 +20,10 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/engine/explanation"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/runs"
-	"muster/internal/engine/system"
+	"muster/internal/base/explanation"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/runs"
+	"muster/internal/harness/system"
 	"muster/internal/tools/patches"
 	"muster/model/run"
 	"muster/scenarios"
@@ -125,7 +125,7 @@ func (b bug) explain(ctx context.Context, muster, out string) (e explanation.Exp
 
 // provoke leaves the run of the first seed that shows the bug in a folder.
 func (b bug) provoke(ctx context.Context, spec system.Spec, folder run.Folder) error {
-	const mostSeeds = 60
+	const maxSeeds = 60
 	if b.scenario == "" {
 		spec.Finding = b.name
 	}
@@ -137,7 +137,7 @@ func (b bug) provoke(ctx context.Context, spec system.Spec, folder run.Folder) e
 	if err != nil {
 		return err
 	}
-	for seed := uint64(1); seed <= mostSeeds; seed++ {
+	for seed := uint64(1); seed <= maxSeeds; seed++ {
 		job := scenarios.Job{Seed: seed, Folder: folder}
 		shows := func(v checker.Verdict) bool { return v.Outcome == checker.Violated && !v.AsExpected() }
 		if finding, build, ok := spec.Bug(); ok {

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"muster/internal/engine/runs"
-	"muster/internal/host/cpu"
+	"muster/internal/harness/runs"
+	"muster/internal/host/self"
 	"muster/scenarios"
 	"muster/scenarios/explore"
 	"muster/scenarios/simulated"
@@ -75,9 +75,9 @@ func (b *bench) search(ctx context.Context, s subject, seed uint64, unguided boo
 	}
 	defer search.Close()
 	for rejected := 0; r.failure == ""; rejected++ {
-		began := cpu.Used() - r.cpu
+		began := self.CPUTime() - r.cpu
 		err = search.Run(ctx, func(p explore.Progress) bool {
-			r.runs, r.cpu = p.Runs, cpu.Used()-began
+			r.runs, r.cpu = p.Runs, self.CPUTime()-began
 			return len(p.Findings) <= rejected && r.cpu < b.limit
 		})
 		found := search.Progress().Findings

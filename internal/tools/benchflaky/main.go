@@ -19,7 +19,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/engine/suite"
+	"muster/internal/command/test"
 )
 
 // fix is a public fix of a flaky test.
@@ -100,9 +100,9 @@ func (b benchmark) measure(f fix) (bool, error) {
 	}
 	control, level := result{}, ""
 	if found.shown {
-		level = fmt.Sprint(" up to ", cmp.Or(found.level, suite.RaceLimit))
+		level = fmt.Sprint(" up to ", cmp.Or(found.level, test.RaceLimit))
 		// Longer delays would break any test that has a timeout.
-		control, err = after.search(b.muster, cmp.Or(found.level, suite.RaceLimit), max(b.limit/2, 2*found.cpu))
+		control, err = after.search(b.muster, cmp.Or(found.level, test.RaceLimit), max(b.limit/2, 2*found.cpu))
 		if err != nil {
 			return false, err
 		}

@@ -12,7 +12,7 @@ import (
 	"regexp"
 	"time"
 
-	"muster/internal/engine/words"
+	"muster/internal/base/words"
 )
 
 // result is what a series of commands has shown of one test.

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/host/page"
+	"muster/internal/base/markdown"
 	"muster/internal/testing/slow"
 	"muster/sim/guest"
 )
@@ -23,7 +23,7 @@ func TestSmallPrograms(t *testing.T) {
 		t.Skip("SKIPPED: run this on Linux, which simulated machines are compared with")
 	}
 	file := filepath.Join(t.TempDir(), "programs.md")
-	require.NoError(t, os.WriteFile(file, []byte(tableBegin+page.TableEnd), 0o666))
+	require.NoError(t, os.WriteFile(file, []byte(tableBegin+markdown.TableEnd), 0o666))
 	var out strings.Builder
 	err := run(t.Context(), []string{"bbolt", "flock", "fsnotify"}, file, &out)
 	require.NoError(t, err, out.String())

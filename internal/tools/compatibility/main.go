@@ -17,8 +17,8 @@ import (
 	"strings"
 	"syscall"
 
-	"muster/internal/engine/exit"
-	"muster/internal/host/page"
+	"muster/internal/base/markdown"
+	"muster/internal/results/exit"
 )
 
 func main() {
@@ -44,7 +44,7 @@ func run(ctx context.Context, names []string, file string, out io.Writer) error 
 		return err
 	}
 	if file != "" {
-		if err := page.Check(file, tableBegin); err != nil {
+		if err := markdown.Check(file, tableBegin); err != nil {
 			return err
 		}
 	}
@@ -65,7 +65,7 @@ func run(ctx context.Context, names []string, file string, out io.Writer) error 
 		if file == "" {
 			continue
 		}
-		if err := page.Update(file, tableBegin, func(old string) string { return withRow(old, r) }); err != nil {
+		if err := markdown.Update(file, tableBegin, func(old string) string { return withRow(old, r) }); err != nil {
 			return err
 		}
 	}

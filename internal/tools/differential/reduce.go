@@ -9,8 +9,8 @@ import (
 
 // Limits on reducing one sequence: the number of runs and the time.
 const (
-	mostTrials = 120
-	longest    = time.Minute
+	maxTrials = 120
+	longest   = time.Minute
 )
 
 // reduce removes the steps, parameters and members that a difference does not need. It returns false if the difference
@@ -18,7 +18,7 @@ const (
 func (h *hunt) reduce(k *kind) bool {
 	trials, begun := 0, time.Now()
 	shows := func(s sequence) bool {
-		if trials >= mostTrials || time.Since(begun) > longest || len(s) == 0 {
+		if trials >= maxTrials || time.Since(begun) > longest || len(s) == 0 {
 			return false
 		}
 		trials++

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"muster/internal/host/pool"
+	"muster/internal/base/pool"
 )
 
 // report reduces the most frequent kinds, prints a summary, and writes the sequences to a file.

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
+	"muster/internal/harness/runner"
 	"muster/internal/tools/mutants/mutant"
 	"muster/model/run"
 	"muster/scenarios"

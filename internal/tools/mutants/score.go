@@ -92,9 +92,9 @@ func scoreOf(mutants []site, trials map[string]trial, reasons map[string]reason)
 }
 
 func shorten(code string) string {
-	const most = 70
-	if runes := []rune(strings.ReplaceAll(code, "`", "'")); len(runes) > most {
-		return string(runes[:most]) + "…"
+	const maximum = 70
+	if runes := []rune(strings.ReplaceAll(code, "`", "'")); len(runes) > maximum {
+		return string(runes[:maximum]) + "…"
 	}
 	return strings.ReplaceAll(code, "`", "'")
 }

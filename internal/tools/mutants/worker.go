@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"muster/conformance"
-	"muster/internal/host/cpu"
+	"muster/internal/host/self"
 	"muster/internal/tools/mutants/mutant"
 	"muster/nodes/golden"
 	"muster/scenarios"
@@ -138,7 +138,7 @@ const (
 // measure runs a step and adds its CPU time to an account of the trial. If the step hangs, measure saves that as the
 // catch and ends the process, because a simulation cannot be interrupted while a guest runs.
 func (a *attempt) measure(what string, usual time.Duration, account *time.Duration, step func()) time.Duration {
-	began, done := cpu.Used(), make(chan struct{})
+	began, done := self.CPUTime(), make(chan struct{})
 	go func() {
 		defer close(done)
 		step()
@@ -146,12 +146,12 @@ func (a *attempt) measure(what string, usual time.Duration, account *time.Durati
 	for check := time.Tick(time.Second); ; {
 		select {
 		case <-done:
-			spent := cpu.Used() - began
+			spent := self.CPUTime() - began
 			*account += spent
 			return spent
 		case <-check:
 		}
-		if spent := cpu.Used() - began; a.name != mutant.Watch && spent > max(minHang, hangFactor*usual) {
+		if spent := self.CPUTime() - began; a.name != mutant.Watch && spent > max(minHang, hangFactor*usual) {
 			*account += spent
 			a.Caught = "hangs in " + what
 			a.Evidence = fmt.Sprintf("not finished after %v of CPU time; it takes %v without the mutant", spent, usual)

@@ -9,8 +9,8 @@ import (
 	"strconv"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/model/run"
 	"muster/scenarios/explore"
 	"muster/scenarios/simulated"

@@ -8,9 +8,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
-	"muster/internal/host/pool"
+	"muster/internal/base/pool"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/internal/tools/soak/generate"
 	"muster/model/run"
 	"muster/scenarios"

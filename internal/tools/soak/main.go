@@ -14,7 +14,7 @@ import (
 	"runtime"
 	"syscall"
 
-	"muster/internal/engine/system"
+	"muster/internal/harness/system"
 )
 
 // soak holds the settings of both campaigns.

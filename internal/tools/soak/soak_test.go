@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
-	"muster/internal/engine/system"
+	"muster/internal/harness/runner"
+	"muster/internal/harness/system"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios/explore"

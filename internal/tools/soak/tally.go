@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"muster/checker"
-	"muster/internal/engine/runner"
+	"muster/internal/harness/runner"
 	"muster/model/run"
 )
 

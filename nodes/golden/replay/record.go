@@ -129,8 +129,8 @@ func (p *attempt) recordCall(s step, written map[string]any) error {
 // gather records each arriving push as a step.
 func (p *attempt) gather(s step, written map[string]any) ([]json.RawMessage, error) {
 	c := p.connections[s.Connection]
-	most, _ := written[gatherKey].(json.Number)
-	limit, err := most.Int64()
+	maximum, _ := written[gatherKey].(json.Number)
+	limit, err := maximum.Int64()
 	if err != nil {
 		return nil, fmt.Errorf("%s must be an integer number of milliseconds", gatherKey)
 	}

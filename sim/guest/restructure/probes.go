@@ -93,9 +93,9 @@ func (b block) lines(positions []functab.Position, entry functab.Position, selec
 
 // layout returns the module's table of functions, and how many flags fit before its data.
 func (m *module) layout() (_ functab.Table, room int, _ error) {
-	const mostPages = 1 << 30 / wasm.PageSize
+	const maxPages = 1 << 30 / wasm.PageSize
 	pages, err := m.MemoryPages()
-	memory := make([]byte, min(pages, mostPages)*wasm.PageSize)
+	memory := make([]byte, min(pages, maxPages)*wasm.PageSize)
 	if err := errors.Join(err, m.CopyData(memory)); err != nil {
 		return functab.Table{}, 0, err
 	}

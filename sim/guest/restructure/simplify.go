@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	mostSpeltOut  = 512 // bytes that are copied or cleared without a loop
+	maxSpeltOut   = 512 // bytes that are copied or cleared without a loop
 	firstOfLocals = 1   // what comes before them is the parameter, PC_B
 )
 
@@ -115,7 +115,7 @@ func opposite(opcode byte) byte {
 
 // size reports whether the instruction is a constant small enough to unroll.
 func (s *simplifier) size(at int) bool {
-	return s.is(at, wasm.I32Const) && s.instructions[at].Operand > 0 && s.instructions[at].Operand <= mostSpeltOut
+	return s.is(at, wasm.I32Const) && s.instructions[at].Operand > 0 && s.instructions[at].Operand <= maxSpeltOut
 }
 
 func (s *simplifier) isBulk(at int, kind byte) bool {

@@ -58,7 +58,7 @@ func requireSimpler(t testing.TB, runtime wazero.Runtime, body []byte, argument 
 func TestCopyAndFillAreSpeltOut(t *testing.T) {
 	runtime := interpreter(t)
 	number := func(n int) []byte { return wasm.AppendSigned([]byte{wasm.I32Const}, int64(n)) }
-	for size := 1; size <= mostSpeltOut; size++ {
+	for size := 1; size <= maxSpeltOut; size++ {
 		fill := append(append(append(number(1000), number(0)...), number(size)...), wasm.Bulk, wasm.BulkFill, 0,
 			wasm.I32Const, 0)
 		requireSimpler(t, runtime, straight(fill...), 0)
@@ -70,7 +70,7 @@ func TestCopyAndFillAreSpeltOut(t *testing.T) {
 		wasm.Bulk, wasm.BulkCopy, 0, 0, wasm.I32Const, 0)
 	requireSimpler(t, runtime, straight(itself...), 0)
 	for name, left := range map[string][]byte{
-		"large": append(append(append(number(0), number(0)...), number(mostSpeltOut+1)...),
+		"large": append(append(append(number(0), number(0)...), number(maxSpeltOut+1)...),
 			wasm.Bulk, wasm.BulkFill, 0, wasm.I32Const, 0),
 		"not with zeros": append(append(append(number(0), number(1)...), number(8)...),
 			wasm.Bulk, wasm.BulkFill, 0, wasm.I32Const, 0),

@@ -86,7 +86,7 @@ func (p *program) encode() []byte {
 		{ID: wasm.ImportSection, Data: code(1, "\x04host\x03mix", 0, helperType)},
 		{ID: wasm.FunctionSection, Data: vector(types...)},
 		{ID: wasm.TableSection, Data: wasm.AppendU32(code(1, 0x70, 0), len(p.bodies)+1)},
-		{ID: wasm.MemorySection, Data: code(1, 1, 1, mostPages)},
+		{ID: wasm.MemorySection, Data: code(1, 1, 1, maxPages)},
 		{ID: wasm.GlobalSection, Data: vector(global(wasm.I32, 0x8000), global(wasm.I64, 7), global(wasm.I32, 9))},
 		{ID: wasm.ExportSection, Data: code(1, "\x06_start", wasm.FunctionKind, 1)},
 		{ID: wasm.ElementSection, Data: code(1, 0, i32(1), wasm.End, vector(elements...))},
@@ -97,7 +97,7 @@ func (p *program) encode() []byte {
 	return m.Encode()
 }
 
-const mostPages = 3
+const maxPages = 3
 
 func mix(a, b uint64) uint64 { return a*31 ^ b }
 
@@ -135,7 +135,7 @@ func execute(t testing.TB, m *Module) ([]byte, error) {
 	defer release(space)
 	var memory []byte
 	i, err := m.Instantiate(space, func(size uint64) bool {
-		if size > mostPages*wasm.PageSize {
+		if size > maxPages*wasm.PageSize {
 			return false
 		}
 		memory = space[Below:][:size]

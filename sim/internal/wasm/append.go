@@ -1,7 +1,7 @@
 package wasm
 
-// mostU32 is the most bytes that AppendU32 appends.
-const mostU32 = 5
+// maxU32 is the most bytes that AppendU32 appends.
+const maxU32 = 5
 
 // AppendU32 appends an unsigned number in LEB128.
 func AppendU32[number int | uint32](out []byte, n number) []byte {

@@ -116,9 +116,9 @@ func (m *Module) Section(id byte) *Section {
 
 // StoreBodies writes Bodies into the code section.
 func (m *Module) StoreBodies() {
-	size := mostU32
+	size := maxU32
 	for _, body := range m.Bodies {
-		size += mostU32 + len(body)
+		size += maxU32 + len(body)
 	}
 	if section := m.Section(CodeSection); section != nil {
 		section.Data = AppendU32(make([]byte, 0, size), len(m.Bodies))
@@ -132,7 +132,7 @@ func (m *Module) StoreBodies() {
 func (m *Module) Encode() []byte {
 	size := len(Header)
 	for _, s := range m.Sections {
-		size += 1 + mostU32 + len(s.Data)
+		size += 1 + maxU32 + len(s.Data)
 	}
 	out := append(make([]byte, 0, size), Header...)
 	for _, s := range m.Sections {

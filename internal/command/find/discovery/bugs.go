@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/host/programs"
+	"muster/internal/harness/programs"
 	"muster/model/run"
 	"muster/sim/guest"
 	"muster/sim/guest/release"

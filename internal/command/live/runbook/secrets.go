@@ -30,9 +30,9 @@ const (
 func SecretsOf(environment []string) (secrets Secrets) {
 	for _, entry := range environment {
 		variable, value, _ := strings.Cut(entry, "=")
-		least := shortValue
+		minimum := shortValue
 		if secretName.MatchString(variable) {
-			least = shortSecret
+			minimum = shortSecret
 		} else if publicName.MatchString(variable) {
 			continue
 		}
@@ -41,7 +41,8 @@ func SecretsOf(environment []string) (secrets Secrets) {
 			parts = append(parts, found[1], found[2])
 		}
 		for _, part := range parts {
-			if s := (secret{variable, strings.TrimSpace(part)}); len(s.value) >= least && !slices.Contains(secrets, s) {
+			if s := (secret{variable, strings.TrimSpace(part)}); len(s.value) >= minimum &&
+				!slices.Contains(secrets, s) {
 				secrets = append(secrets, s)
 			}
 		}

@@ -77,8 +77,8 @@ func (f field) element() reflect.Type {
 // limit returns the limit of the field, or of an element of type t.
 func (f field) limit(t reflect.Type) scenarios.Limit {
 	limit := scenarios.LimitOf(f.path, t)
-	if f.most > 0 {
-		limit.Most = f.most
+	if f.maximum > 0 {
+		limit.Most = f.maximum
 	}
 	return limit
 }

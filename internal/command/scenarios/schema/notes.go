@@ -25,7 +25,7 @@ type note struct {
 	// positive excludes 0 and the empty list. signed allows negative numbers.
 	positive, signed bool
 	// most is a maximum that scenarios.LimitOf does not know.
-	most float64
+	maximum float64
 }
 
 func words[W ~string](values ...W) (texts []string) {
@@ -126,7 +126,7 @@ var notes = map[string]note{
 			"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
 			"so. At 0, ephemeral clients only register and send heartbeats."},
 	"load.read_share": {usual: "0.5",
-		most: 1, says: "The share of the operations that are queries. A load that would " +
+		maximum: 1, says: "The share of the operations that are queries. A load that would " +
 			"rarely write still begins with 12 writes of each kind, and one of its ephemeral clients deregisters."},
 	"load.read_modes": {values: words(model.ReadLinearizable, model.ReadLocal),
 		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
@@ -151,12 +151,12 @@ var notes = map[string]note{
 		says: "Persistent clients keep rewriting a few addresses. Lists stay short, but a later write can hide a loss.",
 	},
 	"load.leaving": {usual: "2, but at most half of the clients",
-		most: model.MaxClients,
-		says: "How many ephemeral clients, counted from the last, deregister at `stop`."},
+		maximum: model.MaxClients,
+		says:    "How many ephemeral clients, counted from the last, deregister at `stop`."},
 	"load.silences": {usual: "`e1` after the recovery, with the default clients",
 		says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +
 			"needs one."},
-	"load.silences.client": {required: true, positive: true, most: model.MaxClients,
+	"load.silences.client": {required: true, positive: true, maximum: model.MaxClients,
 		says: "The number of the ephemeral client."},
 	"load.silences.from": {says: "When the silence begins."},
 	"load.silences.for":  {says: "How long it lasts; 0 means to the end. One client's silences must not overlap."},
@@ -164,7 +164,7 @@ var notes = map[string]note{
 		"registry has to probe them. `probed` needs two."},
 	"load.servers_also_in": {says: "A second namespace in which the servers register."},
 	"load.outages":         {says: "Periods in which a server does not listen."},
-	"load.outages.server": {required: true, positive: true, most: model.MaxClients,
+	"load.outages.server": {required: true, positive: true, maximum: model.MaxClients,
 		says: "The number of the server."},
 	"load.outages.from":     {says: "When the outage begins."},
 	"load.outages.for":      {says: "How long it lasts; 0 means to the end. One server's outages must not overlap."},
@@ -271,7 +271,7 @@ var notes = map[string]note{
 			"above -1000000."},
 	"plan.fault.delay": {says: "The time added to each packet or fsync, or for which a goroutine is delayed (1h " +
 		"at most)."},
-	"plan.fault.share": {most: 1,
+	"plan.fault.share": {maximum: 1,
 		says: "The share of the packets, disk calls or sites that is affected, or of the processor that is left " +
 			"(0.000001 at least). A fault that requires it refuses 0."},
 	"plan.fault.rate_bytes_per_second": {says: "The bandwidth of a `narrow-link`, in each direction: 1 at least."},

@@ -102,20 +102,20 @@ func (f field) describeNumber() string {
 	} else if f.typ.Kind() == reflect.Float64 {
 		noun = "number"
 	}
-	least, most := "0", limit.Format(limit.Most, f.typ)
+	minimum, maximum := "0", limit.Format(limit.Most, f.typ)
 	switch {
 	case f.signed:
-		return fmt.Sprintf("%s, up to ±%s", noun, most)
+		return fmt.Sprintf("%s, up to ±%s", noun, maximum)
 	case limit.Least > 0 && f.positive:
-		least = limit.Format(limit.Least, f.typ)
+		minimum = limit.Format(limit.Least, f.typ)
 	case limit.Least > 0:
-		least = "0, or " + limit.Format(limit.Least, f.typ)
+		minimum = "0, or " + limit.Format(limit.Least, f.typ)
 	case limit.Most == 0 || f.isDuration() && limit == scenarios.LimitOf("", f.typ):
 		return noun
 	case f.positive && f.isDuration():
-		return fmt.Sprintf("%s, up to %s", noun, most)
+		return fmt.Sprintf("%s, up to %s", noun, maximum)
 	case f.positive:
-		least = "1"
+		minimum = "1"
 	}
-	return fmt.Sprintf("%s, %s to %s", noun, least, most)
+	return fmt.Sprintf("%s, %s to %s", noun, minimum, maximum)
 }

@@ -110,20 +110,20 @@ func structSchema(t reflect.Type, path string) object {
 
 // valueSchema returns the schema of a field, or of an element of type t in it.
 func valueSchema(f field, t reflect.Type) object {
-	limit, least := f.limit(t), 0
+	limit, minimum := f.limit(t), 0
 	if f.positive {
-		least = 1
+		minimum = 1
 	}
 	switch t.Kind() {
 	case reflect.Struct:
 		return structSchema(t, f.path)
 	case reflect.Slice:
 		if t != f.typ {
-			least = 1 // a side
+			minimum = 1 // a side
 		}
-		return object{"type": "array", "items": valueSchema(f, t.Elem()), "minItems": least, "maxItems": limit.Most}
+		return object{"type": "array", "items": valueSchema(f, t.Elem()), "minItems": minimum, "maxItems": limit.Most}
 	case reflect.Map:
-		schema := object{"type": "object", "minProperties": least, "additionalProperties": valueSchema(f, t.Elem())}
+		schema := object{"type": "object", "minProperties": minimum, "additionalProperties": valueSchema(f, t.Elem())}
 		if f.keys != nil {
 			properties := object{}
 			for _, key := range f.keys {
@@ -143,9 +143,9 @@ func valueSchema(f field, t reflect.Type) object {
 		case f.pattern != "":
 			return object{"type": "string", "pattern": f.pattern, "maxLength": limit.Most}
 		}
-		return object{"type": "string", "minLength": least, "maxLength": limit.Most}
+		return object{"type": "string", "minLength": minimum, "maxLength": limit.Most}
 	}
-	schema := object{"type": "integer", "minimum": least}
+	schema := object{"type": "integer", "minimum": minimum}
 	if t.Kind() == reflect.Float64 {
 		schema["type"] = "number"
 	}
@@ -173,8 +173,8 @@ func faultRules(fields []field) (rules []object) {
 			})
 		}
 	}
-	none, count := object{"maxItems": 0}, func(least, most int) object {
-		return object{"minItems": least, "maxItems": most}
+	none, count := object{"maxItems": 0}, func(minimum, maximum int) object {
+		return object{"minItems": minimum, "maxItems": maximum}
 	}
 	for _, form := range []struct {
 		names     run.Naming

@@ -1,0 +1,185 @@
+// Package delays reduces a failure under preemption to the one or two delays that cause it.
+//
+// Delta debugging over the delays of a run does not work: removing one changes the timing of everything after it, so
+// the others miss their moments. Two things do survive a change. Ending preemption early leaves the run up to then as
+// it was, so a bisection finds the last delay that is needed. And a site that is slow all the time meets its rival
+// again under any timing. [Narrow] uses both to find the sites that matter. [Pin] then replaces preemption by single
+// delays at those sites.
+//
+// Reduce the rest of the test between the two calls, while the failure does not depend on exact times yet.
+package delays
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+)
+
+// Delay is the delay of one goroutine.
+type Delay struct {
+	// At is when it began or, in a Schedule, when it is ordered. For is its length.
+	At, For time.Duration
+	// Site is a file and a line, such as store.go:88.
+	Machine, Site string
+}
+
+// Schedule says how goroutines are delayed in a run. With the zero value, none is.
+type Schedule struct {
+	// Preempt keeps the preemption of the original run, on its machines and at its times.
+	Preempt bool
+	// Sites, if not empty, replace its sites. All of them are slow all the time, whatever its share was.
+	Sites []string
+	// Until, if not zero, ends the preemption at that time, unless it has ended before.
+	Until time.Duration
+	// Delays, in order of time, each delay the next goroutine that reaches the site. They exclude Preempt.
+	Delays []Delay
+}
+
+// Run is a failing run.
+type Run struct {
+	Schedule Schedule
+	// Delayed lists the delays that occurred, in order of time.
+	Delayed []Delay
+}
+
+// Try repeats the run with its seed and another schedule. It reports whether that fails in the same way, and which
+// delays occurred. An error ends the search, which returns it with the best run so far.
+type Try func(Schedule) (fails bool, delayed []Delay, err error)
+
+// Narrow returns a failing run with as few sites as it can find, or without preemption if the failure needs none. It
+// takes about 20 tries.
+func Narrow(failed Run, try Try) (Run, error) {
+	s := newSearch(failed, try)
+	if !failed.Schedule.Preempt || s.adopt(Schedule{}) {
+		return s.best, s.err
+	}
+	at := func(sites []string) Schedule { return Schedule{Preempt: true, Sites: sites} }
+	// With many sites, finding the suspects again takes fewer tries than removing the sites one by one.
+	const few = 4
+	for more := true; more && (len(s.best.Schedule.Sites) == 0 || len(s.best.Schedule.Sites) > few); {
+		_, suspects := s.suspects()
+		limit := len(s.best.Schedule.Sites)
+		more = slices.ContainsFunc(prefixes(sitesOf(suspects)), func(sites []string) bool {
+			return (limit == 0 || len(sites) < limit) && s.adopt(at(sites))
+		})
+	}
+	if sites := s.best.Schedule.Sites; len(sites) <= 2*few {
+		fewest(sites, func(rest []string) bool { return s.adopt(at(rest)) })
+	}
+	return s.best, s.err
+}
+
+// Pin returns a failing run in which as few and as short single delays as it can find replace the preemption. If it
+// finds none, the run's preemption ends as early as possible. It works best after Narrow, and takes about 30 tries.
+func Pin(failed Run, try Try) (Run, error) {
+	s := newSearch(failed, try)
+	if !failed.Schedule.Preempt || s.adopt(Schedule{}) {
+		return s.best, s.err
+	}
+	var suspects []Delay
+	s.best, suspects = s.suspects()
+	adopt := func(delays []Delay) bool {
+		delays = slices.Clone(delays)
+		slices.SortStableFunc(delays, func(a, b Delay) int { return cmp.Compare(a.At, b.At) })
+		return s.adopt(Schedule{Delays: delays})
+	}
+	if !slices.ContainsFunc(replacements(suspects, failed.Delayed), adopt) {
+		return s.best, s.err
+	}
+	fewest(s.best.Schedule.Delays, adopt)
+	for i := range s.best.Schedule.Delays {
+		s.simplify(i)
+	}
+	return s.best, s.err
+}
+
+// sitesOf returns the distinct sites of delays, in order of first appearance.
+func sitesOf(delays []Delay) (sites []string) {
+	for _, d := range delays {
+		if !slices.Contains(sites, d.Site) {
+			sites = append(sites, d.Site)
+		}
+	}
+	return sites
+}
+
+const (
+	// closest is how many suspects are tried alone, and together with the first.
+	closest = 4
+	// maxVisits is how many delays at the site of the first suspect are tried alone.
+	maxVisits = 20
+	// maxMoments is about how many further times are tried for that site.
+	maxMoments = 32
+	// maxDelays limits the delays of a schedule.
+	maxDelays = 256
+	// drift is how much sooner a goroutine may reach its site once the earlier delays are gone.
+	drift = 2 * time.Millisecond
+)
+
+// replacements returns the lists of delays to try in place of preemption, the short ones first. all holds the delays
+// of the run, including the delays after the suspects.
+func replacements(suspects, all []Delay) (lists [][]Delay) {
+	if len(suspects) == 0 {
+		return nil
+	}
+	longest := slices.MaxFunc(all, func(a, b Delay) int { return cmp.Compare(a.For, b.For) }).For
+	// An exact delay repeats a recorded one. A wide one still meets a rival if the times have moved.
+	wide := func(d Delay) Delay { return Delay{max(d.At-drift, 0), longest + drift, d.Machine, d.Site} }
+	var exact []Delay
+	for _, d := range suspects[:min(len(suspects), maxDelays)] {
+		exact = append(exact, Delay{max(d.At-1, 0), d.For, d.Machine, d.Site})
+	}
+	first := suspects[0]
+	var pairs [][]Delay
+	for i, d := range suspects[:min(len(suspects), closest)] {
+		if lists = append(lists, exact[i:i+1], []Delay{wide(d)}); i > 0 {
+			pairs = append(pairs, []Delay{exact[0], exact[i]}, []Delay{wide(first), wide(d)})
+		}
+	}
+	// Any other visit to the first suspect's site may have a rival too.
+	visits := slices.DeleteFunc(slices.Clone(all), func(d Delay) bool { return d.Site != first.Site })
+	slices.SortStableFunc(visits, func(a, b Delay) int {
+		return cmp.Compare((a.At - first.At).Abs(), (b.At - first.At).Abs())
+	})
+	for _, d := range visits[:min(len(visits), maxVisits)] {
+		lists = append(lists, []Delay{wide(d)})
+	}
+	// Without the other delays, the site may meet its rival at quite another time. So it is tried all over the run.
+	var sweep [][]Delay
+	begin, end := all[0].At, all[len(all)-1].At
+	for d := (Delay{At: begin, Machine: first.Machine, Site: first.Site}); d.At <= end; {
+		sweep = append(sweep, []Delay{wide(d)})
+		d.At += max(longest, drift, (end-begin)/maxMoments)
+	}
+	return slices.Concat(lists, pairs, prefixes(exact), sweep)
+}
+
+// simplify makes one delay of the best schedule as short as possible, and its length and time round.
+func (s *search) simplify(index int) {
+	with := func(change func(*Delay)) bool {
+		delays := slices.Clone(s.best.Schedule.Delays)
+		change(&delays[index])
+		return (index == 0 || delays[index-1].At <= delays[index].At) && s.adopt(Schedule{Delays: delays})
+	}
+	d := s.best.Schedule.Delays[index]
+	Shorten(d.For, 10*time.Microsecond, func(length time.Duration) bool {
+		return with(func(d *Delay) { d.For = length })
+	})
+	for _, grain := range []time.Duration{10 * time.Millisecond, time.Millisecond, time.Microsecond} {
+		if d.At%grain == 0 || with(func(d *Delay) { d.At = d.At.Truncate(grain) }) {
+			break
+		}
+	}
+}
+
+// Shorten bisects the round lengths from least, a power of ten, to just below a delay's length. adopt reports whether
+// the failure stays with a length. The last length that it accepts is the shortest.
+func Shorten(length, minimum time.Duration, adopt func(time.Duration) bool) {
+	var lengths []time.Duration
+	for unit := minimum; unit <= length; unit *= 10 {
+		lengths = append(lengths, unit, 2*unit, 5*unit)
+	}
+	lengths = slices.DeleteFunc(lengths, func(shorter time.Duration) bool { return shorter >= length })
+	sort.Search(len(lengths), func(i int) bool { return adopt(lengths[i]) })
+}

@@ -1,0 +1,85 @@
+package delays
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"muster/internal/base/minimize"
+)
+
+// search is the state of Narrow and Pin. After an error it tries nothing more.
+type search struct {
+	try  Try
+	best Run
+	err  error
+	// passed holds the schedules that are known not to fail, as text.
+	passed map[string]bool
+}
+
+func newSearch(failed Run, try Try) *search {
+	return &search{try: try, best: failed, passed: map[string]bool{}}
+}
+
+// fails tries a schedule, and returns its run if that fails.
+func (s *search) fails(schedule Schedule) (Run, bool) {
+	key := fmt.Sprint(schedule)
+	if s.err != nil || s.passed[key] {
+		return Run{}, false
+	}
+	fails, delayed, err := s.try(schedule)
+	s.err, s.passed[key] = err, !fails
+	return Run{schedule, delayed}, fails && err == nil
+}
+
+// adopt tries a schedule, makes its run the best if it fails, and reports whether it did.
+func (s *search) adopt(schedule Schedule) bool {
+	run, fails := s.fails(schedule)
+	if fails {
+		s.best = run
+	}
+	return fails
+}
+
+// suspects finds how early the best run's preemption can end. It returns that run, and its delays with the likeliest
+// causes first: the last delay, the delays in progress then, and the others by how recently they had ended.
+func (s *search) suspects() (shortest Run, ranked []Delay) {
+	shortest = s.best
+	var times []time.Duration
+	for _, d := range shortest.Delayed {
+		times = append(times, d.At)
+	}
+	if times = slices.Compact(times); len(times) == 0 {
+		return shortest, nil
+	}
+	last := times[sort.Search(len(times)-1, func(i int) bool {
+		earlier := s.best.Schedule
+		earlier.Until = times[i] + 1
+		run, fails := s.fails(earlier)
+		if fails {
+			shortest = run
+		}
+		return fails
+	})]
+	ranked = slices.DeleteFunc(slices.Clone(s.best.Delayed), func(d Delay) bool { return d.At > last })
+	slices.SortStableFunc(ranked, func(a, b Delay) int {
+		return cmp.Or(cmp.Compare(min(b.At+b.For, last), min(a.At+a.For, last)), cmp.Compare(b.At, a.At),
+			cmp.Compare(b.For, a.For))
+	})
+	return shortest, ranked
+}
+
+// prefixes returns the first one, two, four and so on of the items, and finally all.
+func prefixes[T any](items []T) (all [][]T) {
+	for size := 1; size/2 < len(items); size *= 2 {
+		all = append(all, items[:min(size, len(items))])
+	}
+	return all
+}
+
+// fewest removes items as long as adopt accepts the rest. At least one item stays.
+func fewest[T any](items []T, adopt func([]T) bool) {
+	minimize.List(items, func(rest []T) bool { return len(rest) > 0 && adopt(rest) })
+}

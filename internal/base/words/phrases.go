@@ -1,0 +1,41 @@
+package words
+
+import (
+	"fmt"
+	"strings"
+
+	"muster/model"
+)
+
+// Nouns names the calls on an instance.
+var Nouns = map[model.Call]string{
+	model.Register: "registration", model.Deregister: "deregistration", model.Update: "change",
+	model.Heartbeat: "heartbeat",
+}
+
+// MaxNames is how many names a sentence lists.
+const MaxNames = 5
+
+// SomeOf lists distinct names in order. If there are too many, it lists the first few and counts the rest: "e1, e2, e3
+// and 7 others".
+func SomeOf(names []string) string {
+	if names = SortedNames(names); len(names) > MaxNames {
+		const shown = 3
+		names = append(names[:shown], fmt.Sprintf("%d others", len(names)-shown))
+	}
+	return ListOf(names)
+}
+
+// Were returns the verb for a number of subjects.
+func Were(n int) string {
+	if n == 1 {
+		return "was"
+	}
+	return "were"
+}
+
+// Capitalized turns the first letter of ASCII text into a capital.
+func Capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+
+// ShrunkSuffix ends the name of a reduced scenario.
+const ShrunkSuffix = "-shrunk"

@@ -1,0 +1,194 @@
+package scenarios
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/live"
+)
+
+//go:generate sh -c "go run ../../../cmd/muster scenarios --faults > faults.new && mv faults.new ../../../docs/faults.md"
+
+const faultsIntroduction = `# Faults and defects
+
+This page lists every fault that a scenario can inject, and every deliberate defect in muster's node.
+[Scenarios](scenarios.md) shows complete files. ` + "`muster scenarios --faults`" + ` prints this page.
+
+Each step of a plan gives a time, the kind of fault, the machines that it targets, and its parameters:
+
+` + "```" + `json
+{"at": "15s", "fault": {"kind": "slow-link", "sides": [["leader"], ["others"]], "delay": "150ms"}}
+` + "```" + `
+
+Targets are given in ` + "`on`, a list of [roles](scenarios.md#roles), or in `sides`" + `, a list of such lists.
+A lasting fault stays active until a later step undoes it. A run whose faults had no effect does not count as passed.
+
+All faults work on simulated machines, and [most on real processes](#on-real-processes).
+`
+
+const cutsNote = `
+Kinds marked ¹ are cuts. A cut drops packets silently. With ` + "`\"rejects\": true`" + ` it answers with a reset, as a
+firewall does (simulated only). With a ` + "`period`" + ` it flaps: it is active for half of each period.
+With a ` + "`port`" + ` it affects only the packets from or to that port (simulated only). muster's node uses 7848 for
+Raft, and 9849 for its other messages to members.
+`
+
+const sitesNote = "\n" +
+	"[Preemption](preemption.md) explains these faults. `site` is a line (`store.go:88`), a file (`raft.go`), a\n" +
+	"folder or a module (`github.com/hashicorp/raft`). The parameters of `preempt` are:\n\n" +
+	"- `share`: the fraction of the sites that is slow at a time. By default it is drawn again each second.\n" +
+	"- `delay`: the longest delay, 100 ms by default.\n" +
+	"- `site`: the only sites that are slow, separated by commas. Without `share`, single lines are always slow.\n\n" +
+	"For the checkers, these faults last until the last delayed goroutine has resumed.\n"
+
+const disksNote = "\n" +
+	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +
+	"wiped or restored. It then counts as [dead](obligations.md#faults-that-stay), and the run continues.\n" +
+	"After a wipe or a restore, [an exit is tolerated](tolerances.md), but a panic is not.\n\n" +
+	"### Disk modes\n\n" +
+	"A sync makes durable what was written before the call, and a write with `O_SYNC` its own pages. What else\n" +
+	"survives a crash depends on the mode:\n\n" +
+	"| | `ext4` | `strict` |\n" +
+	"|---|---|---|\n" +
+	"| a creation, rename or removal is durable after | any sync | a sync of its directory |\n" +
+	"| until then, a crash | undoes it | may undo it; a rename is atomic |\n" +
+	"| an unsynced file that is renamed over another | is written first | may be empty |\n" +
+	"| unsynced writes | are lost | may survive in part and out of order |\n" +
+	"| a sync takes | no time | 1 to 4 ms |\n\n" +
+	"A scenario sets the mode in `cluster.disk`. Go tests, `muster explore` and the hunts in etcd, NATS and Consul\n" +
+	"use `strict` for even seeds.\n\n" +
+	"In a scenario, a `strict` disk syncs all names once, unless `cluster.unsynced_start` is set. That happens at\n" +
+	"twice the load's `warm_up` (at least 5 s), or at the first fault after the warm-up if that is earlier.\n"
+
+const liveHeading = `
+## On real processes
+
+In [live runs](limits.md#live-runs), clock faults move only the wall clock of Java servers, through libfaketime. These
+kinds are skipped:
+
+| kinds | why |
+|---|---|
+`
+
+const defectsHeading = `
+## Defects that are built into the node
+
+Defects show that the checkers catch realistic bugs. ` + "`--defect NAME`" + ` switches one on in every node and client
+from the start. The fault ` + "`failpoint`" + ` switches one on during a run.
+
+The last column names the scenario and the properties that detect each defect, or else the command or test that does.
+*(varied)* means that the scenario needs different times or a different load than it has in the catalog.
+
+| defect | what goes wrong | modelled on | detected by |
+|---|---|---|---|
+`
+
+// families lists the fault families with their headings.
+var families = []struct {
+	family run.Family
+	title  string
+}{
+	{run.NetworkFamily, "Network"},
+	{run.ClockFamily, "Clocks"},
+	{run.MachineFamily, "Machines and their programs"},
+	{run.SchedulingFamily, "Goroutines"},
+	{run.DiskFamily, "Disks"},
+	{run.MembershipFamily, "Membership changes"},
+	{run.DefectFamily, "Failpoints"},
+}
+
+// WriteFaultPage writes the page as Markdown.
+func WriteFaultPage(w io.Writer) error {
+	var page strings.Builder
+	page.WriteString(faultsIntroduction)
+	for _, f := range families {
+		fmt.Fprintf(&page, "\n## %s\n\n| kind | what it does | targets | parameters | undone by |\n"+
+			"|---|---|---|---|---|\n", f.title)
+		for _, fault := range run.Faults() {
+			if fault.Family == f.family {
+				page.WriteString(faultRow(fault))
+			}
+		}
+		switch f.family {
+		case run.NetworkFamily:
+			page.WriteString(cutsNote)
+		case run.SchedulingFamily:
+			page.WriteString(sitesNote)
+		case run.DiskFamily:
+			page.WriteString(disksNote)
+		}
+	}
+	page.WriteString(liveHeading)
+	writeSkipped(&page)
+	page.WriteString(defectsHeading)
+	for _, d := range scenarios.Defects() {
+		fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", d.Name, d.Does, d.Source, d.Noticed)
+	}
+	_, err := io.WriteString(w, page.String())
+	return err
+}
+
+// targets describes how a scenario names the targets of a fault.
+func targets(fault run.Fault) string {
+	switch fault.Names {
+	case run.NamesOne:
+		return "`on`: one role"
+	case run.NamesNobody:
+		return "none"
+	case run.NamesSides:
+		return "`sides`: two or more"
+	case run.NamesLinks:
+		return "`sides`: two, or none for all links"
+	case run.NamesDirection:
+		switch {
+		case fault.Cuts:
+			return "`sides`: sender, then receiver"
+		case fault.Family == run.MembershipFamily:
+			return "`sides`: old node, then spare"
+		}
+		return "`sides`: two"
+	}
+	return "`on`"
+}
+
+// faultRow returns the table row of a kind of fault.
+func faultRow(fault run.Fault) string {
+	var parameters, undoing []string
+	for _, parameter := range fault.Measures {
+		parameters = append(parameters, "`"+string(parameter)+"`")
+	}
+	for _, parameter := range fault.Optional {
+		parameters = append(parameters, "`"+string(parameter)+"` (optional)")
+	}
+	for _, kind := range fault.UndoneBy {
+		undoing = append(undoing, "`"+string(kind)+"`")
+	}
+	footnote := ""
+	if fault.Cuts {
+		footnote = "¹"
+	}
+	return fmt.Sprintf("| `%s`%s | %s | %s | %s | %s |\n", fault.Kind, footnote, fault.Does, targets(fault),
+		strings.Join(parameters, ", "), strings.Join(undoing, ", "))
+}
+
+// writeSkipped writes a table row for each reason why live runs skip some kinds of faults.
+func writeSkipped(page *strings.Builder) {
+	var reasons []string
+	kinds := map[string][]string{}
+	for _, kind := range run.Kinds() {
+		why := live.Cannot(kind)
+		if why == "" {
+			continue
+		}
+		if kinds[why] == nil {
+			reasons = append(reasons, why)
+		}
+		kinds[why] = append(kinds[why], "`"+string(kind)+"`")
+	}
+	for _, why := range reasons {
+		fmt.Fprintf(page, "| %s | %s |\n", strings.Join(kinds[why], ", "), why)
+	}
+}

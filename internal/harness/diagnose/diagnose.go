@@ -1,0 +1,186 @@
+package diagnose
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"muster/internal/base/explanation"
+	"muster/internal/base/words"
+	"muster/internal/harness/cases"
+	"muster/internal/host/self"
+)
+
+// Subject is a failing scenario or Go test. An error of its methods ends the explanation.
+type Subject[L cases.Load[L]] interface {
+	// Shrink returns a small failing case. It passes each of its runs to observe, and stops if that returns false.
+	Shrink(ctx context.Context, observe func(Run) bool) (cases.Case[L], error)
+	// Run runs a case with its own seed until a time, and with the given seed from then on.
+	Run(ctx context.Context, c cases.Case[L], at time.Duration, seed uint64) (Run, error)
+	// Controls returns the case without each of the faults that are part of its load.
+	Controls(reduced cases.Case[L]) []Control[L]
+	// Checks returns the ways to check a fix, the preferred one first.
+	Checks(reduced cases.Case[L]) []Check
+}
+
+// Options configure Explain.
+type Options struct {
+	// Code has the sites of the subject's runs.
+	Code *Code
+	// Budget limits the CPU time of the process. A run that has begun is completed.
+	Budget time.Duration
+	// Progress, if not nil, is called with the name of each stage.
+	Progress func(string)
+}
+
+// Result is an explanation without messages, with the case and the run that its times refer to.
+type Result[L cases.Load[L]] struct {
+	explanation.Explanation
+	Case      cases.Case[L]
+	Reference Run
+}
+
+// ErrNotRepeated means that a failing case has passed when it was run again.
+var ErrNotRepeated = errors.New("the failure did not reproduce")
+
+// inquiry is the state of Explain.
+type inquiry[L cases.Load[L]] struct {
+	Result[L]
+	Options
+	ctx     context.Context
+	subject Subject[L]
+	// runs holds the passing and failing runs, and variations the results of those that were forked.
+	runs       []Run
+	variations []variation
+	// seeds counts the seeds that were used.
+	seeds uint64
+
+	// stage is the current one, which ends when the process has used the CPU time limit. cut lists those that did.
+	stage string
+	limit time.Duration
+	cut   []string
+	// end is the CPU time at which the budget is used up, and runCost what the reduced run has taken.
+	end, runCost time.Duration
+	// err stops all further runs.
+	err error
+}
+
+// Explain looks for the cause of a failure. The result is deterministic unless a stage uses up its share of the budget.
+func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options Options) (Result[L], error) {
+	q := &inquiry[L]{Options: options, ctx: ctx, subject: subject}
+	began := self.CPUTime()
+	q.end = began + q.Budget
+	// A stage may use what earlier ones have left. The rest of the budget is for the caller's messages and report.
+	for _, stage := range []struct {
+		name         string
+		untilPercent time.Duration
+		run          func()
+	}{
+		{"shrinking", 55, q.shrink},
+		{"testing the faults", 63, q.testFaults},
+		{"finding the moment", 78, q.findMoment},
+		{"trying new seeds", 85, q.countSeeds},
+		{"comparing runs", 92, q.compare},
+	} {
+		if q.Progress != nil {
+			q.Progress(stage.name)
+		}
+		q.stage, q.limit = stage.name, began+q.Budget/100*stage.untilPercent
+		if stage.run(); q.err != nil {
+			return q.Result, q.err
+		}
+	}
+	if len(q.cut) > 0 && tooFew(q.Runs) {
+		q.Lines, q.Logs = nil, nil
+	}
+	q.Doubts, q.CPU = doubts(q.Explanation, q.cut), self.CPUTime()-began
+	return q.Result, ctx.Err()
+}
+
+// more reports whether the stage may make another run.
+func (q *inquiry[L]) more() bool {
+	if q.err == nil {
+		q.err = q.ctx.Err()
+	}
+	// After that run, the caller repeats the reduced one for its folder and its messages, and writes reports.
+	const runsToCome = 4
+	if self.CPUTime() >= min(q.limit, q.end-runsToCome*q.runCost) {
+		q.cut = slices.Compact(append(q.cut, q.stage))
+		return false
+	}
+	return q.err == nil
+}
+
+// add keeps a run for the comparison.
+func (q *inquiry[L]) add(r Run) {
+	if r.Outcome != Unusable {
+		q.runs = append(q.runs, r)
+		q.Runs.Add(r.Outcome == Fails)
+	}
+}
+
+// run makes and keeps a run that resembles the reduced one.
+func (q *inquiry[L]) run(c cases.Case[L], at time.Duration, seed uint64) (r Run) {
+	r, q.err = q.subject.Run(q.ctx, c, at, seed)
+	r.Aligned = true
+	q.add(r)
+	return r
+}
+
+// newSeed returns a seed that no run has had.
+func (q *inquiry[L]) newSeed() uint64 {
+	q.seeds++
+	return q.Case.Seed + q.seeds
+}
+
+func (q *inquiry[L]) shrink() {
+	q.Case, q.err = q.subject.Shrink(q.ctx, func(r Run) bool {
+		q.add(r)
+		return q.more()
+	})
+	if q.err != nil {
+		return
+	}
+	began := self.CPUTime()
+	if q.Reference = q.run(q.Case, 0, q.Case.Seed); q.err == nil && q.Reference.Outcome != Fails {
+		q.err = ErrNotRepeated
+	}
+	q.runCost = self.CPUTime() - began
+	q.Shown, q.Symptom = q.Reference.Symptom.T, q.Reference.Symptom.Text
+	for _, f := range q.Reference.Faults {
+		if f.Losses != "" && f.At <= q.Shown {
+			q.Losses = append(q.Losses, "At "+words.Tenths(f.At)+" "+f.Losses+".")
+		}
+	}
+}
+
+// compare ranks the lines. It adds rounds of variations from before the moment, until the first lines stay the same.
+func (q *inquiry[L]) compare() {
+	const maxRounds, stableRounds = 6, 2
+	q.Lines, q.Logs = q.comparison().rank()
+	for round, stable := 0, 0; round < maxRounds && stable < stableRounds && q.more(); round++ {
+		latest := q.Shown
+		if q.Moment != nil {
+			latest = q.Moment.Avoidable
+		}
+		for _, at := range []time.Duration{latest / 2, max(0, latest-time.Second), latest} {
+			for i := 0; i < changes && q.more(); i++ {
+				q.vary(at, i)
+			}
+		}
+		before := q.TopLines()
+		q.Moment = momentOf(q.variations, q.Shown)
+		q.Lines, q.Logs = q.comparison().rank()
+		stable++
+		for _, now := range q.TopLines() {
+			if !slices.ContainsFunc(before, func(s explanation.Suspect) bool { return s.Function == now.Function }) {
+				stable = 0
+			}
+		}
+	}
+}
+
+func (q *inquiry[L]) comparison() comparison {
+	return comparison{q.Code, q.runs, q.Reference, q.Moment}
+}

@@ -1,0 +1,155 @@
+package reduce
+
+import (
+	"context"
+	"errors"
+	"os"
+	"reflect"
+	"slices"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// maxTrunks limits the paused runs, each of which holds the memory of a cluster.
+const maxTrunks = 4
+
+// Forks runs Settled scenarios that resemble each other. Where one diverges from the previous one, it keeps a paused
+// copy of the run. Later scenarios with that beginning are forked from the copy. Each result is the same as that of a
+// run from the start.
+type Forks struct {
+	// NewStage returns a stage that is a scenarios.Forker.
+	NewStage func() scenarios.Stage
+	Seed     uint64
+
+	last   *scenarios.Scenario
+	trunks []trunk
+}
+
+// trunk is a paused run.
+type trunk struct {
+	*scenarios.Execution
+	scenario scenarios.Scenario
+}
+
+// Drive is like scenarios.Drive.
+func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Folder) (run.Run, error) {
+	running, err := f.Begin(ctx, s, folder)
+	if err != nil {
+		return run.Run{}, err
+	}
+	made, ended := running.End(ctx)
+	return made, errors.Join(ended, running.Stage().Close())
+}
+
+// Begin is like scenarios.Begin, but the run may have advanced. Either all runs have scenarios.NoFolder, or none.
+func (f *Forks) Begin(ctx context.Context, s scenarios.Scenario, folder run.Folder) (*scenarios.Execution, error) {
+	running, err := f.resume(ctx, s, s.Lasts, folder)
+	if err != nil {
+		return nil, err
+	}
+	if f.last != nil {
+		f.advance(ctx, running, s, divergence(*f.last, s))
+	}
+	f.last = &s
+	return running, nil
+}
+
+// Branch returns a run without a folder that has advanced to a time, and continues with another seed. A run that ends
+// before that time is returned as it is.
+func (f *Forks) Branch(
+	ctx context.Context, s scenarios.Scenario, at time.Duration, seed uint64,
+) (*scenarios.Execution, error) {
+	running, err := f.resume(ctx, s, at, scenarios.NoFolder)
+	if err != nil {
+		return nil, err
+	}
+	if f.advance(ctx, running, s, at); seed == f.Seed || running.To(ctx, at) != nil {
+		return running, nil
+	}
+	defer running.Stage().Close()
+	defer running.Abandon()
+	return running.Fork(s, seed, scenarios.NoFolder)
+}
+
+// advance runs until a time, unless that has passed, and keeps a copy. End repeats an error of the run.
+func (f *Forks) advance(ctx context.Context, running *scenarios.Execution, s scenarios.Scenario, at time.Duration) {
+	if at > running.Now() && running.To(ctx, at) == nil {
+		_ = f.keep(running, s) // without the copy, later runs only take longer
+	}
+}
+
+// resume forks the latest trunk that a scenario shares up to a time, or else starts a new run.
+func (f *Forks) resume(
+	ctx context.Context, s scenarios.Scenario, until time.Duration, folder run.Folder,
+) (*scenarios.Execution, error) {
+	var latest *scenarios.Execution
+	for _, t := range f.trunks {
+		if t.Now() <= min(until, divergence(t.scenario, s)) && (latest == nil || t.Now() > latest.Now()) {
+			latest = t.Execution
+		}
+	}
+	if latest != nil {
+		return latest.Fork(s, f.Seed, folder)
+	}
+	stage := f.NewStage()
+	running, err := scenarios.Begin(ctx, stage, s, f.Seed, folder)
+	if err != nil {
+		return nil, errors.Join(err, stage.Close())
+	}
+	return running, nil
+}
+
+// keep adds a copy of a run to the trunks, in place of the oldest if there are too many.
+func (f *Forks) keep(running *scenarios.Execution, s scenarios.Scenario) error {
+	folder := scenarios.NoFolder
+	if running.Folder() != folder {
+		path, err := os.MkdirTemp("", "muster-shrink-")
+		if err != nil {
+			return err
+		}
+		folder = run.Folder(path)
+	}
+	paused, err := running.Fork(s, f.Seed, folder)
+	if err != nil {
+		return errors.Join(err, remove(folder))
+	}
+	f.trunks = append(f.trunks, trunk{paused, s})
+	return f.release(max(0, len(f.trunks)-maxTrunks))
+}
+
+// Close releases the paused runs and removes their files.
+func (f *Forks) Close() error { return f.release(len(f.trunks)) }
+
+// release ends the oldest trunks.
+func (f *Forks) release(count int) (err error) {
+	for _, t := range f.trunks[:count] {
+		err = errors.Join(err, t.Abandon(), t.Stage().Close(), remove(t.Folder()))
+	}
+	f.trunks = slices.Delete(f.trunks, 0, count)
+	return err
+}
+
+func remove(folder run.Folder) error {
+	if folder == scenarios.NoFolder {
+		return nil
+	}
+	return os.RemoveAll(string(folder))
+}
+
+// divergence returns the time until which the runs of two scenarios are identical.
+func divergence(a, b scenarios.Scenario) time.Duration {
+	if !scenarios.SameBeginning(a, b) {
+		return 0
+	}
+	shared := 0
+	for shared < min(len(a.Plan), len(b.Plan)) && reflect.DeepEqual(a.Plan[shared], b.Plan[shared]) {
+		shared++
+	}
+	at := min(a.Lasts, b.Lasts)
+	for _, step := range slices.Concat(a.Plan[shared:], b.Plan[shared:]) {
+		at = min(at, step.At)
+	}
+	return at
+}

@@ -1,0 +1,83 @@
+package reduce
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/base/delays"
+	"muster/internal/harness/cases"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+func TestScheduled(t *testing.T) {
+	const second = time.Second
+	at, some := scenarios.At, scenarios.Preempt(scenarios.Others)
+	some.Share, some.Delay = 0.5, second
+	narrow := some
+	narrow.Share, narrow.Site = 0, "a.go:1,b.go:2"
+	off, kill := scenarios.PreemptOff(scenarios.Victims), at(3*second, scenarios.Kill(scenarios.Node(1)))
+	plan := scenarios.Plan{at(second, some), kill, at(5*second, off)}
+	for name, c := range map[string]struct {
+		schedule delays.Schedule
+		want     scenarios.Plan
+	}{
+		"unchanged": {delays.Schedule{Preempt: true}, plan},
+		"none":      {delays.Schedule{}, scenarios.Plan{kill}},
+		"fewer sites for less time": {
+			delays.Schedule{Preempt: true, Sites: []string{"a.go:1", "b.go:2"}, Until: 2 * second},
+			scenarios.Plan{at(second, narrow), at(2*second, off), kill},
+		},
+		"single delays": {
+			delays.Schedule{Delays: []delays.Delay{
+				{At: 2 * second, For: 1, Machine: "node:2", Site: "a.go:1"},
+				{At: 4 * second, For: 2, Machine: "clients", Site: "b.go:2"},
+			}},
+			scenarios.Plan{
+				at(2*second, scenarios.DelayAt(scenarios.Node(2), "a.go:1", 1)), kill,
+				at(4*second, scenarios.DelayAt(scenarios.Clients, "b.go:2", 2)),
+			},
+		},
+	} {
+		changed := scheduled(cases.Of(scenarios.Scenario{Plan: plan, Lasts: 6 * second}, 1), c.schedule)
+		require.Equal(t, c.want, cases.Scenario(changed).Plan, name)
+	}
+}
+
+func TestJobsChangeNothing(t *testing.T) {
+	s, err := scenarios.Find("far-leader")
+	require.NoError(t, err)
+	s.Plan = nil
+	for i := range time.Duration(12) {
+		jump := scenarios.ClockJump(scenarios.Node(1), (1+i)*time.Hour)
+		s.Plan = append(s.Plan, scenarios.At((10+i)*time.Second, jump))
+	}
+	s.Plan[7].Fault = scenarios.Kill(scenarios.Node(1), scenarios.Node(2))
+	type trial = Trial[cases.Setup, int]
+	reduce := func(jobs int, budget uint64) (steps []string, runs int, err error) {
+		shrinker := Shrinker[cases.Setup, int]{
+			Jobs: jobs, Budget: budget, Key: ScenarioKey, Best: trial{Case: cases.Of(s, 1)},
+			Run: func(_ context.Context, c cases.Case[cases.Setup]) (trial, error) {
+				kinds := cases.Scenario(c).Plan.Kinds()
+				return trial{Case: c, Cost: 1, Fails: slices.Contains(kinds, run.KindKill) && len(c.Faults()) > 2}, nil
+			},
+			Adopted: func(t trial) { steps = append(steps, ScenarioKey(t.Case)) },
+		}
+		err = Scenario(t.Context(), &shrinker)
+		return steps, shrinker.Runs, err
+	}
+	for budget, wantErr := range map[uint64]error{0: nil, 15: ErrBudget} {
+		want, wantRuns, err := reduce(1, budget)
+		require.Equal(t, wantErr, err)
+		require.NotEmpty(t, want)
+		require.True(t, budget == 0 || wantRuns == 15, "%d runs", wantRuns)
+		got, runs, err := reduce(4, budget)
+		require.Equal(t, wantErr, err)
+		require.Equal(t, want, got)
+		require.Equal(t, wantRuns, runs)
+	}
+}

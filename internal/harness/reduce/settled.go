@@ -1,0 +1,67 @@
+package reduce
+
+import (
+	"strings"
+	"time"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Settled returns a run's scenario with the times and victims that its faults really had. They then stay the same when
+// other faults are removed. A step that was skipped or never reached stays, because it may change the whole run: a
+// blind-balancer puts a balancer in front of the nodes from the start.
+func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scenario {
+	s = s.Drawn(seed)
+	var plan scenarios.Plan
+	var at time.Duration
+	for i, step := range s.Plan {
+		at = max(at, step.At)
+		if i < len(actual.Strikes) {
+			if at = actual.Strikes[i].At; actual.Strikes[i].Skipped == "" {
+				step.Fault = settledFault(step.Fault, actual.Strikes[i].Machines)
+			}
+		}
+		plan = append(plan, scenarios.At(at, step.Fault))
+	}
+	s.Plan = plan
+	return s
+}
+
+// settledFault replaces a fault's randomly drawn roles with the nodes that it affected.
+func settledFault(fault scenarios.Fault, actual []string) scenarios.Fault {
+	if fault.Kind == run.KindBridge { // its halves are drawn, too
+		rest := actual[1:]
+		halves := scenarios.Partition(roles(rest[:len(rest)/2]), roles(rest[len(rest)/2:]))
+		halves.Measures = fault.Measures
+		return halves
+	}
+	named := len(fault.On)
+	for _, side := range fault.Sides {
+		named += len(side)
+	}
+	rest := actual
+	return mapRoles(fault, func(role scenarios.Role) scenarios.Role {
+		machines := 1
+		if role == scenarios.Others || role == scenarios.All {
+			machines = len(actual) - named + 1
+		}
+		if machines < 0 || machines > len(rest) {
+			return role
+		}
+		if role == scenarios.Follower || role == scenarios.Any {
+			role = roles(rest[:1])[0]
+		}
+		rest = rest[machines:]
+		return role
+	})
+}
+
+// roles names nodes, each by its number.
+func roles(nodes []string) []scenarios.Role {
+	var named []scenarios.Role
+	for _, node := range nodes {
+		named = append(named, scenarios.Role("node:"+strings.TrimPrefix(node, "n")))
+	}
+	return named
+}

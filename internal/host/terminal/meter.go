@@ -1,0 +1,175 @@
+package terminal
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"strings"
+	"sync"
+	"time"
+)
+
+// meterEvery is the time between two lines of a Meter.
+const meterEvery = 10 * time.Second
+
+// waitingAfter is how long a run may be silent while others advance before it counts as waiting. A run waits while
+// those that were forked from it are made.
+const waitingAfter = time.Second
+
+// Meter follows runs, and estimates how long they will take. It is safe for concurrent use.
+type Meter struct {
+	total, passes int
+	began         time.Time
+
+	mutex    sync.Mutex
+	finished int
+	// heard is the time of the latest report of any run.
+	heard   time.Time
+	running map[string]*passage
+}
+
+// passage is how far a run has got.
+type passage struct {
+	now, lasts time.Duration
+	// pass counts from 0. began and heard are the times of the run's first and latest report.
+	pass         int
+	began, heard time.Time
+}
+
+// NewMeter returns a meter for total runs, each of which is made passes times. With a total of 0 the number of runs is
+// unknown: nobody needs to call Finished, and the meter reports only runs that take long.
+func NewMeter(total, passes int) *Meter {
+	return &Meter{total: total, passes: passes, began: time.Now(), running: map[string]*passage{}}
+}
+
+// Advanced records that a run of length lasts has reached the time now.
+func (m *Meter) Advanced(name string, now, lasts time.Duration) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	p := m.running[name]
+	if p == nil {
+		p = &passage{began: time.Now()}
+		m.running[name] = p
+	} else if now < p.now {
+		p.pass, p.began = p.pass+1, time.Now()
+	}
+	m.heard = time.Now()
+	p.now, p.lasts, p.heard = now, lasts, m.heard
+}
+
+// Finished counts a run.
+func (m *Meter) Finished(name string) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.finished++
+	delete(m.running, name)
+}
+
+// Done returns the number of finished runs.
+func (m *Meter) Done() int {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	return m.finished
+}
+
+func (p *passage) share() float64 { return min(1, float64(p.now)/float64(max(p.lasts, 1))) }
+
+// Share returns how much of the work is done, from 0 to 1. The total must be known.
+func (m *Meter) Share() float64 {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	done := float64(m.finished)
+	for _, p := range m.running {
+		done += min(1, (float64(p.pass)+p.share())/float64(m.passes))
+	}
+	return min(1, done/float64(max(m.total, 1)))
+}
+
+// Estimate returns the time left in words, or "" if there is no basis for it. The total must be known.
+func (m *Meter) Estimate() string { return estimate(time.Since(m.began), m.Share()) }
+
+func estimate(elapsed time.Duration, share float64) string {
+	if share <= 0 || share >= 1 {
+		return ""
+	}
+	switch left := elapsed.Seconds() * (1 - share) / share; {
+	case left < 100:
+		return fmt.Sprintf("about %.0f s left", max(left, 1))
+	case left < 100*60:
+		return fmt.Sprintf("about %.0f min left", left/60)
+	case left < 48*3600:
+		return fmt.Sprintf("about %.1f h left", left/3600)
+	default:
+		return fmt.Sprintf("about %.0f days left", left/(24*3600))
+	}
+}
+
+// line describes the oldest run that is advancing, and the time left. It returns "" if there is nothing to report.
+func (m *Meter) line() string {
+	m.mutex.Lock()
+	if m.total == 0 {
+		maps.DeleteFunc(m.running, func(_ string, p *passage) bool {
+			return p.now >= p.lasts || time.Since(p.heard) > meterEvery
+		})
+	}
+	name, oldest, finished := "", passage{}, m.finished
+	for other, p := range m.running {
+		if m.heard.Sub(p.heard) > waitingAfter {
+			continue
+		}
+		if name == "" || p.began.Before(oldest.began) || p.began.Equal(oldest.began) && other < name {
+			name, oldest = other, *p
+		}
+	}
+	m.mutex.Unlock()
+
+	var parts []string
+	if m.total > 1 {
+		parts = append(parts, fmt.Sprintf("%d of %d runs finished", finished, m.total))
+	}
+	switch {
+	case name == "" && m.total <= 1, m.total == 0 && time.Since(oldest.began) < meterEvery:
+		return ""
+	case name == "":
+	case oldest.now >= oldest.lasts:
+		parts = append(parts, name+" is being completed and judged")
+	default:
+		parts = append(parts,
+			fmt.Sprintf("%s is at %.1f s of %.0f s", name, oldest.now.Seconds(), oldest.lasts.Seconds()))
+	}
+	left := estimate(time.Since(oldest.began), oldest.share())
+	if m.total > 0 {
+		left = m.Estimate()
+	}
+	if left != "" {
+		parts = append(parts, left)
+	}
+	return fmt.Sprintf("… %v so far: %s", time.Since(m.began).Round(time.Second), strings.Join(parts, "; "))
+}
+
+// Report prints a line of progress every 10 s for a minute, and then once a minute, until stop is called.
+func (m *Meter) Report(to io.Writer) (stop func()) {
+	stopped, done := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(done)
+		ticker := time.NewTicker(meterEvery)
+		defer ticker.Stop()
+		const perMinute = int(time.Minute / meterEvery)
+		for due := 0; ; {
+			select {
+			case <-stopped:
+				return
+			case <-ticker.C:
+			}
+			if line := m.line(); line != "" {
+				if due++; due <= perMinute || due%perMinute == 0 {
+					fmt.Fprintln(to, line)
+				}
+			}
+		}
+	}()
+	return func() {
+		close(stopped)
+		<-done
+	}
+}

@@ -1,0 +1,45 @@
+package terminal
+
+import (
+	"fmt"
+	"io"
+	"time"
+)
+
+// A cached build ends within slowAfter and prints nothing. Other builds may take minutes, and report every repeatEvery.
+const (
+	slowAfter   = time.Second
+	repeatEvery = 20 * time.Second
+)
+
+// IfSlow prints line unless stop is called within a second. It then prints the elapsed time periodically, followed by
+// the results of details.
+func IfSlow(to io.Writer, line string, details ...func() string) (stop func()) {
+	stopped, done := make(chan struct{}), make(chan struct{})
+	began := time.Now()
+	go func() {
+		defer close(done)
+		select {
+		case <-time.After(slowAfter):
+			fmt.Fprintln(to, line)
+		case <-stopped:
+			return
+		}
+		for {
+			select {
+			case <-time.After(repeatEvery):
+				text := fmt.Sprintf("… %v so far", time.Since(began).Round(time.Second))
+				for _, detail := range details {
+					text += ": " + detail()
+				}
+				fmt.Fprintln(to, text)
+			case <-stopped:
+				return
+			}
+		}
+	}()
+	return func() {
+		close(stopped)
+		<-done
+	}
+}

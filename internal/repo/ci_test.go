@@ -1,0 +1,43 @@
+package repo
+
+import (
+	"os/exec"
+	"path"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
+)
+
+// TestCIRunsEveryTest checks that each folder with tests belongs to one part of .ci/run, and that GitHub runs each
+// part. Within a folder, internal/tools/skips fails CI if a test is skipped and not listed.
+func TestCIRunsEveryTest(t *testing.T) {
+	slow.Long(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("SKIPPED: run this on Linux, as CI does")
+	}
+	listed, err := exec.Command("bash", ".ci/run", "--list").Output()
+	require.NoError(t, err)
+	var parts []string
+	partsOf := map[string][]string{}
+	for line := range strings.Lines(string(listed)) {
+		words := strings.Fields(line)
+		parts = append(parts, words[0])
+		for _, folder := range words[1:] {
+			partsOf[path.Clean(folder)] = append(partsOf[path.Clean(folder)], words[0])
+		}
+	}
+	assert.Contains(t, readText(t, ".github/workflows/ci.yml"), "part: ["+strings.Join(parts, ", ")+"]")
+
+	// The tests under testdata are the input of other tests.
+	files, err := exec.Command("git", "ls-files", "*_test.go", ":!*/testdata/*").Output()
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for file := range strings.FieldsSeq(string(files)) {
+		assert.Len(t, partsOf[path.Dir(file)], 1, "the parts of .ci/run that run %s", file)
+	}
+}

@@ -1,0 +1,23 @@
+package repo
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// A figure of the README begins a link to the page that has it in a table.
+func TestFiguresOfTheReadmeAreOnTheirPages(t *testing.T) {
+	readme, err := os.ReadFile("README.md")
+	require.NoError(t, err)
+	figures := regexp.MustCompile(`\[([\d.]+(?: of \d+)?)[^]]*\]\(([^)#]+)`).FindAllStringSubmatch(string(readme), -1)
+	require.NotEmpty(t, figures)
+	for _, figure := range figures {
+		page, err := os.ReadFile(figure[2])
+		require.NoError(t, err)
+		assert.Contains(t, string(page), "| "+figure[1]+" |", figure[2])
+	}
+}

@@ -1,0 +1,167 @@
+// Package narrative lays out a run's story in paragraphs, for terminals and pages. checker.Tell writes the sentences.
+package narrative
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"muster/checker"
+	"muster/internal/base/visible"
+	"muster/internal/story"
+)
+
+// Paragraph holds consecutive sentences on one topic.
+type Paragraph struct {
+	Heading string
+	// Property is the violated property that the paragraph explains, if any.
+	Property  checker.Property
+	Sentences []checker.Sentence
+}
+
+// Text joins the sentences.
+func (p Paragraph) Text() string { return strings.Join(p.texts(), " ") }
+
+func (p Paragraph) texts() (texts []string) {
+	for _, s := range p.Sentences {
+		texts = append(texts, s.Text)
+	}
+	return texts
+}
+
+// Listed reports whether each sentence is an item of a list. That suits what clients suffered, which has no order in
+// time.
+func (p Paragraph) Listed() bool {
+	return len(p.Sentences) > 1 && headings[p.Sentences[0].About] != ""
+}
+
+// headings holds the heading of each topic.
+var headings = map[string]string{
+	story.AboutSummary: "Summary", story.AboutClients: "Clients", story.AboutFailedCalls: "Failed calls",
+	aboutCircumstances: "Circumstances",
+}
+
+// Summary returns the one to three sentences with which a story begins: what clients suffered, and why. It returns
+// nothing for a story of an older build, or of a run in which no client did anything.
+func Summary(sentences []checker.Sentence) []checker.Sentence {
+	return slices.DeleteFunc(slices.Clone(sentences), func(s checker.Sentence) bool {
+		return s.About != story.AboutSummary
+	})
+}
+
+// Brief leaves out what does not help to understand a failure: the harms beyond the summary, the failed calls if the
+// violations are about something else, and a sentence of the summary that only repeats a violation.
+func Brief(sentences []checker.Sentence) []checker.Sentence {
+	summary := Summary(sentences)
+	if len(summary) == 0 {
+		return sentences
+	}
+	var violations, rest []checker.Sentence
+	repeated, unavailable := false, false
+	for _, s := range sentences {
+		switch {
+		case s.Property != "":
+			violations = append(violations, s)
+			repeated = repeated || shareSource(summary[0], s)
+			unavailable = unavailable || s.Property == checker.Available
+		case len(s.Clauses) > 1 && slices.ContainsFunc(summary, func(first checker.Sentence) bool {
+			return strings.Contains(first.Text, s.Text)
+		}): // too long to say twice
+		case headings[s.About] == "", s.About == story.AboutFailedCalls && (len(violations) == 0 || unavailable):
+			rest = append(rest, s)
+		}
+	}
+	if repeated {
+		for i := range summary {
+			summary[i].About = aboutCircumstances
+		}
+		return slices.Concat(violations, summary[1:], rest)
+	}
+	return slices.Concat(summary, violations, rest)
+}
+
+// aboutCircumstances marks what remains of a summary without its first sentence.
+const aboutCircumstances = "circumstances"
+
+// shareSource reports whether b cites the record with which a begins.
+func shareSource(a, b checker.Sentence) bool {
+	return len(a.Clauses) > 0 &&
+		slices.ContainsFunc(b.Clauses, func(c checker.Clause) bool { return c.Shown == a.Clauses[0].Shown })
+}
+
+// Paragraphs divides a story by topic, and keeps its order.
+func Paragraphs(sentences []checker.Sentence) (all []Paragraph) {
+	rest := "Events"
+	for _, s := range sentences {
+		heading := rest
+		switch {
+		case s.Property != "":
+			heading = "Violation of " + string(s.Property)
+		case headings[s.About] != "":
+			heading = headings[s.About]
+		case s.About != "":
+			heading, rest = "What happened to "+s.About, "Other events"
+		}
+		if len(all) == 0 || all[len(all)-1].Heading != heading {
+			all = append(all, Paragraph{Heading: heading, Property: s.Property})
+		}
+		last := &all[len(all)-1]
+		last.Sentences = append(last.Sentences, s)
+	}
+	return all
+}
+
+// Lines returns the brief form of a story for a terminal.
+func Lines(sentences []checker.Sentence) (lines []string) {
+	for _, p := range Paragraphs(Brief(sentences)) {
+		if p.Listed() {
+			lines = append(lines, Section(p.Heading, p.texts()...)...)
+		} else {
+			lines = append(lines, Section(p.Heading, p.Text())...)
+		}
+	}
+	return lines
+}
+
+// width is that of a terminal, in columns.
+const width = 120
+
+// Indent precedes the lines below a heading.
+const Indent = "    "
+
+// Section returns a heading and its wrapped text, indented. Several texts make a list.
+func Section(heading string, texts ...string) []string {
+	lines := []string{"  " + visible.Line(heading) + ":"}
+	first, others := Indent, Indent
+	if len(texts) > 1 {
+		first, others = Indent+"- ", Indent+"  "
+	}
+	for _, one := range texts {
+		prefix := first
+		for _, line := range Wrapped(one, width-len(first)) {
+			lines, prefix = append(lines, prefix+line), others
+		}
+	}
+	return lines
+}
+
+// word matches a word, or a number of seconds with its unit.
+var word = regexp.MustCompile(`\S*\d s\b\S*|\S+`)
+
+// Wrapped breaks text into lines of at most the given number of characters. A longer word gets a line of its own.
+// Newlines become spaces, and other control characters are escaped, so that they count with their visible width.
+func Wrapped(text string, width int) []string {
+	lines := []string{""}
+	for _, w := range word.FindAllString(visible.Text(text), -1) {
+		switch last := &lines[len(lines)-1]; {
+		case *last == "":
+			*last = w
+		case utf8.RuneCountInString(*last)+1+utf8.RuneCountInString(w) <= width:
+			*last += " " + w
+		default:
+			lines = append(lines, w)
+		}
+	}
+	return lines
+}

@@ -1,0 +1,202 @@
+package regression
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"muster/internal/base/words"
+)
+
+// Series holds the values of one measure of one case, on both builds.
+type Series struct {
+	Case string
+	// Name and Unit are those of a checker.Figure. For a failure, Name is its String.
+	Name, Unit     string
+	HigherIsBetter bool
+	// Failure, if not nil, is what the series counts: the value of a run that has it is 1, and otherwise 0.
+	Failure       *Failure
+	Base, Changed []float64
+	// Confirmed is set if a test found the changed build worse.
+	Confirmed bool
+
+	// familiar is set if the base has shown the failure in any case.
+	familiar bool
+}
+
+func (s Series) measure() measure {
+	if s.Failure != nil {
+		if s.Failure.Broken() {
+			return measure{topic: "failure", step: 0.25}
+		}
+		return measure{topic: "failure", step: 0.25, order: len(measures)}
+	}
+	if m, known := measures[s.Name]; known {
+		return m
+	}
+	return measure{phrase: strings.ReplaceAll(s.Name, "%", "%%") + " is %s, was %s", order: len(measures)}
+}
+
+// sides returns the values so that high exceeds low if the changed build is worse.
+func (s Series) sides() (low, high []float64) {
+	if s.HigherIsBetter {
+		return s.Changed, s.Base
+	}
+	return s.Base, s.Changed
+}
+
+// newlyBroken reports whether the series counts a bug that only the changed build has shown.
+func (s Series) newlyBroken() bool {
+	return s.Failure != nil && s.Failure.Broken() && mean(s.Base) == 0 && mean(s.Changed) > 0
+}
+
+// suspect reports whether the changed build looks so much worse that the case deserves more runs. Times have
+// outliers, so one bad run among good ones counts only for wrong lists that the base never had.
+func (s Series) suspect() bool {
+	runs := 2
+	if s.Unit == "instance-seconds" && sum(s.Base) == 0 {
+		runs = 1
+	}
+	return s.exceeds(1, min(0.75, s.beyondChance(1.6)), runs)
+}
+
+// Large reports whether the changed build looks so much worse that it must not pass as no worse.
+func (s Series) Large() bool {
+	if s.familiar && sum(s.Changed) == 1 && len(s.Changed) > 1 {
+		return false // a rare failure of both builds appears in arbitrary cases
+	}
+	// With few runs, only complete separation is beyond chance, so one outlier would hide a change of any size.
+	const grossMultiple, grossDominance = 4, 0.85
+	return s.exceeds(2, s.beyondChance(2.6), 5) || !s.measure().erratic && s.exceeds(grossMultiple, grossDominance, 5)
+}
+
+// marked is like Large for half the change. That is enough to mention it next to a regression.
+func (s Series) marked() bool { return s.Large() || s.exceeds(1, s.beyondChance(2.6), 5) }
+
+// beyondChance returns the dominance that lies some standard deviations above that of equal builds, but at most 1.
+func (s Series) beyondChance(deviations float64) float64 {
+	a, b := float64(len(s.Base)), float64(len(s.Changed))
+	return min(1, 0.5+deviations*math.Sqrt((a+b+1)/(12*a*b)))
+}
+
+// exceeds reports whether the changed build is worse by a multiple of the measure's share and step. That may be true of
+// its median, if the series has some dominance. It may also be true twice over of a quarter of its runs, and at least
+// of some number, compared with the base's worst run.
+func (s Series) exceeds(multiple, dominance float64, runs int) bool {
+	low, high := s.sides()
+	m := s.measure()
+	if len(low) == 0 || len(high) == 0 || m.step == 0 {
+		return false
+	}
+	bar := func(value float64) float64 { return value + multiple*max(m.share*value, m.step) }
+	// Lower medians, because one outlier would move the median of two runs.
+	was, is := lowerMedian(low), lowerMedian(high)
+	switch {
+	case len(high) == 1: // among many measures, a single run is often the worst
+		was = slices.Max(low)
+	case s.Failure != nil:
+		was, is = mean(low), mean(high)
+	}
+	if s.newlyBroken() || is >= bar(was) && s.dominance() >= dominance {
+		return true
+	}
+	beyond, far := 0, bar(bar(slices.Max(low)))
+	for _, value := range high {
+		if value >= far {
+			beyond++
+		}
+	}
+	return beyond >= runs && 4*beyond >= len(high)
+}
+
+// dominance returns the probability that a run of the changed build is worse than one of the base. A tie counts half.
+func (s Series) dominance() float64 {
+	low, high := s.sides()
+	ranks, _ := doubledRanks(low, high)
+	return float64(sum(ranks[len(low):])-len(high)*(len(high)+1)) / float64(2*len(low)*len(high))
+}
+
+// strength orders the suspicions of different measures. It is below 1 for a figure, and up to 8 for a bug.
+func (s Series) strength() float64 {
+	low, high := s.sides()
+	switch {
+	case s.newlyBroken():
+		return 8 * mean(high)
+	case s.Failure != nil:
+		return (mean(high) - mean(low)) / 2
+	}
+	return (2*s.dominance() - 1) * max(0, mean(high)-mean(low)) / (mean(high) + 2*s.measure().step)
+}
+
+// typical returns the medians of both builds. If only a part of the runs differ, it returns the means.
+func (s Series) typical() (base, changed float64) {
+	if low, high := s.sides(); median(high) > 1.05*median(low) {
+		return median(s.Base), median(s.Changed)
+	}
+	return mean(s.Base), mean(s.Changed)
+}
+
+// Clause describes the change: "elections take 9.8 s, were 2.1 s".
+func (s Series) Clause() string {
+	if s.Failure != nil {
+		text := fmt.Sprintf("%s in %.0f of %s", s.Name, sum(s.Changed), words.Counted(len(s.Changed), "run"))
+		if len(s.Base) == 0 {
+			return text + ", and the base did not check it"
+		}
+		return fmt.Sprintf("%s, was %.0f of %d", text, sum(s.Base), len(s.Base))
+	}
+	base, changed := s.typical()
+	was := amount(base, "")
+	if s.Unit == "ms" {
+		was = amount(base, s.Unit)
+	}
+	return fmt.Sprintf(s.measure().phrase, amount(changed, s.Unit), was)
+}
+
+// value returns the measure's value in a run, and whether the run has one. For a failure it also returns the evidence.
+func (s Series) value(run Sample) (value float64, evidence string, ok bool) {
+	if s.Failure != nil {
+		for _, f := range run.Failures {
+			if f.Property == s.Failure.Property && f.Outcome == s.Failure.Outcome {
+				return 1, f.Evidence, true
+			}
+		}
+		return 0, "", true
+	}
+	for _, f := range run.Figures {
+		if f.Name == s.Name {
+			return f.Value, "", true
+		}
+	}
+	return 0, "", false
+}
+
+// over returns the series with the values of some runs.
+func (s Series) over(base, changed []Sample) Series {
+	valuesOf := func(runs []Sample) (values []float64) {
+		for _, run := range runs {
+			if value, _, ok := s.value(run); ok {
+				values = append(values, value)
+			}
+		}
+		return values
+	}
+	s.Base, s.Changed = valuesOf(base), valuesOf(changed)
+	return s
+}
+
+// mean and median return 0 without values.
+func mean(values []float64) float64 { return sum(values) / float64(max(1, len(values))) }
+
+func median(values []float64) float64 {
+	if len(values) == 0 {
+		return 0
+	}
+	sorted := slices.Sorted(slices.Values(values))
+	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
+}
+
+func lowerMedian(values []float64) float64 {
+	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
+}

@@ -1,0 +1,126 @@
+// Package signature defines when two failures are the same. Sweeps, searches and hunts group runs by it, and shrinking
+// preserves it.
+package signature
+
+import (
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+// Signature identifies a kind of failure. Compare signatures with ==.
+type Signature struct {
+	// Property is empty for a run that ended early although no server exited.
+	Property checker.Property
+	Outcome  checker.Outcome
+	// Kind tells failures of one property apart. It omits counts, times, addresses and names.
+	Kind string
+}
+
+// Of returns a verdict's signature. Its Kind is the verdict's cause and subject, so it does not depend on the words of
+// the reason. The subject of an exit is the program's last output, so different panics have different signatures.
+func Of(v checker.Verdict) Signature {
+	kind := string(v.Cause)
+	switch {
+	case v.Cause == "":
+		return OfText(v)
+	case v.Cause == checker.CauseExited && v.Subject != "":
+		kind += ": " + normalize(v.Subject)
+	case v.Subject != "":
+		kind += ": " + v.Subject
+	}
+	return Signature{v.Property, v.Outcome, kind}
+}
+
+// OfText returns the signature that builds without causes gave a verdict. Its Kind is the checker's wording where that
+// identifies the failure, and otherwise comes from the first evidence.
+func OfText(v checker.Verdict) Signature {
+	kind := v.Wording
+	if v.Property == checker.Running || !strings.ContainsFunc(kind, unicode.IsLetter) {
+		_, text := FirstEvidence(run.Run{}, v)
+		kind = normalize(text)
+	}
+	return Signature{v.Property, v.Outcome, kind}
+}
+
+// OfEarlyEnd returns the signature of a run that ended early or was never judged.
+func OfEarlyEnd(r run.Run) Signature {
+	return Signature{Outcome: checker.Undecided, Kind: normalize(r.Interrupted)}
+}
+
+// Failure is one occurrence of a signature.
+type Failure struct {
+	Signature
+	// T and Text are the true time and the full text of its first evidence.
+	T    time.Duration
+	Text string
+	// ByText is the signature that a build without causes gave it.
+	ByText Signature
+}
+
+// Failures returns what went wrong in a run: its unexpected verdicts, and an early end that no verdict explains.
+// Verdicts that are undecided only because the run ended early are left out.
+func Failures(r run.Run, judged bool, verdicts []checker.Verdict) []Failure {
+	early := r.Ending().Kind != run.Completed
+	// A server's exit is either a failure of its own, or what the scenario expects.
+	explained := slices.ContainsFunc(verdicts, func(v checker.Verdict) bool {
+		return v.Property == checker.Running && v.Outcome == checker.Violated
+	})
+	var failures []Failure
+	for _, v := range verdicts {
+		if v.AsExpected() || early && v.Outcome == checker.Undecided {
+			continue
+		}
+		at, text := FirstEvidence(r, v)
+		failures = append(failures, Failure{Of(v), at, text, OfText(v)})
+	}
+	if (early || !judged) && !explained {
+		s := OfEarlyEnd(r)
+		return append([]Failure{{s, r.Lasted, r.Interrupted, s}}, failures...)
+	}
+	return failures
+}
+
+// FirstEvidence returns the time and text of a verdict's first evidence, or else the run's end and the reason.
+func FirstEvidence(r run.Run, v checker.Verdict) (time.Duration, string) {
+	if len(v.Evidence) > 0 {
+		return v.Evidence[0].T, v.Evidence[0].Text
+	}
+	return r.Lasted, v.Reason
+}
+
+// Label returns a label shared by log lines of one kind: the line's first words that contain no digit.
+func Label(line run.LogLine) string {
+	const maxWords = 8
+	text := line.Text
+	if event, ok := run.ParseNodeEvent("", line); ok {
+		text = event.Name + " " + event.Text("state") + " " + event.Text("change")
+	}
+	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool {
+		return strings.ContainsFunc(word, unicode.IsDigit)
+	})
+	return strings.ToValidUTF8(strings.Join(words[:min(len(words), maxWords)], " "), "?")
+}
+
+// normalize replaces every sequence of words that contain a digit or a slash with an ellipsis. Double quotes separate
+// words too, so that a JSON log line keeps its message. The name of a function, which ends in (), stays.
+func normalize(text string) string {
+	var kind []string
+	for word := range strings.FieldsSeq(strings.ReplaceAll(text, `"`, " ")) {
+		bare := strings.TrimRight(word, ",;:.)")
+		varies := strings.ContainsFunc(bare, unicode.IsDigit) || strings.Contains(bare, "/")
+		if varies && !strings.HasSuffix(word, "()") {
+			word = "…" + word[len(bare):]
+		}
+		if n := len(kind); n > 0 && strings.HasPrefix(word, "…") && strings.HasPrefix(kind[n-1], "…") {
+			kind[n-1] = word
+			continue
+		}
+		kind = append(kind, word)
+	}
+	return strings.Join(kind, " ")
+}
