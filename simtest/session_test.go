@@ -107,8 +107,8 @@ func TestSession(t *testing.T) {
 
 	// A seed that fails although its case passes gets another case.
 	file := filepath.Join(folder, seedFolder(t.Name()), "3.json")
-	saved := simtestcore.Encode(simtestcore.Case{Load: make(simtestcore.Loads, 1)})
-	require.NoError(t, os.WriteFile(file, saved, 0o666))
+	encoded := simtestcore.Encode(simtestcore.Case{Load: make(simtestcore.Loads, 1)})
+	require.NoError(t, os.WriteFile(file, encoded, 0o666))
 	require.Contains(t, test("loses", false, "-muster.shrink=0"), "not shrunk: there was no time")
 	require.Equal(t, []string{"3", "3.2.json", "3.json"}, saved())
 
