@@ -16,11 +16,18 @@ import (
 
 func machinePoint() { sys.Point() }
 
-// The methods below access their words directly. With a point inside, they would be too large to be inlined.
+// The methods below read and write their atomic fields through plain pointers, which is safe in a guest's one thread.
+// An atomic operation contains a point, and would make them too large to be inlined.
+//
+// RLock takes the slow path if readerCount < 0 || sys.Watched != 0: a writer is waiting, or the simulator wants to see
+// points. It tests both with one branch, by or-ing the sign bit of readerCount into sys.Watched.
+
+// toSignBit is the shift that turns a negative int32 into -1, and any other into 0.
+const toSignBit = 31
 
 //graft:keep rLockAtPoint
 func (rw *RWMutex) RLock() {
-	if *(*int32)(unsafe.Pointer(&rw.readerCount))>>31|sys.Watched != 0 {
+	if (*(*int32)(unsafe.Pointer(&rw.readerCount))>>toSignBit)|sys.Watched != 0 {
 		with(rw, (*RWMutex).rLockAtPoint)
 	} else {
 		*(*int32)(unsafe.Pointer(&rw.readerCount))++
