@@ -4,7 +4,6 @@ GO       ?= go
 OUT      ?= runs
 SEED     ?= 1
 SEEDS    ?= 1
-PACKAGES ?= ./...
 PREFIX   ?= /usr/local
 
 jobs           := $(if $(JOBS),--jobs $(JOBS))
@@ -44,7 +43,8 @@ stock_flags := $(lean) -tags=minimal
 # each compiles its own copy of a generic function, the linker keeps one, and callers rely on their copy's escape
 # analysis.
 quick := GOGC=off GOMEMLIMIT=512MiB
-ifeq ($(shell getconf _NPROCESSORS_ONLN),2)
+processors := $(shell getconf _NPROCESSORS_ONLN)
+ifeq ($(processors),2)
 quick += GOMAXPROCS=1
 parallel := -p 2
 endif
@@ -65,11 +65,21 @@ live: build ## run a scenario on real processes (SCENARIO=leader-killed)
 verify: build/muster ## simulate each scenario twice, and compare the traces
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS) --verify
 
-test: $(fast) ## run the tests, including every scenario (PACKAGES=./sim/...)
-	$(GO) test -timeout 30m $(PACKAGES)
+# make test does not even compile these: the maintainers' tools, and what links the libraries of other registries.
+slow_packages := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue ./registries/.../...client
+# The tests of these packages mostly wait, so they start first, in a third slot.
+waiting_packages := ./scenarios/live ./cmd/registry ./cmd/muster
+tested = $(shell $(GO) list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1))
+usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages))),\
+  $(call tested,$(waiting_packages) ./...))
 
-test-slow: $(fast) ## run the tests, including the slow ones
-	MUSTER_SLOW=1 $(GO) test -p 1 -timeout 2h $(PACKAGES)
+# make lint runs go vet. Fewer garbage collections save CPU time in the compiler, the linker and the tests.
+test test-slow test-race: export GOGC ?= 400
+test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
+	@$(GO) test -vet=off -timeout 30m $(or $(PACKAGES),-p $$(($(processors) + 1)) $(usual_packages))
+
+test-slow: $(fast) ## run all tests, including every scenario
+	MUSTER_SLOW=1 $(GO) test -vet=off -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
 # The node, and the harness that runs cases in parallel. .ci/run reads these lines.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/harness/... ./internal/base/pool

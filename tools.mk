@@ -73,8 +73,7 @@ differential: build/registry ## send the same random requests to Nacos and the n
 	$(GO) run ./internal/tools/differential --seed $(SEED) $(if $(FOR),--for $(FOR)) $(if $(TARGET),--target $(TARGET))
 
 generated: $(fast) ## compare simulated machines with this Linux, on generated programs (SEED=1 PROGRAMS=10000)
-	$(GO) test -count=1 -timeout 0 -v -run TestGeneratedPrograms ./sim \
-	  -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
+	$(slow_test) -timeout 0 -run TestGeneratedPrograms ./sim -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
 
 soak: $(fast) ## look for false alarms on the undamaged node (SEED=1 SCENARIOS=2000 RUNS=3000 JOBS=2 KEEP=1)
 	rm -rf build/soak
@@ -111,14 +110,14 @@ build/skips:
 # All other tests already use the installed release.
 RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
 releases: simulate-releases ## test the other supported Go releases (docs/go-releases.md)
-	$(GO) test -count=1 -run 'TestReleases|TestAnotherGoIsFetched' ./sim/guest
+	$(slow_test) -run 'TestReleases|TestAnotherGoIsFetched' ./sim/guest
 
 simulate-releases: build/muster
 	set -e; for release in $(RELEASES); do \
 	  GOTOOLCHAIN=$$release build/muster simulate leader-isolated connections-whole-registry preempted --seed 7 \
 	    --out build/releases/$$release; \
 	  $(GO) test -count=1 -exec "env GOTOOLCHAIN=$$release" -run 'Preempt|TestBlocked|TestSpinning' ./sim; \
-	  $(GO) test -count=1 -exec "env GOTOOLCHAIN=$$release" -run TestPortedFilesKeepTheirNames ./sim/guest; \
+	  $(slow_test) -exec "env GOTOOLCHAIN=$$release" -run TestPortedFilesKeepTheirNames ./sim/guest; \
 	done
 
 .PHONY: upgrade

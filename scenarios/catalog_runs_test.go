@@ -35,13 +35,19 @@ var inNacos1 = []string{
 	"long-isolation", "crash-restart", "silent-clients", "clock-skew", "lost-changes", "service-recreated",
 }
 
-// jobsOfCatalog returns the whole catalog, or the scenario of the flag in all its profiles.
+// sample is the part of the catalog that runs outside the slow tier. It has faults of the network, of processes and of
+// power, both protocols, and the controls of the defects that run there.
+var sample = []string{"calm", "leader-isolated", "power-cut", "silent-clients", "servers-die", "connections-move"}
+
+// jobsOfCatalog returns the sample, the whole catalog in the slow tier, or the flag's scenario in all its profiles.
 func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {
 	folder := t.TempDir()
 	for _, scenario := range scenarios.Catalog() {
 		for i, profile := range scenario.Profiles {
 			switch {
 			case *scenarioFlag != "" && scenario.Name != *scenarioFlag:
+				continue
+			case *scenarioFlag == "" && !slow.Enabled() && (i > 0 || !slices.Contains(sample, scenario.Name)):
 				continue
 			case *scenarioFlag == "" && i > 0 && !slices.Contains(inNacos1, scenario.Name):
 				continue
@@ -93,7 +99,7 @@ func TestCatalog(t *testing.T) {
 			}
 		})
 	}
-	if *scenarioFlag == "" {
+	if *scenarioFlag == "" && slow.Enabled() {
 		var judged, total int
 		for _, of := range verdicts {
 			judged, total = judged+of[checker.NoLoss].Coverage.Judged, total+of[checker.NoLoss].Coverage.Total

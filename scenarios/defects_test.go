@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,22 +61,12 @@ var defective = []struct {
 
 // Each defect violates its properties with some seed. Without the defect they hold with that seed, so a false alarm
 // does not count as a detection.
-//
-// A changed scenario needs a control run of its own. It is in the slow tier, unless it is the only test of a property.
 func TestDefectsAreNoticed(t *testing.T) {
 	t.Parallel()
-	tested := map[checker.Property]bool{}
 	for _, c := range defective {
-		for _, property := range c.noticed {
-			tested[property] = tested[property] || c.change == nil
-		}
-	}
-	for _, c := range defective {
-		additional := c.change != nil && tested[c.noticed[0]]
-		tested[c.noticed[0]] = true
 		t.Run(fmt.Sprintf("%s: %s", path.Base(c.defect), c.noticed[0]), func(t *testing.T) {
-			if additional {
-				slow.Test(t, "it makes two long runs for a property that another defect tests too")
+			if c.change != nil || !slices.Contains(sample, c.scenario) {
+				slow.Test(t, "it needs a control run of its own")
 			}
 			t.Parallel()
 			healthy, err := scenarios.Find(c.scenario)

@@ -47,13 +47,19 @@ func busy(t *testing.T) {
 
 func TestSameSeedSameRun(t *testing.T) {
 	first, quiet := runOnce(t, brief(), 7, trace.Full)
+	other, otherFolder := runOnce(t, brief(), 8, trace.Full)
+	require.NotEqual(t, first.TraceHash, other.TraceHash, "the comparisons below must be able to fail")
+	difference, err := simulated.FirstDifference(quiet, otherFolder)
+	require.NoError(t, err)
+	require.NotNil(t, difference)
+
 	// The second run is made from what the first left, as a replay is, and on a busy host.
 	again, err := scenarios.Parse(first.Details)
 	require.NoError(t, err)
 	busy(t)
 	second, loaded := runOnce(t, again, first.Seed, trace.Full)
 
-	difference, err := simulated.FirstDifference(quiet, loaded)
+	difference, err = simulated.FirstDifference(quiet, loaded)
 	require.NoError(t, err)
 	if difference != nil {
 		t.Fatal(difference)
@@ -67,16 +73,6 @@ func TestSameSeedSameRun(t *testing.T) {
 	for _, name := range []string{run.HistoryFile, run.PlanFile, run.ClocksFile, run.LogsFolder + "/n1.jsonl"} {
 		require.Equal(t, content(t, quiet, name), content(t, loaded, name), name)
 	}
-}
-
-func TestOtherSeedOtherRun(t *testing.T) {
-	t.Parallel()
-	one, oneFolder := runOnce(t, brief(), 1, trace.Normal)
-	other, otherFolder := runOnce(t, brief(), 2, trace.Normal)
-	require.NotEqual(t, one.TraceHash, other.TraceHash)
-	difference, err := simulated.FirstDifference(oneFolder, otherFolder)
-	require.NoError(t, err)
-	require.NotNil(t, difference)
 }
 
 func content(t *testing.T, folder run.Folder, name string) string {

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -17,6 +18,7 @@ import (
 // Each run loses what was written before a power cut. The cluster then takes writes again, and clients overwrite the
 // loss. durable must report it all the same, also for a registry that offers only local reads.
 func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	t.Parallel()
 	read, err := scenarios.ReadFile("testdata/all-data-lost.json")
 	require.NoError(t, err)
@@ -31,7 +33,7 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario scenarios.Scenario
 		seeds    uint64
-	}{"lying disks": {lyingDisks, campaign(5)}, "neverSync": {neverSync, 1}} {
+	}{"lying disks": {lyingDisks, 5}, "neverSync": {neverSync, 1}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for seed := uint64(1); seed <= c.seeds; seed++ {

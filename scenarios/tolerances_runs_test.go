@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -30,6 +31,7 @@ func TestALateHeartbeatUndoesNoDeregistration(t *testing.T) {
 
 // Each run is judged with and without a tolerance. The verdicts must differ exactly where that has excused something.
 func TestTheNodeNeedsItsTolerances(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	t.Parallel()
 	all, err := scenarios.ReadFile("testdata/tolerances.json")
 	require.NoError(t, err)
@@ -46,7 +48,7 @@ func TestTheNodeNeedsItsTolerances(t *testing.T) {
 						excused += excusedBy(t, tolerance, s, seed)
 					}
 				}
-				return excused > 0 && seed >= campaign(6)
+				return excused > 0 && seed >= 6
 			})
 		})
 	}

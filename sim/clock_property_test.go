@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 )
 
 // TestMonotonicTimeNeverDecreases injects clock and processor faults into a busy program, in any order.
 func TestMonotonicTimeNeverDecreases(t *testing.T) {
+	slow.Test(t, "it is a campaign")
 	faults := map[string]func(*rand.Rand, *sim.Machine) error{
 		"slowdown": func(r *rand.Rand, m *sim.Machine) error {
 			return m.SetSlowdown([]float64{0, 1, 10, 50}[r.IntN(4)])

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/machine"
@@ -24,6 +25,7 @@ const sampled = 3
 // back: any call, and only once. Nothing may be left of it: no node ends, all add again, and nothing that was
 // acknowledged is lost.
 func TestDiskThatFailsOnce(t *testing.T) {
+	slow.Test(t, "it makes many runs of a cluster")
 	l := newLab(t, sim.Options{Seed: 1})
 	names := []string{"n1", "n2", "n3"}
 	for i, name := range names {

@@ -41,6 +41,7 @@ func loadChecked(t testing.TB, o guest.Options) sim.Program {
 
 // TestSpeedChangesNothing: however guests are made fast, they do the same.
 func TestSpeedChangesNothing(t *testing.T) {
+	slow.Test(t, "it compiles guests with wazero")
 	type boot struct {
 		name string
 		args []string
@@ -93,6 +94,7 @@ func TestSpeedChangesNothing(t *testing.T) {
 // TestEnginesAgree runs the same module on both compilers, where the count of work and the engine's own messages reach
 // the trace.
 func TestEnginesAgree(t *testing.T) {
+	slow.Test(t, "it compiles guests with wazero")
 	if err := machine.Translates(); err != nil && !machine.LeavesOutChecks {
 		t.Skipf("there is only one engine, because %v; run make test without CHECKED", err)
 	}
@@ -136,6 +138,7 @@ func TestEnginesAgree(t *testing.T) {
 // frames. By those it collects garbage at other moments, which decides when a sync.Pool is empty and who runs next. So
 // it does the same for sure only as long as nothing is collected.
 func TestPlainLibraryDoesTheSame(t *testing.T) {
+	slow.Test(t, "it compiles the standard library again")
 	run := func(program sim.Program) *lab {
 		program.Env = []string{"GOGC=off"}
 		l := newLab(t, sim.Options{Seed: 3})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/internal/testing/salt"
+	"muster/internal/testing/slow"
 	"muster/sim"
 )
 
@@ -23,6 +24,7 @@ var (
 // TestGeneratedPrograms runs the programs that testdata/generated draws from seeds. Each checks itself, and must print
 // the same on this computer, on an idle simulated machine, and on one that delays its goroutines.
 func TestGeneratedPrograms(t *testing.T) {
+	slow.Test(t, "it is a campaign")
 	const workers = 6 // native runs mostly sleep
 	binary, program := buildNatively(t, "generated"), load(t, "generated")
 	var started atomic.Uint64

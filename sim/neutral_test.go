@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/machine"
 )
@@ -44,6 +45,7 @@ func runNeutral(t *testing.T, o sim.Options, preempt bool, editSeed int, kinds .
 }
 
 func TestSeedSurvivesNeutralEdits(t *testing.T) {
+	slow.Test(t, "it builds a guest for each edit")
 	withoutSites := []string{"allocation", "finalizer", "stack", "map", "pointers", "assertion", "log", "defer"}
 	withSites := append(slices.Clone(withoutSites), "mutex")
 	all := append(slices.Clone(withSites), "goroutine", "timer", "extraction")

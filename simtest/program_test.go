@@ -85,7 +85,7 @@ func TestBuildNeverEditsGoMod(t *testing.T) {
 
 // go test by itself ignores the files outside the test's module.
 func TestResultsAreKeptUntilAnotherModuleChanges(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it runs go test in another module")
 	t.Parallel()
 	run := project(t)
 	service := t.TempDir()

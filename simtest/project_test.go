@@ -48,6 +48,7 @@ func results(output string) []string {
 }
 
 func TestFailingSeedIsKeptAndComesFirst(t *testing.T) {
+	slow.Test(t, "it runs go test in another module")
 	t.Parallel()
 	run := project(t)
 
@@ -74,6 +75,7 @@ func TestFailingSeedIsKeptAndComesFirst(t *testing.T) {
 }
 
 func TestWhatFailsIsNamed(t *testing.T) {
+	slow.Test(t, "it runs go test in another module")
 	t.Parallel()
 	run := project(t)
 	run("go test -c -o project.test") // linked once
@@ -108,6 +110,7 @@ func TestWhatFailsIsNamed(t *testing.T) {
 
 // The result of a test depends on the programs that it boots, which go test cannot know by itself.
 func TestResultsAreKeptUntilAProgramChanges(t *testing.T) {
+	slow.Test(t, "it runs go test in another module")
 	t.Parallel()
 	run := project(t)
 	const command = "go test -run TestProgramWaits"
@@ -123,6 +126,7 @@ func TestResultsAreKeptUntilAProgramChanges(t *testing.T) {
 }
 
 func TestSavedCaseFollowsAnEdit(t *testing.T) {
+	slow.Test(t, "it runs go test in another module")
 	t.Parallel()
 	run := project(t)
 	run("go test -c -o project.test")

@@ -116,6 +116,7 @@ func TestFlappingCutsKeepTheirOwnPeriods(t *testing.T) {
 }
 
 func TestDefectsSurviveAnUpgrade(t *testing.T) {
+	slow.Test(t, "it builds a second version of the node")
 	scenario := short(scenarios.At(4*time.Second, scenarios.Kill(one)),
 		scenarios.At(5*time.Second, scenarios.Upgrade(one)))
 	scenario.Cluster = scenario.Cluster.With("liveness/neverExpire")

@@ -20,8 +20,8 @@ import (
 	"muster/sim/trace"
 )
 
-// To look at one experiment closely: go test ./scenarios/timings -v -run Experiments -experiment isolate-leader-20s
-// -seed 7
+// To look at one experiment closely: MUSTER_SLOW=1 go test ./scenarios/timings -v -run Experiments -experiment
+// isolate-leader-20s -seed 7
 var (
 	seedFlag       = flag.Uint64("seed", 1, "the seed of the experiments' runs")
 	experimentFlag = flag.String("experiment", "", "run this experiment instead of those that stand for all")
@@ -37,7 +37,7 @@ var buildGuests = sync.OnceValues(func() (*simulated.Programs, error) {
 
 // guests returns the programs for simulated machines, which are built once for all tests.
 func guests(t *testing.T) *simulated.Programs {
-	slow.Long(t)
+	slow.Test(t, "it simulates several minutes")
 	programs, err := buildGuests()
 	require.NoError(t, err)
 	return programs
@@ -92,9 +92,6 @@ func find(t *testing.T, rows []timing.Row, quantity, at string) timing.Row {
 	return rows[i]
 }
 
-// longRuns is why make test runs only one case of each of the next two tests.
-const longRuns = "it simulates several minutes"
-
 // What was measured of a real cluster is found, and what lies outside its spread has a reason. `make timings` has all
 // experiments, with many seeds.
 func TestExperiments(t *testing.T) {
@@ -104,9 +101,6 @@ func TestExperiments(t *testing.T) {
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
-			if name != names[0] {
-				slow.Test(t, longRuns)
-			}
 			t.Parallel()
 			// Some rows have one sample a run, which may be an outlier. The median of three runs is not.
 			pooled, experiment := map[timing.Key]timing.Samples{}, named(t, name)
@@ -141,7 +135,6 @@ func TestSurprises(t *testing.T) {
 		return samples.Summary().Median
 	}
 	t.Run("a follower is cut off for 60 s", func(t *testing.T) {
-		slow.Test(t, longRuns)
 		t.Parallel()
 		const experiment, caughtUp, removed, refused = "isolate-follower-60s",
 			"after the heal: persistent instances caught up",
@@ -161,7 +154,6 @@ func TestSurprises(t *testing.T) {
 		require.NotZero(t, value(t, broken, removed, "any node"), "a heal removes the living")
 	})
 	t.Run("a follower of nodes like those of 1.x is cut off for 60 s", func(t *testing.T) {
-		slow.Test(t, longRuns)
 		t.Parallel()
 		// Whether the living are removed or only turn unhealthy differs from seed to seed.
 		harm := func(defects ...string) (caughtUp, harmed, refused float64) {
@@ -188,7 +180,6 @@ func TestSurprises(t *testing.T) {
 			"a heal turns the living unhealthy")
 	})
 	t.Run("a link is cut for 60 s", func(t *testing.T) {
-		slow.Test(t, longRuns)
 		t.Parallel()
 		removed := func(defects ...string) int {
 			return find(t, measureOnce(t, "one-way", 1, defects...), "removed: living HTTP instance",
@@ -198,7 +189,6 @@ func TestSurprises(t *testing.T) {
 		require.NotZero(t, removed(believing...), "who sees everybody drops the living, too")
 	})
 	t.Run("an owner of nodes like those of 1.x is killed", func(t *testing.T) {
-		slow.Test(t, longRuns)
 		t.Parallel()
 		removed := func(defects ...string) int {
 			return find(t, measureOnce(t, "nacos1-kill-leader", 1, defects...),
@@ -208,7 +198,6 @@ func TestSurprises(t *testing.T) {
 		require.NotZero(t, removed("liveness/takeOverLastBeats"), "its heirs remove whom they have not heard")
 	})
 	t.Run("leaders are cut off one after the other", func(t *testing.T) {
-		slow.Test(t, longRuns)
 		t.Parallel()
 		const experiment = "isolate-leader-20s-soon-after-60s"
 		known := func(defects ...string) timing.Samples {
@@ -220,7 +209,6 @@ func TestSurprises(t *testing.T) {
 		require.Zero(t, known(kept).Summary().N, "a majority has no leader for as long as the cut lasts")
 	})
 	t.Run("a node starts slowly", func(t *testing.T) {
-		slow.Test(t, longRuns)
 		t.Parallel()
 		removed := func(defects ...string) timing.Samples {
 			return find(t, measureOnce(t, "restart-one", 1, append(defects, "membership/startsSlowly")...),

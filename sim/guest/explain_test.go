@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/guest"
 )
 
@@ -93,6 +94,7 @@ func TestOrdinaryMistakesAreLeftAlone(t *testing.T) {
 }
 
 func TestDoubts(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	dir := program(t, map[string]string{
 		"way/way.go": "package way\n\nimport (\n\t\"example/hello/c\"\n\t\"os/exec\"\n)\n\n" +
 			"func Go() { exec.Command(c.Name()).Run() }\n",

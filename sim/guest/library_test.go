@@ -21,7 +21,7 @@ var accept = flag.String("accept", "", "releases of Go for which releases.txt is
 // TestReleases shows that our part of the standard library fits each accepted release, which is fetched for it. With
 // -accept, it shows what has changed from one release to the next, and accepts that.
 func TestReleases(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds several programs of its own")
 	known, err := graft.ParseAccepted(releasesText)
 	require.NoError(t, err)
 	releases := known.Releases()
@@ -52,7 +52,7 @@ func TestReleases(t *testing.T) {
 // TestAnotherGoIsFetched: a release whose library is not as ours need it is refused at once, by what has changed, and
 // one that fits builds.
 func TestAnotherGoIsFetched(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds several programs of its own")
 	own, err := findToolchain(t.Context(), ".", "")
 	require.NoError(t, err)
 	known, err := graft.ParseAccepted(releasesText)
@@ -92,7 +92,7 @@ func TestALibraryThatCannotBeGraftedDoesNotFit(t *testing.T) {
 
 // TestPlainLibrary: what is there only for speed can be left out, and nothing else is.
 func TestPlainLibrary(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds several programs of its own")
 	tools, err := findToolchain(t.Context(), ".", "")
 	require.NoError(t, err)
 	replaced := func(plain bool) map[string]string {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/guest"
 )
 
@@ -113,6 +114,7 @@ func exists(file string) bool {
 }
 
 func TestEachInputIsWatched(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	o := everyInput(t)
 	built := settledBuild(t, o)
 	in := func(name string) string { return filepath.Join(o.Dir, name) }

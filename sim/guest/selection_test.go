@@ -97,6 +97,7 @@ func writeTree(t *testing.T, dir string, files map[string]string) {
 }
 
 func TestWhichFilesADependencyIsBuiltFrom(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	for name, test := range map[string]struct {
 		files              map[string]string
 		marker, difference string
@@ -196,6 +197,7 @@ func TestWhereADependencyMayBe(t *testing.T) {
 }
 
 func TestAPortedProgramIsTheSameInEveryCache(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	options := downloading(t, map[string]string{"a_linux.go": saying("", "linux")})
 	var sums []string
 	for _, name := range []string{"short", strings.Repeat("long", 10)} {
@@ -279,6 +281,7 @@ func TestUsersShims(t *testing.T) {
 
 // Stack traces, and with them a run's trace, must not depend on where a program was built.
 func TestPortedFilesKeepTheirNames(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	dir := module(t, "")
 	require.NoError(t, os.Remove(filepath.Join(dir, "main.go")))
 	source := "package main\n\nimport \"golang.org/x/sys/unix\"\nimport \"syscall\"\n\n" +

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -100,6 +101,7 @@ func TestATestBinaryRunsAsOnLinux(t *testing.T) {
 }
 
 func TestWhereTestsMayBe(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	options := downloading(t, map[string]string{
 		"a_linux.go": saying("", "linux"), "a_linux_test.go": testFile("far_test", "A", "far.Go()", "example.com/far"),
 	})
@@ -117,6 +119,7 @@ func TestWhereTestsMayBe(t *testing.T) {
 }
 
 func TestWhyATestBinaryIsNotBuilt(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	t.Setenv("CGO_ENABLED", "0") // the outcome must not depend on whether the host has a C compiler
 	const (
 		noTests = iota
