@@ -48,6 +48,8 @@ type ephemeralClient struct {
 	pace     time.Duration // mean time between operations
 	share    float64       // of queries among operations
 	leaves   bool          // it deregisters when it stops
+	// substitute is set if it also does so, unless another client has deregistered by then.
+	substitute bool
 	// opening is how many of its next operations are writes, whatever the share.
 	opening int
 	// lease is metadata that all its writes have.
@@ -109,8 +111,10 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 			c.silences = append(c.silences, silence)
 		}
 	}
-	if number == departing(load) {
-		c.planDeparture()
+	if chosen, substitute := departing(load); number == chosen {
+		if c.substitute = substitute; !substitute {
+			c.planDeparture()
+		}
 	}
 	c.restless = number%2 == 0 && len(c.silences) == 0 && !c.leaves && c.absentAt.IsZero()
 	c.awaitSilence()
@@ -167,7 +171,7 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 // stop ends the client's operations. Heartbeats continue unless the client leaves.
 func (c *ephemeralClient) stop(ctx context.Context) {
 	c.operateAt, c.stopAt, c.hasStopped = time.Time{}, time.Time{}, true
-	if c.leaves && c.mayLeave() {
+	if (c.leaves || c.substitute && !c.history.hasDeregistered.Load()) && c.mayLeave() {
 		c.leave(ctx)
 	}
 	c.happened(model.ClientStopped)

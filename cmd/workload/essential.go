@@ -9,8 +9,8 @@ import (
 	"muster/model"
 )
 
-// Checkers need some writes and a deregistered ephemeral instance. Most loads produce both by chance. The
-// others get the operations in this file, in addition to those that their rate and read share ask for.
+// Checkers need some writes, a linearizable read and a deregistered ephemeral instance. Most loads produce them by
+// chance. The others get the operations in this file, in addition to those that their rate and read share ask for.
 const (
 	// A load writes rarely if its share of reads is above mostlyReads, or if a client can expect fewer than fewWrites
 	// writes. A load that never stops is taken to run for usualLength.
@@ -71,11 +71,28 @@ func (c *persistentClient) begin(ctx context.Context) {
 	}
 }
 
-// departing returns the number of the ephemeral client that must deregister because no other is likely to do so for
-// long enough, or 0.
-func departing(load model.Load) int {
+// conclude makes a linearizable read at the stop, if the load asks for such reads and none has succeeded.
+func (c *persistentClient) conclude(ctx context.Context) {
+	if c.pace > 0 && c.share > 0 && slices.Contains(c.reads, model.ReadLinearizable) && !c.history.hasRead.Load() {
+		c.query(ctx, c.service, false, model.ReadLinearizable)
+	}
+}
+
+// noteSuccess records whether an acknowledged operation is one that the checkers need.
+func (h *history) noteSuccess(operation model.Record) {
+	switch {
+	case operation.Call == model.Deregister && operation.Ephemeral:
+		h.hasDeregistered.Store(true)
+	case operation.Read == model.ReadLinearizable:
+		h.hasRead.Store(true)
+	}
+}
+
+// departing returns the number of the ephemeral client that must deregister, or 0. If another is likely to do so for
+// long enough, it is only a substitute, and leaves at the stop if none has.
+func departing(load model.Load) (number int, substitute bool) {
 	if load.OperationsPerSecond == 0 || load.Leaving > 0 && load.Stop > 0 {
-		return 0
+		return 0, false
 	}
 	var last [2]int // the last even and the last odd client that never falls silent
 	for number := load.EphemeralClients; number > 0 && (last[0] == 0 || last[1] == 0); number-- {
@@ -85,10 +102,8 @@ func departing(load model.Load) int {
 	}
 	restless, steady := last[0], last[1]
 	returns := load.Stop == 0 || load.WarmUp+(stayHeartbeats+awayHeartbeats)*load.BeatInterval <= load.Stop
-	if restless > 0 && returns && !writesRarely(load) && awayHeartbeats*load.BeatInterval > absentFor/2 {
-		return 0
-	}
-	return cmp.Or(steady, restless)
+	return cmp.Or(steady, restless),
+		restless > 0 && returns && !writesRarely(load) && awayHeartbeats*load.BeatInterval > absentFor/2
 }
 
 // planDeparture makes the client leave when the load stops, since faults are usually over by then. If the load never

@@ -64,6 +64,33 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 	}
 }
 
+func TestTheStopMakesUpForWhatChanceLeftOut(t *testing.T) {
+	left := 0
+	for seed := range uint64(12) {
+		synctest.Test(t, func(t *testing.T) {
+			load := standard()
+			load.EphemeralClients, load.PersistentClients, load.EphemeralServices, load.PersistentServices = 2, 1, 1, 1
+			load.OperationsPerSecond, load.ReadShare, load.ObserveInterval, load.Stop = 1, 0.001, 0, 30*time.Second
+			var deregistrations, reads []model.Record
+			for _, o := range newStage(t).run(t, load, seed, 31*time.Second).Operations() {
+				if i := o.Invoked; i.Ephemeral && i.Call == model.Deregister {
+					deregistrations = append(deregistrations, i)
+				} else if i.Read == model.ReadLinearizable {
+					reads = append(reads, i)
+				}
+			}
+			require.Len(t, reads, 1)
+			require.NotEmpty(t, deregistrations)
+			if deregistrations[len(deregistrations)-1].Client == "e1" {
+				left++
+				require.Len(t, deregistrations, 1, "the substitute leaves only if nobody else has")
+			}
+		})
+	}
+	require.Positive(t, left)
+	require.Less(t, left, 12)
+}
+
 func TestOpeningWritesOutlastAnElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, began := newStage(t), time.Now()
@@ -90,6 +117,7 @@ func TestOtherLoadsGetNoFurtherOperations(t *testing.T) {
 	idle.OperationsPerSecond, idle.ReadShare = 0, 1
 	for _, load := range []model.Load{standard(), idle} {
 		require.Zero(t, openingWritesOf(load, 1, 1))
-		require.Zero(t, departing(load))
+		number, substitute := departing(load)
+		require.True(t, number == 0 || substitute)
 	}
 }

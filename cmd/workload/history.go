@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"muster/model"
 )
@@ -14,6 +15,8 @@ type history struct {
 	output  io.Writer
 	line    []byte
 	invoked int
+	// hasDeregistered and hasRead are set once an ephemeral deregistration and a linearizable read have succeeded.
+	hasDeregistered, hasRead atomic.Bool
 	// failed is called when a write fails. The clients must then stop, since their operations would go unrecorded.
 	failed func(error)
 	// redact, if not nil, removes secrets from errors. A server may repeat a request in its answer.

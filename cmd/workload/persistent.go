@@ -119,6 +119,7 @@ func (c *persistentClient) work(ctx context.Context) {
 		}
 	}
 	if !c.end.IsZero() && c.until(ctx, c.end) {
+		c.conclude(ctx)
 		c.happened(model.ClientStopped)
 	}
 }

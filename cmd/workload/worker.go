@@ -152,6 +152,9 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 		listed, answer = w.atNode(ctx, node, operation)
 	}
 	complete(model.Record{Instances: listed}, answer)
+	if answer.Outcome == model.OK {
+		w.history.noteSuccess(operation)
+	}
 	if answer.Outcome == model.OK && operation.Instance != nil {
 		if w.failures = 0; w.roams {
 			w.preferred = w.random.IntN(len(w.nodes))
