@@ -1,4 +1,4 @@
-# Runs each part of .ci/run as a job, on the Go releases that the Go team supports.
+# Runs .ci/run on the Go releases that the Go team supports.
 name: ci
 on:
   push:
@@ -9,23 +9,34 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90 # without the caches, it builds every released server
     strategy:
       fail-fast: false
       matrix:
         go: [oldstable, stable]
-        part: [lint, drivers, live, race, commands, rest, modules, standard, engines, regress]
     steps:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # make api and make regress need the last release's commit
       - uses: actions/setup-go@v5
+        id: go
         with:
           go-version: ${{ matrix.go }}
-          cache: false # root has caches of its own
+          cache: false # the next step has Go's caches, and muster's too
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/go-build
+            ~/.cache/muster
+            ~/.cache/staticcheck
+            ~/go/pkg/mod
+          key: ci-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum', 'sim/guest/_*/**') }}
+          restore-keys: ci-${{ steps.go.outputs.go-version }}-
       # Root may create network namespaces for the live partition tests, and mount the archive for its test.
       - run: sudo git config --system --add safe.directory '*'
-      - run: sudo env PATH="$PATH:/usr/sbin" CI=true .ci/run ${{ matrix.part }}
+      - run: sudo env PATH="$PATH:/usr/sbin" HOME="$HOME" CI=true .ci/run
+      # The caches are saved without the rights of root.
+      - run: sudo chown -R "$USER" ~/.cache ~/go
 
   # Tests action.yml, the way other projects use it.
   catalog:

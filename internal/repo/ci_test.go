@@ -13,8 +13,8 @@ import (
 	"muster/internal/testing/slow"
 )
 
-// TestCIRunsEveryTest checks that each folder with tests belongs to one part of .ci/run, and that GitHub runs each
-// part. Within a folder, internal/tools/skips fails CI if a test is skipped and not listed.
+// TestCIRunsEveryTest checks that each folder with tests belongs to one part of .ci/run. Within a folder,
+// internal/tools/skips fails CI if a test is skipped and not listed.
 func TestCIRunsEveryTest(t *testing.T) {
 	slow.Long(t)
 	if runtime.GOOS != "linux" {
@@ -22,16 +22,13 @@ func TestCIRunsEveryTest(t *testing.T) {
 	}
 	listed, err := exec.Command("bash", ".ci/run", "--list").Output()
 	require.NoError(t, err)
-	var parts []string
 	partsOf := map[string][]string{}
 	for line := range strings.Lines(string(listed)) {
 		words := strings.Fields(line)
-		parts = append(parts, words[0])
 		for _, folder := range words[1:] {
 			partsOf[path.Clean(folder)] = append(partsOf[path.Clean(folder)], words[0])
 		}
 	}
-	assert.Contains(t, readText(t, ".github/workflows/ci.yml"), "part: ["+strings.Join(parts, ", ")+"]")
 
 	// The tests under testdata are the input of other tests.
 	files, err := exec.Command("git", "ls-files", "*_test.go", ":!*/testdata/*").Output()
