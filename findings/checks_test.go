@@ -1,6 +1,7 @@
 package findings_test
 
 import (
+	"errors"
 	"os"
 	"slices"
 	"strings"
@@ -11,12 +12,25 @@ import (
 
 	"muster/checker"
 	"muster/findings"
+	"muster/internal/harness/programs"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/registries/etcd"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 )
+
+// drive runs a scenario on a build of a finding's server. It shares the built servers with the muster command.
+func drive(t *testing.T, f findings.Finding, build findings.Build, s scenarios.Scenario) (run.Folder, run.Run) {
+	cache, err := programs.Cache()
+	require.NoError(t, err)
+	built, err := f.Programs(t.Context(), build, "..", cache, os.Stderr)
+	require.NoError(t, err)
+	folder, stage := run.Folder(t.TempDir()), simulated.New(built, simulated.Options{})
+	made, err := scenarios.Drive(t.Context(), stage, s, 1, folder)
+	require.NoError(t, errors.Join(err, stage.Close()))
+	return folder, made
+}
 
 // runHunt runs three servers of a hunt for 30 s with the given faults. An empty version is the hunt's own.
 func runHunt(t *testing.T, name, version string, plan ...scenarios.Step) run.Folder {
@@ -26,14 +40,9 @@ func runHunt(t *testing.T, name, version string, plan ...scenarios.Step) run.Fol
 	if version != "" {
 		build = hunt.Release(version)
 	}
-	programs, err := hunt.Programs(t.Context(), build, "..", "../build/guests", os.Stderr)
-	require.NoError(t, err)
 	s := hunt.Scenario
 	s.Plan, s.Load.Stop, s.Lasts = plan, 25*time.Second, 30*time.Second
-	folder, stage := run.Folder(t.TempDir()), simulated.New(programs, simulated.Options{})
-	defer stage.Close()
-	_, err = scenarios.Drive(t.Context(), stage, s, 1, folder)
-	require.NoError(t, err)
+	folder, _ := drive(t, hunt, build, s)
 	return folder
 }
 

@@ -1,7 +1,6 @@
 package findings_test
 
 import (
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -11,9 +10,7 @@ import (
 	"muster/checker"
 	"muster/findings"
 	"muster/internal/testing/slow"
-	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 )
 
 // TestEtcdIsDeterministic runs three etcd members with the official client, and kills one. Two runs with the same seed
@@ -22,8 +19,6 @@ func TestEtcdIsDeterministic(t *testing.T) {
 	slow.Test(t, "it builds etcd")
 	finding, err := findings.Find("etcd#20221")
 	require.NoError(t, err)
-	programs, err := finding.Programs(t.Context(), finding.Has, "..", "../build/guests", os.Stderr)
-	require.NoError(t, err)
 	short := finding.Scenario
 	short.Plan = scenarios.Plan{scenarios.At(6*time.Second, scenarios.Kill(scenarios.Node(1)))}
 	short.Load.Stop, short.Lasts = 10*time.Second, 15*time.Second
@@ -31,13 +26,9 @@ func TestEtcdIsDeterministic(t *testing.T) {
 	short.Expect[checker.KeysLinearizable] = checker.Holds
 	hashes := map[string]bool{}
 	for range 2 {
-		folder := t.TempDir()
-		stage := simulated.New(programs, simulated.Options{})
-		r, err := scenarios.Drive(t.Context(), stage, short, 1, run.Folder(folder))
-		require.NoError(t, err)
-		require.NoError(t, stage.Close())
+		folder, r := drive(t, finding, finding.Has, short)
 		hashes[r.TraceHash] = true
-		verdicts, _, err := checker.JudgeFolder(t.Context(), run.Folder(folder))
+		verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 		require.NoError(t, err)
 		for _, verdict := range verdicts {
 			require.Equal(t, checker.Holds, verdict.Outcome, verdict.String())

@@ -1,7 +1,6 @@
 package findings_test
 
 import (
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -14,11 +13,11 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 )
 
 // Any two features of a server occur together, alone and not at all.
 func TestHuntsDrawFeaturesIndependently(t *testing.T) {
+	slow.Test(t, "it draws 15,000 scenarios")
 	for name, features := range map[string][]string{
 		"etcd": {"transactions", "defragmentation", "transfers", "removal", "logins", "rot"},
 		"nats": {"transactions", "transfers", "removal", "logins", "rot"},
@@ -68,8 +67,6 @@ func TestFeaturesOfReleasedServers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			hunt, err := findings.Find(name)
 			require.NoError(t, err)
-			programs, err := hunt.Programs(t.Context(), hunt.Has, "..", "../build/guests", os.Stderr)
-			require.NoError(t, err)
 			s := hunt.Scenario
 			s.Cluster, s.Lasts = scenarios.Cluster{Nodes: 4, Arguments: test.arguments}, 2*time.Minute
 			s.Load.OperationsPerSecond, s.Load.ReadShare, s.Load.Stop = 10, 0.1, 30*time.Second
@@ -77,10 +74,7 @@ func TestFeaturesOfReleasedServers(t *testing.T) {
 				Transactions: name != "raft", DefragmentInterval: 2 * time.Second, TransferInterval: 4 * time.Second,
 				LoginsAt: 10 * time.Second, RemoveAt: 15 * time.Second,
 			}
-			folder, stage := run.Folder(t.TempDir()), simulated.New(programs, simulated.Options{})
-			defer stage.Close()
-			_, err = scenarios.Drive(t.Context(), stage, s, 1, folder)
-			require.NoError(t, err)
+			folder, _ := drive(t, hunt, hunt.Has, s)
 			in, expected, err := checker.ReadInput(folder)
 			require.NoError(t, err)
 			for _, verdict := range checker.Judge(t.Context(), in, expected) {
