@@ -30,8 +30,9 @@ type situation struct {
 	intent intent
 	// write is the last acknowledged write that is due, or nil.
 	write *action
-	// mute is set if the client is silent.
-	mute bool
+	// recent is set if its last sign of life was sent too lately for it to turn unhealthy, and mute if the client is
+	// silent.
+	recent, mute bool
 }
 
 func (c *check) situation() situation {
@@ -50,8 +51,8 @@ func (c *check) situation() situation {
 		}
 	}
 	last := lastSign(c.actions, c.Answered)
-	s.mute = last == nil || c.Answered > last.Invoked+c.promises.UnhealthyAfter ||
-		len(c.During().Among(c.silences[last.Client])) > 0
+	s.recent = last != nil && c.Answered <= last.Invoked+c.promises.UnhealthyAfter
+	s.mute = !s.recent || len(c.During().Among(c.silences[last.Client])) > 0
 	switch {
 	case unwritten || last == nil:
 	case removals == len(writes):
@@ -198,6 +199,9 @@ func (t *tally) add(s situation, found mismatch, r *reader) {
 	case t.concerns(s, r) && t.count(t.property == MonotonicReads || s.constrained()):
 		if s.shown != nil || t.property == NoGhost {
 			t.right[s.id] = true
+		}
+		if t.judgesHealth && s.shown != nil && s.recent && !s.early(s.allowed, s.promises.UnhealthyAfter) {
+			t.AnyHealth++
 		}
 		t.reduced = t.reduced || t.property == Spread &&
 			!s.always(s.During(), func(e *epoch) bool { return e.linkedToAll(s.origins) == e.members })

@@ -17,6 +17,9 @@ type Coverage struct {
 	// the allowed states count them: NoLoss, NoGhost, Kept, Spread, Expiry, AsWritten and MonotonicReads.
 	Excused int `json:"excused,omitempty"`
 	Wrong   int `json:"wrong,omitempty"`
+	// AnyHealth is the part of Judged in which an instance had to be listed but could be unhealthy, although its client
+	// had just sent a heartbeat. Only NoLoss, Kept, Expiry and AsWritten judge health. Older builds wrote none.
+	AnyHealth int `json:"any_health,omitempty"`
 	// Unit names what is counted, in the singular: "list".
 	Unit string `json:"unit"`
 }
@@ -40,6 +43,9 @@ func (c *Coverage) addTo(v Verdict) Verdict {
 	if c.Judged < c.Total {
 		v.Reason += fmt.Sprintf("; %d of %s judged, the others fell into a change or a fault",
 			c.Judged, words.Counted(c.Total, c.Unit))
+	}
+	if c.AnyHealth > 0 {
+		v.Reason += fmt.Sprintf("; %d of the judged allowed either health", c.AnyHealth)
 	}
 	return v
 }

@@ -30,6 +30,8 @@ func TestKept(t *testing.T) {
 			Violated, "n1 does not list"},
 		{"a crash is",
 			withFault(beating(60), "crash").observes("n1", 30, 40, a).observes("n1", 45, 60), Holds, "20 lists"},
+		{"but only until it has acknowledged heartbeats for 20 s again", withFault(beating(80), "crash").
+			observes("n1", 30, 40, a).observes("n1", 50, 80), Violated, "75.510 s n1 does not list"},
 		{"a wrong clock is not", withFault(beating(60), "clock-jump").observes("n1", 30, 40, a).observes("n1", 45, 60),
 			Violated, "n1 does not list"},
 		{"a node has not seen heartbeats for long", beating(15).observes("n1", 6, 15), Undecided, "no node"},

@@ -222,7 +222,7 @@ func (l *lessor) renew(sign *action) {
 // its own. It needs no peer for that, so its links do not matter.
 func (l *lessor) keep(sign *action) {
 	node, known := l.numbers[sign.Node]
-	if !known || !l.stands(sign, sign.Returned, func(e *epoch) bool { return e.settled[node].has(node) }) {
+	if !known || !l.stands(sign, sign.Returned, func(e *epoch) bool { return e.linked[node].has(node) }) {
 		return
 	}
 	series := &l.series[node]
@@ -240,7 +240,8 @@ func (l *lessor) regroup(e *epoch) {
 		if held := l.leases.open(node); held != nil && (e.forgetful.has(node) || l.lost(e, node, held.sign)) {
 			l.leases.end(node, e.from)
 		}
-		if held := l.ownLeases.open(node); !e.settled[node].has(node) || held != nil && l.lost(e, node, held.sign) {
+		held, hit := l.ownLeases.open(node), !e.linked[node].has(node) || e.forgetful.has(node)
+		if hit || held != nil && l.lost(e, node, held.sign) {
 			l.ownLeases.end(node, e.from)
 			l.series[node] = span{}
 		}

@@ -14,8 +14,8 @@ import (
 // listProperty is a property that is a name for some mismatches between a list and the model.
 type listProperty struct {
 	property Property
-	// persistent is set if it covers persistent instances too.
-	persistent bool
+	// persistent is set if it covers persistent instances too, and judgesHealth if it names a wrong health.
+	persistent, judgesHealth bool
 	// unit names its checks.
 	unit string
 	// concerns chooses the checks that it counts, and names the mismatches that violate it.
@@ -28,7 +28,7 @@ type listProperty struct {
 }
 
 var listProperties = []listProperty{{
-	property: NoLoss, unit: "listed instance",
+	property: NoLoss, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
 		hides, _ := s.hidden(s.allowed)
 		return s.intent == live && (!hides || s.shown != nil)
@@ -81,7 +81,7 @@ var listProperties = []listProperty{{
 		return v.holds("%s gone from every list", words.Counted(len(t.right), "deregistered or silent instance"))
 	},
 }, {
-	property: Kept, unit: "listed instance",
+	property: Kept, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
 		hides, _ := s.hidden(s.allowed)
 		return !hides && s.early(s.ownLease(), s.promises.RemovedAfter)
@@ -133,7 +133,7 @@ var listProperties = []listProperty{{
 		return v
 	},
 }, {
-	property: Expiry, unit: "silent instance",
+	property: Expiry, judgesHealth: true, unit: "silent instance",
 	concerns: func(s situation, _ *reader) bool { return s.intent == silent },
 	names:    func(_ situation, found mismatch) bool { return found&mistimed != 0 },
 	why:      mistimedText,
@@ -148,7 +148,7 @@ var listProperties = []listProperty{{
 	},
 	conclude: concludeExpiry,
 }, {
-	property: AsWritten, persistent: true, unit: "listed instance",
+	property: AsWritten, persistent: true, judgesHealth: true, unit: "listed instance",
 	concerns: func(situation, *reader) bool { return true },
 	names: func(s situation, found mismatch) bool {
 		return found&(miswritten|misjudged) != 0 || found&lingering != 0 && !s.undone() ||
@@ -200,6 +200,10 @@ func listChecker(property Property) Checker {
 		v := Verdict{Property: property, Guarantee: t.guarantee(in.Bounds), Evidence: slices.Clone(t.verdict.Evidence)}
 		slices.SortStableFunc(v.Evidence, func(a, b Evidence) int { return cmp.Compare(a.T, b.T) })
 		v = t.conclude(t, all, in, v)
+		if t.AnyHealth > 0 && v.Outcome == Holds && groupsOf(in).sync(endOf(in)) >= in.Bounds.UnhealthyAfter {
+			v = v.without(doubtf(CauseFaultRemains, "health behind the slow links, where a heartbeat may take longer "+
+				"than %s", words.Bound(in.Bounds.UnhealthyAfter)))
+		}
 		if property == NoLoss || property == NoGhost {
 			v = v.without(unobserved(in, in.record(true).Observed(), timesOf(in).settled))
 		}

@@ -77,6 +77,31 @@ func TestASubscriberHasItsOwnPolling(t *testing.T) {
 	})
 }
 
+func TestHealthThatCannotBeCheckedIsCounted(t *testing.T) {
+	// sickens has n2 list a live instance as unhealthy for 10 s, behind a link that stays slow.
+	sickens := func(kind run.Kind, parameter func(*run.Injection)) *sketch {
+		return alive(100).onLinks(kind, 30, 0, "n1", "n2").with(parameter).
+			observes("n1", 7, 100, subject).observes("n3", 7, 100, subject).
+			observes("n2", 7, 60, subject).observes("n2", 60, 70, sick(subject)).observes("n2", 70, 100, subject)
+	}
+	const unchecked = "not checked: health behind the slow links, where a heartbeat may take longer than 15 s"
+	for _, property := range []Property{NoLoss, AsWritten} {
+		checkExamples(t, property, []example{
+			{"a short delay", sickens(run.KindSlowLink, delayed(250*time.Millisecond)), Violated, "unhealthy"},
+			{"a small loss", sickens(run.KindLossyLink, losing(0.05)), Violated, "unhealthy"},
+			{"a long delay", sickens(run.KindSlowLink, delayed(time.Second)), Holds, unchecked},
+			{"a larger loss", sickens(run.KindLossyLink, losing(0.1)), Holds, unchecked},
+		})
+	}
+	require.Equal(t, 130, sickens(run.KindLossyLink, losing(0.1)).judged(t, NoLoss).Coverage.AnyHealth)
+	require.Zero(t, alive(100).allObserve(7, 100, subject).judged(t, NoLoss).Coverage.AnyHealth)
+
+	// n3 last hears a heartbeat of 30 s. It owes health until 45 s, and presence until 60 s.
+	cut := alive(120).onLinks(run.KindIsolate, 38, 70, "n3", "n1", "n2").allObserve(7, 120, subject).judged(t, NoLoss)
+	require.Contains(t, cut.Reason, "; 30 of the judged allowed either health")
+	require.Empty(t, cut.Unchecked)
+}
+
 func TestTolerancesAddOnlyTheirOwnStates(t *testing.T) {
 	other := instance(2, "1")
 	lacks := func(s *sketch, node string, from, to float64) *sketch {
