@@ -43,6 +43,7 @@ func profile(t *testing.T) string {
 // and what the browser complained of.
 func inBrowser(t *testing.T, address string, do func(ctx context.Context)) (requests, complaints []string) {
 	t.Helper()
+	slow.Test(t, "it starts a browser")
 	program := ""
 	for _, name := range browsers {
 		if found, err := exec.LookPath(name); err == nil {
@@ -111,7 +112,6 @@ const picturesDrawn = `[...document.querySelectorAll("figure svg")]
 	.filter(svg => svg.getBoundingClientRect().height > 50).length`
 
 func TestRunPageInABrowser(t *testing.T) {
-	slow.Long(t)
 	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
 	require.NoError(t, WriteRun(t.Context(), folder))
 	path := folder.Path(run.ReportFile)
@@ -133,7 +133,6 @@ func TestRunPageInABrowser(t *testing.T) {
 }
 
 func TestIndexInABrowser(t *testing.T) {
-	slow.Long(t)
 	out := t.TempDir()
 	folders := writeFolders(t, out, newFixture(1), newFixture(2), asExpected(1))
 	require.NoError(t, WriteIndex(t.Context(), out, folders))

@@ -13,7 +13,6 @@ import (
 
 	"muster/checker"
 	"muster/internal/results/narrative"
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -118,7 +117,6 @@ func (v visitor) drawn() string {
 }
 
 func TestFirstScreenInABrowser(t *testing.T) {
-	slow.Long(t)
 	written := func(folder run.Folder) run.Folder {
 		require.NoError(t, WriteRun(t.Context(), folder))
 		return folder

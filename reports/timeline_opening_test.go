@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -128,7 +127,6 @@ func (v visitor) soon(script string) {
 }
 
 func TestTheTimelineOpensOnWhatIsWrongInABrowser(t *testing.T) {
-	slow.Long(t)
 	folder := keptInstance(t)
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, complaints := inBrowser(t, "file://"+folder.Path(run.ReportFile), func(ctx context.Context) {

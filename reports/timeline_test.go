@@ -18,7 +18,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/kv"
 	"muster/model/run"
@@ -114,7 +113,6 @@ func (v visitor) follow(text string) {
 }
 
 func TestTimelineInABrowser(t *testing.T) {
-	slow.Long(t)
 	folder := droppedInstance(t)
 	require.NoError(t, WriteRun(t.Context(), folder))
 	address := "file://" + folder.Path(run.ReportFile)
@@ -211,7 +209,6 @@ func busyStory(t *testing.T, operations int) *story {
 }
 
 func TestALargeServedTimelineInABrowser(t *testing.T) {
-	slow.Long(t)
 	s := busyStory(t, 100_000)
 	shown, err := s.page()
 	require.NoError(t, err)
