@@ -96,9 +96,10 @@ func TestHealthThatCannotBeCheckedIsCounted(t *testing.T) {
 	require.Equal(t, 130, sickens(run.KindLossyLink, losing(0.1)).judged(t, NoLoss).Coverage.AnyHealth)
 	require.Zero(t, alive(100).allObserve(7, 100, subject).judged(t, NoLoss).Coverage.AnyHealth)
 
-	// n3 last hears a heartbeat of 30 s. It owes health until 45 s, and presence until 60 s.
+	// n3 last hears a heartbeat of 30 s. It owes health until 45 s, and presence until 60 s. n2 need not know the
+	// heartbeat of 35 s either, and that of 40 s is due only after its list of 45 s.
 	cut := alive(120).onLinks(run.KindIsolate, 38, 70, "n3", "n1", "n2").allObserve(7, 120, subject).judged(t, NoLoss)
-	require.Contains(t, cut.Reason, "; 30 of the judged allowed either health")
+	require.Contains(t, cut.Reason, "; 31 of the judged allowed either health")
 	require.Empty(t, cut.Unchecked)
 }
 
