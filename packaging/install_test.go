@@ -46,25 +46,34 @@ func runOwnProgram(t *testing.T, muster string, environment []string) {
 	require.Contains(t, shell(t, project, environment, muster+" run . --for 1s"), "n1  hello")
 }
 
-// useEverything runs the commands that need only the catalog, in an empty folder.
+// short is as calm, in less than the minute that calm takes in real time.
+const short = `scenarios --json calm | sed 's/"calm"/"short"/; /no-ghost/d; s/"warm_up_ns": 8/"warm_up_ns": 4/; ` +
+	`s/"stop_ns": 45/"stop_ns": 16/; s/"lasts_ns": 55/"lasts_ns": 24/' >short.json`
+
+// useEverything runs the commands that need only muster's own programs, in an empty folder.
 func useEverything(t *testing.T, muster string, environment []string) {
 	folder := t.TempDir()
 	do := func(arguments string) string { return shell(t, folder, environment, muster+" "+arguments) }
 	require.NotContains(t, do("--version"), "unknown")
-	require.Contains(t, do("simulate leader-isolated --seed 7"), "every verdict as expected")
-	do("replay runs/leader-isolated-seed7")
-	require.Contains(t, do("sweep leader-isolated --seed 7 --seeds 1"), "1 run, every verdict as expected")
-	do("fork runs/leader-isolated-seed7 --at 40s")
+	do(short)
+	require.Contains(t, do("simulate short.json --seed 7"), "every verdict as expected")
+	do("replay runs/short-seed7")
+	require.Contains(t, do("sweep short.json --seed 7 --seeds 1"), "1 run, every verdict as expected")
+	do("fork runs/short-seed7 --at 2s")
 	require.Contains(t, do("conformance --only v1-instance/register-defaults"), "1 (100.0 %)")
-	// As calm, in less than the minute that it takes in real time.
-	do("scenarios --json calm | sed 's/\"calm\"/\"short\"/; /no-ghost/d; s/\"warm_up_ns\": 8/\"warm_up_ns\": 4/; " +
-		"s/\"stop_ns\": 45/\"stop_ns\": 16/; s/\"lasts_ns\": 55/\"lasts_ns\": 24/' >short.json")
 	require.Contains(t, do("live short.json"), "every verdict as expected")
 }
 
-// TestInstalled uses muster as make install leaves it, on a computer without Go.
-func TestInstalled(t *testing.T) {
+// TestInstallations runs its cases in turn, because both build in the checkout.
+func TestInstallations(t *testing.T) {
 	slow.Test(t, "it builds and installs muster")
+	t.Parallel()
+	t.Run("make install", testInstalled)
+	t.Run("make dist", testPacked)
+}
+
+// testInstalled uses muster as make install leaves it, on a computer without Go.
+func testInstalled(t *testing.T) {
 	prefix := filepath.Join(t.TempDir(), "usr")
 	shell(t, root(t), nil, "make install PREFIX="+prefix)
 	require.Empty(t, shell(t, prefix, nil, "find . -type f ! -perm -004 -o -type d ! -perm -005"),
@@ -92,14 +101,13 @@ func requireLicences(t *testing.T, prefix string) {
 	}
 }
 
-// TestPacked unpacks an archive into a folder and uses it from there as a container does, in which there is nothing
+// testPacked unpacks an archive into a folder and uses it from there as a container does, in which there is nothing
 // else.
-func TestPacked(t *testing.T) {
-	slow.Test(t, "it builds and installs muster")
+func testPacked(t *testing.T) {
 	if exec.Command("unshare", "--mount", "chroot", "/", "true").Run() != nil {
 		t.Skip("SKIPPED: run this as root on Linux, with the rights to mount and to change the root folder")
 	}
-	shell(t, root(t), nil, "make dist VERSION=test PLATFORMS=linux-"+runtime.GOARCH)
+	shell(t, root(t), []string{"GZIP=--fast"}, "make dist VERSION=test PLATFORMS=linux-"+runtime.GOARCH)
 	container := t.TempDir()
 	archive := root(t) + "/build/dist/muster-test-linux-" + runtime.GOARCH + ".tar.gz"
 	shell(t, container, nil, "mkdir work tmp && tar xzf '"+archive+"' && mv muster-test-* usr")
@@ -113,6 +121,62 @@ func TestPacked(t *testing.T) {
 	require.Empty(t, shell(t, container, nil, `mkdir -p work/.cache/muster/wazero && cd work/.cache/muster/wazero
 		packed=$OLDPWD/usr/lib/muster/build/guests/compiled
 		find . -type f ! -path './translated/*' ! -exec test -f "$packed/{}" ';' -print`))
+}
+
+// followRecipe runs the manual's lines for CI with a node that fails. The steps after the failure must still run.
+func followRecipe(t *testing.T, muster string, environment []string) {
+	page, err := os.ReadFile("../docs/ci.md")
+	require.NoError(t, err)
+	_, section, _ := strings.Cut(string(page), "## By hand")
+	recipe := strings.NewReplacer("muster ", muster+" ",
+		"leader-killed split --seeds 8", "calm --defect distro/skipSync").Replace(strings.Split(section, "```")[1])
+	said := shell(t, t.TempDir(), append(environment, "GITHUB_STEP_SUMMARY=summary", "RECIPE="+recipe),
+		muster+" simulate calm --out before && "+muster+" compare --write baseline.json before\n"+
+			`bash -ec "$RECIPE" >/dev/null || echo "status $?"; cat summary`)
+	require.Regexp(t, `(?s)status 1\n.*❌.*baseline`, said)
+}
+
+// TestToolOfAnotherModule gets muster from a git server, as a tool of another module: with a replace directive, and
+// after make module has given it a public path. Each version compiles from scratch, so only the second is built.
+func TestToolOfAnotherModule(t *testing.T) {
+	slow.Test(t, "it builds and installs muster")
+	t.Parallel()
+	const public = "github.com/example/muster"
+	server := t.TempDir()
+	published := filepath.Join(server, "muster")
+	environment := []string{
+		"GOFLAGS=-gcflags=all=-dwarf=false -ldflags=-w", "GOPRIVATE=github.com/example",
+		"HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
+		goSetting(t, "GOMODCACHE"), goSetting(t, "GOCACHE"), goSetting(t, "GOENV"),
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf",
+		"GIT_CONFIG_VALUE_0=https://github.com/example/",
+	}
+	shell(t, server, nil, "git clone -q '"+root(t)+"' muster && git -C muster checkout -q -B main")
+	shell(t, t.TempDir(), environment, `go mod init example.com/shop
+		go mod edit -replace muster=`+public+`@main
+		go get -tool muster/cmd/muster
+		go list -deps tool >/dev/null`)
+
+	shell(t, published, environment, "make module MODULE="+public)
+	require.Equal(t, public+"\n", shell(t, published, environment, "go list -m"))
+	require.NotRegexp(t, "(?m)^muster", shell(t, published, environment,
+		"go list -deps -test ./... | cut -d/ -f1 | sort -u"))
+	shell(t, published, environment, "go -C examples/echo list -mod=mod -deps -test . >/dev/null")
+	// With a fixed date, the same sources give the same version, whose packages the go command may have cached.
+	shell(t, published, environment, `date=$(git log -1 --format=%cI)
+		GIT_AUTHOR_DATE=$date GIT_COMMITTER_DATE=$date git -c user.name=a -c user.email=a@b commit -qam rename`)
+
+	project := t.TempDir()
+	shell(t, project, environment, "go mod init example.com/shop && go get -tool "+public+"/cmd/muster@main")
+	muster := strings.TrimSpace(shell(t, project, environment, "GOGC=off GOMEMLIMIT=512MiB go tool -n muster"))
+	useEverything(t, muster, environment)
+	runOwnProgram(t, muster, environment)
+}
+
+// goSetting returns NAME=value of a setting of the go command that another HOME would change.
+func goSetting(t *testing.T, name string) string {
+	t.Helper()
+	return name + "=" + strings.TrimSpace(shell(t, root(t), nil, "go env "+name))
 }
 
 // TestOthersCI runs the action's script in a checkout of somebody else's, with a scenario that there is, and one that
@@ -139,64 +203,4 @@ func TestOthersCI(t *testing.T) {
 		require.Contains(t, string(written), c.want)
 	}
 	require.FileExists(t, filepath.Join(project, "muster-runs", "junit.xml"))
-}
-
-// followRecipe runs the manual's lines for CI with a node that fails. The steps after the failure must still run.
-func followRecipe(t *testing.T, muster string, environment []string) {
-	page, err := os.ReadFile("../docs/ci.md")
-	require.NoError(t, err)
-	_, section, _ := strings.Cut(string(page), "## By hand")
-	recipe := strings.NewReplacer("muster ", muster+" ",
-		"leader-killed split --seeds 8", "calm --defect distro/skipSync").Replace(strings.Split(section, "```")[1])
-	said := shell(t, t.TempDir(), append(environment, "GITHUB_STEP_SUMMARY=summary", "RECIPE="+recipe),
-		muster+" simulate calm --out before && "+muster+" compare --write baseline.json before\n"+
-			`bash -ec "$RECIPE" >/dev/null || echo "status $?"; cat summary`)
-	require.Regexp(t, `(?s)status 1\n.*❌.*baseline`, said)
-}
-
-// TestToolOfAnotherModule uses muster as a tool that another module gets from a git server.
-func TestToolOfAnotherModule(t *testing.T) {
-	slow.Test(t, "it builds and installs muster")
-	t.Parallel()
-	server := t.TempDir()
-	shell(t, root(t), nil, "git clone -q --bare . "+server+"/muster")
-	shell(t, root(t), nil, "git -C "+server+"/muster branch -f main "+head(t))
-	project := t.TempDir()
-	module := "module example.com/shop\n\ngo 1.26\n"
-	require.NoError(t, os.WriteFile(filepath.Join(project, "go.mod"), []byte(module), 0o644))
-	environment := []string{
-		"GOFLAGS=", "GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
-		goSetting(t, "GOMODCACHE"), goSetting(t, "GOCACHE"), goSetting(t, "GOENV"),
-		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf",
-		"GIT_CONFIG_VALUE_0=https://github.com/example/",
-	}
-	shell(t, project, environment, "go mod edit -replace muster=github.com/example/muster@main")
-	shell(t, project, environment, "go get -tool muster/cmd/muster")
-	muster := strings.TrimSpace(shell(t, project, environment, "go tool -n muster"))
-	useEverything(t, muster, environment)
-	runOwnProgram(t, muster, environment)
-}
-
-func head(t *testing.T) string {
-	t.Helper()
-	return strings.TrimSpace(shell(t, root(t), nil, "git rev-parse HEAD"))
-}
-
-// goSetting returns NAME=value of a setting of the go command that another HOME would change.
-func goSetting(t *testing.T, name string) string {
-	t.Helper()
-	return name + "=" + strings.TrimSpace(shell(t, root(t), nil, "go env "+name))
-}
-
-// TestModule gives a copy of the module another path, and builds it.
-func TestModule(t *testing.T) {
-	slow.Test(t, "it builds and installs muster")
-	t.Parallel()
-	copied := filepath.Join(t.TempDir(), "copy")
-	shell(t, root(t), nil, "git clone -q . "+copied)
-	environment := []string{"GOFLAGS="}
-	shell(t, copied, environment, "make module MODULE=github.com/example/muster")
-	require.Equal(t, "github.com/example/muster\n", shell(t, copied, environment, "go list -m"))
-	require.NotContains(t, shell(t, copied, environment, "go list -deps -test ./... | grep ^muster || true"), "muster")
-	shell(t, copied, environment, "go build ./... && go test . && GOFLAGS=-mod=mod go -C examples/echo vet .")
 }
