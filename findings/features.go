@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"muster/internal/base/pick"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -37,12 +38,12 @@ func atomicBatches(s *scenarios.Scenario, _ *rand.Rand) {
 func progressRequests(s *scenarios.Scenario, _ *rand.Rand) { s.Load.StoreFeatures.NoProgress = false }
 
 func defragmentation(s *scenarios.Scenario, random *rand.Rand) {
-	s.Load.StoreFeatures.DefragmentInterval = oneOf(random, 200*time.Millisecond, 2*time.Second)
+	s.Load.StoreFeatures.DefragmentInterval = pick.One(random, 200*time.Millisecond, 2*time.Second)
 }
 
 func transfers(s *scenarios.Scenario, random *rand.Rand) {
 	if s.Cluster.Nodes > 1 {
-		s.Load.StoreFeatures.TransferInterval = oneOf(random, time.Second, 6*time.Second)
+		s.Load.StoreFeatures.TransferInterval = pick.One(random, time.Second, 6*time.Second)
 	}
 }
 
@@ -57,7 +58,7 @@ func removal(nodes int) feature {
 
 // etcdLogins switches authentication on before the faults, or among them.
 func etcdLogins(s *scenarios.Scenario, random *rand.Rand) {
-	s.Load.StoreFeatures.LoginsAt = oneOf(random, s.Load.WarmUp, underLoad(s.Load, random))
+	s.Load.StoreFeatures.LoginsAt = pick.One(random, s.Load.WarmUp, underLoad(s.Load, random))
 	s.Cluster.Arguments = []string{"--bcrypt-cost", "4"} // the lowest; logins would take most of the CPU time
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/pick"
 	"muster/model"
 	"muster/model/run"
 	natsserver "muster/registries/nats"
@@ -44,7 +45,7 @@ func (f Finding) hunt(s scenarios.Scenario, more ...run.Kind) Finding {
 			kinds = slices.DeleteFunc(kinds, func(kind run.Kind) bool { return kind == run.KindBitRot })
 		}
 		// Later writes hide some bugs, and expose others.
-		until := s.Load.Stop + oneOf[time.Duration](random, -3, 0, 5)*time.Second
+		until := s.Load.Stop + pick.One[time.Duration](random, -3, 0, 5)*time.Second
 		s.Draw = &scenarios.Draw{From: 2 * s.Load.WarmUp, Until: until, Kinds: kinds}
 		s.Lasts = until + s.Bounds.Converge + max(14*time.Second, 3*s.Load.ObserveInterval)
 		if s.Load.EphemeralClients > 0 { // if a member is lost for good, leases have to expire later
@@ -70,8 +71,6 @@ func (f Finding) plan(s scenarios.Scenario, random *rand.Rand) scenarios.Plan {
 	return plan
 }
 
-func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
-
 func natsHunt() Finding {
 	s := streaming("", 60*time.Second, 60*time.Second)
 	s.Load.Timeout, s.Load.ObserveInterval, s.Bounds.Converge = 2*time.Second, 12*time.Second, time.Minute
@@ -80,10 +79,10 @@ func natsHunt() Finding {
 		Name: "nats", Source: "https://docs.nats.io/nats-concepts/jetstream",
 		Has: Build{nats{}, "v2.15.3", natsserver.SyncAlways}, ownsStorage: true,
 		vary: func(s *scenarios.Scenario, random *rand.Rand) {
-			s.Cluster.Nodes = oneOf(random, 3, 3, 3, 5)
-			s.Load.Store = oneOf(random, model.Streams, model.Streams, model.Keys)
-			s.Load.PersistentServices = oneOf(random, 5, 100)
-			s.Load.OperationsPerSecond = oneOf(random, 5.0, 15, 40)
+			s.Cluster.Nodes = pick.One(random, 3, 3, 3, 5)
+			s.Load.Store = pick.One(random, model.Streams, model.Streams, model.Keys)
+			s.Load.PersistentServices = pick.One(random, 5, 100)
+			s.Load.OperationsPerSecond = pick.One(random, 5.0, 15, 40)
 			// A stream has three replicas, and needs another server in place of a removed one.
 			drawFeatures(s, random, atomicBatches, transfers, removal(4), natsLogins)
 		},
@@ -100,9 +99,9 @@ func etcdHunt() Finding {
 		Has: Build{etcd{}, "v3.7.4", snapshots}, ownsStorage: true,
 		vary: func(s *scenarios.Scenario, random *rand.Rand) {
 			varyKeys(s, random, 1, 3, 3, 3, 3, 3, 3, 5)
-			s.Load.CompactInterval = oneOf(random, 0, time.Second/2, 5*time.Second)
-			if s.Load.Subscribers = oneOf(random, 0, 4, 8); s.Load.Subscribers > 0 {
-				s.Load.WatchFor = oneOf(random, 0, 2*time.Second, 6*time.Second)
+			s.Load.CompactInterval = pick.One(random, 0, time.Second/2, 5*time.Second)
+			if s.Load.Subscribers = pick.One(random, 0, 4, 8); s.Load.Subscribers > 0 {
+				s.Load.WatchFor = pick.One(random, 0, 2*time.Second, 6*time.Second)
 				s.Expect[checker.Watched] = checker.Holds
 			}
 			if random.IntN(2) == 0 {
@@ -149,12 +148,12 @@ func consulHunt() Finding {
 
 // varyKeys draws one of the cluster sizes, and a workload for a linearizable key-value store.
 func varyKeys(s *scenarios.Scenario, random *rand.Rand, sizes ...int) {
-	if s.Cluster.Nodes = oneOf(random, sizes...); s.Cluster.Nodes > 1 {
+	if s.Cluster.Nodes = pick.One(random, sizes...); s.Cluster.Nodes > 1 {
 		s.Expect[checker.Alike] = checker.Holds
 	}
-	s.Load.PersistentClients, s.Load.PersistentServices = oneOf(random, 4, 12), oneOf(random, 4, 10, 30)
-	s.Load.OperationsPerSecond, s.Load.ReadShare = oneOf(random, 8.0, 20, 40), oneOf(random, 0.2, 0.6)
-	s.Load.Timeout = oneOf(random, 300*time.Millisecond, time.Second, 4*time.Second)
+	s.Load.PersistentClients, s.Load.PersistentServices = pick.One(random, 4, 12), pick.One(random, 4, 10, 30)
+	s.Load.OperationsPerSecond, s.Load.ReadShare = pick.One(random, 8.0, 20, 40), pick.One(random, 0.2, 0.6)
+	s.Load.Timeout = pick.One(random, 300*time.Millisecond, time.Second, 4*time.Second)
 }
 
 func serfHunt() Finding {
@@ -162,8 +161,8 @@ func serfHunt() Finding {
 		Name: "serf", Source: "https://github.com/hashicorp/serf/blob/master/docs/internals/gossip.html.markdown",
 		Has: Build{serf{}, "v0.11.0", ""}, leaderless: true,
 		vary: func(s *scenarios.Scenario, random *rand.Rand) {
-			s.Cluster.Nodes, s.Load.OperationsPerSecond = oneOf(random, 3, 3, 5), oneOf(random, 0.5, 2)
-			s.Load.Stop = oneOf(random, time.Minute, 4*time.Minute)
+			s.Cluster.Nodes, s.Load.OperationsPerSecond = pick.One(random, 3, 3, 5), pick.One(random, 0.5, 2)
+			s.Load.Stop = pick.One(random, time.Minute, 4*time.Minute)
 		},
 	}.hunt(tagging("", 60*time.Second))
 }

@@ -203,12 +203,12 @@ func (c Changes) WriteFiles(dir string) error {
 		}
 	}
 	html, err := page(ComparisonFile, s)
-	var markdown, junit bytes.Buffer
-	if err := errors.Join(err, c.WriteMarkdown(&markdown), writeJUnit(&junit, c.junit())); err != nil {
+	var summary, junit bytes.Buffer
+	if err := errors.Join(err, c.WriteMarkdown(&summary), writeJUnit(&junit, c.junit())); err != nil {
 		return err
 	}
 	folder := run.Folder(dir)
-	return cmp.Or(folder.WriteFile(ComparisonFile, html), folder.WriteFile("comparison.md", markdown.Bytes()),
+	return cmp.Or(folder.WriteFile(ComparisonFile, html), folder.WriteFile("comparison.md", summary.Bytes()),
 		folder.WriteFile("comparison.xml", junit.Bytes()))
 }
 
@@ -217,7 +217,7 @@ func plotSeries(s regression.Series) plots.Picture {
 		return plots.FailedRuns(s.Clause(), s.Base, s.Changed)
 	}
 	unit, divisor := s.Unit, 1.0
-	if unit == "ms" && spreadOf(s.Changed).greatest >= 1000 {
+	if unit == "ms" && spreadOf(s.Changed).maximum >= 1000 {
 		unit, divisor = "seconds", 1000
 	}
 	scaled := func(values []float64) (all []float64) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"muster/checker"
@@ -81,8 +80,6 @@ type FigureTendency struct {
 	Change    float64
 	Judgement Judgement
 	Because   string
-
-	ranks regression.Tendency
 }
 
 // Comparison is the result of Compare.
@@ -322,26 +319,4 @@ func times(n int) string {
 		return "once"
 	}
 	return fmt.Sprintf("%d times", n)
-}
-
-// badness returns the values, signed so that greater is worse.
-func (f FigureSet) badness() []float64 {
-	values := slices.Clone(f.Values)
-	if !f.LowerIsBetter {
-		for i := range values {
-			values[i] = -values[i]
-		}
-	}
-	return values
-}
-
-func (o CompareOptions) relevant(f FigureSet, before, now []float64) bool {
-	was, is := spreadOf(before).median, spreadOf(now).median
-	return math.Abs(is-was) >= max(o.RelevantShare*math.Abs(was), o.Relevant[f.Unit])
-}
-
-// spans reports whether the values of both sides lie so far apart that some division of them has a relevant change.
-func (o CompareOptions) spans(f FigureSet, pooled []float64) bool {
-	minimum, maximum := []float64{slices.Min(pooled)}, []float64{slices.Max(pooled)}
-	return o.relevant(f, minimum, maximum) || o.relevant(f, maximum, minimum)
 }

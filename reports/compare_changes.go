@@ -27,8 +27,10 @@ func (c Comparison) Changes(baseline, current []Result) Changes {
 		}
 	}
 	for _, t := range c.Tendencies {
-		if t.Judgement == Regressed {
-			confirmAcross(all, t)
+		for i, s := range all { // a significant tendency is confirmed in the scenarios that make it up
+			if t.Judgement == Regressed && s.Name == t.Name && s.MedianWorse() {
+				all[i].Confirmed = true
+			}
 		}
 	}
 	r := regression.NewReport(all, c.size, func(title string) (samples []regression.Sample) {
@@ -42,16 +44,6 @@ func (c Comparison) Changes(baseline, current []Result) Changes {
 		r.Decide = c.decide(r.Suspicions, baseline, current)
 	}
 	return Changes(r)
-}
-
-// confirmAcross confirms a figure in the scenarios that make up a significant tendency.
-func confirmAcross(all []regression.Series, t FigureTendency) {
-	for i, s := range all {
-		if s.Name == t.Name {
-			was, is := spreadOf(s.Base).median, spreadOf(s.Changed).median
-			all[i].Confirmed = s.Confirmed || is != was && is < was == s.HigherIsBetter
-		}
-	}
 }
 
 func (f FigureChange) series() regression.Series {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/markdown"
+	"muster/internal/base/stats"
 	"muster/internal/base/words"
 )
 
@@ -66,7 +68,7 @@ func (c Comparison) writeVerdicts(text *strings.Builder) {
 	if len(differing) == 0 {
 		return
 	}
-	text.WriteString("| | scenario | property | expected | baseline | current | |\n|---|---|---|---|---|---|---|\n")
+	text.WriteString(markdown.Header("", "scenario", "property", "expected", "baseline", "current", ""))
 	for _, v := range differing {
 		expected := string(v.Current.Expected)
 		if v.Judgement == Gone {
@@ -78,9 +80,8 @@ func (c Comparison) writeVerdicts(text *strings.Builder) {
 		if v.Judgement != Failing && v.Judgement != Gone && v.Baseline.Expected != v.Current.Expected {
 			expected = fmt.Sprintf("%s (was: %s)", expected, cmp.Or(v.Baseline.Expected, "–"))
 		}
-		fmt.Fprintf(text, "| %s | %s | %s | %s | %s | %s | %s |\n",
-			sign(v.Judgement), cell(v.Scenario), cell(string(v.Baseline.Property)), cell(expected),
-			v.Baseline.counts(), v.Current.counts(), because(v.Judgement, v.Because))
+		text.WriteString(markdown.Row(sign(v.Judgement), cell(v.Scenario), cell(string(v.Baseline.Property)),
+			cell(expected), v.Baseline.counts(), v.Current.counts(), because(v.Judgement, v.Because)))
 	}
 	text.WriteString("\n")
 }
@@ -89,20 +90,19 @@ func (c Comparison) writeFigures(text *strings.Builder) {
 	var rows strings.Builder
 	for _, t := range c.Tendencies {
 		if t.Judgement == Regressed || t.Judgement == Improved {
-			fmt.Fprintf(&rows, "| %s | %s together | %s | | | %s | %s |\n", sign(t.Judgement),
-				words.Counted(t.Scenarios, "scenario"), cell(t.Name), t.summary(), because(t.Judgement, t.Because))
+			rows.WriteString(markdown.Row(sign(t.Judgement), words.Counted(t.Scenarios, "scenario")+" together",
+				cell(t.Name), nil, nil, t.summary(), because(t.Judgement, t.Because)))
 		}
 	}
 	for _, f := range c.Figures {
 		if f.Judgement == Regressed || f.Judgement == Improved || f.Judgement == Gone || f.series().Large() {
-			fmt.Fprintf(&rows, "| %s | %s | %s | %s | %s | %s | %s |\n", sign(f.Judgement),
-				cell(f.Scenario), cell(f.Baseline.Name),
-				f.Baseline.summary(), f.Current.summary(), f.change(), because(f.Judgement, f.Because))
+			rows.WriteString(markdown.Row(sign(f.Judgement), cell(f.Scenario), cell(f.Baseline.Name),
+				f.Baseline.summary(), f.Current.summary(), f.change(), because(f.Judgement, f.Because)))
 		}
 	}
 	if rows.Len() > 0 {
-		text.WriteString("| | scenario | figure | baseline: median (min to max; runs) | current | change | |\n" +
-			"|---|---|---|---|---|---|---|\n" + rows.String() + "\n")
+		text.WriteString(markdown.Header("", "scenario", "figure", "baseline: median (min to max; runs)", "current",
+			"change", "") + rows.String() + "\n")
 	}
 }
 
@@ -144,11 +144,11 @@ func (f FigureSet) summary() string {
 		return "–"
 	}
 	s := spreadOf(f.Values)
-	if s.minimum == s.greatest {
+	if s.minimum == s.maximum {
 		return fmt.Sprintf("%s (%d)", quantity(s.median, f.Unit), len(f.Values))
 	}
 	return fmt.Sprintf("%s (%s to %s; %d)",
-		quantity(s.median, f.Unit), quantity(s.minimum, ""), quantity(s.greatest, ""), len(f.Values))
+		quantity(s.median, f.Unit), quantity(s.minimum, ""), quantity(s.maximum, ""), len(f.Values))
 }
 
 // summary formats the change: "worse by a median of 21 %; worse in 38 of them".
@@ -163,7 +163,7 @@ func (f FigureChange) change() string {
 	if len(f.Baseline.Values) == 0 || len(f.Current.Values) == 0 {
 		return ""
 	}
-	was, is := spreadOf(f.Baseline.Values).median, spreadOf(f.Current.Values).median
+	was, is := stats.Median(f.Baseline.Values), stats.Median(f.Current.Values)
 	switch {
 	case was == is:
 		return "0"

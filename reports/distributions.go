@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/stats"
 	"muster/internal/base/words"
 	"muster/reports/plots"
 )
@@ -81,11 +82,11 @@ func (set Set) samplesOf(name string) []plots.Sample {
 }
 
 // spread is a sample's minimum, median and maximum.
-type spread struct{ minimum, median, greatest float64 }
+type spread struct{ minimum, median, maximum float64 }
 
 func spreadOf(values []float64) spread {
 	if len(values) == 0 {
 		return spread{math.NaN(), math.NaN(), math.NaN()}
 	}
-	return spread{slices.Min(values), plots.Sample{Values: values}.Median(), slices.Max(values)}
+	return spread{slices.Min(values), stats.Median(values), slices.Max(values)}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/stats"
 	"muster/internal/base/words"
 	"muster/model/run"
 )
@@ -120,7 +121,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 			s := spreadOf(f.Values)
 			one.Figures = append(one.Figures, indexFigure{
 				Name: figureName(f.Name), Median: quantity(s.median, f.Unit), Least: quantity(s.minimum, f.Unit),
-				Greatest: quantity(s.greatest, f.Unit), Runs: fmt.Sprint(len(f.Values)),
+				Greatest: quantity(s.maximum, f.Unit), Runs: fmt.Sprint(len(f.Values)),
 			})
 		}
 		p.Scenarios = append(p.Scenarios, one)
@@ -151,7 +152,7 @@ func medians(s ScenarioSet) []string {
 		text := ""
 		for _, f := range s.Figures {
 			if f.Name == column.figure && len(f.Values) > 0 {
-				text = milliseconds(spreadOf(f.Values).median)
+				text = milliseconds(stats.Median(f.Values))
 			}
 		}
 		all = append(all, text)

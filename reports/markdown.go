@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/markdown"
 	"muster/model/run"
 )
 
@@ -17,14 +18,14 @@ import (
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	var good, bad []string
 	for _, g := range groups(results) {
-		told := map[checker.Property]bool{}
+		narrated := map[checker.Property]bool{}
 		for _, r := range g.results {
-			// The story of a violation is long, so only the first seed that has it tells it.
+			// The story of a violation is long, so only the first seed that has it shows it.
 			r.Story = slices.DeleteFunc(slices.Clone(r.Story), func(s checker.Sentence) bool {
-				return told[s.Property]
+				return narrated[s.Property]
 			})
 			for _, v := range r.Unexpected() {
-				told[v.Property] = told[v.Property] || v.Outcome == checker.Violated
+				narrated[v.Property] = narrated[v.Property] || v.Outcome == checker.Violated
 			}
 			page, err := relative(out, r.Folder.Path(run.ReportFile))
 			if err != nil {
@@ -43,8 +44,8 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 		return err
 	}
 	headline, _ := countRuns(results).headline()
-	table := fmt.Sprintf("## muster: %s\n\n%s| | run | what happened | figures | replay |\n|---|---|---|---|---|\n%s\n",
-		headline, markdownList(omitted.lines()), strings.Join(slices.Concat(bad, good), ""))
+	table := fmt.Sprintf("## muster: %s\n\n%s%s%s\n", headline, markdownList(omitted.lines()),
+		markdown.Header("", "run", "what happened", "figures", "replay"), strings.Join(slices.Concat(bad, good), ""))
 	_, err = io.WriteString(w, bounded(table, codeSpan(IndexFile)+" lists all runs."))
 	return err
 }
@@ -71,8 +72,7 @@ func (r Result) markdownRow(title, page, linked string) string {
 	} else {
 		name += "<br>" + codeCell(page)
 	}
-	return fmt.Sprintf("| %s | %s | %s | %s | %s |\n", sign, name, cells(happened), cells(figures),
-		codeCell(r.Run.Replay))
+	return markdown.Row(sign, name, cells(happened), cells(figures), codeCell(r.Run.Replay))
 }
 
 // unexpectedTexts returns a line for each unexpected verdict. If the run ended early, the undecided ones share a line.

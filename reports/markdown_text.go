@@ -15,9 +15,9 @@ const longestCell = 2000
 func cell(plain string) string { return text.Markdown(brief(plain, longestCell)) }
 
 // brief cuts a text after a number of characters.
-func brief(plain string, maximum int) string {
-	if runes := []rune(plain); len(runes) > maximum {
-		return string(runes[:maximum]) + "…"
+func brief(plain string, maxLength int) string {
+	if runes := []rune(plain); len(runes) > maxLength {
+		return string(runes[:maxLength]) + "…"
 	}
 	return plain
 }

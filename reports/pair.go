@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/markdown"
 	"muster/model"
 	"muster/model/run"
 )
@@ -157,7 +158,7 @@ func writeDiffering(text *strings.Builder, title string, a, b map[string]string)
 	maps.Copy(all, b)
 	maps.DeleteFunc(all, func(name, _ string) bool { return a[name] == b[name] })
 	if len(all) > 0 {
-		fmt.Fprintf(text, "\n### %s\n\n| | A | B |\n|---|---|---|\n", title)
+		fmt.Fprintf(text, "\n### %s\n\n%s", title, markdown.Header("", "A", "B"))
 	}
 	shown := func(value string) string { return cell(cmp.Or(value, "none")) }
 	for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -166,7 +167,7 @@ func writeDiffering(text *strings.Builder, title string, a, b map[string]string)
 		if strings.HasPrefix(name, emphasized) {
 			label = "**" + label + "**"
 		}
-		fmt.Fprintf(text, "| %s | %s | %s |\n", label, shown(values[0]), shown(values[1]))
+		text.WriteString(markdown.Row(label, shown(values[0]), shown(values[1])))
 	}
 	return len(all) > 0
 }

@@ -130,17 +130,17 @@ func (s *Sweep) sorted() []*sweptScenario {
 type histogram struct {
 	counts map[float64]int
 	runs   int
-	// greatest is the exact maximum, and seed the lowest seed that reached it.
-	greatest float64
-	seed     uint64
+	// maximum is exact, and seed the lowest seed that reached it.
+	maximum float64
+	seed    uint64
 }
 
 func (h *histogram) add(value float64, seed uint64) {
 	if h.runs++; h.runs == 1 {
 		h.counts = map[float64]int{}
 	}
-	if h.runs == 1 || value > h.greatest || value == h.greatest && seed < h.seed {
-		h.greatest, h.seed = value, seed
+	if h.runs == 1 || value > h.maximum || value == h.maximum && seed < h.seed {
+		h.maximum, h.seed = value, seed
 	}
 	h.counts[threeDigits(value)]++
 }
@@ -157,7 +157,7 @@ func (h *histogram) quantiles(steps int) []float64 {
 	below := 0
 	for _, value := range slices.Sorted(maps.Keys(h.counts)) {
 		for below += h.counts[value]; len(found)*h.runs <= below*steps; {
-			found = append(found, min(value, h.greatest))
+			found = append(found, min(value, h.maximum))
 		}
 	}
 	return found

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
+	"muster/internal/base/markdown"
 	"muster/model/run"
 	"muster/reports/plots"
 )
@@ -114,7 +116,7 @@ var summaryNames = [...]string{"min", "p50", "p90", "p99", "max"}
 
 func (h *histogram) summary() [len(summaryNames)]float64 {
 	p := h.quantiles(100)
-	return [...]float64{p[0], p[50], p[90], p[99], h.greatest}
+	return [...]float64{p[0], p[50], p[90], p[99], h.maximum}
 }
 
 const everyPercentile = everyRun + " With more than 100 runs, one run per percentile is shown."
@@ -140,28 +142,30 @@ func (s *Sweep) samplesOf(name string) []plots.Sample {
 
 // markdown returns the page as the summary of a CI job.
 func (p sweepPage) markdown() []byte {
-	text := fmt.Appendf(nil, "## muster sweep: %s\n", p.Headline)
+	var text strings.Builder
+	fmt.Fprintf(&text, "## muster sweep: %s\n", p.Headline)
 	if p.Progress != "" {
-		text = fmt.Appendf(text, "\n%s\n", p.Progress)
+		fmt.Fprintf(&text, "\n%s\n", p.Progress)
 	}
 	if len(p.Omitted) > 0 {
-		text = append(text, "\n"+markdownList(p.Omitted)...)
+		text.WriteString("\n" + markdownList(p.Omitted))
 	}
 	if len(p.Failures) > 0 {
-		text = append(text, "\n| runs | what went wrong | the shortest run |\n|--:|---|---|\n"...)
+		text.WriteString("\n" + markdown.Header("runs:", "what went wrong", "the shortest run"))
 	}
 	for _, f := range p.Failures {
-		text = fmt.Appendf(text, "| %d | %s | %s |\n", f.Runs, cell(f.Says), codeCell(f.Command))
+		text.WriteString(markdown.Row(f.Runs, cell(f.Says), codeCell(f.Command)))
 	}
 	for _, s := range p.Scenarios {
-		text = fmt.Appendf(text, "\n### %s: %s\n", cell(s.Title), s.Headline)
+		fmt.Fprintf(&text, "\n### %s: %s\n", cell(s.Title), s.Headline)
 		if len(s.Times) > 0 {
-			text = append(text, "\n| time | runs | min | median | 90 % | 99 % | max | seed of max "+
-				"|\n|---|--:|--:|--:|--:|--:|--:|--:|\n"...)
+			text.WriteString("\n" +
+				markdown.Header("time", "runs:", "min:", "median:", "90 %:", "99 %:", "max:", "seed of max:"))
 		}
 		for _, t := range s.Times {
-			text = fmt.Appendf(text, "| %s | %d | %s | %d |\n", t.Name, t.Runs, strings.Join(t.Values, " | "), t.Seed)
+			row := slices.Concat([]any{t.Name, t.Runs}, markdown.Cells(t.Values), []any{t.Seed})
+			text.WriteString(markdown.Row(row...))
 		}
 	}
-	return []byte(bounded(string(text), codeSpan(IndexFile)+" has them."))
+	return []byte(bounded(text.String(), codeSpan(IndexFile)+" has them."))
 }

@@ -294,11 +294,11 @@ func speedOf(results []Result) string {
 	if len(speeds) == 0 {
 		return ""
 	}
-	minimum, greatest := fmt.Sprintf("%.0f", slices.Min(speeds)), fmt.Sprintf("%.0f", slices.Max(speeds))
-	if minimum == greatest {
-		return minimum
+	slowest, fastest := fmt.Sprintf("%.0f", slices.Min(speeds)), fmt.Sprintf("%.0f", slices.Max(speeds))
+	if slowest == fastest {
+		return slowest
 	}
-	return minimum + " to " + greatest
+	return slowest + " to " + fastest
 }
 
 func lastedOf(r Result) string {

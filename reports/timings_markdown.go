@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"muster/internal/base/markdown"
 	"muster/internal/base/words"
 	"muster/model/timing"
 )
@@ -22,12 +23,11 @@ func (t Timings) markdown() []byte {
 	}
 	var reasons reasonList
 	for _, e := range t.Experiments {
-		fmt.Fprintf(&text, "## %s\n\n%s %s.\n\n| %s | measured | simulated | |\n|---|---|---|---|\n", e.Name, e.Claim,
-			words.Counted(e.Runs, "run"), timingUnits)
+		fmt.Fprintf(&text, "## %s\n\n%s %s.\n\n%s", e.Name, e.Claim, words.Counted(e.Runs, "run"),
+			markdown.Header(timingUnits, "measured", "simulated", ""))
 		for _, r := range t.Rows {
 			if r.Experiment == e.Name {
-				fmt.Fprintf(&text, "| %s | %s | %s | %s |\n", cell(timingName(r)), r.Measured,
-					r.Simulated, reasons.status(r))
+				text.WriteString(markdown.Row(cell(timingName(r)), r.Measured, r.Simulated, reasons.status(r)))
 			}
 		}
 		text.WriteString("\n")

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/pick"
 	"muster/model/run"
 )
 
@@ -30,7 +31,7 @@ var drawings = []drawing{
 	}},
 	{run.KindPartition, "cut", func(a aim) Fault {
 		if a.intensity == Strong {
-			return Partition(a.some(a.nodes/2), Side(oneOf(a.Rand, Others, Any)))
+			return Partition(a.some(a.nodes/2), Side(pick.One(a.Rand, Others, Any)))
 		}
 		return Partition(a.sides()...)
 	}},
@@ -63,7 +64,7 @@ var drawings = []drawing{
 
 	{run.KindReset, "reset", func(a aim) Fault {
 		if a.intensity == Strong {
-			return ResetConnections(Side(a.role), Side(oneOf(a.Rand, Others, Clients)))
+			return ResetConnections(Side(a.role), Side(pick.One(a.Rand, Others, Clients)))
 		}
 		return Fault{Kind: run.KindReset, Sides: a.sides()}
 	}},
@@ -72,7 +73,7 @@ var drawings = []drawing{
 	{run.KindTerminate, "stop", func(a aim) Fault { return Terminate(a.several(Extreme)...) }},
 
 	{run.KindPause, "stall", func(a aim) Fault { return Pause(a.several(Extreme)...) }},
-	{run.KindSlowCPU, "stall", func(a aim) Fault { return SlowCPU(a.role, oneOf(a.Rand, 0.005, 0.05)) }},
+	{run.KindSlowCPU, "stall", func(a aim) Fault { return SlowCPU(a.role, pick.One(a.Rand, 0.005, 0.05)) }},
 
 	{run.KindClockOffset, "wrong clock", func(a aim) Fault { return ClockOffset(a.role, a.milliseconds(100, 60_000)) }},
 	{run.KindClockDrift, "wrong clock", func(a aim) Fault { return ClockDrift(a.role, float64(100+a.IntN(9_900))) }},
@@ -84,15 +85,15 @@ var drawings = []drawing{
 
 	{run.KindSlowDisk, "bad disk", func(a aim) Fault {
 		if a.intensity == Extreme {
-			return SlowDisk(a.role, oneOf[time.Duration](a.Rand, 200, 2_000, 5_000, 10_000)*time.Millisecond)
+			return SlowDisk(a.role, pick.One[time.Duration](a.Rand, 200, 2_000, 5_000, 10_000)*time.Millisecond)
 		}
 		return SlowDisk(a.role, a.milliseconds(5, 300))
 	}},
 	{run.KindDiskErrors, "bad disk", func(a aim) Fault {
 		if a.intensity == Extreme { // a server survives rare errors, and has to deal with them
-			return DiskErrors(a.role, oneOf(a.Rand, 0.02, 0.2))
+			return DiskErrors(a.role, pick.One(a.Rand, 0.02, 0.2))
 		}
-		return DiskErrors(a.role, oneOf(a.Rand, 0.05, 0.3, 1))
+		return DiskErrors(a.role, pick.One(a.Rand, 0.05, 0.3, 1))
 	}},
 	{run.KindFullDisk, "bad disk", func(a aim) Fault { return FullDisk(a.role, a.Int64N(2000)) }},
 
@@ -107,7 +108,7 @@ var drawings = []drawing{
 	{run.KindUnlistNode, incident, func(a aim) Fault { return UnlistNode(a.numbered()) }},
 
 	// Only for hunts that list it: a server may take a damaged last record for a torn one, and so lose it silently.
-	{run.KindBitRot, corruption, func(a aim) Fault { return BitRot(a.numbered(), oneOf(a.Rand, 1, 4, 32)) }},
+	{run.KindBitRot, corruption, func(a aim) Fault { return BitRot(a.numbered(), pick.One(a.Rand, 1, 4, 32)) }},
 
 	{run.KindBridge, "", nil},
 	{run.KindPreempt, "", nil}, // searches and hunts use Preempting instead
@@ -169,7 +170,7 @@ func Swarm(random *rand.Rand, allowed func(run.Kind) bool) (swarm []run.Kind) {
 		classes = append(classes, classes[:2]...)
 	}
 	for size := 1 + random.IntN(4); len(swarm) < size; {
-		if kind := oneOf(random, oneOf(random, classes...)...); allowed(kind) {
+		if kind := pick.One(random, pick.One(random, classes...)...); allowed(kind) {
 			swarm = append(swarm, kind)
 		}
 	}
@@ -204,7 +205,7 @@ func (a aim) several(from Intensity) []Role {
 	if a.intensity < from {
 		return a.some(1)
 	}
-	return a.some(oneOf(a.Rand, 1, 1, a.nodes/2+1, a.nodes))
+	return a.some(pick.One(a.Rand, 1, 1, a.nodes/2+1, a.nodes))
 }
 
 // sides returns the target and all other nodes. An extreme fault may have any split, and may leave nodes out.
@@ -225,5 +226,3 @@ func (a aim) milliseconds(from, to int) time.Duration {
 
 // percent draws a share between two percentages.
 func (a aim) percent(from, to int) float64 { return float64(from+a.IntN(to-from)) / 100 }
-
-func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }

@@ -2,12 +2,13 @@ package plots
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"muster/internal/base/stats"
 )
 
 // Sample holds the values of one figure over several runs.
@@ -17,14 +18,7 @@ type Sample struct {
 }
 
 // Median returns the median of the values, or NaN if there are none.
-func (s Sample) Median() float64 {
-	n := len(s.Values)
-	if n == 0 {
-		return math.NaN()
-	}
-	sorted := slices.Sorted(slices.Values(s.Values))
-	return (sorted[(n-1)/2] + sorted[n/2]) / 2
-}
+func (s Sample) Median() float64 { return stats.Median(s.Values) }
 
 // Cumulative plots the empirical distribution function of each sample.
 func Cumulative(name, title, caption, unit string, samples []Sample) Picture {

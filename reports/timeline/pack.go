@@ -196,7 +196,7 @@ func (t *tables) addMessages(messages []run.Message) {
 	}
 }
 
-// nearest returns up to most rows around focus. If it drops any, it records the range in t.Partial.
+// nearest returns up to maximum rows around focus. If it drops any, it records the range in t.Partial.
 func nearest[T any](t *tables, name string, rows []T, maximum int, focus time.Duration, at func(T) time.Duration) []T {
 	if len(rows) <= maximum {
 		return rows

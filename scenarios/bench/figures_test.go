@@ -17,6 +17,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"muster/internal/base/stats"
 )
 
 // figuresFile is where the benchmarks leave what they measured, for machines to read; people get a table then, too.
@@ -145,11 +147,11 @@ func printFigures(w io.Writer) error {
 func report(b *testing.B, name string, values []float64, slow ...float64) *figure {
 	require.GreaterOrEqual(b, place(name), 0, "the table knows the figure %s", name)
 	f := aims[place(name)]
-	f.Value = median(values)
+	f.Value = stats.Median(values)
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(f.Value, strings.ReplaceAll(f.Unit, " ", "-"))
 	if len(slow) > 0 {
-		f.Ratio = f.Value / median(slow)
+		f.Ratio = f.Value / stats.Median(slow)
 		b.ReportMetric(f.Ratio, "times-all-off")
 	}
 	figures = slices.DeleteFunc(figures, func(f figure) bool { return f.Name == name })
@@ -161,11 +163,6 @@ func report(b *testing.B, name string, values []float64, slow ...float64) *figur
 // place returns where a figure stands in the table; -1 if it has no place there.
 func place(name string) int {
 	return slices.IndexFunc(aims, func(f figure) bool { return f.Name == name })
-}
-
-func median(values []float64) float64 {
-	sorted := slices.Sorted(slices.Values(values))
-	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
 // processTime returns the processor time of this process, user and system, all threads.

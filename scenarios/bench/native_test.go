@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/base/stats"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -55,7 +56,7 @@ func againstNative(b *testing.B, name string, processes int, d time.Duration, si
 			native := (used() - before).Seconds() / time.Since(began).Seconds()
 			ratios, natively = append(ratios, took.Seconds()/d.Seconds()/native), append(natively, 1000*native)
 		}
-		report(b, name, ratios).Native = median(natively)
+		report(b, name, ratios).Native = stats.Median(natively)
 	}
 }
 

@@ -60,8 +60,8 @@ func BenchmarkIdle(b *testing.B) {
 			worlds[i] = nodes(b, registry(b, w), 1, 3)
 			require.NoError(b, worlds[i].Run(10*time.Second))
 		}
-		fastly, slowly := inTurn(b, worlds[0], worlds[1], 20*time.Second)
-		report(b, "idle", fastly, slowly...)
+		fastRates, slowRates := inTurn(b, worlds[0], worlds[1], 20*time.Second)
+		report(b, "idle", fastRates, slowRates...)
 		for _, world := range worlds {
 			require.NoError(b, world.Close())
 		}
@@ -69,7 +69,7 @@ func BenchmarkIdle(b *testing.B) {
 }
 
 // load50 is ten clients with fifty operations a second and heartbeats, recorded into a run folder as any run is, but
-// without observers, which are the harness's and no client's. The load must stay the same, so that the figures of
+// without observers, which belong to the harness. The load must stay the same, so that the figures of
 // different releases can be compared.
 var load50 = scenarios.Scenario{
 	Name: "load50", Claim: "Fifty operations a second.", Source: "A benchmark.",
@@ -84,41 +84,41 @@ var load50 = scenarios.Scenario{
 	Expect: scenarios.Expect{checker.Linearizable: checker.Holds},
 }
 
-// BenchmarkLoad50 also holds the fast world against one that is slow but for the standard library: those are the same
-// run. With the plain library the nodes collect garbage at other moments and soon take another course, under the same
-// load.
+// BenchmarkLoad50 compares the optimized build with one that has no optimizations. Their runs differ, because with the
+// plain standard library the nodes collect garbage at other moments, so it checks that both did about the same work. A
+// third build has only the optimized library, and must give exactly the run of the first.
 func BenchmarkLoad50(b *testing.B) {
 	engine, err := checkedEngine()
 	require.NoError(b, err)
 	fastPrograms, err := simulated.BuildPrograms(b.Context(), moduleRoot(b))
 	require.NoError(b, err)
-	samePrograms, err := simulated.BuildSlowPrograms(b.Context(), moduleRoot(b), engine, false)
+	libraryOnlyPrograms, err := simulated.BuildSlowPrograms(b.Context(), moduleRoot(b), engine, false)
 	require.NoError(b, err)
 	slowPrograms, err := simulated.BuildSlowPrograms(b.Context(), moduleRoot(b), engine, true)
 	require.NoError(b, err)
 	for b.Loop() {
-		var fastly, slowly []float64
+		var fastRates, slowRates []float64
 		var fastRun, slowRun loaded
 		for round := range 3 {
 			fast, rate := drive(b, fastPrograms, load50)
-			fastly = append(fastly, rate)
+			fastRates = append(fastRates, rate)
 			slow, rate := drive(b, slowPrograms, load50)
-			slowly = append(slowly, rate)
+			slowRates = append(slowRates, rate)
 			if round > 0 {
 				require.Equal(b, fastRun, fast, "a run repeats")
 				require.Equal(b, slowRun, slow, "a run repeats")
 			}
 			fastRun, slowRun = fast, slow
 		}
-		same, _ := drive(b, samePrograms, load50)
-		require.Equal(b, fastRun, same, "however fast, it is the same run")
-		require.InEpsilon(b, fastRun.operations, slowRun.operations, 0.02, "clients of both ask for the same")
-		require.InEpsilon(b, fastRun.records, slowRun.records, 0.05, "both worlds have as much to do")
-		report(b, "load50", fastly, slowly...)
+		same, _ := drive(b, libraryOnlyPrograms, load50)
+		require.Equal(b, fastRun, same, "restructuring and the engine must not change the run")
+		require.InEpsilon(b, fastRun.operations, slowRun.operations, 0.02, "operations of the two builds")
+		require.InEpsilon(b, fastRun.records, slowRun.records, 0.05, "records of the two builds")
+		report(b, "load50", fastRates, slowRates...)
 	}
 }
 
-// loaded is what a run under load came to.
+// loaded summarizes a run under load.
 type loaded struct {
 	traceHash           string
 	records, operations int

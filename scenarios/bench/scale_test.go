@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/stats"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -94,7 +95,7 @@ func BenchmarkScale(b *testing.B) {
 			for _, q := range quantities {
 				name := scale.name + "-" + q.name
 				if q.work != "" {
-					aims[place(name)].Aim = math.Round(10*median(growth[q.work])) / 10
+					aims[place(name)].Aim = math.Round(10*stats.Median(growth[q.work])) / 10
 				}
 				report(b, name, growth[q.name])
 			}

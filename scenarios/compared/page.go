@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/stats"
 	"muster/model/run"
 	"muster/scenarios/live"
 )
@@ -176,13 +177,13 @@ func clients(outages []Outage, of func(Outage) []time.Duration) string {
 	var middle, worst []time.Duration
 	for _, o := range outages {
 		if all := of(o); len(all) > 0 {
-			middle, worst = append(middle, all[(len(all)-1)/2]), append(worst, all[len(all)-1])
+			middle, worst = append(middle, stats.LowerMedian(all)), append(worst, slices.Max(all))
 		}
 	}
 	if len(worst) == 0 {
 		return nothing
 	}
-	return seconds(median(middle)) + ", at worst " + spread(worst)
+	return seconds(stats.LowerMedian(middle)) + ", at worst " + spread(worst)
 }
 
 func dead(outages []Outage) string {
@@ -194,7 +195,7 @@ func dead(outages []Outage) string {
 	}
 	var parts []string
 	if len(all) > 0 {
-		parts = append(parts, seconds(median(all))+", at worst "+seconds(slices.Max(all)))
+		parts = append(parts, seconds(stats.LowerMedian(all))+", at worst "+seconds(slices.Max(all)))
 	}
 	if returned > 0 {
 		parts = append(parts, fmt.Sprintf("%d came back", returned))
@@ -206,18 +207,18 @@ func dead(outages []Outage) string {
 }
 
 func missing(outages []Outage) string {
-	var maximum []int
+	var counts []int
 	var longest []time.Duration
 	for _, o := range outages {
-		maximum, longest = append(maximum, o.Missing), append(longest, o.MissingTime)
+		counts, longest = append(counts, o.Missing), append(longest, o.MissingTime)
 	}
 	switch {
-	case slices.Max(maximum) == 0:
+	case slices.Max(counts) == 0:
 		return "none"
-	case median(maximum) == 0:
-		return fmt.Sprintf("none (up to %d for %s)", slices.Max(maximum), seconds(slices.Max(longest)))
+	case stats.LowerMedian(counts) == 0:
+		return fmt.Sprintf("none (up to %d for %s)", slices.Max(counts), seconds(slices.Max(longest)))
 	}
-	return fmt.Sprintf("%d for %s", median(maximum), spread(longest))
+	return fmt.Sprintf("%d for %s", stats.LowerMedian(counts), spread(longest))
 }
 
 func lost(outages []Outage) string {
@@ -250,19 +251,13 @@ func back(outages []Outage) string {
 	return fmt.Sprintf("%d of %d", back, reads)
 }
 
-// median returns the middle value, or the lower of the two middle values.
-func median[T int | time.Duration](values []T) T {
-	sorted := slices.Sorted(slices.Values(values))
-	return sorted[(len(sorted)-1)/2]
-}
-
 // spread returns the median of times, and their range if they differ.
 func spread(times []time.Duration) string {
 	minimum, maximum := slices.Min(times), slices.Max(times)
 	if seconds(minimum) == seconds(maximum) {
 		return seconds(maximum)
 	}
-	return fmt.Sprintf("%s (%.1f–%.1f)", seconds(median(times)), minimum.Seconds(), maximum.Seconds())
+	return fmt.Sprintf("%s (%.1f–%.1f)", seconds(stats.LowerMedian(times)), minimum.Seconds(), maximum.Seconds())
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

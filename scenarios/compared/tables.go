@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"muster/internal/base/markdown"
 )
 
 // tables holds the Markdown tables of a page.
@@ -51,8 +53,8 @@ func tablesOf(rows []Row) tables {
 			continue
 		}
 		question := Questions()[at].Text
-		t.lines[question] = append(t.lines[question],
-			fmt.Sprintf("| %s | %s | `%s` |\n", row.Registry, strings.Join(row.Cells(), " | "), row.Command))
+		cells := slices.Concat([]any{row.Registry}, markdown.Cells(row.Cells()), []any{"`" + row.Command + "`"})
+		t.lines[question] = append(t.lines[question], markdown.Row(cells...))
 	}
 	return t
 }
@@ -118,7 +120,7 @@ func sameRegistry(line string) func(string) bool {
 // String returns the text of a page. It omits questions that have no rows.
 func (t tables) String() string {
 	var text strings.Builder
-	columns := "| " + strings.Join(Columns(), " | ") + " |\n" + strings.Repeat("|---", len(Columns())) + "|\n"
+	columns := markdown.Header(Columns()...)
 	for _, question := range Questions() {
 		if lines := t.lines[question.Text]; len(lines) > 0 {
 			fmt.Fprintf(&text, "\n%s%s\n\n%s%s", heading, question.Text, columns, strings.Join(lines, ""))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/pick"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -16,14 +17,14 @@ import (
 
 // latency slows all links, so that other faults meet messages on their way.
 func latency(c *Case, random *rand.Rand) {
-	delay := oneOf[time.Duration](random, 2, 10, 30) * time.Millisecond
+	delay := pick.One[time.Duration](random, 2, 10, 30) * time.Millisecond
 	slow := scenarios.Fault{Kind: run.KindSlowLink, Measures: scenarios.Parameters{Delay: delay}}
 	c.Background = append(c.Background, scenarios.At(faultsFrom, slow))
 }
 
 // syncTime makes all syncs take time, so that other faults meet data that is not durable yet.
 func syncTime(c *Case, random *rand.Rand) {
-	delay := oneOf[time.Duration](random, 2, 10, 30) * time.Millisecond
+	delay := pick.One[time.Duration](random, 2, 10, 30) * time.Millisecond
 	c.Background = append(c.Background, scenarios.At(faultsFrom, scenarios.SlowDisk(scenarios.Others, delay)))
 }
 
@@ -31,7 +32,7 @@ func syncTime(c *Case, random *rand.Rand) {
 func clockJumps(c *Case, random *rand.Rand) {
 	for range 2 + random.IntN(4) {
 		node := scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes))
-		by := time.Duration(math.Pow(1200, random.Float64())) * oneOf(random, time.Second, -time.Second)
+		by := time.Duration(math.Pow(1200, random.Float64())) * pick.One(random, time.Second, -time.Second)
 		at := seconds(random, int(faultsFrom.Seconds())+1, int(c.settled().Seconds()))
 		c.Background = append(c.Background, scenarios.At(at, scenarios.ClockJump(node, by)))
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/pick"
 	"muster/internal/stage/timescale"
 	"muster/model"
 	"muster/registries"
@@ -55,22 +56,29 @@ const (
 
 // has reports whether the space offers all that is needed.
 func (s Space) has(needs ...string) bool {
-	return !slices.ContainsFunc(needs, func(need string) bool {
-		if s.Registry != nil { // a driver offers only the basic calls
-			return true
+	for _, need := range needs {
+		if !s.offers(need) {
+			return false
 		}
-		switch need {
-		case someGRPC:
-			return s.Protocol == model.HTTP
-		case serviceRoutes:
-			return slices.Contains(s.Ignored, checker.Services)
-		case anyProfile:
-			return s.Profile != "" || s.Protocol == model.GRPC
-		case anyProtocol:
-			return s.Protocol != ""
-		}
-		return slices.Contains(s.lacks, need)
-	})
+	}
+	return true
+}
+
+func (s Space) offers(need string) bool {
+	if s.Registry != nil { // a driver offers only the basic calls
+		return false
+	}
+	switch need {
+	case someGRPC:
+		return s.Protocol != model.HTTP
+	case serviceRoutes:
+		return !slices.Contains(s.Ignored, checker.Services)
+	case anyProfile:
+		return s.Profile == "" && s.Protocol != model.GRPC
+	case anyProtocol:
+		return s.Protocol == ""
+	}
+	return !slices.Contains(s.lacks, need)
 }
 
 // Case describes one run of a search.
@@ -106,13 +114,13 @@ const (
 	judgedFor = 8 * time.Second
 	// workAfter is how long clients usually continue after the faults.
 	workAfter = 3 * time.Second
-	// shortFaults is the most seconds for which faults occur in a case that is not slow.
+	// shortFaults is the maximum period of faults, in seconds, in a case that is not slow.
 	shortFaults = 16
 	// usualTimeout limits a request.
 	usualTimeout = 3 * time.Second
 )
 
-// draw returns a case without faults.
+// draw returns a case without faults. It draws again if the case has nothing to judge, or does not fit the registry.
 func (s Space) draw(random *rand.Rand) Case {
 	if s.Hunt != nil {
 		return s.drawHunted(random)
@@ -122,12 +130,13 @@ func (s Space) draw(random *rand.Rand) Case {
 	if s.Profile == scenarios.Nacos1 {
 		nacos1(&c, random)
 	}
-	density := oneOf(random, densities...)
+	density := pick.One(random, densities...)
 	for _, u := range usages {
 		if random.Float64() < u.chance(density) && s.has(u.needs...) && (u.fits == nil || u.fits(&c)) {
 			u.add(&c, random)
 		}
-		if s.Protocol == model.GRPC { // after each usage, because later ones depend on it, and it on earlier ones
+		// A usage may add clients, which must switch to gRPC before the next usage looks at their protocol.
+		if s.Protocol == model.GRPC {
 			overGRPC(&c, random)
 		}
 	}
@@ -136,7 +145,8 @@ func (s Space) draw(random *rand.Rand) Case {
 	}
 	c.schedule()
 	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
-	c.Scenario.Cluster.UnsyncedStart = s.Registry == nil // or a folder sync that a node omits would go unnoticed
+	// A sync of all names at the start would hide that a node omits the sync of a folder.
+	c.Scenario.Cluster.UnsyncedStart = s.Registry == nil
 	if s.Registry != nil {
 		// The faults come later. Fit must expect them, or it would judge the registry as in a calm run.
 		c.Scenario.Draw = &scenarios.Draw{}
@@ -204,13 +214,14 @@ func (c *Case) schedule() {
 		load.ObserveInterval *= 2
 	}
 	load.OperationsPerSecond = min(load.OperationsPerSecond, c.highestRate())
-	fastest := time.Duration(2000*float64(load.Variety.Rivals)/c.highestRate()) * time.Millisecond
-	load.Variety.RivalPace = max(load.Variety.RivalPace, fastest)
+	// Each rival does two operations at its pace.
+	minPace := time.Duration(2*1000*float64(load.Variety.Rivals)/c.highestRate()) * time.Millisecond
+	load.Variety.RivalPace = max(load.Variety.RivalPace, minPace)
 }
 
 // highestRate returns the operations per second that the case can afford.
 func (c *Case) highestRate() float64 {
-	operations := 800.0
+	operations := 800.0 // in the whole run
 	if c.provides() {
 		operations /= 2
 	}
@@ -332,8 +343,6 @@ func (c *Case) cost() float64 {
 	idle := nodes * (1 + services/load.ObserveInterval.Seconds())
 	return idle*c.Scenario.Lasts.Seconds() + c.rate()*(load.Stop-load.WarmUp-load.Variety.QuietFor).Seconds()*nodes/2
 }
-
-func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
 
 // seconds draws whole seconds, both ends included.
 func seconds(random *rand.Rand, from, to int) time.Duration {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/pick"
 	"muster/internal/harness/search"
 	"muster/model/run"
 	"muster/scenarios"
@@ -57,13 +58,13 @@ func (c *Case) contend(random *rand.Rand) {
 	switch load := &c.Scenario.Load; {
 	case c.Hunt != nil: // its load is busy already
 	case c.shares():
-		load.Variety.Pace, load.Lockstep = time.Second/2, oneOf(random, time.Second/4, time.Second/2)
+		load.Variety.Pace, load.Lockstep = time.Second/2, pick.One(random, time.Second/4, time.Second/2)
 	case c.provides():
 		load.OperationsPerSecond = max(load.OperationsPerSecond, 6/c.stretched(time.Second).Seconds())
-		load.Lockstep = oneOf(random, time.Second/4, time.Second/2)
+		load.Lockstep = pick.One(random, time.Second/4, time.Second/2)
 	default:
 		load.OperationsPerSecond = max(load.OperationsPerSecond, min(60, 2*c.highestRate()))
-		load.Lockstep = oneOf(random, time.Second/20, time.Second/10)
+		load.Lockstep = pick.One(random, time.Second/20, time.Second/10)
 		load.ReadShare = max(load.ReadShare, 0.5) // a wrong state may last only until the next write
 	}
 }
@@ -105,7 +106,7 @@ func oneForEachLabel(all []Moment, random *rand.Rand) (sample []Moment) {
 // aimAtDelay returns a variation in which a node crashes or is killed while one of its goroutines is delayed, or false
 // if that is impossible. The fault comes late in the delay, when the other goroutines have got furthest.
 func (s *Search) aimAtDelay(parent Case, m Moment, random *rand.Rand) (branch, bool) {
-	kind, at := oneOf(random, run.KindCrash, run.KindKill), m.At+m.For-m.For/8
+	kind, at := pick.One(random, run.KindCrash, run.KindKill), m.At+m.For-m.For/8
 	p := s.planner(parent.before(m.At), random)
 	if !parent.allows(kind) || !p.Inject(at, kind, scenarios.Node(m.Node)) {
 		return branch{}, false

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/pick"
 	"muster/scenarios"
 )
 
@@ -24,7 +25,7 @@ func (p *planner) injectSingle(from time.Duration) {
 	at := max(from, p.of.from()+time.Duration(2000+p.Random.IntN(10_000))*time.Millisecond)
 	role := scenarios.Any
 	if len(p.Roles) > 0 {
-		role = oneOf(p.Random, p.Roles...)
+		role = pick.One(p.Random, p.Roles...)
 	}
 	for _, kind := range p.Kinds {
 		if at < p.Until && p.Inject(at, kind, role) {

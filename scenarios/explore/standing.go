@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/pick"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -21,8 +22,8 @@ func (c *Case) drawStanding(random *rand.Rand) {
 		nodes = append(nodes, scenarios.Node(1+i))
 	}
 	node, others := nodes[:1:1], scenarios.Side(scenarios.Others)
-	c.Standing = new(oneOf(random,
-		scenarios.ClockOffset(node[0], oneOf[time.Duration](random, 1, -1)*seconds(random, 1, 600)),
+	c.Standing = new(pick.One(random,
+		scenarios.ClockOffset(node[0], pick.One[time.Duration](random, 1, -1)*seconds(random, 1, 600)),
 		scenarios.Crash(nodes[1:]...),
 		scenarios.Kill(nodes[1:]...),
 		scenarios.Crash(node...),

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/pick"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -199,7 +200,7 @@ func longFaults(c *Case, random *rand.Rand) {
 	c.load().Stop = c.Until + workAfter
 }
 
-func moreNodes(c *Case, random *rand.Rand) { c.Scenario.Cluster.Nodes = oneOf(random, 4, 5) }
+func moreNodes(c *Case, random *rand.Rand) { c.Scenario.Cluster.Nodes = pick.One(random, 4, 5) }
 
 func nacos1(c *Case, _ *rand.Rand) {
 	c.Scenario.Profiles[0] = scenarios.Nacos1
@@ -210,8 +211,8 @@ func nacos1(c *Case, _ *rand.Rand) {
 func writers(c *Case, random *rand.Rand) {
 	load := c.load()
 	load.PersistentServices = 1 + random.IntN(2)
-	load.PersistentClients = load.PersistentServices * oneOf(random, 3, 4)
-	load.OperationsPerSecond, load.ReadShare = oneOf(random, 10.0, 25, 60), oneOf(random, 0.3, 0.5, 0.7)
+	load.PersistentClients = load.PersistentServices * pick.One(random, 3, 4)
+	load.OperationsPerSecond, load.ReadShare = pick.One(random, 10.0, 25, 60), pick.One(random, 0.3, 0.5, 0.7)
 	c.expect(checker.Linearizable, checker.Durable)
 }
 
@@ -220,14 +221,15 @@ func providers(c *Case, random *rand.Rand) {
 	load := c.load()
 	load.EphemeralServices, load.EphemeralClients = 1+random.IntN(2), 6+random.IntN(4)
 	if load.PersistentClients == 0 {
-		load.OperationsPerSecond, load.ReadShare = oneOf(random, 4.0, 6), 0.3
+		load.OperationsPerSecond, load.ReadShare = pick.One(random, 4.0, 6), 0.3
 	}
 	c.expect(checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry)
 }
 
 // sharedServices adds the clients that have instances in several services, and change all their fields.
 func sharedServices(c *Case, random *rand.Rand) {
-	c.variety().Providers, c.variety().Pace = 4+random.IntN(4), oneOf(random, time.Second/2, time.Second, 2*time.Second)
+	c.variety().Providers = 4 + random.IntN(4)
+	c.variety().Pace = pick.One(random, time.Second/2, time.Second, 2*time.Second)
 	c.expect(checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.NoGhost,
 		checker.Spread, checker.Services)
 }
@@ -243,7 +245,7 @@ func operators(c *Case, _ *rand.Rand) { c.variety().Operators = 2 }
 // each node probes only its share.
 func servers(c *Case, random *rand.Rand) {
 	load := c.load()
-	load.Servers, load.ServersAlsoIn = 5, oneOf(random, "", "staging")
+	load.Servers, load.ServersAlsoIn = 5, pick.One(random, "", "staging")
 	load.Outages = []model.Outage{
 		{Server: 1, From: c.duringFaults(random), For: seconds(random, 5, 20)},
 		{Server: 2, From: c.duringFaults(random)},
@@ -256,7 +258,7 @@ func servers(c *Case, random *rand.Rand) {
 // rivals adds writers of the same instances at every node.
 func rivals(c *Case, random *rand.Rand) {
 	v := c.variety()
-	v.Rivals, v.RivalPace = 2*c.Scenario.Cluster.Nodes, oneOf(random, time.Second/5, time.Second/2)
+	v.Rivals, v.RivalPace = 2*c.Scenario.Cluster.Nodes, pick.One(random, time.Second/5, time.Second/2)
 	c.expect(checker.Linearizable, checker.Durable)
 }
 
@@ -273,7 +275,7 @@ func watchers(c *Case, _ *rand.Rand) {
 }
 
 func maintenance(c *Case, random *rand.Rand) {
-	c.variety().Maintenance = oneOf(random, time.Second/2, 2*time.Second, 5*time.Second)
+	c.variety().Maintenance = pick.One(random, time.Second/2, 2*time.Second, 5*time.Second)
 }
 
 func administration(c *Case, _ *rand.Rand) {
@@ -281,7 +283,9 @@ func administration(c *Case, _ *rand.Rand) {
 	c.expect(checker.Services)
 }
 
-func mixedProtocols(c *Case, random *rand.Rand) { c.variety().GRPCShare = oneOf(random, 0.4, 0.6, 0.7) }
+func mixedProtocols(c *Case, random *rand.Rand) {
+	c.variety().GRPCShare = pick.One(random, 0.4, 0.6, 0.7)
+}
 
 // logins turns on authentication. Clients that need more than one namespace log in as the administrator.
 func logins(c *Case, _ *rand.Rand) {
@@ -305,7 +309,7 @@ func overGRPC(c *Case, _ *rand.Rand) { c.Scenario = c.Scenario.Over(model.GRPC) 
 
 // shortTimeouts keeps clients busy during faults, and leaves more writes with an unknown outcome.
 func shortTimeouts(c *Case, random *rand.Rand) {
-	c.load().Timeout = oneOf(random, time.Second/4, time.Second)
+	c.load().Timeout = pick.One(random, time.Second/4, time.Second)
 }
 
 // earlyStop ends the writes before the faults end, so that no later write repairs a missed push or sync.
@@ -321,14 +325,14 @@ func lateWork(c *Case, random *rand.Rand) {
 // longQuiet adds a phase without changes that outlasts every lease and timer of a node.
 func longQuiet(c *Case, random *rand.Rand) {
 	v := c.variety()
-	v.QuietFrom, v.QuietFor = oneOf(random, (faultsFrom+c.Until)/2, c.settled()), scenarios.LongQuiet
+	v.QuietFrom, v.QuietFor = pick.One(random, (faultsFrom+c.Until)/2, c.settled()), scenarios.LongQuiet
 	c.load().Stop = v.QuietFrom + v.QuietFor + 15*time.Second
 }
 
 // lowRate leaves most data unchanged for longer than a fault lasts.
 func lowRate(c *Case, random *rand.Rand) {
 	load := c.load()
-	load.OperationsPerSecond = min(load.OperationsPerSecond, oneOf(random, 0.5, 1))
+	load.OperationsPerSecond = min(load.OperationsPerSecond, pick.One(random, 0.5, 1))
 	load.Variety.RivalPace = 2 * time.Duration(load.Variety.Rivals) * time.Second
 	if c.shares() {
 		load.Variety.Pace = time.Duration(load.Variety.Providers) * time.Second
@@ -361,9 +365,9 @@ func lateSilence(c *Case, random *rand.Rand) {
 
 // snapshots keeps the log so short that a node needs a snapshot after a few seconds of absence.
 func snapshots(c *Case, random *rand.Rand) {
-	entries := oneOf(random, 2, 2, 4, 8)
+	entries := pick.One(random, 2, 2, 4, 8)
 	if min(c.rate(), c.highestRate()) > 20 {
-		entries = oneOf(random, 8, 16, 64)
+		entries = pick.One(random, 8, 16, 64)
 	}
 	c.startWith(snapshotFlag, strconv.Itoa(entries))
 }

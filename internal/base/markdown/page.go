@@ -1,4 +1,4 @@
-// Package markdown updates the generated tables in Markdown files.
+// Package markdown writes tables, and updates the generated ones in Markdown files.
 package markdown
 
 import (

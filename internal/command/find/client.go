@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/internal/base/markdown"
+	"muster/internal/base/stats"
 	"muster/internal/base/visible"
 	"muster/internal/command/find/discovery"
 	"muster/internal/results/exit"
@@ -179,22 +180,21 @@ func (f Finder) tabulateClient(ctx context.Context, file string, searches int, b
 	if err != nil {
 		return err
 	}
-	slices.Sort(lengths)
-	row := fmt.Sprintf("%s %d | %d | %d of %d |\n",
-		cellsOfClient(bug), searches, lengths[searches/2], len(failed), len(results))
+	row := clientRow(bug, searches, stats.UpperMedian(lengths), fmt.Sprintf("%d of %d", len(failed), len(results)))
 	err = markdown.Update(file, ClientTableBegin, func(old string) string { return withClientRow(old, row) })
 	return errors.Join(err, checkClientControl(bug, failed))
 }
 
-// cellsOfClient returns the cells of a bug's row that need no measurement.
-func cellsOfClient(bug discovery.Bug) string {
-	return fmt.Sprintf("| [%s](%s) | %s | %s | %s |", bug.Name, bug.Source, bug.Lost, bug.Affected, bug.Control())
+// clientRow returns a bug's row: its description, followed by the measured cells.
+func clientRow(bug discovery.Bug, measured ...any) string {
+	link := fmt.Sprintf("[%s](%s)", bug.Name, bug.Source)
+	return markdown.Row(append([]any{link, bug.Lost, bug.Affected, bug.Control()}, measured...)...)
 }
 
 // withClientRow returns the table of clients with one bug's row replaced or added.
 func withClientRow(old, row string) string {
-	table := "| `muster find` | what users lost | affected | control | searches | seeds | failed in the control |\n" +
-		"|---|---|---|---|--:|--:|--:|\n"
+	table := markdown.Header("`muster find`", "what users lost", "affected", "control", "searches:", "seeds:",
+		"failed in the control:")
 	for _, bug := range discovery.All() {
 		table += rowOf(bug.Name, row+old)
 	}

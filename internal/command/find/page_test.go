@@ -19,13 +19,13 @@ var update = flag.Bool("update", false, "rewrite the tables of bugs in docs/find
 
 func TestManualListsEveryBug(t *testing.T) {
 	const file = "../../../docs/findings.md"
-	servers := "| `muster find` | what users lost | affected | fixed |\n|---|---|---|---|\n"
+	servers := markdown.Header("`muster find`", "what users lost", "affected", "fixed")
 	for _, bug := range findings.All() {
-		servers += cellsOf(bug) + "\n"
+		servers += serverRow(bug)
 	}
-	clients := "| `muster find` | what users lost | affected | control |\n|---|---|---|---|\n"
+	clients := markdown.Header("`muster find`", "what users lost", "affected", "control")
 	for _, bug := range discovery.All() {
-		clients += cellsOfClient(bug) + "\n"
+		clients += clientRow(bug)
 	}
 	for name, table := range map[string]string{"servers": servers, "clients": clients} {
 		begin := "<!-- " + name + ": written by make generate -->\n"

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
 	"muster/findings"
 	"muster/internal/base/markdown"
+	"muster/internal/base/stats"
 	"muster/internal/command/find/discovery"
 )
 
@@ -79,8 +79,8 @@ func (f Finder) Tabulate(ctx context.Context, file string, searches int, names .
 
 // withRow returns a table with one bug's row replaced or added.
 func withRow(old, row string) string {
-	table := "| `muster find` | what users lost | affected | fixed " +
-		"| searches | seeds | CPU s | failed when fixed |\n|---|---|---|---|--:|--:|--:|--:|\n"
+	table := markdown.Header("`muster find`", "what users lost", "affected", "fixed", "searches:", "seeds:", "CPU s:",
+		"failed when fixed:")
 	for _, bug := range findings.All() {
 		table += rowOf(bug.Name, row+old)
 	}
@@ -159,16 +159,16 @@ func (m measurement) row(finding findings.Finding) string {
 	if len(m.unpreempted) > 0 {
 		control = strings.TrimSpace(control + " (without preemption: " + failures(m.unpreempted) + ")")
 	}
-	seeds, costs := slices.Sorted(slices.Values(m.seeds)), slices.Sorted(slices.Values(m.costs))
-	return fmt.Sprintf("%s %d | %d | %.1f | %s |\n",
-		cellsOf(finding), len(seeds), seeds[len(seeds)/2], costs[len(costs)/2].Seconds(), control)
+	cost := fmt.Sprintf("%.1f", stats.UpperMedian(m.costs).Seconds())
+	return serverRow(finding, len(m.seeds), stats.UpperMedian(m.seeds), cost, control)
 }
 
-// cellsOf returns the cells of a bug's row that need no measurement.
-func cellsOf(bug findings.Finding) string {
+// serverRow returns a bug's row: its description, followed by the measured cells.
+func serverRow(bug findings.Finding, measured ...any) string {
 	fixed := bug.Mended.Version
 	if fixed == bug.Has.Version {
 		fixed = "`" + strings.TrimPrefix(bug.Mended.Settings, bug.Has.Settings+", ") + "`"
 	}
-	return fmt.Sprintf("| [%s](%s) | %s | %s | %s |", bug.Name, bug.Source, bug.Lost, bug.Has.Version, fixed)
+	link := fmt.Sprintf("[%s](%s)", bug.Name, bug.Source)
+	return markdown.Row(append([]any{link, bug.Lost, bug.Has.Version, fixed}, measured...)...)
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"muster/internal/base/markdown"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -69,8 +70,6 @@ const liveHeading = `
 In [live runs](limits.md#live-runs), clock faults move only the wall clock of Java servers, through libfaketime. These
 kinds are skipped:
 
-| kinds | why |
-|---|---|
 `
 
 const defectsHeading = `
@@ -82,8 +81,6 @@ from the start. The fault ` + "`failpoint`" + ` switches one on during a run.
 The last column names the scenario and the properties that detect each defect, or else the command or test that does.
 *(varied)* means that the scenario needs different times or a different load than it has in the catalog.
 
-| defect | what goes wrong | modelled on | detected by |
-|---|---|---|---|
 `
 
 // families lists the fault families with their headings.
@@ -105,8 +102,8 @@ func WriteFaultPage(w io.Writer) error {
 	var page strings.Builder
 	page.WriteString(faultsIntroduction)
 	for _, f := range families {
-		fmt.Fprintf(&page, "\n## %s\n\n| kind | what it does | targets | parameters | undone by |\n"+
-			"|---|---|---|---|---|\n", f.title)
+		fmt.Fprintf(&page, "\n## %s\n\n%s", f.title,
+			markdown.Header("kind", "what it does", "targets", "parameters", "undone by"))
 		for _, fault := range run.Faults() {
 			if fault.Family == f.family {
 				page.WriteString(faultRow(fault))
@@ -121,11 +118,11 @@ func WriteFaultPage(w io.Writer) error {
 			page.WriteString(disksNote)
 		}
 	}
-	page.WriteString(liveHeading)
+	page.WriteString(liveHeading + markdown.Header("kinds", "why"))
 	writeSkipped(&page)
-	page.WriteString(defectsHeading)
+	page.WriteString(defectsHeading + markdown.Header("defect", "what goes wrong", "modelled on", "detected by"))
 	for _, d := range scenarios.Defects() {
-		fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", d.Name, d.Does, d.Source, d.Noticed)
+		page.WriteString(markdown.Row("`"+d.Name+"`", d.Does, d.Source, d.Noticed))
 	}
 	_, err := io.WriteString(w, page.String())
 	return err
@@ -170,7 +167,7 @@ func faultRow(fault run.Fault) string {
 	if fault.Cuts {
 		footnote = "¹"
 	}
-	return fmt.Sprintf("| `%s`%s | %s | %s | %s | %s |\n", fault.Kind, footnote, fault.Does, targets(fault),
+	return markdown.Row("`"+string(fault.Kind)+"`"+footnote, fault.Does, targets(fault),
 		strings.Join(parameters, ", "), strings.Join(undoing, ", "))
 }
 
@@ -189,6 +186,6 @@ func writeSkipped(page *strings.Builder) {
 		kinds[why] = append(kinds[why], "`"+string(kind)+"`")
 	}
 	for _, why := range reasons {
-		fmt.Fprintf(page, "| %s | %s |\n", strings.Join(kinds[why], ", "), why)
+		page.WriteString(markdown.Row(strings.Join(kinds[why], ", "), why))
 	}
 }

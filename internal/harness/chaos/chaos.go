@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/pick"
 	"muster/internal/harness/cases"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -115,7 +116,7 @@ func (d *drawing) pace() time.Duration {
 		return slowest
 	}
 	paces := slices.DeleteFunc([]time.Duration{1, 10, 30}, func(pace time.Duration) bool { return pace > slowest })
-	return oneOf(d.random, paces)
+	return pick.One(d.random, paces...)
 }
 
 // plan adds the faults of a planner.
@@ -200,5 +201,3 @@ func (d *drawing) finish(from time.Duration) []cases.Fault {
 	slices.SortStableFunc(d.faults, func(a, b cases.Fault) int { return cmp.Compare(a.At, b.At) })
 	return d.faults
 }
-
-func oneOf[T any](random *rand.Rand, choices []T) T { return choices[random.IntN(len(choices))] }

@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"muster/internal/base/pick"
 	"muster/internal/harness/cases"
 	"muster/model/run"
 	"muster/scenarios"
@@ -44,11 +45,11 @@ func (d *drawing) place(f *cases.Fault) bool {
 
 // isEverywhere reports whether a fault may affect all machines at once.
 func (d *drawing) isEverywhere() bool {
-	maximum := 0
+	maxAffected := 0
 	for _, g := range d.Groups {
-		maximum += g.MaxAffected
+		maxAffected += g.MaxAffected
 	}
-	return maximum >= len(d.Programs)
+	return maxAffected >= len(d.Programs)
 }
 
 // targets draws up to one machine for each role, all from one group. It spares stopped machines, and keeps to the
@@ -56,21 +57,22 @@ func (d *drawing) isEverywhere() bool {
 func (d *drawing) targets(f cases.Fault, roles []scenarios.Role) (chosen []string) {
 	faulty, stopped := d.affected(f)
 	candidates := func(g Group) []string {
-		sick := slices.DeleteFunc(slices.Clone(g.Machines), func(name string) bool { return !faulty[name] })
-		if len(sick) < g.MaxAffected {
-			sick = slices.Clone(g.Machines)
-		}
-		return slices.DeleteFunc(sick, func(name string) bool { return stopped[name] || slices.Contains(chosen, name) })
+		affected := slices.DeleteFunc(slices.Clone(g.Machines), func(name string) bool { return !faulty[name] })
+		atLimit := len(affected) >= g.MaxAffected
+		return slices.DeleteFunc(slices.Clone(g.Machines), func(name string) bool {
+			return atLimit && !faulty[name] || stopped[name] || slices.Contains(chosen, name)
+		})
 	}
 	groups := slices.DeleteFunc(slices.Clone(d.Groups), func(g Group) bool {
 		left := candidates(g)
-		return len(left) == 0 || g.SparesDisks && f.Kind.Fault().Fells ||
-			roles[0] != scenarios.Any && !slices.Contains(left, string(roles[0]))
+		spared := g.SparesDisks && f.Kind.Fault().Fells
+		lacksNamed := roles[0] != scenarios.Any && !slices.Contains(left, string(roles[0]))
+		return len(left) == 0 || spared || lacksNamed
 	})
 	if len(groups) == 0 {
 		return nil
 	}
-	group := oneOf(d.random, groups)
+	group := pick.One(d.random, groups...)
 	for _, role := range roles {
 		left := candidates(group)
 		if len(left) == 0 {
@@ -78,7 +80,7 @@ func (d *drawing) targets(f cases.Fault, roles []scenarios.Role) (chosen []strin
 		}
 		name := string(role)
 		if role == scenarios.Any {
-			name = oneOf(d.random, left)
+			name = pick.One(d.random, left...)
 		}
 		chosen, faulty[name] = append(chosen, name), true
 	}
@@ -108,7 +110,7 @@ func (d *drawing) opposite(targets []string, role scenarios.Role) []string {
 	case len(others) == 0 || role == scenarios.Clients:
 		return d.Clients
 	case role == scenarios.Any:
-		return []string{oneOf(d.random, others)}
+		return []string{pick.One(d.random, others...)}
 	}
 	return others
 }

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"sort"
+
+	"muster/internal/base/stats"
 )
 
 // noticed describes the smallest changes of the main measures that would have been Large in half of their cases, and
@@ -27,7 +29,7 @@ func noticed(all []Series, size Size) (changes []string) {
 			}
 		}
 		if len(margins) > 0 {
-			changes = append(changes, fmt.Sprintf(m.phrase, amount(median(margins), unit)))
+			changes = append(changes, fmt.Sprintf(m.phrase, amount(stats.Median(margins), unit)))
 		}
 	}
 	share := 1 - math.Pow(0.05, 1/float64(max(1, size.ChangedRuns)))

@@ -19,10 +19,10 @@ func TestRankSumIsExact(t *testing.T) {
 		"two of three above":             {[]float64{1, 2, 4}, []float64{3, 5, 6}, 2.0 / 20},
 		"all equal":                      {[]float64{1, 1, 1}, []float64{1, 1, 1}, 1},
 		"ties":                           {[]float64{0, 0, 1}, []float64{0, 1, 1}, 10.0 / 20},
-		"nothing to Compare with":        {nil, []float64{1}, 1},
+		"nothing to compare with":        {nil, []float64{1}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.InDelta(t, c.want, Ranking{}.Compare(c.baseline, c.current).High, 1e-12)
+			require.InDelta(t, c.want, new(ranking).compare(c.baseline, c.current).high, 1e-12)
 		})
 	}
 }
@@ -57,7 +57,7 @@ func TestRankSumCountsEveryDivision(t *testing.T) {
 				}
 			}
 		}
-		require.InDelta(t, reaching/all, Ranking{}.Compare(pooled[:n], pooled[n:]).High, 1e-12)
+		require.InDelta(t, reaching/all, new(ranking).compare(pooled[:n], pooled[n:]).high, 1e-12)
 	}
 }
 
@@ -69,11 +69,11 @@ func TestTheApproximationMeetsTheExactTest(t *testing.T) {
 			baseline = append(baseline, math.Round(random.NormFloat64()*5)/5)
 			current = append(current, math.Round((random.NormFloat64()+shift)*5)/5)
 		}
-		exact := Ranking{}.Compare(baseline, current)
-		var approximate Tendency
-		approximate.Add(baseline, current)
-		require.InDelta(t, exact.High, approximate.Chance().High, 0.01)
-		require.InDelta(t, exact.Low, approximate.Chance().Low, 0.01)
+		exact := new(ranking).compare(baseline, current)
+		var approximate stratified
+		approximate.add(baseline, current)
+		require.InDelta(t, exact.high, approximate.pValues().high, 0.01)
+		require.InDelta(t, exact.low, approximate.pValues().low, 0.01)
 	}
 }
 
@@ -81,7 +81,7 @@ func TestSignificantAmongMany(t *testing.T) {
 	any := []float64{0, 0, 0}
 	for name, c := range map[string]struct {
 		probabilities, minimum []float64
-		found, inRunning       []bool
+		found, testable        []bool
 	}{
 		"the second may be larger than the first": {
 			[]float64{0.01, 0.06, 0.02}, any, []bool{true, false, true}, []bool{true, true, true},
@@ -100,9 +100,9 @@ func TestSignificantAmongMany(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			found, inRunning := Significant(c.probabilities, c.minimum, 0.05)
+			found, testable := significant(c.probabilities, c.minimum, 0.05)
 			require.Equal(t, c.found, found)
-			require.Equal(t, c.inRunning, inRunning)
+			require.Equal(t, c.testable, testable)
 		})
 	}
 }

@@ -1,8 +1,8 @@
 // Package regression decides whether a changed build is worse than its base, and says how.
 //
 // A [Series] is one measure of one case on both builds. It is worse if the changed build's values rank higher than
-// chance allows ([Ranking]). A comparison of finished runs spends its rate of false alarms at once ([Significant]). A
-// [Sequential] comparison spends it in parts, as suspicions arise. Both end in a [Report].
+// chance allows. A [Batch] compares finished runs, and spends its rate of false alarms at once. A [Sequential]
+// comparison spends it in parts, as suspicions arise. Both use the same rank test, and end in a [Report].
 package regression
 
 import (

@@ -33,7 +33,7 @@ type Sequential struct {
 	byName map[string]*testCase
 	trials int
 	streak streak
-	ranks  Ranking
+	ranks  ranking
 	// baseFailures holds the kinds of failure that the base has shown in any case.
 	baseFailures map[string]bool
 }
@@ -60,7 +60,7 @@ type trial struct {
 func newLooks(rate float64) map[int]float64 {
 	const firstPart = 0.3
 	first := 1
-	for Choices(2*first, first)*rate*firstPart < 1 {
+	for binomial(2*first, first)*rate*firstPart < 1 {
 		first++
 	}
 	var later []int
@@ -120,7 +120,7 @@ func (s *streak) add(c *testCase) {
 // of a case is never evidence, so a search may have selected it. Each later pair must be added, whatever it shows.
 func (t *Sequential) Add(name string, base, changed Sample) {
 	if t.byName == nil {
-		t.byName, t.ranks, t.baseFailures = map[string]*testCase{}, Ranking{}, map[string]bool{}
+		t.byName, t.baseFailures = map[string]*testCase{}, map[string]bool{}
 	}
 	c := t.byName[name]
 	if c == nil {
@@ -137,7 +137,7 @@ func (t *Sequential) Add(name string, base, changed Sample) {
 		if rate, due := trial.looks[len(c.base)-trial.from]; due && slices.Contains(c.suspects, trial.series) {
 			s := &c.series[trial.series]
 			fresh := s.over(c.base[trial.from:], c.changed[trial.from:])
-			s.Confirmed = s.Confirmed || t.ranks.exact(fresh.sides()).High <= rate
+			s.Confirmed = s.Confirmed || t.ranks.exact(fresh.sides()).high <= rate
 		}
 	}
 	if len(c.base) >= screening && !c.confirmed() {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/stats"
 	"muster/internal/testing/slow"
 	"muster/model/run"
 )
@@ -140,7 +141,7 @@ func TestPower(t *testing.T) {
 				pairs = append(pairs, float64(n))
 			}
 		}
-		t.Log(name, count, "median pairs:", median(pairs))
+		t.Log(name, count, "median pairs:", stats.Median(pairs))
 		assert.GreaterOrEqual(t, count[Worse], c.percent, name)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/stats"
 	"muster/internal/base/words"
 )
 
@@ -46,6 +47,26 @@ func (s Series) sides() (low, high []float64) {
 	return s.Base, s.Changed
 }
 
+// signed returns the values of both builds, negated if necessary so that higher is worse.
+func (s Series) signed() (base, changed []float64) {
+	if !s.HigherIsBetter {
+		return s.Base, s.Changed
+	}
+	negated := func(values []float64) (all []float64) {
+		for _, value := range values {
+			all = append(all, -value)
+		}
+		return all
+	}
+	return negated(s.Base), negated(s.Changed)
+}
+
+// MedianWorse reports whether the changed build's median is worse, by any amount.
+func (s Series) MedianWorse() bool {
+	low, high := s.sides()
+	return stats.Median(high) > stats.Median(low)
+}
+
 // newlyBroken reports whether the series counts a bug that only the changed build has shown.
 func (s Series) newlyBroken() bool {
 	return s.Failure != nil && s.Failure.Broken() && mean(s.Base) == 0 && mean(s.Changed) > 0
@@ -80,34 +101,34 @@ func (s Series) beyondChance(deviations float64) float64 {
 	return min(1, 0.5+deviations*math.Sqrt((a+b+1)/(12*a*b)))
 }
 
-// exceeds reports whether the changed build is worse by a multiple of the measure's share and step. That may be true of
-// its median, if the series has some dominance. It may also be true twice over of a quarter of its runs, and at least
-// of some number, compared with the base's worst run.
-func (s Series) exceeds(multiple, dominance float64, runs int) bool {
+// exceeds reports whether the changed build is worse by a margin, which is a multiple of the measure's share or step.
+// Either its median exceeds the base's by the margin, and the series has minDominance. Or a quarter of its runs, and at
+// least minRuns, exceed the base's worst run by two margins.
+func (s Series) exceeds(multiple, minDominance float64, minRuns int) bool {
 	low, high := s.sides()
 	m := s.measure()
 	if len(low) == 0 || len(high) == 0 || m.step == 0 {
 		return false
 	}
-	bar := func(value float64) float64 { return value + multiple*max(m.share*value, m.step) }
+	plusMargin := func(value float64) float64 { return value + multiple*max(m.share*value, m.step) }
 	// Lower medians, because one outlier would move the median of two runs.
-	was, is := lowerMedian(low), lowerMedian(high)
+	was, is := stats.LowerMedian(low), stats.LowerMedian(high)
 	switch {
 	case len(high) == 1: // among many measures, a single run is often the worst
 		was = slices.Max(low)
 	case s.Failure != nil:
 		was, is = mean(low), mean(high)
 	}
-	if s.newlyBroken() || is >= bar(was) && s.dominance() >= dominance {
+	if s.newlyBroken() || is >= plusMargin(was) && s.dominance() >= minDominance {
 		return true
 	}
-	beyond, far := 0, bar(bar(slices.Max(low)))
+	beyond, far := 0, plusMargin(plusMargin(slices.Max(low)))
 	for _, value := range high {
 		if value >= far {
 			beyond++
 		}
 	}
-	return beyond >= runs && 4*beyond >= len(high)
+	return beyond >= minRuns && 4*beyond >= len(high)
 }
 
 // dominance returns the probability that a run of the changed build is worse than one of the base. A tie counts half.
@@ -131,8 +152,8 @@ func (s Series) strength() float64 {
 
 // typical returns the medians of both builds. If only a part of the runs differ, it returns the means.
 func (s Series) typical() (base, changed float64) {
-	if low, high := s.sides(); median(high) > 1.05*median(low) {
-		return median(s.Base), median(s.Changed)
+	if low, high := s.sides(); stats.Median(high) > 1.05*stats.Median(low) {
+		return stats.Median(s.Base), stats.Median(s.Changed)
 	}
 	return mean(s.Base), mean(s.Changed)
 }
@@ -186,17 +207,5 @@ func (s Series) over(base, changed []Sample) Series {
 	return s
 }
 
-// mean and median return 0 without values.
+// mean returns 0 without values.
 func mean(values []float64) float64 { return sum(values) / float64(max(1, len(values))) }
-
-func median(values []float64) float64 {
-	if len(values) == 0 {
-		return 0
-	}
-	sorted := slices.Sorted(slices.Values(values))
-	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
-}
-
-func lowerMedian(values []float64) float64 {
-	return slices.Sorted(slices.Values(values))[(len(values)-1)/2]
-}

@@ -77,7 +77,7 @@ func TestTableKeepsOtherRowsAndShowsFailures(t *testing.T) {
 	assert.Regexp(t, `(?s)1 of 3 programs pass.*\[bbolt\].*\[wal\].*\[flock\]`, table)
 	assert.Contains(t, table, "| passes | **fails**: loses records |  |\n")
 	assert.Contains(t, table, "| passes | keeps synced writes | that: e.org/f; this: a/b, c.org/d |\n")
-	assert.Contains(t, table, `| **fails**: does not build: a \| \<b> |  |  |`+"\n")
+	assert.Contains(t, table, `| **fails**: does not build: a \| &lt;b> |  |  |`+"\n")
 	assert.NotRegexp(t, "gone|fixed since", table)
 }
 

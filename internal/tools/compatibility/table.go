@@ -8,19 +8,19 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/markdown"
+	"muster/model/text"
 	"muster/sim/guest"
 )
 
 const (
 	tableBegin = "<!-- written by make programs -->\n"
-	tableHead  = "| program | version | the smoke test | result | power cut | other code than on Linux |\n" +
-		"|---|---|---|---|---|---|\n"
-	failure = "**fails**"
+	failure    = "**fails**"
 )
 
-// rowStart returns the first cell of a program's row.
-func rowStart(p program) string {
-	return fmt.Sprintf("| [%s](../internal/tools/compatibility/programs/%[1]s/main.go) |", p.name)
+// link returns the first cell of a program's row.
+func link(p program) string {
+	return fmt.Sprintf("[%s](../internal/tools/compatibility/programs/%[1]s/main.go)", p.name)
 }
 
 // row returns the line of the table for a result.
@@ -32,9 +32,8 @@ func (r result) row() string {
 	if r.stores {
 		powerCut = outcome(r.powerCut, "keeps synced writes")
 	}
-	return fmt.Sprintf("%s %s | %s | %s | %s | %s |\n", rowStart(r.program),
-		cmp.Or(strings.Join(r.releases, ", "), "standard library"), r.does, outcome(r.smoke, passes), powerCut,
-		grouped(r.differences))
+	return markdown.Row(link(r.program), cmp.Or(strings.Join(r.releases, ", "), "standard library"), r.does,
+		outcome(r.smoke, passes), powerCut, grouped(r.differences))
 }
 
 // grouped lists packages by the way in which they differ.
@@ -52,10 +51,6 @@ func grouped(differences []guest.Obstacle) string {
 	return strings.Join(groups, "; ")
 }
 
-// asText keeps a program's words from being read as Markdown or HTML.
-var asText = strings.NewReplacer(`\`, `\\`, "|", `\|`, "<", `\<`, "*", `\*`, "_", `\_`, "`", "\\`", "[", `\[`,
-	"]", `\]`, "&", `\&`)
-
 // outcome returns the cell for a test.
 func outcome(err error, passes string) string {
 	switch {
@@ -69,7 +64,7 @@ func outcome(err error, passes string) string {
 		next, _, _ := strings.Cut(rest, "\n")
 		reason += " " + strings.TrimSpace(next)
 	}
-	return failure + ": " + asText.Replace(reason)
+	return failure + ": " + text.Markdown(reason)
 }
 
 // withRow returns a table with the row of a result added or replaced. It drops the rows of unknown programs.
@@ -78,7 +73,7 @@ func withRow(table string, r result) string {
 	passed := 0
 	for _, p := range catalog {
 		for line := range strings.Lines(r.row() + table) {
-			if strings.HasPrefix(line, rowStart(p)) {
+			if strings.HasPrefix(line, "| "+link(p)) {
 				rows = append(rows, line)
 				if !strings.Contains(line, failure) {
 					passed++
@@ -87,5 +82,6 @@ func withRow(table string, r result) string {
 			}
 		}
 	}
-	return fmt.Sprintf("\n**%d of %d programs pass.**\n\n%s%s\n", passed, len(rows), tableHead, strings.Join(rows, ""))
+	header := markdown.Header("program", "version", "the smoke test", "result", "power cut", "other code than on Linux")
+	return fmt.Sprintf("\n**%d of %d programs pass.**\n\n%s%s\n", passed, len(rows), header, strings.Join(rows, ""))
 }

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"muster/internal/base/minimize"
 )
 
 // Limits on reducing one sequence: the number of runs and the time.
@@ -40,18 +42,9 @@ func (h *hunt) reduce(k *kind) bool {
 	if until := slices.Clone(k.Shortest[:min(k.Step+1, len(k.Shortest))]); shows(until) {
 		k.Shortest = until
 	}
-	for size := max(len(k.Shortest)/2, 1); ; size = max(size/2, 1) {
-		shorter := false
-		for end := len(k.Shortest); end > 0; end -= size {
-			end = min(end, len(k.Shortest))
-			without := slices.Delete(slices.Clone(k.Shortest), max(end-size, 0), end)
-			if shows(without) {
-				k.Shortest, shorter = without, true
-			}
-		}
-		if size == 1 && !shorter {
-			break
-		}
+	for length := -1; length != len(k.Shortest); { // removing a step may make another one removable
+		length = len(k.Shortest)
+		k.Shortest = minimize.List(k.Shortest, func(steps []json.RawMessage) bool { return shows(steps) })
 	}
 	for number := range k.Shortest {
 		for at := 0; ; {

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"muster/internal/base/markdown"
 	"muster/internal/base/pool"
 )
 
@@ -40,9 +41,9 @@ func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 		}
 		text.WriteString("```\n")
 	}
-	text.WriteString("\n## Known differences\n\n| answers | reason |\n|---:|---|\n")
+	text.WriteString("\n## Known differences\n\n" + markdown.Header("answers:", "reason"))
 	for _, each := range h.known {
-		fmt.Fprintf(&text, "| %d | %s |\n", h.reasons[each.reason], each.reason)
+		text.WriteString(markdown.Row(h.reasons[each.reason], each.reason))
 	}
 	for _, k := range kinds {
 		fmt.Printf("%6d  %.220s\n", k.Count, k.Name)

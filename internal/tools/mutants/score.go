@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/base/markdown"
 	"muster/internal/tools/mutants/mutant"
 )
 
@@ -65,22 +66,24 @@ func scoreOf(mutants []site, trials map[string]trial, reasons map[string]reason)
 		case !finished:
 			s.unfinished++
 		}
-		row := fmt.Sprintf("| %s | %s `%s` | `%s` %s ", m.name, strings.TrimPrefix(m.file, "nodes/"), m.function,
-			strings.ReplaceAll(shorten(m.text), "|", `\|`), strings.ReplaceAll(m.change, "|", `\|`))
+		row := func(result, detail string) string {
+			return markdown.Row(m.name, fmt.Sprintf("%s `%s`", strings.TrimPrefix(m.file, "nodes/"), m.function),
+				fmt.Sprintf("`%s` %s", shorten(m.text), m.change), result, detail)
+		}
 		reach := "not reached"
 		if control.printed(mutant.Changed + m.name) {
 			reach = "changed"
 		} else if control.printed(mutant.Reached + m.name) {
 			reach = "same value"
 		}
-		survivor := row + fmt.Sprintf("| %s | %s |", reach, cmp.Or(why.text, "*no reason yet*"))
+		survivor := row(reach, cmp.Or(why.text, "*no reason yet*"))
 		switch {
 		case unnoticeable:
 			s.unnoticeable = append(s.unnoticeable, survivor)
 		case t.Build == "": // never tried
 		case t.caughtWithin(fullLimit):
 			s.caught[strings.TrimSuffix(strings.Fields(t.Caught)[0], ":")]++
-			s.catches = append(s.catches, row+fmt.Sprintf("| %s | %.1f |", t.Caught, t.cpu().Seconds()))
+			s.catches = append(s.catches, row(t.Caught, fmt.Sprintf("%.1f", t.cpu().Seconds())))
 		default:
 			s.noticeable = append(s.noticeable, survivor)
 			if !explained {
@@ -92,11 +95,12 @@ func scoreOf(mutants []site, trials map[string]trial, reasons map[string]reason)
 }
 
 func shorten(code string) string {
-	const maximum = 70
-	if runes := []rune(strings.ReplaceAll(code, "`", "'")); len(runes) > maximum {
-		return string(runes[:maximum]) + "…"
+	const maxLength = 70
+	code = strings.ReplaceAll(code, "`", "'")
+	if runes := []rune(code); len(runes) > maxLength {
+		return string(runes[:maxLength]) + "…"
 	}
-	return strings.ReplaceAll(code, "`", "'")
+	return code
 }
 
 // figure states the result in a paragraph.
@@ -117,15 +121,14 @@ func (s score) figure() string {
 }
 
 func survivorTable(rows []string) string {
-	return "| survivor | in | mutation | site | reason |\n|---|---|---|---|---|\n" + strings.Join(rows, "\n") + "\n"
+	return markdown.Header("survivor", "in", "mutation", "site", "reason") + strings.Join(rows, "")
 }
 
 // tables lists all mutants.
 func (s score) tables() string {
 	return "## Noticeable survivors\n\n" + survivorTable(s.noticeable) +
 		"\n## Unnoticeable survivors\n\n" + survivorTable(s.unnoticeable) +
-		"\n## Caught\n\n| caught | in | mutation | by | CPU s |\n|---|---|---|---|---|\n" +
-		strings.Join(s.catches, "\n") + "\n"
+		"\n## Caught\n\n" + markdown.Header("caught", "in", "mutation", "by", "CPU s") + strings.Join(s.catches, "")
 }
 
 // check returns an error unless the target is met and every survivor has a reason.

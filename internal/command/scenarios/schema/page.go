@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 
+	"muster/internal/base/markdown"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -38,7 +39,7 @@ func WritePage(w io.Writer) error {
 
 // writeSection writes the table of an object, and then the tables of the objects in it.
 func writeSection(page *strings.Builder, title string, fields []field) {
-	fmt.Fprintf(page, "\n## %s\n\n| field | value | meaning |\n|---|---|---|\n", title)
+	fmt.Fprintf(page, "\n## %s\n\n%s", title, markdown.Header("field", "value", "meaning"))
 	for _, f := range fields {
 		name := "`" + f.key + "`"
 		if f.required {
@@ -48,7 +49,7 @@ func writeSection(page *strings.Builder, title string, fields []field) {
 		for _, former := range f.former {
 			says += " Its former key, `" + former + "`, works too, and `--json` prints that key."
 		}
-		fmt.Fprintf(page, "| %s | %s | %s |\n", name, f.describe(), says)
+		page.WriteString(markdown.Row(name, f.describe(), says))
 	}
 	for _, f := range fields {
 		if f.element().Kind() == reflect.Struct {
