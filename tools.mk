@@ -160,12 +160,11 @@ build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
 	rm build/without-points/guests/*.compiled.wasm && mv build/without-points/guests/raft-*.wasm $@ && rm -rf build/without-points
 
 bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/benchagainst -limit $(or $(LIMIT),3m) -seed $(SEED) \
-	  -only '$(ONLY)' build/muster build/bench-against
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench against -limit $(or $(LIMIT),3m) -seed $(SEED) \
+	  -only '$(ONLY)'
 
 bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/benchedits -seed $(SEED) -seeds $(call seeds,2) \
-	  -only '$(ONLY)' build/muster build/bench-edits
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
 	$(GO) run ./internal/tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
@@ -195,26 +194,25 @@ registries: stamp := -buildvcs=false
 registries: build/muster ## compare registries; writes runs/registries (REGISTRY=etcd SEEDS=3)
 	build/muster registries $(REGISTRY) --seed $(SEED) --seeds $(call seeds,3) --out $(OUT)/registries
 
-benchexplore = $(GO) run ./internal/tools/benchexplore -seed $(SEED) -limit $(or $(LIMIT),2m)
+# $(call searches,NAME) is the command of a measurement of searches.
+searches = $(GO) run ./internal/tools/bench $(1) -seed $(SEED) -limit $(or $(LIMIT),2m) -out build/bench-explore
 bugs: $(fast) ## search for each bug that the search was not tuned on (LIMIT=2m SEED=1)
-	$(benchexplore) bugs internal/tools/patches/bugs
+	$(call searches,bugs) internal/tools/patches/bugs
 
 defects: $(fast) ## search for each built-in defect (LIMIT=2m SEED=1)
 	$(slow_test) -run TestRareDefects ./scenarios
-	$(benchexplore) defects
+	$(call searches,defects)
 
 bench-explore: $(fast) ## compare guided with random search (SEARCHES=20 LIMIT=2m SEED=1)
-	$(benchexplore) -searches $(or $(SEARCHES),20) guidance
+	$(call searches,guidance) -searches $(or $(SEARCHES),20)
 
 .PHONY: bench-flaky
 bench-flaky: build/muster ## try muster test on public fixes of flaky tests (LIMIT=1m ONLY=TestClose)
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/benchflaky -limit $(or $(LIMIT),1m) -only '$(ONLY)' \
-	  build/muster internal/tools/benchflaky/fixes.json build/bench-flaky
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
 
 bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
 	rm -rf build/bench-explain
-	$(GO) run ./internal/tools/benchexplain -budget $(or $(LIMIT),2m) -only '$(ONLY)' \
-	  build/muster build/bench-explain
+	$(GO) run ./internal/tools/bench explain -limit $(or $(LIMIT),2m) -only '$(ONLY)'
 
 mutants: $(fast) ## count the mutants of the node that are caught (LIMIT=10s ONLY=survivors JOBS=2)
 	$(GO) run ./internal/tools/mutants -seed $(SEED) $(if $(LIMIT),-limit $(LIMIT)) $(if $(JOBS),-jobs $(JOBS)) run $(ONLY)

@@ -63,9 +63,9 @@ type result struct {
 	failure string
 }
 
-// search searches until the first failure that needs the bug. It leaves its corpus in the scratch folder.
+// search searches until the first failure that needs the bug. It leaves its corpus in the output folder.
 func (b *bench) search(ctx context.Context, s subject, seed uint64, unguided bool) (result, error) {
-	r, folder := result{name: s.name, seed: seed}, filepath.Join(b.scratch, runs.Name(s.name))
+	r, folder := result{name: s.name, seed: seed}, filepath.Join(b.out, runs.Name(s.name))
 	if err := os.RemoveAll(folder); err != nil {
 		return r, err
 	}
@@ -99,7 +99,7 @@ const controlSeeds = 3
 
 // attribute names what failed in a run, or returns "" if the case also fails without the bug.
 func (b *bench) attribute(ctx context.Context, s subject, failed explore.Entry) (string, error) {
-	control, err := explore.Open(filepath.Join(b.scratch, "control"), s.control, explore.Options{})
+	control, err := explore.Open(filepath.Join(b.out, "control"), s.control, explore.Options{})
 	if err != nil {
 		return "", err
 	}

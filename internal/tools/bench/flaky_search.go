@@ -15,8 +15,8 @@ import (
 	"muster/internal/base/words"
 )
 
-// result is what a series of commands has shown of one test.
-type result struct {
+// testResult is what a series of commands has shown of one test.
+type testResult struct {
 	// ran is true if the test has ended and was not skipped. failed is true for any failure, shown for the symptom.
 	ran, failed, shown bool
 	// broken is true if the test fails with every seed, without delays.
@@ -29,7 +29,7 @@ type result struct {
 	runs int
 }
 
-func (r result) String() string {
+func (r testResult) String() string {
 	cost := fmt.Sprintf("%.1f s", r.cpu.Seconds())
 	if r.runs > 0 {
 		cost += ", " + words.Counted(r.runs, "run")
@@ -50,7 +50,7 @@ func (r result) String() string {
 }
 
 // spend runs a command for at most some real time, and adds its CPU time. Its exit code does not matter.
-func (r *result) spend(limit time.Duration, dir string, arguments ...string) ([]byte, error) {
+func (r *testResult) spend(limit time.Duration, dir string, arguments ...string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	command := exec.CommandContext(ctx, arguments[0], arguments[1:]...)
@@ -59,13 +59,13 @@ func (r *result) spend(limit time.Duration, dir string, arguments ...string) ([]
 	if command.ProcessState == nil {
 		return nil, err
 	}
-	r.cpu += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
+	r.cpu += cpuTime(command.ProcessState)
 	return output, nil
 }
 
 // search runs ever longer searches, each with new seeds, until one shows the symptom. The last may exceed the limit
 // of CPU time.
-func (s subject) search(muster string, level, limit time.Duration) (r result, _ error) {
+func (s checkout) search(muster string, level, limit time.Duration) (r testResult, _ error) {
 	const fewest = 5
 	var log []byte
 	for runs, seed := fewest, 1; limit > 0 && runs >= fewest && !r.shown; seed += 1_000_000 {
@@ -87,7 +87,7 @@ func (s subject) search(muster string, level, limit time.Duration) (r result, _ 
 }
 
 // read adds the output of muster test -json. There, each kind of failure ends with the attribute muster.cause.
-func (r *result) read(events []byte, f fix) {
+func (r *testResult) read(events []byte, f fix) {
 	var text []byte
 	var level time.Duration
 	for line := range bytes.Lines(events) {
@@ -110,9 +110,9 @@ func (r *result) read(events []byte, f fix) {
 var nativeFailure = regexp.MustCompile(`(?m)^(--- FAIL|panic): `)
 
 // repeat runs the test natively, until it shows the symptom or has used the limit, in CPU time or real time.
-func (s subject) repeat(limit time.Duration) (r result, _ error) {
+func (s checkout) repeat(limit time.Duration) (r testResult, _ error) {
 	dir := filepath.Join(s.dir, s.Package)
-	if _, err := mustRun(dir, "go", "test", "-vet=off", "-c", "-o", "native.test"); err != nil {
+	if _, err := outputOf(dir, "go", "test", "-vet=off", "-c", "-o", "native.test"); err != nil {
 		return r, err
 	}
 	for count, start := 1, time.Now(); max(r.cpu, time.Since(start)) < limit && !r.shown; {

@@ -1,26 +1,18 @@
-// Command benchexplain counts how often muster explain ranks the function with a bug among its first five.
-//
-//	benchexplain [-budget 2m] [-only NAME] MUSTER FOLDER
-//
-// It keeps each bug's run and explanation in FOLDER, and resumes from there. Run it in the root of the repository.
 package main
 
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
-	"log"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"muster/checker"
 	"muster/internal/base/explanation"
+	"muster/internal/base/markdown"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/runs"
 	"muster/internal/harness/system"
@@ -29,51 +21,38 @@ import (
 	"muster/scenarios"
 )
 
-var (
-	budget = flag.Duration("budget", 2*time.Minute, "the CPU `time` for each explanation")
-	only   = flag.String("only", "", "measure only the bugs whose names contain this `text`")
-)
-
-func main() {
-	log.SetFlags(0)
-	if flag.Parse(); flag.NArg() != 2 {
-		log.Fatal("usage: benchexplain [flags] MUSTER FOLDER")
-	}
-	fmt.Print("| bug | rank | first suspect | evidence | runs | CPU s |\n|---|--:|---|---|--:|--:|\n")
+// explain ranks each bug. It keeps the bug's run and explanation, and resumes from there.
+func (b *bench) explain(ctx context.Context) error {
+	fmt.Print(markdown.Header("bug", "rank:", "first suspect", "evidence", "runs:", "CPU s:"))
 	var defects, known explanation.Share
-	for _, b := range bugs {
-		if !strings.Contains(b.name, *only) {
+	for _, bug := range bugs {
+		if !b.only.MatchString(bug.name) {
 			continue
 		}
-		e, err := b.explain(context.Background(), flag.Arg(0), flag.Arg(1))
+		e, err := b.explanationOf(ctx, bug)
 		if err != nil {
-			log.Fatalf("%s: %v", b.name, err)
+			return fmt.Errorf("%s: %w", bug.name, err)
 		}
-		rank := b.rank(e.Lines)
-		if hit := rank > 0 && rank <= explanation.Top; b.scenario == "" {
+		rank, place, first := bug.rank(e.Lines), "–", ""
+		if hit := rank > 0 && rank <= explanation.Top; bug.scenario == "" {
 			known.Add(hit)
 		} else {
 			defects.Add(hit)
 		}
-		fmt.Print(row(b.name, rank, e))
+		if rank > 0 {
+			place = fmt.Sprint(rank)
+		}
+		if len(e.Lines) > 0 {
+			first = "`" + functionOf(e.Lines[0]) + "`"
+		}
+		fmt.Print(markdown.Row("`"+bug.name+"`", place, first, e.Grade(), e.Runs.Of, wholeSeconds(e.CPU)))
 	}
 	if defects.Of+known.Of == 0 {
-		log.Fatalf("no bug's name contains %q", *only)
+		return fmt.Errorf("no bug's name matches %q", b.only)
 	}
 	fmt.Printf("\nAmong the first five: %v deliberate and %v known bugs, or %.0f %%. The budget was %v.\n",
-		defects, known, 100*float64(defects.Count+known.Count)/float64(defects.Of+known.Of), *budget)
-}
-
-func row(name string, rank int, e explanation.Explanation) string {
-	place, first := "–", ""
-	if rank > 0 {
-		place = fmt.Sprint(rank)
-	}
-	if len(e.Lines) > 0 {
-		first = "`" + functionOf(e.Lines[0]) + "`"
-	}
-	return fmt.Sprintf("| `%s` | %s | %s | %s | %d | %.0f |\n",
-		name, place, first, e.Grade(), e.Runs.Of, e.CPU.Seconds())
+		defects, known, 100*float64(defects.Count+known.Count)/float64(defects.Of+known.Of), b.limit)
+	return nil
 }
 
 // rank returns the position of the first of the bug's functions, from 1, or else 0.
@@ -88,32 +67,31 @@ func functionOf(s explanation.Suspect) string {
 	return folder + "." + s.Function
 }
 
-// explain returns the explanation of the bug's first failing seed.
-func (b bug) explain(ctx context.Context, muster, out string) (e explanation.Explanation, _ error) {
-	folder := run.Folder(filepath.Join(out, budget.String(), runs.Word(b.name)))
+// explanationOf returns the explanation of a bug's first failing seed.
+func (b *bench) explanationOf(ctx context.Context, bug bug) (e explanation.Explanation, _ error) {
+	folder := run.Folder(filepath.Join(b.out, b.limit.String(), runs.Word(bug.name)))
 	if folder.ReadJSON(explanation.File, &e) == nil {
 		return e, nil
 	}
 	var spec system.Spec
 	measure := func() error {
-		if err := b.provoke(ctx, spec, folder); err != nil {
+		if err := bug.provoke(ctx, spec, folder); err != nil {
 			return err
 		}
-		command := exec.CommandContext(ctx, muster, "explain", string(folder), "--budget", budget.String())
-		if output, err := command.CombinedOutput(); err != nil {
-			return fmt.Errorf("%w\n%s", err, output)
+		if _, err := outputOf("", b.muster, "explain", string(folder), "--budget", b.limit.String()); err != nil {
+			return err
 		}
 		return folder.ReadJSON(explanation.File, &e)
 	}
-	if !b.isPatch() {
+	if !bug.isPatch() {
 		err := measure()
 		return e, err
 	}
-	patch, err := filepath.Abs(filepath.Join(patches.Folder, "regressions", b.name))
+	patch, err := filepath.Abs(filepath.Join(patches.Folder, "regressions", bug.name))
 	if err != nil {
 		return e, err
 	}
-	tree, err := patches.Copy(ctx, filepath.Join(out, "tree"))
+	tree, err := patches.Copy(ctx, filepath.Join(b.out, "tree"))
 	if err != nil {
 		return e, err
 	}
@@ -155,7 +133,7 @@ func (b bug) provoke(ctx context.Context, spec system.Spec, folder run.Folder) e
 
 // defective returns the scenario of a defect or a patch.
 func (b bug) defective() (scenarios.Scenario, error) {
-	all, err := scenarios.ReadFile(filepath.Join("internal", "tools", "benchexplain", "testdata", b.scenario+".json"))
+	all, err := scenarios.ReadFile(filepath.Join("internal", "tools", "bench", "testdata", b.scenario+".json"))
 	if err != nil {
 		return scenarios.Scenario{}, err
 	}

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"muster/internal/base/markdown"
+	"muster/internal/base/stats"
 )
 
 // fixed are the defects that guidance is measured on. Each needs different faults to show.
@@ -36,14 +39,15 @@ func (b *bench) guidance(ctx context.Context, defects []string) (table string, e
 			guided[row], unguided[row] = append(guided[row], with), append(unguided[row], without)
 		}
 	}
-	table = "| defect | guided: found | median CPU s | random: found | median CPU s | guided / random |\n" +
-		"|---|---|---|---|---|---|\n"
+	table = markdown.Header("defect", "guided: found", "median CPU s", "random: found", "median CPU s",
+		"guided / random")
 	for _, row := range append(slices.Clone(defects), "all") {
 		if len(guided[row]) == 0 {
 			continue
 		}
-		table += fmt.Sprintf("| %s | %s | %s | %s |\n", row, b.cells(guided[row]), b.cells(unguided[row]),
-			b.ratio(median(guided[row]), median(unguided[row])))
+		with, without := secondsToFailure(guided[row]), secondsToFailure(unguided[row])
+		table += markdown.Row(row, countFound(guided[row]), b.seconds(with), countFound(unguided[row]),
+			b.seconds(without), b.ratio(with, without))
 	}
 	return table + fmt.Sprintf("\nSeeds start at %d. A search gave up after %v of CPU time.\n", b.seed, b.limit), err
 }
@@ -59,24 +63,25 @@ func (b *bench) ratio(with, without float64) string {
 	return fmt.Sprintf("%.2f", with/without)
 }
 
-// cells returns how many searches found the defect, and their median.
-func (b *bench) cells(results []result) string {
+func countFound(results []result) string {
 	found := slices.DeleteFunc(slices.Clone(results), func(r result) bool { return r.failure == "" })
-	middle := fmt.Sprintf("above %.0f", b.limit.Seconds())
-	if m := median(results); !math.IsInf(m, 1) {
-		middle = fmt.Sprintf("%.1f", m)
-	}
-	return fmt.Sprintf("%d of %d | %s", len(found), len(results), middle)
+	return fmt.Sprintf("%d of %d", len(found), len(results))
 }
 
-// median returns the upper median of the seconds to the first failure. A search that gave up counts as infinite.
-func median(results []result) float64 {
+func (b *bench) seconds(median float64) string {
+	if math.IsInf(median, 1) {
+		return "above " + wholeSeconds(b.limit)
+	}
+	return fmt.Sprintf("%.1f", median)
+}
+
+// secondsToFailure returns the median over some searches. A search that gave up counts as infinite.
+func secondsToFailure(results []result) float64 {
 	seconds := make([]float64, len(results))
 	for i, r := range results {
 		if seconds[i] = r.cpu.Seconds(); r.failure == "" {
 			seconds[i] = math.Inf(1)
 		}
 	}
-	slices.Sort(seconds)
-	return seconds[len(seconds)/2]
+	return stats.UpperMedian(seconds)
 }

@@ -15,19 +15,19 @@ func TestOnlyAFailureWithTheSymptomCounts(t *testing.T) {
 	end := func(action string) string { return `{"Test": "TestA", "Action": "` + action + `"}` }
 	for name, row := range map[string]struct {
 		events []string
-		want   result
+		want   testResult
 	}{
-		"a passing test logs it": {[]string{"go: downloading", symptom, end("pass")}, result{ran: true}},
-		"a skipped test":         {[]string{symptom, attribute("cause", "unsupported"), end("skip")}, result{}},
+		"a passing test logs it": {[]string{"go: downloading", symptom, end("pass")}, testResult{ran: true}},
+		"a skipped test":         {[]string{symptom, attribute("cause", "unsupported"), end("skip")}, testResult{}},
 		"another failure": {[]string{other, attribute("cause", "race"), end("fail")},
-			result{ran: true, failed: true}},
-		"with every seed": {[]string{other, attribute("cause", "always")}, result{broken: true}},
+			testResult{ran: true, failed: true}},
+		"with every seed": {[]string{other, attribute("cause", "always")}, testResult{broken: true}},
 		"the second kind of failure": {[]string{
 			other, attribute("level", "500µs"), attribute("cause", "race"),
 			symptom, attribute("level", "5ms"), attribute("cause", "timing"), end("fail"),
-		}, result{ran: true, failed: true, shown: true, cause: "timing", level: 5 * time.Millisecond}},
+		}, testResult{ran: true, failed: true, shown: true, cause: "timing", level: 5 * time.Millisecond}},
 	} {
-		var got result
+		var got testResult
 		got.read([]byte(strings.Join(row.events, "\n")), fix{Test: "TestA", Symptom: regexp.MustCompile("lost")})
 		assert.Equal(t, row.want, got, name)
 	}

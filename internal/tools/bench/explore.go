@@ -4,12 +4,31 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"os/signal"
 	"path/filepath"
+	"syscall"
 
+	"muster/internal/base/markdown"
 	"muster/internal/tools/patches"
 	"muster/scenarios"
 	"muster/scenarios/explore"
 )
+
+// interruptible returns a measurement that prints the table of some searches. After an interrupt, the table has what
+// was measured until then.
+func interruptible(measure func(*bench, context.Context, []string) (string, error)) measurement {
+	return func(b *bench, ctx context.Context) error {
+		if b.searches < 1 || b.limit <= 0 {
+			return errors.New("-searches and -limit must be positive")
+		}
+		ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+		defer stop()
+		table, err := measure(b, ctx, b.arguments)
+		fmt.Print(table)
+		return err
+	}
+}
 
 // bugs searches once for each patch in a folder. The node is that of HEAD.
 func (b *bench) bugs(ctx context.Context, folders []string) (string, error) {
@@ -20,7 +39,7 @@ func (b *bench) bugs(ctx context.Context, folders []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	tree, err := patches.Copy(ctx, filepath.Join(b.scratch, "tree"))
+	tree, err := patches.Copy(ctx, filepath.Join(b.out, "tree"))
 	if err != nil {
 		return "", err
 	}
@@ -69,14 +88,14 @@ func (b *bench) defects(ctx context.Context, names []string) (string, error) {
 
 // table has a row for each search.
 func (b *bench) table(heading string, results []result) string {
-	table, found := "| "+heading+" | seed | first failure | runs | CPU s |\n|---|--:|---|--:|--:|\n", 0
+	table, found := markdown.Header(heading, "seed:", "first failure", "runs:", "CPU s:"), 0
 	for _, r := range results {
 		if r.failure == "" {
 			r.failure = "*not found*"
 		} else {
 			found++
 		}
-		table += fmt.Sprintf("| `%s` | %d | %s | %d | %.0f |\n", r.name, r.seed, r.failure, r.runs, r.cpu.Seconds())
+		table += markdown.Row("`"+r.name+"`", r.seed, r.failure, r.runs, wholeSeconds(r.cpu))
 	}
 	return table + fmt.Sprintf("\nFound: %d of %d. A search gave up after %v of CPU time.\n",
 		found, len(results), b.limit)

@@ -1,0 +1,94 @@
+// Command bench measures how well muster's commands find and locate bugs, and prints a Markdown table. Run it in the
+// root of the repository.
+//
+//	bench against  [flags]              muster explore --against, on regressions and harmless changes
+//	bench edits    [flags]              how many runs survive edits that change no logic
+//	bench explain  [flags]              how often muster explain ranks the function with a bug among its first five
+//	bench flaky    [flags]              muster test, on public fixes of flaky tests
+//	bench bugs     [flags] FOLDER       one guided search for each patch of the node in a folder
+//	bench defects  [flags] [DEFECT...]  one guided search for each built-in defect
+//	bench guidance [flags] [DEFECT...]  guided searches against unguided ones
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// bench holds the settings of a measurement.
+type bench struct {
+	// muster is the program to measure. out is the folder for copies of the repository, runs and reports.
+	muster, out string
+	seed, seeds uint64
+	searches    int
+	limit       time.Duration
+	only        *regexp.Regexp
+	arguments   []string
+}
+
+type measurement func(*bench, context.Context) error
+
+var measurements = map[string]measurement{
+	"against": (*bench).against, "edits": (*bench).edits, "explain": (*bench).explain, "flaky": (*bench).flaky,
+	"bugs": interruptible((*bench).bugs), "defects": interruptible((*bench).defects),
+	"guidance": interruptible((*bench).guidance),
+}
+
+func main() {
+	log.SetFlags(0)
+	if len(os.Args) < 2 || measurements[os.Args[1]] == nil {
+		log.Fatal("usage: bench against|edits|explain|flaky|bugs|defects|guidance [flags] [arguments]")
+	}
+	name := os.Args[1]
+	b, err := parse(name, os.Args[2:])
+	if err == nil {
+		err = measurements[name](b, context.Background())
+	}
+	if err != nil {
+		log.Fatalf("bench %s: %v", name, err)
+	}
+}
+
+func parse(name string, arguments []string) (*bench, error) {
+	b, flags := &bench{}, flag.NewFlagSet("bench "+name, flag.ExitOnError)
+	muster := flags.String("muster", "build/muster", "the `program` to measure")
+	out := flags.String("out", "build/bench-"+name, "the `folder` for copies of the repository, runs and reports")
+	only := flags.String("only", "", "measure only the changes, bugs or tests whose names match this `regexp`")
+	flags.Uint64Var(&b.seed, "seed", 1, "the first seed")
+	flags.Uint64Var(&b.seeds, "seeds", 2, "the number of seeds for each scenario (edits only)")
+	flags.IntVar(&b.searches, "searches", 20, "the number of searches of each kind for each defect (guidance only)")
+	flags.DurationVar(&b.limit, "limit", 2*time.Minute,
+		"the `time` for each search or explanation; with 0, flaky only downloads and builds")
+	_ = flags.Parse(arguments) // it exits on an error
+	b.arguments = flags.Args()
+	var musterErr, outErr, onlyErr error
+	b.muster, musterErr = filepath.Abs(*muster)
+	b.out, outErr = filepath.Abs(*out)
+	b.only, onlyErr = regexp.Compile(*only)
+	return b, errors.Join(musterErr, outErr, onlyErr)
+}
+
+// outputOf returns the standard output of a command. If the command fails, the error has all its output.
+func outputOf(dir string, arguments ...string) ([]byte, error) {
+	var stderr strings.Builder
+	command := exec.Command(arguments[0], arguments[1:]...)
+	command.Dir, command.Stderr = dir, &stderr
+	output, err := command.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%v: %w\n%s%s", command, err, output, &stderr)
+	}
+	return output, nil
+}
+
+func cpuTime(ended *os.ProcessState) time.Duration { return ended.UserTime() + ended.SystemTime() }
+
+func wholeSeconds(d time.Duration) string { return fmt.Sprintf("%.0f", d.Seconds()) }
