@@ -14,15 +14,9 @@ import (
 	"slices"
 	"sort"
 	"time"
-)
 
-// Delay is the delay of one goroutine.
-type Delay struct {
-	// At is when it began or, in a Schedule, when it is ordered. For is its length.
-	At, For time.Duration
-	// Site is a file and a line, such as store.go:88.
-	Machine, Site string
-}
+	"muster/model/run"
+)
 
 // Schedule says how goroutines are delayed in a run. With the zero value, none is.
 type Schedule struct {
@@ -32,20 +26,20 @@ type Schedule struct {
 	Sites []string
 	// Until, if not zero, ends the preemption at that time, unless it has ended before.
 	Until time.Duration
-	// Delays, in order of time, each delay the next goroutine that reaches the site. They exclude Preempt.
-	Delays []Delay
+	// Delays, in order of time, each delay the next goroutine that reaches the site from T on. They exclude Preempt.
+	Delays []run.Delay
 }
 
 // Run is a failing run.
 type Run struct {
 	Schedule Schedule
 	// Delayed lists the delays that occurred, in order of time.
-	Delayed []Delay
+	Delayed []run.Delay
 }
 
 // Try repeats the run with its seed and another schedule. It reports whether that fails in the same way, and which
 // delays occurred. An error ends the search, which returns it with the best run so far.
-type Try func(Schedule) (fails bool, delayed []Delay, err error)
+type Try func(Schedule) (fails bool, delayed []run.Delay, err error)
 
 // Narrow returns a failing run with as few sites as it can find, or without preemption if the failure needs none. It
 // takes about 20 tries.
@@ -77,11 +71,11 @@ func Pin(failed Run, try Try) (Run, error) {
 	if !failed.Schedule.Preempt || s.adopt(Schedule{}) {
 		return s.best, s.err
 	}
-	var suspects []Delay
+	var suspects []run.Delay
 	s.best, suspects = s.suspects()
-	adopt := func(delays []Delay) bool {
+	adopt := func(delays []run.Delay) bool {
 		delays = slices.Clone(delays)
-		slices.SortStableFunc(delays, func(a, b Delay) int { return cmp.Compare(a.At, b.At) })
+		slices.SortStableFunc(delays, func(a, b run.Delay) int { return cmp.Compare(a.T, b.T) })
 		return s.adopt(Schedule{Delays: delays})
 	}
 	if !slices.ContainsFunc(replacements(suspects, failed.Delayed), adopt) {
@@ -95,10 +89,10 @@ func Pin(failed Run, try Try) (Run, error) {
 }
 
 // sitesOf returns the distinct sites of delays, in order of first appearance.
-func sitesOf(delays []Delay) (sites []string) {
+func sitesOf(delays []run.Delay) (sites []string) {
 	for _, d := range delays {
-		if !slices.Contains(sites, d.Site) {
-			sites = append(sites, d.Site)
+		if !slices.Contains(sites, d.Site()) {
+			sites = append(sites, d.Site())
 		}
 	}
 	return sites
@@ -119,61 +113,65 @@ const (
 
 // replacements returns the lists of delays to try in place of preemption, the short ones first. all holds the delays
 // of the run, including the delays after the suspects.
-func replacements(suspects, all []Delay) (lists [][]Delay) {
+func replacements(suspects, all []run.Delay) (lists [][]run.Delay) {
 	if len(suspects) == 0 {
 		return nil
 	}
-	longest := slices.MaxFunc(all, func(a, b Delay) int { return cmp.Compare(a.For, b.For) }).For
+	longest := slices.MaxFunc(all, func(a, b run.Delay) int { return cmp.Compare(a.For, b.For) }).For
 	// An exact delay repeats a recorded one. A wide one still meets a rival if the times have moved.
-	wide := func(d Delay) Delay { return Delay{max(d.At-drift, 0), longest + drift, d.Machine, d.Site} }
-	var exact []Delay
+	wide := func(d run.Delay) run.Delay {
+		d.T, d.For = max(d.T-drift, 0), longest+drift
+		return d
+	}
+	var exact []run.Delay
 	for _, d := range suspects[:min(len(suspects), maxDelays)] {
-		exact = append(exact, Delay{max(d.At-1, 0), d.For, d.Machine, d.Site})
+		d.T = max(d.T-1, 0)
+		exact = append(exact, d)
 	}
 	first := suspects[0]
-	var pairs [][]Delay
+	var pairs [][]run.Delay
 	for i, d := range suspects[:min(len(suspects), closest)] {
-		if lists = append(lists, exact[i:i+1], []Delay{wide(d)}); i > 0 {
-			pairs = append(pairs, []Delay{exact[0], exact[i]}, []Delay{wide(first), wide(d)})
+		if lists = append(lists, exact[i:i+1], []run.Delay{wide(d)}); i > 0 {
+			pairs = append(pairs, []run.Delay{exact[0], exact[i]}, []run.Delay{wide(first), wide(d)})
 		}
 	}
 	// Any other visit to the first suspect's site may have a rival too.
-	visits := slices.DeleteFunc(slices.Clone(all), func(d Delay) bool { return d.Site != first.Site })
-	slices.SortStableFunc(visits, func(a, b Delay) int {
-		return cmp.Compare((a.At - first.At).Abs(), (b.At - first.At).Abs())
+	visits := slices.DeleteFunc(slices.Clone(all), func(d run.Delay) bool { return d.Site() != first.Site() })
+	slices.SortStableFunc(visits, func(a, b run.Delay) int {
+		return cmp.Compare((a.T - first.T).Abs(), (b.T - first.T).Abs())
 	})
 	for _, d := range visits[:min(len(visits), maxVisits)] {
-		lists = append(lists, []Delay{wide(d)})
+		lists = append(lists, []run.Delay{wide(d)})
 	}
 	// Without the other delays, the site may meet its rival at quite another time. So it is tried all over the run.
-	var sweep [][]Delay
-	begin, end := all[0].At, all[len(all)-1].At
-	for d := (Delay{At: begin, Machine: first.Machine, Site: first.Site}); d.At <= end; {
-		sweep = append(sweep, []Delay{wide(d)})
-		d.At += max(longest, drift, (end-begin)/maxMoments)
+	var sweep [][]run.Delay
+	begin, end := all[0].T, all[len(all)-1].T
+	d := first
+	for d.T = begin; d.T <= end; d.T += max(longest, drift, (end-begin)/maxMoments) {
+		sweep = append(sweep, []run.Delay{wide(d)})
 	}
 	return slices.Concat(lists, pairs, prefixes(exact), sweep)
 }
 
 // simplify makes one delay of the best schedule as short as possible, and its length and time round.
 func (s *search) simplify(index int) {
-	with := func(change func(*Delay)) bool {
+	with := func(change func(*run.Delay)) bool {
 		delays := slices.Clone(s.best.Schedule.Delays)
 		change(&delays[index])
-		return (index == 0 || delays[index-1].At <= delays[index].At) && s.adopt(Schedule{Delays: delays})
+		return (index == 0 || delays[index-1].T <= delays[index].T) && s.adopt(Schedule{Delays: delays})
 	}
 	d := s.best.Schedule.Delays[index]
 	Shorten(d.For, 10*time.Microsecond, func(length time.Duration) bool {
-		return with(func(d *Delay) { d.For = length })
+		return with(func(d *run.Delay) { d.For = length })
 	})
 	for _, grain := range []time.Duration{10 * time.Millisecond, time.Millisecond, time.Microsecond} {
-		if d.At%grain == 0 || with(func(d *Delay) { d.At = d.At.Truncate(grain) }) {
+		if d.T%grain == 0 || with(func(d *run.Delay) { d.T = d.T.Truncate(grain) }) {
 			break
 		}
 	}
 }
 
-// Shorten bisects the round lengths from least, a power of ten, to just below a delay's length. adopt reports whether
+// Shorten bisects the round lengths from minimum, a power of ten, to just below a delay's length. adopt reports whether
 // the failure stays with a length. The last length that it accepts is the shortest.
 func Shorten(length, minimum time.Duration, adopt func(time.Duration) bool) {
 	var lengths []time.Duration

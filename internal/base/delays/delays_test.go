@@ -2,7 +2,6 @@ package delays_test
 
 import (
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/base/delays"
+	"muster/model/run"
 )
 
 // program is a model of a server that passes 60 sites for each of 200 requests. Every delay shifts the later requests
@@ -24,7 +24,7 @@ type program struct {
 
 const window = 4 * time.Millisecond
 
-func (p *program) try(s delays.Schedule) (fails bool, delayed []delays.Delay, _ error) {
+func (p *program) try(s delays.Schedule) (fails bool, delayed []run.Delay, _ error) {
 	p.tries++
 	hash := func(a, b int) uint64 { return rand.NewPCG(p.seed<<32+uint64(a), uint64(b)).Uint64() }
 	pending := slices.Clone(s.Delays)
@@ -32,21 +32,22 @@ func (p *program) try(s delays.Schedule) (fails bool, delayed []delays.Delay, _ 
 		timing := hash(-request, len(delayed))
 		missing := len(p.racy)
 		for line := range 60 {
-			d := delays.Delay{Machine: "n1", Site: fmt.Sprintf("server.go:%d", line+1)}
-			d.At = time.Duration(request+1)*50*time.Millisecond + time.Duration(
+			d := run.Delay{Machine: "n1", File: "server.go", Line: line + 1}
+			site := d.Site()
+			d.T = time.Duration(request+1)*50*time.Millisecond + time.Duration(
 				timing%1000+uint64(line))*time.Microsecond
-			slow := slices.Contains(s.Sites, d.Site) || len(s.Sites) == 0 && hash(1000+request/20, line)%3 == 0
-			due := slices.IndexFunc(pending, func(o delays.Delay) bool { return o.Site == d.Site && o.At < d.At })
+			slow := slices.Contains(s.Sites, site) || len(s.Sites) == 0 && hash(1000+request/20, line)%3 == 0
+			due := slices.IndexFunc(pending, func(o run.Delay) bool { return o.Line == d.Line && o.T < d.T })
 			switch chance := hash(request, 100+line); {
 			case due >= 0:
 				d.For = pending[due].For
 				pending = slices.Delete(pending, due, due+1)
-			case s.Preempt && slow && chance%2 == 0 && (s.Until == 0 || d.At < s.Until):
+			case s.Preempt && slow && chance%2 == 0 && (s.Until == 0 || d.T < s.Until):
 				d.For = 100 * time.Millisecond >> (chance / 2 % 10)
 			default:
 				continue
 			}
-			if delayed = append(delayed, d); d.For >= window && slices.Contains(p.racy, d.Site) {
+			if delayed = append(delayed, d); d.For >= window && slices.Contains(p.racy, site) {
 				missing--
 			}
 		}
@@ -77,9 +78,9 @@ func TestThousandsOfDelaysBecomeOne(t *testing.T) {
 		require.NoError(t, err)
 		require.False(t, pinned.Schedule.Preempt)
 		require.Len(t, pinned.Delayed, 1)
-		require.Equal(t, "server.go:17", pinned.Delayed[0].Site)
+		require.Equal(t, "server.go:17", pinned.Delayed[0].Site())
 		require.Equal(t, 5*time.Millisecond, pinned.Delayed[0].For, "the shortest round length that is enough")
-		require.Zero(t, pinned.Schedule.Delays[0].At%(10*time.Millisecond))
+		require.Zero(t, pinned.Schedule.Delays[0].T%(10*time.Millisecond))
 		require.Less(t, p.tries, 60)
 	}
 }
@@ -111,13 +112,13 @@ func TestNeedlessPreemptionGoes(t *testing.T) {
 
 func TestPreemptionStaysIfNoDelaysCanReplaceIt(t *testing.T) {
 	programs, runs := failing(1, "server.go:17")
-	pinned, err := delays.Pin(runs[0], func(s delays.Schedule) (bool, []delays.Delay, error) {
+	pinned, err := delays.Pin(runs[0], func(s delays.Schedule) (bool, []run.Delay, error) {
 		fails, delayed, err := programs[0].try(s)
 		return fails && s.Preempt, delayed, err // as if it needed the shuffled run queue
 	})
 	require.NoError(t, err)
 	require.True(t, pinned.Schedule.Preempt)
-	require.Equal(t, "server.go:17", pinned.Delayed[len(pinned.Delayed)-1].Site, "it ends after the cause")
+	require.Equal(t, "server.go:17", pinned.Delayed[len(pinned.Delayed)-1].Site(), "it ends after the cause")
 }
 
 func TestAnErrorLeavesARunThatFails(t *testing.T) {
@@ -125,7 +126,7 @@ func TestAnErrorLeavesARunThatFails(t *testing.T) {
 	for _, reduce := range []func(delays.Run, delays.Try) (delays.Run, error){delays.Narrow, delays.Pin} {
 		programs, runs := failing(1, "server.go:17")
 		p, stopped := programs[0], 0
-		reduced, err := reduce(runs[0], func(s delays.Schedule) (bool, []delays.Delay, error) {
+		reduced, err := reduce(runs[0], func(s delays.Schedule) (bool, []run.Delay, error) {
 			if p.tries > 6 {
 				stopped++
 				return true, nil, stop

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/internal/base/minimize"
+	"muster/model/run"
 )
 
 // search is the state of Narrow and Pin. After an error it tries nothing more.
@@ -25,7 +26,10 @@ func newSearch(failed Run, try Try) *search {
 
 // fails tries a schedule, and returns its run if that fails.
 func (s *search) fails(schedule Schedule) (Run, bool) {
-	key := fmt.Sprint(schedule)
+	key := fmt.Sprint(schedule.Preempt, schedule.Sites, schedule.Until)
+	for _, d := range schedule.Delays {
+		key += fmt.Sprintln(d.T, d.For, d.Machine, d.Site())
+	}
 	if s.err != nil || s.passed[key] {
 		return Run{}, false
 	}
@@ -36,20 +40,20 @@ func (s *search) fails(schedule Schedule) (Run, bool) {
 
 // adopt tries a schedule, makes its run the best if it fails, and reports whether it did.
 func (s *search) adopt(schedule Schedule) bool {
-	run, fails := s.fails(schedule)
+	tried, fails := s.fails(schedule)
 	if fails {
-		s.best = run
+		s.best = tried
 	}
 	return fails
 }
 
 // suspects finds how early the best run's preemption can end. It returns that run, and its delays with the likeliest
 // causes first: the last delay, the delays in progress then, and the others by how recently they had ended.
-func (s *search) suspects() (shortest Run, ranked []Delay) {
+func (s *search) suspects() (shortest Run, ranked []run.Delay) {
 	shortest = s.best
 	var times []time.Duration
 	for _, d := range shortest.Delayed {
-		times = append(times, d.At)
+		times = append(times, d.T)
 	}
 	if times = slices.Compact(times); len(times) == 0 {
 		return shortest, nil
@@ -57,15 +61,15 @@ func (s *search) suspects() (shortest Run, ranked []Delay) {
 	last := times[sort.Search(len(times)-1, func(i int) bool {
 		earlier := s.best.Schedule
 		earlier.Until = times[i] + 1
-		run, fails := s.fails(earlier)
+		tried, fails := s.fails(earlier)
 		if fails {
-			shortest = run
+			shortest = tried
 		}
 		return fails
 	})]
-	ranked = slices.DeleteFunc(slices.Clone(s.best.Delayed), func(d Delay) bool { return d.At > last })
-	slices.SortStableFunc(ranked, func(a, b Delay) int {
-		return cmp.Or(cmp.Compare(min(b.At+b.For, last), min(a.At+a.For, last)), cmp.Compare(b.At, a.At),
+	ranked = slices.DeleteFunc(slices.Clone(s.best.Delayed), func(d run.Delay) bool { return d.T > last })
+	slices.SortStableFunc(ranked, func(a, b run.Delay) int {
+		return cmp.Or(cmp.Compare(min(b.T+b.For, last), min(a.T+a.For, last)), cmp.Compare(b.T, a.T),
 			cmp.Compare(b.For, a.For))
 	})
 	return shortest, ranked

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"muster/checker"
-	"muster/internal/base/delays"
 	"muster/internal/base/words"
 	"muster/internal/command/replay"
 	"muster/internal/harness/cases"
@@ -140,7 +139,8 @@ func (f Failure) Trial(c candidate, verdict, first checker.Verdict, recorded []r
 			if index := slices.Index(f.Run.Nodes(), d.Machine); index >= 0 {
 				role = scenarios.Node(index + 1)
 			}
-			t.Delays = append(t.Delays, delays.Delay{At: d.T, For: d.For, Machine: string(role), Site: d.Site()})
+			d.Machine = string(role)
+			t.Delays = append(t.Delays, d)
 		}
 	}
 	return t

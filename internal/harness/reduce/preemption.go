@@ -26,7 +26,7 @@ func (s *Shrinker[L, R]) reduceDelays(reduce func(delays.Run, delays.Try) (delay
 	}
 	// A failing schedule may only be a probe, so none is adopted before the end.
 	failed := map[string]Trial[L, R]{}
-	try := func(schedule delays.Schedule) (bool, []delays.Delay, error) {
+	try := func(schedule delays.Schedule) (bool, []run.Delay, error) {
 		c := scheduled(base.Case, schedule)
 		index, trial := s.find(slices.Values([]cases.Case[L]{c}), true)
 		if index >= 0 {
@@ -64,15 +64,14 @@ func scheduled[L cases.Load[L]](c cases.Case[L], schedule delays.Schedule) cases
 				f.Until = min(cmp.Or(f.Until, until), until)
 			}
 		}
-		from := slices.IndexFunc(pending, func(d delays.Delay) bool { return i == first || d.At >= p.Began })
+		from := slices.IndexFunc(pending, func(d run.Delay) bool { return i == first || d.T >= p.Began })
 		if from < 0 {
 			continue
 		}
 		for _, d := range pending[from:] {
-			at := max(d.At-p.Began, 0)
-			p.Faults = append(p.Faults, cases.Fault{
-				At: min(at, cmp.Or(p.Lasts, at)), Fault: scenarios.DelayAt(scenarios.Role(d.Machine), d.Site, d.For),
-			})
+			at := max(d.T-p.Began, 0)
+			fault := scenarios.DelayAt(scenarios.Role(d.Machine), d.Site(), d.For)
+			p.Faults = append(p.Faults, cases.Fault{At: min(at, cmp.Or(p.Lasts, at)), Fault: fault})
 		}
 		pending = pending[:from]
 		slices.SortStableFunc(p.Faults, func(a, b cases.Fault) int { return cmp.Compare(a.At, b.At) })

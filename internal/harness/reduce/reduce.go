@@ -17,6 +17,7 @@ import (
 	"muster/internal/base/minimize"
 	"muster/internal/base/pool"
 	"muster/internal/harness/cases"
+	"muster/model/run"
 )
 
 // Trial is a case with the outcome of its run.
@@ -27,7 +28,7 @@ type Trial[L cases.Load[L], R any] struct {
 	Fails bool
 	At    time.Duration
 	// Delays are the delays that preemption caused. Each names its machine by a role.
-	Delays []delays.Delay
+	Delays []run.Delay
 	// Cost counts towards the budget, in any unit.
 	Cost   uint64
 	Result R
@@ -139,10 +140,12 @@ func (s *Shrinker[L, R]) find(candidates iter.Seq[cases.Case[L]], again bool) (i
 		for c := range candidates {
 			index++
 			key := s.Key(c)
-			if failed, tried := s.failed[key]; queued[key] || tried && !(again && failed) {
+			failed, tried := s.failed[key]
+			if wanted := !tried || again && failed; !wanted || queued[key] {
 				continue
 			}
-			if queued[key] = true; !yield(attempt[L, R]{Trial: Trial[L, R]{Case: c}, index: index, key: key}) {
+			queued[key] = true
+			if !yield(attempt[L, R]{Trial: Trial[L, R]{Case: c}, index: index, key: key}) {
 				return
 			}
 		}
@@ -187,13 +190,13 @@ func Remove[L cases.Load[L], R, T any](
 	})
 }
 
-// below returns up to four numbers in [least, n) that differ from n by a multiple of step: the smallest first, then
+// below returns up to four numbers in [minimum, n) that differ from n by a multiple of step: the smallest first, then
 // ever closer to n.
 func below[N int | time.Duration](n, minimum, step N) []N {
-	const maximum = 4
+	const maxNumbers = 4
 	var numbers []N
-	for less := (n - minimum) / step * step; less > 0 && len(numbers) < maximum; less = less / 2 / step * step {
-		numbers = append(numbers, n-less)
+	for steps := (n - minimum) / step; steps > 0 && len(numbers) < maxNumbers; steps /= 2 {
+		numbers = append(numbers, n-steps*step)
 	}
 	return numbers
 }

@@ -33,9 +33,9 @@ func TestScheduled(t *testing.T) {
 			scenarios.Plan{at(second, narrow), at(2*second, off), kill},
 		},
 		"single delays": {
-			delays.Schedule{Delays: []delays.Delay{
-				{At: 2 * second, For: 1, Machine: "node:2", Site: "a.go:1"},
-				{At: 4 * second, For: 2, Machine: "clients", Site: "b.go:2"},
+			delays.Schedule{Delays: []run.Delay{
+				{T: 2 * second, For: 1, Machine: "node:2", File: "a.go", Line: 1},
+				{T: 4 * second, For: 2, Machine: "clients", File: "b.go", Line: 2},
 			}},
 			scenarios.Plan{
 				at(2*second, scenarios.DelayAt(scenarios.Node(2), "a.go:1", 1)), kill,

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/base/delays"
 	"muster/internal/harness/cases"
 	"muster/internal/harness/reduce"
 	"muster/internal/results/signature"
@@ -64,13 +63,10 @@ type trial = reduce.Trial[Loads, Result]
 func (s *shrinker) try(c Case) trial {
 	s.executions++
 	r := s.execute(c)
-	t := trial{Case: r.Case(), Result: r}
+	t := trial{Case: r.Case(), Delays: r.Delays, Result: r}
 	failure, fails := s.failure(r)
-	t.At, t.Fails = r.timeOf(failure), fails && r.Closed &&
-		!slices.ContainsFunc(r.Failures(), func(v checker.Verdict) bool { return !s.allowed[signature.Of(v)] })
-	for _, d := range r.Delays {
-		t.Delays = append(t.Delays, delays.Delay{At: d.T, For: d.For, Machine: d.Machine, Site: d.Site()})
-	}
+	isNew := func(v checker.Verdict) bool { return !s.allowed[signature.Of(v)] }
+	t.At, t.Fails = r.timeOf(failure), fails && r.Closed && !slices.ContainsFunc(r.Failures(), isNew)
 	return t
 }
 
