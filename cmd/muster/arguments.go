@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// needs returns a validator for least to most arguments; a most of 0 means no limit. Its error describes the expected
-// arguments and shows the command's examples.
+// needs returns a validator for minimum to maximum arguments; a maximum of 0 means no limit. Its error describes the
+// expected arguments and shows the command's examples.
 func needs(minimum, maximum int, what string) cobra.PositionalArgs {
 	return func(command *cobra.Command, arguments []string) error {
 		if n := len(arguments); n >= minimum && (maximum == 0 || n <= maximum) {

@@ -61,11 +61,13 @@ func (all packages) findVariant(name string) *listed {
 	return all.find(withoutVariant(name))
 }
 
-// testable reports whether a selection of a package's files has tests, and code unless the package consists of tests.
+// testable reports whether a selection of a package's files has tests, and the code that they test. A package that has
+// only tests in a production build needs no code.
 func (j *job) testable(s selection, files port.Files) bool {
 	code, tests := s.files.Split()
-	usual, _ := files.For(j.system(production).With("cgo")).Split()
-	return len(tests) > 0 && (code.HasGo() || !usual.HasGo() && !files.HasC(j.system(production)))
+	productionCode, _ := files.For(j.system(production).With("cgo")).Split()
+	onlyTests := !productionCode.HasGo() && !files.HasC(j.system(production))
+	return len(tests) > 0 && (code.HasGo() || onlyTests)
 }
 
 // portStandardTests is port for a tested standard package, whose other files are in the library's overlay already. Its
@@ -112,13 +114,13 @@ const (
 	failsToCompile
 )
 
-// tryLinux compiles the tests for Linux. The messages about a guest do not show for certain whether the sources or the
-// simulator are to blame, and a test with a mistake must never pass for one that machines cannot run.
+// tryLinux compiles the tests for Linux, to find out whether the sources or the simulator caused the error. Otherwise
+// a test with a mistake could be skipped as one that machines cannot run.
 func (e *CompileError) tryLinux(ctx context.Context) {
 	j := e.job
 	cgo, err := output(j.linuxCommand(ctx, "env", "CGO_ENABLED"))
-	if err != nil || !bytes.HasPrefix(cgo, []byte("1")) && e.involvesC() {
-		return
+	if hasCgo := bytes.HasPrefix(cgo, []byte("1")); err != nil || !hasCgo && e.involvesC() {
+		return // the outcome stays unknown
 	}
 	e.onLinux = compiles
 	command := j.linuxCommand(ctx, "test", "-c", "-vet=off", "-o", os.DevNull, "-tags", strings.Join(j.tags, ","))
@@ -146,7 +148,7 @@ func (e *CompileError) involvesC() bool {
 
 // linuxCommand returns the user's go command for Linux on this host's processor.
 func (j *job) linuxCommand(ctx context.Context, arguments ...string) *exec.Cmd {
-	// With these of the user's flags, most packages are in the build cache. Others could let it edit go.mod.
+	// Keep only the user's flags that select entries of the build cache. Other flags could allow edits of go.mod.
 	flags := "GOFLAGS=-buildvcs=false"
 	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
 		if flag == "-trimpath" || strings.HasPrefix(flag, "-gcflags=") {

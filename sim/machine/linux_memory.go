@@ -22,6 +22,9 @@ const (
 	adviseDontNeed = 4
 )
 
+// addressSpace is the size of a process's address space on Linux, which limits addresses, sizes and offsets.
+const addressSpace = 1 << 47
+
 func defineMemoryCalls(t linuxTable) {
 	t["mmap"], t["mremap"], t["msync"] = linuxMap, linuxRemap, linuxSyncMapping
 	t["munmap"] = func(p *Process, r *request) (int64, errno) {
@@ -35,15 +38,18 @@ func defineMemoryCalls(t linuxTable) {
 	// Nothing is enforced: a store into a read-only mapping succeeds, and never reaches the file.
 	t["mprotect"] = func(p *Process, r *request) (int64, errno) {
 		begin, end, err := p.pagesOf(r)
+		if err != ok || r.int(2)&protWrite == 0 {
+			return 0, err
+		}
 		for i, m := range p.mappings {
-			if err == ok && r.int(2)&protWrite != 0 && m.part(begin, end).size > 0 {
+			if m.part(begin, end).size > 0 {
 				if m.readOnly {
 					return 0, eacces
 				}
 				p.mappings[i].writable = true
 			}
 		}
-		return 0, err
+		return 0, ok
 	}
 	t["madvise"] = func(p *Process, r *request) (int64, errno) {
 		begin, end, err := p.pagesOf(r)
@@ -72,8 +78,7 @@ func defineMemoryCalls(t linuxTable) {
 // pagesOf returns the range that a call's first two arguments describe. A window stands for the whole mapping
 // that the program asked for, so the range ends with it.
 func (p *Process) pagesOf(r *request) (begin, end uint64, err errno) {
-	const largest = 1 << 47
-	if r.at(0)%guestPage != 0 || r.at(0) > largest || r.at(1) > largest {
+	if r.at(0)%guestPage != 0 || r.at(0) > addressSpace || r.at(1) > addressSpace {
 		return 0, 0, einval
 	}
 	begin, end = r.at(0), r.at(0)+wholePages(r.at(1))
@@ -101,23 +106,23 @@ func (p *Process) mapped(begin, end uint64) (parts []mapping) {
 
 func linuxMap(p *Process, r *request) (int64, errno) {
 	p.adoptRegion(r)
-	flags, offset := r.int(3), int64(r.at(5))
-	m := mapping{size: wholePages(r.at(1)), shared: flags&mapShared != 0, writable: r.int(2)&protWrite != 0}
+	length, protection, flags, fd, offset := r.at(1), r.int(2), r.int(3), r.int(4), int64(r.at(5))
+	m := mapping{size: wholePages(length), shared: flags&mapShared != 0, writable: protection&protWrite != 0}
 	switch {
-	case r.at(1) == 0 || flags&(mapShared|mapPrivate) == 0 || offset%guestPage != 0:
+	case length == 0 || flags&(mapShared|mapPrivate) == 0 || offset%guestPage != 0:
 		return 0, einval
-	case m.size == 0 || m.size > 1<<47:
+	case m.size == 0 || m.size > addressSpace:
 		return 0, enomem
 	case flags&(mapFixed|mapFixedNoReplace) != 0:
 		return p.unimplemented(r, "mmap with MAP_FIXED", einval)
 	}
 	if flags&mapAnonymous == 0 {
-		switch d := p.usable(r.int(4)); {
+		switch d := p.usable(fd); {
 		case d == nil:
 			return 0, ebadf
 		case d.kind != file:
 			return 0, enodev
-		case offset < 0 || offset > 1<<47:
+		case offset < 0 || offset > addressSpace:
 			return 0, eoverflow
 		case !d.readable || m.shared && m.writable && !d.writable:
 			return 0, eacces
@@ -184,11 +189,11 @@ func (p *Process) unmap(begin, end uint64) {
 func linuxRemap(p *Process, r *request) (int64, errno) {
 	p.adoptRegion(r)
 	begin, end, err := p.pagesOf(r)
-	size := wholePages(r.at(2))
-	if err != ok || size == 0 || size > 1<<47 {
+	size, flags := wholePages(r.at(2)), r.int(3)
+	if err != ok || size == 0 || size > addressSpace {
 		return 0, einval
 	}
-	if r.int(3)&^remapMayMove != 0 {
+	if flags&^remapMayMove != 0 {
 		return p.unimplemented(r, "mremap to a fixed address", einval)
 	}
 	parts := p.mapped(begin, end)
@@ -196,7 +201,7 @@ func linuxRemap(p *Process, r *request) (int64, errno) {
 		return 0, efault
 	}
 	old := parts[0]
-	switch mayMove := r.int(3) != 0; {
+	switch mayMove := flags&remapMayMove != 0; {
 	case size <= old.size && (!mayMove || regionSize(size) == regionSize(old.size) || !p.fits(size)):
 		p.unmap(begin+size, old.end())
 		return int64(r.at(0)), ok
@@ -209,7 +214,7 @@ func linuxRemap(p *Process, r *request) (int64, errno) {
 	if at == 0 {
 		return 0, err
 	}
-	if !old.shared || old.inode == 0 {
+	if !old.shared || old.inode == 0 { // a shared mapping of a file has been filled from the file
 		kept := min(old.size, p.mappings[len(p.mappings)-1].size)
 		copy(p.bytes(uint64(at), kept), p.bytes(old.at, kept))
 	}
@@ -232,7 +237,7 @@ func linuxSyncMapping(p *Process, r *request) (int64, errno) {
 	if flags&msyncSync == 0 || len(parts) == 0 {
 		return 0, ok // MS_ASYNC does nothing on Linux
 	}
-	if r.state == 0 {
+	if r.state == 0 { // the call is new, and not resumed after the sleep below
 		for _, m := range parts {
 			if p.writeMapping(m) != ok {
 				return 0, eio

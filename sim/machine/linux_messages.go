@@ -78,24 +78,28 @@ func withFlags(i int, call descriptorCall) linuxCall {
 	})
 }
 
-// batch transfers the array of messages of sendmmsg or recvmmsg.
-func (p *Process) batch(r *request, d *descriptor,
-	transfer func(*Process, *request, *descriptor, uint64, int32) (int64, errno), limit option) (int64, errno) {
-	flags, state, done := r.int(3), r.state, r.done()
-	for ; done < int(min(uint32(r.int(2)), maxPieces)); done++ {
-		at := r.at(1) + uint64(done)*headerSize
-		r.state = 0
+// messageTransfer sends or receives the struct msghdr at an address.
+type messageTransfer func(p *Process, r *request, d *descriptor, at uint64, flags int32) (int64, errno)
+
+// batch transfers the array of messages of sendmmsg or recvmmsg, and returns how many it has done. No single transfer
+// blocks. Instead the whole call does, and resumes at the same message.
+func (p *Process) batch(r *request, d *descriptor, transfer messageTransfer, timeout option) (int64, errno) {
+	messages, count, flags := r.at(1), int(min(uint32(r.int(2)), maxPieces)), r.int(3)
+	state, done := r.state, r.done()
+	for ; done < count; done++ {
+		at := messages + uint64(done)*headerSize
+		r.state = 0 // for transfer, each message is a new call
 		n, err := transfer(p, r, d, at, flags|messageDontWait)
 		switch {
-		case r.next != 0:
-			r.state = state&^(1<<doneBits-1) | int64(done)
+		case r.next != 0: // the program must do something first, and then resumes with the deadline that it had
+			r.state = state&^doneMask | int64(done)
 			return 0, ok
 		case err == eagain && (done == 0 || flags&messageWaitForOne == 0):
 			r.state = state
-			return p.block(r, d, flags, limit, done)
+			return p.block(r, d, flags, timeout, done)
 		case err != ok && done == 0:
 			return 0, err
-		case err != ok:
+		case err != ok: // a partial success hides the error
 			return int64(done), ok
 		}
 		p.putUint32(at+headerTransferred, uint32(n))
@@ -139,7 +143,8 @@ func (p *Process) sendDatagrams(fd int32, d *descriptor, content []byte, e *enve
 			return 0, err
 		}
 	}
-	// The size is checked before a pending error, and above what the header can hold also before the destination.
+	// Linux's order of errors: a size that the UDP header cannot hold, no destination, a size that IPv4 cannot carry,
+	// a pending error.
 	addressed := e.peer.family != familyNone || p.connected(d)
 	if p.revision >= revision2 && (len(content) > math.MaxUint16 || len(content) > largest && addressed) {
 		return 0, emsgsize
@@ -162,6 +167,9 @@ func (p *Process) sendDatagrams(fd int32, d *descriptor, content []byte, e *enve
 
 // controlHeaderSize is the size of struct cmsghdr: a length of 8 bytes, a level and a type.
 const controlHeaderSize = 16
+
+// controlAligned rounds the size of a control message up to where the next one begins, as CMSG_ALIGN does.
+func controlAligned(size int) int { return (size + 7) &^ 7 }
 
 // The types of control messages that differ from the option that asks for them.
 var (
@@ -196,7 +204,7 @@ func (p *Process) sendMessage(r *request, d *descriptor, at uint64, flags int32)
 		default:
 			return 0, err
 		}
-		control = control[min((size+7)&^7, uint64(len(control))):]
+		control = control[min(controlAligned(int(size)), len(control)):]
 	}
 	pieces, err := p.pieces(uint64(p.int64(at+headerPieces)), uint64(p.int64(at+headerPieceCount)))
 	if err != ok {
@@ -245,7 +253,7 @@ func (e *envelope) apply(what option, data []byte) errno {
 			return einval
 		}
 		e.segment = int(binary.LittleEndian.Uint16(data))
-	case optionTrafficClass, controlCredentials: // IPv4 ignores the one, and the other can only be the process's own
+	case optionTrafficClass, controlCredentials: // IPv4 has no traffic class, and sendMessage has checked credentials
 	default:
 		return enosys
 	}
@@ -325,5 +333,5 @@ func (w *controlWriter) add(what option, data []byte) {
 	binary.LittleEndian.PutUint64(rest, uint64(size))
 	binary.LittleEndian.PutUint32(rest[8:], uint32(what.level))
 	binary.LittleEndian.PutUint32(rest[12:], uint32(what.name))
-	w.used += min((size+7)&^7, len(rest))
+	w.used += min(controlAligned(size), len(rest))
 }

@@ -311,11 +311,12 @@ func (p *Process) sendOnce(fd int32, d *descriptor, content []byte, e *envelope)
 // monotonic clock, and in the highest bit that it has blocked.
 const (
 	doneBits   = 31
+	doneMask   = 1<<doneBits - 1
 	hasBlocked = -1 << 63
 )
 
 // done returns how much a call had transferred when it blocked.
-func (r *request) done() int { return int(r.state & (1<<doneBits - 1)) }
+func (r *request) done() int { return int(r.state & doneMask) }
 
 // waits reports whether a transfer with the given flags may block.
 func (d *descriptor) waits(flags int32) bool {

@@ -86,7 +86,8 @@ func StretchesOf(views []View, shown func(*View) string) []Stretch {
 	for i := range views {
 		v := &views[i]
 		shows := shown(v)
-		allHealthy := !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return !i.Healthy })
+		unhealthy := func(i model.Instance) bool { return !i.Healthy }
+		allHealthy := !slices.ContainsFunc(v.Listed, unhealthy)
 		if n := len(all); n > 0 && all[n-1].Shows == shows && !v.Resumes {
 			all[n-1].Span.To, all[n-1].AllHealthy = max(all[n-1].Span.To, v.Asked), all[n-1].AllHealthy && allHealthy
 			continue

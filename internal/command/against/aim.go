@@ -15,8 +15,7 @@ import (
 	"muster/sim"
 )
 
-// aim knows the changed code, and which cases reach it. The zero value knows of no change, and finds every case equally
-// relevant.
+// aim holds the changed code, and which cases reach it. With the zero value, all cases are equally relevant.
 type aim struct {
 	changes.Targets
 	// blocks are all blocks of the new build.
@@ -80,21 +79,23 @@ func (a *aim) locate(ctx context.Context, b *builds) error {
 
 // add counts the first run of a case. It returns the run's visits, and the sorted names of all its functions.
 func (a *aim) add(hits []sim.Hit) (visits []visit, functions []string) {
-	// until[i] holds what the run has reached by times[i].
-	var until []coverage.Set
+	// A block's time is that of the first snapshot which includes it.
+	var snapshots []coverage.Set // snapshots[i] holds what the run has reached by times[i]
 	var times []time.Duration
 	var reached coverage.Set
 	slices.SortFunc(hits, func(a, b sim.Hit) int { return cmp.Compare(a.At, b.At) })
 	for i, hit := range hits {
-		if reached.Add(hit.Probe); i+1 == len(hits) || hits[i+1].At > hit.At {
-			until, times = append(until, slices.Clone(reached)), append(times, hit.At)
+		reached.Add(hit.Probe)
+		if lastAtItsTime := i+1 == len(hits) || hits[i+1].At > hit.At; lastAtItsTime {
+			snapshots, times = append(snapshots, slices.Clone(reached)), append(times, hit.At)
 		}
 	}
 	a.cases++
 	for i, b := range slices.Concat(a.Changed, a.Near) {
-		if first := sort.Search(len(until), func(i int) bool { return b.In(until[i]) }); first < len(until) {
+		first := sort.Search(len(snapshots), func(i int) bool { return b.In(snapshots[i]) })
+		if first < len(snapshots) {
 			a.reaching[b]++
-			visits = append(visits, visit{b, times[first], i < len(a.Changed)})
+			visits = append(visits, visit{block: b, at: times[first], changed: i < len(a.Changed)})
 		}
 	}
 	for _, b := range a.blocks {
@@ -115,7 +116,7 @@ func (a *aim) relevant(functions []string) bool {
 	})
 }
 
-// nearWeight is the worth of a block near a change, relative to a changed one.
+// nearWeight is the weight of a block near a change, relative to a changed one.
 const nearWeight = 0.1
 
 // rarity scores a visit from 0, for a block that every case reaches, to almost 1.
@@ -127,29 +128,29 @@ func (a *aim) rarity(v visit) float64 {
 	return rarity
 }
 
-// order sorts cases by the functions that they ran in earlier comparisons, which ran returns. Cases that ran changed
-// functions come first, above all those with rarely run ones. Unknown cases follow, and then the rest.
+// order sorts cases by the functions that they ran in earlier comparisons. A case scores 1/n for each changed function
+// that it ran, if n cases did. Cases that have never run score 0, and so precede those that ran no changed function.
 func (a *aim) order(cases []*candidate, ran func(*candidate) (functions []string, known bool)) {
 	changed := map[string]bool{}
 	for _, b := range a.Changed {
 		changed[changes.FunctionOf(b)] = true
 	}
-	hit, count := map[*candidate][]string{}, map[string]int{}
+	changedIn, casesOf := map[*candidate][]string{}, map[string]int{}
 	for _, c := range cases {
 		if functions, known := ran(c); known {
-			hit[c] = slices.DeleteFunc(functions, func(name string) bool { return !changed[name] })
+			changedIn[c] = slices.DeleteFunc(functions, func(name string) bool { return !changed[name] })
 		}
-		for _, name := range hit[c] {
-			count[name]++
+		for _, name := range changedIn[c] {
+			casesOf[name]++
 		}
 	}
 	score := map[*candidate]float64{}
-	for c, functions := range hit {
-		if len(functions) == 0 && len(count) > 0 {
+	for c, functions := range changedIn {
+		if len(functions) == 0 && len(casesOf) > 0 {
 			score[c] = -1
 		}
 		for _, name := range functions {
-			score[c] += 1 / float64(count[name])
+			score[c] += 1 / float64(casesOf[name])
 		}
 	}
 	slices.SortStableFunc(cases, func(a, b *candidate) int { return cmp.Compare(score[b], score[a]) })

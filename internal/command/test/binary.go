@@ -40,12 +40,14 @@ type Selection struct{ Run, Skip string }
 // MayHave reports whether the selection may have a top-level test. It errs towards true for patterns of subtests.
 func (s Selection) MayHave(name string) bool {
 	run, rest, _ := strings.Cut(s.Run, "/")
+	if skipped, _ := regexp.MatchString(s.Skip, name); skipped && s.Skip != "" {
+		return false
+	}
 	runs, err := regexp.MatchString(run, name)
-	skipped, _ := regexp.MatchString(s.Skip, name)
-	return (runs || err != nil || strings.Contains(rest, "|")) && !(s.Skip != "" && skipped)
+	return runs || err != nil || strings.Contains(rest, "|")
 }
 
-// without returns the selection less some top-level tests.
+// without returns the selection without some top-level tests.
 func (s Selection) without(names []string) Selection {
 	if len(names) > 0 {
 		s.Skip = strings.TrimSuffix(exactly(names...)+"|"+s.Skip, "|")
@@ -55,7 +57,7 @@ func (s Selection) without(names []string) Selection {
 
 // only narrows the selection, which has the given top-level tests, to one of them.
 func (s Selection) only(name string, all []string) Selection {
-	if strings.Contains(s.Run, "/") { // the pattern must go on selecting subtests
+	if strings.Contains(s.Run, "/") { // the pattern must still select subtests
 		return s.without(slices.DeleteFunc(slices.Clone(all), func(other string) bool { return other == name }))
 	}
 	return Selection{exactly(name), s.Skip}

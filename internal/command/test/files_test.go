@@ -23,7 +23,7 @@ func TestCopiedFiles(t *testing.T) {
 		"m/p/testdata/in": link("../../go.mod"), "m/p/testdata/out": link("../../../shared"),
 		"m/p/testdata/dangling": link("/nowhere"), "m/q/testdata": link("../p/testdata"),
 	}))
-	require.NoError(t, os.Truncate(filepath.Join(root, "m/far/large"), spareBytes+1))
+	require.NoError(t, os.Truncate(filepath.Join(root, "m/far/large"), maxOptionalBytes+1))
 	source, to := Source{Root: filepath.Join(root, "m"), Module: "example.com/m", Dir: "p"}, disk.New(disk.Options{})
 	require.NoError(t, source.copyTo(to))
 	for name, copied := range map[string]bool{

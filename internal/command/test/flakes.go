@@ -105,8 +105,8 @@ func (s *searching) delay(ctx context.Context, began time.Time) error {
 		},
 		More: func() (bool, error) {
 			more := s.For == 0 && s.corpus.Rounds-calm < s.Runs*len(levels) || time.Since(began) < s.For
-			// A test without sites has nothing to delay.
-			return more && len(s.corpus.Kept) > 0 && !(s.FailFast && s.reports > 0), nil
+			hasSites, stopped := len(s.corpus.Kept) > 0, s.FailFast && s.reports > 0
+			return more && hasSites && !stopped, nil // without sites, there is nothing to delay
 		},
 	})
 }

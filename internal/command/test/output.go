@@ -77,11 +77,11 @@ func (t *Test) kind() string {
 // needs returns what machines lack, if each failure of the test came after a request for such a thing.
 func (t *Test) needs() (what string) {
 	for _, failed := range t.failures() {
-		for what = ""; what == "" && failed != nil; failed = failed.parent {
-			what = failed.missing
+		for failed.missing == "" && failed.parent != nil { // a parent's request counts too
+			failed = failed.parent
 		}
-		if what == "" {
-			break
+		if what = failed.missing; what == "" {
+			return ""
 		}
 	}
 	return what

@@ -130,7 +130,8 @@ func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
 		r.findCgo(ctx)
 	}
 	// A failure outside the tests would be blamed on each of them.
-	preempt := r.Preempt && err == nil && results.Main.Status != Fail && !(r.FailFast && results.Failed())
+	stopped := err != nil || results.Main.Status == Fail || r.FailFast && results.Failed()
+	preempt := r.Preempt && !stopped
 	var passing []*Outcome
 	for _, o := range results.Tests {
 		if preempt && o.Status == Pass {

@@ -145,10 +145,10 @@ func (s Site) text() string {
 func printable(text string) string { return printableUpTo(text, 110) }
 
 // printableUpTo is like printable, with a limit in runes.
-func printableUpTo(text string, maximum int) string {
+func printableUpTo(text string, maxLength int) string {
 	runes := []rune(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }), " "))
-	if len(runes) > maximum {
-		runes = append(runes[:maximum], '…')
+	if len(runes) > maxLength {
+		runes = append(runes[:maxLength], '…')
 	}
 	return strings.TrimSpace(string(runes))
 }

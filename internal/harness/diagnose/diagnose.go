@@ -53,15 +53,16 @@ type inquiry[L cases.Load[L]] struct {
 	// runs holds the passing and failing runs, and variations the results of those that were forked.
 	runs       []Run
 	variations []variation
-	// seeds counts the seeds that were used.
+	// seeds counts the new seeds that were used.
 	seeds uint64
 
-	// stage is the current one, which ends when the process has used the CPU time limit. cut lists those that did.
-	stage string
-	limit time.Duration
-	cut   []string
-	// end is the CPU time at which the budget is used up, and runCost what the reduced run has taken.
-	end, runCost time.Duration
+	// stage names the current stage, and cutShort the stages that ran out of CPU time.
+	stage    string
+	cutShort []string
+	// stageEnd and budgetEnd are the CPU times of the process at which the stage and the whole inquiry must end.
+	stageEnd, budgetEnd time.Duration
+	// runCost is the CPU time of the reduced run.
+	runCost time.Duration
 	// err stops all further runs.
 	err error
 }
@@ -70,7 +71,7 @@ type inquiry[L cases.Load[L]] struct {
 func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options Options) (Result[L], error) {
 	q := &inquiry[L]{Options: options, ctx: ctx, subject: subject}
 	began := self.CPUTime()
-	q.end = began + q.Budget
+	q.budgetEnd = began + q.Budget
 	// A stage may use what earlier ones have left. The rest of the budget is for the caller's messages and report.
 	for _, stage := range []struct {
 		name         string
@@ -86,15 +87,16 @@ func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options O
 		if q.Progress != nil {
 			q.Progress(stage.name)
 		}
-		q.stage, q.limit = stage.name, began+q.Budget/100*stage.untilPercent
-		if stage.run(); q.err != nil {
+		q.stage, q.stageEnd = stage.name, began+q.Budget/100*stage.untilPercent
+		stage.run()
+		if q.err != nil {
 			return q.Result, q.err
 		}
 	}
-	if len(q.cut) > 0 && tooFew(q.Runs) {
+	if len(q.cutShort) > 0 && tooFew(q.Runs) {
 		q.Lines, q.Logs = nil, nil
 	}
-	q.Doubts, q.CPU = doubts(q.Explanation, q.cut), self.CPUTime()-began
+	q.Doubts, q.CPU = doubts(q.Explanation, q.cutShort), self.CPUTime()-began
 	return q.Result, ctx.Err()
 }
 
@@ -103,10 +105,11 @@ func (q *inquiry[L]) more() bool {
 	if q.err == nil {
 		q.err = q.ctx.Err()
 	}
-	// After that run, the caller repeats the reduced one for its folder and its messages, and writes reports.
+	// Leave time for the next run, and for the caller: it repeats the reduced run for its folder and for its messages,
+	// and writes reports.
 	const runsToCome = 4
-	if self.CPUTime() >= min(q.limit, q.end-runsToCome*q.runCost) {
-		q.cut = slices.Compact(append(q.cut, q.stage))
+	if self.CPUTime() >= min(q.stageEnd, q.budgetEnd-runsToCome*q.runCost) {
+		q.cutShort = slices.Compact(append(q.cutShort, q.stage))
 		return false
 	}
 	return q.err == nil
@@ -143,7 +146,8 @@ func (q *inquiry[L]) shrink() {
 		return
 	}
 	began := self.CPUTime()
-	if q.Reference = q.run(q.Case, 0, q.Case.Seed); q.err == nil && q.Reference.Outcome != Fails {
+	q.Reference = q.run(q.Case, 0, q.Case.Seed)
+	if q.err == nil && q.Reference.Outcome != Fails {
 		q.err = ErrNotRepeated
 	}
 	q.runCost = self.CPUTime() - began
@@ -165,7 +169,7 @@ func (q *inquiry[L]) compare() {
 			latest = q.Moment.Avoidable
 		}
 		for _, at := range []time.Duration{latest / 2, max(0, latest-time.Second), latest} {
-			for i := 0; i < changes && q.more(); i++ {
+			for i := 0; i < kindsOfChange && q.more(); i++ {
 				q.vary(at, i)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
@@ -127,9 +128,8 @@ func TestWeakEvidence(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 }
 
-// A variation must share the run's past, and nearly all must be valid.
+// A variation must share the run's past, and be valid.
 func TestVariationsOfTheCatalog(t *testing.T) {
-	var valid explanation.Share
 	for i, s := range scenarios.Catalog() {
 		s, random := s.Drawn(1), search.Random(1, i)
 		c := cases.Of(s, 1)
@@ -140,13 +140,12 @@ func TestVariationsOfTheCatalog(t *testing.T) {
 		}
 		for _, varied := range []scenarioCase{calmFrom(c, at), movedFrom(c, at, random)} {
 			require.Equal(t, past(c), past(varied), s.Name)
-			valid.Add(cases.Scenario(varied).Validate() == nil)
+			assert.NoError(t, cases.Scenario(varied).Validate(), s.Name)
 		}
 		for _, step := range cases.Scenario(calmFrom(c, at)).Plan {
 			require.True(t, step.At < at || step.At == at && step.Fault.Kind.Ends(), s.Name)
 		}
 	}
-	require.Greater(t, valid.Rate(), 0.9)
 }
 
 func TestGist(t *testing.T) {

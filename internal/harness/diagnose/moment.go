@@ -19,7 +19,7 @@ const (
 func (q *inquiry[L]) findMoment() {
 	for at, confirming, probes := time.Duration(0), false, 0; probes < maxProbes && q.more(); probes++ {
 		passed, usable := false, len(q.variations)
-		for i := 0; i < changes && !passed && q.more(); i++ {
+		for i := 0; i < kindsOfChange && !passed && q.more(); i++ {
 			passed = q.vary(at, i) == Passes
 		}
 		if q.Moment = momentOf(q.variations, q.Shown); confirming && !passed {

@@ -152,7 +152,7 @@ func (t tallies) clearest(c candidate) tally {
 }
 
 // suspects describes the best candidates. Those that only report damage come last.
-func (c comparison) suspects(candidates []candidate, t tallies, maximum int) (all []explanation.Suspect) {
+func (c comparison) suspects(candidates []candidate, t tallies, limit int) (all []explanation.Suspect) {
 	slices.SortStableFunc(candidates, func(a, b candidate) int {
 		switch {
 		case a.damage == b.damage:
@@ -162,7 +162,7 @@ func (c comparison) suspects(candidates []candidate, t tallies, maximum int) (al
 		}
 		return -1
 	})
-	for _, one := range candidates[:min(len(candidates), maximum)] {
+	for _, one := range candidates[:min(len(candidates), limit)] {
 		site, counts := c.Code.Sites[one.site], t.clearest(one)
 		step, _ := c.nearest(one.site)
 		all = append(all, explanation.Suspect{
@@ -179,7 +179,8 @@ func (c comparison) suspects(candidates []candidate, t tallies, maximum int) (al
 // returns the last earlier one, or else the first later one.
 func (c comparison) nearest(site int) (best Step, found bool) {
 	for _, step := range c.Reference.Steps {
-		if found && (step.At > c.Reference.end() || c.Moment != nil && best.At >= c.Moment.Avoidable) {
+		afterFailure, bestIsAfterMoment := step.At > c.Reference.end(), c.Moment != nil && best.At >= c.Moment.Avoidable
+		if found && (afterFailure || bestIsAfterMoment) {
 			break
 		}
 		if _, has := slices.BinarySearch(c.Code.Paths[step.Path], site); has {

@@ -55,24 +55,28 @@ func NewRun(in checker.Input, outcome Outcome, failure checker.Verdict) Run {
 	if len(failure.Evidence) > 0 {
 		r.Symptom = failure.Evidence[0]
 	}
-	if r.Symptom.T, r.Symptom.Text = signature.FirstEvidence(in.Run, failure); r.Symptom.T == 0 {
+	r.Symptom.T, r.Symptom.Text = signature.FirstEvidence(in.Run, failure)
+	if r.Symptom.T == 0 {
 		r.Symptom.T = r.Lasted
 	}
 	operations := in.History.Operations()
 	add := func(o model.Operation) { r.Calls = append(r.Calls, Call{o.Invoked.Node, o.Invoked.T, o.Completed.T}) }
-	var answer model.Operation
+	var shownBy model.Operation // zero if no operation showed the failure
 	for _, o := range operations {
 		if o.Invoked.Client == r.Symptom.Client && o.Invoked.Op == r.Symptom.Op {
-			answer, r.Symptom.T = o, max(r.Symptom.T, o.Completed.T)
+			shownBy, r.Symptom.T = o, max(r.Symptom.T, o.Completed.T)
 			add(o)
 		}
 	}
-	if r.Symptom.Instance == "" && answer.Completed.Instances != nil {
-		r.Symptom.Instance = contradicted(operations, answer)
+	if r.Symptom.Instance == "" && shownBy.Completed.Instances != nil {
+		r.Symptom.Instance = contradicted(operations, shownBy)
+	}
+	writtenBy := r.Symptom.T
+	if shownBy.Invoked.Op != 0 {
+		writtenBy = min(writtenBy, shownBy.Invoked.T)
 	}
 	for _, o := range slices.Backward(operations) {
-		earlier := o.Completed.T <= r.Symptom.T && (answer.Invoked.Op == 0 || o.Completed.T <= answer.Invoked.T)
-		if earlier && o.Completed.Phase == model.OK && concerns(o.Invoked, failure, r.Symptom) {
+		if o.Completed.T <= writtenBy && o.Completed.Phase == model.OK && concerns(o.Invoked, failure, r.Symptom) {
 			add(o)
 			break
 		}
@@ -91,15 +95,22 @@ func contradicted(operations []model.Operation, list model.Operation) string {
 			continue
 		}
 		seen[written.Key()] = true
-		removed := o.Invoked.Call == model.Deregister
-		listed := slices.ContainsFunc(list.Completed.Instances, func(i model.Instance) bool {
-			return i.Key() == written.Key() && (removed || maps.Equal(i.Metadata, written.Metadata))
-		})
-		if listed == removed {
+		if !showsWrite(list.Completed.Instances, o.Invoked) {
 			return written.Key().String()
 		}
 	}
 	return ""
+}
+
+// showsWrite reports whether a list lacks a deregistered instance, or has a written one with its metadata.
+func showsWrite(listed []model.Instance, write model.Record) bool {
+	same := func(i model.Instance) bool { return i.Key() == write.Instance.Key() }
+	if write.Call == model.Deregister {
+		return !slices.ContainsFunc(listed, same)
+	}
+	return slices.ContainsFunc(listed, func(i model.Instance) bool {
+		return same(i) && maps.Equal(i.Metadata, write.Instance.Metadata)
+	})
 }
 
 // concerns reports whether an invocation writes what a symptom is about. Without a service, the verdict must cite it.

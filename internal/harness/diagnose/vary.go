@@ -15,7 +15,7 @@ const (
 	endFaults = iota
 	keepFaults
 	moveFaults
-	changes
+	kindsOfChange
 )
 
 // variation is the result of a run that equals the reduced one until a time.
@@ -55,7 +55,8 @@ func calmFrom[L cases.Load[L]](c cases.Case[L], at time.Duration) cases.Case[L] 
 		for i, f := range faults {
 			undoes := func(later cases.Fault) bool { return slices.Contains(f.Kind.UndoneBy(), later.Kind) }
 			stays := f.Until == 0 && len(f.Kind.UndoneBy()) > 0 && !slices.ContainsFunc(faults[i:], undoes)
-			if faults[i].At = min(f.At, end); stays || f.Until > end {
+			faults[i].At = min(f.At, end)
+			if stays || f.Until > end {
 				faults[i].Until = end
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"muster/model"
 )
 
-// Counters checks counters that begin at 0. It judges each count by itself, so it does not see one that goes down
+// Counters checks counters that begin at 0. It judges each count separately, so it does not see one that goes down
 // while increments are still open.
 var Counters = Check{
 	Property: "counter",

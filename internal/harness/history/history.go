@@ -64,9 +64,9 @@ type History struct {
 	Calm time.Duration
 }
 
-// Lacks says why the history would show too little if it passed, or returns "". At least least operations must have
+// Lacks says why the history would show too little if it passed, or returns "". At least minOperations must have
 // succeeded, among them a change, and an observation after the last fault.
-func (h *History) Lacks(minimum int) string {
+func (h *History) Lacks(minOperations int) string {
 	succeeded, changed := 0, false
 	unobserved, observed := map[string]bool{}, map[string]bool{}
 	var lastError error
@@ -91,8 +91,9 @@ func (h *History) Lacks(minimum int) string {
 		after = " after the last fault"
 	}
 	switch {
-	case succeeded < minimum:
-		lack = fmt.Sprintf("only %d of %d operations succeeded, and at least %d must", succeeded, len(h.Ops), minimum)
+	case succeeded < minOperations:
+		lack = fmt.Sprintf("only %d of %d operations succeeded, and at least %d must", succeeded, len(h.Ops),
+			minOperations)
 	case !changed:
 		lack = fmt.Sprintf("no %s succeeded", either(h.changes))
 	case len(observed) == 0:

@@ -149,16 +149,16 @@ func Options(ctx context.Context, pack string, tags ...string) (guest.Options, e
 	}
 	// With the catalog's tags, a node is compiled only once.
 	options := guest.Options{Package: pack, Dir: ".", Cache: cache, Tags: slices.Concat(tags, simulated.Tags)}
-	_, missing := os.Stat(pack)
+	_, statErr := os.Stat(pack)
 	local := strings.HasPrefix(pack, ".") || filepath.IsAbs(pack)
 	switch path, version, released := strings.Cut(pack, "@"); {
 	case isFolder(pack): // it may be in a different module from the working directory
 		options.Package, options.Dir = ".", pack
 	case isBuilt(pack):
 		err = fmt.Errorf("%s runs only on simulated machines; give the folder or import path of its package", pack)
-	case local && missing != nil && released:
+	case local && statErr != nil && released:
 		err = fmt.Errorf("no package at %s; a version follows an import path, as in example.com/shop@v1.4.0", pack)
-	case local && errors.Is(missing, fs.ErrNotExist):
+	case local && errors.Is(statErr, fs.ErrNotExist):
 		err = fmt.Errorf("no package at %s; give the folder or import path of a main package", pack)
 	case released && !local:
 		var fetched guest.Options

@@ -89,7 +89,7 @@ func (b *Base) findInFile(ctx context.Context, file *systemfile.File) (string, e
 	if folder, err := whole.findNode(ctx, filepath.Dir(file.Path)); err == nil && !file.Node {
 		path := filepath.Join(folder, filepath.Base(file.Path))
 		earlier, err := systemfile.Read(path, "", false)
-		if _, absent := os.Stat(path); err != nil && absent == nil {
+		if _, statErr := os.Stat(path); err != nil && statErr == nil {
 			return "", err
 		}
 		// A server outside the repository would be compared with itself.
@@ -98,7 +98,7 @@ func (b *Base) findInFile(ctx context.Context, file *systemfile.File) (string, e
 			return earlier.Path, nil
 		}
 	}
-	if _, noFile := os.Stat(b.Argument); !local && noFile != nil && version == "" {
+	if _, statErr := os.Stat(b.Argument); !local && statErr != nil && version == "" {
 		return "", fmt.Errorf("%q must be a version of the server, or a git revision that has %s", b.Argument,
 			filepath.Base(file.Path))
 	}
@@ -108,11 +108,11 @@ func (b *Base) findInFile(ctx context.Context, file *systemfile.File) (string, e
 // findNode returns the base's counterpart of a main package. A revision wins over a folder of the same name.
 func (b *Base) findNode(ctx context.Context, node string) (string, error) {
 	against := b.Argument
-	_, noFile := os.Stat(against)
-	if noFile != nil && (filepath.IsAbs(against) || strings.HasPrefix(against, ".")) {
-		return "", noFile
+	_, statErr := os.Stat(against)
+	if statErr != nil && (filepath.IsAbs(against) || strings.HasPrefix(against, ".")) {
+		return "", statErr
 	}
-	if path, _, released := strings.Cut(node, "@"); released && !filepath.IsAbs(node) && noFile != nil {
+	if path, _, released := strings.Cut(node, "@"); released && !filepath.IsAbs(node) && statErr != nil {
 		if !strings.Contains(against, "@") {
 			b.Name = path + "@" + against
 		}
@@ -135,7 +135,7 @@ func (b *Base) findNode(ctx context.Context, node string) (string, error) {
 			return "", err
 		}
 		return found.Copy(ctx, filepath.Join(filepath.Dir(cache), "revisions"))
-	case noFile == nil:
+	case statErr == nil:
 		return counterpart(folder, programs.Absolute(against)), nil
 	case strings.Contains(against, "/") && strings.Contains(against, "@") && !strings.Contains(against, "@{"):
 		return against, nil
@@ -166,7 +166,8 @@ func counterpart(folder, other string) string {
 	}
 	for root := folder; root != filepath.Dir(root); root = filepath.Dir(root) {
 		rest := strings.TrimPrefix(folder, root)
-		if (has(root, "go.mod") && has(other, "go.mod") || has(root, ".git")) && has(other, rest) {
+		bothModules := has(root, "go.mod") && has(other, "go.mod")
+		if (bothModules || has(root, ".git")) && has(other, rest) {
 			return filepath.Join(other, rest)
 		}
 	}

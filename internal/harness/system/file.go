@@ -65,7 +65,7 @@ func (s Spec) version(text string) (Spec, error) {
 	name, _, _ := strings.Cut(s.Registry, "@")
 	number := strings.TrimPrefix(strings.TrimPrefix(text, name+"@"), "v")
 	isVersion := number != "" && number[0] >= '0' && number[0] <= '9'
-	_, noFile := os.Stat(text)
+	_, statErr := os.Stat(text)
 	switch {
 	case s.file == nil && strings.HasPrefix(text, name+"@"):
 		other.Registry = text
@@ -79,7 +79,7 @@ func (s Spec) version(text string) (Spec, error) {
 	default:
 		other.System, other.Node = s.System, programs.Absolute(text)
 		pack, _, released := strings.Cut(s.file.Server, "@")
-		if released && !filepath.IsAbs(pack) && isVersion && noFile != nil {
+		if released && !filepath.IsAbs(pack) && isVersion && statErr != nil {
 			other.Node = pack + "@v" + number
 		}
 	}

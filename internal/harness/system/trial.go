@@ -118,9 +118,9 @@ func (s *System) diagnose(folder run.Folder, ran run.Run, ended error) error {
 
 // excerpt returns the first lines of a log, which usually name the cause of an early exit.
 func excerpt(lines []run.LogLine) string {
-	const maximum = 8
+	const maxLines = 8
 	var text strings.Builder
-	for _, line := range lines[:min(len(lines), maximum)] {
+	for _, line := range lines[:min(len(lines), maxLines)] {
 		fmt.Fprintf(&text, "\n    %.200s", line.Text)
 	}
 	return text.String()

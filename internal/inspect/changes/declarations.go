@@ -47,7 +47,9 @@ func (d *declaration) key() string {
 // mentions returns the numbers of the lines that name another declaration. It goes by spelling, and finds a method or a
 // field only within its package.
 func (d *declaration) mentions(other *declaration) (numbers []int) {
-	if d == other || d.pack != other.pack && (other.receiver != "" || !token.IsExported(other.names[0])) {
+	samePackage, isMember := d.pack == other.pack, other.receiver != ""
+	visible := samePackage || !isMember && token.IsExported(other.names[0])
+	if d == other || !visible {
 		return nil
 	}
 	qualifier := path.Base(other.pack)
@@ -57,8 +59,12 @@ func (d *declaration) mentions(other *declaration) (numbers []int) {
 				continue
 			}
 			selected := i > 1 && l.tokens[i-1] == "."
-			member := selected || other.receiver != "" && i+1 < len(l.tokens) && l.tokens[i+1] == ":"
-			if d.pack == other.pack && member == (other.receiver != "") || selected && l.tokens[i-2] == qualifier {
+			qualified, isKey := selected && l.tokens[i-2] == qualifier, i+1 < len(l.tokens) && l.tokens[i+1] == ":"
+			mentioned := !selected // name
+			if isMember {
+				mentioned = selected || isKey // x.name, or T{name: …}
+			}
+			if qualified || samePackage && mentioned {
 				numbers = append(numbers, l.number)
 				break
 			}

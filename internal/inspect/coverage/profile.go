@@ -41,12 +41,14 @@ type profiled struct {
 
 // Record checks that a file can be written, and adds probes to all programs that are loaded until Stop.
 func Record(path string, packages Packages) (*Profile, error) {
-	_, missing := os.Lstat(path)
+	_, err := os.Lstat(path)
+	existed := err == nil
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o666)
 	if err != nil {
 		return nil, err
 	}
-	if _ = file.Close(); missing != nil { // nothing was written
+	_ = file.Close() // nothing was written
+	if !existed {
 		_ = os.Remove(path)
 	}
 	p := &Profile{path: path, programs: map[*sim.Probes]*profiled{}}

@@ -38,7 +38,8 @@ func Start(path string) (finish func() error, err error) {
 	if err != nil {
 		return nil, err
 	}
-	_, missing := os.Lstat(path)
+	_, statErr := os.Lstat(path)
+	existed := statErr == nil
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o666)
 	if err != nil {
 		stop()
@@ -51,7 +52,7 @@ func Start(path string) (finish func() error, err error) {
 		defer r.mutex.Unlock()
 		_ = file.Close() // nothing was written
 		if len(r.samples) == 0 {
-			if missing != nil {
+			if !existed {
 				_ = os.Remove(path)
 			}
 			return ErrEmpty

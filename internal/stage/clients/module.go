@@ -169,8 +169,8 @@ func resolve(ctx context.Context, folder string) error {
 	if err == nil {
 		return nil
 	}
-	selected, unknown := edit("list", "-m", "-f", "{{.Version}}", genproto)
-	if unknown != nil || semver.Compare(selected, splitGenproto) >= 0 {
+	selected, listErr := edit("list", "-m", "-f", "{{.Version}}", genproto)
+	if listErr != nil || semver.Compare(selected, splitGenproto) >= 0 {
 		return err
 	}
 	if _, err = edit("mod", "edit", "-require", genproto+"@"+splitGenproto); err == nil {

@@ -46,12 +46,12 @@ func (c Cluster) Detect(ctx context.Context) (access.API, error) {
 	if err == nil || errors.Is(err, access.ErrDenied) || errors.Is(err, errNotReady) {
 		return api, err
 	}
-	if noGRPC := c.CheckGRPC(ctx); noGRPC != nil {
+	if grpcErr := c.CheckGRPC(ctx); grpcErr != nil {
 		if errors.Is(err, errNoAnswer) {
 			return "", err
 		}
 		return "", fmt.Errorf("the target offers no API of Nacos that muster can use: %w; %w; "+
-			"if it is another registry, name it with --registry", err, noGRPC)
+			"if it is another registry, name it with --registry", err, grpcErr)
 	}
 	return access.GRPCOnly, nil
 }

@@ -177,10 +177,11 @@ type Plan struct {
 
 // Plan returns how to repeat the run with the present programs. r may be nil.
 func (r *Record) Plan(ctx context.Context, programs []guest.Program) Plan {
-	switch {
-	case r == nil:
+	if r == nil {
 		return Plan{}
-	case !slices.ContainsFunc(programs, func(p guest.Program) bool { return !slices.Contains(r.Programs, p.SHA256) }):
+	}
+	edited := func(p guest.Program) bool { return !slices.Contains(r.Programs, p.SHA256) }
+	if !slices.ContainsFunc(programs, edited) {
 		return Plan{Follow: r.Followed}
 	}
 	plan := Plan{Edited: true, Follow: &sim.Recorded{Until: r.Delays.Until}, moves: r.Anchors.Find(ctx, programs)}

@@ -146,18 +146,27 @@ func (c *comparison) items(want, got []any, at string, set, loosely bool) []gold
 	return each.found
 }
 
-// sorted orders a set by its members' scalar fields that are not volatile.
+// sortsBy reports whether a field of a set's members decides their order. It must be a scalar that is not volatile. In
+// a loose comparison, clients must also act on it.
+func (c *comparison) sortsBy(at, name string, value any) bool {
+	switch value.(type) {
+	case map[string]any, []any:
+		return false
+	}
+	if slices.Contains(c.Volatile, at+"/*/"+name) {
+		return false
+	}
+	return !c.loosely || c.acted.include(at+"/"+name)
+}
+
+// sorted orders a set by its members' fields.
 func (c *comparison) sorted(set []any, at string) []any {
 	key := func(member any) string {
 		fields := map[string]any{}
 		if object, isObject := member.(map[string]any); isObject {
 			for name, value := range object {
-				switch value.(type) {
-				case map[string]any, []any:
-				default:
-					if !slices.Contains(c.Volatile, at+"/*/"+name) && !(c.loosely && !c.acted.include(at+"/"+name)) {
-						fields[name] = value
-					}
+				if c.sortsBy(at, name, value) {
+					fields[name] = value
 				}
 			}
 			member = []any{fields["name"], fields["groupName"], fields} // names first, to line up matching items
