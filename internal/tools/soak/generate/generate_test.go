@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -29,6 +31,7 @@ var neverWritten = map[string]string{
 }
 
 func TestFilesAreValid(t *testing.T) {
+	slow.Test(t, "it reads hundreds of files")
 	path := filepath.Join(t.TempDir(), "generated.yaml")
 	for number := range files {
 		text := File(uint64(number%3), number)
@@ -50,12 +53,16 @@ func TestFileDependsOnSeedAndNumber(t *testing.T) {
 	}
 }
 
-func TestFilesCoverTheManual(t *testing.T) {
-	written := map[string]bool{}
+func TestFilesCoverTheManualAndItsDefaults(t *testing.T) {
+	slow.Test(t, "it reads hundreds of files")
+	optional := []string{"name", "claim", "profiles", "cluster", "load", "lasts", "expect"}
+	written, byOmitted := map[string]bool{}, make([]int, len(optional)+1)
 	for number := range files {
-		var file any
+		var file map[string]any
 		require.NoError(t, yaml.Unmarshal([]byte(File(1, number)), &file))
 		collect(written, "", file)
+		omitted := slices.DeleteFunc(slices.Clone(optional), func(field string) bool { return file[field] != nil })
+		byOmitted[len(omitted)]++
 	}
 	for _, field := range documentedFields(t) {
 		top, _, _ := strings.Cut(field, ".")
@@ -64,22 +71,6 @@ func TestFilesCoverTheManual(t *testing.T) {
 	}
 	for _, kind := range run.Kinds() {
 		assert.True(t, written["plan.fault.kind="+string(kind)], "no plan has the kind %s", kind)
-	}
-}
-
-func TestSomeFilesRelyOnDefaults(t *testing.T) {
-	optional := []string{"name", "claim", "profiles", "cluster", "load", "lasts", "expect"}
-	byOmitted := make([]int, len(optional)+1)
-	for number := range files {
-		var file map[string]any
-		require.NoError(t, yaml.Unmarshal([]byte(File(1, number)), &file))
-		omitted := 0
-		for _, field := range optional {
-			if file[field] == nil {
-				omitted++
-			}
-		}
-		byOmitted[omitted]++
 	}
 	assert.NotContains(t, byOmitted, 0)
 	assert.InDelta(t, 2.0/3, float64(byOmitted[0])/files, 0.07)
