@@ -47,7 +47,10 @@ type storeCorruption struct {
 // Every corruption is tried at some operations of each history, and must be found every time.
 func TestCorruptedStoresAreViolations(t *testing.T) {
 	slow.Long(t)
-	const seeds, places = 4, 2
+	seeds, places := 4, 1
+	if slow.Enabled() {
+		places = 2
+	}
 	for _, c := range slices.Concat(
 		keyCorruptions(), storedCorruptions(), freshCorruptions(), watchCorruptions(), leaseCorruptions(),
 		replicaCorruptions(),

@@ -14,9 +14,6 @@ import (
 	"muster/model/run"
 )
 
-// corruptionSeeds is the number of reference runs that each corruption is applied to.
-const corruptionSeeds = 4
-
 // corruption damages a reference run in place.
 type corruption struct {
 	name  string
@@ -102,9 +99,9 @@ var forbidden = map[Property][]corruption{
 // TestCorruptionsAreNoticed measures what the checkers see: each corruption of a passing run must fail it.
 func TestCorruptionsAreNoticed(t *testing.T) {
 	slow.Long(t)
-	var references []*reference
-	for seed := range uint64(corruptionSeeds) {
-		references = append(references, newReference(seed))
+	references := []*reference{newReference(0)}
+	if slow.Enabled() {
+		references = append(references, newReference(1), newReference(2), newReference(3))
 	}
 	for _, property := range slices.Sorted(maps.Keys(forbidden)) {
 		want := Violated

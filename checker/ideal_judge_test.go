@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 )
 
@@ -64,6 +65,7 @@ func describe(verdicts ...checker.Verdict) (text string) {
 }
 
 func TestIdealHistoriesAreAccepted(t *testing.T) {
+	slow.Long(t)
 	judged, held := map[checker.Property]int{}, map[checker.Property]int{}
 	seeds := *idealSeeds
 	if !*idealAll {
@@ -97,6 +99,7 @@ func TestIdealHistoriesAreAccepted(t *testing.T) {
 }
 
 func TestIdealHistoriesAreRejectedOnceMutated(t *testing.T) {
+	slow.Long(t)
 	all := mutations()
 	tried := make([]uint64, len(all))
 	for i := range *idealSeeds {

@@ -9,12 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/base/linearizability"
+	"muster/internal/testing/slow"
 	"muster/model"
 )
 
 // TestFewOperationsProveAViolation damages one list of a correct history. The few operations must have no order, must
 // need each of their lists, and must include the damaged one: leaving out made no violation up.
 func TestFewOperationsProveAViolation(t *testing.T) {
+	slow.Long(t)
 	ample := func() *linearizability.Budget { return searchBudget(t.Context(), Bounds{Linearize: time.Hour}) }
 	violated, explained := 0, 0
 	for seed := range uint64(200) {
