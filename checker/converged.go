@@ -25,14 +25,13 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 		"Nodes that reach each other list the same ephemeral instances, and a change reaches all of them within %s. "+
 			"This applies from %s after their group has lost a node, and %s after a start or a heal.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Converge))}
-	times, g := timesOf(in), groupsOf(in)
-	ephemeral := in.record(true)
-	observed := ephemeral.Observed()
-	found := in.registry().withoutProtection(differences(observed, ephemeral.Actions, 0, lookAll), ephemeral.Actions)
-	for _, d := range oddOneLast(in.registry().lasting(found)) {
+	m, ephemeral := in.registry(), in.record(true)
+	times, observed := m.times, ephemeral.Observed()
+	found := m.withoutProtection(differences(observed, ephemeral.Actions, 0, lookAll), ephemeral.Actions)
+	for _, d := range oddOneLast(m.lasting(found)) {
 		evidence := d.evidence()
 		evidence.T = d.owed                           // until then a correct registry may differ, too
-		d.owed = max(d.owed, g.replicated(d.span.To)) // an excuse must last as long as the difference
+		d.owed = max(d.owed, m.replicated(d.span.To)) // an excuse must last as long as the difference
 		if tolerance := excused.find(d); tolerance != "" {
 			excused.count(excusedCase{tolerance: tolerance, id: d.id}, evidence)
 		} else if !slices.ContainsFunc(d.nodes[:], func(node string) bool {
@@ -41,12 +40,12 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 			verdict.Evidence = append(verdict.Evidence, evidence)
 		}
 	}
-	instances, late, listed := in.registry().compared(observed, ephemeral.Actions, &audit.Coverage)
+	instances, late, listed := m.compared(observed, ephemeral.Actions, &audit.Coverage)
 	observed = slices.DeleteFunc(observed, func(v view) bool { return v.Asked < min(times.healed, times.settled) })
 	ending := cmp.Or(unobserved(in, observed, times.settled), unsettled(in, times.settled))
 	switch {
 	case ending.exists():
-	case !g.final().stable.contains(g.survivors()):
+	case !m.final().stable.contains(m.survivors()):
 		ending = cmp.Or(neverSettles(in), doubtf(CauseFaultRemains, "no group of nodes is stable"))
 	case late == 0 && instances > 0:
 		ending = doubtf(CauseNothingToJudge, "no instance went unchanged for %s after %s", in.Bounds.Sync,
@@ -68,7 +67,7 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 		return verdict.holds("%s listed identically in stable groups", counted).without(ending)
 	case times.settled == 0:
 		return verdict.holds("%s listed identically by %s", counted, words.Counted(len(survivors(in)), "node"))
-	case g.survivors() != g.final().members:
+	case m.survivors() != m.final().members:
 		return verdict.holds("%s listed identically by the survivors, %s", counted, words.ListOf(survivors(in)))
 	}
 	return verdict.holds("%s listed identically by %s, starting %s after the last fault", counted,
@@ -83,30 +82,22 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 //	n1 lists a            ↑     ↑        as healthy, because no instance is
 //	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
 func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
-	writes := map[model.Service][]span{}
+	changing := map[model.Service][]span{}
+	for id, spans := range changingTimes(actions, 0) {
+		changing[id.Service] = append(changing[id.Service], spans...)
+	}
+	for name, s := range m.services {
+		for _, a := range s.settings.writes {
+			changing[name] = append(changing[name], span{From: a.Invoked, To: a.Returned})
+		}
+		changing[name] = joined(changing[name])
+	}
 	for _, d := range all {
 		if !d.protected {
 			found = append(found, d)
 			continue
 		}
-		changing, cached := writes[d.id.Service]
-		if !cached {
-			var settings []action
-			if service := m.services[d.id.Service]; service != nil {
-				settings = service.settings.writes
-			}
-			for _, a := range settings {
-				changing = append(changing, span{From: a.Invoked, To: a.Returned})
-			}
-			for _, a := range actions {
-				if a.ID.Service == d.id.Service && a.Call != model.Beat {
-					changing = append(changing, span{From: a.Invoked, To: a.Returned})
-				}
-			}
-			changing = joined(changing)
-			writes[d.id.Service] = changing
-		}
-		for _, d.span = range d.span.Without(changing) {
+		for _, d.span = range d.span.Without(changing[d.id.Service]) {
 			found = append(found, d)
 		}
 	}

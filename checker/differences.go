@@ -175,29 +175,30 @@ func sameInstance(a, b model.Instance) bool {
 		a.Ephemeral == b.Ephemeral && sameMetadata(a.Metadata, b.Metadata)
 }
 
-// markGaps sets view.resumes for each observer's view that follows the last one by more than two usual
-// intervals, so that it has missed a round, unless the cluster was calm meanwhile.
+// markGaps sets view.Resumes for each observer's view that follows the last one by more than two usual intervals, so
+// that it has missed a round, unless the cluster was calm meanwhile.
 func (g *groups) markGaps(views []view) {
 	type observer struct {
 		place
 		client string
 	}
-	gaps, last := map[observer][]time.Duration{}, map[observer]time.Duration{}
-	lengths := make([]time.Duration, len(views))
-	for i, v := range views {
-		if o := (observer{place{v.Service, v.Node}, v.Client}); v.Call == model.Observe {
-			if before, seen := last[o]; seen {
-				lengths[i], gaps[o] = v.Asked-before, append(gaps[o], v.Asked-before)
-			}
-			last[o] = v.Asked
+	series := map[observer][]*view{}
+	for i := range views {
+		if v := &views[i]; v.Call == model.Observe {
+			o := observer{place{v.Service, v.Node}, v.Client}
+			series[o] = append(series[o], v)
 		}
 	}
-	for _, all := range gaps {
-		slices.Sort(all)
-	}
-	for i, v := range views {
-		views[i].Resumes = lengths[i] > 0 && !g.calm(span{From: v.Asked - lengths[i], To: v.Asked}) &&
-			lengths[i] > 2*percentile(gaps[observer{place{v.Service, v.Node}, v.Client}], 50)
+	for _, all := range series {
+		gaps := make([]time.Duration, len(all)-1)
+		for i := range gaps {
+			gaps[i] = all[i+1].Asked - all[i].Asked
+		}
+		slices.Sort(gaps)
+		for i, v := range all[1:] {
+			gap := span{From: all[i].Asked, To: v.Asked}
+			v.Resumes = gap.Length() > 2*percentile(gaps, 50) && !g.calm(gap)
+		}
 	}
 }
 

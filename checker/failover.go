@@ -50,8 +50,8 @@ func wallClock(in Input) excuse[view] {
 			set = append(set, t.periodOf(s))
 		}
 	}
-	when := fmt.Sprintf("a node's wall clock is wrong, or was wrong within the last %s", words.Bound(t.converge))
-	wrong := extended(set, t.converge)
+	when := "a node's wall clock is wrong, or was wrong within the last " + words.Bound(t.groups.bounds.Converge)
+	wrong := extended(set, t.groups.bounds.Converge)
 	return excuse[view]{WallClock, when, func(v view) bool { return len(v.During().Among(wrong)) > 0 }}
 }
 

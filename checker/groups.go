@@ -24,6 +24,7 @@ type groups struct {
 	pace
 	// paces holds the pace of each node.
 	paces   []pace
+	times   times
 	bounds  Bounds
 	nodes   []string
 	numbers map[string]int
@@ -130,6 +131,7 @@ func newGroups(in Input) *groups {
 		g.takeMajority(groupsFor(in, raft))
 		g.takeForwarding(groupsFor(in, forwarding))
 	}
+	g.times = newTimes(in, g)
 	return g
 }
 

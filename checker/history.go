@@ -74,9 +74,8 @@ type historyIndex struct {
 	converged time.Duration
 	// lists caches followed.
 	lists *facts.Lists
-	// The rest caches endOf, timesOf, groupsOf and subscriptions.
+	// The rest caches endOf, groupsOf and subscriptions.
 	end           time.Duration
-	times         *times
 	groups        *groups
 	subscriptions []*subscription
 }

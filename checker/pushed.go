@@ -33,7 +33,7 @@ func pushes(_ context.Context, in Input) Verdict {
 	all := in.subscriptions()
 	terms := map[*subscription][]term{}
 	for _, s := range all {
-		terms[s] = m.termsOf(s)
+		terms[s] = m.termsOf(s, func(*epoch, nodeSet) bool { return true })
 	}
 	judged, wrong := map[*subscription]bool{}, map[*subscription]bool{}
 	// A subscription that differed for too long is wrong only if polls have confirmed that.
@@ -146,23 +146,6 @@ func (g *groups) excusePush(excused *excuses[view], s *subscription, d differenc
 		excused.count(of, d.evidence())
 	}
 	return true
-}
-
-// term is the part of a subscription in which the same nodes served it. outside is the rest of its time.
-type term struct {
-	nodes   nodeSet
-	outside []span
-}
-
-// termsOf returns the terms of a subscription, in the order of their beginnings.
-func (g *groups) termsOf(s *subscription) (all []term) {
-	periods := g.terms(s, func(*epoch, nodeSet) bool { return true })
-	for _, nodes := range sortedKeys(periods, func(a, b nodeSet) int {
-		return cmp.Compare(periods[a][0].From, periods[b][0].From)
-	}) {
-		all = append(all, term{nodes, s.span.Without(periods[nodes])})
-	}
-	return all
 }
 
 // unseen returns the periods from each write to the next view of one node. A second write may undo the first before

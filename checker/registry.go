@@ -23,7 +23,6 @@ const (
 // what a list may show.
 type registryModel struct {
 	*groups
-	times times
 	// unsettled are the periods in which the cluster is not calm. silences holds those of each client.
 	unsettled []span
 	silences  map[string][]span
@@ -83,9 +82,8 @@ func (in Input) registry() *registryModel {
 		return in.index.model
 	}
 	m := &registryModel{
-		groups: groupsOf(in), times: timesOf(in), nacos1: in.Run.Profile == profileNacos1,
+		groups: groupsOf(in), nacos1: in.Run.Profile == profileNacos1, pairs: map[pair][]span{},
 		services: map[model.Service]*serviceModel{}, failures: map[string][]time.Duration{},
-		pairs: map[pair][]span{},
 	}
 	m.pollers, m.pushLease = pollersOf(in, m.groups), pushLeaseOf(in.Run.Profile)
 	m.sightings = m.sightingsOf(in.record(true).Observed())

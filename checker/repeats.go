@@ -33,8 +33,8 @@ func repeats(_ context.Context, in Input) Verdict {
 			continue
 		}
 		var stable []span
-		for _, periods := range m.terms(s, func(e *epoch, nodes nodeSet) bool { return e.stable.contains(nodes) }) {
-			stable = append(stable, periods...)
+		for _, t := range m.termsOf(s, func(e *epoch, nodes nodeSet) bool { return e.stable.contains(nodes) }) {
+			stable = append(stable, t.inside...)
 		}
 		explained = joined(slices.Concat(explained, s.span.Without(joined(stable)),
 			[]span{{From: s.span.From, To: m.latest(s.span.From, m.bounds.Sync)}}))

@@ -70,9 +70,15 @@ func (g *groups) formerMember() []excuse[view] {
 	}}}
 }
 
-// terms returns the periods in which a subscription is served and a condition holds, by the nodes that serve it.
-func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet) bool) map[nodeSet][]span {
-	terms, behind := map[nodeSet][]span{}, joined(slices.Concat(g.catchingUp(s.client, s.service), g.clientLosses))
+// term is the part of a subscription in which the same nodes served it. outside is the rest of its time.
+type term struct {
+	nodes           nodeSet
+	inside, outside []span
+}
+
+// termsOf returns the terms of a subscription in which a condition holds, in the order of their beginnings.
+func (g *groups) termsOf(s *subscription, holds func(e *epoch, publishers nodeSet) bool) (terms []term) {
+	behind := joined(slices.Concat(g.catchingUp(s.client, s.service), g.clientLosses))
 	for i := -1; i < len(s.pushes); i++ {
 		push := view{Client: s.client, Node: s.client, Answered: s.span.From}
 		if i >= 0 {
@@ -80,24 +86,26 @@ func (g *groups) terms(s *subscription, holds func(e *epoch, publishers nodeSet)
 		}
 		epochs := g.during(span{From: push.Answered, To: s.until(i)})
 		for j := range epochs {
-			e, term := &epochs[j], span{From: max(push.Answered, epochs[j].from), To: s.until(i)}
+			e, period := &epochs[j], span{From: max(push.Answered, epochs[j].from), To: s.until(i)}
 			if j+1 < len(epochs) {
-				term.To = epochs[j+1].from
+				period.To = epochs[j+1].from
 			}
 			if i < 0 && e.running != e.members { // its first requests may wait for nodes that are down
-				term.From = max(term.From, s.span.From+g.bounds.Converge)
+				period.From = max(period.From, s.span.From+g.bounds.Converge)
 			}
-			nodes := g.publishers(e, push)
-			for _, term := range term.Without(behind) {
-				switch all := terms[nodes]; {
-				case nodes.empty() || !holds(e, nodes):
-				case len(all) > 0 && all[len(all)-1].To == term.From:
-					all[len(all)-1].To = term.To
-				default:
-					terms[nodes] = append(all, term)
-				}
+			nodes, served := g.publishers(e, push), period.Without(behind)
+			if nodes.empty() || len(served) == 0 || !holds(e, nodes) {
+				continue
 			}
+			n := slices.IndexFunc(terms, func(t term) bool { return t.nodes == nodes })
+			if n < 0 {
+				n, terms = len(terms), append(terms, term{nodes: nodes})
+			}
+			terms[n].inside = append(terms[n].inside, served...)
 		}
+	}
+	for n := range terms {
+		terms[n].outside = s.span.Without(terms[n].inside)
 	}
 	return terms
 }

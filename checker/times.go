@@ -32,7 +32,6 @@ type times struct {
 	// settled is when the survivors must have recovered; 0 if no fault needs a recovery. agreed is the same if they are
 	// a majority. Both lie after the end of the run if that never happens.
 	settled, agreed time.Duration
-	converge        time.Duration
 }
 
 // harmlessToTCP are the network's faults that cause no retransmission.
@@ -41,19 +40,11 @@ var harmlessToTCP = []run.Kind{
 	run.KindStaleResolver,
 }
 
-// timesOf returns the fault periods of a run. Copies of an indexed input share them.
-func timesOf(in Input) times {
-	if in.index == nil {
-		return newTimes(in)
-	}
-	if in.index.times == nil || in.index.times.converge != in.Bounds.Converge {
-		in.index.times = new(newTimes(in))
-	}
-	return *in.index.times
-}
+// timesOf returns the fault periods of a run.
+func timesOf(in Input) times { return groupsOf(in).times }
 
-func newTimes(in Input) times {
-	t := times{groups: groupsOf(in), end: endOf(in), converge: in.Bounds.Converge, nodes: firstMembers(in)}
+func newTimes(in Input, g *groups) times {
+	t := times{groups: g, end: endOf(in), nodes: firstMembers(in)}
 	faults := slices.Clone(in.Plan.Strikes)
 	for _, exit := range in.Plan.Exits {
 		faults = append(faults, run.Injection{At: exit.At, Kind: run.KindKill, Machines: []string{exit.Machine}})
@@ -71,10 +62,9 @@ func newTimes(in Input) times {
 	}
 	slices.SortStableFunc(t.delaying, func(a, b span) int { return cmp.Compare(a.From, b.From) })
 	t.holding, t.lossy = joined(t.holding), joined(t.lossy)
-	g := groupsOf(in)
 	t.settled = g.settled()
 	if t.agreed = t.settled; g.final().majority.intersection(g.final().quorum).intersection(g.survivors()).empty() {
-		t.agreed = max(t.settled, t.end) + t.converge
+		t.agreed = max(t.settled, t.end) + in.Bounds.Converge
 	}
 	if g.survivors().empty() {
 		t.settled = t.agreed
@@ -113,7 +103,7 @@ func (t *times) add(in Input, s run.Injection) {
 	if s.Until == 0 && s.Period == 0 && (s.Kind.Cuts() || s.Kind.Fault().Stops) {
 		fault.To = s.At + in.Bounds.Detect // what it holds back never arrives
 	}
-	recovery := span{From: fault.From, To: fault.To + t.converge}
+	recovery := span{From: fault.From, To: fault.To + in.Bounds.Converge}
 	t.holding = append(t.holding, recovery)
 	// A node that is down holds up no other node, but a node that has just returned may miss a write.
 	if facts.NeedsBoot(s.Kind) {
@@ -138,7 +128,7 @@ func (t *times) periodOf(s run.Injection) span { return span{From: s.At, To: cmp
 func (t *times) heldUntil(a action) time.Duration {
 	until := t.groups.latest(a.Returned, 0)
 	for _, period := range (span{From: a.Invoked, To: t.retransmitted(a)}).Among(t.holding) {
-		until = max(until, period.To-t.converge)
+		until = max(until, period.To-t.groups.bounds.Converge)
 	}
 	return until
 }
@@ -174,7 +164,7 @@ func (t *times) lateUntil(a action) time.Duration {
 	if a.Acknowledged() {
 		return a.Returned
 	}
-	return max(t.heldUntil(a)+t.converge, t.groups.latest(t.retransmitted(a), t.groups.bounds.Sync))
+	return max(t.heldUntil(a)+t.groups.bounds.Converge, t.groups.latest(t.retransmitted(a), t.groups.bounds.Sync))
 }
 
 // arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
