@@ -128,7 +128,7 @@ var preconditions = map[verdict.Property][]precondition{
 	verdict.Converged: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
 	verdict.NoLoss: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops,
 		outlastsHeartbeats},
-	verdict.Kept: {hasEphemeral, hasHeartbeats, hasObservers, observedOften, outlastsHeartbeats},
+	verdict.Kept: {hasEphemeral, hasHeartbeats, hasObservers, outlastsRenewals, observedOften},
 	verdict.Spread: {hasEphemeral, hasOperations, hasWrites, hasObservers, observedOften, faultsEnd, losesNode,
 		loadStops},
 	verdict.NoGhost:   {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, hasDepartures},
@@ -244,6 +244,15 @@ func outlastsElection(a Adviser) Advice { return a.lasts(a.Bounds.Converge) }
 
 func outlastsHeartbeats(a Adviser) Advice {
 	return a.lasts(a.Load.WarmUp + 2*a.Load.BeatInterval + 2*a.Bounds.Sync)
+}
+
+// outlastsRenewals asks for a run in which a node can acknowledge heartbeats for Bounds.Converge after the last fault.
+func outlastsRenewals(a Adviser) Advice {
+	renewed := a.Load.WarmUp + a.Bounds.Converge
+	if a.Recovers {
+		renewed = max(renewed, a.Settled)
+	}
+	return a.lasts(renewed + 2*a.Load.BeatInterval + 2*a.Bounds.Sync)
 }
 
 // outlastsExpiry asks for a run in which the last silence leads to a removal.

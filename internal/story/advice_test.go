@@ -74,6 +74,7 @@ func TestAdviceNamesWhatIsMissing(t *testing.T) {
 		{checker.Converged, nil, cut(50 * time.Second), "set lasts to 80s"},
 		{checker.Converged, nil, cut(0), "add {at: 6s, fault: {kind: heal}} to plan"},
 		{checker.Kept, func(l *model.Load) { l.Protocol = model.GRPC }, nil, "set load.protocol to http"},
+		{checker.Kept, nil, cut(50 * time.Second), "set lasts to 80s"},
 		{checker.LocalReads, nil, nil, "set load.read_modes to [linearizable, local]"},
 		{checker.Pushed, nil, nil, "set load.subscribers to 1"},
 		{checker.Expiry, nil, nil, "add {client: 1, from: 5s} to load.silences"},
