@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"regexp"
 	"slices"
 	"strings"
@@ -49,8 +48,12 @@ func receiverOf(function *ast.FuncDecl) string {
 	if function.Recv == nil || len(function.Recv.List) == 0 {
 		return ""
 	}
-	name, _, _ := strings.Cut(types.ExprString(function.Recv.List[0].Type), "[")
-	return strings.Trim(name, "(*)")
+	for node := range ast.Preorder(function.Recv.List[0].Type) {
+		if name, ok := node.(*ast.Ident); ok {
+			return name.Name
+		}
+	}
+	return ""
 }
 
 // reporter matches the usual names of functions that log or panic.
@@ -59,6 +62,16 @@ var reporter = regexp.MustCompile(
 
 // errorName matches the usual names of types that describe an error, and of functions that make one.
 var errorName = regexp.MustCompile(`(?i)(err|errorf?|failure|^errors\.New)$`)
+
+// namesError reports whether a type ends with the name of an error, as *os.PathError does.
+func namesError(t ast.Expr) bool {
+	for node := range ast.Preorder(t) {
+		if name, ok := node.(*ast.Ident); ok && name.End() == t.End() {
+			return errorName.MatchString(name.Name)
+		}
+	}
+	return false
+}
 
 // onlyReports reports whether the latest statement of a block logs, panics or returns an error.
 func (s *source) onlyReports(statement ast.Stmt, in *Block) bool {
@@ -86,8 +99,7 @@ func (s *source) position(at token.Pos) token.Position { return s.positions.Posi
 func (s *source) function(header *ast.FuncType, body *ast.BlockStmt, first Block) {
 	defer func(outer bool) { s.canFail = outer }(s.canFail)
 	results := header.Results
-	s.canFail = results.NumFields() > 0 &&
-		errorName.MatchString(types.ExprString(results.List[len(results.List)-1].Type))
+	s.canFail = results.NumFields() > 0 && namesError(results.List[len(results.List)-1].Type)
 	count, line := len(s.blocks), s.position(header.Pos()).Line
 	if s.list(body.List, first); len(s.blocks) > count {
 		s.byEntry[line] = s.blocks[count]
