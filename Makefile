@@ -25,6 +25,9 @@ export MUSTER_ENGINE := wazero
 endif
 ifeq ($(filter wazero,$(ENGINE))$(shell $(GO) env GOOS GOARCH),linux amd64)
 fast_flags = $(stock_flags)
+# Until the complete muster has been needed, make simulate builds only its own command (cmd/muster/starter.go).
+simulate: only_simulate = $(if $(shell $(GO) version -m build/muster 2>&1 | grep '=minimal$$'),,$(starter))
+starter := -tags=minimal,starter
 else
 fast       := $(patched)
 fast_flags  = $(patched_flags)
@@ -120,7 +123,7 @@ build/muster: $(fast)
 build/muster build/registry build/workload:
 	@mkdir -p build
 	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(parallel) $(stamp) -o $@ ./cmd/$(@F)
+	@$(quick) $(GO) build $(parallel) $(only_simulate) $(stamp) -o $@ ./cmd/$(@F)
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2

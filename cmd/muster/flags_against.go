@@ -1,14 +1,17 @@
+//go:build !starter
+
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
-)
 
-const againstHelp = `--against compares the system with another build of it, and reports whether it is worse for clients (see docs/ci.md).
-The base is a git revision or a folder; with --registry it is a version. Uncommitted changes and --defect count for the
-new build only. The exit code is then 0 for no worse, 1 for worse, and 2 for undecided.`
+	"muster/internal/command/against"
+	"muster/scenarios"
+)
 
 // againstFlag adds --against. The flags in excluded cannot be combined with it, and those in dependent need it.
 func againstFlag(command *cobra.Command, base *string, excluded, dependent []string) {
@@ -27,4 +30,19 @@ func againstFlag(command *cobra.Command, base *string, excluded, dependent []str
 		}
 		return run(command, arguments)
 	}
+}
+
+// addAgainst adds --against and the flags that depend on it to muster simulate.
+func (f *simulateFlags) addAgainst(command *cobra.Command) {
+	var o against.Options
+	f.compare = func(chosen []scenarios.Scenario, jobs int) error {
+		o.Spec, o.Seed, o.Jobs, o.Again, o.Out = f.spec, given(command, "seed", &f.seed), jobs, f.again, f.out
+		o.Stdout, o.Stderr = command.OutOrStdout(), command.ErrOrStderr()
+		defer endAtSecondSignal(o.Stderr)()
+		return o.Simulate(command.Context(), chosen, *cmp.Or(given(command, "seeds", &f.seeds), new(0)))
+	}
+	command.Flags().DurationVar(&o.Limit, "for", 10*time.Minute, "with --against: how long to compare at most")
+	countFlag(command, &o.StopAfter, "stop-after", "", 1, "with --against: stop after this many regressions")
+	againstFlag(command, &o.Against, []string{"verify", "trace", "trace-last", "checkpoints"},
+		[]string{"for", "stop-after"})
 }

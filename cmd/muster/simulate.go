@@ -3,11 +3,9 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/command/against"
 	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
@@ -51,14 +49,26 @@ muster's own garbage collection.
 
 ` + againstHelp + "\n\n" + verdictExitCodes
 
+const againstHelp = `--against compares the system with another build of it, and reports whether it is worse for clients (see docs/ci.md).
+The base is a git revision or a folder; with --registry it is a version. Uncommitted changes and --defect count for the
+new build only. The exit code is then 0 for no worse, 1 for worse, and 2 for undecided.`
+
+// simulateFlags holds the flags of muster simulate that also apply with --against.
+type simulateFlags struct {
+	spec  system.Spec
+	seed  uint64
+	seeds int
+	out   string
+	again bool
+	// compare takes the place of the simulation, if --against is given.
+	compare func(chosen []scenarios.Scenario, jobs int) error
+}
+
 func newSimulateCommand() *cobra.Command {
-	var spec system.Spec
+	var f simulateFlags
 	var r runner.Runner
-	var seed uint64
-	var seeds int
-	var out, level string
-	var alone, again, probe bool
-	var compare against.Options
+	var level string
+	var alone, probe bool
 	command := &cobra.Command{
 		Use:         "simulate [SCENARIO...]",
 		Short:       "Run scenarios on simulated machines, and judge them",
@@ -83,15 +93,11 @@ func newSimulateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := checkRuns(len(chosen), seeds); err != nil {
+			if err := checkRuns(len(chosen), f.seeds); err != nil {
 				return err
 			}
 			if command.Flags().Changed("against") {
-				compare.Spec, compare.Seed, compare.Jobs = spec, given(command, "seed", &seed), r.Jobs
-				compare.Again, compare.Out = again, out
-				compare.Stdout, compare.Stderr = command.OutOrStdout(), command.ErrOrStderr()
-				defer endAtSecondSignal(compare.Stderr)()
-				return compare.Simulate(command.Context(), chosen, *cmp.Or(given(command, "seeds", &seeds), new(0)))
+				return f.compare(chosen, r.Jobs)
 			}
 			if r.Options.Trace, err = trace.ParseLevel(level); err != nil {
 				return fmt.Errorf("--trace: %w", err)
@@ -100,7 +106,7 @@ func newSimulateCommand() *cobra.Command {
 				return fmt.Errorf("--trace-last needs a positive duration and --trace full; got %v and --trace %s",
 					last, level)
 			}
-			if r.System, chosen, err = system.Prepare(command.Context(), spec, chosen,
+			if r.System, chosen, err = system.Prepare(command.Context(), f.spec, chosen,
 				command.ErrOrStderr()); err != nil {
 				return err
 			}
@@ -110,25 +116,25 @@ func newSimulateCommand() *cobra.Command {
 				if probe {
 					s = s.WithFailoverProbe()
 				}
-				first := *cmp.Or(given(command, "seed", &seed), s.Seed, &seed)
-				for i := range uint64(seeds) {
-					jobs = append(jobs, r.System.Job(out, s, first+i))
+				first := *cmp.Or(given(command, "seed", &f.seed), s.Seed, &f.seed)
+				for i := range uint64(f.seeds) {
+					jobs = append(jobs, r.System.Job(f.out, s, first+i))
 				}
 			}
 			r.Share = !alone
 			b := newBatch(command, r)
-			b.Resume = !again && !r.Verify && !r.Checkpoints
-			return b.Report(command.Context(), out, jobs)
+			b.Resume = !f.again && !r.Verify && !r.Checkpoints
+			return b.Report(command.Context(), f.out, jobs)
 		},
 	}
 	flags := command.Flags()
-	seedFlag(command, &seed, 1, "the first seed; a scenario file may set its own default")
-	countFlag(command, &seeds, "seeds", "", 1, "how many consecutive seeds")
+	seedFlag(command, &f.seed, 1, "the first seed; a scenario file may set its own default")
+	countFlag(command, &f.seeds, "seeds", "", 1, "how many consecutive seeds")
 	jobsFlag(command, &r.Jobs)
-	flags.StringVarP(&out, "out", "o", "runs", "folder `OUT` for the run folders")
-	systemFlags(command, &spec)
+	flags.StringVarP(&f.out, "out", "o", "runs", "folder `OUT` for the run folders")
+	systemFlags(command, &f.spec)
 	flags.BoolVar(&r.Verify, "verify", false, "simulate each run twice and report the first difference")
-	flags.BoolVar(&again, "again", false, "repeat runs that are already finished")
+	flags.BoolVar(&f.again, "again", false, "repeat runs that are already finished")
 	flags.StringVar(&level, "trace", trace.Normal.String(),
 		"trace `level`: "+trace.LevelNames()+"; full adds packets, wake-ups and disk changes, and is compressed")
 	flags.DurationVar(&r.Options.Last, "trace-last", 0,
@@ -136,10 +142,16 @@ func newSimulateCommand() *cobra.Command {
 	flags.BoolVar(&alone, "alone", false, "simulate every run from its start, even if several begin identically")
 	flags.BoolVar(&r.Checkpoints, "checkpoints", false, "save checkpoints for muster replay and fork")
 	flags.BoolVar(&probe, "failover-probe", false, "measure failover with steady writes, as --against does")
-	flags.DurationVar(&compare.Limit, "for", 10*time.Minute, "with --against: how long to compare at most")
-	countFlag(command, &compare.StopAfter, "stop-after", "", 1, "with --against: stop after this many regressions")
-	againstFlag(command, &compare.Against, []string{"verify", "trace", "trace-last", "checkpoints"},
-		[]string{"for", "stop-after"})
+	f.addAgainst(command)
 	completeFlag(command, "trace", levels()...)
 	return command
+}
+
+// levels returns the names of the trace levels.
+func levels() []string {
+	var names []string
+	for _, level := range trace.Levels() {
+		names = append(names, level.String())
+	}
+	return names
 }

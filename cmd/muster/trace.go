@@ -1,10 +1,11 @@
+//go:build !starter
+
 package main
 
 import (
 	"github.com/spf13/cobra"
 
 	tracecmd "muster/internal/command/trace"
-	"muster/sim/trace"
 )
 
 func newTraceCommand() *cobra.Command {
@@ -57,13 +58,4 @@ func selectionFlags(command *cobra.Command, s *tracecmd.Selection) {
 	momentFlag(command, &s.To, "to", "print records up to this time since the run began")
 	flags.BoolVar(&s.JSON, "json", false, "print records as JSON lines")
 	completeFlag(command, "kind", "machine", "fault", "console", "net", "disk")
-}
-
-// levels returns the names of the trace levels.
-func levels() []string {
-	var names []string
-	for _, level := range trace.Levels() {
-		names = append(names, level.String())
-	}
-	return names
 }

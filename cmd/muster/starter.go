@@ -1,0 +1,56 @@
+//go:build starter
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"muster/internal/results/exit"
+	"muster/scenarios"
+)
+
+// The starter is the muster that make simulate builds first. It has only muster simulate. For any other command line it
+// builds the complete muster in its place, and becomes that. So it does for checkpoints, which only their writer reads.
+func init() {
+	command, flags, err := newRoot().Find(os.Args[1:])
+	if err != nil || command.Name() != "simulate" || command.ParseFlags(flags) != nil ||
+		command.Flags().Changed("checkpoints") {
+		fmt.Fprintf(os.Stderr, "muster: building the other commands: %v\n", becomeComplete())
+		os.Exit(exit.Failed)
+	}
+}
+
+// becomeComplete returns only on failure.
+func becomeComplete() error {
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	root, err := scenarios.ModuleRoot(filepath.Dir(program))
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(os.Stderr, "muster: building the other commands, once …")
+	build := exec.Command("make", "-s", "-C", root, "build/muster")
+	build.Env, build.Stderr = append(os.Environ(), "GOOS=", "GOARCH=", "MAKEFLAGS="), os.Stderr
+	if err := build.Run(); err != nil {
+		return fmt.Errorf("make build/muster in %s: %w", root, err)
+	}
+	return syscall.Exec(filepath.Join(root, "build", "muster"), os.Args, os.Environ())
+}
+
+func addCommands(root *cobra.Command) {
+	command := newSimulateCommand()
+	limitFlags(command)
+	root.AddCommand(command)
+}
+
+func (*simulateFlags) addAgainst(*cobra.Command) {}
+
+func withGoTestFlags(_ *cobra.Command, arguments []string) []string { return arguments }
