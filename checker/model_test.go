@@ -77,6 +77,24 @@ func TestASubscriberHasItsOwnPolling(t *testing.T) {
 	})
 }
 
+func TestASubscriberPollsSoonUntilItsFirstList(t *testing.T) {
+	// misses has two polls fail before the first list with an instance, and a registration at 30 s that is not pushed.
+	misses := func() *sketch {
+		other := instance(2, "1")
+		s := alive(60).registers("e2", other, 30, 30.1).heartbeats("e2", other, 35, 60).
+			allObserve(2, 30, subject).allObserve(30.5, 60, subject, other).pushed("s1", 5, with(subject))
+		for _, t := range []float64{1, 3} {
+			s.records = append(s.records,
+				model.Record{T: at(t), Client: "s1", Phase: model.Event, Call: model.ClientUnserved, Service: s.service})
+		}
+		return s
+	}
+	checkExamples(t, Pushed, []example{
+		{"no node had answered", misses(), Violated, "s1"},
+		{"a node had set the interval", misses().pushed("s1", 0.5), Undecided, ""},
+	})
+}
+
 func TestHealthThatCannotBeCheckedIsCounted(t *testing.T) {
 	// sickens has n2 list a live instance as unhealthy for 10 s, behind a link that stays slow.
 	sickens := func(kind run.Kind, parameter func(*run.Injection)) *sketch {

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,6 +24,8 @@ type poller struct {
 	// empty are the periods in which a poll may have found no instance, and filled the times of the other lists.
 	empty  []span
 	filled []time.Duration
+	// first is the time of its first list, or 0.
+	first time.Duration
 	// unanswered are the polls that failed before its first instance, or during a fault.
 	unanswered []span
 }
@@ -40,7 +43,7 @@ func pollersOf(in Input, g *groups) map[place]poller {
 	for _, s := range in.subscriptions() {
 		p, of := all[place{s.service, s.client}], selection{s.service, s.filter}
 		for i, push := range s.pushes {
-			if len(push.Listed) > 0 {
+			if p.first = cmp.Or(p.first, push.Answered); len(push.Listed) > 0 {
 				p.filled = append(p.filled, push.Answered)
 				continue
 			}
@@ -96,9 +99,9 @@ func (g *groups) losesPackets(at time.Duration) bool {
 	return len(span{From: at, To: at}.Among(g.clientLosses)) > 0
 }
 
-// wait returns the longest wait for the next poll, after polls have failed during a period.
-func (p poller) wait(failing span) time.Duration {
-	wait := 2 * pollInterval
+// wait returns the longest wait for the next poll, after polls at an interval have failed during a period.
+func (p poller) wait(interval time.Duration, failing span) time.Duration {
+	wait := 2 * interval
 	for range failing.Among(joined(p.unanswered)) {
 		wait = min(2*wait, pollLimit)
 	}
@@ -144,12 +147,16 @@ func (g *groups) forgotten(of poller, outages []span) (all []span) {
 		if p.From > failing.To {
 			failing.From = p.From
 		}
-		wait := of.wait(span{From: failing.From, To: p.To})
+		wait := of.wait(pollInterval, span{From: failing.From, To: p.To})
 		failing.To = g.latest(p.To, wait+g.load.Timeout)
 		// Once the pushes for its earlier polls have ended, a list proves that it has polled again.
 		next, _ := slices.BinarySearch(of.filled, g.latest(p.To, g.pushLease+g.load.Timeout))
 		if next < len(of.filled) {
 			failing.To = min(failing.To, of.filled[next]-1)
+		}
+		if p.To < of.first && len(of.filled) > 0 { // no node had told it to poll less often
+			polled := g.latest(p.To, of.wait(firstPoll, span{From: failing.From, To: p.To})+g.load.Timeout)
+			failing.To = min(failing.To, max(polled, of.filled[0]))
 		}
 		if len(span{From: failing.From, To: p.To}.Among(outages)) > 0 {
 			all = append(all, span{From: p.From, To: failing.To})
