@@ -91,6 +91,7 @@ func harms() []scenarios.Fault {
 
 // Each kind is injected into real processes, or skipped with a reason.
 func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
+	slow.Test(t, "it takes two minutes of real time")
 	t.Parallel()
 	programs := programsForTest(t)
 	root, err := scenarios.ModuleRoot(".")

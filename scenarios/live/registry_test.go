@@ -81,11 +81,8 @@ func TestForRegistry(t *testing.T) {
 
 // A scenario runs on a real cluster of etcd as on muster's own nodes: the leader is found, killed and replaced.
 func TestRealRegistry(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it runs a real cluster of etcd")
 	version := etcd.Registry{}.Facts().Versions[0]
-	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
-		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
-	}
 	t.Parallel()
 	fetched, err := fetch.Registry(t.Context(), etcd.Registry{}, version, func(string) {})
 	require.NoError(t, err)
@@ -128,7 +125,7 @@ func TestRealRegistry(t *testing.T) {
 // A cluster of etcd that already runs is also judged on durability. The clients write only to the run's own namespace,
 // and leave nothing behind.
 func TestRealRegistryAsTarget(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it runs a real cluster of etcd")
 	t.Parallel()
 	addresses, err := ParseTargets(strings.Join(registrytest.Cluster(t, etcd.Registry{}), ","))
 	require.NoError(t, err)

@@ -50,7 +50,7 @@ func disabledInstance(protocol model.Protocol) model.Scripted {
 }
 
 func TestCleanUpRemovesWhatNoListShows(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it runs in real time")
 	t.Parallel()
 	var running sync.WaitGroup // the cases mostly wait, so they need not take turns
 	defer running.Wait()

@@ -258,6 +258,7 @@ func TestNoFaultFollowsANodeThatStaysDown(t *testing.T) {
 }
 
 func TestWatch(t *testing.T) {
+	slow.Test(t, "it runs in real time")
 	r := newRig(t, 1)
 	r.Scenario.Expect[checker.Durable], r.Scenario.Expect[checker.NoLoss] = checker.Holds, checker.Holds
 	r.Scenario.Bounds.Sync = 2 * time.Second

@@ -18,7 +18,7 @@ import (
 )
 
 func TestARaceIsReducedToItsLine(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it makes many runs")
 	t.Parallel()
 	on, scenario := runnertest.Own(t), runnertest.Brief()
 	scenario.Name, scenario.Cluster = "racy", scenarios.Nodes(1).With("registry/staleCacheFill")
