@@ -61,7 +61,7 @@ func (c Changes) shown() shownChanges {
 	}
 	s.Headline = strings.Join(append([]string{s.Headline}, c.Caveats...), "; ")
 	for _, f := range findings {
-		f.Evidence = brief(f.Evidence, 200)
+		f.Evidence = words.Truncated(f.Evidence, 200)
 		s.Findings = append(s.Findings, shownFinding{Finding: f})
 	}
 	base, changed := cmp.Or(c.Base, "the base"), cmp.Or(c.Changed, "the changed build")
@@ -175,7 +175,7 @@ func (c Changes) junit() junitSuites {
 	for _, f := range c.Regressions {
 		suite.Failures++
 		add(junitCase{Name: f.Case, Failure: &junitResult{
-			Message: brief(f.Cause(), longestMessage), Type: string(c.Outcome),
+			Message: words.Truncated(f.Cause(), longestMessage), Type: string(c.Outcome),
 			Text: fmt.Sprintf("%s\n%s\nreplay: %s\n", f.Sentence(), f.Evidence, f.Replay),
 		}})
 	}
@@ -185,7 +185,8 @@ func (c Changes) junit() junitSuites {
 	switch c.Outcome {
 	case regression.Undecided:
 		suite.Errors++
-		add(junitCase{Name: name, Error: &junitResult{brief(s.Headline, longestMessage), "undecided", text.String()}})
+		message := words.Truncated(s.Headline, longestMessage)
+		add(junitCase{Name: name, Error: &junitResult{message, "undecided", text.String()}})
 	case regression.NoWorse:
 		add(junitCase{Name: name, Output: text.String()})
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -136,7 +137,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	if v.Expected != "" {
 		message = fmt.Sprintf("%s, expected %s: %s", v.Outcome, v.Expected, v.Reason)
 	}
-	message = brief(message, longestMessage)
+	message = words.Truncated(message, longestMessage)
 	s.Tests++
 	switch {
 	case v.Outcome == checker.Undecided && v.Expected == "":
@@ -161,7 +162,7 @@ func explain(r Result, v checker.Verdict) string {
 		fmt.Fprintln(&text, described)
 	}
 	for _, e := range v.Evidence {
-		fmt.Fprintf(&text, "  at %s: %s\n", moment(e.T), e.Text)
+		fmt.Fprintf(&text, "  at %s: %s\n", words.Seconds(e.T), e.Text)
 		for line := range strings.Lines(e.Stack) {
 			fmt.Fprintf(&text, "    %s\n", strings.TrimSuffix(line, "\n"))
 		}

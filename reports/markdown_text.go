@@ -12,15 +12,7 @@ import (
 const longestCell = 2000
 
 // cell escapes a text for Markdown, in a table or outside.
-func cell(plain string) string { return text.Markdown(brief(plain, longestCell)) }
-
-// brief cuts a text after a number of characters.
-func brief(plain string, maxLength int) string {
-	if runes := []rune(plain); len(runes) > maxLength {
-		return string(runes[:maxLength]) + "…"
-	}
-	return plain
-}
+func cell(plain string) string { return text.Markdown(words.Truncated(plain, longestCell)) }
 
 // codeSpan returns a text as code, outside a table.
 func codeSpan(plain string) string { return text.MarkdownCode(plain) }

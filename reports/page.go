@@ -18,7 +18,7 @@ var templateFiles embed.FS
 
 // pages holds the templates of all pages.
 var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
-	"moment":  moment,
+	"moment":  words.Seconds,
 	"seconds": seconds,
 	"plural":  words.Plural,
 	"symbol":  symbol,

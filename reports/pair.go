@@ -14,6 +14,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/markdown"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -109,7 +110,7 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) error
 	text.WriteString("\n### Where they diverged\n\nThe first difference in each respect. Once two runs have " +
 		"diverged, their random choices differ too.\n")
 	for _, p := range partings {
-		fmt.Fprintf(text, "\n- **%s**, %s\n", moment(p.At), cell(p.Respect))
+		fmt.Fprintf(text, "\n- **%s**, %s\n", words.Seconds(p.At), cell(p.Respect))
 		for side, s := range []*story{a, b} {
 			page := url.URL{Path: filepath.ToSlash(s.Folder.Path(run.ReportFile))}
 			fmt.Fprintf(text, "  - %c: %s [timeline](%s#timeline?at=%.6f)\n",
@@ -128,11 +129,7 @@ func writePartings(text *strings.Builder, a, b *story, partings []Parting) error
 
 // clipped collapses white space and truncates text to longestPairCell.
 func clipped(text string) string {
-	line := []rune(strings.Join(strings.Fields(text), " "))
-	if len(line) > longestPairCell {
-		line = append(line[:longestPairCell], '…')
-	}
-	return string(line)
+	return words.Truncated(strings.Join(strings.Fields(text), " "), longestPairCell)
 }
 
 // clippedApart clips two texts. If they would then look the same, it elides the middle of their common prefix.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/words"
 	"muster/model/run"
 )
 
@@ -118,7 +119,7 @@ func compareMessages(a, b *story) (partings []Parting, covered string, err error
 	if until <= from {
 		return nil, "", errors.Join(errA, errB)
 	}
-	covered = fmt.Sprintf("from %s to %s", moment(from), moment(until))
+	covered = fmt.Sprintf("from %s to %s", words.Seconds(from), words.Seconds(until))
 	// Where decoding stops within a run, a message's counterpart may be just outside the decoded period.
 	if from > 0 {
 		from += messageSlack
@@ -168,7 +169,7 @@ func messagePartings(transcripts [2]transcript, from, until time.Duration) (part
 func partingAt(u sentMessage, side int, transcripts [2]transcript) Parting {
 	other := transcripts[1-side]
 	line := func(u sentMessage, body string) string {
-		return strings.TrimSuffix(moment(u.Sent)+": "+u.Summary+": "+body, ": ")
+		return strings.TrimSuffix(words.Seconds(u.Sent)+": "+u.Summary+": "+body, ": ")
 	}
 	own := strings.Join(other.lacks(u), " ")
 	said := [2]string{line(u, clipped(own)), "no such message"}

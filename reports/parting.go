@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 )
@@ -61,7 +62,7 @@ func firstParting(a, b []act) (first Parting, parted bool) {
 		for side, acts := range both {
 			if i < len(acts) {
 				times = append(times, acts[i].at)
-				said[side] = strings.TrimSpace(moment(acts[i].at) + ": " + acts[i].gist + " " + acts[i].detail)
+				said[side] = strings.TrimSpace(words.Seconds(acts[i].at) + ": " + acts[i].gist + " " + acts[i].detail)
 			}
 		}
 		if len(times) > 0 && (!parted || slices.Min(times) < first.At) {

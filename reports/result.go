@@ -218,9 +218,6 @@ func seconds(d time.Duration) string {
 	return fmt.Sprintf("%.0f s", d.Seconds())
 }
 
-// moment formats a true time to the millisecond.
-func moment(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }
-
 // explainable reports whether the run has an unexpected violation that muster explain can examine.
 func (r Result) explainable() bool {
 	return r.Run.TraceHash != "" && r.Run.Fork == nil &&

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
@@ -172,7 +173,7 @@ func (s *story) showVerdicts(p *runPage) {
 				one.Mark = number
 				picture.Marks = append(picture.Marks, shownMark{
 					Number: number, Mood: runMood(v),
-					Text:  fmt.Sprintf("%s at %s: %s", v.Property, moment(e.T), e.Text),
+					Text:  fmt.Sprintf("%s at %s: %s", v.Property, words.Seconds(e.T), e.Text),
 					Style: template.CSS(fmt.Sprintf("left:%.3f%%", 100*s.timeline.Fraction(e.T))),
 				})
 			}
@@ -233,7 +234,7 @@ func (s *story) untilOf(i int) string {
 	if until >= s.timeline.Lasted {
 		return "the end"
 	}
-	return moment(until)
+	return words.Seconds(until)
 }
 
 // identity returns the rows that identify the run.

@@ -72,6 +72,6 @@ func (s occurrences) result(runs int, what string) *junitResult {
 	return &junitResult{
 		Message: fmt.Sprintf("%d of %s: %s", s.runs, words.Counted(runs, "run"), what),
 		Text: fmt.Sprintf("at %s: %s\nreplay: %s\n",
-			moment(s.shortest.T), s.shortest.Says, s.shortest.Run.Run.Replay),
+			words.Seconds(s.shortest.T), s.shortest.Says, s.shortest.Run.Run.Replay),
 	}
 }

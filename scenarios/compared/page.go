@@ -12,6 +12,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/stats"
+	"muster/internal/base/words"
 	"muster/model/run"
 	"muster/scenarios/live"
 )
@@ -183,7 +184,7 @@ func clients(outages []Outage, of func(Outage) []time.Duration) string {
 	if len(worst) == 0 {
 		return nothing
 	}
-	return seconds(stats.LowerMedian(middle)) + ", at worst " + spread(worst)
+	return words.Tenths(stats.LowerMedian(middle)) + ", at worst " + spread(worst)
 }
 
 func dead(outages []Outage) string {
@@ -195,13 +196,13 @@ func dead(outages []Outage) string {
 	}
 	var parts []string
 	if len(all) > 0 {
-		parts = append(parts, seconds(stats.LowerMedian(all))+", at worst "+seconds(slices.Max(all)))
+		parts = append(parts, words.Tenths(stats.LowerMedian(all))+", at worst "+words.Tenths(slices.Max(all)))
 	}
 	if returned > 0 {
 		parts = append(parts, fmt.Sprintf("%d came back", returned))
 	}
 	if lingered > 0 {
-		parts = append(parts, "still listed at the end, after "+seconds(lingered))
+		parts = append(parts, "still listed at the end, after "+words.Tenths(lingered))
 	}
 	return cmp.Or(strings.Join(parts, "; "), nothing)
 }
@@ -216,7 +217,7 @@ func missing(outages []Outage) string {
 	case slices.Max(counts) == 0:
 		return "none"
 	case stats.LowerMedian(counts) == 0:
-		return fmt.Sprintf("none (up to %d for %s)", slices.Max(counts), seconds(slices.Max(longest)))
+		return fmt.Sprintf("none (up to %d for %s)", slices.Max(counts), words.Tenths(slices.Max(longest)))
 	}
 	return fmt.Sprintf("%d for %s", stats.LowerMedian(counts), spread(longest))
 }
@@ -254,10 +255,8 @@ func back(outages []Outage) string {
 // spread returns the median of times, and their range if they differ.
 func spread(times []time.Duration) string {
 	minimum, maximum := slices.Min(times), slices.Max(times)
-	if seconds(minimum) == seconds(maximum) {
-		return seconds(maximum)
+	if words.Tenths(minimum) == words.Tenths(maximum) {
+		return words.Tenths(maximum)
 	}
-	return fmt.Sprintf("%s (%.1f–%.1f)", seconds(stats.LowerMedian(times)), minimum.Seconds(), maximum.Seconds())
+	return fmt.Sprintf("%s (%.1f–%.1f)", words.Tenths(stats.LowerMedian(times)), minimum.Seconds(), maximum.Seconds())
 }
-
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

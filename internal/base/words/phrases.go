@@ -39,3 +39,11 @@ func Capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1
 
 // ShrunkSuffix ends the name of a reduced scenario.
 const ShrunkSuffix = "-shrunk"
+
+// Truncated cuts a text after maxLength characters, and marks the cut with an ellipsis.
+func Truncated(text string, maxLength int) string {
+	if runes := []rune(text); len(runes) > maxLength {
+		return string(runes[:maxLength]) + "…"
+	}
+	return text
+}

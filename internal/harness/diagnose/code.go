@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"muster/internal/base/words"
 	"muster/internal/inspect/coverage"
 	"muster/internal/results/signature"
 	"muster/model/run"
@@ -146,9 +147,6 @@ func printable(text string) string { return printableUpTo(text, 110) }
 
 // printableUpTo is like printable, with a limit in runes.
 func printableUpTo(text string, maxLength int) string {
-	runes := []rune(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }), " "))
-	if len(runes) > maxLength {
-		runes = append(runes[:maxLength], '…')
-	}
-	return strings.TrimSpace(string(runes))
+	printed := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) })
+	return strings.TrimSpace(words.Truncated(strings.Join(printed, " "), maxLength))
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"muster/internal/base/markdown"
+	"muster/internal/base/words"
 	"muster/internal/tools/mutants/mutant"
 )
 
@@ -66,9 +67,10 @@ func scoreOf(mutants []site, trials map[string]trial, reasons map[string]reason)
 		case !finished:
 			s.unfinished++
 		}
+		code := words.Truncated(strings.ReplaceAll(m.text, "`", "'"), 70)
 		row := func(result, detail string) string {
 			return markdown.Row(m.name, fmt.Sprintf("%s `%s`", strings.TrimPrefix(m.file, "nodes/"), m.function),
-				fmt.Sprintf("`%s` %s", shorten(m.text), m.change), result, detail)
+				fmt.Sprintf("`%s` %s", code, m.change), result, detail)
 		}
 		reach := "not reached"
 		if control.printed(mutant.Changed + m.name) {
@@ -92,15 +94,6 @@ func scoreOf(mutants []site, trials map[string]trial, reasons map[string]reason)
 		}
 	}
 	return s
-}
-
-func shorten(code string) string {
-	const maxLength = 70
-	code = strings.ReplaceAll(code, "`", "'")
-	if runes := []rune(code); len(runes) > maxLength {
-		return string(runes[:maxLength]) + "…"
-	}
-	return code
 }
 
 // figure states the result in a paragraph.
