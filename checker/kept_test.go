@@ -47,6 +47,11 @@ func TestKept(t *testing.T) {
 			beating(35).mayDeregister("c1", a, 36).observes("n1", 30, 35, a).observes("n1", 37, 60), Holds, "10 lists"},
 		{"it was disabled", beating(60).writes("c1", model.Update, model.Instance{IP: a.IP, Port: a.Port}, 10, 10.1,
 			model.OK).observes("n1", 30, 60), Undecided, ""},
+		{"a heartbeat was sent in time, but arrived late", beating(10).
+			writes("c1", model.Heartbeat, a, 24, 30, model.OK).observes("n1", 26, 31, sick(a)), Undecided, "no node"},
+		{"it came back over a new connection", beating(15).speaking(model.GRPC, "nacos2").
+			onLinks(run.KindReset, 17, 17, "clients", "n1").registers("c1", a, 24, 24.1).observes("n1", 18, 25),
+			Undecided, "no node"},
 		{"it came back after a silence", ephemeralSketch(90).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 10).
 			heartbeats("c1", a, 50, 90).observes("n1", 50, 56),
 			Undecided, "no node"},

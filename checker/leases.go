@@ -66,15 +66,16 @@ type lessor struct {
 	off, first *action
 	// lastDue holds, for each node, the last sign of life whose time for replication is over.
 	lastDue []*action
-	// series holds, for each node, the signs that it has acknowledged without a break: from the first answer to the
-	// last request.
-	series []span
+	// series holds, for each node, the first and the last of the signs that it has acknowledged without a break.
+	series []renewals
 }
+
+type renewals struct{ first, last *action }
 
 // grantLeases sets the leases of an instance. failures are the times at which its client may have lost its connection.
 func (m *registryModel) grantLeases(i *instanceModel, failures []time.Duration) {
 	i.leases, i.ownLeases = make(leases, len(m.nodes)), make(leases, len(m.nodes))
-	l := &lessor{groups: m.groups, instanceModel: i, withdrawn: -1, series: make([]span, len(m.nodes))}
+	l := &lessor{groups: m.groups, instanceModel: i, withdrawn: -1, series: make([]renewals, len(m.nodes))}
 	l.lastDue = make([]*action, len(m.nodes))
 	var changes []change
 	for e := range m.epochs[1:] {
@@ -225,11 +226,11 @@ func (l *lessor) keep(sign *action) {
 	if !known || !l.stands(sign, sign.Returned, func(e *epoch) bool { return e.linked[node].has(node) }) {
 		return
 	}
-	series := &l.series[node]
-	if *series == (span{}) || sign.Invoked >= l.soonest(series.To, l.promises.UnhealthyAfter) {
-		series.From = sign.Returned
+	s := &l.series[node]
+	if s.last == nil || sign.Returned >= l.soonest(s.last.Invoked, l.promises.UnhealthyAfter) {
+		s.first = sign
 	}
-	if series.To = sign.Invoked; series.To >= l.latest(series.From, l.bounds.Converge) {
+	if s.last = sign; sign.Invoked >= l.latest(s.first.Returned, l.bounds.Converge) {
 		l.grant(l.ownLeases, node, sign, sign.Returned)
 	}
 }
@@ -240,10 +241,10 @@ func (l *lessor) regroup(e *epoch) {
 		if held := l.leases.open(node); held != nil && (e.forgetful.has(node) || l.lost(e, node, held.sign)) {
 			l.leases.end(node, e.from)
 		}
-		held, hit := l.ownLeases.open(node), !e.linked[node].has(node) || e.forgetful.has(node)
-		if hit || held != nil && l.lost(e, node, held.sign) {
+		last, hit := l.series[node].last, !e.linked[node].has(node) || e.forgetful.has(node)
+		if hit || last != nil && l.lost(e, node, last) {
 			l.ownLeases.end(node, e.from)
-			l.series[node] = span{}
+			l.series[node] = renewals{}
 		}
 	}
 	for node := range e.started.all() {
