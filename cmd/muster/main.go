@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"muster/internal/command/fastengine"
+	"muster/internal/host/progress"
 	"muster/internal/host/terminal"
 	"muster/internal/results/exit"
 	"muster/model/spelling"
@@ -48,7 +49,7 @@ func main() {
 			confine()
 		}
 	}
-	meter := terminal.NewMeter(0, 1) // for the long runs of commands that have no display of their own
+	meter := progress.NewMeter(0, 1) // for the long runs of commands that have no display of their own
 	meter.Report(terminal.NewWriter(stderr))
 	quit(execute(scenarios.WithProgress(ctx, meter.Advanced), os.Args[1:], stdout, stderr))
 }

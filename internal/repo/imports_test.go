@@ -200,18 +200,28 @@ func TestOnlyMainParsesFlags(t *testing.T) {
 }
 
 // TestMusterLinksLittle keeps the first build short. Large libraries belong in the programs that muster starts:
-// registry clients in cmd/workload, and the queue server in cmd/queue.
+// registry clients in cmd/workload, and the queue server in cmd/queue. The starter has only what muster simulate needs.
 func TestMusterLinksLittle(t *testing.T) {
-	output, err := exec.Command("go", "list", "-deps", "./cmd/muster").Output()
-	require.NoError(t, err, "go list")
-	linked := strings.Fields(string(output))
-	require.Contains(t, linked, "muster/registries/etcd")
-	for _, path := range linked {
-		for _, library := range []string{
-			"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server",
-		} {
-			require.False(t, strings.HasPrefix(path, library),
-				"%s is linked into muster; move the code that needs it to a program that muster starts", path)
+	for tags, libraries := range map[string][]string{
+		"": {"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server"},
+		"starter": {
+			"google.golang.org/", "github.com/nats-io/", "github.com/google/pprof", "go/types", "encoding/gob",
+			"muster/scenarios/explore", "muster/internal/harness/reduce", "muster/internal/command/trace",
+		},
+	} {
+		output, err := exec.Command("go", "list", "-deps", "-tags="+tags, "./cmd/muster").Output()
+		require.NoError(t, err, "go list")
+		require.Contains(t, string(output), "\nmuster/registries/etcd\n")
+		for _, library := range libraries {
+			assert.False(t, strings.Contains(string(output), "\n"+library), "muster with the tags %q links %s; move "+
+				"the code that needs it to a program that muster starts, or keep it out of the starter", tags, library)
 		}
 	}
+}
+
+// TestSimtestNeedsNoFurtherModule keeps users' go.sum complete: their tests stop building if simtest gains a module.
+func TestSimtestNeedsNoFurtherModule(t *testing.T) {
+	output, err := exec.Command("go", "-C", "examples/echo", "list", "-deps", "-test").CombinedOutput()
+	require.NoError(t, err, "%s", output)
+	require.Contains(t, string(output), "muster/simtest\n")
 }

@@ -9,7 +9,7 @@ import (
 	"sort"
 	"time"
 
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/internal/inspect/changes"
 	"muster/internal/inspect/coverage"
 	"muster/sim"
@@ -37,7 +37,7 @@ type visit struct {
 
 // locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
 func (c *comparison) locateChanges(ctx context.Context) {
-	defer terminal.IfSlow(c.Stderr, "locating the changed lines …")()
+	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
 	err := ctx.Err() // with warm caches, locate may never look at ctx
 	if err == nil {
 		err = c.aim.locate(ctx, &c.builds)

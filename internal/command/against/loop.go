@@ -12,7 +12,7 @@ import (
 	"muster/internal/base/words"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/internal/results/regression"
 	"muster/scenarios"
 )
@@ -116,7 +116,7 @@ func (c *comparison) loop(ctx context.Context) error {
 	c.worst, c.failing = map[string]float64{}, map[string]task{}
 	var status atomic.Value
 	status.Store("no run has ended")
-	defer terminal.IfSlow(c.Stderr, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
+	defer progress.IfSlow(c.Stderr, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
 		func() string { return status.Load().(string) })()
 	tasks := func(yield func(task) bool) {
 		for t := c.next(); t.candidate != nil && yield(t); t = c.next() {

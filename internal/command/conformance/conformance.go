@@ -16,7 +16,7 @@ import (
 	"muster/conformance"
 	"muster/internal/base/pool"
 	"muster/internal/harness/target"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/internal/stage/nacosapi"
 	"muster/model/run"
 	"muster/nodes/golden"
@@ -128,7 +128,7 @@ func (c Check) simulate(ctx context.Context, profiles []string) ([]golden.Result
 	if err != nil {
 		return nil, err
 	}
-	stop := terminal.IfSlow(c.Stderr, "building the programs for simulated machines …")
+	stop := progress.IfSlow(c.Stderr, "building the programs for simulated machines …")
 	built, err := conformance.Build(ctx, root)
 	stop()
 	if err != nil {

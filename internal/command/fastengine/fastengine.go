@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/scenarios"
 	"muster/sim/guest"
 	"muster/sim/machine"
@@ -60,7 +60,7 @@ func build(ctx context.Context, sources string, log io.Writer) (string, error) {
 		}
 		target = fmt.Sprintf("%s.%d", path, os.Getpid()) // renamed below, so that path is never a partial file
 	}
-	defer terminal.IfSlow(log, "muster: building a faster wazero; "+machine.EngineVariable+"=checked skips this …")()
+	defer progress.IfSlow(log, "muster: building a faster wazero; "+machine.EngineVariable+"=checked skips this …")()
 	flags, err := unchecked.Prepare(ctx, sources, folder)
 	if err != nil {
 		return "", err

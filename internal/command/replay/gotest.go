@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"muster/internal/harness/simtestcore"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/model/run"
 )
 
@@ -32,6 +32,6 @@ func repeatTest(
 	if entries, err := os.ReadDir(string(out)); len(entries) > 0 || err != nil && !os.IsNotExist(err) {
 		return simtestcore.Response{}, fmt.Errorf("--out %s must be a new or empty folder", out)
 	}
-	defer terminal.IfSlow(log, "repeating the run with go test …")()
+	defer progress.IfSlow(log, "repeating the run with go test …")()
 	return simtestcore.Repeat(ctx, folder, before, what, out)
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"muster/internal/harness/programs"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/internal/results/exit"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -213,7 +213,7 @@ const step = 100 * time.Millisecond
 // simulate runs the world, injects the faults and prints output. It returns when the time is up, or when no program or
 // fault is left.
 func (s Simulation) simulate(ctx context.Context, stage *simulated.Stage, out *console, faults []fault) error {
-	world, meter := stage.World(), terminal.NewMeter(1, 1)
+	world, meter := stage.World(), progress.NewMeter(1, 1)
 	defer meter.Report(s.Stderr)()
 	for number := 1; ; {
 		meter.Advanced("the run", world.Now(), s.Limit)

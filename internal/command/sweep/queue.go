@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"muster/internal/harness/programs"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/sweep"
 )
 
@@ -37,7 +37,7 @@ func (q Queue) await(interrupt context.Context, wait time.Duration, log io.Write
 	ctx, stop := context.WithTimeout(interrupt, max(wait, time.Second)) // --wait 0 still gets an attempt
 	defer stop()
 	for first := true; ; first = false {
-		answered := terminal.IfSlow(log, fmt.Sprintf("the queue does not answer; waiting for up to %v", wait))
+		answered := progress.IfSlow(log, fmt.Sprintf("the queue does not answer; waiting for up to %v", wait))
 		queue, err := sweep.ConnectContext(ctx, q.Address, q.Login)
 		answered()
 		if errors.Is(err, sweep.ErrRefused) && q.Login.Credentials == "" {
@@ -122,6 +122,6 @@ func externalURL(address string, passwordKnown bool) string {
 
 // queueProgram builds the queue server and returns its path.
 func queueProgram(ctx context.Context, log io.Writer) (string, error) {
-	defer terminal.IfSlow(log, "building the queue server; the first time takes a minute or two …")()
+	defer progress.IfSlow(log, "building the queue server; the first time takes a minute or two …")()
 	return programs.Tool(ctx, "queue")
 }

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 )
 
 // ifSlow says what takes long, until stop is called. With -json it is silent.
@@ -14,7 +14,7 @@ func (r *packageRun) ifSlow(doing string, details ...func() string) (stop func()
 	if r.JSON {
 		return func() {}
 	}
-	return terminal.IfSlow(r.Stderr, doing+" …", details...)
+	return progress.IfSlow(r.Stderr, doing+" …", details...)
 }
 
 // activity is the latest step of some work. It is safe for concurrent use.

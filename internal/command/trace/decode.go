@@ -17,7 +17,7 @@ import (
 	"muster/internal/harness/runs"
 	"muster/internal/harness/simtestcore"
 	"muster/internal/harness/system"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/internal/stage/rerun"
 	"muster/model/run"
 	"muster/reports"
@@ -52,7 +52,7 @@ func DecodeMessages(ctx context.Context, folder run.Folder, around runs.Moment, 
 	if err := captureMessages(ctx, folder, before, capture, log); err != nil {
 		return err
 	}
-	stop := terminal.IfSlow(log, "decoding the messages; the first build of the decoder takes a minute …")
+	stop := progress.IfSlow(log, "decoding the messages; the first build of the decoder takes a minute …")
 	all, err := runDecoder(ctx, capture)
 	stop()
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"muster/internal/harness/system"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/registries/cluster"
 	"muster/registries/known"
 	"muster/scenarios/live"
@@ -36,7 +36,7 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 	if err != nil {
 		return err
 	}
-	starting := terminal.IfSlow(log, "starting "+release.String()+" …")
+	starting := progress.IfSlow(log, "starting "+release.String()+" …")
 	began := time.Now()
 	started, err := cluster.Start(ctx, release, release.Fetched, members)
 	starting()

@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"muster/internal/harness/programs"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/registries"
 	"muster/scenarios/simulated"
 	"muster/sim/guest"
@@ -40,7 +40,7 @@ func released(driver registries.Registry) Registry {
 			if err != nil {
 				return guest.Program{}, err
 			}
-			defer terminal.IfSlow(os.Stderr, "building "+facts.Name+" for simulated machines; the first time takes "+
+			defer progress.IfSlow(os.Stderr, "building "+facts.Name+" for simulated machines; the first time takes "+
 				"a few minutes …")()
 			server := release.Release{Name: facts.Name, Module: facts.Guest.Module, Version: "v" + version}
 			return release.Build(ctx, server, cache, os.Stderr)

@@ -12,7 +12,7 @@ import (
 	"reflect"
 	"strings"
 
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
@@ -53,7 +53,7 @@ func buildNode(ctx context.Context) (guest.Program, error) {
 	if err != nil {
 		return guest.Program{}, err
 	}
-	defer terminal.IfSlow(os.Stderr, "building muster's node for simulated machines …")()
+	defer progress.IfSlow(os.Stderr, "building muster's node for simulated machines …")()
 	return guest.Build(ctx, guest.Options{
 		Package: "./cmd/registry", Dir: root, Cache: filepath.Join(folder, "guests"), Tags: simulated.Tags,
 	})

@@ -21,8 +21,8 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"muster/internal/host/progress"
 	"muster/internal/host/self"
-	"muster/internal/host/terminal"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
@@ -62,7 +62,7 @@ func Load(ctx context.Context, log io.Writer, pack string, tags ...string) (sim.
 
 // Compile compiles a built program to machine code.
 func Compile(ctx context.Context, log io.Writer, built guest.Program) (sim.Program, error) {
-	defer terminal.IfSlow(log, fmt.Sprintf("loading the machine code of %s …", built.Name))()
+	defer progress.IfSlow(log, fmt.Sprintf("loading the machine code of %s …", built.Name))()
 	program, err := sim.Load(ctx, built)
 	if err != nil {
 		return sim.Program{}, fmt.Errorf("compiling the guest %s: %w", built.Name, err)
@@ -75,7 +75,7 @@ func Guest(ctx context.Context, log io.Writer, pack string, tags ...string) (gue
 	if isBuilt(pack) {
 		return importBuilt(pack)
 	}
-	defer terminal.IfSlow(log, fmt.Sprintf("building %s for simulated machines …", pack))()
+	defer progress.IfSlow(log, fmt.Sprintf("building %s for simulated machines …", pack))()
 	options, err := Options(ctx, pack, tags...)
 	if err != nil {
 		return guest.Program{}, err
@@ -170,7 +170,7 @@ func Options(ctx context.Context, pack string, tags ...string) (guest.Options, e
 
 // Check returns an error unless each of packs is a main package or a usable module. It builds nothing.
 func Check(ctx context.Context, log io.Writer, tags []string, packs ...string) error {
-	defer terminal.IfSlow(log, "resolving the imports of "+strings.Join(packs, " and ")+" …")()
+	defer progress.IfSlow(log, "resolving the imports of "+strings.Join(packs, " and ")+" …")()
 	for _, pack := range packs {
 		if isBuilt(pack) {
 			if _, err := importBuilt(pack); err != nil {

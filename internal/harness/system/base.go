@@ -15,9 +15,9 @@ import (
 
 	"muster/internal/harness/programs"
 	"muster/internal/harness/systemfile"
+	"muster/internal/host/progress"
 	"muster/internal/host/revision"
 	"muster/internal/host/self"
-	"muster/internal/host/terminal"
 	"muster/model/document"
 	"muster/scenarios"
 )
@@ -188,7 +188,7 @@ func (s *System) OpenBase(ctx context.Context, b Base, log io.Writer) (base *Sys
 }
 
 func (s *System) withOwnNode(ctx context.Context, b Base, log io.Writer) (*System, error) {
-	defer terminal.IfSlow(log, fmt.Sprintf("building the node of %s …", b.Name))()
+	defer progress.IfSlow(log, fmt.Sprintf("building the node of %s …", b.Name))()
 	options, err := programs.Options(ctx, b.ownNode)
 	if err != nil {
 		return nil, err

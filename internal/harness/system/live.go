@@ -11,7 +11,7 @@ import (
 
 	"muster/internal/harness/programs"
 	"muster/internal/harness/target"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
@@ -85,7 +85,7 @@ func buildLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (bu
 	if err != nil {
 		return built, err
 	}
-	defer terminal.IfSlow(log, "building the programs …")()
+	defer progress.IfSlow(log, "building the programs …")()
 	switch {
 	case spec.file != nil && spec.file.Adapter != "":
 		built.Workload, err = buildAdapter(ctx, spec)
@@ -145,7 +145,7 @@ func (s Spec) release(ctx context.Context, log io.Writer) (_ *live.Release, err 
 	}
 	release := &live.Release{Registry: registry, Version: version}
 	if s.file.Builds() {
-		defer terminal.IfSlow(log, "building the server …")()
+		defer progress.IfSlow(log, "building the server …")()
 		release.Fetched, err = buildNative(ctx, s.System+": server", s.file.Server, s.file.Tags)
 	}
 	return release, err
@@ -164,7 +164,7 @@ func Fetch(ctx context.Context, registry registries.Registry, version string, lo
 	release := &live.Release{Registry: registry, Version: version}
 	var step atomic.Value
 	step.Store("")
-	defer terminal.IfSlow(log,
+	defer progress.IfSlow(log,
 		fmt.Sprintf("fetching %s; the first time takes %s …", release, registry.Facts().Fetching),
 		func() string { return step.Load().(string) })()
 	var err error

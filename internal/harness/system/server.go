@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"muster/internal/harness/programs"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/internal/stage/clients"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -25,7 +25,7 @@ func openServer(ctx context.Context, spec Spec, root string, log io.Writer) (*Sy
 	if err != nil {
 		return nil, err
 	}
-	defer terminal.IfSlow(log, "loading the server for simulated machines; a first build takes a few minutes …")()
+	defer progress.IfSlow(log, "loading the server for simulated machines; a first build takes a few minutes …")()
 	finding, build, ok := spec.Bug()
 	switch {
 	case !ok:

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"muster/internal/harness/programs"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -60,7 +60,7 @@ func openSimulated(ctx context.Context, spec Spec, log io.Writer) (*System, erro
 	if own.next, err = buildNode(ctx, "--node-next", spec.Next, spec.Tags, log); err != nil {
 		return nil, err
 	}
-	stop := terminal.IfSlow(log, "building and loading the programs for simulated machines …")
+	stop := progress.IfSlow(log, "building and loading the programs for simulated machines …")
 	built, err := simulated.BuildPrograms(ctx, root)
 	stop()
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"muster/internal/base/visible"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -23,7 +23,7 @@ import (
 // try starts a cluster of a system file, and has a client make each call once. Its error says what is wrong with the
 // file or the adapter.
 func (s *System) try(ctx context.Context, log io.Writer) error {
-	defer terminal.IfSlow(log, "checking the system file and its adapter …")()
+	defer progress.IfSlow(log, "checking the system file and its adapter …")()
 	calm, err := scenarios.Find("calm")
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-// Package terminal shows the progress of slow steps, and adapts output to whether a person is watching it.
+// Package terminal adapts output to whether a person is watching it.
 package terminal
 
 import (

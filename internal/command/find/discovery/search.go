@@ -22,7 +22,7 @@ import (
 	"muster/internal/harness/dependency"
 	"muster/internal/harness/programs"
 	"muster/internal/harness/runs"
-	"muster/internal/host/terminal"
+	"muster/internal/host/progress"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/machine"
@@ -80,7 +80,7 @@ func (s *Search) Build(ctx context.Context, log io.Writer) error {
 	if _, err := registry.Build(ctx); err != nil {
 		return err
 	}
-	defer terminal.IfSlow(log, "building "+s.String()+" and its test …")()
+	defer progress.IfSlow(log, "building "+s.String()+" and its test …")()
 	program, err := s.Bug.Library.Build(ctx, s.version(), log)
 	if err == nil {
 		s.program, err = program.Export()

@@ -1,4 +1,6 @@
-package terminal
+// Package progress reports steps that may take long, such as builds. Unlike package terminal it uses no library,
+// because users' tests link it.
+package progress
 
 import (
 	"fmt"
