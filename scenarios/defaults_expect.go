@@ -17,7 +17,6 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		l          = s.Load
 		end        = s.outlook()
 		operates   = l.OperationsPerSecond > 0 && l.EphemeralClients+l.PersistentClients > 0
-		operations = l.OperationsPerSecond * (cmp.Or(l.Stop, s.Lasts) - l.WarmUp).Seconds()
 		observed   = l.ObserveInterval > 0
 		persistent = operates && l.PersistentClients > 0
 		ephemeral  = observed && (l.EphemeralClients > 0 || l.Variety.Shares())
@@ -29,7 +28,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 	)
 	for property, decides := range map[checker.Property]bool{
 		checker.Running:        true,
-		checker.Exercised:      operates && operations >= 4*float64(s.Bounds.OrDefaults().MinOperations),
+		checker.Exercised:      operates && s.exercises(persistent && strong && l.ReadShare > 0),
 		checker.Linearizable:   persistent && strong && l.ReadShare > 0,
 		checker.MonotonicReads: operates && l.ReadShare > 0,
 		checker.Durable:        persistent && settles && end.majority && !end.failing,
@@ -51,6 +50,20 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		}
 	}
 	return properties
+}
+
+// exercises reports whether the load attempts enough operations, heartbeats and, if they are needed, linearizable reads
+// for checker.Exercised, although faults make some of them fail.
+func (s Scenario) exercises(reads bool) bool {
+	l, needed := s.Load, float64(s.Bounds.OrDefaults().MinOperations)
+	operations := l.OperationsPerSecond * (cmp.Or(l.Stop, s.Lasts) - l.WarmUp).Seconds()
+	share := l.ReadShare * float64(l.PersistentClients) / float64(l.PersistentClients+l.EphemeralClients)
+	beating := float64(l.EphemeralClients) * (s.Lasts - l.WarmUp).Seconds()
+	for _, silence := range l.Silences {
+		beating -= min(cmp.Or(silence.For, s.Lasts), max(s.Lasts-silence.From, 0)).Seconds()
+	}
+	return operations >= 4*needed && (!reads || operations*share/float64(max(len(l.ReadModes), 1)) >= needed/5) &&
+		(l.EphemeralClients == 0 || beating >= needed/5*l.BeatInterval.Seconds())
 }
 
 // outlook is what a plan leaves of the cluster, as far as that is known before its roles are resolved.
