@@ -11,6 +11,7 @@ import (
 	"github.com/vbauerster/mpb/v8/decor"
 
 	"muster/internal/base/visible"
+	"muster/internal/host/progress"
 )
 
 // Bar shows the progress of runs. On a terminal it is a bar with an estimate. Otherwise it is a line per finished run,
@@ -21,7 +22,7 @@ type Bar struct {
 	bars  *mpb.Progress
 	bar   *mpb.Bar
 	total int
-	meter *Meter
+	meter *progress.Meter
 	// stop ends the periodic lines. It is nil on a terminal.
 	stop func()
 }
@@ -31,7 +32,7 @@ const barSteps = 1000
 
 // NewBar returns a display on w for total runs, each of which is made passes times.
 func NewBar(w io.Writer, total, passes int) *Bar {
-	b := &Bar{lines: w, total: total, meter: NewMeter(total, passes)}
+	b := &Bar{lines: w, total: total, meter: progress.NewMeter(total, passes)}
 	if screen := Screen(w); screen != nil {
 		b.draw(screen)
 	} else {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/vbauerster/mpb/v8"
+
+	"muster/internal/host/progress"
 )
 
 // Nothing is left of the bar, whether all runs finished or fewer.
@@ -14,7 +16,7 @@ func TestBarIsRemoved(t *testing.T) {
 	for name, runs := range map[string]int{"all": 3, "fewer": 1, "none": 0} {
 		t.Run(name, func(t *testing.T) {
 			var screen bytes.Buffer
-			p := &Bar{total: 3, meter: NewMeter(3, 1)}
+			p := &Bar{total: 3, meter: progress.NewMeter(3, 1)}
 			p.draw(&screen, mpb.WithAutoRefresh())
 			for range runs {
 				p.Finished("calm seed 1", "as expected", true)
