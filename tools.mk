@@ -27,28 +27,31 @@ guests: $(fast)
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
 .PHONY: generated soak sweep-examples test-modules list-modules build/skips
 
-# apidiff covers every package outside internal/. It also lists programs, which nobody can import. It does not
-# follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and the
-# former path of an internal type that exported fields have. It also drops the package of a type that has moved to
-# internal/ and left an alias; internal/repo guards its fields. A line whose two sides are then equal is no change.
+# apidiff covers every package outside internal/. It also lists programs, and the root, which had no names. It does not
+# follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and drops
+# the folder of an internal package whose types exported fields have. It also drops the package of a type that has moved
+# to internal/ and left an alias; internal/repo guards its fields. A line whose two sides are then equal is no change.
 APIDIFF := GOFLAGS='$(stock_flags)' $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
-api: build/api-$(API_BASE) ## fail if the exported API is incompatible with the last release
+# The API of a commit never changes, and reading it compiles the whole release.
+released_api := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/muster/api/$(shell git rev-parse $(API_BASE) 2>/dev/null).api
+api: $(released_api) ## fail if the exported API is incompatible with the last release
+	@mkdir -p build
 	$(APIDIFF) -m -w build/api $$($(GO) list -m)
-	$(APIDIFF) -m -incompatible $< build/api > build/api.txt
+	$(APIDIFF) -m -incompatible $< build/api > build/api.txt 2> build/api.log || { cat build/api.log; exit 1; }
 	@git grep '^type .* = ' -- '*/former_names.go' | sed -E \
 	  's,^(.*)/former_names.go:type (.*) = (.*),s;(muster/\1\\.|[ (*])\2([^[:alnum:]]|$$);\\1\3\\2;g,' > build/api.sed
 	@git grep -E '^type [A-Z][[:alnum:]]* = [a-z]+\.' -- '*.go' ':!internal' | sed -En \
-	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|internal/[a-z/]*\3)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
+	  's,^(.*)/[^/]*:type (.*) = (.*)\.\2$$,s;muster/(\1|internal/[a-z/]*)\\.\2([^[:alnum:]]|$$);\2\\2;g,p' \
 	  >> build/api.sed
-	@echo 's;muster/internal/assertions;muster/internal/inspect/assertions;g' >> build/api.sed
+	@echo 's;muster/internal/([a-z]+/)*;;g' >> build/api.sed
 	@sed -E -f build/api.sed build/api.txt > build/api-renamed.txt
 	@! grep '^- ' build/api-renamed.txt | grep -v ': changed from \(.*\) to \1$$' | \
-	  grep -Ev '^- (\./|package [^ ]*/)(cmd/|conformance/differential)'
+	  grep -Ev "^- (\./|package [^ ]*/)(cmd/|conformance/differential)|^- package $$($(GO) list -m): removed"
 
-build/api-$(API_BASE):
+$(released_api):
 	@git cat-file -e '$(API_BASE)^{commit}' 2>/dev/null || \
 	  { echo "api: cannot compare, because commit $(API_BASE) is missing; run git fetch --unshallow" >&2; exit 1; }
-	rm -rf build/release && mkdir -p build/release
+	rm -rf build/release && mkdir -p build/release $(@D)
 	git archive -o build/release/tree.tar $(API_BASE)
 	cd build/release && tar -xf tree.tar && $(APIDIFF) -m -w api $$($(GO) list -m)
 	mv build/release/api $@ && rm -rf build/release
