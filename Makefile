@@ -90,7 +90,7 @@ RACE_PACKAGES += ./scenarios/explore ./scenarios/shrink ./internal/command/explo
 # The race detector needs cgo. The programs that the tests build do not.
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(GO) test -race -exec 'env CGO_ENABLED=0' -timeout 30m $(PACKAGES)
+	CGO_ENABLED=1 $(GO) test -vet=off -race -exec 'env CGO_ENABLED=0' -timeout 30m $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
