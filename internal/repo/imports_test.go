@@ -204,7 +204,7 @@ func TestOnlyMainParsesFlags(t *testing.T) {
 func TestMusterLinksLittle(t *testing.T) {
 	for tags, libraries := range map[string][]string{
 		"": {"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server"},
-		"starter": {
+		"minimal,starter": {
 			"google.golang.org/", "github.com/nats-io/", "github.com/google/pprof", "go/types", "encoding/gob",
 			"muster/scenarios/explore", "muster/internal/harness/reduce", "muster/internal/command/trace",
 		},
