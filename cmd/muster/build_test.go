@@ -15,7 +15,7 @@ import (
 )
 
 func TestBuildKeepsTheModule(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	folder := t.TempDir()
 	code, out, stderr := invoke(t, "build", "./testdata/ring", "-o", folder)

@@ -56,7 +56,7 @@ func (s sandbox) succeed(arguments ...string) string {
 
 // Each process has another TMPDIR, which must not count as a change of the go command's setting.
 func TestASecondCommandStartsNoGo(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	s := withRealTools(t)
 	// A wrapper in PATH would turn the cache off. Instead, the go command shows itself by opening a file of its

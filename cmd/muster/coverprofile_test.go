@@ -12,7 +12,7 @@ import (
 )
 
 func TestExploreReportsCoverage(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds the guests with probes, and searches")
 	out := t.TempDir()
 	explore := func(flags ...string) (int, string, string) {
 		return invoke(t, append([]string{"explore", "--runs", "1", "--jobs", "1", "--out", out}, flags...)...)

@@ -14,7 +14,7 @@ import (
 )
 
 func TestCPUProfileRepeatsAFinishedRun(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it simulates a minute twice")
 	if err := machine.Translates(); err != nil {
 		t.Skipf("run this on linux/amd64 without MUSTER_ENGINE: %v", err)
 	}

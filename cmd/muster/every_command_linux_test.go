@@ -223,7 +223,7 @@ func onTerminal(t *testing.T, arguments ...string) string {
 }
 
 func TestTerminalGetsOnlyMustersOwnEscapes(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	for own, arguments := range map[string][]string{
 		"\x1b[31;1mVIOLATED\x1b[0m": {"check", hostileRun(t)},

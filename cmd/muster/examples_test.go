@@ -24,7 +24,7 @@ var storedOrder = regexp.MustCompile(`order (\d+) stored; .* holds (\d+)`)
 
 // TestExamples runs the commands that examples/README.md shows, and repeats each run.
 func TestExamples(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds third-party programs")
 	readme, err := os.ReadFile("../../examples/README.md")
 	require.NoError(t, err)
 	// The output that each example must print, in order, as regular expressions.
@@ -58,9 +58,6 @@ func TestExamples(t *testing.T) {
 	for _, found := range commands {
 		name := found[2]
 		t.Run(name, func(t *testing.T) {
-			if name != "websocket" {
-				slow.Test(t, "it takes a minute to build")
-			}
 			download := exec.Command("go", "mod", "download")
 			download.Dir = filepath.Join("examples", name)
 			if name == "registry" { // muster's node, with a third-party client

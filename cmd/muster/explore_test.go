@@ -30,7 +30,7 @@ func foundIn(t *testing.T, stdout string) string {
 
 // A search takes a few runs to find this defect, and stops there.
 func TestExploreFindsADefect(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it searches")
 	t.Parallel()
 	code, stdout, stderr := invoke(t, "explore", "--defect", "consensus/readBeforeApply", "--for", "24h",
 		"--runs", "500", "--jobs", "2", "--out", t.TempDir())
@@ -48,7 +48,7 @@ func TestExploreFindsADefect(t *testing.T) {
 }
 
 func TestExploreFindsANodeThatExits(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it searches")
 	t.Parallel()
 	code, stdout, stderr := invoke(t, "explore", "--node", "./testdata/mortal", "--for", "24h", "--runs", "3",
 		"--jobs", "1", "--out", t.TempDir())

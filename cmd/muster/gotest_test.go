@@ -80,7 +80,7 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 }
 
 func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a Go test twice")
 	out := t.TempDir()
 	log, _ := exec.Command("go", "test", "-vet=off", "-artifacts", "-outputdir", out, "./testdata/failing").
 		CombinedOutput()

@@ -72,7 +72,7 @@ func TestOutliveReaders(t *testing.T) {
 
 // The bound allows for a busy host. A guest that is not interrupted computes for half a minute on each machine.
 func TestASignalEndsBusyGuests(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	spinning := runnertest.Brief()
 	spinning.Cluster.Arguments = []string{"--bug", "spin"}

@@ -13,7 +13,6 @@ import (
 
 	"muster/checker"
 	"muster/findings"
-	"muster/internal/harness/programs"
 	"muster/internal/harness/runner/runnertest"
 	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
@@ -31,8 +30,8 @@ type cell struct {
 	line string
 	// refused is part of the reason why the combination cannot work.
 	refused string
-	// slow is set if the cell builds or fetches a third-party server.
-	slow bool
+	// quick is set if the cell belongs to make test. The other cells that work are slow.
+	quick bool
 	// bare is set if line names the system itself.
 	bare bool
 	// then holds the commands that take the run folder.
@@ -82,8 +81,8 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 		cells    []cell
 	}{
 		{"own", "", exit.OK, "muster", []cell{
-			{line: "simulate SHORT", then: simulated},
-			{line: "live SHORT", then: notExact},
+			{line: "simulate SHORT", quick: true, then: simulated},
+			{line: "live SHORT", quick: true, then: notExact},
 			{line: oneSweep},
 			{line: oneSearch},
 			{line: oneTiming},
@@ -103,37 +102,37 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "conformance", refused: "does not support --node: the recordings configure muster's own node"},
 		}},
 		{"etcd", "--registry etcd@3.5.7", exit.OK, "3.5.7", []cell{
-			{line: "simulate calm", slow: true, then: simulated},
-			{line: "live calm", slow: true, then: notExact},
-			{line: "sweep calm --seeds 1 -j1", slow: true},
-			{line: oneSearch, slow: true},
+			{line: "simulate SHORT", then: simulated},
+			{line: "live SHORT", then: notExact},
+			{line: oneSweep},
+			{line: oneSearch},
 			{line: oneTiming, refused: onlyNacos},
-			{line: oneTable + " etcd@3.5.7 --stage simulated", bare: true, slow: true},
+			{line: oneTable + " etcd@3.5.7 --stage simulated", bare: true},
 			{line: oneTable, refused: "give the registries as arguments"},
-			{line: "find etcd@3.5.7 --seed SEED:etcd --seeds 1", bare: true, slow: true},
+			{line: "find etcd@3.5.7 --seed SEED:etcd --seeds 1", bare: true},
 			{line: "find", refused: asArgument},
 		}},
 		{"zookeeper", "--registry zookeeper", exit.OK, "--registry zookeeper@", []cell{
 			{line: "simulate SHORT", refused: onlyLive},
-			{line: "live calm", slow: true, then: notExact},
+			{line: "live SHORT", then: notExact},
 			{line: oneSweep, refused: onlyLive},
 			{line: oneSearch, refused: onlyLive},
 			{line: oneTiming, refused: onlyNacos},
-			{line: oneTable + " zookeeper", bare: true, slow: true},
+			{line: oneTable + " zookeeper", bare: true},
 			{line: oneTable + " zookeeper --stage simulated", bare: true, refused: "the others only live"},
 			{line: "find zookeeper", bare: true, refused: `unknown finding "zookeeper"; choose one of`},
 		}},
 		{"hunt", "--hunt raft", exit.OK, "muster find", []cell{
-			{line: "simulate --seed SEED:raft", slow: true, then: []followUp{ // the fork is after the last fault
+			{line: "simulate --seed SEED:raft", then: []followUp{ // the fork is after the last fault
 				replays, {"fork --at 70s", exit.OK, "1 run, every verdict as expected"}, passed,
 			}},
 			{line: "simulate SHORT", refused: "--hunt draws a scenario from each seed"},
 			{line: "live SHORT", refused: "--hunt cannot run live"},
-			{line: "sweep --seed SEED:raft --seeds 1 -j1", slow: true},
-			{line: oneSearch, slow: true},
+			{line: "sweep --seed SEED:raft --seeds 1 -j1"},
+			{line: oneSearch},
 			{line: oneTiming, refused: onlyNacos},
 			{line: oneTable, refused: "does not support --hunt: a hunt's clients do not register instances"},
-			{line: "find raft --seed SEED:raft --seeds 1", bare: true, slow: true},
+			{line: "find raft --seed SEED:raft --seeds 1", bare: true},
 			{line: "find", refused: asArgument},
 		}},
 		{"target", "--target TARGET", exit.OK, "--target", []cell{
@@ -149,13 +148,12 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 		for _, c := range row.cells {
 			t.Run(row.name+"/"+strings.Fields(c.line)[0], func(t *testing.T) {
 				t.Parallel()
-				if c.refused == "" {
+				if c.quick {
 					slow.Long(t)
+				} else if c.refused == "" {
+					slow.Test(t, "it builds another program, or makes long runs")
 				}
-				if c.slow {
-					slow.Test(t, "it builds or fetches a released server")
-				}
-				if c.slow && row.name == "zookeeper" {
+				if c.refused == "" && row.name == "zookeeper" {
 					needJava(t)
 				}
 				out := filepath.Join(t.TempDir(), "out")
@@ -253,13 +251,9 @@ func needJava(t *testing.T) {
 
 // startTarget starts muster's node as a cluster of one, and returns its address.
 func startTarget(t *testing.T) string {
-	root, into, err := programs.SourceTree()
-	require.NoError(t, err)
-	built, err := live.BuildPrograms(t.Context(), root, into)
-	require.NoError(t, err)
 	addresses, err := loopback.Addresses(1)
 	require.NoError(t, err)
-	node := exec.CommandContext(t.Context(), built.Registry,
+	node := exec.CommandContext(t.Context(), livePrograms(t).Registry,
 		"--addr", addresses[0], "--members", addresses[0], "--data", t.TempDir(), "--insecure", "--health-checks=false")
 	require.NoError(t, node.Start())
 	t.Cleanup(func() { _ = node.Wait() }) // the context has killed it
@@ -272,9 +266,12 @@ func startTarget(t *testing.T) string {
 // A worker gets a third-party server and its clients through the queue.
 func TestMatrixOfServersOnWorkers(t *testing.T) {
 	slow.Test(t, "it builds released servers")
-	for _, flags := range []string{"calm --registry etcd@3.5.7", "--hunt raft --seed " + plainSeed(t, "raft")} {
-		t.Run(flags, func(t *testing.T) {
-			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), strings.Fields(flags)...)
+	for name, arguments := range map[string][]string{
+		"registry": {scenarioFile(t, short()), "--registry", "etcd@3.5.7"},
+		"hunt":     {"--hunt", "raft", "--seed", plainSeed(t, "raft")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			code, stdout, stderr := sweepWithAWorker(t, t.TempDir(), arguments...)
 			require.Equal(t, exit.OK, code, stdout+stderr)
 			require.Contains(t, stdout, "1 run, every verdict as expected")
 		})

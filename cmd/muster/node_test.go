@@ -26,7 +26,7 @@ func onlyFolder(t *testing.T, parent, pattern string) string {
 }
 
 func TestNodeFlagReplacesTheNode(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	// This program accepts the flags that every node needs, and no others. It rejects them only after a while.
 	brief, members := runnertest.Brief(), runnertest.Brief()
@@ -50,7 +50,7 @@ func TestNodeFlagReplacesTheNode(t *testing.T) {
 }
 
 func TestAnExitQuotesTheRejectedFlag(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	upgrade := runnertest.Brief()
 	upgrade.Cluster.Arguments = []string{"--snapshot-every", "8"}
@@ -64,7 +64,7 @@ func TestAnExitQuotesTheRejectedFlag(t *testing.T) {
 
 // Nodes are upgraded to the package in --node-next, and a replay finds that package again.
 func TestNodesAreUpgradedToNodeNext(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	folder := t.TempDir()
 	code, out, stderr := invoke(t, "simulate", "rolling-upgrade", "--node-next", "../registry",

@@ -41,7 +41,7 @@ func TestCheckFindsThePanicInAnOlderRun(t *testing.T) {
 
 // A rejected flag is a mistake in the command, and no failure of the node.
 func TestRejectedFlagIsNoViolation(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another node")
 	t.Parallel()
 	code, stdout, stderr := invoke(t, "live", scenarioFile(t, short()), "--node", "./testdata/idle", "--loopback",
 		"--out", t.TempDir())

@@ -34,7 +34,7 @@ func lineOf(t *testing.T, statement string) string {
 
 // Each machine draws its own delays, so twenty machines are twenty attempts.
 func TestRunPreemptLosesAnUpdate(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	code, out, stderr := invoke(t, racy("lose", "-n", "20")...)
 	require.Equal(t, exit.OK, code, stderr)
@@ -49,7 +49,7 @@ func TestRunPreemptLosesAnUpdate(t *testing.T) {
 }
 
 func TestRunDelaysOneGoroutine(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	site := lineOf(t, "func set")
 	code, out, stderr := invoke(t,
@@ -61,7 +61,7 @@ func TestRunDelaysOneGoroutine(t *testing.T) {
 }
 
 func TestRunReportsBlockedGoroutines(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	code, _, stderr := invoke(t, racy("leak", "-n", "2")...)
 	require.Equal(t, exit.OK, code, stderr)
@@ -79,7 +79,7 @@ func TestRunReportsBlockedGoroutines(t *testing.T) {
 }
 
 func TestADeadlockViolatesUnblocked(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	t.Parallel()
 	site := lineOf(t, "inner.Lock()")
 	s := runnertest.Brief()

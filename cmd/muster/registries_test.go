@@ -14,24 +14,14 @@ import (
 	"muster/model/run"
 )
 
-// Real etcd loses its leader under virtual time. The run is judged, and replays bit for bit.
+// Real etcd loses its leader under virtual time. The matrix replays and explores it.
 func TestSimulatedEtcd(t *testing.T) {
 	slow.Test(t, "it builds etcd")
+	t.Parallel()
 	out := t.TempDir()
-	folder := filepath.Join(out, "leader-isolated-etcd-3.6.16-seed1")
-	for _, step := range []struct {
-		arguments []string
-		says      string
-	}{
-		{[]string{"simulate", "leader-isolated", "--registry", "etcd", "--out", out}, "as expected"},
-		{[]string{"replay", folder}, "the same run, bit for bit"},
-		{[]string{"explore", "--registry", "etcd", "--runs", "2", "--jobs", "1", "--out", out}, "failed none"},
-	} {
-		code, stdout, stderr := invoke(t, step.arguments...)
-		require.Equal(t, exit.OK, code, stdout+stderr)
-		require.Contains(t, strings.Join(strings.Fields(stdout), " "), step.says)
-	}
-	requireElection(t, folder)
+	said := withCode(t, exit.OK, "simulate", "leader-isolated", "--registry", "etcd", "--out", out)
+	require.Contains(t, said, "as expected")
+	requireElection(t, filepath.Join(out, "leader-isolated-etcd-3.6.16-seed1"))
 }
 
 // requireElection checks that a run's story has a change of leader, which it learns from the servers' logs.
@@ -45,6 +35,7 @@ func requireElection(t *testing.T, folder string) {
 // Consul loses its leader and its power, replays, and is explored. A run that cannot pass is shrunk to its cause.
 func TestSimulatedConsul(t *testing.T) {
 	slow.Test(t, "it builds Consul")
+	t.Parallel()
 	out := t.TempDir()
 	for _, step := range []struct {
 		arguments []string
@@ -54,7 +45,7 @@ func TestSimulatedConsul(t *testing.T) {
 		{[]string{"simulate", "leader-isolated", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
 		{[]string{"replay", filepath.Join(out, "leader-isolated-consul-1.12.9-seed1")}, exit.OK, "bit for bit"},
 		{[]string{"simulate", "power-cut", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
-		{[]string{"explore", "--registry", "consul", "--runs", "2", "-j", "1", "--out", out}, exit.OK, "failed none"},
+		{[]string{"explore", "--registry", "consul", "--runs", "1", "-j", "1", "--out", out}, exit.OK, "failed none"},
 		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected, "durable"},
 		{[]string{"shrink", filepath.Join(out, "wiped-consul-1.12.9-seed1")}, exit.OK, `"kind": "wipe-disk"`},
 	} {

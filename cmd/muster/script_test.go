@@ -25,7 +25,12 @@ import (
 var update = flag.Bool("update", false, "rewrite the expected output in testdata/script, and docs/commands.md")
 
 // TestMain puts this binary into PATH as muster.
-func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"muster": main}) }
+func TestMain(m *testing.M) {
+	if filepath.Base(os.Args[0]) != "muster" {
+		raiseHeapFloor() // as main does for the commands that simulate
+	}
+	testscript.Main(m, map[string]func(){"muster": main})
+}
 
 // TestScripts runs the scripts in testdata/script. Besides the commands of package testscript, they have:
 //

@@ -48,7 +48,7 @@ func sweepWithAWorker(t *testing.T, out string, arguments ...string) (code int, 
 
 // The worker makes the same run as muster simulate.
 func TestAWorkerGetsTheNodeFromTheQueue(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another guest")
 	file, swept, alone := scenarioFile(t, runnertest.Brief()), t.TempDir(), t.TempDir()
 	_, stdout, stderr := sweepWithAWorker(t, swept, file, "--node", "./testdata/idle")
 	require.Contains(t, stdout, "1 of 1 run not as expected", stderr)

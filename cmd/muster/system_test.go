@@ -5,7 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -112,6 +112,7 @@ func TestSystemFileWithEachCommand(t *testing.T) {
 // The leader comes from the logs, nodes start in turn, and an upgrade uses the next file. Live nodes run under a shell,
 // so a kill that missed its child would leave the port in use.
 func TestSystemFileOnBothStages(t *testing.T) {
+	t.Parallel()
 	server := filepath.Join(t.TempDir(), "server")
 	common := []string{
 		`command: [sh, -c, '"$0" "$@"; exit', ` + server + "]", "start_interval: 200ms",
@@ -149,6 +150,7 @@ func TestSystemFileOnBothStages(t *testing.T) {
 
 func TestNodeStatesPromises(t *testing.T) {
 	slow.Test(t, "it builds muster's node as a --node")
+	t.Parallel()
 	file, out := filepath.Join(t.TempDir(), "promises.yaml"), t.TempDir()
 	require.NoError(t, os.WriteFile(file, []byte("{name: mine, promises: {except: [kept]}}"), 0o666))
 	withCode(t, exit.OK, "simulate", "leader-killed", "--node", "../registry", "--system", file, "--out", out)
@@ -164,17 +166,20 @@ func TestNodeStatesPromises(t *testing.T) {
 // The example passes without faults, and stays split after its nodes have started together.
 func TestDiscoveryStaysSplit(t *testing.T) {
 	slow.Test(t, "it builds a released server")
+	t.Parallel()
 	const example = "../../examples/discovery/"
-	out := t.TempDir()
 	withCode(t, exit.OK, "simulate", "calm", "--system", example+"system.yaml", "--out", t.TempDir())
 	// Two nodes must start within a round trip of each other, as they do with about one seed in four.
-	withCode(t, exit.Unexpected,
-		"simulate", example+"cold-start.yaml", "--system", example+"system.yaml", "--seeds", "32", "--out", out)
-	folders, err := run.Find(out)
-	require.NoError(t, err)
-	require.True(t, slices.ContainsFunc(folders, func(folder run.Folder) bool {
-		result, err := reports.ReadResult(folder)
+	for seed := 1; seed <= 32; seed++ {
+		out := t.TempDir()
+		code, stdout, stderr := invoke(t, "simulate", example+"cold-start.yaml", "--system", example+"system.yaml",
+			"--seed", strconv.Itoa(seed), "--out", out)
+		result, err := reports.ReadResult(soleRun(t, out))
 		require.NoError(t, err)
-		return len(result.Unexpected()) > 0 && result.Unexpected()[0].Cause == checker.CauseDiverged
-	}))
+		if failed := result.Unexpected(); len(failed) > 0 && failed[0].Cause == checker.CauseDiverged {
+			require.Equal(t, exit.Unexpected, code, stdout+stderr)
+			return
+		}
+	}
+	t.Fatal("the nodes did not stay split with any seed")
 }

@@ -54,40 +54,35 @@ func verdicts(t *testing.T, dir, tool, line string) (code int, results map[strin
 }
 
 func TestTestAgreesWithGoTest(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, buildsTests)
 	t.Parallel()
-	const quick, thorough = false, true
 	for _, row := range []struct {
 		module string
-		slow   bool
 		code   int
 		line   string
 	}{
-		{"builds", quick, 1, "TEST ./broken ./vet ./vetnotests"},
-		{"builds", thorough, 1, "GOFLAGS=-json TEST -vet=off ./elsewhere"}, // without any build flag
-		{"builds", thorough, 1, "TEST ./native ./cycle/... ./unusual"},
-		{"builds", thorough, 1, "TEST -vet=off ./broken ./vet ./vetnotests ./native"},
-		{"builds", thorough, 1, "TEST -vet=assign ./vet ./unusual"},
-		{"files", quick, 1, "CGO_ENABLED=0 TEST ./arch"},
-		{"files", thorough, 1, "CGO_ENABLED=0 TEST ./c"},
-		{"files", thorough, 1, "CGO_ENABLED=1 TEST ./arch ./user"},
-		{"flags", quick, 1, `GOFLAGS="$GOFLAGS -tags=integration -short -ldflags=-X=example.com/m.Version=a" ` +
+		{"builds", 1, "TEST ./broken ./vet ./vetnotests"},
+		{"builds", 1, "GOFLAGS=-json TEST -vet=off ./elsewhere"}, // without any build flag
+		{"builds", 1, "TEST ./native ./cycle/... ./unusual"},
+		{"builds", 1, "TEST -vet=off ./broken ./vet ./vetnotests ./native"},
+		{"builds", 1, "TEST -vet=assign ./vet ./unusual"},
+		{"files", 1, "CGO_ENABLED=0 TEST ./arch"},
+		{"files", 1, "CGO_ENABLED=0 TEST ./c"},
+		{"files", 1, "CGO_ENABLED=1 TEST ./arch ./user"},
+		{"flags", 1, `GOFLAGS="$GOFLAGS -tags=integration -short -ldflags=-X=example.com/m.Version=a" ` +
 			`TEST -short=false -ldflags "-s -X 'example.com/m.Version=a b'" . -port 80 -race=false ./rest`},
-		{"flags", thorough, 0, `GOFLAGS="$GOFLAGS -tags=integration -run=Tagged" TEST -tags= -run=Tagged\|Mode`},
-		{"flags", thorough, 1, `GOFLAGS="$GOFLAGS -run=Mode -test.run=Short -short -u" TEST`},
-		{"flags", thorough, 1, `echo "GOFLAGS=$GOFLAGS -tags=integration" >env; GOENV=$PWD/env GOFLAGS= TEST`},
-		{"flags", thorough, 0, "cd lib; TEST -C .. -modfile other.mod -tags lib -mod=mod -gcflags='-N -l' -p 1"},
-		{"flags", thorough, 1, "TEST -tags lib"},
-		{"flags", thorough, 0, "TEST -count=0 -short -fullpath -cpu=1 -buildvcs=false"},
-		{"endings", thorough, 1, "TEST -timeout=3s ./..."},
-		{"cover", quick, 0, "TEST -cover ./a/... ./b/used ./b/empty"},
-		{"cover", thorough, 0, "TEST -covermode=atomic ./b/..."},
-		{"cover", thorough, 0, "TEST -coverpkg ./b/used,./a ./a"},
+		{"flags", 0, `GOFLAGS="$GOFLAGS -tags=integration -run=Tagged" TEST -tags= -run=Tagged\|Mode`},
+		{"flags", 1, `GOFLAGS="$GOFLAGS -run=Mode -test.run=Short -short -u" TEST`},
+		{"flags", 1, `echo "GOFLAGS=$GOFLAGS -tags=integration" >env; GOENV=$PWD/env GOFLAGS= TEST`},
+		{"flags", 0, "cd lib; TEST -C .. -modfile other.mod -tags lib -mod=mod -gcflags='-N -l' -p 1"},
+		{"flags", 1, "TEST -tags lib"},
+		{"flags", 0, "TEST -count=0 -short -fullpath -cpu=1 -buildvcs=false"},
+		{"endings", 1, "TEST -timeout=3s ./..."},
+		{"cover", 0, "TEST -cover ./a/... ./b/used ./b/empty"},
+		{"cover", 0, "TEST -covermode=atomic ./b/..."},
+		{"cover", 0, "TEST -coverpkg ./b/used,./a ./a"},
 	} {
 		t.Run(row.module+"/"+row.line, func(t *testing.T) {
-			if row.slow {
-				slow.Test(t, "each case builds its packages twice")
-			}
 			dir := unpacked(t, row.module)
 			wantCode, want := verdicts(t, dir, "go", row.line)
 			require.Equal(t, row.code, wantCode, "the case must show what it is meant to")
@@ -99,10 +94,10 @@ func TestTestAgreesWithGoTest(t *testing.T) {
 }
 
 func TestTestNamesWhatItLeavesOut(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	dir := unpacked(t, "files")
-	for i, row := range []struct{ line, output string }{
+	for _, row := range []struct{ line, output string }{
 		{"TEST ./asm", `--- SKIP: TestFast.*: a.go and b_test.go\nok .* \[left out: 1 test, 2 files\]\n`},
 		{"TEST ./calls", `: a.go\nok .* \[left out: 1 file\]\n`},
 		{"INTEGRATION=1 TEST ./tool", `--- SKIP: TestTool.*another program.*\[left out: 1 test, \$INTEGRATION\]\n`},
@@ -110,9 +105,6 @@ func TestTestNamesWhatItLeavesOut(t *testing.T) {
 		{"TEST ./main", `\?.*\[not available on simulated machines: starting another program\]`},
 	} {
 		t.Run(row.line, func(t *testing.T) {
-			if i > 0 {
-				slow.Test(t, "each case builds its package twice")
-			}
 			code, _ := verdicts(t, dir, "go", row.line)
 			require.Equal(t, 1, code)
 			output, code := inFolder(t, dir, strings.Replace(row.line, "TEST", "muster test", 1))
@@ -123,22 +115,16 @@ func TestTestNamesWhatItLeavesOut(t *testing.T) {
 }
 
 func TestTestNamesWhatItIgnoresOfTheEnvironment(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	dir := unpacked(t, "environment")
-	for _, row := range []struct {
-		slow          bool
-		line, omitted string
-	}{
-		{false, "CODE=1 CONSTANT=1 EMPTY= HELPER=1 IMPORTED=1 REPLACED=1 SET=1 TZ=Asia/Tokyo UNREAD=1 muster test",
+	for _, row := range []struct{ line, omitted string }{
+		{"CODE=1 CONSTANT=1 EMPTY= HELPER=1 IMPORTED=1 REPLACED=1 SET=1 TZ=Asia/Tokyo UNREAD=1 muster test",
 			"1 file, $CODE, $CONSTANT, $EMPTY, $HELPER, $IMPORTED, $REPLACED, $SET, $TZ"},
-		{false, "CODE=1 SET= TZ=UTC muster test --env CODE=1", "1 file"},
-		{true, "TZ= GOARCH=386 muster test ./word", "GOARCH=386"},
+		{"CODE=1 SET= TZ=UTC muster test --env CODE=1", "1 file"},
+		{"TZ= GOARCH=386 muster test ./word", "GOARCH=386"},
 	} {
 		t.Run(row.line, func(t *testing.T) {
-			if row.slow {
-				slow.Test(t, "it compiles the standard library for another processor")
-			}
 			output, code := inFolder(t, dir, row.line)
 			assert.Contains(t, output, " [left out: "+row.omitted+"]\n")
 			assert.Zero(t, code)
@@ -147,7 +133,7 @@ func TestTestNamesWhatItIgnoresOfTheEnvironment(t *testing.T) {
 }
 
 func TestTestCoversWhatGoTestCovers(t *testing.T) {
-	slow.Test(t, "it builds a workspace twice")
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	dir := unpacked(t, "cover")
 	table := func(tool string) string {
@@ -160,7 +146,7 @@ func TestTestCoversWhatGoTestCovers(t *testing.T) {
 }
 
 func TestTestPrintsFullPaths(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	file, err := filepath.Abs("testdata/shop/deadly/deadly_test.go")
 	require.NoError(t, err)

@@ -16,7 +16,7 @@ import (
 
 // Each command would run for much longer than the test's timeout. It is interrupted once it has printed a text.
 func TestTestReportsBeforeItsEnd(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	for _, row := range []struct{ arguments, awaited, output string }{
 		{"./flaky --preempt --for 99h -j2 -run 'TestSound|TestRace$'", "repeat: ",

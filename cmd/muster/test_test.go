@@ -12,8 +12,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/results/exit"
+	"muster/internal/testing/slow"
 	"muster/sim/machine"
 )
+
+// buildsTests is why the tests of muster test are slow, unless the command line is refused.
+const buildsTests = "it builds Go tests for simulated machines"
 
 // inShop runs a command line in a module that does not depend on muster. It returns the standard output and exit code.
 func inShop(t *testing.T, line string) (string, int) {
@@ -62,6 +67,7 @@ func resultsOf(t *testing.T, line string) map[string]*testResult {
 }
 
 func TestTestPrintsWhatGoTestPrints(t *testing.T) {
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	varying := regexp.MustCompile(`"Time":"[^"]*",|,"Elapsed":[\d.]+|,"OutputType":"[^"]*"|\d+\.\d+s|` +
 		`(?m)^.*(muster[:. ]|=== ATTR|"attr"|exit status).*\n`)
@@ -88,6 +94,7 @@ func TestTestPrintsWhatGoTestPrints(t *testing.T) {
 }
 
 func TestTestWritesACoverProfile(t *testing.T) {
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "cover.out")
 	_, code := inShop(t, "muster test ./plain -run ExampleSign$ -coverprofile "+file)
@@ -124,6 +131,7 @@ func checkDiagnoses(t *testing.T, line string, rows []diagnosis) {
 }
 
 func TestTestGoesOnAfterAFailure(t *testing.T) {
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	checkDiagnoses(t, "muster test -json --seeds 32 -timeout 1h ./deadly", []diagnosis{
 		{"TestWaitsForItsTurn", "pass", "", ""},
@@ -148,6 +156,7 @@ func TestTestGoesOnAfterAFailure(t *testing.T) {
 }
 
 func TestTestFindsTheLineOfAFlake(t *testing.T) {
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	checkDiagnoses(t, "muster test -json --preempt --max-delay 50ms --runs 200 ./flaky", []diagnosis{
 		{"TestRace", "fail", "race", "stock.go:11: delayed \\S+ before `Int32.Add\\(\\)`[^\n]*\n +rate: 10 of 10.*#3="},
@@ -163,6 +172,7 @@ func TestTestFindsTheLineOfAFlake(t *testing.T) {
 }
 
 func TestTestEndsEachTestOnceInJSON(t *testing.T) {
+	slow.Test(t, buildsTests)
 	t.Parallel()
 	output, _ := inShop(t, "muster test -json --preempt --runs 200 ./twice")
 	require.GreaterOrEqual(t, strings.Count(output, `"Key":"muster.repeat"`), 2, output)
@@ -181,6 +191,7 @@ func TestTestEndsEachTestOnceInJSON(t *testing.T) {
 }
 
 func TestTestOutcomes(t *testing.T) {
+	slow.Long(t)
 	t.Parallel()
 	for _, row := range []struct {
 		arguments string
@@ -223,6 +234,9 @@ func TestTestOutcomes(t *testing.T) {
 		{"flaky/stock_test.go", 2, "name its package"},
 	} {
 		t.Run(row.arguments, func(t *testing.T) {
+			if row.code != exit.Failed {
+				slow.Test(t, buildsTests)
+			}
 			output, code := inShop(t, "muster test "+row.arguments+" 2>&1")
 			assert.Regexp(t, "(?s)"+row.output, output)
 			assert.Equal(t, row.code, code)
@@ -231,6 +245,7 @@ func TestTestOutcomes(t *testing.T) {
 }
 
 func TestTestChecksGOFLAGS(t *testing.T) {
+	slow.Long(t)
 	t.Parallel()
 	for _, row := range []struct {
 		flags  string
@@ -243,6 +258,9 @@ func TestTestChecksGOFLAGS(t *testing.T) {
 		{"-run", 2, "-run needs a value"},
 	} {
 		t.Run(row.flags, func(t *testing.T) {
+			if row.code != exit.Failed {
+				slow.Test(t, buildsTests)
+			}
 			output, code := inShop(t, `GOFLAGS="$GOFLAGS `+row.flags+`" muster test ./flaky 2>&1`)
 			assert.Regexp(t, "(?s)"+row.output, output)
 			assert.Equal(t, row.code, code)

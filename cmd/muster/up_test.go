@@ -14,17 +14,11 @@ import (
 
 	"muster/internal/results/exit"
 	"muster/internal/testing/slow"
-	"muster/registries/etcd"
-	"muster/registries/fetch"
 )
 
 // A cluster is there when muster up says so, and gone with all it left when it is interrupted.
 func TestUp(t *testing.T) {
-	slow.Long(t)
-	version := etcd.Registry{}.Facts().Versions[0]
-	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
-		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
-	}
+	slow.Test(t, "it fetches and starts etcd")
 	left := t.TempDir()
 	t.Setenv("TMPDIR", left)
 	ctx, interrupt := context.WithCancel(t.Context())

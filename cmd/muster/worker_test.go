@@ -55,7 +55,7 @@ func TestWorkerThatCannotConnectSaysWhy(t *testing.T) {
 
 // TestAWorkerWithoutASweepFails: Kubernetes takes one worker's success for the end of the sweep.
 func TestAWorkerWithoutASweepFails(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds the queue")
 	t.Parallel()
 	program, err := programs.Tool(t.Context(), "queue")
 	require.NoError(t, err)

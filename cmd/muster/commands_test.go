@@ -19,12 +19,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/harness/programs"
 	"muster/internal/results/exit"
-	"muster/internal/testing/slow"
 	"muster/model/run"
-	"muster/registries/etcd"
-	"muster/registries/fetch"
 )
 
 // exampleCommand returns the arguments of the dry run in the header of a file in examples/commands, after its scenario.
@@ -72,10 +68,6 @@ func TestDryRunsOfTheExamples(t *testing.T) {
 
 // upEtcd runs muster up etcd until the test ends, and returns the addresses and process IDs that it prints.
 func upEtcd(t *testing.T) (addresses, processes []string) {
-	version := etcd.Registry{}.Facts().Versions[0]
-	if !fetch.Done(etcd.Registry{}, version) && !slow.Enabled() {
-		t.Skipf("SKIPPED: etcd %s has not been fetched: run muster up etcd once", version)
-	}
 	out, printed := io.Pipe()
 	ended := make(chan int, 1)
 	go func() {
@@ -96,10 +88,10 @@ func upEtcd(t *testing.T) (addresses, processes []string) {
 
 // The real program gets real signals here.
 func TestFailoverOfAClusterFromUp(t *testing.T) {
-	slow.Test(t, "it takes three minutes of real time")
+	if ranInBackground(t, "it takes three minutes of real time") {
+		return
+	}
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	muster, err := programs.Tool(t.Context(), "muster")
-	require.NoError(t, err)
 	addresses, processes := upEtcd(t)
 	text := "faults: {pause: {run: [sh, -c, 'kill -STOP $1', sh, '{node}'], undo: [sh, -c, 'kill -CONT $1', sh, '{node}']}}"
 	text += "\nnodes:\n"
@@ -113,7 +105,7 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 
 	// runLive runs muster, passes it each line that it prints, and returns its exit code and all its output.
 	runLive := func(arguments []string, react func(line string, p *os.Process)) (int, string) {
-		command := exec.CommandContext(t.Context(), muster, arguments...)
+		command := exec.CommandContext(t.Context(), "muster", arguments...)
 		pipe, err := command.StdoutPipe()
 		require.NoError(t, err)
 		command.Stderr = command.Stdout
@@ -176,7 +168,7 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 	_, abandoned, _ = strings.Cut(output, "the clients write to the namespace ")
 	abandoned, _, _ = strings.Cut(abandoned, "\n")
 	require.NotEmpty(t, abandoned, output)
-	_, err = keys()
+	_, err := keys()
 	require.Error(t, err, "a node is still paused")
 	code, _, output = invoke(t, paused...)
 	require.Equal(t, exit.Failed, code)

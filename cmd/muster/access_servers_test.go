@@ -20,7 +20,6 @@ import (
 
 	"muster/internal/harness/system"
 	"muster/internal/harness/target"
-	"muster/internal/testing/slow"
 	"muster/internal/testing/tlstest"
 	"muster/model"
 	"muster/registries"
@@ -43,7 +42,6 @@ type released struct {
 
 // newReleased places a node, and puts its certificates into the named variables.
 func newReleased(t *testing.T, name, authorityName, certName, keyName string) *released {
-	slow.Test(t, "it fetches and starts "+name)
 	registry, _, err := known.Find(name)
 	require.NoError(t, err)
 	if registry.Facts().Java {
@@ -106,6 +104,9 @@ func withTLS(certName, keyName string, mistakes map[string]mistake) map[string]m
 }
 
 func TestSecureEtcd(t *testing.T) {
+	if ranInBackground(t, "it fetches and starts etcd") {
+		return
+	}
 	r := newReleased(t, "etcd", "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY")
 	r.start(t, func(command *registries.Command, _ string) {
 		for i, argument := range command.Arguments {
@@ -140,6 +141,9 @@ func TestSecureEtcd(t *testing.T) {
 }
 
 func TestSecureConsul(t *testing.T) {
+	if ranInBackground(t, "it fetches and starts Consul") {
+		return
+	}
 	r := newReleased(t, "consul", "CONSUL_CACERT", "CONSUL_CLIENT_CERT", "CONSUL_CLIENT_KEY")
 	const management, blind = "aaaaaaaa-1111-4222-8333-000000000001", "aaaaaaaa-1111-4222-8333-000000000002"
 	t.Setenv("CONSUL_HTTP_TOKEN", management)
@@ -175,6 +179,9 @@ func TestSecureConsul(t *testing.T) {
 }
 
 func TestSecureNATS(t *testing.T) {
+	if ranInBackground(t, "it fetches and starts NATS") {
+		return
+	}
 	key := func(pair nkeys.KeyPair, err error) (_ nkeys.KeyPair, public string) {
 		require.NoError(t, err)
 		public, err = pair.PublicKey()
@@ -241,6 +248,9 @@ func TestSecureNATS(t *testing.T) {
 }
 
 func TestSecureZooKeeper(t *testing.T) {
+	if ranInBackground(t, "it fetches and starts ZooKeeper") {
+		return
+	}
 	for _, scheme := range []string{"sasl", "digest"} {
 		t.Run(scheme, func(t *testing.T) {
 			r := newReleased(t, "zookeeper", "MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY")
@@ -280,6 +290,9 @@ func TestSecureZooKeeper(t *testing.T) {
 
 // The fetched server has no login. TestEurekaWithALogin covers that.
 func TestSecureEureka(t *testing.T) {
+	if ranInBackground(t, "it fetches and starts Eureka") {
+		return
+	}
 	r := newReleased(t, "eureka", "MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY")
 	r.start(t, func(command *registries.Command, _ string) {
 		command.Arguments = append(command.Arguments, "--server.ssl.certificate="+r.server.Cert,
@@ -294,6 +307,9 @@ func TestSecureEureka(t *testing.T) {
 
 // Nacos has its own TLS on the gRPC port only.
 func TestSecureNacos(t *testing.T) {
+	if ranInBackground(t, "it fetches and starts Nacos") {
+		return
+	}
 	r := newReleased(t, "nacos", "MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY")
 	r.registry, r.protocol, r.address = "", model.GRPC, "http://"+r.address
 	r.Registry = withoutRole{r.Registry}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/base64"
 	"fmt"
 	"io"
@@ -76,10 +77,17 @@ type mistake struct {
 	want   string
 }
 
-func livePrograms(t *testing.T) live.Programs {
+var buildLivePrograms = sync.OnceValues(func() (live.Programs, error) {
 	root, into, err := programs.SourceTree()
-	require.NoError(t, err)
-	built, err := live.BuildPrograms(t.Context(), root, into)
+	if err != nil {
+		return live.Programs{}, err
+	}
+	return live.BuildPrograms(context.Background(), root, into)
+})
+
+// livePrograms returns the node and the clients for this host.
+func livePrograms(t *testing.T) live.Programs {
+	built, err := buildLivePrograms()
 	require.NoError(t, err)
 	return built
 }
@@ -195,7 +203,9 @@ func watchChildren(file string) (stop func() []string) {
 
 // muster's node with accounts, behind proxies with mutual TLS.
 func TestSecureNode(t *testing.T) {
-	slow.Test(t, "it runs two scenarios in real time")
+	if ranInBackground(t, "it runs two scenarios in real time") {
+		return
+	}
 	built := livePrograms(t)
 	addresses, err := loopback.Addresses(2)
 	require.NoError(t, err)
@@ -249,7 +259,9 @@ func TestSecureNode(t *testing.T) {
 
 // A mock of Nacos behind a careless proxy, whose errors repeat the secrets. The login is in the address.
 func TestSecretsThatAServerRepeats(t *testing.T) {
-	slow.Long(t)
+	if ranInBackground(t, "it runs a scenario in real time") {
+		return
+	}
 	address, i := secureMock(t, func(w http.ResponseWriter, r *http.Request) {
 		switch path := r.URL.Path; {
 		case strings.HasSuffix(path, "/login") && r.FormValue("password") == secretPassword:
@@ -303,7 +315,9 @@ func secureMock(t *testing.T, handler http.HandlerFunc) (address string, i ident
 
 // The nodes and clients that muster starts do not see the credentials of the user's clusters.
 func TestStartedClustersGetNoCredentials(t *testing.T) {
-	slow.Long(t)
+	if ranInBackground(t, "it runs a scenario in real time") {
+		return
+	}
 	if _, err := os.Stat(fmt.Sprintf("/proc/self/task/%d/children", os.Getpid())); err != nil {
 		t.Skip("SKIPPED: run this on Linux, which lists a process's children")
 	}
