@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,17 +14,25 @@ import (
 
 	"muster/internal/results/exit"
 	"muster/scenarios"
+	"muster/sim/machine"
 )
 
 // The starter is the muster that make simulate builds first. It has only muster simulate. For any other command line it
-// builds the complete muster in its place, and becomes that. So it does for checkpoints, which only their writer reads.
+// builds the complete muster in its place, and becomes that. So it does for checkpoints, which only their writer reads,
+// and if it may need wazero.
 func init() {
 	command, flags, err := newRoot().Find(os.Args[1:])
 	if err != nil || command.Name() != "simulate" || command.ParseFlags(flags) != nil ||
-		command.Flags().Changed("checkpoints") {
+		command.Flags().Changed("checkpoints") || mayNeedWazero() {
 		fmt.Fprintf(os.Stderr, "muster: building the other commands: %v\n", becomeComplete())
 		os.Exit(exit.Failed)
 	}
+}
+
+func mayNeedWazero() bool {
+	var space syscall.Rlimit
+	return machine.Translates() != nil || syscall.Getrlimit(syscall.RLIMIT_AS, &space) != nil ||
+		space.Cur != math.MaxUint64
 }
 
 // becomeComplete returns only on failure.

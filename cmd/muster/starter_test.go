@@ -10,10 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/testing/slow"
+	"muster/sim/machine"
 )
 
 func TestStarterBuildsTheOtherCommands(t *testing.T) {
 	slow.Test(t, "it builds muster again")
+	if err := machine.Translates(); err != nil {
+		t.Skipf("the starter needs muster's compiler: %v", err)
+	}
 	root := t.TempDir()
 	starter := filepath.Join(root, "build", "starter")
 	said, err := exec.Command("go", "build", "-tags=minimal,starter", "-o", starter, ".").CombinedOutput()
@@ -30,4 +34,7 @@ func TestStarterBuildsTheOtherCommands(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, "complete "+line+"\n", string(said))
 	}
+	t.Setenv("MUSTER_ENGINE", "wazero")
+	said, _ = exec.Command(starter, "simulate", "clam").Output()
+	require.Equal(t, "complete simulate clam\n", string(said))
 }

@@ -206,6 +206,7 @@ func TestMusterLinksLittle(t *testing.T) {
 		"": {"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server"},
 		"minimal,starter": {
 			"google.golang.org/", "github.com/nats-io/", "github.com/google/pprof", "go/types", "encoding/gob",
+			"github.com/tetratelabs/wazero/internal/engine",
 			"muster/scenarios/explore", "muster/internal/harness/reduce", "muster/internal/command/trace",
 		},
 	} {

@@ -12,8 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tetratelabs/wazero"
-
 	"muster/sim/internal/functab"
 	"muster/sim/internal/jit"
 	"muster/sim/internal/wasm"
@@ -30,7 +28,7 @@ type Engine struct {
 	alwaysChecked bool
 
 	mutex     sync.Mutex
-	compilers map[checking]wazero.Runtime
+	compilers map[checking]wazeroRuntime
 	codes     map[[sha256.Size]byte]*Code
 }
 
@@ -50,7 +48,7 @@ type Code struct {
 	known      stackCache
 
 	mutex   sync.Mutex
-	modules map[checking]wazero.CompiledModule
+	modules map[checking]wazeroModule
 }
 
 // instance is a process's program on one of the two compilers.
@@ -106,7 +104,7 @@ func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
 	e := &Engine{
 		cache:         cache,
 		alwaysChecked: alwaysChecked,
-		compilers:     map[checking]wazero.Runtime{},
+		compilers:     map[checking]wazeroRuntime{},
 		codes:         map[[sha256.Size]byte]*Code{},
 	}
 	if e.translates() {
@@ -120,6 +118,37 @@ func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
 		return nil, err
 	}
 	return e, nil
+}
+
+// checking is wazero's mode of bounds checking. It also names a cache folder.
+type checking string
+
+const (
+	// checked code compares each access with the memory's size.
+	checked checking = "checked"
+	// unchecked code needs a memory that reserves all reachable addresses (linearMemory.isolated).
+	unchecked checking = "unchecked"
+)
+
+// CanLeaveOutChecks reports whether wazero can be built without bounds checks for this platform.
+const CanLeaveOutChecks = runtime.GOOS != "windows" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64")
+
+// preferred returns the checking mode that a new memory would get.
+func (e *Engine) preferred() checking {
+	if !LeavesOutChecks || e.alwaysChecked {
+		return checked
+	}
+	probe := newLinearMemory(0)
+	defer probe.Free()
+	return e.fit(probe)
+}
+
+// fit returns the checking mode for a memory.
+func (e *Engine) fit(m *linearMemory) checking {
+	if LeavesOutChecks && m.isolated() && !e.alwaysChecked {
+		return unchecked
+	}
+	return checked
 }
 
 // prune bounds the cache, which works even if that fails.
@@ -157,7 +186,7 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 	}
 	code := &Code{
 		engine: e, sum: key, wasm: module, parsed: parsed, meter: findMeter(parsed), revision2: hasRevision2(parsed),
-		modules: map[checking]wazero.CompiledModule{},
+		modules: map[checking]wazeroModule{},
 	}
 	code.functions = sync.OnceValues(code.findFunctions)
 	if memory := initialMemory(parsed); memory != nil {

@@ -1,3 +1,5 @@
+//go:build !starter
+
 package machine
 
 import (
@@ -13,36 +15,10 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 )
 
-// checking is wazero's mode of bounds checking. It also names a cache folder.
-type checking string
-
-const (
-	// checked code compares each access with the memory's size.
-	checked checking = "checked"
-	// unchecked code needs a memory that reserves all reachable addresses (linearMemory.isolated).
-	unchecked checking = "unchecked"
+type (
+	wazeroRuntime = wazero.Runtime
+	wazeroModule  = wazero.CompiledModule
 )
-
-// CanLeaveOutChecks reports whether wazero can be built without bounds checks for this platform.
-const CanLeaveOutChecks = goruntime.GOOS != "windows" && (goruntime.GOARCH == "amd64" || goruntime.GOARCH == "arm64")
-
-// preferred returns the checking mode that a new memory would get.
-func (e *Engine) preferred() checking {
-	if !LeavesOutChecks || e.alwaysChecked {
-		return checked
-	}
-	probe := newLinearMemory(0)
-	defer probe.Free()
-	return e.fit(probe)
-}
-
-// fit returns the checking mode for a memory.
-func (e *Engine) fit(m *linearMemory) checking {
-	if LeavesOutChecks && m.isolated() && !e.alwaysChecked {
-		return unchecked
-	}
-	return checked
-}
 
 // compiler returns the wazero runtime for a checking mode.
 func (e *Engine) compiler(ctx context.Context, c checking) (wazero.Runtime, error) {
