@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -80,11 +79,6 @@ func holds(ctx context.Context, n *node, want int) error {
 
 // boot measures the startup time with persistent instances on disk.
 func boot(ctx context.Context, s settings) (f figure, err error) {
-	folder, err := os.MkdirTemp("", "benchnode")
-	if err != nil {
-		return f, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
 	address, err := freeAddress()
 	if err != nil {
 		return f, err
@@ -97,7 +91,7 @@ func boot(ctx context.Context, s settings) (f figure, err error) {
 			return holds(ctx, n, count)
 		},
 	} {
-		n, err := startNode(ctx, s.registry, address, folder)
+		n, err := startNode(ctx, s.registry, address, s.folder)
 		if err != nil {
 			return f, err
 		}
@@ -110,18 +104,13 @@ func boot(ctx context.Context, s settings) (f figure, err error) {
 
 // syncing measures the startup time including the load of a peer's ephemeral instances.
 func syncing(ctx context.Context, s settings) (f figure, err error) {
-	folder, err := os.MkdirTemp("", "benchnode")
-	if err != nil {
-		return f, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
 	members, err := loopback.Addresses(2)
 	if err != nil {
 		return f, err
 	}
 	var nodes [2]*node
 	start := func(i int) (err error) {
-		nodes[i], err = startNode(ctx, s.registry, members[i], filepath.Join(folder, fmt.Sprint(i)), members...)
+		nodes[i], err = startNode(ctx, s.registry, members[i], filepath.Join(s.folder, fmt.Sprint(i)), members...)
 		return err
 	}
 	defer func() {

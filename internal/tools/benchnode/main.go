@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -21,6 +22,8 @@ type settings struct {
 	scale float64
 	// only is a row's name, "" for all.
 	only string
+	// folder is not a flag. It holds the data of one row's nodes.
+	folder string
 }
 
 func main() {
@@ -52,8 +55,12 @@ func benchmark(ctx context.Context, s settings, out io.Writer) error {
 			continue
 		}
 		fmt.Fprintf(os.Stderr, "%s …\n", r.name)
+		var err error
+		if s.folder, err = os.MkdirTemp("", "benchnode"); err != nil {
+			return fmt.Errorf("%s: %w", r.name, err)
+		}
 		f, err := r.measure(ctx, s)
-		if err != nil {
+		if err = errors.Join(err, os.RemoveAll(s.folder)); err != nil {
 			return fmt.Errorf("%s: %w", r.name, err)
 		}
 		f.Name, f.What, f.Nacos, f.RNacos = r.name, r.what, r.nacos, r.rnacos

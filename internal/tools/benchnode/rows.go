@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -61,16 +60,11 @@ func (s settings) times(usual int) int { return max(connections, int(float64(usu
 
 // onNode runs measure on a fresh node.
 func onNode(ctx context.Context, s settings, measure func(*node) (figure, error)) (f figure, err error) {
-	folder, err := os.MkdirTemp("", "benchnode")
-	if err != nil {
-		return f, err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
 	address, err := freeAddress()
 	if err != nil {
 		return f, err
 	}
-	n, err := startNode(ctx, s.registry, address, folder)
+	n, err := startNode(ctx, s.registry, address, s.folder)
 	if err != nil {
 		return f, err
 	}
