@@ -1,6 +1,7 @@
 package reduce
 
 import (
+	"slices"
 	"time"
 
 	"muster/internal/harness/cases"
@@ -40,10 +41,5 @@ func (s *Shrinker[L, R]) ShortenWaits() {
 
 // inPhase reports whether one of the phases includes a period.
 func inPhase(phases []cases.Phase, from, until time.Duration) bool {
-	for _, p := range phases {
-		if p.Began <= from && until <= p.Began+p.Lasts {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(phases, func(p cases.Phase) bool { return p.Began <= from && until <= p.Began+p.Lasts })
 }
