@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/internal/base/facts"
@@ -217,7 +218,7 @@ func needsLeader(o *model.Operation) bool {
 // impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
 func (g *groups) impatient(o *model.Operation, took span) bool {
 	timeout, trips := g.load.Timeout, time.Duration(facts.WriteTrips)
-	if o.Invoked.Call == model.Observe {
+	if o.Invoked.Call == model.Observe || strings.HasPrefix(o.Invoked.Client, "auditor-") {
 		timeout = min(timeout, g.load.ObserveInterval)
 	}
 	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {

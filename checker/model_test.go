@@ -204,6 +204,22 @@ func TestANodeThatExitsOwesAnswersUnlessItsDiskIsLost(t *testing.T) {
 	})
 }
 
+func TestAnAuditorIsAsImpatientAsAnObserver(t *testing.T) {
+	givesUp := func(client string) *sketch {
+		s := persistentSketch().onLinks(run.KindSlowLink, 10, 0, "clients", "n3").with(delayed(300*time.Millisecond)).
+			allObserve(0, 100)
+		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 3000000000, "observe_interval_ns": 250000000}}`)
+		for from := 20.0; from < 40; from++ {
+			s.does(client, model.ListServices, "n3", from, from+0.25, model.Fail, func(_, _ *model.Record) {})
+		}
+		return s
+	}
+	checkExamples(t, Available, []example{
+		{"an auditor", givesUp("auditor-n3"), Holds, ""},
+		{"a client with the load's timeout", givesUp("c1"), Violated, "at n3"},
+	})
+}
+
 func TestNotEveryAcknowledgedHeartbeatIsHeard(t *testing.T) {
 	beatsAt := func(s *sketch, node string, times ...float64) *sketch {
 		for _, from := range times {
