@@ -84,8 +84,8 @@ func TestASubscriberPollsSoonUntilItsFirstList(t *testing.T) {
 		s := alive(60).registers("e2", other, 30, 30.1).heartbeats("e2", other, 35, 60).
 			allObserve(2, 30, subject).allObserve(30.5, 60, subject, other).pushed("s1", 5, with(subject))
 		for _, t := range []float64{1, 3} {
-			s.records = append(s.records,
-				model.Record{T: at(t), Client: "s1", Phase: model.Event, Call: model.ClientUnserved, Service: s.service})
+			s.event("s1", model.ClientUnserved, t)
+			s.records[len(s.records)-1].Service = s.service
 		}
 		return s
 	}
