@@ -2,7 +2,11 @@
 
 package main
 
-import "github.com/spf13/cobra"
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+)
 
 func addCommands(root *cobra.Command) {
 	cobra.EnableCommandSorting = false // each group lists its commands in the order of use
@@ -34,3 +38,6 @@ func addCommands(root *cobra.Command) {
 		}
 	}
 }
+
+// completeIfNeeded does nothing, because this build is complete. See starter.go.
+func completeIfNeeded(io.Writer) {}

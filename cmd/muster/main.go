@@ -28,6 +28,7 @@ const verdictExitCodes = `Exit codes: 0 every verdict is as expected; 1 a verdic
 undecided, or the command could not run.`
 
 func main() {
+	completeIfNeeded(os.Stderr)
 	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 		ending = append(ending, syscall.SIGHUP) // the nodes do not get the terminal's hangup themselves

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"math"
 	"os"
 	"os/exec"
@@ -17,14 +18,14 @@ import (
 	"muster/sim/machine"
 )
 
-// The starter is the muster that make simulate builds first. It has only muster simulate. For any other command line it
-// builds the complete muster in its place, and becomes that. So it does for checkpoints, which only their writer reads,
-// and if it may need wazero.
-func init() {
+// completeIfNeeded belongs to the starter: the build of muster that make simulate makes first, which has only muster
+// simulate. For any other command line, it builds the complete muster in its place and executes that. It also does so
+// if the run may need wazero, or writes checkpoints, which only the build that wrote them can read.
+func completeIfNeeded(stderr io.Writer) {
 	command, flags, err := newRoot().Find(os.Args[1:])
 	if err != nil || command.Name() != "simulate" || command.ParseFlags(flags) != nil ||
 		command.Flags().Changed("checkpoints") || mayNeedWazero() {
-		fmt.Fprintf(os.Stderr, "muster: building the other commands: %v\n", becomeComplete())
+		fmt.Fprintf(stderr, "muster: building the other commands: %v\n", becomeComplete(stderr))
 		os.Exit(exit.Failed)
 	}
 }
@@ -36,7 +37,7 @@ func mayNeedWazero() bool {
 }
 
 // becomeComplete returns only on failure.
-func becomeComplete() error {
+func becomeComplete(stderr io.Writer) error {
 	program, err := os.Executable()
 	if err != nil {
 		return err
@@ -45,9 +46,9 @@ func becomeComplete() error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(os.Stderr, "muster: building the other commands, once …")
+	fmt.Fprintln(stderr, "muster: building the other commands, once …")
 	build := exec.Command("make", "-s", "-C", root, "build/muster")
-	build.Env, build.Stderr = append(os.Environ(), "GOOS=", "GOARCH=", "MAKEFLAGS="), os.Stderr
+	build.Env, build.Stderr = append(os.Environ(), "GOOS=", "GOARCH=", "MAKEFLAGS="), stderr
 	if err := build.Run(); err != nil {
 		return fmt.Errorf("make build/muster in %s: %w", root, err)
 	}
