@@ -77,12 +77,15 @@ usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages
   $(call tested,$(waiting_packages) ./...))
 
 # make lint runs go vet. Fewer garbage collections save CPU time in the compiler, the linker and the tests.
+go_test = $(GO) test -vet=off -timeout 30m
 test test-slow test-race: export GOGC ?= 400
 test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
-	@$(GO) test -vet=off -timeout 30m $(or $(PACKAGES),-p $$(($(processors) + 1)) $(usual_packages))
+	@$(if $(PACKAGES),,echo "compiling the tests …"; \
+	  $(quick) $(GO) list $(parallel) -export -test $(usual_packages) >/dev/null)
+	@$(go_test) $(or $(PACKAGES),-p $$(($(processors) + 1)) $(usual_packages))
 
 test-slow: $(fast) ## run all tests, including every scenario
-	MUSTER_SLOW=1 $(GO) test -vet=off -p 1 -timeout 2h $(or $(PACKAGES),./...)
+	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
 # The node, and the harness that runs cases in parallel. .ci/run reads these lines.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/harness/... ./internal/base/pool
@@ -90,7 +93,7 @@ RACE_PACKAGES += ./scenarios/explore ./scenarios/shrink ./internal/command/explo
 # The race detector needs cgo. The programs that the tests build do not.
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(GO) test -vet=off -race -exec 'env CGO_ENABLED=0' -timeout 30m $(PACKAGES)
+	CGO_ENABLED=1 $(go_test) -race -exec 'env CGO_ENABLED=0' $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines

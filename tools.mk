@@ -7,7 +7,7 @@ API_BASE := $(RELEASE)
 # These targets run simulations through the go command.
 conformance generated soak examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
-slow_test := MUSTER_SLOW=1 $(GO) test -count=1 -timeout 30m -v
+slow_test := MUSTER_SLOW=1 $(GO) test -vet=off -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 
@@ -119,7 +119,7 @@ simulate-releases: build/muster
 	set -e; for release in $(RELEASES); do \
 	  GOTOOLCHAIN=$$release build/muster simulate leader-isolated connections-whole-registry preempted --seed 7 \
 	    --out build/releases/$$release; \
-	  $(GO) test -count=1 -exec "env GOTOOLCHAIN=$$release" -run 'Preempt|TestBlocked|TestSpinning' ./sim; \
+	  $(slow_test) -exec "env GOTOOLCHAIN=$$release" -run 'Preempt|TestBlocked|TestSpinning' ./sim; \
 	  $(slow_test) -exec "env GOTOOLCHAIN=$$release" -run TestPortedFilesKeepTheirNames ./sim/guest; \
 	done
 

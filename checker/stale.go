@@ -100,7 +100,7 @@ func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
 	return whyNoOrder(steps, b)
 }
 
-// pickContradictions returns up to most contradictions: the stalest, then the earliest ones. drawn is the index of
+// pickContradictions returns up to maximum contradictions: the stalest, then the earliest ones. drawn is the index of
 // the very earliest, which has the smallest picture.
 func pickContradictions(found []contradiction, maximum int) (picked []contradiction, drawn int) {
 	byTime := slices.Clone(found)

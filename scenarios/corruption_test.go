@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/scenarios"
 	"muster/sim/trace"
@@ -96,6 +97,7 @@ func corruptions() []corruption {
 
 // TestCorruptedVarietyIsViolated damages what the node really answered, and requires a violation every time.
 func TestCorruptedVarietyIsViolated(t *testing.T) {
+	slow.Test(t, "it judges a long run many times")
 	t.Parallel()
 	const stop, settled, times = 24 * time.Second, 49 * time.Second, 5
 	for _, variant := range []struct {

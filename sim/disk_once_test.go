@@ -111,6 +111,7 @@ func TestDiskThatFailsOnce(t *testing.T) {
 // TestStorageSurvivesEachCallFailing fails every disk call of a short life of a data folder, one per run, and then cuts
 // the power. Without a cluster that is cheap enough to need no sampling.
 func TestStorageSurvivesEachCallFailing(t *testing.T) {
+	slow.Test(t, "it makes a run for each call of the disk")
 	applyFault := func(t *testing.T, after uint64, with disk.Errno) (calls uint64) {
 		l := newLab(t, sim.Options{Seed: 1})
 		m := l.boot("n1", load(t, "member"), "write")

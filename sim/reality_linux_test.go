@@ -5,9 +5,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
 )
 
 func TestRealityOfExt4(t *testing.T) {
+	slow.Test(t, "it builds its programs for this computer too")
 	var system syscall.Statfs_t
 	require.NoError(t, syscall.Statfs("/tmp", &system))
 	if system.Type != 0xef53 || system.Bsize != 4096 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/machine"
 )
@@ -19,6 +20,7 @@ import (
 // TestRealityOfSignals sends the same signals to a program on this machine and on a simulated one, each once the
 // program has said something about the one before.
 func TestRealityOfSignals(t *testing.T) {
+	slow.Test(t, "it builds its programs for this computer too")
 	sent := []struct {
 		real      syscall.Signal
 		simulated machine.Signal

@@ -133,6 +133,7 @@ const attempts = 5
 
 // TestReality compares simulated machines with the host.
 func TestReality(t *testing.T) {
+	slow.Test(t, "it builds its programs for this computer too")
 	binary, program := buildNatively(t, "reality"), load(t, "reality")
 	for _, reality := range realities {
 		t.Run(reality.arguments, func(t *testing.T) {

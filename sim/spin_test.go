@@ -8,10 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 )
 
 func TestSpinningStarvesNobody(t *testing.T) {
+	slow.Test(t, "it simulates seconds of computing")
 	for _, how := range []string{
 		"atomic", "mutex", "yield", "length", "context", "deadline", "pair", "ticker", "allocating",
 	} {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/random"
@@ -19,6 +20,7 @@ var crashSeeds = flag.Uint64("crash-seeds", 2, "TestStorageSurvivesACrashInEachS
 // disk. The folder must open, with a state between those before and after the interrupted operation. What a restarted
 // process finds after a kill must be durable.
 func TestStorageSurvivesACrashInEachSync(t *testing.T) {
+	slow.Test(t, "it makes a run for each call of the disk")
 	const syncTakes = 10 * time.Millisecond
 	l := newLab(t, sim.Options{Seed: 1, Disk: disk.Strict})
 	m := l.boot("n1", load(t, "member"), "live")

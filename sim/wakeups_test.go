@@ -6,10 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 )
 
 func TestWakeUps(t *testing.T) {
+	slow.Test(t, "it simulates seconds of computing")
 	for _, test := range []struct {
 		name      string
 		arguments []string

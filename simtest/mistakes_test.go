@@ -13,10 +13,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/simtest"
 )
 
 func TestMistakesFailOneSeed(t *testing.T) {
+	slow.Test(t, "it runs its own binary for each case")
 	t.Parallel()
 	run := project(t)
 	require.Empty(t, run("go test -c -o project.test"))

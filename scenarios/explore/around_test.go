@@ -8,10 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/registries/etcd"
 )
 
 func TestVariationsAroundAMomentAreValid(t *testing.T) {
+	slow.Test(t, "it is a campaign")
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, space := range []Space{
 		{}, {Ignored: []checker.Property{checker.Pushed}}, {Registry: etcd.Registry{}, otherNode: true},

@@ -201,6 +201,7 @@ func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 }
 
 func TestAKilledSearchResumesExactly(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	folder := t.TempDir()
 	path := filepath.Join(folder, JournalFile)
 	resume := func(from int) []byte {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -50,6 +51,7 @@ func TestNoCaseUsesWhatTheNodeLacks(t *testing.T) {
 }
 
 func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	for _, probe := range []model.Probe{model.ProbeHTTP, model.ProbeNone} {
 		c := small(nil, writers, providers, sharedServices, consumers, operators, servers, rivals, batchers, watchers,
 			sparseWriter, administration, mixedProtocols)

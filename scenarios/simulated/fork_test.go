@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -179,6 +180,7 @@ func TestInvalidForks(t *testing.T) {
 
 // TestCheckpointsResumeExactly checkpoints runs before, between and after faults, and resumes from there.
 func TestCheckpointsResumeExactly(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	programs := guests(t)
 	for i, scenario := range relatedScenarios()[1:] {
 		seed := uint64(i + 1)

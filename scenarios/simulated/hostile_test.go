@@ -44,7 +44,7 @@ func (b besieged) Boot(
 
 // Whatever a client sends to a node's ports, the node serves the others as it should, and lives.
 func TestNodesServeOthersUnderAttack(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it makes many runs")
 	ctx := t.Context()
 	root, err := scenarios.ModuleRoot(".")
 	require.NoError(t, err)

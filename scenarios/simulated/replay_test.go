@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -34,6 +35,7 @@ func worldOf(execution *scenarios.Execution) uint64 {
 
 // TestVisitsAreExact visits moments of a run in any order, and completes the run from there.
 func TestVisitsAreExact(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	scenario := relatedScenarios()[1]
 	original := begin(t, scenario, 3, trace.Normal)
 	draw := random.New(3).Stream("moments")
@@ -61,6 +63,7 @@ func TestVisitsAreExact(t *testing.T) {
 // TestForksFromCheckpoints forks a run, and one of its forks, from boot and from a checkpoint: what is left is the
 // same.
 func TestForksFromCheckpoints(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	programs := guests(t)
 	scenario := relatedScenarios()[1]
 	original := begin(t, scenario, 3, trace.Normal)
@@ -131,6 +134,7 @@ func TestCheckpointsBesideTheEndOfATrace(t *testing.T) {
 }
 
 func TestCheckpointsOfNoUse(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	original := begin(t, short(), 1, trace.Normal)
 	end(t, original)
 	visit(t, original.Folder(), 4500*time.Millisecond)

@@ -20,6 +20,7 @@ func program(t *testing.T, files map[string]string) string {
 }
 
 func TestObstaclesAreNamedWithTheWayToThem(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	way := "package way\n\nimport \"example/hello/far\"\n\nfunc Go() { far.Go() }\n"
 	calling := func(call string) map[string]string {
 		source := "package far\n\nimport \"syscall\"\n\nfunc Go() { syscall." + call + " }\n"

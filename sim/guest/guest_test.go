@@ -56,6 +56,7 @@ func newCache(t *testing.T) string {
 const hello = "package main\n\nfunc main() { println(\"hello\", extra) }\n\nvar extra = \"\"\n"
 
 func TestSameBytesAnywhere(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	cache := t.TempDir()
 	// Built side by side, into one cache, in different folders and the same one.
 	dirs := []string{module(t, hello), module(t, hello)}
@@ -169,6 +170,7 @@ func read(t *testing.T, p guest.Program) []byte {
 
 // TestBuildsWithFetchedGo: a Go that the go command fetched lies in the module cache, where no file may be replaced.
 func TestBuildsWithFetchedGo(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	t.Setenv("GOTOOLCHAIN", "go1.27.3")
 	built := settledBuild(t, guest.Options{Package: ".", Dir: module(t, hello), Cache: t.TempDir()})
 	require.Contains(t, string(read(t, built)), "go1.27.3")

@@ -225,6 +225,7 @@ func TestEachInputIsWatched(t *testing.T) {
 }
 
 func TestEditsThatNeedNoListing(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
 	writeTree(t, dir, map[string]string{"far/a_linux.go": saying("", "first"), "more/a_linux.go": saying("", "more")})
 	o := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
@@ -253,6 +254,7 @@ func TestEditsThatNeedNoListing(t *testing.T) {
 
 // A package that a fallback has removed from the program still decides which files its importer is built from.
 func TestAnAvoidedPackageIsAnInput(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	importer := func(more string) map[string]string {
 		return map[string]string{
 			"a_linux.go": "package far\n\nimport more \"" + more + "\"\n\nfunc Go() { more.Go() }\n",

@@ -167,6 +167,7 @@ func TestWhichFilesADependencyIsBuiltFrom(t *testing.T) {
 }
 
 func TestWhereADependencyMayBe(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	files := map[string]string{
 		"go.mod": "module example.com/far\n\ngo 1.26\n", "a_linux.go": saying("", "linux"),
 		"b.go": saying("!linux", "other"), "cmd/main_linux.go": callingFar,
@@ -215,6 +216,7 @@ func TestAPortedProgramIsTheSameInEveryCache(t *testing.T) {
 }
 
 func TestEditsOfOwnFilesTakeEffect(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
 	options := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
 	for _, step := range []struct {
@@ -239,6 +241,7 @@ func TestEditsOfOwnFilesTakeEffect(t *testing.T) {
 }
 
 func TestUsersShims(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	options := downloading(t, map[string]string{
 		"a.go": "package far\n\nfunc Go() { fast(); replaced() }\n\nfunc fast()\n\n" +
 			"func replaced() { println(\"<<original>>\") }\n",

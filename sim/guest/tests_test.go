@@ -47,6 +47,7 @@ func Example() {
 `
 
 func TestATestBinaryRunsAsOnLinux(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	dir := module(t, hello)
 	writeTree(t, dir, map[string]string{
 		"go.mod":            "module example/hello\n\ngo 1.16\n",
@@ -173,6 +174,7 @@ func TestWhyATestBinaryIsNotBuilt(t *testing.T) {
 }
 
 func TestPollingInABubbleLetsOthersRun(t *testing.T) {
+	slow.Test(t, "it builds several programs of its own")
 	dir := module(t, hello)
 	writeSource(t, dir, "main_test.go", testFile("main", "A", `synctest.Test(t, func(t *testing.T) {
 		var done atomic.Bool

@@ -21,7 +21,7 @@ import (
 
 // A run with a defect is reduced to what the defect needs in order to show.
 func TestShrink(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it makes many runs")
 	t.Parallel()
 	on := runnertest.Own(t)
 	needless := []scenarios.Step{

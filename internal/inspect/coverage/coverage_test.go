@@ -129,6 +129,7 @@ func TestProfile(t *testing.T) {
 
 // TestAgreesWithGo compares the blocks of two libraries with those of a native build with -cover.
 func TestAgreesWithGo(t *testing.T) {
+	slow.Test(t, "it builds go tool covdata")
 	blocks, reached := measure(t, build(t), libraries, "5")
 	folder := t.TempDir()
 	t.Setenv("GOCOVERDIR", folder)

@@ -17,7 +17,7 @@ import (
 )
 
 func TestProfileHasWholeStacks(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it profiles seconds of computing")
 	if err := machine.Translates(); err != nil {
 		t.Skipf("run this on linux/amd64 without MUSTER_ENGINE: %v", err)
 	}

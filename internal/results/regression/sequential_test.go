@@ -97,7 +97,7 @@ func (b builds) compare(random *rand.Rand) (Outcome, int) {
 }
 
 func TestFalseAlarms(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it is a campaign")
 	for name, b := range map[string]builds{
 		"narrow": {shape: narrow}, "heavy tail": {shape: heavyTailed}, "two peaks": {shape: twoPeaked},
 		"two peaks, correlated":  {shape: twoPeaked, shared: 0.7},

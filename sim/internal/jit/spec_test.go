@@ -24,7 +24,7 @@ import (
 // vectors, references, several results, imports and indirect calls, which Go's linker uses in other ways or not at all.
 // Since a case that the compiler refuses is left out too, the number of cases that pass must not drop.
 func TestSpecification(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it compiles the tests of the specification")
 	// make may select a patched copy of wazero with -modfile.
 	list := exec.Command("go", "list", "-modfile=", "-m", "-f={{.Dir}}", "github.com/tetratelabs/wazero")
 	wazero, err := list.Output()
