@@ -29,8 +29,10 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 		injection.Sides = append(injection.Sides, side)
 		injection.Machines = appendNew(injection.Machines, side...)
 	}
-	if kind := fault.Kind.Fault(); fault.Optional && kind.Stops && !kind.Stays {
-		if injection.Machines = slices.DeleteFunc(injection.Machines, named.off); len(injection.Machines) == 0 {
+	if kind := fault.Kind.Fault(); kind.Stops && !kind.Stays {
+		// A plan cannot know whether a node has exited after a disk fault, so that is no mistake of the plan.
+		spared := func(node string) bool { return c.exited(node) || fault.Optional && named.off(node) }
+		if injection.Machines = slices.DeleteFunc(injection.Machines, spared); len(injection.Machines) == 0 {
 			return injection, "", errors.New("no target is running")
 		}
 	}

@@ -184,6 +184,11 @@ func (c *roster) exits() (exits []run.Exit) {
 	return exits
 }
 
+// exited reports whether a member has exited with an excuse, and has not been restarted since.
+func (c *roster) exited(node string) bool {
+	return slices.ContainsFunc(c.exits(), func(e run.Exit) bool { return e.Machine == node })
+}
+
 // mayEnd reports whether a node was terminated or removed from the cluster.
 func (c *roster) mayEnd(node string) bool {
 	return !slices.Contains(c.workloads, node) && !slices.Contains(c.members(), node) && !c.unlisted(node) ||
