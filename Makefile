@@ -68,13 +68,16 @@ live: build ## run a scenario on real processes (SCENARIO=leader-killed)
 verify: build/muster ## simulate each scenario twice, and compare the traces
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS) --verify
 
-# make test does not even compile these: the maintainers' tools, and what links the libraries of other registries.
+# make test does not even compile these: the maintainers' tools, what needs released servers or their libraries, and
+# the campaigns.
 slow_packages := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue ./registries/.../...client
-# The tests of these packages mostly wait, so they start first, in a third slot.
-waiting_packages := ./scenarios/live ./cmd/registry ./cmd/muster
+slow_packages += ./registries/registrytest ./findings/... ./internal/command/find/... ./internal/command/registries
+slow_packages += ./scenarios/compared ./scenarios/timings ./internal/command/timings ./sim/machine/unchecked
+# These start first, because they take longest or mostly wait. An extra slot uses the time that they leave.
+first_packages := ./scenarios/live ./sim ./cmd/muster ./scenarios ./simtest
 tested = $(shell $(GO) list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1))
 usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages))),\
-  $(call tested,$(waiting_packages) ./...))
+  $(call tested,$(first_packages) ./...))
 
 # make lint runs go vet. Fewer garbage collections save CPU time in the compiler, the linker and the tests.
 go_test = $(GO) test -vet=off -timeout 30m

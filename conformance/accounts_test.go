@@ -102,7 +102,7 @@ func (a *accountsWorld) logsIn(status, name, password string, nodes ...int) {
 // A user created at one node can log in at all of them, even after that node dies or all nodes lose power at once. The
 // users in the file are loaded only once.
 func TestAccountsAreReplicated(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it hashes many passwords on simulated machines")
 	a := bootAccounts(t)
 	const admin = "accessToken=&username=nacos&password=nacos"
 	token := strings.SplitN(a.ask("1 POST /v1/auth/login?" + admin)[0], `"accessToken":"`, 2)

@@ -37,7 +37,7 @@ var inNacos1 = []string{
 
 // sample is the part of the catalog that runs outside the slow tier. It has faults of the network, of processes and of
 // power, both protocols, and the controls of the defects that run there.
-var sample = []string{"calm", "leader-isolated", "power-cut", "silent-clients", "servers-die", "connections-move"}
+var sample = []string{"leader-isolated", "power-cut", "silent-clients", "connections-move"}
 
 // jobsOfCatalog returns the sample, the whole catalog in the slow tier, or the flag's scenario in all its profiles.
 func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {

@@ -23,6 +23,7 @@ func requireAssertions(t *testing.T, test string, seeds ...string) {
 }
 
 func TestAssertionsFailASeed(t *testing.T) {
+	slow.Test(t, "it runs go test in another module")
 	requireAssertions(t, "TestAsserts -muster.seeds 2", "--- PASS: TestAsserts/seed=1", "--- FAIL: TestAsserts/seed=2")
 }
 

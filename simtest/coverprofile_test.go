@@ -8,10 +8,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
 )
 
 // The flags apply to a whole process, so this test starts itself.
 func TestCoverProfile(t *testing.T) {
+	slow.Long(t)
 	if os.Getenv("SIMTEST_SUBJECT") != "" {
 		t.Run("connects", func(t *testing.T) {
 			Run(t, func(w *World) {

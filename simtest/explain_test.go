@@ -11,11 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/base/explanation"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 )
 
 // The flags apply to a whole process, so this test starts itself.
 func TestExplain(t *testing.T) {
+	slow.Long(t)
 	if program := os.Getenv("SIMTEST_PROGRAM"); program != "" {
 		Run(t, func(w *World) {
 			w.Cluster(1, program)

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/simtest"
 )
 
@@ -87,6 +88,7 @@ func TestTimeIsTheWorlds(t *testing.T) {
 }
 
 func TestHTTPBothWays(t *testing.T) {
+	slow.Long(t)
 	simtest.Run(t, func(w *simtest.World) {
 		w.Setenv("SUPPLIER", "http://nobody")
 		w.Setenv("SUPPLIER", "http://test")
@@ -153,6 +155,7 @@ func TestProgramThatEndsAsExpected(t *testing.T) {
 }
 
 func TestCatalog(t *testing.T) {
+	slow.Long(t)
 	simtest.Catalog(t, "../cmd/registry", "calm")
 }
 

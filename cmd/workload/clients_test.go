@@ -224,6 +224,7 @@ func TestSilence(t *testing.T) {
 // The last of the clients leaves when its work is done: it deregisters, at another node if the first does not answer,
 // and is not heard of again. The others keep sending heartbeats.
 func TestLeaving(t *testing.T) {
+	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStage(t)
 		began := time.Now()

@@ -8,10 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 )
 
 func TestOnlyRoamingClientsLeaveAHealthyNode(t *testing.T) {
+	slow.Long(t)
 	for _, roaming := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			load := standard()
@@ -33,6 +35,7 @@ func TestOnlyRoamingClientsLeaveAHealthyNode(t *testing.T) {
 }
 
 func TestSubscribingProvidersGetPushes(t *testing.T) {
+	slow.Long(t)
 	for subscribing, want := range map[bool]int{false: 0, true: standard().EphemeralClients} {
 		synctest.Test(t, func(t *testing.T) {
 			s, load := newStage(t), overGRPC()

@@ -189,6 +189,7 @@ func TestImportsGoDown(t *testing.T) {
 
 // TestOnlyMainParsesFlags keeps command lines out of the packages that do the work.
 func TestOnlyMainParsesFlags(t *testing.T) {
+	slow.Long(t)
 	output, err := exec.Command("go", "list", "-f", `{{if ne .Name "main"}}{{.ImportPath}} {{.Imports}}{{end}}`,
 		"./...").
 		Output()

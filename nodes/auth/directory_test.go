@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/nodes/auth"
 )
 
@@ -196,6 +197,7 @@ func TestLengthLimits(t *testing.T) {
 }
 
 func TestSeedingIsTriedUntilTheClusterAnswers(t *testing.T) {
+	slow.Long(t)
 	d := auth.NewDirectory()
 	e := editor(d)
 	tries := 0

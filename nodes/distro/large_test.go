@@ -42,7 +42,7 @@ func requireSame(t *testing.T, connection string, from, to *node) {
 }
 
 func TestClientsBeyondAMessageComeInParts(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it sends tens of megabytes")
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)
@@ -214,7 +214,7 @@ func TestManyListsAreVerifiedPieceByPiece(t *testing.T) {
 }
 
 func TestListsBeyondAMessage(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it sends tens of megabytes")
 	synctest.Test(t, func(t *testing.T) {
 		c, owner, other := listed(t)
 		from, to := c.nodes[owner].registry, c.nodes[other].registry
@@ -238,6 +238,7 @@ func TestListsBeyondAMessage(t *testing.T) {
 }
 
 func TestLoadingSaysWhetherWaitingIsOfUse(t *testing.T) {
+	slow.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
 		time.Sleep(41 * time.Second)

@@ -8,10 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/scenarios"
 )
 
 func TestASingleFaultLastsUntilTheRecovery(t *testing.T) {
+	slow.Long(t)
 	s, random, classes := dry(Options{}), rand.New(rand.NewPCG(1, 1)), map[string]bool{}
 	for range 200 {
 		c := newCase(random)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/findings"
+	"muster/internal/testing/slow"
 	"muster/registries/known"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -16,6 +17,7 @@ import (
 
 // Another computer gets the same programs from a bundle's JSON and its files. One small guest stands for each module.
 func TestBundleRoundTrip(t *testing.T) {
+	slow.Long(t)
 	own, err := Open(t.Context(), Spec{}, io.Discard)
 	require.NoError(t, err)
 	const pack = "../../../cmd/muster/testdata/idle"

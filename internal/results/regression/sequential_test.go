@@ -120,6 +120,7 @@ func TestFalseAlarms(t *testing.T) {
 }
 
 func TestPower(t *testing.T) {
+	slow.Long(t)
 	for name, c := range map[string]struct {
 		builds
 		percent int

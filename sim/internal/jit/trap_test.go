@@ -149,7 +149,7 @@ func translateDamaged(t *testing.T, module []byte) (translated int) {
 }
 
 func TestDamagedModules(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it is a campaign")
 	translated := 0
 	for seed := range uint64(60) {
 		module, random := randomProgram(seed).encode(), rand.New(rand.NewPCG(seed, 1))

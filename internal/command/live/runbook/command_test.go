@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/registries/leftovers"
 )
 
@@ -45,6 +46,7 @@ func TestCommandsAreNotConfined(t *testing.T) {
 }
 
 func TestTimeoutEndsChildrenToo(t *testing.T) {
+	slow.Long(t)
 	t.Parallel()
 	c := script(t, "(trap '' TERM; sleep 1; touch late) & wait")
 	c.Timeout = 200 * time.Millisecond

@@ -20,6 +20,7 @@ import (
 	"github.com/tailscale/hujson"
 	"go.yaml.in/yaml/v3"
 
+	"muster/internal/testing/slow"
 	"muster/scenarios"
 )
 
@@ -86,6 +87,7 @@ func judges(t *testing.T) func(extension, text string) (bySchema, byMuster error
 }
 
 func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
+	slow.Long(t)
 	judge := judges(t)
 	accepts := func(extension, text string) {
 		bySchema, byMuster := judge(extension, text)
