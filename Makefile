@@ -81,7 +81,7 @@ usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages
 
 # make lint runs go vet. Fewer garbage collections save CPU time in the compiler, the linker and the tests.
 go_test = $(GO) test -vet=off -timeout 30m
-test test-slow test-race: export GOGC ?= 400
+test test-slow test-race test-modules lint: export GOGC ?= 400
 test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
 	@$(if $(PACKAGES),,echo "compiling the tests …"; \
 	  $(quick) $(GO) list $(parallel) -export -test $(usual_packages) >/dev/null)
@@ -92,6 +92,7 @@ test-slow: $(fast) ## run all tests, including every scenario
 
 # The node, and the harness that runs cases in parallel. .ci/run reads these lines.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/harness/... ./internal/base/pool
+RACE_PACKAGES += ./internal/command/test ./internal/stage/rerun ./internal/inspect/coverage
 RACE_PACKAGES += ./scenarios/explore ./scenarios/shrink ./internal/command/explore ./internal/command/shrink
 # The race detector needs cgo. The programs that the tests build do not.
 test-race: PACKAGES = $(RACE_PACKAGES)
@@ -109,6 +110,7 @@ lint: api ## check formatting, run go vet and staticcheck, and compare the API w
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
 	$(GO) vet ./...
+	GOOS=linux GOARCH=amd64 $(GO) vet -tags=minimal,starter ./cmd/muster
 	GOOS=wasip1 GOARCH=wasm $(GO) vet ./model/... ./nodes/... ./cmd/registry ./cmd/workload \
 	  ./findings/clients ./findings/clients/nats
 	$(GO) tool staticcheck ./...

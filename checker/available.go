@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/internal/base/facts"
@@ -218,7 +217,7 @@ func needsLeader(o *model.Operation) bool {
 // impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
 func (g *groups) impatient(o *model.Operation, took span) bool {
 	timeout, trips := g.load.Timeout, time.Duration(facts.WriteTrips)
-	if o.Invoked.Call == model.Observe || strings.HasPrefix(o.Invoked.Client, "auditor-") {
+	if o.Invoked.Call == model.Observe || o.Invoked.Client == "auditor-"+nodeOf(o) {
 		timeout = min(timeout, g.load.ObserveInterval)
 	}
 	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {

@@ -100,9 +100,9 @@ func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
 	return whyNoOrder(steps, b)
 }
 
-// pickContradictions returns up to maximum contradictions: the stalest, then the earliest ones. drawn is the index of
+// pickContradictions returns up to limit contradictions: the stalest, then the earliest ones. drawn is the index of
 // the very earliest, which has the smallest picture.
-func pickContradictions(found []contradiction, maximum int) (picked []contradiction, drawn int) {
+func pickContradictions(found []contradiction, limit int) (picked []contradiction, drawn int) {
 	byTime := slices.Clone(found)
 	slices.SortStableFunc(byTime, func(a, b contradiction) int { return cmp.Compare(a.read.returned, b.read.returned) })
 	stalest := 0
@@ -116,7 +116,7 @@ func pickContradictions(found []contradiction, maximum int) (picked []contradict
 	}
 	first := byTime[stalest]
 	picked = slices.Insert(slices.Delete(byTime, stalest, stalest+1), 0, first)
-	return picked[:min(len(picked), maximum)], drawn
+	return picked[:min(len(picked), limit)], drawn
 }
 
 // describe returns a short description of the step.

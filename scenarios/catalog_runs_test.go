@@ -18,10 +18,9 @@ import (
 	"muster/sim/trace"
 )
 
-// The catalog runs on the simulated stage, each scenario with one seed. It runs in the profile that it names first; in
-// the other only where that decides what nodes do (see inNacos1). More seeds, and the rest of the
-// profiles and protocols, are for make simulate and make verify. A beginning that runs share is
-// simulated only once. To look at one scenario closely:
+// The catalog runs on the simulated stage with one seed: a sample of it, or all of it in the slow tier. A scenario runs
+// in its first profile, and in the other only if it is in inNacos1. make simulate and make verify cover more seeds,
+// profiles and protocols. A beginning that runs share is simulated only once. To look at one scenario closely:
 //
 //	go test ./scenarios -run Catalog -scenario leader-isolated -seed 7
 var (

@@ -96,7 +96,7 @@ func TestSpeedChangesNothing(t *testing.T) {
 func TestEnginesAgree(t *testing.T) {
 	slow.Test(t, "it compiles guests with wazero")
 	if err := machine.Translates(); err != nil && !machine.LeavesOutChecks {
-		t.Skipf("there is only one engine, because %v; run make test without CHECKED", err)
+		t.Skipf("there is only one engine, because %v; run it without CHECKED", err)
 	}
 	for name, test := range map[string]struct {
 		guest string

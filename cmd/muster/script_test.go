@@ -44,8 +44,8 @@ func TestMain(m *testing.M) {
 // Sessions print these names instead of their values. No script may leave a temporary file, and no command of exits or
 // session may print a control character.
 //
-// After a change of wording, run go test ./cmd/muster -run TestScripts -update, and review the difference. That never
-// changes an expected exit code.
+// After a change of wording, run MUSTER_SLOW=1 go test ./cmd/muster -run Scripts -update, and review the difference.
+// That never changes an expected exit code.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{

@@ -48,7 +48,8 @@ func becomeComplete(stderr io.Writer) error {
 	}
 	fmt.Fprintln(stderr, "muster: building the other commands, once …")
 	build := exec.Command("make", "-s", "-C", root, "build/muster")
-	build.Env, build.Stderr = append(os.Environ(), "GOOS=", "GOARCH=", "MAKEFLAGS="), stderr
+	build.Env = append(os.Environ(), "GOOS=", "GOARCH=", "MAKEFLAGS=", "GOFLAGS=", "GOWORK=off")
+	build.Stderr = stderr
 	if err := build.Run(); err != nil {
 		return fmt.Errorf("make build/muster in %s: %w", root, err)
 	}

@@ -16,6 +16,7 @@ import (
 // TestCIRunsEveryTest checks that each folder with tests belongs to one part of .ci/run. Within a folder,
 // internal/tools/skips fails CI if a test is skipped and not listed.
 func TestCIRunsEveryTest(t *testing.T) {
+	t.Chdir(root)
 	slow.Long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("SKIPPED: run this on Linux, as CI does")

@@ -50,6 +50,7 @@ func anchors(page string) (all []string) {
 }
 
 func TestLinksInDocsExist(t *testing.T) {
+	t.Chdir(root)
 	for page, text := range docs(t) {
 		for _, link := range localLink.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
 			target, anchor := page, link[2]
@@ -74,6 +75,7 @@ func linkedFiles(page, text string) (paths []string) {
 }
 
 func TestIndexListsEveryPage(t *testing.T) {
+	t.Chdir(root)
 	const index = "docs/README.md"
 	listed := linkedFiles(index, readText(t, index))
 	for page := range docs(t) {
@@ -84,6 +86,7 @@ func TestIndexListsEveryPage(t *testing.T) {
 }
 
 func TestPicturesAreDrawnAndShown(t *testing.T) {
+	t.Chdir(root)
 	picture := regexp.MustCompile(`docs/[\w/-]+\.(?:png|svg|jpe?g|gif|webp)`)
 	pictures := func(texts ...string) []string {
 		return slices.Compact(slices.Sorted(slices.Values(picture.FindAllString(strings.Join(texts, " "), -1))))
@@ -103,6 +106,7 @@ func TestPicturesAreDrawnAndShown(t *testing.T) {
 }
 
 func TestMakeTargetsInDocsExist(t *testing.T) {
+	t.Chdir(root)
 	rules := "\n" + readText(t, "Makefile") + readText(t, "tools.mk")
 	inSpan, inBlock := regexp.MustCompile("`make ([a-z][\\w/.-]*)"), regexp.MustCompile(`(?m)^(?:\w+=\S+ )*make (\S+)`)
 	checked := 0
@@ -119,6 +123,7 @@ func TestMakeTargetsInDocsExist(t *testing.T) {
 }
 
 func TestArchitectureListsEveryFolder(t *testing.T) {
+	t.Chdir(root)
 	architecture := readText(t, "docs/architecture.md")
 	for _, folder := range slices.Concat(layers...) {
 		assert.True(t, strings.Contains(architecture, "](../"+folder+")") ||
@@ -127,6 +132,7 @@ func TestArchitectureListsEveryFolder(t *testing.T) {
 }
 
 func TestArchitectureListsTheHarnessAndTheCommands(t *testing.T) {
+	t.Chdir(root)
 	architecture := readText(t, "docs/architecture.md")
 	for _, folder := range []string{"internal/harness", "internal/command"} {
 		packages, err := os.ReadDir(folder)

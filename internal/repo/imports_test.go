@@ -54,7 +54,7 @@ var exceptions = []exception{
 	},
 	{
 		from: []string{"scenarios", "scenarios/foreign", "scenarios/live", "internal/stage/timescale"}, to: "checker",
-		reason: "released fields of a scenario have the checker's types; none of these calls judges",
+		reason: "released fields of a scenario have the checker's types, but only package runner judges a run",
 		calls: []string{
 			"Conditions", "DefaultBounds", "Properties", "Tolerance", "RecordTolerances", "SystemTolerances",
 			"NewInput", "ReadInput",
@@ -73,12 +73,20 @@ var only = map[string][]string{
 	"internal/story":   {"model", "internal/base", "checker"},
 	"internal/results": {"model", "internal/base", "checker", "internal/story"},
 	"reports":          {"model", "internal/base", "checker", "internal/story", "internal/results"},
+	// The harness knows no report, and of muster's node only its client.
+	"internal/harness": {
+		"model", "internal/base", "internal/host", "sim", "nodes/client", "registries", "internal/inspect", "scenarios",
+		"internal/stage", "checker", "internal/results", "findings",
+	},
 	// The programs that also run as guests must not know that they are simulated.
 	"cmd/registry":       {"model", "nodes"},
 	"cmd/workload":       {"model", "nodes", "registries"},
 	"conformance/player": {"model", "nodes"},
 	"findings/clients":   {"model"},
 }
+
+// knowNode lists the folders that may import muster's node. To all others it is one registry among many.
+var knowNode = []string{"nodes", "conformance", "internal/command", "internal/tools", "cmd"}
 
 // within reports whether a package is in a folder or one of its subfolders.
 func within(pack, folder string) bool { return strings.HasPrefix(pack+"/", folder+"/") }
@@ -152,6 +160,7 @@ func callsOf(t *testing.T, path, pack string) (names []string) {
 
 // TestImportsGoDown checks the layers. A test may import higher layers, to try its package as they use it.
 func TestImportsGoDown(t *testing.T) {
+	t.Chdir(root)
 	used := map[string]bool{}
 	for _, file := range sourceFiles(t) {
 		folder, layer := place(file.pack)
@@ -164,19 +173,34 @@ func TestImportsGoDown(t *testing.T) {
 						file.path, imported, allowed)
 				}
 			}
+			if within(imported, "nodes") && !within(imported, "nodes/client") {
+				assert.Contains(t, knowNode, folder, "%s imports %s, a part of the node under test",
+					file.path, imported)
+			}
 			other, otherLayer := place(imported)
+			if file.pack == "scenarios" && !strings.HasSuffix(file.path, "_test.go") {
+				assert.Contains(t, []string{"model", "internal/testing", "internal/base", "checker"}, other,
+					"%s imports %s, but scenarios must be the same on every stage", file.path, imported)
+			}
 			if other == folder || otherLayer < layer || strings.HasSuffix(file.path, "_test.go") {
 				continue
 			}
 			i := slices.IndexFunc(exceptions, func(e exception) bool {
 				return e.to == imported && (slices.Contains(e.from, file.pack) || slices.Contains(e.from, file.path))
 			})
-			if !assert.GreaterOrEqual(t, i, 0, "%s imports %s, which is not below it", file.path, imported) {
+			if i < 0 {
+				t.Errorf("%s imports %s, which is not below it; move the shared code down, or make the call from a "+
+					"higher layer (docs/architecture.md#packages)", file.path, imported)
 				continue
 			}
 			used[file.pack], used[file.path] = true, true
 			if e := exceptions[i]; e.calls != nil {
-				assert.Subset(t, e.calls, callsOf(t, file.path, imported), "%s: %s", file.path, e.reason)
+				for _, name := range callsOf(t, file.path, imported) {
+					if !slices.Contains(e.calls, name) {
+						t.Errorf("%s calls %s.%s, but may call only %v: %s", file.path, imported, name,
+							e.calls, e.reason)
+					}
+				}
 			}
 		}
 	}
@@ -189,7 +213,7 @@ func TestImportsGoDown(t *testing.T) {
 
 // TestOnlyMainParsesFlags keeps command lines out of the packages that do the work.
 func TestOnlyMainParsesFlags(t *testing.T) {
-	slow.Long(t)
+	t.Chdir(root)
 	output, err := exec.Command("go", "list", "-f", `{{if ne .Name "main"}}{{.ImportPath}} {{.Imports}}{{end}}`,
 		"./...").
 		Output()
@@ -203,6 +227,7 @@ func TestOnlyMainParsesFlags(t *testing.T) {
 // TestMusterLinksLittle keeps the first build short. Large libraries belong in the programs that muster starts:
 // registry clients in cmd/workload, and the queue server in cmd/queue. The starter has only what muster simulate needs.
 func TestMusterLinksLittle(t *testing.T) {
+	t.Chdir(root)
 	for tags, libraries := range map[string][]string{
 		"": {"go.etcd.io/", "go.uber.org/", "github.com/hashicorp/", "github.com/nats-io/nats-server"},
 		"minimal,starter": {
@@ -213,7 +238,7 @@ func TestMusterLinksLittle(t *testing.T) {
 	} {
 		output, err := exec.Command("go", "list", "-deps", "-tags="+tags, "./cmd/muster").Output()
 		require.NoError(t, err, "go list")
-		require.Contains(t, string(output), "\nmuster/registries/etcd\n")
+		require.Contains(t, strings.Fields(string(output)), "muster/registries/etcd")
 		for _, library := range libraries {
 			assert.False(t, strings.Contains(string(output), "\n"+library), "muster with the tags %q links %s; move "+
 				"the code that needs it to a program that muster starts, or keep it out of the starter", tags, library)
@@ -223,7 +248,8 @@ func TestMusterLinksLittle(t *testing.T) {
 
 // TestSimtestNeedsNoFurtherModule keeps users' go.sum complete: their tests stop building if simtest gains a module.
 func TestSimtestNeedsNoFurtherModule(t *testing.T) {
+	t.Chdir(root)
 	output, err := exec.Command("go", "-C", "examples/echo", "list", "-deps", "-test").CombinedOutput()
-	require.NoError(t, err, "%s", output)
+	require.NoError(t, err, "simtest must not need another module; remove the import that brings it in:\n%s", output)
 	require.Contains(t, string(output), "muster/simtest\n")
 }

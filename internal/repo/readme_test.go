@@ -11,6 +11,7 @@ import (
 
 // A figure of the README begins a link to the page that has it in a table.
 func TestFiguresOfTheReadmeAreOnTheirPages(t *testing.T) {
+	t.Chdir(root)
 	readme, err := os.ReadFile("README.md")
 	require.NoError(t, err)
 	figures := regexp.MustCompile(`\[([\d.]+(?: of \d+)?)[^]]*\]\(([^)#]+)`).FindAllStringSubmatch(string(readme), -1)

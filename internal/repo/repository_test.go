@@ -12,6 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// root is the top of the repository. Each test goes there itself: the test cache would miss a move in TestMain.
+const root = "../.."
+
 // mentionedPath captures our files and packages in a text: "scenarios/defects_test.go", "catalog_*.go", "sim/trace".
 // It skips muster/…, a failpoint or an import path, and ./…, a user's folder.
 var mentionedPath = regexp.MustCompile(`(?:muster|\.)/\S+|([\w*.-]+(?:/[\w*.-]+)*\.go\b|` +
@@ -19,6 +22,7 @@ var mentionedPath = regexp.MustCompile(`(?:muster|\.)/\S+|([\w*.-]+(?:/[\w*.-]+)
 
 // TestPathsInPackageDocsExist checks that the paths in package docs exist, relative to the package or the module root.
 func TestPathsInPackageDocsExist(t *testing.T) {
+	t.Chdir(root)
 	output, err := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "doc.go", "*/doc.go").
 		Output()
 	require.NoError(t, err)
@@ -44,6 +48,7 @@ func TestPathsInPackageDocsExist(t *testing.T) {
 // Lines of Go end by column 120, a tab counting as four. A line may be longer for the sake of one long literal or URL.
 // Grafts are exempt: they keep the signatures of what they replace.
 func TestLinesAreShort(t *testing.T) {
+	t.Chdir(root)
 	listed, err := exec.Command("git", "ls-files", "*.go", ":!sim/*/_*").Output()
 	if err != nil {
 		t.Skip("SKIPPED: run this in a git checkout, with git installed")

@@ -196,13 +196,13 @@ func (t *tables) addMessages(messages []run.Message) {
 	}
 }
 
-// nearest returns up to maximum rows around focus. If it drops any, it records the range in t.Partial.
-func nearest[T any](t *tables, name string, rows []T, maximum int, focus time.Duration, at func(T) time.Duration) []T {
-	if len(rows) <= maximum {
+// nearest returns up to limit rows around focus. If it drops any, it records the range in t.Partial.
+func nearest[T any](t *tables, name string, rows []T, limit int, focus time.Duration, at func(T) time.Duration) []T {
+	if len(rows) <= limit {
 		return rows
 	}
 	middle, _ := slices.BinarySearchFunc(rows, focus, func(r T, f time.Duration) int { return cmp.Compare(at(r), f) })
-	first := max(0, min(middle-maximum/2, len(rows)-max(maximum, 1)))
-	t.Partial[name] = [2]int64{at(rows[first]).Microseconds(), at(rows[first+max(maximum, 1)-1]).Microseconds()}
-	return rows[first : first+maximum]
+	first := max(0, min(middle-limit/2, len(rows)-max(limit, 1)))
+	t.Partial[name] = [2]int64{at(rows[first]).Microseconds(), at(rows[first+max(limit, 1)-1]).Microseconds()}
+	return rows[first : first+limit]
 }

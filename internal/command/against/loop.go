@@ -29,7 +29,8 @@ type candidate struct {
 	scenario scenarios.Scenario
 	// seed is the next unused one.
 	seed uint64
-	// least is how many pairs of runs it gets if it reaches the change. If the user has named it, it always gets them.
+	// minimum is how many pairs of runs it gets if it reaches the change. If the user has named it, it always gets
+	// them.
 	minimum int
 	named   bool
 

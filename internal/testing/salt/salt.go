@@ -1,7 +1,7 @@
 // Package salt changes the meaning of every seed if the environment variable MUSTER_SALT is set. A test suite that
 // passes with several salts does not depend on lucky seeds:
 //
-//	MUSTER_SALT=1 make test PACKAGES='-count=1 ./...'
+//	MUSTER_SALT=1 make test-slow PACKAGES='-count=1 ./...'
 //
 // The salt is mixed in where a seed becomes random numbers. Seeds in command lines, folder names and reports stay the
 // same, and the programs that a test starts inherit the salt.

@@ -12,8 +12,12 @@ import (
 	"testing"
 )
 
-// Long skips a test under go test -short. Call it in a test that builds a guest or a program, or that takes more than
-// about a second.
+// make test sets GOGC to save CPU time, and this process has read it by now. muster and its node tune their own
+// collector only without it, so the programs that a test starts must not inherit it.
+func init() { _ = os.Unsetenv("GOGC") }
+
+// Long skips a test under go test -short. Call it in a test that builds a small guest or muster's own programs, or that
+// takes more than half a second.
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {

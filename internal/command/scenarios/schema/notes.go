@@ -24,7 +24,7 @@ type note struct {
 	pattern      string
 	// positive excludes 0 and the empty list. signed allows negative numbers.
 	positive, signed bool
-	// most is a maximum that scenarios.LimitOf does not know.
+	// maximum is a limit that scenarios.LimitOf does not know.
 	maximum float64
 }
 
