@@ -16,7 +16,7 @@ import (
 func TestStarterBuildsTheOtherCommands(t *testing.T) {
 	slow.Test(t, "it builds muster again")
 	if err := machine.Translates(); err != nil {
-		t.Skipf("the starter needs muster's compiler: %v", err)
+		t.Skipf("run this on linux/amd64 without MUSTER_ENGINE: %v", err)
 	}
 	root := t.TempDir()
 	starter := filepath.Join(root, "build", "starter")
