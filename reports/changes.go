@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
+	"muster/internal/base/visible"
 	"muster/internal/base/words"
 	"muster/internal/results/narrative"
 	"muster/internal/results/regression"
@@ -15,7 +17,7 @@ import (
 	"muster/reports/plots"
 )
 
-// Changes presents a comparison of two builds: its outcome, and one sentence for each regression.
+// Changes presents a comparison of two builds: its outcome, each regression, and what clients saw differently.
 type Changes regression.Report
 
 // ComparisonFile is the page that Changes.WriteFiles writes.
@@ -29,6 +31,9 @@ type shownChanges struct {
 	Changes
 	Headline, Mood, Scope, Sensitivity, UnreachedTitle string
 	Findings                                           []shownFinding
+	// Differences are the first few, and Further names the others.
+	Differences []shownDifference
+	Further     string
 }
 
 type shownFinding struct {
@@ -42,8 +47,14 @@ func (c Changes) shown() shownChanges {
 	switch {
 	case c.Outcome == regression.Worse:
 		s.Headline, s.Mood = s.Headline+", "+words.Counted(len(findings), "regression"), "bad"
+	case c.Outcome == regression.NoWorse && c.Exact.Same():
+		s.Headline, s.Mood = sameness(c.Exact), "good"
+	case c.Outcome == regression.NoWorse && c.Cases == 0 && len(c.Exact.Differences) == 0:
+		s.Headline, s.Mood = "the same", "good"
 	case c.Outcome == regression.NoWorse:
-		s.Mood = "good"
+		if s.Mood = "good"; len(c.Exact.Differences) > 0 {
+			s.Headline, s.Mood = differentIn(c.Exact), "unsure"
+		}
 		if len(c.Noticed) > 0 {
 			s.Sensitivity = "These changes would have been noticed: " + strings.Join(c.Noticed, "; ") + "."
 		}
@@ -58,7 +69,17 @@ func (c Changes) shown() shownChanges {
 	}
 	if c.Outcome != regression.Undecided {
 		s.Decide = ""
+	} else if len(c.Exact.Differences) > 0 {
+		s.Headline = "different; whether it is worse is " + s.Headline
 	}
+	if c.Exact.Fails() {
+		s.Mood = "bad"
+	}
+	n := min(len(c.Exact.Differences), maxDifferences)
+	for _, d := range c.Exact.Differences[:n] {
+		s.Differences = append(s.Differences, shownDifference{d})
+	}
+	s.Further = furtherKinds(c.Exact.Differences[n:])
 	s.Headline = strings.Join(append([]string{s.Headline}, c.Caveats...), "; ")
 	for _, f := range findings {
 		f.Evidence = words.Truncated(f.Evidence, 200)
@@ -72,12 +93,27 @@ func (c Changes) shown() shownChanges {
 	} else if c.Cases == 0 {
 		s.Scope = fmt.Sprintf("No case has runs of both %s and %s.", base, changed)
 	}
+	if e := c.Exact; e.Identical > 0 && !e.Same() {
+		s.Scope += " No client saw a difference in " + words.Plural(e.Identical, "pair of runs.", "pairs of runs.")
+	}
+	if e := c.Exact; e.Requests > 0 && !e.Same() {
+		s.Scope += " Both builds answered " + words.Counted(e.Requests, "generated request") + "."
+	}
+	if e := c.Exact; e.Lines > 0 && (!e.Same() || c.Outcome != regression.NoWorse) {
+		s.Scope += fmt.Sprintf(" The runs reached %d of %s.", e.Reached, words.Counted(e.Lines, "changed line"))
+	}
 	if len(hidden) > 0 {
 		s.Scope += fmt.Sprintf(" %s not confirmed, the first in %s.",
 			words.Plural(len(hidden), "more large change is", "more large changes are"), hidden[0].Case)
 	}
 	s.UnreachedTitle = "No run reached the changed lines in " + words.Counted(len(c.Unreached), "place")
 	return s
+}
+
+// paragraphs returns the texts that follow the findings.
+func (s shownChanges) paragraphs() []string {
+	all := append([]string{s.Further, s.Sensitivity, s.Scope}, s.Notes...)
+	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
 // WriteText writes the comparison for a terminal.
@@ -101,6 +137,16 @@ func (c Changes) WriteText(w io.Writer) error {
 			fmt.Fprintf(&out, "   replay: %s\n", f.Replay)
 		}
 	}
+	for i, d := range s.Differences {
+		out.WriteString("\n")
+		paragraph(fmt.Sprintf("%d. ", len(s.Findings)+i+1), d.Title()+d.Place())
+		for _, line := range d.block() {
+			fmt.Fprintf(&out, "   %s\n", visible.OneLine(line))
+		}
+		if d.Repeat != "" {
+			fmt.Fprintf(&out, "   repeat: %s\n", d.Repeat)
+		}
+	}
 	if s.Decide != "" {
 		fmt.Fprintf(&out, "\nTo decide:\n   %s\n", strings.ReplaceAll(s.Decide, "\n", "\n   "))
 	}
@@ -108,10 +154,8 @@ func (c Changes) WriteText(w io.Writer) error {
 		fmt.Fprintf(&out, "\n%s\n   %s\n", f.Sentence(), f.Replay)
 	}
 	out.WriteString("\n")
-	for _, text := range append([]string{s.Sensitivity, s.Scope}, c.Notes...) {
-		if text != "" {
-			paragraph("", text)
-		}
+	for _, text := range s.paragraphs() {
+		paragraph("", text)
 	}
 	if n := len(c.Unreached); n > 0 {
 		fmt.Fprintf(&out, "%s:\n   %s\n", s.UnreachedTitle, strings.Join(c.Unreached[:min(n, maxUnreached)], "\n   "))
@@ -123,48 +167,8 @@ func (c Changes) WriteText(w io.Writer) error {
 	return err
 }
 
-// WriteMarkdown writes the comparison for a pull request or a job's summary.
-func (c Changes) WriteMarkdown(w io.Writer) error {
-	_, err := io.WriteString(w, bounded(c.markdown(), codeSpan(ComparisonFile)+" has them."))
-	return err
-}
-
-func (c Changes) markdown() string {
-	var out strings.Builder
-	s := c.shown()
-	fmt.Fprintf(&out, "## muster: %s\n\n", cell(s.Headline))
-	for _, f := range s.Findings {
-		fmt.Fprintf(&out, "- **%s**%s\n", cell(f.Cause()), cell(f.Effects()))
-		if f.Evidence != "" {
-			fmt.Fprintf(&out, "  - Evidence: %s\n", cell(f.Evidence))
-		}
-		if f.Replay != "" {
-			fmt.Fprintf(&out, "  - Replay: %s\n", codeSpan(f.Replay))
-		}
-		out.WriteString("\n")
-	}
-	if s.Decide != "" {
-		fmt.Fprintf(&out, "To decide:\n\n    %s\n\n", strings.NewReplacer("\n", "\n    ", "\r", " ").Replace(s.Decide))
-	}
-	for _, f := range c.Others {
-		fmt.Fprintf(&out, "%s %s\n\n", cell(f.Sentence()), codeSpan(f.Replay))
-	}
-	for _, text := range append([]string{s.Sensitivity, s.Scope}, c.Notes...) {
-		if text != "" {
-			fmt.Fprintf(&out, "%s\n\n", cell(text))
-		}
-	}
-	if len(c.Unreached) > 0 {
-		fmt.Fprintf(&out, "<details><summary>%s</summary>\n\n", s.UnreachedTitle)
-		for _, place := range c.Unreached {
-			fmt.Fprintf(&out, "- %s\n", codeSpan(place))
-		}
-		out.WriteString("\n</details>\n\n")
-	}
-	return out.String()
-}
-
-// junit returns a failure for each regression, one error if the comparison is undecided, or else one passing case.
+// junit returns a failure for each regression, one error if the comparison is undecided, or else one passing case. A
+// forbidden difference is a further failure.
 func (c Changes) junit() junitSuites {
 	s := c.shown()
 	suite := junitSuite{Name: "comparison", Time: junitTime(0), Properties: []junitProperty{{"outcome", s.Headline}}}
@@ -181,6 +185,11 @@ func (c Changes) junit() junitSuites {
 	}
 	var text strings.Builder
 	_ = c.WriteText(&text) // a Builder returns no error
+	if c.Exact.Fails() {
+		suite.Failures++
+		message := words.Truncated(s.Differences[0].Title(), longestMessage)
+		add(junitCase{Name: "the same as the base", Failure: &junitResult{message, "different", text.String()}})
+	}
 	const name = "no worse than the base"
 	switch c.Outcome {
 	case regression.Undecided:
@@ -217,6 +226,12 @@ func plotSeries(s regression.Series) plots.Picture {
 	if s.Failure != nil {
 		return plots.FailedRuns(s.Clause(), s.Base, s.Changed)
 	}
+	unit, base, changed := inReadableUnit(s)
+	return plots.Builds(s.Clause(), unit, base, changed)
+}
+
+// inReadableUnit returns the values of a figure, in seconds if they are many milliseconds.
+func inReadableUnit(s regression.Series) (unit string, base, changed []float64) {
 	unit, divisor := s.Unit, 1.0
 	if unit == "ms" && spreadOf(s.Changed).maximum >= 1000 {
 		unit, divisor = "seconds", 1000
@@ -227,5 +242,5 @@ func plotSeries(s regression.Series) plots.Picture {
 		}
 		return all
 	}
-	return plots.Builds(s.Clause(), unit, scaled(s.Base), scaled(s.Changed))
+	return unit, scaled(s.Base), scaled(s.Changed)
 }

@@ -13,10 +13,14 @@ import (
 	"muster/scenarios"
 )
 
-// againstFlag adds --against. The flags in excluded cannot be combined with it, and those in dependent need it.
-func againstFlag(command *cobra.Command, base *string, excluded, dependent []string) {
+// againstFlag adds --against and --fail-on-difference. The flags in excluded cannot be combined with --against, and
+// those in dependent need it.
+func againstFlag(command *cobra.Command, o *against.Options, excluded, dependent []string) {
 	flags := command.Flags()
-	flags.StringVar(base, "against", "", "compare with this `BASE`: a git revision, a folder or a version")
+	flags.StringVar(&o.Against, "against", "", "compare with this `BASE`: a git revision, a folder or a version")
+	flags.BoolVar(&o.FailOnDifference, "fail-on-difference", false,
+		"with --against: exit with 1 if clients see a difference, even if it is no worse")
+	dependent = append(dependent, "fail-on-difference")
 	run := command.RunE
 	command.RunE = func(command *cobra.Command, arguments []string) error {
 		refused, why := dependent, "needs"
@@ -43,6 +47,6 @@ func (f *simulateFlags) addAgainst(command *cobra.Command) {
 	}
 	command.Flags().DurationVar(&o.Limit, "for", 10*time.Minute, "with --against: how long to compare at most")
 	countFlag(command, &o.StopAfter, "stop-after", "", 1, "with --against: stop after this many regressions")
-	againstFlag(command, &o.Against, []string{"verify", "trace", "trace-last", "checkpoints"},
+	againstFlag(command, &o, []string{"verify", "trace", "trace-last", "checkpoints"},
 		[]string{"for", "stop-after"})
 }

@@ -1,8 +1,9 @@
 // Package against implements --against for muster simulate and muster explore. It runs the same cases on two builds,
-// and reports whether the new one is worse. Package regression decides that; this package decides what to run.
+// and reports whether the new one is the same, different or worse. Packages exact and regression decide that; this
+// package decides what to run.
 //
-//	source ──► new build ──► base, if the run is of interest ──► suspected? ──► fresh seeds on both builds
-//	   ▲           │
+//	source ──► new build ──► base, if the run is of interest ─┬─► doubtful difference? ──► controls (differences.go)
+//	   ▲           │                                          └─► suspected? ──► fresh seeds on both builds
 //	   └── aim ◄───┘ the changed code that the run reached
 //
 // The two commands differ only in their source of cases: listed.go and drawn.go.
@@ -36,6 +37,8 @@ type Options struct {
 	// repeats at most maxReruns runs for the report.
 	Limit     time.Duration
 	StopAfter int
+	// FailOnDifference gives any difference the exit code of a regression.
+	FailOnDifference bool
 	// Again ignores what earlier comparisons have cached.
 	Again bool
 	// Out receives the comparison's folder.

@@ -40,41 +40,15 @@ func (c *comparison) locateChanges(ctx context.Context) {
 	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
 	err := ctx.Err() // with warm caches, locate may never look at ctx
 	if err == nil {
-		err = c.aim.locate(ctx, &c.builds)
+		err = c.builds.Locate(ctx)
 	}
+	c.aim = aim{Targets: c.builds.Targets, blocks: c.builds.Blocks, reaching: map[*coverage.Block]int{}}
 	if err != nil {
 		if ctx.Err() != nil {
 			err = errors.New(outOfTime)
 		}
 		c.notes = append(c.notes, fmt.Sprintf("The cases were not aimed at the changed lines: %v.", err))
 	}
-}
-
-// locate finds the targets, and gives the new build its probes.
-func (a *aim) locate(ctx context.Context, b *builds) error {
-	was, err := b.base.Programs.Node().Guest().Sources(ctx)
-	if err != nil {
-		return err
-	}
-	is, err := b.changed.Programs.Node().Guest().Sources(ctx)
-	if err != nil || len(was) == 0 || len(is) == 0 {
-		return cmp.Or(err, errors.New("the sources of a build are missing"))
-	}
-	found, err := changes.Between(was, is, b.changed.Spec.Defects)
-	if err != nil {
-		return err
-	}
-	probed, err := b.changed.Programs.Probed(ctx, append(found.Packages(), ".")...)
-	if err != nil { // there is no room for the probes of all changed dependencies
-		if probed, err = b.changed.Programs.Probed(ctx); err != nil {
-			return err
-		}
-	}
-	if a.blocks, err = coverage.BlocksOf(ctx, probed.Node()); err != nil {
-		return err
-	}
-	b.probed, a.Targets, a.reaching = probed, found.Targets(a.blocks), map[*coverage.Block]int{}
-	return nil
 }
 
 // add counts the first run of a case. It returns the run's visits, and the sorted names of all its functions.

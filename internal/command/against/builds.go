@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/harness/exact"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
 	"muster/internal/results/regression"
@@ -21,9 +22,8 @@ import (
 // builds runs cases on the two builds, in memory. It is safe for concurrent use.
 type builds struct {
 	base, changed *system.System
-	// probed is the new build, with coverage probes if it has room for them.
-	probed *simulated.Programs
-	cache  cache
+	exact.Builds
+	cache cache
 	// baseKey identifies the base's node, the clients, and this executable with its simulator and checkers.
 	baseKey string
 }
@@ -34,7 +34,8 @@ type outcome struct {
 	// Unable, if not empty, says why the build cannot run the case at all.
 	Unable string `json:"unable,omitempty"`
 	// Unplayable is set if a fault could not be injected with this seed.
-	Unplayable bool `json:"unplayable,omitempty"`
+	Unplayable bool      `json:"unplayable,omitempty"`
+	Run        exact.Run `json:"run"`
 
 	hits           []sim.Hit
 	exited, cached bool
@@ -46,15 +47,16 @@ func (o *outcome) broken() bool {
 }
 
 func (c *comparison) openBuilds(ctx context.Context, changed *system.System) (b builds, err error) {
-	b = builds{changed: changed, probed: changed.Programs, cache: openCache(c.Again)}
+	b = builds{changed: changed, cache: openCache(c.Again)}
 	if b.base, err = changed.OpenBase(ctx, c.named, c.Stderr); err == nil {
+		b.Builds = exact.Builds{Base: b.base.Programs, Changed: changed.Programs, Defects: changed.Spec.Defects}
 		b.baseKey, err = b.base.Programs.Build()
 	}
 	return b, err
 }
 
 // identical reports whether all runs would be the same on both builds.
-func (b builds) identical() bool {
+func (b *builds) identical() bool {
 	if b.changed.Spec.File() != nil { // its settings and its adapter may differ too
 		key, err := b.changed.Programs.Build()
 		return err == nil && key == b.baseKey
@@ -63,19 +65,13 @@ func (b builds) identical() bool {
 		b.base.Programs.Guests()[0].SHA256 == b.changed.Programs.Guests()[0].SHA256
 }
 
-// withDefects returns a scenario as the new build runs it.
-func (b builds) withDefects(s scenarios.Scenario) scenarios.Scenario {
-	s.Cluster = s.Cluster.With(b.changed.Spec.Defects...)
-	return s
-}
-
 // runChanged runs a case on the new build.
-func (b builds) runChanged(ctx context.Context, s scenarios.Scenario, seed uint64) (*outcome, error) {
-	return measure(ctx, b.probed, b.withDefects(s), seed)
+func (b *builds) runChanged(ctx context.Context, s scenarios.Scenario, seed uint64) (*outcome, error) {
+	return measure(ctx, b.Changed, b.WithDefects(s), seed)
 }
 
 // runBase runs a case on the base, unless its outcome is cached.
-func (b builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64) (o *outcome, err error) {
+func (b *builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64) (o *outcome, err error) {
 	if defect, err := b.unknownDefect(s); defect != "" || err != nil {
 		return &outcome{Unable: "the base lacks the defect " + defect}, err
 	}
@@ -104,7 +100,7 @@ func (b builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64) 
 
 // unknownDefect returns a defect that a scenario itself switches on and that only the new build has, or "". The base
 // would ignore it, and look better.
-func (b builds) unknownDefect(s scenarios.Scenario) (string, error) {
+func (b *builds) unknownDefect(s scenarios.Scenario) (string, error) {
 	names := s.Cluster.Defects()
 	for _, step := range s.Plan {
 		if step.Fault.Kind == run.KindFailpoint {
@@ -139,5 +135,6 @@ func measure(ctx context.Context, programs *simulated.Programs, s scenarios.Scen
 	return &outcome{
 		Sample:     regression.NewSample(result.Run, result.Verdicts, checker.Measure(in)),
 		Unplayable: ending == run.InjectionFailed, exited: ending == run.Exited, hits: stage.Hits(),
+		Run: exact.RunOf(stage, in),
 	}, nil
 }

@@ -17,8 +17,8 @@ import (
 	"muster/sim/prune"
 )
 
-// maxCached is the size of the cache in bytes, which is enough for over ten thousand runs.
-const maxCached = 64 << 20
+// maxCached is the size of the cache in bytes, which is enough for some thousand runs.
+const maxCached = 256 << 20
 
 // cache stores values by keys, both as JSON. It only saves time, so it ignores all errors. gzip's checksum detects a
 // damaged file. Several processes may share the cache.
@@ -63,7 +63,7 @@ func (c cache) read(key, value any) bool {
 
 func (c cache) write(key, value any) {
 	var packed bytes.Buffer
-	writer := gzip.NewWriter(&packed)
+	writer, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
 	if path := c.path(key); path != "" && json.NewEncoder(writer).Encode(value) == nil && writer.Close() == nil {
 		_ = renameio.WriteFile(path, packed.Bytes(), 0o666)
 	}

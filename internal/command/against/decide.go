@@ -51,34 +51,61 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 		commands = append(commands, c.command("simulate", c.specOfFiles(), files, countFlag("--seeds", c.seeds)))
 	}
 
-	var named []string
-	for _, s := range unfinished {
-		if argument := cmp.Or(s.scenario.File, s.scenario.Name); s.named && !slices.Contains(named, argument) {
-			named = append(named, argument)
-		}
-	}
-	seed := numberFlag("--seed", c.Seed)
+	named, seed := argumentsFor(unfinished), numberFlag("--seed", c.Seed)
 	switch {
 	case len(named) > 0, len(commands)+len(c.lost) == 0 && c.listed != nil && len(unfinished) > 0:
 		commands = append(commands, c.command("simulate", c.Spec, named, seed, countFlag("--seeds", c.seeds)))
 	case len(commands) > 0, c.listed != nil, r.Cases == 0 && len(c.test.Uncompared()) > 0:
 		// More time for the other cases would not decide anything.
 	default:
-		var ignored []string
-		if len(c.ignored) > 0 {
-			ignored = []string{"--ignore", strings.Join(c.ignored, ",")}
-		}
-		commands = append(commands, c.command("explore", c.Spec, ignored, seed, countFlag("--runs", c.maxCases)))
+		commands = append(commands, c.command("explore", c.Spec, c.searchFlags()))
 	}
 	return strings.Join(commands, "\n"), err
 }
 
+// searchFlags returns the flags that only muster explore has, and its seed.
+func (c *comparison) searchFlags() (flags []string) {
+	if len(c.ignored) > 0 {
+		flags = []string{"--ignore", strings.Join(c.ignored, ",")}
+	}
+	return slices.Concat(flags, numberFlag("--seed", c.Seed), countFlag("--runs", c.maxCases))
+}
+
+// repeat returns the command that makes the whole comparison again.
+func (c *comparison) repeat() string {
+	if c.listed == nil {
+		return c.commandFor(c.Limit, "explore", c.Spec, c.searchFlags())
+	}
+	return c.commandFor(c.Limit, "simulate", c.Spec, argumentsFor(c.listed), numberFlag("--seed", c.Seed),
+		countFlag("--seeds", c.seeds))
+}
+
+// argumentsFor returns the distinct arguments with which the user has named some of these cases.
+func argumentsFor(cases []*candidate) (named []string) {
+	for _, s := range cases {
+		if argument := cmp.Or(s.scenario.File, s.scenario.Name); s.named && !slices.Contains(named, argument) {
+			named = append(named, argument)
+		}
+	}
+	return named
+}
+
 // command returns the command line of a comparison with the same base and more time.
 func (c *comparison) command(name string, spec system.Spec, arguments ...[]string) string {
-	return run.CommandLine(slices.Concat(
-		[]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
-		[]string{"--against", c.named.Argument, "--for", fmt.Sprintf("%.0fm", max(2*c.Limit, decidingTime).Minutes())},
-	)...)
+	return c.commandFor(max(2*c.Limit, decidingTime).Round(time.Minute), name, spec, arguments...)
+}
+
+// commandFor returns the command line of a comparison with the same base. A limit of 0 is the default.
+func (c *comparison) commandFor(limit time.Duration, name string, spec system.Spec, arguments ...[]string) string {
+	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
+		[]string{"--against", c.named.Argument})
+	switch {
+	case limit%time.Minute != 0:
+		command = append(command, "--for", limit.String())
+	case limit > 0:
+		command = append(command, "--for", fmt.Sprintf("%.0fm", limit.Minutes()))
+	}
+	return run.CommandLine(command...)
 }
 
 // numberFlag returns a flag with its value, or nothing for nil.

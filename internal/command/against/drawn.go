@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"muster/checker"
@@ -84,11 +85,18 @@ func (d *drawn) next(started, suspects []*candidate) *candidate {
 }
 
 // variation varies a suspect that violates a property, in the hope of a case that does so with more seeds. Without one,
-// it varies a case around the moment at which it reached rare changed code.
+// it varies a case around the moment at which its machines diverged, if that is rare, or else around the moment at which
+// it reached rare changed code.
 func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found bool) {
 	if len(suspects) > 0 && suspects[0].violations > 0 && !suspects[0].mostlyBroken() {
 		parent := d.cases[suspects[0]]
 		return d.generator.Around(parent, parent.Until, d.varying), true
+	}
+	diverged := slices.DeleteFunc(slices.Clone(started), func(c *candidate) bool { return c.diverged == 0 })
+	if len(diverged) > 0 && 2*len(diverged) <= len(started) {
+		parent := slices.MinFunc(diverged, func(a, b *candidate) int { return d.varied[a] - d.varied[b] })
+		d.varied[parent]++
+		return d.generator.Around(d.cases[parent], parent.diverged, d.varying), true
 	}
 	var parent *candidate
 	var chosen visit

@@ -10,6 +10,7 @@ import (
 	"muster/checker"
 	"muster/internal/base/pool"
 	"muster/internal/base/words"
+	"muster/internal/harness/exact"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
 	"muster/internal/host/progress"
@@ -40,6 +41,8 @@ type candidate struct {
 	planned, finished, violations int
 	// unanswered is its first run, if that is broken and the base has not yet run it.
 	unanswered *outcome
+	// diverged is when the machines of the two builds first differed in one of its pairs, or 0.
+	diverged time.Duration
 	// dropped, if not empty, says why it is not compared.
 	dropped string
 }
@@ -53,8 +56,15 @@ type task struct {
 	seed          uint64
 	paired        bool
 	base, changed *outcome
-	err           error
+	pair          exact.Pair
+	// aside, if not nil, is the whole task. It runs beside other tasks, and the loop then calls its result.
+	aside  func(context.Context) (record func(), _ error)
+	record func()
+	err    error
 }
+
+// exists is false for the zero task.
+func (t task) exists() bool { return t.candidate != nil || t.aside != nil }
 
 // comparison is the state of one command.
 type comparison struct {
@@ -77,7 +87,9 @@ type comparison struct {
 	// lost names the scenarios that the new build refuses and the base accepts.
 	lost []string
 
-	test regression.Sequential
+	test  regression.Sequential
+	pairs pairs
+	api   api
 	// listed holds all cases of muster simulate, and started the cases that the source has provided.
 	listed, started []*candidate
 	// due holds the first runs that await the base.
@@ -96,9 +108,9 @@ type comparison struct {
 const (
 	// fewestPairs is how many pairs of runs a comparison makes even if none reaches the change.
 	fewestPairs = 8
-	// A drawn case that reaches the change runs on the base too if it is among the first alwaysPaired, or every
-	// pairedEvery-th, or if its run looks bad. A violation needs no base to be noticed, so the time that this saves
-	// goes into more cases.
+	// A drawn case that reaches the change runs on the base too. Once a difference is established, it does so only if
+	// it is among the first alwaysPaired, or every pairedEvery-th, or if its run looks bad. A violation needs no base
+	// to be noticed, so the time that this saves goes into more cases.
 	alwaysPaired, pairedEvery = 24, 3
 	// suspectShare is how many runs suspects may get for each run of a new case, beyond a head start that is enough to
 	// confirm a clear regression.
@@ -120,7 +132,7 @@ func (c *comparison) loop(ctx context.Context) error {
 	defer progress.IfSlow(c.Stderr, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
 		func() string { return status.Load().(string) })()
 	tasks := func(yield func(task) bool) {
-		for t := c.next(); t.candidate != nil && yield(t); t = c.next() {
+		for t := c.next(); t.exists() && yield(t); t = c.next() {
 		}
 	}
 	for more := true; more; { // the last results may call for further tasks
@@ -129,10 +141,15 @@ func (c *comparison) loop(ctx context.Context) error {
 			switch {
 			case limited.Err() != nil:
 				return ctx.Err()
+			case t.err != nil && t.aside != nil:
+				return t.err
 			case t.err != nil:
 				return fmt.Errorf("%s with seed %d: %w", t.scenario.Name, t.seed, t.err)
+			case t.aside != nil:
+				t.record()
+			default:
+				c.record(t)
 			}
-			c.record(t)
 			if c.test.Outcome() == regression.Worse && len(c.test.Report().Regressions) >= c.StopAfter {
 				return nil
 			}
@@ -144,12 +161,18 @@ func (c *comparison) loop(ctx context.Context) error {
 	return nil
 }
 
-func (b builds) do(ctx context.Context, t task) task {
+func (b *builds) do(ctx context.Context, t task) task {
+	if t.aside != nil {
+		t.record, t.err = t.aside(ctx)
+		return t
+	}
 	if t.changed == nil {
 		t.changed, t.err = b.runChanged(ctx, t.scenario, t.seed)
 	}
 	if t.paired && t.err == nil {
-		t.base, t.err = b.runBase(ctx, t.scenario, t.seed)
+		if t.base, t.err = b.runBase(ctx, t.scenario, t.seed); t.err == nil {
+			t.pair = exact.Compare(t.base.Run, t.changed.Run)
+		}
 	}
 	return t
 }
@@ -158,6 +181,12 @@ func (b builds) do(ctx context.Context, t task) task {
 func (c *comparison) next() (t task) {
 	if len(c.due) > 0 {
 		t, c.due = c.due[0], c.due[1:]
+		return t
+	}
+	if t = c.control(); t.exists() {
+		return t
+	}
+	if t = c.askAPI(); t.exists() {
 		return t
 	}
 	suspects := c.suspects()
@@ -261,11 +290,11 @@ func (c *comparison) screen(t task) {
 	}
 	if c.aim.relevant(functions) {
 		t.visits, c.reaching = visits, c.reaching+1
-		t.paired = t.paired || t.minimum > 0 || c.reaching <= alwaysPaired || c.reaching%pairedEvery == 0 ||
-			slices.ContainsFunc(t.changed.Sample.Figures, func(f checker.Figure) bool {
-				worst, known := c.worst[f.Name]
-				return !known || badness(f) > worst
-			})
+		t.paired = t.paired || t.minimum > 0 || !c.differs() || c.reaching <= alwaysPaired ||
+			c.reaching%pairedEvery == 0 || slices.ContainsFunc(t.changed.Sample.Figures, func(f checker.Figure) bool {
+			worst, known := c.worst[f.Name]
+			return !known || badness(f) > worst
+		})
 	}
 	if t.paired {
 		c.due = append(c.due, t)
@@ -274,8 +303,9 @@ func (c *comparison) screen(t task) {
 	}
 }
 
-// compare passes a pair of runs to the test.
+// compare takes in a pair of runs.
 func (c *comparison) compare(t task) {
+	c.addPair(t)
 	c.test.Add(t.scenario.Name, t.base.Sample, t.changed.Sample)
 	if t.changed.broken() && !t.base.broken() {
 		t.violations++

@@ -37,8 +37,9 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	if ctx.Err() != nil {
 		ended = exit.Failedf("interrupted; the runs of the base are cached")
 	}
+	unsaved := c.describeDifferences(ctx, &r)
 	ctx = context.WithoutCancel(ctx)
-	unsaved := cmp.Or(c.keepFindings(ctx, &r), c.keepOtherFailures(ctx, &r))
+	unsaved = cmp.Or(unsaved, c.keepFindings(ctx, &r), c.keepOtherFailures(ctx, &r))
 	why := outOfTime
 	if ended != nil {
 		why = "the comparison ended early"
@@ -61,6 +62,7 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 		unsaved = cmp.Or(unsaved, err)
 	}
 	c.describeReach(&r)
+	r.Repeat = c.repeat()
 	r.Notes = append(r.Notes, fmt.Sprintf("%s of %s took %v; %d came from the cache.",
 		words.Counted(c.runs, "run"), words.Counted(c.aim.cases, "case"), took.Round(time.Second), c.cached))
 	return c.write(r, errors.Join(ended, unsaved))
@@ -84,13 +86,17 @@ func (c *comparison) write(r regression.Report, earlier error) error {
 	}
 	err = errors.Join(earlier, err)
 	codes := map[regression.Outcome]int{regression.Worse: exit.Unexpected, regression.Undecided: exit.Failed}
-	return exit.With(exit.Worse(codes[r.Outcome], exit.Code(err)), err)
+	code := codes[r.Outcome]
+	if r.Exact.Fails() {
+		code = exit.Unexpected
+	}
+	return exit.With(exit.Worse(code, exit.Code(err)), err)
 }
 
 // job returns a run of the new build, in the comparison's folder.
 func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
 	j := scenarios.Job{
-		Scenario: c.builds.withDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.scenario.Name),
+		Scenario: c.builds.WithDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.scenario.Name),
 	}
 	j.Scenario.Seed = &seed
 	return j
@@ -205,12 +211,8 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 
 // describeReach adds how much of the change the runs have reached.
 func (c *comparison) describeReach(r *regression.Report) {
-	if lines := c.aim.Lines(); lines > 0 {
-		var missed int
-		missed, r.Unreached = c.aim.Unreached(c.aim.reached)
-		r.Notes = append(r.Notes, fmt.Sprintf("The runs reached %d of %s.",
-			lines-missed, words.Counted(lines, "changed line")))
-	}
+	missed, unreached := c.aim.Unreached(c.aim.reached)
+	r.Exact.Lines, r.Exact.Reached, r.Unreached = c.aim.Lines(), c.aim.Lines()-missed, unreached
 	if c.aim.Unmeasured > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("Coverage cannot show whether %s ran.",
 			words.Counted(c.aim.Unmeasured, "further changed line")))

@@ -2,9 +2,9 @@ package changes
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
+	"muster/internal/base/difference"
 	"muster/internal/inspect/coverage"
 )
 
@@ -169,20 +169,44 @@ func (l locator) near(all []*declaration, changed map[*coverage.Block]bool) map[
 // Lines returns the number of changed lines that are measured.
 func (t Targets) Lines() int { return len(t.lines) }
 
+// Place is a range of changed lines that run together, whenever one of some blocks does.
+type Place struct {
+	difference.Lines
+	Blocks coverage.Blocks
+}
+
+// Places returns the changed lines that are measured.
+func (t Targets) Places() (places []Place) {
+	for i, l := range t.lines {
+		if i > 0 && l.follows(t.lines[i-1]) && slices.Equal(l.blocks, t.lines[i-1].blocks) {
+			places[len(places)-1].Last = l.number
+		} else {
+			places = append(places, Place{l.span(), l.blocks})
+		}
+	}
+	return places
+}
+
+func (t target) follows(other target) bool { return t.in == other.in && t.number == other.number+1 }
+
+func (t target) span() difference.Lines {
+	return difference.Lines{File: t.in.file, First: t.number, Last: t.number, Declaration: t.in.names[0]}
+}
+
 // Unreached counts the changed lines that did not run, and lists them in ranges such as "store/log.go:8-12 in Append".
 func (t Targets) Unreached(reached coverage.Set) (count int, ranges []string) {
-	var first, last target
+	var last target
+	var span difference.Lines
 	for _, l := range t.lines {
 		if slices.ContainsFunc(l.blocks, func(b *coverage.Block) bool { return b.In(reached) }) {
 			continue
 		}
-		span := fmt.Sprint(l.number)
-		if l.in == last.in && l.number == last.number+1 {
-			span, ranges = fmt.Sprintf("%d-%d", first.number, l.number), ranges[:len(ranges)-1]
+		if l.follows(last) {
+			span.Last, ranges = l.number, ranges[:len(ranges)-1]
 		} else {
-			first = l
+			span = l.span()
 		}
-		count, last, ranges = count+1, l, append(ranges, fmt.Sprintf("%s:%s in %s", l.in.file, span, l.in.names[0]))
+		count, last, ranges = count+1, l, append(ranges, span.String())
 	}
 	return count, ranges
 }

@@ -41,6 +41,14 @@ func (b *Block) In(reached Set) bool { return slices.ContainsFunc(b.probes, reac
 // OwnProbes returns the probes in the block's own code. Unlike those of later blocks, they show when it ran.
 func (b *Block) OwnProbes() []int { return b.own }
 
+// TimingProbes returns OwnProbes, or without any, the probes of the later blocks that prove that it has run.
+func (b *Block) TimingProbes() []int {
+	if len(b.own) > 0 {
+		return b.own
+	}
+	return b.probes
+}
+
 // HasCode is false if nothing calls the block's function, or the compiler has merged it into its callers.
 func (b *Block) HasCode() bool { return len(b.probes) > 0 }
 

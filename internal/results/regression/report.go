@@ -52,6 +52,10 @@ type Report struct {
 
 	// Base and Changed name the builds.
 	Base, Changed string
+	// Exact is zero if the runs were not compared answer by answer.
+	Exact Exact
+	// Repeat is the command that makes the comparison again, or "".
+	Repeat string
 	// Decide holds the commands that decide an undecided comparison, one on each line.
 	Decide string
 	// Unreached are the changed lines that no run reached: "nodes/node/node.go:10-14".

@@ -1,0 +1,205 @@
+package difference
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// Noticeable is the smallest difference in time that makes two answers differ. One more packet on a link moves all
+// later ones by far less.
+const Noticeable = 100 * time.Millisecond
+
+// Answer is a response or a push that differs between two runs.
+type Answer struct {
+	// At is when the earlier side had it.
+	At time.Duration
+	// Kind, Base and Changed are as in Difference. Request says who asked for what.
+	Kind, Request, Base, Changed string
+}
+
+// Recurs reports whether another pair of runs has the same difference, at about the same time.
+func (a Answer) Recurs(in []Answer) bool {
+	return slices.ContainsFunc(in, func(b Answer) bool {
+		return a.Kind == b.Kind && a.Request == b.Request && (a.At-b.At).Abs() < Noticeable
+	})
+}
+
+// FirstRecord returns the index of the first record in which two histories differ at all, even by a nanosecond. It
+// returns -1 if they are identical. The index may be the length of one history.
+func FirstRecord(base, changed []model.Record) int {
+	var was, is []byte
+	for i := range min(len(base), len(changed)) {
+		was, is = encoded(was[:0], base[i]), encoded(is[:0], changed[i])
+		if !bytes.Equal(was, is) {
+			return i
+		}
+	}
+	if len(base) == len(changed) {
+		return -1
+	}
+	return min(len(base), len(changed))
+}
+
+func encoded(to []byte, r model.Record) []byte {
+	to, _ = r.AppendJSON(to) // it fails only on weights that no history file can hold
+	return to
+}
+
+// Answers returns the answers that differ, in order of time. Two responses are compared if a client sent the same
+// request at about the same time in both runs. The order of a list does not count, and neither does what happens
+// after the shorter history's end.
+func Answers(base, changed model.History) (all []Answer) {
+	was, is := streamsOf(base), streamsOf(changed)
+	for name := range is {
+		was[name] = was[name]
+	}
+	for _, name := range slices.SortedFunc(maps.Keys(was), stream.compare) {
+		if name.event == "" {
+			all = append(all, responses(was[name], is[name])...)
+		} else {
+			all = append(all, events(was[name], is[name])...)
+		}
+	}
+	end := min(base.Header.End, changed.Header.End) - Noticeable
+	all = slices.DeleteFunc(all, func(a Answer) bool { return a.At > end })
+	slices.SortStableFunc(all, func(a, b Answer) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// stream names a client's operations, or its events of one kind for one service.
+type stream struct {
+	client  string
+	event   model.Call
+	service model.Service
+}
+
+func (s stream) compare(t stream) int {
+	return cmp.Or(cmp.Compare(s.client, t.client), cmp.Compare(s.event, t.event), s.service.Compare(t.service))
+}
+
+// streamsOf splits a history. An event is an operation with only a completion.
+func streamsOf(h model.History) map[stream][]model.Operation {
+	streams := map[stream][]model.Operation{}
+	for _, o := range h.Operations() {
+		name := stream{client: o.Invoked.Client}
+		streams[name] = append(streams[name], o)
+	}
+	for _, r := range h.Records {
+		if r.Call == model.Pushed || r.Call == model.Watched || r.Call == model.ClientUnserved {
+			name := stream{r.Client, r.Call, r.Service}
+			streams[name] = append(streams[name], model.Operation{Completed: r})
+		}
+	}
+	return streams
+}
+
+// responses compares the operations of a client. It skips the requests that only one run has, because they follow
+// from an earlier difference.
+func responses(base, changed []model.Operation) (all []Answer) {
+	for len(base) > 0 && len(changed) > 0 {
+		was, is := base[0], changed[0]
+		if (was.Invoked.T-is.Invoked.T).Abs() >= Noticeable || !sameContent(was.Invoked, is.Invoked) {
+			if was.Invoked.T <= is.Invoked.T {
+				base = base[1:]
+			}
+			if is.Invoked.T <= was.Invoked.T {
+				changed = changed[1:]
+			}
+			continue
+		}
+		base, changed = base[1:], changed[1:]
+		a, differs := contrast(was.Completed, is.Completed)
+		before, now := was.Completed.T-was.Invoked.T, is.Completed.T-is.Invoked.T
+		if !differs && (before-now).Abs() < Noticeable {
+			continue
+		}
+		if !differs {
+			a = Answer{Kind: subject(is.Completed) + lateness(now > before)}
+			a.Base, a.Changed = "after "+words.Seconds(before), "after "+words.Seconds(now)
+		}
+		a.At, a.Request = min(was.Completed.T, is.Completed.T), request(was.Invoked)
+		all = append(all, a)
+	}
+	return all
+}
+
+// events compares the events of a stream.
+func events(base, changed []model.Operation) (all []Answer) {
+	for len(base)+len(changed) > 0 {
+		was, is := next(base), next(changed)
+		first := was
+		if is.T < was.T {
+			first = is
+		}
+		var a Answer
+		differs, inBase, inChanged := true, true, true
+		switch {
+		case (was.T - is.T).Abs() < Noticeable:
+			a, differs = contrast(was, is)
+		case sameContent(was, is):
+			a = Answer{Kind: subject(is) + lateness(is.T > was.T)}
+			a.Base, a.Changed = "at "+words.Seconds(was.T), "at "+words.Seconds(is.T)
+		case was.T < is.T:
+			a, inChanged = Answer{Kind: subject(was) + " is missing", Base: gist(was), Changed: nothingUntil(is)}, false
+		default:
+			a, inBase = Answer{Kind: subject(is) + " is new", Base: nothingUntil(was), Changed: gist(is)}, false
+		}
+		if inBase {
+			base = base[1:]
+		}
+		if inChanged {
+			changed = changed[1:]
+		}
+		if differs {
+			a.At, a.Request = first.T, request(first)
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// never is the time of the event after a stream's last.
+const never = time.Duration(1 << 62)
+
+func next(events []model.Operation) model.Record {
+	if len(events) == 0 {
+		return model.Record{T: never}
+	}
+	return events[0].Completed
+}
+
+func nothingUntil(next model.Record) string {
+	if next.T == never {
+		return "nothing until the end"
+	}
+	return fmt.Sprintf("nothing until %s", words.Seconds(next.T))
+}
+
+func lateness(later bool) string {
+	if later {
+		return " comes later"
+	}
+	return " comes earlier"
+}
+
+// sameContent reports whether two records differ only in their times, numbers and the order of their lists.
+func sameContent(a, b model.Record) bool {
+	return bytes.Equal(encoded(nil, content(a)), encoded(nil, content(b)))
+}
+
+func content(r model.Record) model.Record {
+	r.T, r.Op, r.Repeats = 0, 0, 0
+	if !slices.IsSortedFunc(r.Instances, byKey) {
+		r.Instances = slices.SortedStableFunc(slices.Values(r.Instances), byKey)
+	}
+	return r
+}
+
+func byKey(a, b model.Instance) int { return a.Key().Compare(b.Key()) }

@@ -1,0 +1,202 @@
+package difference
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// maxSide limits the description of one side, in characters.
+const maxSide = 160
+
+// Sides describes how two records differ. If that is only in their times, both descriptions are empty.
+func Sides(base, changed model.Record) (was, is string) {
+	a, _ := contrast(base, changed)
+	return a.Base, a.Changed
+}
+
+// contrast returns the kind and both sides of the first difference in the content of two records.
+func contrast(was, is model.Record) (a Answer, differs bool) {
+	if sameContent(was, is) {
+		return a, false
+	}
+	was, is = content(was), content(is)
+	var change string
+	switch failed, fails := hasFailed(was), hasFailed(is); {
+	case !failed && fails:
+		change, a.Base, a.Changed = "is a failure", gist(was), gist(is)
+	case failed && !fails:
+		change, a.Base, a.Changed = "is no longer a failure", gist(was), gist(is)
+	case failed && gist(was) != gist(is):
+		change, a.Base, a.Changed = "is another failure", gist(was), gist(is)
+	default:
+		if change, a.Base, a.Changed = otherInstance(was.Instances, is.Instances); change == "" {
+			var field string
+			field, a.Base, a.Changed = otherField("", generic(was), generic(is))
+			change = "differs in " + field
+		}
+	}
+	a.Kind = subject(was) + " " + change
+	a.Base, a.Changed = words.Truncated(a.Base, maxSide), words.Truncated(a.Changed, maxSide)
+	return a, true
+}
+
+func hasFailed(r model.Record) bool {
+	return r.Phase == model.Fail || r.Phase == model.Unknown || r.Call == model.ClientUnserved
+}
+
+// otherInstance describes the first difference between two sorted lists. change is empty if there is none.
+func otherInstance(was, is []model.Instance) (change, base, changed string) {
+	at := 0
+	for at < min(len(was), len(is)) && was[at].Key() == is[at].Key() {
+		at++
+	}
+	count := func(list []model.Instance, with string, one model.Instance) string {
+		return fmt.Sprintf("%s, %s %s", words.Counted(len(list), "instance"), with, one.Address())
+	}
+	switch {
+	case at < len(was) && (at == len(is) || byKey(was[at], is[at]) < 0):
+		return "lacks " + anInstance(was[at]), count(was, "with", was[at]), count(is, "without", was[at])
+	case at < len(is):
+		return "gains " + anInstance(is[at]), count(was, "without", is[at]), count(is, "with", is[at])
+	}
+	for i := range was {
+		if field, base, changed := otherField("", generic(was[i]), generic(is[i])); field != "" {
+			name := was[i].Address() + " has "
+			return fmt.Sprintf("differs in %s of %s", field, anInstance(was[i])), name + base, name + changed
+		}
+	}
+	return "", "", ""
+}
+
+func anInstance(i model.Instance) string {
+	if i.Ephemeral {
+		return "an ephemeral instance"
+	}
+	return "a persistent instance"
+}
+
+// generic returns a value as JSON's maps and slices. Numbers keep all their digits.
+func generic(value any) (decoded any) {
+	text, _ := json.Marshal(value) // it came from a history
+	decoder := json.NewDecoder(strings.NewReader(string(text)))
+	decoder.UseNumber()
+	_ = decoder.Decode(&decoded)
+	return decoded
+}
+
+// otherField returns the quoted name of the first field that differs, and both sides as "path value". The name is
+// empty if the values are equal. It does not descend into metadata, whose keys are the user's.
+func otherField(path string, was, is any) (field, base, changed string) {
+	before, isObject := was.(map[string]any)
+	if now, both := is.(map[string]any); isObject && both && !strings.HasSuffix(path, "metadata") {
+		names := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(now)))
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+			field, base, changed = otherField(strings.TrimPrefix(path+"."+name, "."), before[name], now[name])
+			if field != "" {
+				break
+			}
+		}
+		return field, base, changed
+	}
+	show := func(value any) string {
+		text, _ := json.Marshal(value) // it was decoded from JSON
+		return path + " " + string(text)
+	}
+	if show(was) == show(is) {
+		return "", "", ""
+	}
+	// A long list would hide its differing element behind the limit on the length.
+	listed, isList := was.([]any)
+	lists, both := is.([]any)
+	for same := 1; isList && both && min(len(listed), len(lists)) > 0 && show(listed[0]) == show(lists[0]); same++ {
+		listed, lists = listed[1:], lists[1:]
+		base = fmt.Sprintf("after %d equal, ", same)
+		was, is = listed, lists
+	}
+	return fmt.Sprintf("%q", path), base + show(was), base + show(is)
+}
+
+// subject names a kind of answer: "a list".
+func subject(r model.Record) string {
+	switch r.Call {
+	case model.Query, model.Observe, model.Select:
+		return "a list"
+	case model.Pushed:
+		return "a push"
+	case model.Watched:
+		return "a watch event"
+	case model.ClientUnserved:
+		return "an error of a connection or subscription"
+	}
+	return "the answer to a " + callName(r.Call) + " request"
+}
+
+func callName(call model.Call) string {
+	switch call {
+	case model.Query, model.Observe, model.Select:
+		return "list"
+	case model.Pushed:
+		return "subscription to"
+	case model.Watched:
+		return "watch"
+	case model.ClientUnserved:
+		return "connection or subscription"
+	case model.Heartbeat:
+		return "heartbeat"
+	case model.ProbeWrite:
+		return string(model.Register)
+	}
+	return string(call)
+}
+
+// request describes an invocation, or what an event answers: "e1 at n2: register 10.1.0.1:8080 in orders".
+func request(r model.Record) string {
+	text := r.Client
+	if r.Node != "" && r.Phase != model.Event { // which node pushes is part of the answer
+		text += " at " + r.Node
+	}
+	text += ": " + callName(r.Call)
+	if r.Instance != nil {
+		text += " " + r.Instance.Address() + " in"
+	}
+	if r.Service != (model.Service{}) {
+		text += " " + r.Service.String()
+	}
+	if r.Data != nil && r.Phase != model.Event {
+		text += " " + cmp.Or(r.Data.Key, r.Data.Store)
+	}
+	return strings.TrimSpace(text)
+}
+
+// gist summarizes a response or an event.
+func gist(r model.Record) string {
+	var parts []string
+	switch r.Phase {
+	case model.OK:
+		parts = append(parts, "success")
+	case model.Fail:
+		parts = append(parts, "failure")
+	case model.Unknown:
+		parts = append(parts, "unknown outcome")
+	}
+	if r.Instances != nil {
+		parts = append(parts, words.Counted(len(r.Instances), "instance"))
+	}
+	if r.Data != nil && r.Data.Entries != nil {
+		parts = append(parts, words.Plural(len(r.Data.Entries), "entry", "entries"))
+	}
+	if r.Status != 0 && hasFailed(r) {
+		parts = append(parts, fmt.Sprint("status ", r.Status))
+	}
+	if r.Error != "" {
+		parts = append(parts, r.Error)
+	}
+	return words.Truncated(cmp.Or(strings.Join(parts, ", "), "an event"), maxSide)
+}

@@ -1,0 +1,209 @@
+package against
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"muster/internal/base/difference"
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/internal/harness/exact"
+	"muster/internal/results/regression"
+)
+
+// pair is a case and a seed that both builds have run.
+type pair struct {
+	*candidate
+	seed uint64
+	exact.Pair
+	// broken is set if only the new build violated a property, and controlled once Confirm has been planned.
+	broken, controlled bool
+}
+
+func (p *pair) kind() string { return p.Answers[0].Kind }
+
+// pairs holds what the exact comparison of each pair has shown.
+type pairs struct {
+	all      []*pair
+	evidence exact.Evidence
+}
+
+// where returns the pairs that meet a condition.
+func (ps *pairs) where(condition func(*pair) bool) []*pair {
+	return slices.DeleteFunc(slices.Clone(ps.all), func(p *pair) bool { return !condition(p) })
+}
+
+func (ps *pairs) of(class exact.Class) []*pair {
+	return ps.where(func(p *pair) bool { return p.Class == class })
+}
+
+// addPair takes in the exact comparison of a task.
+func (c *comparison) addPair(t task) {
+	p := &pair{candidate: t.candidate, seed: t.seed, Pair: t.pair, broken: t.changed.broken() && !t.base.broken()}
+	if p.Class == exact.Identical && t.changed.broken() != t.base.broken() { // by an assertion or a leak
+		p.Class = exact.Shifted
+	}
+	if p.Diverged() && t.diverged == 0 {
+		t.diverged = p.Machines.To
+	}
+	c.pairs.all = append(c.pairs.all, p)
+	c.builds.Add(&c.pairs.evidence, p.Pair, t.changed.hits)
+}
+
+// differs reports whether a difference is established.
+func (c *comparison) differs() bool {
+	return len(c.api.found) > 0 || len(c.pairs.of(exact.Different)) > 0
+}
+
+// freeControls is how many doubtful pairs are controlled at once, and pairsPerControl how many pairs earn another.
+const freeControls, pairsPerControl = 2, 8
+
+// control returns the task that confirms a doubtful pair, or the zero task if none is due. It prefers a kind of
+// difference that has failed the fewest controls.
+func (c *comparison) control() task {
+	controlled := c.pairs.where(func(p *pair) bool { return p.controlled })
+	if len(controlled) >= freeControls+len(c.pairs.all)/pairsPerControl {
+		return task{}
+	}
+	established, failed := map[string]bool{}, map[string]int{}
+	for _, p := range c.pairs.of(exact.Different) {
+		established[p.kind()] = true
+	}
+	for _, p := range controlled {
+		failed[p.kind()]++
+	}
+	open := c.pairs.where(func(p *pair) bool {
+		return p.Class == exact.Doubtful && !p.controlled && !established[p.kind()]
+	})
+	if len(open) == 0 || len(established) >= maxShown {
+		return task{}
+	}
+	p := slices.MinFunc(open, func(a, b *pair) int {
+		return cmp.Or(trueFirst(a.broken, b.broken), failed[a.kind()]-failed[b.kind()], len(b.Answers)-len(a.Answers))
+	})
+	p.controlled = true
+	doubtful := p.Pair
+	return task{aside: func(ctx context.Context) (func(), error) {
+		result, err := c.builds.Confirm(ctx, p.scenario, p.seed, doubtful)
+		return func() { p.Pair = result }, err
+	}}
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// smaller orders pairs by their faults, and then by the time of their first differing answer.
+func smaller(a, b *pair) int {
+	return cmp.Or(len(a.scenario.Plan)-len(b.scenario.Plan), cmp.Compare(a.Answers[0].At, b.Answers[0].At))
+}
+
+// maxShown limits the kinds of difference in cases whose changed lines are located, which costs a run each.
+const maxShown = 3
+
+// describeDifferences adds the exact comparison to a report.
+func (c *comparison) describeDifferences(ctx context.Context, r *regression.Report) (err error) {
+	e := &r.Exact
+	e.Forbidden, e.Requests, e.Differences = c.FailOnDifference, c.api.requests, c.apiDifferences()
+	e.Identical = len(c.pairs.of(exact.Identical))
+	rescheduled := len(c.pairs.of(exact.Rescheduled))
+	e.Unequal = len(c.pairs.all) - e.Identical - rescheduled
+	if rescheduled > 0 {
+		r.Caveats = append(r.Caveats, words.Plural(rescheduled, "case has", "cases have")+" no exact comparison")
+		r.Notes = append(r.Notes, "An edit can move the delays of preemption, and always moves those of a slow CPU. "+
+			"Such cases are compared only by their verdicts and figures.")
+	}
+	for i, group := range c.groups(r.Regressions) {
+		p := group[0]
+		a, d := p.Answers[0], regression.Difference{Cases: len(group)}
+		d.Difference = difference.Difference{
+			Kind: a.Kind, Requests: []string{a.Request}, Base: a.Base, Changed: a.Changed,
+			Where: fmt.Sprintf("in %s with seed %d, at %s", p.scenario.Name, p.seed, words.Seconds(a.At)),
+		}
+		if i < maxShown {
+			d.Lines = c.suspectLines(ctx, p)
+		}
+		var unsaved error
+		d.Repeat, unsaved = c.repeatPair(p)
+		e.Differences, err = append(e.Differences, d), cmp.Or(err, unsaved)
+	}
+	if len(e.Differences) == 0 {
+		r.Notes = append(r.Notes, c.describeLesserEffects(ctx)...)
+	}
+	return err
+}
+
+// groups returns the pairs of each established kind of difference, with the pair to show first. The groups with a
+// regression come first, and then the largest.
+func (c *comparison) groups(regressions []regression.Finding) (groups [][]*pair) {
+	regressed := func(p *pair) bool {
+		return slices.ContainsFunc(regressions, func(f regression.Finding) bool { return f.Case == p.scenario.Name })
+	}
+	// The statistics have shown that a regression is no chance.
+	established := func(p *pair) bool { return p.Class == exact.Different || !c.differs() && regressed(p) }
+	byKind, kinds := facts.Grouped(c.pairs.where(func(p *pair) bool {
+		return p.Class == exact.Different || p.Class == exact.Doubtful
+	}), (*pair).kind, cmp.Compare)
+	for _, kind := range kinds {
+		group := byKind[kind]
+		slices.SortStableFunc(group, func(a, b *pair) int {
+			return cmp.Or(trueFirst(established(a), established(b)), smaller(a, b))
+		})
+		if established(group[0]) {
+			groups = append(groups, group)
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b []*pair) int {
+		return cmp.Or(trueFirst(slices.ContainsFunc(a, regressed), slices.ContainsFunc(b, regressed)), len(b)-len(a))
+	})
+	return groups
+}
+
+// suspectLines returns the changed lines that may have caused a pair to diverge. After an error it adds a note.
+func (c *comparison) suspectLines(ctx context.Context, p *pair) []difference.Lines {
+	lines, err := c.builds.Suspects(ctx, p.scenario, p.seed, p.Pair, c.pairs.evidence)
+	if err != nil && ctx.Err() == nil {
+		c.notes = append(c.notes, fmt.Sprintf("The changed line of a difference was not found: %v.", err))
+	}
+	return lines
+}
+
+// repeatPair returns the command that compares only one pair, and saves the scenario file that it names.
+func (c *comparison) repeatPair(p *pair) (string, error) {
+	file, err := c.saveScenario(p.candidate, p.seed)
+	flags := slices.Concat(numberFlag("--seed", &p.seed), countFlag("--seeds", 1))
+	return c.commandFor(0, "simulate", c.specOfFiles(), []string{file}, flags), err
+}
+
+// describeLesserEffects returns sentences on the pairs in which the change had an effect that is no difference.
+func (c *comparison) describeLesserEffects(ctx context.Context) (notes []string) {
+	cases := func(ps []*pair) string { return words.Counted(len(ps), "case") }
+	if shifted := c.pairs.of(exact.Shifted); len(shifted) > 0 {
+		notes = append(notes, fmt.Sprintf("In %s, clients got the same answers, within %s of the base's times.",
+			cases(shifted), words.Bound(difference.Noticeable)))
+	}
+	if doubtful := c.pairs.of(exact.Doubtful); len(doubtful) > 0 {
+		failed := c.pairs.where(func(p *pair) bool { return p.controlled && p.Class == exact.Doubtful })
+		notes = append(notes, fmt.Sprintf("In %s, the times shifted and then answers differed, as they do with another "+
+			"seed. %d of them ran again with other network latencies, and no difference recurred.",
+			cases(doubtful), len(failed)))
+	}
+	diverged := c.pairs.where((*pair).Diverged)
+	if len(diverged) == 0 {
+		return notes
+	}
+	note := "The nodes sent or stored something else in " + cases(diverged)
+	first := slices.MinFunc(diverged, func(a, b *pair) int { return cmp.Compare(a.Machines.To, b.Machines.To) })
+	if lines := c.suspectLines(ctx, first); len(lines) > 0 {
+		note += ", probably because of " + lines[0].String()
+	}
+	return append(notes, note+".")
+}

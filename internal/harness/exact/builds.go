@@ -1,0 +1,126 @@
+package exact
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"muster/internal/base/difference"
+	"muster/internal/inspect/changes"
+	"muster/internal/inspect/coverage"
+	"muster/model"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+// Builds are a base and a changed build. After Locate, the methods are safe for concurrent use.
+type Builds struct {
+	Base, Changed *simulated.Programs
+	// Defects are switched on in the changed build only.
+	Defects []string
+
+	// Targets holds the changed code, and Blocks all probed blocks of the changed build. Locate sets them.
+	Targets changes.Targets
+	Blocks  coverage.Blocks
+}
+
+// Locate finds the changed lines, and gives the changed build probes for them. After an error, the builds can still be
+// compared, but no line is named.
+func (b *Builds) Locate(ctx context.Context) error {
+	was, err := b.Base.Node().Guest().Sources(ctx)
+	if err != nil {
+		return err
+	}
+	is, err := b.Changed.Node().Guest().Sources(ctx)
+	if err != nil || len(was) == 0 || len(is) == 0 {
+		return cmp.Or(err, errors.New("the sources of a build are missing"))
+	}
+	found, err := changes.Between(was, is, b.Defects)
+	if err != nil {
+		return err
+	}
+	probed, err := b.Changed.Probed(ctx, append(found.Packages(), ".")...)
+	if err != nil { // there is no room for the probes of all changed dependencies
+		if probed, err = b.Changed.Probed(ctx); err != nil {
+			return err
+		}
+	}
+	blocks, err := coverage.BlocksOf(ctx, probed.Node())
+	if err == nil {
+		b.Changed, b.Blocks, b.Targets = probed, blocks, found.Targets(blocks)
+	}
+	return err
+}
+
+// WithDefects returns a scenario as the changed build runs it.
+func (b *Builds) WithDefects(s scenarios.Scenario) scenarios.Scenario {
+	s.Cluster = s.Cluster.With(b.Defects...)
+	return s
+}
+
+// controls is how often a doubtful answer must recur. A race that either side wins half of the time passes one control
+// with a probability of 1/4.
+const controls = 3
+
+// Confirm repeats a Doubtful pair with other network latencies, from when the machines first differed. If an answer
+// differs in the same way each time, the result is Different and has only such answers. Otherwise it is unchanged. The
+// scenario lacks the defects.
+func (b *Builds) Confirm(ctx context.Context, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
+	recurring := slices.Clone(p.Answers)
+	for control := uint64(1); control <= controls && len(recurring) > 0; control++ {
+		// The runs cannot stop sooner: until an answer has come, it is unknown whether it is missing or late.
+		until := recurring[len(recurring)-1].At + patience(s)
+		base, err := jittered(ctx, b.Base, s, seed, seed+control, Interval{p.Machines.From, until})
+		if err != nil {
+			return p, err
+		}
+		changed, err := jittered(ctx, b.Changed, b.WithDefects(s), seed, seed+control, Interval{p.Machines.From, until})
+		if err != nil {
+			return p, err
+		}
+		again := difference.Answers(base, changed)
+		recurring = slices.DeleteFunc(recurring, func(a difference.Answer) bool { return !a.Recurs(again) })
+	}
+	if len(recurring) > 0 {
+		p.Class, p.Answers = Different, recurring
+	}
+	return p, nil
+}
+
+// patience returns how long after one side's answer the other side's may come.
+func patience(s scenarios.Scenario) time.Duration {
+	const poll = 10 * time.Second // a subscriber's remedy for a lost push
+	return poll + s.Load.Timeout
+}
+
+// jittered returns the history of a run until the end of an interval, in which another seed draws the latencies.
+func jittered(
+	ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed, jitter uint64, during Interval,
+) (h model.History, _ error) {
+	err := partly(ctx, programs, s, seed, func(running *scenarios.Execution, stage *simulated.Stage) error {
+		if running.To(ctx, during.From) == nil { // an early end is part of the history
+			stage.World().ReseedNetwork(jitter)
+			_ = running.To(ctx, during.To)
+		}
+		in, _, err := running.Input()
+		h, h.Header.End = in.History, running.Now()
+		return err
+	})
+	return h, err
+}
+
+// partly begins a run in memory, lets drive advance it, and discards it.
+func partly(
+	ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed uint64,
+	drive func(*scenarios.Execution, *simulated.Stage) error,
+) error {
+	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
+	running, err := scenarios.Begin(ctx, stage, s, seed, scenarios.NoFolder)
+	if err == nil {
+		err = errors.Join(drive(running, stage), running.Abandon())
+	}
+	return cmp.Or(ctx.Err(), errors.Join(err, stage.Close()))
+}

@@ -1,0 +1,145 @@
+package exact
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"muster/internal/base/difference"
+	"muster/internal/inspect/changes"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim"
+)
+
+// Evidence counts, for each of Targets.Places, the pairs in which it ran. The zero value has no pairs.
+type Evidence struct {
+	// diverged counts the pairs whose machines differed, and before those among them in which a place ran by then.
+	diverged int
+	before   map[int]int
+	// harmless counts the other pairs in which a place ran.
+	harmless map[int]int
+}
+
+// hitPrecision is how long after its block has run a sim.Hit may be dated.
+const hitPrecision = 50 * time.Millisecond
+
+// Add adds a pair with the hits of its changed run to the evidence.
+func (b *Builds) Add(e *Evidence, p Pair, hits []sim.Hit) {
+	if p.Class == Rescheduled {
+		return
+	}
+	if e.before == nil {
+		e.before, e.harmless = map[int]int{}, map[int]int{}
+	}
+	counts, until := e.harmless, time.Duration(math.MaxInt64)
+	if p.Diverged() {
+		e.diverged++
+		counts, until = e.before, p.Machines.To+hitPrecision
+	}
+	for place := range b.runsOf(stepsOf(hits), until) {
+		counts[place]++
+	}
+}
+
+// unexplained is the probability that machines differ before the place at fault has run, because of a second cause.
+const unexplained = 0.05
+
+// logLikelihood returns how well a place explains which pairs diverged, if it has an effect in a fixed share of those
+// in which it runs.
+func (e Evidence) logLikelihood(place int) float64 {
+	before, harmless := float64(e.before[place]), float64(e.harmless[place])
+	share := (before + 0.5) / (before + harmless + 1)
+	return before*math.Log(share) + harmless*math.Log(1-share) + (float64(e.diverged)-before)*math.Log(unexplained)
+}
+
+// maxSuspects limits the lines that are named for a difference.
+const maxSuspects = 3
+
+// Suspects repeats the changed run of a pair, and returns the changed lines that ran before its machines differed, the
+// likeliest cause first. The scenario lacks the defects.
+func (b *Builds) Suspects(
+	ctx context.Context, s scenarios.Scenario, seed uint64, p Pair, e Evidence,
+) ([]difference.Lines, error) {
+	if b.Targets.Lines() == 0 {
+		return nil, nil
+	}
+	var steps []sim.ProbeStep
+	stepped := b.Changed.WithSteps()
+	err := partly(ctx, stepped, b.WithDefects(s), seed, func(running *scenarios.Execution, stage *simulated.Stage) error {
+		_ = running.To(ctx, p.Machines.To) // an early end leaves the steps until then
+		steps = stage.World().Steps(stepped.Node())
+		return nil
+	})
+	return b.rank(steps, p.Machines, e), err
+}
+
+// SuspectsAmong is like Suspects for a short run of which only the hits are known, and which ended with the difference.
+func (b *Builds) SuspectsAmong(hits []sim.Hit, e Evidence) []difference.Lines {
+	var end time.Duration
+	for _, hit := range hits {
+		end = max(end, hit.At)
+	}
+	return b.rank(stepsOf(hits), Interval{end, end + hitPrecision}, e)
+}
+
+// rank orders the places that ran before an effect. A place is likely the cause if it ran just before, and seldom
+// earlier, when it had no effect. So its score is the mean of 1/age over its runs, times its likelihood by the other
+// pairs.
+func (b *Builds) rank(steps []sim.ProbeStep, effect Interval, e Evidence) (lines []difference.Lines) {
+	places, score := b.Targets.Places(), map[int]float64{}
+	var order []int
+	for place, times := range b.runsOf(steps, effect.To) {
+		closeness := 0.0
+		for _, at := range times {
+			closeness += 1 / max(effect.To-at, effect.To-effect.From, time.Millisecond).Seconds()
+		}
+		order, score[place] = append(order, place), math.Log(closeness/float64(len(times)))+e.logLikelihood(place)
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(score[b], score[a]), a-b) })
+	for _, place := range order[:min(len(order), maxSuspects)] {
+		lines = append(lines, places[place].Lines)
+	}
+	return lines
+}
+
+// runsOf returns when places ran before a time, by their index.
+func (b *Builds) runsOf(steps []sim.ProbeStep, before time.Duration) map[int][]time.Duration {
+	placesOf := map[int][]int{}
+	for i, place := range b.Targets.Places() {
+		for _, probe := range probesOf(place) {
+			placesOf[probe] = append(placesOf[probe], i)
+		}
+	}
+	runs := map[int][]time.Duration{}
+	for _, step := range steps {
+		if step.At >= before {
+			continue
+		}
+		var places []int
+		for _, probe := range step.Probes {
+			places = append(places, placesOf[int(probe)]...)
+		}
+		slices.Sort(places)
+		for _, place := range slices.Compact(places) {
+			runs[place] = append(runs[place], step.At)
+		}
+	}
+	return runs
+}
+
+func probesOf(place changes.Place) (probes []int) {
+	for _, block := range place.Blocks {
+		probes = append(probes, block.TimingProbes()...)
+	}
+	return probes
+}
+
+func stepsOf(hits []sim.Hit) (steps []sim.ProbeStep) {
+	for _, hit := range hits {
+		steps = append(steps, sim.ProbeStep{At: hit.At, Machine: hit.Machine, Probes: []int32{int32(hit.Probe)}})
+	}
+	return steps
+}

@@ -1,0 +1,71 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+
+	"muster/internal/base/words"
+	"muster/internal/results/regression"
+)
+
+// maxDifferences is the number of differences that a terminal and the page show in full.
+const maxDifferences = 3
+
+// shownDifference is a difference with the texts that all formats share.
+type shownDifference struct{ regression.Difference }
+
+// Title returns the kind as the beginning of a sentence.
+func (d shownDifference) Title() string { return words.Capitalized(d.Kind) }
+
+// Place continues Title: ", in 12 cases. The smallest is in split with seed 3, at 41.200 s."
+func (d shownDifference) Place() string {
+	if d.Cases > 1 {
+		return fmt.Sprintf(", in %d cases. The smallest is %s.", d.Cases, d.Where)
+	}
+	return ", " + d.Where + "."
+}
+
+// block returns the rows as lines with aligned labels.
+func (d shownDifference) block() (lines []string) {
+	for _, row := range d.Rows() {
+		lines = append(lines, fmt.Sprintf("%-8s %s", row.Label, row.Text))
+	}
+	return lines
+}
+
+// sameness is the headline of builds that no client could tell apart.
+func sameness(e regression.Exact) string {
+	text := "the same: no client saw a difference in " + words.Counted(e.Identical, "case")
+	if e.Requests > 0 {
+		text += " and " + words.Counted(e.Requests, "generated request")
+	}
+	if e.Lines > 0 {
+		text += fmt.Sprintf(", which reached %d of %s", e.Reached, words.Counted(e.Lines, "changed line"))
+	}
+	return text
+}
+
+// differentIn is the headline of builds that differ and are no worse.
+func differentIn(e regression.Exact) string {
+	ways := "different in " + words.Counted(len(e.Differences), "way")
+	if e.Forbidden {
+		return ways + ", which --fail-on-difference forbids"
+	}
+	return ways + ", but no worse"
+}
+
+// furtherKinds returns a sentence that names differences, or "" if there are none.
+func furtherKinds(all []regression.Difference) string {
+	const maxNamed = 8
+	var kinds []string
+	for _, d := range all[:min(len(all), maxNamed)] {
+		kinds = append(kinds, d.Kind)
+	}
+	if len(all) > maxNamed {
+		kinds = append(kinds, fmt.Sprintf("and %d more", len(all)-maxNamed))
+	}
+	if len(kinds) == 0 {
+		return ""
+	}
+	return "Further differences: " + strings.Join(kinds, "; ") + "."
+}

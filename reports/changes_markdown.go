@@ -1,0 +1,146 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+
+	"muster/internal/base/visible"
+	"muster/internal/base/words"
+	"muster/internal/results/regression"
+)
+
+// WriteMarkdown writes the comparison for a pull request or a job's summary.
+func (c Changes) WriteMarkdown(w io.Writer) error {
+	_, err := io.WriteString(w, bounded(c.markdown(), codeSpan(ComparisonFile)+" has them."))
+	return err
+}
+
+// markdown returns one screen: the outcome, the first regression with its plot, the first difference, the lines that no
+// run reached, and one command. A click shows the rest.
+func (c Changes) markdown() string {
+	var out, rest strings.Builder
+	s := c.shown()
+	fmt.Fprintf(&out, "## muster: %s\n\n", cell(s.Headline))
+	label, command := s.firstCommand()
+	for i, f := range s.Findings {
+		to := &rest
+		if i == 0 {
+			to = &out
+		}
+		fmt.Fprintf(to, "**%s**%s %s\n\n", cell(f.Cause()), cell(f.Effects()), cell(f.Evidence))
+		if i == 0 {
+			writeCode(to, textPlot(f.Series[0])...)
+		} else if f.Replay != "" {
+			fmt.Fprintf(to, "Replay: %s\n\n", codeSpan(f.Replay))
+		}
+	}
+	for i, d := range s.Differences {
+		to := &rest
+		if i == 0 {
+			to = &out
+		}
+		fmt.Fprintf(to, "**%s**%s\n\n", cell(d.Title()), cell(d.Place()))
+		if writeCode(to, d.block()...); d.Repeat != "" && d.Repeat != command {
+			fmt.Fprintf(to, "Repeat: %s\n\n", codeSpan(d.Repeat))
+		}
+	}
+	if n := len(c.Unreached); n > 0 {
+		fmt.Fprintf(&out, "%s:\n\n", s.UnreachedTitle)
+		writeList(&out, c.Unreached[:min(n, maxUnreached)])
+		if n > maxUnreached {
+			rest.WriteString("Further changed lines that no run reached:\n\n")
+			writeList(&rest, c.Unreached[maxUnreached:])
+		}
+	}
+	if command != "" {
+		fmt.Fprintf(&out, "%s:\n\n", label)
+		writeCode(&out, strings.Split(command, "\n")...)
+	}
+	for _, f := range c.Others {
+		fmt.Fprintf(&rest, "%s %s\n\n", cell(f.Sentence()), codeSpan(f.Replay))
+	}
+	for _, text := range s.paragraphs() {
+		fmt.Fprintf(&rest, "%s\n\n", cell(text))
+	}
+	fmt.Fprintf(&out, "<details><summary>%s</summary>\n\n%s</details>\n\n", s.restTitle(), rest.String())
+	return out.String()
+}
+
+// firstCommand returns the command that the reader needs next, or "".
+func (s shownChanges) firstCommand() (label, command string) {
+	switch {
+	case s.Decide != "":
+		return "To decide", s.Decide
+	case len(s.Findings) > 0 && s.Findings[0].Replay != "":
+		return "To replay the worst run", s.Findings[0].Replay
+	case len(s.Differences) > 0:
+		return "To repeat", cmp.Or(s.Differences[0].Repeat, s.Repeat)
+	}
+	return "To repeat", s.Repeat
+}
+
+// restTitle says what a click shows.
+func (s shownChanges) restTitle() string {
+	parts := []string{"Details"}
+	if n := len(s.Findings) - 1; n > 0 {
+		parts = append(parts, words.Counted(n, "more finding"))
+	}
+	if n := len(s.Exact.Differences) - 1; n > 0 {
+		parts = append(parts, words.Counted(n, "more difference"))
+	}
+	if n := len(s.Others); n > 0 {
+		parts = append(parts, words.Plural(n, "failure that is", "failures that are")+" not shown to be new")
+	}
+	return words.ListOf(parts)
+}
+
+// writeCode writes an indented block, in which no text is markup. It must follow a paragraph.
+func writeCode(to *strings.Builder, lines ...string) {
+	for _, line := range lines {
+		fmt.Fprintf(to, "    %s\n", visible.OneLine(line))
+	}
+	to.WriteString("\n")
+}
+
+func writeList(to *strings.Builder, code []string) {
+	for _, item := range code {
+		fmt.Fprintf(to, "- %s\n", codeSpan(item))
+	}
+	to.WriteString("\n")
+}
+
+// textPlot draws the runs of both builds with characters, because a job's summary cannot show a picture of that job.
+func textPlot(s regression.Series) []string {
+	const width = 50
+	if s.Failure != nil {
+		row := func(runs []float64) string {
+			var marks strings.Builder
+			for _, failed := range slices.Backward(slices.Sorted(slices.Values(runs))) {
+				marks.WriteString(map[bool]string{true: "x", false: "."}[failed > 0])
+			}
+			return words.Truncated(marks.String(), width)
+		}
+		return []string{"base     " + row(s.Base), "changed  " + row(s.Changed), "         x fails, . passes"}
+	}
+	unit, base, changed := inReadableUnit(s)
+	top := slices.Max(slices.Concat(base, changed, []float64{math.SmallestNonzeroFloat64}))
+	row := func(values []float64) string {
+		var counts [width + 1]int
+		for _, value := range values {
+			counts[int(math.Round(max(0, value)/top*width))]++
+		}
+		var marks strings.Builder
+		for _, n := range counts {
+			marks.WriteByte(" 123456789+"[min(n, 10)])
+		}
+		return "|" + marks.String() + "|"
+	}
+	return []string{
+		"base     " + row(base), "changed  " + row(changed),
+		fmt.Sprintf("          0%*s   (digits count runs)", width, fmt.Sprintf("%.3g %s", top, unit)),
+	}
+}
