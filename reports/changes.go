@@ -110,6 +110,18 @@ func (c Changes) shown() shownChanges {
 	return s
 }
 
+// result returns the outcome in a word or two, for programs.
+func (c Changes) result() string {
+	switch {
+	case c.Outcome == regression.Worse:
+	case len(c.Exact.Differences) > 0:
+		return "different"
+	case c.Outcome == regression.NoWorse && (c.Exact.Same() || c.Cases == 0):
+		return "the same"
+	}
+	return string(c.Outcome)
+}
+
 // paragraphs returns the texts that follow the findings.
 func (s shownChanges) paragraphs() []string {
 	all := append([]string{s.Further, s.Sensitivity, s.Scope}, s.Notes...)
@@ -171,7 +183,14 @@ func (c Changes) WriteText(w io.Writer) error {
 // forbidden difference is a further failure.
 func (c Changes) junit() junitSuites {
 	s := c.shown()
-	suite := junitSuite{Name: "comparison", Time: junitTime(0), Properties: []junitProperty{{"outcome", s.Headline}}}
+	suite := junitSuite{Name: "comparison", Time: junitTime(0), Properties: []junitProperty{
+		{"outcome", s.Headline}, {"result", c.result()},
+	}}
+	for _, d := range s.Differences[:min(len(s.Differences), 1)] {
+		for _, l := range d.Lines {
+			suite.Properties = append(suite.Properties, junitProperty{"line", l.String()})
+		}
+	}
 	add := func(one junitCase) {
 		one.Classname, one.Time = "muster.comparison", junitTime(0)
 		suite.Tests, suite.Cases = suite.Tests+1, append(suite.Cases, one)

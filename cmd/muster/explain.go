@@ -20,6 +20,9 @@ shrinks the case and names the faults that are needed. It makes similar passing 
 which the failure is certain, and ranks the source lines and log lines that separate these runs. It also says how many
 clean seeds would confirm a fix, and where its evidence is weak.
 
+If you know a revision without the failure, name it with --against. The explanation then begins with the first answer
+that differs from that build's, and with the changed line that ran before it. That replaces the ranking.
+
 The result is printed, and added to the top of the run's report with a diagram of the messages. Its times are those of
 the reduced run, which replaces RUN_FOLDER-reduced. Lines are ranked in the server's own module, or in --coverpkg.
 
@@ -28,7 +31,7 @@ For the run of a Go test, call it in the test's module, or add -muster.explain=2
 Exit codes: 0 the explanation was written, even a weak one; 2 there is nothing to explain, or it was interrupted.`
 
 func newExplainCommand() *cobra.Command {
-	var property string
+	var property, against string
 	var budget time.Duration
 	command := &cobra.Command{
 		Use:         "explain RUN_FOLDER",
@@ -36,6 +39,7 @@ func newExplainCommand() *cobra.Command {
 		Annotations: simulating,
 		Long:        explainHelp,
 		Example: `  muster explain runs/leader-isolated-leaseReads-seed1
+  muster explain runs/split-seed7 --against main                              # it passes on main
   muster explain runs/calm-skipSync-seed1 --property no-loss --budget 30s
   muster explain runs/split-seed7 --coverpkg ./...,github.com/hashicorp/raft   # suspect a library too`,
 		Args: needs(1, 1, "the folder of a simulated run"),
@@ -52,7 +56,7 @@ func newExplainCommand() *cobra.Command {
 			covered, _ := command.Context().Value(coveringKey{}).(covering)
 			err = explain.Request{
 				Folder: run.Folder(folder), Reduced: run.Folder(reduced), Property: checker.Property(property),
-				Budget: budget, Packages: covered.packages,
+				Against: against, Budget: budget, Packages: covered.packages,
 				Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}.Run(command.Context())
 			if err != nil {
@@ -63,6 +67,8 @@ func newExplainCommand() *cobra.Command {
 	}
 	command.Flags().StringVar(&property, "property", "",
 		"the violated `PROPERTY` to explain (default: the first that was violated unexpectedly)")
+	command.Flags().StringVar(&against, "against", "",
+		"a `BASE` on which the run passes: a git revision, a folder or a version")
 	command.Flags().DurationVar(&budget, "budget", 2*time.Minute,
 		"the CPU `time` for runs, without builds; it stops sooner if the evidence is clear")
 	completeProperty(command)

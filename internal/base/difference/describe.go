@@ -15,10 +15,21 @@ import (
 // maxSide limits the description of one side, in characters.
 const maxSide = 160
 
-// Sides describes how two records differ. If that is only in their times, both descriptions are empty.
-func Sides(base, changed model.Record) (was, is string) {
-	a, _ := contrast(base, changed)
-	return a.Base, a.Changed
+// Sides describes the first of each side's records, and the part in which their contents differ.
+func Sides(base, changed []model.Record) (was, is string) {
+	summary := func(records []model.Record) string {
+		if len(records) == 0 {
+			return "nothing more"
+		}
+		return fmt.Sprintf("at %v, %s (%s)", records[0].T, request(records[0]), records[0].Phase)
+	}
+	was, is = summary(base), summary(changed)
+	if len(base) > 0 && len(changed) > 0 && request(base[0]) == request(changed[0]) {
+		if a, differs := contrast(base[0], changed[0]); differs {
+			was, is = was+": "+a.Base, is+": "+a.Changed
+		}
+	}
+	return was, is
 }
 
 // contrast returns the kind and both sides of the first difference in the content of two records.

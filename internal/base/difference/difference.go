@@ -15,7 +15,7 @@ type Difference struct {
 	Kind string `json:"kind"`
 	// Where names the case and the time: "in split with seed 3, at 41.200 s".
 	Where string `json:"where"`
-	// Requests lead to the answer, which is that of the last one.
+	// Requests lead to the answer, which is that of the last one. There are none if no client saw it.
 	Requests []string `json:"requests"`
 	// Base and Changed describe the differing parts of both answers.
 	Base    string `json:"base"`
@@ -53,9 +53,9 @@ func (d Difference) Rows() (rows []Row) {
 			rows, first = append(rows, Row{first, text}), later
 		}
 	}
-	add("request", "then", d.Requests...)
-	add("base", "", d.Base)
-	add("changed", "", d.Changed)
+	if add("request", "then", d.Requests...); len(d.Requests) > 0 {
+		rows = append(rows, Row{"base", d.Base}, Row{"changed", d.Changed})
+	}
 	var lines []string
 	for _, l := range d.Lines {
 		lines = append(lines, l.String())

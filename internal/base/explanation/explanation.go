@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"time"
 
+	"muster/internal/base/difference"
 	"muster/model/run"
 )
 
@@ -22,6 +23,8 @@ type Explanation struct {
 	// TraceHash identifies the run that was explained.
 	TraceHash string `json:"trace_hash"`
 	Property  string `json:"property"`
+	// Change is nil unless the run passes on a base. Its times are those of the run itself.
+	Change *Change `json:"change,omitempty"`
 	// Reduced is the name of the reduced run's folder, beside this one. It is empty if this is the reduced run.
 	Reduced string `json:"reduced,omitempty"`
 	// Nodes compares the size of the reduced run's cluster with the original's. It is zero for a Go test.
@@ -46,6 +49,17 @@ type Explanation struct {
 	// Runs counts the failing runs among all that were compared.
 	Runs Share         `json:"runs"`
 	CPU  time.Duration `json:"cpu_ns"`
+}
+
+// Change is the first difference between a failing run and the same run on a base, where it passes.
+type Change struct {
+	Against string `json:"against"`
+	difference.Difference
+}
+
+// Text introduces the rows of the difference.
+func (c Change) Text() string {
+	return fmt.Sprintf("The run passes on %s. The first difference is that %s, %s.", c.Against, c.Kind, c.Where)
 }
 
 // Share counts those with some trait among a number of runs or nodes.

@@ -126,8 +126,14 @@ func (e Explanation) String() string {
 		}
 		fmt.Fprintf(table, "  %-8s %s\n", heading, visible.OneLine(content))
 	}
+	if e.Change != nil {
+		row("Change", e.Change.Text())
+		for _, r := range e.Change.Rows() {
+			row("Change", fmt.Sprintf("%-8s %s", r.Label, r.Text))
+		}
+	}
 	if e.Reduced != "" {
-		row("Run", "Times and machines are those of "+e.Reduced+e.NodesText()+".")
+		row("Run", "The following times and machines are those of "+e.Reduced+e.NodesText()+".")
 	}
 	row("Faults", e.FaultsText())
 	for _, loss := range e.Losses {

@@ -2,21 +2,18 @@ package against
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
 	"muster/checker"
 	"muster/internal/harness/exact"
-	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
 	"muster/internal/results/regression"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 	"muster/sim"
-	"muster/sim/trace"
 )
 
 // builds runs cases on the two builds, in memory. It is safe for concurrent use.
@@ -120,21 +117,15 @@ func (b *builds) unknownDefect(s scenarios.Scenario) (string, error) {
 	return "", nil
 }
 
-// measure makes a run and judges it. An error means a problem on the host, not a failed run.
+// measure makes a run. An error means a problem on the host, not a failed run.
 func measure(ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed uint64) (*outcome, error) {
-	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Begin(ctx, stage, s, seed, scenarios.NoFolder)
+	made, err := exact.Make(ctx, programs, s, seed)
 	if err != nil {
 		return nil, err
 	}
-	result, in := runner.Conclude(ctx, running)
-	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
-		return nil, err
-	}
-	ending := result.Run.Ending().Kind
+	ending := made.Run.Ending().Kind
 	return &outcome{
-		Sample:     regression.NewSample(result.Run, result.Verdicts, checker.Measure(in)),
-		Unplayable: ending == run.InjectionFailed, exited: ending == run.Exited, hits: stage.Hits(),
-		Run: exact.RunOf(stage, in),
+		Sample: regression.NewSample(made.Run, made.Verdicts, checker.Measure(made.Input)), Run: made.Exact,
+		Unplayable: ending == run.InjectionFailed, exited: ending == run.Exited, hits: made.Hits,
 	}, nil
 }

@@ -123,11 +123,8 @@ func (c *comparison) describeDifferences(ctx context.Context, r *regression.Repo
 	}
 	for i, group := range c.groups(r.Regressions) {
 		p := group[0]
-		a, d := p.Answers[0], regression.Difference{Cases: len(group)}
-		d.Difference = difference.Difference{
-			Kind: a.Kind, Requests: []string{a.Request}, Base: a.Base, Changed: a.Changed,
-			Where: fmt.Sprintf("in %s with seed %d, at %s", p.scenario.Name, p.seed, words.Seconds(a.At)),
-		}
+		name := fmt.Sprintf("%s with seed %d", p.scenario.Name, p.seed)
+		d := regression.Difference{Difference: p.Difference(name), Cases: len(group)}
 		if i < maxShown {
 			d.Lines = c.suspectLines(ctx, p)
 		}

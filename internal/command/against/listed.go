@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"maps"
 	"math/rand/v2"
 
 	"muster/internal/harness/system"
@@ -19,7 +18,7 @@ type listed struct{ waiting []*candidate }
 func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 	l := &listed{}
 	for _, s := range fitted {
-		s = c.withoutDefects(s)
+		s = c.builds.WithoutDefects(s)
 		l.waiting = append(l.waiting, &candidate{
 			scenario: s.WithFailoverProbe(), seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
 			minimum: cmp.Or(c.seeds, (fewestPairs+len(fitted)-1)/len(fitted)),
@@ -35,20 +34,11 @@ func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 	return l
 }
 
-// withoutDefects returns a fitted scenario as the base runs it.
-func (c *comparison) withoutDefects(s scenarios.Scenario) scenarios.Scenario {
-	s.Cluster.Failpoints = maps.Clone(s.Cluster.Failpoints)
-	for failpoint := range (scenarios.Cluster{}).With(c.Spec.Defects...).Failpoints {
-		delete(s.Cluster.Failpoints, failpoint)
-	}
-	return s
-}
-
 // lostScenarios returns the names of the scenarios with a flag that the new build refuses, if the base accepts them.
 func (c *comparison) lostScenarios(ctx context.Context) (names []string, _ error) {
 	var refused []scenarios.Scenario
 	for _, s := range c.builds.changed.Refused {
-		refused = append(refused, c.withoutDefects(s))
+		refused = append(refused, c.builds.WithoutDefects(s))
 	}
 	accepted, _, err := c.builds.base.Supported(ctx, refused, io.Discard)
 	if err != nil && !errors.Is(err, system.ErrUnknownFlag) {

@@ -34,6 +34,8 @@ type Request struct {
 	Folder, Reduced run.Folder
 	// Property is the violated one. If it is empty, it is the first that was violated unexpectedly.
 	Property checker.Property
+	// Against, if not empty, names a build on which the run may pass; see system.Spec.Base.
+	Against string
 	// Budget limits the CPU time after the programs are loaded.
 	Budget time.Duration
 	// Packages selects the code whose lines are ranked.
@@ -54,19 +56,28 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var change *explanation.Change
+	var doubts []string
+	if r.Against != "" {
+		if change, doubts, err = r.compareWithBase(ctx, failure); err != nil {
+			return err
+		}
+	}
 	s, err := newSubject(ctx, failure, r.Packages, string(r.Reduced)+runs.ScenarioExtension)
 	if err != nil {
 		return err
 	}
 	began := self.CPUTime()
 	result, err := diagnose.Explain(ctx, s, diagnose.Options{
-		Code: &s.code, Budget: r.Budget, Progress: func(stage string) {
+		Code: &s.code, Budget: r.Budget, Unranked: change != nil && len(change.Lines) > 0,
+		Progress: func(stage string) {
 			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (self.CPUTime() - began).Seconds(), stage)
 		},
 	})
 	if err := errors.Join(err, s.forks.Close()); err != nil {
 		return err
 	}
+	result.Change, result.Doubts = change, append(doubts, result.Doubts...)
 	job := scenarios.Job{Scenario: cases.Scenario(result.Case), Seed: before.Seed, Folder: r.Reduced}
 	reduced := simulate.RunAndSave(ctx, failure.System, job)
 	if reduced.Err != nil {
@@ -90,6 +101,9 @@ func (r Request) Run(ctx context.Context) error {
 func (r Request) explainTest(ctx context.Context, before run.Run) error {
 	if r.Property != "" {
 		return errors.New("--property does not apply to a Go test, whose first failure is explained")
+	}
+	if r.Against != "" {
+		return errors.New("--against does not apply to a Go test; run the test on that revision instead")
 	}
 	_, notARun := r.Reduced.ReadRun()
 	if entries, _ := os.ReadDir(string(r.Reduced)); notARun != nil && len(entries) > 0 {

@@ -1,14 +1,13 @@
 package replay
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/difference"
 	"muster/internal/base/words"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/simtestcore"
@@ -67,9 +66,6 @@ func compare(
 	return report, nil
 }
 
-// maxShown limits a record of a history in a report, in bytes.
-const maxShown = 200
-
 // firstOtherAnswer describes the first records in which two histories differ. It returns "" if there are none.
 func firstOtherAnswer(original, again run.Folder) (string, error) {
 	var both [2][]model.Record
@@ -80,45 +76,14 @@ func firstOtherAnswer(original, again run.Folder) (string, error) {
 		}
 		both[i] = history.Records
 	}
-	was, now, at := both[0], both[1], 0
-	for at < min(len(was), len(now)) && reflect.DeepEqual(was[at], now[at]) {
-		at++
-	}
-	if at == max(len(was), len(now)) {
+	at := difference.FirstRecord(both[0], both[1])
+	if at < 0 {
 		return "", nil
 	}
+	was, now := difference.Sides(both[0][at:], both[1][at:])
 	// The first line of the file is its header.
 	return fmt.Sprintf("the clients' histories first differ in line %d of %s:\n    was: %s\n    now: %s",
-		at+2, run.HistoryFile, describe(was[at:], now[at:]), describe(now[at:], was[at:])), nil
-}
-
-// describe summarizes the first of some records, and adds the part in which it differs from the first of the others.
-func describe(records, others []model.Record) string {
-	if len(records) == 0 {
-		return "nothing more"
-	}
-	summary := func(r model.Record) string {
-		text := fmt.Sprintf("at %v, %s: %s %s", r.T, r.Client, r.Call, r.Phase)
-		if r.Node != "" {
-			text += " on " + r.Node
-		}
-		if r.Instances != nil {
-			text += ", with " + words.Counted(len(r.Instances), "instance")
-		}
-		return text
-	}
-	text := summary(records[0])
-	if len(others) == 0 || summary(others[0]) != text {
-		return text
-	}
-	own, _ := records[0].AppendJSON(nil) // both were just read from JSON
-	other, _ := others[0].AppendJSON(nil)
-	common := 0
-	for common < min(len(own), len(other)) && own[common] == other[common] {
-		common++
-	}
-	own = own[bytes.LastIndexAny(own[:common], ",{")+1:]
-	return text + ": …" + strings.ToValidUTF8(string(own[:min(len(own), maxShown)]), "")
+		at+2, run.HistoryFile, was, now), nil
 }
 
 // compareVerdicts returns a sentence for each property that has failed in one of two runs.

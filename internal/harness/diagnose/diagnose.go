@@ -30,6 +30,8 @@ type Options struct {
 	Code *Code
 	// Budget limits the CPU time of the process. A run that has begun is completed.
 	Budget time.Duration
+	// Unranked omits the ranking of lines, for a caller that has better evidence.
+	Unranked bool
 	// Progress, if not nil, is called with the name of each stage.
 	Progress func(string)
 }
@@ -43,6 +45,9 @@ type Result[L cases.Load[L]] struct {
 
 // ErrNotRepeated means that a failing case has passed when it was run again.
 var ErrNotRepeated = errors.New("the failure did not reproduce")
+
+// comparing names the stage that ranks lines.
+const comparing = "comparing runs"
 
 // inquiry is the state of Explain.
 type inquiry[L cases.Load[L]] struct {
@@ -82,8 +87,11 @@ func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options O
 		{"testing the faults", 63, q.testFaults},
 		{"finding the moment", 78, q.findMoment},
 		{"trying new seeds", 85, q.countSeeds},
-		{"comparing runs", 92, q.compare},
+		{comparing, 92, q.compare},
 	} {
+		if q.Unranked && stage.name == comparing {
+			continue
+		}
 		if q.Progress != nil {
 			q.Progress(stage.name)
 		}
@@ -96,7 +104,7 @@ func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options O
 	if len(q.cutShort) > 0 && tooFew(q.Runs) {
 		q.Lines, q.Logs = nil, nil
 	}
-	q.Doubts, q.CPU = doubts(q.Explanation, q.cutShort), self.CPUTime()-began
+	q.Doubts, q.CPU = doubts(q.Explanation, q.cutShort, q.Unranked), self.CPUTime()-began
 	return q.Result, ctx.Err()
 }
 

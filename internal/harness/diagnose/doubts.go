@@ -13,9 +13,10 @@ func tooFew(runs explanation.Share) bool {
 }
 
 // doubts says what an inquiry lacked. cut lists the stages that used up their budget.
-func doubts(e explanation.Explanation, cut []string) (all []string) {
+func doubts(e explanation.Explanation, cut []string, unranked bool) (all []string) {
 	few := fmt.Sprintf("%d failing and %d passing runs are too few to compare", e.Runs.Count, e.Runs.Of-e.Runs.Count)
 	switch {
+	case unranked:
 	case len(e.Lines) == 0 && tooFew(e.Runs) && len(cut) > 0:
 		all = append(all, few+", so no line is ranked. Raise the budget.")
 	case len(e.Lines) == 0:

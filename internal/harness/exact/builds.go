@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 	"muster/model"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
-	"muster/sim/trace"
+	"muster/sim"
 )
 
 // Builds are a base and a changed build. After Locate, the methods are safe for concurrent use.
@@ -61,6 +62,15 @@ func (b *Builds) WithDefects(s scenarios.Scenario) scenarios.Scenario {
 	return s
 }
 
+// WithoutDefects returns a scenario as the base runs it.
+func (b *Builds) WithoutDefects(s scenarios.Scenario) scenarios.Scenario {
+	s.Cluster.Failpoints = maps.Clone(s.Cluster.Failpoints)
+	for failpoint := range (scenarios.Cluster{}).With(b.Defects...).Failpoints {
+		delete(s.Cluster.Failpoints, failpoint)
+	}
+	return s
+}
+
 // controls is how often a doubtful answer must recur. A race that either side wins half of the time passes one control
 // with a probability of 1/4.
 const controls = 3
@@ -71,13 +81,12 @@ const controls = 3
 func (b *Builds) Confirm(ctx context.Context, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
 	recurring := slices.Clone(p.Answers)
 	for control := uint64(1); control <= controls && len(recurring) > 0; control++ {
-		// The runs cannot stop sooner: until an answer has come, it is unknown whether it is missing or late.
-		until := recurring[len(recurring)-1].At + patience(s)
-		base, err := jittered(ctx, b.Base, s, seed, seed+control, Interval{p.Machines.From, until})
+		during := Interval{p.Machines.From, recurring[len(recurring)-1].At + patience(s)}
+		base, err := jittered(ctx, b.Base, s, seed, seed+control, during)
 		if err != nil {
 			return p, err
 		}
-		changed, err := jittered(ctx, b.Changed, b.WithDefects(s), seed, seed+control, Interval{p.Machines.From, until})
+		changed, err := jittered(ctx, b.Changed, b.WithDefects(s), seed, seed+control, during)
 		if err != nil {
 			return p, err
 		}
@@ -100,9 +109,9 @@ func patience(s scenarios.Scenario) time.Duration {
 func jittered(
 	ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed, jitter uint64, during Interval,
 ) (h model.History, _ error) {
-	err := partly(ctx, programs, s, seed, func(running *scenarios.Execution, stage *simulated.Stage) error {
+	err := partly(ctx, programs, s, seed, func(running *scenarios.Execution, world *sim.World) error {
 		if running.To(ctx, during.From) == nil { // an early end is part of the history
-			stage.World().ReseedNetwork(jitter)
+			world.ReseedNetwork(jitter)
 			_ = running.To(ctx, during.To)
 		}
 		in, _, err := running.Input()
@@ -110,17 +119,4 @@ func jittered(
 		return err
 	})
 	return h, err
-}
-
-// partly begins a run in memory, lets drive advance it, and discards it.
-func partly(
-	ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed uint64,
-	drive func(*scenarios.Execution, *simulated.Stage) error,
-) error {
-	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Begin(ctx, stage, s, seed, scenarios.NoFolder)
-	if err == nil {
-		err = errors.Join(drive(running, stage), running.Abandon())
-	}
-	return cmp.Or(ctx.Err(), errors.Join(err, stage.Close()))
 }

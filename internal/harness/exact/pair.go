@@ -13,36 +13,11 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker"
 	"muster/internal/base/difference"
+	"muster/internal/base/words"
 	"muster/model"
 	"muster/model/run"
-	"muster/scenarios/simulated"
-	"muster/sim/trace"
 )
-
-// Run is what an exact comparison needs of a run. It can be stored as JSON.
-type Run struct {
-	History     model.History
-	Fingerprint trace.Fingerprint
-	Delays      []run.Delay
-	// Slowed is when a fault first slowed a processor, or nil.
-	Slowed *time.Duration
-}
-
-// RunOf returns a run that has ended on a stage.
-func RunOf(stage *simulated.Stage, in checker.Input) Run {
-	r := Run{History: in.History, Delays: in.Delays}
-	if world := stage.World(); world != nil {
-		r.Fingerprint = world.Fingerprint()
-	}
-	r.History.Header.End = max(r.History.Header.End, in.Run.Lasted)
-	slow := func(i run.Injection) bool { return i.Kind == run.KindSlowCPU }
-	if first := slices.IndexFunc(in.Plan.Strikes, slow); first >= 0 {
-		r.Slowed = &in.Plan.Strikes[first].At
-	}
-	return r
-}
 
 // Class says how two runs relate.
 type Class int
@@ -75,6 +50,21 @@ type Pair struct {
 
 // Diverged reports whether the change had an effect on the machines, which clients need not have seen.
 func (p Pair) Diverged() bool { return p.Machines != Interval{} && p.Class != Rescheduled }
+
+// Difference describes the first differing answer, without its lines. If there is none, it describes the machines'
+// difference. name is that of the pair: "split with seed 3".
+func (p Pair) Difference(name string) difference.Difference {
+	if len(p.Answers) == 0 {
+		return difference.Difference{
+			Kind: "a node sends or stores something else", Where: "in " + name + ", at " + words.Seconds(p.Machines.To),
+		}
+	}
+	a := p.Answers[0]
+	return difference.Difference{
+		Kind: a.Kind, Where: "in " + name + ", at " + words.Seconds(a.At), Requests: []string{a.Request},
+		Base: a.Base, Changed: a.Changed,
+	}
+}
 
 // maxAnswers limits Pair.Answers. Later ones are consequences.
 const maxAnswers = 100

@@ -10,7 +10,6 @@ import (
 	"muster/internal/base/difference"
 	"muster/internal/inspect/changes"
 	"muster/scenarios"
-	"muster/scenarios/simulated"
 	"muster/sim"
 )
 
@@ -68,9 +67,9 @@ func (b *Builds) Suspects(
 	}
 	var steps []sim.ProbeStep
 	stepped := b.Changed.WithSteps()
-	err := partly(ctx, stepped, b.WithDefects(s), seed, func(running *scenarios.Execution, stage *simulated.Stage) error {
+	err := partly(ctx, stepped, b.WithDefects(s), seed, func(running *scenarios.Execution, world *sim.World) error {
 		_ = running.To(ctx, p.Machines.To) // an early end leaves the steps until then
-		steps = stage.World().Steps(stepped.Node())
+		steps = world.Steps(stepped.Node())
 		return nil
 	})
 	return b.rank(steps, p.Machines, e), err
