@@ -68,14 +68,22 @@ func otherInstance(was, is []model.Instance) (change, base, changed string) {
 	for at < min(len(was), len(is)) && was[at].Key() == is[at].Key() {
 		at++
 	}
-	count := func(list []model.Instance, with string, one model.Instance) string {
-		return fmt.Sprintf("%s, %s %s", words.Counted(len(list), "instance"), with, one.Address())
+	// sides describes a list that has an instance at that index, and one that has it less often.
+	sides := func(longer, shorter []model.Instance) (with, without string) {
+		with, without = words.Counted(len(longer), "instance"), words.Counted(len(shorter), "instance")
+		address := longer[at].Address()
+		if at > 0 && longer[at-1].Key() == longer[at].Key() {
+			return with + ", with " + address + " twice", without
+		}
+		return with + ", with " + address, without + ", without " + address
 	}
 	switch {
 	case at < len(was) && (at == len(is) || byKey(was[at], is[at]) < 0):
-		return "lacks " + anInstance(was[at]), count(was, "with", was[at]), count(is, "without", was[at])
+		base, changed = sides(was, is)
+		return "lacks " + anInstance(was[at]), base, changed
 	case at < len(is):
-		return "gains " + anInstance(is[at]), count(was, "without", is[at]), count(is, "with", is[at])
+		changed, base = sides(is, was)
+		return "gains " + anInstance(is[at]), base, changed
 	}
 	for i := range was {
 		if field, base, changed := otherField("", generic(was[i]), generic(is[i])); field != "" {

@@ -1,7 +1,7 @@
 // Command bench measures how well muster's commands find and locate bugs, and prints a Markdown table. Run it in the
 // root of the repository.
 //
-//	bench against  [flags]              muster explore --against, on regressions and harmless changes
+//	bench against  [flags] [FOLDER]     muster explore --against, on known changes or the patches in a folder
 //	bench edits    [flags]              how many runs survive edits that change no logic
 //	bench explain  [flags]              how often muster explain ranks the function with a bug among its first five
 //	bench flaky    [flags]              muster test, on public fixes of flaky tests

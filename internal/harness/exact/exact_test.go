@@ -1,0 +1,129 @@
+package exact
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/base/difference"
+	"muster/internal/testing/slow"
+	"muster/model"
+	"muster/model/run"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+	"muster/sim/trace"
+)
+
+// pushes returns a run with a push of that many instances at each time. Its machines are like those of any other run
+// until a second.
+func pushes(differsFrom int, counts map[time.Duration]int) Run {
+	r := Run{Fingerprint: trace.Fingerprint{Step: time.Second, Sums: make([]uint32, 10)}}
+	for i := differsFrom; i < 10; i++ {
+		r.Fingerprint.Sums[i] = 1
+	}
+	r.History.Header.End = 10 * time.Second
+	for at, count := range counts {
+		r.History.Records = append(r.History.Records, model.Record{
+			T: at, Client: "s1", Phase: model.Event, Call: model.Pushed, Instances: make([]model.Instance, count),
+		})
+	}
+	slices.SortFunc(r.History.Records, func(a, b model.Record) int { return int(a.T - b.T) })
+	return r
+}
+
+func TestClasses(t *testing.T) {
+	const s = time.Second
+	type counts = map[time.Duration]int
+	delayed := func(r Run, at time.Duration) Run {
+		r.Delays = []run.Delay{{T: at, For: s}}
+		return r
+	}
+	slowed := func(r Run, at time.Duration) Run {
+		r.Slowed = &at
+		return r
+	}
+	base, other := pushes(10, counts{4 * s: 1, 6 * s: 2}), pushes(3, counts{4 * s: 1, 6 * s: 1})
+	for name, c := range map[string]struct {
+		base, changed Run
+		class         Class
+		diverged      bool
+	}{
+		"identical":              {base, base, Identical, false},
+		"unseen by clients":      {base, pushes(3, counts{4 * s: 1, 6 * s: 2}), Identical, true},
+		"a nanosecond later":     {base, pushes(3, counts{4*s + 1: 1, 6 * s: 2}), Shifted, true},
+		"different after shifts": {base, pushes(3, counts{4*s + 1: 1, 6 * s: 1}), Doubtful, true},
+		"different at once":      {base, other, Different, true},
+		"a record is missing":    {base, pushes(3, counts{4 * s: 1}), Different, true},
+		"delayed before":         {base, delayed(other, 2*s), Rescheduled, false},
+		"delayed afterwards":     {base, delayed(other, 5*s), Different, true},
+		"delayed in both":        {delayed(base, 2*s), delayed(other, 2*s), Different, true},
+		"slowed before":          {slowed(base, 0), slowed(other, 0), Rescheduled, false},
+		"slowed afterwards":      {slowed(base, 5*s), slowed(other, 5*s), Different, true},
+	} {
+		p := Compare(c.base, c.changed)
+		require.Equal(t, c.class, p.Class, name)
+		require.Equal(t, c.diverged, p.Diverged(), name)
+	}
+}
+
+func TestARareLineExplainsRareDivergences(t *testing.T) {
+	const rare, common, unrelated = 0, 1, 2
+	e := Evidence{
+		diverged: 3, before: map[int]int{rare: 3, common: 3, unrelated: 1}, harmless: map[int]int{rare: 1, common: 20},
+	}
+	require.Greater(t, e.logLikelihood(rare), e.logLikelihood(common))
+	require.Greater(t, e.logLikelihood(rare), e.logLikelihood(unrelated))
+	require.Zero(t, Evidence{}.logLikelihood(rare))
+}
+
+func TestRealRuns(t *testing.T) {
+	slow.Test(t, "it makes a dozen runs, and compiles the node with probes")
+	root, err := scenarios.ModuleRoot(".")
+	require.NoError(t, err)
+	programs, err := simulated.BuildPrograms(t.Context(), root)
+	require.NoError(t, err)
+	s, err := scenarios.Parse([]byte(`{"cluster": {"nodes": 3}, "lasts": "12s", "profiles": ["nacos2"], "plan": [],
+		"load": {"ephemeral_clients": 3, "ephemeral_services": 1, "persistent_clients": 3, "persistent_services": 1,
+			"operations_per_second": 40, "read_share": 0.5, "warm_up": "4s"}}`))
+	require.NoError(t, err)
+	b := Builds{Base: programs, Changed: programs, Defects: []string{"distro/skipSync"}}
+	require.NoError(t, b.Locate(t.Context()))
+	made := func(p *simulated.Programs, s scenarios.Scenario) Run {
+		m, err := Make(t.Context(), p, s, 1)
+		require.NoError(t, err)
+		return m.Exact
+	}
+	base := made(b.Base, s)
+
+	t.Run("probes and storing change nothing", func(t *testing.T) {
+		text, err := json.Marshal(base)
+		require.NoError(t, err)
+		var stored Run
+		require.NoError(t, json.Unmarshal(text, &stored))
+		require.Equal(t, Pair{}, Compare(stored, made(b.Changed, s)))
+	})
+	t.Run("a defect recurs, and its line is named", func(t *testing.T) {
+		p := Compare(base, made(b.Changed, b.WithDefects(s)))
+		require.Greater(t, p.Machines.From, s.Load.WarmUp/2, "switching a defect on is no difference")
+		p.Class = Doubtful
+		p, err := b.Confirm(t.Context(), s, 1, p)
+		require.NoError(t, err)
+		require.Equal(t, Different, p.Class)
+		require.Contains(t, p.Answers[0].Kind, "ephemeral instance")
+		lines, err := b.Suspects(t.Context(), s, 1, p, Evidence{})
+		require.NoError(t, err)
+		require.Contains(t, lines[0].File, "nodes/distro/")
+	})
+	t.Run("chance does not recur", func(t *testing.T) {
+		other, err := jittered(t.Context(), programs, s, 1, 99, Interval{0, s.Lasts})
+		require.NoError(t, err)
+		p := Pair{Class: Doubtful, Machines: Interval{0, 1}, Answers: difference.Answers(base.History, other)}
+		require.NotEmpty(t, p.Answers, "hundreds of reads race with writes")
+		p, err = (&Builds{Base: programs, Changed: programs}).Confirm(t.Context(), s, 1, p)
+		require.NoError(t, err)
+		require.Equal(t, Doubtful, p.Class)
+	})
+}
