@@ -51,7 +51,7 @@ func RegistryServer(registry registries.Registry, version string) Server {
 	if maps.Copy(server.Options, facts.Options); len(facts.Flags) > 0 {
 		server.Flags = facts.Flags
 	}
-	server.Weaknesses = facts.Weaknesses
+	server.Weaknesses, server.nacos = facts.Weaknesses, !facts.Own
 	if facts.Own {
 		server.clientArguments = []string{"--registry", facts.Name}
 	}

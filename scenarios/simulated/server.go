@@ -46,6 +46,8 @@ type Server struct {
 	parseLog func(line string) (registries.State, bool)
 	// clientArguments are added to the workload's command line.
 	clientArguments []string
+	// nacos is set if the server speaks the API of Nacos.
+	nacos bool
 }
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
