@@ -12,18 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/harness/requests"
 	"muster/nodes/golden/replay"
 )
-
-func TestSameSeedSameSequences(t *testing.T) {
-	for number := range uint64(500) { // a parameter without values would panic
-		require.Equal(t, (grammar{7, "", 0, 6}).sequence(number), (grammar{7, "", 0, 6}).sequence(number))
-	}
-	require.NotEqual(t, (grammar{7, "", 0, 6}).sequence(1), (grammar{8, "", 0, 6}).sequence(1))
-	for _, step := range (grammar{7, "http", 0, 6}).sequence(1) {
-		require.NotContains(t, string(step), `"conn"`)
-	}
-}
 
 // playerOf returns a player for a server that answers with the given function.
 func playerOf(t *testing.T, answer func(*http.Request) string) *replay.Player {
@@ -56,8 +47,8 @@ func TestFindsAndReduces(t *testing.T) {
 		return json.RawMessage(`{"node":0,"request":{"method":"` + method +
 			`","path":"/nacos/v1/ns/instance","query":` + query + `}}`)
 	}
-	h := newHunt(1, nil, func(uint64) sequence {
-		return sequence{
+	h := newHunt(1, nil, func(uint64) requests.Sequence {
+		return requests.Sequence{
 			step("GET", `{"ip":"198.18.0.1"}`),
 			step("POST", `{"ip":"198.18.0.2","port":"80"}`),
 			step("POST", `{"ip":"198.18.0.1","port":"80","weight":"2","serviceName":"s-${run}"}`),
@@ -80,8 +71,8 @@ func TestFindsAndReduces(t *testing.T) {
 // Ctrl-C stops the servers. Their answers after that do not count as differences.
 func TestInterruptIsNotADifference(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
-	h := newHunt(1, nil, func(uint64) sequence {
-		return sequence{[]byte(`{"node":0,"request":{"method":"GET","path":"/nacos/v1/ns/instance"}}`)}
+	h := newHunt(1, nil, func(uint64) requests.Sequence {
+		return requests.Sequence{[]byte(`{"node":0,"request":{"method":"GET","path":"/nacos/v1/ns/instance"}}`)}
 	})
 	h.theirs = playerOf(t, func(*http.Request) string { return "ok" })
 	h.ours = playerOf(t, func(*http.Request) string { interrupt(); return "shutting down" })
@@ -93,10 +84,12 @@ func TestInterruptIsNotADifference(t *testing.T) {
 func TestKnownDifferencesAreNarrow(t *testing.T) {
 	const beat = "PUT /nacos/v1/ns/instance/beat: status 200 recorded, got 400"
 	const lost = "a push NotifySubscriberRequest: no push arrived"
-	emptyBatch := sequence{[]byte(`{"grpc":{"json":{"instances":[]}},"response":{"type":"BatchInstanceResponse"}}`)}
+	emptyBatch := requests.Sequence{
+		[]byte(`{"grpc":{"json":{"instances":[]}},"response":{"type":"BatchInstanceResponse"}}`),
+	}
 	for _, test := range []struct {
 		kind, step string
-		earlier    sequence
+		earlier    requests.Sequence
 		known      bool
 	}{
 		{beat, `got "Param 'ip' is required."`, nil, true},

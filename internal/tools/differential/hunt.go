@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"muster/internal/harness/requests"
 	"muster/nodes/golden"
 	"muster/nodes/golden/replay"
 )
@@ -21,7 +22,7 @@ import (
 type hunt struct {
 	theirs, ours *replay.Player
 	// draw generates the sequence with a given number.
-	draw func(number uint64) sequence
+	draw func(number uint64) requests.Sequence
 	// jobs is how many sequences run at once.
 	jobs      int
 	known     []knownDifference
@@ -34,7 +35,7 @@ type hunt struct {
 	tally
 }
 
-func newHunt(jobs int, known []knownDifference, draw func(number uint64) sequence) *hunt {
+func newHunt(jobs int, known []knownDifference, draw func(number uint64) requests.Sequence) *hunt {
 	return &hunt{jobs: jobs, known: known, draw: draw, kinds: map[string]*kind{}, reasons: map[string]int{}}
 }
 
@@ -57,27 +58,28 @@ type kind struct {
 	// Number is the first sequence that showed it.
 	Number uint64
 	// Shortest is the first sequence, once it is reduced.
-	Shortest sequence
+	Shortest requests.Sequence
 	// Step is the index of the differing step in the recording, which includes pushes.
 	Step int
 	Text string
 	// Recorded holds the steps up to the differing step, with the answers of Nacos.
-	Recorded sequence
+	Recorded requests.Sequence
 	// Again is set if the difference recurred during reduction.
 	Again bool
 }
 
 // fresh returns a sequence with unused instance addresses, and with token in its names.
-func (h *hunt) fresh(s sequence, token string) sequence {
+func (h *hunt) fresh(s requests.Sequence, token string) requests.Sequence {
 	const pairs = 1 << 16 // of addresses in 198.18.0.0/15, which is reserved for tests
 	n := 2 * (h.addresses.Add(1) % pairs)
 	replace := []string{"${run}", token}
 	for i := range uint32(2) {
 		at := n + i
-		replace = append(replace, host+fmt.Sprint(i+1), fmt.Sprintf("198.%d.%d.%d", 18+at>>16, at>>8&0xff, at&0xff))
+		replace = append(replace, requests.Host+fmt.Sprint(i+1),
+			fmt.Sprintf("198.%d.%d.%d", 18+at>>16, at>>8&0xff, at&0xff))
 	}
 	replacer := strings.NewReplacer(replace...)
-	made := make(sequence, len(s))
+	made := make(requests.Sequence, len(s))
 	for i, step := range s {
 		made[i] = []byte(replacer.Replace(string(step)))
 	}
@@ -90,7 +92,7 @@ type found struct {
 	// Kind is the text without its variable parts.
 	Kind string
 	// Recorded holds the steps up to the differing step, with the answers of Nacos.
-	Recorded sequence
+	Recorded requests.Sequence
 	// Reason is empty for an unknown difference.
 	Reason string
 }
@@ -98,7 +100,7 @@ type found struct {
 func (f found) unknown() bool { return f.Reason == "" }
 
 // differ runs a sequence against both servers and returns the differences and the number of answers.
-func (h *hunt) differ(s sequence) ([]found, int, error) {
+func (h *hunt) differ(s requests.Sequence) ([]found, int, error) {
 	recorded, err := h.theirs.Record(h.fresh(s, fmt.Sprintf("r%07x", rand.Uint32N(1<<28))))
 	if err != nil {
 		return nil, 0, err
@@ -201,7 +203,7 @@ func (h *hunt) try(ctx context.Context, number uint64) {
 }
 
 // note counts a difference of a sequence.
-func (h *hunt) note(f found, number uint64, drawn sequence) {
+func (h *hunt) note(f found, number uint64, drawn requests.Sequence) {
 	if h.kinds[f.Kind] == nil {
 		h.kinds[f.Kind] = &kind{
 			Name: f.Kind, Number: number, Shortest: drawn, Step: f.Step, Text: f.Text, Recorded: f.Recorded,

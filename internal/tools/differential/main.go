@@ -5,7 +5,7 @@
 //	make differential SEED=7 FOR=1h                       # a Nacos 2.5.0 from the Maven repository
 //	make differential TARGET=127.0.0.1:8848               # any other disposable Nacos
 //
-// The requests come from a seeded grammar (grammar.go, messages.go), with mostly ordinary values. known.go lists the
+// The requests come from the seeded grammar of package requests, with mostly ordinary values. known.go lists the
 // deliberate differences. Fixed differences become recorded cases of package golden; package replay runs and compares
 // them.
 package main
@@ -22,6 +22,7 @@ import (
 	"syscall"
 	"time"
 
+	"muster/internal/harness/requests"
 	"muster/nodes/golden/replay"
 	"muster/nodes/loopback"
 )
@@ -60,24 +61,25 @@ func run() error {
 	flag.Parse()
 	profile, known := "nacos2", slices.Concat(knownInBoth, knownInNacos2)
 	switch {
-	case !slices.Contains([]string{"", "http", "grpc", nacos1}, *only):
+	case !slices.Contains([]string{"", "http", "grpc", requests.Nacos1}, *only):
 		return fmt.Errorf("--only %q: must be http, grpc or nacos1", *only)
 	case *jobs < 1 || *length < 1:
 		return fmt.Errorf("--jobs %d, --length %d: both must be at least 1", *jobs, *length)
 	case *oddPercent < 0 || *oddPercent > 100:
 		return fmt.Errorf("--odd %d: must be between 0 and 100", *oddPercent)
-	case *only == nacos1 && *target == "":
+	case *only == requests.Nacos1 && *target == "":
 		return errors.New("--only nacos1 needs --target with a running Nacos 1.4, because Maven does not have that " +
 			"version")
-	case *only == nacos1:
-		profile, known = nacos1, slices.Concat(knownInBoth, knownInNacos1)
+	case *only == requests.Nacos1:
+		profile, known = requests.Nacos1, slices.Concat(knownInBoth, knownInNacos1)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	if err := startMissing(ctx, *folder, *registry, profile, target, node); err != nil {
 		return err
 	}
-	h := newHunt(*jobs, known, grammar{*seed, *only, *oddPercent, *length}.sequence)
+	grammar := requests.Grammar{Seed: *seed, Only: *only, OddPercent: *oddPercent, Length: *length}
+	h := newHunt(*jobs, known, grammar.Sequence)
 	h.addresses.Store(uint32(time.Now().UnixMilli()))
 	var err error
 	if h.theirs, err = replay.NewPlayer([]string{*target}); err != nil {

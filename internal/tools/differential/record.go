@@ -7,6 +7,7 @@ import (
 	"os"
 	"strings"
 
+	"muster/internal/harness/requests"
 	"muster/nodes/golden/replay"
 	"muster/nodes/jackson"
 )
@@ -73,10 +74,10 @@ func (h *hunt) record(path string) error {
 func quoted(text string) []byte { return jackson.AppendText(nil, text) }
 
 // unanswered strips answers and pushes from steps, so that they can be recorded again.
-func unanswered(steps []json.RawMessage) (sequence, error) {
-	var asked sequence
+func unanswered(steps []json.RawMessage) (requests.Sequence, error) {
+	var asked requests.Sequence
 	for _, raw := range steps {
-		step, err := members(raw)
+		step, err := requests.Members(raw)
 		if err != nil {
 			return nil, err
 		}
@@ -98,17 +99,9 @@ func unanswered(steps []json.RawMessage) (sequence, error) {
 	return asked, nil
 }
 
-// members decodes a step and preserves the form of numbers: 1.0 is not 1.
-func members(raw json.RawMessage) (map[string]any, error) {
-	var step map[string]any
-	decoder := json.NewDecoder(bytes.NewReader(raw))
-	decoder.UseNumber()
-	return step, decoder.Decode(&step)
-}
-
 // forClusters relaxes a step for replay in a cluster. A forwarded write has another content type, and reads may lag.
 func forClusters(raw json.RawMessage) (json.RawMessage, error) {
-	step, err := members(raw)
+	step, err := requests.Members(raw)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/base/markdown"
 	"muster/internal/base/pool"
+	"muster/internal/harness/requests"
 )
 
 // report reduces the most frequent kinds, prints a summary, and writes the sequences to a file.
@@ -26,7 +27,7 @@ func (h *hunt) report(ctx context.Context, path string, shortest int) error {
 	text.WriteString(summary)
 	for _, k := range kinds {
 		fmt.Fprintf(&text, "\n## %d × %.300s\n\n%s\nsequence %d\n", k.Count, k.Name, k.Text, k.Number)
-		theirs, ours := k.Recorded, sequence(nil)
+		theirs, ours := k.Recorded, requests.Sequence(nil)
 		if k.Again {
 			last := h.fresh(k.Shortest, "${run}")
 			theirs, _ = h.theirs.Record(last)

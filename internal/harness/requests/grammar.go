@@ -1,4 +1,10 @@
-package main
+// Package requests generates sequences of requests to the API of Nacos, over HTTP and gRPC, and reduces them. Optional
+// parameters are left out at random, and a few values are unusual.
+//
+// Both kinds of sequences use the same routes, values and messages. Grammar.Sequence is for one real server, and draws
+// each request independently. Cluster.Sequence is for simulated nodes, where waiting is cheap: it keeps to a few
+// instances, and moves between the nodes.
+package requests
 
 import (
 	"cmp"
@@ -12,54 +18,61 @@ import (
 	"strings"
 )
 
-// sequence is a list of steps as recordings have them, without answers.
-type sequence []json.RawMessage
+// Sequence is a list of steps as the recordings of package golden have them, without answers. In its names, ${run}
+// stands for a token that is unique to the sequence. Its instances have the addresses Host+"1" and Host+"2".
+type Sequence []json.RawMessage
 
 // draw holds the state of generating one random sequence.
 type draw struct {
 	*rand.Rand
-	steps  []json.RawMessage
-	routes []string
-	// oddPercent is the percentage of unusual values.
-	oddPercent int
+	steps Sequence
+	// oddPercent is the percentage of unusual values, and optionalPercent that of the optional parameters given.
+	oddPercent, optionalPercent int
 	// open names the open connections, and pushed the connections that have subscribed.
 	open, pushed []string
 	// wrote is set after a write that lists may not show yet.
 	wrote bool
+	// subject, if not nil, is what the next request is about. Otherwise each name is drawn independently.
+	subject *subject
+	// plain is set if the next request is to show as much of its subject as it can.
+	plain bool
+	// nodes is the number of nodes that requests are spread over.
+	nodes int
 }
 
-// grammar holds the settings that determine all sequences.
-type grammar struct {
-	seed uint64
-	// only is "http", "grpc", nacos1, or "" for everything.
-	only string
-	// oddPercent is the percentage of unusual values; 0 picks a random percentage for each sequence.
-	oddPercent int
-	// length is the maximum number of requests in a sequence before its final reads.
-	length int
+// Grammar holds the settings that determine the sequences for one real server.
+type Grammar struct {
+	Seed uint64
+	// Only is "http", "grpc", Nacos1, or "" for everything.
+	Only string
+	// OddPercent is the percentage of unusual values; 0 picks a random percentage for each sequence.
+	OddPercent int
+	// Length is the maximum number of requests in a sequence before its final reads.
+	Length int
 }
 
-// sequence generates the sequence with this number.
-func (g grammar) sequence(number uint64) sequence {
-	d := &draw{Rand: rand.New(rand.NewPCG(g.seed, number)), routes: weighted}
-	if g.only == nacos1 {
-		d.routes = weightedNacos1
+// Sequence generates the sequence with this number.
+func (g Grammar) Sequence(number uint64) Sequence {
+	d := &draw{Rand: rand.New(rand.NewPCG(g.Seed, number)), optionalPercent: 30, nodes: 1}
+	routes := weighted
+	if g.Only == Nacos1 {
+		routes = weightedNacos1
 	}
-	d.oddPercent = cmp.Or(g.oddPercent, pick(d, []int{0, 2, 5, 10, 20}))
-	grpc := g.only == "grpc" || g.only == "" && d.IntN(3) == 0
-	for range 1 + d.IntN(g.length) {
-		if grpc && (g.only == "grpc" && len(d.open) == 0 || d.IntN(3) > 0) {
-			d.rpc()
+	d.oddPercent = cmp.Or(g.OddPercent, pick(d, []int{0, 2, 5, 10, 20}))
+	grpc := g.Only == "grpc" || g.Only == "" && d.IntN(3) == 0
+	for range 1 + d.IntN(g.Length) {
+		if grpc && (g.Only == "grpc" && len(d.open) == 0 || d.IntN(3) > 0) {
+			d.rpc(pick(d, messages))
 		} else {
-			d.request(pick(d, d.routes))
+			d.request(pick(d, routes))
 		}
 	}
-	d.addFinalReads(g.only == nacos1)
+	d.addFinalReads(g.Only == Nacos1)
 	return d.steps
 }
 
-// nacos1 restricts the grammar to version 1 of the HTTP API.
-const nacos1 = "nacos1"
+// Nacos1 restricts a Grammar to version 1 of the HTTP API.
+const Nacos1 = "nacos1"
 
 var (
 	weighted       = weigh(routes)
@@ -82,17 +95,19 @@ func pick[T any](d *draw, list []T) T { return list[d.IntN(len(list))] }
 
 func (d *draw) chance(percent int) bool { return d.IntN(100) < percent }
 
-func (d *draw) add(step map[string]any) {
+func (d *draw) add(step map[string]any) { d.steps = append(d.steps, encode(step)) }
+
+func encode(step any) json.RawMessage {
 	text, err := json.Marshal(step)
 	if err != nil {
 		panic(err) // step holds only strings and numbers
 	}
-	d.steps = append(d.steps, text)
+	return text
 }
 
-// settle adds a pause after writes.
+// settle adds a pause after writes. In a sequence with a subject, each write has its own pause.
 func (d *draw) settle() {
-	if d.wrote {
+	if d.wrote && d.subject == nil {
 		d.add(map[string]any{"wait_ms": settleMillis})
 		d.wrote = false
 	}
@@ -108,7 +123,7 @@ func (d *draw) request(route string) {
 	if d.chance(d.oddPercent/4) && path != "/v1/console/namespaces" { // a plain GET there lists all namespaces
 		method = pick(d, []string{"GET", "POST", "PUT", "DELETE", "PATCH"})
 	}
-	given := d.parameters(fields[2:])
+	given := d.parameters(path, fields[2:])
 	if method == "POST" && strings.Trim(given["serviceName"], " \t\u00a0") == "" {
 		delete(given, "serviceName") // after it has created a nameless service, Nacos cannot list any
 	}
@@ -122,28 +137,47 @@ func (d *draw) request(route string) {
 	default:
 		request["query"] = given
 	}
+	if headers := d.headers(given); headers != nil {
+		request["headers"] = headers
+	}
 	if method == "GET" {
 		d.settle()
 	} else {
 		d.wrote = true
 	}
-	d.add(map[string]any{"node": 0, "request": request})
+	d.add(map[string]any{"node": d.IntN(d.nodes), "request": request})
+}
+
+// headers draws a request's headers, or returns nil. Nodes push over UDP only to agents that they know.
+func (d *draw) headers(given map[string]string) map[string]string {
+	switch {
+	case given["udpPort"] != "":
+		return map[string]string{"User-Agent": pick(d, agents)}
+	case d.subject != nil && d.chance(d.oddPercent):
+		return pick(d, oddHeaders)
+	}
+	return nil
 }
 
 // parameters draws values for some of a route's parameters.
-func (d *draw) parameters(marked []string) map[string]string {
+func (d *draw) parameters(path string, marked []string) map[string]string {
 	given := map[string]string{}
 	for _, each := range marked {
-		name := strings.TrimRight(each, "=!?")
-		percent := map[string]int{"!": 97, "?": 30, "": 4}[each[len(name):]]
+		name := strings.TrimRight(each, "=!@?")
+		percent := map[string]int{"!": 97, "@": 97, "?": d.optionalPercent, "": 4}[each[len(name):]]
 		if each == "namespaceId!" {
 			percent = 85
+		} else if d.plain && percent > 50 {
+			percent = 100
 		}
 		if strings.HasSuffix(each, "=") {
-			given[name] = values[name][0]
+			given[name] = slices.Concat(values[name], moreValues[name])[0]
 		} else if d.chance(percent) {
 			given[name] = d.value(name)
 		}
+	}
+	if d.subject != nil {
+		d.address(path, marked, given)
 	}
 	return given
 }
@@ -157,7 +191,7 @@ var namespaceID = regexp.MustCompile(`^ ?[\w-]+ ?$`)
 // isolate keeps a request away from the state of other sequences, which reach the two servers in different orders. It
 // reports whether the service's name alone isolates the request, in any namespace.
 func isolate(path string, given map[string]string) bool {
-	if strings.Contains(path, "/console/") {
+	if strings.Contains(path, "/console/") || strings.Contains(path, "/core/namespace") {
 		for _, name := range []string{"namespace", "namespaceId", "customNamespaceId"} {
 			if id := strings.TrimSpace(given[name]); namespaceID.MatchString(given[name]) {
 				given[name] = strings.Replace(given[name], id, id+"-${run}", 1)
@@ -206,17 +240,26 @@ func (d *draw) value(name string) string {
 	if d.chance(d.oddPercent) {
 		return pick(d, odd)
 	}
+	if value, named := d.subject.names()[name]; named {
+		return value
+	}
 	switch {
+	case d.subject != nil && moreValues[name] != nil && (values[name] == nil || d.chance(30)):
+		return pick(d, moreValues[name])
 	case slices.Contains(flags, name):
 		return pick(d, []string{"true", "false"})
 	case name == "beat":
 		return d.written(map[string]any{
 			"ip": d.value("ip"), "port": number(d.value("port")), "serviceName": "DEFAULT_GROUP@@s-${run}",
-			"cluster": d.value("clusterName"), "weight": 1, "metadata": map[string]any{"a": "b"}, "scheduled": true,
+			"cluster": d.value("clusterName"), "weight": pick(d, []any{1, 2.5}), "metadata": map[string]any{"a": "b"},
+			"scheduled": true,
 		})
 	case name == "instances":
 		instance := map[string]any{
 			"ip": d.value("ip"), "port": number(d.value("port")), "ephemeral": d.chance(70), "clusterName": "DEFAULT",
+		}
+		if s := d.subject; s != nil {
+			instance["ephemeral"], instance["clusterName"] = s.ephemeral, s.cluster
 		}
 		if d.chance(d.oddPercent) {
 			maps.Copy(instance, map[string]any{
@@ -305,8 +348,8 @@ func (d *draw) addFinalReads(onlyV1 bool) {
 	if !onlyV1 {
 		read("/v1/ns/service/names", "expr", ".*")
 		read("/v1/ns/service/names", "namespaceId", "public", "expr", "${run}")
-		read("/v2/ns/client/publish/list", "clientId", host+"1:8080#true")
-		read("/v2/ns/client/publish/list", "clientId", host+"1:8080#false")
+		read("/v2/ns/client/publish/list", "clientId", Host+"1:8080#true")
+		read("/v2/ns/client/publish/list", "clientId", Host+"1:8080#false")
 	}
 	for _, group := range []string{"DEFAULT_GROUP", "g-${run}"} {
 		service := []string{"groupName", group, "serviceName", "s-${run}"}

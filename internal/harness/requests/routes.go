@@ -1,9 +1,10 @@
-package main
+package requests
 
 import "strings"
 
 // routes lists weight, method, path and parameters. A parameter marked ! is nearly always given, ? sometimes, and an
 // unmarked one rarely. = always gives the first usual value, without which the answer would depend on other sequences.
+// @ is like !, for a service's name that must include its group.
 //
 // Routes that stop or move a node, change global settings or report the machine's load are left out.
 var routes = []string{
@@ -28,15 +29,15 @@ var routes = []string{
 	"3 GET /v1/ns/service serviceName! groupName? namespaceId!",
 	"3 GET /v1/ns/service/list pageNo! pageSize! groupName? namespaceId= selector",
 	"2 GET /v1/ns/service/names namespaceId= expr? responsibleOnly",
-	"2 GET /v1/ns/service/subscribers serviceName! groupName? namespaceId! pageNo? pageSize? aggregation?",
+	"2 GET /v1/ns/service/subscribers serviceName@ groupName? namespaceId! pageNo? pageSize? aggregation?",
 	"1 GET /v1/ns/service/selector/types",
 	"4 PUT /v1/ns/cluster serviceName! groupName? namespaceId! clusterName! checkPort! useInstancePort4Check! " +
 		"healthChecker! metadata?",
 	"3 PUT /v1/ns/health serviceName! groupName? namespaceId! ip! port! clusterName? healthy! valid",
 	"1 PUT /v1/ns/health/instance serviceName! groupName? namespaceId! ip! port! clusterName? healthy!",
 	"1 GET /v1/ns/health/checkers",
-	"2 GET /v1/ns/catalog/service serviceName! groupName? namespaceId!",
-	"3 GET /v1/ns/catalog/instances serviceName! groupName? namespaceId! clusterName! pageNo! pageSize!",
+	"2 GET /v1/ns/catalog/service serviceName@ groupName? namespaceId!",
+	"3 GET /v1/ns/catalog/instances serviceName@ groupName? namespaceId! clusterName! pageNo! pageSize!",
 	"3 GET /v1/ns/catalog/services namespaceId= pageNo! pageSize! withInstances? serviceNameParam? groupNameParam? " +
 		"containedInstance? hasIpCount? instance",
 	"1 GET /v1/ns/operator/distro/client ip! port!",
@@ -55,11 +56,11 @@ var routes = []string{
 		"metadata? clusterName?",
 	"4 PUT /v2/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? healthy? ephemeral? " +
 		"metadata? clusterName?",
-	"4 PATCH /v2/ns/instance serviceName! ip! port! groupName? namespaceId! weight? enabled? metadata? clusterName?",
+	"4 PATCH /v2/ns/instance serviceName@ ip! port! groupName? namespaceId! weight! enabled! metadata! cluster?",
 	"5 DELETE /v2/ns/instance serviceName! ip! port! groupName? namespaceId! ephemeral? clusterName?",
 	"4 GET /v2/ns/instance serviceName! ip! port! groupName? namespaceId! clusterName?",
 	"6 GET /v2/ns/instance/list serviceName! groupName? namespaceId! clusterName? ip port healthyOnly? app",
-	"4 PUT /v2/ns/instance/beat serviceName! namespaceId! groupName beat? ip! port! clusterName?",
+	"4 PUT /v2/ns/instance/beat serviceName@ namespaceId! groupName beat? ip! port! clusterName?",
 	"3 PUT /v2/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? metadata!",
 	"2 DELETE /v2/ns/instance/metadata/batch serviceName! groupName? namespaceId! consistencyType? instances? " +
 		"metadata!",
@@ -69,7 +70,7 @@ var routes = []string{
 	"4 GET /v2/ns/service serviceName! groupName? namespaceId!",
 	"3 GET /v2/ns/service/list pageNo? pageSize? groupName? namespaceId= selector?",
 	"3 PUT /v2/ns/health serviceName! groupName? namespaceId! ip! port! clusterName? healthy!",
-	"3 GET /v2/ns/catalog/instances serviceName! namespaceId! clusterName? pageNo? pageSize? healthyOnly? enabledOnly?",
+	"3 GET /v2/ns/catalog/instances serviceName@ namespaceId! clusterName? pageNo? pageSize? healthyOnly? enabledOnly?",
 	"3 GET /v2/ns/client clientId!",
 	"2 GET /v2/ns/client/publish/list clientId!",
 	"2 GET /v2/ns/client/subscribe/list clientId!",
@@ -91,13 +92,13 @@ var values = map[string][]string{
 	"namespaceId": {"n-${run}", "n-${run}", "n-${run}", "n-${run}", "n-${run}", "n-${run}", "public"},
 	"namespace":   {"n-${run}"}, "customNamespaceId": {"n-${run}"},
 	"namespaceName": {"shop", "a b"}, "namespaceShowName": {"shop"}, "namespaceDesc": {"orders", ""},
-	"ip": {host + "1", host + "1", host + "2"}, "port": {"8080", "8080", "80"},
+	"ip": {Host + "1", Host + "1", Host + "2"}, "port": {"8080", "8080", "80"},
 	"clusterName": {"DEFAULT", "c1"}, "cluster": {"c1"}, "clusters": {"", "DEFAULT", "c1", "DEFAULT,c1", "c2"},
 	"weight": {"1", "1.0", "2.5", "0", "100"}, "protectThreshold": {"0", "0.5", "0.8", "1"},
 	"metadata": {`{"version":"1"}`, `{"a":"b","c":"d"}`, "version=1", "a=b,c=d", "{}", ""},
 	"selector": {`{"type":"none"}`, `{"type":"label","expression":"CONSUMER.label.zone = PROVIDER.label.zone"}`, ""},
 	"pageNo":   {"1", "1", "1", "2"}, "pageSize": {"10", "10", "1", "100"},
-	"clientIP": {host + "9"}, "app": {"shop", ""}, "tenant": {""}, "env": {""}, "isCheck": {"false"},
+	"clientIP": {Host + "9"}, "app": {"shop", ""}, "tenant": {""}, "env": {""}, "isCheck": {"false"},
 	"key": {"n-${run}##DEFAULT_GROUP@@s-${run}", "DEFAULT_GROUP@@s-${run}"}, "expr": {"s-.*", "", "s-${run}"},
 	"consistencyType": {"ephemeral", "persist"}, "checkPort": {"80", "0"}, "aggregation": {"false", "true"},
 	"healthChecker": {
@@ -105,8 +106,8 @@ var values = map[string][]string{
 		`{"type":"HTTP"}`, `{"type":"MYSQL","user":"u","pwd":"p","cmd":"select 1"}`,
 	},
 	"serviceNameParam": {"s-", "t-${run}", ""}, "groupNameParam": {"g-${run}", "DEFAULT", ""},
-	"containedInstance": {host + "1", ""}, "instance": {host + "1:8080"},
-	"clientId": {host + "1:8080#true", host + "1:8080#false", host + "2:8080#true", "none"},
+	"containedInstance": {Host + "1", ""}, "instance": {Host + "1:8080"},
+	"clientId": {Host + "1:8080#true", Host + "1:8080#false", Host + "2:8080#true", "none"},
 	"keyword":  {"127.", "none"}, "address": {"127", "none"},
 	"state": {"UP", "DOWN"}, "show": {"all"}, "onlyStatus": {"true"}, "checkNamespaceIdExist": {"true"},
 }
@@ -126,6 +127,6 @@ var odd = []string{
 	strings.Repeat("x", 300), strings.Repeat("x", 2000),
 }
 
-// host is the prefix of instances' addresses. Each run gets unique ones (see fresh), because an HTTP client is
-// identified by its address.
-const host = "198.18.0."
+// Host is the prefix of instances' addresses. Whoever sends sequences side by side must give each its own addresses,
+// because an HTTP client is identified by its address.
+const Host = "198.18.0."

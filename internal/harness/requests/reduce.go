@@ -1,0 +1,147 @@
+package requests
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"muster/internal/base/minimize"
+)
+
+// FewerSteps returns s without the steps that shows does not need. shows must be true for s.
+func FewerSteps(s Sequence, shows func(Sequence) bool) Sequence {
+	for length := -1; length != len(s); { // removing a step may make another one removable
+		length = len(s)
+		s = minimize.List(s, func(steps []json.RawMessage) bool { return len(steps) > 0 && shows(steps) })
+	}
+	return s
+}
+
+// FewerParameters returns s without the parameters and members that shows does not need, and with one node if that is
+// enough. shows must be true for s.
+func FewerParameters(s Sequence, shows func(Sequence) bool) Sequence {
+	for _, simplify := range jointly {
+		simpler := make(Sequence, len(s))
+		for i, raw := range s {
+			simpler[i] = edited(raw, simplify)
+		}
+		same := func(a, b json.RawMessage) bool { return bytes.Equal(a, b) }
+		if !slices.EqualFunc(s, simpler, same) && shows(simpler) {
+			s = simpler
+		}
+	}
+	for number := range s {
+		for at := 0; ; {
+			step, left := without(s[number], at)
+			if !left {
+				break
+			}
+			shorter := slices.Clone(s)
+			shorter[number] = step
+			if shows(shorter) {
+				s = shorter
+			} else {
+				at++
+			}
+		}
+	}
+	return s
+}
+
+// jointly lists the simplifications that work only if all steps get them, because the steps refer to the same thing.
+var jointly = []func(step map[string]any){
+	func(step map[string]any) {
+		if step["node"] != nil {
+			step["node"] = 0
+		}
+	},
+	func(step map[string]any) { reset(step, "namespaceId", "namespace", "public") },
+	func(step map[string]any) { reset(step, "groupName", "groupName", defaultGroup) },
+	func(step map[string]any) { reset(step, "clusterName", "", "") },
+	func(step map[string]any) { reset(step, "ephemeral", "", "") },
+}
+
+// reset removes a parameter of an HTTP request. A gRPC request has no defaults, so its member gets a value.
+func reset(step map[string]any, parameter, member, value string) {
+	delete(partOf(step, "request", "query"), parameter)
+	delete(partOf(step, "request", "form"), parameter)
+	if body := partOf(step, "grpc", "json"); body[member] != nil {
+		body[member] = value
+	}
+}
+
+// partOf returns the object step[outer][inner], or nil.
+func partOf(step map[string]any, outer, inner string) map[string]any {
+	object, _ := step[outer].(map[string]any)
+	part, _ := object[inner].(map[string]any)
+	return part
+}
+
+// edited returns a step after an edit. A malformed step stays as it is.
+func edited(raw json.RawMessage, edit func(step map[string]any)) json.RawMessage {
+	step, err := Members(raw)
+	if err != nil {
+		return raw
+	}
+	edit(step)
+	return encode(step)
+}
+
+// Members decodes a step and preserves the form of numbers: 1.0 is not 1.
+func Members(raw json.RawMessage) (map[string]any, error) {
+	var step map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(raw))
+	decoder.UseNumber()
+	return step, decoder.Decode(&step)
+}
+
+// without returns a step without its nth removable member or item, or false if there are fewer.
+func without(raw json.RawMessage, number int) (json.RawMessage, bool) {
+	step, err := Members(raw)
+	if err != nil {
+		return nil, false
+	}
+	var cut func(value any) (any, bool)
+	cut = func(value any) (any, bool) {
+		switch value := value.(type) {
+		case map[string]any:
+			for _, name := range slices.Sorted(maps.Keys(value)) {
+				if number == 0 {
+					delete(value, name)
+					return value, true
+				}
+				number--
+				if inner, done := cut(value[name]); done {
+					value[name] = inner
+					return value, true
+				}
+			}
+		case []any:
+			for i := range value {
+				if number == 0 {
+					return slices.Delete(value, i, i+1), true
+				}
+				number--
+				if inner, done := cut(value[i]); done {
+					value[i] = inner
+					return value, true
+				}
+			}
+		}
+		return value, false
+	}
+	for _, place := range [][]string{
+		{"request", "query"}, {"request", "form"}, {"request", "headers"}, {"grpc", "json"}, {"open", "setup"},
+	} {
+		outer, is := step[place[0]].(map[string]any)
+		if !is || outer[place[1]] == nil {
+			continue
+		}
+		if inner, done := cut(outer[place[1]]); done {
+			outer[place[1]] = inner
+			return encode(step), true
+		}
+	}
+	return nil, false
+}
