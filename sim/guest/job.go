@@ -99,7 +99,7 @@ func (j *job) command(ctx context.Context, verb, overlay string, flags ...string
 	command.Args = slices.Concat(command.Args, j.goTest.moduleFlags(), flags, []string{j.pack})
 	command.Dir = j.dir
 	// Pin the variables that affect the output. PWD gives the go command our spelling of the folder.
-	command.Env = append(j.tools.environment(), "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "PWD="+j.dir)
+	command.Env = append(j.tools.environment(j.given), "GOWASM=", "GOEXPERIMENT=", "GOFIPS140=off", "PWD="+j.dir)
 	return command
 }
 

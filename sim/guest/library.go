@@ -87,10 +87,13 @@ func (t toolchain) outsideModuleCache(cache string) (toolchain, error) {
 	return t, nil
 }
 
-// environment returns the environment for the toolchain's go command.
-func (t toolchain) environment() []string {
+// environment returns the environment for the toolchain's go command in a folder.
+func (t toolchain) environment(dir string) []string {
 	// With an empty GOFLAGS, go env -w GOFLAGS=-mod=mod would apply, and the build could edit the program's go.mod.
 	environment := append(os.Environ(), "GOFLAGS=-buildvcs=false", "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0")
+	if workspace := pinnedWorkspace(dir); workspace != "" {
+		environment = append(environment, "GOWORK="+workspace)
+	}
 	if t.program != "" {
 		return append(environment, "GOROOT="+t.Root, "GOTOOLCHAIN=local")
 	}
@@ -105,7 +108,7 @@ func findToolchain(ctx context.Context, dir, named string) (toolchain, error) {
 	found := toolchain{named: named}
 	command := exec.CommandContext(ctx, "go", "env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE", "GOMOD", "GOWORK")
 	command.Dir = dir
-	command.Env = append(found.environment(), "PWD="+dir)
+	command.Env = append(found.environment(dir), "PWD="+dir)
 	out, err := output(command)
 	if err != nil {
 		return toolchain{}, err

@@ -18,7 +18,7 @@ func CheckPackage(ctx context.Context, o Options) error {
 	tags, _ := o.tags()
 	command := exec.CommandContext(ctx, "go", "list", "-e", "-find", "-tags", strings.Join(tags, ","),
 		"-json=Name,Error", o.Package)
-	command.Dir, command.Env = o.Dir, toolchain{}.environment()
+	command.Dir, command.Env = o.Dir, toolchain{}.environment(o.Dir)
 	out, err := output(command)
 	if err != nil {
 		return fmt.Errorf("looking for the package %s: %w", o.Package, err)

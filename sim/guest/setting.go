@@ -38,7 +38,7 @@ func settingOf(dir, named string) setting {
 	}
 	f.read(os.Getenv("GOENV"))
 	f.read(os.Getenv("GOWORK"))
-	command := exec.Cmd{Env: toolchain{named: named}.environment()}
+	command := exec.Cmd{Env: toolchain{named: named}.environment(dir)}
 	for _, variable := range slices.Sorted(slices.Values(command.Environ())) { // without overridden variables
 		if name, _, _ := strings.Cut(variable, "="); affectsBuilds(name) {
 			fmt.Fprintf(f, "%q\n", variable)
@@ -50,6 +50,22 @@ func settingOf(dir, named string) setting {
 		f.read(filepath.Join(dir, "go.work"))
 	}
 	return setting{root, f.sum()}
+}
+
+// pinnedWorkspace returns the value for GOWORK that a file .muster-gowork in dir or above it holds, or "". The file has
+// "off" or a path relative to itself. muster writes it into the copy of a git revision, to which neither the user's
+// GOWORK nor a go.work above the cache applies.
+func pinnedWorkspace(dir string) string {
+	dir, _ = filepath.Abs(dir) // without a working directory, the go command fails too
+	for below := ""; dir != below; below, dir = dir, filepath.Dir(dir) {
+		switch value, err := os.ReadFile(filepath.Join(dir, ".muster-gowork")); {
+		case string(value) == "off":
+			return "off"
+		case err == nil:
+			return filepath.Join(dir, string(value))
+		}
+	}
+	return ""
 }
 
 // isTempRoot reports whether a folder is that for temporary files, where the go command ignores a go.mod. Nothing else
