@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/semver"
@@ -20,6 +21,7 @@ import (
 	"muster/internal/host/self"
 	"muster/model/document"
 	"muster/scenarios"
+	"muster/scenarios/simulated"
 )
 
 // Base is another build of a simulated system, with which the system is compared. It has no defects.
@@ -27,6 +29,10 @@ type Base struct {
 	// Name is for reports. Argument selects the same base again, even after a branch has moved.
 	Name, Argument string
 	Spec           Spec
+	// Notes are sentences for the user about what the two builds share, or take from different places.
+	Notes []string
+	// byHand, if the base is a copy of a revision, is advice for the case that it cannot be built.
+	byHand string
 	// ownNode is the folder of the main package, if the system is muster's node.
 	ownNode string
 }
@@ -45,18 +51,21 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 	case s.Registry != "":
 		err = b.findVersion(ctx)
 	case s.Node != "":
-		b.Spec.Node, err = b.findNode(ctx, s.Node)
+		b.Spec.Node, err = b.findNode(ctx, s.Node, s.Tags)
 	default:
 		var root string
 		if root, err = scenarios.ModuleRoot("."); err == nil && scenarios.Packed(root) {
 			err = errors.New("this installation lacks the sources of muster's node; name your own with --node")
 		}
 		if err == nil {
-			b.ownNode, err = b.findNode(ctx, filepath.Join(root, "cmd", "registry"))
+			b.ownNode, err = b.findNode(ctx, filepath.Join(root, "cmd", "registry"), nil)
 		}
 	}
 	if err != nil {
 		return b, fmt.Errorf("--against: %w", err)
+	}
+	if s.Node != "" || s.file != nil {
+		b.Notes = append(b.Notes, environmentNotes()...)
 	}
 	return b, nil
 }
@@ -69,45 +78,96 @@ func (b *Base) findVersion(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if b.Spec, err = s.version(other); s.file == nil {
+	if b.Spec, err = b.Spec.version(other); s.file == nil {
 		b.Name = b.Spec.Registry
 	}
 	b.Spec.Next, b.Spec.next = s.Next, s.next
 	return err
 }
 
-// findInFile returns the base of a system file, as an argument of Spec.version. A revision or a checkout brings its own
-// system file if it has one, so that a change of the settings counts too.
+// findInFile returns the base of a system file, as an argument of b.Spec.version. A revision or a checkout brings its
+// own system file if it has one, so that a change of the settings counts too.
 func (b *Base) findInFile(ctx context.Context, file *systemfile.File) (string, error) {
-	local := file.Version() == systemfile.Local
-	_, version, _ := strings.Cut(b.Argument, "@")
-	if !local && strings.Contains(b.Argument, ".") &&
-		semver.IsValid("v"+strings.TrimPrefix(cmp.Or(version, b.Argument), "v")) {
-		return b.Argument, nil
+	against, local := b.Argument, file.Version() == systemfile.Local
+	_, version, _ := strings.Cut(against, "@")
+	if !local && strings.Contains(against, ".") &&
+		semver.IsValid("v"+strings.TrimPrefix(cmp.Or(version, against), "v")) {
+		return against, nil
 	}
-	whole := *b
-	if folder, err := whole.findNode(ctx, filepath.Dir(file.Path)); err == nil && !file.Node {
-		path := filepath.Join(folder, filepath.Base(file.Path))
-		earlier, err := systemfile.Read(path, "", false)
-		if _, statErr := os.Stat(path); err != nil && statErr == nil {
-			return "", err
-		}
-		// A server outside the repository would be compared with itself.
-		if err == nil && (!local || earlier.Server != file.Server) {
-			*b = whole
-			return earlier.Path, nil
-		}
-	}
-	if _, statErr := os.Stat(b.Argument); !local && statErr != nil && version == "" {
-		return "", fmt.Errorf("%q must be a version of the server, or a git revision that has %s", b.Argument,
+	earlier, found, err := b.earlierFile(ctx, file)
+	_, statErr := os.Stat(against)
+	switch {
+	case err != nil:
+		return "", err
+	case earlier == nil && !local && statErr != nil && version == "":
+		return "", fmt.Errorf("%q must be a version of the server, or a git revision that has %s", against,
 			filepath.Base(file.Path))
+	case earlier == nil:
+		return b.findNode(ctx, file.Server, file.Tags)
+	case earlier.Version() != systemfile.Local || earlier.Server == "":
+		if found.Commit != "" {
+			b.name(found)
+		}
+		return earlier.Path, nil
 	}
-	return b.findNode(ctx, file.Server)
+	b.Spec = b.Spec.withFile(earlier)
+	// An import path or an absolute one names the work tree's server, and a relative one that of the base.
+	server := earlier.Server
+	if cache, err := revisions(); err == nil && found.Commit != "" && strings.HasPrefix(server, cache+"/") {
+		rest, _ := filepath.Rel(filepath.Dir(earlier.Path), server) // both are absolute
+		server = filepath.Join(filepath.Dir(file.Path), rest)
+	} else if found.Commit == "" && filepath.IsAbs(server) && server != file.Server {
+		b.Notes, err = revision.Check(ctx, program(server, earlier.Tags), program(file.Server, file.Tags))
+		return earlier.Path, err
+	}
+	return b.findProgram(ctx, program(server, earlier.Tags), program(file.Server, file.Tags))
 }
 
-// findNode returns the base's counterpart of a main package. A revision wins over a folder of the same name.
-func (b *Base) findNode(ctx context.Context, node string) (string, error) {
-	against := b.Argument
+// earlierFile returns the system file of a revision or a checkout, or nil. The revision is zero for a checkout.
+func (b *Base) earlierFile(ctx context.Context, file *systemfile.File) (*systemfile.File, revision.Revision, error) {
+	if file.Node {
+		return nil, revision.Revision{}, nil
+	}
+	cache, err := revisions()
+	if err != nil {
+		return nil, revision.Revision{}, err
+	}
+	folder := filepath.Dir(file.Path)
+	found, err := revision.Find(ctx, folder, b.Argument)
+	switch _, statErr := os.Stat(b.Argument); {
+	case err == nil:
+		if folder, err = found.Copy(ctx, cache); errors.Is(err, revision.ErrNoFolder) {
+			return nil, found, nil
+		} else if err != nil {
+			return nil, found, err
+		}
+	case statErr == nil:
+		found, folder = revision.Revision{}, counterpart(folder, programs.Absolute(b.Argument))
+	default:
+		return nil, found, nil // the server may be in another repository
+	}
+	path := filepath.Join(folder, filepath.Base(file.Path))
+	if _, err := os.Stat(path); err != nil {
+		return nil, found, nil
+	}
+	earlier, err := systemfile.Read(path, "", false)
+	return earlier, found, err
+}
+
+// program returns a main package with the tags of its build for simulated machines.
+func program(pack string, tags []string) revision.Program {
+	return revision.Program{Folder: pack, Tags: slices.Concat(tags, simulated.Tags)}
+}
+
+// findNode returns the base's counterpart of a main package.
+func (b *Base) findNode(ctx context.Context, node string, tags []string) (string, error) {
+	return b.findProgram(ctx, program(node, tags), program(node, tags))
+}
+
+// findProgram returns the base's counterpart of the main package wanted, which is compared with changed. Either may be
+// named as for --node. A revision wins over a folder of the same name.
+func (b *Base) findProgram(ctx context.Context, wanted, changed revision.Program) (string, error) {
+	node, against := wanted.Folder, b.Argument
 	_, statErr := os.Stat(against)
 	if statErr != nil && (filepath.IsAbs(against) || strings.HasPrefix(against, ".")) {
 		return "", statErr
@@ -118,43 +178,82 @@ func (b *Base) findNode(ctx context.Context, node string) (string, error) {
 		}
 		return b.Name, nil
 	}
-	folder, err := packageFolder(ctx, node)
+	folder, dependency, err := packageFolder(ctx, node)
 	var found revision.Revision
 	if err == nil {
 		found, err = revision.Find(ctx, folder, against)
 	}
+	if changed.Folder == node {
+		changed.Folder = cmp.Or(folder, node)
+	}
 	switch {
+	case err == nil && dependency:
+		return "", fmt.Errorf("%s is a dependency of this module, but its base would be built with its own go.mod; "+
+			"name its folder, %s, to build both that way", node, folder)
 	case err == nil:
-		if b.Argument = found.Commit[:12]; strings.HasPrefix(found.Commit, against) {
-			b.Name = found.Commit[:8]
-		} else {
-			b.Name += " (" + found.Commit[:8] + ")"
+		b.name(found)
+		b.byHand = found.ByHand()
+		cache, err := revisions()
+		if err == nil {
+			folder, b.Notes, err = found.Base(ctx, cache, wanted.Tags, changed)
 		}
-		cache, err := programs.Cache()
-		if err != nil {
-			return "", err
-		}
-		return found.Copy(ctx, filepath.Join(filepath.Dir(cache), "revisions"))
+		return folder, err
 	case statErr == nil:
-		return counterpart(folder, programs.Absolute(against)), nil
+		wanted.Folder = counterpart(folder, programs.Absolute(against))
+		b.Notes, err = revision.Check(ctx, wanted, changed)
+		return wanted.Folder, err
 	case strings.Contains(against, "/") && strings.Contains(against, "@") && !strings.Contains(against, "@{"):
 		return against, nil
 	}
 	return "", err
 }
 
-// packageFolder returns the folder of a package that is given by its absolute folder or its import path.
-func packageFolder(ctx context.Context, pack string) (string, error) {
-	if info, err := os.Stat(pack); err == nil && info.IsDir() {
-		return pack, nil
+// name makes the base's names those of the revision that its argument has selected.
+func (b *Base) name(found revision.Revision) {
+	if strings.HasPrefix(found.Commit, b.Argument) {
+		b.Name = found.Commit[:8]
+	} else {
+		b.Name += " (" + found.Commit[:8] + ")"
 	}
-	list := exec.CommandContext(ctx, "go", "list", "-find", "-f", "{{.Dir}}", "--", pack)
+	b.Argument = found.Commit[:12]
+}
+
+// revisions returns the folder for the copies of revisions.
+func revisions() (string, error) {
+	cache, err := programs.Cache()
+	return filepath.Join(filepath.Dir(cache), "revisions"), err
+}
+
+// packageFolder returns the folder of a package that is given by its absolute folder or its import path. dependency is
+// set for an import path outside the main modules.
+func packageFolder(ctx context.Context, pack string) (folder string, dependency bool, _ error) {
+	// The folder may be one that only the base has.
+	if info, err := os.Stat(pack); err == nil && info.IsDir() || err != nil && filepath.IsAbs(pack) {
+		return pack, false, nil
+	}
+	const format = "{{with .Module}}{{.Main}}{{end}} {{.Dir}}"
+	list := exec.CommandContext(ctx, "go", "list", "-find", "-f", format, "--", pack)
 	list.Env = append(os.Environ(), self.NoGoFlags)
-	folder, err := list.Output()
+	found, err := list.Output()
 	if err != nil {
-		return "", fmt.Errorf("a revision needs the sources of --node, but there is no package at %s", pack)
+		return "", false, fmt.Errorf("a revision needs the sources of --node, but there is no package at %s", pack)
 	}
-	return strings.TrimSpace(string(folder)), nil
+	main, folder, _ := strings.Cut(strings.TrimSuffix(string(found), "\n"), " ")
+	return folder, main == "false", nil
+}
+
+// environmentNotes names the settings that users may take for a part of their change, although both builds have them
+// or neither has.
+func environmentNotes() (notes []string) {
+	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
+		if name, _, _ := strings.Cut(strings.TrimLeft(flag, `-'"`), "="); name == "modfile" || name == "overlay" {
+			notes = append(notes, fmt.Sprintf("Neither build uses -%s from GOFLAGS.", name))
+		}
+	}
+	if shims := os.Getenv("MUSTER_SHIMS"); shims != "" {
+		notes = append(notes, fmt.Sprintf("Both builds use the shims in %s, so changes there are not compared.", shims))
+	}
+	return notes
 }
 
 // counterpart returns the package in another checkout that corresponds to folder. If other is not the root of a
@@ -180,6 +279,9 @@ func (s *System) OpenBase(ctx context.Context, b Base, log io.Writer) (base *Sys
 		base, err = Open(ctx, b.Spec, log)
 	} else {
 		base, err = s.withOwnNode(ctx, b, log)
+	}
+	if err != nil && b.byHand != "" && ctx.Err() == nil {
+		err = fmt.Errorf("%w\nIf the revision needs files that git does not track, %s", err, b.byHand)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("--against %s: %w", b.Name, err)
