@@ -11,7 +11,10 @@ inputs:
     description: Number of seeds for each scenario
     default: "1"
   against:
-    description: Git revision or folder to compare with, or none; defaults to the base of a pull request
+    description: Git revision or folder to compare with, or none; defaults to the base of a pull request or merge group
+  fail-on-difference:
+    description: Whether the job fails if clients see any difference from that base, even if it is no worse
+    default: "false"
   for:
     description: Time limit of that comparison
     default: 3m
@@ -50,7 +53,10 @@ runs:
         SCENARIOS: ${{ inputs.scenarios }}
         SEEDS: ${{ inputs.seeds }}
         AGAINST: ${{ inputs.against }}
-        PULL_REQUEST_BASE: ${{ github.event.pull_request.base.sha }}
+        FAIL_ON_DIFFERENCE: ${{ inputs.fail-on-difference }}
+        PULL_REQUEST_BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
+        PULL_REQUEST_HEAD: ${{ github.event.pull_request.head.sha }}
+        PULL_REQUEST_TARGET: ${{ github.event.pull_request.base.ref }}
         FOR: ${{ inputs.for }}
         BASELINE: ${{ inputs.baseline }}
         OUT: ${{ inputs.out }}

@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/host/revision"
+	"muster/internal/testing/slow"
 )
 
 func TestNamesInTheAction(t *testing.T) {
@@ -54,16 +57,74 @@ func TestTheActionComparesAPullRequest(t *testing.T) {
 		git -C origin branch main HEAD~; git -C origin rev-parse main`))
 	compared := `[^\n]* --against ` + base + ` --for 3m\nstatus 1\nWORSE\n\nreport .*commit\n$`
 	for inputs, want := range map[string]string{
-		"NODE=./n PULL_REQUEST_BASE=" + base:                "\nexplore" + compared,
-		"NODE=./n SCENARIOS=calm AGAINST=origin/main":       "\nsimulate calm" + compared,
-		"NODE=./n AGAINST=none PULL_REQUEST_BASE=" + base:   "status 0\nreport",
-		"NODE=example.com/n@v1.0 PULL_REQUEST_BASE=" + base: "status 0\nreport",
-		"PULL_REQUEST_BASE=" + base:                         "status 0\nreport",
-		"NODE=./n":                                          "status 0\nreport",
+		"NODE=./n PULL_REQUEST_BASE=" + base:                     "\nexplore" + compared,
+		"NODE=./n SCENARIOS=calm AGAINST=origin/main":            "\nsimulate calm" + compared,
+		"NODE=./n AGAINST=none PULL_REQUEST_BASE=" + base:        "status 0\nreport",
+		"NODE=example.com/n@v1.0 PULL_REQUEST_BASE=" + base:      "status 0\nreport",
+		"PULL_REQUEST_BASE=" + base:                              "status 0\nreport",
+		"NODE=./n":                                               "status 0\nreport",
+		"NODE=./n FAIL_ON_DIFFERENCE=true AGAINST=" + base:       "--for 3m --fail-on-difference\nstatus 1",
+		"NODE=./n FAIL_ON_DIFFERENCE=yes":                        "must be true or false, got yes\nstatus 2",
+		"NODE=./n PULL_REQUEST_HEAD=0 PULL_REQUEST_BASE=" + base: "status 2\nNothing could be compared",
 	} {
 		environment := append(strings.Fields(inputs), "OUT=o", "GITHUB_STEP_SUMMARY=summary", "F="+folder, "R="+root(t))
 		require.Regexp(t, "(?s)"+want, shell(t, t.TempDir(), environment, `git clone -q --depth 1 "file://$F/origin" .
 			set +e; MUSTER=$F/muster "$R/packaging/ci"; echo status $?; cat summary; git cat-file -t `+base+`; :`))
+	}
+}
+
+// pullRequest makes a repository in which every commit has a branch of its name. The pull request updates one
+// submodule and removes another, which has one of its own.
+//
+//	fork ── event ── newer ── latest      merge  = newer + head
+//	  └── head                            synced = head + newer
+//	                                      merged = latest + head
+const pullRequest = `
+	git config --global user.name a; git config --global user.email a@b
+	git config --global protocol.file.allow always; git config --global uploadpack.allowFilter true
+	commit() { git add -A; git commit -q --allow-empty -m $1; git branch $1; }
+	for r in nested kept removed origin; do git init -q -b work $r; done
+	for r in nested kept; do (cd $r; echo old >name; commit old); done
+	(cd removed; git submodule -q add ../nested; commit old)
+	cd origin; git submodule -q add ../kept; git submodule -q add ../removed; echo old >name; commit fork
+	for c in event newer latest; do commit $c; done
+	(cd ../kept; echo new >name; commit new)
+	git reset -q --hard fork; git -C kept pull -q; git rm -q removed; echo new >name; commit head
+	join() { git branch $1 $(git commit-tree -m $1 -p $2 -p $3 head^{tree}); }
+	join merge newer head; join synced head newer; join merged latest head`
+
+func TestTheActionFindsAndFetchesTheBase(t *testing.T) {
+	slow.Test(t, "it makes many clones")
+	folder := t.TempDir()
+	environment := []string{"GIT_CONFIG_GLOBAL=" + folder + "/config", "F=" + folder, "R=" + root(t)}
+	shell(t, folder, environment, pullRequest)
+	for _, c := range []struct{ clone, variables, against, want string }{
+		{clone: "--depth 1 -b merge", want: "newer"},
+		{clone: "-b merge", want: "newer"},
+		{clone: "--filter=blob:none -b merge", want: "newer"},
+		{clone: "--depth 1 -b head", want: "fork"},
+		{clone: "--depth 1 -b head", variables: "PULL_REQUEST_TARGET=merged", want: "fork"},
+		{clone: "--depth 1 -b synced", variables: "PULL_REQUEST_HEAD=$(at synced)", want: "newer"},
+		{clone: "--depth 1 -b merge", variables: "PULL_REQUEST_HEAD= PULL_REQUEST_BASE=$(at newer)", want: "newer"},
+		{clone: "--depth 1 -b merge", against: "HEAD~2", want: "event"},
+		{clone: "--depth 1 -b latest"}, // the default checkout of pull_request_target
+	} {
+		project := t.TempDir()
+		said := shell(t, project, environment, `at() { git -C "$F/origin" rev-parse $1; }
+			git clone -q `+c.clone+` "file://$F/origin" .; git submodule -q update --init --recursive --depth 1
+			export PULL_REQUEST_BASE=$(at event) PULL_REQUEST_HEAD=$(at head) PULL_REQUEST_TARGET=latest
+			`+c.variables+` "$R/packaging/ci-base" kept `+c.against+` || echo failed`)
+		if c.want == "" {
+			require.Regexp(t, "lacks the pull request's commit.*\nfailed", said)
+			continue
+		}
+		words := strings.Fields(said)
+		base, err := revision.Find(t.Context(), project, words[len(words)-1])
+		require.NoError(t, err, c)
+		require.Equal(t, shell(t, folder, nil, "git -C origin rev-parse "+c.want), base.Commit+"\n", c)
+		copied, err := base.Copy(t.Context(), t.TempDir())
+		require.NoError(t, err, c)
+		require.Equal(t, "old\nold\nold\n", shell(t, copied, nil, "cat name kept/name removed/nested/name"), c)
 	}
 }
 
