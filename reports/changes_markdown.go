@@ -45,7 +45,7 @@ func (c Changes) markdown() string {
 		}
 		fmt.Fprintf(to, "**%s**%s\n\n", cell(d.Title()), cell(d.Place()))
 		if writeCode(to, d.block()...); d.Repeat != "" && d.Repeat != command {
-			fmt.Fprintf(to, "Repeat: %s\n\n", codeSpan(d.Repeat))
+			fmt.Fprintf(&rest, "To repeat difference %d: %s\n\n", i+1, codeSpan(d.Repeat))
 		}
 	}
 	if n := len(c.Unreached); n > 0 {

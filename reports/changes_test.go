@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/base/difference"
 	"muster/internal/results/regression"
 )
 
@@ -54,6 +56,57 @@ func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
+	const markup = "<img src=x>\n# `heading"
+	changes := Changes{Outcome: regression.Worse, Size: regression.Size{Cases: 40}, Repeat: "muster explore"}
+	for i := range 20 {
+		changes.Regressions = append(changes.Regressions, regression.Finding{
+			Case: fmt.Sprint("case", i), Replay: fmt.Sprint("muster replay ", i), Series: []regression.Series{{
+				Name: "election_ms", Unit: "ms", Base: []float64{2000, 2000, 2200}, Changed: []float64{9000, 10000},
+			}},
+		})
+		changes.Exact.Differences = append(changes.Exact.Differences, regression.Difference{
+			Cases: 2, Repeat: "muster simulate", Difference: difference.Difference{
+				Kind: fmt.Sprint("kind ", i), Requests: []string{markup}, Base: markup, Changed: "nothing",
+				Lines: []difference.Lines{{File: "node.go", First: 7, Last: 9, Declaration: "start"}},
+			},
+		})
+		changes.Unreached = append(changes.Unreached, fmt.Sprint("log.go:", i))
+		changes.Notes = append(changes.Notes, "A note.")
+	}
+	changes.Exact.Forbidden = true
+	folder := t.TempDir()
+	require.NoError(t, changes.WriteFiles(folder))
+	read := func(format string) string {
+		content, err := os.ReadFile(filepath.Join(folder, "comparison."+format))
+		require.NoError(t, err)
+		return string(content)
+	}
+	screen, rest, _ := strings.Cut(read("md"), "<details>")
+	require.LessOrEqual(t, strings.Count(screen, "\n"), 30)
+	require.Equal(t, 1, strings.Count(screen, "    muster "), "one command")
+	require.NotContains(t, screen, "`muster ")
+	for _, want := range []string{
+		"## muster: worse", "Elections take 9.5 s", "Kind 0", "after    node.go:7-9 in start", "log.go:4", "muster replay 0",
+		"base     |          21                                       |",
+		"changed  |                                             1    1|",
+	} {
+		require.Contains(t, screen, want)
+	}
+	for _, want := range []string{"muster replay 19", "Kind 2", "kind 3", "log.go:19", "A note."} {
+		require.Contains(t, rest, want)
+	}
+	for line := range strings.Lines(read("md")) {
+		require.True(t, !strings.Contains(line, "<img") || strings.HasPrefix(line, "    "), "outside code: %s", line)
+		require.False(t, strings.HasPrefix(line, "# "), line)
+	}
+	require.NotContains(t, read("html"), "<img")
+	require.Contains(t, read("html"), "node.go:7-9 in start")
+	require.NoError(t, checkJUnit(read("xml")))
+	require.Contains(t, read("xml"), `<failure message="Kind 0" type="different"`)
+	require.Contains(t, read("xml"), `<property name="line" value="node.go:7-9 in start"`)
 }
 
 func TestALongStoryIsToldOnce(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"time"
 
 	"muster/internal/command/simulate"
@@ -104,6 +105,7 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 	if c.named, err = o.Spec.Base(ctx, o.Against); err != nil {
 		return nil, err
 	}
+	c.notes = slices.Clone(c.named.Notes)
 	if was, is := c.named.Spec.File(), o.Spec.File(); is != nil && was.PromisesHash() != is.PromisesHash() {
 		c.notes = append(c.notes, "The system files promise different things, but both builds run the same cases. "+
 			"A violation on the base may only reflect that, and can hide a regression.")
@@ -131,6 +133,7 @@ func (c *comparison) run(ctx context.Context, changed *system.System, open func(
 	if c.source, err = open(); err != nil {
 		return fmt.Errorf("--against %s: %w", c.named.Name, err)
 	}
+	defer c.openAPI()()
 	c.preparing = time.Since(c.began)
 	return c.report(ctx, c.loop(ctx))
 }

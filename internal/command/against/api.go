@@ -1,11 +1,132 @@
 package against
 
-import "muster/internal/results/regression"
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
 
+	"muster/internal/base/difference"
+	"muster/internal/base/words"
+	"muster/internal/harness/apidiff"
+	"muster/internal/results/regression"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// api is the state of the comparison by generated requests.
 type api struct {
-	requests int
-	found    []int
+	// comparison is nil if the system has no such API, or after an error.
+	comparison *apidiff.Comparison
+	// batches counts those that were planned, and dropped the differences that were not confirmed.
+	batches, requests, dropped int
+	// found has one difference of each kind. reducing counts the first of them that were planned to be reduced.
+	found    []apidiff.Difference
+	reducing int
 }
 
-func (c *comparison) apiDifferences() []regression.Difference { return nil }
-func (c *comparison) askAPI() task                            { return task{} }
+const (
+	// The first batches come before all cases. A search adds one for every casesPerBatch, which takes about a sixth of
+	// its time.
+	firstBatches, casesPerBatch = 3, 2
+	// maxReduced is the number of differences that are reduced, after which no further batch is sent. Each may take a
+	// reducingPart of the time.
+	maxReduced, reducingPart = 2, 8
+)
+
+// openAPI prepares the comparison by generated requests, if the system has Nacos's API. It returns the function that
+// ends it.
+func (c *comparison) openAPI() (end func()) {
+	opened, err := apidiff.New(apidiff.Options{
+		Base: c.builds.Base, Changed: c.builds.Changed, Defects: c.Spec.Defects,
+		Profile: scenarios.Profile(c.Spec.Profile), Protocol: model.Protocol(c.Spec.Protocol),
+	})
+	if err != nil { // another registry
+		return func() {}
+	}
+	c.api.comparison = opened
+	return opened.Close
+}
+
+// askAPI returns the task that reduces a difference or sends a batch, or the zero task if neither is due.
+func (c *comparison) askAPI() task {
+	a, allowed := &c.api, firstBatches
+	if c.listed == nil {
+		allowed += len(c.started) / casesPerBatch
+	}
+	switch {
+	case a.comparison == nil || a.reducing >= maxReduced:
+		return task{}
+	case a.reducing < len(a.found):
+		a.reducing++
+		return c.reduceAPI(a.reducing - 1)
+	case a.batches < allowed:
+		a.batches++
+		return c.sendBatch(*cmp.Or(c.Seed, new(uint64(1)))<<16 + uint64(a.batches))
+	}
+	return task{}
+}
+
+func (c *comparison) sendBatch(seed uint64) task {
+	a, comparison := &c.api, c.api.comparison
+	return task{aside: func(ctx context.Context) (func(), error) {
+		result, err := comparison.Batch(ctx, seed)
+		return func() {
+			if err != nil {
+				c.abandonAPI(err)
+				return
+			}
+			a.requests, a.dropped = a.requests+result.Requests, a.dropped+result.Dropped+result.Unexamined
+			for _, hit := range result.Hits {
+				c.aim.reached.Add(hit.Probe)
+			}
+			for _, d := range result.Differences {
+				if !slices.ContainsFunc(a.found, func(known apidiff.Difference) bool { return known.Kind == d.Kind }) {
+					a.found = append(a.found, d)
+				}
+			}
+		}, nil
+	}}
+}
+
+func (c *comparison) reduceAPI(index int) task {
+	comparison, found := c.api.comparison, c.api.found[index]
+	return task{aside: func(ctx context.Context) (func(), error) {
+		ctx, cancel := context.WithTimeout(ctx, c.Limit/reducingPart)
+		defer cancel()
+		reduced, err := comparison.Reduce(ctx, found)
+		return func() {
+			if c.api.found[index] = reduced; err != nil {
+				c.abandonAPI(err)
+			}
+		}, nil
+	}}
+}
+
+// abandonAPI leaves the comparison to the cases, which can show whatever keeps a node from answering.
+func (c *comparison) abandonAPI(err error) {
+	if c.api.comparison != nil {
+		c.api.comparison, c.notes = nil, append(c.notes, fmt.Sprintf("The generated requests ended early: %v.", err))
+	}
+}
+
+// describeAPI adds the differences of generated requests to a report, the shortest first.
+func (c *comparison) describeAPI(r *regression.Report) {
+	r.Exact.Requests = c.api.requests
+	found := slices.Clone(c.api.found)
+	slices.SortStableFunc(found, func(a, b apidiff.Difference) int {
+		return cmp.Or(trueFirst(a.Hits != nil, b.Hits != nil), len(a.Steps)-len(b.Steps))
+	})
+	for _, d := range found {
+		r.Exact.Differences = append(r.Exact.Differences, regression.Difference{Difference: difference.Difference{
+			Kind:  d.Kind,
+			Where: "after " + words.Counted(len(d.Steps), "generated step") + " without faults", Requests: d.Steps,
+			Base: d.Field + " " + d.Base, Changed: d.Field + " " + d.Changed,
+			Lines: c.builds.SuspectsAmong(d.Hits, c.pairs.evidence),
+		}})
+	}
+	if c.api.dropped > 0 && len(found) == 0 {
+		r.Notes = append(r.Notes, words.Plural(c.api.dropped, "difference in the generated requests was",
+			"differences in the generated requests were")+" not confirmed when repeated.")
+	}
+}

@@ -112,7 +112,8 @@ const maxShown = 3
 // describeDifferences adds the exact comparison to a report.
 func (c *comparison) describeDifferences(ctx context.Context, r *regression.Report) (err error) {
 	e := &r.Exact
-	e.Forbidden, e.Requests, e.Differences = c.FailOnDifference, c.api.requests, c.apiDifferences()
+	e.Forbidden = c.FailOnDifference
+	c.describeAPI(r)
 	e.Identical = len(c.pairs.of(exact.Identical))
 	rescheduled := len(c.pairs.of(exact.Rescheduled))
 	e.Unequal = len(c.pairs.all) - e.Identical - rescheduled

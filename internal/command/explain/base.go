@@ -26,6 +26,9 @@ func (r Request) compareWithBase(
 		return nil, nil, err
 	}
 	builds := exact.Builds{Base: base.Programs, Changed: f.System.Programs, Defects: defectsOf(f.Original)}
+	for _, note := range named.Notes {
+		fmt.Fprintln(r.Stderr, note)
+	}
 	unlocated := builds.Locate(ctx)
 	scenario, seed := builds.WithoutDefects(f.Original), f.Run.Seed
 	was, err := exact.Make(ctx, builds.Base, scenario, seed)

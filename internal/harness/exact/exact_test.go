@@ -76,7 +76,8 @@ func TestARareLineExplainsRareDivergences(t *testing.T) {
 	}
 	require.Greater(t, e.logLikelihood(rare), e.logLikelihood(common))
 	require.Greater(t, e.logLikelihood(rare), e.logLikelihood(unrelated))
-	require.Zero(t, Evidence{}.logLikelihood(rare))
+	e = Evidence{harmless: map[int]int{common: 20}} // only generated requests have shown a difference
+	require.Greater(t, e.logLikelihood(rare), e.logLikelihood(common))
 }
 
 func TestRealRuns(t *testing.T) {

@@ -46,12 +46,16 @@ func (b *Builds) Add(e *Evidence, p Pair, hits []sim.Hit) {
 // unexplained is the probability that machines differ before the place at fault has run, because of a second cause.
 const unexplained = 0.05
 
-// logLikelihood returns how well a place explains which pairs diverged, if it has an effect in a fixed share of those
-// in which it runs.
+// logLikelihood returns how well a place that ran before a difference explains which pairs diverged. It assumes that
+// the place has an effect in some share of the pairs in which it runs, and that all shares are equally likely.
 func (e Evidence) logLikelihood(place int) float64 {
-	before, harmless := float64(e.before[place]), float64(e.harmless[place])
-	share := (before + 0.5) / (before + harmless + 1)
-	return before*math.Log(share) + harmless*math.Log(1-share) + (float64(e.diverged)-before)*math.Log(unexplained)
+	before, harmless := max(1, e.before[place]), e.harmless[place]
+	factorial := func(n int) float64 {
+		logarithm, _ := math.Lgamma(float64(n + 1))
+		return logarithm
+	}
+	return factorial(before) + factorial(harmless) - factorial(before+harmless+1) +
+		float64(e.diverged-e.before[place])*math.Log(unexplained)
 }
 
 // maxSuspects limits the lines that are named for a difference.
@@ -75,13 +79,10 @@ func (b *Builds) Suspects(
 	return b.rank(steps, p.Machines, e), err
 }
 
-// SuspectsAmong is like Suspects for a short run of which only the hits are known, and which ended with the difference.
+// SuspectsAmong is like Suspects for a few requests, of which only the hits are known. Any of them may be the cause, so
+// the times do not count.
 func (b *Builds) SuspectsAmong(hits []sim.Hit, e Evidence) []difference.Lines {
-	var end time.Duration
-	for _, hit := range hits {
-		end = max(end, hit.At)
-	}
-	return b.rank(stepsOf(hits), Interval{end, end + hitPrecision}, e)
+	return b.rank(stepsOf(hits), Interval{0, math.MaxInt64}, e)
 }
 
 // rank orders the places that ran before an effect. A place is likely the cause if it ran just before, and seldom

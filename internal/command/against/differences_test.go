@@ -1,0 +1,87 @@
+package against
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/base/difference"
+	"muster/internal/harness/exact"
+	"muster/internal/results/exit"
+	"muster/scenarios"
+)
+
+// saw records a case with that many faults, whose first differing answer is of a kind.
+func (s *staged) saw(name string, faults int, class exact.Class, kind string) {
+	of := named(name)[0]
+	of.scenario.Plan = make([]scenarios.Step, faults)
+	s.started = append(s.started, of)
+	t := of.task(true)
+	t.base, t.changed, t.pair = took(2000), took(2000), exact.Pair{Class: class}
+	if kind != "" {
+		t.pair.Answers = []difference.Answer{{At: time.Second, Kind: kind, Request: "c1: list", Base: "2", Changed: "1"}}
+	}
+	s.record(t)
+}
+
+func TestResults(t *testing.T) {
+	for _, c := range []struct {
+		class     exact.Class
+		kind      string
+		forbidden bool
+		code      int
+		want      string
+	}{
+		{exact.Identical, "", true, exit.OK, "Result: the same: no client saw a difference in 2 cases\n"},
+		{exact.Rescheduled, "a list is short", true, exit.OK, "difference in 1 case; 1 case has no exact comparison\n"},
+		{exact.Shifted, "", true, exit.OK, "Result: no worse\n"},
+		{exact.Doubtful, "a list is short", true, exit.OK, "Result: no worse\n"},
+		{exact.Different, "a list is short", false, exit.OK, "Result: different in 1 way, but no worse\n"},
+		{exact.Different, "a list is short", true, exit.Unexpected, "which --fail-on-difference forbids\n"},
+	} {
+		s := stage(t)
+		s.FailOnDifference = c.forbidden
+		s.saw("quiet", 0, exact.Identical, "")
+		s.saw("other", 0, c.class, c.kind)
+		code, text := s.result(t)
+		require.Contains(t, text, c.want)
+		require.Equal(t, c.code, code, text)
+	}
+}
+
+func TestDifferencesAreGroupedAndTheSmallestIsShown(t *testing.T) {
+	s := stage(t)
+	s.saw("rare", 0, exact.Different, "a push is missing")
+	s.saw("large", 3, exact.Different, "a list is short")
+	s.saw("small", 1, exact.Different, "a list is short")
+	s.saw("unconfirmed", 0, exact.Doubtful, "a list is short")
+	s.saw("chance", 0, exact.Doubtful, "a list comes later")
+	_, text := s.result(t)
+	require.Contains(t, text, `
+1. A list is short, in 3 cases. The smallest is in small with seed 1, at 1.000 s.
+   request  c1: list
+   base     2
+   changed  1
+   repeat: muster simulate small-seed1.json --seed 1 --seeds 1 --against main
+
+2. A push is missing, in rare with seed 1, at 1.000 s.
+`)
+	require.NotContains(t, text, "comes later")
+	require.FileExists(t, "small-seed1.json")
+}
+
+func TestControlsTryOtherKindsAndAreRationed(t *testing.T) {
+	s := stage(t)
+	s.saw("known", 0, exact.Different, "established")
+	for _, kind := range []string{"established", "common", "common", "rare", "rare"} {
+		s.saw(kind+string(rune('a'+len(s.started))), 0, exact.Doubtful, kind)
+	}
+	for s.control().exists() {
+	}
+	var kinds []string
+	for _, p := range s.pairs.where(func(p *pair) bool { return p.controlled }) {
+		kinds = append(kinds, p.kind())
+	}
+	require.Equal(t, []string{"common", "rare"}, kinds)
+}
