@@ -79,7 +79,7 @@ func goCache(t *testing.T) string {
 }
 
 func TestAGuestOfARevisionIgnoresTheWorkTreesWorkspace(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it prepares the guests' standard library in two new caches")
 	for _, script := range []string{"git add go.work", "mv go.work named.work"} {
 		top := shop(t, "./server", "printf 'go 1.24\\nuse .\\n' >go.work; "+script)
 		if _, err := os.Stat("named.work"); err == nil {

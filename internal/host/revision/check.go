@@ -38,13 +38,20 @@ func (r Revision) Base(ctx context.Context, cache string, tags []string, changed
 		same, _ := is.find(p.ImportPath)
 		return p.Error != nil && (p.Dir == "" || same.Error == nil)
 	})
-	if err := cmp.Or(ctx.Err(), c.checkReads(was), c.checkSubmodules(was, is, broken)); err != nil {
+	if err := cmp.Or(ctx.Err(), c.checkReads(was), c.checkSubmodules(was, is)); err != nil {
 		return "", nil, err
 	}
 	lacking := c.lacking(was, is, broken)
 	if ignored := c.ignored(ctx, lacking); len(ignored) > 0 {
 		return "", nil, fmt.Errorf("the build reads %s, which git ignores, so the revision %.12s lacks it; %s",
 			c.some(ignored), r.Commit, r.ByHand())
+	}
+	if broken && len(c.absent) > 0 {
+		all := []error{errors.New("the go command cannot load the base, maybe for lack of a submodule")}
+		for _, submodule := range slices.Sorted(maps.Keys(c.absent)) {
+			all = append(all, c.lacks(submodule))
+		}
+		return "", nil, errors.Join(all...)
 	}
 	untracked := slices.DeleteFunc(lacking, func(file string) bool { return tracks(ctx, file) })
 	if len(untracked) > 0 {
@@ -109,10 +116,8 @@ func (c *copied) lacksLargeFile(file string) error {
 		c.Commit, file, advice)
 }
 
-// checkSubmodules returns an error if the base may need a submodule that could not be copied. broken is set if the go
-// command cannot load the base.
-func (c *copied) checkSubmodules(was, is listing, broken bool) error {
-	var suspects []error
+// checkSubmodules returns an error if either build uses a submodule that could not be copied.
+func (c *copied) checkSubmodules(was, is listing) error {
 	read := slices.Collect(maps.Keys(is.read()))
 	for _, submodule := range slices.Sorted(maps.Keys(c.absent)) {
 		folder := physical(submodule)
@@ -129,11 +134,8 @@ func (c *copied) checkSubmodules(was, is listing, broken bool) error {
 		if slices.ContainsFunc(read, inside) || slices.ContainsFunc(was, embeds) {
 			return c.lacks(submodule)
 		}
-		if broken {
-			suspects = append(suspects, c.lacks(submodule))
-		}
 	}
-	return errors.Join(suspects...)
+	return nil
 }
 
 // lacking returns the files that the new build reads in the work tree, and that the base lacks although it has their

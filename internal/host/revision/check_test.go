@@ -177,6 +177,8 @@ var baseCases = []baseCase{
 		script: `plain; remote r old; add r lib; commit; git rm -q lib; word lib new; commit; clone`},
 	{name: "embedded submodule", refusal: "submodule update --init", word: "old", script: `plain; word lib old
 		embed lib web; remote r a; add r lib/web/theme; touch lib/web/a; commit; clone`},
+	{name: "ignored package beside an absent submodule", refusal: "which git ignores",
+		script: `plain; remote r a; add r docs; echo lib >.gitignore; commit; clone; word lib new`},
 	{name: "submodule that the build does not need", against: "HEAD~", word: "old",
 		script: `plain; word lib old; remote r a; add r docs; commit; update r b docs; commit
 		clone; git submodule -q update --init --depth 1`},

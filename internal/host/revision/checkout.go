@@ -151,9 +151,9 @@ func (c *copied) absentAt(path string) string {
 	return ""
 }
 
-// lacks returns the error for a submodule that the build needs, but that could not be copied.
+// lacks returns the error for a submodule that could not be copied.
 func (c *copied) lacks(submodule string) error {
-	return fmt.Errorf("the revision %.12s needs a commit of the submodule %s that is not on this computer; %s",
+	return fmt.Errorf("the revision %.12s has a commit of the submodule %s that is not on this computer; %s",
 		c.Commit, submodule, c.absent[submodule])
 }
 
