@@ -35,7 +35,7 @@ var coverageLine = regexp.MustCompile(`coverage: (\S+%|\[no statements\])`)
 // coverage of each package and test.
 func verdicts(t *testing.T, dir, tool, line string) (code int, results map[string]string) {
 	// GOFLAGS carries -json, since -C must be the first argument.
-	line = `GOFLAGS="$GOFLAGS -json"; ` + strings.Replace(line, "TEST", tool+" test", 1)
+	line = `GOFLAGS="$GOFLAGS -json"; ` + strings.ReplaceAll(line, "TEST", tool+" test")
 	output, code := inFolder(t, dir, line)
 	results = map[string]string{}
 	for line := range strings.Lines(output) {
@@ -65,6 +65,7 @@ func TestTestAgreesWithGoTest(t *testing.T) {
 		{"builds", 1, "GOFLAGS=-json TEST -vet=off ./elsewhere"}, // without any build flag
 		{"builds", 1, "TEST ./native ./cycle/... ./unusual"},
 		{"builds", 1, "TEST -vet=off ./broken ./vet ./vetnotests ./native"},
+		{"builds", 1, "TEST -vet=off ./vet >/dev/null; TEST ./vet"}, // the binary is up to date
 		{"builds", 1, "TEST -vet=assign ./vet ./unusual"},
 		{"files", 1, "CGO_ENABLED=0 TEST ./arch"},
 		{"files", 1, "CGO_ENABLED=0 TEST ./c"},

@@ -3,9 +3,13 @@ package test
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"slices"
+
+	"muster/internal/harness/programs"
 )
 
 // vet lets go test build and vet the package for this computer, without running anything. It reports whether go test
@@ -15,7 +19,10 @@ func (r *packageRun) vet(ctx context.Context) (accepted bool, _ error) {
 		return true, nil
 	}
 	defer r.ifSlow("checking that go test builds and vets " + r.pack.ImportPath)()
-	// The program true takes the place of the test binary.
+	if r.buildsNatively(ctx) {
+		return true, nil
+	}
+	// Only a run reports a failure as go test does. The program true takes the place of the test binary.
 	command := r.goCommand(ctx, "test", "-json", "-exec=true", "-vet="+r.Vet, r.pack.ImportPath)
 	var messages bytes.Buffer
 	command.Stderr = &messages
@@ -41,4 +48,16 @@ func (r *packageRun) vet(ctx context.Context) (accepted bool, _ error) {
 		}
 	}
 	return false, nil
+}
+
+// buildsNatively reports whether the package's tests build for this computer and pass go vet. It keeps their binary in
+// the cache, so that the go command need not link it again.
+func (r *packageRun) buildsNatively(ctx context.Context) bool {
+	cache, err := programs.Cache()
+	if err != nil || len(r.pack.tests()) == 0 {
+		return false
+	}
+	key := sha256.Sum256([]byte(r.pack.Dir))
+	binary := filepath.Join(cache, fmt.Sprintf("native-%x.test", key[:12]))
+	return r.goCommand(ctx, "test", "-c", "-o", binary, "-vet="+r.Vet, r.pack.ImportPath).Run() == nil
 }
