@@ -85,6 +85,9 @@ func Packed(root string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
+// building serializes BuildProgram. Concurrent builds would each compile and link what they share.
+var building = make(chan struct{}, 1)
+
 // BuildProgram builds the main package pack of the tree at root into a native executable. For a packed tree it does
 // nothing.
 func BuildProgram(ctx context.Context, root, pack, file string, flags ...string) error {
@@ -94,6 +97,12 @@ func BuildProgram(ctx context.Context, root, pack, file string, flags ...string)
 	into, err := filepath.Abs(file)
 	if err != nil {
 		return fmt.Errorf("build %s: %w", filepath.Base(file), err)
+	}
+	select {
+	case building <- struct{}{}:
+		defer func() { <-building }()
+	case <-ctx.Done():
+		return fmt.Errorf("build %s: %w", filepath.Base(file), ctx.Err())
 	}
 	build := exec.CommandContext(ctx, "go", slices.Concat([]string{"build"}, flags, []string{"-o", into, pack})...)
 	build.Dir = root
