@@ -1,4 +1,4 @@
-package story_test
+package scenarios_test
 
 import (
 	"encoding/json"
@@ -23,7 +23,7 @@ func ofLoad(t *testing.T, load model.Load, faults ...run.Injection) checker.Inpu
 	}
 }
 
-func judged(t *testing.T, in checker.Input, property checker.Property) checker.Verdict {
+func verdictOf(t *testing.T, in checker.Input, property checker.Property) checker.Verdict {
 	return checker.Judge(t.Context(), in, map[checker.Property]checker.Outcome{property: checker.Holds})[0]
 }
 
@@ -36,14 +36,14 @@ func usualLoad() model.Load {
 
 func TestEveryUndecidedVerdictNamesAField(t *testing.T) {
 	for _, property := range checker.Properties {
-		v := judged(t, ofLoad(t, usualLoad()), property)
+		v := verdictOf(t, ofLoad(t, usualLoad()), property)
 		if property == checker.Running {
 			require.NotEqual(t, checker.Undecided, v.Outcome)
 			continue
 		}
 		assert.Regexp(t, `; (to decide it, .*(load\.|lasts|plan|expect|bounds\.)|no change of load, plan or)`,
 			v.Reason, property)
-		plain := judged(t, checker.Input{}, property)
+		plain := verdictOf(t, checker.Input{}, property)
 		assert.NotContains(t, plain.Reason, "to decide it", "a run without a scenario has no fields")
 		assert.NotContains(t, v.Wording, "to decide it")
 	}
@@ -87,7 +87,7 @@ func TestAdviceNamesWhatIsMissing(t *testing.T) {
 		if c.change != nil {
 			c.change(&load)
 		}
-		v := judged(t, ofLoad(t, load, c.faults...), c.property)
+		v := verdictOf(t, ofLoad(t, load, c.faults...), c.property)
 		assert.Contains(t, v.Reason, "; to decide it, "+c.want, c.property)
 	}
 }
@@ -99,7 +99,7 @@ func TestAdviceAsksForNoLongerRunInVain(t *testing.T) {
 		for _, property := range checker.Properties {
 			in := ofLoad(t, usualLoad(), faults...)
 			in.Run.Lasted = time.Hour
-			v := judged(t, in, property)
+			v := verdictOf(t, in, property)
 			assert.NotRegexp(t, `(set|raise) lasts`, v.Reason, property)
 			reworded := v
 			reworded.Reason, reworded.Wording = "", ""
