@@ -63,10 +63,15 @@ var defective = []struct {
 // does not count as a detection.
 func TestDefectsAreNoticed(t *testing.T) {
 	t.Parallel()
-	for _, c := range defective {
+	for i, c := range defective {
 		t.Run(fmt.Sprintf("%s: %s", path.Base(c.defect), c.noticed[0]), func(t *testing.T) {
 			if c.change != nil || !slices.Contains(sample, c.scenario) {
 				slow.Test(t, "it needs a control run of its own")
+			}
+			for _, earlier := range defective[:i] {
+				if earlier.scenario == c.scenario && earlier.change == nil {
+					slow.Test(t, "it is a further defect for this scenario")
+				}
 			}
 			t.Parallel()
 			healthy, err := scenarios.Find(c.scenario)

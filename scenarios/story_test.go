@@ -11,6 +11,7 @@ import (
 	"muster/internal/base/facts"
 	"muster/internal/results/narrative"
 	"muster/internal/story/claim"
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"
@@ -18,6 +19,7 @@ import (
 
 // Each incident's story describes it, and every figure in the story is computed again from the run's records.
 func TestStoriesAgreeWithTheHistory(t *testing.T) {
+	slow.Test(t, "it makes a run for each incident")
 	expected := map[string]func(t *testing.T, summary, all []checker.Sentence){
 		"clients-paused": func(t *testing.T, summary, all []checker.Sentence) {
 			require.Equal(t, claim.Flaws{facts.FlawMissing: 5}, firstClaim[claim.WrongLists](t, summary).Flaws)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -93,6 +94,7 @@ func TestEveryKindIsInjected(t *testing.T) {
 
 // Each fault is injected for a second and undone. It must have an effect meanwhile, and none afterwards.
 func TestEveryFaultHasAnEffect(t *testing.T) {
+	slow.Test(t, "it makes a run for each kind of fault")
 	numbers := regexp.MustCompile(`\b\d+\b`)
 	for _, c := range faultCases {
 		t.Run(string(c.fault.Kind), func(t *testing.T) {
