@@ -19,7 +19,7 @@ ifneq ($(CHECKED),)
 export MUSTER_ENGINE := checked
 else
 patched       := build/fast.mod
-patched_flags  = $(lean) -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
+patched_flags  = $(lean) -tags=unchecked,minimal$(tier) '-modfile=$(CURDIR)/build/fast.mod'
 ifeq ($(ENGINE),wazero)
 export MUSTER_ENGINE := wazero
 endif
@@ -39,7 +39,7 @@ install dist: export GOFLAGS += $(patched_flags)
 # Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
 # The go command compiles every package again for other flags, so the tools and the other modules use these too.
-stock_flags := $(lean) -tags=minimal
+stock_flags = $(lean) -tags=minimal$(tier)
 
 # The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach.
 # On two cores, compilers with several threads would only compete. Never switch off optimization for only some packages:
@@ -73,6 +73,9 @@ verify: build/muster ## simulate each scenario twice, and compare the traces
 slow_packages := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue ./registries/.../...client
 slow_packages += ./registries/registrytest ./findings/... ./internal/command/find/... ./internal/command/registries
 slow_packages += ./scenarios/compared ./scenarios/timings ./internal/command/timings ./sim/machine/unchecked
+# The tag noslow leaves out single files whose imports take long to compile, and which make test does not need.
+noslow := ,noslow
+test: tier = $(if $(MUSTER_SLOW)$(PACKAGES),,$(noslow))
 # These start first, because they take longest or mostly wait. An extra slot uses the time that they leave.
 first_packages := ./scenarios/live ./sim ./cmd/muster ./scenarios ./simtest
 tested = $(shell $(GO) list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1))

@@ -1,14 +1,20 @@
+//go:build !noslow
+
 package reports
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/anishathalye/porcupine"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
@@ -16,7 +22,10 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/testing/slow"
+	"muster/model"
+	"muster/model/kv"
 	"muster/model/run"
 )
 
@@ -108,6 +117,67 @@ func await(t *testing.T, ctx context.Context, selector string) {
 	require.NoError(t, chromedp.Do(ctx, chromedp.WaitReady(chromedp.CSS(selector))), selector)
 }
 
+// visitor uses a timeline in a browser. Parts are named by their ids, without "timeline-".
+type visitor struct {
+	*testing.T
+	ctx context.Context
+}
+
+func (v visitor) press(keys string) { require.NoError(v, chromedp.Do(v.ctx, chromedp.KeyEvent(keys))) }
+
+func (v visitor) run(script string) string { return evaluate[string](v.T, v.ctx, "String("+script+")") }
+
+func (v visitor) sees(part, want string) {
+	v.Helper()
+	text := v.run(fmt.Sprintf(`document.getElementById("timeline-%s").innerText`, part))
+	require.Contains(v, strings.Join(strings.Fields(text), " "), want)
+}
+
+func (v visitor) set(part, value string) {
+	v.run(fmt.Sprintf(`Object.assign(document.getElementById("timeline-%s"), {value: %q})
+		.dispatchEvent(new Event("change"))`, part, value))
+}
+
+// follow clicks the first button or link with a text.
+func (v visitor) follow(text string) {
+	v.run(fmt.Sprintf(`[...document.querySelectorAll("button, a")].find(b => b.textContent.includes(%q)).click()`,
+		text))
+}
+
+func (v visitor) resize(width int64) {
+	require.NoError(v, chromedp.Do(v.ctx, chromedp.EmulateViewport(width, 1000)))
+}
+
+// soon waits until a line of JavaScript is true.
+func (v visitor) soon(script string) {
+	v.Helper()
+	for start := time.Now(); v.run(script) != "true"; time.Sleep(20 * time.Millisecond) {
+		require.Less(v, time.Since(start), 20*time.Second, script)
+	}
+}
+
+// open shows a run's page in a window of a size.
+func (v visitor) open(folder run.Folder, width, height int64) {
+	require.NoError(v, chromedp.Do(v.ctx, chromedp.EmulateViewport(width, height)))
+	require.NoError(v, chromedp.Do(v.ctx, chromedp.Navigate("about:blank")))
+	require.NoError(v, chromedp.Do(v.ctx, chromedp.Navigate("file://"+folder.Path(run.ReportFile))))
+	await(v.T, v.ctx, "#timeline-details div")
+}
+
+// click clicks the first visible match of a selector, at a share of its width and near its bottom.
+func (v visitor) click(selector, share string) {
+	at := evaluate[[]float64](v.T, v.ctx, `scrollTo(0, 0), (b => [b.left + b.width * `+share+`, b.bottom - 2])(
+		[...document.querySelectorAll("`+selector+`")].find(e => e.offsetWidth).getBoundingClientRect())`)
+	require.NoError(v, chromedp.Do(v.ctx, chromedp.MouseClickXY(at[0], at[1])))
+}
+
+// drawn returns the texts on the timeline's canvas, in the order of drawing.
+func (v visitor) drawn() string {
+	v.run(`window.drawn = [], document.querySelector("canvas").getContext("2d").fillText = text => drawn.push(text)`)
+	v.follow("Whole run")
+	return v.run(`drawn.join("|")`)
+}
+
 const picturesDrawn = `[...document.querySelectorAll("figure svg")]
 	.filter(svg => svg.getBoundingClientRect().height > 50).length`
 
@@ -142,5 +212,123 @@ func TestIndexInABrowser(t *testing.T) {
 			"of failovers, of each kind of operation that was not served, and of convergence")
 	})
 	require.Equal(t, []string{"file://" + path}, requests)
+	require.Empty(t, complaints)
+}
+
+func TestFirstScreenInABrowser(t *testing.T) {
+	written := func(folder run.Folder) run.Folder {
+		require.NoError(t, WriteRun(t.Context(), folder))
+		return folder
+	}
+	live := newFixture(1)
+	live.change = func(r *run.Run) {
+		r.Stage, r.Began = "live", time.Date(2026, 3, 1, 23, 59, 30, 0, time.FixedZone("", 2*60*60))
+	}
+	failing := written(live.write(t, run.Folder(t.TempDir())))
+	_, complaints := inBrowser(t, "about:blank", func(ctx context.Context) {
+		check := func(name string, do func(v visitor)) { t.Run(name, func(t *testing.T) { do(visitor{t, ctx}) }) }
+		for name, size := range map[string][2]int64{"laptop": {1280, 720}, "phone": {390, 750}} {
+			check("it fits and leads into the timeline on a "+name, func(v visitor) {
+				v.open(failing, size[0], size[1])
+				require.LessOrEqual(v, evaluate[int64](v.T, ctx,
+					`document.querySelector("#overview figcaption").offsetTop`), size[1])
+				require.LessOrEqual(v, evaluate[int64](v.T, ctx, `document.documentElement.scrollWidth`), size[0])
+				v.click(".overview .axis", "0.5")
+				v.soon(`Math.abs(document.getElementById("timeline-at").value - 30) < 0.5`)
+				v.click(".violation[data-mark^=local]", "0.5")
+				v.sees("details", "local-reads-linearizable is violated 14.200000 s")
+				v.soon(`Math.abs(document.getElementById("timeline").getBoundingClientRect().top) < 50`)
+			})
+		}
+		check("a live run has clock times and addresses", func(v visitor) {
+			v.open(failing, 1440, 900)
+			for _, want := range []string{"2026-03-01 23:59:30 UTC+02:00", "00:00:10", "10.0.0.2"} {
+				require.Contains(v, v.run(`document.getElementById("opening").textContent`), want)
+			}
+			v.sees("details", "55.000000 s · 00:00:25.000")
+			require.Contains(v, v.drawn(), "n1|10.0.0.1")
+		})
+		check("long values do not push a node out of sight", func(v visitor) {
+			v.run(`document.querySelectorAll("#timeline-lists tbody :is(th, button)")
+				.forEach(cell => cell.append("x".repeat(40)))`)
+			require.Equal(v, "0",
+				v.run(`(p => p.scrollWidth - p.clientWidth)(document.getElementById("timeline-lists"))`))
+		})
+		check("the timeline starts with the instances that matter", func(v visitor) {
+			v.open(written(keptInstance(v.T)), 1280, 900)
+			require.Contains(v, v.drawn(), "violations|orders: in a violation|10.1.0.7:89|Nodes")
+			v.open(written(asExpected(1).write(v.T, run.Folder(v.TempDir()))), 1280, 900)
+			require.Regexp(v, `violations\|service-\d: wrong for longest\|192\.`, v.drawn())
+		})
+		check("a Go test has no registry words", func(v visitor) {
+			v.open(written(staleRead(v.T)), 1280, 900)
+			v.sees("details", "n1 returns store a (old)")
+			v.run(`document.querySelectorAll("script").forEach(script => script.remove())`)
+			require.Empty(v, v.run(`document.body.textContent.match(
+				/registr|instance|service|ephemeral|persistent|nacos|profile|healthy|heartbeat|raft|\blist/gi) ?? ""`))
+		})
+	})
+	require.Empty(t, complaints)
+}
+
+// staleRead writes the run of a Go test in which a read misses a write.
+func staleRead(t *testing.T) run.Folder {
+	folder := run.Folder(t.TempDir())
+	h := model.History{Header: model.Header{Format: model.HistoryFormat, Nodes: []string{"n1"}}}
+	h.Records = append(answered(model.Record{
+		T: time.Second, Client: "c1", Op: 1, Call: model.Put, Node: "n1", Data: &kv.Data{Key: "a", Value: "new"},
+	}, model.Record{}, time.Millisecond), answered(model.Record{
+		T: 2 * time.Second, Client: "c1", Op: 2, Call: model.Get, Node: "n1", Data: &kv.Data{Key: "a"},
+	}, model.Record{Data: &kv.Data{Entries: []kv.Entry{{Key: "a", Value: "old"}}}}, time.Millisecond)...)
+	var history bytes.Buffer
+	require.NoError(t, model.WriteHistory(&history, h))
+	require.NoError(t, folder.WriteFile(run.HistoryFile, history.Bytes()))
+	require.NoError(t, folder.WriteJSON(run.PlanFile, run.Plan{Format: run.Format}))
+	require.NoError(t, folder.WriteJSON(run.RunFile, run.Run{
+		Format: run.Format, Scenario: "TestShop", Lasted: 3 * time.Second,
+		Machines: []run.Machine{{Name: "n1", Role: "node"}}, Options: map[string]string{run.OptionTest: "TestShop"},
+	}))
+	require.NoError(t, checker.WriteVerdicts(folder, []checker.Verdict{{
+		Property: checker.KeysLinearizable, Outcome: checker.Violated, Expected: checker.Holds,
+		Evidence: []checker.Evidence{{T: 2 * time.Second, Text: "a stale read", Client: "c1", Op: 2, Node: "n1"}},
+	}}))
+	return folder
+}
+
+func TestAFramedPictureShowsTheFailingOperationInABrowser(t *testing.T) {
+	slow.Long(t)
+	register := porcupine.Model{
+		Init: func() any { return 0 },
+		Step: func(state, _, output any) (bool, any) { return output == state, state },
+		DescribeOperation: func(_, output any) string {
+			return fmt.Sprint(strings.Repeat("a long list ", 5), output)
+		},
+	}
+	var operations []porcupine.Operation
+	for i := range 14 { // the last but one fails
+		operations = append(operations, porcupine.Operation{
+			ClientId: i, Call: int64(2 * i), Return: int64(2*i + 1), Output: max(0, i-11),
+		})
+	}
+	_, info := porcupine.CheckOperationsVerbose(register, operations, 0)
+	var picture bytes.Buffer
+	require.NoError(t, porcupine.Visualize(register, info, &picture))
+	path := filepath.Join(t.TempDir(), "frame.html")
+	// The legend has room for Helvetica only, which many computers replace with a wider font.
+	wide := strings.Replace(picture.String(), "</style>", "#legend { font-family: monospace }</style>", 1)
+	require.NoError(t, os.WriteFile(path, fmt.Appendf(nil, `<iframe width=900 height=350 %s>`, framed(wide)), 0o600))
+	_, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
+		visitor{t, ctx}.soon(`frames[0].scrollX > 0`)
+		box := func(selector string, index int) string {
+			return fmt.Sprintf(`frames[0].document.querySelectorAll(%q)[%d].getBoundingClientRect()`, selector, index)
+		}
+		t.Run("operation", func(t *testing.T) {
+			require.True(t, evaluate[bool](t, ctx, `(b => b.left > 0 && b.right < 900 && b.top > 0 && b.bottom < 350)(`+
+				box("#canvas .history-text", 12)+")"))
+		})
+		t.Run("link", func(t *testing.T) {
+			require.True(t, evaluate[bool](t, ctx, box("#jump-link", 0)+".right <= "+box("#legend svg", 0)+".right"))
+		})
+	})
 	require.Empty(t, complaints)
 }

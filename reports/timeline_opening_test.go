@@ -1,3 +1,5 @@
+//go:build !noslow
+
 package reports
 
 import (
@@ -112,18 +114,6 @@ func keptInstance(t *testing.T) run.Folder {
 		TraceHash: f.run().TraceHash, Until: 40 * time.Second, Messages: messages,
 	}))
 	return folder
-}
-
-func (v visitor) resize(width int64) {
-	require.NoError(v, chromedp.Do(v.ctx, chromedp.EmulateViewport(width, 1000)))
-}
-
-// soon waits until a line of JavaScript is true.
-func (v visitor) soon(script string) {
-	v.Helper()
-	for start := time.Now(); v.run(script) != "true"; time.Sleep(20 * time.Millisecond) {
-		require.Less(v, time.Since(start), 20*time.Second, script)
-	}
 }
 
 func TestTheTimelineOpensOnWhatIsWrongInABrowser(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build !noslow
+
 package scenarios_test
 
 import (
@@ -12,6 +14,7 @@ import (
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/scenarios/simulated"
 	"muster/sim/trace"
 )
 
@@ -47,7 +50,8 @@ func TestRareDefectsThatAreRaces(t *testing.T) {
 		t.Run(racy.Name, func(t *testing.T) {
 			t.Parallel()
 			fails := func(s scenarios.Scenario, seed uint64) bool {
-				result := runner.Runner{System: runnertest.Own(t)}.One(t.Context(),
+				untraced := runner.Runner{System: runnertest.Own(t), Options: simulated.Options{Trace: trace.None}}
+				result := untraced.One(t.Context(),
 					scenarios.Job{Scenario: s, Seed: seed, Folder: run.Folder(t.TempDir())})
 				require.NoError(t, result.Err)
 				return slices.ContainsFunc(result.Verdicts, func(v checker.Verdict) bool {

@@ -3,8 +3,6 @@
 package main
 
 import (
-	"muster/registries/consul/consulclient"
-	"muster/registries/etcd/etcdclient"
 	"muster/registries/eureka"
 	"muster/registries/eureka/eurekaclient"
 	"muster/registries/nats/natsclient"
@@ -13,8 +11,6 @@ import (
 
 // drivers are the built-in adapters. They are linked in advance, so that live runs need no Go.
 var drivers = []driver{
-	adapt(etcdclient.Registry{}.Facts(), etcdclient.Connect),
-	adapt(consulclient.Registry{}.Facts(), consulclient.Connect),
 	adapt(natsclient.Registry{}.Facts(), natsclient.Connect),
 	zookeeperclient.Registry{},
 	eurekaclient.Registry{},

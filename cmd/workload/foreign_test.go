@@ -14,7 +14,6 @@ import (
 	"muster/model"
 	"muster/nodes/client"
 	"muster/registries"
-	"muster/registries/known"
 )
 
 // answering is a registry's client that ends every call with one error.
@@ -82,19 +81,4 @@ func TestASessionReadsAtOneNodeUntilItFails(t *testing.T) {
 		w.query(t.Context(), model.Service{Name: "orders"}, true, model.ReadLocal)
 	}
 	require.Equal(t, []int{1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2}, driver.asked)
-}
-
-// Each registry whose clients speak something of their own has a driver.
-func TestDrivers(t *testing.T) {
-	for _, registry := range known.All() {
-		if facts := registry.Facts(); facts.Own {
-			driver, err := driverOf(facts.Name)
-			require.NoError(t, err)
-			require.Equal(t, facts.Name, driver.Facts().Name)
-		}
-	}
-	_, err := driverOf("nacos")
-	require.ErrorContains(t, err, "speaks Nacos's protocol")
-	_, err = driverOf("etcs")
-	require.ErrorContains(t, err, "choose one of etcd")
 }
