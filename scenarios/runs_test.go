@@ -43,6 +43,9 @@ func runOnce(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace
 // knownVerdicts holds the verdicts of finished runs by runKey, so that tests share runs.
 var knownVerdicts sync.Map
 
+// running holds a mutex for each runKey, so that parallel tests do not make the same run.
+var running sync.Map
+
 func runKey(t *testing.T, scenario scenarios.Scenario, seed uint64) string {
 	text, err := scenario.JSON()
 	require.NoError(t, err)
@@ -52,6 +55,9 @@ func runKey(t *testing.T, scenario scenarios.Scenario, seed uint64) string {
 // judged returns the verdicts of a run by property. It executes the run unless an earlier test has.
 func judged(t *testing.T, scenario scenarios.Scenario, seed uint64) map[checker.Property]checker.Verdict {
 	t.Helper()
+	lock, _ := running.LoadOrStore(runKey(t, scenario, seed), new(sync.Mutex))
+	lock.(*sync.Mutex).Lock()
+	defer lock.(*sync.Mutex).Unlock()
 	if verdicts, ok := knownVerdicts.Load(runKey(t, scenario, seed)); ok {
 		return verdicts.(map[checker.Property]checker.Verdict)
 	}

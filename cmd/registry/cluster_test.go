@@ -120,7 +120,8 @@ func buildRelease(t *testing.T) string {
 	for _, command := range [][]string{
 		{"git", "-C", root, "archive", "-o", archive, release, "go.mod", "go.sum", "model", "nodes", "cmd/registry"},
 		{"tar", "-xf", archive, "-C", folder},
-		{"go", "build", "-C", folder, "-modfile=go.mod", "-o", "released", "./cmd/registry"},
+		// With -trimpath, the go command's cache also serves the next folder.
+		{"go", "build", "-C", folder, "-modfile=go.mod", "-trimpath", "-o", "released", "./cmd/registry"},
 	} {
 		output, err := exec.Command(command[0], command[1:]...).CombinedOutput()
 		require.NoError(t, err, "%s", output)

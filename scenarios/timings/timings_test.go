@@ -74,7 +74,7 @@ func sampled(
 	t.Helper()
 	programs := guests(t)
 	folder := run.Folder(filepath.Join(t.TempDir(), "run"))
-	stage := simulated.New(programs, simulated.Options{Trace: trace.Normal})
+	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
 	defer func() { require.NoError(t, stage.Close()) }()
 	scenario := experiment.Scenario(seed)
 	scenario.Cluster = scenario.Cluster.With(defects...)

@@ -34,7 +34,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 				}
 			}
 			run("", "PASS") // builds the store
-			run(bug, "have no valid order", "-muster.for=30m", "-muster.corpus=off")
+			run(bug, "have no valid order", "-muster.for=30m", "-muster.corpus=off", "-muster.shrink=10s")
 			run(bug, ".json still fails")
 			run("", "PASS")
 		})
