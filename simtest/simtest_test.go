@@ -155,7 +155,7 @@ func TestProgramThatEndsAsExpected(t *testing.T) {
 }
 
 func TestCatalog(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds the node as a user's program")
 	simtest.Catalog(t, "../cmd/registry", "calm")
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -12,6 +13,7 @@ import (
 // Nodes that were given accounts require them: clients that log in are served, and the same clients without a name are
 // not.
 func TestOnlyClientsThatLogInAreServed(t *testing.T) {
+	slow.Test(t, "its nodes hash passwords")
 	for name, login := range map[string]scenarios.Login{"known": scenarios.Nodes(3).WithAccounts().Login(),
 		"nobody": {}} {
 		t.Run(name, func(t *testing.T) {
