@@ -70,11 +70,13 @@ func TestDifferingResponses(t *testing.T) {
 		{nil, func(r *model.Record) { r.Instances = instances(1, 2, 2) },
 			"a list gains an ephemeral instance|2 instances|3 instances, with 10.1.0.2:80 twice"},
 		{nil, func(r *model.Record) { r.Instances[1].Healthy = false },
-			`a list differs in "healthy" of an ephemeral instance|10.1.0.2:80 has healthy true|10.1.0.2:80 has healthy false`},
+			`a list differs in "healthy" of an ephemeral instance|` +
+				`10.1.0.2:80 has healthy true|10.1.0.2:80 has healthy false`},
 		{nil, refused, "a list is a failure|success, 2 instances|failure, status 503, no leader"},
 		{refused, nil, "a list is no longer a failure|failure, status 503, no leader|success, 2 instances"},
 		{entries("1"), entries("2"), `a list differs in "data.entries"|` +
-			`after 1 equal, data.entries [{"key":"b","value":"1"}]|after 1 equal, data.entries [{"key":"b","value":"2"}]`},
+			`after 1 equal, data.entries [{"key":"b","value":"1"}]|` +
+			`after 1 equal, data.entries [{"key":"b","value":"2"}]`},
 	} {
 		var got string
 		for _, a := range Answers(history(call("c1", 5, c.base)), history(call("c1", 5, c.changed))) {
@@ -124,7 +126,8 @@ func TestOnlyTheMutatedAnswerDiffers(t *testing.T) {
 				if second%3 == 0 {
 					return push(second, listed...)
 				}
-				return call(fmt.Sprint("c", second%3), second, func(r *model.Record) { r.Instances = instances(listed...) })
+				client := fmt.Sprint("c", second%3)
+				return call(client, second, func(r *model.Record) { r.Instances = instances(listed...) })
 			}
 			base, shifted = append(base, part()), append(shifted, part())
 			shift := time.Duration(0)

@@ -190,8 +190,8 @@ func (c *comparison) describeLesserEffects(ctx context.Context) (notes []string)
 	}
 	if doubtful := c.pairs.of(exact.Doubtful); len(doubtful) > 0 {
 		failed := c.pairs.where(func(p *pair) bool { return p.controlled && p.Class == exact.Doubtful })
-		notes = append(notes, fmt.Sprintf("In %s, the times shifted and then answers differed, as they do with another "+
-			"seed. %d of them ran again with other network latencies, and no difference recurred.",
+		notes = append(notes, fmt.Sprintf("In %s, the times shifted and then answers differed, as they do with "+
+			"another seed. %d of them ran again with other network latencies, and no difference recurred.",
 			cases(doubtful), len(failed)))
 	}
 	diverged := c.pairs.where((*pair).Diverged)

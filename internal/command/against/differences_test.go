@@ -20,7 +20,9 @@ func (s *staged) saw(name string, faults int, class exact.Class, kind string) {
 	t := of.task(true)
 	t.base, t.changed, t.pair = took(2000), took(2000), exact.Pair{Class: class}
 	if kind != "" {
-		t.pair.Answers = []difference.Answer{{At: time.Second, Kind: kind, Request: "c1: list", Base: "2", Changed: "1"}}
+		t.pair.Answers = []difference.Answer{
+			{At: time.Second, Kind: kind, Request: "c1: list", Base: "2", Changed: "1"},
+		}
 	}
 	s.record(t)
 }

@@ -85,8 +85,8 @@ func (d *drawn) next(started, suspects []*candidate) *candidate {
 }
 
 // variation varies a suspect that violates a property, in the hope of a case that does so with more seeds. Without one,
-// it varies a case around the moment at which its machines diverged, if that is rare, or else around the moment at which
-// it reached rare changed code.
+// it varies a case around the moment at which its machines diverged, if that is rare, or else around the moment at
+// which it reached rare changed code.
 func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found bool) {
 	if len(suspects) > 0 && suspects[0].violations > 0 && !suspects[0].mostlyBroken() {
 		parent := d.cases[suspects[0]]

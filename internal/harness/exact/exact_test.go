@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/base/difference"
 	"muster/internal/testing/slow"
 	"muster/model"
@@ -86,10 +87,15 @@ func TestRealRuns(t *testing.T) {
 	require.NoError(t, err)
 	programs, err := simulated.BuildPrograms(t.Context(), root)
 	require.NoError(t, err)
-	s, err := scenarios.Parse([]byte(`{"cluster": {"nodes": 3}, "lasts": "12s", "profiles": ["nacos2"], "plan": [],
-		"load": {"ephemeral_clients": 3, "ephemeral_services": 1, "persistent_clients": 3, "persistent_services": 1,
-			"operations_per_second": 40, "read_share": 0.5, "warm_up": "4s"}}`))
-	require.NoError(t, err)
+	s := scenarios.Scenario{
+		Name: "busy", Claim: "Reads race with writes.", Profiles: []scenarios.Profile{scenarios.Nacos2},
+		Cluster: scenarios.Nodes(3), Lasts: 12 * time.Second, Expect: scenarios.Expect{checker.Running: checker.Holds},
+		Load: model.Load{
+			EphemeralClients: 3, EphemeralServices: 1, PersistentClients: 4, PersistentServices: 1,
+			OperationsPerSecond: 100, ReadShare: 0.5, Timeout: time.Second, BeatInterval: 5 * time.Second,
+			ObserveInterval: time.Second, WarmUp: 4 * time.Second,
+		},
+	}
 	b := Builds{Base: programs, Changed: programs, Defects: []string{"distro/skipSync"}}
 	require.NoError(t, b.Locate(t.Context()))
 	made := func(p *simulated.Programs, s scenarios.Scenario) Run {

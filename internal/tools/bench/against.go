@@ -66,7 +66,7 @@ func (b *bench) against(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Print(markdown.Header("change", "result", "exit code:", "rank of the faulty line:", "CPU seconds, with builds:"))
+	fmt.Print(markdown.Header("change", "result", "exit code:", "rank of the faulty line:", "CPU s, with builds:"))
 	var wrong []error
 	for _, c := range all {
 		if !b.only.MatchString(c.name) {
@@ -86,8 +86,8 @@ func (b *bench) against(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		code := got.ended.ExitCode()
-		fmt.Print(markdown.Row(c.name, got.result, strconv.Itoa(code), got.rank(faulty), wholeSeconds(cpuTime(got.ended))))
+		code, cpu := got.ended.ExitCode(), wholeSeconds(cpuTime(got.ended))
+		fmt.Print(markdown.Row(c.name, got.result, strconv.Itoa(code), got.rank(faulty), cpu))
 		if c.exits != nil && code != *c.exits {
 			wrong = append(wrong, fmt.Errorf("%s must exit with %d, got %d (%s)", c.name, *c.exits, code, got.result))
 		}
