@@ -186,7 +186,7 @@ func (c *Comparison) examine(ctx context.Context, suspects []suspect, result *Re
 			result.Unexamined++
 			continue
 		}
-		d, err := c.confirm(ctx, s.sequence)
+		d, err := c.confirm(ctx, s.sequence, "")
 		switch {
 		case err != nil:
 			return err

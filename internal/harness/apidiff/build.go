@@ -50,10 +50,10 @@ type booted struct {
 // clientMachine names the machine of all clients.
 const clientMachine = "client"
 
-// withoutProbing switches off the health checks of persistent instances. Nothing listens at the instances' addresses,
-// and the checks would notice that at random times.
-var withoutProbing = single(`{"request":{"method":"PUT","path":"/nacos/v1/ns/operator/switches",` +
-	`"query":{"entry":"check","value":"false"}},"settle_ms":1000}`)
+// lenientChecks keeps health checks from changing persistent instances. Nothing answers at their addresses, and the
+// checks would notice that at random times. Switching the checks off would also stop the expiry of ephemeral instances.
+var lenientChecks = single(`{"request":{"method":"PUT","path":"/nacos/v1/ns/operator/switches",` +
+	`"query":{"entry":"healthCheckTimes","value":"1000000"}},"settle_ms":1000}`)
 
 // boot returns a trial's cluster, and boots it on first use.
 func (b *build) boot(ctx context.Context, t trial) (_ *booted, err error) {
@@ -76,7 +76,7 @@ func (b *build) boot(ctx context.Context, t trial) (_ *booted, err error) {
 	if _, err := world.Join(clientMachine); err != nil {
 		return nil, err
 	}
-	if _, err := run(world, nodes, 0, []named{withoutProbing}); err != nil {
+	if _, err := run(world, nodes, 0, []named{lenientChecks}); err != nil {
 		return nil, err
 	}
 	snapshot, err := world.Snapshot()

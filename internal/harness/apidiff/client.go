@@ -35,8 +35,6 @@ type transcript struct {
 	hits []sim.Hit
 }
 
-func (t *transcript) outage() bool { return t.exit != "" || t.hung }
-
 // run runs sequences side by side, after a delay.
 func run(world *sim.World, nodes []netip.AddrPort, delay time.Duration, group []named) (*transcript, error) {
 	s := &scheduler{world: world}

@@ -1,13 +1,11 @@
 package apidiff
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"muster/internal/base/minimize"
-	"muster/internal/harness/requests"
 )
 
 // suspect is a sequence whose last step was answered differently once.
@@ -28,12 +26,16 @@ func (c *Comparison) suspects(
 			found = append(found, suspect{s.until(at), s.kind(at, mismatches[0].field), last - began})
 		}
 	}
-	if base.outage() == changed.outage() {
+	// An exit or a deadlock affects all sequences, and the one that notices it need not be its cause.
+	fails := func(t *transcript) bool { return t.exit != "" }
+	if !fails(base) && !fails(changed) {
+		fails = func(t *transcript) bool { return t.hung }
+	}
+	if fails(base) == fails(changed) {
 		return found, nil
 	}
-	// An exit or a deadlock affects all sequences, and the one that notices it need not be its cause.
 	failing := c.changed
-	if base.outage() {
+	if fails(base) {
 		failing = c.base
 	}
 	causes := minimize.List(group, func(fewer []named) bool {
@@ -42,9 +44,9 @@ func (c *Comparison) suspects(
 		}
 		var played *transcript
 		played, err = failing.play(ctx, t, fewer)
-		return err == nil && played.outage()
+		return err == nil && fails(played)
 	})
-	return append(found, suspect{sequence: causes[0], kind: exitKind}), err
+	return append(found, suspect{sequence: causes[0], kind: "outage"}), err
 }
 
 // exitKind and exitField describe the difference that a node of only one build exits.
@@ -79,8 +81,8 @@ func nth(n int) trial {
 }
 
 // confirm returns the difference that a sequence shows alone, in all trials and with one answer of the base. It returns
-// nil if there is none.
-func (c *Comparison) confirm(ctx context.Context, s named) (*Difference, error) {
+// nil if there is none. Unless kind is empty, the difference must be of that kind.
+func (c *Comparison) confirm(ctx context.Context, s named, kind string) (*Difference, error) {
 	var steady []mismatch
 	for n := range trials {
 		at, mismatches, err := c.differ(ctx, nth(n), s)
@@ -94,10 +96,13 @@ func (c *Comparison) confirm(ctx context.Context, s named) (*Difference, error) 
 			}
 		}
 		steady = slices.DeleteFunc(steady, func(m mismatch) bool {
-			return !slices.ContainsFunc(mismatches, func(again mismatch) bool {
-				return again.field == m.field && (exits && (again.base == m.base || again.changed == m.changed) ||
-					again.base == m.base && at == len(s.steps)-1)
+			recurs := slices.ContainsFunc(mismatches, func(again mismatch) bool {
+				if exits { // the reason may vary
+					return again.base == m.base || again.changed == m.changed
+				}
+				return again.field == m.field && again.base == m.base && at == len(s.steps)-1
 			})
+			return !recurs || kind != "" && s.kind(at, m.field) != kind
 		})
 		if len(steady) == 0 {
 			return nil, nil
@@ -106,73 +111,5 @@ func (c *Comparison) confirm(ctx context.Context, s named) (*Difference, error) 
 	m := steady[0]
 	d := &Difference{Kind: s.kind(len(s.steps)-1, m.field), Steps: s.describe(), Field: line(m.field), sequence: s}
 	d.Base, d.Changed = excerpts(m.base, m.changed)
-	return d, nil
-}
-
-// Reduce returns a difference of the same kind with as few requests and parameters as possible, and with its Hits. d
-// must come from a Batch of this comparison. When ctx ends, Reduce returns the smallest difference that it has
-// confirmed, and no error.
-func (c *Comparison) Reduce(ctx context.Context, d Difference) (Difference, error) {
-	d, err := c.withHits(ctx, d)
-	for _, reduce := range []reducer{requests.FewerSteps, requests.FewerParameters, requests.FewerSteps} {
-		if err == nil {
-			d, err = c.reduceBy(ctx, d, reduce)
-		}
-	}
-	if ctx.Err() != nil {
-		return d, nil
-	}
-	return d, err
-}
-
-type reducer func(s requests.Sequence, shows func(requests.Sequence) bool) requests.Sequence
-
-// reduceBy applies one reducer. With an error, it returns d or a smaller difference.
-func (c *Comparison) reduceBy(ctx context.Context, d Difference, reduce reducer) (Difference, error) {
-	// One trial per candidate is cheap, but may accept a race. So the result is confirmed, or else its predecessors.
-	var accepted []named
-	var failure error
-	tried := 0
-	reduce(d.sequence.steps, func(steps requests.Sequence) bool {
-		if failure != nil {
-			return false
-		}
-		s := named{steps, d.sequence.token}
-		tried++
-		var at int
-		var mismatches []mismatch
-		at, mismatches, failure = c.differ(ctx, nth(tried%len(ages)), s)
-		shows := slices.ContainsFunc(mismatches, func(m mismatch) bool { return s.kind(at, m.field) == d.Kind })
-		if shows {
-			accepted = append(accepted, s)
-		}
-		return shows
-	})
-	for _, s := range slices.Backward(accepted) {
-		smaller, err := c.confirm(ctx, s)
-		if failure = cmp.Or(failure, err); failure != nil {
-			break
-		}
-		if smaller != nil && smaller.Kind == d.Kind {
-			smaller.Hits, smaller.LastStepAt = d.Hits, d.LastStepAt // in case ctx ends now
-			return c.withHits(ctx, *smaller)
-		}
-	}
-	return d, failure
-}
-
-// withHits returns a difference with its Hits. With an error, it returns d.
-func (c *Comparison) withHits(ctx context.Context, d Difference) (Difference, error) {
-	if c.changed.programs.Node().Probes() == nil {
-		return d, nil
-	}
-	played, err := c.changed.play(ctx, trial{stepped: true}, []named{d.sequence})
-	if err != nil {
-		return d, err
-	}
-	d.Hits = played.hits
-	if answers := played.answers[0]; len(answers) > 0 {
-		d.LastStepAt = answers[len(answers)-1].at
-	}
 	return d, nil
 }

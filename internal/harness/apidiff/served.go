@@ -1,6 +1,7 @@
 package apidiff
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
@@ -13,8 +14,8 @@ import (
 	"muster/scenarios"
 )
 
-// unserved are the statuses for a route that a node does not have.
-var unserved = []int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusGone, http.StatusNotImplemented}
+// unknown, after a path, makes one that no node has.
+const unknown = "-unknown"
 
 // served returns the grammar for the routes and protocols that either build serves.
 func (c *Comparison) served(ctx context.Context) (requests.Cluster, error) {
@@ -27,43 +28,46 @@ func (c *Comparison) served(ctx context.Context) (requests.Cluster, error) {
 	if c.options.Protocol != model.GRPC {
 		routes = requests.Routes()
 	}
-	// Without parameters, a route that exists fails in another way than one that does not, and changes nothing.
-	var probes []named
+	// A route exists if a request without parameters is answered differently than for an unknown path.
+	probes := []named{single(`{"conn":"a","open":{"setup":{}}}`)}
 	for _, route := range routes {
 		method, path, _ := strings.Cut(route, " ")
-		probes = append(probes, single(fmt.Sprintf(`{"request":{"method":%q,"path":%q}}`, method, path)))
+		probe := single(fmt.Sprintf(`{"request":{"method":%q,"path":%q}}`, method, path+unknown))
+		probe.steps = append(probe.steps, bytes.Replace(probe.steps[0], []byte(unknown), nil, 1))
+		probes = append(probes, probe)
 	}
-	probes = append(probes, single(`{"conn":"a","open":{"setup":{}}}`))
 	base, changed, err := c.play(ctx, trial{}, probes)
 	if err != nil {
 		return requests.Cluster{}, err
 	}
 	if base.exit != "" && base.requests == 0 {
-		return requests.Cluster{}, fmt.Errorf("a node of the base exits after its start: %s", base.exit)
-	}
-	serves := func(probe int) bool {
-		return slices.ContainsFunc([]*transcript{base, changed}, func(t *transcript) bool {
-			answers := t.answers[probe]
-			if len(answers) == 0 { // a node has exited before
-				return t == base
-			}
-			return answers[0].failure == "" && !slices.Contains(unserved, answers[0].status)
-		})
+		return requests.Cluster{}, fmt.Errorf("a node of the base exits after its start: %s", line(base.exit))
 	}
 	// Nacos replicates a write after a second, and shows it half a second later; version 1 a whole second later.
-	grammar := requests.Cluster{
-		Nodes: nodes, Settle: 2 * time.Second, GRPC: c.options.Protocol != model.HTTP && serves(len(routes)),
-	}
+	grammar := requests.Cluster{Nodes: nodes, Settle: 2 * time.Second}
 	if c.options.Profile == scenarios.Nacos1 {
 		grammar.Settle = 3 * time.Second
 	}
+	opened := slices.Concat(base.answers[0], changed.answers[0])
+	grammar.GRPC = c.options.Protocol != model.HTTP &&
+		slices.ContainsFunc(opened, func(a answer) bool { return a.failure == "" })
 	for i, route := range routes {
-		if serves(i) {
+		// If a node has exited before the answer, the route may exist.
+		if len(base.answers[i+1]) < 2 || exists(base.answers[i+1]) || exists(changed.answers[i+1]) {
 			grammar.Routes = append(grammar.Routes, route)
 		}
 	}
 	c.grammar = &grammar
 	return grammar, nil
+}
+
+// exists reports whether the answers to a probe show that its route exists.
+func exists(answers []answer) bool {
+	if len(answers) < 2 || answers[1].status == http.StatusMethodNotAllowed {
+		return false
+	}
+	return answers[1].status == http.StatusOK ||
+		strings.ReplaceAll(answers[0].summary(), unknown, "") != answers[1].summary()
 }
 
 // single returns the sequence of one step.

@@ -13,9 +13,10 @@ const (
 )
 
 // clusterRoutes are the routes of a Cluster's sequences. They add to routes what a Nacos 2 does not have.
-var clusterRoutes = slices.Concat(routes, shared("/v3/admin"), []string{
+var clusterRoutes = slices.Concat(slices.DeleteFunc(slices.Clone(routes), isMetrics), shared("/v3/admin"), []string{
 	"3 GET /v1/ns/instance/list" + ofService + " clusters? healthyOnly? udpPort= app?",
 	"2 GET /v1/ns/instance/list" + ofService + " clusters? healthyOnly? read!",
+	"1 OPTIONS /v1/ns/instance",
 	"1 PUT /v2/ns/health/instance" + ofInstance + " healthy!",
 	"1 GET /v2/ns/instance/statuses/DEFAULT_GROUP@@s-${run}",
 	"2 GET /prometheus/namespaceId/n-${run}",
@@ -27,7 +28,7 @@ var clusterRoutes = slices.Concat(routes, shared("/v3/admin"), []string{
 	"3 GET /v3/client/ns/instance/list" + ofService + " clusterName? healthyOnly?",
 	"3 GET /v3/admin/ns/instance" + ofInstance,
 	"4 GET /v3/admin/ns/instance/list" + ofService + " clusterName! healthyOnly?",
-	"4 PUT /v3/admin/ns/instance/partial" + ofInstance + " weight? enabled? metadata? ephemeral",
+	"7 PUT /v3/admin/ns/instance/partial" + ofInstance + " weight? enabled? metadata? ephemeral",
 	"3 GET /v3/admin/ns/service/list namespaceId= pageNo? pageSize? withInstances? ignoreEmptyService? " +
 		"serviceNameParam? groupNameParam?",
 	"2 GET /v3/admin/ns/service/subscribers" + ofService + " pageNo? pageSize? aggregation?",
@@ -49,6 +50,9 @@ var clusterRoutes = slices.Concat(routes, shared("/v3/admin"), []string{
 	"1 GET /v1/ns/operator/distro/server serviceName@ namespaceId!",
 	"1 PUT /v1/ns/service/checksum serviceName@ namespaceId!",
 })
+
+// isMetrics reports whether a route returns the node's counts. Nacos 1.x does so whatever the parameters.
+func isMetrics(route string) bool { return strings.Contains(route, "/metrics") }
 
 // shared returns the routes that a later version has in common with version 2, below its prefix and with less weight.
 func shared(prefix string) (list []string) {
@@ -81,13 +85,16 @@ var globalRoutes = []string{
 	"1 GET /v1/core/cluster/self", "1 GET /v1/core/cluster/simple/nodes", "1 GET /v2/core/cluster/node/self",
 	"1 GET /v2/core/loader/current", "1 GET /v2/core/loader/cluster", "1 GET /v3/admin/core/loader/current",
 	"1 GET /v2/core/loader/reloadCurrent count! redirectAddress?",
+	"1 GET /v2/core/loader/reloadClient connectionId! redirectAddress?",
+	"1 POST /v3/admin/core/loader/reloadClient connectionId! redirectAddress?",
+	"1 GET /v1/ns/health/server", "1 GET /v1/core/ops/idInfo",
 }
 
 // switches are the entries of the operator's switches, each with values for it.
 var switches = [][]string{
 	{"defaultInstanceEphemeral", "false"}, {"disableAddIP", "true"}, {"lightBeatEnabled", "false"},
 	{"pushEnabled", "false"}, {"clientBeatInterval", "7000", "0", "-1"}, {"pushCacheMillis", "20000", "10000", "9999"},
-	{"defaultCacheMillis", "5000", "1000", "999"}, {"distroThreshold", "0.5", "0"}, {"healthCheckTimes", "5"},
+	{"defaultCacheMillis", "5000", "1000", "999"}, {"distroThreshold", "0.5", "0"}, {"check", "false"},
 	{"limitedUrlMap", "/nacos/v1/ns/instance:503", "/nacos/v1/ns/service:99"}, {"masters", "a,b"},
 	{"pushVersion", "java:2.0.0", "go:1.0.0", "c"}, {"tcpHealthParams", `{"max":6000,"min":2000,"factor":0.5}`, "{}"},
 	{"overriddenServerStatus", "READ_ONLY", "WRITE_ONLY", "DOWN", "null"}, {"none", "1"},
@@ -107,7 +114,11 @@ var moreValues = map[string][]string{
 	"clusters": {"c1,c2", "c1,DEFAULT"}, "checkPort": {"8081"}, "onlyStatus": {"false"},
 	"read": {"linearizable", "local"}, "heartBeat": {"true", "false"}, "ignoreEmptyService": {"true", "false"},
 	"detail": {"true", "false"}, "reset": {"true", "false"}, "debug": {"false"}, "count": {"0", "1"},
-	"redirectAddress": {"10.0.0.2:8848"}, "entry": {"none"}, "value": {"1"},
+	"redirectAddress": {"10.0.0.2:8848"}, "entry": {"none"}, "value": {"1"}, "connectionId": {"${conn:a}"},
+	"selector": {
+		`{"type":"label"}`, `{"type":"label","expression":"INSTANCE.metadata.version = '1'"}`,
+		`{"type":"label","expression":"CONSUMER.label.a = PROVIDER.label.a & CONSUMER.label.c = PROVIDER.label.c"}`,
+	},
 	"udpPort": {"${port:" + udpSocket + "}"},
 }
 

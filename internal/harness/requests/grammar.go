@@ -34,8 +34,11 @@ type draw struct {
 	wrote bool
 	// subject, if not nil, is what the next request is about. Otherwise each name is drawn independently.
 	subject *subject
-	// plain is set if the next request is to show as much of its subject as it can.
-	plain bool
+	// fixed holds parameters that have this value if they are given.
+	fixed map[string]string
+	// plain is set if the next request is to show as much of its subject as it can, and rich if it is to leave little
+	// at its default.
+	plain, rich bool
 	// nodes is the number of nodes that requests are spread over.
 	nodes int
 }
@@ -77,7 +80,7 @@ const Nacos1 = "nacos1"
 var (
 	weighted       = weigh(routes)
 	weightedNacos1 = slices.DeleteFunc(weigh(routes), func(route string) bool {
-		return !strings.Contains(route, " /v1/") || strings.Contains(route, "/metrics")
+		return !strings.Contains(route, " /v1/") || isMetrics(route)
 	})
 )
 
@@ -140,7 +143,7 @@ func (d *draw) request(route string) {
 	if headers := d.headers(given); headers != nil {
 		request["headers"] = headers
 	}
-	if method == "GET" {
+	if method == "GET" || method == "OPTIONS" {
 		d.settle()
 	} else {
 		d.wrote = true
@@ -240,12 +243,14 @@ func (d *draw) value(name string) string {
 	if d.chance(d.oddPercent) {
 		return pick(d, odd)
 	}
-	if value, named := d.subject.names()[name]; named {
+	if value := cmp.Or(d.fixed[name], d.subject.names()[name]); value != "" {
 		return value
 	}
 	switch {
 	case d.subject != nil && moreValues[name] != nil && (values[name] == nil || d.chance(30)):
 		return pick(d, moreValues[name])
+	case d.rich && (name == "enabled" || name == "healthy") && d.chance(50):
+		return "false"
 	case slices.Contains(flags, name):
 		return pick(d, []string{"true", "false"})
 	case name == "beat":

@@ -87,6 +87,9 @@ func (d *draw) rpc(kind string) {
 	case "ServiceQueryRequest":
 		d.settle()
 		body = about(map[string]any{"cluster": pick(d, values["clusters"]), "healthyOnly": d.chance(30), "udpPort": 0})
+		if d.subject != nil && d.chance(10) {
+			body["read"] = pick(d, moreValues["read"])
+		}
 	case "ServiceListRequest":
 		d.settle()
 		body = about(map[string]any{

@@ -9,13 +9,82 @@ import (
 	"muster/internal/base/minimize"
 )
 
-// FewerSteps returns s without the steps that shows does not need. shows must be true for s.
+// FewerSteps returns s without the steps that shows does not need, apart from waits. The other steps keep their times,
+// because what they show may depend on them. shows must be true for s.
 func FewerSteps(s Sequence, shows func(Sequence) bool) Sequence {
-	for length := -1; length != len(s); { // removing a step may make another one removable
-		length = len(s)
-		s = minimize.List(s, func(steps []json.RawMessage) bool { return len(steps) > 0 && shows(steps) })
+	var kept []int
+	for i, step := range s {
+		if !isWait(step) {
+			kept = append(kept, i)
+		}
 	}
-	return s
+	reduced := s
+	for length := -1; length != len(kept); { // removing a step may make another one removable
+		length = len(kept)
+		kept = minimize.List(kept, func(fewer []int) bool {
+			shorter := s.only(fewer)
+			if len(fewer) == 0 || !shows(shorter) {
+				return false
+			}
+			reduced = shorter
+			return true
+		})
+	}
+	return reduced
+}
+
+// pauses are the times that a step takes, in ms.
+type pauses struct {
+	Wait   int `json:"wait_ms"`
+	Settle int `json:"settle_ms"`
+}
+
+func pausesOf(step json.RawMessage) (p pauses) {
+	_ = json.Unmarshal(step, &p) // a malformed step takes no time
+	return p
+}
+
+func isWait(step json.RawMessage) bool { return pausesOf(step).Wait > 0 }
+
+// only returns the steps with these indexes. Waits replace the others, unless they came first.
+func (s Sequence) only(indexes []int) (kept Sequence) {
+	wait := 0
+	flush := func() {
+		if wait > 0 && len(kept) > 0 {
+			kept = append(kept, encode(map[string]int{"wait_ms": wait}))
+		}
+		wait = 0
+	}
+	for i, step := range s {
+		if slices.Contains(indexes, i) {
+			flush()
+			kept = append(kept, step)
+		} else {
+			p := pausesOf(step)
+			wait += p.Wait + p.Settle
+		}
+	}
+	flush()
+	return kept
+}
+
+// FewerWaits returns s without the waits that shows does not need. shows must be true for s.
+func FewerWaits(s Sequence, shows func(Sequence) bool) Sequence {
+	var waits []int
+	for i, step := range s {
+		if isWait(step) {
+			waits = append(waits, i)
+		}
+	}
+	with := func(waits []int) (kept Sequence) {
+		for i, step := range s {
+			if !isWait(step) || slices.Contains(waits, i) {
+				kept = append(kept, step)
+			}
+		}
+		return kept
+	}
+	return with(minimize.List(waits, func(fewer []int) bool { return shows(with(fewer)) }))
 }
 
 // FewerParameters returns s without the parameters and members that shows does not need, and with one node if that is

@@ -36,7 +36,7 @@ var routes = []string{
 	"3 PUT /v1/ns/health serviceName! groupName? namespaceId! ip! port! clusterName? healthy! valid",
 	"1 PUT /v1/ns/health/instance serviceName! groupName? namespaceId! ip! port! clusterName? healthy!",
 	"1 GET /v1/ns/health/checkers",
-	"2 GET /v1/ns/catalog/service serviceName@ groupName? namespaceId!",
+	"2 GET /v1/ns/catalog/service serviceName! groupName? namespaceId!",
 	"3 GET /v1/ns/catalog/instances serviceName@ groupName? namespaceId! clusterName! pageNo! pageSize!",
 	"3 GET /v1/ns/catalog/services namespaceId= pageNo! pageSize! withInstances? serviceNameParam? groupNameParam? " +
 		"containedInstance? hasIpCount? instance",

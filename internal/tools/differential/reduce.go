@@ -40,6 +40,7 @@ func (h *hunt) reduce(k *kind) bool {
 	if until := slices.Clone(k.Shortest[:min(k.Step+1, len(k.Shortest))]); shows(until) {
 		k.Shortest = until
 	}
-	k.Shortest = requests.FewerParameters(requests.FewerSteps(k.Shortest, shows), shows)
+	k.Shortest = requests.FewerWaits(requests.FewerSteps(k.Shortest, shows), shows)
+	k.Shortest = requests.FewerParameters(k.Shortest, shows)
 	return true
 }

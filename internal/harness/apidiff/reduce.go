@@ -1,0 +1,98 @@
+package apidiff
+
+import (
+	"context"
+	"slices"
+
+	"muster/internal/harness/requests"
+)
+
+// Reduce returns a difference of the same kind with as few requests and parameters as possible, and with its Hits. d
+// must come from a Batch of this comparison. When ctx ends, Reduce returns the smallest difference that it has
+// confirmed, and no error.
+func (c *Comparison) Reduce(ctx context.Context, d Difference) (Difference, error) {
+	d, err := c.withHits(ctx, d)
+	for _, passes := range [][]pass{{fewerWaits, fewerSteps, fewerWaits}, {fewerParameters, fewerSteps, fewerWaits}} {
+		if err == nil {
+			d, err = c.reduceBy(ctx, d, passes)
+		}
+	}
+	if ctx.Err() != nil {
+		return d, nil
+	}
+	return d, err
+}
+
+// pass is a reducer, and the number of trials that each of its candidates must pass.
+type pass struct {
+	reduce func(s requests.Sequence, shows func(requests.Sequence) bool) requests.Sequence
+	trials int
+}
+
+// Without a wait, a request may race with a node's periodic task. The other passes keep the times, and so rarely
+// cause a race.
+var (
+	fewerWaits      = pass{requests.FewerWaits, len(ages)}
+	fewerSteps      = pass{requests.FewerSteps, 1}
+	fewerParameters = pass{requests.FewerParameters, 1}
+)
+
+// reduceBy applies passes, and returns the result of the last one that can be confirmed, or else d.
+func (c *Comparison) reduceBy(ctx context.Context, d Difference, passes []pass) (_ Difference, err error) {
+	var results []named
+	s := d.sequence
+	for _, p := range passes {
+		reduced := false
+		s.steps = p.reduce(s.steps, func(steps requests.Sequence) (shows bool) {
+			if err == nil {
+				shows, err = c.shows(ctx, named{steps, s.token}, d.Kind, p.trials)
+			}
+			reduced = reduced || shows
+			return shows
+		})
+		if err != nil {
+			return d, err
+		}
+		if reduced {
+			results = append(results, s)
+		}
+	}
+	for _, s := range slices.Backward(results) {
+		smaller, err := c.confirm(ctx, s, d.Kind)
+		if err != nil {
+			return d, err
+		}
+		if smaller != nil {
+			smaller.Hits, smaller.LastStepAt = d.Hits, d.LastStepAt // in case ctx ends now
+			return c.withHits(ctx, *smaller)
+		}
+	}
+	return d, nil
+}
+
+// shows reports whether a sequence first differs in this kind, in each of some trials.
+func (c *Comparison) shows(ctx context.Context, s named, kind string, trials int) (bool, error) {
+	for n := range trials {
+		at, mismatches, err := c.differ(ctx, nth(n), s)
+		if !slices.ContainsFunc(mismatches, func(m mismatch) bool { return s.kind(at, m.field) == kind }) {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// withHits returns a difference with its Hits. With an error, it returns d.
+func (c *Comparison) withHits(ctx context.Context, d Difference) (Difference, error) {
+	if c.changed.programs.Node().Probes() == nil {
+		return d, nil
+	}
+	played, err := c.changed.play(ctx, trial{stepped: true}, []named{d.sequence})
+	if err != nil {
+		return d, err
+	}
+	d.Hits = played.hits
+	if answers := played.answers[0]; len(answers) > 0 {
+		d.LastStepAt = answers[len(answers)-1].at
+	}
+	return d, nil
+}

@@ -1,0 +1,78 @@
+package requests
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestSameSeedSameSequences(t *testing.T) {
+	for number := range uint64(500) { // a parameter without values would panic
+		require.Equal(t, (Grammar{7, "", 0, 6}).Sequence(number), (Grammar{7, "", 0, 6}).Sequence(number))
+	}
+	require.NotEqual(t, (Grammar{7, "", 0, 6}).Sequence(1), (Grammar{8, "", 0, 6}).Sequence(1))
+	for _, step := range (Grammar{7, "http", 0, 6}).Sequence(1) {
+		require.NotContains(t, string(step), `"conn"`)
+	}
+	c := Cluster{Nodes: 3, Settle: 2 * time.Second, Routes: Routes(), GRPC: true, Alone: true}
+	require.Equal(t, c.Sequences(7, 20), c.Sequences(7, 20))
+	require.NotEqual(t, c.Sequences(7, 1), c.Sequences(8, 1))
+}
+
+func TestEveryParameterHasValues(t *testing.T) {
+	d := &draw{Rand: rand.New(rand.NewPCG(1, 1)), subject: &subject{}}
+	*d.subject = d.newSubject()
+	for _, route := range weigh(slices.Concat(globalRoutes, clusterRoutes)) {
+		for _, parameter := range strings.Fields(route)[2:] {
+			require.NotPanics(t, func() { d.value(strings.TrimRight(parameter, "=!@?")) }, route)
+		}
+	}
+}
+
+func TestClusterUsesOnlyWhatIsServed(t *testing.T) {
+	for _, test := range []struct {
+		served      Cluster
+		has, hasNot string
+	}{
+		{Cluster{GRPC: true}, `"InstanceRequest"`, `"request"`},
+		{Cluster{Routes: []string{"GET /nacos/v1/ns/service"}}, `/v1/ns/service"`, `"conn"`},
+		{Cluster{Routes: []string{"POST /nacos/v1/ns/instance"}}, `/v1/ns/instance"`, `/v2/`},
+		{Cluster{Routes: Routes()}, `/v3/`, `/switches`},
+	} {
+		test.served.Nodes, test.served.Settle = 3, time.Second
+		text := fmt.Sprintf("%s", test.served.Sequences(1, 10))
+		require.Contains(t, text, test.has)
+		require.NotContains(t, text, test.hasNot)
+	}
+}
+
+// No single step can lose its namespace, because the two would then disagree.
+func TestReducerSimplifiesStepsJointly(t *testing.T) {
+	step := json.RawMessage(`{"node":2,"request":{"query":{"ip":"a","namespaceId":"n","weight":"2"}}}`)
+	reduced := FewerParameters(Sequence{step, step}, func(s Sequence) bool {
+		text := fmt.Sprintf("%s", s)
+		return strings.Count(text, "namespaceId") != 1 && strings.Count(text, `"ip"`) == 2
+	})
+	for _, step := range reduced {
+		require.JSONEq(t, `{"node":0,"request":{"query":{"ip":"a"}}}`, string(step))
+	}
+}
+
+func TestRemainingStepsKeepTheirTimes(t *testing.T) {
+	var s Sequence
+	for _, step := range []string{
+		`{"settle_ms":1}`, `{"a":1,"settle_ms":2}`, `{"settle_ms":4}`, `{"wait_ms":8}`, `{"a":2}`, `{"wait_ms":16}`,
+	} {
+		s = append(s, []byte(step))
+	}
+	s = FewerSteps(s, func(s Sequence) bool { return strings.Count(fmt.Sprintf("%s", s), `"a"`) == 2 })
+	require.Equal(t, `[{"a":1,"settle_ms":2} {"wait_ms":12} {"a":2} {"wait_ms":16}]`, fmt.Sprintf("%s", s))
+	s = FewerWaits(s, func(s Sequence) bool { return isWait(s[1]) })
+	require.Equal(t, `[{"a":1,"settle_ms":2} {"wait_ms":12} {"a":2}]`, fmt.Sprintf("%s", s))
+}
