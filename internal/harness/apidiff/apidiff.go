@@ -114,10 +114,12 @@ const (
 	patientEvery = 3
 	// A batch stops confirming after maxConfirmed successes or maxExamined attempts.
 	maxConfirmed, maxExamined = 2, 8
+	// After one success, it also skips sequences that last longer than this, because they are expensive to confirm.
+	maxCheap = 20 * time.Second
 )
 
-// Batch sends both builds the sequences that a seed determines. It takes a second or two of CPU time, and more if it
-// has differences to confirm. Consecutive seeds give the best mix of sequences.
+// Batch sends both builds about 2,000 requests that a seed determines, and confirms the differences. Consecutive seeds
+// give the best mix of sequences.
 func (c *Comparison) Batch(ctx context.Context, seed uint64) (Result, error) {
 	groups, err := c.generate(ctx, seed)
 	if err != nil {
@@ -182,7 +184,8 @@ func (c *Comparison) examine(ctx context.Context, suspects []suspect, result *Re
 			continue
 		}
 		examined[s.kind] = true
-		if len(result.Differences) == maxConfirmed || len(examined) > maxExamined {
+		confirmed := len(result.Differences)
+		if confirmed == maxConfirmed || len(examined) > maxExamined || confirmed > 0 && s.lasts > maxCheap {
 			result.Unexamined++
 			continue
 		}

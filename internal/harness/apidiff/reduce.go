@@ -45,7 +45,7 @@ func (c *Comparison) reduceBy(ctx context.Context, d Difference, passes []pass) 
 		reduced := false
 		s.steps = p.reduce(s.steps, func(steps requests.Sequence) (shows bool) {
 			if err == nil {
-				shows, err = c.shows(ctx, named{steps, s.token}, d.Kind, p.trials)
+				shows, err = c.shows(ctx, named{steps, s.token}, d, p.trials)
 			}
 			reduced = reduced || shows
 			return shows
@@ -70,11 +70,18 @@ func (c *Comparison) reduceBy(ctx context.Context, d Difference, passes []pass) 
 	return d, nil
 }
 
-// shows reports whether a sequence first differs in this kind, in each of some trials.
-func (c *Comparison) shows(ctx context.Context, s named, kind string, trials int) (bool, error) {
+// shows reports whether a sequence first differs as d does, in each of some trials.
+func (c *Comparison) shows(ctx context.Context, s named, d Difference, trials int) (bool, error) {
+	possible := false
+	for at := range s.steps {
+		possible = possible || s.kind(at, d.Field) == d.Kind
+	}
+	if !possible {
+		return false, nil
+	}
 	for n := range trials {
 		at, mismatches, err := c.differ(ctx, nth(n), s)
-		if !slices.ContainsFunc(mismatches, func(m mismatch) bool { return s.kind(at, m.field) == kind }) {
+		if !slices.ContainsFunc(mismatches, func(m mismatch) bool { return s.kind(at, m.field) == d.Kind }) {
 			return false, err
 		}
 	}

@@ -93,7 +93,8 @@ var preparations = []struct {
 		regexp.MustCompile(`^(PUT|DELETE) \S+/namespace`), regexp.MustCompile(`^POST \S+/namespace`), nil, 80,
 	},
 	{ // an operator's settings, which later writes must keep or replace
-		regexp.MustCompile(`^\S+ \S+/ns/instance|InstanceRequest`), regexp.MustCompile(`^PUT \S+/ns/instance `), nil, 35,
+		regexp.MustCompile(`^\S+ \S+/ns/instance|InstanceRequest`), regexp.MustCompile(`^PUT \S+/ns/instance `),
+		nil, 35,
 	},
 	{
 		regexp.MustCompile(``), regexp.MustCompile(`^PUT \S+/ns/service `),

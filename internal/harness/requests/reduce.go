@@ -19,16 +19,25 @@ func FewerSteps(s Sequence, shows func(Sequence) bool) Sequence {
 		}
 	}
 	reduced := s
+	suffice := func(fewer []int) bool {
+		shorter := s.only(fewer)
+		if len(fewer) == 0 || !shows(shorter) {
+			return false
+		}
+		reduced = shorter
+		return true
+	}
+	// Most steps are reads, of which usually only the last matters.
+	essential := slices.DeleteFunc(slices.Clone(kept), func(i int) bool {
+		step, _ := Members(s[i]) // a malformed step has no members
+		return i < len(s)-1 && step["settle_ms"] == nil && step["open"] == nil
+	})
+	if len(essential) < len(kept) && suffice(essential) {
+		kept = essential
+	}
 	for length := -1; length != len(kept); { // removing a step may make another one removable
 		length = len(kept)
-		kept = minimize.List(kept, func(fewer []int) bool {
-			shorter := s.only(fewer)
-			if len(fewer) == 0 || !shows(shorter) {
-				return false
-			}
-			reduced = shorter
-			return true
-		})
+		kept = minimize.List(kept, suffice)
 	}
 	return reduced
 }
