@@ -92,6 +92,8 @@ type Comparison struct {
 	Options CompareOptions
 	// BaselineWants and CurrentWants are the additional runs per scenario that each side needs to resolve every TooFew.
 	BaselineWants, CurrentWants int
+	// TooFewSeeds is set if the sides differ, and no test could have confirmed a change of any size.
+	TooFewSeeds bool
 	// OnlyBaseline and OnlyCurrent count the scenarios that one side lacks. Disjoint is set if the sides share none.
 	OnlyBaseline, OnlyCurrent int
 	Disjoint                  bool
@@ -105,18 +107,18 @@ type comparedSets struct{ before, now ScenarioSet }
 
 // Compare compares two sets of runs.
 //
-// Outcomes rank as expected, then Undecided, then the opposite of expected. A verdict regresses if it has an outcome
-// worse than any in the baseline: one broken guarantee needs no statistics. If the baseline has such outcomes too,
-// their shares are compared like figures.
+// Outcomes rank as expected, then Undecided, then the opposite of expected. A verdict regresses at once if a simulated
+// run has a worse outcome than the baseline has with the same seed, and no compared scenario of the baseline has that
+// failure. Otherwise the outcomes get an exact test.
 //
 // A verdict that the baseline does not have, and that is not the one expected, is Failing.
 //
-// A figure regresses if its values rank worse by the one-sided Wilcoxon-Mann-Whitney test and its median is worse by a
-// relevant amount, or a quarter of its runs are far worse than any in the baseline. It is tested per scenario and
-// across scenarios. A correction for multiple tests keeps the false alarm rate of the whole comparison within
-// FalseAlarm. If no change could be significant, the judgement is TooFew, with the number of runs needed.
+// A figure regresses if its values rank worse than chance allows, and its median is worse by a relevant amount or a
+// quarter of its runs are far worse than any in the baseline. It is tested per scenario and across scenarios. Runs with
+// one seed are not independent, so the test permutes whole seeds between the sides.
 //
-// Seeds are not paired, because a changed program draws different random numbers from the same seed.
+// All tests together keep the false alarm rate within FalseAlarm, whichever seeds the sides have. If no change could be
+// significant, the judgement is TooFew, with the number of runs needed.
 func Compare(baseline, current Set, options CompareOptions) (Comparison, error) {
 	comparison := Comparison{Options: options.withDefaults(), sides: map[string]comparedSets{}}
 	if len(baseline.Scenarios) == 0 {

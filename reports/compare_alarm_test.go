@@ -3,6 +3,7 @@ package reports
 import (
 	"compress/gzip"
 	"encoding/json"
+	"hash/crc32"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -21,35 +22,93 @@ type world struct {
 }
 
 func newWorld(t *testing.T, seed uint64) *world {
-	file, err := os.Open("testdata/sample-runs.json.gz")
+	return &world{rand.New(rand.NewPCG(seed, 0)), realRuns(t, "sample-runs")}
+}
+
+// realRuns reads a compressed baseline file of testdata.
+func realRuns(t *testing.T, name string) (real Set) {
+	file, err := os.Open("testdata/" + name + ".json.gz")
 	require.NoError(t, err)
 	defer file.Close()
 	unpacked, err := gzip.NewReader(file)
 	require.NoError(t, err)
-	var real Set
 	require.NoError(t, json.NewDecoder(unpacked).Decode(&real))
-	return &world{rand.New(rand.NewPCG(seed, 0)), real}
+	return real
+}
+
+// withSeeds returns the runs of a set at some indexes of its seeds. It omits the figures that some seeds lack.
+func withSeeds(all Set, indexes []int) (part Set) {
+	slices.Sort(indexes)
+	for _, s := range all.Scenarios {
+		one := s
+		one.Seeds, one.Figures = nil, nil
+		for _, i := range indexes {
+			one.Seeds = append(one.Seeds, s.Seeds[i])
+		}
+		for _, f := range s.Figures {
+			if values := f.Values; len(values) == len(s.Seeds) {
+				f.Values = nil
+				for _, i := range indexes {
+					f.Values = append(f.Values, values[i])
+				}
+				one.Figures = append(one.Figures, f)
+			}
+		}
+		part.Scenarios = append(part.Scenarios, one)
+	}
+	return part
+}
+
+// The sample has six scenarios with 16 seeds. Some figures, such as the time of the first election, depend only on the
+// seed.
+func TestRealRunsOfOneBuildAreNoWorseWithOtherSeeds(t *testing.T) {
+	all, random, alarms := realRuns(t, "shared-seeds"), rand.New(rand.NewPCG(3, 0)), 0
+	for i := range 20 {
+		order, n := random.Perm(16), []int{3, 5, 6, 8}[i%4]
+		comparison, err := Compare(withSeeds(all, order[:n]), withSeeds(all, order[n:2*n]), CompareOptions{})
+		require.NoError(t, err)
+		if comparison.Regressed() {
+			alarms++
+		}
+	}
+	require.LessOrEqual(t, alarms, 1)
+}
+
+func TestRealSlowElectionsAreFoundWithEightSeeds(t *testing.T) {
+	all, slow := realRuns(t, "shared-seeds"), realRuns(t, "slow-elections")
+	for name, indexes := range map[string][]int{
+		"the same seeds": {0, 1, 2, 3, 4, 5, 6, 7}, "other seeds": {8, 9, 10, 11, 12, 13, 14, 15},
+		"overlapping seeds": {4, 5, 6, 7, 8, 9, 10, 11}, "more seeds": {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13},
+	} {
+		comparison, err := Compare(withSeeds(all, indexes), slow, CompareOptions{})
+		require.NoError(t, err)
+		found := comparison.Changes(nil, nil).Regressions
+		require.NotEmpty(t, found, name)
+		require.Contains(t, found[0].Sentence(), "Elections take", name)
+	}
 }
 
 // set draws a number of runs of some scenarios. A run is one of the real ones, so that what goes together there does so
 // here, with each figure moved by the difference of two others: what is constant stays so, what is often 0 is so here,
-// and outliers come as often.
+// and outliers come as often. A seed stands for the same real seeds in every scenario, so scenarios depend on each
+// other as they really do.
 func (w *world) set(scenarios []int, runs int) Set {
+	var seeds []uint64
+	for range runs {
+		seeds = append(seeds, w.random.Uint64())
+	}
+	slices.Sort(seeds)
 	set := Set{Format: SetFormat}
 	for _, at := range scenarios {
 		one := w.real.Scenarios[at]
-		one.Seeds, one.Figures = nil, nil
-		var like []int
-		for i := range runs {
-			one.Seeds = append(one.Seeds, uint64(i))
-			like = append(like, w.random.IntN(len(w.real.Scenarios[at].Seeds)))
-		}
+		one.Seeds, one.Figures = seeds, nil
 		for _, f := range w.real.Scenarios[at].Figures {
-			values := f.Values
+			values, name := f.Values, uint64(crc32.ChecksumIEEE([]byte(f.Name)))
 			f.Values = nil
-			for _, run := range like {
-				noise := values[w.random.IntN(len(values))] - values[w.random.IntN(len(values))]
-				value := values[run%len(values)] + noise/2
+			for _, seed := range seeds {
+				ofFigure := rand.New(rand.NewPCG(seed, name))
+				noise := values[ofFigure.IntN(len(values))] - values[ofFigure.IntN(len(values))]
+				value := values[seed%uint64(len(values))] + noise/2
 				if f.Unit == "operations" {
 					value = math.Round(value)
 				}
@@ -126,7 +185,7 @@ func TestRealRegressionsAreFound(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			found := 0
+			w, found := newWorld(t, 3), 0 // the subtests run in any order
 			const times = 10 * thoroughness
 			for range times {
 				baseline, current := w.set(c.scenarios, c.baseline), w.set(c.scenarios, c.current)

@@ -33,12 +33,13 @@ func (c Comparison) WriteMarkdownWith(w io.Writer, changes Changes) error {
 func (c Comparison) Method() string {
 	o := c.Options
 	return fmt.Sprintf(
-		"A verdict regressed if it has an outcome worse than any in the baseline. A figure regressed if its values "+
-			"rank worse than the baseline's, in one scenario or across all (Wilcoxon-Mann-Whitney test, "+
-			"corrected for multiple tests: unchanged code raises a false alarm in at most %g of 100 "+
-			"comparisons), and its median is worse by at least %g %% and by a minimum absolute amount, or a "+
-			"quarter of its runs are far worse than any in the baseline.",
-		100*o.FalseAlarm, 100*o.RelevantShare)
+		"A verdict regressed if a simulated run fails with a seed that the baseline passes, in a way that the "+
+			"baseline never does; or if it fails more often (exact Wilcoxon-Mann-Whitney test). A figure regressed if "+
+			"its values rank worse than the baseline's, in one scenario or across all (permutation test over whole "+
+			"seeds), and its median is worse by at least %g %% and by a minimum absolute amount, or a quarter of its "+
+			"runs are far worse than any in the baseline. With unchanged code, all tests together raise a false "+
+			"alarm in at most %g of 100 comparisons.",
+		100*o.RelevantShare, 100*o.FalseAlarm)
 }
 
 func (c Comparison) count(j Judgement) int {

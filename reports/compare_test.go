@@ -1,14 +1,17 @@
 package reports
 
 import (
+	"fmt"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/results/regression"
 	"muster/model/run"
 )
 
@@ -229,6 +232,105 @@ func TestCompareJudgesVerdicts(t *testing.T) {
 			require.Len(t, comparison.Verdicts, 1)
 			require.Equalf(t, c.want, comparison.Verdicts[0].Judgement, "%s", comparison.Verdicts[0].Because)
 		})
+	}
+}
+
+func TestANewFailureIsWorseAtOnceOnlyIfTheBaselinePassesItsSeed(t *testing.T) {
+	// runs returns a scenario with the seeds from first to last, some of which have an unexpected outcome.
+	runs := func(first, last uint64, outcome checker.Outcome, failing ...uint64) ScenarioSet {
+		s := ScenarioSet{Scenario: "split", Stage: "simulated", Verdicts: []VerdictSet{{Property: checker.Durable}}}
+		for seed := first; seed <= last; seed++ {
+			verdict := checker.Verdict{Outcome: checker.Holds, Expected: checker.Holds}
+			if s.Seeds = append(s.Seeds, seed); slices.Contains(failing, seed) {
+				verdict.Outcome = outcome
+			}
+			s.Verdicts[0].count(verdict, seed)
+		}
+		return s
+	}
+	const violated, undecided = checker.Violated, checker.Undecided
+	passing, elsewhere, live := runs(1, 20, ""), runs(1, 20, violated, 9), runs(1, 6, violated, 3)
+	elsewhere.Scenario, live.Stage = "calm", "live"
+	livePassing, older := passing, runs(1, 6, violated, 3)
+	livePassing.Stage, older.Verdicts[0].UnexpectedSeeds = "live", nil
+	type sets = []ScenarioSet
+	for name, c := range map[string]struct {
+		baseline, current sets
+		want              regression.Outcome
+	}{
+		"the same seed":           {sets{passing}, sets{runs(18, 23, violated, 19)}, regression.Worse},
+		"without failing seeds":   {sets{passing}, sets{older}, regression.Worse},
+		"another seed":            {sets{passing}, sets{runs(18, 23, violated, 22)}, regression.Undecided},
+		"another seed, undecided": {sets{passing}, sets{runs(18, 23, undecided, 22)}, regression.Undecided},
+		"many other seeds":        {sets{passing}, sets{runs(21, 26, violated, 21, 22, 25)}, regression.Worse},
+		"a live run":              {sets{livePassing}, sets{live}, regression.Undecided},
+		"the baseline fails in another scenario": {
+			sets{passing, elsewhere}, sets{runs(1, 6, violated, 3), elsewhere}, regression.Undecided,
+		},
+		"1 of 6, was 1 of 100": {sets{runs(1, 100, violated, 9)}, sets{runs(1, 6, violated, 3)}, regression.NoWorse},
+		"1 of 8, was 1 of 200": {sets{runs(1, 200, violated, 9)}, sets{runs(1, 8, violated, 3)}, regression.NoWorse},
+		"3 of 8, was 1 of 200": {
+			sets{runs(1, 200, violated, 9)}, sets{runs(1, 8, violated, 3, 4, 5)}, regression.Worse,
+		},
+	} {
+		comparison, err := Compare(Set{Scenarios: c.baseline}, Set{Scenarios: c.current}, CompareOptions{})
+		require.NoError(t, err)
+		require.Equal(t, c.want, comparison.Changes(nil, nil).Outcome, name)
+		require.Equal(t, c.want == regression.Worse, comparison.Regressed(), name)
+	}
+}
+
+func TestASeedCountsOnce(t *testing.T) {
+	// set has some scenarios whose runs depend only on the seed, and some copies of each run.
+	set := func(scenarios, copies int, stage string, values ...float64) (all Set) {
+		for i := range scenarios {
+			one := setOf(VerdictSet{}, slices.Sorted(slices.Values(slices.Repeat(values, copies)))...).Scenarios[0]
+			one.Scenario, one.Stage = fmt.Sprint(i), stage
+			for run, value := range one.Figures[0].Values {
+				one.Seeds[run] = uint64(value)
+			}
+			all.Scenarios = append(all.Scenarios, one)
+		}
+		return all
+	}
+	for name, c := range map[string]struct {
+		scenarios, copies int
+		stage             string
+		worse             bool
+	}{
+		"in many scenarios":    {20, 1, "simulated", false},
+		"in copies of its run": {1, 5, "simulated", false},
+		"unless it runs live":  {1, 5, "live", true},
+	} {
+		comparison, err := Compare(set(c.scenarios, c.copies, c.stage, 2000, 2100, 2200),
+			set(c.scenarios, c.copies, c.stage, 2700, 2800, 2900), CompareOptions{})
+		require.NoError(t, err)
+		require.Equal(t, c.worse, comparison.Regressed(), name)
+		require.Equal(t, !c.worse, comparison.TooFewSeeds, name)
+	}
+}
+
+func TestScenariosAndFiguresThatLackSomeSeedsAreTested(t *testing.T) {
+	all := realRuns(t, "shared-seeds")
+	all.Scenarios = all.Scenarios[:2]
+	for name, lacksRun := range map[string]bool{"a run is missing": true, "a figure is missing": false} {
+		baseline := withSeeds(all, []int{0, 1, 2, 3, 4, 5, 6, 7, 8})
+		current := withSeeds(all, []int{8, 9, 10, 11, 12, 13, 14, 15})
+		if lacksRun {
+			current.Scenarios[0] = withSeeds(all, []int{9, 10, 11, 12, 13, 14, 15}).Scenarios[0]
+		}
+		for i, set := range []Set{baseline, current} {
+			runs := len(set.Scenarios[0].Seeds)
+			if !lacksRun {
+				runs += i - 1
+			}
+			set.Scenarios[0].Figures = append(set.Scenarios[0].Figures, FigureSet{
+				Name: "election_ms", Unit: "ms", LowerIsBetter: true, Values: from(float64(2000+7000*i), 100, runs),
+			})
+		}
+		comparison, err := Compare(baseline, current, CompareOptions{})
+		require.NoError(t, err)
+		require.True(t, comparison.Regressed(), name)
 	}
 }
 

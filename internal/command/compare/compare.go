@@ -49,6 +49,11 @@ func (c Comparison) Run(ctx context.Context) error {
 	}
 	changes := comparison.Changes(baselineRuns, currentRuns)
 	changes.Base, changes.Changed = c.Baseline, c.Current
+	if comparison.TooFewSeeds && changes.Outcome == regression.NoWorse { // an undecided outcome says so itself
+		changes.Caveats = append(changes.Caveats, fmt.Sprintf(
+			"too few seeds to confirm any change (the baseline needs %d more, the current runs %d)",
+			comparison.BaselineWants, comparison.CurrentWants))
+	}
 	if unread != nil {
 		changes.Caveats = append(changes.Caveats, "some runs cannot be read")
 		if changes.Outcome == regression.NoWorse {

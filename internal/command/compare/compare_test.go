@@ -76,6 +76,8 @@ func TestThreeOutcomes(t *testing.T) {
 		want string
 	}{
 		{4, 2400, exit.OK, "would have been noticed: elections longer by"},
+		{3, 2400, exit.OK,
+			"no worse; too few seeds to confirm any change (the baseline needs 1 more, the current runs 2)"},
 		{4, 9800, exit.Failed, "muster simulate split --node new --seed 5 --seeds 12 --out decide/changed\n"},
 		{12, 9800, exit.Unexpected,
 			"Elections take 9.8 s, were 2.1 s (split).\n   replay: muster simulate split --seed 12 --node new\n"},

@@ -1,7 +1,6 @@
 package regression
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -10,6 +9,10 @@ import (
 
 // Batch compares two builds whose runs are all finished. It collects tests, and Decide then answers them together, as
 // the correction for multiple tests requires.
+//
+// The unit of chance is a seed on one build, with its runs of all cases. Figures of the same seeds form a family, which
+// gets one permutation test. The families divide FalseAlarm, so they may depend on each other in any way. A seed that
+// both builds have is two units. That errs on the safe side, as long as a common seed makes their runs more similar.
 type Batch struct {
 	// FalseAlarm limits the probability that any test answers Worsened by chance.
 	FalseAlarm float64
@@ -17,8 +20,7 @@ type Batch struct {
 	RelevantShare float64
 	RelevantSteps map[string]float64
 
-	ranks ranking
-	tests []test
+	families []*family
 }
 
 // Change is what a test has shown.
@@ -39,40 +41,92 @@ const (
 // Answer is the result of one test of a Batch.
 type Answer struct {
 	Change Change
-	// P is the p-value of the change.
+	// P is the p-value of the change. For a figure, it allows for the other figures of the same seeds.
 	P float64
-	// With TooFewRuns, MoreBase and MoreChanged are the additional runs that each build needs.
-	MoreBase, MoreChanged int
+	// With TooFewRuns, Base and Changed count the runs of each build, and MoreBase and MoreChanged the additional ones
+	// that it needs.
+	Base, Changed, MoreBase, MoreChanged int
 }
 
-// test is a rank test that awaits the correction for multiple tests.
+// kind is a kind of test. Each kind gets an equal part of the rate of false alarms, so that the many figures do not
+// crowd out the others. If the runs do not suffice for all kinds, the earlier ones have priority.
+type kind int
+
+const (
+	ofVerdict kind = iota
+	acrossCases
+	ofFigure
+)
+
+// family holds tests that are decided together. The test of a verdict is a family of its own.
+type family struct {
+	kind  kind
+	seeds string
+	// base and changed count the runs.
+	base, changed int
+	tests         []test
+	// smallest is the smallest p-value that any split of the runs could give.
+	smallest float64
+}
+
+// test awaits its answer. It has scores for a figure, and otherwise its p-values.
 type test struct {
+	scores scores
 	pValues
 	// relevant: the median has changed enough to matter. large: enough runs are far worse, even if the median is not.
 	relevant, large bool
-	// base and changed count the runs. They are 0 for a test across cases.
-	base, changed int
-	answer        func(Answer)
+	answer          func(Answer)
 }
 
-// TestGrades tests the grades of a verdict's outcomes. Higher grades are worse, and any change is relevant.
+// TestGrades tests the grades of a verdict's outcomes, exactly. Higher grades are worse, and any change is relevant.
 func (b *Batch) TestGrades(base, changed []float64, answer func(Answer)) {
-	b.tests = append(b.tests, test{b.ranks.compare(base, changed), true, false, len(base), len(changed), answer})
+	t := test{pValues: pValues{rankTest(base, changed), rankTest(changed, base)}, relevant: true, answer: answer}
+	sorted, n, m := slices.Sorted(slices.Values(slices.Concat(base, changed))), len(base), len(changed)
+	b.families = append(b.families, &family{
+		kind: ofVerdict, base: n, changed: m, tests: []test{t},
+		smallest: min(rankTest(sorted[:n], sorted[n:]), rankTest(sorted[:m], sorted[m:])),
+	})
+}
+
+// Seeded is a series in which each build has at most one value for a seed.
+type Seeded struct {
+	Series
+	// Seeds is equal for two series only if their values belong to the same seeds, in the same order. It is empty if
+	// the seeds are unknown.
+	Seeds string
 }
 
 // TestFigure tests a figure of one case.
-func (b *Batch) TestFigure(s Series, answer func(Answer)) {
-	base, changed := s.signed()
-	relevant := func(was, is float64) bool {
-		return math.Abs(is-was) >= max(b.RelevantShare*math.Abs(was), b.RelevantSteps[s.Unit])
-	}
-	pooled := slices.Concat(base, changed)
-	if low, high := slices.Min(pooled), slices.Max(pooled); !s.Large() && !relevant(low, high) && !relevant(high, low) {
-		answer(Answer{Change: TooSmall}) // no division of these values is relevant, and a test would weaken the others
+func (b *Batch) TestFigure(s Seeded, answer func(Answer)) {
+	scores := b.scores(s.Series)
+	if !scores.vary() {
+		answer(Answer{Change: TooSmall})
 		return
 	}
-	b.tests = append(b.tests, test{b.ranks.compare(base, changed), relevant(stats.Median(base), stats.Median(changed)),
-		s.Large(), len(base), len(changed), answer})
+	was, is := stats.Median(s.Base), stats.Median(s.Changed)
+	b.add(ofFigure, s,
+		test{scores: scores, relevant: math.Abs(is-was) >= b.relevant(was, s.Unit), large: s.Large(), answer: answer})
+}
+
+// relevant returns the smallest change of a value that matters.
+func (b *Batch) relevant(value float64, unit string) float64 {
+	return max(b.RelevantShare*math.Abs(value), b.RelevantSteps[unit])
+}
+
+// scores rates the runs of a figure. Values tie unless they differ by half of a relevant change.
+func (b *Batch) scores(s Series) scores {
+	return newScores(slices.Concat(s.signed()), func(value float64) float64 { return b.relevant(value, s.Unit) / 2 })
+}
+
+// add adds a test to the family of its kind and seeds.
+func (b *Batch) add(k kind, of Seeded, t test) {
+	at := slices.IndexFunc(b.families, func(f *family) bool { return f.kind == k && f.seeds == of.Seeds })
+	if at < 0 || of.Seeds == "" {
+		n, m := len(of.Base), len(of.Changed)
+		at = len(b.families)
+		b.families = append(b.families, &family{k, of.Seeds, n, m, nil, 1 / binomial(n+m, m)})
+	}
+	b.families[at].tests = append(b.families[at].tests, t)
 }
 
 // Trend summarizes one figure across cases.
@@ -83,17 +137,26 @@ type Trend struct {
 	Change float64
 }
 
-// minCases is the minimum for a test across cases. With fewer, the normal approximation may not hold.
+// minCases is the minimum for a test across cases. With fewer, it would take more power from the others than it adds.
 const minCases = 5
 
-// TestAcross tests a figure in all its cases together, where a change may be significant that is not in any one case.
-// If too few cases have the figure, it tests nothing and returns false.
-func (b *Batch) TestAcross(cases []Series, answer func(Answer)) (t Trend, tested bool) {
-	var ranks stratified
-	var changes []float64
+// TestAcross tests a figure in several cases together, where a change may be significant that is not in any one case.
+// It takes the largest set of cases that have the same seeds. If that is too small, it tests nothing and returns false.
+func (b *Batch) TestAcross(cases []Seeded, answer func(Answer)) (t Trend, tested bool) {
+	var largest []Seeded
+	bySeeds := map[string][]Seeded{}
 	for _, s := range cases {
+		if bySeeds[s.Seeds] = append(bySeeds[s.Seeds], s); s.Seeds != "" && len(bySeeds[s.Seeds]) > len(largest) {
+			largest = bySeeds[s.Seeds]
+		}
+	}
+	var all []scores
+	var changes []float64
+	for _, s := range largest {
 		base, changed := s.signed()
-		ranks.add(base, changed)
+		if pooled := slices.Concat(base, changed); slices.Min(pooled) < slices.Max(pooled) {
+			all = append(all, b.scores(s.Series))
+		}
 		if s.MedianWorse() {
 			t.Worse++
 		}
@@ -101,75 +164,90 @@ func (b *Batch) TestAcross(cases []Series, answer func(Answer)) (t Trend, tested
 			changes = append(changes, (is-was)/math.Abs(was))
 		}
 	}
-	if ranks.pairs < minCases || len(changes) == 0 {
+	if len(all) < minCases {
 		return t, false
 	}
-	t.Cases, t.Change = ranks.pairs, stats.Median(changes)
+	scores := combined(all)
+	if !scores.vary() {
+		return t, false
+	}
+	if t.Cases = len(all); len(changes) > 0 {
+		t.Change = stats.Median(changes)
+	}
 	relevant := math.Abs(t.Change) >= b.RelevantShare
-	b.tests = append(b.tests, test{pValues: ranks.pValues(), relevant: relevant, answer: answer})
+	b.add(acrossCases, largest[0], test{scores: scores, relevant: relevant, answer: answer})
 	return t, true
 }
 
-// Decide answers all tests.
-func (b *Batch) Decide() {
-	var high, low, minHigh, minLow []float64
-	varying := 0
-	for _, t := range b.tests {
-		high, minHigh = append(high, t.high), append(minHigh, t.minHigh)
-		low, minLow = append(low, t.low), append(minLow, t.minLow)
-		if t.minHigh < 1 {
-			varying++
+// Decide answers all tests. It reports whether the runs were enough for any of them to be significant.
+func (b *Batch) Decide() (enough bool) {
+	slices.SortStableFunc(b.families, func(f, g *family) int { return int(f.kind - g.kind) })
+	testable, ofAll := b.testable(), b.levels(b.families)
+	for _, f := range b.families {
+		level, unconfirmed := testable[f], Answer{Change: Chance}
+		if level == 0 {
+			if n, m := moreRuns(f.base, f.changed, ofAll[f]); n+m > 0 {
+				unconfirmed = Answer{Change: TooFewRuns, Base: f.base, Changed: f.changed, MoreBase: n, MoreChanged: m}
+			}
+		}
+		if level > 0 && f.kind != ofVerdict {
+			f.permute(level)
+		}
+		for _, t := range f.tests {
+			switch {
+			case !t.relevant && !t.large:
+				t.answer(Answer{Change: TooSmall})
+			case level > 0 && t.worse <= level:
+				t.answer(Answer{Change: Worsened, P: t.worse})
+			case level > 0 && t.better <= level && t.relevant:
+				t.answer(Answer{Change: Improved, P: t.better})
+			default:
+				unconfirmed.P = min(t.worse, t.better)
+				t.answer(unconfirmed)
+			}
 		}
 	}
-	worse, testable := significant(high, minHigh, b.FalseAlarm)
-	better, _ := significant(low, minLow, b.FalseAlarm)
-	for i, t := range b.tests {
-		switch {
-		case !t.relevant && !t.large:
-			t.answer(Answer{Change: TooSmall})
-		case worse[i]:
-			t.answer(Answer{Change: Worsened, P: t.high})
-		case better[i] && t.relevant:
-			t.answer(Answer{Change: Improved, P: t.low})
-		default:
-			a := Answer{Change: Chance, P: min(t.high, t.low)}
-			if !testable[i] && t.base > 0 {
-				a.MoreBase, a.MoreChanged = moreRuns(t.base, t.changed, b.FalseAlarm/float64(varying))
-			}
-			if a.MoreBase+a.MoreChanged > 0 {
-				a.Change = TooFewRuns
-			}
-			t.answer(a)
-		}
+	return len(testable) > 0
+}
+
+// permute sets the p-values of a family of figures.
+func (f *family) permute(level float64) {
+	var all []scores
+	for _, t := range f.tests {
+		all = append(all, t.scores)
+	}
+	for i, p := range permutationTest(all, f.changed, level) {
+		f.tests[i].pValues = p
 	}
 }
 
-// significant returns which p-values are significant at the family-wise error rate alarm. It first excludes the tests
-// whose smallest possible p-value is too large (Tarone 1990), then applies Holm's method to the testable rest.
-func significant(probabilities, smallest []float64, alarm float64) (found, testable []bool) {
-	found, testable = make([]bool, len(smallest)), make([]bool, len(smallest))
-	sorted := slices.Sorted(slices.Values(smallest))
-	var threshold float64
-	for k := 1; ; k++ {
-		threshold = alarm / float64(k)
-		if within, _ := slices.BinarySearch(sorted, math.Nextafter(threshold, 1)); within <= k {
-			break
-		}
+// levels divides the rate of false alarms equally among the kinds of some families, and within a kind by their tests.
+func (b *Batch) levels(families []*family) map[*family]float64 {
+	tests, levels := map[kind]int{}, map[*family]float64{}
+	for _, f := range families {
+		tests[f.kind] += len(f.tests)
 	}
-	var order []int
-	for i := range smallest {
-		if testable[i] = smallest[i] <= threshold; testable[i] {
-			order = append(order, i)
-		}
+	for _, f := range families {
+		levels[f] = b.FalseAlarm * float64(len(f.tests)) / float64(tests[f.kind]*len(tests))
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(probabilities[a], probabilities[b]) })
-	for i, at := range order {
-		if probabilities[at] > alarm/float64(len(order)-i) {
-			break
+	return levels
+}
+
+// testable returns the levels of the families that can reach them. It leaves out the most hopeless family until all
+// others can, like Tarone's method. That is valid because it does not look at which build has which value.
+func (b *Batch) testable() map[*family]float64 {
+	for families := slices.Clone(b.families); ; {
+		levels, hopeless, shortfall := b.levels(families), -1, 1.0
+		for i, f := range families {
+			if ratio := f.smallest / levels[f]; ratio > 1 && ratio >= shortfall*(1-1e-9) { // the last of equals
+				hopeless, shortfall = i, ratio
+			}
 		}
-		found[at] = true
+		if hopeless < 0 {
+			return levels
+		}
+		families = slices.Delete(families, hopeless, hopeless+1)
 	}
-	return found, testable
 }
 
 // moreRuns returns how many more runs each build needs for the smallest possible p-value to reach probability. It adds

@@ -1,8 +1,8 @@
 package regression
 
 import (
-	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,7 +22,7 @@ func TestRankSumIsExact(t *testing.T) {
 		"nothing to compare with":        {nil, []float64{1}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.InDelta(t, c.want, new(ranking).compare(c.baseline, c.current).high, 1e-12)
+			require.InDelta(t, c.want, rankTest(c.baseline, c.current), 1e-12)
 		})
 	}
 }
@@ -36,7 +36,7 @@ func TestRankSumCountsEveryDivision(t *testing.T) {
 			pooled[i] = float64(random.IntN(5))
 		}
 		n := 2 + random.IntN(5)
-		ranks, _ := doubledRanks(pooled[:n], pooled[n:])
+		ranks := doubledRanks(pooled[:n], pooled[n:])
 		observed := 0
 		for _, rank := range ranks[n:] {
 			observed += rank
@@ -57,52 +57,18 @@ func TestRankSumCountsEveryDivision(t *testing.T) {
 				}
 			}
 		}
-		require.InDelta(t, reaching/all, new(ranking).compare(pooled[:n], pooled[n:]).high, 1e-12)
+		require.InDelta(t, reaching/all, rankTest(pooled[:n], pooled[n:]), 1e-12)
 	}
 }
 
-func TestTheApproximationMeetsTheExactTest(t *testing.T) {
-	random := rand.New(rand.NewPCG(3, 4))
-	for _, shift := range []float64{-0.5, 0, 0.3, 0.8} {
-		var baseline, current []float64
-		for range exactLimit / 2 {
-			baseline = append(baseline, math.Round(random.NormFloat64()*5)/5)
-			current = append(current, math.Round((random.NormFloat64()+shift)*5)/5)
-		}
-		exact := new(ranking).compare(baseline, current)
-		var approximate stratified
-		approximate.add(baseline, current)
-		require.InDelta(t, exact.high, approximate.pValues().high, 0.01)
-		require.InDelta(t, exact.low, approximate.pValues().low, 0.01)
+func TestRareFailuresGetFishersTestAtAnySize(t *testing.T) {
+	failing := func(failures, runs int) []float64 {
+		return append(make([]float64, runs-failures), slices.Repeat([]float64{1}, failures)...)
 	}
-}
-
-func TestSignificantAmongMany(t *testing.T) {
-	any := []float64{0, 0, 0}
-	for name, c := range map[string]struct {
-		probabilities, minimum []float64
-		found, testable        []bool
-	}{
-		"the second may be larger than the first": {
-			[]float64{0.01, 0.06, 0.02}, any, []bool{true, false, true}, []bool{true, true, true},
-		},
-		"and the third larger still": {
-			[]float64{0.01, 0.04, 0.02}, any, []bool{true, true, true}, []bool{true, true, true},
-		},
-		"the first to fail ends it": {
-			[]float64{0.03, 0.04}, any[:2], []bool{false, false}, []bool{true, true},
-		},
-		"a test that can never be significant does not count": {
-			[]float64{0.03, 0.5}, []float64{0, 0.06}, []bool{true, false}, []bool{true, false},
-		},
-		"nothing could be found": {
-			[]float64{0.1, 0.1}, []float64{0.1, 0.1}, []bool{false, false}, []bool{false, false},
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			found, testable := significant(c.probabilities, c.minimum, 0.05)
-			require.Equal(t, c.found, found)
-			require.Equal(t, c.testable, testable)
-		})
+	for _, runs := range [][2]int{{52, 8}, {100, 6}, {200, 8}, {5000, 1000}} {
+		n, m := float64(runs[0]), float64(runs[1])
+		bothInTheBase := n / (n + m) * (n - 1) / (n + m - 1)
+		require.InDelta(t, 1-bothInTheBase, rankTest(failing(1, runs[0]), failing(1, runs[1])), 1e-9, runs)
 	}
+	require.InEpsilon(t, 1/binomial(208, 8), rankTest(failing(0, 200), failing(8, 8)), 1e-9)
 }

@@ -26,6 +26,9 @@ const (
 // nevertheless, because every test gets its part of that rate before its runs are made, and the parts add up to less
 // than the whole. One half goes to the trials, and one half to the streaks.
 //
+// Runs with one seed are not independent, even in different cases. So a test counts only seeds that were unused when it
+// got its part, and each of them once. Cases that take turns therefore need the fewest runs if they share no seeds.
+//
 //	pairs of one case   1  2 | 3  4  5  6  7  8  9  10  11  12  13 …
 //	                screening| trial                look    look
 type Sequential struct {
@@ -33,7 +36,8 @@ type Sequential struct {
 	byName map[string]*testCase
 	trials int
 	streak streak
-	ranks  ranking
+	// seeds maps each seed to the number of seeds that were used before it.
+	seeds map[uint64]int
 	// baseFailures holds the kinds of failure that the base has shown in any case.
 	baseFailures map[string]bool
 }
@@ -48,9 +52,12 @@ type testCase struct {
 	suspects []int
 }
 
-// trial tests one series of a case with the rank test, on the pairs from an index on.
+// trial tests one series of a case with the rank test.
 type trial struct {
-	series, from int
+	// usedSeeds is the number of seeds that were used when the trial began.
+	series, usedSeeds int
+	// base and changed are the case's pairs with later seeds.
+	base, changed []Sample
 	// looks maps a number of pairs to the p-value that confirms the suspicion then.
 	looks map[int]float64
 }
@@ -74,8 +81,9 @@ func newLooks(rate float64) map[int]float64 {
 	return looks
 }
 
-// streak tests for a bug that shows in few runs of each case. It counts the pairs of all cases in which only the
-// changed build is broken, until a pair in which only the base is. Between equal builds, each such pair is a coin toss.
+// streak tests for a bug that shows in few runs of each case. It takes the first pair with each seed, from all cases.
+// It counts those in which only the changed build is broken, until one in which only the base is. Between equal builds,
+// each such pair is a coin toss.
 type streak struct {
 	cases []*testCase
 	// ended counts the earlier streaks.
@@ -120,7 +128,7 @@ func (s *streak) add(c *testCase) {
 // of a case is never evidence, so a search may have selected it. Each later pair must be added, whatever it shows.
 func (t *Sequential) Add(name string, base, changed Sample) {
 	if t.byName == nil {
-		t.byName, t.baseFailures = map[string]*testCase{}, map[string]bool{}
+		t.byName, t.baseFailures, t.seeds = map[string]*testCase{}, map[string]bool{}, map[uint64]int{}
 	}
 	c := t.byName[name]
 	if c == nil {
@@ -132,12 +140,19 @@ func (t *Sequential) Add(name string, base, changed Sample) {
 	}
 	c.add(base, changed)
 	t.markFamiliar(base)
-	t.streak.add(c)
-	for _, trial := range c.trials {
-		if rate, due := trial.looks[len(c.base)-trial.from]; due && slices.Contains(c.suspects, trial.series) {
+	if _, used := t.seeds[changed.Seed]; !used {
+		t.seeds[changed.Seed] = len(t.seeds)
+		t.streak.add(c)
+	}
+	for i := range c.trials {
+		trial := &c.trials[i]
+		if t.seeds[changed.Seed] < trial.usedSeeds {
+			continue
+		}
+		trial.base, trial.changed = append(trial.base, base), append(trial.changed, changed)
+		if rate, due := trial.looks[len(trial.base)]; due && slices.Contains(c.suspects, trial.series) {
 			s := &c.series[trial.series]
-			fresh := s.over(c.base[trial.from:], c.changed[trial.from:])
-			s.Confirmed = s.Confirmed || t.ranks.exact(fresh.sides()).high <= rate
+			s.Confirmed = s.Confirmed || rankTest(s.over(trial.base, trial.changed).sides()) <= rate
 		}
 	}
 	if len(c.base) >= screening && !c.confirmed() {
@@ -172,7 +187,8 @@ func (t *Sequential) openTrials(c *testCase) {
 		}
 		// These parts add up to 1, and the first 10 trials share half of it.
 		part := 10 / float64((t.trials+10)*(t.trials+11))
-		c.trials = append(c.trials, trial{series, len(c.base), newLooks(part * FalseAlarm / 2)})
+		looks := newLooks(part * FalseAlarm / 2)
+		c.trials = append(c.trials, trial{series: series, usedSeeds: len(t.seeds), looks: looks})
 		t.trials++
 	}
 }
@@ -182,6 +198,7 @@ func (c *testCase) add(base, changed Sample) {
 	c.base, c.changed = append(c.base, base), append(c.changed, changed)
 	include := func(s Series) {
 		if !slices.ContainsFunc(c.series, func(known Series) bool { return known.Name == s.Name }) {
+			s.followed = true
 			c.series = append(c.series, s)
 		}
 	}
@@ -229,7 +246,7 @@ func (t *Sequential) Uncompared() (names []string) {
 func (t *Sequential) Wanted() (names []string) {
 	promise := map[string]float64{}
 	for _, c := range t.cases {
-		if len(c.suspects) == 0 || c.confirmed() || len(c.base) >= screening+longestTrial {
+		if len(c.suspects) == 0 || c.confirmed() || len(c.trials) > 0 && len(c.trials[0].base) >= longestTrial {
 			continue
 		}
 		names, promise[c.name] = append(names, c.name), c.series[c.suspects[0]].strength()

@@ -36,6 +36,8 @@ type builds struct {
 	shape shape
 	// shared is the correlation that their common seed gives the two runs of a pair.
 	shared float64
+	// oneSeed makes all cases begin with the same seed, and a seed give the same runs in each.
+	oneSeed bool
 	// flaky is the share of all runs that violate a property.
 	flaky float64
 	// slower is added to the changed build's elections, as a share. It violates a property in the share buggy of its
@@ -49,8 +51,13 @@ func figure(name string, value float64) checker.Figure {
 	return checker.Figure{Name: name, Value: value, Unit: "ms", LowerIsBetter: true}
 }
 
-func (b builds) pair(random *rand.Rand, name string) (base, changed Sample) {
-	seed := random.Uint64()
+// pair returns the runs of a case with a seed. The key tells comparisons apart.
+func (b builds) pair(random *rand.Rand, name string, key, seed uint64) (base, changed Sample) {
+	if b.oneSeed {
+		random = rand.New(rand.NewPCG(key, seed))
+	} else {
+		seed = random.Uint64()
+	}
 	both := [2]Sample{{Seed: seed}, {Seed: seed}}
 	for _, name := range []string{"election_ms", "probe_outage_longest_ms", "convergence_ms", "push_delay_max_ms"} {
 		common := random.NormFloat64()
@@ -81,6 +88,11 @@ func (b builds) pair(random *rand.Rand, name string) (base, changed Sample) {
 // It returns the outcome and the number of pairs of case 0.
 func (b builds) compare(random *rand.Rand) (Outcome, int) {
 	var test Sequential
+	var key uint64
+	if b.oneSeed {
+		key = random.Uint64()
+	}
+	seeds := map[string]uint64{}
 	for pairs, turn := 0, 10; pairs < 110; pairs++ {
 		name := fmt.Sprint(turn % 20)
 		if wanted := test.Wanted(); len(wanted) > 0 {
@@ -88,7 +100,8 @@ func (b builds) compare(random *rand.Rand) (Outcome, int) {
 		} else if turn++; pairs > 95 {
 			break
 		}
-		base, changed := b.pair(random, name)
+		seeds[name]++
+		base, changed := b.pair(random, name, key, seeds[name])
 		if test.Add(name, base, changed); test.byName[name].confirmed() {
 			return test.Outcome(), len(test.byName[name].base)
 		}
@@ -103,6 +116,7 @@ func TestFalseAlarms(t *testing.T) {
 		"two peaks, correlated":  {shape: twoPeaked, shared: 0.7},
 		"violations in 1 of 100": {shape: narrow, flaky: 0.01},
 		"violations in 2 of 10":  {shape: heavyTailed, flaky: 0.2},
+		"one seed for all cases": {shape: twoPeaked, oneSeed: true, flaky: 0.05},
 	} {
 		const comparisons = 500
 		random, count := rand.New(rand.NewPCG(1, 1)), map[Outcome]int{}
@@ -133,6 +147,9 @@ func TestPower(t *testing.T) {
 		"violated in 3 of 10":               {builds{shape: narrow, buggy: 0.3}, 60},
 		"always violated, 2 of 10 before":   {builds{shape: narrow, buggy: 1, flaky: 0.2}, 80},
 		"instances missing in half of them": {builds{shape: narrow, lossy: 0.5}, 75},
+
+		"one seed for all cases, twice as slow":   {builds{shape: narrow, oneSeed: true, slower: 1}, 90},
+		"one seed for all cases, always violated": {builds{shape: twoPeaked, oneSeed: true, buggy: 1}, 90},
 	} {
 		random, count := rand.New(rand.NewPCG(2, 2)), map[Outcome]int{}
 		var pairs []float64
@@ -188,11 +205,28 @@ func TestSelectedAndRepeatedPairsAreNoEvidence(t *testing.T) {
 	require.Equal(t, Undecided, test.Outcome())
 	require.Len(t, test.Wanted(), 50)
 
-	for i := range 8 {
-		require.Equal(t, Undecided, test.Outcome())
+	for i := range 50 {
 		test.Add(fmt.Sprint(i), elected(2, 2000), elected(2, 9000, violation...))
 	}
+	for seed := uint64(3); seed < 10; seed++ {
+		require.Equal(t, Undecided, test.Outcome(), "one seed is one toss, in however many cases")
+		test.Add(fmt.Sprint(seed), elected(seed, 2000), elected(seed, 9000, violation...))
+	}
 	require.Equal(t, Worse, test.Outcome(), "new violations add up over the cases")
+}
+
+func TestATrialCountsOnlySeedsThatWereUnusedWhenItBegan(t *testing.T) {
+	const used = 2 * longestTrial
+	var test Sequential
+	for seed := range uint64(used) {
+		test.Add("calm", elected(seed, 2000), elected(seed, 2000))
+	}
+	seed := uint64(0)
+	for ; test.Outcome() != Worse; seed++ {
+		test.Add("split", elected(seed, 2000), elected(seed, 9000))
+		require.True(t, test.Outcome() == Worse || len(test.Wanted()) == 1, "the case has not had its trial")
+	}
+	require.EqualValues(t, used+8, seed)
 }
 
 func TestOneSentenceForOneCause(t *testing.T) {

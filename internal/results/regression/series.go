@@ -24,6 +24,8 @@ type Series struct {
 
 	// familiar is set if the base has shown the failure in any case.
 	familiar bool
+	// followed is set if a suspicion gets further runs.
+	followed bool
 }
 
 func (s Series) measure() measure {
@@ -87,6 +89,9 @@ func (s Series) Large() bool {
 	if s.familiar && sum(s.Changed) == 1 && len(s.Changed) > 1 {
 		return false // a rare failure of both builds appears in arbitrary cases
 	}
+	if s.Failure != nil && !s.followed && sum(s.Base) == 0 && sum(s.Changed) > 0 {
+		return true // no further run will show whether it is new
+	}
 	// With few runs, only complete separation is beyond chance, so one outlier would hide a change of any size.
 	const grossMultiple, grossDominance = 4, 0.85
 	return s.exceeds(2, s.beyondChance(2.6), 5) || !s.measure().erratic && s.exceeds(grossMultiple, grossDominance, 5)
@@ -134,7 +139,7 @@ func (s Series) exceeds(multiple, minDominance float64, minRuns int) bool {
 // dominance returns the probability that a run of the changed build is worse than one of the base. A tie counts half.
 func (s Series) dominance() float64 {
 	low, high := s.sides()
-	ranks, _ := doubledRanks(low, high)
+	ranks := doubledRanks(low, high)
 	return float64(sum(ranks[len(low):])-len(high)*(len(high)+1)) / float64(2*len(low)*len(high))
 }
 
