@@ -57,7 +57,7 @@ $(released_api):
 	mv build/release/api $@ && rm -rf build/release
 
 # The base's runs are reused only by the same executable, so a commit must not change it.
-regress bench-against: stamp := -buildvcs=false
+regress bench-against bench-alarms: stamp := -buildvcs=false
 regress: build/muster ## search for regressions since the last release (AGAINST=main FOR=3m SEED=1 CASES=40)
 	build/muster explore --against '$(or $(AGAINST),$(RELEASE))' --for $(or $(FOR),3m) --seed $(SEED) \
 	  --out build/regress $(jobs) $(if $(CASES),--runs $(CASES) --again)
@@ -142,7 +142,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 # Measurements
 
-.PHONY: bench bench-against bench-edits bench-node bench-sweep timings timings-table
+.PHONY: bench bench-against bench-alarms bench-edits bench-node bench-sweep timings timings-table
 
 # The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
 # without that commit skips the benchmark. The guest takes minutes to build, so it is left out unless ONLY selects that.
@@ -165,6 +165,9 @@ build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
 bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench against -limit $(or $(LIMIT),3m) -seed $(SEED) \
 	  -only '$(ONLY)'
+
+bench-alarms: build/muster ## count the false alarms of comparisons, on real runs (SEED=1 ONLY=sequential JOBS=2)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)
 
 bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'

@@ -2,6 +2,7 @@
 // root of the repository.
 //
 //	bench against  [flags] [FOLDER]     muster explore --against, on known changes or the patches in a folder
+//	bench alarms   [flags] [-- FLAG...] how often a build is worse than itself; the FLAGs are for muster simulate
 //	bench edits    [flags]              how many runs survive edits that change no logic
 //	bench explain  [flags]              how often muster explain ranks the function with a bug among its first five
 //	bench flaky    [flags]              muster test, on public fixes of flaky tests
@@ -40,13 +41,13 @@ type measurement func(*bench, context.Context) error
 var measurements = map[string]measurement{
 	"against": (*bench).against, "edits": (*bench).edits, "explain": (*bench).explain, "flaky": (*bench).flaky,
 	"bugs": interruptible((*bench).bugs), "defects": interruptible((*bench).defects),
-	"guidance": interruptible((*bench).guidance),
+	"guidance": interruptible((*bench).guidance), "alarms": (*bench).alarms,
 }
 
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) < 2 || measurements[os.Args[1]] == nil {
-		log.Fatal("usage: bench against|edits|explain|flaky|bugs|defects|guidance [flags] [arguments]")
+		log.Fatal("usage: bench against|alarms|edits|explain|flaky|bugs|defects|guidance [flags] [arguments]")
 	}
 	name := os.Args[1]
 	b, err := parse(name, os.Args[2:])
