@@ -128,7 +128,7 @@ func (c Comparison) caveats() (all []string) {
 	}
 	alreadyFailing := 0
 	for _, v := range c.Verdicts {
-		if v.Judgement != Regressed && v.Judgement != Failing && v.Current.unexpected() > 0 {
+		if v.Judgement != Regressed && v.Judgement != Failing && v.Current.unexpected() > 0 && !v.unprecedented() {
 			alreadyFailing++
 		}
 	}

@@ -30,8 +30,9 @@ messages of both runs, and adds the first ones whose content differs. The decode
 
 --write saves one set as a baseline file instead. The file is small enough to commit.
 
-Exit codes: 0 no worse; 1 worse, which includes a verdict that fails only in CURRENT; 2 undecided, which includes sets
-with no scenario in common, or some runs could not be read (they are listed, and the rest are compared).`,
+Exit codes: 0 no worse; 1 worse, which includes a new failure with a simulated seed that BASELINE passes; 2 undecided,
+which includes other new failures that are not confirmed, sets with no scenario in common, and runs that could not be
+read (they are listed, and the rest are compared).`,
 		Example: `  muster compare before after                      # two folders written by muster simulate --out
   muster compare --messages before/split-seed7 after/split-seed7
   muster compare baseline.json runs > changes.md

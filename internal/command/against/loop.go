@@ -201,6 +201,12 @@ func (c *comparison) next() (t task) {
 	if !suspects[0].mostlyBroken() { // otherwise it will soon be confirmed
 		c.lead += 2
 	}
+	// Only unused seeds are evidence, and listed cases all count from the same one.
+	if s := suspects[0]; s.planned >= s.minimum {
+		for _, other := range c.listed {
+			s.seed = max(s.seed, other.seed)
+		}
+	}
 	return suspects[0].task(true)
 }
 

@@ -90,7 +90,7 @@ type Result struct {
 // Difference is a sequence of requests that the two builds answer differently. All its texts are single lines of
 // printable characters, with a bounded length.
 type Difference struct {
-	// Kind is equal for equal differences. It has the route and the Field.
+	// Kind is equal for equal differences. It is a clause with the route and the Field.
 	Kind string
 	// Steps describe the requests and waits. The answer to the last one differs.
 	Steps []string

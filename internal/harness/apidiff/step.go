@@ -88,21 +88,21 @@ var generated = regexp.MustCompile(`-\d\d\b|\b198\.18\.\d\d\.\d`)
 
 // kind returns the Difference.Kind of a field in the answer to a step.
 func (s named) kind(at int, field string) string {
-	what := "push over UDP"
+	what := "a push over UDP"
 	switch step := s.step(at, nil); {
 	case field == exitField:
 		return exitKind
 	case step.Request != nil:
 		path, _, _ := strings.Cut(step.Request.Path, "?")
-		what = step.Request.Method + " " + path
+		what = "the answer to " + step.Request.Method + " " + path
 	case step.Call != nil:
-		what = step.Call.Type
+		what = "the answer to " + step.Call.Type
 	case step.Open != nil:
-		what = "connect"
+		what = "the answer to a new connection"
 	case step.Connection != "":
-		what = "push"
+		what = "a push"
 	}
-	return line(generated.ReplaceAllString(what+": "+field, ""))
+	return line(generated.ReplaceAllString(what+` differs in "`+field+`"`, ""))
 }
 
 // describe returns the Difference.Steps.

@@ -81,6 +81,19 @@ func TestARareLineExplainsRareDivergences(t *testing.T) {
 	require.Greater(t, e.logLikelihood(rare), e.logLikelihood(common))
 }
 
+func TestTiedNeighboursAreNamedTogether(t *testing.T) {
+	at := func(line int, in string, score float64) scored {
+		return scored{difference.Lines{File: "a.go", First: line, Last: line, Declaration: in}, score}
+	}
+	var got []string
+	for _, lines := range merged([]scored{
+		at(10, "f", 0), at(18, "f", 0), at(19, "g", 0), at(14, "f", -1), at(12, "f", -5), at(9, "f", -6), at(40, "f", -7),
+	}) {
+		got = append(got, lines.String())
+	}
+	require.Equal(t, []string{"a.go:10-18 in f", "a.go:19 in g", "a.go:9 in f"}, got)
+}
+
 func TestRealRuns(t *testing.T) {
 	slow.Test(t, "it makes a dozen runs, and compiles the node with probes")
 	root, err := scenarios.ModuleRoot(".")

@@ -88,7 +88,7 @@ func (b *Builds) SuspectsAmong(hits []sim.Hit, e Evidence) []difference.Lines {
 // rank orders the places that ran before an effect. A place is likely the cause if it ran just before, and seldom
 // earlier, when it had no effect. So its score is the mean of 1/age over its runs, times its likelihood by the other
 // pairs.
-func (b *Builds) rank(steps []sim.ProbeStep, effect Interval, e Evidence) (lines []difference.Lines) {
+func (b *Builds) rank(steps []sim.ProbeStep, effect Interval, e Evidence) []difference.Lines {
 	places, score := b.Targets.Places(), map[int]float64{}
 	var order []int
 	for place, times := range b.runsOf(steps, effect.To) {
@@ -99,8 +99,39 @@ func (b *Builds) rank(steps []sim.ProbeStep, effect Interval, e Evidence) (lines
 		order, score[place] = append(order, place), math.Log(closeness/float64(len(times)))+e.logLikelihood(place)
 	}
 	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(score[b], score[a]), a-b) })
-	for _, place := range order[:min(len(order), maxSuspects)] {
-		lines = append(lines, places[place].Lines)
+	var ranked []scored
+	for _, place := range order {
+		ranked = append(ranked, scored{places[place].Lines, score[place]})
+	}
+	return merged(ranked)
+}
+
+// scored is a place with the logarithm of its score.
+type scored struct {
+	difference.Lines
+	score float64
+}
+
+// Lines of a declaration are named together if at most maxGap lines lie between them, and their scores differ by less
+// than a factor of tie. The evidence cannot tell them apart then.
+const maxGap, tie = 3, 4
+
+// merged returns the first places of a ranking, each with its tied neighbours.
+func merged(ranked []scored) (lines []difference.Lines) {
+	for len(ranked) > 0 && len(lines) < maxSuspects {
+		best := ranked[0]
+		neighbour := func(s scored) bool {
+			return s.File == best.File && s.Declaration == best.Declaration && best.score-s.score < math.Log(tie) &&
+				s.First <= best.Last+maxGap+1 && best.First <= s.Last+maxGap+1
+		}
+		for at := 0; at >= 0; at = slices.IndexFunc(ranked, neighbour) {
+			best.First, best.Last = min(best.First, ranked[at].First), max(best.Last, ranked[at].Last)
+			ranked = slices.Delete(ranked, at, at+1)
+		}
+		ranked = slices.DeleteFunc(ranked, func(s scored) bool {
+			return s.File == best.File && best.First <= s.First && s.Last <= best.Last
+		})
+		lines = append(lines, best.Lines)
 	}
 	return lines
 }

@@ -2,7 +2,8 @@
 //
 // A [Series] is one measure of one case on both builds. It is worse if the changed build's values rank higher than
 // chance allows. A [Batch] compares finished runs, and spends its rate of false alarms at once. A [Sequential]
-// comparison spends it in parts, as suspicions arise. Both use the same rank test, and end in a [Report].
+// comparison spends it in parts, as suspicions arise. Both take the seed as the unit of chance, and end in a
+// [Report].
 package regression
 
 import (
