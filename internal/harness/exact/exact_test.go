@@ -87,7 +87,8 @@ func TestTiedNeighboursAreNamedTogether(t *testing.T) {
 	}
 	var got []string
 	for _, lines := range merged([]scored{
-		at(10, "f", 0), at(18, "f", 0), at(19, "g", 0), at(14, "f", -1), at(12, "f", -5), at(9, "f", -6), at(40, "f", -7),
+		at(10, "f", 0), at(18, "f", 0), at(19, "g", 0), at(14, "f", -1), at(12, "f", -5),
+		at(9, "f", -6), at(40, "f", -7),
 	}) {
 		got = append(got, lines.String())
 	}
