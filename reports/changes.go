@@ -48,7 +48,7 @@ func (c Changes) shown() shownChanges {
 	case c.Outcome == regression.Worse:
 		s.Headline, s.Mood = s.Headline+", "+words.Counted(len(findings), "regression"), "bad"
 	case c.Outcome == regression.NoWorse && c.Exact.Same():
-		s.Headline, s.Mood = sameness(c.Exact), "good"
+		s.Headline, s.Mood = c.sameness(), "good"
 	case c.Outcome == regression.NoWorse && c.Cases == 0 && len(c.Exact.Differences) == 0:
 		s.Headline, s.Mood = "the same", "good"
 	case c.Outcome == regression.NoWorse:
@@ -94,7 +94,7 @@ func (c Changes) shown() shownChanges {
 		s.Scope = fmt.Sprintf("No case has runs of both %s and %s.", base, changed)
 	}
 	if e := c.Exact; e.Identical > 0 && !e.Same() {
-		s.Scope += " No client saw a difference in " + words.Plural(e.Identical, "pair of runs.", "pairs of runs.")
+		s.Scope += " No client saw a difference in " + words.Counted(e.Identical, "run") + "."
 	}
 	if e := c.Exact; e.Requests > 0 && !e.Same() {
 		s.Scope += " Both builds answered " + words.Counted(e.Requests, "generated request") + "."
@@ -139,6 +139,9 @@ func (c Changes) WriteText(w io.Writer) error {
 	}
 	s := c.shown()
 	paragraph("", "Result: "+s.Headline)
+	for _, warning := range c.Warnings {
+		paragraph("", warning)
+	}
 	for i, f := range s.Findings {
 		out.WriteString("\n")
 		paragraph(fmt.Sprintf("%d. ", i+1), f.Sentence())

@@ -17,10 +17,10 @@ type shownDifference struct{ regression.Difference }
 // Title returns the kind as the beginning of a sentence.
 func (d shownDifference) Title() string { return words.Capitalized(d.Kind) }
 
-// Place continues Title: ", in 12 cases. The smallest is in split with seed 3, at 41.200 s."
+// Place continues Title: ", in 12 runs. The smallest is in split with seed 3, at 41.200 s."
 func (d shownDifference) Place() string {
-	if d.Cases > 1 {
-		return fmt.Sprintf(", in %d cases. The smallest is %s.", d.Cases, d.Where)
+	if d.Runs > 1 {
+		return fmt.Sprintf(", in %d runs. The smallest is %s.", d.Runs, d.Where)
 	}
 	return ", " + d.Where + "."
 }
@@ -34,8 +34,12 @@ func (d shownDifference) block() (lines []string) {
 }
 
 // sameness is the headline of builds that no client could tell apart.
-func sameness(e regression.Exact) string {
-	text := "the same: no client saw a difference in " + words.Counted(e.Identical, "case")
+func (c Changes) sameness() string {
+	e, noun := c.Exact, "case"
+	if c.ChangedRuns > c.Cases {
+		noun = "run"
+	}
+	text := "the same: no client saw a difference in " + words.Counted(e.Identical, noun)
 	if e.Requests > 0 {
 		text += " and " + words.Counted(e.Requests, "generated request")
 	}

@@ -15,16 +15,19 @@ import (
 
 // WriteMarkdown writes the comparison for a pull request or a job's summary.
 func (c Changes) WriteMarkdown(w io.Writer) error {
-	_, err := io.WriteString(w, bounded(c.markdown(), codeSpan(ComparisonFile)+" has them."))
+	_, err := io.WriteString(w, bounded(c.markdown(""), codeSpan(ComparisonFile)+" has them."))
 	return err
 }
 
 // markdown returns one screen: the outcome, the first regression with its plot, the first difference, the lines that no
-// run reached, and one command. A click shows the rest.
-func (c Changes) markdown() string {
+// run reached, and one command. A click shows the rest, followed by more Markdown.
+func (c Changes) markdown(more string) string {
 	var out, rest strings.Builder
 	s := c.shown()
 	fmt.Fprintf(&out, "## muster: %s\n\n", cell(s.Headline))
+	for _, warning := range c.Warnings {
+		fmt.Fprintf(&out, "%s\n\n", cell(warning))
+	}
 	label, command := s.firstCommand()
 	for i, f := range s.Findings {
 		to := &rest
@@ -34,8 +37,9 @@ func (c Changes) markdown() string {
 		fmt.Fprintf(to, "**%s**%s %s\n\n", cell(f.Cause()), cell(f.Effects()), cell(f.Evidence))
 		if i == 0 {
 			writeCode(to, textPlot(f.Series[0])...)
-		} else if f.Replay != "" {
-			fmt.Fprintf(to, "Replay: %s\n\n", codeSpan(f.Replay))
+		}
+		if f.Replay != "" && f.Replay != command {
+			fmt.Fprintf(&rest, "To replay finding %d: %s\n\n", i+1, codeSpan(f.Replay))
 		}
 	}
 	for i, d := range s.Differences {
@@ -44,6 +48,11 @@ func (c Changes) markdown() string {
 			to = &out
 		}
 		fmt.Fprintf(to, "**%s**%s\n\n", cell(d.Title()), cell(d.Place()))
+		const maxRequests = 6
+		if skipped := len(d.Requests) - maxRequests; skipped > 1 {
+			earlier := fmt.Sprintf("%d steps, which %s has", skipped, ComparisonFile)
+			d.Requests = append([]string{earlier}, d.Requests[skipped:]...)
+		}
 		if writeCode(to, d.block()...); d.Repeat != "" && d.Repeat != command {
 			fmt.Fprintf(&rest, "To repeat difference %d: %s\n\n", i+1, codeSpan(d.Repeat))
 		}
@@ -66,7 +75,7 @@ func (c Changes) markdown() string {
 	for _, text := range s.paragraphs() {
 		fmt.Fprintf(&rest, "%s\n\n", cell(text))
 	}
-	fmt.Fprintf(&out, "<details><summary>%s</summary>\n\n%s</details>\n\n", s.restTitle(), rest.String())
+	fmt.Fprintf(&out, "<details><summary>%s</summary>\n\n%s%s</details>\n\n", s.restTitle(), rest.String(), more)
 	return out.String()
 }
 

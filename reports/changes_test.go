@@ -68,7 +68,7 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 			}},
 		})
 		changes.Exact.Differences = append(changes.Exact.Differences, regression.Difference{
-			Cases: 2, Repeat: "muster simulate", Difference: difference.Difference{
+			Runs: 2, Repeat: "muster simulate", Difference: difference.Difference{
 				Kind: fmt.Sprint("kind ", i), Requests: []string{markup}, Base: markup, Changed: "nothing",
 				Lines: []difference.Lines{{File: "node.go", First: 7, Last: 9, Declaration: "start"}},
 			},
@@ -76,7 +76,7 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 		changes.Unreached = append(changes.Unreached, fmt.Sprint("log.go:", i))
 		changes.Notes = append(changes.Notes, "A note.")
 	}
-	changes.Exact.Forbidden = true
+	changes.Exact.Forbidden, changes.Warnings = true, []string{"Both builds read lib."}
 	folder := t.TempDir()
 	require.NoError(t, changes.WriteFiles(folder))
 	read := func(format string) string {
@@ -85,12 +85,12 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 		return string(content)
 	}
 	screen, rest, _ := strings.Cut(read("md"), "<details>")
-	require.LessOrEqual(t, strings.Count(screen, "\n"), 30)
+	require.LessOrEqual(t, strings.Count(screen, "\n"), 32)
 	require.Equal(t, 1, strings.Count(screen, "    muster "), "one command")
 	require.NotContains(t, screen, "`muster ")
 	for _, want := range []string{
 		"## muster: worse", "Elections take 9.5 s", "Kind 0", "after    node.go:7-9 in start",
-		"log.go:4", "muster replay 0",
+		"log.go:4", "muster replay 0", "Both builds read lib.",
 		"base     |          21                                       |",
 		"changed  |                                             1    1|",
 	} {

@@ -165,7 +165,8 @@ func Compare(baseline, current Set, options CompareOptions) (Comparison, error) 
 	return comparison, nil
 }
 
-// Regressed reports whether any judgement is Regressed or Failing.
+// Regressed reports whether any judgement is Regressed or Failing. A new failure that no test has confirmed is neither.
+// To stop at that too, as muster compare does, require the Outcome of [Comparison.Changes] to be "no worse".
 func (c Comparison) Regressed() bool { return c.count(Regressed)+c.count(Failing) > 0 }
 
 // find returns the runs to compare with like. It prefers runs with the same nodes.

@@ -21,11 +21,11 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 // verdicts that differ, the figures that clearly do, and the notes.
 func (c Comparison) WriteMarkdownWith(w io.Writer, changes Changes) error {
 	var text strings.Builder
-	text.WriteString(changes.markdown() + "<details><summary>Details</summary>\n\n")
 	c.writeVerdicts(&text)
 	c.writeFigures(&text)
-	fmt.Fprintf(&text, "%s%s\n\n</details>\n", markdownList(c.Notes), c.Method())
-	_, err := io.WriteString(w, bounded(text.String(), "Compare fewer scenarios at a time to see them."))
+	fmt.Fprintf(&text, "%s%s\n\n", markdownList(c.Notes), c.Method())
+	whole := changes.markdown(text.String())
+	_, err := io.WriteString(w, bounded(whole, "Compare fewer scenarios at a time to see them."))
 	return err
 }
 

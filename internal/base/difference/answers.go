@@ -22,12 +22,15 @@ type Answer struct {
 	At time.Duration
 	// Kind, Base and Changed are as in Difference. Request says who asked for what.
 	Kind, Request, Base, Changed string
+	// contents is what the two sides got, without their times.
+	contents [2]string
 }
 
-// Recurs reports whether another pair of runs has the same difference, at about the same time.
+// Recurs reports whether another pair of runs has the same two answers, at about the same time. The same kind would
+// not do: once two runs have drifted apart, most answers differ somehow.
 func (a Answer) Recurs(in []Answer) bool {
 	return slices.ContainsFunc(in, func(b Answer) bool {
-		return a.Kind == b.Kind && a.Request == b.Request && (a.At-b.At).Abs() < Noticeable
+		return a.Kind == b.Kind && a.Request == b.Request && a.contents == b.contents && (a.At-b.At).Abs() < Noticeable
 	})
 }
 
@@ -53,8 +56,8 @@ func encoded(to []byte, r model.Record) []byte {
 }
 
 // Answers returns the answers that differ, in order of time. Two responses are compared if a client sent the same
-// request at about the same time in both runs. The order of a list does not count, and neither does what happens
-// after the shorter history's end.
+// request at about the same time in both runs. The order of a list does not count. If one run ends earlier, that is the
+// last difference.
 func Answers(base, changed model.History) (all []Answer) {
 	was, is := streamsOf(base), streamsOf(changed)
 	for name := range is {
@@ -70,6 +73,12 @@ func Answers(base, changed model.History) (all []Answer) {
 	end := min(base.Header.End, changed.Header.End) - Noticeable
 	all = slices.DeleteFunc(all, func(a Answer) bool { return a.At > end })
 	slices.SortStableFunc(all, func(a, b Answer) int { return cmp.Compare(a.At, b.At) })
+	if before, now := base.Header.End, changed.Header.End; (before - now).Abs() >= Noticeable {
+		all = append(all, Answer{
+			At: min(before, now), Kind: "the run's end" + lateness(now > before), Request: "any",
+			Base: "ends at " + words.Seconds(before), Changed: "ends at " + words.Seconds(now),
+		})
+	}
 	return all
 }
 
@@ -100,12 +109,15 @@ func streamsOf(h model.History) map[stream][]model.Operation {
 	return streams
 }
 
-// responses compares the operations of a client. It skips the requests that only one run has, because they follow
-// from an earlier difference.
+// responses compares the operations of a client. A request that only one run has is a difference only if it is the
+// client's first: small delays may add up to that. Otherwise it is a consequence.
 func responses(base, changed []model.Operation) (all []Answer) {
 	for len(base) > 0 && len(changed) > 0 {
 		was, is := base[0], changed[0]
 		if (was.Invoked.T-is.Invoked.T).Abs() >= Noticeable || !sameContent(was.Invoked, is.Invoked) {
+			if len(all) == 0 {
+				all = append(all, otherRequest(was.Invoked, is.Invoked))
+			}
 			if was.Invoked.T <= is.Invoked.T {
 				base = base[1:]
 			}
@@ -130,6 +142,24 @@ func responses(base, changed []model.Operation) (all []Answer) {
 	return all
 }
 
+// otherRequest describes the next requests of a client, which differ in their times or contents.
+func otherRequest(was, is model.Record) Answer {
+	a := Answer{At: min(was.T, is.T), Kind: "a client sends another request", Request: request(was)}
+	a.Base, a.Changed = "sent at "+words.Seconds(was.T), "sent at "+words.Seconds(is.T)
+	if sameContent(was, is) {
+		a.Kind = "a client's next request" + lateness(is.T > was.T)
+		return a
+	}
+	a.contents = [2]string{string(encoded(nil, content(was))), string(encoded(nil, content(is)))}
+	if request(was) != request(is) {
+		a.Changed += ", as " + request(is)
+	} else {
+		other, _ := contrast(was, is)
+		a.Base, a.Changed = other.Base, other.Changed
+	}
+	return a
+}
+
 // events compares the events of a stream.
 func events(base, changed []model.Operation) (all []Answer) {
 	for len(base)+len(changed) > 0 {
@@ -148,8 +178,10 @@ func events(base, changed []model.Operation) (all []Answer) {
 			a.Base, a.Changed = "at "+words.Seconds(was.T), "at "+words.Seconds(is.T)
 		case was.T < is.T:
 			a, inChanged = Answer{Kind: subject(was) + " is missing", Base: gist(was), Changed: nothingUntil(is)}, false
+			a.contents[0] = a.Base
 		default:
 			a, inBase = Answer{Kind: subject(is) + " is new", Base: nothingUntil(was), Changed: gist(is)}, false
+			a.contents[1] = a.Changed
 		}
 		if inBase {
 			base = base[1:]

@@ -101,9 +101,16 @@ func TestDifferingStreams(t *testing.T) {
 		"a late push":   {history(push(1, 1)), history(push(9, 1)), []string{"1s a push comes later: at 9.000 s"}},
 		"an extra push": {history(), history(push(4, 1)), []string{"4s a push is new: 1 instance"}},
 		"a push that the end of the run cuts off": {history(push(60, 1)), history(), nil},
-		"requests that only one run has": {
+		"a client falls behind, and catches up": {
 			history(call("c1", 1, nil), call("c1", 4, nil)), history(call("c1", 2, empty), call("c1", 4, empty)),
-			[]string{"4.001s a list lacks an ephemeral instance: 0 instances, without 10.1.0.1:80"},
+			[]string{
+				"1s a client's next request comes later: sent at 2.000 s",
+				"4.001s a list lacks an ephemeral instance: 0 instances, without 10.1.0.1:80",
+			},
+		},
+		"a node exits": {
+			history(push(9, 1)), model.History{Header: model.Header{End: 5 * time.Second}},
+			[]string{"5s the run's end comes earlier: ends at 5.000 s"},
 		},
 	} {
 		var got []string

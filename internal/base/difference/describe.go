@@ -53,7 +53,7 @@ func contrast(was, is model.Record) (a Answer, differs bool) {
 			change = "differs in " + field
 		}
 	}
-	a.Kind = subject(was) + " " + change
+	a.Kind, a.contents = subject(was)+" "+change, [2]string{a.Base, a.Changed}
 	a.Base, a.Changed = words.Truncated(a.Base, maxSide), words.Truncated(a.Changed, maxSide)
 	return a, true
 }

@@ -17,7 +17,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"time"
 
 	"muster/internal/command/simulate"
@@ -35,7 +34,7 @@ type Options struct {
 	Seed *uint64
 	Jobs int
 	// The comparison ends Limit after both builds are ready, or when it has confirmed StopAfter regressions. It then
-	// repeats at most maxReruns runs for the report.
+	// repeats at most maxReruns + maxShown runs for the report.
 	Limit     time.Duration
 	StopAfter int
 	// FailOnDifference gives any difference the exit code of a regression.
@@ -105,7 +104,6 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 	if c.named, err = o.Spec.Base(ctx, o.Against); err != nil {
 		return nil, err
 	}
-	c.notes = slices.Clone(c.named.Notes)
 	if was, is := c.named.Spec.File(), o.Spec.File(); is != nil && was.PromisesHash() != is.PromisesHash() {
 		c.notes = append(c.notes, "The system files promise different things, but both builds run the same cases. "+
 			"A violation on the base may only reflect that, and can hide a regression.")

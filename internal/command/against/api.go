@@ -3,6 +3,7 @@ package against
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -16,8 +17,10 @@ import (
 
 // api is the state of the comparison by generated requests.
 type api struct {
-	// comparison is nil if the system has no such API, or after an error.
+	// comparison is nil if the system has no such API.
 	comparison *apidiff.Comparison
+	// failed ends the batches. The cases can still show whatever keeps a node from answering.
+	failed error
 	// batches counts those that were planned, and dropped the differences that were not confirmed.
 	batches, requests, dropped int
 	// found has one difference of each kind. reducing counts the first of them that were planned to be reduced.
@@ -29,9 +32,10 @@ const (
 	// The first batches come before all cases. A search adds one for every casesPerBatch, which takes about a sixth of
 	// its time.
 	firstBatches, casesPerBatch = 3, 2
-	// maxReduced is the number of differences that are reduced, after which no further batch is sent. Each may take a
-	// reducingPart of the time.
-	maxReduced, reducingPart = 2, 8
+	// maxReduced is the number of differences that are reduced, after which no further batch is sent.
+	maxReduced = 2
+	// A batch or a reduction may take 1/taskParts of the time, so that some is left for the cases.
+	taskParts = 8
 )
 
 // openAPI prepares the comparison by generated requests, if the system has Nacos's API. It returns the function that
@@ -60,7 +64,7 @@ func (c *comparison) askAPI() task {
 	case a.reducing < len(a.found):
 		a.reducing++
 		return c.reduceAPI(a.reducing - 1)
-	case a.batches < allowed:
+	case a.batches < allowed && a.failed == nil:
 		a.batches++
 		return c.sendBatch(*cmp.Or(c.Seed, new(uint64(1)))<<16 + uint64(a.batches))
 	}
@@ -70,12 +74,14 @@ func (c *comparison) askAPI() task {
 func (c *comparison) sendBatch(seed uint64) task {
 	a, comparison := &c.api, c.api.comparison
 	return task{aside: func(ctx context.Context) (func(), error) {
+		ctx, cancel := context.WithTimeout(ctx, c.Limit/taskParts)
+		defer cancel()
 		result, err := comparison.Batch(ctx, seed)
+		if err != nil && ctx.Err() != nil {
+			err = errors.New("a batch took too long for --for")
+		}
 		return func() {
-			if err != nil {
-				c.abandonAPI(err)
-				return
-			}
+			a.failed = cmp.Or(a.failed, err)
 			a.requests, a.dropped = a.requests+result.Requests, a.dropped+result.Dropped+result.Unexamined
 			for _, hit := range result.Hits {
 				c.aim.reached.Add(hit.Probe)
@@ -92,22 +98,13 @@ func (c *comparison) sendBatch(seed uint64) task {
 func (c *comparison) reduceAPI(index int) task {
 	comparison, found := c.api.comparison, c.api.found[index]
 	return task{aside: func(ctx context.Context) (func(), error) {
-		ctx, cancel := context.WithTimeout(ctx, c.Limit/reducingPart)
+		ctx, cancel := context.WithTimeout(ctx, c.Limit/taskParts)
 		defer cancel()
 		reduced, err := comparison.Reduce(ctx, found)
 		return func() {
-			if c.api.found[index] = reduced; err != nil {
-				c.abandonAPI(err)
-			}
+			c.api.found[index], c.api.failed = reduced, cmp.Or(c.api.failed, err)
 		}, nil
 	}}
-}
-
-// abandonAPI leaves the comparison to the cases, which can show whatever keeps a node from answering.
-func (c *comparison) abandonAPI(err error) {
-	if c.api.comparison != nil {
-		c.api.comparison, c.notes = nil, append(c.notes, fmt.Sprintf("The generated requests ended early: %v.", err))
-	}
 }
 
 // describeAPI adds the differences of generated requests to a report, the shortest first.
@@ -126,7 +123,11 @@ func (c *comparison) describeAPI(r *regression.Report) {
 		}})
 	}
 	if c.api.dropped > 0 && len(found) == 0 {
-		r.Notes = append(r.Notes, words.Plural(c.api.dropped, "difference in the generated requests was",
-			"differences in the generated requests were")+" not confirmed when repeated.")
+		r.Caveats = append(r.Caveats, words.Plural(c.api.dropped, "difference in the generated requests was",
+			"differences in the generated requests were")+" not confirmed")
+	}
+	if c.api.failed != nil {
+		r.Caveats = append(r.Caveats, "the generated requests ended early")
+		r.Notes = append(r.Notes, fmt.Sprintf("The generated requests ended early: %v.", c.api.failed))
 	}
 }

@@ -34,8 +34,16 @@ func openCache(writeOnly bool) cache {
 	if err != nil || os.MkdirAll(folder, 0o777) != nil {
 		return cache{}
 	}
-	_ = prune.To(folder, maxCached, time.Hour, time.Now())
-	return cache{folder, writeOnly}
+	c := cache{folder, writeOnly}
+	c.prune()
+	return c
+}
+
+// prune removes the oldest values beyond maxCached, except those of the last hour.
+func (c cache) prune() {
+	if c.folder != "" {
+		_ = prune.To(c.folder, maxCached, time.Hour, time.Now())
+	}
 }
 
 // path returns the file for a key, or "".

@@ -99,6 +99,9 @@ func (c *comparison) command(name string, spec system.Spec, arguments ...[]strin
 func (c *comparison) commandFor(limit time.Duration, name string, spec system.Spec, arguments ...[]string) string {
 	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
 		[]string{"--against", c.named.Argument})
+	if c.FailOnDifference {
+		command = append(command, "--fail-on-difference")
+	}
 	switch {
 	case limit%time.Minute != 0:
 		command = append(command, "--for", limit.String())

@@ -18,8 +18,10 @@ type pair struct {
 	*candidate
 	seed uint64
 	exact.Pair
-	// broken is set if only the new build violated a property, and controlled once Confirm has been planned.
-	broken, controlled bool
+	// broken is set if only the new build violated a property.
+	broken bool
+	// planned is set once a task will confirm it, and controlled once that task has ended.
+	planned, controlled bool
 }
 
 func (p *pair) kind() string { return p.Answers[0].Kind }
@@ -39,6 +41,9 @@ func (ps *pairs) of(class exact.Class) []*pair {
 	return ps.where(func(p *pair) bool { return p.Class == class })
 }
 
+// pairsPerPruning keeps a comparison of many hours from filling the disk with cached histories.
+const pairsPerPruning = 500
+
 // addPair takes in the exact comparison of a task.
 func (c *comparison) addPair(t task) {
 	p := &pair{candidate: t.candidate, seed: t.seed, Pair: t.pair, broken: t.changed.broken() && !t.base.broken()}
@@ -49,6 +54,9 @@ func (c *comparison) addPair(t task) {
 		t.diverged = p.Machines.To
 	}
 	c.pairs.all = append(c.pairs.all, p)
+	if len(c.pairs.all)%pairsPerPruning == 0 {
+		c.builds.cache.prune()
+	}
 	c.builds.Add(&c.pairs.evidence, p.Pair, t.changed.hits)
 }
 
@@ -61,10 +69,11 @@ func (c *comparison) differs() bool {
 const freeControls, pairsPerControl = 2, 8
 
 // control returns the task that confirms a doubtful pair, or the zero task if none is due. It prefers a kind of
-// difference that has failed the fewest controls.
-func (c *comparison) control() task {
-	controlled := c.pairs.where(func(p *pair) bool { return p.controlled })
-	if len(controlled) >= freeControls+len(c.pairs.all)/pairsPerControl {
+// difference that has failed the fewest controls. If idle is set, there is nothing else to do, and they are not
+// rationed until a difference is established.
+func (c *comparison) control(idle bool) task {
+	controlled := c.pairs.where(func(p *pair) bool { return p.planned })
+	if len(controlled) >= freeControls+len(c.pairs.all)/pairsPerControl && (!idle || c.differs()) {
 		return task{}
 	}
 	established, failed := map[string]bool{}, map[string]int{}
@@ -75,7 +84,7 @@ func (c *comparison) control() task {
 		failed[p.kind()]++
 	}
 	open := c.pairs.where(func(p *pair) bool {
-		return p.Class == exact.Doubtful && !p.controlled && !established[p.kind()]
+		return p.Class == exact.Doubtful && !p.planned && !established[p.kind()]
 	})
 	if len(open) == 0 || len(established) >= maxShown {
 		return task{}
@@ -83,11 +92,11 @@ func (c *comparison) control() task {
 	p := slices.MinFunc(open, func(a, b *pair) int {
 		return cmp.Or(trueFirst(a.broken, b.broken), failed[a.kind()]-failed[b.kind()], len(b.Answers)-len(a.Answers))
 	})
-	p.controlled = true
+	p.planned = true
 	doubtful := p.Pair
 	return task{aside: func(ctx context.Context) (func(), error) {
 		result, err := c.builds.Confirm(ctx, p.scenario, p.seed, doubtful)
-		return func() { p.Pair = result }, err
+		return func() { p.Pair, p.controlled = result, true }, err
 	}}
 }
 
@@ -112,20 +121,23 @@ const maxShown = 3
 // describeDifferences adds the exact comparison to a report.
 func (c *comparison) describeDifferences(ctx context.Context, r *regression.Report) (err error) {
 	e := &r.Exact
-	e.Forbidden = c.FailOnDifference
-	c.describeAPI(r)
-	e.Identical = len(c.pairs.of(exact.Identical))
-	rescheduled := len(c.pairs.of(exact.Rescheduled))
-	e.Unequal = len(c.pairs.all) - e.Identical - rescheduled
-	if rescheduled > 0 {
-		r.Caveats = append(r.Caveats, words.Plural(rescheduled, "case has", "cases have")+" no exact comparison")
-		r.Notes = append(r.Notes, "An edit can move the delays of preemption, and always moves those of a slow CPU. "+
-			"Such cases are compared only by their verdicts and figures.")
+	e.Forbidden, e.Identical = c.FailOnDifference, len(c.pairs.of(exact.Identical))
+	e.Rescheduled = len(c.pairs.of(exact.Rescheduled))
+	e.Unequal = len(c.pairs.all) - e.Identical - e.Rescheduled
+	if e.Rescheduled > 0 {
+		r.Caveats = append(r.Caveats, words.Plural(e.Rescheduled, "run with preemption or a slow CPU was",
+			"runs with preemption or a slow CPU were")+" compared only by verdicts and figures")
+	}
+	// Generated requests show a difference most clearly, but a regression's own matters more.
+	if len(r.Regressions) > 0 {
+		defer c.describeAPI(r)
+	} else {
+		c.describeAPI(r)
 	}
 	for i, group := range c.groups(r.Regressions) {
 		p := group[0]
 		name := fmt.Sprintf("%s with seed %d", p.scenario.Name, p.seed)
-		d := regression.Difference{Difference: p.Difference(name), Cases: len(group)}
+		d := regression.Difference{Difference: p.Difference(name), Runs: len(group)}
 		if i < maxShown {
 			d.Lines = c.suspectLines(ctx, p)
 		}
@@ -133,9 +145,14 @@ func (c *comparison) describeDifferences(ctx context.Context, r *regression.Repo
 		d.Repeat, unsaved = c.repeatPair(p)
 		e.Differences, err = append(e.Differences, d), cmp.Or(err, unsaved)
 	}
-	if len(e.Differences) == 0 {
-		r.Notes = append(r.Notes, c.describeLesserEffects(ctx)...)
+	if len(e.Differences)+len(c.api.found) > 0 {
+		return err
 	}
+	if open := c.pairs.where(func(p *pair) bool { return p.Class == exact.Doubtful && !p.controlled }); len(open) > 0 {
+		r.Caveats = append(r.Caveats, "answers differ in "+words.Counted(len(open), "run")+
+			" that there was no time to tell from chance")
+	}
+	r.Notes = append(r.Notes, c.describeLesserEffects(ctx)...)
 	return err
 }
 
@@ -183,22 +200,20 @@ func (c *comparison) repeatPair(p *pair) (string, error) {
 
 // describeLesserEffects returns sentences on the pairs in which the change had an effect that is no difference.
 func (c *comparison) describeLesserEffects(ctx context.Context) (notes []string) {
-	cases := func(ps []*pair) string { return words.Counted(len(ps), "case") }
+	runs := func(ps []*pair) string { return words.Counted(len(ps), "run") }
 	if shifted := c.pairs.of(exact.Shifted); len(shifted) > 0 {
 		notes = append(notes, fmt.Sprintf("In %s, clients got the same answers, within %s of the base's times.",
-			cases(shifted), words.Bound(difference.Noticeable)))
+			runs(shifted), words.Bound(difference.Noticeable)))
 	}
-	if doubtful := c.pairs.of(exact.Doubtful); len(doubtful) > 0 {
-		failed := c.pairs.where(func(p *pair) bool { return p.controlled && p.Class == exact.Doubtful })
-		notes = append(notes, fmt.Sprintf("In %s, the times shifted and then answers differed, as they do with "+
-			"another seed. %d of them ran again with other network latencies, and no difference recurred.",
-			cases(doubtful), len(failed)))
+	if chance := c.pairs.where(func(p *pair) bool { return p.controlled }); len(chance) > 0 {
+		notes = append(notes, fmt.Sprintf("In %s, answers differed by chance: no difference recurred with other "+
+			"network latencies.", runs(chance)))
 	}
 	diverged := c.pairs.where((*pair).Diverged)
 	if len(diverged) == 0 {
 		return notes
 	}
-	note := "The nodes sent or stored something else in " + cases(diverged)
+	note := "The nodes sent or stored something else in " + runs(diverged)
 	first := slices.MinFunc(diverged, func(a, b *pair) int { return cmp.Compare(a.Machines.To, b.Machines.To) })
 	if lines := c.suspectLines(ctx, first); len(lines) > 0 {
 		note += ", probably because of " + lines[0].String()

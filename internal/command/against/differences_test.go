@@ -36,11 +36,12 @@ func TestResults(t *testing.T) {
 		want      string
 	}{
 		{exact.Identical, "", true, exit.OK, "Result: the same: no client saw a difference in 2 cases\n"},
-		{exact.Rescheduled, "a list is short", true, exit.OK, "difference in 1 case; 1 case has no exact comparison\n"},
+		{exact.Rescheduled, "a list is short", true, exit.OK, "Result: no worse; 1 run with preemption or a slow CPU"},
 		{exact.Shifted, "", true, exit.OK, "Result: no worse\n"},
-		{exact.Doubtful, "a list is short", true, exit.OK, "Result: no worse\n"},
+		{exact.Doubtful, "a list is short", true, exit.OK, "Result: no worse; answers differ in 1 run that there was"},
 		{exact.Different, "a list is short", false, exit.OK, "Result: different in 1 way, but no worse\n"},
 		{exact.Different, "a list is short", true, exit.Unexpected, "which --fail-on-difference forbids\n"},
+		{exact.Different, "a list is short", true, exit.Unexpected, "--against main --fail-on-difference\n"},
 	} {
 		s := stage(t)
 		s.FailOnDifference = c.forbidden
@@ -61,7 +62,7 @@ func TestDifferencesAreGroupedAndTheSmallestIsShown(t *testing.T) {
 	s.saw("chance", 0, exact.Doubtful, "a list comes later")
 	_, text := s.result(t)
 	require.Contains(t, text, `
-1. A list is short, in 3 cases. The smallest is in small with seed 1, at 1.000 s.
+1. A list is short, in 3 runs. The smallest is in small with seed 1, at 1.000 s.
    request  c1: list
    base     2
    changed  1
@@ -79,11 +80,23 @@ func TestControlsTryOtherKindsAndAreRationed(t *testing.T) {
 	for _, kind := range []string{"established", "common", "common", "rare", "rare"} {
 		s.saw(kind+string(rune('a'+len(s.started))), 0, exact.Doubtful, kind)
 	}
-	for s.control().exists() {
+	for s.control(true).exists() {
 	}
 	var kinds []string
-	for _, p := range s.pairs.where(func(p *pair) bool { return p.controlled }) {
+	for _, p := range s.pairs.where(func(p *pair) bool { return p.planned }) {
 		kinds = append(kinds, p.kind())
 	}
 	require.Equal(t, []string{"common", "rare"}, kinds)
+}
+
+func TestEveryDoubtfulPairIsControlledIfThereIsTime(t *testing.T) {
+	s := stage(t)
+	s.source = &listed{}
+	for _, name := range []string{"a", "b", "c", "d", "e"} {
+		s.saw(name, 0, exact.Doubtful, "a list is short")
+	}
+	controls := 0
+	for ; s.next().aside != nil; controls++ {
+	}
+	require.Equal(t, 5, controls)
 }

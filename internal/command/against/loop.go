@@ -183,12 +183,20 @@ func (c *comparison) next() (t task) {
 		t, c.due = c.due[0], c.due[1:]
 		return t
 	}
-	if t = c.control(); t.exists() {
+	if t = c.control(false); t.exists() {
 		return t
 	}
 	if t = c.askAPI(); t.exists() {
 		return t
 	}
+	if t = c.nextRun(); t.exists() {
+		return t
+	}
+	return c.control(true)
+}
+
+// nextRun returns the task for a new case or another seed, or the zero task.
+func (c *comparison) nextRun() (t task) {
 	suspects := c.suspects()
 	// The first suspect is seldom the one that shows a regression best.
 	early := len(c.started) < fewestPairs && time.Since(c.began)-c.preparing < (c.Limit-c.preparing)/4

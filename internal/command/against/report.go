@@ -79,7 +79,7 @@ func (c *comparison) write(r regression.Report, earlier error) error {
 	if len(c.Spec.Defects) > 0 {
 		r.Changed += " with " + words.ListOf(c.Spec.Defects)
 	}
-	r.Notes = append(r.Notes, c.notes...)
+	r.Warnings, r.Notes = c.named.Notes, append(r.Notes, c.notes...)
 	err := cmp.Or(reports.Changes(r).WriteText(c.Stdout), reports.Changes(r).WriteFiles(c.folder))
 	if err == nil {
 		fmt.Fprintln(c.Stdout, filepath.Join(c.folder, reports.ComparisonFile))

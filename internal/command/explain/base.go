@@ -9,6 +9,8 @@ import (
 	"muster/internal/base/words"
 	"muster/internal/command/shrink"
 	"muster/internal/harness/exact"
+	"muster/internal/harness/system"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -35,8 +37,12 @@ func (r Request) compareWithBase(
 	if err != nil {
 		return nil, nil, fmt.Errorf("--against %s: %w", named.Name, err)
 	}
-	if v, _ := was.Verdict(f.Property); v.Outcome == checker.Violated || was.Result.Run.Interrupted != "" {
-		return nil, []string{"The run fails on " + named.Name + " too. Try an older revision."}, nil
+	name := named.Name
+	if len(builds.Defects) > 0 {
+		name += " without " + words.ListOf(builds.Defects)
+	}
+	if doubt, err := unusable(ctx, base, scenario, was, f.Property); doubt != "" || err != nil {
+		return nil, []string{fmt.Sprintf("There is no comparison with %s, because %s.", name, doubt)}, err
 	}
 	is, err := exact.Make(ctx, builds.Changed, f.Original, seed)
 	if err != nil {
@@ -48,7 +54,7 @@ func (r Request) compareWithBase(
 			return nil, nil, err
 		}
 	}
-	passes := "The run passes on " + named.Name
+	passes := "The run passes on " + name
 	switch {
 	case pair.Class == exact.Rescheduled:
 		return nil, []string{passes + ", but preemption or a slow CPU schedules it differently there."}, nil
@@ -58,7 +64,7 @@ func (r Request) compareWithBase(
 		doubts = append(doubts, "The first difference did not recur with other network latencies. "+named.Name+
 			" may pass by chance, and have the bug too.")
 	}
-	change := &explanation.Change{Against: named.Name, Difference: pair.Difference("this run")}
+	change := &explanation.Change{Against: name, Difference: pair.Difference("this run")}
 	if change.Lines, err = builds.Suspects(ctx, scenario, seed, pair, exact.Evidence{}); unlocated != nil {
 		doubts = append(doubts, fmt.Sprintf("The changed lines were not found: %v.", unlocated))
 	} else if len(change.Lines) == 0 {
@@ -67,7 +73,27 @@ func (r Request) compareWithBase(
 	return change, doubts, err
 }
 
-// defectsOf returns the failpoints of a scenario that --defect switches on.
+// unusable says why the base's run does not show that the base is free of a failure, or returns "".
+func unusable(
+	ctx context.Context, base *system.System, s scenarios.Scenario, made exact.Made, property checker.Property,
+) (string, error) {
+	if made.Run.Ending().Kind == run.Exited {
+		if flag, err := base.Programs.RefusedFlagContext(ctx, s); flag != "" || err != nil {
+			return "it does not accept the flag " + flag + "; try a newer revision", err
+		}
+	}
+	switch v, judged := made.Verdict(property); {
+	case v.Outcome == checker.Violated:
+		return "the run fails there too; try an older revision", nil
+	case made.Run.Interrupted != "":
+		return "the run ends early there: " + made.Run.Interrupted, nil
+	case judged && v.Outcome != checker.Holds:
+		return fmt.Sprintf("%s is undecided there", property), nil
+	}
+	return "", nil
+}
+
+// defectsOf returns the defects that a scenario has from its start. A run does not record which came from --defect.
 func defectsOf(s scenarios.Scenario) (defects []string) {
 	for _, name := range s.Cluster.Defects() {
 		for failpoint, term := range (scenarios.Cluster{}).With(name).Failpoints {

@@ -76,8 +76,8 @@ func (c *Comparison) Close() {
 
 // Result is the result of a Batch.
 type Result struct {
-	// Sequences and Requests count what each build was sent, without confirmations.
-	Sequences, Requests int
+	// Requests counts what each build was sent, without confirmations.
+	Requests int
 	// Hits are the probes that Changed reached, each once, and including those of booting.
 	Hits []sim.Hit
 	// Differences are confirmed, of different kinds, and not reduced yet. The one in the shortest sequence is first.
@@ -99,8 +99,6 @@ type Difference struct {
 	// Hits are the probes that Changed reached while it ran these steps alone, each with its first time after the boot.
 	// Only Reduce sets them.
 	Hits []sim.Hit
-	// LastStepAt is when the last step began, on the clock of Hits. Only Reduce sets it.
-	LastStepAt time.Duration
 
 	sequence named
 }
@@ -119,7 +117,7 @@ const (
 )
 
 // Batch sends both builds about 2,000 requests that a seed determines, and confirms the differences. Consecutive seeds
-// give the best mix of sequences.
+// give the best mix of sequences. With an error, the result may have the differences that were confirmed by then.
 func (c *Comparison) Batch(ctx context.Context, seed uint64) (Result, error) {
 	groups, err := c.generate(ctx, seed)
 	if err != nil {
@@ -134,7 +132,7 @@ func (c *Comparison) Batch(ctx context.Context, seed uint64) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
-		result.Sequences, result.Requests = result.Sequences+len(group), result.Requests+changed.requests
+		result.Requests += changed.requests
 		for _, hit := range changed.hits {
 			if !reached[hit.Probe] {
 				reached[hit.Probe], result.Hits = true, append(result.Hits, hit)
@@ -146,7 +144,8 @@ func (c *Comparison) Batch(ctx context.Context, seed uint64) (Result, error) {
 		}
 		suspects = append(suspects, found...)
 	}
-	return result, c.examine(ctx, suspects, &result)
+	err = c.examine(ctx, suspects, &result)
+	return result, err
 }
 
 // generate returns a batch's sequences, in groups that share a cluster.

@@ -63,7 +63,7 @@ func (c *Comparison) reduceBy(ctx context.Context, d Difference, passes []pass) 
 			return d, err
 		}
 		if smaller != nil {
-			smaller.Hits, smaller.LastStepAt = d.Hits, d.LastStepAt // in case ctx ends now
+			smaller.Hits = d.Hits // in case ctx ends now
 			return c.withHits(ctx, *smaller)
 		}
 	}
@@ -98,8 +98,5 @@ func (c *Comparison) withHits(ctx context.Context, d Difference) (Difference, er
 		return d, err
 	}
 	d.Hits = played.hits
-	if answers := played.answers[0]; len(answers) > 0 {
-		d.LastStepAt = answers[len(answers)-1].at
-	}
 	return d, nil
 }

@@ -71,27 +71,36 @@ func (b *Builds) WithoutDefects(s scenarios.Scenario) scenarios.Scenario {
 	return s
 }
 
-// controls is how often a doubtful answer must recur. A race that either side wins half of the time passes one control
-// with a probability of 1/4.
-const controls = 3
+// A doubtful answer must recur in all controls. A race that either side wins half of the time passes one with a
+// probability of 1/4. Only the first finalists that pass the first control continue, so chance passes all of them in at
+// most 1 of 64 pairs, however many answers differ.
+const controls, finalists = 5, 4
 
 // Confirm repeats a Doubtful pair with other network latencies, from when the machines first differed. If an answer
 // differs in the same way each time, the result is Different and has only such answers. Otherwise it is unchanged. The
 // scenario lacks the defects.
 func (b *Builds) Confirm(ctx context.Context, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
-	recurring := slices.Clone(p.Answers)
-	for control := uint64(1); control <= controls && len(recurring) > 0; control++ {
-		during := Interval{p.Machines.From, recurring[len(recurring)-1].At + patience(s)}
+	return confirm(p, func(control uint64, until time.Duration) ([]difference.Answer, error) {
+		during := Interval{p.Machines.From, until + patience(s)}
 		base, err := jittered(ctx, b.Base, s, seed, seed+control, during)
 		if err != nil {
-			return p, err
+			return nil, err
 		}
 		changed, err := jittered(ctx, b.Changed, b.WithDefects(s), seed, seed+control, during)
+		return difference.Answers(base, changed), err
+	})
+}
+
+// confirm is Confirm with a function that returns the differing answers of a control, at least until a time.
+func confirm(p Pair, repeat func(control uint64, until time.Duration) ([]difference.Answer, error)) (Pair, error) {
+	recurring := slices.Clone(p.Answers)
+	for control := uint64(1); control <= controls && len(recurring) > 0; control++ {
+		again, err := repeat(control, recurring[len(recurring)-1].At)
 		if err != nil {
 			return p, err
 		}
-		again := difference.Answers(base, changed)
 		recurring = slices.DeleteFunc(recurring, func(a difference.Answer) bool { return !a.Recurs(again) })
+		recurring = recurring[:min(len(recurring), finalists)]
 	}
 	if len(recurring) > 0 {
 		p.Class, p.Answers = Different, recurring

@@ -2,6 +2,7 @@ package exact
 
 import (
 	"encoding/json"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -46,6 +47,10 @@ func TestClasses(t *testing.T) {
 		r.Slowed = &at
 		return r
 	}
+	ended := func(r Run, at time.Duration) Run {
+		r.History.Header.End = at
+		return r
+	}
 	base, other := pushes(10, counts{4 * s: 1, 6 * s: 2}), pushes(3, counts{4 * s: 1, 6 * s: 1})
 	for name, c := range map[string]struct {
 		base, changed Run
@@ -58,6 +63,7 @@ func TestClasses(t *testing.T) {
 		"different after shifts": {base, pushes(3, counts{4*s + 1: 1, 6 * s: 1}), Doubtful, true},
 		"different at once":      {base, other, Different, true},
 		"a record is missing":    {base, pushes(3, counts{4 * s: 1}), Different, true},
+		"a node exits":           {base, ended(pushes(7, counts{4 * s: 1, 6 * s: 2}), 7*s), Different, true},
 		"delayed before":         {base, delayed(other, 2*s), Rescheduled, false},
 		"delayed afterwards":     {base, delayed(other, 5*s), Different, true},
 		"delayed in both":        {delayed(base, 2*s), delayed(other, 2*s), Different, true},
@@ -139,12 +145,37 @@ func TestRealRuns(t *testing.T) {
 		require.Contains(t, lines[0].File, "nodes/distro/")
 	})
 	t.Run("chance does not recur", func(t *testing.T) {
-		other, err := jittered(t.Context(), programs, s, 1, 99, Interval{0, s.Lasts})
+		// Other latencies on one side stand in for a build that sends one more packet.
+		answers := func(control uint64, _ time.Duration) ([]difference.Answer, error) {
+			one, err := jittered(t.Context(), programs, s, 1, 100+control, Interval{0, s.Lasts})
+			require.NoError(t, err)
+			other, err := jittered(t.Context(), programs, s, 1, 200+control, Interval{0, s.Lasts})
+			found := difference.Answers(one, other)
+			require.NotEmpty(t, found, "hundreds of reads race with writes")
+			return found, err
+		}
+		first, err := answers(0, 0)
 		require.NoError(t, err)
-		p := Pair{Class: Doubtful, Machines: Interval{0, 1}, Answers: difference.Answers(base.History, other)}
-		require.NotEmpty(t, p.Answers, "hundreds of reads race with writes")
-		p, err = (&Builds{Base: programs, Changed: programs}).Confirm(t.Context(), s, 1, p)
+		p, err := confirm(Pair{Class: Doubtful, Answers: first}, answers)
 		require.NoError(t, err)
 		require.Equal(t, Doubtful, p.Class)
 	})
+}
+
+func TestManyRacesSeldomPassTheControls(t *testing.T) {
+	random, passed := rand.New(rand.NewPCG(1, 1)), 0
+	var races []difference.Answer
+	for i := range maxAnswers {
+		races = append(races, difference.Answer{At: time.Duration(i) * time.Second})
+	}
+	repeat := func(uint64, time.Duration) ([]difference.Answer, error) {
+		return slices.DeleteFunc(slices.Clone(races), func(difference.Answer) bool { return random.IntN(4) > 0 }), nil
+	}
+	const pairs = 2000
+	for range pairs {
+		if p, _ := confirm(Pair{Class: Doubtful, Answers: races}, repeat); p.Class == Different {
+			passed++
+		}
+	}
+	require.InDelta(t, pairs/64, passed, 20, "3.6 standard deviations")
 }

@@ -73,7 +73,7 @@ const maxAnswers = 100
 func Compare(base, changed Run) (p Pair) {
 	p.Machines.From, p.Machines.To, _ = base.Fingerprint.Differs(changed.Fingerprint)
 	first := difference.FirstRecord(base.History.Records, changed.History.Records)
-	if first < 0 {
+	if first < 0 && base.History.Header.End == changed.History.Header.End {
 		if rescheduled(base, changed, p.Machines.To) {
 			p.Machines = Interval{}
 		}
@@ -98,9 +98,9 @@ func Compare(base, changed Run) (p Pair) {
 	return p
 }
 
-// timeOf returns the time of a record, or the history's end if it has too few.
+// timeOf returns the time of a record, or the history's end if it has no such index.
 func timeOf(h model.History, index int) time.Duration {
-	if index < len(h.Records) {
+	if index >= 0 && index < len(h.Records) {
 		return h.Records[index].T
 	}
 	return h.Header.End

@@ -2,11 +2,11 @@ package regression
 
 import "muster/internal/base/difference"
 
-// Exact is the result of comparing what clients saw, answer by answer. A case is a scenario with one seed.
+// Exact is the result of comparing what clients saw, answer by answer.
 type Exact struct {
-	// Identical counts the cases in which no client saw a difference. Unequal counts those in which one did, if only
-	// in the times of its answers or by chance.
-	Identical, Unequal int
+	// Identical counts the pairs of runs in which no client saw a difference, and Rescheduled those that cannot be
+	// compared exactly. Unequal counts the others, even if they differ only in their times or by chance.
+	Identical, Rescheduled, Unequal int
 	// Requests counts the generated requests that both builds answered.
 	Requests int
 	// Differences has one element for each kind that is not chance, the clearest first.
@@ -20,14 +20,14 @@ type Exact struct {
 // Difference is the smallest example of a kind of difference.
 type Difference struct {
 	difference.Difference
-	// Cases counts the cases that first differ in this way. It is 0 for generated requests.
-	Cases int
+	// Runs counts the pairs of runs that first differ in this way. It is 0 for generated requests.
+	Runs int
 	// Repeat is a command that shows it again, or "".
 	Repeat string
 }
 
-// Same reports whether some cases were compared, and no client saw a difference.
-func (e Exact) Same() bool { return e.Identical > 0 && e.Unequal+len(e.Differences) == 0 }
+// Same reports whether most pairs were compared exactly, and no client saw a difference in them.
+func (e Exact) Same() bool { return e.Identical > e.Rescheduled && e.Unequal+len(e.Differences) == 0 }
 
 // Fails reports whether there is a difference although that is forbidden.
 func (e Exact) Fails() bool { return e.Forbidden && len(e.Differences) > 0 }

@@ -62,7 +62,8 @@ type Report struct {
 	Unreached []string
 	// Others are the failures of the changed build that are not shown to be new.
 	Others []OtherFailure
-	Notes  []string
+	// Warnings say what the builds share, so that a reader must see them. Notes are details.
+	Warnings, Notes []string
 }
 
 // OtherFailure is a kind of failure, as Failure.String names it, with the command that repeats a run which has it.
