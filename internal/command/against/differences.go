@@ -11,6 +11,8 @@ import (
 	"muster/internal/base/words"
 	"muster/internal/harness/exact"
 	"muster/internal/results/regression"
+	"muster/model/run"
+	"muster/scenarios"
 )
 
 // pair is a case and a seed that both builds have run.
@@ -39,6 +41,14 @@ func (ps *pairs) where(condition func(*pair) bool) []*pair {
 
 func (ps *pairs) of(class exact.Class) []*pair {
 	return ps.where(func(p *pair) bool { return p.Class == class })
+}
+
+// foreseesRescheduling reports whether a scenario has a kind of fault under which most pairs were rescheduled.
+func (ps *pairs) foreseesRescheduling(s scenarios.Scenario) bool {
+	return slices.ContainsFunc([]run.Kind{run.KindSlowCPU, run.KindPreempt}, func(kind run.Kind) bool {
+		similar := pairs{all: ps.where(func(p *pair) bool { return slices.Contains(p.scenario.Plan.Kinds(), kind) })}
+		return slices.Contains(s.Plan.Kinds(), kind) && 2*len(similar.of(exact.Rescheduled)) > len(similar.all)
+	})
 }
 
 // pairsPerPruning keeps a comparison of many hours from filling the disk with cached histories.

@@ -9,6 +9,7 @@ import (
 	"muster/internal/base/difference"
 	"muster/internal/harness/exact"
 	"muster/internal/results/exit"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -99,4 +100,20 @@ func TestEveryDoubtfulPairIsControlledIfThereIsTime(t *testing.T) {
 	for ; s.next().aside != nil; controls++ {
 	}
 	require.Equal(t, 5, controls)
+}
+
+func TestFaultsThatRescheduleSaveTheBaseItsRuns(t *testing.T) {
+	with := func(kind run.Kind) scenarios.Scenario {
+		return scenarios.Scenario{Plan: []scenarios.Step{{Fault: scenarios.Fault{Kind: kind}}}}
+	}
+	var ps pairs
+	require.False(t, ps.foreseesRescheduling(with(run.KindSlowCPU)))
+	for kind, class := range map[run.Kind]exact.Class{
+		run.KindSlowCPU: exact.Rescheduled, run.KindPreempt: exact.Identical,
+	} {
+		ps.all = append(ps.all, &pair{candidate: &candidate{scenario: with(kind)}, Pair: exact.Pair{Class: class}})
+	}
+	require.True(t, ps.foreseesRescheduling(with(run.KindSlowCPU)))
+	require.False(t, ps.foreseesRescheduling(with(run.KindPreempt)))
+	require.False(t, ps.foreseesRescheduling(with(run.KindCrash)))
 }

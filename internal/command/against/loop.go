@@ -108,9 +108,9 @@ type comparison struct {
 const (
 	// fewestPairs is how many pairs of runs a comparison makes even if none reaches the change.
 	fewestPairs = 8
-	// A drawn case that reaches the change runs on the base too. Once a difference is established, it does so only if
-	// it is among the first alwaysPaired, or every pairedEvery-th, or if its run looks bad. A violation needs no base
-	// to be noticed, so the time that this saves goes into more cases.
+	// A drawn case that reaches the change runs on the base too, if it can be compared exactly or its run looks bad.
+	// Once a difference is established, only the first alwaysPaired and every pairedEvery-th are compared exactly. A
+	// violation needs no base to be noticed, so the time that this saves goes into more cases.
 	alwaysPaired, pairedEvery = 24, 3
 	// suspectShare is how many runs suspects may get for each run of a new case, beyond a head start that is enough to
 	// confirm a clear regression.
@@ -304,11 +304,12 @@ func (c *comparison) screen(t task) {
 	}
 	if c.aim.relevant(functions) {
 		t.visits, c.reaching = visits, c.reaching+1
-		t.paired = t.paired || t.minimum > 0 || !c.differs() || c.reaching <= alwaysPaired ||
-			c.reaching%pairedEvery == 0 || slices.ContainsFunc(t.changed.Sample.Figures, func(f checker.Figure) bool {
-			worst, known := c.worst[f.Name]
-			return !known || badness(f) > worst
-		})
+		sampled := !c.differs() || c.reaching <= alwaysPaired || c.reaching%pairedEvery == 0
+		t.paired = t.paired || t.minimum > 0 || sampled && !c.pairs.foreseesRescheduling(t.scenario) ||
+			slices.ContainsFunc(t.changed.Sample.Figures, func(f checker.Figure) bool {
+				worst, known := c.worst[f.Name]
+				return !known || badness(f) > worst
+			})
 	}
 	if t.paired {
 		c.due = append(c.due, t)
