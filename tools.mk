@@ -162,9 +162,9 @@ build/raft-without-points.wasm: $(wildcard sim/testdata/raft/*.go)
 	cd build/without-points && GOFLAGS= $(GO) run ./sim/guest/prebuild -cache guests ./sim/testdata/raft
 	rm build/without-points/guests/*.compiled.wasm && mv build/without-points/guests/raft-*.wasm $@ && rm -rf build/without-points
 
-bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1)
+bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1 PATCHES=dir)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench against -limit $(or $(LIMIT),3m) -seed $(SEED) \
-	  -only '$(ONLY)'
+	  -only '$(ONLY)' $(PATCHES)
 
 bench-alarms: build/muster ## count the false alarms of comparisons, on real runs (SEED=1 ONLY=sequential JOBS=2)
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)

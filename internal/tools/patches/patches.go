@@ -6,6 +6,7 @@
 //	regressions  bugs on which the search and the comparison were tuned
 //	harmless     changes that alter the schedule of runs, but not what clients can expect
 //	neutral      edits that change no logic, written without knowledge of the simulator
+//	unseen       bugs and refactorings, written without knowledge of muster, on which the comparison was not tuned
 package patches
 
 import (
