@@ -48,7 +48,7 @@ func (c Changes) shown() shownChanges {
 	case c.Outcome == regression.Worse:
 		s.Headline, s.Mood = s.Headline+", "+words.Counted(len(findings), "regression"), "bad"
 	case c.Outcome == regression.NoWorse && c.Exact.Same():
-		s.Headline, s.Mood = c.sameness(), "good"
+		s.Headline, s.Mood, s.Noticed = c.sameness(), "good", nil
 	case c.Outcome == regression.NoWorse && c.Cases == 0 && len(c.Exact.Differences) == 0:
 		s.Headline, s.Mood = "the same", "good"
 	case c.Outcome == regression.NoWorse:
@@ -56,7 +56,8 @@ func (c Changes) shown() shownChanges {
 			s.Headline, s.Mood = differentIn(c.Exact), "unsure"
 		}
 		if len(c.Noticed) > 0 {
-			s.Sensitivity = "These changes would have been noticed: " + strings.Join(c.Noticed, "; ") + "."
+			s.Sensitivity = "With these runs, any of the following would have been noticed: " +
+				strings.Join(c.Noticed, "; ") + "."
 		}
 	case c.Cases == 0:
 		s.Headline += ", nothing was compared"
@@ -94,7 +95,7 @@ func (c Changes) shown() shownChanges {
 		s.Scope = fmt.Sprintf("No case has runs of both %s and %s.", base, changed)
 	}
 	if e := c.Exact; e.Identical > 0 && !e.Same() {
-		s.Scope += " No client saw a difference in " + words.Counted(e.Identical, "run") + "."
+		s.Scope += fmt.Sprintf(" In %d of them, no client saw a difference.", e.Identical)
 	}
 	if e := c.Exact; e.Requests > 0 && !e.Same() {
 		s.Scope += " Both builds answered " + words.Counted(e.Requests, "generated request") + "."

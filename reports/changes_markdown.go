@@ -39,7 +39,7 @@ func (c Changes) markdown(more string) string {
 			writeCode(to, textPlot(f.Series[0])...)
 		}
 		if f.Replay != "" && f.Replay != command {
-			fmt.Fprintf(&rest, "To replay finding %d: %s\n\n", i+1, codeSpan(f.Replay))
+			fmt.Fprintf(&rest, "To replay %s: %s\n\n", cell(f.Case), codeSpan(f.Replay))
 		}
 	}
 	for i, d := range s.Differences {
@@ -54,7 +54,7 @@ func (c Changes) markdown(more string) string {
 			d.Requests = append([]string{earlier}, d.Requests[skipped:]...)
 		}
 		if writeCode(to, d.block()...); d.Repeat != "" && d.Repeat != command {
-			fmt.Fprintf(&rest, "To repeat difference %d: %s\n\n", i+1, codeSpan(d.Repeat))
+			fmt.Fprintf(&rest, "To repeat that %s: %s\n\n", cell(d.Kind), codeSpan(d.Repeat))
 		}
 	}
 	if n := len(c.Unreached); n > 0 {

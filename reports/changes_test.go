@@ -89,7 +89,7 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	require.Equal(t, 1, strings.Count(screen, "    muster "), "one command")
 	require.NotContains(t, screen, "`muster ")
 	for _, want := range []string{
-		"## muster: worse", "Elections take 9.5 s", "Kind 0", "after    node.go:7-9 in start",
+		"## muster: worse", "Elections take 9.5 s", "Kind 0", "line     node.go:7-9 in start",
 		"log.go:4", "muster replay 0", "Both builds read lib.",
 		"base     |          21                                       |",
 		"changed  |                                             1    1|",

@@ -36,7 +36,7 @@ func moduleRoot(from string, others ...string) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("source tree: %w", err)
 		}
-		if ours {
+		if ours && !onlyNode(folder) {
 			return folder, nil
 		}
 		if folder == filepath.Dir(folder) {
@@ -52,6 +52,13 @@ func moduleRoot(from string, others ...string) (string, error) {
 		"of this executable are gone; run muster in its source tree, or install all files from make install or "+
 		"make dist",
 		start, modulePath())
+}
+
+// onlyNode reports whether a tree has the node without the clients, as a user's copy of the node does.
+func onlyNode(root string) bool {
+	_, noNode := os.Stat(filepath.Join(root, "cmd", "registry"))
+	_, noClients := os.Stat(filepath.Join(root, "cmd", "workload"))
+	return noNode == nil && noClients != nil
 }
 
 // modulePath returns this module's path.

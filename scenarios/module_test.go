@@ -26,6 +26,12 @@ func TestModuleRoot(t *testing.T) {
 	found, err := ModuleRoot(deep)
 	require.NoError(t, err)
 	require.Equal(t, root, found, "another module's go.mod on the way is passed by")
+
+	require.NoError(t, os.Mkdir(filepath.Join(root, "cmd", "registry"), 0o777))
+	found, err = ModuleRoot(deep)
+	require.NoError(t, err)
+	require.Equal(t, own, found, "a copy of the node that has kept the module's name is passed by")
+	require.NoError(t, os.Mkdir(filepath.Join(root, "cmd", "workload"), 0o777))
 }
 
 func TestNothingIsBuiltInTheModuleCache(t *testing.T) {

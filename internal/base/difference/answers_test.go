@@ -66,9 +66,11 @@ func TestDifferingResponses(t *testing.T) {
 		{nil, func(r *model.Record) { r.Instances = instances(2) },
 			"a list lacks an ephemeral instance|2 instances, with 10.1.0.1:80|1 instance, without 10.1.0.1:80"},
 		{nil, func(r *model.Record) { r.Instances = instances(1, 2, 3) },
-			"a list gains an ephemeral instance|2 instances, without 10.1.0.3:80|3 instances, with 10.1.0.3:80"},
+			"a list has an ephemeral instance that the base lacks|" +
+				"2 instances, without 10.1.0.3:80|3 instances, with 10.1.0.3:80"},
 		{nil, func(r *model.Record) { r.Instances = instances(1, 2, 2) },
-			"a list gains an ephemeral instance|2 instances|3 instances, with 10.1.0.2:80 twice"},
+			"a list has an ephemeral instance that the base lacks|" +
+				"2 instances|3 instances, with 10.1.0.2:80 twice"},
 		{nil, func(r *model.Record) { r.Instances[1].Healthy = false },
 			`a list differs in "healthy" of an ephemeral instance|` +
 				`10.1.0.2:80 has healthy true|10.1.0.2:80 has healthy false`},

@@ -83,7 +83,7 @@ func otherInstance(was, is []model.Instance) (change, base, changed string) {
 		return "lacks " + anInstance(was[at]), base, changed
 	case at < len(is):
 		changed, base = sides(is, was)
-		return "gains " + anInstance(is[at]), base, changed
+		return "has " + anInstance(is[at]) + " that the base lacks", base, changed
 	}
 	for i := range was {
 		if field, base, changed := otherField("", generic(was[i]), generic(is[i])); field != "" {

@@ -60,6 +60,6 @@ func (d Difference) Rows() (rows []Row) {
 	for _, l := range d.Lines {
 		lines = append(lines, l.String())
 	}
-	add("after", "or", lines...)
+	add("line", "or", lines...)
 	return rows
 }

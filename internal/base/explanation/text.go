@@ -115,8 +115,12 @@ func (e Explanation) NodesText() string {
 // String returns the explanation for a terminal, without the messages.
 func (e Explanation) String() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "Likely cause of the violation of %s, from %d failing and %d passing runs (%.0f CPU s):\n",
-		e.Property, e.Runs.Count, e.Runs.Of-e.Runs.Count, e.CPU.Seconds())
+	source := fmt.Sprintf("%d failing and %d passing runs", e.Runs.Count, e.Runs.Of-e.Runs.Count)
+	if e.Change != nil && len(e.Change.Lines) > 0 {
+		source = "the same run on " + visible.OneLine(e.Change.Against)
+	}
+	fmt.Fprintf(&text, "Likely cause of the violation of %s, from %s (%.0f CPU s):\n", e.Property, source,
+		e.CPU.Seconds())
 	table, last := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0), ""
 	row := func(heading, content string) {
 		if heading == last {

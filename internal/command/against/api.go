@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/internal/base/difference"
 	"muster/internal/base/words"
@@ -13,6 +14,7 @@ import (
 	"muster/internal/results/regression"
 	"muster/model"
 	"muster/scenarios"
+	"muster/sim"
 )
 
 // api is the state of the comparison by generated requests.
@@ -26,6 +28,9 @@ type api struct {
 	// found has one difference of each kind. reducing counts the first of them that were planned to be reduced.
 	found    []apidiff.Difference
 	reducing int
+	// hits are those of the latest batch, and spent is the time of all tasks that have ended.
+	hits  []sim.Hit
+	spent time.Duration
 }
 
 const (
@@ -34,8 +39,9 @@ const (
 	firstBatches, casesPerBatch = 3, 2
 	// maxReduced is the number of differences that are reduced, after which no further batch is sent.
 	maxReduced = 2
-	// A batch or a reduction may take 1/taskParts of the time, so that some is left for the cases.
-	taskParts = 8
+	// Once the batches and reductions have taken 1/timeParts of the time, only a first difference is still reduced. A
+	// single one may not take longer either.
+	timeParts = 4
 )
 
 // openAPI prepares the comparison by generated requests, if the system has Nacos's API. It returns the function that
@@ -61,6 +67,8 @@ func (c *comparison) askAPI() task {
 	switch {
 	case a.comparison == nil || a.reducing >= maxReduced:
 		return task{}
+	case a.spent > c.Limit/timeParts && (a.reducing > 0 || len(a.found) == 0):
+		return task{}
 	case a.reducing < len(a.found):
 		a.reducing++
 		return c.reduceAPI(a.reducing - 1)
@@ -71,18 +79,33 @@ func (c *comparison) askAPI() task {
 	return task{}
 }
 
-func (c *comparison) sendBatch(seed uint64) task {
-	a, comparison := &c.api, c.api.comparison
+// timed returns a task that limits and counts the time of do.
+func (c *comparison) timed(do func(context.Context) (record func(), _ error)) task {
 	return task{aside: func(ctx context.Context) (func(), error) {
-		ctx, cancel := context.WithTimeout(ctx, c.Limit/taskParts)
+		began := time.Now()
+		ctx, cancel := context.WithTimeout(ctx, c.Limit/timeParts)
 		defer cancel()
-		result, err := comparison.Batch(ctx, seed)
+		record, err := do(ctx)
 		if err != nil && ctx.Err() != nil {
-			err = errors.New("a batch took too long for --for")
+			err = errors.New("they need a longer --for")
 		}
+		took := time.Since(began)
 		return func() {
-			a.failed = cmp.Or(a.failed, err)
+			record()
+			c.api.spent, c.api.failed = c.api.spent+took, cmp.Or(c.api.failed, err)
+		}, nil
+	}}
+}
+
+func (c *comparison) sendBatch(seed uint64) task {
+	a := &c.api
+	return c.timed(func(ctx context.Context) (func(), error) {
+		result, err := a.comparison.Batch(ctx, seed)
+		return func() {
 			a.requests, a.dropped = a.requests+result.Requests, a.dropped+result.Dropped+result.Unexamined
+			if len(result.Hits) > 0 {
+				a.hits = result.Hits
+			}
 			for _, hit := range result.Hits {
 				c.aim.reached.Add(hit.Probe)
 			}
@@ -91,20 +114,16 @@ func (c *comparison) sendBatch(seed uint64) task {
 					a.found = append(a.found, d)
 				}
 			}
-		}, nil
-	}}
+		}, err
+	})
 }
 
 func (c *comparison) reduceAPI(index int) task {
-	comparison, found := c.api.comparison, c.api.found[index]
-	return task{aside: func(ctx context.Context) (func(), error) {
-		ctx, cancel := context.WithTimeout(ctx, c.Limit/taskParts)
-		defer cancel()
-		reduced, err := comparison.Reduce(ctx, found)
-		return func() {
-			c.api.found[index], c.api.failed = reduced, cmp.Or(c.api.failed, err)
-		}, nil
-	}}
+	found := c.api.found[index]
+	return c.timed(func(ctx context.Context) (func(), error) {
+		reduced, err := c.api.comparison.Reduce(ctx, found)
+		return func() { c.api.found[index] = reduced }, err
+	})
 }
 
 // describeAPI adds the differences of generated requests to a report, the shortest first.
@@ -115,11 +134,15 @@ func (c *comparison) describeAPI(r *regression.Report) {
 		return cmp.Or(trueFirst(a.Hits != nil, b.Hits != nil), len(a.Steps)-len(b.Steps))
 	})
 	for _, d := range found {
+		lines := c.builds.SuspectsAmong(d.Hits, c.pairs.evidence)
+		if len(lines) == 0 { // it ran when the nodes started, or the difference is not reduced
+			lines = c.builds.SuspectsAmong(c.api.hits, c.pairs.evidence)
+		}
 		r.Exact.Differences = append(r.Exact.Differences, regression.Difference{Difference: difference.Difference{
 			Kind:  d.Kind,
-			Where: "after " + words.Counted(len(d.Steps), "generated step") + " without faults", Requests: d.Steps,
+			Where: "in " + words.Counted(len(d.Steps), "generated step") + " without faults", Requests: d.Steps,
 			Base: d.Field + " " + d.Base, Changed: d.Field + " " + d.Changed,
-			Lines: c.builds.SuspectsAmong(d.Hits, c.pairs.evidence),
+			Lines: lines,
 		}})
 	}
 	if c.api.dropped > 0 && len(found) == 0 {
@@ -127,7 +150,9 @@ func (c *comparison) describeAPI(r *regression.Report) {
 			"differences in the generated requests were")+" not confirmed")
 	}
 	if c.api.failed != nil {
-		r.Caveats = append(r.Caveats, "the generated requests ended early")
+		if len(found)+len(r.Regressions) == 0 && !c.differs() {
+			r.Caveats = append(r.Caveats, "the generated requests ended early")
+		}
 		r.Notes = append(r.Notes, fmt.Sprintf("The generated requests ended early: %v.", c.api.failed))
 	}
 }

@@ -3,6 +3,8 @@ package against
 import (
 	"cmp"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -97,7 +99,13 @@ func (c *comparison) command(name string, spec system.Spec, arguments ...[]strin
 
 // commandFor returns the command line of a comparison with the same base. A limit of 0 is the default.
 func (c *comparison) commandFor(limit time.Duration, name string, spec system.Spec, arguments ...[]string) string {
-	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
+	flags := slices.Clone(spec.Flags())
+	for i, word := range flags { // a reviewer repeats the command in another checkout
+		if here, err := os.Getwd(); err == nil && strings.HasPrefix(word, here+string(filepath.Separator)) {
+			flags[i] = "." + word[len(here):]
+		}
+	}
+	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), flags, spec.Variant.Flags(),
 		[]string{"--against", c.named.Argument})
 	if c.FailOnDifference {
 		command = append(command, "--fail-on-difference")

@@ -146,8 +146,8 @@ func (c *comparison) describeDifferences(ctx context.Context, r *regression.Repo
 	}
 	for i, group := range c.groups(r.Regressions) {
 		p := group[0]
-		name := fmt.Sprintf("%s with seed %d", p.scenario.Name, p.seed)
-		d := regression.Difference{Difference: p.Difference(name), Runs: len(group)}
+		where := fmt.Sprintf("in %s with seed %d, ", p.scenario.Name, p.seed)
+		d := regression.Difference{Difference: p.Difference(where), Runs: len(group)}
 		if i < maxShown {
 			d.Lines = c.suspectLines(ctx, p)
 		}

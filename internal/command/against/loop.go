@@ -222,12 +222,14 @@ func (c *comparison) nextRun() (t task) {
 func (c *comparison) search(suspects []*candidate) task {
 	spent, limit := (time.Since(c.began) - c.preparing).Seconds(), (c.Limit - c.preparing).Seconds()
 	needed := spent / float64(1+c.runs-c.cached) * runsToClear * float64(len(suspects))
-	if spent > min(searchShare*limit, limit-needed) {
+	switch late := spent > min(searchShare*limit, limit-needed); {
+	case late && len(suspects) > 0:
 		return task{}
-	}
-	if fresh := c.source.next(c.started, suspects); fresh != nil {
-		c.started = append(c.started, fresh)
-		return fresh.task(false)
+	case !late:
+		if fresh := c.source.next(c.started, suspects); fresh != nil {
+			c.started = append(c.started, fresh)
+			return fresh.task(false)
+		}
 	}
 	var neediest *candidate
 	for _, s := range c.started {

@@ -179,13 +179,17 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 		all = c.started
 	}
 	uncompared := c.test.Uncompared()
+	var short []string
 	for _, s := range all {
 		why := s.dropped
 		if why == "" && slices.Contains(uncompared, s.scenario.Name) {
 			why = "the base ends early"
 		}
 		if why == "" && s.finished < s.minimum && r.Outcome != regression.Worse {
-			why, unfinished, named = ended, append(unfinished, s), named || s.named
+			unfinished, named = append(unfinished, s), named || s.named
+			if why = ended; s.finished > 0 {
+				why, short = "", append(short, fmt.Sprintf("%s has %d of %d", s.scenario.Name, s.finished, s.minimum))
+			}
 		}
 		if why != "" {
 			byReason[why] = append(byReason[why], s.scenario.Name)
@@ -203,6 +207,10 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 		}
 		r.Notes = append(r.Notes, fmt.Sprintf("Not compared, because %s: %s.", why, strings.Join(names, ", ")))
 	}
+	if len(short) > 0 {
+		r.Caveats = append(r.Caveats, words.Plural(len(short), "case has", "cases have")+" too few seeds")
+		r.Notes = append(r.Notes, fmt.Sprintf("Seeds are missing, because %s: %s.", ended, words.SomeOf(short)))
+	}
 	if count > 0 {
 		r.Caveats = append(r.Caveats, words.Plural(count, "case was", "cases were")+" left out")
 	}
@@ -211,6 +219,9 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 
 // describeReach adds how much of the change the runs have reached.
 func (c *comparison) describeReach(r *regression.Report) {
+	if len(c.aim.reached) == 0 { // nothing has run
+		return
+	}
 	missed, unreached := c.aim.Unreached(c.aim.reached)
 	r.Exact.Lines, r.Exact.Reached, r.Unreached = c.aim.Lines(), c.aim.Lines()-missed, unreached
 	if c.aim.Unmeasured > 0 {

@@ -64,7 +64,7 @@ func (r Request) compareWithBase(
 		doubts = append(doubts, "The first difference did not recur with other network latencies. "+named.Name+
 			" may pass by chance, and have the bug too.")
 	}
-	change := &explanation.Change{Against: name, Difference: pair.Difference("this run")}
+	change := &explanation.Change{Against: name, Difference: pair.Difference("")}
 	if change.Lines, err = builds.Suspects(ctx, scenario, seed, pair, exact.Evidence{}); unlocated != nil {
 		doubts = append(doubts, fmt.Sprintf("The changed lines were not found: %v.", unlocated))
 	} else if len(change.Lines) == 0 {

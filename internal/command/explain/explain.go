@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"muster/checker"
@@ -61,6 +62,12 @@ func (r Request) Run(ctx context.Context) error {
 	if r.Against != "" {
 		if change, doubts, err = r.compareWithBase(ctx, failure); err != nil {
 			return err
+		}
+		// The rest may take minutes.
+		if change != nil && len(change.Lines) > 0 {
+			fmt.Fprintf(r.Stderr, "the run first differs from %s after %s\n", change.Against, change.Lines[0])
+		} else {
+			fmt.Fprintln(r.Stderr, strings.Join(doubts, " "))
 		}
 	}
 	s, err := newSubject(ctx, failure, r.Packages, string(r.Reduced)+runs.ScenarioExtension)

@@ -52,17 +52,16 @@ type Pair struct {
 func (p Pair) Diverged() bool { return p.Machines != Interval{} && p.Class != Rescheduled }
 
 // Difference describes the first differing answer, without its lines. If there is none, it describes the machines'
-// difference. name is that of the pair: "split with seed 3".
-func (p Pair) Difference(name string) difference.Difference {
+// difference. where, which may be empty, precedes the time: "in split with seed 3, ".
+func (p Pair) Difference(where string) difference.Difference {
 	if len(p.Answers) == 0 {
-		return difference.Difference{
-			Kind: "a node sends or stores something else", Where: "in " + name + ", at " + words.Seconds(p.Machines.To),
-		}
+		where += "at " + words.Seconds(p.Machines.To)
+		return difference.Difference{Kind: "a node sends or stores something else", Where: where}
 	}
 	a := p.Answers[0]
+	where += "at " + words.Seconds(a.At)
 	return difference.Difference{
-		Kind: a.Kind, Where: "in " + name + ", at " + words.Seconds(a.At), Requests: []string{a.Request},
-		Base: a.Base, Changed: a.Changed,
+		Kind: a.Kind, Where: where, Requests: []string{a.Request}, Base: a.Base, Changed: a.Changed,
 	}
 }
 

@@ -58,6 +58,9 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 			err = errors.New("this installation lacks the sources of muster's node; name your own with --node")
 		}
 		if err == nil {
+			err = checkOwnRevision(ctx, root, against)
+		}
+		if err == nil {
 			b.ownNode, err = b.findNode(ctx, filepath.Join(root, "cmd", "registry"), nil)
 		}
 	}
@@ -68,6 +71,20 @@ func (s Spec) Base(ctx context.Context, against string) (b Base, err error) {
 		b.Notes = append(b.Notes, environmentNotes()...)
 	}
 	return b, nil
+}
+
+// checkOwnRevision refuses a revision of the working directory's repository for muster's node in another. Otherwise a
+// user who forgot --node would be told that muster's node has not changed.
+func checkOwnRevision(ctx context.Context, root, against string) error {
+	here, err := revision.Find(ctx, ".", against)
+	if err != nil {
+		return nil
+	}
+	if own, err := revision.Find(ctx, root, against); err == nil && own.SameRepository(here) {
+		return nil
+	}
+	return fmt.Errorf("%s is a revision of this repository, but the system is muster's own node in %s; "+
+		"name yours with --node or --system", against, root)
 }
 
 // findVersion selects another version of the registry.

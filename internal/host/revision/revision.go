@@ -133,3 +133,6 @@ func exists(path string) bool {
 	_, err := os.Lstat(path)
 	return err == nil
 }
+
+// SameRepository reports whether two revisions were found in the same work tree.
+func (r Revision) SameRepository(other Revision) bool { return physical(r.top) == physical(other.top) }

@@ -36,7 +36,8 @@ func TestFaultyLines(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []Lines{{"nodes/a.go", 8, 12}, {"b.go", 3, 3}}, faulty)
 	for named, want := range map[Lines]bool{
-		{"muster/nodes/a.go", 12, 20}: true, {"muster/nodes/a.go", 13, 20}: false, {"muster/allnodes/a.go", 9, 9}: false,
+		{"muster/nodes/a.go", 12, 20}: true, {"muster/nodes/a.go", 13, 20}: false,
+		{"muster/allnodes/a.go", 9, 9}: false,
 	} {
 		require.Equal(t, want, named.Overlap(faulty[0]), named)
 	}
