@@ -124,6 +124,40 @@ func TestLatestHeartbeatWins(t *testing.T) {
 	}
 }
 
+// b took a heartbeat while it thought that it was responsible. a, which is, never learned of that one.
+func TestAnOverdueHeartbeatHealsNothing(t *testing.T) {
+	for name, c := range map[string]struct {
+		// age is that of the heartbeat when a gives up. It reached b through a peer if secondHand is set.
+		age                 time.Duration
+		secondHand, healthy bool
+	}{
+		"in time":                  {14 * time.Second, false, true},
+		"overdue":                  {16 * time.Second, false, false},
+		"the next may be untold":   {19 * time.Second, true, true},
+		"overdue even with a next": {21 * time.Second, true, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a, b := twoNodes(t)
+				time.Sleep(4 * time.Second)
+				if c.secondHand {
+					require.True(t, b.Renew(client, 0, 0))
+				} else {
+					require.True(t, b.Beat(orders, client))
+				}
+				time.Sleep(c.age)
+				require.True(t, a.MarkUnhealthy(orders, client, a.Publications(client)[0].Beat))
+
+				require.ErrorIs(t, tell(t, a, b), registry.ErrStale)
+				require.NoError(t, tell(t, b, a))
+				require.Equal(t, c.healthy, hosts(a)[0].Healthy)
+				require.Equal(t, hosts(a), hosts(b))
+				require.Equal(t, c.age, a.Silent(client))
+			})
+		})
+	}
+}
+
 // The copy at b is as fresh as a third node's verification; a, that was cut off from that node, must not remove it.
 func TestFreshCopiesOutliveStaleNews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -171,6 +171,7 @@ func (r *Registry) ApplySync(data ClientData) error {
 	if c != nil && c.knownBetter(theirs, data.Published) {
 		differs := r.takeMissed(data, theirs) || c.revision != data.Revision
 		c.noteRegistrations(data.Published, theirs)
+		r.takeUnhealthy(c, data.Published)
 		r.mu.Unlock()
 		if differs {
 			r.report(data.ID, false)
@@ -203,6 +204,21 @@ func (r *Registry) ApplySync(data ClientData) error {
 	r.confirm(c, now)
 	r.mu.Unlock()
 	return nil
+}
+
+// takeUnhealthy marks the instances that a peer's earlier copy lists as unhealthy, if their heartbeats are overdue by
+// this node's information too. Otherwise the correction of that copy would make a dead instance healthy again.
+func (r *Registry) takeUnhealthy(c *client, theirs []ServicePublished) {
+	if IsConnection(c.id) || !r.switches.HealthCheckEnabled {
+		return
+	}
+	for _, p := range r.appendPublications(nil, c) {
+		marked := func(q ServicePublished) bool { return q.Service == p.Service && !q.Healthy }
+		if p.Healthy && !p.Exempt() && c.informedUntil().Sub(p.Beat) > p.Timeout(BeatTimeoutKey) &&
+			slices.ContainsFunc(theirs, marked) {
+			r.setHealth(c, p.Service, false)
+		}
+	}
 }
 
 // replace makes a client publish what is listed and nothing else.

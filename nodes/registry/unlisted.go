@@ -51,7 +51,7 @@ func (r *Registry) canExpire(all []Publication) bool {
 }
 
 // expired reports whether a client that sends heartbeats has been silent beyond the timeouts of all its instances.
-// Second-hand information must be older by Untold. A client without instances has expired unless it subscribes here.
+// A client without instances has expired unless it subscribes here.
 func (r *Registry) expired(c *client) bool {
 	if IsConnection(c.id) {
 		return false
@@ -59,14 +59,19 @@ func (r *Registry) expired(c *client) bool {
 	if len(c.published) == 0 {
 		return c.socket == nil
 	}
-	at := time.Now()
-	if c.heardHere.Before(c.heard) {
-		at = at.Add(-Untold)
-	}
-	all := r.appendPublications(nil, c)
+	at, all := c.informedUntil(), r.appendPublications(nil, c)
 	// Unlike livesAt, this lets a long timeout count in full.
 	lives := func(p Publication) bool { return at.Sub(p.Beat) < p.Timeout(DeleteTimeoutKey) }
 	return r.canExpire(all) && !slices.ContainsFunc(all, lives)
+}
+
+// informedUntil returns the time up to which this node knows the client's heartbeats. Second-hand information lags by
+// Untold.
+func (c *client) informedUntil() time.Time {
+	if c.heardHere.Before(c.heard) {
+		return time.Now().Add(-Untold)
+	}
+	return time.Now()
 }
 
 // livesAt reports whether one of the instances will not have expired at a time, even without further heartbeats. No
