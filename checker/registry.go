@@ -186,12 +186,8 @@ func (m *registryModel) followSigns(i *instanceModel) {
 		}
 		if facts.SignOfLife(a) {
 			arrived := m.times.arrival(a)
-			if i.connected { // any traffic until the next heartbeat keeps a connection alive
-				until := arrived + m.load.BeatInterval
-				for _, s := range (span{From: a.Invoked, To: until}).Among(m.silences[a.Client]) {
-					until = min(until, max(s.From, arrived))
-				}
-				arrived = until
+			if i.connected {
+				arrived = m.lastTraffic(a, arrived)
 			}
 			last = max(last, arrived)
 		} else if last == longAgo && m.nacos1 { // the first write registers, even if it is an update
@@ -200,6 +196,21 @@ func (m *registryModel) followSigns(i *instanceModel) {
 		i.arrived = append(i.arrived, last)
 	}
 	m.grantLeases(i, failures)
+}
+
+// lastTraffic returns until when a connection may carry anything after a sign of life that has arrived by a moment. A
+// query or the answer to a push keeps it alive too. The client may send those until its next heartbeat or its silence,
+// and a fault of its link may hold them up.
+func (m *registryModel) lastTraffic(sign action, arrived time.Duration) time.Duration {
+	sent := span{From: sign.Invoked, To: arrived + m.load.BeatInterval}
+	for _, s := range sent.Among(m.silences[sign.Client]) {
+		sent.To = min(sent.To, max(s.From, arrived))
+	}
+	if m.always(sent, func(e *epoch) bool { return e.connected[m.homes[sign.Client]].contains(m.asked(sign)) }) {
+		return sent.To
+	}
+	held := action{Invoked: sent.From, Returned: sent.To}
+	return max(m.times.heldUntil(held), m.times.retransmitted(held))
 }
 
 // registered returns the periods in which the nodes of a calm cluster must have an instance.
