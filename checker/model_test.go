@@ -126,12 +126,18 @@ func TestTolerancesAddOnlyTheirOwnStates(t *testing.T) {
 	lacks := func(s *sketch, node string, from, to float64) *sketch {
 		return s.observes(node, 2, from, subject).observes(node, from, to).observes(node, to, 150, subject)
 	}
+	dies := func(protocol model.Protocol) *sketch {
+		return lacks(alive(150), "n2", 4, 6).speaking(protocol, "nacos2").tolerating(UnreplicatedWrite).
+			fault(run.KindKill, 3, 0).on("n3").observes("n1", 2, 150, subject)
+	}
 	checkExamples(t, NoLoss, []example{
 		{"a node dies that never had the heartbeats", lacks(alive(150), "n2", 101.5, 110).tolerating(UnreplicatedWrite).
 			onLinks(run.KindIsolate, 20, 120, "n3", "n1", "n2").fault(run.KindKill, 101, 0).on("n3"), Violated, "n2"},
 		{"connections are not forwarded", lacks(alive(150), "n1", 36, 50).speaking(model.GRPC, "nacos2").
 			onLinks(run.KindPartition, 30, 100, "n3", "n1", "n2").with(onPort(run.MembersPort)).
 			tolerating(ForwardedHeartbeat), Violated, "n1"},
+		{"a node dies that may have handled the heartbeats", dies(model.HTTP), Holds, "unreplicated-write"},
+		{"only the node of a connection handles them", dies(model.GRPC), Violated, "n2"},
 	})
 	checkExamples(t, AsWritten, []example{
 		{"a persistent instance is not protected", persistentSketch().tolerating(ProtectThreshold).
@@ -174,6 +180,37 @@ func TestANodeOwesWhatItHasShown(t *testing.T) {
 		{"and no less", shown(69), Violated, "69.010 s n2 does not list"},
 		{"unless it may be an old copy", shown(50).registers("e1", subject, 0, 0.1).
 			deregisters("e1", subject, 31, 31.1).observes("n2", 7, 29, subject), Holds, ""},
+	})
+}
+
+func TestARestartedNodeOwesWhatItsPeersShowedFirst(t *testing.T) {
+	// restarts has a registration that is not due when n2 restarts. It precedes the first lists of n1 and n3.
+	restarts := func(until float64) *sketch {
+		s := ephemeralSketch(100).registers("e1", subject, 1, 1.1).fault(run.KindKill, 3, 4).on("n2").tolerating()
+		return s.observes("n1", 2, 33, subject).observes("n3", 2, 33, subject).
+			observes("n2", 5, until, subject).observes("n2", until, 100)
+	}
+	checkExamples(t, Expiry, []example{
+		{"for a whole lease", restarts(31), Holds, ""},
+		{"and no less", restarts(8), Violated, "8.010 s n2 does not list"},
+	})
+}
+
+func TestHeldTrafficKeepsAConnectionAlive(t *testing.T) {
+	// lingers has a last heartbeat at 14 s, a silence from 16 s, and a fault of the clients' link to a node.
+	lingers := func(node string, from, until float64) *sketch {
+		s := ephemeralSketch(120).speaking(model.GRPC, "nacos2").tolerating().registers("e1", subject, 1, 1.1).
+			heartbeats("e1", subject, 4, 14).event("e1", model.ClientSilent, 16).
+			onLinks(run.KindCloggedLink, from, 25, "clients", node)
+		s.in.Run.Details = []byte(`{"load": {"beat_interval_ns": 5000000000}}`)
+		s.in.Bounds.RemovedAfter, s.in.Bounds.UnhealthyAfter, s.in.Bounds.ExpirySlack = at(20), at(20), at(13)
+		return s.allObserve(7, until, subject).allObserve(until, 120)
+	}
+	checkExamples(t, NoGhost, []example{
+		{"until it can have arrived", lingers("n1", 15, 69), Holds, ""},
+		{"and no longer", lingers("n1", 15, 71), Violated, "n1 lists"},
+		{"unless the fault hit another link", lingers("n2", 15, 52), Violated, "n1 lists"},
+		{"or began in the silence", lingers("n1", 17, 52), Violated, "n1 lists"},
 	})
 }
 

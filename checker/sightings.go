@@ -1,19 +1,21 @@
 package checker
 
+import "cmp"
+
 // sighting is a period in which a node began to list an instance: from a list without it to the next, which has it.
 type sighting struct {
 	span
 	node int
 }
 
-// sightingsOf returns the sightings of each instance in the observers' lists.
+// sightingsOf returns the sightings of each instance in the observers' lists. A run begins with empty lists.
 func (g *groups) sightingsOf(observed []view) map[instanceID][]sighting {
 	all, before := map[instanceID][]sighting{}, map[place]*view{}
 	for n := range observed {
 		v := &observed[n]
-		last := before[place{v.Service, v.Node}]
+		last := cmp.Or(before[place{v.Service, v.Node}], &view{})
 		node, known := g.numbers[v.Node]
-		for at := 0; known && last != nil && at < len(v.Listed); at++ {
+		for at := 0; known && at < len(v.Listed); at++ {
 			// Lists usually keep their order, so the search is short.
 			if key := v.Listed[at].Key(); last.Next(key, min(at, len(last.Listed))) == len(last.Listed) &&
 				last.Next(key, 0) == len(last.Listed) {

@@ -180,9 +180,12 @@ func (t *times) arrival(sign action) time.Duration {
 }
 
 // diedBeforeSpread returns the first time at which a holder of an ephemeral write lost its memory before the write was
-// due at all nodes.
+// due at all nodes. A write over a connection is not forwarded, so its only holder is the node that was asked.
 func (t *times) diedBeforeSpread(write action) (at time.Duration, died bool) {
 	due, holders := t.groups.due(write), t.groups.named(t.groups.holders(write))
+	if t.groups.usesConnection(write.Client) {
+		holders = t.groups.named(t.groups.asked(write))
+	}
 	for _, delay := range t.delaying {
 		if delay.From > due {
 			break
