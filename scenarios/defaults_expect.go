@@ -22,7 +22,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		ephemeral  = observed && (l.EphemeralClients > 0 || l.Variety.Shares())
 		strong     = len(l.ReadModes) == 0 || slices.Contains(l.ReadModes, model.ReadLinearizable)
 		settles    = observed && end.group
-		heartbeats = l.EphemeralClients > 0 && l.Protocol != model.GRPC
+		heartbeats = l.EphemeralClients > 0 && l.Protocol != model.GRPC && !s.scattersHeartbeats()
 		subscribed = l.Subscribers+l.Variety.Consumers > 0
 		departs    = l.Leaving > 0 && l.Stop > 0 || s.showsExpiry()
 	)
@@ -50,6 +50,13 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		}
 	}
 	return properties
+}
+
+// scattersHeartbeats reports whether a load balancer spreads so few clients over the nodes that no node is likely to
+// get a series of heartbeats from one of them, as checker.Kept needs.
+func (s Scenario) scattersHeartbeats() bool {
+	balanced := func(kind run.Kind) bool { return kind.Needs(run.NeedsBalancer) }
+	return s.Load.EphemeralClients <= s.Cluster.Nodes && slices.ContainsFunc(s.Plan.Kinds(), balanced)
 }
 
 // exercises reports whether the load attempts enough operations, heartbeats and, if they are needed, linearizable reads

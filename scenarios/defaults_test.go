@@ -127,6 +127,8 @@ func TestDefaultExpectations(t *testing.T) {
 		{"load: {ephemeral_clients: 1, stop: 2m, silences: [{client: 1, from: 40s}]}", "no-loss", "exercised"},
 		{"load: {persistent_clients: 4, read_share: 0.01}", "linearizable", "exercised"},
 		{planOf(killsLeader) + "expect: {durable: violated}", "durable", "linearizable"},
+		{planOf("15s blind-balancer, on: [any]"), "kept", ""},
+		{planOf("15s blind-balancer, on: [any]") + "load: {ephemeral_clients: 2}", "no-loss", "kept"},
 		{"load: {protocol: grpc}", "no-loss", "kept spread"},
 		{"load: {ephemeral_clients: 20}", "no-loss no-ghost", "durable linearizable expiry pushed"},
 		{"load: {read_modes: [local]}", "durable", "linearizable local-reads-linearizable"},
