@@ -17,6 +17,7 @@ func (d *draft) expect() {
 	observed := l.ObserveInterval > 0
 	ephemeral := observed && l.EphemeralClients > 0
 	heartbeats := l.Protocol != model.GRPC && v.GRPCShare < 1
+	scattered := slices.Contains(d.Plan.Kinds(), run.KindBlindBalancer) && l.EphemeralClients <= d.Cluster.Nodes
 	linearizableReads := l.ReadShare > 0 && !slices.Equal(l.ReadModes, []model.ReadMode{model.ReadLocal})
 	expires := slices.ContainsFunc(l.Silences, func(s model.Silence) bool { return s.For == 0 })
 	dies := slices.ContainsFunc(l.Outages, func(o model.Outage) bool { return o.For == 0 })
@@ -32,7 +33,7 @@ func (d *draft) expect() {
 		checker.NoLoss:       ephemeral,
 		checker.NoGhost:      ephemeral && (d.writes() || l.Leaving > 0 || expires),
 		checker.Expiry:       majority && ephemeral && expires,
-		checker.Kept:         ephemeral && heartbeats,
+		checker.Kept:         ephemeral && heartbeats && !scattered,
 		checker.Spread:       ephemeral && d.separates && d.writesSettle(),
 		// Nacos's design lets a client read an older state from another node, or from one that has restarted.
 		checker.MonotonicReads: d.Cluster.Nodes == 1 && !slices.ContainsFunc(d.Plan.Kinds(), changesNodes) &&
@@ -40,7 +41,7 @@ func (d *draft) expect() {
 		checker.AsWritten: raft && (ephemeral || observed && d.writes()),
 		checker.Scoped:    ephemeral || observed && d.writes(),
 		checker.Services:  raft && majority && observed && (v.Operators > 0 || v.Administration),
-		checker.Pushed:    ephemeral && l.Subscribers > 0,
+		checker.Pushed:    ephemeral && l.Subscribers > 0 && d.rests(),
 		checker.NoRepeat:  calm && ephemeral && l.Subscribers > 0 && l.Protocol == model.GRPC,
 		checker.Available: raft && (observed || l.OperationsPerSecond > 0),
 		checker.OneLeader: raft,
@@ -48,7 +49,8 @@ func (d *draft) expect() {
 		checker.Unblocked: !d.stays,
 		// It simulates five more minutes, and a second cluster.
 		checker.Released:  !d.stays && d.chance(0.1),
-		checker.Exercised: d.operations() >= 400 && d.operations()*d.rarestShare() >= 60,
+		checker.Exercised: d.operations() >= 400 && d.operations()*d.rarestShare() >= 60 &&
+			(l.EphemeralClients == 0 || d.heartbeats() >= 20),
 	} {
 		if decidable {
 			d.Expect[property] = checker.Holds
@@ -75,11 +77,31 @@ func (d *draft) operations() float64 {
 	return rate * (cmp.Or(l.Stop, d.Lasts) - l.WarmUp).Seconds()
 }
 
+// heartbeats estimates how many heartbeats the clients send.
+func (d *draft) heartbeats() float64 {
+	l := d.Load
+	beating := time.Duration(l.EphemeralClients) * (d.Lasts - l.WarmUp)
+	for _, s := range l.Silences {
+		beating -= min(cmp.Or(s.For, d.Lasts), d.Lasts-s.From)
+	}
+	return float64(beating) / float64(l.BeatInterval)
+}
+
+// writesPerClient returns the writes of one client in a second.
+func (d *draft) writesPerClient() float64 {
+	l := d.Load
+	return l.OperationsPerSecond * (1 - l.ReadShare) / float64(l.EphemeralClients+l.PersistentClients)
+}
+
+// rests reports whether some instance is likely to stay unchanged for an observer's round and 2.5 s more.
+func (d *draft) rests() bool {
+	l := d.Load
+	return l.Stop > 0 || d.writesPerClient()*(l.ObserveInterval.Seconds()+2.5) <= 3
+}
+
 // writesSettle reports whether ephemeral writes are frequent, but each instance often stays unchanged for 5 s.
 func (d *draft) writesSettle() bool {
-	l := d.Load
-	perClient := l.OperationsPerSecond * (1 - l.ReadShare) / float64(l.EphemeralClients+l.PersistentClients)
-	return perClient <= 0.3 && perClient*float64(l.EphemeralClients) >= 1
+	return d.writesPerClient() <= 0.3 && d.writesPerClient()*float64(d.Load.EphemeralClients) >= 1
 }
 
 // rarestShare estimates the share of the rarest kind of operation.
