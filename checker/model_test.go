@@ -214,6 +214,20 @@ func TestHeldTrafficKeepsAConnectionAlive(t *testing.T) {
 	})
 }
 
+func TestAPausedNodeMissesUpdatesHoweverLongItHasBeenGone(t *testing.T) {
+	// reverts has an update long after n3 has stopped. n1 later lists the earlier values.
+	reverts := func(kind run.Kind, until float64) *sketch {
+		return alive(100).fault(kind, 10, until).on("n3").registers("e1", instance(1, "2"), 40, 40.1).
+			observes("n1", 55, 100, subject).tolerating(LostUpdate)
+	}
+	checkExamples(t, AsWritten, []example{
+		{"it resumes with its old copy", reverts(run.KindPause, 52).observes("n1", 7, 9, subject), Holds,
+			"excused: lost-update"},
+		{"it stays paused", reverts(run.KindPause, 0), Violated, "wrote"},
+		{"it restarts without a copy", reverts(run.KindKill, 52), Violated, "wrote"},
+	})
+}
+
 func TestWritesThatHideOrReturnAreNoStepBack(t *testing.T) {
 	hidden, override := subject, instance(1, "override")
 	hidden.Enabled = false

@@ -163,7 +163,7 @@ func (m *registryModel) instanceOf(id instanceID, ephemeral bool, actions []acti
 	i.published, i.overrides = m.timelineOf(published, ended, nil), m.timelineOf(overrides, action.Effective, nil)
 	i.lossy = m.timelineOf(published, ended, func(a action) bool {
 		afterwards := view{Node: a.Node, Asked: a.Invoked, Answered: m.times.end}
-		return ephemeral && !m.calm(span{From: a.Invoked, To: m.due(a)}) && !m.stable(afterwards)
+		return ephemeral && !m.always(span{From: a.Invoked, To: m.due(a)}, (*epoch).complete) && !m.stable(afterwards)
 	})
 	if ephemeral {
 		m.followSigns(i)
