@@ -11,10 +11,11 @@ import (
 // client has changed or deregistered the instance (alibaba/nacos#11602). Here the old copy is hidden until its node
 // confirms it again, which a live node does every few seconds.
 
-// move records which connection last began to publish an instance, and when this node learned of it.
+// move records which connection last began to publish an instance, which one did before, and when this node learned of
+// it.
 type move struct {
-	to string
-	at time.Time
+	from, to string
+	at       time.Time
 }
 
 // noteMoves records which instances a connection begins to publish.
@@ -34,7 +35,25 @@ func (r *Registry) noteMoves(s *service, c *client, p *publication, old *publica
 		if _, known := s.moved[id]; !known {
 			r.account(s, moveSize+int64(len(id)))
 		}
-		s.moved[id] = move{to: c.id, at: time.Now()}
+		s.moved[id] = move{from: s.moved[id].to, to: c.id, at: time.Now()}
+	}
+}
+
+// undoLateMoves is called before a client is removed. A node that was paused or cut off may report a connection only
+// after its client has moved on, which looks like a move back. So the instances return to the previous connection, if
+// that was opened later. An id begins with that time, by its node's clock, which is too unreliable to order all moves.
+func (r *Registry) undoLateMoves(ended *client) {
+	for _, p := range ended.published {
+		s := r.services[*p.service]
+		if s == nil {
+			continue
+		}
+		for i := range p.count() {
+			id := p.at(i).metadataID()
+			if moved := s.moved[id]; moved.to == ended.id && moved.from > ended.id {
+				s.moved[id] = move{to: moved.from, at: moved.at}
+			}
+		}
 	}
 }
 

@@ -66,6 +66,27 @@ func TestMovedInstanceStaysHiddenAsLongAsItsCopyLasts(t *testing.T) {
 	})
 }
 
+// A paused node reports a connection only after its client has moved on, and then reports its end.
+func TestLateNewsOfAFormerConnectionHideNothing(t *testing.T) {
+	const former, current = "1700000000000_10.1.0.1_50000", "1700000009000_10.1.0.1_50001"
+	for ended, listed := range map[string]int{former: 1, current: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			peer := registry.New(registry.Options{Self: nodeB})
+			other := map[string]string{former: current, current: former}
+			for _, id := range []string{other[ended], ended} {
+				holder := registry.New(registry.Options{Self: nodeA})
+				holder.Connect(registry.Connection{ID: id})
+				require.NoError(t, holder.PublishConnected(id, orders, at("10.1.0.1")))
+				copied, _ := holder.Snapshot(id)
+				require.NoError(t, peer.ApplySync(copied))
+				time.Sleep(time.Second)
+			}
+			require.NoError(t, peer.RemoveSynced(ended, 0))
+			require.Len(t, peer.FreshView(orders).Hosts, listed, "after the end of %s", ended)
+		})
+	}
+}
+
 func TestOverridesSurviveTheEndOfAFormerConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, instance := registry.New(registry.Options{Self: nodeA}), at("10.1.0.1")

@@ -307,6 +307,7 @@ func (r *Registry) ApplyRemoval(data ClientData) error {
 // removeClient removes a client and its instances and leaves a tombstone. A UDP subscriber only loses its instances,
 // and the result is then false.
 func (r *Registry) removeClient(c *client) bool {
+	r.undoLateMoves(c)
 	for _, key := range c.published.services() {
 		r.unpublish(c, key)
 	}
