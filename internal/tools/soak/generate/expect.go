@@ -48,7 +48,7 @@ func (d *draft) expect() {
 		checker.Running:   true,
 		checker.Unblocked: !d.stays,
 		// It simulates five more minutes, and a second cluster.
-		checker.Released:  !d.stays && d.chance(0.1),
+		checker.Released: !d.stays && d.chance(0.1),
 		checker.Exercised: d.operations() >= 400 && d.operations()*d.rarestShare() >= 60 &&
 			(l.EphemeralClients == 0 || d.heartbeats() >= 20),
 	} {
