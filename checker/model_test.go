@@ -92,6 +92,7 @@ func TestASubscriberPollsSoonUntilItsFirstList(t *testing.T) {
 	checkExamples(t, Pushed, []example{
 		{"no node had answered", misses(), Violated, "s1"},
 		{"a node had set the interval", misses().pushed("s1", 0.5), Undecided, ""},
+		{"the third poll finds no instance, and sets it", misses().pushed("s1", 4.5), Undecided, ""},
 	})
 }
 

@@ -40,7 +40,18 @@ func pollersOf(in Input, g *groups) map[place]poller {
 		filter  model.Filter
 	}
 	vacant := map[selection][]span{}
+	firstFailure := map[place]time.Duration{}
+	for i := range slices.Backward(in.History.Records) {
+		if r := &in.History.Records[i]; r.Call == model.ClientUnserved {
+			firstFailure[place{r.Service, r.Client}] = r.T
+		}
+	}
 	for _, s := range in.subscriptions() {
+		// The request that subscribes is no poll. If it fails, the first list is already the answer to one.
+		subscribed := s.span.From
+		if failed, ever := firstFailure[place{s.service, s.client}]; ever {
+			subscribed = min(subscribed, failed)
+		}
 		p, of := all[place{s.service, s.client}], selection{s.service, s.filter}
 		for i, push := range s.pushes {
 			if p.first = cmp.Or(p.first, push.Answered); len(push.Listed) > 0 {
@@ -51,7 +62,7 @@ func pollersOf(in Input, g *groups) map[place]poller {
 				vacant[of] = emptyAtNodes(observed[s.service], s.filter)
 			}
 			unseen := span{From: push.Answered, To: push.Answered + g.load.ObserveInterval + g.bounds.Sync}
-			held := span{From: max(push.Answered, s.span.From+firstPoll), To: s.until(i)}
+			held := span{From: max(push.Answered, subscribed+firstPoll), To: s.until(i)}
 			p.empty = append(p.empty, held.Within(joined(append(slices.Clip(held.Among(vacant[of])), unseen)))...)
 		}
 		all[place{s.service, s.client}] = p
