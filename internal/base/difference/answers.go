@@ -60,10 +60,9 @@ func encoded(to []byte, r model.Record) []byte {
 // last difference.
 func Answers(base, changed model.History) (all []Answer) {
 	was, is := streamsOf(base), streamsOf(changed)
-	for name := range is {
-		was[name] = was[name]
-	}
-	for _, name := range slices.SortedFunc(maps.Keys(was), stream.compare) {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(was)), maps.Keys(is))
+	slices.SortFunc(names, stream.compare)
+	for _, name := range slices.Compact(names) {
 		if name.event == "" {
 			all = append(all, responses(was[name], is[name])...)
 		} else {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 
 	"muster/sim/internal/wasm"
@@ -24,9 +25,18 @@ type stack struct{ memory []byte }
 
 var stacks sync.Pool
 
+// stacksMade counts the stacks that were not in the pool.
+var stacksMade atomic.Int64
+
 func takeStack() (*stack, error) {
 	if s, ok := stacks.Get().(*stack); ok {
 		return s, nil
+	}
+	// The race detector makes a pool drop items, and only a collection unmaps those. A process that allocates little
+	// would first exceed the kernel's limit on mappings.
+	const stacksPerCollection = 4096
+	if stacksMade.Add(1)%stacksPerCollection == 0 {
+		runtime.GC()
 	}
 	memory, err := reserve(stackSize)
 	if err != nil {
