@@ -144,6 +144,15 @@ func TestRealRuns(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, lines[0].File, "nodes/distro/")
 	})
+	t.Run("a condition that keeps its case from running is named", func(t *testing.T) {
+		b := Builds{Base: programs, Changed: programs, Defects: []string{"liveness/neverExpire"}}
+		require.NoError(t, b.Locate(t.Context()))
+		late := Pair{Machines: Interval{s.Lasts - time.Second, s.Lasts}}
+		lines, err := b.Suspects(t.Context(), s, 1, late, Evidence{})
+		require.NoError(t, err)
+		require.Len(t, lines, 1)
+		require.Equal(t, "NeverExpire", lines[0].Declaration)
+	})
 	t.Run("chance does not recur", func(t *testing.T) {
 		// Other latencies on one side stand in for a build that sends one more packet.
 		answers := func(control uint64, _ time.Duration) ([]difference.Answer, error) {

@@ -9,6 +9,7 @@ import (
 
 	"muster/internal/base/difference"
 	"muster/internal/inspect/changes"
+	"muster/internal/inspect/coverage"
 	"muster/scenarios"
 	"muster/sim"
 )
@@ -38,7 +39,7 @@ func (b *Builds) Add(e *Evidence, p Pair, hits []sim.Hit) {
 		e.diverged++
 		counts, until = e.before, p.Machines.To+hitPrecision
 	}
-	for place := range b.runsOf(stepsOf(hits), until) {
+	for place := range runsOf(b.Targets.Places(), stepsOf(hits), until) {
 		counts[place]++
 	}
 }
@@ -91,7 +92,11 @@ func (b *Builds) SuspectsAmong(hits []sim.Hit, e Evidence) []difference.Lines {
 func (b *Builds) rank(steps []sim.ProbeStep, effect Interval, e Evidence) []difference.Lines {
 	places, score := b.Targets.Places(), map[int]float64{}
 	var order []int
-	for place, times := range b.runsOf(steps, effect.To) {
+	runs := runsOf(places, steps, effect.To)
+	if len(runs) == 0 { // a changed condition of a case has no block of its own, and may keep its body from running
+		runs = runsOf(b.wholeFunctions(places), steps, effect.To)
+	}
+	for place, times := range runs {
 		closeness := 0.0
 		for _, at := range times {
 			closeness += 1 / max(effect.To-at, effect.To-effect.From, time.Millisecond).Seconds()
@@ -136,10 +141,28 @@ func merged(ranked []scored) (lines []difference.Lines) {
 	return lines
 }
 
+// wholeFunctions returns places that run whenever a function with one of their blocks does.
+func (b *Builds) wholeFunctions(places []changes.Place) (widened []changes.Place) {
+	type function struct{ file, receiver, name string }
+	blocksOf := map[function]coverage.Blocks{}
+	for _, block := range b.Blocks {
+		in := function{block.File, block.Receiver, block.Function}
+		blocksOf[in] = append(blocksOf[in], block)
+	}
+	for _, place := range places {
+		wide := changes.Place{Lines: place.Lines}
+		for _, block := range place.Blocks {
+			wide.Blocks = append(wide.Blocks, blocksOf[function{block.File, block.Receiver, block.Function}]...)
+		}
+		widened = append(widened, wide)
+	}
+	return widened
+}
+
 // runsOf returns when places ran before a time, by their index.
-func (b *Builds) runsOf(steps []sim.ProbeStep, before time.Duration) map[int][]time.Duration {
+func runsOf(places []changes.Place, steps []sim.ProbeStep, before time.Duration) map[int][]time.Duration {
 	placesOf := map[int][]int{}
-	for i, place := range b.Targets.Places() {
+	for i, place := range places {
 		for _, probe := range probesOf(place) {
 			placesOf[probe] = append(placesOf[probe], i)
 		}
@@ -149,12 +172,12 @@ func (b *Builds) runsOf(steps []sim.ProbeStep, before time.Duration) map[int][]t
 		if step.At >= before {
 			continue
 		}
-		var places []int
+		var ran []int
 		for _, probe := range step.Probes {
-			places = append(places, placesOf[int(probe)]...)
+			ran = append(ran, placesOf[int(probe)]...)
 		}
-		slices.Sort(places)
-		for _, place := range slices.Compact(places) {
+		slices.Sort(ran)
+		for _, place := range slices.Compact(ran) {
 			runs[place] = append(runs[place], step.At)
 		}
 	}
