@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/internal/base/visible"
+	"muster/internal/base/words"
 )
 
 // answer is what a client got for a step.
@@ -203,19 +204,12 @@ func encode(value any) string {
 	return strings.TrimSuffix(text.String(), "\n")
 }
 
-// The maximum lengths, in characters, of a line and of a value within it.
+// The maximum lengths, in characters, of a line and of a value within it. They include the ellipsis of a cut.
 const maxLine, maxValue = 400, 160
 
 // line returns a text as one printable line.
 func line(text string) string {
-	return clip(strings.ReplaceAll(visible.Line(text), "\t", `\t`), maxLine)
-}
-
-func clip(text string, limit int) string {
-	if characters := []rune(text); len(characters) > limit {
-		return string(characters[:limit-1]) + "…"
-	}
-	return text
+	return words.Truncated(strings.ReplaceAll(visible.Line(text), "\t", `\t`), maxLine-1)
 }
 
 // excerpts returns short lines of two values, which include the first character in which they differ.
@@ -228,5 +222,5 @@ func excerpts(base, changed string) (string, string) {
 	if skip := common - maxValue/4; skip > 0 && max(len(a), len(b)) > maxValue {
 		base, changed = "…"+string(a[skip:]), "…"+string(b[skip:])
 	}
-	return clip(line(base), maxValue), clip(line(changed), maxValue)
+	return words.Truncated(line(base), maxValue-1), words.Truncated(line(changed), maxValue-1)
 }

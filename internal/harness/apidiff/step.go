@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/words"
 	"muster/internal/harness/requests"
 )
 
@@ -137,7 +138,7 @@ func (s step) String() string {
 func (r request) String() string {
 	pairs := func(before string, values map[string]string, equals, and string) (text string) {
 		for _, name := range slices.Sorted(maps.Keys(values)) {
-			text, before = text+before+name+equals+clip(values[name], maxValue), and
+			text, before = text+before+name+equals+words.Truncated(values[name], maxValue-1), and
 		}
 		return text
 	}
