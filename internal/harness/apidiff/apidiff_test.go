@@ -76,7 +76,7 @@ func TestSameLogicShowsNoDifference(t *testing.T) {
 			later := profile == scenarios.Nacos2
 			require.Equal(t, later, c.grammar.GRPC)
 			require.Equal(t, later, slices.Contains(c.grammar.Routes, "GET /nacos/v2/ns/instance"))
-			require.Contains(t, c.grammar.Routes, "GET /nacos/v1/ns/catalog/service", "it answers 404 by itself")
+			require.Contains(t, c.grammar.Routes, "GET /nacos/v1/ns/catalog/service", "its own handler answers 404")
 		})
 	}
 }

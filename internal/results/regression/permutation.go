@@ -50,7 +50,7 @@ type pValues struct{ worse, better float64 }
 const (
 	// maxListed is the largest number of splits that are all tried. It covers eight seeds on each side.
 	maxListed = 13_000
-	// Otherwise so many splits are drawn that expectedHits of them lie within the test's level, but at most maxDraws.
+	// Otherwise it draws enough splits for expectedHits of them to lie within the test's level, up to maxDraws.
 	expectedHits, maxDraws = 30, 1_000_000
 )
 
