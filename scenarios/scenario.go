@@ -81,6 +81,8 @@ type Cluster struct {
 	Failpoints map[string]string `json:"failpoints,omitempty"`
 	// Arguments are given to every node after the stage's own arguments (address, members, data folder).
 	Arguments []string `json:"arguments,omitempty"`
+	// Settings are the server's own settings, by the names in its manual. Each server gets them in its own form.
+	Settings map[string]string `json:"settings,omitempty"`
 	// Disk is the mode of the machines' disks. Real processes ignore it, since they cannot lose power.
 	Disk Disk `json:"disk,omitempty"`
 	// UnsyncedStart leaves it to the nodes to sync the names that they create on a strict disk while they start.

@@ -27,6 +27,7 @@ const (
 //   - A time.Duration is text such as "15s". If its tag ends in _ns, that key takes nanoseconds, and the key without
 //     the suffix takes text.
 //   - An encoding.TextUnmarshaler gets strings. If it is a slice, it accepts a list as well.
+//   - A map of strings also takes numbers and booleans, as they are written.
 //   - null is an error for a number, for a duration and in a list. Elsewhere it leaves the value unchanged.
 func (d *Document) Decode(into any) error {
 	d.decode(d.root, reflect.ValueOf(into).Elem(), "")
@@ -334,6 +335,8 @@ func ownersOf(fields []field, key string) (owners []string) {
 	return owners
 }
 
+var stringType = reflect.TypeFor[string]()
+
 func (d *Document) decodeMap(from *value, into reflect.Value, path string) {
 	into.Set(reflect.MakeMap(into.Type()))
 	for _, m := range from.members {
@@ -342,7 +345,11 @@ func (d *Document) decodeMap(from *value, into reflect.Value, path string) {
 		}
 		key, element := reflect.ValueOf(m.key).Convert(into.Type().Key()), reflect.New(into.Type().Elem()).Elem()
 		at := below(path, shortened(m.key, 200))
-		d.decode(m.value, element, at)
+		if scalar := m.value.kind == kindNumber || m.value.kind == kindBool; scalar && element.Type() == stringType {
+			element.SetString(m.value.text)
+		} else {
+			d.decode(m.value, element, at)
+		}
 		d.at[at] = m.position
 		if before := into.MapIndex(key); before.IsValid() &&
 			!reflect.DeepEqual(before.Interface(), element.Interface()) {

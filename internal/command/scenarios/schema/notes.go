@@ -96,6 +96,7 @@ var notes = map[string]note{
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
+	"cluster.settings": {says: "The server's own settings, by the names in its manual: `{election-timeout: 5000}`."},
 	"cluster.disk": {values: words(scenarios.Ext4Disk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {

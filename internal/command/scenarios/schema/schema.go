@@ -124,6 +124,9 @@ func valueSchema(f field, t reflect.Type) object {
 		return object{"type": "array", "items": valueSchema(f, t.Elem()), "minItems": minimum, "maxItems": limit.Most}
 	case reflect.Map:
 		schema := object{"type": "object", "minProperties": minimum, "additionalProperties": valueSchema(f, t.Elem())}
+		if t.Elem() == reflect.TypeFor[string]() {
+			schema["additionalProperties"].(object)["type"] = []string{"string", "number", "boolean"}
+		}
 		if f.keys != nil {
 			properties := object{}
 			for _, key := range f.keys {
