@@ -197,6 +197,9 @@ func (r Result) Nodes() string {
 	if tags := r.Run.Options[run.OptionTags]; tags != "" {
 		apart = append(apart, "build tags: "+tags)
 	}
+	if varied := r.Run.Varied.String(); varied != "" {
+		apart = append(apart, varied)
+	}
 	return strings.Join(apart, "; ")
 }
 

@@ -54,7 +54,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 	}
 	e.run = run.Run{
 		Format: run.Format, Scenario: scenario.Name, Claim: scenario.Claim, Seed: seed, Stage: stage.Name(),
-		Profile: e.header.Profile, Options: map[string]string{},
+		Profile: e.header.Profile, Options: map[string]string{}, Varied: scenario.Varied,
 		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
 		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
 	}
@@ -93,8 +93,12 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 		command = scenario.Command
 	}
 	words := []string{"muster", command, cmp.Or(scenario.File, scenario.Name), "--seed", strconv.FormatUint(seed, 10)}
+	for _, value := range scenario.Varied.Values {
+		words = append(words, "--vary", value.String())
+	}
 	if scenario.Command == "" {
-		if listed, _ := Find(scenario.Name); listed.Load.Protocol != scenario.Load.Protocol {
+		listed, _ := Find(scenario.Name)
+		if listed.Load.Protocol != scenario.Load.Protocol && !scenario.Varied.Sets(protocolField) {
 			words = append(words, "--protocol", string(scenario.Load.Protocol))
 		}
 		if scenario.Profiles[0] == Nacos1 {

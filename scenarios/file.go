@@ -59,7 +59,11 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	var found []Scenario
+	return decodeDocument(path, d)
+}
+
+// decodeDocument decodes and validates the scenarios of the file at path. An empty path stands for the catalog.
+func decodeDocument(path string, d *document.Document) (found []Scenario, err error) {
 	if d.IsList() {
 		err = d.Decode(&found)
 	} else {
@@ -74,7 +78,7 @@ func decodeFile(path string, written []byte) ([]Scenario, error) {
 	}
 	inCatalog, named := map[string]bool{}, map[string]bool{}
 	for _, s := range Catalog() {
-		inCatalog[s.Name] = !slices.Contains(unreserved, s.Name)
+		inCatalog[s.Name] = path != "" && !slices.Contains(unreserved, s.Name)
 	}
 	errs := 0
 	for i := 0; i < len(found) && errs <= maxProblems; i++ {

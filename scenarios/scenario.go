@@ -54,6 +54,8 @@ type Scenario struct {
 	// Tolerances are the weaknesses that checkers excuse. Nil means the tolerances of the system under test, and an
 	// empty list means none.
 	Tolerances []checker.Tolerance `json:"tolerances,omitzero"`
+	// Varied holds the values that --vary has given to the scenario, for the titles and commands of its runs.
+	Varied run.Variation `json:"-"`
 
 	open open
 }

@@ -20,7 +20,9 @@ type Job struct {
 	Omitted []run.Omission
 }
 
-func (j Job) String() string { return fmt.Sprintf("%s seed %d", j.Scenario.Name, j.Seed) }
+func (j Job) String() string {
+	return fmt.Sprintf("%s seed %d", j.Scenario.Varied.Title(j.Scenario.Name), j.Seed)
+}
 
 func (j Job) firstFault() time.Duration { return FirstInjection(j.Scenario, j.Seed) }
 

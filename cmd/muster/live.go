@@ -3,11 +3,15 @@
 package main
 
 import (
+	"errors"
+	"io"
+
 	"github.com/spf13/cobra"
 
 	livecmd "muster/internal/command/live"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
+	"muster/internal/harness/variation"
 	"muster/scenarios"
 )
 
@@ -15,6 +19,8 @@ func newLiveCommand() *cobra.Command {
 	spec := system.Spec{Live: true}
 	var seed uint64
 	var out, addresses string
+	var axes variation.Axes
+	var again bool
 	var login loginFlags
 	var operated operatorFlags
 	command := &cobra.Command{
@@ -38,10 +44,11 @@ There are two ways to test the failover of such a cluster (see docs/your-cluster
 you work on it by hand, and needs no SCENARIO. Ctrl-C stops the load; muster waits for the cluster to settle, and judges
 the run with the outages that it saw. --commands injects a scenario's faults through your own commands, and undoes them.
 
-` + verdictExitCodes,
+` + varyHelp + "\n\n" + verdictExitCodes,
 		Example: `  muster live leader-killed
   muster live leader-killed --registry etcd                     # what etcd's clients see
   muster live leader-killed --node ../other/registry            # your own registry
+  muster live leader-killed --registry etcd --vary election-timeout=1000,5000
   muster live calm --registry etcd --target 127.0.0.1:2379
   muster live calm --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
   muster live --watch --registry etcd --target 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379
@@ -64,6 +71,9 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 			if err := operated.check(command, addresses != ""); err != nil {
 				return err
 			}
+			if axes.Given() && operated.selected() {
+				return errors.New("--vary cannot be combined with --watch or --commands, which make a single run")
+			}
 			if err := operated.offerUndo(command, addresses); err != nil || len(names) == 0 && !operated.watch {
 				return err
 			}
@@ -78,17 +88,27 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 				session := livecmd.Session{Spec: spec, Scenario: scenario, Seed: seed, Out: out}
 				return operated.run(command, session, addresses)
 			}
+			chosen := []scenarios.Scenario{scenario}
 			if addresses != "" {
-				if spec, err = livecmd.WithTarget(ctx, spec, addresses, scenario); err != nil {
+				varied, err := axes.Expand(spec, chosen, io.Discard)
+				if err != nil {
+					return err
+				}
+				if spec, err = livecmd.WithTarget(ctx, spec, addresses, varied...); err != nil {
 					return err
 				}
 			}
-			on, chosen, err := system.Prepare(ctx, spec, []scenarios.Scenario{scenario}, log)
+			on, chosen, err := axes.Prepare(ctx, spec, chosen, log)
 			if err != nil {
 				return err
 			}
-			jobs := []scenarios.Job{on.Job(out, chosen[0], seed)}
-			return newBatch(command, runner.Runner{System: on}).Report(ctx, out, jobs)
+			var jobs []scenarios.Job
+			for _, s := range chosen {
+				jobs = append(jobs, on.Job(out, s, seed))
+			}
+			b := newBatch(command, runner.Runner{System: on})
+			b.Resume = axes.Combinations() > 1 && !again // a single live run is always made again
+			return b.Report(ctx, out, jobs)
 		},
 	}
 	seedFlag(command, &seed, 1, "the seed for fault times, targets and the load")
@@ -98,6 +118,8 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 	login.register(command)
 	operated.register(command)
 	systemFlags(command, &spec, "hunt")
+	varyFlag(command, &axes)
+	command.Flags().BoolVar(&again, "again", false, "with --vary: repeat runs that are already finished")
 	command.Flags().BoolVar(&spec.Loopback, "loopback", false,
 		"use the loopback interface even if network namespaces are available")
 	return command

@@ -9,6 +9,7 @@ import (
 	scenarioscmd "muster/internal/command/scenarios"
 	"muster/internal/harness/runner"
 	"muster/internal/harness/system"
+	"muster/internal/harness/variation"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -47,7 +48,7 @@ This does not affect the results; --alone turns it off.
 The reported speed is simulated seconds per CPU second of the simulating thread. It excludes judging, reports and
 muster's own garbage collection.
 
-` + againstHelp + "\n\n" + verdictExitCodes
+` + varyHelp + "\n\n" + againstHelp + "\n\n" + verdictExitCodes
 
 const againstHelp = `--against runs the same cases on another build of the system, and compares what clients saw (see docs/ci.md). The
 base is a git revision or a folder; with --registry it is a version. Uncommitted changes and --defect count for the new
@@ -67,6 +68,7 @@ type simulateFlags struct {
 func newSimulateCommand() *cobra.Command {
 	var f simulateFlags
 	var r runner.Runner
+	var axes variation.Axes
 	var level string
 	var alone, probe bool
 	command := &cobra.Command{
@@ -81,6 +83,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate far-leader --seeds 8 --defect consensus/ackBeforeCommit
   muster simulate leader-killed --protocol grpc    # Nacos 2.x clients instead of 1.x
   muster simulate crash-restart --profile nacos1   # nodes that behave like Nacos 1.4 instead of 2.5
+  muster simulate leader-killed --vary cluster.nodes=3,5,7 --seeds 8
   muster simulate zone.json                        # your own scenario
   muster simulate leader-isolated --registry etcd  # real etcd servers under virtual time
   muster simulate --against main                   # is the work tree worse than main?
@@ -93,7 +96,7 @@ func newSimulateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := checkRuns(len(chosen), f.seeds); err != nil {
+			if err := cmp.Or(checkRuns(len(chosen), f.seeds), axes.CheckRuns(len(chosen)*f.seeds)); err != nil {
 				return err
 			}
 			if command.Flags().Changed("against") {
@@ -106,7 +109,7 @@ func newSimulateCommand() *cobra.Command {
 				return fmt.Errorf("--trace-last needs a positive duration and --trace full; got %v and --trace %s",
 					last, level)
 			}
-			if r.System, chosen, err = system.Prepare(command.Context(), f.spec, chosen,
+			if r.System, chosen, err = axes.Prepare(command.Context(), f.spec, chosen,
 				command.ErrOrStderr()); err != nil {
 				return err
 			}
@@ -133,6 +136,7 @@ func newSimulateCommand() *cobra.Command {
 	jobsFlag(command, &r.Jobs)
 	flags.StringVarP(&f.out, "out", "o", "runs", "folder `OUT` for the run folders")
 	systemFlags(command, &f.spec)
+	varyFlag(command, &axes)
 	flags.BoolVar(&r.Verify, "verify", false, "simulate each run twice and report the first difference")
 	flags.BoolVar(&f.again, "again", false, "repeat runs that are already finished")
 	flags.StringVar(&level, "trace", trace.Normal.String(),

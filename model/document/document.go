@@ -65,6 +65,8 @@ type Document struct {
 	fields map[reflect.Type][]field
 	wrong  []error
 	unsaid int // errors beyond maxErrors
+	// edited is set once Set has changed the document.
+	edited bool
 }
 
 // position is a line and a column in characters, both from 1.
@@ -171,7 +173,10 @@ func (d *Document) Errorf(path, format string, arguments ...any) {
 	if path != "" {
 		err = fmt.Errorf("%s: %w", shortened(path, 200), err)
 	}
-	d.wrong = append(d.wrong, d.at[known].errorf("%w", err))
+	if !d.edited {
+		err = d.at[known].errorf("%w", err)
+	}
+	d.wrong = append(d.wrong, err)
 }
 
 // Err returns the recorded errors, one on each line, or nil.

@@ -98,6 +98,8 @@ type Run struct {
 	Versions map[string]string   `json:"versions"`
 	// Options holds every option drawn from the seed or given by hand.
 	Options map[string]string `json:"options,omitempty"`
+	// Varied holds the values that --vary gave to the scenario. Details has the scenario with these values.
+	Varied Variation `json:"varied,omitzero"`
 	// Fork is set if the run was forked from a run with another seed.
 	Fork *Fork `json:"fork,omitempty"`
 	// Replay is the command that repeats this run.

@@ -42,7 +42,7 @@ func near(typed string, names []string) []string {
 		return nil
 	}
 	typed = strings.ToLower(typed)
-	misspelt := func(name string) bool { return distance(typed, name) <= max(2, len(name)/4) }
+	misspelt := func(name string) bool { return Misspelt(typed, name) }
 	for _, looksLike := range []func(string) bool{misspelt, func(name string) bool { return sharesWord(typed, name) }} {
 		var found []string
 		for _, name := range names {
@@ -55,6 +55,11 @@ func near(typed string, names []string) []string {
 		}
 	}
 	return nil
+}
+
+// Misspelt reports whether typed differs from name by no more than a few typing mistakes. It ignores case.
+func Misspelt(typed, name string) bool {
+	return len(typed) <= longestName && distance(strings.ToLower(typed), strings.ToLower(name)) <= max(2, len(name)/4)
 }
 
 // sharesWord reports whether one name contains the other, or both contain nearly the same word.

@@ -13,16 +13,17 @@ import (
 	"muster/scenarios/live"
 )
 
-// WithTarget adds --target to a spec. It contacts the cluster only if the scenario may run there. It selects gRPC
+// WithTarget adds --target to a spec. It contacts the cluster only if the scenarios may run there. It selects gRPC
 // for a cluster that offers nothing else.
 func WithTarget(
-	ctx context.Context, spec system.Spec, addresses string, s scenarios.Scenario,
+	ctx context.Context, spec system.Spec, addresses string, chosen ...scenarios.Scenario,
 ) (_ system.Spec, err error) {
 	if spec.Target, err = live.ParseTargets(addresses); err != nil {
 		return spec, fmt.Errorf("--target: %w", err)
 	}
-	if spec, err = spec.Resolve(); err == nil {
-		_, err = spec.Fit(s)
+	spec, err = spec.Resolve()
+	for i := 0; i < len(chosen) && err == nil; i++ {
+		_, err = spec.Fit(chosen[i])
 	}
 	if err != nil {
 		return spec, err
@@ -31,8 +32,8 @@ func WithTarget(
 	if err == nil {
 		cluster, err = cluster.Contact(ctx)
 	}
-	if err == nil {
-		err = cluster.Supports(s.Load)
+	for i := 0; i < len(chosen) && err == nil; i++ {
+		err = cluster.Supports(chosen[i].Load)
 	}
 	if err != nil {
 		return spec, fmt.Errorf("--target: %w", err)

@@ -123,7 +123,8 @@ func (r Runner) Family(ctx context.Context, jobs []scenarios.Job, f scenarios.Fa
 // Finished reports whether a job's folder already holds its run: complete, judged, undamaged and made by this build.
 func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
 	made, err := j.Folder.ReadRun()
-	if err != nil || made.Seed != j.Seed || made.Ending().Kind != run.Completed || r.System.Made == nil {
+	if err != nil || made.Seed != j.Seed || made.Ending().Kind != run.Completed || r.System.Made == nil ||
+		!made.Varied.Equal(j.Scenario.Varied) {
 		return false
 	}
 	_, unjudged := checker.ReadVerdicts(j.Folder)

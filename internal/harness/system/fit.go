@@ -69,7 +69,7 @@ func upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds()
 // selection holds the scenarios that fit a system.
 type selection struct {
 	scenarios []scenarios.Scenario
-	// omitted holds what was removed from each scenario, by name. notRun names the scenarios that do not fit.
+	// omitted holds what was removed from each scenario, by title. notRun names the scenarios that do not fit.
 	omitted map[string][]run.Omission
 	notRun  []run.Omission
 }
@@ -101,7 +101,7 @@ func (s Spec) fitAll(chosen []scenarios.Scenario) (selection, error) {
 		if err != nil {
 			return all, err
 		}
-		all.scenarios, all.omitted[fit.Name] = append(all.scenarios, fit), omitted
+		all.scenarios, all.omitted[fit.Varied.Title(fit.Name)] = append(all.scenarios, fit), omitted
 	}
 	return all, nil
 }

@@ -309,5 +309,6 @@ func (s Spec) Job(out string, scenario scenarios.Scenario, seed uint64) scenario
 		}
 		scenario = finding.On(build, seed)
 	}
-	return scenarios.Job{Scenario: scenario, Seed: seed, Folder: runs.Folder(out, seed, name, s.Slug())}
+	folder := runs.Folder(out, seed, name, s.Slug(), runs.VariationWord(scenario.Varied))
+	return scenarios.Job{Scenario: scenario, Seed: seed, Folder: folder}
 }

@@ -23,7 +23,7 @@ type System struct {
 	// Refused holds the scenarios of NotRun that need a flag which the node refuses.
 	Refused []scenarios.Scenario
 
-	// omitted holds what Prepare removed from each scenario, by the scenario's name.
+	// omitted holds what Prepare removed from each scenario, by its name and varied values.
 	omitted map[string][]run.Omission
 	// modules are the guests that are not muster's own.
 	modules modules
@@ -32,7 +32,9 @@ type System struct {
 }
 
 // Omitted returns what Prepare has removed from a scenario.
-func (s *System) Omitted(scenario scenarios.Scenario) []run.Omission { return s.omitted[scenario.Name] }
+func (s *System) Omitted(scenario scenarios.Scenario) []run.Omission {
+	return s.omitted[scenario.Varied.Title(scenario.Name)]
+}
 
 // Job is like Spec.Job, for a scenario from Prepare. The run records what was removed from the scenario.
 func (s *System) Job(out string, scenario scenarios.Scenario, seed uint64) scenarios.Job {

@@ -1,0 +1,185 @@
+// Package variation implements --vary. It turns a scenario into one scenario for each combination of the values of one
+// or two fields. These scenarios keep the name of the original, so that a seed draws the same choices in all of them.
+// Their field Varied tells them apart.
+package variation
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"muster/internal/base/words"
+	"muster/internal/harness/system"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Prepare is like system.Prepare, but returns each chosen scenario once for each combination of values. It refuses bad
+// fields and values before it builds anything.
+func (a Axes) Prepare(
+	ctx context.Context, spec system.Spec, chosen []scenarios.Scenario, log io.Writer,
+) (*system.System, []scenarios.Scenario, error) {
+	chosen, err := a.Expand(spec, chosen, log)
+	if err != nil {
+		return nil, nil, err
+	}
+	return system.Prepare(ctx, spec, chosen, log)
+}
+
+// Expand returns each chosen scenario once for each combination of values, not yet fitted to the system. Without an
+// axis, it returns chosen. It writes to log which names it takes for settings.
+func (a Axes) Expand(spec system.Spec, chosen []scenarios.Scenario, log io.Writer) ([]scenarios.Scenario, error) {
+	if !a.Given() {
+		return chosen, nil
+	}
+	if len(chosen) == 0 || spec.Finding != "" {
+		return nil, errors.New("--vary needs a SCENARIO: a file, or a name that muster scenarios lists")
+	}
+	spec, err := spec.Resolve()
+	if err != nil {
+		return nil, err
+	}
+	var all []scenarios.Scenario
+	for _, s := range chosen {
+		if len(all) > 0 {
+			log = io.Discard
+		}
+		varied, err := a.expand(spec, s, log)
+		if err != nil && len(chosen) > 1 {
+			return nil, fmt.Errorf("%s: %w", s.Name, err)
+		} else if err != nil {
+			return nil, err
+		}
+		all = append(all, varied...)
+	}
+	return all, nil
+}
+
+// target is an axis whose field has been found in a scenario. Its name is the one for titles and commands.
+type target struct {
+	axis
+	field
+}
+
+// targets finds the field of each axis.
+func (a Axes) targets(spec system.Spec, s scenarios.Scenario, log io.Writer) (targets []target, _ error) {
+	all := fieldsOf(s)
+	for _, axis := range a.all {
+		f, guessed, err := all.find(axis.name)
+		if err != nil {
+			return nil, fmt.Errorf("--vary %s: %w", axis.name, err)
+		}
+		if guessed {
+			fmt.Fprintf(log, "%s is not a field of scenarios, so the server gets it as a setting\n", axis.name)
+		}
+		if f.path == "load.protocol" && spec.Protocol != "" {
+			return nil, fmt.Errorf("--vary %s cannot be combined with --protocol", axis.name)
+		}
+		for _, other := range targets {
+			if within(f.path, other.path) || within(other.path, f.path) {
+				return nil, fmt.Errorf("--vary %s and --vary %s set the same field; give all its values in one list",
+					other.name, axis.name)
+			}
+		}
+		axis.name = f.path
+		if short, is := strings.CutPrefix(f.path, settings); is {
+			if same, _, _ := all.find(short); same.path == f.path {
+				axis.name = short
+			}
+		}
+		targets = append(targets, target{axis, f})
+	}
+	return targets, nil
+}
+
+// within reports whether a path is another, or below it. The dots in the name of a setting mean no nesting.
+func within(path, other string) bool {
+	return path == other || !strings.HasPrefix(other, settings) &&
+		(strings.HasPrefix(path, other+".") || strings.HasPrefix(path, other+"["))
+}
+
+// yaml returns a value as a file would have it. A text needs no quotes on the command line, whatever it contains.
+func (t target) yaml(value string) string {
+	if t.value.Kind() == reflect.String && !strings.ContainsAny(value[:1], `"'`) {
+		return strconv.Quote(value)
+	}
+	return value
+}
+
+// expand returns a scenario for each combination. The values of the last axis change fastest.
+func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all []scenarios.Scenario, _ error) {
+	targets, err := a.targets(spec, s, log)
+	if err != nil {
+		return nil, err
+	}
+	study := s.Text() + spec.Slug()
+	for _, t := range targets {
+		study += "\n" + t.path
+	}
+	var fitted []scenarios.Scenario
+	for _, values := range combinations(targets) {
+		variation := run.Variation{Study: fmt.Sprintf("%.6x", sha256.Sum256([]byte(study))), Values: values}
+		edits := map[string]string{}
+		for i, t := range targets {
+			edits[t.path] = t.yaml(values[i].Text)
+		}
+		var fit scenarios.Scenario
+		edited, err := s.Edited(edits)
+		if edited.Varied = variation; err == nil {
+			fit, err = spec.Fit(edited)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--vary %s: %w", words.Truncated(variation.String(), 200), err)
+		}
+		all, fitted = append(all, edited), append(fitted, fit)
+	}
+	for i, t := range targets {
+		if one, other, same := t.sameValue(i, all); same {
+			return nil, fmt.Errorf("--vary %s: %s and %s are the same value; remove one", t.name, one, other)
+		}
+		if one, other, same := t.sameValue(i, fitted); same {
+			return nil, fmt.Errorf("--vary %s: the system under test overrides this field, so %s and %s would not differ",
+				t.name, one, other)
+		}
+	}
+	return all, nil
+}
+
+// combinations returns all ways to choose one value of each target.
+func combinations(targets []target) [][]run.Value {
+	all := [][]run.Value{nil}
+	for _, t := range targets {
+		var longer [][]run.Value
+		for _, values := range all {
+			for _, text := range t.values {
+				longer = append(longer, append(slices.Clip(values), run.Value{Field: t.name, Text: text}))
+			}
+		}
+		all = longer
+	}
+	return all
+}
+
+// sameValue looks for two values of the target at a position that leave its field the same. varied has a scenario for
+// each combination.
+func (t target) sameValue(position int, varied []scenarios.Scenario) (one, other string, same bool) {
+	stride := 1
+	if position == 0 {
+		stride = len(varied) / len(t.values)
+	}
+	var seen []any
+	for i, text := range t.values {
+		value := fieldsOf(varied[i*stride]).valueAt(t.path)
+		if at := slices.IndexFunc(seen, func(v any) bool { return reflect.DeepEqual(v, value) }); at >= 0 {
+			return t.values[at], text, true
+		}
+		seen = append(seen, value)
+	}
+	return "", "", false
+}

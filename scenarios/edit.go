@@ -1,0 +1,62 @@
+package scenarios
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"muster/model/document"
+)
+
+// protocolField is the path of Load.Protocol.
+const protocolField = "load.protocol"
+
+// Edited returns the scenario that its file would hold if it had other values. The keys are paths such as
+// "plan[1].at", and the values are YAML. Defaults follow the values, and the result is validated as in [ReadFile].
+//
+// s must come from ReadFile or from the catalog. A scenario of the catalog is edited like the complete file that
+// [Scenario.Text] returns, except that it adapts to another protocol as in [Scenario.Over].
+func (s Scenario) Edited(values map[string]string) (Scenario, error) {
+	d, index, err := s.document()
+	if err != nil {
+		return s, err
+	}
+	into, within := reflect.TypeFor[Scenario](), ""
+	if d.IsList() {
+		into, within = reflect.SliceOf(into), fmt.Sprintf("[%d].", index)
+	}
+	for _, path := range slices.Sorted(maps.Keys(values)) {
+		if err := d.Set(into, within+path, values[path]); err != nil {
+			return s, err
+		}
+	}
+	found, err := decodeDocument(s.File, d)
+	if err != nil {
+		return s, err
+	}
+	edited := found[index]
+	if _, chosen := values[protocolField]; chosen && s.File == "" {
+		protocol := edited.Load.Protocol
+		edited.Load.Protocol = s.Load.Protocol
+		edited = edited.Over(protocol)
+	}
+	return edited, nil
+}
+
+// document returns the text of the scenario, not yet decoded, and the scenario's index in it.
+func (s Scenario) document() (_ *document.Document, index int, err error) {
+	if s.File == "" {
+		d, err := document.Parse("", []byte(s.Text()))
+		return d, 0, err
+	}
+	all, err := ReadFile(s.File)
+	if err != nil {
+		return nil, 0, err
+	}
+	if index = slices.IndexFunc(all, func(other Scenario) bool { return other.Name == s.Name }); index < 0 {
+		return nil, 0, fmt.Errorf("%s no longer has the scenario %s", s.File, s.Name)
+	}
+	d, err := document.ReadFile(s.File)
+	return d, index, err
+}
