@@ -182,10 +182,13 @@ func (r Result) subject() pair {
 	return pair{"profile", r.Run.Profile}
 }
 
-// Nodes describes how the run's nodes differ from muster's own: by defects, or by being other programs. It returns ""
-// if they do not.
+// Nodes describes how the run's nodes differ from muster's own: by behaving as Nacos, by defects, or by being other
+// programs. It returns "" if they do not.
 func (r Result) Nodes() string {
 	var apart []string
+	if r.Run.Options[run.OptionAsNacos] != "" {
+		apart = append(apart, "as Nacos")
+	}
 	if defects := r.Defects(); defects != "" {
 		apart = append(apart, "broken on purpose: "+defects)
 	}

@@ -27,6 +27,8 @@ const (
 type Timings struct {
 	// Source says how the real cluster was measured.
 	Source string `json:"source"`
+	// AsNacos is set if the nodes behaved as Nacos.
+	AsNacos bool `json:"as_nacos,omitempty"`
 	// Defects are the defects enabled in the nodes.
 	Defects []string `json:"defects,omitempty"`
 	// Experiments are in the order in which they ran.

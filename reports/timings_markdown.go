@@ -18,6 +18,9 @@ func (t Timings) markdown() []byte {
 		"For people who want to know how closely simulated nodes match the timing of real Nacos.\n\n")
 	fmt.Fprintf(&text, "%s.\n\n%s\n\n%s %s\n\n", tallied(count), cell(t.Source), timing.Criteria, worse(count))
 	text.WriteString(markdownList(OmissionLines(t.Omitted)))
+	if t.AsNacos {
+		text.WriteString("The simulated nodes ran as Nacos.\n\n")
+	}
 	if len(t.Defects) > 0 {
 		fmt.Fprintf(&text, "The simulated nodes ran with %s.\n\n", strings.Join(t.Defects, ", "))
 	}

@@ -70,6 +70,9 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 	if defects := scenario.Cluster.Defects(); len(defects) > 0 {
 		e.run.Options[run.OptionDefects] = strings.Join(defects, ", ")
 	}
+	if scenario.Cluster.AsNacos {
+		e.run.Options[run.OptionAsNacos] = "true"
+	}
 	if scenario.Tolerances != nil {
 		checker.RecordTolerances(&e.run, scenario.Tolerances)
 	}
@@ -107,6 +110,9 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	}
 	if command == "simulate" && scenario.Load.FailoverProbe != 0 { // the flag leaves a file's own probe alone
 		words = append(words, "--failover-probe")
+	}
+	if scenario.Cluster.AsNacos {
+		words = append(words, "--as-nacos")
 	}
 	for _, defect := range scenario.Cluster.Defects() {
 		words = append(words, "--defect", defect)

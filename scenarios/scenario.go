@@ -78,6 +78,8 @@ type Cluster struct {
 	Nodes int `json:"nodes"`
 	// Spares counts further nodes that start only when added to the cluster. They are numbered after the members.
 	Spares int `json:"spares,omitempty"`
+	// AsNacos makes muster's node behave as Nacos does, by the defects of [NacosSwitches]. They are not among Defects.
+	AsNacos bool `json:"as_nacos,omitempty"`
 	// Failpoints maps the defects enabled in all nodes and clients to their pingcap/failpoint terms, for example
 	// "muster/nodes/distro/skipSync": "return(true)".
 	Failpoints map[string]string `json:"failpoints,omitempty"`
@@ -104,6 +106,11 @@ func (c Cluster) Login() Login {
 
 // FailpointEnvironment returns the GO_FAILPOINTS variable that enables the defects, or nil if there are none.
 func (c Cluster) FailpointEnvironment() []string {
+	if c.AsNacos {
+		given := c.Failpoints
+		c = c.With(NacosSwitches()...)
+		maps.Copy(c.Failpoints, given) // a file may give one of them another term
+	}
 	if len(c.Failpoints) == 0 {
 		return nil
 	}

@@ -48,6 +48,8 @@ func systemFlags(command *cobra.Command, spec *system.Spec, unsupported ...strin
 	})
 	flags.StringArrayVar(&spec.Defects, "defect", nil,
 		"switch on this deliberate `DEFECT` (repeatable; muster scenarios --defects lists them)")
+	flags.BoolVar(&spec.AsNacos, "as-nacos", false,
+		"make muster's node behave as Nacos does, to predict a real cluster (see docs/timings.md)")
 	flags.StringVar(&spec.Protocol, "protocol", "", "the clients' `protocol`: http or grpc (default: the scenario's)")
 	flags.StringVar(&spec.Profile, "profile", "",
 		"the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: the first that the scenario lists)")

@@ -29,6 +29,9 @@ resume. It skips finished runs of the same build, scenario and seed, unless you 
 liveness/beatWrongInstance with silent-clients, or probe/neverProbe with servers-die. consensus/ackBeforeCommit needs a
 few seeds of far-leader, since it depends on the timing of a write. muster scenarios --defects lists them all.
 
+--as-nacos predicts a real Nacos cluster. muster's node elects leaders and recovers from cuts faster than Nacos on
+purpose; with this flag it behaves as Nacos does, and is judged like it. docs/timings.md says how well that agrees.
+
 --node replaces muster's node with any main package that serves the Nacos Open API and accepts --addr IP:PORT,
 --members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
 its role (see docs/your-registry.md). The clients' history is judged even if it logs none.

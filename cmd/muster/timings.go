@@ -10,18 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	timingscmd "muster/internal/command/timings"
+	"muster/scenarios"
 	"muster/scenarios/timings"
 )
 
-// asNacos lists the defects that reproduce the measured behaviour of real clusters.
-var asNacos = []string{
-	"consensus/keepBrokenConnections", "consensus/forwardToFormerLeader", "consensus/patientElections",
-	"distro/changeFromAnyone", "distro/deleteFromAnyone", "liveness/takeOverLastBeats",
-}
-
 func newTimingsCommand() *cobra.Command {
 	var m timingscmd.Measurement
-	var nacos bool
 	command := &cobra.Command{
 		Use:         "timings [EXPERIMENT...]",
 		Short:       "Compare the timings of a simulated cluster with those of real Nacos",
@@ -38,7 +32,7 @@ Use it to combine the runs of several commands into one table.
 example, nodes reconnect after a healed cut as slowly as real ones. --as-nacos restores them all. If a timing then
 matches Nacos, these behaviours explain the difference. --as-nacos switches on:
 
-  ` + strings.Join(asNacos, "\n  ") + `
+  ` + strings.Join(scenarios.NacosSwitches(), "\n  ") + `
 
 Exit codes: 0 every timing is in the measured range or has a known reason; 1 a timing is outside it for no known
 reason, or a node exited unexpectedly; 2 an experiment could not be run.`,
@@ -50,9 +44,6 @@ reason, or a node exited unexpectedly; 2 an experiment could not be run.`,
   muster timings isolate-leader-60s kill-leader --as-nacos`,
 		ValidArgsFunction: completeExperiments,
 		RunE: func(command *cobra.Command, names []string) error {
-			if nacos {
-				m.Spec.Defects = append(m.Spec.Defects, asNacos...)
-			}
 			m.Experiments, m.Stdout, m.Stderr = names, command.OutOrStdout(), command.ErrOrStderr()
 			defer endAtSecondSignal(m.Stderr)()
 			return m.Run(command.Context())
@@ -65,7 +56,6 @@ reason, or a node exited unexpectedly; 2 an experiment could not be run.`,
 		"folder `OUT` for the run folders, the table and the plots")
 	renamedFlag(command, &m.NoRun, "no-run", "left", "run nothing, and measure the runs that are already in OUT")
 	systemFlags(command, &m.Spec, "registry", "system", "hunt", "node-next", "protocol", "profile")
-	command.Flags().BoolVar(&nacos, "as-nacos", false, "switch on all defects that reproduce Nacos's timings")
 	return command
 }
 

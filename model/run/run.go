@@ -54,6 +54,8 @@ func ProgramEnded(machine string) string { return "the program on " + machine + 
 const (
 	// OptionDefects lists the enabled defects.
 	OptionDefects = "defects"
+	// OptionAsNacos is "true" if muster's node behaved as Nacos. OptionDefects does not list the switches for that.
+	OptionAsNacos = "as-nacos"
 	// OptionNode and OptionNext name the package that replaced muster's node, and the one that nodes were upgraded to.
 	OptionNode = "node"
 	OptionNext = "node-next"

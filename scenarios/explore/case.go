@@ -25,6 +25,8 @@ type Space struct {
 	Hunt func(seed uint64) scenarios.Scenario
 	// Defects are switched on in every run.
 	Defects []string
+	// AsNacos makes muster's node behave as Nacos, and judges it like Nacos.
+	AsNacos bool
 	// Protocol and Profile are drawn if they are empty.
 	Protocol model.Protocol
 	Profile  scenarios.Profile
@@ -157,6 +159,11 @@ func (s Space) draw(random *rand.Rand) Case {
 		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
 			return s.draw(random) // it has clients that only Nacos can serve
 		}
+		c.Scenario.Draw = nil
+	}
+	if s.AsNacos {
+		c.Scenario.Draw = &scenarios.Draw{} // as for a registry
+		c.Scenario = foreign.AsNacos(c.Scenario)
 		c.Scenario.Draw = nil
 	}
 	s.ignore(&c)

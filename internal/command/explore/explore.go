@@ -97,7 +97,7 @@ func (s Search) Run(ctx context.Context) (err error) {
 func (s Search) options() (explore.Options, error) {
 	space := explore.Space{
 		Defects: s.Spec.Defects, Protocol: model.Protocol(s.Spec.Protocol), Profile: scenarios.Profile(s.Spec.Profile),
-		Preempting: s.Spec.Preempting,
+		Preempting: s.Spec.Preempting, AsNacos: s.Spec.AsNacos,
 	}
 	space.Registry, _ = s.Spec.Driver()
 	if finding, _, ok := s.Spec.Bug(); ok {

@@ -72,6 +72,9 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	healthy.Cluster.Failpoints = nil
 	if defects := smallest.Cluster.Defects(); len(defects) > 0 {
 		controls = append(controls, control{"Without the defect " + strings.Join(defects, ", "), s.main, healthy})
+	} else if healthy.Cluster.AsNacos {
+		healthy.Cluster.AsNacos = false
+		controls = append(controls, control{"Without --as-nacos", s.main, healthy})
 	}
 	if s.own != nil {
 		own, err := newWorker(s.own, s.failure.Run.Seed)

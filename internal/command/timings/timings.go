@@ -131,7 +131,7 @@ func (m Measurement) results(
 func (m Measurement) report(
 	ctx context.Context, chosen []timings.Experiment, results []runner.Result, refused []run.Omission,
 ) error {
-	shown := reports.Timings{Source: timings.Source(), Defects: m.Spec.Defects}
+	shown := reports.Timings{Source: timings.Source(), AsNacos: m.Spec.AsNacos, Defects: m.Spec.Defects}
 	all := map[timing.Key]timing.Samples{}
 	code := exit.OK
 	var failed []error
@@ -167,7 +167,7 @@ func (m Measurement) report(
 	}
 	shown.Rows = timings.Table(all)
 	// The reasons apply only to muster's node without defects. Other nodes are expected to have other figures.
-	modified := len(m.Spec.Defects) > 0 || m.Spec.ThirdParty()
+	modified := m.Spec.AsNacos || len(m.Spec.Defects) > 0 || m.Spec.ThirdParty()
 	for i := range shown.Rows {
 		if modified {
 			shown.Rows[i].Reason, shown.Rows[i].Kind = "", ""

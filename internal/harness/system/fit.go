@@ -165,7 +165,7 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		}
 		scenario, removed = fitted, append(removed, omitted(scenario, fitted, step.why)...)
 	}
-	if s.ThirdParty() && scenario.File == "" {
+	if (s.ThirdParty() || scenario.Cluster.AsNacos) && scenario.File == "" {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
 		scenario.Expect = maps.Clone(scenario.Expect)
 		for property, outcome := range scenario.Expect {
@@ -185,7 +185,7 @@ type step struct {
 
 // steps returns the changes that fit a scenario to the system, in order.
 func (s Spec) steps() []step {
-	all := []step{{s.vary, protocolReasons(s.Protocol)}}
+	all := []step{{s.vary, protocolReasons(s.Protocol)}, {s.imitate, imitationReasons()}}
 	if s.Live {
 		all = append(all, step{forRealProcesses, reasons{
 			"": "only simulated nodes can be measured", "cluster.disk": "real processes cannot lose power",

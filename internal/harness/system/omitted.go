@@ -11,6 +11,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
+	"muster/registries/nacos"
 	"muster/scenarios"
 )
 
@@ -56,6 +57,7 @@ const (
 	fieldHeartbeats  = "load.heartbeat_interval"
 	fieldVariety     = "load.variety"
 	fieldSubscribers = "load.subscribers"
+	fieldAsNacos     = "cluster.as_nacos"
 	fieldRoles       = "the roles leader and follower"
 )
 
@@ -73,6 +75,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		"bounds":             before.File != "" && overridden(before.Bounds, after.Bounds),
 		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
 		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),
+		fieldAsNacos:         was.AsNacos && !is.AsNacos,
 		"cluster.disk":       is.Disk != was.Disk,
 		"cluster.failpoints": len(is.Failpoints) < len(was.Failpoints),
 		"cluster.spares":     is.Spares < was.Spares,
@@ -105,6 +108,13 @@ func protocolReasons(protocol string) reasons {
 		string(checker.NoGhost): "after a crash of all nodes, gRPC clients may deregister nothing",
 		"bounds":                "--protocol " + protocol + " has its own times of expiry",
 	}
+}
+
+// imitationReasons explains what Spec.imitate leaves out.
+func imitationReasons() reasons {
+	why := registryReasons(nacos.Registry{}.Facts())
+	why[fieldAsNacos] = "only muster's own node has that mode"
+	return why
 }
 
 // Unpromised returns the reason why the catalog and searches do not judge a registry by a property.

@@ -105,7 +105,7 @@ func OfFinding(finding findings.Finding, build findings.Build) Spec {
 // Resolve returns the spec with full versions and absolute paths, so that a system has one name however it was written.
 // It returns an error, with the reason, for a combination that cannot work. It builds nothing.
 func (s Spec) Resolve() (Spec, error) {
-	if err := cmp.Or(s.Variant.check(), s.conflict()); err != nil {
+	if err := cmp.Or(s.Variant.check(), s.imitationConflict(), s.conflict()); err != nil {
 		return s, err
 	}
 	s.Node, s.Next = programs.Absolute(s.Node), programs.Absolute(s.Next)
@@ -280,8 +280,9 @@ func (s Spec) Slug() string {
 		s.Registry = fmt.Sprintf("%s-%.3x", s.file.Name, sha256.Sum256([]byte(s.System+"\n"+s.file.Server)))
 	}
 	words := []string{
-		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile, s.defectsWord(),
-		packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"), runs.Word(s.Release),
+		word(s.Live, "live"), runs.Word(s.Registry), s.Protocol, s.Profile, word(s.AsNacos, "as-nacos"),
+		s.defectsWord(), packageWord("node", s.Node), packageWord("next", s.Next), word(s.Fixed, "mended"),
+		runs.Word(s.Release),
 		word(len(s.Tags) > 0, "tags"), runs.Word(s.tagList()), word(s.Loopback, "loopback"), string(s.Preempting),
 	}
 	if len(s.Target) > 0 {

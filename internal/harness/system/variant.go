@@ -2,13 +2,16 @@ package system
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
 
 	"muster/model"
+	"muster/registries/nacos"
 	"muster/scenarios"
+	"muster/scenarios/foreign"
 )
 
 // Variant holds the options that change the scenario and not the programs.
@@ -17,6 +20,8 @@ type Variant struct {
 	Protocol, Profile string
 	// Defects are the deliberate bugs to switch on.
 	Defects []string
+	// AsNacos makes muster's node behave as Nacos does, and judges it like Nacos.
+	AsNacos bool
 }
 
 func (v Variant) check() error {
@@ -43,6 +48,9 @@ func (v Variant) Flags() (flags []string) {
 	if v.Profile != "" {
 		flags = append(flags, "--profile", v.Profile)
 	}
+	if v.AsNacos {
+		flags = append(flags, "--as-nacos")
+	}
 	for _, defect := range v.Defects {
 		flags = append(flags, "--defect", defect)
 	}
@@ -60,6 +68,36 @@ func (s Spec) vary(scenario scenarios.Scenario) (scenarios.Scenario, error) {
 		variant.Profile = string(scenarios.Nacos1)
 	}
 	return variant.apply(scenario)
+}
+
+// imitate fits a scenario to --as-nacos, or to its own cluster.as_nacos. Only muster's node has that mode.
+func (s Spec) imitate(scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	if registry, _ := s.Driver(); registry != nil || len(s.Target) > 0 {
+		scenario.Cluster.AsNacos = false
+	} else if s.AsNacos || scenario.Cluster.AsNacos {
+		scenario = foreign.AsNacos(scenario)
+	}
+	return scenario, nil
+}
+
+// imitationConflict returns an error, with advice, if --as-nacos is given for anything but muster's node.
+func (s Spec) imitationConflict() error {
+	const what = "--as-nacos makes muster's own node behave as Nacos, so it cannot be combined with "
+	switch name, _, _ := strings.Cut(s.Registry, "@"); {
+	case !s.AsNacos:
+	case len(s.Target) > 0:
+		return errors.New(what + "--target; leave it out, since a target is judged as Nacos unless --registry is given")
+	case s.System != "":
+		return errors.New(what + "--system; leave out one of them")
+	case s.Finding != "":
+		return errors.New(what + "--hunt; leave out one of them")
+	case name == nacos.Registry{}.Facts().Name:
+		return errors.New(what + "--registry; use --as-nacos alone to predict Nacos, " +
+			"or muster live --registry nacos to run the real one")
+	case name != "":
+		return errors.New(what + "--registry; leave out one of them")
+	}
+	return nil
 }
 
 // apply returns the scenario in this variant.

@@ -93,6 +93,7 @@ var notes = map[string]note{
 	"cluster.spares": {usual: "those that the plan adds",
 		says: "Further nodes, numbered after the members. They start when `add-node` or " +
 			"`replace-node` names them, and count towards the limit of nodes."},
+	"cluster.as_nacos": {says: "Makes muster's node behave as Nacos does, as with `--as-nacos`."},
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},

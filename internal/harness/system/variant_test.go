@@ -1,0 +1,70 @@
+package system
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/scenarios"
+)
+
+var asNacos = Variant{AsNacos: true}
+
+func TestAsNacosIsJudgedLikeRealNacos(t *testing.T) {
+	released, err := Spec{Registry: "nacos", Live: true}.Resolve()
+	require.NoError(t, err)
+	compared := 0
+	for _, scenario := range scenarios.Catalog() {
+		imitated, err := Spec{Variant: asNacos}.Fit(scenario)
+		require.NoError(t, err, scenario.Name)
+		require.NoError(t, imitated.Validate())
+		require.True(t, imitated.Cluster.AsNacos)
+		require.Equal(t, scenario.Cluster.Defects(), imitated.Cluster.Defects(), "its switches are not named as defects")
+		if released.Skips(scenario) != "" {
+			continue
+		}
+		real, err := released.Fit(scenario)
+		require.NoError(t, err)
+		require.Equal(t, real.Expect, imitated.Expect, scenario.Name)
+		require.Equal(t, real.Bounds, imitated.Bounds, scenario.Name)
+		require.Equal(t, real.Load.ReadModes, imitated.Load.ReadModes, scenario.Name)
+		compared++
+	}
+	require.Greater(t, compared, 20)
+}
+
+// muster shrink writes such files.
+func TestScenarioThatAsksForNacosNeedsNoFlag(t *testing.T) {
+	scenario, err := scenarios.Find("leader-isolated")
+	require.NoError(t, err)
+	scenario.Cluster.AsNacos = true
+	fitted, err := Spec{}.Fit(scenario)
+	require.NoError(t, err)
+	require.NotContains(t, fitted.Expect, checker.Linearizable)
+	for _, name := range scenarios.NacosSwitches() {
+		_, err := scenarios.FindDefect(name)
+		require.NoError(t, err)
+		require.Contains(t, fitted.Cluster.FailpointEnvironment()[0], name+"=return(true)")
+	}
+
+	released, err := Spec{Registry: "nacos", Live: true}.Resolve()
+	require.NoError(t, err)
+	fitted, err = released.Fit(scenario)
+	require.NoError(t, err)
+	require.False(t, fitted.Cluster.AsNacos)
+}
+
+func TestAsNacosNeedsMustersNode(t *testing.T) {
+	for advice, spec := range map[string]Spec{
+		"muster live --registry nacos": {Registry: "nacos@2.5.0"},
+		"--registry; leave out":        {Registry: "etcd"},
+		"--system; leave out":          {System: "system.yaml"},
+		"--hunt; leave out":            {Finding: "etcd"},
+		"a target is judged as Nacos":  {Live: true, Target: []string{"http://127.0.0.1:8848"}},
+	} {
+		spec.Variant = asNacos
+		_, err := spec.Resolve()
+		require.ErrorContains(t, err, advice)
+	}
+}

@@ -1,0 +1,31 @@
+package foreign
+
+import (
+	"muster/checker"
+	"muster/model"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+// AsNacos adapts a scenario to muster's node in the role of Nacos. It has the expectations and bounds that [Fit] gives
+// real Nacos, so that the verdicts of the two can be compared. Its cluster and clients stay, since the node supports
+// them all. A scenario that cannot run on real Nacos keeps its expectations too, except for linearizable reads, which
+// Nacos does not offer.
+func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
+	scenario.Cluster.AsNacos = true
+	bare := scenario
+	bare.Cluster = scenarios.Nodes(scenario.Cluster.Nodes).WithSpares(scenario.Cluster.Spares)
+	if fitted, err := Fit(bare, nacos.Registry{}); err == nil && Inapplicable(bare, nacos.Registry{}) == "" {
+		fitted.Cluster = scenario.Cluster
+		fitted.Load.BeatInterval, fitted.Load.Variety = scenario.Load.BeatInterval, scenario.Load.Variety
+		return fitted
+	}
+	if rest := scenario.Expect.Without(checker.Linearizable); scenario.File == "" {
+		if len(rest) == 0 { // it tests nothing else
+			return scenario
+		}
+		scenario.Expect = rest
+	}
+	scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
+	return scenario.WithDefaultsFor(nil)
+}
