@@ -16,7 +16,7 @@ func TestFolderNames(t *testing.T) {
 		"distro/changeFromAnyone", "distro/deleteFromAnyone", "liveness/takeOverLastBeats",
 	}
 	target := []string{"http://10.0.0.1:8848", "http://10.0.0.2:8848"}
-	everything := Variant{"grpc", "nacos2", []string{"liveness/neverExpire"}}
+	everything := Variant{Protocol: "grpc", Profile: "nacos2", Defects: []string{"liveness/neverExpire"}}
 	for _, c := range []struct {
 		spec Spec
 		want string
