@@ -44,6 +44,8 @@ const (
 	CauseDeadlock = verdict.CauseDeadlock
 	// CauseLeak: a node keeps goroutines or other resources that it no longer needs.
 	CauseLeak = verdict.CauseLeak
+	// CauseOverLimit: an impact exceeds the limit of its objective.
+	CauseOverLimit = verdict.CauseOverLimit
 )
 
 // The causes of undecided verdicts.

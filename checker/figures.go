@@ -44,6 +44,8 @@ type Figures struct {
 	Harm *Harm `json:"harm,omitempty"`
 	// WrongLists are sorted by their start. Older builds wrote none.
 	WrongLists []WrongLists `json:"wrong_lists,omitempty"`
+	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Older builds wrote none.
+	Impacts []Impact `json:"impacts,omitempty"`
 }
 
 // OperationFigures are the figures of one kind of operations.
@@ -149,7 +151,7 @@ func Measure(in Input) Figures {
 			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind]))
 		}
 	}
-	figures.Expiries = expiryFigures(in)
+	figures.Expiries, figures.Impacts = expiryFigures(in), impactsOf(in)
 	return figures
 }
 
@@ -195,7 +197,7 @@ func latencyOf(times []time.Duration) *Latency {
 }
 
 // percentile returns the nearest-rank percentile of sorted values.
-func percentile(sorted []time.Duration, percent int) time.Duration {
+func percentile[T any](sorted []T, percent int) T {
 	rank := (len(sorted)*percent + 99) / 100
 	return sorted[max(rank, 1)-1]
 }

@@ -15,8 +15,9 @@ const VerdictsFormat = 1
 // Judgement is the part of a scenario that checkers need. It is read from the details in run.json, so that a run can be
 // judged without the catalog.
 type Judgement struct {
-	Bounds    Bounds      `json:"bounds,omitzero"`
-	Sometimes []Condition `json:"sometimes,omitempty"`
+	Bounds     Bounds      `json:"bounds,omitzero"`
+	Sometimes  []Condition `json:"sometimes,omitempty"`
+	Objectives Objectives  `json:"objectives,omitzero"`
 }
 
 type verdictsFile struct {
@@ -83,7 +84,7 @@ func NewInput(r run.Run) (Input, map[Property]Outcome, error) {
 			return in, nil, fmt.Errorf(`details must be a scenario with valid "bounds" and "sometimes" fields: %w`, err)
 		}
 	}
-	in.Bounds, in.Sometimes = judgement.Bounds, judgement.Sometimes
+	in.Bounds, in.Sometimes, in.Objectives = judgement.Bounds, judgement.Sometimes, judgement.Objectives
 	expected := make(map[Property]Outcome, len(r.Expect))
 	for property, outcome := range r.Expect {
 		expected[Property(property)] = Outcome(outcome)

@@ -111,7 +111,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		"an instance that outlives its deregistration": {
 			both().deregisters("e2", b, 19, 19.1).allObserve(2, 20, a, b).observes("n2", 20, 30, a, b).
 				observes("n2", 30, 60, a),
-			"From 24.5 s to 30.0 s, 1 deregistered or dead instance was still listed at n2, for up to 5.5 s. " +
+			"From 19.1 s to 30.0 s, 1 deregistered instance was still listed at n2, for up to 10.9 s. " +
 				"It belongs to e2. No list lacked a live ephemeral instance (of 2). Every call succeeded (3 in total).",
 		},
 		"a gap without lists": {

@@ -28,7 +28,8 @@ func (j judge) Check(ctx context.Context, in Input) Verdict { return j.check(ctx
 // met a call. If Exercised is not among the expected properties, that is all it requires.
 //
 // A run in which a server exited unexpectedly, or exited after losing its data, always gets a verdict on Running. A
-// run of programs that use the Antithesis SDK always gets one on Asserted.
+// run of programs that use the Antithesis SDK always gets one on Asserted. The verdicts on the input's Objectives come
+// last.
 func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdict {
 	in = in.indexed()
 	in.Bounds = boundsOf(in)
@@ -69,7 +70,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 				verdict.undecided(CauseUnsupported, "unknown property; this build supports %v", Properties))
 		}
 	}
-	return verdicts
+	return append(verdicts, judgeObjectives(in)...)
 }
 
 // inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict

@@ -2,13 +2,14 @@ package checker
 
 import (
 	"cmp"
+	"iter"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
 	"muster/internal/base/facts"
 	"muster/model"
-	"muster/model/run"
 )
 
 // followed returns the input's listsIndex. Bounds must have their defaults.
@@ -22,10 +23,12 @@ func (in Input) followed() *facts.Lists {
 	}
 	followEphemeral(all, in)
 	followPersistent(all, in)
-	slices.SortFunc(all.Lapses, func(a, b facts.Lapse) int {
-		return cmp.Or(cmp.Compare(a.Span.From, b.Span.From), facts.CompareIDs(a.ID, b.ID),
-			strings.Compare(a.Holder, b.Holder), cmp.Compare(a.Flaw, b.Flaw), cmp.Compare(a.Span.To, b.Span.To))
-	})
+	for _, lapses := range [][]facts.Lapse{all.Lapses, all.Overdue, all.DeadHealthy} {
+		slices.SortFunc(lapses, func(a, b facts.Lapse) int {
+			return cmp.Or(cmp.Compare(a.Span.From, b.Span.From), facts.CompareIDs(a.ID, b.ID),
+				strings.Compare(a.Holder, b.Holder), cmp.Compare(a.Flaw, b.Flaw), cmp.Compare(a.Span.To, b.Span.To))
+		})
+	}
 	index.lists = all
 	return all
 }
@@ -51,79 +54,195 @@ func heldLists(in Input, views []view) map[model.Service]map[string][]*view {
 }
 
 func followEphemeral(all *facts.Lists, in Input) {
-	end := endOf(in)
+	end, g := endOf(in), groupsOf(in)
 	actions, ids := in.record(true).ByInstance()
-	offs, absent := deregistrationAttempts(in), clientAbsences(in, end)
+	offs, absent, heartbeats := deregistrationAttempts(in), clientAbsences(in, end), heartbeatAttempts(in)
+	holders := holdersOf(all.Held, end, in.Bounds)
 	for _, id := range ids {
-		registers := func(a action) bool { return a.Call == model.Register }
-		first := slices.IndexFunc(actions[id], registers)
+		own := actions[id]
+		first := slices.IndexFunc(own, func(a action) bool { return a.Call == model.Register })
 		if first < 0 {
 			continue
 		}
-		all.Owners[id] = actions[id][first].Client
-		if !disabled(actions[id]) {
-			all.Live[id] = livePeriods(actions[id], offs[id], absent, end, in.Bounds)
+		owner := own[first].Client
+		all.Owners[id] = owner
+		exact := life{gone: joined(gonePeriods(own, end, 0))}
+		late := life{gone: joined(append(gonePeriods(own, end, in.Bounds.Sync),
+			expiredPeriods(own, absent[owner], in.Bounds)...))}
+		if !disabled(own) {
+			exact.live = livePeriods(own, offs[id], absent, end, 0)
+			late.live = livePeriods(own, offs[id], absent, end, in.Bounds.Sync)
+			all.Live[id] = late.live
 		}
-		live := all.Live[id]
-		gone := joined(gonePeriods(actions[id], absent[all.Owners[id]], end, in.Bounds))
-		follow(all, id, all.Held[id.Service], end, in.Bounds, func(v *view) facts.Flaw {
-			at := v.Next(id.Key, 0)
-			switch listed := at < len(v.Listed); {
-			case !listed && facts.Within(live, v.Asked, v.Answered):
-				return facts.FlawMissing
-			case listed && !v.Listed[at].Healthy && facts.Within(live, v.Asked, v.Answered):
-				return facts.FlawUnhealthy
-			case listed && facts.Within(gone, v.Asked, v.Answered):
-				return facts.FlawLingering
+		if g.usesConnection(owner) { // the connection is its sign of life, and outlasts a failed deregistration
+			exact.dead = deadPeriods(own, absent[owner], nil, nil, exact.gone, end)
+		} else {
+			exact.dead = deadPeriods(own, absent[owner], offs[id], heartbeats[id], exact.gone, end)
+		}
+		if len(holders[id.Service]) > 0 {
+			all.Deaths, all.Deregistrations = all.Deaths+len(exact.dead), all.Deregistrations+len(exact.gone)
+		}
+		for _, h := range holders[id.Service] {
+			h.addLapses(all, id, exact.rule(id), late.rule(id), exact.periodOf)
+			if len(exact.dead)+len(exact.gone) > 0 {
+				h.addDeadHealthy(all, id, joined(slices.Concat(exact.dead, exact.gone)), exact.dead)
 			}
-			return facts.FlawNone
-		})
+		}
 	}
 }
 
 func followPersistent(all *facts.Lists, in Input) {
-	end, held := endOf(in), heldLists(in, in.record(false).Views)
+	holders := holdersOf(heldLists(in, in.record(false).Views), endOf(in), in.Bounds)
 	for service, ledgers := range ledgersOf(in.record(false).ByInstance()) {
 		for _, l := range ledgers.all {
-			follow(all, l.id, held[service], end, in.Bounds, func(v *view) facts.Flaw { return l.flawIn(v, in.Bounds) })
+			for _, h := range holders[service] {
+				h.addLapses(all, l.id, l.rule(0), l.rule(in.Bounds.Sync), l.periodOf)
+			}
+		}
+	}
+	for _, s := range serversOf(in, in.record(false)) {
+		for _, h := range holders[s.id.Service] {
+			h.addDeadHealthy(all, s.id, s.down, s.down)
+		}
+		if len(holders[s.id.Service]) > 0 {
+			all.ServersDown += len(s.down)
 		}
 	}
 }
 
-// flawIn judges a list by the writes that were acknowledged Bounds.Sync before it was requested. A linearizable read
-// gets no such allowance.
-func (l *ledger) flawIn(v *view, bounds Bounds) facts.Flaw {
-	horizon := v.Asked - bounds.Sync
-	if v.Call == model.Query && v.Read == model.ReadLinearizable {
-		horizon = v.Asked
+// flawRule returns what is wrong with one instance in a list.
+type flawRule func(*view) facts.Flaw
+
+// finder returns a function that returns an instance's entry in a list, or nil. It first tries the place of the last
+// entry, because consecutive lists rarely differ.
+func finder(key model.InstanceKey) func(*view) *model.Instance {
+	at := 0
+	return func(v *view) *model.Instance {
+		if at = v.Next(key, at); at >= len(v.Listed) {
+			if at = v.Next(key, 0); at == len(v.Listed) {
+				return nil
+			}
+		}
+		return &v.Listed[at]
 	}
-	var listed *model.Instance
-	if at := v.Next(l.id.Key, 0); at < len(v.Listed) {
-		listed = &v.Listed[at]
-	}
-	switch {
-	case l.allows(listed, horizon, v.Answered):
-		return facts.FlawNone
-	case listed == nil:
-		return facts.FlawLost
-	}
-	if due := l.due(horizon); due != nil && due.Call == model.Deregister {
-		return facts.FlawUndeleted
-	}
-	return facts.FlawOutdated
 }
 
-// follow adds the lapses of one instance. Nothing is known about a long gap between two lists, so it ends a lapse.
-func follow(all *facts.Lists,
-	id instanceID, held map[string][]*view, end time.Duration, bounds Bounds, flawIn func(*view) facts.Flaw,
-) {
-	for holder, lists := range held {
-		var open *facts.Lapse
-		var longGap time.Duration
-		for i, v := range lists {
+// rule judges lists by the writes that were acknowledged a time before they were requested. A linearizable read gets no
+// such allowance.
+func (l *ledger) rule(allowance time.Duration) flawRule {
+	find := finder(l.id.Key)
+	return func(v *view) facts.Flaw {
+		horizon, listed := v.Asked-allowance, find(v)
+		if v.Call == model.Query && v.Read == model.ReadLinearizable {
+			horizon = v.Asked
+		}
+		switch {
+		case l.allows(listed, horizon, v.Answered):
+			return facts.FlawNone
+		case listed == nil:
+			return facts.FlawLost
+		}
+		if due := l.due(horizon); due != nil && due.Call == model.Deregister {
+			return facts.FlawUndeleted
+		}
+		return facts.FlawOutdated
+	}
+}
+
+// periodOf returns the period from the first acknowledged write that a wrong list fails to show.
+func (l *ledger) periodOf(v *view) span {
+	listed := finder(l.id.Key)(v)
+	first := sort.Search(len(l.acknowledged), func(i int) bool {
+		return !l.allows(listed, l.acknowledged[i].Returned+1, v.Answered)
+	})
+	if first == len(l.acknowledged) || !l.allows(listed, 0, v.Answered) && listed != nil { // nobody wrote it
+		return span{From: v.Answered, To: never}
+	}
+	return span{From: l.acknowledged[first].Returned, To: never}
+}
+
+// holder is a node or subscriber with its lists of one service.
+type holder struct {
+	name  string
+	lists []*view
+	// longGap is the longest time between two lists that does not end a lapse. end is the end of the run.
+	longGap, end time.Duration
+}
+
+// holdersOf returns the holders of each service, in any order. Their longGap is Bounds.Sync, or twice the median
+// interval if lists are rare.
+func holdersOf(held map[model.Service]map[string][]*view, end time.Duration, b Bounds) map[model.Service][]holder {
+	all := map[model.Service][]holder{}
+	for service, holders := range held {
+		for name, lists := range holders {
+			gaps := []time.Duration{0}
+			for i := 1; i < len(lists); i++ {
+				gaps = append(gaps, lists[i].Answered-lists[i-1].Answered)
+			}
+			slices.Sort(gaps)
+			all[service] = append(all[service], holder{name, lists, max(b.Sync, 2*percentile(gaps, 50)), end})
+		}
+	}
+	return all
+}
+
+// addLapses adds the lapses of one instance. exact allows no time to follow a change, and late allows the registry's
+// bounds. periodOf returns the period in which the state of a flawed list is wrong.
+func (h holder) addLapses(all *facts.Lists, id instanceID, exact, late flawRule, periodOf func(*view) span) {
+	anyLate := false
+	for l, before := range h.follow(id, exact) {
+		l.Late = slices.ContainsFunc(l.Lists, func(v *view) bool { return late(v) != facts.FlawNone })
+		all.Lapses, anyLate = append(all.Lapses, h.fitted(l, before, periodOf)), anyLate || l.Late
+	}
+	if anyLate {
+		for l := range h.follow(id, late) {
+			all.Overdue = append(all.Overdue, l)
+		}
+	}
+}
+
+// addDeadHealthy adds the lapses in which an instance was listed as healthy in some periods. Those that do not begin
+// in one of dead follow a deregistration.
+func (h holder) addDeadHealthy(all *facts.Lists, id instanceID, periods, dead []span) {
+	find := finder(id.Key)
+	healthy := func(v *view) facts.Flaw {
+		if listed := find(v); listed != nil && listed.Healthy && facts.Within(periods, v.Asked, v.Answered) {
+			return facts.FlawDead
+		}
+		return facts.FlawNone
+	}
+	for l, before := range h.follow(id, healthy) {
+		l = h.fitted(l, before, func(v *view) span { return v.During().Among(periods)[0] })
+		if !facts.Within(dead, l.Since, l.Since) {
+			l.Flaw, l.Late = facts.FlawLingering, l.Span.Length() > h.longGap
+		}
+		all.DeadHealthy = append(all.DeadHealthy, l)
+	}
+}
+
+// fitted moves the start of a lapse back to the change that its lists missed, unless the list before it came later or
+// long before. It ends the lapse where its last list ceases to be wrong.
+func (h holder) fitted(l facts.Lapse, before *view, periodOf func(*view) span) facts.Lapse {
+	l.Since = periodOf(l.Lists[0]).From
+	if before != nil && before.Asked < l.Since && l.Span.From-before.Answered <= h.longGap {
+		l.Span.From = l.Since
+	}
+	if until := periodOf(l.Lists[len(l.Lists)-1]).To; until < h.end {
+		l.Span.To, l.ToTheEnd = min(l.Span.To, until), false
+	}
+	return l
+}
+
+// follow yields the lapses of one instance from their first flawed list, each with the list before it or nil. Nothing
+// is known about a long gap between two lists, so it ends a lapse.
+func (h holder) follow(id instanceID, flawIn flawRule) iter.Seq2[facts.Lapse, *view] {
+	return func(yield func(facts.Lapse, *view) bool) {
+		var open facts.Lapse
+		var before *view
+		for i, v := range h.lists {
 			found := flawIn(v)
-			if open != nil {
-				near := v.Answered-open.Span.To <= longGap
+			if open.Flaw != facts.FlawNone {
+				near := v.Answered-open.Span.To <= h.longGap
 				if near {
 					open.Span.To = v.Answered
 				}
@@ -131,146 +250,21 @@ func follow(all *facts.Lists,
 					open.Flaw = found
 					continue
 				}
-				open.Lists = open.Lists[:len(open.Lists)-len(lists[i:])]
-				all.Lapses, open = append(all.Lapses, *open), nil
+				open.Lists = open.Lists[:len(open.Lists)-len(h.lists[i:])]
+				if !yield(open, before) {
+					return
+				}
 			}
-			if found != facts.FlawNone {
-				open = &facts.Lapse{Flaw: found, ID: id, Holder: holder, Span: span{From: v.Answered, To: v.Answered},
-					Lists: lists[i:]}
-				if longGap == 0 {
-					longGap = longGapIn(lists, bounds)
+			if open.Flaw = found; found != facts.FlawNone {
+				open.ID, open.Holder, open.Lists = id, h.name, h.lists[i:]
+				if open.Span, before = (span{From: v.Answered, To: v.Answered}), nil; i > 0 {
+					before = h.lists[i-1]
 				}
 			}
 		}
-		if open != nil {
-			open.ToTheEnd = end-open.Span.To <= longGap
-			all.Lapses = append(all.Lapses, *open)
+		if open.Flaw != facts.FlawNone {
+			open.ToTheEnd = h.end-open.Span.To <= h.longGap
+			yield(open, before)
 		}
 	}
-}
-
-// longGapIn returns the longest time between two lists that does not end a lapse: Bounds.Sync, or twice the median
-// interval if lists are rare.
-func longGapIn(lists []*view, bounds Bounds) time.Duration {
-	gaps := []time.Duration{0}
-	for i := 1; i < len(lists); i++ {
-		gaps = append(gaps, lists[i].Answered-lists[i-1].Answered)
-	}
-	slices.Sort(gaps)
-	return max(bounds.Sync, 2*percentile(gaps, 50))
-}
-
-// deregistrationAttempts returns when clients tried to deregister each ephemeral instance, in order. Failed attempts
-// count too, because the client has then stopped its heartbeats.
-func deregistrationAttempts(in Input) map[instanceID][]span {
-	attempts := map[instanceID][]span{}
-	for _, o := range in.operations() {
-		if o.Invoked.Call == model.Deregister && o.Invoked.Ephemeral && o.Invoked.Instance != nil {
-			a := actionOf(o)
-			attempts[a.ID] = append(attempts[a.ID], span{From: a.Invoked, To: a.Returned})
-		}
-	}
-	return attempts
-}
-
-// clientAbsences returns the periods in which each client was dead: silent, or on a machine that was down. A client
-// that is paused or cut off is alive.
-func clientAbsences(in Input, end time.Duration) map[string][]span {
-	absent := facts.Silences(in.History, end)
-	stops := slices.DeleteFunc(workloadStops(in), func(s run.Injection) bool { return !facts.NeedsBoot(s.Kind) })
-	if len(stops) == 0 {
-		return absent
-	}
-	_, clients := facts.Grouped(in.operations(), func(o *model.Operation) string { return o.Invoked.Client },
-		strings.Compare)
-	for _, s := range stops {
-		for _, client := range clients {
-			if hitsClient(in.Run, s, client) {
-				absent[client] = append(absent[client], span{From: s.At, To: cmp.Or(s.Until, end)})
-			}
-		}
-	}
-	return absent
-}
-
-// livePeriods returns when an ephemeral instance must be listed: from Bounds.Sync after an acknowledged registration
-// until the next attempt to deregister it. An absence of its client interrupts that, until Bounds.Sync after the next
-// acknowledged sign of life.
-func livePeriods(actions []action, offs []span, absent map[string][]span, end time.Duration, bounds Bounds) []span {
-	registered := map[string][]span{}
-	var offUntil time.Duration
-	for _, a := range actions {
-		if a.Call != model.Register || !a.Acknowledged() {
-			continue
-		}
-		for ; len(offs) > 0 && offs[0].From < a.Invoked; offs = offs[1:] {
-			offUntil = max(offUntil, offs[0].To)
-		}
-		period := span{From: a.Returned + bounds.Sync, To: end}
-		if len(offs) > 0 {
-			period.To = offs[0].From
-		}
-		if offUntil <= a.Invoked && period.Length() > 0 {
-			registered[a.Client] = append(registered[a.Client], period)
-		}
-	}
-	var live []span
-	for client, periods := range registered {
-		var excused []span
-		for _, s := range absent[client] {
-			excused = append(excused, span{From: s.From, To: heardAgain(actions, s.To) + bounds.Sync})
-		}
-		for _, period := range joined(periods) {
-			live = append(live, period.Without(joined(excused))...)
-		}
-	}
-	return joined(live)
-}
-
-// gonePeriods returns when an ephemeral instance must not be listed: from Bounds.Sync after an acknowledged
-// deregistration until the next registration, and once its client has been absent for long enough to expire.
-func gonePeriods(actions []action, absent []span, end time.Duration, bounds Bounds) (gone []span) {
-	next := 0 // the first registration that was not over before the deregistration
-	for _, a := range actions {
-		if a.Call != model.Deregister || !a.Acknowledged() {
-			continue
-		}
-		for next < len(actions) && (actions[next].Call != model.Register || actions[next].Returned <= a.Invoked) {
-			next++
-		}
-		period := span{From: a.Returned + bounds.Sync, To: end}
-		if next < len(actions) {
-			period.To = actions[next].Invoked
-		}
-		gone = append(gone, period)
-	}
-	for _, s := range absent {
-		if last := lastSign(actions, s.To-1); last != nil && last.Invoked <= s.From {
-			gone = append(gone, span{From: s.From + bounds.RemovedAfter + bounds.ExpirySlack, To: s.To})
-		}
-	}
-	return slices.DeleteFunc(gone, func(s span) bool { return s.Length() <= 0 })
-}
-
-// heardAgain returns when the registry first answered a sign of life of an instance after a moment; far in the future
-// if it did not.
-func heardAgain(actions []action, after time.Duration) time.Duration {
-	first := never / 2 // so that adding a bound does not overflow
-	for _, a := range actions[facts.Sent(actions, after-1):] {
-		if a.Invoked >= first {
-			break
-		}
-		if facts.SignOfLife(a) && a.Acknowledged() {
-			first = min(first, a.Returned)
-		}
-	}
-	return first
-}
-
-// disabled reports whether any write disabled the instance, or registered it as unhealthy.
-func disabled(actions []action) bool {
-	return slices.ContainsFunc(actions, func(a action) bool {
-		return a.Call == model.Update && !a.Instance.Enabled ||
-			a.Call == model.Register && !(a.Instance.Enabled && a.Instance.Healthy)
-	})
 }

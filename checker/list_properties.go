@@ -228,7 +228,7 @@ func concludeExpiry(t *tally, all *classes, in Input, v Verdict) Verdict {
 		v = v.holds("no silent instance expired early, or stayed healthy for too long").
 			without(doubtf(CauseTooShort, "no removal was due, which needs a silence of %s in a stable group",
 				words.Bound(in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)))
-	case len(e.delayed) > 0:
+	case len(e.delayed) > 0 || t.Excused > 0:
 		v = v.holds("%s ended in a removal, none early", removed)
 	case len(e.unhealthy) == 0:
 		v = v.holds("%s ended in a timely removal, none early", removed)

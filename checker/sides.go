@@ -171,7 +171,7 @@ type MissingFigures struct {
 // missingOf returns what each node and subscriber failed to list, also during faults, and counts the live instances.
 func missingOf(in Input) (all []MissingFigures, living int) {
 	lists := in.followed()
-	missing := slices.DeleteFunc(slices.Clone(lists.Lapses), func(l facts.Lapse) bool {
+	missing := slices.DeleteFunc(slices.Clone(lists.Overdue), func(l facts.Lapse) bool {
 		return l.Flaw != facts.FlawMissing
 	})
 	of, holders := facts.Grouped(missing, func(l facts.Lapse) string { return l.Holder }, strings.Compare)

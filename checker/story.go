@@ -23,8 +23,8 @@ type Edit = story.Edit
 //
 //  1. A summary of one to three sentences: what clients suffered, and why.
 //  2. The best evidence of each violated property, with the life of the instance that shows it.
-//  3. All that clients suffered: instances that expired, lists that were wrong or empty, and outages with their causes.
-//     This includes what a fault or a tolerance excuses.
+//  3. All that clients suffered: instances that expired, lists that were wrong or empty, outages with their causes,
+//     elections, and how long dead instances stayed listed. This includes what a fault or a tolerance excuses.
 //  4. The failed calls, by cause.
 //  5. What happened to the nodes that were wrong, unless all were.
 //  6. The other faults and elections.
@@ -33,17 +33,19 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 	in.Bounds = boundsOf(in)
 	var violations []story.Violation
 	for _, v := range verdicts {
-		if v.Outcome == Violated && len(v.Evidence) > 0 {
+		if v.Outcome == Violated && len(v.Evidence) > 0 && v.Objective == nil {
 			violations = append(violations,
 				story.Violation{Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected()})
 		}
 	}
+	load, _ := loadOf(in)
 	return story.Write(story.Input{
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
 		Bounds: in.Bounds.forStory(), End: endOf(in), Members: nodes(in),
 		BoundsFor:  func(actions []action) story.Bounds { return groupsOf(in).boundsFor(actions).forStory() },
 		Operations: in.operations(), FairCalls: fairCalls(in),
 		Ephemeral: in.record(true), Persistent: in.record(false), Lists: in.followed(),
+		Vacancies: leaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
 	}, violations)
 }
 
@@ -56,7 +58,7 @@ func Advise(in Input, v Verdict) []Edit {
 }
 
 func adviceOn(in Input, v Verdict) story.Advice {
-	if v.Outcome != Undecided || in.Run.Interrupted != "" || v.Cause == CauseCheckerFailed {
+	if v.Outcome != Undecided || in.Run.Interrupted != "" || v.Cause == CauseCheckerFailed || v.Objective != nil {
 		return story.Advice{}
 	}
 	load, ok := loadOf(in)

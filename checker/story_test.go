@@ -213,7 +213,7 @@ func TestStoryKeepsTheDecisiveEvents(t *testing.T) {
 	}
 	require.Len(t, sentences, 8, sentences)
 	require.Equal(t, []string{
-		"summary: From 10.5 s until the end, 1 persistent instance was missing at n3, for up to 89.0 s.",
+		"summary: From 10.0 s until the end, 1 persistent instance was missing at n3, for up to 89.5 s.",
 		"summary: Before that, n3 restored a snapshot at 9.9 s.",
 	}, sentences[:2])
 	require.Regexp(t, `^durable: n1 acknowledged c4's .* n3 does not list 10.0.0.7:80`, sentences[3])

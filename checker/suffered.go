@@ -30,7 +30,7 @@ func harmOf(in Input) *Harm {
 		return nil
 	}
 	wrong := map[facts.Flaw]time.Duration{}
-	for _, l := range in.followed().Lapses {
+	for _, l := range in.followed().Overdue {
 		wrong[l.Flaw.Class()] += l.Span.Length()
 	}
 	seconds := func(f facts.Flaw) float64 { return rounded(wrong[f].Seconds()) }

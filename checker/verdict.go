@@ -47,6 +47,8 @@ type Verdict struct {
 	Unchecked string `json:"unchecked,omitempty"`
 	// Coverage says how much was judged despite the faults. It is zero for the properties that do not count.
 	Coverage Coverage `json:"coverage,omitzero"`
+	// Objective is nil unless the verdict is about one of the scenario's Objectives. Property is then its key.
+	Objective *Objective `json:"objective,omitempty"`
 }
 
 // SameKind reports whether two verdicts differ only in counts and names.
@@ -59,8 +61,27 @@ func (v Verdict) SameKind(other Verdict) bool {
 // AsExpected reports whether the verdict is the one that the scenario expects.
 func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.Expected }
 
+// Word returns the outcome for people: an objective is "met" or "missed".
+func (v Verdict) Word() string {
+	switch {
+	case v.Objective != nil && v.Outcome == Holds:
+		return "met"
+	case v.Objective != nil && v.Outcome == Violated:
+		return "missed"
+	}
+	return string(v.Outcome)
+}
+
+// WordAndExpected returns Word, followed by what the scenario expects of a property: "violated, expected holds".
+func (v Verdict) WordAndExpected() string {
+	if v.Objective != nil || v.Expected == "" {
+		return v.Word()
+	}
+	return fmt.Sprintf("%s, expected %s", v.Outcome, v.Expected)
+}
+
 // String returns a verdict in a line: "durable: holds (312 writes acknowledged…)".
-func (v Verdict) String() string { return fmt.Sprintf("%s: %s (%s)", v.Property, v.Outcome, v.Reason) }
+func (v Verdict) String() string { return fmt.Sprintf("%s: %s (%s)", v.Property, v.Word(), v.Reason) }
 
 // Evidence points at an operation or event that supports a verdict. T and Text say when and what. Client, Op, Node,
 // Service and Instance say where, as far as they apply. Orders, Stack and File show more of some violations.
@@ -125,6 +146,8 @@ type Input struct {
 	DataLoss DataLoss
 	// Sometimes are the conditions that Exercised asks for.
 	Sometimes []Condition
+	// Objectives are judged besides the expected properties.
+	Objectives Objectives
 	// Folder receives pictures of violations. If it is empty, none are drawn.
 	Folder run.Folder
 

@@ -33,7 +33,7 @@ var flawNames = map[facts.Flaw]string{
 
 // wrongListsOf joins the overlapping lapses of each holder and class of flaws.
 func wrongListsOf(in Input) (all []WrongLists) {
-	ofHolder, holders := facts.Grouped(in.followed().Lapses, func(l facts.Lapse) string { return l.Holder },
+	ofHolder, holders := facts.Grouped(in.followed().Overdue, func(l facts.Lapse) string { return l.Holder },
 		strings.Compare)
 	for _, holder := range holders {
 		ofClass, classes := facts.Grouped(ofHolder[holder], func(l facts.Lapse) facts.Flaw { return l.Flaw.Class() },

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/base/words"
 )
 
 // shownOperations is a row of the table of operations.
@@ -14,6 +15,35 @@ type shownOperations struct {
 	P50, P95, P99, Max      string
 	Unavailable, Longest    string
 	NodesUnavailable, Times string
+}
+
+// shownImpact is a row of the table of impacts. Limit and Mood are empty without an objective.
+type shownImpact struct{ Name, Value, Limit, Mood, AtNodes, AtSubscribers, Meaning, Worst string }
+
+func impactsOf(r Result) (rows []shownImpact) {
+	for _, impact := range r.Figures.Impacts {
+		optional := func(value *float64) string {
+			if value == nil {
+				return ""
+			}
+			return checker.FormatImpact(*value, impact.Unit)
+		}
+		row := shownImpact{
+			Name: string(impact.Name), Value: impact.String(), AtNodes: optional(impact.AtNodes),
+			AtSubscribers: optional(impact.AtSubscribers),
+		}
+		if meaning := checker.ImpactMeaning(impact.Name); meaning != "" {
+			row.Meaning = words.Capitalized(meaning)
+		}
+		if impact.Worst != nil {
+			row.Worst = impact.Worst.Text
+		}
+		if v, limited := r.verdict(impact.Name); limited && v.Objective != nil {
+			row.Limit, row.Mood = optional(&v.Objective.Limit), runMood(v)
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }
 
 // keyFigures returns the figures that a reader looks for first.

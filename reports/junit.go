@@ -133,11 +133,13 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 	if defects := r.Defects(); defects != "" {
 		one.Output += "defects: " + defects + "\n"
 	}
-	message := fmt.Sprintf("%s: %s", v.Outcome, v.Reason)
-	if v.Expected != "" {
-		message = fmt.Sprintf("%s, expected %s: %s", v.Outcome, v.Expected, v.Reason)
+	if o := v.Objective; o != nil {
+		one.Output += fmt.Sprintf("limit: %v\nunit: %s\n", o.Limit, o.Unit)
+		if o.Measured != nil {
+			one.Output += fmt.Sprintf("measured: %v\n", o.Measured.Value)
+		}
 	}
-	message = words.Truncated(message, longestMessage)
+	message := words.Truncated(v.WordAndExpected()+": "+v.Reason, longestMessage)
 	s.Tests++
 	switch {
 	case v.Outcome == checker.Undecided && v.Expected == "":
@@ -148,7 +150,7 @@ func (s *junitSuite) add(r Result, v checker.Verdict) {
 		one.Error = &junitResult{Message: message, Type: "undecided", Text: explain(r, v)}
 		s.Errors++
 	default:
-		one.Failure = &junitResult{Message: message, Type: string(v.Outcome), Text: explain(r, v)}
+		one.Failure = &junitResult{Message: message, Type: v.Word(), Text: explain(r, v)}
 		s.Failures++
 	}
 	s.Cases = append(s.Cases, one)

@@ -88,7 +88,7 @@ func (r Result) unexpectedTexts() []string {
 	for _, v := range r.Unexpected() {
 		if early == "" || v.Outcome != checker.Undecided {
 			described = append(described,
-				fmt.Sprintf("%s is %s, expected %s: %s", v.Property, v.Outcome, v.Expected, r.happened(v)))
+				fmt.Sprintf("%s is %s: %s", v.Property, v.WordAndExpected(), r.happened(v)))
 		}
 	}
 	return described

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"muster/checker"
 	"muster/internal/base/words"
@@ -32,8 +33,12 @@ func headline(r Result) (text, mood string) {
 		return words.ListOf(names) + " " + many
 	}
 	unexpected := r.Unexpected()
-	failed := cmp.Or(named(unexpected, checker.Violated, "is violated", "are violated"),
-		named(unexpected, checker.Holds, "holds, but should be violated", "hold, but should be violated"))
+	properties, objectives := splitObjectives(unexpected)
+	failed := strings.Join(slices.DeleteFunc([]string{
+		cmp.Or(named(properties, checker.Violated, "is violated", "are violated"),
+			named(properties, checker.Holds, "holds, but should be violated", "hold, but should be violated")),
+		named(objectives, checker.Violated, "is over its limit", "are over their limits"),
+	}, func(part string) bool { return part == "" }), "; ")
 	violated := r.violated()
 	switch {
 	case failed != "":
@@ -52,11 +57,30 @@ func headline(r Result) (text, mood string) {
 	holding := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v checker.Verdict) bool {
 		return v.Outcome != checker.Holds
 	})
-	hold := words.Plural(len(holding), "property holds", "properties hold")
+	properties, objectives = splitObjectives(holding)
+	hold := words.Plural(len(properties), "property holds", "properties hold")
+	if met := words.Plural(len(objectives), "objective is met", "objectives are met"); len(objectives) == len(holding) &&
+		len(holding) > 0 {
+		hold = met
+	} else if len(objectives) > 0 {
+		hold = met + ", and " + hold
+	}
 	if r.Run.Interrupted != "" {
 		return "Interrupted: " + hold + " until then", "unsure"
 	}
 	return "Passed: " + hold, "good"
+}
+
+// splitObjectives separates the verdicts on properties from those on objectives.
+func splitObjectives(verdicts []checker.Verdict) (properties, objectives []checker.Verdict) {
+	for _, v := range verdicts {
+		if v.Objective == nil {
+			properties = append(properties, v)
+		} else {
+			objectives = append(objectives, v)
+		}
+	}
+	return properties, objectives
 }
 
 // urgency orders verdicts for a reader. Those below routine need attention.
@@ -92,7 +116,8 @@ const maxOpening = 3
 func (r Result) opening(whole []checker.Sentence) []checker.Sentence {
 	sentences := r.summary(whole)
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
-		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
+		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 ||
+			v.Objective != nil {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
 		}
 	}

@@ -3,7 +3,6 @@ package reports
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/checker"
@@ -13,12 +12,7 @@ import (
 )
 
 // kindName returns a kind's display name: "persistent writes".
-func kindName(kind checker.Kind) string {
-	if kind == checker.Heartbeat {
-		return "heartbeats"
-	}
-	return strings.ReplaceAll(string(kind), "_", " ") + "s"
-}
+func kindName(kind checker.Kind) string { return kind.Noun() + "s" }
 
 func outcomeOf(phase model.Phase) plots.Outcome {
 	switch phase {

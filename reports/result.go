@@ -20,7 +20,8 @@ import (
 type Result struct {
 	Folder run.Folder
 	Run    run.Run
-	// Verdicts are in the order of checker.Properties. An expected property that was not judged is Undecided.
+	// Verdicts has those on objectives first, and then the order of checker.Properties. An expected property that was
+	// not judged is Undecided.
 	Verdicts []checker.Verdict
 	Figures  checker.Figures
 	// Story describes what happened. It is empty for runs that older builds judged.
@@ -109,12 +110,15 @@ func propertiesIn[V any](byProperty map[checker.Property]V) []checker.Property {
 	return properties
 }
 
-// placeOf returns a property's index in checker.Properties. An unknown property sorts last.
+// verdictOrder has the objectives first, since they are the user's own question.
+var verdictOrder = slices.Concat(checker.ImpactNames(), checker.Properties)
+
+// placeOf returns the index of a property or objective in verdictOrder. An unknown one sorts last.
 func placeOf(property checker.Property) int {
-	if at := slices.Index(checker.Properties, property); at >= 0 {
+	if at := slices.Index(verdictOrder, property); at >= 0 {
 		return at
 	}
-	return len(checker.Properties)
+	return len(verdictOrder)
 }
 
 // Unexpected returns the verdicts that are not what the scenario expects.
@@ -227,5 +231,7 @@ func seconds(d time.Duration) string {
 // explainable reports whether the run has an unexpected violation that muster explain can examine.
 func (r Result) explainable() bool {
 	return r.Run.TraceHash != "" && r.Run.Fork == nil &&
-		slices.ContainsFunc(r.Unexpected(), func(v checker.Verdict) bool { return v.Outcome == checker.Violated })
+		slices.ContainsFunc(r.Unexpected(), func(v checker.Verdict) bool {
+			return v.Outcome == checker.Violated && v.Objective == nil
+		})
 }

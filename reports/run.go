@@ -69,6 +69,8 @@ type runPage struct {
 	Sides           shownSides
 	MissedRate      *checker.MissedRate
 	Verdicts        []shownVerdict
+	HasObjectives   bool
+	Impacts         []shownImpact
 	Figures         []pair
 	Operations      []shownOperations
 	Refusals        shownRefusals
@@ -136,6 +138,8 @@ func (s *story) page() (runPage, error) {
 		Options: pairs(s.Run.Options), Subject: s.subject().Value, MissedRate: s.Figures.MissedRate,
 		Addresses: s.addresses(), KeyValue: s.keyValue(),
 	}
+	_, objectives := splitObjectives(s.Verdicts)
+	p.HasObjectives, p.Impacts = len(objectives) > 0, impactsOf(s.Result)
 	p.Headline, p.Mood = headline(s.Result)
 	whole := s.wholeStory()
 	p.Summary, p.Overviews = s.opening(whole), []shownOverview{s.showOverview(false), s.showOverview(true)}
@@ -187,7 +191,7 @@ func (s *story) showVerdicts(p *runPage) {
 func pictureOf(property checker.Property) string {
 	switch property {
 	case checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry,
-		checker.Probed:
+		checker.Probed, "dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "empty_lists", "change_delay":
 		return "views"
 	}
 	return "latency"

@@ -41,7 +41,16 @@ func (r Result) missing() string {
 	case r.Run.Interrupted != "":
 		return "interrupted"
 	case len(all) > 0:
-		return fmt.Sprintf("%s %d, %.0f s", all[0].Node, all[0].Instances, max(1, all[0].Longest/1000))
+		worst := all[0]
+		for _, impact := range r.Figures.Impacts { // unlike Missing, it has no allowance
+			if impact.Name != "live_missing" || impact.Worst == nil {
+				continue
+			}
+			at := slices.IndexFunc(all, func(m checker.MissingFigures) bool { return m.Node == impact.Worst.Node })
+			worst = all[max(at, 0)]
+			worst.Longest = impact.Value
+		}
+		return fmt.Sprintf("%s %d, %.0f s", worst.Node, worst.Instances, max(1, worst.Longest/1000))
 	case r.Figures.Living > 0:
 		return "none"
 	}
@@ -69,7 +78,7 @@ func (r Result) happened(v checker.Verdict) string {
 	switch {
 	case described != "":
 		return described
-	case len(v.Evidence) > 0:
+	case len(v.Evidence) > 0 && v.Objective == nil:
 		return v.Evidence[0].Text + "."
 	}
 	return v.Reason

@@ -132,7 +132,7 @@ func fittingRows(all []group, results []Result, colour bool) (rows string, omitt
 		rows = renderRows(all, properties, colour)
 		for at >= 0 && slices.ContainsFunc(results, func(r Result) bool {
 			v, judged := r.verdict(properties[at])
-			return judged && (v.Outcome != checker.Holds || !v.AsExpected())
+			return judged && (v.Outcome != checker.Holds || !v.AsExpected() || v.Objective != nil)
 		}) {
 			at--
 		}
@@ -173,6 +173,11 @@ func unexpectedLines(title string, r Result, colour bool) []string {
 	for _, v := range r.Unexpected() {
 		if early != "" && v.Outcome == checker.Undecided {
 			undecided++ // the interruption is reported once
+			continue
+		}
+		if v.Objective != nil {
+			lines = append(lines, fmt.Sprintf("%s: the objective %s is %s: %s\n    %s", name, escaped(v.Property),
+				coloured(strings.ToUpper(v.Word()), v, colour), escaped(v.Reason), folder))
 			continue
 		}
 		lines = append(lines, fmt.Sprintf("%s: %s is %s, expected %s: %s\n    %s", name, escaped(v.Property),
@@ -256,6 +261,9 @@ func tableCell(r Result, property checker.Property, colour bool) string {
 	cell := symbol(v.Outcome)
 	if !v.AsExpected() {
 		cell += "!"
+	}
+	if v.Objective != nil && v.Objective.Measured != nil {
+		cell += " " + strings.Replace(v.Objective.Measured.String(), "at least ", "≥", 1)
 	}
 	return coloured(cell, v, colour)
 }

@@ -34,7 +34,7 @@ func (s Scenario) defaultWarmUp() time.Duration {
 
 // fillTimes computes the default silence, stop and length. expires says whether the system expires silent instances.
 func (s *Scenario) fillTimes(expires bool) {
-	l, bounds := &s.Load, s.Bounds.OrDefaults()
+	l, o, bounds := &s.Load, s.Objectives, s.Bounds.OrDefaults()
 	if s.open.silences {
 		l.Silences = nil
 		silence := model.Silence{Client: 1, From: s.recovered()}
@@ -46,7 +46,7 @@ func (s *Scenario) fillTimes(expires bool) {
 	quiet := l.Timeout + 3*bounds.Sync + 2*l.ObserveInterval
 	switch busy := s.lastEvent(); {
 	case s.open.stop && s.open.lasts:
-		l.Stop = max(s.recovered(), busy) + bounds.Sync
+		l.Stop = max(s.recovered(), busy, s.lastFault()+longestLimit(o.WriteOutage, o.ReadOutage)) + bounds.Sync
 	case s.open.stop:
 		l.Stop = max(0, min(s.Lasts, max(s.Lasts-quiet, (busy+s.Lasts)/2)))
 	}
@@ -54,6 +54,8 @@ func (s *Scenario) fillTimes(expires bool) {
 		return
 	}
 	s.Lasts = max(l.Stop, s.recovered(), s.lastEvent()) + quiet
+	growing := longestLimit(o.DeadListed, o.DeadHealthy, o.LiveMissing, o.LiveUnhealthy, o.ChangeDelay, o.Leaderless)
+	s.Lasts = max(s.Lasts, s.lastEvent()+growing+quiet)
 	for _, silence := range l.Silences {
 		s.Lasts = max(s.Lasts, s.expired(silence))
 	}
@@ -63,6 +65,17 @@ func (s *Scenario) fillTimes(expires bool) {
 	for _, outage := range l.Outages {
 		s.Lasts = max(s.Lasts, outage.From+outage.For+max(bounds.ProbedDown, bounds.ProbedUp)+quiet)
 	}
+}
+
+// longestLimit returns the longest of some objectives. A run must outlast it to decide a figure that keeps growing. A
+// limit of hours is unlikely to ask for such a run, so it counts as 10 minutes.
+func longestLimit(limits ...*time.Duration) (longest time.Duration) {
+	for _, limit := range limits {
+		if limit != nil {
+			longest = max(longest, *limit)
+		}
+	}
+	return min(longest, 10*time.Minute)
 }
 
 // lastFault returns the latest time of a step, or of the clients' start.

@@ -47,6 +47,8 @@ type Scenario struct {
 	Lasts time.Duration `json:"lasts_ns"`
 	// Expect holds the expected verdicts. Other properties are not judged.
 	Expect Expect `json:"expect"`
+	// Objectives are limits on what clients experience. A run that exceeds one fails.
+	Objectives checker.Objectives `json:"objectives,omitzero"`
 	// Bounds are the checkers' limits. Zero values mean the defaults.
 	Bounds checker.Bounds `json:"bounds,omitzero"`
 	// Sometimes lists conditions that must occur at least once, or the run has tested too little.
@@ -345,14 +347,23 @@ func (s Scenario) problems() []problem {
 			complain(fmt.Sprintf("tolerances[%d]", i), "%w", err)
 		}
 	}
-	if len(s.Expect) == 0 {
-		complain("expect", "expect is empty; name at least one property and its outcome")
+	for _, objective := range membersOf(reflect.ValueOf(s.Objectives)) {
+		if key, limit := strings.Trim(objective.key, `"`), objective.value.Elem(); limit.Int() < 0 {
+			complain("objectives."+key, "%s must be 0 or more, got %v", key, limit)
+		}
+	}
+	if len(s.Expect) == 0 && s.Objectives == (checker.Objectives{}) {
+		complain("expect", "expect is empty; name at least one property and its outcome, or set objectives")
 	}
 	for _, property := range slices.Sorted(maps.Keys(s.Expect)) {
 		if len(wrong) > maxProblems {
 			break
 		}
 		field := "expect." + string(property)
+		if slices.Contains(checker.ImpactNames(), property) {
+			complain(field, "%s is a figure, not a property; give it a limit under objectives", property)
+			continue
+		}
 		if !slices.Contains(checker.Properties, property) {
 			complain(field, "unknown property %q in expect: %s", property,
 				spelling.Hint(property, checker.Properties))

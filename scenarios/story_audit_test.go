@@ -30,9 +30,8 @@ type audit struct {
 	all   []claim.Claim
 	// undescribed are the stretches that no sentence has covered yet. episode are those of the current sentence.
 	undescribed, episode []*wrongStretch
-	// expired and silent are the expiries and silences of the current sentence.
+	// expired are the expiries of the current sentence.
 	expired []run.NodeEvent
-	silent  map[string][2]time.Duration
 }
 
 // auditStory checks each claim of a run's story, and that the story omits no wrong list. It returns the sentences.
@@ -127,8 +126,12 @@ func (a *audit) check(c claim.Claim) {
 		a.says(c.Connections, len(a.logged(run.EventClientExpired, c.During, c.Nodes)))
 	case claim.FellSilent:
 		a.fellSilent(c)
-	case claim.Outlived:
-		a.outlived(c)
+	case claim.DeadListed:
+		a.deadListed(c)
+	case claim.Leaderless:
+		a.leaderless(c)
+	case claim.Repeated: // each episode is described, or counted among the lesser ones
+		assert.Greater(a.t, len(c), 1, c)
 	case claim.Circumstance:
 		a.check(c.Event)
 	case claim.Fault:
@@ -438,30 +441,59 @@ func (a *audit) back(c claim.Back) {
 
 func (a *audit) fellSilent(c claim.FellSilent) {
 	var began []time.Duration
-	a.silent = map[string][2]time.Duration{}
+	var silent []string
 	for client, silences := range a.silences {
 		for _, s := range silences {
 			if c.During.Holds(s[0]) {
-				a.silent[client], began = s, append(began, s[0])
+				silent, began = append(silent, client), append(began, s[0])
 			}
 		}
 	}
 	require.NotEmpty(a.t, began, a.claim)
-	a.names(c.Clients, slices.Collect(maps.Keys(a.silent)))
+	a.names(c.Clients, silent)
 	a.says(c.During, facts.Span{From: slices.Min(began), To: slices.Max(began)})
 }
 
-func (a *audit) outlived(c claim.Outlived) {
+// deadListed checks that the longest time runs from a client's last heartbeat to the first list without its instance.
+func (a *audit) deadListed(c claim.DeadListed) {
 	var longest time.Duration
 	for id, writes := range a.writes {
-		s := a.silent[writes[0].Invoked.Client]
-		for _, l := range a.lists {
-			if l.holder != l.client && l.service == id.service && l.answered < s[1] && l.find(id.key) != nil {
-				longest = max(longest, l.answered-s[0])
+		var lastSent time.Duration
+		for _, w := range writes {
+			if w.Invoked.T <= c.Longest.From+a.Bounds.Sync && w.Invoked.Call != model.Update {
+				lastSent = max(w.Invoked.T, lastSent)
 			}
 		}
+		listing := map[string]bool{}
+		for _, l := range a.lists {
+			if l.service != id.service || !slices.Contains(c.Clients, writes[0].Invoked.Client) ||
+				l.answered > c.Longest.To {
+				continue
+			}
+			listed := l.find(id.key) != nil
+			if listed || listing[l.holder] {
+				longest = max(longest, l.answered-lastSent)
+			}
+			listing[l.holder] = listed
+		}
 	}
-	a.says(c.For, longest)
+	assert.InDelta(a.t, longest, c.Longest.Length(), float64(time.Second), c)
+}
+
+// leaderless checks that the new leader logged its election, and that no other did meanwhile.
+func (a *audit) leaderless(c claim.Leaderless) {
+	var leaders []string
+	for _, e := range a.Events {
+		if e.Name == run.EventRaftState && e.Text("state") == "leader" && e.T <= c.Span.To {
+			leaders = append(leaders, e.Machine)
+			assert.True(a.t, e.T <= c.Span.From || e.T == c.Span.To, c)
+		}
+	}
+	if c.New == "" {
+		leaders = append(leaders, "")
+	}
+	a.says([]string{c.Old, c.New}, leaders[len(leaders)-2:])
+	a.says(c.Forced, slices.ContainsFunc(a.Plan.Strikes, func(s run.Injection) bool { return s.At == c.Span.From }))
 }
 
 // calls checks the totals, and that each failed call has one cause.

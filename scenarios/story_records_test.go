@@ -118,7 +118,7 @@ func (r *records) live(id namedInstance, from, to time.Duration) bool {
 	})
 }
 
-// gone reports whether an ephemeral instance must be absent from a list.
+// gone reports whether a list came after the deregistration of an ephemeral instance.
 func (r *records) gone(id namedInstance, l heldList) bool {
 	writes := r.writes[id]
 	return slices.ContainsFunc(writes, func(off model.Operation) bool {
@@ -127,8 +127,6 @@ func (r *records) gone(id namedInstance, l heldList) bool {
 				return on.Invoked.Call == model.Register && on.Completed.Phase != model.Fail &&
 					on.Completed.T > off.Invoked.T && on.Invoked.T < l.answered
 			})
-	}) || slices.ContainsFunc(r.silences[writes[0].Invoked.Client], func(s [2]time.Duration) bool {
-		return s[0]+r.Bounds.RemovedAfter+r.Bounds.ExpirySlack <= l.asked && l.answered <= s[1]
 	})
 }
 
@@ -186,39 +184,80 @@ type wrongStretch struct {
 	how      facts.Flaw // in the last list
 	from, to time.Duration
 	lists    []int
-	// last is set if the holder has no later list.
-	last bool
+	// last is set if the holder has no later list, and late if a list is wrong even with the allowance of Bounds.Sync.
+	last, late bool
 }
 
-// stretches returns all wrong stretches, in the order of their beginnings.
+// stretches returns the wrong stretches that outlast Bounds.Sync, in the order of their beginnings.
 func (r *records) stretches() (all []*wrongStretch) {
 	type place struct {
 		id     namedInstance
 		holder string
 	}
-	open := map[place]*wrongStretch{}
+	exact := *r
+	exact.Bounds.Sync = 0
+	open, before := map[place]*wrongStretch{}, map[place]heldList{}
 	for i, l := range r.lists {
 		for id := range r.writes {
 			if id.service != l.service {
 				continue
 			}
-			at, how := place{id, l.holder}, r.wrong(id, l)
+			at, how := place{id, l.holder}, exact.wrong(id, l)
 			s := open[at]
 			near := s != nil && l.answered-s.to <= r.Bounds.Sync
 			if near {
 				s.to = l.answered
 			}
 			if s != nil && (!near || how == facts.FlawNone || id.ephemeral && how != s.how) {
-				s.last, s, open[at] = false, nil, nil
+				s.to, s.last, s, open[at] = exact.wrongUntil(s), false, nil, nil
 			}
 			if s == nil && how != facts.FlawNone {
 				s = &wrongStretch{id: id, holder: l.holder, from: l.answered, to: l.answered, last: true}
+				if last, exists := before[at]; exists && l.answered-last.answered <= r.Bounds.Sync {
+					s.from = exact.wrongFrom(id, l, last.asked)
+				}
 				open[at], all = s, append(all, s)
 			}
-			if s != nil {
-				s.how, s.lists = how, append(s.lists, i)
+			if before[at] = l; s != nil {
+				s.how, s.lists, s.late = how, append(s.lists, i), s.late || r.wrong(id, l) != facts.FlawNone
 			}
 		}
 	}
+	all = slices.DeleteFunc(all, func(s *wrongStretch) bool { return !s.late })
+	slices.SortStableFunc(all, func(a, b *wrongStretch) int { return cmp.Compare(a.from, b.from) })
 	return all
+}
+
+// wrongFrom returns the first acknowledgement after a moment that made the state of a wrong list wrong. If it was wrong
+// at that moment already, wrongFrom returns the time of the list.
+func (r *records) wrongFrom(id namedInstance, l heldList, after time.Duration) time.Duration {
+	wrongAt := func(t time.Duration) bool {
+		then := l
+		then.asked = t
+		return r.wrong(id, then) != facts.FlawNone
+	}
+	for _, w := range r.writes[id] {
+		if t := w.Completed.T; !wrongAt(after) && succeeded(w) && after < t && t <= l.asked && wrongAt(t+1) {
+			return t
+		}
+	}
+	return l.answered
+}
+
+// wrongUntil returns the end of a stretch, or the earlier moment at which its ephemeral instance's client changed it.
+func (r *records) wrongUntil(s *wrongStretch) time.Duration {
+	last, moments := r.lists[s.lists[len(s.lists)-1]], []time.Duration{s.to}
+	for _, w := range r.writes[s.id] {
+		moments = append(moments, w.Invoked.T)
+	}
+	for _, silence := range r.silences[r.writes[s.id][0].Invoked.Client] {
+		moments = append(moments, silence[0])
+	}
+	from := last.answered
+	for _, t := range slices.Sorted(slices.Values(moments)) {
+		if last.answered = t + 1; s.id.ephemeral && from <= t && t < s.to && r.wrong(s.id, last) != s.how {
+			return t
+		}
+	}
+	return s.to
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -79,7 +80,7 @@ func besideRun(folder, suffix string) (string, error) {
 
 func completeProperty(command *cobra.Command) {
 	var names []string
-	for _, known := range checker.Properties {
+	for _, known := range slices.Concat(checker.Properties, checker.ImpactNames()) {
 		names = append(names, string(known))
 	}
 	completeFlag(command, "property", names...)

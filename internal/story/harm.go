@@ -8,6 +8,7 @@ import (
 
 	"muster/internal/base/facts"
 	"muster/internal/base/verdict"
+	"muster/internal/base/words"
 	"muster/internal/story/claim"
 )
 
@@ -26,6 +27,10 @@ type harm struct {
 	rank   rank
 	// weight orders harms of one rank by severity.
 	weight time.Duration
+	// topic separates the harms of one rank that are not repetitions of each other. repeats says how often the harm
+	// occurred, if that was more than once.
+	topic   string
+	repeats []clause
 	// decisive is set if the evidence of a violation is part of it.
 	decisive bool
 }
@@ -36,13 +41,20 @@ type rank int
 const (
 	liveMissing rank = iota
 	liveExpired
+	// deadOverdue is a dead instance that outlasted the registry's bounds, and deadListed one that did not.
+	deadOverdue
 	allCallsFailed
+	// leaderDeposed is an election that no fault of the leader forced, and leaderLost one that a fault did.
+	leaderDeposed
 	someCallsFailed
 	liveUnhealthy
 	heartbeatsFailed
 	staleLists
+	deadListed
+	leaderLost
+	// nodeFailed is what a user expects of a fault: the calls to its node fail.
 	nodeFailed
-	// unranked is what no summary mentions, such as the expiry of a dead client.
+	// unranked is what no summary mentions, such as the nodes' logging the expiry of a dead client.
 	unranked
 )
 
@@ -58,11 +70,12 @@ func (h harm) shows(e verdict.Evidence) bool {
 // maxHarms is how many harms of one kind a story describes. It counts the others.
 const maxHarms = 3
 
-// harmsOf returns what clients suffered: first what a violation belongs to, then wrong lists, then outages. An expiry
-// precedes the wrong lists that it caused, unless the client was dead.
+// harmsOf returns what clients suffered: first what a violation belongs to, then wrong lists, then outages, elections
+// and deaths. An expiry precedes the wrong lists that it caused, unless the client was dead.
 func harmsOf(d *diagnosis, violations []verdict.Evidence) []harm {
 	wrongly, rightly := expiryHarms(d.in)
-	all := slices.Concat(wrongly, listHarms(d.in, violations), outageHarms(d), silenceHarms(d.in), rightly)
+	all := slices.Concat(wrongly, listHarms(d.in, violations), outageHarms(d), electionHarms(d.in),
+		deathHarms(d.in, violations), rightly)
 	var decisive, others []harm
 	for _, h := range all {
 		if h.decisive {
@@ -78,6 +91,7 @@ func harmsOf(d *diagnosis, violations []verdict.Evidence) []harm {
 func worst(all []harm) []harm {
 	byTime := func(a, b harm) int { return cmp.Compare(a.span.From, b.span.From) }
 	slices.SortStableFunc(all, byTime)
+	noteRepeats(all)
 	if len(all) <= maxHarms+1 {
 		return all
 	}
@@ -101,7 +115,29 @@ func worst(all []harm) []harm {
 		during.To, periods = max(during.To, h.span.To), append(periods, facts.Between(h.span.From, h.span.To))
 	}
 	lesser := claim.Lesser{Like: others[0].clauses[0].claim, Episodes: len(others), During: during}
-	return append(described, newHarm(unranked, during, stating(lesser, "the episodes: "+strings.Join(periods, ", "))))
+	return append(described, newHarm(unranked, during, stating(lesser, citeEpisodes(periods))))
+}
+
+// noteRepeats gives each harm that occurred more than once a clause that says how often. The harms must be in order.
+func noteRepeats(all []harm) {
+	ofTopic, _ := facts.Grouped(all, func(h harm) string { return h.topic }, strings.Compare)
+	for i := range all {
+		same := ofTopic[all[i].topic]
+		if len(same) == 1 {
+			continue
+		}
+		var repeated claim.Repeated
+		var periods []string
+		for _, h := range same {
+			repeated, periods = append(repeated, h.span), append(periods, facts.Between(h.span.From, h.span.To))
+		}
+		all[i].repeats = []clause{stating(repeated, citeEpisodes(periods))}
+	}
+}
+
+func citeEpisodes(periods []string) string {
+	const maxLength = 500
+	return "the episodes: " + words.Truncated(strings.Join(periods, ", "), maxLength)
 }
 
 // episode is a series of things that overlap or nearly do.

@@ -48,7 +48,9 @@ func outageHarms(d *diagnosis) []harm {
 		for _, o := range further(byKind[kind]) {
 			failed := o.Among(byKind[kind])
 			outage := claim.Outage{During: o.Span, Kind: kind, Clients: distinct(failed, clientOf), Of: users}
-			ofKinds = append(ofKinds, d.outageHarm(someCallsFailed, outage, failed))
+			h := d.outageHarm(someCallsFailed, outage, failed)
+			h.topic = string(kind)
+			ofKinds = append(ofKinds, h)
 		}
 	}
 	byNode, nodes := facts.Grouped(calls, func(o *model.Operation) string { return o.Invoked.Node }, strings.Compare)
@@ -56,7 +58,7 @@ func outageHarms(d *diagnosis) []harm {
 	for _, node := range words.SortedNames(nodes) {
 		for _, o := range further(byNode[node]) {
 			h := d.outageHarm(nodeFailed, claim.Outage{During: o.Span, Node: node}, o.Among(byNode[node]))
-			h.nodes = []string{node}
+			h.nodes, h.topic = []string{node}, node
 			ofNodes = append(ofNodes, h)
 		}
 	}
@@ -111,6 +113,9 @@ func (d *diagnosis) heartbeatHarms(
 		missed.Clients, missed.Causes = distinct(failed, clientOf), d.causesOf(failed)
 		h := newHarm(heartbeatsFailed, e.span, stating(missed, citeCalls(failed)))
 		h.explained = missed.Causes[0].State != ""
+		if cause := missed.Causes[0]; cause.State == claim.Down && cause.Peer == "" {
+			h.rank, h.weight = nodeFailed, facts.Never // it says more than that calls to that node failed
+		}
 		all = append(all, h)
 	}
 	return all

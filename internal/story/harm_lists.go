@@ -11,6 +11,7 @@ import (
 	"muster/internal/base/words"
 	"muster/internal/story/claim"
 	"muster/model"
+	"muster/model/run"
 )
 
 // flawRanks holds the classes of flaws, in the order in which a story has them.
@@ -26,20 +27,16 @@ var flawRanks = []struct {
 func listHarms(in Input, violations []verdict.Evidence) (all []harm) {
 	for _, flaws := range flawRanks {
 		lapses := slices.DeleteFunc(slices.Clone(in.Lists.Lapses), func(l facts.Lapse) bool {
-			return l.Flaw.Class() != flaws.class
+			return !l.Late || l.Flaw.Class() != flaws.class
 		})
 		var harms []harm
 		for _, e := range episodesOf(lapses, in.Bounds.Sync, func(l facts.Lapse) span { return l.Span }) {
 			h := newHarm(flaws.rank, e.span, slices.Concat(
 				[]clause{stating(wrongLists(in, e), citeLapses(e.parts, in.Bounds))},
 				whichInstances(in, e), remaining(e.parts), whoGotThem(e.parts))...)
-			h.weight, h.lapses = 0, e.parts
-			h.decisive = slices.ContainsFunc(violations, h.shows)
-			for _, l := range e.parts {
-				h.weight += l.Span.Length()
-				if !l.Lists[0].Pushed() && !slices.Contains(h.nodes, l.Holder) {
-					h.nodes = append(h.nodes, l.Holder)
-				}
+			h.consistsOf(e.parts, violations)
+			if cause := rareHeartbeats(in, e.parts[0]); cause != nil {
+				h.clauses, h.circumstances, h.explained = slices.Insert(h.clauses, 1, cause...), cause, true
 			}
 			harms = append(harms, h)
 		}
@@ -52,6 +49,30 @@ func listHarms(in Input, violations []verdict.Evidence) (all []harm) {
 		}
 	}
 	return all
+}
+
+// consistsOf sets what follows from the wrong lists of a harm.
+func (h *harm) consistsOf(lapses []facts.Lapse, violations []verdict.Evidence) {
+	h.weight, h.lapses = 0, lapses
+	h.decisive = slices.ContainsFunc(violations, h.shows)
+	for _, l := range lapses {
+		h.weight += l.Span.Length()
+		if l.Late && !l.Lists[0].Pushed() && !slices.Contains(h.nodes, l.Holder) {
+			h.nodes = append(h.nodes, l.Holder)
+		}
+	}
+}
+
+// rareHeartbeats returns the cause of a lapse if it is that the load's heartbeats are too far apart.
+func rareHeartbeats(in Input, l facts.Lapse) []clause {
+	c := claim.RareHeartbeats{Every: in.HeartbeatInterval, Limit: in.Bounds.UnhealthyAfter}
+	if c.Removes = l.Flaw == facts.FlawMissing; c.Removes {
+		c.Limit = in.Bounds.RemovedAfter
+	}
+	if l.Flaw > facts.FlawUnhealthy || c.Every < c.Limit {
+		return nil
+	}
+	return []clause{stating(c, "load.heartbeat_interval and the bounds in "+run.RunFile)}
 }
 
 // lapseShows reports whether a piece of evidence is about the lapse.
@@ -138,7 +159,7 @@ func whoGotThem(lapses []facts.Lapse) (clauses []clause) {
 	var lookUps, empty []*view
 	for _, l := range lapses {
 		for _, v := range l.Lists {
-			if v.Call != model.Query && (!v.Pushed() || v.Sampled) || seen[v] {
+			if !v.Received() || seen[v] {
 				continue
 			}
 			seen[v] = true
@@ -182,7 +203,7 @@ func emptyLists(empty []*view) clause {
 // noneMissing says so if there were live instances, and no list lacked one.
 func noneMissing(in Input) []clause {
 	live := in.Lists.LiveDuring(span{From: 0, To: facts.Never})
-	lacks := func(l facts.Lapse) bool { return l.Flaw == facts.FlawMissing }
+	lacks := func(l facts.Lapse) bool { return l.Late && l.Flaw == facts.FlawMissing }
 	if live == 0 || slices.ContainsFunc(in.Lists.Lapses, lacks) {
 		return nil
 	}
@@ -204,13 +225,14 @@ func citeLapses(lapses []facts.Lapse, bounds Bounds) string {
 	l := slices.MaxFunc(lapses, func(a, b facts.Lapse) int { return cmp.Compare(a.Span.Length(), b.Span.Length()) })
 	rule := liveRule(bounds)
 	if l.Flaw >= facts.FlawLingering {
-		rule = fmt.Sprintf("a list other than a linearizable read may be %s behind", words.Bound(bounds.Sync))
+		rule = fmt.Sprintf("a list other than a linearizable read is mentioned once it is %s behind",
+			words.Bound(bounds.Sync))
 	}
 	return fmt.Sprintf("the longest: %s at %s, %s, in %s beginning with %s; %s", l.ID.Key, l.Holder,
 		facts.Between(l.Span.From, l.Span.To), words.Counted(len(l.Lists), "list"), citeView(l.Lists[0]), rule)
 }
 
 func liveRule(bounds Bounds) string {
-	return fmt.Sprintf("an instance is live from %s after its registration until its client deregisters it or dies",
-		words.Bound(bounds.Sync))
+	return fmt.Sprintf("an instance is live from its registration until its client deregisters it or dies, and a "+
+		"delay of up to %s after the registration is not mentioned", words.Bound(bounds.Sync))
 }

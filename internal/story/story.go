@@ -34,6 +34,10 @@ type Input struct {
 	Operations, FairCalls []*model.Operation
 	Ephemeral, Persistent record
 	Lists                 *facts.Lists
+	// Vacancies are the times without a leader since the clients began.
+	Vacancies []facts.Vacancy
+	// HeartbeatInterval is that of the load, or 0 if it is unknown.
+	HeartbeatInterval time.Duration
 }
 
 // Bounds are the fields of checker.Bounds that stories and advice use, with their defaults filled in.
@@ -149,16 +153,20 @@ func Write(in Input, violated []Violation) []Sentence {
 		h := &harms[i]
 		if h.rank != unranked && !h.explained {
 			began := h.span.From
+			if h.rank == deadOverdue { // its cause may come at any time before the removal was due
+				began += in.Bounds.RemovedAfter
+			}
 			h.circumstances = incident{nodes: h.nodes, onset: began, at: began}.circumstances(in, events, began, 1)
 		}
 		suffered = append(suffered, about(AboutClients, h.span.From, h.clauses...))
 	}
 	calls, failedCalls := d.describeCalls()
 	totals := append(noneMissing(in), calls...)
+	var cause []Sentence // the totals say what it cost
 	if len(totals) > 0 {
-		suffered = append(suffered, about(AboutClients, 0, totals...))
+		suffered, cause = append(suffered, about(AboutClients, 0, totals...)), firstFault(events)
 	}
-	summary := summarizeHarms(harms, totals, failedCalls)
+	summary := summarizeHarms(harms, totals, slices.Concat(cause, failedCalls))
 	if f.violated {
 		first := max(0, slices.IndexFunc(violated, func(v Violation) bool { return v.Unexpected }))
 		summary = summarizeViolation(in, violated[first], f.incidents[first], harms, events)
@@ -195,8 +203,8 @@ func describeViolations(in Input, violated []Violation) (sentences []Sentence, f
 				f.suspects = append(f.suspects, other.Node)
 			}
 		}
-		if at := slices.IndexFunc(in.Lists.Lapses, func(l facts.Lapse) bool { return lapseShows(l, e) }); at >= 0 {
-			one.onset = in.Lists.Lapses[at].Span.From
+		if at := slices.IndexFunc(in.Lists.Overdue, func(l facts.Lapse) bool { return lapseShows(l, e) }); at >= 0 {
+			one.onset = in.Lists.Overdue[at].Span.From
 		}
 		var clauses []clause
 		began := e.T

@@ -16,8 +16,8 @@ import (
 )
 
 // summarizeHarms returns the summary of a run without a violation: its two worst harms of different ranks, and the
-// totals. Without such a harm, the most frequent cause of failed calls takes their place.
-func summarizeHarms(harms []harm, totals []clause, failedCalls []Sentence) (summary []Sentence) {
+// totals. Without such a harm, the first two sentences of instead take their place.
+func summarizeHarms(harms []harm, totals []clause, instead []Sentence) (summary []Sentence) {
 	harms = slices.DeleteFunc(slices.Clone(harms), func(h harm) bool { return h.rank == unranked })
 	slices.SortStableFunc(harms, func(a, b harm) int {
 		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(b.weight, a.weight))
@@ -25,7 +25,7 @@ func summarizeHarms(harms []harm, totals []clause, failedCalls []Sentence) (summ
 	harms = slices.CompactFunc(harms, func(a, b harm) bool { return a.rank == b.rank })
 	var cited []string
 	for _, h := range harms[:min(len(harms), 2)] {
-		clauses := []clause{h.clauses[0]}
+		clauses := append([]clause{h.clauses[0]}, h.repeats...)
 		for _, c := range h.circumstances {
 			if !slices.Contains(cited, c.shown) {
 				clauses, cited = append(clauses, c), append(cited, c.shown)
@@ -33,14 +33,24 @@ func summarizeHarms(harms []harm, totals []clause, failedCalls []Sentence) (summ
 		}
 		summary = append(summary, about(AboutSummary, h.span.From, clauses...))
 	}
-	if len(summary) == 0 && len(failedCalls) > 0 {
-		summary = append(summary, failedCalls[0])
-		summary[0].About = AboutSummary
+	if len(summary) == 0 {
+		for _, s := range instead[:min(len(instead), 2)] {
+			s.About = AboutSummary
+			summary = append(summary, s)
+		}
 	}
 	if len(totals) > 0 {
 		summary = append(summary, about(AboutSummary, 0, totals...))
 	}
 	return summary
+}
+
+// firstFault returns the sentence about the first fault that had an effect, if any did.
+func firstFault(events []event) []Sentence {
+	if at := slices.IndexFunc(events, func(h event) bool { return h.role == disturbance }); at >= 0 {
+		return []Sentence{events[at].Sentence}
+	}
+	return nil
 }
 
 // maxSuspects is the number of faults beyond which closeness in time says little about a violation's cause.

@@ -40,10 +40,7 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 	if from.kind == kindNull && !isNumber(into.Type()) {
 		return
 	}
-	if into.Kind() == reflect.Pointer {
-		into.Set(reflect.New(into.Type().Elem()))
-		into = into.Elem()
-	}
+	into = allocated(into)
 	isText := from.kind == kindString || from.plain
 	switch unmarshaler, unmarshals := into.Addr().Interface().(encoding.TextUnmarshaler); {
 	case unmarshals && isText:
@@ -70,6 +67,15 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 		}
 		d.Errorf(path, "got %s, but the value must be %s", d.describe(from), expected(into.Type()))
 	}
+}
+
+// allocated points a pointer at a new value, and returns that. It returns any other value unchanged.
+func allocated(v reflect.Value) reflect.Value {
+	if v.Kind() != reflect.Pointer {
+		return v
+	}
+	v.Set(reflect.New(v.Type().Elem()))
+	return v.Elem()
 }
 
 // truths holds the booleans of JSON and of YAML 1.1.
@@ -165,6 +171,7 @@ func (d *Document) decodeNumber(from *value, into reflect.Value, path string) {
 // decodeDuration decodes a duration such as "15s", or 0. numeric is the key that takes nanoseconds, if there is one.
 func (d *Document) decodeDuration(from *value, into reflect.Value, path, numeric string) {
 	d.at[path] = from.position
+	into = allocated(into)
 	duration, err := time.ParseDuration(strings.ReplaceAll(from.text, " ", ""))
 	switch {
 	case err == nil:
@@ -260,7 +267,7 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 			d.decodeDuration(m.value, target, at, key+nanoseconds)
 		case m.value.kind == kindNumber:
 			d.at[at] = m.value.position
-			d.decodeNumber(m.value, target, at)
+			d.decodeNumber(m.value, allocated(target), at)
 		default:
 			d.at[at] = m.value.position
 			d.Errorf(at, `got %s, but the value must be a number of nanoseconds, or a string such as "15s" under the `+

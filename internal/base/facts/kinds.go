@@ -1,6 +1,10 @@
 package facts
 
-import "muster/model"
+import (
+	"strings"
+
+	"muster/model"
+)
 
 // Kind is a class of operations that is counted and measured separately.
 type Kind string
@@ -17,6 +21,14 @@ const (
 	StoreWrite Kind = "store_write"
 	StoreRead  Kind = "store_read"
 )
+
+// Noun names one operation of the kind: "persistent write".
+func (k Kind) Noun() string {
+	if k == Heartbeat {
+		return "heartbeat"
+	}
+	return strings.ReplaceAll(string(k), "_", " ")
+}
 
 // Kinds lists them all in the order in which reports show them.
 var Kinds = []Kind{

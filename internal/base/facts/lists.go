@@ -2,6 +2,7 @@ package facts
 
 import (
 	"slices"
+	"time"
 
 	"muster/model"
 )
@@ -16,8 +17,9 @@ const (
 	// A live ephemeral instance is absent, or is listed as unhealthy.
 	FlawMissing
 	FlawUnhealthy
-	// An ephemeral instance is listed although it was deregistered, or its client has long been silent.
+	// An ephemeral instance is listed although it was deregistered, or although its client is dead.
 	FlawLingering
+	FlawDead
 	// A persistent instance is absent, is listed although it was deregistered, or has an older version.
 	FlawLost
 	FlawUndeleted
@@ -27,11 +29,13 @@ const (
 // Class returns FlawLost for all flaws of persistent instances, and any other flaw unchanged.
 func (f Flaw) Class() Flaw { return min(f, FlawLost) }
 
-// Lapse is a period in which the lists of a node or subscriber had one class of flaw for one instance. It begins with
-// the first such list. It ends with the next correct one, or else with the last flawed one.
+// Lapse is a period in which the lists of a node or subscriber had one class of flaw for one instance. It ends with the
+// next correct list, or else with the last flawed one. It begins with the first flawed list, or with the write or the
+// death that the lists failed to follow.
 //
 //	lists   ok   ok   flawed   flawed   flawed   ok   ok
 //	lapse             [==========================]
+//	write          ^==============================]
 type Lapse struct {
 	// Flaw is the flaw of the last list.
 	Flaw Flaw
@@ -39,6 +43,11 @@ type Lapse struct {
 	// Holder is the node or subscriber.
 	Holder string
 	Span   Span
+	// Since is when the first list's state became wrong: the acknowledgement of a write, or a dead client's last sign
+	// of life. It is before Span.From if the holder had a correct list in between, or none at all.
+	Since time.Duration
+	// Late is set if the flaw outlasted the time that the registry may take to follow a write or a death.
+	Late bool
 	// ToTheEnd is set if the holder's last list, at the end of the run, was still flawed.
 	ToTheEnd bool
 	Lists    []*View
@@ -46,8 +55,14 @@ type Lapse struct {
 
 // Lists holds what clients saw of each instance.
 type Lists struct {
-	// Lapses are sorted by their beginning.
-	Lapses []Lapse
+	// Lapses are sorted by their beginning. Overdue are their parts after the time that the registry may take, in which
+	// a dead instance has FlawLingering.
+	Lapses, Overdue []Lapse
+	// DeadHealthy are the periods in which an instance with a dead client or server was listed as healthy.
+	DeadHealthy []Lapse
+	// Deaths and Deregistrations count those of the ephemeral instances in listed services, and ServersDown the outages
+	// of the servers of persistent ones.
+	Deaths, Deregistrations, ServersDown int
 	// Live holds the periods in which each ephemeral instance must be listed, sorted and disjoint.
 	Live map[InstanceID][]Span
 	// Owners maps each ephemeral instance to the client that first registered it.

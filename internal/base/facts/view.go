@@ -32,6 +32,9 @@ type View struct {
 // Pushed reports whether a view is a subscriber's.
 func (v View) Pushed() bool { return v.Node == v.Client }
 
+// Received reports whether a client other than an observer got the list at that moment: in a look-up or a push.
+func (v View) Received() bool { return v.Call == model.Query || v.Pushed() && !v.Sampled }
+
 // During returns the period in which a view was taken.
 func (v View) During() Span { return Span{v.Asked, v.Answered} }
 

@@ -85,6 +85,7 @@ const (
 	CauseAssertion       Cause = "assertion"
 	CauseDeadlock        Cause = "deadlock"
 	CauseLeak            Cause = "leak"
+	CauseOverLimit       Cause = "over-limit"
 	CauseTooShort        Cause = "too-short"
 	CauseLoadStopped     Cause = "load-stopped"
 	CauseFaultRemains    Cause = "fault-remains"

@@ -127,6 +127,7 @@ func (s *subject) Controls(reduced candidate) (controls []diagnose.Control[cases
 func (s *subject) Checks(reduced candidate) []diagnose.Check {
 	check := func(name string, scenario scenarios.Scenario) diagnose.Check {
 		scenario.Expect, scenario.Sometimes = s.failure.Scenario.Expect, nil
+		scenario.Objectives = s.failure.Scenario.Objectives
 		return diagnose.Check{Case: name, Run: func(ctx context.Context, seed uint64) (diagnose.Run, error) {
 			stage := s.forks.NewStage()
 			running, err := scenarios.Begin(ctx, stage, scenario, seed, scenarios.NoFolder)

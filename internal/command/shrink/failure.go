@@ -110,6 +110,9 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 		scenario.Command, scenario.Seed = "", &f.Run.Seed
 	}
 	scenario.Sometimes, scenario.Expect = nil, scenarios.Expect{f.Property: checker.Holds}
+	if scenario.Objectives = scenario.Objectives.Only(f.Property); scenario.Objectives != (checker.Objectives{}) {
+		scenario.Expect = scenarios.Expect{checker.Running: checker.Holds} // a file without any gets the defaults
+	}
 	return scenario
 }
 

@@ -196,8 +196,7 @@ func describe(result runner.Result) string {
 	}
 	var verdicts []string
 	for _, v := range summary.Unexpected() {
-		verdicts = append(verdicts,
-			fmt.Sprintf("%s is %s, expected %s: %s", v.Property, v.Outcome, v.Expected, v.Reason))
+		verdicts = append(verdicts, fmt.Sprintf("%s is %s: %s", v.Property, v.WordAndExpected(), v.Reason))
 	}
 	passed := "as expected"
 	if summary.Unchecked() {

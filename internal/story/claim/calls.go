@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/internal/base/facts"
@@ -33,7 +32,7 @@ type Outage struct {
 }
 
 func (c Outage) String() string {
-	which, who := kindNoun(c.Kind), ""
+	which, who := cmp.Or(c.Kind.Noun(), "call"), ""
 	if c.Node != "" {
 		which += " to " + c.Node
 	}
@@ -62,14 +61,6 @@ func (c MissedHeartbeats) String() string {
 	}
 	return fmt.Sprintf("The heartbeats of %s failed for up to %s, %s: %s.",
 		who, words.Tenths(c.Longest), amid(c.During), c.Causes.describe())
-}
-
-// kindNoun names one call of a kind, or of any kind.
-func kindNoun(kind facts.Kind) string {
-	if kind == facts.Heartbeat {
-		return "heartbeat"
-	}
-	return cmp.Or(strings.ReplaceAll(string(kind), "_", " "), "call")
 }
 
 // State is the reason why a machine could not serve.

@@ -23,6 +23,32 @@ func (c Logged) String() string {
 	return fmt.Sprintf("%s %s at %s.", c.Node, c.Did, words.Tenths(c.At))
 }
 
+// Leaderless states that a leader lost its role, and when the next was elected.
+type Leaderless struct {
+	facts.Vacancy
+	// Returned are other nodes that came back from a fault at ReturnedAt, shortly before.
+	Returned   []string
+	ReturnedAt time.Duration
+}
+
+func (c Leaderless) String() string {
+	text := fmt.Sprintf("The leader %s was deposed at %s", c.Old, words.Tenths(c.Span.From))
+	if c.Forced {
+		text = fmt.Sprintf("The cluster lost its leader %s at %s", c.Old, words.Tenths(c.Span.From))
+	} else if len(c.Returned) > 0 {
+		text += fmt.Sprintf(", %s after %s returned", words.Tenths(c.Span.From-c.ReturnedAt), words.SomeOf(c.Returned))
+	}
+	switch c.New {
+	case "":
+		return text + ", and nobody was elected until the end."
+	case c.Old:
+		return fmt.Sprintf("%s, and %s was elected again at %s (%s without a leader).",
+			text, c.New, words.Tenths(c.Span.To), words.Tenths(c.Span.Length()))
+	}
+	return fmt.Sprintf("%s, and %s was elected at %s (%s without a leader).",
+		text, c.New, words.Tenths(c.Span.To), words.Tenths(c.Span.Length()))
+}
+
 // Omitted counts the events that a story does not describe.
 type Omitted struct {
 	During  facts.Span

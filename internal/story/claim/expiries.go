@@ -64,9 +64,51 @@ func (c FellSilent) String() string {
 	return fmt.Sprintf("%s fell silent %s.", words.SomeOf(c.Clients), amid(c.During))
 }
 
-// Outlived states the longest time for which a node listed an instance of a silent client.
-type Outlived struct{ For time.Duration }
+// DeadListed states for how long the instances of clients that died together stayed listed. All times count from a
+// client's last sign of life.
+type DeadListed struct {
+	Clients   []string
+	Instances int
+	// Longest runs from a last sign of life until the last list of that instance was corrected, or until the end.
+	Longest  facts.Span
+	ToTheEnd bool
+	// AtNodes and AtSubscribers are the longest times in the lists of each. Healthy is the longest as healthy.
+	AtNodes, AtSubscribers, Healthy time.Duration
+}
 
-func (c Outlived) String() string {
-	return fmt.Sprintf("Nodes listed a silent instance for up to %s.", words.Tenths(c.For))
+func (c DeadListed) String() string {
+	subject, about, until := "The instance of "+words.SomeOf(c.Clients), "", words.Tenths(c.Longest.To)
+	if c.Instances > 1 {
+		subject, about = fmt.Sprintf("%d instances of %s", c.Instances, words.SomeOf(c.Clients)), "up to "
+	}
+	if c.ToTheEnd {
+		until = "the end"
+	}
+	longest := words.Tenths(c.Longest.Length())
+	text := fmt.Sprintf("%s stayed listed for %s%s after the client's last sign of life (%s to %s)",
+		subject, about, longest, words.Tenths(c.Longest.From), until)
+	if nodes, subscribers := words.Tenths(c.AtNodes), words.Tenths(c.AtSubscribers); c.AtNodes > 0 &&
+		c.AtSubscribers > 0 && (c.AtNodes-c.AtSubscribers).Abs() >= facts.Noticeable {
+		text += fmt.Sprintf(": %s at nodes and %s at subscribers", nodes, subscribers)
+	}
+	if healthy := words.Tenths(c.Healthy); healthy != longest {
+		return fmt.Sprintf("%s, and as healthy for %s.", text, healthy)
+	}
+	return text + ", always as healthy."
+}
+
+// RareHeartbeats states that clients send their heartbeats too seldom for the registry.
+type RareHeartbeats struct {
+	// Limit is the age at which nodes remove an instance if Removes is set, and else mark it as unhealthy.
+	Every, Limit time.Duration
+	Removes      bool
+}
+
+func (c RareHeartbeats) String() string {
+	does := "mark an instance as unhealthy"
+	if c.Removes {
+		does = "remove an instance"
+	}
+	return fmt.Sprintf("Clients send a heartbeat only every %s, and nodes %s after %s without one.",
+		words.Bound(c.Every), does, words.Bound(c.Limit))
 }

@@ -24,7 +24,7 @@ func describeClass(class facts.Flaw) (noun, state string) {
 	case facts.FlawLost:
 		return "persistent instance", "stale"
 	case facts.FlawLingering:
-		return "deregistered or dead instance", states[class]
+		return "deregistered instance", states[class]
 	}
 	return "live instance", states[class]
 }

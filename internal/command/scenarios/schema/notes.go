@@ -59,8 +59,16 @@ func withDefault(says string, value any) note {
 	return note{says: fmt.Sprintf("%s The default is %v.", says, value)}
 }
 
+// withObjectives adds the notes of the objectives, which package checker defines.
+func withObjectives(all map[string]note) map[string]note {
+	for _, name := range checker.ImpactNames() {
+		all["objectives."+string(name)] = note{says: "The limit on " + checker.ImpactMeaning(name) + "."}
+	}
+	return all
+}
+
 // notes holds a note for each field, by path.
-var notes = map[string]note{
+var notes = withObjectives(map[string]note{
 	"name": {pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
 		says: "Lower-case letters, digits and single hyphens. It must differ from the catalog's names. Random choices " +
 			"depend on the name as well as the seed.", usual: "the file's name"},
@@ -82,6 +90,7 @@ var notes = map[string]note{
 		positive: true, keys: words(checker.Properties...),
 		values: words(checker.Holds, checker.Violated, checker.Undecided),
 		says:   "The expected outcome of each property that is to be judged."},
+	"objectives": {says: "Limits on what clients experience. A run that exceeds one fails, whatever the cause."},
 	"bounds": {says: "The times and counts that checkers allow."},
 	"sometimes": {values: words(checker.Conditions()...),
 		says: "Conditions that must occur at least once for `exercised` to hold."},
@@ -315,4 +324,4 @@ var notes = map[string]note{
 		"expected property needs must reach a tenth of it.", bounds.MinOperations),
 	"bounds.linearize": withDefault("The wall time that the search for an order of one service's operations may take.",
 		bounds.Linearize),
-}
+})

@@ -1,0 +1,132 @@
+package checker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/internal/base/words"
+	"muster/model"
+)
+
+// This file measures the impacts that the clients' calls show.
+
+// callsByKind returns the clients' calls of some kinds, by kind. It omits those that had just been sent when the run ended.
+func callsByKind(in Input, calls []*model.Operation, kinds []Kind) map[Kind][]*model.Operation {
+	end, of := endOf(in), map[Kind][]*model.Operation{}
+	for _, o := range calls {
+		kind, ok := KindOf(o.Invoked)
+		cutShort := o.Completed.Phase == model.Unknown && o.Completed.T >= end && end-o.Invoked.T < facts.Noticeable
+		if ok && slices.Contains(kinds, kind) && !cutShort {
+			of[kind] = append(of[kind], o)
+		}
+	}
+	return of
+}
+
+func noCalls(noun string) doubt {
+	advice := "set load.operations_per_second above 0, and load.read_share between 0 and 1"
+	if noun == "heartbeat" {
+		advice = "set load.ephemeral_clients"
+	}
+	return doubtf(CauseNothingToJudge, "clients sent no %s that shows it; to decide it, %s", noun, advice)
+}
+
+// outageOf measures the longest Window of some kinds of calls. Writes include those of the failover probe.
+func outageOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
+	return func(in Input, i *Impact) doubt {
+		series := callsByKind(in, slices.DeleteFunc(slices.Clone(in.operations()), stalledClient(in)), kinds)
+		all := [][]*model.Operation{}
+		for _, kind := range kinds {
+			all = append(all, series[kind])
+		}
+		if slices.Contains(kinds, PersistentWrite) {
+			all = append(all, in.index.probes)
+		}
+		var lastCall time.Duration
+		for _, calls := range all {
+			var lastSuccess time.Duration
+			for _, o := range calls {
+				if lastCall = max(lastCall, o.Invoked.T); o.Completed.Phase == model.OK {
+					lastSuccess = max(lastSuccess, o.Completed.T)
+				}
+			}
+			for _, w := range unavailability(calls).Windows {
+				from, to := fromMilliseconds(w.From), fromMilliseconds(w.To)
+				i.AtLeast = i.AtLeast || w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
+				i.raise(to-from, func() Evidence {
+					return Evidence{T: from, Text: fmt.Sprintf("no %s succeeded from %s to %s",
+						nounFor(calls[0]), words.Tenths(from), words.Tenths(to))}
+				})
+			}
+		}
+		// Calls that end before the first fault, such as the registrations of an idle load, cannot show an outage.
+		if faults, _ := facts.FaultsByEffect(in.Plan); lastCall == 0 || len(faults) > 0 && lastCall < faults[0].At {
+			return noCalls(noun)
+		}
+		return doubt{}
+	}
+}
+
+// nounFor names the kind of a call.
+func nounFor(o *model.Operation) string {
+	kind, ok := KindOf(o.Invoked)
+	if !ok {
+		return "write of the failover probe"
+	}
+	return kind.Noun()
+}
+
+func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
+
+// slowestOf measures the highest 99th percentile of some kinds of calls.
+func slowestOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
+	return func(in Input, i *Impact) doubt {
+		series, why := callsByKind(in, in.operations(), kinds), noCalls(noun)
+		for _, kind := range kinds {
+			calls := slices.DeleteFunc(series[kind], func(o *model.Operation) bool {
+				return o.Completed.Phase != model.OK
+			})
+			if len(calls) == 0 {
+				continue
+			}
+			took := func(o *model.Operation) time.Duration { return o.Completed.T - o.Invoked.T }
+			slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(took(a), took(b)) })
+			o := percentile(calls, 99)
+			i.raise(took(o), func() Evidence {
+				return callEvidence(o, "that is the latency of the %s of %s at %s, among %d",
+					kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T), len(calls))
+			})
+			why = doubt{}
+		}
+		return why
+	}
+}
+
+func callEvidence(o *model.Operation, format string, arguments ...any) Evidence {
+	return Evidence{
+		T: o.Invoked.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
+		Text: fmt.Sprintf(format, arguments...),
+	}
+}
+
+// failuresOf counts the calls of some kinds that did not succeed.
+func failuresOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
+	return func(in Input, i *Impact) doubt {
+		series, why := callsByKind(in, in.operations(), kinds), noCalls(noun)
+		for _, kind := range kinds {
+			for _, o := range series[kind] {
+				if why = (doubt{}); o.Completed.Phase == model.OK {
+					continue
+				}
+				if i.Value++; i.Worst == nil || o.Invoked.T < i.Worst.T {
+					i.Worst = new(callEvidence(o, "the first was the %s of %s at %s",
+						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T)))
+				}
+			}
+		}
+		return why
+	}
+}

@@ -1,0 +1,208 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/model"
+	"muster/model/run"
+)
+
+// life holds the periods in which an ephemeral instance is live, deregistered and dead, as its client sees it. The
+// spans of each are sorted and disjoint.
+type life struct{ live, gone, dead []span }
+
+// rule judges lists by the periods.
+func (l life) rule(id instanceID) flawRule {
+	find := finder(id.Key)
+	return func(v *view) facts.Flaw {
+		switch listed := find(v); {
+		case listed == nil && facts.Within(l.live, v.Asked, v.Answered):
+			return facts.FlawMissing
+		case listed == nil:
+		case !listed.Healthy && facts.Within(l.live, v.Asked, v.Answered):
+			return facts.FlawUnhealthy
+		case facts.Within(l.gone, v.Asked, v.Answered):
+			return facts.FlawLingering
+		case facts.Within(l.dead, v.Asked, v.Answered):
+			return facts.FlawDead
+		}
+		return facts.FlawNone
+	}
+}
+
+// periodOf returns the period that makes a flawed list wrong.
+func (l life) periodOf(v *view) span {
+	for _, periods := range [][]span{l.gone, l.dead, l.live} {
+		if facts.Within(periods, v.Asked, v.Answered) {
+			return span{From: v.Asked, To: v.Asked}.Among(periods)[0]
+		}
+	}
+	return v.During()
+}
+
+// heartbeatAttempts returns when clients sent the heartbeats of each instance, in order. Failed ones count too.
+func heartbeatAttempts(in Input) map[instanceID][]time.Duration {
+	attempts := map[instanceID][]time.Duration{}
+	for _, o := range in.operations() {
+		if o.Invoked.Call == model.Heartbeat && o.Invoked.Instance != nil {
+			id := instanceID{Service: o.Invoked.Service, Key: inCluster(*o.Invoked.Instance).Key()}
+			attempts[id] = append(attempts[id], o.Invoked.T)
+		}
+	}
+	return attempts
+}
+
+// deregistrationAttempts returns when clients tried to deregister each ephemeral instance, in order. Failed attempts
+// count too, because the client has then stopped its heartbeats.
+func deregistrationAttempts(in Input) map[instanceID][]span {
+	attempts := map[instanceID][]span{}
+	for _, o := range in.operations() {
+		if o.Invoked.Call == model.Deregister && o.Invoked.Ephemeral && o.Invoked.Instance != nil {
+			a := actionOf(o)
+			attempts[a.ID] = append(attempts[a.ID], span{From: a.Invoked, To: a.Returned})
+		}
+	}
+	return attempts
+}
+
+// clientAbsences returns the periods in which each client was dead: silent, or on a machine that was down. A client
+// that is paused or cut off is alive.
+func clientAbsences(in Input, end time.Duration) map[string][]span {
+	absent := facts.Silences(in.History, end)
+	stops := slices.DeleteFunc(workloadStops(in), func(s run.Injection) bool { return !facts.NeedsBoot(s.Kind) })
+	if len(stops) == 0 {
+		return absent
+	}
+	_, clients := facts.Grouped(in.operations(), func(o *model.Operation) string { return o.Invoked.Client },
+		strings.Compare)
+	for _, s := range stops {
+		for _, client := range clients {
+			if hitsClient(in.Run, s, client) {
+				absent[client] = append(absent[client], span{From: s.At, To: cmp.Or(s.Until, end)})
+			}
+		}
+	}
+	return absent
+}
+
+// livePeriods returns when an ephemeral instance must be listed: from an allowance after an acknowledged registration
+// until the next attempt to deregister it. An absence of its client interrupts that, until the allowance after the next
+// acknowledged sign of life.
+func livePeriods(actions []action, offs []span, absent map[string][]span, end, allowance time.Duration) []span {
+	registered := map[string][]span{}
+	var offUntil time.Duration
+	for _, a := range actions {
+		if a.Call != model.Register || !a.Acknowledged() {
+			continue
+		}
+		for ; len(offs) > 0 && offs[0].From < a.Invoked; offs = offs[1:] {
+			offUntil = max(offUntil, offs[0].To)
+		}
+		period := span{From: a.Returned + allowance, To: end}
+		if len(offs) > 0 {
+			period.To = offs[0].From
+		}
+		if offUntil <= a.Invoked && period.Length() > 0 {
+			registered[a.Client] = append(registered[a.Client], period)
+		}
+	}
+	var live []span
+	for client, periods := range registered {
+		var excused []span
+		for _, s := range absent[client] {
+			excused = append(excused, span{From: s.From, To: heardAgain(actions, s.To) + allowance})
+		}
+		for _, period := range joined(periods) {
+			live = append(live, period.Without(joined(excused))...)
+		}
+	}
+	return joined(live)
+}
+
+// gonePeriods returns when an ephemeral instance is deregistered: from an allowance after an acknowledged
+// deregistration until the next registration.
+func gonePeriods(actions []action, end, allowance time.Duration) (gone []span) {
+	next := 0 // the first registration that was not over before the deregistration
+	for _, a := range actions {
+		if a.Call != model.Deregister || !a.Acknowledged() {
+			continue
+		}
+		for next < len(actions) && (actions[next].Call != model.Register || actions[next].Returned <= a.Invoked) {
+			next++
+		}
+		period := span{From: a.Returned + allowance, To: end}
+		if next < len(actions) {
+			period.To = actions[next].Invoked
+		}
+		if period.Length() > 0 {
+			gone = append(gone, period)
+		}
+	}
+	return gone
+}
+
+// expiredPeriods returns when the client of an instance has been absent for so long that the instance must be gone.
+func expiredPeriods(actions []action, absent []span, bounds Bounds) (gone []span) {
+	for _, s := range absent {
+		due := span{From: s.From + bounds.RemovedAfter + bounds.ExpirySlack, To: s.To}
+		if last := lastSign(actions, s.To-1); last != nil && last.Invoked <= s.From && due.Length() > 0 {
+			gone = append(gone, due)
+		}
+	}
+	return gone
+}
+
+// deadPeriods returns when an instance has no living client, although it is not known to be deregistered. That is so
+// during the client's absences, counted from the last heartbeat that it sent, and after a deregistration that failed.
+// Without heartbeats, an absence counts from its start.
+func deadPeriods(actions []action, absent, offs []span, heartbeats []time.Duration, gone []span, end time.Duration,
+) (dead []span) {
+	for _, s := range absent {
+		last := lastSign(actions, s.To-1)
+		if last == nil || last.Invoked > s.From || facts.Within(gone, s.From, s.From) {
+			continue
+		}
+		if sent, _ := slices.BinarySearch(heartbeats, s.From+1); sent > 0 {
+			s.From = max(heartbeats[sent-1], last.Invoked)
+		}
+		dead = append(dead, s)
+	}
+	for _, off := range offs {
+		if facts.Within(gone, off.To, off.To) || lastSign(actions, off.From) == nil {
+			continue
+		}
+		left, later := span{From: off.To, To: end}, actions[facts.Sent(actions, off.From):]
+		if next := slices.IndexFunc(later, facts.SignOfLife); next >= 0 {
+			left.To = later[next].Invoked
+		}
+		dead = append(dead, left.Without(gone)...)
+	}
+	return joined(dead)
+}
+
+// heardAgain returns when the registry first answered a sign of life of an instance after a moment; far in the future
+// if it did not.
+func heardAgain(actions []action, after time.Duration) time.Duration {
+	first := never / 2 // so that adding a bound does not overflow
+	for _, a := range actions[facts.Sent(actions, after-1):] {
+		if a.Invoked >= first {
+			break
+		}
+		if facts.SignOfLife(a) && a.Acknowledged() {
+			first = min(first, a.Returned)
+		}
+	}
+	return first
+}
+
+// disabled reports whether any write disabled the instance, or registered it as unhealthy.
+func disabled(actions []action) bool {
+	return slices.ContainsFunc(actions, func(a action) bool {
+		return a.Call == model.Update && !a.Instance.Enabled ||
+			a.Call == model.Register && !(a.Instance.Enabled && a.Instance.Healthy)
+	})
+}

@@ -1,0 +1,43 @@
+package story
+
+import (
+	"slices"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/internal/story/claim"
+	"muster/model/run"
+)
+
+// electionHarms describes the times without a leader.
+func electionHarms(in Input) []harm {
+	var forced, others []harm
+	for _, v := range in.Vacancies {
+		c := claim.Leaderless{Vacancy: v}
+		if !v.Forced {
+			c.Returned, c.ReturnedAt = returnedBefore(in, v)
+		}
+		h := newHarm(leaderLost, span{From: v.Span.From, To: min(v.Span.To, in.End)},
+			stating(c, "the events "+run.EventRaftState+" in the nodes' logs, and the faults in "+run.PlanFile))
+		if h.explained = len(c.Returned) > 0; v.Forced {
+			forced = append(forced, h)
+		} else {
+			h.rank = leaderDeposed
+			others = append(others, h)
+		}
+	}
+	return append(worst(others), worst(forced)...)
+}
+
+// returnedBefore returns the other nodes that came back from a fault shortly before a leader lost its role, and when.
+func returnedBefore(in Input, v facts.Vacancy) (nodes []string, at time.Duration) {
+	faults, _ := facts.FaultsByEffect(in.Plan)
+	for _, s := range faults {
+		away := s.Kind.Fault().Stops || s.Kind == run.KindIsolate
+		recent := span{From: max(at+1, v.Span.From-in.Bounds.Sync), To: v.Span.From}
+		if away && recent.Holds(s.Until) && facts.HitsNode(in.Run, s) && !slices.Contains(s.Machines, v.Old) {
+			nodes, at = s.Machines, s.Until
+		}
+	}
+	return nodes, at
+}
