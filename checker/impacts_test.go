@@ -5,11 +5,13 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/story"
 	"muster/model"
 	"muster/model/run"
 )
@@ -261,5 +263,38 @@ func TestEachImpactHasAnObjective(t *testing.T) {
 		require.True(t, set, "0 is a limit")
 		require.Equal(t, o, o.Only(kind.name))
 		require.Zero(t, o.Only(NoLoss))
+	}
+}
+
+func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {
+	a, b := instance(1, "1"), instance(2, "1")
+	// n1 is down from 20 s to 60 s, and refuses its polls.
+	down := func(leader string) *sketch {
+		return ephemeralSketch(100).registers("e1", a, 1, 1.1).becomes(0.5, leader, "leader").
+			fault(run.KindKill, 20, 60).rejectsPolls("n1", 20, 60, 0.5).observes("n1", 60, 100, a)
+	}
+	flapping := ephemeralSketch(100).registers("e1", a, 1, 1.1)
+	flapping.in.Run.Details = []byte(`{"load": {"beat_interval_ns": 20000000000}}`)
+	for from := 2.0; from < 80; from += 20 {
+		flapping.observes("n1", from, from+15, a).observes("n1", from+15, from+20, sick(a))
+	}
+	for want, s := range map[string]*sketch{
+		"The leader n2 was deposed at 61.3 s, 1.3 s after n1 returned, and n3 was elected at 62.8 s (1.5 s without a " +
+			"leader). No call to n1": down("n2").observes("n2", 2, 100, a).
+			becomes(61.3, "n2", "follower").becomes(62.8, "n3", "leader"),
+		"The cluster lost its leader n1 at 20.0 s, and n2 was elected at 23.0 s": down("n1").observes("n2", 2, 100, a).
+			becomes(23, "n2", "leader"),
+		"The instance of e2 stayed listed for 31.0 s after the client's last sign of life (17.0 s to 48.0 s), and as " +
+			"healthy for 16.0 s. No call to n1": down("n2").registers("e2", b, 1, 1.1).heartbeats("e2", b, 2, 17).
+			event("e2", model.ClientSilent, 20).
+			observes("n2", 2, 33, a, b).observes("n2", 33, 48, a, sick(b)).observes("n2", 48, 100, a),
+		"From 17.0 s to 22.0 s, 1 live instance was listed as unhealthy at n1, for up to 5.0 s. Such episodes occurred " +
+			"4 times between 17.0 s and 82.0 s, about every 20 s. Clients send a heartbeat only every 20 s, and nodes " +
+			"mark an instance as unhealthy after 15 s without one.": flapping.observes("n1", 82, 90, a),
+		"n1 was paused from 20.0 s to 20.1 s. No list lacked": ephemeralSketch(60).registers("e1", a, 1, 1.1).
+			fault(run.KindPause, 20, 20.1).allObserve(2, 60, a),
+	} {
+		summary := partOf(s, OneLeader, func(s Sentence) bool { return s.About == story.AboutSummary })
+		require.True(t, strings.HasPrefix(summary, want), "%s\ndoes not begin with\n%s", summary, want)
 	}
 }

@@ -84,9 +84,9 @@ func TestTable(t *testing.T) {
 	lines := strings.Split(text.String(), "\n")
 	require.Equal(t, []string{"scenario", "seed", "linear", "local", "durab", "conv", "no-loss", "exp", "lasted",
 		"missing"}, strings.Fields(lines[0]))
-	require.Equal(t, []string{"calm", "7", "✓", "✗", "✓", "–", "–", "–", "60", "s", "n3", "98,", "52", "s"},
+	require.Equal(t, []string{"calm", "7", "✓", "✗", "✓", "–", "–", "–", "60", "s", "n3", "98,", "57", "s"},
 		strings.Fields(lines[2]))
-	require.Equal(t, []string{"leader-isolated", "7", "✓", "✗", "✓", "✗!", "?!", "?", "60", "s", "n3", "98,", "52",
+	require.Equal(t, []string{"leader-isolated", "7", "✓", "✗", "✓", "✗!", "?!", "?", "60", "s", "n3", "98,", "57",
 		"s"}, strings.Fields(lines[3]))
 	require.Equal(t, "12", strings.Fields(lines[4])[0])
 	require.Contains(t, text.String(),

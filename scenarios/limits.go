@@ -69,6 +69,10 @@ var limits = map[string]Limit{
 	"load.scripted.actions.every":  interval,
 	"load.scripted.actions.weight": {Most: 1e9},
 	"bounds.min_operations":        {Most: 1e9},
+	"objectives.empty_lists":       {Most: 1e9},
+	"objectives.failed_calls":      {Most: 1e9},
+	"objectives.failed_heartbeats": {Most: 1e9},
+	"objectives.elections":         {Most: 1e9},
 
 	"load.store_features.defragment_interval": interval,
 	"load.store_features.transfer_interval":   interval,

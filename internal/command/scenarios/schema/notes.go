@@ -87,11 +87,12 @@ var notes = withObjectives(map[string]note{
 	"lasts": {usual: "long enough for the recovery and a full expiry", positive: true,
 		says: "The length of the run. Leave about 30 s after the last fault, or the recovery is not checked."},
 	"expect": {usual: "`holds` for what the system promises and the run can decide",
-		positive: true, keys: words(checker.Properties...),
+		keys:   words(checker.Properties...),
 		values: words(checker.Holds, checker.Violated, checker.Undecided),
-		says:   "The expected outcome of each property that is to be judged."},
-	"objectives": {says: "Limits on what clients experience. A run that exceeds one fails, whatever the cause."},
-	"bounds": {says: "The times and counts that checkers allow."},
+		says: "The expected outcome of each property that is to be judged. Only a file with `objectives` may leave " +
+			"it empty."},
+	"objectives": {says: "[Limits](objectives.md) on what clients experience. A run that exceeds one fails."},
+	"bounds":     {says: "The times and counts that checkers allow."},
 	"sometimes": {values: words(checker.Conditions()...),
 		says: "Conditions that must occur at least once for `exercised` to hold."},
 	"tolerances": {values: words(checker.Tolerances()...),
@@ -106,7 +107,7 @@ var notes = withObjectives(map[string]note{
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
-	"cluster.settings": {says: "The server's own settings, by the names in its manual: `{election-timeout: 5000}`."},
+	"cluster.settings":  {says: "The server's own settings, by the names in its manual: `{election-timeout: 5000}`."},
 	"cluster.disk": {values: words(scenarios.Ext4Disk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {
