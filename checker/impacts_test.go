@@ -251,6 +251,14 @@ func TestObjectives(t *testing.T) {
 	}
 }
 
+func TestWrongListsRecordWhenTheyBegan(t *testing.T) {
+	a := instance(1, "1")
+	wrong := Measure(ephemeralSketch(100).registers("e1", a, 1, 1.1).heartbeats("e1", a, 2, 17).
+		event("e1", model.ClientSilent, 20).observes("n1", 2, 80, a).observes("n1", 80, 100).input()).WrongLists
+	require.Len(t, wrong, 1)
+	require.Equal(t, []float64{17_000, 58_010, 80_010}, []float64{wrong[0].Since, wrong[0].From, wrong[0].To})
+}
+
 func TestEachImpactHasAnObjective(t *testing.T) {
 	require.Len(t, impactKinds, reflect.TypeFor[Objectives]().NumField())
 	for _, kind := range impactKinds {

@@ -189,15 +189,23 @@ func holdersOf(held map[model.Service]map[string][]*view, end time.Duration, b B
 // addLapses adds the lapses of one instance. exact allows no time to follow a change, and late allows the registry's
 // bounds. periodOf returns the period in which the state of a flawed list is wrong.
 func (h holder) addLapses(all *facts.Lists, id instanceID, exact, late flawRule, periodOf func(*view) span) {
-	anyLate := false
+	var lateOnes []span
 	for l, before := range h.follow(id, exact) {
-		l.Late = slices.ContainsFunc(l.Lists, func(v *view) bool { return late(v) != facts.FlawNone })
-		all.Lapses, anyLate = append(all.Lapses, h.fitted(l, before, periodOf)), anyLate || l.Late
-	}
-	if anyLate {
-		for l := range h.follow(id, late) {
-			all.Overdue = append(all.Overdue, l)
+		l = h.fitted(l, before, periodOf)
+		if l.Late = slices.ContainsFunc(l.Lists, func(v *view) bool { return late(v) != facts.FlawNone }); l.Late {
+			lateOnes = append(lateOnes, l.Span)
 		}
+		all.Lapses = append(all.Lapses, l)
+	}
+	if len(lateOnes) == 0 {
+		return
+	}
+	for l := range h.follow(id, late) {
+		l.Since = l.Span.From
+		if whole := l.Span.Among(lateOnes); len(whole) > 0 {
+			l.Since = min(l.Since, whole[0].From)
+		}
+		all.Overdue = append(all.Overdue, l)
 	}
 }
 

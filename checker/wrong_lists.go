@@ -12,7 +12,10 @@ import (
 // WrongLists is a period in which the lists of one node or subscriber had one kind of flaw. Like Harm, it includes what
 // a fault or a tolerance excuses.
 type WrongLists struct {
+	// Window begins after the time that the registry may take to follow a write or a death. Since includes that time.
+	// Older builds wrote no Since.
 	Window
+	Since float64 `json:"since_ms,omitempty"`
 	// Holder is the node or the subscriber. It is empty if clients do not know which node answered.
 	Holder     string `json:"holder"`
 	Subscriber bool   `json:"subscriber,omitempty"`
@@ -52,9 +55,10 @@ func wrongListsOf(in Input) (all []WrongLists) {
 // joinLapses returns the first period that sorted lapses cover without a gap, and the number of lapses in it.
 func joinLapses(lapses []facts.Lapse) (period WrongLists, joined int) {
 	longest, during, instances := lapses[0], lapses[0].Span, map[instanceID]bool{}
+	since := during.From
 	for ; joined < len(lapses) && lapses[joined].Span.From <= during.To; joined++ {
 		l := lapses[joined]
-		during.To, instances[l.ID] = max(during.To, l.Span.To), true
+		during.To, since, instances[l.ID] = max(during.To, l.Span.To), min(since, l.Since), true
 		if l.Span.Length() > longest.Span.Length() {
 			longest = l
 		}
@@ -64,7 +68,7 @@ func joinLapses(lapses []facts.Lapse) (period WrongLists, joined int) {
 		class = facts.FlawMissing // as the story says
 	}
 	return WrongLists{
-		Window: Window{milliseconds(during.From), milliseconds(during.To)},
+		Window: Window{milliseconds(during.From), milliseconds(during.To)}, Since: milliseconds(since),
 		Holder: longest.Holder, Subscriber: longest.Lists[0].Pushed(), Flaw: flawNames[class],
 		Instances: len(instances), Service: longest.ID.Service, Instance: longest.ID.Key.String(),
 	}, joined

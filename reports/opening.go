@@ -116,8 +116,10 @@ const maxOpening = 3
 func (r Result) opening(whole []checker.Sentence) []checker.Sentence {
 	sentences := r.summary(whole)
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
-		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 ||
-			v.Objective != nil {
+		if v := verdicts[0]; v.Objective != nil {
+			text := fmt.Sprintf("The objective %s is %s: %s.", v.Property, v.Word(), v.Reason)
+			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: text})
+		} else if len(sentences) == 0 || v.Outcome != checker.Violated || len(v.Evidence) == 0 {
 			sentences = slices.Insert(sentences, 0, checker.Sentence{Text: string(v.Property) + ": " + v.Reason})
 		}
 	}

@@ -190,8 +190,13 @@ func mergeKinds(blocks []plots.Block, rows int, narrow bool) (kinds []string) {
 	return kinds
 }
 
-// wrongPeriods joins overlapping periods, which are sorted by their start. A label has the largest count of each flaw.
+// wrongPeriods joins overlapping periods, each from its Since. A label has the largest count of each flaw.
 func wrongPeriods(wrong []checker.WrongLists) (all []plots.Window) {
+	wrong = slices.Clone(wrong)
+	for i := range wrong {
+		wrong[i].From = cmp.Or(wrong[i].Since, wrong[i].From)
+	}
+	slices.SortStableFunc(wrong, func(a, b checker.WrongLists) int { return cmp.Compare(a.From, b.From) })
 	for len(wrong) > 0 {
 		period, counts := wrong[0].Window, map[string]int{}
 		var flaws []string

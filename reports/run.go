@@ -169,6 +169,9 @@ func (s *story) showVerdicts(p *runPage) {
 		shown := shownVerdict{Verdict: v, Routine: urgency(v) == routine}
 		for _, e := range v.Evidence {
 			one := shownEvidence{Evidence: e, Property: v.Property, Clock: p.Clock(e.T), Where: where(e)}
+			if v.Objective != nil {
+				one.Text = "" // the reason has it
+			}
 			if e.File != "" && filepath.IsLocal(e.File) {
 				one.Linked = filepath.ToSlash(e.File)
 			}

@@ -55,8 +55,8 @@ type Lapse struct {
 
 // Lists holds what clients saw of each instance.
 type Lists struct {
-	// Lapses are sorted by their beginning. Overdue are their parts after the time that the registry may take, in which
-	// a dead instance has FlawLingering.
+	// Lapses are sorted by their beginning. Overdue are their parts after the time that the registry may take. There a
+	// dead instance has FlawLingering, and Since is the beginning of the whole lapse.
 	Lapses, Overdue []Lapse
 	// DeadHealthy are the periods in which an instance with a dead client or server was listed as healthy.
 	DeadHealthy []Lapse
