@@ -84,6 +84,13 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 func (r Registry) Command(
 	fetched string, members []registries.Member, self int, data string,
 ) (registries.Command, error) {
+	return r.TunedCommand(registries.Tuning{}, fetched, members, self, data)
+}
+
+// TunedCommand implements registries.Tunable. The settings go into the configuration file.
+func (r Registry) TunedCommand(
+	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
 	own := members[self]
 	file := data + ".conf" // outside of the data folder, which disk faults damage
 	arguments := []string{
@@ -99,11 +106,9 @@ func (r Registry) Command(
 		arguments = append(arguments,
 			"--cluster_name", "muster", "--cluster", routes[self], "--routes", strings.Join(routes, ","))
 	}
-	if !r.custom {
-		r.settings = SyncAlways
-	}
-	configuration := "jetstream { " + r.settings + " }\n" // there are no flags for these
-	return registries.Command{Arguments: arguments, Files: map[string]string{file: configuration}}, nil
+	return registries.Command{
+		Arguments: append(arguments, tuning.Arguments...), Files: map[string]string{file: r.configuration(tuning)},
+	}, nil
 }
 
 // Ask reads JetStream's state from the server's monitoring endpoint, which reports no Raft term.

@@ -62,7 +62,7 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 // A new node sends only one join request to the first node, and Raft accepts one membership change at a time. So on
 // their first start, nodes begin staggerSeconds apart.
 const (
-	staggered      = `[ -d "$RNACOS_DATA_DIR" ] || sleep "$1"; exec "$0"`
+	staggered      = `[ -d "$RNACOS_DATA_DIR" ] || sleep "$1"; shift; exec "$0" "$@"`
 	staggerSeconds = 5
 )
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/fetch"
+	"muster/registries/internal/manual"
 )
 
 // Registry is the driver for ZooKeeper.
@@ -63,8 +65,16 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 
 // Command writes the node's configuration, with the timing of ZooKeeper's sample file, and returns the command that
 // starts the node.
-func (Registry) Command(fetched string, members []registries.Member, self int,
+func (r Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
+	return r.TunedCommand(registries.Tuning{}, fetched, members, self, data)
+}
+
+// TunedCommand implements registries.Tunable. Each setting becomes a line of the configuration, where the last one
+// wins. Only jute.maxbuffer must be a system property.
+func (Registry) TunedCommand(
+	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
 	archives, err := fetch.ClassPath(fetched)
 	if err != nil {
 		return registries.Command{}, err
@@ -80,13 +90,21 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 			fmt.Fprintf(&text, "server.%d=%s:%d:%d\n", i+1, m.Host, m.Ports[peerPort], m.Ports[electionPort])
 		}
 	}
+	more := slices.Clone(tuning.Arguments)
+	for _, line := range known.Each(tuning, func(name, value string) string { return name + "=" + value }) {
+		if strings.HasPrefix(line, "jute.") {
+			more = append(more, "-D"+line)
+		} else {
+			text.WriteString(line + "\n")
+		}
+	}
 	file := filepath.Join(data, "zoo.cfg")
 	err = errors.Join(os.WriteFile(file, []byte(text.String()), 0o666),
 		os.WriteFile(filepath.Join(data, "myid"), []byte(strconv.Itoa(self+1)), 0o666))
-	return registries.Command{Arguments: []string{
+	return registries.Command{Arguments: manual.WithJava([]string{
 		"java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", archives,
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", file,
-	}}, err
+	}, more)}, err
 }
 
 // Ask sends the four-letter word "srvr". The upper half of the zxid is the epoch.

@@ -1,0 +1,90 @@
+package consul
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/registries"
+	"muster/registries/internal/manual"
+)
+
+// The settings that decide how long a recovery takes.
+const (
+	raftMultiplier = "performance.raft_multiplier"
+	probeInterval  = "gossip_lan.probe_interval"
+	suspicion      = "gossip_lan.suspicion_mult"
+	retryInterval  = "retry_interval"
+)
+
+var names = append(strings.Fields(`performance.rpc_hold_timeout performance.leave_drain_time gossip_lan.probe_timeout
+	gossip_lan.gossip_interval gossip_lan.gossip_nodes gossip_lan.retransmit_mult autopilot.cleanup_dead_servers
+	autopilot.last_contact_threshold autopilot.max_trailing_logs autopilot.min_quorum
+	autopilot.server_stabilization_time leave_on_terminate skip_leave_on_interrupt rejoin_after_leave reconnect_timeout
+	check_update_interval discovery_max_stale raft_snapshot_interval raft_snapshot_threshold raft_trailing_logs
+	default_query_time max_query_time use_streaming_backend limits.http_max_conns_per_client limits.rpc_rate
+	limits.rpc_max_burst log_level`), raftMultiplier, probeInterval, suspicion, retryInterval)
+
+var known = manual.Manual{
+	Server: "consul",
+	Names:  names,
+	Ignored: manual.Ignoring(map[string]string{
+		manual.Reserved: `node_name node_id data_dir bind_addr client_addr advertise_addr server bootstrap
+			bootstrap_expect retry_join start_join ports ports.* addresses addresses.*`,
+		"muster's clients use the HTTP API, and DNS is off": "dns_config dns_config.*",
+		"the cluster is one datacenter without a WAN":       "gossip_wan gossip_wan.* reconnect_timeout_wan",
+	}),
+	Elsewhere: map[string]string{"ttl": "clients choose the TTL of their check, with load.lease"},
+	Fold:      func(name string) string { return manual.Qualified(strings.ReplaceAll(name, "-", "_"), names) },
+}
+
+// assignment matches a number or a duration in a fragment of HCL.
+var assignment = regexp.MustCompile(`(\w+)"?\s*[=:]\s*"?(\d[\w.]*)`)
+
+// Assess implements registries.Tunable. Raft's timeouts are the multiplier in seconds. A follower notices a lost leader
+// within three of them, and each of two rounds of an election takes up to two. Gossip declares a member dead after a
+// probe and at most six times suspicion_mult intervals.
+func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
+	usable := known
+	if tuning.Simulated {
+		usable.Ignored = manual.Ignoring(map[string]string{
+			"muster finds the leader of simulated nodes in their usual log": "log_level log_json",
+		})
+		maps.Copy(usable.Ignored, known.Ignored)
+	}
+	r := usable.Read(tuning)
+	for _, found := range slices.Backward(assignment.FindAllStringSubmatch(strings.Join(tuning.Arguments, " "), -1)) {
+		if name := known.Folded(found[1]); r.Values[name] == "" {
+			r.Values[name] = found[2]
+		}
+	}
+	const slowest, maxSuspicion = 10, 100 // Consul refuses a larger multiplier
+	raft := 7 * time.Second * time.Duration(min(max(r.Number(raftMultiplier, 1), 1), slowest)-1)
+	probes := 1 + 6*min(r.Number(suspicion, 4), maxSuspicion)
+	gossip := r.Time(probeInterval, 0, time.Second)*time.Duration(probes) - (1+6*4)*time.Second
+	r.Recovery = raft + max(0, gossip) + r.Longer(retryInterval, 0, time.Second)
+	return r.Result()
+}
+
+// TunedCommand implements registries.Tunable. Each setting becomes a fragment of HCL, in which a.b is the key b of the
+// block a. A later fragment wins.
+func (r Registry) TunedCommand(
+	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
+	command, err := r.Command(fetched, members, self, data)
+	fragments := known.Each(tuning, func(name, value string) string {
+		if !literal.MatchString(value) {
+			value = strconv.Quote(value)
+		}
+		return "-hcl=" + strings.ReplaceAll(name, ".", " { ") + " = " + value +
+			strings.Repeat(" }", strings.Count(name, "."))
+	})
+	command.Arguments = slices.Concat(command.Arguments, tuning.Arguments, fragments)
+	return command, err
+}
+
+// literal matches the values that HCL takes without quotes.
+var literal = regexp.MustCompile(`^(true|false|-?\d+(\.\d+)?|\[.*\]|\{.*\})$`)

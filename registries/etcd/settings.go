@@ -1,0 +1,89 @@
+package etcd
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"muster/registries"
+	"muster/registries/internal/manual"
+)
+
+var settings = manual.Manual{
+	Server: "etcd",
+	Names: strings.Fields(`election-timeout heartbeat-interval pre-vote initial-election-tick-advance snapshot-count
+		snapshot-catchup-entries max-snapshots max-wals quota-backend-bytes backend-batch-interval backend-batch-limit
+		max-txn-ops max-request-bytes max-concurrent-streams grpc-keepalive-min-time grpc-keepalive-interval
+		grpc-keepalive-timeout raft-read-timeout raft-write-timeout strict-reconfig-check auto-compaction-mode
+		auto-compaction-retention watch-progress-notify-interval unsafe-no-fsync feature-gates log-level`),
+	Ignored: manual.Ignoring(map[string]string{
+		manual.Reserved: `name data-dir wal-dir config-file listen-client-urls listen-peer-urls advertise-client-urls
+			initial-advertise-peer-urls initial-cluster initial-cluster-state`,
+		"etcd accepts this flag of its first versions, and ignores it": `cluster-active-size cluster-remove-delay
+			cluster-sync-interval config force max-result-buffer max-retry-attempts peer-heartbeat-interval
+			peer-election-timeout retry-interval snapshot v vv`,
+	}),
+	Elsewhere: map[string]string{"ttl": leaseAdvice, "lease-ttl": leaseAdvice},
+	Fold: func(name string) string { // also ETCD_ELECTION_TIMEOUT
+		return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(strings.TrimLeft(name, "-"), "ETCD_")), "_", "-")
+	},
+	Parse: parseFlag,
+}
+
+const leaseAdvice = "clients choose their lease, with load.lease"
+
+// parseFlag implements manual.Manual.Parse.
+func parseFlag(arguments []string) (name, value string, length int) {
+	if !strings.HasPrefix(arguments[0], "-") {
+		return "", "", 0
+	}
+	name, value, assigns := strings.Cut(strings.TrimLeft(arguments[0], "-"), "=")
+	if assigns || len(arguments) == 1 || strings.HasPrefix(arguments[1], "-") {
+		return name, value, 1
+	}
+	return name, arguments[1], 2
+}
+
+// maxSimulatedQuota is the largest database, in bytes, that a simulated machine can map into its memory.
+const maxSimulatedQuota = 128 << 20
+
+// Assess implements registries.Tunable. A round of an election takes up to two timeouts, and a split vote needs a
+// second round. A new leader extends each lease by one timeout, and no lease is shorter than one and a half.
+func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
+	known := settings
+	if tuning.Simulated {
+		known.Ignored = maps.Clone(known.Ignored)
+		given := settings.Read(tuning).Values
+		const fromLog = "muster finds the leader of simulated nodes in their usual log"
+		known.Ignored["log-outputs"], known.Ignored["log-format"] = fromLog, fromLog
+		if level := given["log-level"]; level != "debug" && level != "info" {
+			known.Ignored["log-level"] = fromLog
+		}
+		quota, err := strconv.ParseInt(given["quota-backend-bytes"], 10, 64)
+		if err == nil && (quota <= 0 || quota > maxSimulatedQuota) {
+			known.Ignored["quota-backend-bytes"] = "a simulated machine has memory for a quota of at most 128 MiB"
+		}
+	}
+	r := known.Read(tuning)
+	election := r.Time("election-timeout", time.Millisecond, time.Second)
+	r.Slack = max(0, election-time.Second)
+	r.Recovery = 4 * r.Slack
+	shortest := (election*3/2 + time.Second - 1).Truncate(time.Second)
+	if shortest > cmp.Or(tuning.Lease, registry.Facts().Promises.Lease) {
+		r.Lease = shortest
+	}
+	return r.Result()
+}
+
+// TunedCommand implements registries.Tunable. Each setting becomes a flag.
+func (registry Registry) TunedCommand(
+	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
+	command, err := registry.Command(fetched, members, self, data)
+	flags := settings.Each(tuning, func(name, value string) string { return "--" + name + "=" + value })
+	command.Arguments = slices.Concat(command.Arguments, tuning.Arguments, flags)
+	return command, err
+}

@@ -1,0 +1,29 @@
+package manual
+
+import (
+	"slices"
+	"strings"
+)
+
+// Property is a Manual.Parse for -Dname=value, and for Spring's --name=value.
+func Property(arguments []string) (name, value string, length int) {
+	if first := arguments[0]; strings.HasPrefix(first, "-D") || strings.HasPrefix(first, "--") {
+		if name, value, assigns := strings.Cut(first[2:], "="); assigns {
+			return name, value, 1
+		}
+	}
+	return "", "", 0
+}
+
+// WithJava adds arguments to a command line of Java. The options of the JVM, which have one hyphen, come last among its
+// own, so that they win. The others go to the program.
+func WithJava(command, more []string) []string {
+	for _, argument := range more {
+		at := slices.IndexFunc(command, func(word string) bool { return word == "-cp" || word == "-jar" })
+		if at < 0 || !strings.HasPrefix(argument, "-") || strings.HasPrefix(argument, "--") {
+			at = len(command)
+		}
+		command = slices.Insert(command, at, argument)
+	}
+	return command
+}

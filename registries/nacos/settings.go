@@ -1,0 +1,110 @@
+package nacos
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/registries"
+	"muster/registries/internal/manual"
+)
+
+// The settings that decide bounds.
+const (
+	electionTimeout = "nacos.core.protocol.raft.data.election_timeout_ms"
+	syncDelay       = "nacos.core.protocol.distro.data.sync.delayMs"
+	syncTimeout     = "nacos.core.protocol.distro.data.sync.timeoutMs"
+	syncRetry       = "nacos.core.protocol.distro.data.sync.retryDelayMs"
+	verifyInterval  = "nacos.core.protocol.distro.data.verify.intervalMs"
+	loadRetry       = "nacos.core.protocol.distro.data.load.retryDelayMs"
+	pushDelay       = "nacos.naming.push.pushTaskDelay"
+	clientExpiry    = "nacos.naming.client.expired.time"
+	expireInstance  = "nacos.naming.expireInstance"
+)
+
+// reserved are the settings that the stage decides.
+const reserved = `nacos.server.main.port server.port nacos.server.ip nacos.inetutils.ip-address server.address
+	nacos.member.list nacos.standalone`
+
+// shared are the other settings that muster's node has too. A test of cmd/registry compares them with its table.
+var shared = append(strings.Fields(`nacos.server.contextPath server.servlet.contextPath server.servlet.context-path
+	nacos.core.auth.enabled nacos.plugin.auth.nacos.token.secret.key nacos.core.auth.plugin.nacos.token.secret.key
+	nacos.core.auth.default.token.secret.key nacos.plugin.auth.nacos.token.expire.seconds
+	nacos.core.auth.plugin.nacos.token.expire.seconds nacos.core.auth.default.token.expire.seconds
+	nacos.core.auth.server.identity.key nacos.core.auth.server.identity.value nacos.core.param.check.enabled
+	nacos.naming.service.metadata.length nacos.naming.empty-service.auto-clean
+	nacos.naming.clean.empty-service.expired-time nacos.naming.clean.expired-metadata.expired-time
+	nacos.naming.clean.empty-service.interval nacos.naming.clean.expired-metadata.interval
+	management.endpoints.web.exposure.include`),
+	electionTimeout, syncDelay, syncTimeout, syncRetry, verifyInterval, loadRetry, clientExpiry, expireInstance)
+
+// onlyNacos are the settings that operators tune and muster's node lacks.
+const onlyNacos = pushDelay + ` nacos.naming.push.pushTaskTimeout nacos.naming.push.pushTaskRetryDelay
+	nacos.naming.data.warmup nacos.core.protocol.distro.data.verify.timeoutMs
+	nacos.core.protocol.distro.data.load.timeoutMs nacos.core.protocol.raft.data.snapshot_interval_secs
+	nacos.core.protocol.raft.data.read_index_type nacos.core.protocol.raft.data.rpc_request_timeout_ms
+	nacos.remote.server.grpc.sdk.keep-alive-time nacos.remote.server.grpc.sdk.keep-alive-timeout
+	nacos.remote.server.grpc.cluster.keep-alive-time nacos.remote.server.grpc.cluster.keep-alive-timeout`
+
+var known = manual.Manual{
+	Server: "nacos", Names: slices.Concat(shared, strings.Fields(onlyNacos)), Silent: true, Parse: manual.Property,
+	Ignored: manual.Ignoring(map[string]string{manual.Reserved: reserved + " nacos.home"}),
+	Elsewhere: map[string]string{
+		"preserved.heart.beat.interval":                "clients choose it, with load.heartbeat_interval",
+		"preserved.heart.beat.timeout":                 "clients choose it, with load.unhealthy_after",
+		"preserved.ip.delete.timeout":                  "clients choose it, with load.lease",
+		"nacos.core.protocol.raft.election_timeout_ms": "did you mean " + electionTimeout + "?",
+	},
+}
+
+// Assess implements registries.Tunable.
+func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
+	return assess(known.Read(tuning))
+}
+
+// AssessNode is Assess for muster's own node, which has some of Nacos's settings. A name without a dot is one of its
+// flags, which it checks itself.
+func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
+	node := known
+	node.Server, node.Names = "muster's node", shared
+	node.Unknown = "muster's node does not have this setting; docs/node.md lists those that it has"
+	node.Ignored = manual.Ignoring(map[string]string{manual.Reserved: reserved, node.Unknown: onlyNacos})
+	node.Parse = func(arguments []string) (name, value string, length int) {
+		if !strings.HasPrefix(arguments[0], "-D") {
+			return "", "", 0
+		}
+		return manual.Property(arguments)
+	}
+	for name := range tuning.Settings {
+		if !strings.Contains(name, ".") {
+			node.Names = append(slices.Clip(node.Names), name)
+		}
+	}
+	maps.Copy(node.Ignored, manual.Ignoring(map[string]string{
+		manual.Reserved: "addr listen members members-file data", "the profile is chosen with --profile": "profile",
+	}))
+	return assess(node.Read(tuning))
+}
+
+// assess derives the effect of the timing. A change is sent after a delay, and once more after a failure. What is lost
+// then is repaired by the next verification but one. Each of two rounds of an election takes up to two timeouts.
+func assess(r *manual.Reading) (registries.Effect, error) {
+	longer := func(name string, usual time.Duration) time.Duration { return r.Longer(name, time.Millisecond, usual) }
+	r.Sync = longer(syncDelay, time.Second) + longer(syncRetry, 3*time.Second) + longer(pushDelay, time.Second/2)
+	r.Slack = r.Sync
+	r.Recovery = r.Sync + longer(syncTimeout, 3*time.Second) + 2*longer(verifyInterval, 5*time.Second) +
+		longer(loadRetry, 30*time.Second) + 4*longer(electionTimeout, 5*time.Second)
+	r.Orphaned, r.Keeps = r.Time(clientExpiry, time.Millisecond, 0), r.Is(expireInstance, false)
+	return r.Result()
+}
+
+// TunedCommand implements registries.Tunable. Each setting becomes a system property.
+func (r Registry) TunedCommand(
+	tuning registries.Tuning, fetched string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
+	command, err := r.Command(fetched, members, self, data)
+	properties := known.Each(tuning, func(name, value string) string { return "-D" + name + "=" + value })
+	command.Arguments = manual.WithJava(command.Arguments, slices.Concat(tuning.Arguments, properties))
+	return command, err
+}

@@ -1,0 +1,69 @@
+package nats
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"muster/registries"
+	"muster/registries/internal/manual"
+)
+
+var names = strings.Fields(`jetstream.sync_interval jetstream.max_memory_store jetstream.max_file_store
+	jetstream.max_outstanding_catchup jetstream.request_queue_limit ping_interval ping_max write_deadline max_payload
+	max_pending max_connections max_subscriptions max_control_line lame_duck_duration lame_duck_grace_period
+	cluster.ping_interval cluster.ping_max cluster.write_deadline cluster.connect_retries cluster.pool_size
+	cluster.compression cluster.no_advertise`)
+
+var known = manual.Manual{
+	Server: "nats",
+	Names:  names,
+	Ignored: manual.Ignoring(map[string]string{
+		manual.Reserved: `server_name host net port listen http http_port monitor_port log_file logfile store_dir
+			jetstream jetstream.store_dir cluster cluster.name cluster.listen cluster.host cluster.port cluster.routes`,
+	}),
+	Elsewhere: map[string]string{"ttl": "clients choose the TTL of their keys, with load.lease"},
+	Fold:      func(name string) string { return manual.Qualified(strings.ReplaceAll(name, "-", "_"), names) },
+}
+
+// Assess implements registries.Tunable. No setting changes the timing of JetStream's elections.
+func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
+	return known.Read(tuning).Result()
+}
+
+// configuration returns the text of the configuration file, in which the setting a.b is the key b of the block a.
+func (r Registry) configuration(tuning registries.Tuning) string {
+	if !r.custom {
+		r.settings = SyncAlways
+	}
+	values := map[string]string{}
+	for name, value := range tuning.Settings {
+		if !literal.MatchString(value) {
+			value = strconv.Quote(value)
+		}
+		values[known.Folded(name)] = value
+	}
+	return "jetstream { " + r.settings + block(values, "jetstream.") + " }" + block(values, "") + "\n"
+}
+
+// block takes the settings with a prefix out of values, and returns them with a line for each key. A later key wins.
+func block(values map[string]string, prefix string) (text string) {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		key, inside := strings.CutPrefix(name, prefix)
+		key, _, nested := strings.Cut(key, ".")
+		switch value, left := values[name]; {
+		case !inside || !left:
+		case nested:
+			text += "\n" + key + " {" + block(values, prefix+key+".") + " }"
+		default:
+			text += "\n" + key + ": " + value
+			delete(values, name)
+		}
+	}
+	return text
+}
+
+// literal matches the values that the file takes without quotes. 2m would be two million, so a duration needs them.
+var literal = regexp.MustCompile(`^(true|false|-?\d+([KMGT]i?B?|[kmgt]i?b)?|\[.*\]|\{.*\})$`)

@@ -1,0 +1,69 @@
+package registries
+
+import "time"
+
+// Tuning is what an operator changes in a registry. It overrides what muster would set.
+type Tuning struct {
+	// Settings are the server's own, by the names in its manual. They override Arguments.
+	Settings map[string]string
+	// Arguments are added to the server's command line.
+	Arguments []string
+	// Lease is the lease that clients ask for. Zero means Promises.Lease.
+	Lease time.Duration
+	// Simulated is set if the nodes run on simulated machines.
+	Simulated bool
+}
+
+// Tunable is a registry that has settings.
+type Tunable interface {
+	Registry
+	// Assess returns what a tuning does. Its error names a setting that is misspelt or has an invalid value.
+	Assess(Tuning) (Effect, error)
+	// TunedCommand is Command with a tuning, such as Effect.Applied.
+	TunedCommand(tuning Tuning, fetched string, members []Member, self int, data string) (Command, error)
+}
+
+// Effect is what a Tuning does to a registry, as far as its driver knows.
+type Effect struct {
+	// Applied is the tuning without what is Ignored.
+	Applied Tuning
+	// Ignored holds the reason for each setting that has no effect, by its name as it was written.
+	Ignored map[string]string
+	// Unchecked names the settings that the driver does not know, and that the server would ignore in silence.
+	Unchecked []string
+	// Recovery is how much longer than promised nodes may take to replace a leader and to agree after a fault. Sync and
+	// Slack are the same for a write to reach all nodes, and for an expired instance to be removed.
+	Recovery, Sync, Slack time.Duration
+	// Lease, if not zero, is the lease that clients get, whatever they ask for. UnhealthyAfter, if not zero, is when
+	// the server then marks a silent instance as unhealthy.
+	Lease, UnhealthyAfter time.Duration
+	// Orphaned, if not zero, is how long nodes keep the instances of the connections at a node that they have lost.
+	Orphaned time.Duration
+	// Keeps is set if the server may keep silent instances for ever.
+	Keeps bool
+}
+
+// Assess is [Tunable.Assess] for any registry. One that is not Tunable takes arguments, and ignores all settings.
+func Assess(registry Registry, tuning Tuning) (Effect, error) {
+	if tunable, is := registry.(Tunable); is {
+		return tunable.Assess(tuning)
+	}
+	effect := Effect{Applied: tuning, Ignored: map[string]string{}}
+	for name := range tuning.Settings {
+		effect.Ignored[name] = "the driver of " + registry.Facts().Name + " takes no settings"
+	}
+	effect.Applied.Settings = nil
+	return effect, nil
+}
+
+// TunedCommand is [Tunable.TunedCommand] for any registry.
+func TunedCommand(
+	registry Registry, tuning Tuning, fetched string, members []Member, self int, data string,
+) (Command, error) {
+	if tunable, is := registry.(Tunable); is {
+		return tunable.TunedCommand(tuning, fetched, members, self, data)
+	}
+	command, err := registry.Command(fetched, members, self, data)
+	command.Arguments = append(command.Arguments, tuning.Arguments...)
+	return command, err
+}
