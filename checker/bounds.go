@@ -21,6 +21,7 @@ import (
 //	                       16.1 to 21.8 s at other nodes
 //	RemovedAfter 30 s      likewise; seen 30.2 to 35.6 s, and 31.2 to 36.7 s at other nodes
 //	ExpirySlack 8 s        5 s between two checks, 1.1 s sync, 0.6 s view: at most 6.8 s were seen
+//	Orphaned 180 s         the server's own limit, nacos.naming.client.expired.time
 //	ProbedDown 10 s        7 s between the first two checks, 5 s later, at most; 0.5 s for the check, 1 s for Raft,
 //	                       0.5 s view
 //	ProbedUp 18 s          three checks 5 s apart at most, and the same
@@ -36,6 +37,7 @@ func DefaultBounds() Bounds {
 		UnhealthyAfter: 15 * time.Second,
 		RemovedAfter:   30 * time.Second,
 		ExpirySlack:    8 * time.Second,
+		Orphaned:       3 * time.Minute,
 		ProbedDown:     10 * time.Second,
 		ProbedUp:       18 * time.Second,
 		MinOperations:  100,
@@ -52,10 +54,12 @@ func (b Bounds) OrDefaults() Bounds {
 		Converge:       cmp.Or(b.Converge, defaults.Converge),
 		Detect:         cmp.Or(b.Detect, defaults.Detect+slower),
 		Elect:          cmp.Or(b.Elect, defaults.Elect+slower),
+		Start:          b.Start,
 		Sync:           cmp.Or(b.Sync, defaults.Sync),
 		UnhealthyAfter: cmp.Or(b.UnhealthyAfter, defaults.UnhealthyAfter),
 		RemovedAfter:   cmp.Or(b.RemovedAfter, defaults.RemovedAfter),
 		ExpirySlack:    cmp.Or(b.ExpirySlack, defaults.ExpirySlack),
+		Orphaned:       cmp.Or(b.Orphaned, defaults.Orphaned),
 		ProbedDown:     cmp.Or(b.ProbedDown, defaults.ProbedDown),
 		ProbedUp:       cmp.Or(b.ProbedUp, defaults.ProbedUp),
 		MinOperations:  cmp.Or(b.MinOperations, defaults.MinOperations),

@@ -10,8 +10,8 @@ import (
 	"muster/model/run"
 )
 
-// pace converts the times that a system promises into true time. Slow links, small losses and drifting clocks move a
-// deadline, and do not suspend it:
+// pace converts the times that a system promises into true time. Distant zones, slow links, small losses and drifting
+// clocks move a deadline, and do not suspend it:
 //
 //	a delay of 250 ms        |==================|
 //	a write is due       |<- Sync ->|<- 6 round trips ->|              |<- Sync ->|
@@ -47,6 +47,9 @@ const (
 
 func paceOf(in Input) pace {
 	var all []slowdown
+	if in.Run.ZoneDelay > 0 {
+		all = append(all, slowdown{span: span{To: never / 2}, delay: in.Run.ZoneDelay})
+	}
 	stalls := longestStalls(in.Delays)
 	for i, s := range in.Plan.Strikes {
 		own := slowdown{span: span{From: s.At, To: cmp.Or(s.Until, never/2)}}

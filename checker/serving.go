@@ -110,7 +110,7 @@ func (g *groups) termsOf(s *subscription, holds func(e *epoch, publishers nodeSe
 	return terms
 }
 
-// answers reports whether a node owes a successful answer to an operation throughout a period:
+// answers reports whether a node owes a successful answer to an operation throughout a period after Bounds.Start:
 //
 //	a local read                 if it has run, and its client has reached it, for Bounds.Converge
 //	an ephemeral write           if its group is also stable, so that all agree who is responsible
@@ -120,7 +120,7 @@ func (g *groups) answers(o *model.Operation, period span) bool {
 	node, known := g.numbers[nodeOf(o)]
 	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
 	agreed := writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
-	return known && g.always(period, func(e *epoch) bool {
+	return known && period.From >= g.bounds.Start && g.always(period, func(e *epoch) bool {
 		return e.served[g.homes[o.Invoked.Client]].has(node) &&
 			(!writes || e.stable.has(node)) && (!agreed || e.majority.has(node) && (!writes || e.commits(node)))
 	})

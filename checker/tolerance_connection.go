@@ -10,9 +10,6 @@ import (
 
 // This file holds the rules of StaleConnection.
 
-// copyAge is how long a node keeps its copy of a connection that no peer confirms (nacos.naming.client.expired.time).
-const copyAge = 3 * time.Minute
-
 // staleConnection is the rule of StaleConnection. Only the node of a connection can end its instances, or notice their
 // silence.
 func (c *check) staleConnection(s *states) {
@@ -33,7 +30,7 @@ func (c *check) staleConnection(s *states) {
 		return min(p.To, c.Asked) > c.latest(max(p.From, last.Returned), c.promises.RemovedAfter+c.promises.ExpirySlack)
 	})
 	if !cutOff.empty() && !removed && s.heard.To < never/2 {
-		s.heard.To = max(s.heard.To, c.allowed.heard.To+copyAge-c.promises.RemovedAfter)
+		s.heard.To = max(s.heard.To, c.allowed.heard.To+c.bounds.Orphaned-c.promises.RemovedAfter)
 	}
 }
 

@@ -95,6 +95,8 @@ type Bounds struct {
 	Detect time.Duration `json:"detect_ns,omitempty"`
 	// Elect: how long a majority that has lost its leader may take to serve again.
 	Elect time.Duration `json:"elect_ns,omitempty"`
+	// Start: how long a new cluster may take to serve. By default it must do so when the clients start.
+	Start time.Duration `json:"start_ns,omitempty"`
 	// Sync: how long a change may take to be listed by every node that reaches the one that acknowledged it.
 	Sync time.Duration `json:"sync_ns,omitempty"`
 	// UnhealthyAfter and RemovedAfter are the earliest times at which a silent instance may turn unhealthy and be
@@ -102,6 +104,8 @@ type Bounds struct {
 	UnhealthyAfter time.Duration `json:"unhealthy_after_ns,omitempty"`
 	RemovedAfter   time.Duration `json:"removed_after_ns,omitempty"`
 	ExpirySlack    time.Duration `json:"expiry_slack_ns,omitempty"`
+	// Orphaned: how long nodes may keep the instances of the connections at a node that they have lost.
+	Orphaned time.Duration `json:"orphaned_ns,omitempty"`
 	// ProbedDown and ProbedUp limit the time to detect that a server stopped or resumed listening. Nacos checks every 1
 	// to 7 s, and needs one refused connection or three successful ones.
 	ProbedDown time.Duration `json:"probed_down_ns,omitempty"`

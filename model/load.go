@@ -46,6 +46,14 @@ type Load struct {
 	Timeout time.Duration `json:"timeout_ns"`
 	// BeatInterval is the time between heartbeats. Nacos's clients use 5 s.
 	BeatInterval time.Duration `json:"beat_interval_ns" key:"heartbeat_interval"`
+	// Lease is how long the ephemeral clients ask to stay registered after a heartbeat, in whole seconds.
+	// UnhealthyAfter is when Nacos is to mark them as unhealthy. Zero means the registry's usual time.
+	Lease          time.Duration `json:"lease_ns,omitempty"`
+	UnhealthyAfter time.Duration `json:"unhealthy_after_ns,omitempty"`
+	// Retry is how clients repeat what has failed, except over gRPC.
+	Retry Retry `json:"retry,omitzero"`
+	// Etcd holds the options of the clients of etcd.
+	Etcd EtcdClient `json:"etcd,omitzero"`
 	// ObserveInterval is how often the observer of each node lists each service. 0: no observers.
 	ObserveInterval time.Duration `json:"observe_interval_ns"`
 	// FailoverProbe is the time between the writes of a probe that measures outages (see ProbeWrite). It writes to each
@@ -239,7 +247,7 @@ func (l Load) Validate() error {
 				l.BeatInterval, scripted.Name)
 		}
 	}
-	return errors.Join(slices.Concat(wrong, l.validatePauses(), l.Variety.problems(l))...)
+	return errors.Join(slices.Concat(wrong, l.choiceProblems(), l.validatePauses(), l.Variety.problems(l))...)
 }
 
 // MaxClients limits the clients and the services of each kind. Each client needs its own address.

@@ -17,6 +17,8 @@ type Options struct {
 	Lease time.Duration
 	// Timeout limits one connection attempt. Calls are limited by their context.
 	Timeout time.Duration
+	// Etcd holds the options that only etcd's clients have.
+	Etcd model.EtcdClient
 	// Access is the client's TLS and login. The error for a rejected login or a missing permission should match
 	// access.ErrDenied.
 	Access access.Access

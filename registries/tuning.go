@@ -34,6 +34,8 @@ type Effect struct {
 	// Recovery is how much longer than promised nodes may take to replace a leader and to agree after a fault. Sync and
 	// Slack are the same for a write to reach all nodes, and for an expired instance to be removed.
 	Recovery, Sync, Slack time.Duration
+	// Startup is how much longer the first election may take.
+	Startup time.Duration
 	// Lease, if not zero, is the lease that clients get, whatever they ask for. UnhealthyAfter, if not zero, is when
 	// the server then marks a silent instance as unhealthy.
 	Lease, UnhealthyAfter time.Duration

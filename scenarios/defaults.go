@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -20,7 +21,7 @@ import (
 var completing = []string{"name", "claim", "profiles", "cluster.nodes", "load.timeout", "lasts", "expect"}
 
 // open records which of the defaults that depend on the system under test a scenario has.
-type open struct{ stop, lasts, silences, subscribers, expect bool }
+type open struct{ warmUp, stop, lasts, silences, subscribers, expect bool }
 
 // WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,
 // for its present bounds and load, and for a system that promises the given properties. A nil promised stands for
@@ -44,6 +45,33 @@ func (s Scenario) WithDefaultsFor(promised func(checker.Property) bool) Scenario
 	return s
 }
 
+// WithBounds returns the scenario with other bounds. The times that its file leaves open move with them, and so does
+// the end of a scenario from the catalog. A default expectation that can no longer be decided is dropped.
+func (s Scenario) WithBounds(bounds checker.Bounds) Scenario {
+	before, after := s, s
+	if after.Bounds = bounds; s.File == "" {
+		before.open = open{stop: s.Load.Stop > 0, lasts: true}
+		before.Load.Lease, after.open = 0, before.open
+	}
+	if before.Bounds == bounds && before.Load.Lease == s.Load.Lease {
+		return s
+	}
+	if after.open.warmUp {
+		after.Load.WarmUp = max(s.Load.WarmUp, after.defaultWarmUp())
+	}
+	before.fillTimes(len(s.Load.Silences) > 0)
+	after.fillTimes(len(s.Load.Silences) > 0)
+	// Fitting may have added to the default times, so they move by the difference.
+	after.Lasts, after.open = s.Lasts+max(0, after.Lasts-before.Lasts), s.open
+	after.Load.Stop = min(after.Lasts, max(0, s.Load.Stop+after.Load.Stop-before.Load.Stop))
+	for property := range s.Expect {
+		if s.open.expect && !slices.Contains(after.decidable(), property) {
+			after.Expect = after.Expect.Without(property)
+		}
+	}
+	return after
+}
+
 // fillDefaults gives a scenario the defaults of the fields that its file does not set, except the name. given reports
 // whether the file sets the field at a path.
 func (s *Scenario) fillDefaults(given func(path string) bool) {
@@ -62,7 +90,9 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	if _, last := s.Plan.spares(); !given("cluster.spares") {
 		s.Cluster.Spares = max(0, last-s.Cluster.Nodes)
 	}
-	s.open = open{stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect")}
+	s.open = open{
+		warmUp: !given("load.warm_up"), stop: !given("load.stop"), lasts: !given("lasts"), expect: !given("expect"),
+	}
 	s.fillLoad(func(field string) bool { return given("load." + field) })
 	*s = s.WithDefaultsFor(nil)
 }
@@ -103,11 +133,14 @@ func (s Scenario) defaultClaim() string {
 	return claim + "under these faults: " + strings.Join(faults, ", ") + "."
 }
 
-// defaultNodes returns the number of nodes before the plan's first spare. Without spares, it returns the smallest odd
-// number, from 3, that has a node for each role.
+// defaultNodes returns the number of nodes before the plan's first spare, or else in the zones. Otherwise it returns
+// the smallest odd number, from 3, that has a node for each role.
 func (s Scenario) defaultNodes() int {
 	if first, _ := s.Plan.spares(); first > 1 {
 		return first - 1
+	}
+	if last := s.Cluster.lastInZones() - s.Cluster.Spares; last > 0 {
+		return min(last, MaxNodes)
 	}
 	nodes := 3
 	for _, step := range s.Plan {
@@ -179,9 +212,10 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		fill(&l.ReadShare, given("read_share"), 0.5)
 	}
 	fill(&l.Leaving, given("leaving"), min(l.EphemeralClients/2, 2))
-	trip := 2 * s.Plan.longestLinkDelay()
+	trip := 2 * (s.Plan.longestLinkDelay() + s.Cluster.longestZoneDelay())
 	fill(&l.Timeout, given("timeout"), max(3*time.Second, (facts.WriteTrips+1)*trip))
-	fill(&l.BeatInterval, given("heartbeat_interval"), 5*time.Second)
+	fill(&l.BeatInterval, given("heartbeat_interval"),
+		min(5*time.Second, cmp.Or(l.UnhealthyAfter, l.Lease, time.Minute)/3).Truncate(time.Millisecond))
 	// Observers list every service at every node, so with many services they would make most of the calls.
 	observe := 500 * time.Millisecond
 	if l.EphemeralServices+l.PersistentServices > 20 {

@@ -100,11 +100,12 @@ func (s Scenario) outlook() (o outlook) {
 		if j := slices.IndexFunc(s.Plan[i+1:], undoes); j >= 0 {
 			until, stays = s.Plan[i+1+j].At, false
 		}
-		out, clean := step.Fault.loses(nodes, s.Bounds.OrDefaults().Sync)
+		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
 		o.reduced = o.reduced || clean && !kind.Fells && out > 0 && 2*out < nodes && until-step.At >= longEnough
 		if stays || kind.Stays {
 			lost, impaired = lost+out, impaired || !clean
-			o.zoned = o.zoned || kind.Kind == run.KindZone || slices.Contains(step.Fault.roles(), Clients)
+			o.zoned = o.zoned || kind.Kind == run.KindZone || slices.Contains(step.Fault.roles(), Clients) ||
+				kind.Cuts && slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
 			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
 				kind.Kind == run.KindLossyLink && (len(step.Fault.Sides) == 0 || o.zoned)
 			o.failing = o.failing || kind.Fells && !kind.Stops

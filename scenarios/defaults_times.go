@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/facts"
 	"muster/model"
 )
 
@@ -14,23 +15,36 @@ import (
 //	|--------|=========|---------------|---|--quiet--|
 //	                                   |-- a silent client's instance expires --|
 
-// defaultWarmUp returns the catalog's warm-up, or less if something happens early that needs running clients.
+// defaultWarmUp returns the catalog's warm-up, or less if something happens early that needs running clients. If there
+// is time, it also covers the first of the two elections for which Bounds.Start allows.
 func (s Scenario) defaultWarmUp() time.Duration {
-	moments := []time.Duration{s.Load.Stop, s.Lasts / 2}
+	var moments []time.Duration
+	if !s.open.stop {
+		moments = append(moments, s.Load.Stop)
+	}
+	if !s.open.lasts {
+		moments = append(moments, s.Lasts/2)
+	}
 	for _, step := range s.Plan {
 		moments = append(moments, step.At)
 	}
 	for _, silence := range s.Load.Silences {
-		moments = append(moments, silence.From)
-	}
-	wait := warmUp
-	for _, moment := range moments {
-		if moment > 0 {
-			wait = min(wait, max(moment/2, moment-2*time.Second))
+		if !s.open.silences {
+			moments = append(moments, silence.From)
 		}
 	}
-	return wait
+	const registering = 10 * time.Second
+	wait, patient := warmUp+s.travel(), (warmUp+s.Bounds.Start)/2+s.travel()
+	for _, moment := range moments {
+		if moment > 0 {
+			wait, patient = min(wait, max(moment/2, moment-2*time.Second)), min(patient, moment-registering)
+		}
+	}
+	return max(wait, patient)
 }
+
+// travel returns how much the distance between the zones adds to each bound.
+func (s Scenario) travel() time.Duration { return 2 * facts.WriteTrips * s.Cluster.longestZoneDelay() }
 
 // fillTimes computes the default silence, stop and length. expires says whether the system expires silent instances.
 func (s *Scenario) fillTimes(expires bool) {
@@ -43,10 +57,11 @@ func (s *Scenario) fillTimes(expires bool) {
 		}
 	}
 	// Time for the last write to be answered, to reach all nodes and subscribers, and to be observed.
-	quiet := l.Timeout + 3*bounds.Sync + 2*l.ObserveInterval
+	quiet := l.Timeout + 3*(bounds.Sync+s.travel()) + 2*l.ObserveInterval
 	switch busy := s.lastEvent(); {
 	case s.open.stop && s.open.lasts:
-		l.Stop = max(s.recovered(), busy, s.lastFault()+longestLimit(o.WriteOutage, o.ReadOutage)) + bounds.Sync
+		l.Stop = max(s.recovered(), busy, s.lastFault()+longestLimit(o.WriteOutage, o.ReadOutage))
+		l.Stop += bounds.Sync + s.travel()
 	case s.open.stop:
 		l.Stop = max(0, min(s.Lasts, max(s.Lasts-quiet, (busy+s.Lasts)/2)))
 	}
@@ -110,7 +125,7 @@ func (s Scenario) lastEvent() time.Duration {
 // recovered returns the time by which the cluster must be stable after its last fault.
 func (s Scenario) recovered() time.Duration {
 	bounds := s.Bounds.OrDefaults()
-	return s.lastFault() + max(bounds.Converge, bounds.Detect, bounds.Elect)
+	return max(s.lastFault()+max(bounds.Converge, bounds.Detect, bounds.Elect), bounds.Start) + s.travel()
 }
 
 // lease returns the time after which a silent instance must be gone.
@@ -120,7 +135,7 @@ func (s Scenario) lease() time.Duration {
 	if s.Load.Variety.Leases {
 		bounds.RemovedAfter = max(bounds.RemovedAfter, longestDrawn)
 	}
-	return bounds.RemovedAfter + bounds.ExpirySlack
+	return max(bounds.RemovedAfter, s.Load.Lease) + bounds.ExpirySlack + 2*s.travel()
 }
 
 // expired returns the time by which observers have seen a silent instance gone. Faults restart its deadline.

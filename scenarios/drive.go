@@ -58,6 +58,7 @@ func newExecution(stage Stage, scenario Scenario, seed uint64, folder run.Folder
 		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
 		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: details,
 	}
+	e.run.ZoneDelay = scenario.Cluster.longestZoneDelay()
 	if stage.Name() != StageSimulated {
 		e.run.Began = time.Now()
 	}
@@ -135,6 +136,9 @@ func (e *Execution) boot(ctx context.Context) error {
 	}
 	if !e.run.Began.IsZero() { // a stage may start true time only when its nodes are ready
 		e.run.Began = time.Now().Add(-e.stage.Now())
+	}
+	for i, m := range machines {
+		machines[i].Zone = e.scenario.Cluster.zoneOf(m)
 	}
 	e.run.Machines = machines
 	e.recorder.machines(machines)

@@ -34,6 +34,9 @@ const (
 // interval is the limit of a time after which something repeats.
 var interval = Limit{float64(time.Millisecond), year}
 
+// zoneDelay is the limit of the delay between two zones. A slower link does not work with the default bounds.
+var zoneDelay = Limit{Most: float64(time.Second)}
+
 // limits holds the limits that differ from the default for their type, by path. Numbers have no default limit: a number
 // that is missing here is a share, or is bounded by another field.
 var limits = map[string]Limit{
@@ -43,6 +46,10 @@ var limits = map[string]Limit{
 	"cluster.nodes":                {Most: MaxNodes},
 	"cluster.spares":               {Most: MaxNodes - 1},
 	"cluster.accounts.file":        {Most: 1 << 20},
+	"cluster.zones":                {Most: MaxNodes},
+	"cluster.zones.nodes":          {Most: MaxNodes},
+	"cluster.zone_delay":           zoneDelay,
+	"cluster.zone_links.delay":     zoneDelay,
 	"load.ephemeral_clients":       {Most: model.MaxClients},
 	"load.ephemeral_services":      {Most: model.MaxClients},
 	"load.persistent_clients":      {Most: model.MaxClients},
@@ -61,6 +68,11 @@ var limits = map[string]Limit{
 	"load.heartbeat_interval":      interval,
 	"load.observe_interval":        interval,
 	"load.failover_probe":          interval,
+	"load.lease":                   {float64(time.Second), day},
+	"load.unhealthy_after":         {float64(time.Millisecond), day},
+	"load.retry.pause":             {float64(time.Millisecond), day},
+	"load.retry.max_pause":         {float64(time.Millisecond), day},
+	"load.retry.attempts_per_node": {Most: 1e9},
 	"load.watch_for":               interval,
 	"load.compact_interval":        interval,
 	"load.scripted.number":         {Most: model.MaxClients},

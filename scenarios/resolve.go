@@ -26,6 +26,9 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 		for _, role := range roles {
 			side = appendNew(side, named.next(role)...)
 		}
+		if slices.ContainsFunc(fault.roles(), Role.isZone) && !slices.Contains(fault.roles(), Clients) {
+			side = append(side, c.clientsBeside(side)...)
+		}
 		injection.Sides = append(injection.Sides, side)
 		injection.Machines = appendNew(injection.Machines, side...)
 	}
@@ -52,6 +55,12 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 		}
 	}
 	return injection, describe(injection, named.words), nil
+}
+
+// clientsBeside returns the machines of the clients that contact some nodes first.
+func (c *roster) clientsBeside(nodes []string) []string {
+	elsewhere := func(workload string) bool { return !slices.Contains(nodes, c.beside[workload]) }
+	return slices.DeleteFunc(slices.Clone(c.workloads), elsewhere)
 }
 
 // overlap returns an error if two sides share a machine.
@@ -174,6 +183,9 @@ func (r *resolution) find(role Role) ([]string, error) {
 	if slices.Contains(c.named, string(role)) {
 		return []string{string(role)}, nil
 	}
+	if nodes, known := c.zones[role]; known {
+		return r.inZone(role, nodes)
+	}
 	switch role {
 	case Leader:
 		if c.leader == "" || c.down(c.leader) {
@@ -223,6 +235,25 @@ func (r *resolution) find(role Role) ([]string, error) {
 		return nil, fmt.Errorf("no node has acknowledged a registration of client %s", client)
 	}
 	return nil, fmt.Errorf("unknown role %q", role)
+}
+
+// inZone returns the nodes of a zone to which the fault can apply. As with All, a step that undoes faults affects only
+// those that have one, and a step that stops nodes only those that run.
+func (r *resolution) inZone(role Role, nodes []string) ([]string, error) {
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
+		switch member := slices.Contains(r.roster.members(), node); {
+		case len(r.kind.Undoes()) > 0:
+			return !slices.Contains(r.victims(), node)
+		case r.kind == run.KindAddNode || r.kind == run.KindRelistNode:
+			return member
+		default:
+			return !member || r.kind.Fault().Stops && r.off(node)
+		}
+	})
+	if len(nodes) == 0 {
+		return nil, fmt.Errorf("%s has no node to which %s applies", role, r.kind)
+	}
+	return nodes, nil
 }
 
 // victims returns the machines that have a fault which this one undoes.

@@ -15,7 +15,7 @@ import (
 // far.
 type Role string
 
-// The roles; see also Node, NodeOf and ResponsibleFor.
+// The roles; see also Node, InZone, NodeOf and ResponsibleFor.
 const (
 	// Leader is the node that leads the Raft group.
 	Leader Role = "leader"
@@ -61,6 +61,9 @@ func (r Role) validate(nodes int) error {
 	switch r {
 	case Leader, Follower, Any, All, Others, Victims, Clients:
 		return nil
+	}
+	if r.isZone() {
+		return nil // see Scenario.zoneProblems
 	}
 	if text, ok := strings.CutPrefix(string(r), nodePrefix); ok {
 		number, err := strconv.Atoi(text)

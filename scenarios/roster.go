@@ -25,6 +25,8 @@ type roster struct {
 	named []string
 	// beside maps each workload machine to the node in its zone, if there are zones.
 	beside map[string]string
+	// zones holds the nodes of each of the cluster's zones, by its role. Clones share it.
+	zones map[Role][]string
 	// names maps current addresses to node names.
 	names map[string]string
 	// serving maps each client to the node that last acknowledged it (see NodeOf).
@@ -59,10 +61,14 @@ func (c *roster) clone(seeding seeding) *roster {
 
 // machines records the machines of the run.
 func (c *roster) machines(machines []run.Machine) {
+	c.zones = map[Role][]string{}
 	for _, machine := range machines {
 		switch machine.Role {
 		case roleNode:
 			c.names[machine.Address] = machine.Name
+			if zone := InZone(machine.Zone); machine.Zone != "" {
+				c.zones[zone] = append(c.zones[zone], machine.Name)
+			}
 		case roleWorkload:
 			c.workloads = append(c.workloads, machine.Name)
 			if machine.Beside != "" {

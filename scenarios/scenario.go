@@ -89,6 +89,11 @@ type Cluster struct {
 	Arguments []string `json:"arguments,omitempty"`
 	// Settings are the server's own settings, by the names in its manual. Each server gets them in its own form.
 	Settings map[string]string `json:"settings,omitempty"`
+	// Zones, if not empty, place each node and spare at a site. Messages between two zones take ZoneDelay longer in
+	// each direction, unless ZoneLinks has that pair. These delays are no fault.
+	Zones     []ClusterZone `json:"zones,omitempty"`
+	ZoneDelay time.Duration `json:"zone_delay_ns,omitempty"`
+	ZoneLinks []ZoneLink    `json:"zone_links,omitempty"`
 	// Disk is the mode of the machines' disks. Real processes ignore it, since they cannot lose power.
 	Disk Disk `json:"disk,omitempty"`
 	// UnsyncedStart leaves it to the nodes to sync the names that they create on a strict disk while they start.
@@ -325,7 +330,7 @@ func (s Scenario) problems() []problem {
 		complain("load.variety.quiet_from", "load: the quiet phase starts at %v, but the run lasts only %v",
 			from, s.Lasts)
 	}
-	wrong = append(wrong, s.planProblems()...)
+	wrong = slices.Concat(wrong, s.Cluster.settingProblems(), s.zoneProblems(), s.planProblems())
 	if s.Draw != nil {
 		if len(s.Plan) > 0 {
 			complain("draw", "plan and draw cannot both be set")

@@ -121,9 +121,10 @@ func (d Deployment) Workloads() []run.Machine {
 	return machines
 }
 
-// Needs reports whether any of the faults requires need.
+// Needs reports whether the cluster or any of the faults requires need.
 func (d Deployment) Needs(need run.Need) bool {
-	return slices.ContainsFunc(d.Faults, func(kind run.Kind) bool { return kind.Needs(need) })
+	return need == run.NeedsZones && len(d.Cluster.Zones) > 0 ||
+		slices.ContainsFunc(d.Faults, func(kind run.Kind) bool { return kind.Needs(need) })
 }
 
 // WorkloadArguments returns the command line of the workload on one of the machines that Workloads names, without the

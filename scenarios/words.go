@@ -14,6 +14,9 @@ func roleWord(role Role) string {
 	if client, ok := strings.CutPrefix(string(role), nodeOfPrefix); ok {
 		return "node of " + client
 	}
+	if zone, ok := strings.CutPrefix(string(role), zonePrefix); ok {
+		return "zone " + zone
+	}
 	switch role {
 	case Leader, Follower:
 		return string(role)

@@ -20,7 +20,8 @@ func newScenariosCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "scenarios [SCENARIO...]",
 		Short: "List the built-in scenarios, faults or defects",
-		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests.
+		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests. Given a system
+file, it checks that file without starting anything.
 
 Your own file needs only a plan of faults (--faults lists them). The other fields (--fields) have defaults, which --yaml
 and --json fill in. You can also save the closest scenario with one of these flags, then rename and edit it.
@@ -32,6 +33,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
   muster scenarios --json leader-killed             # its cluster, load, plan and expected verdicts
   muster scenarios --json zone-cut-off > zone.json  # edit it, then: muster simulate zone.json
   muster scenarios --yaml zone-cut-off > zone.yaml  # the same in YAML
+  muster scenarios ours.yaml system.yaml            # check a scenario file and a system file
   muster scenarios --schema > scenario.schema.json  # for your editor
   muster scenarios --faults                         # all faults, and how to write them in a file
   muster scenarios --defects                        # the node's deliberate defects, and what detects each`,
@@ -60,6 +62,12 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 			}
 			if asYAML && (asJSON || listDefects) {
 				return errors.New("--yaml prints scenarios, and cannot be used with --json or --defects")
+			}
+			if len(names) > 0 && !asJSON && !asYAML {
+				var err error
+				if names, err = scenarioscmd.CheckSystems(command.OutOrStdout(), names); len(names) == 0 {
+					return err
+				}
 			}
 			chosen, err := scenarioscmd.Choose(names)
 			if len(names) == 0 {

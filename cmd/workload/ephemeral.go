@@ -91,6 +91,8 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 	}
 	if load.Variety.Leases && load.ProtocolOf(w.name) == model.HTTP {
 		c.lease = oneOf(c.random, leases...)
+	} else if w.foreign == nil && load.ProtocolOf(w.name) == model.HTTP {
+		c.lease = load.LeaseMetadata()
 	}
 	c.announces = load.Variety.FullHeartbeats && c.random.IntN(2) == 0
 	c.pace, c.opening = paceOf(load, clients), openingWritesOf(load, load.EphemeralClients, number)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -72,11 +73,13 @@ func (f *foreign) do(ctx context.Context, node int, operation model.Record) ([]m
 	return listed, answer
 }
 
-// follow watches the service until ctx ends. It moves to the next node whenever a watch ends.
+// follow watches the service until ctx ends. A watch that ends counts as a failure.
 func (s *subscriber) follow(ctx context.Context) {
 	for {
 		node := s.preferred
+		var served atomic.Bool
 		err := s.foreign.Watch(ctx, node, s.service, func(instances []model.Instance) {
+			served.Store(true)
 			s.learned(node, s.service, true, byAddress(instances))
 		})
 		if ctx.Err() != nil {
@@ -85,8 +88,11 @@ func (s *subscriber) follow(ctx context.Context) {
 		if err != nil {
 			s.unserved(s.nodes[node], s.service, err)
 		}
+		if served.Load() {
+			s.failures = 0
+		}
 		s.moveOn()
-		if !s.until(ctx, time.Now().Add(retryDelay)) {
+		if !s.until(ctx, s.retryAt(retryDelay)) {
 			return
 		}
 	}

@@ -299,7 +299,7 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 	if p.access.API == access.GRPCOnly {
 		w.pinned = p.newPinned(w, timeout)
 	}
-	if p.load.Variety.Retries {
+	if w.retry = retryPolicyOf(p.load.Retry); p.load.Variety.Retries {
 		w.retry = oneOf(habits, retryPolicies...)
 	}
 	if p.driver != nil {
@@ -315,7 +315,8 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 // connectDriver returns a new client of the driver.
 func (p process) connectDriver(timeout time.Duration) (registries.Client, error) {
 	return p.driver.Connect(registries.Options{
-		Nodes: p.hosts(), Lease: p.driver.Facts().Promises.Lease, Timeout: timeout, Access: p.access,
+		Nodes: p.hosts(), Lease: cmp.Or(p.load.Lease, p.driver.Facts().Promises.Lease), Timeout: timeout,
+		Etcd: p.load.Etcd, Access: p.access,
 	})
 }
 

@@ -16,7 +16,7 @@ import (
 
 const (
 	// retryDelay is the pause before an essential request is retried at the next node.
-	retryDelay = 500 * time.Millisecond
+	retryDelay = model.DefaultRetryPause
 	// avoidance is how long a client avoids a node for a read mode that failed there.
 	avoidance = 5 * time.Second
 	// settling is how long a write of unknown outcome may still take effect. Nacos applied one 112 s after answering

@@ -30,6 +30,7 @@ const (
 //   - A map of strings also takes numbers and booleans, as they are written.
 //   - null is an error for a number, for a duration and in a list. Elsewhere it leaves the value unchanged.
 func (d *Document) Decode(into any) error {
+	d.into = reflect.TypeOf(into)
 	d.decode(d.root, reflect.ValueOf(into).Elem(), "")
 	return d.Err()
 }
@@ -59,6 +60,9 @@ func (d *Document) decode(from *value, into reflect.Value, path string) {
 		into.SetString(from.text)
 	case from.kind == kindNumber && isNumber(into.Type()):
 		d.decodeNumber(from, into, path)
+	case from.kind == kindObject && into.Kind() == reflect.Slice && into.Type().Elem().Kind() == reflect.Struct:
+		d.Errorf(path,
+			`got an object, but the value must be a list: start each entry with "- ", or enclose them in […]`)
 	default:
 		truth, known := truths[strings.ToLower(from.text)]
 		if known && into.Kind() == reflect.Bool && (from.kind == kindBool || from.plain) {
@@ -250,7 +254,7 @@ func (d *Document) decodeStruct(from *value, into reflect.Value, path string) {
 		f, suffixed, found := fieldFor(fields, m.key)
 		if !found {
 			if m.key != schemaKey {
-				d.unknown(fields, written, m.key)
+				d.unknown(fields, path, m.key)
 			}
 			continue
 		}
@@ -302,7 +306,7 @@ func fieldFor(fields []field, key string) (_ field, suffixed, found bool) {
 	return field{}, false, false
 }
 
-// unknown records the error for a key that is none of the fields.
+// unknown records the error for a key that is none of the fields of the object at path.
 func (d *Document) unknown(fields []field, path, key string) {
 	if len(d.wrong) == maxErrors {
 		d.unsaid++ // without the search for a hint
@@ -312,34 +316,20 @@ func (d *Document) unknown(fields []field, path, key string) {
 	for _, f := range fields {
 		keys = append(keys, f.keys[0])
 	}
+	written := below(path, key)
 	key = shortened(key, 100)
 	hint := spelling.Hint(key, keys)
-	switch owners := ownersOf(fields, key); {
-	case len(owners) > 0:
-		hint = "it belongs under " + strings.Join(owners, " or ") + "; indent it, or move it there"
+	switch place := d.misplaced(path, key); {
+	case place != "" && spelling.Closest(key, keys) != "":
+		hint += " Otherwise " + place
+	case place != "":
+		hint = place
 	case strings.HasPrefix(key, "\u00a0"):
 		hint = "it is indented with no-break spaces (U+00A0); use ordinary ones"
 	case strings.Contains(key, ":"):
 		hint = "put a space after the colon"
 	}
-	d.Errorf(path, "unknown field %q: %s", key, hint)
-}
-
-// ownersOf returns the keys of the fields that are objects with the given key.
-func ownersOf(fields []field, key string) (owners []string) {
-	for _, f := range fields {
-		t := f.typ
-		if t.Kind() == reflect.Pointer {
-			t = t.Elem()
-		}
-		if t.Kind() != reflect.Struct {
-			continue
-		}
-		if _, _, found := fieldFor(fieldsOf(t), key); found {
-			owners = append(owners, f.keys[0])
-		}
-	}
-	return owners
+	d.Errorf(written, "unknown field %q: %s", key, hint)
 }
 
 var stringType = reflect.TypeFor[string]()
@@ -352,9 +342,14 @@ func (d *Document) decodeMap(from *value, into reflect.Value, path string) {
 		}
 		key, element := reflect.ValueOf(m.key).Convert(into.Type().Key()), reflect.New(into.Type().Elem()).Elem()
 		at := below(path, shortened(m.key, 200))
-		if scalar := m.value.kind == kindNumber || m.value.kind == kindBool; scalar && element.Type() == stringType {
-			element.SetString(m.value.text)
-		} else {
+		switch v, isText := m.value, element.Type() == stringType; {
+		case isText && (v.kind == kindNumber || v.kind == kindBool):
+			element.SetString(v.text)
+		case isText && len(v.members) > 0 && !d.Secret:
+			d.at[at] = v.position
+			d.Errorf(at, "got an object, but the value must be a string; write a nested key with dots, as in %s",
+				shortened(m.key+"."+v.members[0].key, 200))
+		default:
 			d.decode(m.value, element, at)
 		}
 		d.at[at] = m.position

@@ -58,6 +58,8 @@ type Document struct {
 	Secret bool
 
 	root *value
+	// into is the type that is being decoded.
+	into reflect.Type
 	// at holds the positions of the decoded values by path.
 	at map[string]position
 	// set holds the paths of the decoded fields that are not null.
@@ -149,6 +151,12 @@ func Parse(name string, content []byte) (*Document, error) {
 
 // IsList reports whether the document is a list. Several YAML documents in one file count as a list.
 func (d *Document) IsList() bool { return d.root.kind == kindList }
+
+// Mentions reports whether the document is an object with one of some keys, in any letter case. It needs no Decode.
+func (d *Document) Mentions(keys ...string) bool {
+	wanted := func(m member) bool { return slices.Contains(keys, strings.ToLower(m.key)) }
+	return slices.ContainsFunc(d.root.members, wanted)
+}
 
 // Has reports whether the decoded document sets the struct field at a path, even to zero, but not to null. Paths are
 // those of [Document.Errorf].

@@ -189,8 +189,35 @@ func yamlSyntaxError(text string, err error) error {
 		what = "the alias has no anchor; define it earlier with &, or put text that starts with * in quotes"
 	case strings.HasPrefix(what, "mapping values are not allowed"):
 		what += `; check the indentation, and put text that contains ": " in quotes`
-	case strings.HasPrefix(what, "did not find expected key"), strings.Contains(what, "'-' indicator"):
-		what += "; check the indentation and the quotes"
+	case strings.Contains(what, "expected ':'") || strings.Contains(what, "'-' indicator") ||
+		strings.HasPrefix(what, "did not find expected key"):
+		what = misindented(what, lines[:min(line, len(lines))-1], len(indent), content)
 	}
 	return fmt.Errorf("line %d: %s", line, what)
+}
+
+// misindented explains the parser's error for a line that does not fit below the lines above it.
+func misindented(what string, above []string, indent int, content string) string {
+	switch {
+	case followsEntry(above, indent, content):
+		return `this line follows an entry of a list; if it starts the next one, put "- " before it, exactly below ` +
+			`the previous "-"`
+	case strings.HasPrefix(content, "- "):
+		return `this line starts an entry of a list; each entry needs its "- ", with the same indentation`
+	}
+	return what + "; check the indentation and the quotes"
+}
+
+// followsEntry reports whether a line stands where the next entry of a list would, without its "- ". above holds the
+// earlier lines.
+func followsEntry(above []string, indent int, content string) bool {
+	for _, line := range slices.Backward(above) {
+		rest := strings.TrimLeft(line, " ")
+		if depth := len(line) - len(rest); strings.TrimSpace(rest) != "" && rest[0] != '#' && depth <= indent {
+			closed := strings.HasPrefix(rest, "- {") && strings.HasSuffix(strings.TrimSpace(rest), "}")
+			return strings.HasPrefix(rest, "- ") && !strings.HasPrefix(content, "- ") &&
+				(depth == indent && (depth > 0 || strings.HasPrefix(content, "{")) || depth < indent && closed)
+		}
+	}
+	return false
 }

@@ -94,6 +94,8 @@ type Run struct {
 	Interrupted string    `json:"interrupted,omitempty"`
 	End         End       `json:"end,omitzero"`
 	Machines    []Machine `json:"machines"`
+	// ZoneDelay is the longest delay between two zones, in each direction.
+	ZoneDelay time.Duration `json:"zone_delay_ns,omitempty"`
 	// Clients maps each workload machine to its clients' names in the history, if there are several such machines.
 	Clients  map[string][]string `json:"clients,omitempty"`
 	Guests   []Guest             `json:"guests,omitempty"`
@@ -141,6 +143,8 @@ type Machine struct {
 	// Beside is the node that this workload's clients contact first. A zone fault cuts them off together. It is empty
 	// if all clients share one machine.
 	Beside string `json:"beside,omitempty"`
+	// Zone is the name of its zone, if the cluster has zones.
+	Zone string `json:"zone,omitempty"`
 }
 
 // Guest is a program that machines ran.

@@ -154,7 +154,8 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.consensus, err = consensus.Open(consensus.Config{
 		Self: o.Address, Members: o.Members, ResetMembers: o.ResetMembers, DataFolder: o.Data,
 		Machine: machine{n.state, n.accounts.Directory}, SnapshotEvery: o.SnapshotEvery,
-		Listener: listeners.raft, Identity: identityOf(guard), Peers: n.raftPeers, Logger: o.Log,
+		ElectionTimeout: o.ElectionTimeout,
+		Listener:        listeners.raft, Identity: identityOf(guard), Peers: n.raftPeers, Logger: o.Log,
 		Refusals: []error{registry.ErrServiceExists, registry.ErrServiceNotEmpty, registry.ErrNamespaceExists},
 	})
 	if err != nil {
@@ -193,6 +194,8 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.datagrams = push.NewDatagrams(n.state, listeners.pushes, format(n.state), o.Log)
 	replication = distro.New(distro.Config{
 		Registry: n.state, Membership: n.membership, Peers: n.peers, Logger: o.Log, Lists: nacos1,
+		SyncDelay: o.SyncDelay, SyncTimeout: o.SyncTimeout, RetryDelay: o.SyncRetryDelay, VerifyEvery: o.VerifyEvery,
+		LoadRetry: o.LoadRetry,
 	})
 	n.membership.Handle(n.rpc)
 	n.consensus.Handle(n.rpc)

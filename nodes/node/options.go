@@ -51,6 +51,11 @@ type Options struct {
 	// KeepSilent keeps instances whose heartbeats have stopped, marked unhealthy (Nacos:
 	// nacos.naming.expireInstance=false).
 	KeepSilent bool
+	// ElectionTimeout is that of Raft. Default: see consensus.Config.
+	ElectionTimeout time.Duration
+	// SyncDelay, SyncTimeout, SyncRetryDelay, VerifyEvery and LoadRetry are the times of Distro. Default: see
+	// distro.Config.
+	SyncDelay, SyncTimeout, SyncRetryDelay, VerifyEvery, LoadRetry time.Duration
 	// ParamCheck configures the parameter check.
 	ParamCheck paramcheck.Rules
 	// Ages are the retention times of unused data. Default: see registry.Ages.

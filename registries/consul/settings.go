@@ -65,6 +65,7 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	raft := 7 * time.Second * time.Duration(min(max(r.Number(raftMultiplier, 1), 1), slowest)-1)
 	probes := 1 + 6*min(r.Number(suspicion, 4), maxSuspicion)
 	gossip := r.Time(probeInterval, 0, time.Second)*time.Duration(probes) - (1+6*4)*time.Second
+	r.Startup = raft
 	r.Recovery = raft + max(0, gossip) + r.Longer(retryInterval, 0, time.Second)
 	return r.Result()
 }

@@ -70,7 +70,7 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 	r := known.Read(tuning)
 	election := r.Time("election-timeout", time.Millisecond, time.Second)
 	r.Slack = max(0, election-time.Second)
-	r.Recovery = 4 * r.Slack
+	r.Recovery, r.Startup = 4*r.Slack, 4*r.Slack
 	shortest := (election*3/2 + time.Second - 1).Truncate(time.Second)
 	if shortest > cmp.Or(tuning.Lease, registry.Facts().Promises.Lease) {
 		r.Lease = shortest

@@ -27,7 +27,7 @@ const (
 const reserved = `nacos.server.main.port server.port nacos.server.ip nacos.inetutils.ip-address server.address
 	nacos.member.list nacos.standalone`
 
-// shared are the other settings that muster's node has too. A test of cmd/registry compares them with its table.
+// shared are the other settings that muster's node has too. A test compares them with its table.
 var shared = append(strings.Fields(`nacos.server.contextPath server.servlet.contextPath server.servlet.context-path
 	nacos.core.auth.enabled nacos.plugin.auth.nacos.token.secret.key nacos.core.auth.plugin.nacos.token.secret.key
 	nacos.core.auth.default.token.secret.key nacos.plugin.auth.nacos.token.expire.seconds
@@ -95,6 +95,7 @@ func assess(r *manual.Reading) (registries.Effect, error) {
 	r.Slack = r.Sync
 	r.Recovery = r.Sync + longer(syncTimeout, 3*time.Second) + 2*longer(verifyInterval, 5*time.Second) +
 		longer(loadRetry, 30*time.Second) + 4*longer(electionTimeout, 5*time.Second)
+	r.Startup = 4 * longer(electionTimeout, time.Second) // muster's node is ready before it has a leader
 	r.Orphaned, r.Keeps = r.Time(clientExpiry, time.Millisecond, 0), r.Is(expireInstance, false)
 	return r.Result()
 }

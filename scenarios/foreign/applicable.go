@@ -67,7 +67,7 @@ func onlyOurs(scenario scenarios.Scenario, facts registries.Facts) string {
 	switch load := scenario.Load; {
 	case scenario.Cluster.Accounts != nil:
 		return "its clients log in with Nacos accounts"
-	case len(scenario.Cluster.Arguments) > 0 || len(scenario.Cluster.Failpoints) > 0:
+	case len(scenario.Cluster.Arguments) > 0 && scenario.File == "" || len(scenario.Cluster.Failpoints) > 0:
 		return "it starts its nodes with flags or defects that only muster's own node has"
 	case load.Protocol == model.GRPC && facts.Own:
 		return "its clients use Nacos's gRPC protocol"

@@ -15,6 +15,8 @@ func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 	scenario.Cluster.AsNacos = true
 	bare := scenario
 	bare.Cluster = scenarios.Nodes(scenario.Cluster.Nodes).WithSpares(scenario.Cluster.Spares)
+	bare.Cluster.Zones, bare.Cluster.ZoneLinks = scenario.Cluster.Zones, scenario.Cluster.ZoneLinks // they decide times
+	bare.Cluster.ZoneDelay = scenario.Cluster.ZoneDelay
 	if fitted, err := Fit(bare, nacos.Registry{}); err == nil && Inapplicable(bare, nacos.Registry{}) == "" {
 		fitted.Cluster = scenario.Cluster
 		fitted.Load.BeatInterval, fitted.Load.Variety = scenario.Load.BeatInterval, scenario.Load.Variety

@@ -13,10 +13,10 @@ import (
 	"muster/scenarios"
 )
 
-// Fit adapts a scenario to a registry: clients renew at its interval, and only what it promises is judged. A scenario
-// without faults may also keep NoLoss and NoGhost. Times are stretched for a long lease. The plan, expectations and
-// bounds of a scenario file apply as written, whatever the registry promises; its defaults follow the promises. If the
-// registry has no leader, the roles Leader and Follower become Any.
+// Fit adapts a scenario to a registry: clients renew at its interval unless they have their own, and only what it
+// promises is judged. A scenario without faults may also keep NoLoss and NoGhost. Times are stretched for a long lease.
+// The plan, expectations and bounds of a scenario file apply as written, whatever the registry promises; its defaults
+// follow the promises. If the registry has no leader, the roles Leader and Follower become Any.
 //
 // Fit returns an error for a scenario that needs muster's own node.
 func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.Scenario, error) {
@@ -58,9 +58,14 @@ func Fit(scenario scenarios.Scenario, registry registries.Registry) (scenarios.S
 
 func isCalm(s *scenarios.Scenario) bool { return len(s.Plan) == 0 && s.Draw == nil }
 
+const nacosInterval = 5 * time.Second
+
 func fitLoad(scenario *scenarios.Scenario, promises registries.Promises) {
 	load := &scenario.Load
-	load.BeatInterval, load.Variety = promises.Renewal, model.Variety{}
+	// The catalog's interval is that of Nacos's clients, and files copy it. Any other is a choice.
+	if load.Variety = (model.Variety{}); cmp.Or(load.BeatInterval, nacosInterval) == nacosInterval && load.Lease == 0 {
+		load.BeatInterval = promises.Renewal
+	}
 	if !promises.Linearizable {
 		load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}

@@ -305,9 +305,12 @@ func simply(do func(*process) error) func(*Stage, *injected, *process) error {
 	return func(_ *Stage, _ *injected, p *process) error { return do(p) }
 }
 
-// shapes returns the combined shape of each directed link under the faults in force.
+// shapes returns the combined shape of each directed link, from its zones and the faults in force.
 func (s *Stage) shapes() map[scenarios.Link]shape {
 	shapes := map[scenarios.Link]shape{}
+	for _, distance := range s.distances {
+		shapes[distance.Link] = shape{delay: distance.Delay}
+	}
 	for _, injection := range s.inForce {
 		if injection.Kind.Family() != run.NetworkFamily || injection.Kind.Cuts() {
 			continue

@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"muster/internal/stage/postmortem"
+	"muster/scenarios"
 )
 
 // healthChecksFlag is switched off on the loopback interface. Instances have made-up addresses: a namespace has no
@@ -31,11 +34,13 @@ func (s *Stage) untilAccepts(name string) func(context.Context) error {
 
 // failedToStart returns the error for a node that did not become ready. Unless it only rejected a flag, the recorder
 // learns of all exits so far, and they violate the property running.
-func (s *Stage) failedToStart(ctx context.Context, p *process, err error) error {
+func (s *Stage) failedToStart(ctx context.Context, cluster scenarios.Cluster, p *process, err error) error {
 	flag, line := p.refusedFlag()
 	switch l, shared := s.host.(*loopback); {
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case (s.options.Node == "" || flag == "") && cluster.Tuned() && !p.running():
+		return postmortem.RefusedSettings(p.name, cluster.NodeArguments(), p.firstLines())
 	case s.options.Node == "" || flag == "":
 		s.news.release()
 		return err

@@ -230,6 +230,13 @@ func (p *process) refusedFlag() (flag, line string) {
 	return postmortem.RefusedFlag(p.arguments, p.output.first)
 }
 
+// firstLines returns the beginning of what the program has printed since its last start.
+func (p *process) firstLines() []string {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return slices.Clone(p.output.first)
+}
+
 // restart stops the program, which may still be shutting down, and starts it again.
 func (p *process) restart() error {
 	if err := p.end(orderlyEnd); err != nil {

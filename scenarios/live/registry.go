@@ -46,11 +46,11 @@ func memberAt(name, address string, usual []int) (registries.Member, error) {
 }
 
 // newNode adds the command line, environment and start-up timeout of a node to p.
-func (r Release) newNode(p *process, members []registries.Member, self int, data string) error {
+func (r Release) newNode(p *process, t registries.Tuning, members []registries.Member, self int, data string) error {
 	if err := os.MkdirAll(data, 0o777); err != nil {
 		return fmt.Errorf("data folder of %s: %w", p.name, err)
 	}
-	command, err := r.Command(r.Fetched, members, self, data)
+	command, err := registries.TunedCommand(r.Registry, t, r.Fetched, members, self, data)
 	if err == nil {
 		err = command.WriteFiles()
 	}
@@ -77,10 +77,12 @@ func (r Release) roles(node registries.Member) func(string) (string, bool) {
 }
 
 // upgrade returns a function that makes the next start of p run this release. It leaves the data folder as it is.
-func (r Release) upgrade(p *process, members []registries.Member, self int, data string) func() error {
+func (r Release) upgrade(
+	p *process, t registries.Tuning, members []registries.Member, self int, data string,
+) func() error {
 	prefix, inherited := slices.Clone(p.arguments), len(p.environment) // the prefix enters the node's network
 	return func() error {
-		command, err := r.Command(r.Fetched, members, self, data)
+		command, err := registries.TunedCommand(r.Registry, t, r.Fetched, members, self, data)
 		if err != nil {
 			return fmt.Errorf("command of %s: %w", p.name, err)
 		}
@@ -110,8 +112,8 @@ func (r *Release) java() bool { return r != nil && r.Facts().Java }
 
 // prepareNodes creates the processes of another registry's nodes and starts polling their state. Spare nodes cannot be
 // started.
-func (s *Stage) prepareNodes(ctx context.Context, names, spares []string) error {
-	release := *s.options.Release
+func (s *Stage) prepareNodes(ctx context.Context, cluster scenarios.Cluster, names, spares []string) error {
+	release, tuning := *s.options.Release, registries.Tuning{Settings: cluster.Settings, Arguments: cluster.Arguments}
 	var members []registries.Member
 	for _, name := range names {
 		member, err := memberAt(name, s.host.address(name), release.Facts().Ports)
@@ -130,9 +132,9 @@ func (s *Stage) prepareNodes(ctx context.Context, names, spares []string) error 
 	for i, name := range names {
 		p := s.newProcess(name, nil)
 		if next := s.options.NextRelease; next != nil {
-			p.upgrade = next.upgrade(p, members, i, s.dataFolder(name))
+			p.upgrade = next.upgrade(p, tuning, members, i, s.dataFolder(name))
 		}
-		if err := release.newNode(p, members, i, s.dataFolder(name)); err != nil {
+		if err := release.newNode(p, tuning, members, i, s.dataFolder(name)); err != nil {
 			return err
 		}
 		s.processes[name] = p

@@ -57,6 +57,8 @@ type Stage struct {
 	// inForce lists the faults that have not been undone. injected holds all injected faults by number.
 	inForce  []scenarios.Injection
 	injected map[int]*injected
+	// distances lists the links between zones.
+	distances []scenarios.Distance
 	// members lists the addresses of the current members. disks holds the mounted disks by machine.
 	members []string
 	disks   map[string]disk
@@ -120,6 +122,15 @@ func (s *Stage) Boot(
 		urls = append(urls, name+"=http://"+address)
 		machines = append(machines, run.Machine{Name: name, Address: address, Role: "node"})
 	}
+	if s.distances = deployment.Cluster.Distances(slices.Concat(machines, workloads)); len(s.distances) > 0 {
+		if l, shared := s.host.(*loopback); shared {
+			return nil, fmt.Errorf("live stage: the delays between cluster.zones need network namespaces, but the "+
+				"nodes are on the loopback interface (%s); use muster simulate instead", l.reason)
+		}
+		if err := s.host.shape(ctx, s.shapes()); err != nil {
+			return nil, fmt.Errorf("live stage: the delays between cluster.zones: %w", err)
+		}
+	}
 	if err := s.startNodes(ctx, deployment, names); err != nil {
 		return nil, err
 	}
@@ -164,7 +175,7 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 				s.processes[name].untilAccepts = s.untilAccepts(name)
 			}
 		}
-	} else if err := s.prepareNodes(ctx, running, names[len(running):]); err != nil {
+	} else if err := s.prepareNodes(ctx, deployment.Cluster, running, names[len(running):]); err != nil {
 		return fmt.Errorf("live stage: %w", err)
 	}
 	if err := s.keepInstalled(running, deployment.Faults); err != nil {
@@ -185,7 +196,7 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 	}
 	for _, name := range running {
 		if err := s.processes[name].awaitReady(ctx); err != nil {
-			return s.failedToStart(ctx, s.processes[name], err)
+			return s.failedToStart(ctx, deployment.Cluster, s.processes[name], err)
 		}
 	}
 	return nil
@@ -238,7 +249,7 @@ func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []st
 	if _, shared := s.host.(*loopback); shared {
 		arguments = append(arguments, healthChecksFlag+"=false")
 	}
-	return append(arguments, deployment.Cluster.Arguments...)
+	return append(arguments, deployment.Cluster.NodeArguments()...)
 }
 
 func (s *Stage) dataFolder(name string) string  { return filepath.Join(s.mark.Folder, name) }

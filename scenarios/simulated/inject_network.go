@@ -84,9 +84,23 @@ var networkFaults = map[run.Kind]translation{
 		for _, link := range s.changed {
 			s.world.UnsetLink(s.ends(link))
 		}
+		for _, distance := range s.distances {
+			if slices.Contains(s.changed, distance.Link) {
+				s.separate(distance)
+			}
+		}
 		s.cutting, s.changed = nil, nil
 		return nil
 	}},
+}
+
+// separate gives a link without faults the delay between its zones.
+func (s *Stage) separate(distance scenarios.Distance) {
+	from, to := s.ends(distance.Link)
+	link := s.world.Link(from, to)
+	link.Latency.Min += distance.Delay
+	link.Latency.Mean += distance.Delay
+	s.world.SetLink(from, to, link)
 }
 
 // changeLink returns a translation.link that modifies a link. Changes accumulate until a heal.

@@ -62,21 +62,22 @@ func RegistryServer(registry registries.Registry, version string) Server {
 // means any. The registry's Facts.Guest must not be nil.
 func ServerOf(registry registries.Registry, version string) Server {
 	facts := registry.Facts()
-	launcher := func(self int, nodes []run.Machine) (launch, error) {
+	launcher := func(self int, nodes []run.Machine, tuning registries.Tuning) (launch, error) {
 		var members []registries.Member
 		for _, node := range nodes {
 			host := netip.MustParseAddrPort(node.Address).Addr().String()
 			members = append(members, registries.Member{Name: node.Name, Host: host, Ports: facts.Ports})
 		}
-		command, err := registry.Command("", members, self, dataFolder)
+		arguments := facts.Guest.Arguments
+		if more := facts.Guest.NodeArguments; more != nil {
+			arguments = slices.Concat(arguments, more(version, self))
+		}
+		tuning.Arguments = slices.Concat(arguments, tuning.Arguments)
+		command, err := registries.TunedCommand(registry, tuning, "", members, self, dataFolder)
 		if err != nil {
 			return launch{}, fmt.Errorf("command of %s: %w", nodes[self].Name, err)
 		}
-		arguments := slices.Concat(command.Arguments[1:], facts.Guest.Arguments)
-		if more := facts.Guest.NodeArguments; more != nil {
-			arguments = append(arguments, more(version, self)...)
-		}
-		return launch{arguments, command.Environment, command.Files}, nil
+		return launch{command.Arguments[1:], command.Environment, command.Files}, nil
 	}
 	return Server{
 		Env: slices.Concat(facts.Guest.Environment, settings), Port: facts.Ports[0], Scheme: "http",

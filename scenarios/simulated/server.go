@@ -2,6 +2,7 @@ package simulated
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -39,7 +40,7 @@ type Server struct {
 	Weaknesses *run.Weaknesses
 
 	// launcher is a Start that can fail. self is the node's index.
-	launcher func(self int, nodes []run.Machine) (launch, error)
+	launcher func(self int, nodes []run.Machine, tuning registries.Tuning) (launch, error)
 	// startInterval is the time between the first starts of two nodes.
 	startInterval time.Duration
 	// parseLog is a registries.Guest.Hear, or nil if the server logs muster's own events or none.
@@ -52,7 +53,7 @@ type Server struct {
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
 func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {
-	l, err := s.launch(self, nodes, nil)
+	l, err := s.launch(self, nodes, scenarios.Cluster{})
 	return l.arguments, l.files, err
 }
 
@@ -63,15 +64,18 @@ type launch struct {
 	files map[string]string
 }
 
-// launch returns what nodes[self] starts with. more is added to its arguments.
-func (s Server) launch(self int, nodes []run.Machine, more []string) (l launch, err error) {
-	if s.Start != nil {
-		l.arguments, l.files = s.Start(nodes[self], nodes)
-	} else {
-		l, err = s.launcher(self, nodes)
+// launch returns what nodes[self] starts with, given a cluster's arguments and settings.
+func (s Server) launch(self int, nodes []run.Machine, c scenarios.Cluster) (l launch, err error) {
+	more := slices.Concat(s.Arguments, c.Arguments)
+	switch {
+	case s.Start == nil:
+		return s.launcher(self, nodes, registries.Tuning{Settings: c.Settings, Arguments: more, Simulated: true})
+	case len(c.Settings) > 0:
+		return l, errors.New("a server with its own Start takes no cluster.settings; use cluster.arguments")
 	}
-	l.arguments = slices.Concat(l.arguments, s.Arguments, more)
-	return l, err
+	l.arguments, l.files = s.Start(nodes[self], nodes)
+	l.arguments = slices.Concat(l.arguments, more)
+	return l, nil
 }
 
 // program returns a program with the launch's environment. That comes first, because the first value of a name counts.

@@ -75,6 +75,8 @@ type memory struct {
 	// changed lists the degraded links. cutting lists the numbers of the cuts in force.
 	changed []scenarios.Link
 	cutting []int
+	// distances lists the links between zones.
+	distances []scenarios.Distance
 	// nodes is the number of nodes, including spares. They are the first machines.
 	nodes int
 	// members lists the addresses in the members file. It is empty if membership is fixed.
@@ -161,7 +163,12 @@ func (s *Stage) Boot(
 		clients.Address = booted.Address().String()
 		workloads = append(workloads, clients)
 	}
-	return append(machines, workloads...), nil
+	machines = append(machines, workloads...)
+	s.distances = deployment.Cluster.Distances(machines)
+	for _, distance := range s.distances {
+		s.separate(distance)
+	}
+	return machines, nil
 }
 
 func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error) {
@@ -230,14 +237,14 @@ func (s *Stage) start(
 			return launch{}, nil // a spare cannot join
 		}
 		if next := s.programs.next.server; next != nil {
-			if s.upgrades[node.Name], err = next.launch(self, all[:d.Cluster.Nodes], d.Cluster.Arguments); err != nil {
+			if s.upgrades[node.Name], err = next.launch(self, all[:d.Cluster.Nodes], d.Cluster); err != nil {
 				return launch{}, err
 			}
 			maps.DeleteFunc(s.upgrades[node.Name].files, func(path, _ string) bool {
 				return strings.HasPrefix(path, dataFolder+"/")
 			})
 		}
-		return server.launch(self, all[:d.Cluster.Nodes], d.Cluster.Arguments)
+		return server.launch(self, all[:d.Cluster.Nodes], d.Cluster)
 	}
 	membership := []string{"--members", strings.Join(members, ",")}
 	if d.Needs(run.NeedsMembersFile) {
@@ -251,7 +258,7 @@ func (s *Stage) start(
 	if accounts := d.Cluster.Accounts; accounts != nil {
 		arguments, files[accountsFile] = append(arguments, "--accounts", accountsFile), accounts.File
 	}
-	return launch{arguments: append(arguments, d.Cluster.Arguments...), files: files}, nil
+	return launch{arguments: append(arguments, d.Cluster.NodeArguments()...), files: files}, nil
 }
 
 // writeFile writes a file to a machine's disk.

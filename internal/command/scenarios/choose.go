@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"muster/internal/harness/runs"
+	"muster/internal/harness/systemfile"
 	"muster/model/document"
 	"muster/registries/known"
 	"muster/scenarios"
@@ -35,6 +36,9 @@ func Choose(names []string) ([]scenarios.Scenario, error) {
 func named(name string) ([]scenarios.Scenario, error) {
 	if _, err := scenarios.Find(name); err != nil && runs.HoldsScenarios(name) {
 		return runs.ReadScenarios(name)
+	}
+	if systemfile.Is(name) {
+		return nil, fmt.Errorf("%s is a system file, not a scenario; try leader-killed --system %[1]s", name)
 	}
 	if document.HasExtension(name) {
 		return scenarios.ReadFile(name)

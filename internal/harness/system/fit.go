@@ -60,6 +60,9 @@ func Prepare(
 			system.Refused = append(system.Refused, scenario)
 		}
 	}
+	if err == nil {
+		err = system.checkStarts(ctx, chosen)
+	}
 	return system, chosen, err
 }
 
@@ -158,6 +161,14 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		removed = append(removed,
 			run.Omission{Kind: run.NotApplied, What: "--protocol", Why: "scripted clients keep their own protocol"})
 	}
+	if len(s.Target) > 0 && scenario.Plan.NamesZone() {
+		return scenario, nil, fmt.Errorf("%s aims a fault at a zone, but --target has no cluster.zones; name its nodes",
+			scenario.Name)
+	}
+	var written checker.Bounds
+	if scenario.File != "" {
+		written = scenario.Bounds
+	}
 	for _, step := range s.steps() {
 		fitted, err := step.fit(scenario)
 		if err != nil {
@@ -165,6 +176,11 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		}
 		scenario, removed = fitted, append(removed, omitted(scenario, fitted, step.why)...)
 	}
+	scenario, ignored, err := s.tune(scenario, written)
+	if err != nil {
+		return scenario, nil, err
+	}
+	removed = append(removed, ignored...)
 	if (s.ThirdParty() || scenario.Cluster.AsNacos) && scenario.File == "" {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
 		scenario.Expect = maps.Clone(scenario.Expect)
@@ -303,5 +319,5 @@ func (s *System) Supported(
 func nodeFlagsKey(s scenarios.Scenario) string {
 	d := scenarios.Deployment{Faults: s.Drawn(1).Plan.Kinds()}
 	return fmt.Sprint(d.Needs(run.NeedsMembersFile), d.Needs(run.NeedsFailpointsFile),
-		s.Cluster.Accounts != nil, s.Cluster.Arguments)
+		s.Cluster.Accounts != nil, s.Cluster.NodeArguments())
 }

@@ -78,6 +78,8 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldAsNacos:         was.AsNacos && !is.AsNacos,
 		"cluster.disk":       is.Disk != was.Disk,
 		"cluster.failpoints": len(is.Failpoints) < len(was.Failpoints),
+		"cluster.settings":   len(is.Settings) < len(was.Settings),
+		"cluster.zones":      len(is.Zones) < len(was.Zones),
 		"cluster.spares":     is.Spares < was.Spares,
 	}
 }

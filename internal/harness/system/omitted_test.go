@@ -34,7 +34,7 @@ func TestAdaptNamesWhatItRemoves(t *testing.T) {
 		"eureka": {
 			Spec{Registry: "eureka", Live: true}, "leader-killed",
 			func(s *scenarios.Scenario) { s.Load.BeatInterval = time.Second },
-			names{"durable", fieldPersistent, fieldHeartbeats, fieldRoles, "leader-changed"}, nil,
+			names{"durable", fieldPersistent, fieldRoles, "leader-changed"}, names{fieldHeartbeats},
 		},
 		"zookeeper": {
 			Spec{Registry: "zookeeper", Live: true}, "calm", nil, names{"linearizable", fieldReadModes}, nil,

@@ -104,8 +104,16 @@ func (f *File) readTemplates(d *document.Document) {
 	}
 }
 
-// tryTemplates expands the templates for each node of a usual cluster.
 func (f *File) tryTemplates(d *document.Document) {
+	_, err := f.expandUsual(nil)
+	if invalid, ok := errors.AsType[*templateError](err); ok {
+		d.Errorf(invalid.key, "%w; %s", invalid.err, templateHint)
+	}
+}
+
+// expandUsual expands the templates for each node of a usual cluster, and returns the settings that they read.
+func (f *File) expandUsual(settings map[string]string) (read map[string]bool, _ error) {
+	v := values{Data: "/data", settings: settings, read: map[string]bool{}}
 	members := make([]registries.Member, 3)
 	for i := range members {
 		members[i] = registries.Member{
@@ -113,10 +121,9 @@ func (f *File) tryTemplates(d *document.Document) {
 		}
 	}
 	for self := range members {
-		_, err := f.Command("server", members, self, "/data")
-		if invalid, ok := errors.AsType[*templateError](err); ok {
-			d.Errorf(invalid.key, "%w; %s", invalid.err, templateHint)
-			return
+		if _, err := f.command(v, "server", members, self); err != nil {
+			return nil, err
 		}
 	}
+	return v.read, nil
 }

@@ -18,7 +18,23 @@ import (
 
 // Command expands the file's templates for members[self]. program is the executable that was built from Server.
 func (f *File) Command(program string, members []registries.Member, self int, data string) (registries.Command, error) {
-	e := expansion{values: values{Data: data, Folder: filepath.Dir(f.Path), file: f}}
+	return f.TunedCommand(registries.Tuning{}, program, members, self, data)
+}
+
+// TunedCommand implements registries.Tunable. The templates read the settings, and the arguments come last.
+func (f *File) TunedCommand(
+	tuning registries.Tuning, program string, members []registries.Member, self int, data string,
+) (registries.Command, error) {
+	command, err := f.command(values{Data: data, settings: tuning.Settings, read: map[string]bool{}},
+		program, members, self)
+	command.Arguments = append(command.Arguments, tuning.Arguments...)
+	return command, err
+}
+
+// command completes the values for members[self], and expands the templates with them.
+func (f *File) command(v values, program string, members []registries.Member, self int) (registries.Command, error) {
+	v.Folder, v.file = filepath.Dir(f.Path), f
+	e := expansion{values: v}
 	for i, m := range members {
 		n := node{Name: m.Name, Number: i + 1, Host: m.Host, ports: m.Ports}
 		if e.Nodes = append(e.Nodes, n); i == self {
@@ -48,7 +64,7 @@ func (f *File) Command(program string, members []registries.Member, self int, da
 		command.Files[e.File(onNode)] = e.expand("files."+onNode, f.Files[onNode], f.Templates[onNode])
 	}
 	if f.Live {
-		command.Folder = data
+		command.Folder = v.Data
 	}
 	return command, e.err
 }
@@ -70,8 +86,8 @@ func (f *File) arguments() []string {
 }
 
 // templateHint follows the error of a template.
-const templateHint = "a template can use .Name, .Number, .Host, .Port, .Address, .Data, .Nodes, .Peers, .File and " +
-	".Folder"
+const templateHint = "a template can use .Name, .Number, .Host, .Port, .Address, .Data, .Nodes, .Peers, .File, " +
+	".Folder and .Setting"
 
 // values is what a template sees.
 type values struct {
@@ -82,6 +98,9 @@ type values struct {
 	Nodes, Peers nodes
 
 	file *File
+	// settings are those of the scenario. read collects the names that templates ask for.
+	settings map[string]string
+	read     map[string]bool
 }
 
 // File returns where one of the system's files is. Real processes share a file system, so each has its files beside its

@@ -53,6 +53,16 @@ type File struct {
 	Live bool
 }
 
+// Is reports whether a path names a document that is meant as a system file rather than as a scenario.
+func Is(path string) bool {
+	if !document.HasExtension(path) {
+		return false
+	}
+	d, err := document.ReadFile(path)
+	return err == nil && !d.Mentions("plan", "draw", "load", "cluster") &&
+		d.Mentions("server", "adapter", "promises", "ports", "command", "arguments", "args", "environment")
+}
+
 // Read reads and checks a system file. node, if not empty, replaces the file's server and command. Errors name the
 // line, the column and the key.
 func Read(path, node string, live bool) (*File, error) {

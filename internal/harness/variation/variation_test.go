@@ -138,7 +138,7 @@ func TestMistakesAreRefused(t *testing.T) {
 		{vary: "variety.unheard_of=9", says: "unknown field"},
 		{vary: "replicas=3", says: "For a setting of the server, write cluster.settings.replicas"},
 		{spec: grpc, vary: "protocol=http", says: "cannot be combined with --protocol"},
-		{spec: etcd, vary: "heartbeat_interval=1s,2s", says: "overrides this field"},
+		{spec: etcd, vary: "load.unhealthy_after=1s,2s", says: "overrides this field"},
 	} {
 		t.Run(c.vary, func(t *testing.T) {
 			_, err := expand(c.spec, read(t, lostLeader), strings.Split(c.vary, " ")...)
@@ -153,7 +153,7 @@ func TestEachCombinationHasItsOwnFolderAndCommand(t *testing.T) {
 	long := strings.Repeat("x", 300)
 	file := read(t, lostLeader)
 	all, err := expand(system.Spec{}, file, "plan[1].at=30s,1m",
-		`server.name.prefix=a,A,a-b,a/b,../..,"a,b",<é>,`+long+"1,"+long+"2")
+		`server-name-prefix=a,A,a-b,a/b,../..,"a,b",<é>,`+long+"1,"+long+"2")
 	require.NoError(t, err)
 	require.Len(t, all, 18)
 	folders := map[string]bool{}
@@ -170,9 +170,9 @@ func TestEachCombinationHasItsOwnFolderAndCommand(t *testing.T) {
 		assert.Equal(t, []scenarios.Scenario{s}, again, "the values that a run prints select that run")
 	}
 	assert.Len(t, folders, len(all))
-	assert.Contains(t, folders, "out/ours-plan.1.at=30s,server.name.prefix=a-seed1")
+	assert.Contains(t, folders, "out/ours-plan.1.at=30s,server-name-prefix=a-seed1")
 	assert.Contains(t, scenarios.ReplayCommand(scenarios.StageLive, all[5], 7),
-		`ours.yaml --seed 7 --vary 'plan[1].at=30s' --vary 'server.name.prefix="a,b"'`)
+		`ours.yaml --seed 7 --vary 'plan[1].at=30s' --vary 'server-name-prefix="a,b"'`)
 }
 
 func TestAnEditedFileIsAnotherStudy(t *testing.T) {

@@ -3,6 +3,7 @@
 package etcdclient
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -71,11 +72,15 @@ func (c *client) at(node int) (*clientv3.Client, error) {
 	if connected := c.nodes[node]; connected != nil {
 		return connected, nil
 	}
+	// Without pings, a connection to a machine that has lost power hangs until TCP's next retransmission, which can be
+	// minutes after the server is back. One that only watches hangs for ever.
+	var ping, pong time.Duration
+	if o := c.options.Etcd; o.Keepalives == nil || *o.Keepalives {
+		ping, pong = cmp.Or(o.KeepaliveTime, model.DefaultKeepalive), cmp.Or(o.KeepaliveTimeout, model.DefaultKeepalive)
+	}
 	connected, err := clientv3.New(clientv3.Config{
 		Endpoints: c.options.Nodes[node : node+1], DialTimeout: c.options.Timeout,
-		// Without pings, a connection to a machine that has lost power hangs until TCP's next retransmission, which
-		// can be minutes after the server is back.
-		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 10 * time.Second,
+		DialKeepAliveTime: ping, DialKeepAliveTimeout: pong,
 		MaxUnaryRetries: 1, Logger: zap.NewNop(), TLS: c.options.Access.TLS,
 		DialOptions: append(c.login.options(),
 			grpc.WithConnectParams(grpc.ConnectParams{
@@ -303,14 +308,17 @@ func parse(value []byte) (model.Instance, error) {
 	})
 }
 
-// Watch reports the list, and reports it again after each change. It ends if the node loses its leader, or the
-// client its connection.
+// Watch reports the list, and reports it again after each change. It ends if the client loses its connection, or
+// the node a leader that the options require.
 func (c *client) Watch(ctx context.Context, node int, service model.Service, learned func([]model.Instance)) error {
 	at, err := c.at(node)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancelCause(clientv3.WithRequireLeader(ctx))
+	if required := c.options.Etcd.RequireLeader; required == nil || *required {
+		ctx = clientv3.WithRequireLeader(ctx)
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	instances, revision, err := c.first(ctx, at, service)
 	if err != nil {

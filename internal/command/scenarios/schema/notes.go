@@ -53,7 +53,7 @@ var (
 		scenarios.Victims, scenarios.Clients)
 )
 
-const rolePattern = `^(node:[1-9][0-9]*|node-of:[ep][1-9][0-9]*|responsible-for:.+)$`
+const rolePattern = `^(node:[1-9][0-9]*|node-of:[ep][1-9][0-9]*|zone:[a-z][a-z0-9-]*|responsible-for:.+)$`
 
 func withDefault(says string, value any) note {
 	return note{says: fmt.Sprintf("%s The default is %v.", says, value)}
@@ -99,7 +99,7 @@ var notes = withObjectives(map[string]note{
 		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
 
 	"cluster.nodes": {positive: true, says: "The number of members, named `n1`, `n2`, …",
-		usual: "3, or as many as the plan needs"},
+		usual: "3, or as many as the zones or the plan need"},
 	"cluster.spares": {usual: "those that the plan adds",
 		says: "Further nodes, numbered after the members. They start when `add-node` or " +
 			"`replace-node` names them, and count towards the limit of nodes."},
@@ -107,7 +107,16 @@ var notes = withObjectives(map[string]note{
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
-	"cluster.settings":  {says: "The server's own settings, by the names in its manual: `{election-timeout: 5000}`."},
+	"cluster.settings": {says: "The server's own [settings](registries.md#your-own-settings), by the names in its " +
+		"manual: `{election-timeout: 5000}`."},
+	"cluster.zones": {says: "The [sites](scenarios.md#zones) of the nodes. Each node and spare must be in one."},
+	"cluster.zones.name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
+		says: "Its name in the role `zone:NAME`."},
+	"cluster.zones.nodes":        {required: true, positive: true, says: "The numbers of its nodes."},
+	"cluster.zone_delay":         {says: "The delay between two zones, in each direction: half of a round trip."},
+	"cluster.zone_links":         {says: "The pairs of zones that have another delay."},
+	"cluster.zone_links.between": {required: true, positive: true, says: "The names of the two zones."},
+	"cluster.zone_links.delay":   {says: "Their delay, in each direction."},
 	"cluster.disk": {values: words(scenarios.Ext4Disk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {
@@ -143,9 +152,24 @@ var notes = withObjectives(map[string]note{
 	"load.read_modes": {values: words(model.ReadLinearizable, model.ReadLocal),
 		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
 			"`local-reads-linearizable` needs `local`."},
-	"load.timeout": {usual: "3s; longer with a slow link", positive: true,
+	"load.timeout": {usual: "3s; longer with a slow link or distant zones", positive: true,
 		says: "The time limit of each request. The outcome of a write that times out is unknown."},
-	"load.heartbeat_interval": {usual: "5s",
+	"load.lease": {says: "How long ephemeral clients ask to stay registered after a heartbeat, in whole seconds: the " +
+		"TTL or session timeout, or Nacos's `preserved.ip.delete.timeout`. The default is " +
+		"[the registry's](registries.md#servers)."},
+	"load.unhealthy_after": {says: "Nacos's `preserved.heart.beat.timeout`. The default is 15s, or a shorter lease."},
+	"load.retry": {says: "How clients repeat a failed write, heartbeat or watch, except over gRPC. By default they " +
+		"try the next node after 500ms, and persistent clients at once."},
+	"load.retry.pause": withDefault("The time before the first repetition.", model.DefaultRetryPause),
+	"load.retry.max_pause": {says: "The pause doubles with each further failure, up to this. " +
+		"The default is `pause`."},
+	"load.retry.attempts_per_node": withDefault("How often a client tries a node before it moves to the next.", 1),
+	"load.etcd":                    {says: "Options of etcd's client library, which by itself has both switches off."},
+	"load.etcd.require_leader":     withDefault("A watch ends when its member has no leader.", true),
+	"load.etcd.keepalives":         withDefault("Clients ping idle connections, and close silent ones.", true),
+	"load.etcd.keepalive_time":     withDefault("The idle time before a ping, 10s or more.", model.DefaultKeepalive),
+	"load.etcd.keepalive_timeout":  withDefault("How long a client waits for the answer.", model.DefaultKeepalive),
+	"load.heartbeat_interval": {usual: "5s, but at most a third of `unhealthy_after` or `lease`",
 		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
 	},
 	"load.observe_interval": {usual: "500ms; longer for more than 20 services, or a slow link",
@@ -312,6 +336,9 @@ var notes = withObjectives(map[string]note{
 		"default raises the defaults of `detect` and `elect` by as much.", bounds.Converge),
 	"bounds.detect": withDefault("How long nodes may take to notice a lost peer, and to take over its clients.",
 		bounds.Detect),
+	"bounds.start": {says: "How long a new cluster may take to serve. By default it must when the clients start."},
+	"bounds.orphaned": withDefault("How long nodes may keep the gRPC instances of a node that they have lost.",
+		bounds.Orphaned),
 	"bounds.elect": withDefault("How long a majority that has lost its leader may take to serve again.", bounds.Elect),
 	"bounds.sync":  withDefault("How long a change may take to reach every node of its group.", bounds.Sync),
 	"bounds.unhealthy_after": withDefault("The earliest time at which a silent instance may turn unhealthy.",

@@ -1,0 +1,178 @@
+package system
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/model"
+	"muster/model/run"
+	"muster/registries"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+// tune applies a fitted scenario's settings and its clients' choices. It removes and names what has no effect, and
+// moves the bounds that the rest decides. written holds the bounds that must stay.
+func (s Spec) tune(
+	scenario scenarios.Scenario, written checker.Bounds,
+) (_ scenarios.Scenario, omitted []run.Omission, _ error) {
+	omit := func(what, why string) {
+		omitted = append(omitted, run.Omission{Kind: run.NotApplied, What: what, Why: why})
+	}
+	cluster, load := &scenario.Cluster, &scenario.Load
+	name, own := "muster's node", false
+	if registry, _ := s.Driver(); registry != nil {
+		name, own = registry.Facts().Name, registry.Facts().Own
+	} else if s.Node != "" || len(s.Target) > 0 {
+		name = cmp.Or(s.Node, "the target")
+	}
+	dropChoices(load, name, own, omit)
+	effect, err := s.assess(registries.Tuning{
+		Settings: cluster.Settings, Arguments: cluster.Arguments, Lease: load.Lease, Simulated: !s.Live,
+	})
+	if err != nil {
+		return scenario, nil, fmt.Errorf("%s: cluster.settings: %w", cmp.Or(scenario.File, scenario.Name), err)
+	}
+	if len(effect.Ignored) > 0 {
+		cluster.Settings, cluster.Arguments = effect.Applied.Settings, effect.Applied.Arguments
+	}
+	for _, setting := range slices.Sorted(maps.Keys(effect.Ignored)) {
+		omit(setting, effect.Ignored[setting])
+	}
+	for _, setting := range effect.Unchecked {
+		omitted = append(omitted, run.Omission{Kind: run.NotChecked, What: setting,
+			Why: "muster does not know this setting, and " + name + " would ignore a wrong name without an error"})
+	}
+	if s.Live && s.Registry != "" {
+		effect.Startup = 0 // such a run begins when all nodes serve
+	}
+	keeps := effect.Keeps && load.Protocol != model.GRPC
+	switch {
+	case keeps && !own && load.Lease > 0:
+		omit(fieldLease, name+" removes no silent instance with these settings")
+		load.Lease = 0
+	case effect.Lease > 0 && load.Lease > 0 && effect.Lease != load.Lease:
+		omit(fieldLease, fmt.Sprintf("%s grants a lease of %v with its settings", name, effect.Lease))
+		if !own { // the checkers would believe the instances' metadata
+			load.Lease = 0
+		}
+	}
+	if effect.UnhealthyAfter > 0 && load.Lease+load.UnhealthyAfter > 0 {
+		if load.UnhealthyAfter > 0 && load.UnhealthyAfter != effect.UnhealthyAfter {
+			omit(fieldUnhealthy, fmt.Sprintf("%s has a limit of %v for all instances", name, effect.UnhealthyAfter))
+		}
+		load.Lease, load.UnhealthyAfter = 0, 0
+	}
+	if own { // the instances of Nacos carry their lease, and only some clients ask for it
+		effect.Lease = cmp.Or(effect.Lease, load.Lease)
+	}
+	scenario = scenario.WithBounds(boundsWith(scenario, effect, written))
+	switch bounds := &scenario.Bounds; {
+	case keeps && own:
+		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
+	case keeps:
+		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, scenario.Lasts)
+	}
+	return scenario, omitted, nil
+}
+
+// The clients' choices that a system may ignore.
+const (
+	fieldLease     = "load.lease"
+	fieldUnhealthy = "load.unhealthy_after"
+)
+
+// dropChoices removes the choices that a system's clients do not have. own is registries.Facts.Own.
+func dropChoices(load *model.Load, name string, own bool, omit func(what, why string)) {
+	connected := load.Protocol == model.GRPC && !load.Mixed()
+	const lives = "over gRPC an instance lives as long as its connection"
+	if connected && load.Lease > 0 {
+		omit(fieldLease, lives)
+		load.Lease = 0
+	}
+	if load.UnhealthyAfter > 0 && (connected || own) {
+		why := lives
+		if own {
+			why = "the instances of " + name + " are healthy until their lease ends"
+		}
+		omit(fieldUnhealthy, why)
+		load.UnhealthyAfter = 0
+	}
+	if connected && load.Retry != (model.Retry{}) {
+		omit("load.retry", "a gRPC connection reconnects and repeats its writes as Nacos's SDK does")
+		load.Retry = model.Retry{}
+	}
+	if name != "etcd" && load.Etcd != (model.EtcdClient{}) {
+		omit("load.etcd", "these clients do not use etcd's library")
+		load.Etcd = model.EtcdClient{}
+	}
+}
+
+// assess returns what a tuning does to the system.
+func (s Spec) assess(tuning registries.Tuning) (registries.Effect, error) {
+	if registry, _ := s.Driver(); registry != nil {
+		return registries.Assess(registry, tuning)
+	}
+	if s.Node == "" {
+		return nacos.AssessNode(tuning)
+	}
+	// Another implementation may have any of Nacos's properties, and refuses a flag that it does not know.
+	effect, err := nacos.Registry{}.Assess(tuning)
+	isFlag := func(name string) bool { return !strings.Contains(name, ".") }
+	effect.Unchecked = slices.DeleteFunc(effect.Unchecked, isFlag)
+	return effect, err
+}
+
+// usualStart is the time in which a cluster with the usual settings serves: the warm-up of the catalog.
+const usualStart = 8 * time.Second
+
+// boundsWith returns a scenario's bounds under an effect. The bounds in written stay.
+func boundsWith(s scenarios.Scenario, effect registries.Effect, written checker.Bounds) checker.Bounds {
+	bounds, usual := s.Bounds, s.Bounds.OrDefaults()
+	if s.Load.Protocol == model.GRPC {
+		usual.ExpirySlack = cmp.Or(bounds.ExpirySlack, usual.OfConnections().ExpirySlack)
+	} else if effect.Lease > 0 {
+		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, effect.Lease)
+		bounds.UnhealthyAfter = cmp.Or(written.UnhealthyAfter, effect.UnhealthyAfter, bounds.RemovedAfter)
+	}
+	raise := func(bound *time.Duration, written, present, needed time.Duration) {
+		if written == 0 && needed > present {
+			*bound = needed
+		}
+	}
+	if effect.Startup > 0 {
+		raise(&bounds.Start, written.Start, usual.Start, usualStart+effect.Startup)
+	}
+	raise(&bounds.Sync, written.Sync, usual.Sync, usual.Sync+effect.Sync)
+	raise(&bounds.ExpirySlack, written.ExpirySlack, usual.ExpirySlack, usual.ExpirySlack+effect.Slack)
+	raise(&bounds.Orphaned, written.Orphaned, usual.Orphaned, effect.Orphaned)
+	raise(&bounds.Converge, written.Converge, usual.Converge, usual.Converge+effect.Recovery)
+	// Unless they are set, Detect and Elect follow Converge, and Detect also the cluster's size.
+	following := bounds.OrDefaults()
+	raise(&bounds.Detect, written.Detect, following.Detect, usual.Detect+effect.Recovery)
+	raise(&bounds.Elect, written.Elect, following.Elect, usual.Elect+effect.Recovery)
+	return bounds
+}
+
+// checkStarts returns an error if simulated nodes do not start with a scenario's own settings. Otherwise each run would
+// report a crash. Real processes are checked when a run starts them.
+func (s *System) checkStarts(ctx context.Context, chosen []scenarios.Scenario) error {
+	tried := map[string]bool{}
+	for _, scenario := range chosen {
+		c, key := scenario.Cluster, fmt.Sprintf("%q", scenario.Cluster.NodeArguments())
+		if s.Programs == nil || tried[key] || !c.Tuned() || scenario.File == "" && len(c.Settings) == 0 {
+			continue
+		}
+		tried[key] = true
+		if err := s.Programs.Starts(ctx, scenario); err != nil {
+			return fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
+		}
+	}
+	return nil
+}

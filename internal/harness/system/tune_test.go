@@ -1,0 +1,97 @@
+package system
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// tuned fits a scenario file with a killed leader to a system.
+func tuned(t *testing.T, spec Spec, text string) (scenarios.Scenario, []run.Omission) {
+	path := filepath.Join(t.TempDir(), "ours.yaml")
+	if len(spec.Target) == 0 {
+		text += "\nplan: [{at: 60s, fault: {kind: kill, on: [leader]}}]"
+	}
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
+	read, err := scenarios.ReadFile(path)
+	require.NoError(t, err)
+	spec, err = spec.Resolve()
+	require.NoError(t, err)
+	fitted, omitted, err := spec.Adapt(read[0])
+	require.NoError(t, err)
+	require.NoError(t, fitted.Validate())
+	return fitted, omitted
+}
+
+func TestBoundsAndTimesFollowTheSettings(t *testing.T) {
+	const s, slow = time.Second, "cluster: {settings: {election-timeout: 5000}}\n"
+	etcd := Spec{Registry: "etcd"}
+	usual, _ := tuned(t, etcd, "")
+	longer, _ := tuned(t, etcd, slow)
+	assert.Equal(t, 31*s, longer.Bounds.OrDefaults().Elect)
+	assert.Equal(t, usual.Bounds.ExpirySlack+4*s, longer.Bounds.ExpirySlack)
+	assert.Equal(t, usual.Lasts+20*s, longer.Lasts)
+	assert.Equal(t, usual.Load.Stop+16*s, longer.Load.Stop)
+	assert.Equal(t, 16*s, longer.Load.WarmUp)
+	assert.Equal(t, usual.Expect, longer.Expect)
+
+	written, _ := tuned(t, etcd, slow+"bounds: {converge: 10s, expiry_slack: 1s}\nlasts: 100s\nload: {warm_up: 3s}")
+	assert.Equal(t, []time.Duration{10 * s, s, 100 * s, 3 * s},
+		[]time.Duration{written.Bounds.Converge, written.Bounds.ExpirySlack, written.Lasts, written.Load.WarmUp})
+	assert.Equal(t, 31*s, written.Bounds.Elect)
+
+	leased, _ := tuned(t, etcd, "load: {lease: 60s, heartbeat_interval: 20s}")
+	assert.Equal(t, []time.Duration{60 * s, 20 * s, usual.Lasts + 45*s},
+		[]time.Duration{leased.Bounds.RemovedAfter, leased.Load.BeatInterval, leased.Lasts})
+}
+
+func TestTheCatalogGetsTimeForALongerLease(t *testing.T) {
+	for _, scenario := range scenarios.Catalog() {
+		if len(scenario.Load.Silences) == 0 || scenario.Load.Protocol != "" || scenario.Load.Variety.Leases {
+			continue
+		}
+		scenario.Load.Lease = 90 * time.Second
+		fitted, err := Spec{}.Fit(scenario)
+		require.NoError(t, err)
+		assert.Equal(t, scenario.Lasts+time.Minute, fitted.Lasts, scenario.Name)
+		return
+	}
+	t.Fatal("no scenario has a silence")
+}
+
+func TestWhatHasNoEffectIsNamed(t *testing.T) {
+	target := Spec{Target: []string{"http://127.0.0.1:1"}, Live: true} // nothing connects to it
+	for _, c := range []struct {
+		spec       Spec
+		text, what string
+		kind       run.OmissionKind
+	}{
+		{Spec{}, `cluster: {arguments: ["-Dnacos.naming.client.expire.time=1"]}`, "nacos.naming.client.expire.time",
+			run.NotApplied},
+		{Spec{}, "load: {protocol: grpc, lease: 5s}", "load.lease", run.NotApplied},
+		{Spec{}, "load: {protocol: grpc, retry: {pause: 1s}}", "load.retry", run.NotApplied},
+		{Spec{Registry: "nats"}, "load: {etcd: {keepalives: false}}", "load.etcd", run.NotApplied},
+		{Spec{Registry: "etcd"}, "load: {unhealthy_after: 5s}", "load.unhealthy_after", run.NotApplied},
+		{Spec{Registry: "zookeeper", Live: true}, "load: {lease: 60s}", "load.lease", run.NotApplied},
+		{Spec{Registry: "r-nacos", Live: true}, "load: {lease: 60s}", "load.lease", run.NotApplied},
+		{Spec{Registry: "nacos", Live: true}, "cluster: {settings: {nacos.new: 1}}", "nacos.new", run.NotChecked},
+		{target, "load: {}\ncluster: {settings: {a.b: 1}}",
+			"cluster.settings", run.NotApplied},
+		{target, "load: {}\ncluster: {zones: [{name: a, nodes: [1]}]}",
+			"cluster.zones", run.NotApplied},
+	} {
+		_, omitted := tuned(t, c.spec, c.text)
+		kinds := map[string]run.OmissionKind{}
+		for _, o := range omitted {
+			kinds[o.What] = o.Kind
+		}
+		assert.Equal(t, c.kind, kinds[c.what], c.text)
+	}
+}

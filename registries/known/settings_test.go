@@ -1,0 +1,129 @@
+package known_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/registries"
+	"muster/registries/known"
+)
+
+type settings = map[string]string
+
+// started returns all that the second of three nodes starts with, as one text.
+func started(t *testing.T, registry registries.Registry, tuning registries.Tuning) string {
+	fetched, data := t.TempDir(), t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(fetched, "classpath"), []byte(fetched), 0o666))
+	var members []registries.Member
+	for _, name := range []string{"n1", "n2", "n3"} {
+		members = append(members, registries.Member{Name: name, Host: name, Ports: registry.Facts().Ports})
+	}
+	command, err := registries.TunedCommand(registry, tuning, fetched, members, 1, data)
+	require.NoError(t, err)
+	text := strings.Join(append(command.Arguments, command.Environment...), " ")
+	for _, content := range command.Files {
+		text += " " + content
+	}
+	written, _ := os.ReadFile(filepath.Join(data, "zoo.cfg"))
+	return text + " " + string(written)
+}
+
+func TestSettingsReachEachServerInItsOwnForm(t *testing.T) {
+	for _, c := range []struct {
+		registry  string
+		settings  settings
+		arguments []string
+		// pattern must match what the node starts with.
+		pattern string
+	}{
+		{"etcd", settings{"ETCD_ELECTION_TIMEOUT": "5000"}, []string{"--pre-vote=false"},
+			`new --pre-vote=false --election-timeout=5000 $`},
+		{"consul", settings{"raft_multiplier": "5", "gossip_lan.probe_interval": "2s"}, nil,
+			`(?s)multiplier = 1.* -hcl=gossip_lan { probe_interval = "2s" } -hcl=performance { raft_multiplier = 5 }`},
+		{"nats", settings{"sync_interval": "2m", "cluster.ping_max": "3", "cluster.pool_size": "1",
+			"max_payload": "2MB"}, nil,
+			`always\nsync_interval: "2m" }\ncluster {\nping_max: 3\npool_size: 1 }\nmax_payload: 2MB\n`},
+		{"nacos", settings{"nacos.naming.expireInstance": "false"}, []string{"-Xmx1g", "--debug"},
+			`-Xmx384m .* -Xmx1g -Dnacos.naming.expireInstance=false -cp .* --debug $`},
+		{"r-nacos", settings{"RUST_LOG": "info"}, []string{"-e", "x"}, ` 5 -e x .*RUST_LOG=warn .* RUST_LOG=info`},
+		{"zookeeper", settings{"tickTime": "500", "jute.maxbuffer": "9"}, nil,
+			`(?s)-Djute.maxbuffer=9 -cp .*tickTime=2000\n.*tickTime=500\n$`},
+		{"eureka", settings{"eureka.server.enableSelfPreservation": "true"}, nil,
+			`/eureka/ --eureka.server.expected-.* --eureka.server.enable-self-preservation=true $`},
+	} {
+		registry, _, err := known.Find(c.registry)
+		require.NoError(t, err)
+		effect, err := registries.Assess(registry, registries.Tuning{Settings: c.settings, Arguments: c.arguments})
+		require.NoError(t, err, c.registry)
+		assert.Empty(t, effect.Ignored, c.registry)
+		assert.Regexp(t, c.pattern, started(t, registry, effect.Applied), c.registry)
+	}
+}
+
+func TestEffectsOfSettings(t *testing.T) {
+	const s = time.Second
+	type tuning = registries.Tuning
+	type effect = registries.Effect
+	for _, c := range []struct {
+		registry string
+		tuning   tuning
+		effect   effect
+	}{
+		{"etcd", tuning{Arguments: []string{"--election-timeout", "5000"}},
+			effect{Recovery: 16 * s, Startup: 16 * s, Slack: 4 * s}},
+		{"etcd", tuning{Settings: settings{"election-timeout": "500"}}, effect{}},
+		{"etcd", tuning{Lease: s}, effect{Lease: 2 * s}},
+		{"consul", tuning{Arguments: []string{"-hcl", "performance { raft_multiplier = 5 }"}},
+			effect{Recovery: 28 * s, Startup: 28 * s}},
+		{"nacos", tuning{Settings: settings{"nacos.naming.client.expired.time": "600000", "nacos.new": "1"}},
+			effect{Orphaned: 600 * s, Unchecked: []string{"nacos.new"}}},
+		{"r-nacos", tuning{Settings: settings{"RNACOS_NAMING_HEALTH_TIMEOUT_SECOND": "40"}},
+			effect{UnhealthyAfter: 40 * s, Lease: 55 * s}},
+		{"zookeeper", tuning{Settings: settings{"tickTime": "500"}}, effect{Lease: 10 * s}},
+		{"eureka", tuning{Lease: 90 * s}, effect{Slack: 80 * s, Recovery: 160 * s}},
+		{"eureka", tuning{Settings: settings{"enable-self-preservation": "true"}}, effect{Keeps: true}},
+	} {
+		registry, _, err := known.Find(c.registry)
+		require.NoError(t, err)
+		got, err := registries.Assess(registry, c.tuning)
+		require.NoError(t, err)
+		c.effect.Applied, c.effect.Ignored = c.tuning, settings{}
+		assert.Equal(t, c.effect, got, "%s %v", c.registry, c.tuning)
+	}
+}
+
+func TestWrongSettingsAreRefusedOrNamed(t *testing.T) {
+	for _, c := range []struct{ registry, name, value, refused, ignored string }{
+		{"etcd", "election-timout", "1", "did you mean election-timeout?", ""},
+		{"etcd", "election-timeout", "5s", "must be a whole number of milliseconds", ""},
+		{"etcd", "peer-election-timeout", "1", "", "ignores it"},
+		{"etcd", "quota-backend-bytes", "8589934592", "", "128 MiB"},
+		{"etcd", "log-level", "warn", "", "usual log"},
+		{"consul", "performance.raft_multipler", "5", "did you mean performance.raft_multiplier?", ""},
+		{"consul", "ports.dns", "53", "", "muster sets"},
+		{"nats", "ttl", "5s", "load.lease", ""},
+		{"nacos", "nacos.naming.expireinstance", "false", "did you mean nacos.naming.expireInstance?", ""},
+		{"nacos", "nacos.naming.expireInstance", "nope", "true or false", ""},
+		{"r-nacos", "nacos.naming.expireInstance", "false", "", "does not read"},
+		{"zookeeper", "ticktime", "1", "did you mean tickTime?", ""},
+		{"eureka", "eureka.instance.leaseExpirationDurationInSeconds", "90", "load.lease", ""},
+	} {
+		registry, _, err := known.Find(c.registry)
+		require.NoError(t, err)
+		tuning := registries.Tuning{Settings: settings{c.name: c.value}, Simulated: true}
+		effect, err := registries.Assess(registry, tuning)
+		if c.refused != "" {
+			assert.ErrorContains(t, err, c.refused)
+			continue
+		}
+		require.NoError(t, err)
+		assert.Contains(t, effect.Ignored[c.name], c.ignored, c.name)
+		assert.Empty(t, effect.Applied.Settings, c.name)
+	}
+}

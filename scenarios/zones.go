@@ -1,0 +1,199 @@
+package scenarios
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/model/run"
+	"muster/model/spelling"
+)
+
+// ClusterZone is a site of a cluster: some nodes, and the clients that contact them first.
+type ClusterZone struct {
+	Name string `json:"name"`
+	// Nodes are the numbers of its nodes, from 1.
+	Nodes []int `json:"nodes"`
+}
+
+// ZoneLink gives two zones another delay than Cluster.ZoneDelay.
+type ZoneLink struct {
+	// Between names the two zones.
+	Between []string `json:"between"`
+	// Delay is added in each direction.
+	Delay time.Duration `json:"delay_ns"`
+}
+
+// zonePrefix begins the role of a zone's nodes.
+const zonePrefix = "zone:"
+
+// InZone returns the role of the nodes of a ClusterZone. On a side of a fault it includes the zone's clients.
+func InZone(name string) Role { return Role(zonePrefix + name) }
+
+func (r Role) isZone() bool { return strings.HasPrefix(string(r), zonePrefix) }
+
+// NamesZone reports whether a fault of the plan has a role from InZone.
+func (p Plan) NamesZone() bool {
+	return slices.ContainsFunc(p, func(step Step) bool { return slices.ContainsFunc(step.Fault.roles(), Role.isZone) })
+}
+
+// zoneOf returns the name of the zone that a machine is in, or "".
+func (c Cluster) zoneOf(m run.Machine) string {
+	node := cmp.Or(m.Beside, m.Name)
+	for _, zone := range c.Zones {
+		if slices.ContainsFunc(zone.Nodes, func(number int) bool { return NodeName(number) == node }) {
+			return zone.Name
+		}
+	}
+	return ""
+}
+
+// delay returns the delay from one zone to another.
+func (c Cluster) delay(from, to string) time.Duration {
+	if from == to {
+		return 0
+	}
+	for _, link := range c.ZoneLinks {
+		if slices.Contains(link.Between, from) && slices.Contains(link.Between, to) {
+			return link.Delay
+		}
+	}
+	return c.ZoneDelay
+}
+
+// longestZoneDelay returns the delay between the two zones that are furthest apart.
+func (c Cluster) longestZoneDelay() (longest time.Duration) {
+	for _, from := range c.Zones {
+		for _, to := range c.Zones {
+			longest = max(longest, c.delay(from.Name, to.Name))
+		}
+	}
+	return longest
+}
+
+// Distance is the delay of a link between two zones.
+type Distance struct {
+	Link
+	Delay time.Duration
+}
+
+// Distances returns the links between machines that have a delay without any fault.
+func (c Cluster) Distances(machines []run.Machine) (all []Distance) {
+	zones := make([]string, len(machines))
+	for i, m := range machines {
+		zones[i] = c.zoneOf(m)
+	}
+	for i, from := range machines {
+		for j, to := range machines {
+			if delay := c.delay(zones[i], zones[j]); delay > 0 {
+				all = append(all, Distance{Link{from.Name, to.Name}, delay})
+			}
+		}
+	}
+	return all
+}
+
+// lastInZones returns the highest number of a node in a zone, or 0.
+func (c Cluster) lastInZones() (last int) {
+	for _, zone := range c.Zones {
+		last = slices.Max(append([]int{last}, zone.Nodes...))
+	}
+	return last
+}
+
+// nodeRoles replaces each zone among some roles by its nodes.
+func (c Cluster) nodeRoles(roles []Role) (nodes []Role) {
+	for _, role := range roles {
+		i := slices.IndexFunc(c.Zones, func(zone ClusterZone) bool { return InZone(zone.Name) == role })
+		if i < 0 {
+			nodes = append(nodes, role)
+			continue
+		}
+		for _, number := range c.Zones[i].Nodes {
+			nodes = append(nodes, Node(number))
+		}
+	}
+	return nodes
+}
+
+// byNodes returns a fault that names nodes instead of zones.
+func (c Cluster) byNodes(f Fault) Fault {
+	f.On, f.Sides = c.nodeRoles(f.On), slices.Clone(f.Sides)
+	for i, side := range f.Sides {
+		f.Sides[i] = c.nodeRoles(side)
+	}
+	return f
+}
+
+// zoneProblems returns what is wrong with the zones, and with the roles that name them.
+func (s Scenario) zoneProblems() (wrong []problem) {
+	complain := func(field, format string, arguments ...any) {
+		wrong = append(wrong, problem{field, fmt.Errorf(format, arguments...)})
+	}
+	c, all := s.Cluster, s.Cluster.Nodes+s.Cluster.Spares
+	var names []string
+	home := map[int]string{}
+	for i, zone := range c.Zones {
+		field := fmt.Sprintf("cluster.zones[%d]", i)
+		if !nameForm.MatchString(zone.Name) || slices.Contains(names, zone.Name) {
+			complain(field+".name", "a zone needs a name of its own, of lowercase letters, digits and hyphens, got %q",
+				zone.Name)
+		}
+		if names = appendNew(names, zone.Name); len(zone.Nodes) == 0 {
+			complain(field, "the zone %s has no nodes; list their numbers, as in nodes: [1, 2]", zone.Name)
+		}
+		for _, number := range zone.Nodes {
+			if other, twice := home[number]; twice {
+				complain(field+".nodes", "node %d is already in the zone %s", number, other)
+			} else if number < 1 || number > all {
+				complain(field+".nodes", "the nodes of a zone must be 1 to %d, got %d", all, number)
+			}
+			home[number] = zone.Name
+		}
+	}
+	for number := 1; number <= all && len(c.Zones) > 0; number++ {
+		if _, found := home[number]; !found {
+			complain("cluster.zones", "node %d is in no zone; each node and spare must be in one", number)
+		}
+	}
+	known := func(field, name string) {
+		if len(names) == 0 {
+			complain(field, "the zone %q needs cluster.zones", name)
+		} else if !slices.Contains(names, name) && len(wrong) <= maxProblems {
+			complain(field, "unknown zone %q: %s", name, spelling.Hint(name, names))
+		}
+	}
+	if c.ZoneDelay < 0 || c.ZoneDelay > 0 && len(c.Zones) < 2 {
+		complain("cluster.zone_delay", "zone_delay must be 0 or more, and needs at least two zones")
+	}
+	linked := map[[2]string]bool{}
+	for i, link := range c.ZoneLinks {
+		field := fmt.Sprintf("cluster.zone_links[%d]", i)
+		if len(link.Between) != 2 || link.Between[0] == link.Between[1] || link.Delay < 0 {
+			complain(field, "a link needs two different zones in between, and a delay of 0 or more")
+			continue
+		}
+		pair := [2]string{slices.Min(link.Between), slices.Max(link.Between)}
+		if linked[pair] {
+			complain(field, "the zones %s and %s already have a link", pair[0], pair[1])
+		}
+		linked[pair] = true
+		known(field+".between", pair[0])
+		known(field+".between", pair[1])
+	}
+	for i, step := range s.Plan {
+		field := fmt.Sprintf("plan[%d].fault", i)
+		for _, role := range step.Fault.roles() {
+			switch kind := step.Fault.Kind.Fault(); {
+			case !role.isZone():
+			case kind.Names == run.NamesOne || kind.Kind == run.KindReplaceNode:
+				complain(field, "step %d: %s cannot have the role %s; name single nodes", i+1, kind.Kind, role)
+			default:
+				known(field, strings.TrimPrefix(string(role), zonePrefix))
+			}
+		}
+	}
+	return wrong
+}
