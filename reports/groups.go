@@ -41,7 +41,7 @@ func groups(results []Result) []group {
 	slices.SortStableFunc(sorted, func(a, b Result) int {
 		return cmp.Or(cmp.Compare(a.Run.Scenario, b.Run.Scenario), -cmp.Compare(a.Run.Stage, b.Run.Stage),
 			cmp.Compare(a.Run.Profile, b.Run.Profile), cmp.Compare(a.Run.Protocol, b.Run.Protocol),
-			cmp.Compare(a.Nodes(), b.Nodes()),
+			compareValues(a.Run.Varied.Values, b.Run.Varied.Values), cmp.Compare(a.Nodes(), b.Nodes()),
 			cmp.Compare(a.Run.Seed, b.Run.Seed), cmp.Compare(a.Folder, b.Folder))
 	})
 	var all []group

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"muster/checker"
@@ -26,7 +27,11 @@ func WriteIndex(ctx context.Context, out string, folders []run.Folder) error {
 	if err != nil {
 		return err
 	}
-	return writeIndex(ctx, out, "index.html", shown, shown.Pictures)
+	pictures := slices.Clone(shown.Pictures)
+	for _, s := range shown.Studies {
+		pictures = append(pictures, s.Pictures...)
+	}
+	return writeIndex(ctx, out, "index.html", shown, pictures)
 }
 
 // writeIndex fills a template and writes it as the index page of a folder, with its pictures.
@@ -48,6 +53,7 @@ func writeIndex(ctx context.Context, out, template string, shown any, pictures [
 type indexPage struct {
 	Headline, Mood string
 	Omitted        []string
+	Studies        []shownStudy
 	Matrix         matrix
 	Failures       []shownFailure
 	// Columns name the figures of the overview.
@@ -131,7 +137,8 @@ func indexOf(out string, results []Result) (indexPage, error) {
 			words.Counted(len(results), "run"), words.Counted(len(p.Scenarios), "scenario"))
 	}
 	p.Matrix = newMatrix(rows)
-	p.Failures = showFailures(failures.List(), func(r Result) string { return links[r.Folder] })
+	linkOf := func(r Result) string { return links[r.Folder] }
+	p.Studies, p.Failures = showStudies(results, linkOf), showFailures(failures.List(), linkOf)
 	p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
 	return p, nil
 }
@@ -213,7 +220,7 @@ func showFailures(failures []Failure, linkOf func(Result) string) (all []shownFa
 		one := shownFailure{Runs: f.Runs, Says: f.String(), Command: f.Shortest[0].Run.Run.Replay}
 		for _, seen := range f.Shortest {
 			r := seen.Run
-			one.Shortest = append(one.Shortest, runLink{r.Run.Scenario + " seed " + r.Seed(), linkOf(r)})
+			one.Shortest = append(one.Shortest, runLink{r.Run.Varied.Title(r.Run.Scenario) + " seed " + r.Seed(), linkOf(r)})
 		}
 		all = append(all, one)
 	}

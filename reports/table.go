@@ -68,6 +68,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 		note := "hidden because they hold in all runs that judge them: " + strings.Join(omitted, ", ")
 		below.WriteString(wrapped(note))
 	}
+	below.WriteString(objectiveTables(results, colour))
 	for _, defects := range slices.Sorted(maps.Keys(broken)) {
 		fmt.Fprintf(&below, "enabled defects: %s\n", escaped(defects))
 	}
@@ -102,11 +103,13 @@ func takeCommonRegistry(all []group) (line string) {
 	return line
 }
 
+const symbolsLegend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
+
 // legendOf explains the symbols and the last column, unless all properties hold and no instance was missing.
 func legendOf(results []Result) (legend string) {
 	notable := func(v checker.Verdict) bool { return v.Outcome != checker.Holds || !v.AsExpected() }
 	if slices.ContainsFunc(results, func(r Result) bool { return slices.ContainsFunc(r.Verdicts, notable) }) {
-		legend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
+		legend = symbolsLegend
 	}
 	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
 		legend += "missing: the node that omitted live instances for longest, how many, and for how long\n"
@@ -263,7 +266,7 @@ func tableCell(r Result, property checker.Property, colour bool) string {
 		cell += "!"
 	}
 	if v.Objective != nil && v.Objective.Measured != nil {
-		cell += " " + strings.Replace(v.Objective.Measured.String(), "at least ", "≥", 1)
+		cell += " " + impactCell(*v.Objective.Measured)
 	}
 	return coloured(cell, v, colour)
 }

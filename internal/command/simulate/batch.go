@@ -119,11 +119,12 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 	if len(results) == 0 || unread != nil {
 		return exit.OK, unread
 	}
-	code, err := Table(b.Stdout, results)
+	code, answers, err := printResults(b.Stdout, results, reports.Varies(results))
 	if err = cmp.Or(err, WriteOverview(ctx, out, folders), b.printUnreached(ctx, folders)); err == nil {
 		fmt.Fprintln(b.Stdout, filepath.Join(out, reports.IndexFile))
 		err = b.writeConformance(out, results)
 	}
+	fmt.Fprint(b.Stdout, answers)
 	return code, err
 }
 
@@ -144,6 +145,12 @@ func (b Batch) printUnreached(ctx context.Context, folders []run.Folder) error {
 
 // Table prints the table of verdicts, and returns the exit code for them.
 func Table(w io.Writer, results []reports.Result) (code int, err error) {
+	code, _, err = printResults(w, results, false)
+	return code, err
+}
+
+// printResults is like Table. With whatIf, it prints the table of reports.WhatIf instead, and returns its answers.
+func printResults(w io.Writer, results []reports.Result, whatIf bool) (code int, answers string, err error) {
 	for _, r := range results {
 		code = exit.Worse(code, exit.ForRun(r.Run, r.Judged, r.Verdicts))
 	}
@@ -151,7 +158,12 @@ func Table(w io.Writer, results []reports.Result) (code int, err error) {
 	if screen != nil {
 		table = screen
 	}
-	return code, cmp.Or(reports.Table(table, results, screen != nil), printMissedRates(w, results))
+	if whatIf {
+		answers, err = reports.WhatIf(table, results, screen != nil)
+	} else {
+		err = reports.Table(table, results, screen != nil)
+	}
+	return code, answers, cmp.Or(err, printMissedRates(w, results))
 }
 
 // printMissedRates prints a line for each scenario whose clients never reached its rate in some run.
@@ -160,7 +172,7 @@ func printMissedRates(w io.Writer, results []reports.Result) error {
 	for _, r := range results {
 		if rate := r.Figures.MissedRate; rate != nil && !said[r.Run.Scenario] {
 			said[r.Run.Scenario] = true
-			if _, err := fmt.Fprintf(w, "%s seed %s: %v\n", r.Run.Scenario, r.Seed(), rate); err != nil {
+			if _, err := fmt.Fprintf(w, "%s seed %s: %v\n", r.Run.Varied.Title(r.Run.Scenario), r.Seed(), rate); err != nil {
 				return err
 			}
 		}

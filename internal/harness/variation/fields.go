@@ -103,7 +103,7 @@ func (all fields) find(name string) (_ field, guessed bool, _ error) {
 	case len(found) == 1:
 		return found[0], false, nil
 	case len(found) > 1:
-		return field{}, false, fmt.Errorf("several fields have that name; write one of %s", found.examples())
+		return field{}, false, fmt.Errorf("several fields have that name; write %s", found.examples())
 	}
 	if f, is := all.newKey(name); is {
 		return f, false, nil
@@ -158,7 +158,7 @@ func (all fields) mistake(name string) error {
 	if list, found := all.shortList(name); found {
 		return fmt.Errorf("%s has %s, counted from [0]", list.path, words.Plural(list.value.Len(), "entry", "entries"))
 	}
-	var similar, tops fields
+	var similar fields
 	first, _, _ := strings.Cut(name, ".")
 	inField := false
 	for _, f := range all {
@@ -172,7 +172,6 @@ func (all fields) mistake(name string) error {
 			inField = true
 		}
 		if !strings.ContainsAny(f.path, ".[") {
-			tops = append(tops, f)
 			inField = inField || first != name && spelling.Misspelt(first, f.path)
 		}
 	}
@@ -182,7 +181,7 @@ func (all fields) mistake(name string) error {
 	if len(similar) == 0 {
 		similar = all.containing(name)
 	}
-	hint := "docs/fields.md lists the fields of " + tops.examples()
+	hint := "docs/fields.md lists them all."
 	if len(similar) > 0 {
 		hint = "did you mean " + similar.examples() + "?"
 	}
@@ -224,5 +223,5 @@ func (all fields) examples() string {
 	if len(all) > few {
 		paths = append(paths, "…")
 	}
-	return strings.Join(paths, ", ")
+	return strings.Join(paths, " or ")
 }

@@ -125,7 +125,7 @@ func TestMistakesAreRefused(t *testing.T) {
 		{vary: "lasts=99s,98s nodes=3,3", says: "3 and 3 are the same value"},
 		{vary: "nodes=3 cluster.nodes=5", says: "set the same field"},
 		{vary: "plan[0].fault={} plan[0].fault.kind=kill", says: "set the same field"},
-		{vary: "at=1s", says: "write one of plan[0].at, plan[1].at"},
+		{vary: "at=1s", says: "write plan[0].at or plan[1].at"},
 		{vary: "plan[2].at=1s", says: "plan has 2 entries"},
 		{vary: "silences[0].from=9s", says: "load.silences[0] is not written in the file"},
 		{vary: "name=a,b", says: "cannot vary"},

@@ -1,0 +1,212 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker"
+	"muster/internal/base/words"
+)
+
+// remark is something other than an objective that speaks against a combination.
+type remark struct {
+	// brief is for a table's cell, and clause for a sentence: "✗! no-loss" and "no-loss is violated".
+	brief, clause, mood string
+	runs                int
+	// first is the first of these runs.
+	first Result
+}
+
+// remarks returns the properties that do not hold in some run, and what else makes a run's figures doubtful.
+func (c combination) remarks() (all []remark) {
+	for _, r := range c.results {
+		add := func(brief, clause, mood string) {
+			at := slices.IndexFunc(all, func(other remark) bool { return other.brief == brief })
+			if at < 0 {
+				at, all = len(all), append(all, remark{brief: brief, clause: clause, mood: mood, first: r})
+			}
+			all[at].runs++
+		}
+		early := r.Run.Interrupted != ""
+		for _, v := range r.Verdicts {
+			name, clause := string(v.Property), fmt.Sprintf("%s is %s", v.Property, v.Outcome)
+			switch {
+			case v.Objective != nil, early && v.Outcome == checker.Undecided:
+			case !v.AsExpected() && v.Outcome == checker.Holds:
+				add(symbol(v.Outcome)+"! "+name, name+" holds unexpectedly", mood(v))
+			case !v.AsExpected():
+				add(symbol(v.Outcome)+"! "+name, clause, mood(v))
+			case v.Outcome != checker.Holds:
+				add(symbol(v.Outcome)+" "+name, clause+" (as the scenario allows)", mood(v))
+			}
+		}
+		if early {
+			add("ended early", "a run ended early", "bad")
+		}
+		if r.Figures.MissedRate != nil {
+			add("rate missed", "the load fell short of its rate", "unsure")
+		}
+		if r.Run.Host != nil && r.Run.Host.Overloaded != "" {
+			add("host overloaded", "the host was overloaded", "unsure")
+		}
+	}
+	return all
+}
+
+// text returns the remark for a table's cell.
+func (r remark) text(c combination) string {
+	if len(c.results) == 1 {
+		return r.brief
+	}
+	return fmt.Sprintf("%s in %d of %d", r.brief, r.runs, len(c.results))
+}
+
+// caveat returns the remarks as the end of a sentence, or "".
+func (c combination) caveat() string {
+	var clauses []string
+	for _, r := range c.remarks() {
+		clauses = append(clauses, r.clause)
+	}
+	slices.Sort(clauses)
+	return strings.Join(clauses, " and ")
+}
+
+// unmet returns the objectives that some run of a combination did not meet.
+func (s study) unmet(c combination) []checker.Property {
+	return slices.DeleteFunc(slices.Clone(s.objectives), func(name checker.Property) bool {
+		o := c.overSeeds(name)
+		return o.outcome() == checker.Holds || o.objective == nil && !c.endedEarly()
+	})
+}
+
+func (c combination) endedEarly() bool {
+	return slices.ContainsFunc(c.results, func(r Result) bool { return r.Run.Interrupted != "" })
+}
+
+// answer says which values meet all objectives in every run, and returns the CSS class of that sentence.
+func (s study) answer() (sentence, mood string) {
+	if len(s.objectives) == 0 {
+		return "the scenario has no objectives; to see which values are good enough, add limits such as " +
+			"objectives: {write_outage: 10s}", "quiet"
+	}
+	var caveats []string
+	meeting := map[string][]combination{}
+	for _, c := range s.combinations {
+		if caveat := c.caveat(); len(s.unmet(c)) == 0 {
+			if meeting[caveat] = append(meeting[caveat], c); len(meeting[caveat]) == 1 && caveat != "" {
+				caveats = append(caveats, caveat)
+			}
+		}
+	}
+	var clauses []string
+	if mood = "unsure"; len(meeting[""]) > 0 {
+		clauses, mood = []string{s.naming(meeting[""])}, "good"
+	}
+	for _, caveat := range caveats {
+		clauses = append(clauses, s.naming(meeting[caveat])+", but "+caveat)
+	}
+	if len(clauses) == 0 {
+		return s.closest(), "bad"
+	}
+	return "all objectives are met with " + strings.Join(clauses, "; also with "), mood
+}
+
+// naming names some of the study's combinations: "a=1 or 2", or "a=1 or 2 and b=3, and with a=4 and every value of b".
+func (s study) naming(some []combination) string {
+	if len(some) == len(s.combinations) && s.varies() {
+		return "every value of " + strings.Join(s.fields, " and ")
+	}
+	// Values of the first field are named together if they go with the same values of the second.
+	var seconds []string
+	firsts := map[string][]combination{}
+	for _, c := range some {
+		second := ""
+		if len(s.fields) > 1 {
+			second = " and " + s.valuesOf(1, slices.DeleteFunc(slices.Clone(some), func(other combination) bool {
+				return other.Values[0] != c.Values[0]
+			}))
+		}
+		if firsts[second] = append(firsts[second], c); len(firsts[second]) == 1 {
+			seconds = append(seconds, second)
+		}
+	}
+	var parts []string
+	for _, second := range seconds {
+		parts = append(parts, s.valuesOf(0, firsts[second])+second)
+	}
+	return strings.Join(parts, ", and with ")
+}
+
+// valuesOf names the values that a field has in some combinations.
+func (s study) valuesOf(field int, some []combination) string {
+	distinct := func(combinations []combination) (texts []string) {
+		for _, c := range combinations {
+			if text := c.Values[field].Text; !slices.Contains(texts, text) {
+				texts = append(texts, text)
+			}
+		}
+		return texts
+	}
+	texts := distinct(some)
+	if len(texts) > 1 && len(texts) == len(distinct(s.combinations)) {
+		return "every value of " + s.fields[field]
+	}
+	return s.fields[field] + "=" + strings.Join(texts, " or ")
+}
+
+// closest says that no combination meets all objectives, and names those with the fewest unmet objectives. Among them
+// it prefers the smallest excess over the limits.
+func (s study) closest() string {
+	worst := map[checker.Property]float64{}
+	for _, c := range s.combinations {
+		for _, name := range s.objectives {
+			if o := c.overSeeds(name); len(o.measured) > 0 {
+				worst[name] = max(worst[name], o.worst().Value)
+			}
+		}
+	}
+	var best []combination
+	var fewest int
+	var least float64
+	for _, c := range s.combinations {
+		unmet, excess := s.unmet(c), 0.0
+		for _, name := range unmet {
+			// A limit may be 0, so the scale is the worst value of the study. No measurement counts as worse than that.
+			if o := c.overSeeds(name); o.missed > 0 && len(o.measured) > 0 && worst[name] > 0 {
+				excess += (o.worst().Value - o.objective.Limit) / worst[name]
+			} else {
+				excess += 2
+			}
+		}
+		switch order := cmp.Or(cmp.Compare(len(unmet), fewest), cmp.Compare(excess, least)); {
+		case best == nil || order < 0:
+			best, fewest, least = []combination{c}, len(unmet), excess
+		case order == 0 && s.shortfall(c) == s.shortfall(best[0]):
+			best = append(best, c)
+		}
+	}
+	const none = "no value meets all objectives; "
+	if len(best) == len(s.combinations) {
+		return none + "with each of them, " + s.shortfall(best[0])
+	}
+	return none + "the closest is " + s.naming(best) + ", where " + s.shortfall(best[0])
+}
+
+// shortfall describes the objectives that a combination does not meet, and its remarks.
+func (s study) shortfall(c combination) string {
+	var clauses []string
+	for _, name := range s.unmet(c) {
+		if o := c.overSeeds(name); o.missed > 0 && len(o.measured) > 0 {
+			clauses = append(clauses, fmt.Sprintf("%s reaches %s (limit %s)", name, o.worst(),
+				checker.FormatImpact(o.objective.Limit, o.worst().Unit)))
+		} else {
+			clauses = append(clauses, string(name)+" is undecided")
+		}
+	}
+	if caveat := c.caveat(); caveat != "" {
+		clauses = append(clauses, caveat)
+	}
+	return words.ListOf(clauses)
+}

@@ -1,0 +1,176 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/jedib0t/go-pretty/v6/text"
+
+	"muster/checker"
+	"muster/internal/base/words"
+)
+
+// Varies reports whether the results have several values of --vary for one scenario.
+func Varies(results []Result) bool { return slices.ContainsFunc(studies(results), study.varies) }
+
+// WhatIf writes a table for each varied scenario, with a row for each combination of values and a column for each
+// objective. Below it, one run stands for each property that is not as expected. WhatIf returns a line for each
+// scenario that says which values meet all objectives, so that the caller can print these last. colour and control
+// characters are as in Table.
+func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err error) {
+	var out strings.Builder
+	all := studies(results)
+	for _, s := range all {
+		out.WriteString(s.table(colour) + s.notes(colour))
+		answer, _ := s.answer()
+		if len(all) > 1 {
+			answer = s.title + ": " + answer
+		}
+		answers += escaped(answer) + "\n"
+	}
+	for _, line := range append(uncheckedNotes(results), omissionsOf(results...).lines()...) {
+		out.WriteString(wrapped(line))
+	}
+	_, err = io.WriteString(w, out.String())
+	return answers, err
+}
+
+// objectiveTables returns a table for each scenario that has objectives and several seeds.
+func objectiveTables(results []Result, colour bool) (tables string) {
+	for _, s := range studies(results) {
+		if len(s.objectives) > 0 && s.severalSeeds() {
+			tables += s.table(colour)
+		}
+	}
+	return tables
+}
+
+// table returns the study's heading and table. To fit a terminal, it stacks the parts of each cell, and then omits
+// objectives that all runs meet.
+func (s study) table(colour bool) string {
+	heading := s.title + ", " + words.Counted(len(s.results()), "run")
+	if legend := s.legend(); legend != "" {
+		heading += ": " + legend
+	}
+	columns, zero := s.columns()
+	rows := s.rows(columns, false, colour)
+	if text.LongestLineLen(rows) > tableWidth {
+		rows = s.rows(columns, true, colour)
+	}
+	var hidden []checker.Property
+	for at := len(columns) - 1; at >= 0 && text.LongestLineLen(rows) > tableWidth; at-- {
+		if (combination{results: s.results()}).overSeeds(columns[at]).outcome() == checker.Holds {
+			hidden, columns = slices.Insert(hidden, 0, columns[at]), slices.Concat(columns[:at], columns[at+1:])
+			rows = s.rows(columns, true, colour)
+		}
+	}
+	return wrapped(escaped(heading)) + rows + wrapped(noteOn(hidden, "hidden because all runs meet them")) +
+		wrapped(noteOn(zero, alwaysZero))
+}
+
+// valueWidth limits the columns of the varied fields.
+const valueWidth = 22
+
+func (s study) rows(columns []checker.Property, stacked, colour bool) string {
+	paint := func(cell, mood string) string {
+		if !colour || mood == "" {
+			return cell
+		}
+		return moodColours[mood].EscapeSeq() + cell + text.EscapeReset
+	}
+	writer := plainTable()
+	writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "", "  "
+	var head table.Row
+	for _, field := range s.fields {
+		head = append(head, wrapValue(field))
+	}
+	for _, name := range columns {
+		head = append(head, strings.TrimSpace(escaped(name)+"\n"+s.limit(name)))
+	}
+	if s.varies() { // otherwise the table of verdicts has them
+		head = append(head, "properties")
+	}
+	writer.AppendHeader(head)
+	for _, c := range s.combinations {
+		var row table.Row
+		for _, value := range c.Values {
+			row = append(row, wrapValue(value.Text))
+		}
+		for _, name := range columns {
+			o := c.overSeeds(name)
+			parts := o.parts(s.severalSeeds())
+			for i := range parts {
+				parts[i] = paint(parts[i], o.mood())
+			}
+			switch {
+			case !stacked:
+				row = append(row, strings.Join(parts, " / "))
+			case o.objective != nil: // below the value, not below its symbol
+				row = append(row, strings.Join(parts, "\n  "))
+			default:
+				row = append(row, strings.Join(parts, "\n"))
+			}
+		}
+		remarks := []string{paint(symbol(checker.Holds), "good")}
+		for i, r := range c.remarks() {
+			remarks = append(remarks[:i], paint(escaped(r.text(c)), r.mood))
+		}
+		writer.AppendRow(append(row, strings.Join(remarks, "\n"))[:len(head)])
+	}
+	var rows strings.Builder
+	for line := range strings.Lines(writer.Render()) {
+		rows.WriteString(strings.TrimRight(line, " \n") + "\n")
+	}
+	return rows.String()
+}
+
+// wrapValue returns a field's name or value as visible text that fits its column. It prefers to break after a dot.
+func wrapValue(value string) string {
+	lines := []string{""}
+	for _, part := range strings.SplitAfter(escaped(words.Truncated(value, 4*valueWidth)), ".") {
+		if last := lines[len(lines)-1]; last != "" && text.StringWidth(last+part) > valueWidth {
+			lines = append(lines, "")
+		}
+		lines[len(lines)-1] += part
+	}
+	for i, line := range lines {
+		lines[i] = text.WrapHard(line, valueWidth)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// notes returns the lines below a study's table. They explain the first run with each unexpected verdict, except a
+// missed objective, of which the table says enough.
+func (s study) notes(colour bool) string {
+	var notes strings.Builder
+	explained := map[string]bool{}
+	for _, r := range s.results() {
+		r.Verdicts = slices.DeleteFunc(r.Unexpected(), func(v checker.Verdict) bool {
+			kind := fmt.Sprint(v.Property, v.Outcome)
+			known := explained[kind] || v.Objective != nil && v.Outcome == checker.Violated
+			explained[kind] = true
+			return known
+		})
+		for _, line := range unexpectedLines(r.Run.Varied.String(), r, colour) {
+			notes.WriteString(line + "\n")
+		}
+	}
+	if slices.ContainsFunc(s.combinations, func(c combination) bool { return len(c.remarks()) > 0 }) {
+		return symbolsLegend + notes.String()
+	}
+	return notes.String()
+}
+
+const alwaysZero = "hidden because they are 0 in all runs that measure them"
+
+// noteOn names the figures that a table leaves out for a reason. It returns "" if there are none.
+func noteOn(figures []checker.Property, reason string) (note string) {
+	for _, name := range figures {
+		note = cmp.Or(note, reason+":") + " " + string(name) + ","
+	}
+	return strings.TrimSuffix(note, ",")
+}

@@ -1,0 +1,177 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/jedib0t/go-pretty/v6/text"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"muster/checker"
+	"muster/model/run"
+)
+
+// Special values of dead_listed for runsWith.
+const (
+	unmeasured = -1
+	growing    = 45.5 // the run ended while it was still growing
+)
+
+// runsWith returns a run for each value of dead_listed, in seconds, with a limit of 60 s. values is like "a=1 b=2".
+func runsWith(values string, deadListed ...float64) (results []Result) {
+	var varied run.Variation
+	for _, value := range strings.Fields(values) {
+		field, text, _ := strings.Cut(value, "=")
+		varied.Study, varied.Values = "one", append(varied.Values, run.Value{Field: field, Text: text})
+	}
+	for i, seconds := range deadListed {
+		impact := checker.Impact{Name: "dead_listed", Value: seconds * 1000, Unit: "ms", AtLeast: seconds == growing}
+		v := checker.Verdict{
+			Property: impact.Name, Expected: checker.Holds, Outcome: checker.Undecided, Reason: "raise lasts",
+			Objective: &checker.Objective{Limit: 60_000, Unit: "ms"},
+		}
+		r := Result{
+			Folder: run.Folder(fmt.Sprintf("out/%s-seed%d", values, i+1)), Judged: true,
+			Run: run.Run{Scenario: "lost", Stage: "simulated", Seed: uint64(i + 1), Varied: varied},
+		}
+		if seconds != unmeasured {
+			v.Objective.Measured, r.Figures.Impacts = &impact, []checker.Impact{impact}
+		}
+		if seconds > 60 {
+			v.Outcome = checker.Violated
+		} else if seconds != unmeasured && !impact.AtLeast {
+			v.Outcome = checker.Holds
+		}
+		r.Verdicts = []checker.Verdict{{Property: checker.NoLoss, Expected: checker.Holds, Outcome: checker.Holds}, v}
+		results = append(results, r)
+	}
+	return results
+}
+
+// withNoLoss gives the last run another outcome of no-loss.
+func withNoLoss(outcome checker.Outcome, results []Result) []Result {
+	v := &results[len(results)-1].Verdicts[0]
+	v.Outcome, v.Reason = outcome, "n2 lacked e1"
+	return results
+}
+
+func whatIf(t *testing.T, results ...[]Result) (table, answer string) {
+	var out strings.Builder
+	answer, err := WhatIf(&out, slices.Concat(results...), false)
+	require.NoError(t, err)
+	return out.String(), strings.TrimSuffix(answer, "\n")
+}
+
+func TestWhatIfHasARowForEachValue(t *testing.T) {
+	table, _ := whatIf(t, runsWith("lease=2m", 121, 125, 122), runsWith("lease=30s", 31, 33, 32),
+		withNoLoss(checker.Violated, runsWith("lease=5s", 6, 7, 8)), runsWith("lease=1m", 59, 61, unmeasured),
+		runsWith("lease=45s", 40, 41, growing))
+	assert.Equal(t, `lost, 15 runs: median / worst value / runs that met the objective
+lease  dead_listed                   properties
+       limit 60.0 s
+───────────────────────────────────────────────────────────
+5s     ✓ 7.0 s / 8.0 s / 3 of 3      ✗! no-loss in 1 of 3
+30s    ✓ 32.0 s / 33.0 s / 3 of 3    ✓
+45s    ? 41.0 s / ≥45.5 s / 2 of 3   ✓
+1m     ✗ 60.0 s / 61.0 s / 1 of 3    ✓
+2m     ✗ 122.0 s / 125.0 s / 0 of 3  ✓
+✓ holds   ✗ violated   ? undecided   ! not what the scenario expects
+lease=5s seed 3: no-loss is VIOLATED, expected holds: n2 lacked e1
+    out/lease=5s-seed3
+lease=45s seed 3: the objective dead_listed is UNDECIDED: raise lasts
+    out/lease=45s-seed3
+`, table)
+}
+
+func TestWhatIfSaysWhichValuesMeetAllObjectives(t *testing.T) {
+	const met, none = "all objectives are met with ", "no value meets all objectives; "
+	for answer, results := range map[string][][]Result{
+		met + "n=3 or 10":        {runsWith("n=10", 60), runsWith("n=3", 1), runsWith("n=5", 61)},
+		met + "n=3":              {runsWith("n=3", 1, 2), runsWith("n=5", 1, 61), runsWith("n=7", 1, unmeasured)},
+		met + "every value of n": {runsWith("n=3", 1), runsWith("n=5", 2)},
+		met + "n=3 and every value of p, and with n=5 or 7 and p=b": {
+			runsWith("n=3 p=a", 1), runsWith("n=3 p=b", 1), runsWith("n=5 p=a", 61), runsWith("n=5 p=b", 1),
+			runsWith("n=7 p=a", 61), runsWith("n=7 p=b", 1),
+		},
+		met + "n=5; also with n=3, but no-loss is violated": {
+			withNoLoss(checker.Violated, runsWith("n=3", 1, 1)), runsWith("n=5", 1, 1),
+		},
+		met + "n=3, but no-loss is undecided": {withNoLoss(checker.Undecided, runsWith("n=3", 1)), runsWith("n=5", 61)},
+		none + "the closest is n=5, where dead_listed reaches 70.0 s (limit 60.0 s) and no-loss is violated": {
+			runsWith("n=3", 1, 90), withNoLoss(checker.Violated, runsWith("n=5", 65, 70)), runsWith("n=7", 1, growing),
+		},
+		none + "with each of them, dead_listed is undecided": {runsWith("n=3", unmeasured), runsWith("n=5", growing)},
+	} {
+		_, got := whatIf(t, results...)
+		assert.Equal(t, answer, got)
+	}
+}
+
+func TestWhatIfShowsTheMainFiguresWithoutObjectives(t *testing.T) {
+	results := slices.Concat(runsWith("n=3", 20), runsWith("n=5", 70))
+	for i := range results {
+		r := &results[i]
+		r.Verdicts = r.Verdicts[:1]
+		r.Figures.Impacts = append(r.Figures.Impacts, checker.Impact{Name: "elections", Unit: "count"})
+	}
+	table, answer := whatIf(t, results)
+	assert.Regexp(t, `n +dead_listed +properties\n─+\n3 +20.0 s +✓\n5 +70.0 s +✓\nhidden .*: elections\n`, table)
+	assert.Contains(t, answer, "no objectives")
+	assert.Subset(t, checker.ImpactNames(), mainFigures)
+}
+
+func TestWhatIfFitsATerminal(t *testing.T) {
+	const field = "nacos.naming.client.expired.time="
+	results := slices.Concat(runsWith(field+"1", 20, 21), runsWith(field+strings.Repeat("9", 300), 70, 71))
+	for i := range results {
+		for _, name := range checker.ImpactNames()[1:] {
+			met := checker.Objective{Limit: 5, Unit: "count", Measured: &checker.Impact{Name: name, Unit: "count"}}
+			results[i].Verdicts = append(results[i].Verdicts,
+				checker.Verdict{Property: name, Expected: checker.Holds, Outcome: checker.Holds, Objective: &met})
+		}
+	}
+	table, _ := whatIf(t, results)
+	assert.LessOrEqual(t, text.LongestLineLen(table), tableWidth, table)
+	assert.Contains(t, table, "✗ 70.5 s")
+	assert.Contains(t, table, "hidden because all runs meet them: ")
+}
+
+func TestSeveralSeedsAreSummedUpWithoutVary(t *testing.T) {
+	const cell = "✗ 50.0 s / 80.0 s / 2 of 3"
+	for _, seeds := range []int{1, 3} {
+		results := runsWith("", 80, 10, 50)[:seeds]
+		var table strings.Builder
+		require.NoError(t, Table(&table, results, false))
+		shown, err := indexOf("out", results)
+		require.NoError(t, err)
+		html, err := page("index.html", shown)
+		require.NoError(t, err)
+		assert.Equal(t, seeds > 1, strings.Contains(table.String(), cell), table.String())
+		assert.Equal(t, seeds > 1, strings.Contains(string(html), `href="-seed1/report.html">`+cell))
+	}
+}
+
+func TestIndexPlotsEachObjectiveAgainstTheValue(t *testing.T) {
+	const odd = "<script>&"
+	older := runsWith("n=7 p=a", 1)
+	older[0].Run.Varied.Study = "another"
+	shown, err := indexOf("out", slices.Concat(runsWith("n=3 p=a", 1, 2), runsWith("n=3 p="+odd, 61, growing),
+		runsWith("n=5 p=a", unmeasured, unmeasured), older))
+	require.NoError(t, err)
+	require.Len(t, shown.Studies, 2, "runs of another version of the scenario are not mixed in")
+	assert.NotEqual(t, shown.Studies[0].Heading, shown.Studies[1].Heading)
+	s := shown.Studies[1]
+	assert.Equal(t, "All objectives are met with n=3 and p=a", s.Answer)
+	require.Len(t, s.Pictures, 1)
+	assert.Equal(t, []string{"seconds, for each p: " + odd, "seconds, for each p: a"}, s.Pictures[0].Series)
+	for _, part := range []string{">limit<", ">3<", ">5<", ">?<"} {
+		assert.Contains(t, string(s.Pictures[0].SVG), part)
+	}
+	html, err := page("index.html", shown)
+	require.NoError(t, err)
+	assert.Contains(t, string(html), s.Answer)
+	assert.NotContains(t, string(html), odd)
+}
