@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"time"
+
+	"muster/model"
 )
 
 // MissedRate says that the clients never came close to the load's operations_per_second.
@@ -42,9 +44,22 @@ func missedRate(in Input) *MissedRate {
 		return nil
 	}
 	var invoked []time.Duration
+	registered := map[instanceID]map[string]string{}
 	for _, o := range in.operations() {
-		if kind, ok := KindOf(o.Invoked); ok && kind != Heartbeat && paced.MatchString(o.Invoked.Client) {
-			invoked = append(invoked, o.Invoked.T)
+		r := &o.Invoked
+		if kind, ok := KindOf(*r); !ok || kind == Heartbeat || !paced.MatchString(r.Client) {
+			continue
+		}
+		// First registrations, their repetitions and the departures at the stop come in bursts, whatever the rate.
+		if r.Ephemeral && r.Instance != nil && r.Call != model.Deregister {
+			id := instanceID{Service: r.Service, Key: r.Instance.Key()}
+			before, again := registered[id]
+			if registered[id] = r.Instance.Metadata; !again || sameMetadata(before, r.Instance.Metadata) {
+				continue
+			}
+		}
+		if r.Call != model.Deregister || r.T < cmp.Or(load.Stop, never) {
+			invoked = append(invoked, r.T)
 		}
 	}
 	slices.Sort(invoked)

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"encoding/json"
+	"fmt"
 	"testing"
 	"time"
 
@@ -11,6 +12,29 @@ import (
 	"muster/model"
 	"muster/model/run"
 )
+
+// Registrations, their repetitions and the departures come in bursts, which are not the load's operations.
+func TestBurstsDoNotReachTheRate(t *testing.T) {
+	load := model.Load{EphemeralClients: 300, OperationsPerSecond: 2, Stop: time.Minute}
+	details, err := json.Marshal(map[string]any{"load": load})
+	require.NoError(t, err)
+	in := Input{Run: run.Run{Details: details, Lasted: 2 * time.Minute}}
+	burst := func(op int64, at time.Duration, call model.Call, version string) {
+		for i := range load.EphemeralClients {
+			r := model.Record{T: at, Client: fmt.Sprint("e", i+1), Op: op, Call: call, Ephemeral: true,
+				Instance: &model.Instance{IP: "10.1.0.1", Port: i, Metadata: map[string]string{"v": version}}}
+			for _, r.Phase = range []model.Phase{model.Invoke, model.OK} {
+				in.History.Records = append(in.History.Records, r)
+			}
+		}
+	}
+	burst(1, time.Second, model.Register, "1")
+	burst(2, 30*time.Second, model.Register, "1")
+	burst(4, time.Minute, model.Deregister, "1")
+	assert.Equal(t, &MissedRate{Asked: 2}, missedRate(in))
+	burst(3, 40*time.Second, model.Register, "2")
+	assert.Nil(t, missedRate(in), "these are updates")
+}
 
 func TestMissedRate(t *testing.T) {
 	for _, c := range []struct {
