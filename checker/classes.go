@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"muster/internal/base/facts"
@@ -74,7 +75,7 @@ type tally struct {
 	excused *excuses[*check]
 	rules   []widening
 	// right holds the instances that had a right check.
-	right map[instanceID]bool
+	right map[*instanceModel]bool
 	// early counts the wrong checks that lack the instance, or show it as unhealthy.
 	early int
 	// reduced is set if a check was constrained at a node that did not reach all members.
@@ -117,7 +118,7 @@ func (in Input) tallyOf(property Property) (*tally, *classes) {
 }
 
 func newTally(in Input, p *listProperty, rules []widening) *tally {
-	t := &tally{listProperty: p, Coverage: Coverage{Unit: p.unit}, right: map[instanceID]bool{}}
+	t := &tally{listProperty: p, Coverage: Coverage{Unit: p.unit}, right: map[*instanceModel]bool{}}
 	t.wrong.verdict = &t.verdict
 	var named []excuse[*check]
 	for _, rule := range rules {
@@ -168,13 +169,14 @@ func (m *registryModel) checksOf(s *serviceModel, l *list, ephemeral bool, check
 			checks = append(checks, m.newCheck(i, l))
 		}
 	}
-	written := len(checks)
+	written, next := len(checks), 0
 	for n := range l.Listed {
 		listed := &l.Listed[n]
-		at, known := slices.BinarySearchFunc(checks[:written], listed.Key(), func(c check, key model.InstanceKey) int {
-			return c.id.Key.Compare(key)
-		})
+		at, known := next, next < written && checks[next].id.Key == listed.Key() // lists are usually sorted
 		if !known {
+			at, known = sort.Find(written, func(n int) int { return listed.Key().Compare(checks[n].id.Key) })
+		}
+		if next = at + 1; !known {
 			unwritten := m.instanceOf(instanceID{Service: l.Service, Key: listed.Key()}, ephemeral, nil)
 			at, checks = len(checks), append(checks, m.newCheck(unwritten, l))
 		}
@@ -198,7 +200,7 @@ func (t *tally) add(s situation, found mismatch, r *reader) {
 		t.addMismatch(s, found, r)
 	case t.concerns(s, r) && t.count(t.property == MonotonicReads || s.constrained()):
 		if s.shown != nil || t.property == NoGhost {
-			t.right[s.id] = true
+			t.right[s.instanceModel] = true
 		}
 		if t.judgesHealth && s.shown != nil && s.recent && !s.early(s.allowed, s.promises.UnhealthyAfter) {
 			t.AnyHealth++

@@ -27,7 +27,8 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Converge))}
 	m, ephemeral := in.registry(), in.record(true)
 	times, observed := m.times, ephemeral.Observed()
-	found := m.withoutProtection(differences(observed, ephemeral.Actions, 0, lookAll), ephemeral.Actions)
+	found := differences(observed, ephemeral.Actions, 0, m.bounds.Sync, lookAll)
+	found = m.withoutProtection(found, ephemeral.Actions)
 	for _, d := range oddOneLast(m.lasting(found)) {
 		evidence := d.evidence()
 		evidence.T = d.owed                           // until then a correct registry may differ, too
@@ -161,7 +162,7 @@ func (m *registryModel) lasting(all []difference) (found []difference) {
 func (in Input) convergedAt(observed []view, t times) time.Duration {
 	if in = in.indexed(); in.index.converged == 0 {
 		in.index.converged = t.healed
-		for _, d := range differences(observed, in.record(true).Actions, in.Bounds.Sync, look) {
+		for _, d := range differences(observed, in.record(true).Actions, in.Bounds.Sync, 0, look) {
 			if d.span.From <= t.settled || d.span.Length() > in.Bounds.Sync {
 				in.index.converged = max(in.index.converged, d.span.To)
 			}

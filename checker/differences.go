@@ -59,9 +59,10 @@ func (d difference) evidence() Evidence {
 }
 
 // differences returns the periods in which two nodes certainly disagreed on what shown returns for an instance. It
-// excludes the spans of writes to the instance, each extended by after.
+// excludes the spans of writes to the instance, each extended by after. It may leave out periods that are no longer
+// than brief.
 func differences(
-	observed []view, actions []action, after time.Duration, shown func(view, model.InstanceKey) string,
+	observed []view, actions []action, after, brief time.Duration, shown func(view, model.InstanceKey) string,
 ) []difference {
 	changing := changingTimes(actions, after)
 	ofService, services := byService(observed)
@@ -74,8 +75,9 @@ func differences(
 			for _, node := range seenNodes {
 				stretches[node] = facts.StretchesOf(ofNode[node], describing(key, shown))
 			}
-			for i, a := range seenNodes {
-				for _, b := range seenNodes[i+1:] {
+			contesting := contesting(seenNodes, stretches, brief)
+			for i, a := range contesting {
+				for _, b := range contesting[i+1:] {
 					found = append(found, pairDifferences(id, [2]string{a, b}, stretches, changing[id])...)
 				}
 			}
@@ -85,29 +87,52 @@ func differences(
 	return found
 }
 
-// describing binds shown to one instance and caches the result while consecutive views agree on it.
-func describing(key model.InstanceKey, shown func(view, model.InstanceKey) string) func(*view) string {
-	var before *view
-	text := ""
-	return func(v *view) string {
-		if before == nil || !listedIdentically(before, v, key) {
-			text = shown(*v, key)
-		}
-		before = v
-		return text
+// contesting returns the viewers that may have differed from another for longer than brief. A service may have hundreds
+// of subscribers, which are too many to compare in pairs.
+func contesting(viewers []string, stretches map[string][]facts.Stretch, brief time.Duration) []string {
+	const few = 8
+	if len(viewers) <= few {
+		return viewers
 	}
+	shown := map[string][]span{}
+	for _, viewer := range viewers {
+		for _, s := range stretches[viewer] {
+			if s.Span.Length() > brief {
+				shown[s.Shows] = append(shown[s.Shows], s.Span)
+			}
+		}
+	}
+	for text, spans := range shown {
+		shown[text] = joined(spans)
+	}
+	long := func(s span) bool { return s.Length() > brief }
+	return slices.DeleteFunc(slices.Clone(viewers), func(viewer string) bool {
+		return !slices.ContainsFunc(stretches[viewer], func(s facts.Stretch) bool {
+			for text, spans := range shown {
+				if text != s.Shows && slices.ContainsFunc(s.Span.Within(spans), long) {
+					return true
+				}
+			}
+			return false
+		})
+	})
 }
 
-// listedIdentically reports whether two views list an instance identically.
-func listedIdentically(a, b *view, key model.InstanceKey) bool {
-	for i, j := 0, 0; ; i, j = i+1, j+1 {
-		i, j = a.Next(key, i), b.Next(key, j)
-		if i == len(a.Listed) || j == len(b.Listed) {
-			return i == len(a.Listed) && j == len(b.Listed)
+// describing binds shown to one instance and caches the result while consecutive views agree on it.
+func describing(key model.InstanceKey, shown func(view, model.InstanceKey) string) func(*view) string {
+	var before, now []*model.Instance
+	text, known := "", false
+	same := func(a, b *model.Instance) bool { return sameInstance(*a, *b) }
+	return func(v *view) string {
+		now = now[:0]
+		for at := v.Next(key, 0); at < len(v.Listed); at = v.Next(key, at+1) {
+			now = append(now, &v.Listed[at])
 		}
-		if !sameInstance(a.Listed[i], b.Listed[j]) {
-			return false
+		if !known || !slices.EqualFunc(before, now, same) {
+			text, known = shown(*v, key), true
 		}
+		before, now = now, before
+		return text
 	}
 }
 
@@ -159,7 +184,8 @@ func changesByNode(views []view) (map[string][]view, []string) {
 		facts.SortByRequest(all)
 		kept, repeats := all[:1], false
 		for _, v := range all[1:] {
-			same := !v.Resumes && slices.EqualFunc(v.Listed, kept[len(kept)-1].Listed, sameInstance)
+			last := kept[len(kept)-1].Listed
+			same := !v.Resumes && (sharedList(v.Listed, last) || slices.EqualFunc(v.Listed, last, sameInstance))
 			if same && repeats {
 				kept = kept[:len(kept)-1]
 			}
@@ -168,6 +194,11 @@ func changesByNode(views []view) (map[string][]view, []string) {
 		ofNode[node] = kept
 	}
 	return ofNode, names
+}
+
+// sharedList reports whether two lists are one and the same, as are the samples of a push.
+func sharedList(a, b []model.Instance) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }
 
 func sameInstance(a, b model.Instance) bool {
@@ -205,10 +236,14 @@ func (g *groups) markGaps(views []view) {
 // listedKeys returns all instances that any of the views lists, in a fixed order.
 func listedKeys(views []view) []model.InstanceKey {
 	seen := map[model.InstanceKey]bool{}
+	var before []model.Instance
 	for _, v := range views {
-		for _, instance := range v.Listed {
-			seen[instance.Key()] = true
+		for at := 0; at < len(v.Listed) && !sharedList(v.Listed, before); at++ {
+			if key := v.Listed[at].Key(); at >= len(before) || before[at].Key() != key {
+				seen[key] = true
+			}
 		}
+		before = v.Listed
 	}
 	return sortedKeys(seen, model.InstanceKey.Compare)
 }

@@ -146,7 +146,7 @@ func disagreements(in Input, persistent record) []Evidence {
 	observed := slices.DeleteFunc(persistent.Observed(), func(v view) bool { return v.Asked < agreed || !g.current(v) })
 	var evidence []Evidence
 	brief := func(d difference) bool { return d.span.Length() <= g.sync(d.span.From) }
-	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.Actions, 0, facts.Showing),
+	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.Actions, 0, 0, facts.Showing),
 		brief)) {
 		evidence = append(evidence, d.evidence())
 	}

@@ -225,7 +225,7 @@ var conditions = map[Condition]func(Input) string{
 		})
 	},
 	ViewsDiffered: func(in Input) string {
-		found := differences(in.record(true).Observed(), nil, 0, look)
+		found := differences(in.record(true).Observed(), nil, 0, time.Second, look)
 		for _, d := range found {
 			if d.span.Length() > time.Second {
 				return ""

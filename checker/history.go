@@ -167,7 +167,7 @@ func viewOf(o *model.Operation) view {
 		Service: o.Invoked.Service, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o), Call: o.Invoked.Call,
 		Read: o.Invoked.Read, Asked: o.Invoked.T, Answered: max(o.Invoked.T, o.Completed.T),
 		Listed: inClusters(o.Completed.Instances), Filter: o.Invoked.Filter,
-	}
+	}.Summarized()
 }
 
 func actionOf(o *model.Operation) action {

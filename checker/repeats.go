@@ -88,3 +88,16 @@ func sameList(a, b view) bool {
 	return len(a.Listed) == len(b.Listed) &&
 		!slices.ContainsFunc(a.Listed, func(i model.Instance) bool { return !listedIdentically(&a, &b, i.Key()) })
 }
+
+// listedIdentically reports whether two views list an instance identically.
+func listedIdentically(a, b *view, key model.InstanceKey) bool {
+	for i, j := 0, 0; ; i, j = i+1, j+1 {
+		i, j = a.Next(key, i), b.Next(key, j)
+		if i == len(a.Listed) || j == len(b.Listed) {
+			return i == len(a.Listed) && j == len(b.Listed)
+		}
+		if !sameInstance(a.Listed[i], b.Listed[j]) {
+			return false
+		}
+	}
+}

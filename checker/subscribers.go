@@ -64,7 +64,7 @@ func subscriptionsOf(h model.History) []*subscription {
 			s.pushes = append(s.pushes, view{
 				Service: r.Service, Client: r.Client, Node: r.Client, Call: model.Observe, Asked: r.T, Answered: r.T,
 				Listed: inClusters(r.Instances), Filter: s.filter,
-			})
+			}.Summarized())
 			if !s.polls {
 				s.pushes[len(s.pushes)-1].Sender = r.Node
 			}

@@ -3,6 +3,7 @@ package facts
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -27,6 +28,22 @@ type View struct {
 	Sender string
 	// Resumes is set if faults may have kept the observer from seeing what the node listed since its last view.
 	Resumes bool
+	// sorted and allHealthy describe Listed, if summarized is set.
+	summarized, sorted, allHealthy bool
+}
+
+// Summarized returns the view prepared for many searches. Its list must not change afterwards.
+func (v View) Summarized() View {
+	v.allHealthy, v.summarized = v.listsOnlyHealthy(), true
+	v.sorted = slices.IsSortedFunc(v.Listed, func(a, b model.Instance) int { return a.Key().Compare(b.Key()) })
+	return v
+}
+
+func (v *View) listsOnlyHealthy() bool {
+	if v.summarized {
+		return v.allHealthy
+	}
+	return !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return !i.Healthy })
 }
 
 // Pushed reports whether a view is a subscriber's.
@@ -48,6 +65,23 @@ func (v View) Find(key model.InstanceKey) (model.Instance, bool) {
 
 // Next returns the first index at or after from that holds key, or len(v.Listed).
 func (v *View) Next(key model.InstanceKey, from int) int {
+	const short = 16 // a search in order is faster
+	if rest := len(v.Listed) - from; v.sorted && rest > short {
+		if v.Listed[from].IP > key.IP { // as after the only copy
+			return len(v.Listed)
+		}
+		from += sort.Search(rest, func(n int) bool {
+			i := &v.Listed[from+n]
+			if order := strings.Compare(i.IP, key.IP); order != 0 {
+				return order > 0
+			}
+			return i.Key().Compare(key) >= 0
+		})
+		if from < len(v.Listed) && v.Listed[from].Key() == key {
+			return from
+		}
+		return len(v.Listed)
+	}
 	for ; from < len(v.Listed); from++ {
 		if i := &v.Listed[from]; i.Port == key.Port && i.IP == key.IP && i.Cluster == key.Cluster {
 			break
@@ -57,7 +91,13 @@ func (v *View) Next(key model.InstanceKey, from int) int {
 }
 
 // Showing returns what a view shows of an instance, in the format of model.Write.Shows.
-func Showing(v View, key model.InstanceKey) string { return model.NewListing(v.Listed).Shows(key) }
+func Showing(v View, key model.InstanceKey) string {
+	var copies []model.Instance
+	for at := v.Next(key, 0); at < len(v.Listed); at = v.Next(key, at+1) {
+		copies = append(copies, v.Listed[at])
+	}
+	return model.NewListing(copies).Shows(key)
+}
 
 // ApplyGrace is how long a node's lists may show a write and lack an earlier one. Nacos updates its index of a service
 // separately from the instances, and caches lists for half a second.
@@ -89,8 +129,7 @@ func StretchesOf(views []View, shown func(*View) string) []Stretch {
 	for i := range views {
 		v := &views[i]
 		shows := shown(v)
-		unhealthy := func(i model.Instance) bool { return !i.Healthy }
-		allHealthy := !slices.ContainsFunc(v.Listed, unhealthy)
+		allHealthy := v.listsOnlyHealthy()
 		if n := len(all); n > 0 && all[n-1].Shows == shows && !v.Resumes {
 			all[n-1].Span.To, all[n-1].AllHealthy = max(all[n-1].Span.To, v.Asked), all[n-1].AllHealthy && allHealthy
 			continue

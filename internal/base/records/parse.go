@@ -18,7 +18,7 @@ type Parser struct {
 }
 
 // maxShared limits the values that a Parser remembers, because a run may last for days.
-const maxShared = 1 << 16
+const maxShared = 1 << 18
 
 // Parse decodes one history line. It returns the same result and error as encoding/json, but instances may share their
 // Metadata.
