@@ -118,7 +118,7 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 	}
 	if want, have := in.Run.HistoryRecords, len(in.History.Records); want != 0 && have != want {
 		return in, nil, fmt.Errorf("%s is damaged: it contains %d of the run's %d records",
-			folder.Path(run.HistoryFile), have, want)
+			folder.Path(folder.HistoryName()), have, want)
 	}
 	if in.Events, err = folder.NodeEvents(); err != nil {
 		return in, nil, err

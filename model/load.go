@@ -26,6 +26,9 @@ type Load struct {
 	// deregister and register it again, and query. PersistentClients each write persistent instances and query them.
 	EphemeralClients  int `json:"ephemeral_clients"`
 	PersistentClients int `json:"persistent_clients"`
+	// InstancesPerClient is how many instances each ephemeral client owns, on consecutive ports and in different
+	// services. 0 means 1. Over HTTP each has its own heartbeats, and over gRPC they share the client's connection.
+	InstancesPerClient int `json:"instances_per_client,omitempty"`
 	// EphemeralServices and PersistentServices count the services of each kind. Clients are assigned round-robin.
 	EphemeralServices  int `json:"ephemeral_services"`
 	PersistentServices int `json:"persistent_services"`
@@ -109,6 +112,9 @@ type Load struct {
 // FailoverService is the service of the failover probe, after Load.Prefix. No other client uses it.
 const FailoverService = "failover-probe"
 
+// EphemeralInstances returns the number of instances of the ephemeral clients.
+func (l Load) EphemeralInstances() int { return l.EphemeralClients * max(l.InstancesPerClient, 1) }
+
 // OnlyScripted reports whether all clients follow scripts, apart from the observers. Protocol then applies to none.
 func (l Load) OnlyScripted() bool {
 	return len(l.Scripted) > 0 && l.EphemeralClients+l.PersistentClients+l.Subscribers == 0 && !l.Variety.hasClients()
@@ -169,6 +175,16 @@ func (l Load) Validate() error {
 			wrong.add(kind.name+"_services", "%s_services is 0, but the %d %s clients need at least 1 service",
 				kind.name, kind.clients, kind.name)
 		}
+	}
+	switch each := l.InstancesPerClient; {
+	case each < 0 || each > MaxInstancesPerClient:
+		wrong.add("instances_per_client", "instances_per_client is %d; it must be 1 to %d", each, MaxInstancesPerClient)
+	case each > 1 && l.Store != "":
+		wrong.add("instances_per_client", "instances_per_client is set, but store is %q; instances need a registry",
+			l.Store)
+	case each > max(l.EphemeralServices, 1) && l.EphemeralClients > 0:
+		wrong.add("instances_per_client", "instances_per_client is %d; it must be at most ephemeral_services, %d, "+
+			"because a client has one instance in each of its services", each, l.EphemeralServices)
 	}
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.hasClients() {
 		wrong.add("ephemeral_clients",
@@ -252,6 +268,9 @@ func (l Load) Validate() error {
 
 // MaxClients limits the clients and the services of each kind. Each client needs its own address.
 const MaxClients = 10_000
+
+// MaxInstancesPerClient limits Load.InstancesPerClient. A client sends their heartbeats one after the other.
+const MaxInstancesPerClient = 100
 
 // maxPadding keeps a request below etcd's limit of 1.5 MiB.
 const maxPadding = 1 << 20

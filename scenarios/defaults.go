@@ -205,7 +205,8 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		s.open.subscribers = !given("subscribers")
 		s.open.silences = !given("silences") && l.EphemeralClients > 0
 	}
-	fill(&l.EphemeralServices, given("ephemeral_services"), max(servicesFor(l.EphemeralClients), min(l.Subscribers, 1)))
+	fill(&l.EphemeralServices, given("ephemeral_services"),
+		max(servicesFor(l.EphemeralInstances()), min(l.Subscribers, 1), l.InstancesPerClient))
 	fill(&l.PersistentServices, given("persistent_services"), servicesFor(l.PersistentClients))
 	if l.EphemeralClients+l.PersistentClients > 0 {
 		fill(&l.OperationsPerSecond, given("operations_per_second"), 20)

@@ -386,7 +386,7 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	}
 	err := e.recorder.close()
 	if interruption == nil {
-		err = errors.Join(err, setHistoryEnd(e.folder, e.header))
+		err = errors.Join(err, setHistoryEnd(e.folder, e.header, largeHistory))
 	}
 	if err = errors.Join(err, e.writeState()); err != nil || interruption != nil {
 		return err

@@ -108,7 +108,7 @@ func decodeDocument(path string, d *document.Document) (found []Scenario, err er
 		}
 		wrong := s.problems()
 		if len(wrong) == 0 {
-			wrong = s.tooManyCalls()
+			wrong = s.sizeProblems()
 		}
 		for _, p := range wrong {
 			complain(p.field, "%w", p.err)

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/google/renameio/v2"
+	"github.com/klauspost/compress/gzip"
 
 	"muster/model"
 	"muster/model/run"
@@ -69,7 +71,13 @@ func (w *lineWriter) follow(past run.Folder, name string, lines int) error {
 	if past == "" {
 		return nil
 	}
-	file, err := os.Open(past.Path(name))
+	var file io.ReadCloser
+	var err error
+	if name == run.HistoryFile {
+		file, err = past.OpenHistory()
+	} else {
+		file, err = os.Open(past.Path(name))
+	}
 	if err != nil {
 		return err
 	}
@@ -78,7 +86,7 @@ func (w *lineWriter) follow(past run.Folder, name string, lines int) error {
 	for number := range lines {
 		line, err := rest.ReadBytes('\n')
 		if err != nil {
-			return fmt.Errorf("%s: line %d of %d: %w", file.Name(), number+1, lines, err)
+			return fmt.Errorf("%s: line %d of %d: %w", past.Path(name), number+1, lines, err)
 		}
 		if number < has {
 			continue
@@ -94,8 +102,12 @@ func (w *lineWriter) flush() error { return w.buffered.Flush() }
 
 func (w *lineWriter) close() error { return errors.Join(w.buffered.Flush(), w.file.Close()) }
 
-// setHistoryEnd rewrites a finished history atomically, with a header that has the run's end.
-func setHistoryEnd(folder run.Folder, header model.Header) error {
+// largeHistory is the size in bytes from which a finished history is compressed.
+const largeHistory = 128 << 20
+
+// setHistoryEnd rewrites a finished history atomically, with a header that has the run's end. It compresses a history
+// of at least compressFrom bytes.
+func setHistoryEnd(folder run.Folder, header model.Header, compressFrom int64) error {
 	first, err := json.Marshal(header)
 	if err != nil {
 		return fmt.Errorf("history header: %w", err)
@@ -106,19 +118,41 @@ func setHistoryEnd(folder run.Folder, header model.Header) error {
 		return err
 	}
 	defer old.Close()
+	info, err := old.Stat()
+	if err != nil {
+		return err
+	}
 	rest := bufio.NewReader(old)
 	if _, err := rest.ReadString('\n'); err != nil {
 		return fmt.Errorf("%s: header: %w", path, err)
 	}
-	pending, err := renameio.NewPendingFile(path, renameio.WithExistingPermissions())
+	lines := io.MultiReader(bytes.NewReader(append(first, '\n')), rest)
+	if info.Size() < compressFrom {
+		return replaceFile(path, func(file io.Writer) error {
+			_, err := io.Copy(file, lines)
+			return err
+		})
+	}
+	err = replaceFile(folder.Path(run.CompressedHistoryFile), func(file io.Writer) error {
+		buffered := bufio.NewWriterSize(file, 1<<16)
+		compressor := gzip.NewWriter(buffered)
+		_, err := io.Copy(compressor, lines)
+		return errors.Join(err, compressor.Close(), buffered.Flush())
+	})
+	if err != nil {
+		return err
+	}
+	return os.Remove(path)
+}
+
+// replaceFile writes a file atomically.
+func replaceFile(path string, write func(io.Writer) error) error {
+	pending, err := renameio.NewPendingFile(path, renameio.WithPermissions(0o666), renameio.WithExistingPermissions())
 	if err != nil {
 		return err
 	}
 	defer pending.Cleanup()
-	if _, err := pending.Write(append(first, '\n')); err != nil {
-		return err
-	}
-	if _, err := io.Copy(pending, rest); err != nil {
+	if err := write(pending); err != nil {
 		return err
 	}
 	return pending.CloseAtomicallyReplace()
@@ -152,7 +186,7 @@ func clearFolder(folder run.Folder) error {
 var runFiles = []string{
 	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
 	run.DelaysFile, run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
-	run.AssertionsFile, run.OmittedFile, run.RerunFile, run.CheckpointsFolder, run.RunFile,
+	run.AssertionsFile, run.OmittedFile, run.RerunFile, run.CompressedHistoryFile, run.CheckpointsFolder, run.RunFile,
 }
 
 // emptyFolder removes a run's files.

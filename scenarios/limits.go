@@ -1,11 +1,9 @@
 package scenarios
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -52,6 +50,7 @@ var limits = map[string]Limit{
 	"cluster.zone_links.delay":     zoneDelay,
 	"load.ephemeral_clients":       {Most: model.MaxClients},
 	"load.ephemeral_services":      {Most: model.MaxClients},
+	"load.instances_per_client":    {Most: model.MaxInstancesPerClient},
 	"load.persistent_clients":      {Most: model.MaxClients},
 	"load.persistent_services":     {Most: model.MaxClients},
 	"load.subscribers":             {Most: model.MaxClients},
@@ -199,54 +198,4 @@ func (s Scenario) limitProblems() []problem {
 			fmt.Errorf("until must be at most %v after from, got %v", longestDraw, s.Draw.Until-s.Draw.From)}}
 	}
 	return nil
-}
-
-// tooManyCalls returns a problem if a valid scenario asks for more than MaxCalls. It blames the largest source.
-func (s Scenario) tooManyCalls() []problem {
-	l, variety := s.Load, s.Load.Variety
-	times := func(span, every time.Duration) float64 {
-		if every <= 0 || span <= 0 {
-			return 0
-		}
-		return float64(span) / float64(every)
-	}
-	running, busy := s.Lasts-l.WarmUp, cmp.Or(l.Stop, s.Lasts)-l.WarmUp
-	type source struct {
-		field string
-		calls float64
-	}
-	scripted := map[string]bool{}
-	for _, client := range l.Scripted {
-		scripted[client.Service] = true
-	}
-	observed := max(1, l.EphemeralServices+l.PersistentServices+len(scripted))
-	sources := []source{
-		{"load.operations_per_second", l.OperationsPerSecond * times(busy, time.Second)},
-		{"load.heartbeat_interval", float64(l.EphemeralClients+variety.Providers) * times(running, l.BeatInterval)},
-		{"load.observe_interval", float64(s.Cluster.Nodes*observed) * times(running, l.ObserveInterval)},
-		{"load.failover_probe", times(busy, l.FailoverProbe)},
-	}
-	if variety.Shares() {
-		sources = append(sources, source{"load.variety.pace", times(busy, cmp.Or(variety.Pace, model.DefaultPace))})
-	}
-	sources = append(sources, source{"load.variety.maintenance", times(busy, variety.Maintenance)}, source{
-		"load.variety.rival_pace",
-		float64(2*variety.Rivals) * times(busy, cmp.Or(variety.RivalPace, model.DefaultPace)),
-	})
-	for i, client := range l.Scripted {
-		for j, action := range client.Deeds {
-			sources = append(sources, source{fmt.Sprintf("load.scripted[%d].actions[%d].every", i, j),
-				times(min(action.Until, s.Lasts)-action.At, action.Every)})
-		}
-	}
-	total := 0.0
-	for _, one := range sources {
-		total += one.calls
-	}
-	if total <= MaxCalls {
-		return nil
-	}
-	largest := slices.MaxFunc(sources, func(a, b source) int { return cmp.Compare(a.calls, b.calls) })
-	return []problem{{largest.field, fmt.Errorf("the load asks for %.0f calls in %v, %.0f of them through this field; "+
-		"the limit is %d in one run, so slow the load or shorten lasts", total, s.Lasts, largest.calls, MaxCalls)}}
 }

@@ -108,8 +108,12 @@ type Deployment struct {
 }
 
 // Workloads returns the machines that the clients run on, without addresses: one for all, or one beside each node if a
-// zone may be cut off.
+// zone may be cut off. A large load gets several in each of these places.
 func (d Deployment) Workloads() []run.Machine {
+	return spreadOver(d.workloadPlaces(), d.Cluster.Nodes, d.Load)
+}
+
+func (d Deployment) workloadPlaces() []run.Machine {
 	if !d.Needs(run.NeedsZones) {
 		return []run.Machine{{Name: workloadName, Role: roleWorkload}}
 	}
@@ -140,6 +144,12 @@ func (d Deployment) WorkloadArguments(clients run.Machine, nodes []string) ([]st
 	}
 	if clients.Beside != "" {
 		arguments = append(arguments, "--beside", clients.Beside)
+	}
+	if clients.Part != "" {
+		arguments = append(arguments, "--part", clients.Part)
+	}
+	if d.Cluster.Spares > 0 && len(nodes) > d.Cluster.Nodes {
+		arguments = append(arguments, "--spares", strconv.Itoa(len(nodes)-d.Cluster.Nodes))
 	}
 	if d.Needs(run.NeedsBalancer) {
 		arguments = append(arguments, "--balanced")

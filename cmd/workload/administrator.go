@@ -54,10 +54,10 @@ func (m *maintainer) work(ctx context.Context) {
 			model.TakeSnapshot, model.TakeSnapshot, model.ConfirmMembers)
 		from, to := 0, len(m.nodes)
 		if call != model.ConfirmMembers {
-			from = m.random.IntN(len(m.nodes))
+			from = m.anyNode()
 			to = from + 1
 		}
-		m.preferred = m.random.IntN(len(m.nodes))
+		m.preferred = m.anyNode()
 		m.call(model.Record{Call: call, Names: m.nodes[from:to]}, func(route client.Route) client.Answer {
 			return m.registry.CommandRaft(ctx, route, raftCommands[call], strings.Join(m.peers[from:to], ","))
 		})
@@ -113,7 +113,7 @@ func (a *administrator) write(ctx context.Context) {
 
 // read reads everything at the next node.
 func (a *administrator) read(ctx context.Context) {
-	a.preferred = (a.preferred + 1) % len(a.nodes)
+	a.preferred = a.nodeFrom(a.preferred + 1)
 	complete := a.invoke(a.preferred, model.Record{Call: model.ListNamespaces})
 	names, answer := a.registry.ListNamespaces(ctx, client.Only(a.preferred))
 	if complete(model.Record{Names: names}, answer); answer.Status == 0 {

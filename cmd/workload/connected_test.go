@@ -202,7 +202,7 @@ func TestRedoneDeregistrationIsNotRepeated(t *testing.T) {
 		w, err := p.worker(newHistory(io.Discard, nil), time.Now(), "e1", time.Second)
 		require.NoError(t, err)
 		defer w.close()
-		c := newEphemeralClient(w, p.load, 1, 1, p.named("orders"))
+		c := newEphemeralClient(w, p.load, 1, 1, []model.Service{p.named("orders")})
 		require.NoError(t, p.connect(w, c.service.Namespace, c.recordRedo))
 		c.register(t.Context())
 		require.NoError(t, c.connection.Deregister(t.Context(), c.service).Err)

@@ -80,7 +80,7 @@ func (c *consumer) session(ctx context.Context) error {
 
 // open opens the connection or the socket of a session, to a node that the seed chooses.
 func (c *consumer) open(namespace string) (err error) {
-	node := c.random.IntN(len(c.nodes))
+	node := c.anyNode()
 	c.preferred = node
 	if c.shared.overGRPC(c.worker) && c.random.IntN(3) > 0 {
 		return c.shared.connect(c.worker, namespace, nil)

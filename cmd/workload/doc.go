@@ -16,6 +16,9 @@
 //
 // With --balanced, the clients that register and query are behind a load balancer; see balancer.go.
 //
+// With --beside and --part, several processes share the clients of one load. With --spares, clients leave out the nodes
+// that have not started; see spares.go.
+//
 // With --clean NAMESPACE it only removes what runs have left in that namespace; a driver also needs --load, which
 // names the services. With --check PROTOCOL it only tries each node.
 //

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +21,8 @@ const (
 	// that it is gone.
 	stayHeartbeats = 3
 	awayHeartbeats = 2
+	// instancePort is the port of a client's first instance. Further instances have the next ones.
+	instancePort = 8080
 )
 
 // leases are what clients draw from, with model.Variety.Leases.
@@ -40,8 +44,13 @@ var leases = []map[string]string{
 //
 // Heartbeats carry only the instance's identity, so a late heartbeat cannot revive a deregistered instance. Everything
 // that adds the instance is therefore a register in the history.
+//
+// A client with several instances has one ephemeralClient for each. They share the worker, and take turns in the
+// goroutine of the first, which also holds what concerns the whole client: its stop, its silences and its absence.
 type ephemeralClient struct {
 	*worker
+	// all holds each instance of the client, this one included.
+	all      []*ephemeralClient
 	service  model.Service
 	instance model.Instance
 	interval time.Duration // of heartbeats
@@ -54,13 +63,14 @@ type ephemeralClient struct {
 	opening int
 	// lease is metadata that all its writes have.
 	lease map[string]string
-	load  model.Load
+	load  *model.Load
 	// unfollow ends its subscription in the history, since a silent client takes no pushes.
 	unfollow func()
 
 	wanted     bool // the instance should be registered
 	registered bool // the client believes that it is
 	going      bool // a deregister was sent and has not succeeded yet
+	hasPhase   bool // it has been registered once
 	hasStopped bool // it only sends heartbeats
 	// unknown is the number of the write of unknown outcome that is being retried, or 0.
 	unknown int64
@@ -77,12 +87,47 @@ type ephemeralClient struct {
 	silences                                       []model.Silence
 }
 
-func newEphemeralClient(w *worker, load model.Load, clients, number int, service model.Service) *ephemeralClient {
+// newEphemeralClient returns the client with a number, from 1, of that many paced clients.
+func newEphemeralClient(w *worker, load model.Load, clients, number int, services []model.Service) *ephemeralClient {
+	all := make([]*ephemeralClient, max(load.InstancesPerClient, 1))
+	for i := range all {
+		service := services[(number-1+i*len(services)/len(all))%len(services)]
+		all[i] = newInstance(w, &load, paceOf(load, clients*len(all)), number, instancePort+i, service)
+		all[i].all = all
+	}
+	c := all[0]
+	c.opening = openingWritesOf(load, load.EphemeralClients, number)
+	if load.Stop > 0 {
+		c.stopAt = c.at(load.Stop)
+	}
+	for _, silence := range load.Silences {
+		if silence.Client == number {
+			c.silences = append(c.silences, silence)
+		}
+	}
+	slices.SortStableFunc(c.silences, func(a, b model.Silence) int { return cmp.Compare(a.From, b.From) })
+	if chosen, substitute := departing(load); number == chosen {
+		if c.substitute = substitute; !substitute {
+			c.planDeparture()
+		}
+	}
+	c.awaitSilence()
+	for _, one := range all {
+		one.leaves, one.restless = c.leaves, number%2 == 0 && len(c.silences) == 0 && !c.leaves && c.absentAt.IsZero()
+		one.renew()
+	}
+	return c
+}
+
+// newInstance returns the state of one instance of a client.
+func newInstance(
+	w *worker, load *model.Load, pace time.Duration, number, port int, service model.Service,
+) *ephemeralClient {
 	c := &ephemeralClient{
-		worker: w, service: service, interval: load.BeatInterval, share: load.ReadShare, wanted: true,
+		worker: w, service: service, interval: load.BeatInterval, share: load.ReadShare, wanted: true, pace: pace,
 		load: load, unfollow: func() {}, leaves: number > load.EphemeralClients-load.Leaving,
 		instance: model.Instance{
-			IP: addressOf(1, number), Port: 8080, Cluster: model.DefaultCluster,
+			IP: addressOf(1, number), Port: port, Cluster: model.DefaultCluster,
 			Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
 		},
 	}
@@ -95,32 +140,15 @@ func newEphemeralClient(w *worker, load model.Load, clients, number int, service
 		c.lease = load.LeaseMetadata()
 	}
 	c.announces = load.Variety.FullHeartbeats && c.random.IntN(2) == 0
-	c.pace, c.opening = paceOf(load, clients), openingWritesOf(load, load.EphemeralClients, number)
 	// Spread the first registrations over at most one second, however slow the pace.
 	spread := time.Second
-	if c.pace > 0 {
+	if c.pace > 0 && !isCrowd(*load) {
 		spread = min(spread, c.pace)
 	}
 	c.aliveAt = c.at(load.WarmUp + time.Duration(c.random.Float64()*float64(spread)))
 	if c.pace > 0 {
-		c.operateAt = c.aliveAt.Add(c.jitter(c.pace))
+		c.operateAt = c.aliveAt.Add(c.firstOperation())
 	}
-	if load.Stop > 0 {
-		c.stopAt = c.at(load.Stop)
-	}
-	for _, silence := range load.SilencesInOrder() {
-		if silence.Client == number {
-			c.silences = append(c.silences, silence)
-		}
-	}
-	if chosen, substitute := departing(load); number == chosen {
-		if c.substitute = substitute; !substitute {
-			c.planDeparture()
-		}
-	}
-	c.restless = number%2 == 0 && len(c.silences) == 0 && !c.leaves && c.absentAt.IsZero()
-	c.awaitSilence()
-	c.renew()
 	return c
 }
 
@@ -140,10 +168,15 @@ func addressOf(network, number int) string {
 // work performs the scheduled actions until none is left or ctx ends.
 func (c *ephemeralClient) work(ctx context.Context) {
 	if c.load.Variety.Subscribing && c.until(ctx, c.at(c.load.WarmUp)) {
-		c.unfollow = c.followOwn(ctx, c.load, sharedService{Service: c.service, ephemeral: true})
+		c.unfollow = c.followOwn(ctx, *c.load, sharedService{Service: c.service, ephemeral: true})
 	}
 	for {
 		moment, do := c.due()
+		for _, other := range c.all[1:] {
+			if at, next := other.due(); next != nil && (do == nil || at.Before(moment)) {
+				moment, do = at, next
+			}
+		}
 		if do == nil || !c.until(ctx, moment) {
 			return
 		}
@@ -172,9 +205,12 @@ func (c *ephemeralClient) due() (moment time.Time, do func(context.Context)) {
 
 // stop ends the client's operations. Heartbeats continue unless the client leaves.
 func (c *ephemeralClient) stop(ctx context.Context) {
-	c.operateAt, c.stopAt, c.hasStopped = time.Time{}, time.Time{}, true
-	if (c.leaves || c.substitute && !c.history.hasDeregistered.Load()) && c.mayLeave() {
-		c.leave(ctx)
+	c.stopAt, c.hasStopped = time.Time{}, true
+	leaves := c.leaves || c.substitute && !c.history.hasDeregistered.Load()
+	for _, one := range c.all {
+		if one.operateAt = (time.Time{}); leaves && one.mayLeave() {
+			one.leave(ctx)
+		}
 	}
 	c.happened(model.ClientStopped)
 }
@@ -229,11 +265,13 @@ func (c *ephemeralClient) fallSilent(ctx context.Context) {
 		return
 	}
 	c.happened(model.ClientResumed)
-	if c.wanted {
-		c.aliveAt = end
-	}
-	if !c.operateAt.IsZero() && c.operateAt.Before(end) {
-		c.operateAt = end.Add(c.jitter(c.pace))
+	for _, one := range c.all {
+		if one.wanted {
+			one.aliveAt = end
+		}
+		if !one.operateAt.IsZero() && one.operateAt.Before(end) {
+			one.operateAt = end.Add(c.jitter(c.pace))
+		}
 	}
 }
 
@@ -253,24 +291,52 @@ func (c *ephemeralClient) stayAlive(ctx context.Context) {
 		c.register(ctx)
 		return
 	}
-	answer := c.ask(ctx, c.preferred, c.operation(model.Heartbeat))
-	switch {
+	switch answer := c.heartbeat(ctx); {
 	case answer.Outcome == model.OK:
-		c.aliveAt = time.Now().Add(c.interval)
+		c.aliveAt = c.nextHeartbeat()
 	case errors.Is(answer.Err, client.ErrNotRegistered):
 		c.registered = false
 		c.aliveAt = time.Now()
 	default:
 		c.moveOn()
-		c.aliveAt = c.retryAt(retryDelay)
+		pause := retryDelay
+		if answer.Status != 0 { // other nodes would probably say the same, so the client's instances share its pace
+			pause = max(pause, min(retryDelay*time.Duration(len(c.all)), c.interval/2))
+		}
+		c.aliveAt = c.retryAt(pause)
 	}
+}
+
+// heartbeat sends a heartbeat. One over a connection counts for all instances that the connection has registered, so
+// the history shows it for each of them.
+func (c *ephemeralClient) heartbeat(ctx context.Context) client.Answer {
+	var others []*ephemeralClient
+	var completions []func(model.Record, client.Answer)
+	for _, other := range c.all {
+		if other != c && c.connection != nil && other.registered &&
+			c.connection.Published(other.service) == connected.Registered {
+			node, _ := c.connection.Server()
+			others = append(others, other)
+			completions = append(completions, c.invoke(node, other.operation(model.Heartbeat)))
+		}
+	}
+	answer := c.ask(ctx, c.preferred, c.operation(model.Heartbeat))
+	for i, other := range others {
+		if completions[i](model.Record{}, answer); answer.Outcome == model.OK {
+			other.aliveAt = c.nextHeartbeat()
+		}
+	}
+	return answer
 }
 
 // register makes one attempt. On failure it schedules a retry at the next node.
 func (c *ephemeralClient) register(ctx context.Context) {
 	if c.write(ctx, model.Register) == model.OK {
-		c.registered = true
-		c.aliveAt = time.Now().Add(c.interval)
+		pause := c.interval
+		if !c.hasPhase && (c.connection == nil || c == c.all[0]) { // a connection has one phase
+			pause = c.firstHeartbeat()
+		}
+		c.registered, c.hasPhase, c.aliveAt = true, true, time.Now().Add(pause)
 		c.stay(c.jitter(stayHeartbeats * c.interval))
 		return
 	}
@@ -319,7 +385,8 @@ func (c *ephemeralClient) goes(now time.Time) bool {
 		return false
 	}
 	c.back = now.Add(c.jitter(awayHeartbeats * c.interval))
-	return c.stopAt.IsZero() || c.back.Add(2*c.pace).Before(c.stopAt)
+	stop := c.all[0].stopAt
+	return stop.IsZero() || c.back.Add(2*c.pace).Before(stop)
 }
 
 // update gives the instance a new weight and version. Later registrations keep them.
@@ -364,9 +431,10 @@ func (c *ephemeralClient) write(ctx context.Context, call model.Call) model.Phas
 // recordRedo extends worker.recordRedo to track redone registrations of unknown outcome.
 func (c *ephemeralClient) recordRedo(redo connected.Redo) func(client.Answer) {
 	complete := c.worker.recordRedo(redo)
+	one := c.all[redo.Instances[0].Port-instancePort]
 	return func(answer client.Answer) {
 		if answer.Outcome == model.Unknown && !redo.Deregister {
-			c.redone.Store(time.Now().Add(settling).UnixNano())
+			one.redone.Store(time.Now().Add(settling).UnixNano())
 		}
 		complete(answer)
 	}

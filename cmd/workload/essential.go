@@ -31,7 +31,7 @@ func writesRarely(load model.Load) bool {
 	busy := cmp.Or(load.Stop, load.WarmUp+usualLength) - load.WarmUp
 	writes := load.OperationsPerSecond * (1 - load.ReadShare) * busy.Seconds()
 	return load.OperationsPerSecond > 0 &&
-		(load.ReadShare > mostlyReads || writes < fewWrites*float64(load.EphemeralClients+load.PersistentClients))
+		(load.ReadShare > mostlyReads || writes < fewWrites*float64(load.EphemeralInstances()+load.PersistentClients))
 }
 
 // openingWritesOf returns how many writes a client begins with, given the number of clients of its kind.
@@ -117,16 +117,21 @@ func (c *ephemeralClient) planDeparture() {
 	}
 }
 
-// beAbsent deregisters the instance, does nothing for a while, and registers it again.
+// beAbsent deregisters the client's instances, does nothing for a while, and registers them again.
 func (c *ephemeralClient) beAbsent(ctx context.Context) {
 	c.absentAt = time.Time{}
-	if c.hasStopped || !c.mayLeave() {
+	if c.hasStopped || slices.ContainsFunc(c.all, func(one *ephemeralClient) bool { return !one.mayLeave() }) {
 		return
 	}
-	c.leave(ctx)
-	if c.until(ctx, time.Now().Add(absentFor)) {
-		c.wanted = true
-		c.renew()
-		c.register(ctx)
+	for _, one := range c.all {
+		one.leave(ctx)
+	}
+	if !c.until(ctx, time.Now().Add(absentFor)) {
+		return
+	}
+	for _, one := range c.all {
+		one.wanted = true
+		one.renew()
+		one.register(ctx)
 	}
 }

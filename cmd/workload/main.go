@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -110,6 +111,9 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	seed := flags.Uint64("seed", 1, "the seed of the clients' choices")
 	length := flags.Duration("for", 0, "exit after this time (default: on SIGINT or SIGTERM)")
 	beside := flags.String("beside", "", "run only the clients that prefer the node with this `NAME`")
+	var share part
+	flags.Var(&share, "part", "run only the part `NUMBER/COUNT` of the clients, such as 2/5")
+	unstarted := flags.Int("spares", 0, "the last `N` nodes have not started; call each once it accepts connections")
 	balanced := flags.Bool("balanced", false, "send requests as a load balancer would, to any node that is up")
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
 	api := flags.String("api", "",
@@ -132,7 +136,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	}
 	p := process{
 		seed: *seed, beside: *beside, balanced: *balanced, pushes: new(pushPorts).open, listen: listenFor,
-		withdraws: *withdraws, patience: *patience,
+		withdraws: *withdraws, patience: *patience, part: share,
 	}
 	var err error
 	if *driver != "" {
@@ -143,6 +147,10 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	if p.nodes, err = parseNodes(*nodes); err != nil {
 		return options{}, fmt.Errorf("--nodes: %w", err)
 	}
+	if *unstarted < 0 || *unstarted >= len(p.nodes) {
+		return options{}, fmt.Errorf("--spares %d: must be 0 to %d, fewer than the nodes", *unstarted, len(p.nodes)-1)
+	}
+	p.spares = spares{len(p.nodes) - *unstarted, make([]atomic.Bool, *unstarted)}
 	if p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool { return n.Name == p.beside }) {
 		return options{}, fmt.Errorf("--beside %s: must be the name of a node, such as %s",
 			p.beside, p.nodes[0].Name)

@@ -29,6 +29,9 @@ type process struct {
 	seed  uint64
 	// beside, if not empty, limits the workload to the clients that prefer the node of this name.
 	beside string
+	// part limits it further, if there are too many for one process.
+	part   part
+	spares spares
 	// balanced puts the ephemeral and persistent clients behind a load balancer.
 	balanced bool
 	// dial opens connections; nil means TCP. Tests substitute an in-memory network.
@@ -90,6 +93,7 @@ func (p process) run(parent context.Context, output io.Writer) (operations int, 
 		return 0, err
 	}
 	var working sync.WaitGroup
+	p.watchSpares(ctx, working.Go)
 	for _, a := range actors {
 		working.Go(func() { a.work(ctx) })
 	}
@@ -112,7 +116,7 @@ func (p process) run(parent context.Context, output io.Writer) (operations int, 
 }
 
 // joiner creates a worker, passes it to become, and adds the resulting actor. It does nothing after an error, or if
-// another process runs the client.
+// another process runs the client. A client that prefers a spare waits until that has started.
 type joiner func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error))
 
 // newActors creates all clients. It assigns services and nodes round robin, so that the clients of one service prefer
@@ -120,8 +124,12 @@ type joiner func(name string, preferred int, timeout time.Duration, become func(
 func (p process) newActors(printer *history) (actors []actor, err error) {
 	began := time.Now()
 	clients := p.load.EphemeralClients + p.load.PersistentClients
+	joined := 0
 	join := func(name string, preferred int, timeout time.Duration, become func(*worker) (actor, error)) {
 		if err != nil || !p.runsClientsOf(preferred) {
+			return
+		}
+		if joined++; !p.part.has(joined - 1) {
 			return
 		}
 		var w *worker
@@ -130,21 +138,23 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 		}
 		w.preferred = preferred
 		var a actor
-		a, err = become(w)
+		if a, err = become(w); preferred >= p.members() {
+			a = atSpare{a, p.spares, preferred}
+		}
 		actors = append(actors, a)
 	}
 	ephemeral := p.services("ephemeral", p.load.EphemeralServices)
 	persistent := p.services("persistent", p.load.PersistentServices)
 	for i := range p.load.EphemeralClients {
-		preferred := (i%len(ephemeral) + i/len(ephemeral)) % len(p.nodes)
+		preferred := (i%len(ephemeral) + i/len(ephemeral)) % p.members()
 		join(fmt.Sprintf("e%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
 			w.balancer, w.roams = p.balancer(w), p.roams(w)
-			c := newEphemeralClient(w, p.load, clients, i+1, ephemeral[i%len(ephemeral)])
+			c := newEphemeralClient(w, p.load, clients, i+1, ephemeral)
 			return c, p.connect(w, c.service.Namespace, c.recordRedo)
 		})
 	}
 	for i := range p.load.PersistentClients {
-		preferred := (i%len(persistent) + i/len(persistent)) % len(p.nodes)
+		preferred := (i%len(persistent) + i/len(persistent)) % p.members()
 		join(fmt.Sprintf("p%d", i+1), preferred, p.load.Timeout, func(w *worker) (actor, error) {
 			w.balancer, w.roams = p.balancer(w), p.roams(w)
 			c := newPersistentClient(w, p.load, clients, i+1, persistent[i%len(persistent)])
@@ -152,7 +162,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 		})
 	}
 	for i := range p.load.Subscribers {
-		join(fmt.Sprintf("s%d", i+1), i%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+		join(fmt.Sprintf("s%d", i+1), i%p.members(), p.load.Timeout, func(w *worker) (actor, error) {
 			s := newSubscriber(w, p.load, ephemeral[i%len(ephemeral)])
 			if p.overGRPC(w) || p.driver != nil {
 				return s, p.connect(w, s.service.Namespace, nil)
@@ -161,12 +171,12 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 		})
 	}
 	for i := range p.load.Servers {
-		join(fmt.Sprintf("v%d", i+1), i%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+		join(fmt.Sprintf("v%d", i+1), i%p.members(), p.load.Timeout, func(w *worker) (actor, error) {
 			return newServer(w, p, i+1), nil
 		})
 	}
 	for i := range p.load.Variety.Batchers {
-		join(fmt.Sprint(model.Batcher, i+1), (i+1)%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+		join(fmt.Sprint(model.Batcher, i+1), (i+1)%p.members(), p.load.Timeout, func(w *worker) (actor, error) {
 			b := newBatcher(w, p.load, i+1, ephemeral[i%len(ephemeral)])
 			return b, p.connect(w, b.service.Namespace, b.recordRedo)
 		})
@@ -192,7 +202,7 @@ func (p process) newActors(printer *history) (actors []actor, err error) {
 	persistent = append(persistent, p.joinSparseWriter(join)...)
 	p.joinWatchers(join, ephemeral, persistent)
 	for _, script := range p.load.Scripted {
-		if err != nil || script.Node <= len(p.nodes) && !p.runsClientsOf(script.Node-1) {
+		if err != nil || !p.part.has(0) || script.Node <= len(p.nodes) && !p.runsClientsOf(script.Node-1) {
 			continue
 		}
 		var c *scriptedClient
@@ -243,7 +253,7 @@ func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo
 	}
 	var err error
 	w.connection, err = connected.New(connected.Options{
-		Servers: p.hosts(), First: w.preferred,
+		Servers: p.hosts(), First: w.preferred, Absent: p.spares.absent, Delay: p.connectDelay(w),
 		Namespace: namespace, App: w.name,
 		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session,
 		OnRefusal: func(server int, err error) { p.unserved(w, server, model.Service{}, err) },
@@ -295,6 +305,7 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 		w.nodes = append(w.nodes, n.Name)
 	}
 	w.registry, w.random, w.stopped = registry, p.stream(name), p.stopped
+	w.spares = p.spares
 	w.reregisters = !p.access.API.Administers()
 	if p.access.API == access.GRPCOnly {
 		w.pinned = p.newPinned(w, timeout)
@@ -346,7 +357,7 @@ func (p process) client(timeout time.Duration, api int) (*client.Client, *login.
 	}
 	registry, err := client.New(client.Config{
 		Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session, TLS: p.access.TLS, API: api,
-		OnlyV3: p.access.API.IsV3(),
+		OnlyV3: p.access.API.IsV3(), Absent: p.spares.absent,
 	})
 	return registry, session, err
 }

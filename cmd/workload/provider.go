@@ -336,7 +336,7 @@ func (p *provider) restart(ctx context.Context) {
 	for _, complete := range completions {
 		complete(model.Record{}, client.Answer{Outcome: model.Unknown, Node: node, Err: errClosed})
 	}
-	p.preferred = (node + oneOf(p.random, 0, 1, 1)) % len(p.nodes)
+	p.preferred = p.nodeFrom(node + oneOf(p.random, 0, 1, 1))
 	if err := p.connect(); err != nil {
 		p.history.failed(err)
 		return

@@ -30,7 +30,7 @@ func (p process) joinRivals(join joiner) []model.Service {
 	}
 	service := p.named("rivals")
 	for i := range p.load.Variety.Rivals {
-		join(fmt.Sprintf("rival-%d", i+1), i%len(p.nodes), p.load.Timeout, func(w *worker) (actor, error) {
+		join(fmt.Sprintf("rival-%d", i+1), i%p.members(), p.load.Timeout, func(w *worker) (actor, error) {
 			return &rival{worker: w, load: p.load, service: service}, p.connect(w, service.Namespace, nil)
 		})
 	}

@@ -72,13 +72,13 @@ func (p process) scripted(printer *history, began time.Time, script model.Script
 		nodes := p
 		nodes.load.Protocol = model.GRPC
 		if script.Pinned {
-			nodes.nodes = p.nodes[w.preferred:script.Node]
+			nodes.nodes, nodes.spares, w.spares = p.nodes[w.preferred:script.Node], spares{}, spares{}
 			w.nodes, w.preferred = w.nodes[w.preferred:script.Node], 0
 		}
 		c.connect = func() error { return nodes.connect(w, c.service.Namespace, c.recordRedo) }
 	case does(script, model.Pushed):
 		only := p
-		only.nodes = p.nodes[w.preferred:script.Node]
+		only.nodes, only.spares = p.nodes[w.preferred:script.Node], spares{}
 		if c.asking, err = only.subscription(w); err != nil {
 			return nil, fmt.Errorf("scripted client %q: %w", script.Name, err)
 		}

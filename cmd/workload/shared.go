@@ -70,19 +70,19 @@ func (s shared) in(namespace string) []sharedService {
 func (s shared) newActors(join joiner) {
 	variety := s.load.Variety
 	for i := range variety.Providers {
-		join(fmt.Sprintf("provider-%d", i+1), i%len(s.nodes), s.load.Timeout, func(w *worker) (actor, error) {
+		join(fmt.Sprintf("provider-%d", i+1), i%s.members(), s.load.Timeout, func(w *worker) (actor, error) {
 			w.roams = s.roams(w)
 			p := newProvider(w, s, i+1)
 			return p, p.connect()
 		})
 	}
 	for i := range variety.Consumers {
-		join(fmt.Sprintf("consumer-%d", i+1), i%len(s.nodes), s.load.Timeout, func(w *worker) (actor, error) {
+		join(fmt.Sprintf("consumer-%d", i+1), i%s.members(), s.load.Timeout, func(w *worker) (actor, error) {
 			return &consumer{worker: w, shared: s, number: i + 1}, nil
 		})
 	}
 	for i := range variety.Operators {
-		join(fmt.Sprintf("operator-%d", i+1), i%len(s.nodes), s.load.Timeout, func(w *worker) (actor, error) {
+		join(fmt.Sprintf("operator-%d", i+1), i%s.members(), s.load.Timeout, func(w *worker) (actor, error) {
 			return &operator{worker: w, shared: s, number: i + 1}, nil
 		})
 	}

@@ -31,7 +31,7 @@ func (s *subscriber) overHTTP(p process) (err error) {
 
 // subscription returns an HTTP subscription client, which polls and also receives UDP pushes if they are enabled.
 func (p process) subscription(w *worker) (*beating.Client, error) {
-	return p.polling(w, beating.Options{Draw: w.random.IntN})
+	return p.polling(w, beating.Options{Draw: func(n int) int { return p.spares.draw(w.random, n) }})
 }
 
 // polling returns an HTTP subscription client that chooses nodes and times as options say.
@@ -45,7 +45,7 @@ func (p process) polling(w *worker, options beating.Options) (*beating.Client, e
 		}
 	}
 	options.Nodes, options.Timeout, options.Session, options.Dial = p.urls(), p.load.Timeout, w.session, p.dial
-	options.TLS = p.access.TLS
+	options.TLS, options.Absent = p.access.TLS, p.spares.absent
 	options.OnRefusal = func(node int, service model.Service, err error) { p.unserved(w, node, service, err) }
 	return beating.New(options)
 }

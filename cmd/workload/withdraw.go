@@ -16,7 +16,11 @@ func withdraw(actors []actor) {
 	var working sync.WaitGroup
 	for _, a := range actors {
 		if c, ok := a.(*ephemeralClient); ok && c.foreign != nil {
-			working.Go(func() { c.withdraw(ctx) })
+			working.Go(func() {
+				for _, one := range c.all {
+					one.withdraw(ctx)
+				}
+			})
 		}
 	}
 	working.Wait()

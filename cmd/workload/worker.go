@@ -28,6 +28,7 @@ const (
 type worker struct {
 	name     string
 	nodes    []string // their names
+	spares   spares
 	registry *client.Client
 	session  *login.Session
 	// api is its version of the HTTP API.
@@ -157,7 +158,7 @@ func (w *worker) ask(ctx context.Context, node int, operation model.Record) clie
 	}
 	if answer.Outcome == model.OK && operation.Instance != nil {
 		if w.failures = 0; w.roams {
-			w.preferred = w.random.IntN(len(w.nodes))
+			w.preferred = w.anyNode()
 		}
 	}
 	if w.balancer != nil {
@@ -304,14 +305,14 @@ func (w *worker) query(ctx context.Context, service model.Service, ephemeral boo
 		return
 	}
 	node := w.preferred
-	if anywhere := w.random.IntN(len(w.nodes)); w.random.IntN(2) == 0 {
+	if anywhere := w.anyNode(); w.random.IntN(2) == 0 {
 		node = anywhere
 	}
 	for range w.nodes {
 		if !time.Now().Before(w.avoided[place{node, read}]) {
 			break
 		}
-		node = (node + 1) % len(w.nodes)
+		node = w.nodeFrom(node + 1)
 	}
 	answer := w.ask(ctx, node, operation)
 	if answer.Outcome != model.OK {

@@ -3,6 +3,7 @@ package run
 import (
 	"bytes"
 	"cmp"
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -61,16 +62,58 @@ func (f Folder) ReadPlan() (Plan, error) {
 // maxLinesFile limits a history, a log or another file of JSON lines, in bytes. Each is read into memory.
 const maxLinesFile = 4 << 30
 
-// ReadHistory reads history.jsonl.
+// HistoryName returns HistoryFile, or CompressedHistoryFile if the folder has only that.
+func (f Folder) HistoryName() string {
+	if _, err := os.Lstat(f.Path(HistoryFile)); errors.Is(err, fs.ErrNotExist) {
+		if _, err := os.Lstat(f.Path(CompressedHistoryFile)); err == nil {
+			return CompressedHistoryFile
+		}
+	}
+	return HistoryFile
+}
+
+// OpenHistory returns the lines of the history, whether or not its file is compressed.
+func (f Folder) OpenHistory() (io.ReadCloser, error) {
+	name := f.HistoryName()
+	file, err := text.Open(f.Path(name), maxLinesFile)
+	if err != nil {
+		return nil, err
+	}
+	if name == HistoryFile {
+		return file, nil
+	}
+	lines, err := gzip.NewReader(file)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("%s: %w", file.Name(), err), file.Close())
+	}
+	return &decompressed{lines, file, maxLinesFile}, nil
+}
+
+// decompressed reads the content of a compressed file, and fails once it has more bytes than are left.
+type decompressed struct {
+	content io.Reader
+	io.Closer
+	left int64
+}
+
+func (d *decompressed) Read(into []byte) (int, error) {
+	n, err := d.content.Read(into)
+	if d.left -= int64(n); d.left < 0 {
+		return 0, fmt.Errorf("the decompressed file is too large; the limit is %d MiB", maxLinesFile>>20)
+	}
+	return n, err
+}
+
+// ReadHistory reads the history.
 func (f Folder) ReadHistory() (model.History, error) {
-	file, err := text.Open(f.Path(HistoryFile), maxLinesFile)
+	file, err := f.OpenHistory()
 	if err != nil {
 		return model.History{}, err
 	}
 	defer file.Close()
 	h, err := model.ReadHistory(file)
 	if err != nil {
-		return h, fmt.Errorf("%s: %w", file.Name(), err)
+		return h, fmt.Errorf("%s: %w", f.Path(f.HistoryName()), err)
 	}
 	return h, nil
 }

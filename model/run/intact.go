@@ -11,7 +11,9 @@ import (
 )
 
 // summed lists the files that verdicts and replays depend on. They do not change after the run.
-var summed = []string{PlanFile, HistoryFile, DelaysFile, AssertionsFile, TraceFile, FullTraceFile}
+var summed = []string{
+	PlanFile, HistoryFile, CompressedHistoryFile, DelaysFile, AssertionsFile, TraceFile, FullTraceFile,
+}
 
 // Checksums computes Run.Checksums. The files must be complete. Missing ones are left out.
 func (f Folder) Checksums() (map[string]string, error) {

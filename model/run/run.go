@@ -21,8 +21,10 @@ const (
 	RunFile     = "run.json"
 	PlanFile    = "plan.json"
 	HistoryFile = "history.jsonl"
-	TraceFile   = "trace.jsonl"
-	// FullTraceFile takes the place of TraceFile if the whole trace was written.
+	// CompressedHistoryFile takes the place of HistoryFile when a run with a large history has ended.
+	CompressedHistoryFile = "history.jsonl.gz"
+	TraceFile             = "trace.jsonl"
+	// FullTraceFile takes the place of TraceFile if the whole trace was written, or if the load is large.
 	FullTraceFile = "trace.zst"
 	// OlderFullTraceFile is the full trace of older builds, in JSON lines.
 	OlderFullTraceFile = "trace.jsonl.gz"
@@ -145,6 +147,9 @@ type Machine struct {
 	Beside string `json:"beside,omitempty"`
 	// Zone is the name of its zone, if the cluster has zones.
 	Zone string `json:"zone,omitempty"`
+	// Part is this workload's share of a load that is too large for one machine, or of those beside its node, such as
+	// "2/5". It is empty if the workload has them all.
+	Part string `json:"part,omitempty"`
 }
 
 // Guest is a program that machines ran.

@@ -35,6 +35,8 @@ const (
 type Config struct {
 	// Nodes holds the nodes' base URLs, such as http://10.0.0.1:8848. Routes refer to them by index.
 	Nodes []string
+	// Absent, if not nil, reports whether a node is not in service yet. Failover skips such a node.
+	Absent func(node int) bool
 	// Timeout limits one request to one node, from dialing to the last byte. With failover it applies per node.
 	Timeout time.Duration
 	// UserAgent defaults to that of Nacos's 1.x Java client.
@@ -55,6 +57,7 @@ type Config struct {
 // Client calls one registry cluster. It shares no connections with other clients. It is safe for concurrent use.
 type Client struct {
 	nodes     []string
+	absent    func(node int) bool
 	timeout   time.Duration
 	agent     string
 	api       int
@@ -72,6 +75,7 @@ func New(config Config) (*Client, error) {
 		return nil, fmt.Errorf("client timeout %v: must be positive", config.Timeout)
 	}
 	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
+	c.absent = config.Absent
 	if c.api = cmp.Or(config.API, 1); c.api < 1 || c.api > 3 {
 		return nil, fmt.Errorf("API version %d: must be 1, 2 or 3", config.API)
 	}
@@ -169,11 +173,14 @@ func (c *Client) call(ctx context.Context, route Route, r request) Answer {
 		err := fmt.Errorf("%s %s: node %d: must be between 0 and %d", r.method, r.path, route.first, len(c.nodes)-1)
 		return Answer{Outcome: model.Fail, Err: err}
 	}
-	for attempt := 0; ; attempt++ {
-		node := (route.first + attempt) % len(c.nodes)
+	for node := route.first; ; {
 		answer := c.send(ctx, node, r)
 		answer.Node = node
-		last := !route.failover || attempt == len(c.nodes)-1 || ctx.Err() != nil
+		node = (node + 1) % len(c.nodes)
+		for node != route.first && c.absent != nil && c.absent(node) {
+			node = (node + 1) % len(c.nodes)
+		}
+		last := !route.failover || node == route.first || ctx.Err() != nil
 		if last || !answer.worthAnotherNode(r.write) {
 			if answer.Err != nil {
 				answer.Err = fmt.Errorf("%s %s: %w", r.method, r.path, answer.Err)

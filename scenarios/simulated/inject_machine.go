@@ -27,6 +27,7 @@ var machineFaults = map[run.Kind]translation{
 		if err != nil {
 			return err
 		}
+		next.MemoryLimit = s.limit
 		if l, own := s.upgrades[m.Name()]; own {
 			s.upgraded[m.Name()] = true
 			return errors.Join(l.install(m), m.RestartWith(l.program(next), l.arguments...))

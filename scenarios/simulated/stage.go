@@ -79,6 +79,8 @@ type memory struct {
 	distances []scenarios.Distance
 	// nodes is the number of nodes, including spares. They are the first machines.
 	nodes int
+	// limit is the result of memoryLimit.
+	limit uint64
 	// members lists the addresses in the members file. It is empty if membership is fixed.
 	members []string
 	// misled holds, by node, the names in its wrong member list.
@@ -173,6 +175,8 @@ func (s *Stage) Boot(
 
 func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error) {
 	program := s.programs.registry
+	s.limit = memoryLimit(deployment)
+	program.MemoryLimit = s.limit
 	s.defects = deployment.Cluster.FailpointEnvironment()
 	program.Env = slices.Concat(program.Env, s.defects)
 	var machines []run.Machine
@@ -289,6 +293,7 @@ func (s *Stage) bootWorkload(
 		arguments = append(arguments, server.clientArguments...)
 	}
 	program := s.programs.workload
+	program.MemoryLimit = s.limit
 	program.Env = slices.Concat(program.Env, deployment.Cluster.Login().Environment(),
 		deployment.Cluster.FailpointEnvironment())
 	booted, err := s.world.Boot(clients.Name, program, arguments...)

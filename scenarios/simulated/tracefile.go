@@ -6,24 +6,29 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
 
-// createTrace starts the trace in the run folder. Full traces are about ten times as long, so they are compressed.
+// createTrace starts the trace in the run folder. Full traces and those of large loads are compressed.
 func (s *Stage) createTrace(deployment scenarios.Deployment) error {
 	if deployment.Folder == scenarios.NoFolder {
 		return nil
 	}
-	if err := s.createTraceFile(deployment.Folder); err != nil {
+	name := run.TraceFile
+	if s.options.Trace == trace.Full || s.options.Trace == trace.Normal && hasLargeOutput(deployment) {
+		name = run.FullTraceFile
+	}
+	if err := s.createTraceFile(deployment.Folder, name); err != nil {
 		return err
 	}
 	switch level := s.options.Trace; {
 	case level == trace.Full && s.options.Last > 0:
 		s.trace = trace.NewRingWriter(s.traceFile, level, deployment.Seed, s.options.Last)
-	case level == trace.Full:
+	case name == run.FullTraceFile:
 		s.trace = trace.NewCompactWriter(s.traceFile, level, deployment.Seed)
 	default:
 		s.trace = trace.NewWriter(s.traceFile, level, deployment.Seed)
@@ -31,11 +36,7 @@ func (s *Stage) createTrace(deployment scenarios.Deployment) error {
 	return nil
 }
 
-func (s *Stage) createTraceFile(folder run.Folder) (err error) {
-	name := run.TraceFile
-	if s.options.Trace == trace.Full {
-		name = run.FullTraceFile
-	}
+func (s *Stage) createTraceFile(folder run.Folder, name string) (err error) {
 	if s.traceFile, err = os.Create(folder.Path(name)); err != nil {
 		return fmt.Errorf("trace file: %w", err)
 	}
@@ -47,7 +48,7 @@ func (s *Stage) continueTrace(other *Stage, folder run.Folder) error {
 	if folder == scenarios.NoFolder {
 		return nil
 	}
-	if err := s.createTraceFile(folder); err != nil {
+	if err := s.createTraceFile(folder, filepath.Base(other.traceFile.Name())); err != nil {
 		return err
 	}
 	var err error

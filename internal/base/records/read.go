@@ -20,18 +20,13 @@ func Read(folder run.Folder) (model.History, error) {
 	return folder.ReadHistory() // it words the error, or drops a truncated line
 }
 
-const (
-	// maxSize is the limit of run.Folder.ReadHistory, in bytes. TestTheLimitIsThatOfReadHistory keeps the two limits
-	// equal.
-	maxSize = 4 << 30
-	// shareFrom is the number of listed instances from which a history is worth compacting. In a long run, most of the
-	// memory would go to copies of metadata that has not changed.
-	shareFrom = 20_000
-)
+// shareFrom is the number of listed instances from which a history is worth compacting. In a long run, most of the
+// memory would go to copies of metadata that has not changed.
+const shareFrom = 20_000
 
 // readIntact reads a history, and fails on any damage.
 func readIntact(folder run.Folder) (model.History, error) {
-	file, err := text.Open(folder.Path(run.HistoryFile), maxSize)
+	file, err := folder.OpenHistory()
 	if err != nil {
 		return model.History{}, err
 	}

@@ -121,7 +121,7 @@ func ephemeral(l *model.Load, clients int) {
 	}
 	l.EphemeralClients, l.Leaving = clients, min(l.Leaving, clients)
 	if l.Subscribers == 0 {
-		l.EphemeralServices = min(l.EphemeralServices, clients)
+		l.EphemeralServices = min(l.EphemeralServices, l.EphemeralInstances())
 	}
 }
 

@@ -24,6 +24,8 @@ import (
 type Options struct {
 	// Nodes are the base URLs of the cluster's nodes, such as http://10.0.0.1:8848.
 	Nodes []string
+	// Absent is as in client.Config.
+	Absent func(node int) bool
 	// Timeout limits one request to one node.
 	Timeout time.Duration
 	// Cache is the folder of the failover cache. Empty means no cache.
@@ -90,7 +92,7 @@ func New(options Options) (*Client, error) {
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
 	config := client.Config{Nodes: options.Nodes, Timeout: options.Timeout, Session: options.Session, TLS: options.TLS}
-	config.OnlyV3 = options.OnlyV3
+	config.OnlyV3, config.Absent = options.OnlyV3, options.Absent
 	config.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
 		if err == nil {

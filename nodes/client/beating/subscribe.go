@@ -16,6 +16,7 @@ import (
 
 	"muster/model"
 	"muster/nodes/client"
+	"muster/nodes/jsonscan"
 )
 
 // Times of polling (HostReactor).
@@ -273,17 +274,37 @@ func parsePush(text []byte) (push, error) {
 	if envelope.Type != "dom" && envelope.Type != "service" {
 		return push{}, fmt.Errorf("invalid push type %q: must be dom or service", envelope.Type)
 	}
-	var about struct {
-		Name     string `json:"name"`
-		Clusters string `json:"clusters"`
-	}
-	if err := json.Unmarshal([]byte(envelope.Data), &about); err != nil {
+	about, err := parseSubject([]byte(envelope.Data))
+	if err != nil {
 		return push{}, fmt.Errorf("invalid data in a push: %w", err)
 	}
 	if !strings.Contains(about.Name, "@@") {
 		return push{}, fmt.Errorf("invalid service name %q in a push: must be group@@service", about.Name)
 	}
 	return push{envelope.LastRefTime, envelope.Data, about.Name, about.Clusters}, nil
+}
+
+// subject is what a pushed list is about.
+type subject struct {
+	Name     string `json:"name"`
+	Clusters string `json:"clusters"`
+}
+
+// parseSubject is json.Unmarshal, with a fast path for lists as nodes write them.
+func parseSubject(list []byte) (about subject, err error) {
+	s := jsonscan.New(list)
+	for field := range s.Object([]string{"name", "clusters"}) {
+		if field == "name" {
+			about.Name = s.Text()
+		} else {
+			about.Clusters = s.Text()
+		}
+	}
+	if !s.Ended() {
+		about = subject{}
+		err = json.Unmarshal(list, &about)
+	}
+	return about, err
 }
 
 // unpack reads a datagram, which may be compressed.

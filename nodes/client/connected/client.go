@@ -46,6 +46,10 @@ type Options struct {
 	Servers []string
 	// First is the index of the server to try first. The Java client picks it at random.
 	First int
+	// Absent, if not nil, reports whether a server is not in service yet. The client skips it, unless it is First.
+	Absent func(server int) bool
+	// Delay postpones the first connection, and with it the rounds of redos.
+	Delay time.Duration
 	// Namespace is the client's only namespace, since pushes do not name theirs. The default is model.DefaultNamespace.
 	Namespace string
 	// App is the name of the application; may be empty.
@@ -94,7 +98,7 @@ type Client struct {
 	subscriptions map[subscriptionKey]*subscription
 }
 
-// New returns a client, which starts connecting immediately. The caller must close it.
+// New returns a client, which starts connecting after Options.Delay. The caller must close it.
 func New(options Options) (*Client, error) {
 	if len(options.Servers) == 0 {
 		return nil, errors.New("the client has no servers; it needs at least one address such as 10.0.0.1:8848")
@@ -127,8 +131,14 @@ func New(options Options) (*Client, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	c.cancel = cancel
-	c.working.Go(func() { c.stayConnected(ctx) })
-	c.working.Go(func() { c.redoLoop(ctx) })
+	for _, loop := range []func(context.Context){c.stayConnected, c.redoLoop} {
+		c.working.Go(func() {
+			if options.Delay > 0 {
+				pause(ctx, options.Delay)
+			}
+			loop(ctx)
+		})
+	}
 	return c, nil
 }
 

@@ -46,11 +46,21 @@ func (c *Client) connectSomewhere(ctx context.Context, server int) *connection {
 		if n := c.try(ctx, target{server, c.addresses[server]}); n != nil {
 			return n
 		}
-		server = (server + 1) % len(c.addresses)
+		server = c.after(server)
 		turns := (attempt + 1) / len(c.addresses)
 		pause(ctx, time.Duration(min(turns+1, turnLimit))*turnDelay)
 	}
 	return nil
+}
+
+// after returns the next server that is in service.
+func (c *Client) after(server int) int {
+	for {
+		server = (server + 1) % len(c.addresses)
+		if server == c.options.First || c.options.Absent == nil || !c.options.Absent(server) {
+			return server
+		}
+	}
 }
 
 func (c *Client) try(ctx context.Context, to target) *connection {
@@ -78,7 +88,7 @@ func (c *Client) keep(ctx context.Context, n *connection) (next int) {
 	quiet := time.NewTimer(keepAliveTime)
 	defer quiet.Stop()
 	for {
-		next = (n.server + 1) % len(c.addresses)
+		next = c.after(n.server)
 		select {
 		case <-ctx.Done():
 			return next

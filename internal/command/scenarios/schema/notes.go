@@ -102,7 +102,8 @@ var notes = withObjectives(map[string]note{
 		usual: "3, or as many as the zones or the plan need"},
 	"cluster.spares": {usual: "those that the plan adds",
 		says: "Further nodes, numbered after the members. They start when `add-node` or " +
-			"`replace-node` names them, and count towards the limit of nodes."},
+			"`replace-node` names them, and count towards the limit of nodes. Clients and observers call a spare " +
+			"only once it accepts connections."},
 	"cluster.as_nacos": {says: "Makes muster's node behave as Nacos does, as with `--as-nacos`."},
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
@@ -128,10 +129,13 @@ var notes = withObjectives(map[string]note{
 	"cluster.accounts.login.password": {says: "The user's password. It is stored in the run folder."},
 
 	"load.ephemeral_clients": {usual: "8, if the load names no clients that register",
-		says: "Clients `e1`, `e2`, … Each registers one ephemeral instance and keeps it " +
+		says: "Clients `e1`, `e2`, … Each registers an ephemeral instance and keeps it " +
 			"alive. It also queries, updates, deregisters and registers again."},
 	"load.persistent_clients": {usual: "4, if the load names no clients that register",
 		says: "Clients `p1`, `p2`, … They write persistent instances and query them."},
+	"load.instances_per_client": {usual: "1",
+		says: "The instances of each ephemeral client, each in another service. Over HTTP each has its own " +
+			"heartbeats; over gRPC they share the client's connection. A silence covers them all."},
 	"load.ephemeral_services": {usual: "1 to 100, by the number of clients",
 		says: "The services that ephemeral clients and subscribers are spread over."},
 	"load.persistent_services": {usual: "1 to 100, by the number of clients",

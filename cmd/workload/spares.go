@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"math/rand/v2"
+	"net"
+	"sync/atomic"
+	"time"
+)
+
+// sparePoll is the pause between two attempts to connect to a spare, and spareTimeout the limit of one.
+const sparePoll, spareTimeout = 100 * time.Millisecond, time.Second
+
+// spares knows which nodes have not started yet. No client calls such a node, as no operator lists one. A process
+// finds out as a load balancer does: a spare has started once it accepts a connection. The zero value has no spares.
+type spares struct {
+	// first is the index of the first spare. started has an element for it and each later node.
+	first   int
+	started []atomic.Bool
+}
+
+// absent reports whether a node is a spare that has not started.
+func (s spares) absent(node int) bool {
+	return len(s.started) > 0 && node >= s.first && !s.started[node-s.first].Load()
+}
+
+// watchSpares tries to connect to each spare until that succeeds or ctx ends. start starts a goroutine.
+func (p process) watchSpares(ctx context.Context, start func(func())) {
+	dial := p.dial
+	if dial == nil {
+		dial = new(net.Dialer).DialContext
+	}
+	for i := range p.spares.started {
+		host := p.hosts()[p.spares.first+i]
+		start(func() {
+			poll(ctx, func() bool {
+				attempt, cancel := context.WithTimeout(ctx, spareTimeout)
+				defer cancel()
+				connection, err := dial(attempt, "tcp", host)
+				if err == nil {
+					connection.Close()
+					p.spares.started[i].Store(true)
+				}
+				return err == nil
+			})
+		})
+	}
+}
+
+// poll calls done after each sparePoll until it returns true. It returns false if ctx ends first.
+func poll(ctx context.Context, done func() bool) bool {
+	for !done() {
+		select {
+		case <-time.After(sparePoll):
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
+}
+
+// members returns the number of nodes that run from the start. They are the first ones.
+func (p process) members() int { return len(p.nodes) - len(p.spares.started) }
+
+// atSpare is a client that belongs to one spare, such as its observer. It begins when the spare has started.
+type atSpare struct {
+	actor
+	spares spares
+	node   int
+}
+
+func (a atSpare) work(ctx context.Context) {
+	if poll(ctx, func() bool { return !a.spares.absent(a.node) }) {
+		a.actor.work(ctx)
+	}
+}
+
+// nodeFrom returns the first node that has started, from an index on. The first node follows the last.
+func (w *worker) nodeFrom(node int) int {
+	for w.spares.absent(node % len(w.nodes)) {
+		node++
+	}
+	return node % len(w.nodes)
+}
+
+// anyNode draws a node that has started.
+func (w *worker) anyNode() int { return w.spares.draw(w.random, len(w.nodes)) }
+
+// draw returns one of n nodes that has started.
+func (s spares) draw(random *rand.Rand, n int) int {
+	for {
+		if node := random.IntN(n); !s.absent(node) {
+			return node
+		}
+	}
+}

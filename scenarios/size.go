@@ -1,0 +1,105 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/internal/base/size"
+	"muster/model"
+	"muster/model/run"
+)
+
+// clientsPerMachine is the maximum number of clients on one machine. It keeps their connections well within the
+// machine's ports, descriptors and memory.
+const clientsPerMachine = 2000
+
+// spreadOver returns the machines for a load's clients, given one machine for each place. The first places, up to the
+// number of members, share the clients. Further machines of a place are named after it: clients-2, clients-3, ….
+func spreadOver(places []run.Machine, members int, load model.Load) (machines []run.Machine) {
+	room := clientsPerMachine * max(min(len(places), members), 1)
+	parts := (size.Clients(load) + room - 1) / room
+	if parts <= 1 {
+		return places
+	}
+	for _, place := range places {
+		for number := 1; number <= parts; number++ {
+			machine := place
+			if machine.Part = fmt.Sprintf("%d/%d", number, parts); number > 1 {
+				machine.Name = fmt.Sprintf("%s-%d", place.Name, number)
+			}
+			machines = append(machines, machine)
+		}
+	}
+	return machines
+}
+
+// The bounds on a scenario file's size, beside MaxCalls.
+const (
+	// maxList is the maximum number of instances in a service. Its list must fit into a line of a program's output, and
+	// into a datagram once it is compressed.
+	maxList = 5000
+	gib     = 1 << 30
+	// maxNodeMemory leaves a reserve within the 4 GiB that a simulated machine can address.
+	maxNodeMemory = 3.5 * gib
+	// maxMemory limits a run, and maxHistory is what a run folder may hold.
+	maxMemory, maxHistory = 16 * gib, 4 * gib
+)
+
+// sizeProblems returns the first bound on size that a valid scenario exceeds. It blames the largest source.
+func (s Scenario) sizeProblems() []problem {
+	r := size.Run{Load: s.Load, Nodes: s.Cluster.Nodes, Lasts: s.Lasts, Retrying: s.retrying()}
+	if calls := r.Calls(); calls.Total() > MaxCalls {
+		largest := calls.Largest()
+		return []problem{{largest.Field, fmt.Errorf("the load asks for %.0f calls in %v, %.0f of them through this "+
+			"field; the limit is %d in one run, so slow the load or shorten lasts",
+			calls.Total(), s.Lasts, largest.Amount, MaxCalls)}}
+	}
+	if list := r.Lists().Largest(); list.Amount > maxList {
+		return []problem{{list.Field, fmt.Errorf("a service would have %.0f instances; the limit is %d, so use more "+
+			"services or fewer clients", list.Amount, maxList)}}
+	}
+	const shorter = "use fewer clients or more services, slow the load or shorten lasts"
+	for _, bound := range []struct {
+		bytes        size.Sources
+		limit        float64
+		what, remedy string
+	}{
+		{r.Node(), maxNodeMemory, "of memory on one node", "use fewer clients or subscribers, or more services"},
+		{r.Machines(), maxMemory, "of memory for its machines", "use fewer nodes or clients"},
+		{r.History(), maxHistory, "for its history", shorter},
+		{r.Judging(), maxMemory, "of memory to be judged", shorter},
+	} {
+		if total, largest := bound.bytes.Total(), bound.bytes.Largest(); total > bound.limit {
+			return []problem{{largest.Field, fmt.Errorf("the run would need about %.2f GiB %s, %.0f%% of that because "+
+				"of this field; the limit is %g GiB, so %s",
+				total/gib, bound.what, 100*largest.Amount/total, bound.limit/gib, bound.remedy)}}
+		}
+	}
+	return nil
+}
+
+// retrying estimates for how long the plan makes all heartbeats fail. A fault of some nodes makes a part of them fail
+// until the others have noticed it.
+func (s Scenario) retrying() (total time.Duration) {
+	const ofSomeNodes = 4 * time.Second
+	for i, step := range s.Plan {
+		kind := step.Fault.Kind.Fault()
+		if !kind.Stops && !kind.Cuts {
+			continue
+		}
+		until := s.Lasts
+		undoes := func(later Step) bool { return slices.Contains(kind.UndoneBy, later.Fault.Kind) }
+		if j := slices.IndexFunc(s.Plan[i+1:], undoes); j >= 0 {
+			until = s.Plan[i+1+j].At
+		}
+		lost, _ := step.Fault.loses(s.Cluster.Nodes, 0)
+		if lost < s.Cluster.Nodes && !slices.Contains(step.Fault.roles(), Clients) {
+			until = min(until, step.At+ofSomeNodes)
+		}
+		if total += max(until-step.At, 0); total >= s.Lasts {
+			break
+		}
+	}
+	return total
+}
