@@ -142,7 +142,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate, actionlin
 
 # Measurements
 
-.PHONY: bench bench-against bench-alarms bench-edits bench-node bench-sweep timings timings-table
+.PHONY: bench bench-against bench-alarms bench-edits bench-node bench-size bench-sweep timings timings-table
 
 # The baseline for the cost of preemption points is a guest as built by the last release that had none. A checkout
 # without that commit skips the benchmark. The guest takes minutes to build, so it is left out unless ONLY selects that.
@@ -174,6 +174,9 @@ bench-edits: build/muster ## count the runs that survive edits which change no l
 
 bench-node: build/registry ## measure the node's CPU time and memory; writes build/bench-node.json (ONLY=push)
 	$(GO) run ./internal/tools/benchnode --registry build/registry --figures build/bench-node.json $(if $(ONLY),--only $(ONLY))
+
+bench-size: build/muster ## measure runs with 10,000 clients and 50,000 instances (SEED=1 ONLY=clients-grpc)
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/bench size -seed $(SEED) -only '$(ONLY)'
 
 bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linux (ONLY=Workers SEEDS=20)
 	$(GO) test -timeout 30m -run '^$$' -bench 'Sweep/$(ONLY)' -benchtime 1x ./cmd/queue -seeds $(call seeds,20)

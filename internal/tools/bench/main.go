@@ -1,5 +1,5 @@
-// Command bench measures how well muster's commands find and locate bugs, and prints a Markdown table. Run it in the
-// root of the repository.
+// Command bench measures how well muster's commands find and locate bugs, and what they cost. It prints a Markdown
+// table. Run it in the root of the repository.
 //
 //	bench against  [flags] [FOLDER]     muster explore --against, on known changes or the patches in a folder
 //	bench alarms   [flags] [-- FLAG...] how often a build is worse than itself; the FLAGs are for muster simulate
@@ -9,6 +9,7 @@
 //	bench bugs     [flags] FOLDER       one guided search for each patch of the node in a folder
 //	bench defects  [flags] [DEFECT...]  one guided search for each built-in defect
 //	bench guidance [flags] [DEFECT...]  guided searches against unguided ones
+//	bench size     [flags]              the CPU time, memory and disk space of runs of production size
 package main
 
 import (
@@ -41,13 +42,13 @@ type measurement func(*bench, context.Context) error
 var measurements = map[string]measurement{
 	"against": (*bench).against, "edits": (*bench).edits, "explain": (*bench).explain, "flaky": (*bench).flaky,
 	"bugs": interruptible((*bench).bugs), "defects": interruptible((*bench).defects),
-	"guidance": interruptible((*bench).guidance), "alarms": (*bench).alarms,
+	"guidance": interruptible((*bench).guidance), "alarms": (*bench).alarms, "size": (*bench).size,
 }
 
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) < 2 || measurements[os.Args[1]] == nil {
-		log.Fatal("usage: bench against|alarms|edits|explain|flaky|bugs|defects|guidance [flags] [arguments]")
+		log.Fatal("usage: bench against|alarms|edits|explain|flaky|bugs|defects|guidance|size [flags] [arguments]")
 	}
 	name := os.Args[1]
 	b, err := parse(name, os.Args[2:])
