@@ -54,7 +54,7 @@ func showStudies(results []Result, linkOf func(Result) string) (shown []shownStu
 	for _, s := range all {
 		one := s.show(linkOf)
 		if slices.ContainsFunc(shown, func(other shownStudy) bool { return other.Heading == one.Heading }) {
-			one.Heading += " (another version of the scenario)"
+			one.Heading += " (earlier runs, with another file or other flags)"
 		}
 		shown = append(shown, one)
 	}

@@ -147,8 +147,13 @@ func wrapValue(value string) string {
 // missed objective, of which the table says enough.
 func (s study) notes(colour bool) string {
 	var notes strings.Builder
-	explained := map[string]bool{}
+	explained, legend := map[string]bool{}, ""
 	for _, r := range s.results() {
+		if slices.ContainsFunc(r.Verdicts, func(v checker.Verdict) bool {
+			return v.Objective == nil && (v.Outcome != checker.Holds || !v.AsExpected())
+		}) {
+			legend = symbolsLegend
+		}
 		r.Verdicts = slices.DeleteFunc(r.Unexpected(), func(v checker.Verdict) bool {
 			kind := fmt.Sprint(v.Property, v.Outcome)
 			known := explained[kind] || v.Objective != nil && v.Outcome == checker.Violated
@@ -159,10 +164,7 @@ func (s study) notes(colour bool) string {
 			notes.WriteString(line + "\n")
 		}
 	}
-	if slices.ContainsFunc(s.combinations, func(c combination) bool { return len(c.remarks()) > 0 }) {
-		return symbolsLegend + notes.String()
-	}
-	return notes.String()
+	return legend + notes.String()
 }
 
 const alwaysZero = "hidden because they are 0 in all runs that measure them"

@@ -170,9 +170,10 @@ func printResults(w io.Writer, results []reports.Result, whatIf bool) (code int,
 func printMissedRates(w io.Writer, results []reports.Result) error {
 	said := map[string]bool{}
 	for _, r := range results {
-		if rate := r.Figures.MissedRate; rate != nil && !said[r.Run.Scenario] {
-			said[r.Run.Scenario] = true
-			if _, err := fmt.Fprintf(w, "%s seed %s: %v\n", r.Run.Varied.Title(r.Run.Scenario), r.Seed(), rate); err != nil {
+		title := r.Run.Varied.Title(r.Run.Scenario)
+		if rate := r.Figures.MissedRate; rate != nil && !said[title] {
+			said[title] = true
+			if _, err := fmt.Fprintf(w, "%s seed %s: %v\n", title, r.Seed(), rate); err != nil {
 				return err
 			}
 		}

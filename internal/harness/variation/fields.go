@@ -85,12 +85,16 @@ func (all fields) valueAt(path string) any {
 }
 
 // find returns the field that a name means: its path, the end of its path, a new key of a map, or else a server's
-// setting. guessed is set for a setting that neither the name nor the scenario says is one.
-func (all fields) find(name string) (_ field, guessed bool, _ error) {
+// setting. Such a setting must have a dot or a hyphen, unless anyWord is set. guessed is set for a setting that neither
+// the name nor the scenario says is one.
+func (all fields) find(name string, anyWord bool) (_ field, guessed bool, _ error) {
 	var found fields
 	for _, f := range all {
-		if f.path == name {
-			return f, false, f.check()
+		switch why := fixed[f.path]; {
+		case f.path == name && why != "":
+			return f, false, errors.New("this field cannot vary: " + why)
+		case f.path == name:
+			return f, false, nil
 		}
 		if strings.HasSuffix(f.path, "."+name) {
 			found = append(found, f)
@@ -108,19 +112,11 @@ func (all fields) find(name string) (_ field, guessed bool, _ error) {
 	if f, is := all.newKey(name); is {
 		return f, false, nil
 	}
-	if err := all.mistake(name); err != nil {
+	if err := all.mistake(name, anyWord); err != nil {
 		return field{}, false, err
 	}
 	f, _ := all.newKey(settings + name)
 	return f, true, nil
-}
-
-// check returns an error for a field that cannot vary.
-func (f field) check() error {
-	if why := fixed[f.path]; why != "" {
-		return errors.New("this field cannot vary: " + why)
-	}
-	return nil
 }
 
 // newKey returns the field for a name that consists of the path of a map of texts, and a key.
@@ -146,15 +142,14 @@ func endsOf(path string) (ends []string) {
 }
 
 var (
-	// settingForm matches the names that can pass for a setting. Every word with a typing mistake would match if the
-	// dot or hyphen were optional.
-	settingForm = regexp.MustCompile(`^\w+([.-]\w+)+$`)
+	// settingForm matches the names that can pass for a setting.
+	settingForm = regexp.MustCompile(`^\w+([.-]\w+)*$`)
 	// index matches the index of a list's element.
 	index = regexp.MustCompile(`\[[^]]*]`)
 )
 
 // mistake returns an error, with a hint, for a name that is no field and may have been meant as one.
-func (all fields) mistake(name string) error {
+func (all fields) mistake(name string, anyWord bool) error {
 	if list, found := all.shortList(name); found {
 		return fmt.Errorf("%s has %s, counted from [0]", list.path, words.Plural(list.value.Len(), "entry", "entries"))
 	}
@@ -175,11 +170,12 @@ func (all fields) mistake(name string) error {
 			inField = inField || first != name && spelling.Misspelt(first, f.path)
 		}
 	}
-	if len(similar) == 0 && !inField && settingForm.MatchString(name) {
-		return nil
+	oneWord := !strings.ContainsAny(name, ".-")
+	if longer := all.containing(name); len(longer) > 0 && (oneWord || inField && len(similar) == 0) {
+		similar = longer
 	}
-	if len(similar) == 0 {
-		similar = all.containing(name)
+	if len(similar) == 0 && !inField && (anyWord || !oneWord) && settingForm.MatchString(name) {
+		return nil
 	}
 	hint := "docs/fields.md lists them all."
 	if len(similar) > 0 {

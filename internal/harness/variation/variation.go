@@ -4,6 +4,7 @@
 package variation
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -69,9 +70,9 @@ type target struct {
 
 // targets finds the field of each axis.
 func (a Axes) targets(spec system.Spec, s scenarios.Scenario, log io.Writer) (targets []target, _ error) {
-	all := fieldsOf(s)
+	all, anyWord := fieldsOf(s), spec.Registry != "" // Consul, NATS and ZooKeeper have settings of one word
 	for _, axis := range a.all {
-		f, guessed, err := all.find(axis.name)
+		f, guessed, err := all.find(axis.name, anyWord)
 		if err != nil {
 			return nil, fmt.Errorf("--vary %s: %w", axis.name, err)
 		}
@@ -89,7 +90,7 @@ func (a Axes) targets(spec system.Spec, s scenarios.Scenario, log io.Writer) (ta
 		}
 		axis.name = f.path
 		if short, is := strings.CutPrefix(f.path, settings); is {
-			if same, _, _ := all.find(short); same.path == f.path {
+			if same, _, _ := all.find(short, anyWord); same.path == f.path {
 				axis.name = short
 			}
 		}
@@ -123,6 +124,7 @@ func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all
 		study += "\n" + t.path
 	}
 	var fitted []scenarios.Scenario
+	reasons := map[string]string{} // for what the system does not apply
 	for _, values := range combinations(targets) {
 		variation := run.Variation{Study: fmt.Sprintf("%.6x", sha256.Sum256([]byte(study))), Values: values}
 		edits := map[string]string{}
@@ -130,12 +132,16 @@ func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all
 			edits[t.path] = t.yaml(values[i].Text)
 		}
 		var fit scenarios.Scenario
+		var omitted []run.Omission
 		edited, err := s.Edited(edits)
 		if edited.Varied = variation; err == nil {
-			fit, err = spec.Fit(edited)
+			fit, omitted, err = spec.Adapt(edited)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("--vary %s: %w", words.Truncated(variation.String(), 200), err)
+		}
+		for _, o := range omitted {
+			reasons[o.What] = o.Why
 		}
 		all, fitted = append(all, edited), append(fitted, fit)
 	}
@@ -144,8 +150,8 @@ func (a Axes) expand(spec system.Spec, s scenarios.Scenario, log io.Writer) (all
 			return nil, fmt.Errorf("--vary %s: %s and %s are the same value; remove one", t.name, one, other)
 		}
 		if one, other, same := t.sameValue(i, fitted); same {
-			return nil, fmt.Errorf("--vary %s: the system under test overrides this field, so %s and %s would not differ",
-				t.name, one, other)
+			return nil, fmt.Errorf("--vary %s: %s and %s would make no difference: %s", t.name, one, other,
+				cmp.Or(reasons[strings.TrimPrefix(t.path, settings)], "the system under test overrides this field"))
 		}
 	}
 	return all, nil
@@ -166,20 +172,22 @@ func combinations(targets []target) [][]run.Value {
 	return all
 }
 
-// sameValue looks for two values of the target at a position that leave its field the same. varied has a scenario for
-// each combination.
+// sameValue looks for two values of the target at a position that leave its field the same, whatever the value of the
+// other target. varied has a scenario for each combination.
 func (t target) sameValue(position int, varied []scenarios.Scenario) (one, other string, same bool) {
 	stride := 1
 	if position == 0 {
 		stride = len(varied) / len(t.values)
 	}
-	var seen []any
-	for i, text := range t.values {
-		value := fieldsOf(varied[i*stride]).valueAt(t.path)
-		if at := slices.IndexFunc(seen, func(v any) bool { return reflect.DeepEqual(v, value) }); at >= 0 {
-			return t.values[at], text, true
+	results := make([][]any, len(t.values))
+	for i, s := range varied {
+		at := i / stride % len(t.values)
+		results[at] = append(results[at], fieldsOf(s).valueAt(t.path))
+	}
+	for i, result := range results {
+		if at := slices.IndexFunc(results[:i], func(r []any) bool { return reflect.DeepEqual(r, result) }); at >= 0 {
+			return t.values[at], t.values[i], true
 		}
-		seen = append(seen, value)
 	}
 	return "", "", false
 }

@@ -138,7 +138,10 @@ func TestMistakesAreRefused(t *testing.T) {
 		{vary: "variety.unheard_of=9", says: "unknown field"},
 		{vary: "replicas=3", says: "For a setting of the server, write cluster.settings.replicas"},
 		{spec: grpc, vary: "protocol=http", says: "cannot be combined with --protocol"},
-		{spec: etcd, vary: "load.unhealthy_after=1s,2s", says: "overrides this field"},
+		{spec: etcd, vary: "load.unhealthy_after=1s,2s", says: "no difference: the instances of etcd are healthy"},
+		{spec: etcd, vary: "data-dir=a,b", says: "no difference: muster sets"},
+		{spec: etcd, vary: "clients=1,2", says: "did you mean load.ephemeral_clients or"},
+		{spec: etcd, vary: "timeuot=1s", says: "did you mean load.timeout"},
 	} {
 		t.Run(c.vary, func(t *testing.T) {
 			_, err := expand(c.spec, read(t, lostLeader), strings.Split(c.vary, " ")...)
@@ -147,6 +150,22 @@ func TestMistakesAreRefused(t *testing.T) {
 	}
 	_, err := expand(system.Spec{}, nil, "nodes=3")
 	assert.ErrorContains(t, err, "needs a SCENARIO")
+}
+
+func TestASettingOfOneWordIsAnnounced(t *testing.T) {
+	var axes variation.Axes
+	var log strings.Builder
+	require.NoError(t, axes.Add("raft_multiplier=1,5"))
+	all, err := axes.Expand(system.Spec{Registry: "consul", Live: true}, read(t, lostLeader), &log)
+	require.NoError(t, err)
+	assert.Equal(t, map[string]string{"raft_multiplier": "5"}, all[1].Cluster.Settings)
+	assert.Contains(t, log.String(), "raft_multiplier is not a field")
+}
+
+func TestAFieldMayMatterForOnlySomeValuesOfTheOther(t *testing.T) {
+	all, err := expand(system.Spec{}, read(t, lostLeader), "protocol=grpc,http", "load.lease=20s,40s")
+	require.NoError(t, err)
+	assert.Len(t, all, 4)
 }
 
 func TestEachCombinationHasItsOwnFolderAndCommand(t *testing.T) {
