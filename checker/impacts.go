@@ -70,9 +70,11 @@ var impactKinds = []impactKind{
 	{"dead_healthy", unitTime, "the longest time for which a dead or deregistered instance was listed as healthy, so " +
 		"that consumers could call it", deadHealthy},
 	{"live_missing", unitTime, "the longest time for which a node or subscriber lacked a live ephemeral instance",
-		liveWith(facts.FlawMissing, "lacked")},
+		liveWith(facts.FlawMissing, "lacked the live instance")},
 	{"live_unhealthy", unitTime, "the longest time for which a live ephemeral instance was listed as unhealthy",
-		liveWith(facts.FlawUnhealthy, "listed as unhealthy")},
+		liveWith(facts.FlawUnhealthy, "listed as unhealthy the live instance")},
+	{"listed_twice", unitTime, "the longest time for which an ephemeral instance had several entries in one list",
+		liveWith(facts.FlawTwice, "listed twice the instance")},
 	{"empty_lists", unitCount, "the number of look-ups and pushes that were empty while live instances were missing",
 		emptyLists},
 	{"change_delay", unitTime, "the longest time for which a node or subscriber did not show an acknowledged " +

@@ -89,7 +89,7 @@ func liveWith(flaw facts.Flaw, did string) func(Input, *Impact) doubt {
 		}
 		for _, l := range in.followed().Lapses {
 			if l.Flaw == flaw && l.Late {
-				i.raiseTo(l, l.Span.From, did+" the live instance")
+				i.raiseTo(l, l.Span.From, did)
 			}
 		}
 		return doubt{}

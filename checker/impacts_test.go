@@ -114,6 +114,10 @@ func TestImpacts(t *testing.T) {
 				"live_missing": "200 ms", "live_unhealthy": "3.8 s", "empty_lists": "1", "change_delay": "0 s",
 			},
 		},
+		"two entries": {
+			both().allObserve(2, 20, a, b).observes("n2", 20, 27, b, a, b).observes("n2", 27, 100, a, b),
+			map[Property]string{"listed_twice": "7.0 s", "change_delay": "0 s", "live_missing": "0 s"},
+		},
 		"a stale list of persistent instances": {
 			persistentSketch().registers("p1", a, 1, 1.1).observes("n2", 0.5, 4).observes("n2", 4, 100, a),
 			map[Property]string{"change_delay": "2.9 s", "live_missing": none},

@@ -89,6 +89,11 @@ func followEphemeral(all *facts.Lists, in Input) {
 			}
 		}
 	}
+	for service, ofService := range holders {
+		for _, h := range ofService {
+			h.addDuplicates(all, service)
+		}
+	}
 }
 
 func followPersistent(all *facts.Lists, in Input) {
@@ -225,6 +230,37 @@ func (h holder) addDeadHealthy(all *facts.Lists, id instanceID, periods, dead []
 			l.Flaw, l.Late = facts.FlawLingering, l.Span.Length() > h.longGap
 		}
 		all.DeadHealthy = append(all.DeadHealthy, l)
+	}
+}
+
+// addDuplicates adds the lapses in which an instance had several entries.
+func (h holder) addDuplicates(all *facts.Lists, service model.Service) {
+	seen, duplicated := map[model.InstanceKey]bool{}, map[model.InstanceKey]bool{}
+	var last []model.Instance
+	sameKey := func(a, b model.Instance) bool { return a.Key() == b.Key() }
+	for _, v := range h.lists {
+		if v.Sampled || slices.EqualFunc(v.Listed, last, sameKey) {
+			continue
+		}
+		clear(seen)
+		for _, i := range v.Listed {
+			if seen[i.Key()] {
+				duplicated[i.Key()] = true
+			}
+			seen[i.Key()] = true
+		}
+		last = v.Listed
+	}
+	for key := range duplicated {
+		for l := range h.follow(instanceID{Service: service, Key: key}, func(v *view) facts.Flaw {
+			if v.Next(key, v.Next(key, 0)+1) < len(v.Listed) {
+				return facts.FlawTwice
+			}
+			return facts.FlawNone
+		}) {
+			l.Late = true
+			all.Lapses = append(all.Lapses, l)
+		}
 	}
 }
 

@@ -18,6 +18,7 @@ type Objectives struct {
 	DeadHealthy      *time.Duration `json:"dead_healthy_ns,omitempty"`
 	LiveMissing      *time.Duration `json:"live_missing_ns,omitempty"`
 	LiveUnhealthy    *time.Duration `json:"live_unhealthy_ns,omitempty"`
+	ListedTwice      *time.Duration `json:"listed_twice_ns,omitempty"`
 	EmptyLists       *int           `json:"empty_lists,omitempty"`
 	ChangeDelay      *time.Duration `json:"change_delay_ns,omitempty"`
 	WriteOutage      *time.Duration `json:"write_outage_ns,omitempty"`

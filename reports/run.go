@@ -194,7 +194,8 @@ func (s *story) showVerdicts(p *runPage) {
 func pictureOf(property checker.Property) string {
 	switch property {
 	case checker.Converged, checker.NoLoss, checker.Kept, checker.Spread, checker.NoGhost, checker.Expiry,
-		checker.Probed, "dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "empty_lists", "change_delay":
+		checker.Probed, "dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "empty_lists",
+		"change_delay":
 		return "views"
 	}
 	return "latency"

@@ -69,7 +69,8 @@ func (s *Scenario) fillTimes(expires bool) {
 		return
 	}
 	s.Lasts = max(l.Stop, s.recovered(), s.lastEvent()) + quiet
-	growing := longestLimit(o.DeadListed, o.DeadHealthy, o.LiveMissing, o.LiveUnhealthy, o.ChangeDelay, o.Leaderless)
+	growing := longestLimit(o.DeadListed, o.DeadHealthy, o.LiveMissing, o.LiveUnhealthy, o.ListedTwice, o.ChangeDelay,
+		o.Leaderless)
 	s.Lasts = max(s.Lasts, s.lastEvent()+growing+quiet)
 	for _, silence := range l.Silences {
 		s.Lasts = max(s.Lasts, s.expired(silence))

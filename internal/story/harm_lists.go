@@ -20,7 +20,7 @@ var flawRanks = []struct {
 	rank  rank
 }{
 	{facts.FlawMissing, liveMissing}, {facts.FlawLost, staleLists},
-	{facts.FlawUnhealthy, liveUnhealthy}, {facts.FlawLingering, staleLists},
+	{facts.FlawUnhealthy, liveUnhealthy}, {facts.FlawLingering, staleLists}, {facts.FlawTwice, staleLists},
 }
 
 // listHarms describes the episodes in which lists were wrong. Only the most severe one blames nodes.
@@ -224,7 +224,9 @@ func citeView(v *view) string {
 func citeLapses(lapses []facts.Lapse, bounds Bounds) string {
 	l := slices.MaxFunc(lapses, func(a, b facts.Lapse) int { return cmp.Compare(a.Span.Length(), b.Span.Length()) })
 	rule := liveRule(bounds)
-	if l.Flaw >= facts.FlawLingering {
+	if l.Flaw == facts.FlawTwice {
+		rule = "its address, port and cluster have several entries"
+	} else if l.Flaw >= facts.FlawLingering {
 		rule = fmt.Sprintf("a list other than a linearizable read is mentioned once it is %s behind",
 			words.Bound(bounds.Sync))
 	}

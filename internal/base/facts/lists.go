@@ -20,6 +20,8 @@ const (
 	// An ephemeral instance is listed although it was deregistered, or although its client is dead.
 	FlawLingering
 	FlawDead
+	// An ephemeral instance has several entries in one list.
+	FlawTwice
 	// A persistent instance is absent, is listed although it was deregistered, or has an older version.
 	FlawLost
 	FlawUndeleted

@@ -15,7 +15,7 @@ import (
 var states = map[facts.Flaw]string{
 	facts.FlawMissing: "missing", facts.FlawUnhealthy: "listed as unhealthy", facts.FlawLingering: "still listed",
 	facts.FlawLost: "missing", facts.FlawUndeleted: "listed after deregistration",
-	facts.FlawOutdated: "listed in an old version",
+	facts.FlawOutdated: "listed in an old version", facts.FlawTwice: "listed twice",
 }
 
 // describeClass returns the words for the instances with a class of flaws, and for their state.
@@ -25,6 +25,8 @@ func describeClass(class facts.Flaw) (noun, state string) {
 		return "persistent instance", "stale"
 	case facts.FlawLingering:
 		return "deregistered instance", states[class]
+	case facts.FlawTwice:
+		return "instance", states[class]
 	}
 	return "live instance", states[class]
 }

@@ -26,6 +26,7 @@ var neverWritten = map[string]string{
 	"file":               "muster writes it",
 	"command":            "muster writes it",
 	"bounds":             "the defaults must suit every scenario",
+	"objectives":         "a correct node may miss them",
 	"tolerances":         "the node is correct only with its own",
 	"cluster.failpoints": "the node must be undamaged",
 }
