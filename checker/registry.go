@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"fmt"
 	"slices"
 	"sort"
 	"time"
@@ -99,6 +100,12 @@ func (in Input) registry() *registryModel {
 			for _, silence := range m.silences[script.Name] {
 				m.failures[script.Name] = append(m.failures[script.Name], silence.From)
 			}
+		}
+	}
+	for _, silence := range m.load.Silences {
+		client := fmt.Sprint("e", silence.Client)
+		if periods := m.silences[client]; silence.HangUp && m.usesConnection(client) && len(periods) > 0 {
+			m.failures[client] = append(m.failures[client], periods[len(periods)-1].From)
 		}
 	}
 	servers := serversOf(in, in.record(false))

@@ -143,6 +143,9 @@ type Silence struct {
 	From time.Duration `json:"from_ns"`
 	// For is how long it lasts. 0: to the end of the run.
 	For time.Duration `json:"for_ns,omitempty"`
+	// HangUp closes the client's gRPC connection, as when its process is killed. Otherwise the connection stays open, as
+	// when its machine loses power. It needs a For of 0.
+	HangUp bool `json:"hang_up,omitempty"`
 }
 
 // Outage is a time in which one server does not listen: its process died, and was started again.
@@ -283,16 +286,20 @@ type pause struct {
 	from, lasts time.Duration
 }
 
-func (l Load) validatePauses() fieldErrors {
+func (l Load) validatePauses() (wrong fieldErrors) {
 	var silences, outages []pause
 	for i, s := range l.Silences {
+		if s.HangUp && s.For != 0 {
+			wrong.add(fmt.Sprintf("silences[%d].for", i), "a client that hangs up does not return; remove for or hang_up")
+		}
 		silences = append(silences, pause{fmt.Sprintf("silences[%d]", i), s.Client, s.From, s.For})
 	}
 	for i, o := range l.Outages {
 		outages = append(outages, pause{fmt.Sprintf("outages[%d]", i), o.Server, o.From, o.For})
 	}
-	return append(pausesInvalid(silences, "silence of client", "one of the ephemeral clients", l.EphemeralClients),
-		pausesInvalid(outages, "outage of server", "one of the servers", l.Servers)...)
+	return slices.Concat(wrong,
+		pausesInvalid(silences, "silence of client", "one of the ephemeral clients", l.EphemeralClients),
+		pausesInvalid(outages, "outage of server", "one of the servers", l.Servers))
 }
 
 // pausesInvalid sorts pauses by start, and validates them. Valid numbers run from 1 to most.

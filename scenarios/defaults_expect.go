@@ -77,6 +77,8 @@ func (s Scenario) exercises(reads bool) bool {
 type outlook struct {
 	// survivors is set if some nodes run in the end, group if they are stable, and majority if they are a majority too.
 	survivors, group, majority bool
+	// lost is set if some node is not among them.
+	lost bool
 	// reduced is set if a majority runs without the other nodes for so long that instances come and go meanwhile.
 	reduced bool
 	// zoned is set if some clients stay cut off from the majority.
@@ -111,6 +113,7 @@ func (s Scenario) outlook() (o outlook) {
 			o.failing = o.failing || kind.Fells && !kind.Stops
 		}
 	}
+	o.lost = lost > 0
 	o.survivors, o.group, o.majority = lost < nodes, !impaired && lost < nodes, !impaired && 2*lost < nodes
 	return o
 }

@@ -171,3 +171,19 @@ func TestMistakesInShortFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestDefaultLengthsOutlastOrphanedInstances(t *testing.T) {
+	file := func(protocol, from string, steps ...string) string {
+		return planOf(steps...) +
+			"load: {ephemeral_clients: 4, protocol: " + protocol + ", silences: [{client: 1, from: " + from + "}]}"
+	}
+	const crash = `30s crash, on: ["node-of:e1"]`
+	for text, outlasts := range map[string]bool{
+		file("grpc", "30s", crash):                               true,
+		file("http", "30s", crash):                               false,
+		file("grpc", "90s", crash):                               false,
+		file("grpc", "30s", crash, "40s restart, on: [victims]"): false,
+	} {
+		assert.Equal(t, outlasts, filled(t, text).Lasts > 30*time.Second+checker.DefaultBounds().Orphaned, text)
+	}
+}

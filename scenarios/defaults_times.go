@@ -74,6 +74,9 @@ func (s *Scenario) fillTimes(expires bool) {
 	s.Lasts = max(s.Lasts, s.lastEvent()+growing+quiet)
 	for _, silence := range l.Silences {
 		s.Lasts = max(s.Lasts, s.expired(silence))
+		if s.mayOrphan(silence) {
+			s.Lasts = max(s.Lasts, silence.From+s.lease()+bounds.Orphaned+quiet)
+		}
 	}
 	if s.outlook().failing {
 		s.Lasts += time.Minute // the node may exit late, and the others must then recover
@@ -146,6 +149,15 @@ func (s Scenario) expired(silence model.Silence) time.Duration {
 		from = max(from, s.recovered())
 	}
 	return from + s.lease() + s.Bounds.OrDefaults().Sync + 2*s.Load.ObserveInterval
+}
+
+// mayOrphan reports whether a gRPC client may die with the node of its connection, which then stays lost. No other node
+// notices that death, so the instance stays for Bounds.Orphaned.
+func (s Scenario) mayOrphan(silence model.Silence) bool {
+	return s.Load.Protocol == model.GRPC && silence.For == 0 && !s.open.silences && s.outlook().lost &&
+		slices.ContainsFunc(s.Plan, func(step Step) bool {
+			return !step.Fault.Kind.Ends() && (step.At-silence.From).Abs() <= s.lease()+step.Within
+		})
 }
 
 // showsExpiry reports whether a silence and the run are long enough for an instance to expire.

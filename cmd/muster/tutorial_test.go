@@ -29,7 +29,7 @@ import (
 func TestTutorials(t *testing.T) {
 	slow.Test(t, "it builds etcd, and the node with and without a bug")
 	t.Parallel()
-	for _, page := range []string{"tutorial.md", "tutorial-etcd.md"} {
+	for _, page := range []string{"tutorial.md", "tutorial-etcd.md", "tutorial-operator.md"} {
 		t.Run(page, func(t *testing.T) {
 			t.Parallel()
 			text, err := os.ReadFile("../../docs/" + page)

@@ -249,6 +249,8 @@ func (c *ephemeralClient) fallSilent(ctx context.Context) {
 	case c.foreign != nil:
 		c.foreign.Suspend()
 		defer c.foreign.Resume()
+	case c.connection != nil && silence.HangUp:
+		c.connection.Close()
 	case c.connection != nil:
 		c.connection.Suspend()
 		defer c.connection.Resume()

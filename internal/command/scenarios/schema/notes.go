@@ -199,7 +199,9 @@ var notes = withObjectives(map[string]note{
 	"load.silences.client": {required: true, positive: true, maximum: model.MaxClients,
 		says: "The number of the ephemeral client."},
 	"load.silences.from": {says: "When the silence begins."},
-	"load.silences.for":  {says: "How long it lasts; 0 means to the end. One client's silences must not overlap."},
+	"load.silences.hang_up": {says: "Closes a gRPC client's connection, as when its process is killed. Otherwise the " +
+		"connection stays open, as when its machine loses power. It excludes `for`."},
+	"load.silences.for": {says: "How long it lasts; 0 means to the end. One client's silences must not overlap."},
 	"load.servers": {says: "Servers that each listen on a port, and register it as a persistent instance. The " +
 		"registry has to probe them. `probed` needs two."},
 	"load.servers_also_in": {says: "A second namespace in which the servers register."},

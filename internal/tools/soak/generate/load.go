@@ -114,6 +114,7 @@ func (d *draft) drawSilences(busy time.Duration) (last time.Duration) {
 	for _, client := range d.random.Perm(l.EphemeralClients)[:min(d.count(1, 3), (l.EphemeralClients+1)/2)] {
 		s := model.Silence{Client: client + 1, From: d.duration(l.WarmUp+3*time.Second, busy)}
 		s.For = sometimes(d.dice, 0.4, d.duration(2*time.Second, 45*time.Second))
+		s.HangUp = s.For == 0 && d.chance(0.3)
 		l.Silences, last = append(l.Silences, s), max(last, s.From)
 	}
 	return last
