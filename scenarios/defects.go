@@ -84,7 +84,7 @@ func Defects() []Defect {
 		},
 		{
 			"consensus/patientElections",
-			"followers wait at least 5 s for their leader before they start an election",
+			"followers look for their leader every 5 to 6 s, and start an election after 5 s of silence",
 			"Nacos 2.5.1 (JRaft: electionTimeoutMs)",
 			"muster timings: an election takes as long as in a real cluster, which is late but not wrong",
 		},
@@ -210,5 +210,5 @@ func Defects() []Defect {
 			"storage/neverSync", "log entries are acknowledged before they are synced to disk",
 			"nats-io/nats-server#7564: acknowledged messages are synced later", "power-cut: durable",
 		},
-	}, slices.Concat(varietyDefects, exploredDefects)...)
+	}, slices.Concat(nacosDefects, varietyDefects, exploredDefects)...)
 }

@@ -45,6 +45,7 @@ var defective = []struct {
 	{"rpc/neverSuspect", "connections-silent", nil, []checker.Property{checker.Expiry, checker.NoGhost}},
 	{"liveness/checkEverybody", "calm", quietInNacos1, []checker.Property{checker.NoLoss}},
 	{"connected/neverRedo", "connections-move", nil, []checker.Property{checker.Converged}},
+	{"registry/keepsOldConnections", "connections-move", nil, []checker.Property{checker.AsWritten}},
 	{"connected/redoUnwanted", "connections-reset", resetAfterLeaving, []checker.Property{checker.NoGhost}},
 	{"probe/acrossNamespaces", "servers-die", inTwoNamespaces, []checker.Property{checker.Probed}},
 	{"registry/forgetLate", "calm", nil, []checker.Property{checker.Linearizable}},

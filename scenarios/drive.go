@@ -258,6 +258,7 @@ var ErrInjection = errors.New("injecting fault")
 func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	injection, text, err := e.recorder.resolve(number, fault)
 	record := run.Injection{At: e.stage.Now(), Kind: fault.Kind, Text: text, Machines: injection.Machines}
+	var interruption error
 	switch {
 	case err != nil:
 		record.Text = describeUnresolved(fault)
@@ -281,6 +282,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port = injection.Port
 			e.recorder.injected(injection)
+			interruption = e.awaitRestarts(ctx, &record, injection.Undone)
 			e.undo(&record, injection)
 			e.flap(record.At, injection)
 			if !injection.Kind.Lasts() && !injection.Kind.Ends() {
@@ -290,7 +292,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	}
 	e.run.Options[faultOption(number)] = record.Text
 	e.plan.Strikes = append(e.plan.Strikes, record)
-	return nil
+	return interruption
 }
 
 // undo records the end of the faults that injection undid.

@@ -116,6 +116,9 @@ func (e *Execution) End(ctx context.Context) (run.Run, error) {
 	if stage, may := e.stage.(Delayer); may && interruption == nil {
 		interruption = e.advance(ctx, e.scenario.Lasts+stage.Delay())
 	}
+	if overrun := e.restartOverrun(); overrun > 0 && interruption == nil {
+		interruption = e.advance(ctx, e.scenario.Lasts+overrun)
+	}
 	if interruption == nil {
 		interruption = e.examine(ctx)
 	}

@@ -111,7 +111,7 @@ func Open(config Config) (*Node, error) {
 	config.Timeout = cmp.Or(config.Timeout, 5*time.Second)
 	config.ElectionTimeout = cmp.Or(config.ElectionTimeout, time.Second)
 	if defect.On(PatientElections) {
-		config.ElectionTimeout = max(config.ElectionTimeout, patientElectionTimeout)
+		config.ElectionTimeout = max(config.ElectionTimeout, patientTimeout)
 	}
 	config.CommitInterval = cmp.Or(config.CommitInterval, 100*time.Millisecond)
 	config.MessageTimeout = cmp.Or(config.MessageTimeout, 2*time.Second)
@@ -209,6 +209,9 @@ func (n *Node) start(servers []raft.Server, log *raftLog, logger *raftLogger) er
 	settings.HeartbeatTimeout = n.config.ElectionTimeout
 	settings.ElectionTimeout = n.config.ElectionTimeout
 	settings.LeaderLeaseTimeout = n.config.ElectionTimeout / 2
+	if defect.On(PatientElections) {
+		settings.LeaderLeaseTimeout = n.config.ElectionTimeout * 9 / 10 // as JRaft's
+	}
 	settings.CommitTimeout = n.config.CommitInterval
 	settings.SnapshotThreshold = n.config.SnapshotEvery
 	settings.TrailingLogs = n.config.SnapshotEvery / 2
@@ -262,6 +265,10 @@ func (n *Node) start(servers []raft.Server, log *raftLog, logger *raftLogger) er
 		n.standAtOnce(ctx)
 	}
 	n.loops.Go(func() { n.follow(ctx) })
+	if defect.On(PatientElections) {
+		n.loops.Go(func() { n.transport.elections.run(ctx, n.config.ElectionTimeout) })
+		n.loops.Go(func() { n.noticeSilence(ctx) })
+	}
 	if defect.On(ForwardToFormerLeader) {
 		n.loops.Go(func() { n.route.follow(ctx, n.leader) })
 	}

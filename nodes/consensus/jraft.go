@@ -23,12 +23,6 @@ import (
 // unreachable for another 50 s, and a second partition can leave a majority without a leader. It must be on at startup.
 const KeepBrokenConnections defect.Name = "consensus/keepBrokenConnections"
 
-// PatientElections raises the election timeout to Nacos's minimum of 5 s (JRaft: NodeOptions.electionTimeoutMs). It
-// must be on at startup.
-const PatientElections defect.Name = "consensus/patientElections"
-
-const patientElectionTimeout = 5 * time.Second
-
 // keeper is a dialer that fails while an earlier connection to the same address is stuck.
 type keeper struct {
 	dial dialer
@@ -161,6 +155,7 @@ func (s shared) RequestPreVote(
 	id raft.ServerID, target raft.ServerAddress,
 	request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
 ) error {
+	s.elections.wait()
 	return s.ballots.RequestPreVote(id, target, request, response)
 }
 

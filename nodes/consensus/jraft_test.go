@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"net"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -66,5 +67,27 @@ func TestHealedPeerStaysOutOfReachWhileItsConnectionsAreKept(t *testing.T) {
 		require.Equal(t, []string{"1"}, c.members[follower].machine.all(), "everything waits on one connection")
 		link.set(false)
 		c.requireAll("1", "2")
+	})
+}
+
+// JRaft's followers look every 5 to 6 s, so one of them stands 5 to 11 s after the leader's last message.
+func TestPatientElections(t *testing.T) {
+	require.NoError(t, failpoint.Enable("muster/nodes/"+string(PatientElections), "return(true)"))
+	defer failpoint.Disable("muster/nodes/" + string(PatientElections))
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, nil)
+		var took []time.Duration
+		for range 15 {
+			leader := c.leader()
+			time.Sleep(10 * time.Second)
+			began := time.Now()
+			c.isolate(leader, true)
+			c.leader(leader)
+			took = append(took, time.Since(began))
+			c.isolate(leader, false)
+		}
+		slices.Sort(took)
+		require.Greater(t, took[0], 4*time.Second, "the last heartbeat is at most a second old")
+		require.Less(t, took[len(took)/2], 9*time.Second, "a timeout of 5 s alone gives about 10 s")
 	})
 }

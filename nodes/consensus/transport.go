@@ -32,6 +32,8 @@ type transport struct {
 	// calls is the context of outgoing connections. hangUp closes them all and prevents new ones.
 	calls  context.Context
 	hangUp context.CancelFunc
+	// elections delays pre-votes, with PatientElections.
+	elections electionTimer
 
 	mu sync.Mutex
 	// sent counts messages; it serves as a clock.

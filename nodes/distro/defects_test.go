@@ -23,6 +23,12 @@ func TestSymptomsOfDefects(t *testing.T) {
 			synctest.Wait()
 			return strings.Count(c.nodes["a:1"].log.String(), run.EventDistroVerifyFailed) >= 10
 		},
+		VerifyRenews: func(c *cluster) bool {
+			c.register("a:1", instance)
+			time.Sleep(12 * time.Second)
+			heard := c.nodes["b:2"].registry.LastBeat(orders, registry.ClientID(instance.IP, instance.Port, true))
+			return time.Since(heard) < 6*time.Second
+		},
 		registry.AckDisconnected: func(c *cluster) bool {
 			a, connection := c.nodes["a:1"].registry, registry.Connection{ID: "1_10.0.0.9_4000"}
 			a.Connect(connection)

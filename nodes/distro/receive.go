@@ -130,14 +130,23 @@ func (d *Distro) note(from, clientID string, err error) {
 	}
 }
 
+// VerifyRenews counts a peer's verification of a client as a heartbeat, however long that client has been silent (Nacos:
+// EphemeralIpPortClientManager.verifyClient).
+const VerifyRenews defect.Name = "distro/verifyRenews"
+
 func (d *Distro) verified(
 	request *DistroDataRequest, late time.Duration,
 ) (unknown []string, offered []registry.ClientData) {
 	sent := time.Now().Add(-late)
 	listed := make(map[string]bool, len(request.Verified))
+	renews := defect.On(VerifyRenews)
 	for _, v := range request.Verified {
 		listed[v.ClientID] = true
-		if !d.config.Registry.ApplySummary(v.ClientID, request.summary(v, late)) {
+		summary := request.summary(v, late)
+		if renews {
+			summary.Silent, summary.Lags = 0, nil
+		}
+		if !d.config.Registry.ApplySummary(v.ClientID, summary) {
 			unknown = append(unknown, v.ClientID)
 		}
 	}

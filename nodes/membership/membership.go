@@ -43,6 +43,10 @@ const StartsSlowly defect.Name = "membership/startsSlowly"
 // the clients, whose requests then fail.
 const SilentPeerNeverDown defect.Name = "membership/silentPeerNeverDown"
 
+// IgnoresTimeouts does not count a report that times out as failed, but only gives up its connection. Later reports
+// fail at once, until the peer is heard from (Nacos: ServerMemberManager.reportByGrpc).
+const IgnoresTimeouts defect.Name = "membership/ignoresTimeouts"
+
 const slowStart = time.Minute
 
 // Member is one member in a node's view.
@@ -52,6 +56,8 @@ type Member struct {
 	State   State
 	// Failures counts the failed reports in a row.
 	Failures int
+	// disconnected is set from a timeout to the next sign of life, with IgnoresTimeouts.
+	disconnected bool
 	// Refreshed is the time of its last report or response, or zero.
 	Refreshed time.Time
 	// starting is true while the member declines its share; see SetStarting.
@@ -77,6 +83,8 @@ type Config struct {
 	// MemberUtil.onFail). In 2.x that is an ordinary failure.
 	DownWhenRefused bool
 
+	// Silent is how long this node neither sends nor answers reports at first.
+	Silent time.Duration
 	// FirstReport is the delay before the first report. The default is 5 s.
 	FirstReport time.Duration
 	// ReportEvery is the pause between reports. The default is 2 s.
@@ -114,7 +122,8 @@ func New(config Config) (*Membership, error) {
 	if len(config.Members) == 0 {
 		config.Members = []string{config.Self}
 	}
-	serves := time.Now()
+	config.FirstReport += config.Silent
+	serves := time.Now().Add(config.Silent)
 	if defect.On(StartsSlowly) {
 		config.FirstReport = slowStart
 		serves = serves.Add(slowStart)
@@ -271,9 +280,20 @@ func (m *Membership) reportToAllUnhealthy(ctx context.Context) {
 }
 
 func (m *Membership) report(ctx context.Context, to string) {
+	if slices.ContainsFunc(m.Members(), func(peer Member) bool { return peer.Address == to && peer.disconnected }) {
+		m.failed(to, errors.New("there is no connection"))
+		go m.send(ctx, to, func(string, error) {}) // only to connect again
+		return
+	}
+	m.send(ctx, to, m.failed)
+}
+
+// send sends a report, and passes its error to failed.
+func (m *Membership) send(ctx context.Context, to string, failed func(address string, cause error)) {
 	limited, cancel := context.WithTimeout(ctx, m.config.ReportTimeout)
 	defer cancel()
 	var response MemberReportResponse
+	sent := time.Now()
 	err := m.config.Peers.Call(limited, to, MemberReportRequest{m.describe()}, &response)
 	switch {
 	case err == nil:
@@ -282,8 +302,12 @@ func (m *Membership) report(ctx context.Context, to string) {
 	default:
 		if errors.Is(err, context.DeadlineExceeded) {
 			m.config.Peers.Reset(to)
+			if defect.On(IgnoresTimeouts) {
+				m.update(to, "", func(member *Member) { member.disconnected = member.Refreshed.Before(sent) })
+				return
+			}
 		}
-		m.failed(to, err)
+		failed(to, err)
 	}
 }
 
@@ -303,7 +327,7 @@ func (m *Membership) describe() ReportedMember {
 func (m *Membership) alive(address string, reported State) bool {
 	return m.update(address, "", func(member *Member) {
 		member.State, member.Failures, member.Refreshed = Up, 0, time.Now()
-		member.starting = reported == starting
+		member.starting, member.disconnected = reported == starting, false
 	})
 }
 

@@ -356,3 +356,23 @@ func TestOnlyAChangeOfTheLivingIsSignaled(t *testing.T) {
 		require.Len(t, nodes["a:1"].Reassigned(), 1)
 	})
 }
+
+func TestSilentMemberIsSuspectedLaterIfTimeoutsAreIgnored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		require.NoError(t, failpoint.Enable("muster/nodes/"+string(IgnoresTimeouts), "return(true)"))
+		defer failpoint.Disable("muster/nodes/" + string(IgnoresTimeouts))
+		n, nodes, _ := cluster(t)
+		time.Sleep(10 * time.Second)
+		n.set(isolated("b:2", errors.New("dropped")))
+		time.Sleep(7 * time.Second) // real ones took 7 to 11 s
+		requireState(t, nodes["a:1"], "b:2", Up)
+		time.Sleep(4 * time.Second)
+		requireState(t, nodes["a:1"], "b:2", Suspicious)
+		time.Sleep(8 * time.Second) // and 14 to 19 s
+		requireState(t, nodes["a:1"], "b:2", Down)
+		n.set(func(_, _ string) error { return nil })
+		time.Sleep(5 * time.Second)
+		requireState(t, nodes["a:1"], "b:2", Up)
+		requireState(t, nodes["b:2"], "a:1", Up)
+	})
+}

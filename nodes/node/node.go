@@ -57,6 +57,8 @@ type Node struct {
 	seeded chan struct{}
 	// serving is closed when the client ports are open.
 	serving chan struct{}
+	// silent is how long the node answers no member reports, with RestartsLikeJava.
+	silent time.Duration
 	// broken receives the first error of a component.
 	broken chan error
 	cancel context.CancelFunc
@@ -76,6 +78,9 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	half := slowStart(o.Data)
+	serves := time.Now().Add(2 * half)
+	sleepUntil(ctx, serves.Add(-half))
 	crowded := new(atomic.Uint64)
 	listeners, err := listen(o, crowded)
 	if err != nil {
@@ -83,7 +88,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	}
 	n := &Node{
 		started: time.Now(), crowded: crowded, broken: make(chan error, 1), peers: rpc.NewPool(rpc.ClusterAddress),
-		rpc: rpc.NewServer(o.Log), serving: make(chan struct{}),
+		rpc: rpc.NewServer(o.Log), serving: make(chan struct{}), silent: half,
 	}
 	n.raftPeers = n.peers
 	if defect.On(consensus.KeepBrokenConnections) {
@@ -100,6 +105,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		barrier: n.agreed, led: func() bool { return n.consensus.Status().Leader != "" },
 		loaded: replication.Loaded(), loading: replication.Loading,
 	}, o.Log)
+	sleepUntil(ctx, serves)
 	n.state.DropViews()
 	select {
 	case err := <-n.broken:
@@ -141,6 +147,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	nacos1 := o.Profile == registry.Nacos1
 	n.membership, err = membership.New(membership.Config{
 		Self: o.Address, Members: o.Members, Peers: n.peers, Logger: o.Log, DownWhenRefused: nacos1,
+		Silent: n.silent,
 	})
 	if err != nil {
 		return nil, err
@@ -208,7 +215,9 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.loop(func() error { return n.consensus.WatchCluster(ctx) })
 	n.loop(func() error { n.datagrams.Serve(); return nil })
 	n.loop(func() error { n.membership.Run(ctx); return nil })
-	n.loop(func() error { declineShare(ctx, n.serving, n.membership.SetStarting); return nil })
+	if n.silent == 0 {
+		n.loop(func() error { declineShare(ctx, n.serving, n.membership.SetStarting); return nil })
+	}
 	if o.MembersFile != "" {
 		n.loop(func() error { n.membership.Follow(ctx, o.MembersFile, membersFileEvery, o.Reload); return nil })
 	}

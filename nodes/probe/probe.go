@@ -36,6 +36,10 @@ const NeverProbe defect.Name = "probe/neverProbe"
 // alibaba/nacos#12301).
 const AcrossNamespaces defect.Name = "probe/acrossNamespaces"
 
+// CountsPerRegistration forgets the results of an instance's checks whenever it registers again (Nacos:
+// IpPortBasedClient.parseToHealthCheckInstance).
+const CountsPerRegistration defect.Name = "probe/countsPerRegistration"
+
 // Options configures a Prober.
 type Options struct {
 	// Registry supplies the instances and decides responsibility.
@@ -70,6 +74,8 @@ func (p *Prober) Checks() map[string]int {
 // task holds the check state of one client.
 type task struct {
 	clientID string
+	// checked is when the previous round of checks began.
+	checked time.Time
 	// interval until the next check (Nacos: checkRtNormalized).
 	interval time.Duration
 	// counts holds the streak of each service's instance.
@@ -167,6 +173,7 @@ func (p *Prober) check(ctx context.Context, t *task) bool {
 		clear(t.counts)
 		return true
 	}
+	defer func(began time.Time) { t.checked = began }(time.Now())
 	for i, publication := range publications {
 		if !defect.On(AcrossNamespaces) || !hasNamesake(publications[:i], publication.Service) {
 			p.checkOne(ctx, t, publication, switches)
@@ -229,7 +236,7 @@ func (p *Prober) runCheck(ctx context.Context, check checker, ip string, port in
 // healthAfter counts a result and returns the instance's new health (Nacos: HealthCheckCommonV2).
 func (p *Prober) healthAfter(t *task, publication registry.Publication, found finding, times int) (healthy bool) {
 	c := t.counts[publication.Service]
-	if c == nil {
+	if c == nil || publication.Beat.After(t.checked) && defect.On(CountsPerRegistration) {
 		c = &count{}
 		t.counts[publication.Service] = c
 	}
@@ -247,6 +254,14 @@ func (p *Prober) propose(ctx context.Context, publication registry.Publication, 
 	defer cancel()
 	instance := registry.Published{
 		IP: publication.IP, Port: publication.Port, Cluster: publication.Cluster, Healthy: healthy,
+	}
+	if defect.On(registry.HealthOverwrites) {
+		known, exists := p.options.Registry.Published(publication.Service, publication.ClientID)
+		if !exists {
+			return
+		}
+		instance = known
+		instance.Healthy = healthy
 	}
 	err := p.options.Propose(limited, registry.Command{
 		Kind: registry.SetHealth, Service: publication.Service, Instance: &instance,

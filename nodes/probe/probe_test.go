@@ -17,9 +17,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/pingcap/failpoint"
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
+	"muster/nodes/defect"
 	"muster/nodes/registry"
 )
 
@@ -39,6 +41,7 @@ type world struct {
 	// agree is the answer of Raft.
 	agree    error
 	proposed int
+	last     registry.Command
 
 	// responsible reports whether this node checks anything; stalled has Raft not answer.
 	responsible, stalled atomic.Bool
@@ -68,6 +71,7 @@ func newWorldOf(t *testing.T, profile registry.Profile) *world {
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			w.proposed++
+			w.last = command
 			if w.agree == nil {
 				w.apply(command)
 			}
@@ -397,4 +401,50 @@ func TestServersThatDoNotAnswer(t *testing.T) {
 			require.False(t, w.healthy("10.0.0.1", 80), kind)
 		})
 	}
+}
+
+// withAndWithout runs a test with a defect and without it.
+func withAndWithout(t *testing.T, name defect.Name, test func(t *testing.T, on bool)) {
+	for _, on := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			if on {
+				require.NoError(t, failpoint.Enable("muster/nodes/"+string(name), "return(true)"))
+				t.Cleanup(func() { failpoint.Disable("muster/nodes/" + string(name)) })
+			}
+			test(t, on)
+		})
+	}
+}
+
+func TestLateChangeOfHealthOverwritesMetadataOnlyAsNacos(t *testing.T) {
+	withAndWithout(t, registry.HealthOverwrites, func(t *testing.T, on bool) {
+		w := newWorld(t)
+		register := func(version string) {
+			w.apply(registry.Command{Kind: registry.RegisterPersistent, Service: orders, Instance: &registry.Published{
+				IP: "10.0.0.1", Port: 80, Cluster: "DEFAULT", Healthy: true, Metadata: map[string]string{"v": version},
+			}})
+		}
+		w.set(func() { w.answer, w.agree = refuse, errors.New("the leader is cut off") })
+		register("old")
+		synctest.Wait()
+		register("new")
+		w.set(func() { w.apply(w.last) }) // the cut heals
+		listed, _ := w.registry.Published(orders, registry.ClientID("10.0.0.1", 80, false))
+		require.False(t, listed.Healthy)
+		require.Equal(t, map[bool]string{false: "new", true: "old"}[on], listed.Metadata["v"])
+	})
+}
+
+func TestRegistrationsRestartTheCountOnlyAsNacos(t *testing.T) {
+	withAndWithout(t, CountsPerRegistration, func(t *testing.T, on bool) {
+		w := newWorld(t)
+		w.set(func() { w.answer = swallow })
+		for w.dials() < 6 {
+			w.register("10.0.0.1", 80)
+			time.Sleep(time.Second)
+		}
+		w.set(func() { require.Equal(t, on, w.proposed == 0) })
+		time.Sleep(time.Minute)
+		require.False(t, w.healthy("10.0.0.1", 80))
+	})
 }

@@ -168,6 +168,10 @@ func (r *Registry) applyInstance(command Command) {
 	if c == nil || c.published.of(key) == nil {
 		return
 	}
+	if command.Kind == SetHealth && defect.On(HealthOverwrites) {
+		r.publish(c, key, []Published{instance}, time.Now())
+		return
+	}
 	if command.Kind == SetHealth {
 		r.setHealth(c, key, instance.Healthy)
 		return

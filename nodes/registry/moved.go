@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/nodes/defect"
 )
 
 // When a node dies, its clients reconnect elsewhere and register again. Peers then hold each instance twice: under the
@@ -20,7 +21,7 @@ type move struct {
 
 // noteMoves records which instances a connection begins to publish.
 func (r *Registry) noteMoves(s *service, c *client, p *publication, old *publication) {
-	if !IsConnection(c.id) {
+	if !IsConnection(c.id) || defect.On(KeepsOldConnections) {
 		return
 	}
 	had := old.places()

@@ -387,6 +387,9 @@ func (r *Registry) ApplySummary(clientID string, s Summary) bool {
 // DropUnclaimed removes the copies of connections last confirmed before since, except the spared ones. It returns their
 // ids.
 func (r *Registry) DropUnclaimed(since time.Time, spared map[string]bool) []string {
+	if defect.On(KeepsOldConnections) {
+		return nil
+	}
 	return r.removeClients(func(c *client) bool {
 		return c.connection == nil && c.verified.Before(since) && IsConnection(c.id) && !spared[c.id]
 	})

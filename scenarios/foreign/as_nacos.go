@@ -1,8 +1,12 @@
 package foreign
 
 import (
+	"slices"
+	"time"
+
 	"muster/checker"
 	"muster/model"
+	"muster/model/run"
 	"muster/registries/nacos"
 	"muster/scenarios"
 )
@@ -10,8 +14,30 @@ import (
 // AsNacos adapts a scenario to muster's node in the role of Nacos. It has the expectations and bounds that [Fit] gives
 // real Nacos, so that the verdicts of the two can be compared. Its cluster and clients stay, since the node supports
 // them all. A scenario that cannot run on real Nacos keeps its expectations too, except for linearizable reads, which
-// Nacos does not offer.
+// Nacos does not offer. The run gets time for slow restarts, unless the scenario already asks for Nacos.
 func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
+	fitted := judgedAsNacos(scenario)
+	if !scenario.Cluster.AsNacos {
+		fitted = WithRestarts(fitted, scenario.Lasts, nacos.Registry{}.Facts().Restarts)
+	}
+	return fitted
+}
+
+// WithRestarts gives a scenario that may restart nodes extra time, in which its clients keep working. planned is its
+// length before [Fit], whose extension counts towards that time.
+func WithRestarts(scenario scenarios.Scenario, planned, extra time.Duration) scenarios.Scenario {
+	load, kinds := &scenario.Load, scenario.Plan.Kinds()
+	if scenario.Draw != nil || slices.Contains(kinds, run.KindRestart) || slices.Contains(kinds, run.KindUpgrade) {
+		if load.Stop > 0 {
+			load.Stop += extra
+		}
+		scenario.Lasts = max(scenario.Lasts, planned+extra, load.Stop)
+	}
+	return scenario
+}
+
+// judgedAsNacos is AsNacos without the time for restarts.
+func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 	scenario.Cluster.AsNacos = true
 	bare := scenario
 	bare.Cluster = scenarios.Nodes(scenario.Cluster.Nodes).WithSpares(scenario.Cluster.Spares)

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -153,13 +152,7 @@ func ForRegistry(scenario scenarios.Scenario, registry registries.Registry) (sce
 	if err != nil {
 		return scenario, err
 	}
-	facts, load, kinds := registry.Facts(), &scenario.Load, scenario.Plan.Kinds()
-	if scenario.Draw != nil || slices.Contains(kinds, run.KindRestart) || slices.Contains(kinds, run.KindUpgrade) {
-		if load.Stop > 0 {
-			load.Stop += facts.Restarts
-		}
-		scenario.Lasts = max(scenario.Lasts, planned+facts.Restarts, load.Stop)
-	}
+	scenario = foreign.WithRestarts(scenario, planned, registry.Facts().Restarts)
 	scenario.Lasts += quiet
 	return scenario, nil
 }

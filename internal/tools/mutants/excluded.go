@@ -14,7 +14,7 @@ import (
 
 var (
 	// defectFiles hold nothing but defects.
-	defectFiles = []string{"defects.go", "jraft.go"}
+	defectFiles = []string{"defects.go", "jraft.go", "jraft_elections.go"}
 	// loggingFiles hold nothing but logging, and the descriptions of messages in reports.
 	loggingFiles = []string{"logger.go", "events.go", "describe.go", "recorded.go"}
 	// textFunction matches the names of functions that log or return a text for people.

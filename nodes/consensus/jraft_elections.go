@@ -1,0 +1,76 @@
+package consensus
+
+import (
+	"context"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"muster/nodes/defect"
+)
+
+// PatientElections times elections as Nacos's JRaft does. A follower looks every 5 to 6 s, and starts an election if it
+// has not heard from a leader for 5 s. From that silence on, it also votes for others. A longer
+// Config.ElectionTimeout replaces the 5 s. It must be on at startup.
+//
+// A timeout of 5 s alone would take almost twice as long: hashicorp/raft looks only every 5 to 10 s, and a follower
+// grants no vote until it has looked itself. So a follower becomes a candidate after exactly 5 s, and its pre-votes
+// wait until JRaft would look.
+const PatientElections defect.Name = "consensus/patientElections"
+
+// The minimum of JRaft's NodeOptions.electionTimeoutMs in Nacos, and its RaftOptions.maxElectionDelayMs.
+const (
+	patientTimeout = 5 * time.Second
+	patientJitter  = time.Second
+)
+
+// electionTimer is the timer of PatientElections. The zero value delays nothing.
+type electionTimer struct {
+	// fired is closed when the timer fires next.
+	fired atomic.Pointer[chan struct{}]
+}
+
+// run fires the timer until ctx ends. The first period is short, because Nacos elects while its JVM is still starting.
+func (e *electionTimer) run(ctx context.Context, timeout time.Duration) {
+	defer e.fired.Store(nil)
+	for period, running := patientJitter, true; running; period = timeout {
+		fired := make(chan struct{})
+		e.fired.Store(&fired)
+		running = sleep(ctx, period+rand.N(patientJitter))
+		close(fired)
+	}
+}
+
+// wait returns when the timer fires.
+func (e *electionTimer) wait() {
+	if fired := e.fired.Load(); fired != nil {
+		<-*fired
+	}
+}
+
+// RequestPreVote asks a peer whether it would grant its vote.
+func (t *transport) RequestPreVote(
+	id raft.ServerID, target raft.ServerAddress,
+	request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse,
+) error {
+	t.elections.wait()
+	return t.Transport.RequestPreVote(id, target, request, response)
+}
+
+// noticeSilence makes a follower a candidate as soon as its leader has been silent for the timeout, until ctx ends.
+func (n *Node) noticeSilence(ctx context.Context) {
+	for pause := time.Duration(0); sleep(ctx, pause); {
+		if pause = n.config.ElectionTimeout - time.Since(n.raft.LastContact()); pause <= 0 {
+			pause = patientJitter / 4
+			if n.raft.State() == raft.Follower {
+				// A follower checks its leader at once when its timeout is shortened. The change is far too small to be
+				// refused.
+				settings := n.raft.ReloadableConfig()
+				settings.HeartbeatTimeout--
+				_ = n.raft.ReloadConfig(settings)
+			}
+		}
+	}
+}

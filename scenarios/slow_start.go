@@ -1,0 +1,55 @@
+package scenarios
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"muster/model/run"
+	"muster/registries/nacos"
+)
+
+// nacosRestart is how long a node takes to restart under Cluster.AsNacos (node/restartsLikeJava).
+const nacosRestart = 20 * time.Second
+
+// boots reports whether a kind of fault starts a node's program again.
+func boots(kind run.Kind) bool { return slices.Contains(kind.Undoes(), run.KindKill) }
+
+// awaitRestarts completes the injection that ends the last fault of a cluster that behaves as Nacos. As with real Nacos
+// on the live stage, that fault is over only when all nodes serve again, and later steps wait for that.
+func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, undone []int) error {
+	if !e.scenario.Cluster.AsNacos || !record.Kind.Ends() {
+		return nil
+	}
+	var ready time.Duration
+	for i, s := range append(slices.Clone(e.plan.Strikes), *record) {
+		switch {
+		case s.Skipped != "":
+		case s.Kind.Lasts() && s.Until == 0 && !slices.Contains(undone, i+1):
+			return nil
+		case boots(s.Kind):
+			ready = cmp.Or(s.Began, s.At) + nacosRestart
+		}
+	}
+	if ready <= record.At {
+		return nil
+	}
+	err := e.advance(ctx, ready)
+	record.Began, record.At = cmp.Or(record.Began, record.At), e.stage.Now()
+	return err
+}
+
+// restartOverrun returns by how much awaitRestarts has exceeded the time that the scenario allows for restarts.
+func (e *Execution) restartOverrun() time.Duration {
+	if !e.scenario.Cluster.AsNacos {
+		return 0
+	}
+	waited := -nacos.Registry{}.Facts().Restarts
+	for _, s := range e.plan.Strikes {
+		if s.Kind.Ends() && s.Began != 0 {
+			waited += s.At - s.Began
+		}
+	}
+	return max(0, waited)
+}
