@@ -7,11 +7,14 @@ import (
 	"time"
 
 	"muster/model/run"
-	"muster/registries/nacos"
 )
 
 // nacosRestart is how long a node takes to restart under Cluster.AsNacos (node/restartsLikeJava).
 const nacosRestart = 20 * time.Second
+
+// NacosRestarts is the time that a scenario for Cluster.AsNacos must have to spare for restarts. The run is extended if
+// they take longer.
+const NacosRestarts = 45 * time.Second
 
 // boots reports whether a kind of fault starts a node's program again.
 func boots(kind run.Kind) bool { return slices.Contains(kind.Undoes(), run.KindKill) }
@@ -40,12 +43,12 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 	return err
 }
 
-// restartOverrun returns by how much awaitRestarts has exceeded the time that the scenario allows for restarts.
+// restartOverrun returns by how much awaitRestarts has exceeded NacosRestarts.
 func (e *Execution) restartOverrun() time.Duration {
 	if !e.scenario.Cluster.AsNacos {
 		return 0
 	}
-	waited := -nacos.Registry{}.Facts().Restarts
+	waited := -NacosRestarts
 	for _, s := range e.plan.Strikes {
 		if s.Kind.Ends() && s.Began != 0 {
 			waited += s.At - s.Began

@@ -7,7 +7,6 @@ import (
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
-	"muster/registries/nacos"
 )
 
 // NodeWeaknesses returns the weaknesses of muster's node or, if replaced is set, of a program that runs in its place.
@@ -25,12 +24,8 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 	return w
 }
 
-// tolerancesOf returns the declared tolerances that apply to a run with the given load. A node that behaves as
-// Nacos has those of Nacos.
+// tolerancesOf returns the declared tolerances that apply to a run with the given load.
 func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []checker.Tolerance {
-	if r.Options[run.OptionAsNacos] != "" {
-		declared = nacos.Registry{}.Facts().Weaknesses
-	}
 	if declared == nil {
 		return checker.SystemTolerances(r)
 	}

@@ -130,8 +130,8 @@ func (d *Distro) note(from, clientID string, err error) {
 	}
 }
 
-// VerifyRenews counts a peer's verification of a client as a heartbeat, however long that client has been silent (Nacos:
-// EphemeralIpPortClientManager.verifyClient).
+// VerifyRenews counts a peer's verification of a client as a heartbeat, however long that client has been silent
+// (Nacos: EphemeralIpPortClientManager.verifyClient).
 const VerifyRenews defect.Name = "distro/verifyRenews"
 
 func (d *Distro) verified(

@@ -18,7 +18,7 @@ import (
 func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 	fitted := judgedAsNacos(scenario)
 	if !scenario.Cluster.AsNacos {
-		fitted = WithRestarts(fitted, scenario.Lasts, nacos.Registry{}.Facts().Restarts)
+		fitted = WithRestarts(fitted, scenario.Lasts, scenarios.NacosRestarts)
 	}
 	return fitted
 }

@@ -15,6 +15,7 @@ import (
 	"muster/model/run"
 	"muster/registries/access"
 	"muster/registries/leftovers"
+	"muster/registries/nacos"
 	"muster/scenarios"
 )
 
@@ -54,6 +55,8 @@ type Stage struct {
 	news news
 	// waited is the total time spent waiting for nodes to recover from faults.
 	waited time.Duration
+	// asNacos is set if the nodes behave as Nacos, and so have its weaknesses.
+	asNacos bool
 	// inForce lists the faults that have not been undone. injected holds all injected faults by number.
 	inForce  []scenarios.Injection
 	injected map[int]*injected
@@ -100,6 +103,7 @@ func (s *Stage) Boot(
 	if s.mark, err = leftovers.New(); err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
+	s.asNacos = deployment.Cluster.AsNacos
 	workloads := deployment.Workloads()
 	s.host, err = newHost(ctx, s.mark.Name, names, namesOf(workloads), s.options.Release, s.options.Loopback)
 	if err != nil {
@@ -341,6 +345,9 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		CPU:        spent,
 		Host:       host,
 		Weaknesses: scenarios.NodeWeaknesses(s.options.Node != ""),
+	}
+	if s.asNacos {
+		said.Weaknesses = nacos.Registry{}.Facts().Weaknesses
 	}
 	if load := loadAverage(); load != "" {
 		said.Options[OptionLoad] = load

@@ -19,6 +19,7 @@ import (
 	"muster/internal/inspect/assertions"
 	"muster/internal/stage/postmortem"
 	"muster/model/run"
+	"muster/registries/nacos"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/disk"
@@ -93,6 +94,8 @@ type memory struct {
 	enabled    map[string]int
 	// defects is the environment that switches on the cluster's defects. Nodes keep it through upgrades.
 	defects []string
+	// asNacos is set if the nodes behave as Nacos, and so have its weaknesses.
+	asNacos bool
 	// armed holds, by machine, the numbers of the faults that may still delay its goroutines.
 	armed map[string][]int
 	// delayed holds the sites at which goroutines were delayed.
@@ -177,7 +180,7 @@ func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error
 	program := s.programs.registry
 	s.limit = memoryLimit(deployment)
 	program.MemoryLimit = s.limit
-	s.defects = deployment.Cluster.FailpointEnvironment()
+	s.defects, s.asNacos = deployment.Cluster.FailpointEnvironment(), deployment.Cluster.AsNacos
 	program.Env = slices.Concat(program.Env, s.defects)
 	var machines []run.Machine
 	var members []string
@@ -389,6 +392,9 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		Options:    s.optionsGiven(),
 		Flags:      s.flagsGiven(),
 		Weaknesses: scenarios.NodeWeaknesses(s.programs.node != ""),
+	}
+	if s.asNacos {
+		ending.Weaknesses = nacos.Registry{}.Facts().Weaknesses
 	}
 	if server := s.programs.server; server != nil {
 		ending.Weaknesses = server.Weaknesses

@@ -20,7 +20,7 @@ func TestAsNacosIsJudgedLikeRealNacos(t *testing.T) {
 		require.NoError(t, err, scenario.Name)
 		require.NoError(t, imitated.Validate())
 		require.True(t, imitated.Cluster.AsNacos)
-		require.Equal(t, scenario.Cluster.Defects(), imitated.Cluster.Defects(), "its switches are not named as defects")
+		require.Equal(t, scenario.Cluster.Defects(), imitated.Cluster.Defects(), "its switches are no defects")
 		if released.Skips(scenario) != "" {
 			continue
 		}
@@ -29,6 +29,7 @@ func TestAsNacosIsJudgedLikeRealNacos(t *testing.T) {
 		require.Equal(t, real.Expect, imitated.Expect, scenario.Name)
 		require.Equal(t, real.Bounds, imitated.Bounds, scenario.Name)
 		require.Equal(t, real.Load.ReadModes, imitated.Load.ReadModes, scenario.Name)
+		require.Equal(t, real.Load.Stop, imitated.Load.Stop, scenario.Name)
 		compared++
 	}
 	require.Greater(t, compared, 20)

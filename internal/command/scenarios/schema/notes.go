@@ -104,7 +104,8 @@ var notes = withObjectives(map[string]note{
 		says: "Further nodes, numbered after the members. They start when `add-node` or " +
 			"`replace-node` names them, and count towards the limit of nodes. Clients and observers call a spare " +
 			"only once it accepts connections."},
-	"cluster.as_nacos": {says: "Makes muster's node behave as Nacos does, as with `--as-nacos`."},
+	"cluster.as_nacos": {says: "Makes muster's node behave as Nacos does, as with `--as-nacos`. " +
+		"Only the flag also lengthens the run for slow restarts."},
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
