@@ -129,9 +129,6 @@ func filledPages(file *os.File, s span) (filled []span, _ error) {
 // faults.
 func populate(memory []byte) { _ = unix.Madvise(memory, unix.MADV_POPULATE_WRITE) }
 
-// collapse replaces pages by huge ones, if the kernel can (Linux 6.1).
-func collapse(memory []byte) { _ = unix.Madvise(memory, unix.MADV_COLLAPSE) }
-
 // forbid makes pages inaccessible without freeing them.
 func forbid(memory []byte) error {
 	if len(memory) == 0 {

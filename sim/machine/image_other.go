@@ -17,8 +17,6 @@ func filledPages(*os.File, span) ([]span, error) { return nil, errors.ErrUnsuppo
 
 func populate([]byte) {}
 
-func collapse([]byte) {}
-
 func forbid([]byte) error { return errors.ErrUnsupported }
 
 func discard([]byte) error { return errors.ErrUnsupported }

@@ -4,7 +4,6 @@ package machine
 
 import (
 	"math"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -46,27 +45,8 @@ func (m *linearMemory) commit(size uint64) []byte {
 		if m.eager && size > m.stale && size-old <= heapStep {
 			populate(m.reserved[old:size])
 		}
-		if m.eager && size > hugeFrom && size-old <= hugeFrom/8 {
-			m.useHugePages(old, size)
-		}
 	}
 	return m.reserved[:size:size]
-}
-
-// A memory beyond hugeFrom bytes gets huge pages. Such a program spends much of its time on misses of the TLB.
-const hugeFrom, hugePage = 64 << 20, 2 << 20
-
-// useHugePages merges the huge pages that a growth of the memory has completed. The kernel cannot allocate them at
-// once, because the addresses beyond the memory's size must stay inaccessible.
-func (m *linearMemory) useHugePages(old, size uint64) {
-	if old <= hugeFrom {
-		old = hugeFrom / 4 // the start is mapped from the program's image
-	}
-	skew := uint64(uintptr(unsafe.Pointer(&m.reserved[0]))) % hugePage
-	from, to := (old+skew)/hugePage*hugePage-skew, (size+skew)/hugePage*hugePage-skew
-	if from < to {
-		collapse(m.reserved[from:to])
-	}
 }
 
 // wipe clears what earlier processes left in a range. It frees a large range, of which a program may touch little.
