@@ -16,7 +16,7 @@ type Impact struct {
 	Value float64  `json:"value"`
 	// Unit is "ms" or "count".
 	Unit string `json:"unit"`
-	// AtLeast is set if the value was still growing when the run or the load ended.
+	// AtLeast is set if the value was still growing when the run or the load ended, or if no call met some fault.
 	AtLeast bool `json:"at_least,omitempty"`
 	// AtNodes and AtSubscribers are the values in the lists of nodes and of subscribers alone. Each is nil if the
 	// impact is not about lists, or the run has no such lists.

@@ -62,9 +62,15 @@ func outageOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 				})
 			}
 		}
-		// Calls that end before the first fault, such as the registrations of an idle load, cannot show an outage.
-		if faults, _ := facts.FaultsByEffect(in.Plan); lastCall == 0 || len(faults) > 0 && lastCall < faults[0].At {
+		if lastCall == 0 {
 			return noCalls(noun)
+		}
+		faults, _ := facts.FaultsByEffect(in.Plan)
+		for _, fault := range faults { // an outage shows only if somebody calls
+			met := func(calls []*model.Operation) bool {
+				return len(facts.InvokedDuring(calls, span{From: fault.At, To: fault.At + facts.LongOutage})) > 0
+			}
+			i.AtLeast = i.AtLeast || facts.HitsNode(in.Run, fault) && !slices.ContainsFunc(all, met)
 		}
 		return doubt{}
 	}

@@ -35,7 +35,7 @@ func withLeader(in Input) doubt {
 
 func electionCount(in Input, i *Impact) doubt {
 	for _, v := range leaderlessPeriods(in) {
-		if v.New == "" {
+		if v.New == "" || v.Resumed {
 			continue
 		}
 		if i.Value++; i.Worst == nil {
@@ -51,7 +51,9 @@ func longestVacancy(in Input, i *Impact) doubt {
 		i.AtLeast = i.AtLeast || v.New == ""
 		i.raise(min(v.Span.To, endOf(in))-v.Span.From, func() Evidence {
 			ending := "nobody was elected until the end"
-			if v.New != "" {
+			if v.Resumed {
+				ending = "resumed at " + words.Tenths(v.Span.To)
+			} else if v.New != "" {
 				ending = fmt.Sprintf("%s was elected at %s", v.New, words.Tenths(v.Span.To))
 			}
 			return Evidence{T: v.Span.From, Node: v.Old,

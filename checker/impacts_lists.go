@@ -12,9 +12,16 @@ import (
 
 // This file measures the impacts that lists show.
 
+// usualDelay is how long a write may be on its way to a list before an instance counts as missing. It is fixed, so that
+// neither a bound nor a server's setting can change an impact.
+const usualDelay = 5 * time.Second
+
+// unusual reports whether a lapse is more than the usual delay of a write.
+func unusual(l facts.Lapse) bool { return l.Lists[len(l.Lists)-1].Asked >= l.Since+usualDelay }
+
 // raiseTo raises an impact to a lapse that counts from a moment. did says what the holder did with the instance.
 func (i *Impact) raiseTo(l facts.Lapse, from time.Duration, did string) {
-	i.AtLeast = i.AtLeast || l.ToTheEnd && (l.Late || l.Flaw == facts.FlawDead)
+	i.AtLeast = i.AtLeast || l.ToTheEnd && (unusual(l) || l.Flaw == facts.FlawDead)
 	side, name := &i.AtNodes, cmp.Or(l.Holder, "a node")
 	if l.Lists[0].Pushed() {
 		side, name = &i.AtSubscribers, "subscriber "+l.Holder
@@ -59,11 +66,18 @@ func deadListed(in Input, i *Impact) doubt {
 	if lists := in.followed(); lists.Deaths+lists.Deregistrations == 0 {
 		return nobodyDied
 	}
+	type end struct {
+		instanceAtNode
+		at time.Duration
+	}
+	died := map[end]time.Duration{} // a deregistration that is retried with success continues the lapse of its failure
 	for _, l := range in.followed().Lapses {
-		if l.Flaw == facts.FlawDead {
+		switch place := (instanceAtNode{l.ID, l.Holder}); l.Flaw {
+		case facts.FlawDead:
+			died[end{place, l.Span.To}] = l.Since
 			i.raiseTo(l, l.Since, "listed the dead instance")
-		} else if l.Flaw == facts.FlawLingering {
-			i.raiseTo(l, l.Since, "listed the deregistered instance")
+		case facts.FlawLingering:
+			i.raiseTo(l, cmp.Or(died[end{place, l.Since}], l.Since), "listed the deregistered instance")
 		}
 	}
 	return doubt{}
@@ -80,15 +94,14 @@ func deadHealthy(in Input, i *Impact) doubt {
 	return doubt{}
 }
 
-// liveWith measures a flaw of live instances. A lapse that is not late is the usual delay of a registration, which
-// changeDelay counts.
+// liveWith measures a flaw of live instances. Only changeDelay counts the usual delay of a registration.
 func liveWith(flaw facts.Flaw, did string) func(Input, *Impact) doubt {
 	return func(in Input, i *Impact) doubt {
 		if why := withLiveInstances(in, i); why.exists() {
 			return why
 		}
 		for _, l := range in.followed().Lapses {
-			if l.Flaw == flaw && l.Late {
+			if l.Flaw == flaw && unusual(l) {
 				i.raiseTo(l, l.Span.From, did)
 			}
 		}
@@ -115,7 +128,7 @@ func emptyLists(in Input, i *Impact) doubt {
 	seen := map[*view]bool{}
 	for _, l := range in.followed().Lapses {
 		for _, v := range l.Lists {
-			if l.Flaw != facts.FlawMissing || !l.Late || len(v.Listed) > 0 || !v.Received() || seen[v] {
+			if l.Flaw != facts.FlawMissing || !unusual(l) || len(v.Listed) > 0 || !v.Received() || seen[v] {
 				continue
 			}
 			if seen[v] = true; v.Pushed() {
@@ -140,8 +153,8 @@ func changeDelay(in Input, i *Impact) doubt {
 	if !why.exists() && in.record(true).AcknowledgedWrites()+persistent.AcknowledgedWrites() == 0 {
 		return doubtf(CauseNothingToJudge, "no write was acknowledged")
 	}
-	for _, l := range in.followed().Lapses {
-		if l.Flaw.Class() == facts.FlawLost || l.Flaw != facts.FlawDead && l.Span.From == l.Since {
+	for _, l := range slices.Concat(in.followed().Lapses, in.followed().Outdated) {
+		if l.Flaw.Class() == facts.FlawLost || l.Flaw != facts.FlawDead && l.Pending {
 			i.raiseTo(l, l.Span.From, "did not show an acknowledged write of")
 		}
 	}

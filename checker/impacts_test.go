@@ -48,6 +48,13 @@ func TestImpacts(t *testing.T) {
 	connected := dies()
 	connected.in.Run.Protocol = string(model.GRPC)
 	both := func() *sketch { return ephemeralSketch(100).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1) }
+	patient := both()
+	patient.in.Bounds.Sync = time.Minute
+	rare := both().observes("n1", 2, 20, a, b).observes("n1", 90, 91, a, b)
+	rare.in.Run.Details = []byte(`{"load": {"observe_interval_ns": 10000000000}}`)
+	for t := 30.0; t < 90; t += 10 {
+		rare.observes("n1", t, t+0.1, a)
+	}
 	writing := func(failing func(t float64) bool) *sketch {
 		s := persistentSketch()
 		for t := 1.0; t < 50; t++ {
@@ -96,6 +103,25 @@ func TestImpacts(t *testing.T) {
 			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).allObserve(2, 50, a, b).allObserve(50, 100, a),
 			map[Property]string{"dead_listed": "30.9 s"},
 		},
+		"a deregistration that succeeds when it is repeated": {
+			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).deregisters("e2", b, 29, 29.1).
+				allObserve(2, 37, a, b).allObserve(37, 100, a),
+			map[Property]string{"dead_listed": "17.9 s", "dead_healthy": "17.9 s"},
+		},
+		"a bound excuses nothing": {
+			patient.allObserve(0.5, 21).allObserve(21, 100, a, b), map[Property]string{"live_missing": "19.9 s"},
+		},
+		"rare lists": {rare, map[Property]string{"live_missing": "60.0 s"}},
+		"a subscriber keeps old metadata": {
+			both().registers("e1", instance(1, "2"), 10, 10.1).receives("s1", 2, a, b).
+				receives("s1", 18.1, instance(1, "2"), b),
+			map[Property]string{"change_delay": "8.0 s"},
+		},
+		"a node lacks a registration after a gap": {
+			ephemeralSketch(100).registers("e1", a, 10, 10.1).observes("n1", 2, 5).observes("n1", 40, 60).
+				observes("n1", 60, 100, a),
+			map[Property]string{"change_delay": "20.0 s"},
+		},
 		"nobody leaves": {
 			both().allObserve(2, 100, a, b),
 			map[Property]string{"dead_listed": none, "live_missing": "0 s", "empty_lists": none, "elections": none},
@@ -133,7 +159,14 @@ func TestImpacts(t *testing.T) {
 		},
 		"writes that end before the fault": {
 			writing(func(float64) bool { return false }).fault(run.KindKill, 60, 0),
-			map[Property]string{"write_outage": none},
+			map[Property]string{"write_outage": "at least 0 s"},
+		},
+		"a paused leader that leads on": {
+			led().fault(run.KindPause, 20, 50), map[Property]string{"elections": "0", "leaderless": "30.0 s"},
+		},
+		"a paused leader that is deposed when it resumes": {
+			led().fault(run.KindPause, 20, 50).becomes(50.5, "n1", "follower").becomes(52, "n2", "leader"),
+			map[Property]string{"elections": "1", "leaderless": "32.0 s"},
 		},
 		"one leader": {led(), map[Property]string{"elections": "0", "leaderless": "0 s"}},
 		"a second election before the clients begin": {

@@ -70,7 +70,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 				verdict.undecided(CauseUnsupported, "unknown property; this build supports %v", Properties))
 		}
 	}
-	return append(verdicts, judgeObjectives(in)...)
+	return append(verdicts, judgeObjectives(ctx, in)...)
 }
 
 // inSingleLines escapes the newlines that servers have put into the addresses, metadata and errors that a verdict

@@ -23,7 +23,7 @@ func (in Input) followed() *facts.Lists {
 	}
 	followEphemeral(all, in)
 	followPersistent(all, in)
-	for _, lapses := range [][]facts.Lapse{all.Lapses, all.Overdue, all.DeadHealthy} {
+	for _, lapses := range [][]facts.Lapse{all.Lapses, all.Overdue, all.DeadHealthy, all.Outdated} {
 		slices.SortFunc(lapses, func(a, b facts.Lapse) int {
 			return cmp.Or(cmp.Compare(a.Span.From, b.Span.From), facts.CompareIDs(a.ID, b.ID),
 				strings.Compare(a.Holder, b.Holder), cmp.Compare(a.Flaw, b.Flaw), cmp.Compare(a.Span.To, b.Span.To))
@@ -57,7 +57,7 @@ func followEphemeral(all *facts.Lists, in Input) {
 	end, g := endOf(in), groupsOf(in)
 	actions, ids := in.record(true).ByInstance()
 	offs, absent, heartbeats := deregistrationAttempts(in), clientAbsences(in, end), heartbeatAttempts(in)
-	holders := holdersOf(all.Held, end, in.Bounds)
+	holders := holdersOf(in, all.Held)
 	for _, id := range ids {
 		own := actions[id]
 		first := slices.IndexFunc(own, func(a action) bool { return a.Call == model.Register })
@@ -82,7 +82,13 @@ func followEphemeral(all *facts.Lists, in Input) {
 		if len(holders[id.Service]) > 0 {
 			all.Deaths, all.Deregistrations = all.Deaths+len(exact.dead), all.Deregistrations+len(exact.gone)
 		}
+		versions := versionsOf(own)
 		for _, h := range holders[id.Service] {
+			if len(versions) > 1 {
+				for l, before := range h.follow(id, versions.rule(id)) {
+					all.Outdated = append(all.Outdated, h.fitted(l, before, versions.periodOf(id)))
+				}
+			}
 			h.addLapses(all, id, exact.rule(id), late.rule(id), exact.periodOf)
 			if len(exact.dead)+len(exact.gone) > 0 {
 				h.addDeadHealthy(all, id, joined(slices.Concat(exact.dead, exact.gone)), exact.dead)
@@ -97,7 +103,7 @@ func followEphemeral(all *facts.Lists, in Input) {
 }
 
 func followPersistent(all *facts.Lists, in Input) {
-	holders := holdersOf(heldLists(in, in.record(false).Views), endOf(in), in.Bounds)
+	holders := holdersOf(in, heldLists(in, in.record(false).Views))
 	for service, ledgers := range ledgersOf(in.record(false).ByInstance()) {
 		for _, l := range ledgers.all {
 			for _, h := range holders[service] {
@@ -174,10 +180,11 @@ type holder struct {
 	longGap, end time.Duration
 }
 
-// holdersOf returns the holders of each service, in any order. Their longGap is Bounds.Sync, or twice the median
-// interval if lists are rare.
-func holdersOf(held map[model.Service]map[string][]*view, end time.Duration, b Bounds) map[model.Service][]holder {
-	all := map[model.Service][]holder{}
+// holdersOf returns the holders of each service, in any order. Their longGap is Bounds.Sync, or twice the observers'
+// interval or the median one if lists are rare.
+func holdersOf(in Input, held map[model.Service]map[string][]*view) map[model.Service][]holder {
+	all, end := map[model.Service][]holder{}, endOf(in)
+	least := max(in.Bounds.Sync, 2*groupsOf(in).load.ObserveInterval)
 	for service, holders := range held {
 		for name, lists := range holders {
 			gaps := []time.Duration{0}
@@ -185,7 +192,7 @@ func holdersOf(held map[model.Service]map[string][]*view, end time.Duration, b B
 				gaps = append(gaps, lists[i].Answered-lists[i-1].Answered)
 			}
 			slices.Sort(gaps)
-			all[service] = append(all[service], holder{name, lists, max(b.Sync, 2*percentile(gaps, 50)), end})
+			all[service] = append(all[service], holder{name, lists, max(least, 2*percentile(gaps, 50)), end})
 		}
 	}
 	return all
@@ -227,7 +234,7 @@ func (h holder) addDeadHealthy(all *facts.Lists, id instanceID, periods, dead []
 	for l, before := range h.follow(id, healthy) {
 		l = h.fitted(l, before, func(v *view) span { return v.During().Among(periods)[0] })
 		if !facts.Within(dead, l.Since, l.Since) {
-			l.Flaw, l.Late = facts.FlawLingering, l.Span.Length() > h.longGap
+			l.Flaw = facts.FlawLingering
 		}
 		all.DeadHealthy = append(all.DeadHealthy, l)
 	}
@@ -268,7 +275,8 @@ func (h holder) addDuplicates(all *facts.Lists, service model.Service) {
 // long before. It ends the lapse where its last list ceases to be wrong.
 func (h holder) fitted(l facts.Lapse, before *view, periodOf func(*view) span) facts.Lapse {
 	l.Since = periodOf(l.Lists[0]).From
-	if before != nil && before.Asked < l.Since && l.Span.From-before.Answered <= h.longGap {
+	l.Pending = before == nil || before.Asked < l.Since
+	if before != nil && l.Pending && l.Span.From-before.Answered <= h.longGap {
 		l.Span.From = l.Since
 	}
 	if until := periodOf(l.Lists[len(l.Lists)-1]).To; until < h.end {

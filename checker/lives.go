@@ -44,6 +44,56 @@ func (l life) periodOf(v *view) span {
 	return v.During()
 }
 
+// versions are the registrations and changes of an ephemeral instance, in the order of their invocation.
+type versions []action
+
+// versionsOf omits what follows a registration after a change. An operator's change may override later registrations,
+// so their effect on a list is not known.
+func versionsOf(actions []action) (all versions) {
+	changed := false
+	for _, a := range actions {
+		if changed && a.Call == model.Register {
+			return append(all, action{Invoked: a.Invoked}) // it is never acknowledged, and so allows any values
+		}
+		if a.Call == model.Register || a.Call == model.Update {
+			all, changed = append(all, a), a.Call == model.Update
+		}
+	}
+	return all
+}
+
+// replaced returns when a later write was acknowledged than the last one with a listed instance's values. It returns
+// never if none was, or if the list may show any write.
+func (all versions) replaced(listed *model.Instance, v *view) time.Duration {
+	sent := all[:facts.Sent(all, v.Answered)]
+	for i := len(sent) - 1; listed != nil && i >= 0 && sent[i].Call != ""; i-- {
+		if w := &sent[i]; w.Instance.Weight == listed.Weight && sameMetadata(w.Instance.Metadata, listed.Metadata) {
+			for _, later := range sent[i+1:] {
+				if later.Acknowledged() && later.Invoked >= w.Effective() {
+					return later.Returned
+				}
+			}
+			break
+		}
+	}
+	return never
+}
+
+// rule finds the lists that show an instance with values that an acknowledged write has replaced.
+func (all versions) rule(id instanceID) flawRule {
+	find := finder(id.Key)
+	return func(v *view) facts.Flaw {
+		if all.replaced(find(v), v) < v.Asked {
+			return facts.FlawOutdated
+		}
+		return facts.FlawNone
+	}
+}
+
+func (all versions) periodOf(id instanceID) func(*view) span {
+	return func(v *view) span { return span{From: all.replaced(finder(id.Key)(v), v), To: never} }
+}
+
 // heartbeatAttempts returns when clients sent the heartbeats of each instance, in order. Failed ones count too.
 func heartbeatAttempts(in Input) map[instanceID][]time.Duration {
 	attempts := map[instanceID][]time.Duration{}
@@ -162,10 +212,11 @@ func expiredPeriods(actions []action, absent []span, bounds Bounds) (gone []span
 func deadPeriods(actions []action, absent, offs []span, heartbeats []time.Duration, gone []span, end time.Duration,
 ) (dead []span) {
 	for _, s := range absent {
-		last := lastSign(actions, s.To-1)
-		if last == nil || last.Invoked > s.From || facts.Within(gone, s.From, s.From) {
+		last := lastSign(actions, s.From)
+		if last == nil || facts.Within(gone, s.From, s.From) {
 			continue
 		}
+		s.To = min(s.To, nextSign(actions, s.From))
 		if sent, _ := slices.BinarySearch(heartbeats, s.From+1); sent > 0 {
 			s.From = max(heartbeats[sent-1], last.Invoked)
 		}
@@ -175,13 +226,19 @@ func deadPeriods(actions []action, absent, offs []span, heartbeats []time.Durati
 		if facts.Within(gone, off.To, off.To) || lastSign(actions, off.From) == nil {
 			continue
 		}
-		left, later := span{From: off.To, To: end}, actions[facts.Sent(actions, off.From):]
-		if next := slices.IndexFunc(later, facts.SignOfLife); next >= 0 {
-			left.To = later[next].Invoked
-		}
-		dead = append(dead, left.Without(gone)...)
+		dead = append(dead, span{From: off.To, To: min(end, nextSign(actions, off.From))}.Without(gone)...)
 	}
 	return joined(dead)
+}
+
+// nextSign returns when the first sign of life of an instance was sent after a moment, or never.
+func nextSign(actions []action, after time.Duration) time.Duration {
+	for _, a := range actions[facts.Sent(actions, after):] {
+		if facts.SignOfLife(a) {
+			return a.Invoked
+		}
+	}
+	return never
 }
 
 // heardAgain returns when the registry first answered a sign of life of an instance after a moment; far in the future

@@ -1,6 +1,8 @@
 package checker
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"reflect"
 	"slices"
@@ -73,10 +75,13 @@ type Objective struct {
 }
 
 // judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.
-func judgeObjectives(in Input) (verdicts []Verdict) {
+func judgeObjectives(ctx context.Context, in Input) (verdicts []Verdict) {
 	for _, kind := range impactKinds {
 		if limit, set := in.Objectives.Limit(kind.name); set {
-			verdicts = append(verdicts, kind.judge(in, limit).inSingleLines())
+			check := func(context.Context, Input) Verdict { return kind.judge(in, limit) }
+			v := checkSafely(ctx, judge{kind.name, check}, in)
+			v.Expected, v.Objective = Holds, cmp.Or(v.Objective, &Objective{Limit: limit, Unit: kind.unit})
+			verdicts = append(verdicts, v.inSingleLines())
 		}
 	}
 	return verdicts
@@ -88,7 +93,7 @@ func (k impactKind) judge(in Input, limit float64) Verdict {
 		bound = words.Bound(fromMilliseconds(limit))
 	}
 	v := Verdict{
-		Property: k.name, Expected: Holds, Objective: &Objective{Limit: limit, Unit: k.unit},
+		Property: k.name, Objective: &Objective{Limit: limit, Unit: k.unit},
 		Guarantee: fmt.Sprintf("%s is at most %s. Nothing excuses a higher value.", words.Capitalized(k.meaning), bound),
 	}
 	impact, why := k.of(in)
@@ -109,7 +114,8 @@ func (k impactKind) judge(in Input, limit float64) Verdict {
 	case in.Run.Interrupted != "":
 		return v.undecided(CauseInterrupted, "the run was interrupted; until then, %s", measured)
 	case impact.AtLeast && slices.Contains([]Property{"write_outage", "read_outage"}, k.name):
-		return v.undecided(CauseLoadStopped, "%s; to decide it, raise load.stop and lasts", measured)
+		return v.undecided(CauseLoadStopped, "%s; to decide it, make clients call through each fault and its "+
+			"recovery, with load.operations_per_second, load.stop and lasts", measured)
 	case impact.AtLeast:
 		return v.undecided(CauseTooShort, "%s; to decide it, raise lasts", measured)
 	}

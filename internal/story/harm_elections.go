@@ -13,6 +13,9 @@ import (
 func electionHarms(in Input) []harm {
 	var forced, others []harm
 	for _, v := range in.Vacancies {
+		if v.Resumed { // the fault's own sentence says it all
+			continue
+		}
 		c := claim.Leaderless{Vacancy: v}
 		if !v.Forced {
 			c.Returned, c.ReturnedAt = returnedBefore(in, v)

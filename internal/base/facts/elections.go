@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -17,6 +16,8 @@ type Vacancy struct {
 	// Forced is set if a fault had stopped the old leader, or had cut it off from the majority. Span then begins with
 	// that fault.
 	Forced bool
+	// Resumed is set if the leader was paused and then led on, without an election. New is then Old.
+	Resumed bool
 }
 
 // Vacancies returns the vacancies that the nodes' events and the faults show, in order. The time before the first
@@ -26,12 +27,18 @@ func Vacancies(events []run.NodeEvent, plan run.Plan, members []string) (all []V
 	finish := func(successor string, elected time.Duration) {
 		v := Vacancy{Old: leader, New: successor, Span: Span{min(term.To, elected), elected}}
 		for _, s := range plan.Strikes {
-			// A fault that ended before the leadership did was not its cause, unless it ended the program.
-			lasts := NeedsBoot(s.Kind) || s.Kind == run.KindRestart ||
-				cmp.Or(s.Until, Never) >= v.Span.From && (v.Span.From != Never || s.Kind.Fault().Stops)
-			if s.Bit && term.From <= s.At && s.At <= v.Span.From && lasts && disables(s, leader, members) {
+			if !s.Bit || s.At < term.From || s.At > v.Span.From || !disables(s, leader, members) {
+				continue
+			}
+			// A fault that ended well before the leadership did was not its cause, unless it ended the program.
+			stops := s.Kind.Fault().Stops
+			if NeedsBoot(s.Kind) || s.Kind == run.KindRestart || s.Until == 0 && stops ||
+				v.Span.From != Never && (s.Until == 0 || s.Until+LongOutage >= v.Span.From) {
 				v.Span.From, v.Forced = s.At, true
 				break
+			}
+			if stops {
+				all = append(all, Vacancy{leader, leader, Span{s.At, s.Until}, true, true})
 			}
 		}
 		if leader != "" && v.Span.From != Never {

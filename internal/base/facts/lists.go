@@ -48,6 +48,8 @@ type Lapse struct {
 	// Since is when the first list's state became wrong: the acknowledgement of a write, or a dead client's last sign
 	// of life. It is before Span.From if the holder had a correct list in between, or none at all.
 	Since time.Duration
+	// Pending is set if the holder had no list between Since and the lapse, so that it had never shown the change.
+	Pending bool
 	// Late is set if the flaw outlasted the time that the registry may take to follow a write or a death.
 	Late bool
 	// ToTheEnd is set if the holder's last list, at the end of the run, was still flawed.
@@ -62,6 +64,8 @@ type Lists struct {
 	Lapses, Overdue []Lapse
 	// DeadHealthy are the periods in which an instance with a dead client or server was listed as healthy.
 	DeadHealthy []Lapse
+	// Outdated are the periods in which an ephemeral instance was listed with the values of an earlier write.
+	Outdated []Lapse
 	// Deaths and Deregistrations count those of the ephemeral instances in listed services, and ServersDown the outages
 	// of the servers of persistent ones.
 	Deaths, Deregistrations, ServersDown int
