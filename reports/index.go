@@ -220,7 +220,8 @@ func showFailures(failures []Failure, linkOf func(Result) string) (all []shownFa
 		one := shownFailure{Runs: f.Runs, Says: f.String(), Command: f.Shortest[0].Run.Run.Replay}
 		for _, seen := range f.Shortest {
 			r := seen.Run
-			one.Shortest = append(one.Shortest, runLink{r.Run.Varied.Title(r.Run.Scenario) + " seed " + r.Seed(), linkOf(r)})
+			name := r.Run.Varied.Title(r.Run.Scenario) + " seed " + r.Seed()
+			one.Shortest = append(one.Shortest, runLink{name, linkOf(r)})
 		}
 		all = append(all, one)
 	}

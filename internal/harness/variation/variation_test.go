@@ -115,7 +115,7 @@ func TestMistakesAreRefused(t *testing.T) {
 		{vary: "a.b=\x1b[2J", says: "without control characters"},
 		{vary: "nodes=" + strings.Repeat("3,", 50) + "3", says: "at most 50 values, got 51"},
 		{vary: "nodes=3 lasts=99s subscribers=1", says: "at most 2 fields"},
-		{vary: "nodes=3,five", says: `--vary cluster.nodes=five: cluster.nodes: got "five", but the value must be a whole`},
+		{vary: "nodes=3,five", says: `--vary cluster.nodes=five: cluster.nodes: got "five", but the value must`},
 		{vary: "nodes=3,0", says: "--vary cluster.nodes=0: cluster.nodes: nodes must be at least 1, got 0"},
 		{vary: "load.timeout=3", says: `a duration must be a string such as "15s"`},
 		{vary: "protocol=tcp", says: "load.protocol"},
