@@ -19,7 +19,7 @@ type study struct {
 	fields []string
 	// combinations are sorted by their values.
 	combinations []combination
-	objectives []checker.Property
+	objectives   []checker.Property
 }
 
 // combination holds the runs that have the same values, sorted by seed.
