@@ -65,8 +65,8 @@ type impactKind struct {
 
 // impactKinds are in the order in which reports show them.
 var impactKinds = []impactKind{
-	{"dead_listed", unitTime, "the longest time for which a node or subscriber listed an ephemeral instance after its " +
-		"client's last sign of life, or after its deregistration", deadListed},
+	{"dead_listed", unitTime, "the longest time for which a node or subscriber listed an ephemeral instance after " +
+		"its client's last sign of life, or after its deregistration", deadListed},
 	{"dead_healthy", unitTime, "the longest time for which a dead or deregistered instance was listed as healthy, so " +
 		"that consumers could call it", deadHealthy},
 	{"live_missing", unitTime, "the longest time for which a node or subscriber lacked a live ephemeral instance",

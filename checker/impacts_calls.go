@@ -13,7 +13,8 @@ import (
 
 // This file measures the impacts that the clients' calls show.
 
-// callsByKind returns the clients' calls of some kinds, by kind. It omits those that had just been sent when the run ended.
+// callsByKind returns the clients' calls of some kinds, by kind. It omits those that had just been sent when the run
+// ended.
 func callsByKind(in Input, calls []*model.Operation, kinds []Kind) map[Kind][]*model.Operation {
 	end, of := endOf(in), map[Kind][]*model.Operation{}
 	for _, o := range calls {

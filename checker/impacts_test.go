@@ -80,7 +80,8 @@ func TestImpacts(t *testing.T) {
 			connected.allObserve(2, 48, a, b).allObserve(48, 100, a), map[Property]string{"dead_listed": "28.0 s"},
 		},
 		"a refused heartbeat is a sign of life": {
-			dies().writes("e2", model.Heartbeat, b, 19, 19.1, model.Fail).allObserve(2, 48, a, b).allObserve(48, 100, a),
+			dies().writes("e2", model.Heartbeat, b, 19, 19.1, model.Fail).
+				allObserve(2, 48, a, b).allObserve(48, 100, a),
 			map[Property]string{"dead_listed": "29.0 s", "failed_heartbeats": "1", "failed_calls": "1"},
 		},
 		"a subscriber keeps a dead instance": {
@@ -100,7 +101,8 @@ func TestImpacts(t *testing.T) {
 			map[Property]string{"dead_listed": "2.9 s", "change_delay": "2.9 s"},
 		},
 		"a failed deregistration ends the heartbeats": {
-			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).allObserve(2, 50, a, b).allObserve(50, 100, a),
+			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).
+				allObserve(2, 50, a, b).allObserve(50, 100, a),
 			map[Property]string{"dead_listed": "30.9 s"},
 		},
 		"a deregistration that succeeds when it is repeated": {
@@ -231,7 +233,8 @@ func TestImpactsOfScriptedRegistries(t *testing.T) {
 					s.observes(holder, t, t+poll, listAt(t)...)
 				}
 			}
-			for name, length := range map[string]float64{"dead_listed": removed - lastHeartbeat, "live_missing": found - lost} {
+			lengths := map[string]float64{"dead_listed": removed - lastHeartbeat, "live_missing": found - lost}
+			for name, length := range lengths {
 				want[name+holder[:1]] = max(want[name+holder[:1]], 1000*length)
 			}
 		}
@@ -261,7 +264,7 @@ func TestObjectives(t *testing.T) {
 		want   Outcome
 		says   string
 	}{
-		"met":            {listedUntil(48), 60, Holds, "dead_listed: met (31.0 s, for a limit of 60 s: n1 listed the dead"},
+		"met":            {listedUntil(48), 60, Holds, "dead_listed: met (31.0 s, for a limit of 60 s: n1 listed"},
 		"met exactly":    {listedUntil(48), 31.01, Holds, "for a limit of 31.01 s"},
 		"missed":         {listedUntil(48), 30, Violated, "dead_listed: missed (31.0 s, for a limit of 30 s"},
 		"barely missed":  {listedUntil(48), 31, Violated, "31.01 s, for a limit of 31 s"},

@@ -94,7 +94,8 @@ func (k impactKind) judge(in Input, limit float64) Verdict {
 	}
 	v := Verdict{
 		Property: k.name, Objective: &Objective{Limit: limit, Unit: k.unit},
-		Guarantee: fmt.Sprintf("%s is at most %s. Nothing excuses a higher value.", words.Capitalized(k.meaning), bound),
+		Guarantee: fmt.Sprintf("%s is at most %s. Nothing excuses a higher value.",
+			words.Capitalized(k.meaning), bound),
 	}
 	impact, why := k.of(in)
 	if why.exists() {
@@ -121,7 +122,8 @@ func (k impactKind) judge(in Input, limit float64) Verdict {
 	}
 	v = withSkipped(in.Plan, v.holds("%s", measured))
 	if lists := in.followed(); strings.HasPrefix(string(k.name), "dead_") && lists.Deaths+lists.ServersDown == 0 {
-		return v.without(doubtf(CauseNothingToJudge, "no client died, so only deregistrations count; see load.silences"))
+		return v.without(doubtf(CauseNothingToJudge,
+			"no client died, so only deregistrations count; see load.silences"))
 	}
 	return v
 }

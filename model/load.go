@@ -143,8 +143,8 @@ type Silence struct {
 	From time.Duration `json:"from_ns"`
 	// For is how long it lasts. 0: to the end of the run.
 	For time.Duration `json:"for_ns,omitempty"`
-	// HangUp closes the client's gRPC connection, as when its process is killed. Otherwise the connection stays open, as
-	// when its machine loses power. It needs a For of 0.
+	// HangUp closes the client's gRPC connection, as when its process is killed. Otherwise the connection stays open,
+	// as when its machine loses power. It needs a For of 0.
 	HangUp bool `json:"hang_up,omitempty"`
 }
 
@@ -290,7 +290,8 @@ func (l Load) validatePauses() (wrong fieldErrors) {
 	var silences, outages []pause
 	for i, s := range l.Silences {
 		if s.HangUp && s.For != 0 {
-			wrong.add(fmt.Sprintf("silences[%d].for", i), "a client that hangs up does not return; remove for or hang_up")
+			wrong.add(fmt.Sprintf("silences[%d].for", i),
+				"a client that hangs up does not return; remove for or hang_up")
 		}
 		silences = append(silences, pause{fmt.Sprintf("silences[%d]", i), s.Client, s.From, s.For})
 	}

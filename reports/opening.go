@@ -59,8 +59,8 @@ func headline(r Result) (text, mood string) {
 	})
 	properties, objectives = splitObjectives(holding)
 	hold := words.Plural(len(properties), "property holds", "properties hold")
-	if met := words.Plural(len(objectives), "objective is met", "objectives are met"); len(objectives) == len(holding) &&
-		len(holding) > 0 {
+	met := words.Plural(len(objectives), "objective is met", "objectives are met")
+	if len(objectives) > 0 && len(properties) == 0 {
 		hold = met
 	} else if len(objectives) > 0 {
 		hold = met + ", and " + hold

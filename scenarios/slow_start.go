@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/facts"
 	"muster/model/run"
 )
 
@@ -31,7 +32,7 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 		case s.Skipped != "":
 		case s.Kind.Lasts() && s.Until == 0 && !slices.Contains(undone, i+1):
 			return nil
-		case boots(s.Kind):
+		case boots(s.Kind) && facts.HitsNode(e.run, s):
 			ready = cmp.Or(s.Began, s.At) + nacosRestart
 		}
 	}

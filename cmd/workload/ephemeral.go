@@ -225,7 +225,7 @@ func (c *ephemeralClient) leave(ctx context.Context) {
 	if c.wanted {
 		c.unknown = 0 // the open write is a register, which a deregister does not repeat
 	}
-	for c.deregister(ctx); c.going && c.until(ctx, time.Now().Add(retryDelay)); {
+	for c.deregister(ctx); c.going && c.until(ctx, c.retryAt(retryDelay)); {
 		c.deregister(ctx)
 	}
 }

@@ -57,7 +57,7 @@ var exceptions = []exception{
 		reason: "released fields of a scenario have the checker's types, but only package runner judges a run",
 		calls: []string{
 			"Conditions", "DefaultBounds", "Properties", "Tolerance", "RecordTolerances", "SystemTolerances",
-			"NewInput", "ReadInput",
+			"ImpactNames", "NewInput", "ReadInput",
 		},
 	},
 }

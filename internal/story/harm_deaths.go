@@ -15,7 +15,9 @@ import (
 
 // deathHarms describes for how long the instances of dead clients stayed listed, and which clients fell silent.
 func deathHarms(in Input, violations []verdict.Evidence) []harm {
-	dead := slices.DeleteFunc(slices.Clone(in.Lists.Lapses), func(l facts.Lapse) bool { return l.Flaw != facts.FlawDead })
+	dead := slices.DeleteFunc(slices.Clone(in.Lists.Lapses), func(l facts.Lapse) bool {
+		return l.Flaw != facts.FlawDead
+	})
 	var harms []harm
 	// The last heartbeats of clients that die together are up to an interval apart.
 	together := max(in.Bounds.Sync, in.HeartbeatInterval)
@@ -84,7 +86,8 @@ func silences(in Input) (harms []harm) {
 		}
 		shown := fmt.Sprintf("%s in the history, the first at %s",
 			words.Counted(len(e.parts), "silence"), words.Seconds(e.span.From))
-		h := newHarm(unranked, e.span, stating(claim.FellSilent{During: e.span, Clients: words.SortedNames(clients)}, shown))
+		fell := claim.FellSilent{During: e.span, Clients: words.SortedNames(clients)}
+		h := newHarm(unranked, e.span, stating(fell, shown))
 		h.weight = time.Duration(len(clients))
 		harms = append(harms, h)
 	}
