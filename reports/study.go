@@ -2,6 +2,7 @@ package reports
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"maps"
 	"slices"
 	"strconv"
@@ -28,13 +29,22 @@ type combination struct {
 	results []Result
 }
 
+// studyOf identifies the study of a varied run. Runs of different programs must not share a table.
+func studyOf(r Result) string {
+	programs := sha256.New()
+	for _, guest := range r.Run.Guests {
+		programs.Write([]byte(guest.SHA256))
+	}
+	return fmt.Sprintf("%s-%.3x", r.Run.Varied.Study, programs.Sum(nil))
+}
+
 // studies sorts results into studies.
 func studies(results []Result) (all []study) {
 	byStudy := map[string][]Result{}
 	for _, r := range results {
 		name := "" // the fields are part of it, so that even a damaged run.json gives no row without a value
 		for _, value := range r.Run.Varied.Values {
-			name += strconv.Quote(r.Run.Varied.Study + value.Field)
+			name += strconv.Quote(studyOf(r) + value.Field)
 		}
 		byStudy[name] = append(byStudy[name], r)
 	}

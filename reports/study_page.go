@@ -44,17 +44,17 @@ func showStudies(results []Result, linkOf func(Result) string) (shown []shownStu
 	written := map[string]time.Time{}
 	for _, r := range results {
 		if info, err := os.Stat(r.Folder.Path(run.RunFile)); err == nil && r.Run.Varied.Study != "" &&
-			info.ModTime().After(written[r.Run.Varied.Study]) {
-			written[r.Run.Varied.Study] = info.ModTime()
+			info.ModTime().After(written[studyOf(r)]) {
+			written[studyOf(r)] = info.ModTime()
 		}
 	}
 	slices.SortStableFunc(all, func(a, b study) int {
-		return written[b.combinations[0].Study].Compare(written[a.combinations[0].Study])
+		return written[studyOf(b.combinations[0].results[0])].Compare(written[studyOf(a.combinations[0].results[0])])
 	})
 	for _, s := range all {
 		one := s.show(linkOf)
 		if slices.ContainsFunc(shown, func(other shownStudy) bool { return other.Heading == one.Heading }) {
-			one.Heading += " (earlier runs, with another file or other flags)"
+			one.Heading += " (earlier runs, with another file, build or flag)"
 		}
 		shown = append(shown, one)
 	}
@@ -140,7 +140,7 @@ func (s study) picture(name checker.Property) (_ plots.Picture, drawn bool) {
 		curve := &response.Curves[at]
 		curve.Name, curve.Readings = c.Values[len(c.Values)-1].Text, append(curve.Readings, reading)
 	}
-	file := anchor(fmt.Sprintf("what-if-%s-%s", s.combinations[0].Study, name))
+	file := anchor(fmt.Sprintf("what-if-%s-%s", studyOf(s.combinations[0].results[0]), name))
 	picture := response.Picture(file, fmt.Sprintf("%s by %s", name, response.Field))
 	picture.Caption = words.Capitalized(checker.ImpactMeaning(name)) + ". " + picture.Caption
 	return picture, true

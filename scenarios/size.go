@@ -46,6 +46,15 @@ const (
 	maxMemory, maxHistory = 16 * gib, 4 * gib
 )
 
+// CheckSize returns an error if a valid scenario exceeds a bound on the size of a run. [ReadFile] checks that too, but
+// a system's settings may lengthen the run afterwards.
+func (s Scenario) CheckSize() error {
+	if wrong := s.sizeProblems(); len(wrong) > 0 {
+		return fmt.Errorf("%s: %w", wrong[0].field, wrong[0].err)
+	}
+	return nil
+}
+
 // sizeProblems returns the first bound on size that a valid scenario exceeds. It blames the largest source.
 func (s Scenario) sizeProblems() []problem {
 	r := size.Run{Load: s.Load, Nodes: s.Cluster.Nodes, Lasts: s.Lasts, Retrying: s.retrying()}

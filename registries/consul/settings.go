@@ -44,6 +44,9 @@ var known = manual.Manual{
 // assignment matches a number or a duration in a fragment of HCL.
 var assignment = regexp.MustCompile(`(\w+)"?\s*[=:]\s*"?(\d[\w.]*)`)
 
+// wanBlock matches the block gossip_wan, whose keys have the same names as those of gossip_lan.
+var wanBlock = regexp.MustCompile(`gossip_wan"?\s*[=:]?\s*\{[^}]*\}`)
+
 // Assess implements registries.Tunable. Raft's timeouts are the multiplier in seconds. A follower notices a lost leader
 // within three of them, and each of two rounds of an election takes up to two. Gossip declares a member dead after a
 // probe and at most six times suspicion_mult intervals.
@@ -56,7 +59,8 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 		maps.Copy(usable.Ignored, known.Ignored)
 	}
 	r := usable.Read(tuning)
-	for _, found := range slices.Backward(assignment.FindAllStringSubmatch(strings.Join(tuning.Arguments, " "), -1)) {
+	arguments := wanBlock.ReplaceAllString(strings.Join(tuning.Arguments, " "), "")
+	for _, found := range slices.Backward(assignment.FindAllStringSubmatch(arguments, -1)) {
 		if name := known.Folded(found[1]); r.Values[name] == "" {
 			r.Values[name] = found[2]
 		}
@@ -77,7 +81,7 @@ func (r Registry) TunedCommand(
 ) (registries.Command, error) {
 	command, err := r.Command(fetched, members, self, data)
 	fragments := known.Each(tuning, func(name, value string) string {
-		if !literal.MatchString(value) {
+		if !literal.MatchString(value) && !manual.Bracketed(value) {
 			value = strconv.Quote(value)
 		}
 		return "-hcl=" + strings.ReplaceAll(name, ".", " { ") + " = " + value +
@@ -87,5 +91,5 @@ func (r Registry) TunedCommand(
 	return command, err
 }
 
-// literal matches the values that HCL takes without quotes.
-var literal = regexp.MustCompile(`^(true|false|-?\d+(\.\d+)?|\[.*\]|\{.*\})$`)
+// literal matches the scalars that HCL takes without quotes.
+var literal = regexp.MustCompile(`^(true|false|-?\d+(\.\d+)?)$`)

@@ -40,7 +40,7 @@ func (r Registry) configuration(tuning registries.Tuning) string {
 	}
 	values := map[string]string{}
 	for name, value := range tuning.Settings {
-		if !literal.MatchString(value) {
+		if !literal.MatchString(value) && !manual.Bracketed(value) {
 			value = strconv.Quote(value)
 		}
 		values[known.Folded(name)] = value
@@ -65,5 +65,5 @@ func block(values map[string]string, prefix string) (text string) {
 	return text
 }
 
-// literal matches the values that the file takes without quotes. 2m would be two million, so a duration needs them.
-var literal = regexp.MustCompile(`^(true|false|-?\d+([KMGT]i?B?|[kmgt]i?b)?|\[.*\]|\{.*\})$`)
+// literal matches the scalars that the file takes without quotes. 2m would be two million, so a duration needs them.
+var literal = regexp.MustCompile(`^(true|false|-?\d+([KMGT]i?B?|[kmgt]i?b)?)$`)

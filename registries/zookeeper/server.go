@@ -95,7 +95,7 @@ func (Registry) TunedCommand(
 		if strings.HasPrefix(line, "jute.") {
 			more = append(more, "-D"+line)
 		} else {
-			text.WriteString(line + "\n")
+			text.WriteString(strings.ReplaceAll(line, `\`, `\\`) + "\n") // Java's format for properties
 		}
 	}
 	file := filepath.Join(data, "zoo.cfg")

@@ -39,7 +39,8 @@ func (s *Stage) failedToStart(ctx context.Context, cluster scenarios.Cluster, p 
 	switch l, shared := s.host.(*loopback); {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case (s.options.Node == "" || flag == "") && cluster.Tuned() && !p.running():
+	case !p.running() && flag == "" && len(cluster.Settings) > 0,
+		!p.running() && flag != "" && s.options.Node == "" && cluster.Tuned():
 		return postmortem.RefusedSettings(p.name, cluster.NodeArguments(), p.firstLines())
 	case s.options.Node == "" || flag == "":
 		s.news.release()

@@ -181,6 +181,10 @@ func (s Spec) Adapt(scenario scenarios.Scenario) (_ scenarios.Scenario, removed 
 		return scenario, nil, err
 	}
 	removed = append(removed, ignored...)
+	if err := scenario.CheckSize(); err != nil && scenario.File != "" {
+		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
+			scenario.File, err)
+	}
 	if (s.ThirdParty() || scenario.Cluster.AsNacos) && scenario.File == "" {
 		// The catalog expects these violations of muster's node. Another system is free to do better.
 		scenario.Expect = maps.Clone(scenario.Expect)

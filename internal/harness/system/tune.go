@@ -73,13 +73,24 @@ func (s Spec) tune(
 		effect.Lease = cmp.Or(effect.Lease, load.Lease)
 	}
 	scenario = scenario.WithBounds(boundsWith(scenario, effect, written))
+	if !keeps || expectsRemovals(scenario) {
+		return scenario, omitted, nil
+	}
+	omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the removal of silent instances",
+		Why: name + " may keep them with these settings; the figure dead_listed says for how long"})
 	switch bounds := &scenario.Bounds; {
-	case keeps && own:
+	case own:
 		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
-	case keeps:
+	default:
 		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, scenario.Lasts)
 	}
 	return scenario, omitted, nil
+}
+
+// expectsRemovals reports whether a scenario's file itself names a property that needs silent instances to be removed.
+func expectsRemovals(scenario scenarios.Scenario) bool {
+	written := scenario.WithDefaultsFor(func(checker.Property) bool { return false }).Expect
+	return scenario.File != "" && written[checker.NoGhost]+written[checker.Expiry] != ""
 }
 
 // The clients' choices that a system may ignore.
