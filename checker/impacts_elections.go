@@ -12,7 +12,7 @@ import (
 
 // leaderlessPeriods returns the times without a leader that lasted into the clients' calls.
 func leaderlessPeriods(in Input) []facts.Vacancy {
-	began := never
+	began, end := never, endOf(in)
 	for _, o := range in.operations() {
 		if _, ok := KindOf(o.Invoked); ok {
 			began = o.Invoked.T
@@ -20,7 +20,8 @@ func leaderlessPeriods(in Input) []facts.Vacancy {
 		}
 	}
 	return slices.DeleteFunc(facts.Vacancies(in.Events, in.Plan, nodes(in)), func(v facts.Vacancy) bool {
-		return v.Span.To < began
+		shutDown := v.New == "" && !v.Forced && v.Span.From > end-facts.Noticeable // as real processes are in the end
+		return v.Span.To < began || shutDown
 	})
 }
 

@@ -170,6 +170,9 @@ func TestImpacts(t *testing.T) {
 			led().fault(run.KindPause, 20, 50).becomes(50.5, "n1", "follower").becomes(52, "n2", "leader"),
 			map[Property]string{"elections": "1", "leaderless": "32.0 s"},
 		},
+		"the shutdown after the run": {
+			led().becomes(100.1, "n1", "shutdown"), map[Property]string{"leaderless": "0 s"},
+		},
 		"one leader": {led(), map[Property]string{"elections": "0", "leaderless": "0 s"}},
 		"a second election before the clients begin": {
 			led().becomes(0.6, "n1", "follower").becomes(0.9, "n2", "leader"), map[Property]string{"elections": "0"},

@@ -25,6 +25,8 @@ func Write(w io.Writer) error {
 		"required": []string{"plan", "draw"}, "properties": object{"plan": object{"minItems": 1}},
 	}
 	scenario["anyOf"] = requiring([]string{"plan", "draw", "load"})["anyOf"]
+	scenario["if"] = object{"required": []string{"objectives"}}
+	scenario["else"] = object{"properties": object{"expect": object{"minProperties": 1}}}
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
