@@ -329,7 +329,13 @@ func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {
 	for from := 2.0; from < 80; from += 20 {
 		flapping.observes("n1", from, from+15, a).observes("n1", from+15, from+20, sick(a))
 	}
+	canceled := ephemeralSketch(60).registers("e1", a, 1, 1.1).fault(run.KindIsolate, 20, 50)
+	canceled.records = append(canceled.records, model.Record{
+		T: at(24.5), Client: "s1", Phase: model.Event, Call: model.ClientUnserved, Node: "n1",
+		Service: canceled.service, Error: "no leader",
+	})
 	for want, s := range map[string]*sketch{
+		`Subscriptions of s1 failed 1 time at 24.5 s, first at n1 with "no leader". Meanwhile, n1`: canceled,
 		"The leader n2 was deposed at 61.3 s, 1.3 s after n1 returned, and n3 was elected at 62.8 s (1.5 s without a " +
 			"leader). No call to n1": down("n2").observes("n2", 2, 100, a).
 			becomes(61.3, "n2", "follower").becomes(62.8, "n3", "leader"),

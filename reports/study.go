@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"crypto/sha256"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"

@@ -130,6 +130,10 @@ func (a *audit) check(c claim.Claim) {
 		a.deadListed(c)
 	case claim.Leaderless:
 		a.leaderless(c)
+	case claim.Unserved:
+		assert.True(a.t, slices.ContainsFunc(a.History.Records, func(r model.Record) bool {
+			return r.Call == model.ClientUnserved && r.T == c.During.From && r.Node == c.Node
+		}), c)
 	case claim.Repeated: // each episode is described, or counted among the lesser ones
 		assert.Greater(a.t, len(c), 1, c)
 	case claim.Circumstance:

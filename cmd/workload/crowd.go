@@ -36,6 +36,16 @@ func (p process) connectDelay(w *worker) time.Duration {
 	return max(0, time.Until(w.at(p.load.WarmUp-time.Duration(ahead))))
 }
 
+// pollingLead returns how long before the end of the warm-up a subscriber begins to poll. Subscribers that poll in
+// phase all miss a short episode or all meet it, so a few of them make a crowd.
+func pollingLead(w *worker, load model.Load) time.Duration {
+	const several, period = 10, 10 * time.Second
+	if load.Subscribers < several {
+		return 0
+	}
+	return time.Duration(w.random.Float64() * float64(min(period, load.WarmUp*7/8)))
+}
+
 // firstHeartbeat returns the time from an instance's first registration to its first heartbeat.
 func (c *ephemeralClient) firstHeartbeat() time.Duration {
 	if !isCrowd(*c.load) {

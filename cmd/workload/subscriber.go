@@ -18,10 +18,12 @@ type subscriber struct {
 	*worker
 	service model.Service
 	first   time.Time
+	// lead is how much earlier it begins if it polls.
+	lead time.Duration
 }
 
 func newSubscriber(w *worker, load model.Load, service model.Service) *subscriber {
-	return &subscriber{worker: w, service: service, first: w.at(load.WarmUp)}
+	return &subscriber{worker: w, service: service, first: w.at(load.WarmUp), lead: pollingLead(w, load)}
 }
 
 func (s *subscriber) overHTTP(p process) (err error) {
@@ -52,6 +54,9 @@ func (p process) polling(w *worker, options beating.Options) (*beating.Client, e
 
 // work subscribes after the warm-up. The subscription lasts until the run ends.
 func (s *subscriber) work(ctx context.Context) {
+	if s.asking != nil {
+		s.first = s.first.Add(-s.lead)
+	}
 	if !s.until(ctx, s.first) {
 		return
 	}

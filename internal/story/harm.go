@@ -49,6 +49,7 @@ const (
 	someCallsFailed
 	liveUnhealthy
 	heartbeatsFailed
+	subscriptionsFailed
 	staleLists
 	deadListed
 	leaderLost

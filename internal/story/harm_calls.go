@@ -63,7 +63,7 @@ func outageHarms(d *diagnosis) []harm {
 		}
 	}
 	heartbeats := d.heartbeatHarms(byKind[facts.Heartbeat], further)
-	return slices.Concat(worst(total), worst(ofKinds), worst(heartbeats), worst(ofNodes))
+	return slices.Concat(worst(total), worst(ofKinds), worst(heartbeats), d.subscriptionHarms(), worst(ofNodes))
 }
 
 func clientOf(r *model.Record) string { return r.Client }
@@ -119,6 +119,30 @@ func (d *diagnosis) heartbeatHarms(
 		all = append(all, h)
 	}
 	return all
+}
+
+// subscriptionHarms describes the subscriptions that running nodes refused or ended.
+func (d *diagnosis) subscriptionHarms() (all []harm) {
+	var failures []*model.Record
+	at := func(r *model.Record) span { return span{From: r.T, To: r.T} }
+	for i := range d.in.History.Records {
+		r := &d.in.History.Records[i]
+		if r.Call == model.ClientUnserved && r.Service != (model.Service{}) &&
+			d.stopped(r.Node, span{From: r.T - facts.LongOutage, To: r.T}) == "" {
+			failures = append(failures, r)
+		}
+	}
+	for _, e := range episodesOf(failures, d.in.Bounds.Converge, at) {
+		first := e.parts[0]
+		c := claim.Unserved{During: e.span, Failures: len(e.parts), Node: first.Node,
+			Error: NormalizedError(model.Operation{Invoked: *first, Completed: *first})}
+		for _, r := range e.parts {
+			c.Subscribers = append(c.Subscribers, r.Client)
+		}
+		all = append(all, newHarm(subscriptionsFailed, e.span, stating(c, fmt.Sprintf("the events %q in the history, "+
+			"the first of %s at %s", model.ClientUnserved, first.Client, words.Seconds(first.T)))))
+	}
+	return worst(all)
 }
 
 func citeCalls(failed []*model.Operation) string {

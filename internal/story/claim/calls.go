@@ -63,6 +63,19 @@ func (c MissedHeartbeats) String() string {
 		who, words.Tenths(c.Longest), amid(c.During), c.Causes.describe())
 }
 
+// Unserved states that subscriptions failed at running nodes. Node and Error are those of the first failure.
+type Unserved struct {
+	During      facts.Span
+	Failures    int
+	Subscribers []string
+	Node, Error string
+}
+
+func (c Unserved) String() string {
+	return fmt.Sprintf("Subscriptions of %s failed %s %s, first at %s with %q.", words.SomeOf(c.Subscribers),
+		words.Plural(c.Failures, "time", "times"), amid(c.During), cmp.Or(c.Node, "a node"), c.Error)
+}
+
 // State is the reason why a machine could not serve.
 type State string
 

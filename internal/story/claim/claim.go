@@ -38,6 +38,8 @@ func (c Lesser) String() string {
 		what = "Heartbeats also failed"
 	case FellSilent:
 		what = "Clients also fell silent"
+	case Unserved:
+		what = "Subscriptions also failed"
 	case DeadListed:
 		what = "Dead instances also stayed listed"
 	case Leaderless:
