@@ -173,6 +173,10 @@ func TestImpacts(t *testing.T) {
 		"the shutdown after the run": {
 			led().becomes(100.1, "n1", "shutdown"), map[Property]string{"leaderless": "0 s"},
 		},
+		"a restart that ends after the node is elected again": {
+			led().fault(run.KindKill, 20, 40).becomes(35, "n1", "leader").fault(run.KindRestart, 40, 0),
+			map[Property]string{"elections": "1", "leaderless": "15.0 s"},
+		},
 		"one leader": {led(), map[Property]string{"elections": "0", "leaderless": "0 s"}},
 		"a second election before the clients begin": {
 			led().becomes(0.6, "n1", "follower").becomes(0.9, "n2", "leader"), map[Property]string{"elections": "0"},

@@ -104,7 +104,8 @@ func nodeEvents(in Input, watched func(node string) bool) (all []event) {
 		case e.Name == run.EventNodeStart:
 			last, again := started[e.Machine]
 			planned := func(s run.Injection) bool {
-				return s.Skipped == "" && last < s.At && s.At <= e.T && slices.Contains(s.Machines, e.Machine) &&
+				began := cmp.Or(s.Began, s.At) // a step may wait until the node serves
+				return s.Skipped == "" && last < began && began <= e.T && slices.Contains(s.Machines, e.Machine) &&
 					slices.ContainsFunc(s.Kind.Undoes(), facts.NeedsBoot)
 			}
 			if started[e.Machine] = e.T; again && !slices.ContainsFunc(in.Plan.Strikes, planned) {

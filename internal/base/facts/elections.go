@@ -32,7 +32,7 @@ func Vacancies(events []run.NodeEvent, plan run.Plan, members []string) (all []V
 			}
 			// A fault that ended well before the leadership did was not its cause, unless it ended the program.
 			stops := s.Kind.Fault().Stops
-			if NeedsBoot(s.Kind) || s.Kind == run.KindRestart || s.Until == 0 && stops ||
+			if NeedsBoot(s.Kind) || s.Until == 0 && stops ||
 				v.Span.From != Never && (s.Until == 0 || s.Until+LongOutage >= v.Span.From) {
 				v.Span.From, v.Forced = s.At, true
 				break
@@ -61,7 +61,7 @@ func Vacancies(events []run.NodeEvent, plan run.Plan, members []string) (all []V
 // disables reports whether a step stops a node, or cuts it off from the majority of the members.
 func disables(s run.Injection, node string, members []string) bool {
 	if !s.Kind.Cuts() {
-		return slices.Contains(s.Machines, node) && (s.Kind.Fault().Stops || s.Kind == run.KindRestart)
+		return slices.Contains(s.Machines, node) && s.Kind.Fault().Stops
 	}
 	lost := 0
 	for _, other := range members {
