@@ -187,6 +187,19 @@ timings: build/muster ## compare the node's timing with that of real Nacos (EXPE
 timings-table: timings ## the same, and name the file with the table
 	@echo $(OUT)/timings/timings.md
 
+# docs/timings.md says how the unseen scenarios were drawn.
+studied := leader-killed leader-isolated zone-cut-off long-isolation rolling-restart connections-move
+unseen  := follower-from-backup all-restarted clock-storm connections-rolling-restart
+unseen  += standing-one-way-cut flapping-leader
+REAL    ?= $(OUT)/prediction/real
+.PHONY: prediction
+prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/timings.md; reuses real runs (REAL=folder)
+	for name in $(studied) $(unseen); do ls -d $(REAL)/$$name-live-nacos-* 2>/dev/null || \
+	  build/muster live $$name --registry nacos --out $(REAL) || true; done
+	-build/muster check $(REAL)
+	-build/muster simulate $(studied) $(unseen) --as-nacos --seeds 5 --out $(OUT)/prediction/simulated $(jobs)
+	$(GO) run ./internal/tools/prediction -studied '$(studied)' -unseen '$(unseen)' $(REAL) $(OUT)/prediction/simulated
+
 # Generated files and tables
 
 .PHONY: generate findings registries bugs defects bench-explain bench-explore mutants programs picture
