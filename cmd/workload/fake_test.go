@@ -179,7 +179,7 @@ func nodeAddress(number int) string { return fmt.Sprintf("10.0.0.%d:8848", numbe
 func (s *stage) run(t *testing.T, load model.Load, seed uint64, length time.Duration) model.History {
 	t.Helper()
 	p := process{load: load, seed: seed, dial: s.Dial, listen: s.listen, stopped: &s.stopped}
-	p.spares = spares{3 - s.spares, make([]atomic.Bool, s.spares)}
+	p.spares = newSpares(3-s.spares, s.spares)
 	header := model.Header{Format: model.HistoryFormat, End: length}
 	for number := range 3 {
 		n := node{fmt.Sprintf("n%d", number+1), "http://" + nodeAddress(number)}

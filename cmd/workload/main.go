@@ -11,7 +11,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -150,7 +149,7 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	if *unstarted < 0 || *unstarted >= len(p.nodes) {
 		return options{}, fmt.Errorf("--spares %d: must be 0 to %d, fewer than the nodes", *unstarted, len(p.nodes)-1)
 	}
-	p.spares = spares{len(p.nodes) - *unstarted, make([]atomic.Bool, *unstarted)}
+	p.spares = newSpares(len(p.nodes)-*unstarted, *unstarted)
 	if p.beside != "" && !slices.ContainsFunc(p.nodes, func(n node) bool { return n.Name == p.beside }) {
 		return options{}, fmt.Errorf("--beside %s: must be the name of a node, such as %s",
 			p.beside, p.nodes[0].Name)

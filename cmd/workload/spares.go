@@ -4,7 +4,6 @@ import (
 	"context"
 	"math/rand/v2"
 	"net"
-	"sync/atomic"
 	"time"
 )
 
@@ -14,14 +13,31 @@ const sparePoll, spareTimeout = 100 * time.Millisecond, time.Second
 // spares knows which nodes have not started yet. No client calls such a node, as no operator lists one. A process
 // finds out as a load balancer does: a spare has started once it accepts a connection. The zero value has no spares.
 type spares struct {
-	// first is the index of the first spare. started has an element for it and each later node.
+	// first is the index of the first spare. started has a channel for it and each later node, which is closed when
+	// that node has started.
 	first   int
-	started []atomic.Bool
+	started []chan struct{}
+}
+
+func newSpares(first, count int) spares {
+	s := spares{first: first}
+	for range count {
+		s.started = append(s.started, make(chan struct{}))
+	}
+	return s
 }
 
 // absent reports whether a node is a spare that has not started.
 func (s spares) absent(node int) bool {
-	return len(s.started) > 0 && node >= s.first && !s.started[node-s.first].Load()
+	if len(s.started) == 0 || node < s.first {
+		return false
+	}
+	select {
+	case <-s.started[node-s.first]:
+		return false
+	default:
+		return true
+	}
 }
 
 // watchSpares tries to connect to each spare until that succeeds or ctx ends. start starts a goroutine.
@@ -39,7 +55,7 @@ func (p process) watchSpares(ctx context.Context, start func(func())) {
 				connection, err := dial(attempt, "tcp", host)
 				if err == nil {
 					connection.Close()
-					p.spares.started[i].Store(true)
+					close(p.spares.started[i])
 				}
 				return err == nil
 			})
@@ -47,16 +63,15 @@ func (p process) watchSpares(ctx context.Context, start func(func())) {
 	}
 }
 
-// poll calls done after each sparePoll until it returns true. It returns false if ctx ends first.
-func poll(ctx context.Context, done func() bool) bool {
+// poll calls done after each sparePoll until it returns true, or ctx ends.
+func poll(ctx context.Context, done func() bool) {
 	for !done() {
 		select {
 		case <-time.After(sparePoll):
 		case <-ctx.Done():
-			return false
+			return
 		}
 	}
-	return true
 }
 
 // members returns the number of nodes that run from the start. They are the first ones.
@@ -70,9 +85,14 @@ type atSpare struct {
 }
 
 func (a atSpare) work(ctx context.Context) {
-	if poll(ctx, func() bool { return !a.spares.absent(a.node) }) {
-		a.actor.work(ctx)
+	if a.spares.absent(a.node) {
+		select {
+		case <-a.spares.started[a.node-a.spares.first]:
+		case <-ctx.Done():
+			return
+		}
 	}
+	a.actor.work(ctx)
 }
 
 // nodeFrom returns the first node that has started, from an index on. The first node follows the last.
