@@ -26,6 +26,7 @@ func File(seed uint64, number int) string {
 	d.drawPlan()
 	d.drawSchedule()
 	d.expect()
+	d.drawChoices(dice{rand.New(rand.NewPCG(^seed, uint64(number)))})
 	d.omit()
 	return d.YAML()
 }

@@ -28,6 +28,8 @@ var neverWritten = map[string]string{
 	"bounds":             "the defaults must suit every scenario",
 	"objectives":         "a correct node may miss them",
 	"tolerances":         "the node is correct only with its own",
+	"cluster.as_nacos":   "it switches on the weaknesses of Nacos",
+	"load.etcd":          "the node's clients have no such options",
 	"cluster.failpoints": "the node must be undamaged",
 }
 
@@ -67,7 +69,8 @@ func TestFilesCoverTheManualAndItsDefaults(t *testing.T) {
 	}
 	for _, field := range documentedFields(t) {
 		top, _, _ := strings.Cut(field, ".")
-		excluded := neverWritten[field] != "" || neverWritten[top] != ""
+		parent := field[:max(strings.LastIndex(field, "."), 0)]
+		excluded := neverWritten[field]+neverWritten[top]+neverWritten[parent] != ""
 		assert.Equal(t, !excluded, written[field], "whether a file has the field %s", field)
 	}
 	for _, kind := range run.Kinds() {

@@ -1,0 +1,47 @@
+package generate
+
+import (
+	"strconv"
+	"time"
+
+	"muster/model"
+	"muster/scenarios"
+)
+
+// drawChoices adds an operator's zones, settings and options of clients to some files. It has dice of its own, and its
+// ranges stay near the defaults, because the run's length and expectations are already drawn.
+func (d *draft) drawChoices(own dice) {
+	const share = 0.06
+	if c := &d.Cluster; !d.omits.cluster {
+		if own.chance(share) && c.Nodes > 1 {
+			c.Zones = []scenarios.ClusterZone{{Name: "east"}, {Name: "west"}}
+			for node := range c.Nodes + c.Spares {
+				c.Zones[node%2].Nodes = append(c.Zones[node%2].Nodes, node+1)
+			}
+			if c.ZoneDelay = own.duration(time.Millisecond, 20*time.Millisecond); own.chance(0.5) {
+				c.ZoneLinks = []scenarios.ZoneLink{{Between: []string{"east", "west"}, Delay: c.ZoneDelay / 2}}
+			}
+		}
+		if own.chance(share) && d.nacos2() {
+			c.Settings = map[string]string{
+				"nacos.naming.client.expired.time": strconv.Itoa(1000 * own.between(120, 180)),
+			}
+		}
+	}
+	l := &d.Load
+	if d.omits.load || l.EphemeralClients == 0 {
+		return
+	}
+	if own.chance(share) && l.EphemeralServices > 1 {
+		l.InstancesPerClient = own.between(2, min(l.EphemeralServices, 3))
+	}
+	if own.chance(share) && l.Protocol != model.GRPC && !l.Variety.Leases && l.BeatInterval <= 5*time.Second {
+		l.Lease, l.UnhealthyAfter = time.Duration(own.between(20, 30))*time.Second, 15*time.Second
+	}
+	if own.chance(share) && !l.Variety.Retries {
+		l.Retry = model.Retry{
+			Pause: own.duration(100*time.Millisecond, 500*time.Millisecond), MaxPause: time.Second,
+			AttemptsPerNode: own.between(1, 2),
+		}
+	}
+}
