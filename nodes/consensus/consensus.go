@@ -57,6 +57,9 @@ type Config struct {
 	// ElectionTimeout defaults to 1 s (Nacos: 5 s). A follower starts an election after one to two timeouts of silence.
 	// A leader steps down after half a timeout without a majority. Heartbeats go out every tenth to fifth of it.
 	ElectionTimeout time.Duration
+	// ElectsEarly lets the first election under PatientElections begin within 2 s, as Nacos's does while its JVM is
+	// still starting.
+	ElectsEarly bool
 	// CommitInterval defaults to 100 ms. An idle follower learns of a commit after one to two intervals (Nacos: with
 	// the next heartbeat, within 500 ms).
 	CommitInterval time.Duration
@@ -266,7 +269,7 @@ func (n *Node) start(servers []raft.Server, log *raftLog, logger *raftLogger) er
 	}
 	n.loops.Go(func() { n.follow(ctx) })
 	if defect.On(PatientElections) {
-		n.loops.Go(func() { n.transport.elections.run(ctx, n.config.ElectionTimeout) })
+		n.loops.Go(func() { n.transport.elections.run(ctx, n.config.ElectionTimeout, n.config.ElectsEarly) })
 		n.loops.Go(func() { n.noticeSilence(ctx) })
 	}
 	if defect.On(ForwardToFormerLeader) {

@@ -32,10 +32,14 @@ type electionTimer struct {
 	fired atomic.Pointer[chan struct{}]
 }
 
-// run fires the timer until ctx ends. The first period is short, because Nacos elects while its JVM is still starting.
-func (e *electionTimer) run(ctx context.Context, timeout time.Duration) {
+// run fires the timer until ctx ends. With early, the first period is short; see Config.ElectsEarly.
+func (e *electionTimer) run(ctx context.Context, timeout time.Duration, early bool) {
 	defer e.fired.Store(nil)
-	for period, running := patientJitter, true; running; period = timeout {
+	first := timeout
+	if early {
+		first = patientJitter
+	}
+	for period, running := first, true; running; period = timeout {
 		fired := make(chan struct{})
 		e.fired.Store(&fired)
 		running = sleep(ctx, period+rand.N(patientJitter))

@@ -161,8 +161,8 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	n.consensus, err = consensus.Open(consensus.Config{
 		Self: o.Address, Members: o.Members, ResetMembers: o.ResetMembers, DataFolder: o.Data,
 		Machine: machine{n.state, n.accounts.Directory}, SnapshotEvery: o.SnapshotEvery,
-		ElectionTimeout: o.ElectionTimeout,
-		Listener:        listeners.raft, Identity: identityOf(guard), Peers: n.raftPeers, Logger: o.Log,
+		ElectionTimeout: o.ElectionTimeout, ElectsEarly: defect.On(RestartsLikeJava),
+		Listener: listeners.raft, Identity: identityOf(guard), Peers: n.raftPeers, Logger: o.Log,
 		Refusals: []error{registry.ErrServiceExists, registry.ErrServiceNotEmpty, registry.ErrNamespaceExists},
 	})
 	if err != nil {

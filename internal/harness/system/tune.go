@@ -177,7 +177,9 @@ func (s *System) checkStarts(ctx context.Context, chosen []scenarios.Scenario) e
 	tried := map[string]bool{}
 	for _, scenario := range chosen {
 		c, key := scenario.Cluster, fmt.Sprintf("%q", scenario.Cluster.NodeArguments())
-		if s.Programs == nil || tried[key] || !c.Tuned() || scenario.File == "" && len(c.Settings) == 0 {
+		// A user's own node that crashes with some arguments is a finding, and not a mistake in the file.
+		exempt := len(c.Settings) == 0 && (scenario.File == "" || s.Spec.Node != "")
+		if s.Programs == nil || tried[key] || !c.Tuned() || exempt {
 			continue
 		}
 		tried[key] = true
