@@ -169,7 +169,7 @@ var notes = withObjectives(map[string]note{
 	"load.retry.max_pause": {says: "The pause doubles with each further failure, up to this. " +
 		"The default is `pause`."},
 	"load.retry.attempts_per_node": withDefault("How often a client tries a node before it moves to the next.", 1),
-	"load.etcd":                    {says: "Options of etcd's client library, which by itself has both switches off."},
+	"load.etcd":                    {says: "Options of etcd's client library, whose own default is both switches off."},
 	"load.etcd.require_leader":     withDefault("A watch ends when its member has no leader.", true),
 	"load.etcd.keepalives":         withDefault("Clients ping idle connections, and close silent ones.", true),
 	"load.etcd.keepalive_time":     withDefault("The idle time before a ping, 10s or more.", model.DefaultKeepalive),
