@@ -79,3 +79,25 @@ func TestADeregistrationDuringACut(t *testing.T) {
 		}
 	}
 }
+
+// The members can change between routing a request and serving it, so any node may acknowledge a deregistration.
+func TestADeregistrationAtANodeThatIsNoLongerResponsible(t *testing.T) {
+	instance := owned("a:1", 1)
+	for _, hasIt := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
+			for _, name := range names {
+				c.start(name)
+			}
+			time.Sleep(6 * time.Second)
+			c.lose("b:2", !hasIt)
+			c.register("a:1", instance)
+			time.Sleep(3 * time.Second)
+			former := c.nodes["b:2"].registry
+			require.Equal(t, hasIt, former.DeregisterEphemeral(orders, instance.IP, instance.Port))
+			c.lose("b:2", false)
+			time.Sleep(10 * time.Second)
+			c.requireKnown(instance, "")
+		})
+	}
+}

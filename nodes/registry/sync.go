@@ -322,15 +322,15 @@ func (r *Registry) removeClient(c *client) bool {
 	return true
 }
 
-// deregisterAbsent notes the deregistration of an instance that this node is responsible for but does not have, and
-// reports whether it did. After a partition a peer may still have the instance and would bring it back. An unknown
-// client gets a tombstone.
+// deregisterAbsent notes the deregistration of an instance that this node does not have, and reports whether it did. A
+// peer may still have the instance and would bring it back. That holds even if this node is no longer responsible for
+// the client: the members may have changed since the request was routed here. An unknown client gets a tombstone.
 func (r *Registry) deregisterAbsent(key model.Service, id string) (noted, unknown bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := time.Now()
 	unknown = r.clients[id] == nil
-	if r.publishes(id, key) || r.options.Owner == nil || !r.owns(id) || unknown && !r.bury(id, now, now) {
+	if r.publishes(id, key) || r.options.Owner == nil || unknown && !r.bury(id, now, now) {
 		return false, unknown
 	}
 	r.remember(id, deregistration{key, now})
