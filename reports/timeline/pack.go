@@ -46,13 +46,16 @@ type limits struct{ operations, lines, messages int }
 // few is the count to which log lines and messages are reduced before any operations are dropped.
 const few = 5000
 
-// Pack returns a run as gzipped JSON in base64, in at most room bytes. If the run is too large, it keeps the part
-// around Messages.Around, or else around the first violation. The timeline then says that it is partial.
+// Pack returns a run as gzipped JSON in base64, in at most room bytes. Of a run with thousands of instances, it keeps
+// the services that had most trouble. If the run is still too large, it keeps the part around Messages.Around, the
+// first violation or the first fault. The timeline then says that it is partial.
 func Pack(r Run, room int) ([]byte, error) {
-	operations := withEvents(r.Operations, r.History)
+	operations, kept, all := r.fewerServices(withEvents(r.Operations, r.History))
 	maximum := limits{min(len(operations), 250_000), min(len(r.Log), 50_000), min(len(r.Messages.Messages), 60_000)}
 	for {
-		text, err := r.tables(operations, maximum).encode()
+		t := r.tables(operations, maximum)
+		t.Services = [2]int{kept, all}
+		text, err := t.encode()
 		switch {
 		case err != nil || len(text) <= room || maximum == limits{}:
 			return text, err
@@ -84,6 +87,8 @@ type tables struct {
 	Messages   table               `json:"messages"`
 	Operations table               `json:"operations"`
 	Versions   table               `json:"versions"`
+	// Services holds the number of services in Operations, and in the run.
+	Services [2]int `json:"services"`
 	// Lists hold version numbers, delta-encoded.
 	Lists [][]int64 `json:"lists"`
 
@@ -149,6 +154,9 @@ func (r Run) tables(operations []operation, maximum limits) *tables {
 		}
 	}
 	focus := cmp.Or(r.Messages.Around, t.addEvidence(r.Verdicts))
+	if focus == 0 && len(r.Windows) > 0 {
+		focus = r.Windows[0].From
+	}
 	for _, l := range nearest(t, "log lines", r.Log, maximum.lines, focus, func(l Line) time.Duration { return l.T }) {
 		t.Lines.add(l.T.Microseconds(), t.text(l.Node), t.text(l.Name), t.text(l.Text))
 	}

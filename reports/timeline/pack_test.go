@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -15,6 +16,57 @@ import (
 	"muster/model"
 )
 
+// unpacked packs a run, and returns what a browser would read.
+func unpacked(t *testing.T, r Run, room int) (got tables) {
+	packed, err := Pack(r, room)
+	require.NoError(t, err)
+	require.LessOrEqual(t, len(packed), room)
+	in, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(packed)))
+	require.NoError(t, err)
+	require.NoError(t, json.NewDecoder(in).Decode(&got))
+	return got
+}
+
+func TestARunWithManyInstancesKeepsTheServicesInTrouble(t *testing.T) {
+	service := func(i int) model.Service {
+		return model.Service{Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: fmt.Sprint("s", i)}
+	}
+	for _, test := range []struct {
+		each int
+		want []string
+	}{
+		{maxInstances / 5, []string{"s0", "s1", "s2", "s3", "s4"}},
+		{maxInstances / 4, []string{"s0", "s2", "s3", "s4"}},
+		{maxInstances / 2, []string{"s3", "s4"}},
+		{maxInstances + 1, []string{"s4"}},
+	} {
+		r := Run{
+			Verdicts: []checker.Verdict{
+				{Outcome: checker.Violated, Evidence: []checker.Evidence{{Service: new(service(4))}}},
+			},
+			WrongLists: []checker.WrongLists{
+				{Window: checker.Window{To: 10}, Service: service(2)},
+				{Window: checker.Window{To: 20}, Service: service(3)},
+			},
+		}
+		for i := range 5 * test.each {
+			client := fmt.Sprint("e", i)
+			event := model.Record{Phase: model.Event, Client: client}
+			write := event
+			write.Service, write.Instance = service(i%5), &model.Instance{Port: i}
+			r.History.Records = append(r.History.Records, event, write)
+		}
+		got := unpacked(t, r, 1e6)
+		require.Equal(t, [2]int{len(test.want), 5}, got.Services)
+		var names []string
+		for _, text := range got.Versions.Columns[1] {
+			names = append(names, got.Texts[text])
+		}
+		require.Equal(t, test.want, slices.Compact(slices.Sorted(slices.Values(names))))
+		require.Len(t, got.Operations.Columns[0], 2*test.each*len(test.want), "with their clients' other events")
+	}
+}
+
 func TestARunTooLargeKeepsWhatIsNearItsViolation(t *testing.T) {
 	const violation, room = 4000 * time.Second, 10_000
 	r := Run{Verdicts: []checker.Verdict{{Outcome: checker.Violated, Evidence: []checker.Evidence{{T: violation}}}}}
@@ -22,13 +74,7 @@ func TestARunTooLargeKeepsWhatIsNearItsViolation(t *testing.T) {
 		r.History.Records = append(r.History.Records,
 			model.Record{T: time.Duration(i) * time.Second, Phase: model.Event, Error: fmt.Sprint(i * i)})
 	}
-	packed, err := Pack(r, room)
-	require.NoError(t, err)
-	require.LessOrEqual(t, len(packed), room)
-	in, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(packed)))
-	require.NoError(t, err)
-	var got tables
-	require.NoError(t, json.NewDecoder(in).Decode(&got))
+	got := unpacked(t, r, room)
 	kept := got.Partial["operations"]
 	require.InDelta(t, violation.Microseconds(), (kept[0]+kept[1])/2, 1e6)
 	require.Len(t, got.Operations.Columns[0], int((kept[1]-kept[0])/1e6)+1)

@@ -246,12 +246,17 @@ function answerOverview(timeline) {
 }
 
 async function start() {
-  const run = readRun(await unpack(section.dataset.packed));
+  const tables = await unpack(section.dataset.packed);
+  const run = readRun(tables);
   const timeline = new Timeline(run);
   part("body").hidden = false;
   section.style.setProperty("--columns", run.viewers.length);
-  part("notice").textContent = Object.entries(run.partial)
-    .map(([what, [from, to]]) => `This page includes ${what} from ${seconds(from)} to ${seconds(to)} only.`).join(" ");
+  const [kept, all] = tables.services;
+  part("notice").textContent = [
+    kept < all ? `The timeline includes ${kept} of ${all} services, chosen by violations and wrong lists.` : "",
+    ...Object.entries(run.partial)
+      .map(([what, [from, to]]) => `This page includes ${what} from ${seconds(from)} to ${seconds(to)} only.`),
+  ].join(" ").trim();
   part("nodes").append(...run.viewers.map((node, index) =>
     element("span", {}, element("i", { style: `color: var(--plot-${nodeHue(index)})` }, " ▬"), node)));
   [answerControls, answerPointer, answerKeys, answerOverview].forEach((answer) => answer(timeline));
