@@ -34,14 +34,18 @@ var nacosDefects = []Defect{
 	},
 	{
 		"node/restartsLikeJava",
-		"a restart takes 20 s; for the last 10 s the node checks instances, but its peers cannot reach it",
-		"Nacos 2.5.0: restarts took 21 to 29 s, and a snapshot from half-way made live instances unhealthy",
+		"a restart takes 10 s; for the last 5 s the node checks instances, but its peers cannot reach it",
+		"Nacos 2.5.0: a restart took 9 to 11 s on an idle host, and loaded its snapshot half-way",
 		"muster simulate --as-nacos: a restart is late, and a fault lasts until its nodes serve again",
 	},
 	{
 		"distro/verifyRenews", "a peer's verification of a client counts as a heartbeat, even if the client is silent",
 		"Nacos 2.5 (EphemeralIpPortClientManager.verifyClient)",
 		"the tests of nodes/distro: a node that takes over a dead instance lists it for longer",
+	},
+	{
+		"liveness/wallClock", "a node measures a client's silence by its wall clock, and includes its own pauses",
+		"Nacos 2.5 (UnhealthyInstanceChecker, ExpiredInstanceChecker)", "clock-storm: expiry",
 	},
 	{
 		"membership/ignoresTimeouts", "a member report that times out does not count as failed",

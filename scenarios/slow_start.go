@@ -11,7 +11,7 @@ import (
 )
 
 // nacosRestart is how long a node takes to restart under Cluster.AsNacos (node/restartsLikeJava).
-const nacosRestart = 20 * time.Second
+const nacosRestart = 10 * time.Second
 
 // NacosRestarts is the time that a scenario for Cluster.AsNacos must have to spare for restarts. The run is extended if
 // they take longer.

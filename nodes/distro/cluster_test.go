@@ -33,6 +33,8 @@ type cluster struct {
 	nodes map[string]*node
 	// syncDelay of nodes that are started from now on; zero for the default.
 	syncDelay time.Duration
+	// silent is Config.Silent of nodes that are started from now on.
+	silent time.Duration
 	// profile of nodes that are started from now on.
 	profile registry.Profile
 
@@ -139,6 +141,7 @@ func (c *cluster) start(name string) *node {
 	n.registry = registry.New(registry.Options{Profile: c.profile, Self: name, Owner: n.membership.Owner})
 	config := Config{
 		Registry: n.registry, Membership: n.membership, Peers: wire{c, name}, Logger: logger, SyncDelay: c.syncDelay,
+		Silent: c.silent,
 	}
 	config.Lists = c.profile == registry.Nacos1
 	n.distro = New(config)

@@ -50,3 +50,20 @@ func TestSymptomsOfDefects(t *testing.T) {
 		})
 	}
 }
+
+func TestSilentNodesThatStartTogetherLoadLate(t *testing.T) {
+	for _, test := range []struct{ silent, loaded time.Duration }{
+		{0, 2 * time.Second}, {time.Second, 31 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
+			c.silent = test.silent
+			began := time.Now()
+			for _, name := range names {
+				c.start(name)
+			}
+			<-c.nodes["a:1"].distro.Loaded()
+			require.WithinRange(t, time.Now(), began.Add(test.loaded-2*time.Second), began.Add(test.loaded))
+		})
+	}
+}

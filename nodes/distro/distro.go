@@ -77,6 +77,9 @@ type Config struct {
 	// LoadRetry is the longest pause between attempts to load a snapshot. The default is 30 s. Early attempts come
 	// sooner, because the peers may be starting too.
 	LoadRetry time.Duration
+	// Silent, if not zero, imitates a restart of Nacos: the node refuses to send its snapshot for that long, and always
+	// pauses for LoadRetry between its own attempts. So nodes that restart together verify nothing for that time.
+	Silent time.Duration
 }
 
 // Distro runs the protocol for one node. Call New, then Handle, then Run.

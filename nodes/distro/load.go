@@ -22,7 +22,10 @@ const (
 func (d *Distro) load(ctx context.Context) {
 	began := time.Now()
 	answered := map[string]bool{}
-	pause := firstLoadRetry
+	pause, hurry := firstLoadRetry, d.loadable
+	if d.config.Silent > 0 {
+		pause, hurry = d.config.LoadRetry, nil
+	}
 	for ; !d.loadOnce(ctx, answered) && ctx.Err() == nil; pause = min(2*pause, d.config.LoadRetry) {
 		if d.allIn(answered) || len(answered) > 0 && time.Since(began) >= d.config.LoadRetry {
 			break
@@ -31,7 +34,7 @@ func (d *Distro) load(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-time.After(pause):
-		case <-d.loadable:
+		case <-hurry:
 		}
 	}
 	if ctx.Err() == nil {

@@ -36,6 +36,9 @@ func (d *Distro) Handle(server *rpc.Server) {
 			d.hurryLoad() // only a peer that has loaded verifies
 			response.Unknown, response.Offered = d.verified(request, late)
 		case Snapshot:
+			if time.Since(d.delays.began) < d.config.Silent {
+				return DistroDataResponse{}, &rpc.Error{Code: rpc.CodeInvalid, Message: "this node is still starting"}
+			}
 			response = d.page(request)
 			response.Result, response.Loaded = rpc.OK(), d.hasLoaded()
 		default:

@@ -33,6 +33,9 @@ const (
 	TakeOverLastBeats defect.Name = "liveness/takeOverLastBeats"
 	// CheckEverybody makes a node check all clients, whichever node is responsible (Nacos 2.0.0).
 	CheckEverybody defect.Name = "liveness/checkEverybody"
+	// WallClock measures silence by the wall clock, and includes the time for which the node itself was paused (Nacos:
+	// UnhealthyInstanceChecker and ExpiredInstanceChecker).
+	WallClock defect.Name = "liveness/wallClock"
 )
 
 // Intervals holds the cleanup intervals. Cleanup runs at most once per CheckInterval.
@@ -161,6 +164,9 @@ func (l *Liveness) Check(now time.Time) {
 	last := l.checked
 	deaf := now.Sub(last) > 2*CheckInterval || l.options.Unlisted != nil && l.options.Unlisted()
 	l.checked = now
+	if defect.On(WallClock) {
+		now, deaf = now.Round(0), false
+	}
 	enabled := l.options.Registry.Switches().HealthCheckEnabled
 	owned := l.options.Registry.ResponsibleClients()
 	if defect.On(CheckEverybody) {

@@ -407,6 +407,17 @@ func TestNeverExpire(t *testing.T) {
 	})
 }
 
+// The catalog's clock-storm shows what a jump of the clock does; see the script as_nacos of cmd/muster.
+func TestWallClockCountsAPause(t *testing.T) {
+	enable(t, liveness.WallClock)
+	inVirtualTime(t, func(t *testing.T, n *node) {
+		n.register(t, 80, nil)
+		synctest.Wait()
+		n.liveness.Check(time.Now().Add(time.Minute))
+		require.Equal(t, "gone", n.state(80))
+	})
+}
+
 func TestTakeOverLastBeats(t *testing.T) {
 	enable(t, liveness.TakeOverLastBeats)
 	inVirtualTime(t, func(t *testing.T, n *node) {

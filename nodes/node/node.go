@@ -57,7 +57,7 @@ type Node struct {
 	seeded chan struct{}
 	// serving is closed when the client ports are open.
 	serving chan struct{}
-	// silent is how long the node answers no member reports, with RestartsLikeJava.
+	// silent is how long the node answers no member reports and sends no snapshot, with RestartsLikeJava.
 	silent time.Duration
 	// broken receives the first error of a component.
 	broken chan error
@@ -202,7 +202,7 @@ func (n *Node) wire(o Options, listeners listeners) (replication *distro.Distro,
 	replication = distro.New(distro.Config{
 		Registry: n.state, Membership: n.membership, Peers: n.peers, Logger: o.Log, Lists: nacos1,
 		SyncDelay: o.SyncDelay, SyncTimeout: o.SyncTimeout, RetryDelay: o.SyncRetryDelay, VerifyEvery: o.VerifyEvery,
-		LoadRetry: o.LoadRetry,
+		LoadRetry: o.LoadRetry, Silent: n.silent,
 	})
 	n.membership.Handle(n.rpc)
 	n.consensus.Handle(n.rpc)

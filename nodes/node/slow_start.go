@@ -9,12 +9,12 @@ import (
 	"muster/nodes/defect"
 )
 
-// RestartsLikeJava makes a restart take 20 s, as that of Nacos does. Half-way, the node loads its peers' clients and
+// RestartsLikeJava makes a restart take 10 s, as that of Nacos does. Half-way, the node loads its peers' clients and
 // starts to check them, but it neither serves nor answers member reports until the end. A first start is not delayed.
 const RestartsLikeJava defect.Name = "node/restartsLikeJava"
 
 // halfRestart is each half of that time. Package scenarios waits as long for such a node.
-const halfRestart = 10 * time.Second
+const halfRestart = 5 * time.Second
 
 // slowStart returns the length of each half of this start. It is 0 without RestartsLikeJava.
 func slowStart(dataFolder string) time.Duration {
