@@ -36,6 +36,8 @@ type Effect struct {
 	Recovery, Sync, Slack time.Duration
 	// Startup is how much longer the first election may take.
 	Startup time.Duration
+	// Settling is for how long a new cluster that serves still behaves unlike an older one. Live runs wait for that.
+	Settling time.Duration
 	// Lease, if not zero, is the lease that clients get, whatever they ask for. UnhealthyAfter, if not zero, is when
 	// the server then marks a silent instance as unhealthy.
 	Lease, UnhealthyAfter time.Duration

@@ -84,7 +84,9 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	maps.Copy(node.Ignored, manual.Ignoring(map[string]string{
 		manual.Reserved: "addr listen members members-file data", "the profile is chosen with --profile": "profile",
 	}))
-	return assess(node.Read(tuning))
+	effect, err := assess(node.Read(tuning))
+	effect.Settling = 0 // it tries again as soon as a peer is there
+	return effect, err
 }
 
 // assess derives the effect of the timing. A change is sent after a delay, and once more after a failure. What is lost
@@ -93,8 +95,12 @@ func assess(r *manual.Reading) (registries.Effect, error) {
 	longer := func(name string, usual time.Duration) time.Duration { return r.Longer(name, time.Millisecond, usual) }
 	r.Sync = longer(syncDelay, time.Second) + longer(syncRetry, 3*time.Second) + longer(pushDelay, time.Second/2)
 	r.Slack = r.Sync
+	// Nodes that start together fail to load each other's clients, and verify nothing until they have tried again.
+	// Meanwhile, a node that takes over a client knows of no heartbeat since its registration.
+	const usualLoadRetry = 30 * time.Second
+	r.Settling = r.Time(loadRetry, time.Millisecond, usualLoadRetry)
 	r.Recovery = r.Sync + longer(syncTimeout, 3*time.Second) + 2*longer(verifyInterval, 5*time.Second) +
-		longer(loadRetry, 30*time.Second) + 4*longer(electionTimeout, 5*time.Second)
+		max(r.Settling-usualLoadRetry, 0) + 4*longer(electionTimeout, 5*time.Second)
 	r.Startup = 4 * longer(electionTimeout, time.Second) // muster's node is ready before it has a leader
 	r.Orphaned, r.Keeps = r.Time(clientExpiry, time.Millisecond, 0), r.Is(expireInstance, false)
 	return r.Result()

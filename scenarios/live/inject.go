@@ -197,8 +197,9 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 	if err := foreign.Takes(injection.Kind); err != nil && s.options.Release != nil && !upgrades {
 		return 0, err
 	}
-	if injection.Port != 0 {
-		return 0, fmt.Errorf("%w: live cuts redirect whole addresses, not single ports", scenarios.ErrUnsupported)
+	if injection.Port != 0 || injection.UDP {
+		return 0, fmt.Errorf("%w: live cuts redirect whole addresses, not single ports or protocols",
+			scenarios.ErrUnsupported)
 	}
 	if injection.Rejects {
 		return 0, fmt.Errorf("%w: live cuts can only drop packets, not reject them", scenarios.ErrUnsupported)

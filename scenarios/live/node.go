@@ -41,7 +41,7 @@ func (s *Stage) failedToStart(ctx context.Context, cluster scenarios.Cluster, p 
 		return ctx.Err()
 	case !p.running() && flag == "" && len(cluster.Settings) > 0,
 		!p.running() && flag != "" && s.options.Node == "" && cluster.Tuned():
-		return postmortem.RefusedSettings(p.name, cluster.NodeArguments(), p.firstLines())
+		return postmortem.RefusedSettings(p.name, cluster.NodeArguments(p.name), p.firstLines())
 	case s.options.Node == "" || flag == "":
 		s.news.release()
 		return err

@@ -112,7 +112,7 @@ func (r *Release) java() bool { return r != nil && r.Facts().Java }
 // prepareNodes creates the processes of another registry's nodes and starts polling their state. Spare nodes cannot be
 // started.
 func (s *Stage) prepareNodes(ctx context.Context, cluster scenarios.Cluster, names, spares []string) error {
-	release, tuning := *s.options.Release, registries.Tuning{Settings: cluster.Settings, Arguments: cluster.Arguments}
+	release := *s.options.Release
 	var members []registries.Member
 	for _, name := range names {
 		member, err := memberAt(name, s.host.address(name), release.Facts().Ports)
@@ -130,6 +130,7 @@ func (s *Stage) prepareNodes(ctx context.Context, cluster scenarios.Cluster, nam
 	ctx, s.watches.stop = context.WithCancel(context.WithoutCancel(ctx))
 	for i, name := range names {
 		p := s.newProcess(name, nil)
+		tuning := registries.Tuning{Settings: cluster.SettingsOf(name), Arguments: cluster.Arguments}
 		if next := s.options.NextRelease; next != nil {
 			p.upgrade = next.upgrade(p, tuning, members, i, s.dataFolder(name))
 		}
@@ -140,6 +141,23 @@ func (s *Stage) prepareNodes(ctx context.Context, cluster scenarios.Cluster, nam
 		s.watches.working.Go(func() { watch(ctx, release, p, members[i], s.host.dial(name)) })
 	}
 	return nil
+}
+
+// settle waits for registries.Effect.Settling. A single node has no peers to settle with.
+func (r *Release) settle(ctx context.Context, cluster scenarios.Cluster) error {
+	if cluster.Nodes == 1 {
+		return nil
+	}
+	var longest time.Duration
+	for _, node := range cluster.DistinctNodes() {
+		tuning := registries.Tuning{Settings: cluster.SettingsOf(node), Arguments: cluster.Arguments}
+		effect, err := registries.Assess(r.Registry, tuning)
+		if err != nil {
+			return fmt.Errorf("live stage: cluster.settings: %w", err)
+		}
+		longest = max(longest, effect.Settling)
+	}
+	return wait(ctx, longest)
 }
 
 // quiet is extra time for the nodes to settle at the end of a run, since the host may be busy.

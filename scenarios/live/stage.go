@@ -142,6 +142,9 @@ func (s *Stage) Boot(
 		return nil, err
 	}
 	if s.options.Release != nil {
+		if err := s.options.Release.settle(ctx, deployment.Cluster); err != nil {
+			return nil, err
+		}
 		s.began = time.Now() // some registries take longer to start than a scenario lasts
 	}
 	for _, clients := range workloads {
@@ -253,7 +256,7 @@ func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []st
 	if _, shared := s.host.(*loopback); shared {
 		arguments = append(arguments, healthChecksFlag+"=false")
 	}
-	return append(arguments, deployment.Cluster.NodeArguments()...)
+	return append(arguments, deployment.Cluster.NodeArguments(name)...)
 }
 
 func (s *Stage) dataFolder(name string) string  { return filepath.Join(s.mark.Folder, name) }
