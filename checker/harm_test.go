@@ -76,12 +76,12 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		},
 		"a spare that does not answer once it is added": {
 			silent("n3").hasSpare(run.Injection{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
-			`No call to n3 succeeded from 30.0 s to 59.0 s (29.0 s): ` +
+			`No observer's poll of n3 succeeded from 30.0 s to 59.0 s (29.0 s): ` +
 				`the error at n3 was "no reason given" (30 calls).`,
 		},
 		"a member that never answers": {
 			silent("n2").hasSpare(),
-			`No call to n2 succeeded from 2.0 s to 59.0 s (57.0 s): ` +
+			`No observer's poll of n2 succeeded from 2.0 s to 59.0 s (57.0 s): ` +
 				`the error at n2 was "no reason given" (58 calls).`,
 		},
 		"clients that were paused": {
@@ -130,7 +130,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		"an outage that only polls show": {
 			ephemeralSketch(60).allObserve(2, 20).observes("n1", 20, 60).rejectsPolls("n2", 20, 30, 0.5).observes("n2",
 				30, 60),
-			`No call to n2 succeeded from 20.0 s to 30.0 s (10.0 s): ` +
+			`No observer's poll of n2 succeeded from 20.0 s to 30.0 s (10.0 s): ` +
 				`the error at n2 was "no reason given" (20 calls).`,
 		},
 		"an outage of all nodes": {

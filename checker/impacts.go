@@ -91,6 +91,8 @@ var impactKinds = []impactKind{
 		"retries", failuresOf("call", Kinds...)},
 	{"failed_heartbeats", unitCount, "the number of heartbeats that failed or timed out",
 		failuresOf("heartbeat", Heartbeat)},
+	{"clients_at_node", unitCount, "the number of clients that send their heartbeats to the busiest node at the end",
+		clientsAtNode},
 	{"elections", unitCount, "the number of elections since the clients began, apart from the cluster's first",
 		electionCount},
 	{"leaderless", unitTime, "the longest time from the loss of a leader to the next election", longestVacancy},

@@ -3,6 +3,7 @@ package checker
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -136,4 +137,33 @@ func failuresOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 		}
 		return why
 	}
+}
+
+// clientsAtNode counts each client at the node that acknowledged its last heartbeat, unless it has left or died since.
+func clientsAtNode(in Input, i *Impact) doubt {
+	at := map[string]string{}
+	for j := range in.History.Records {
+		switch r := &in.History.Records[j]; {
+		case r.Call == model.Heartbeat && r.Phase == model.OK && r.Node != "":
+			at[r.Client] = r.Node
+		case r.Call == model.Deregister && r.Ephemeral, r.Call == model.ClientSilent:
+			delete(at, r.Client)
+		}
+	}
+	if len(at) == 0 {
+		return noCalls("heartbeat")
+	}
+	counts := map[string]int{}
+	for _, node := range nodes(in) {
+		counts[node] = 0
+	}
+	for _, node := range at {
+		counts[node]++
+	}
+	var shares []string
+	for _, node := range words.SortedNames(slices.Collect(maps.Keys(counts))) {
+		i.Value, shares = max(i.Value, float64(counts[node])), append(shares, fmt.Sprint(counts[node], " at ", node))
+	}
+	i.Worst = &Evidence{T: endOf(in), Text: "the run ended with " + words.ListOf(shares)}
+	return doubt{}
 }

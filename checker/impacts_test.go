@@ -48,6 +48,8 @@ func TestImpacts(t *testing.T) {
 	connected := dies()
 	connected.in.Run.Protocol = string(model.GRPC)
 	both := func() *sketch { return ephemeralSketch(100).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1) }
+	moved := both().heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, 99)
+	moved.records[len(moved.records)-1].Node = "n3"
 	patient := both()
 	patient.in.Bounds.Sync = time.Minute
 	rare := both().observes("n1", 2, 20, a, b).observes("n1", 90, 91, a, b)
@@ -84,6 +86,11 @@ func TestImpacts(t *testing.T) {
 				allObserve(2, 48, a, b).allObserve(48, 100, a),
 			map[Property]string{"dead_listed": "29.0 s", "failed_heartbeats": "1", "failed_calls": "1"},
 		},
+		"clients count at the node of their last heartbeat": {
+			both().heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, 99), map[Property]string{"clients_at_node": "2"},
+		},
+		"a client that has moved":     {moved, map[Property]string{"clients_at_node": "1"}},
+		"a dead client is at no node": {dies(), map[Property]string{"clients_at_node": "1"}},
 		"a subscriber keeps a dead instance": {
 			dies().allObserve(2, 48, a, b).allObserve(48, 100, a).receives("s1", 2, a, b),
 			map[Property]string{"dead_listed": "at least 83.0 s"},
@@ -341,13 +348,13 @@ func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {
 	for want, s := range map[string]*sketch{
 		`Subscriptions of s1 failed 1 time at 24.5 s, first at n1 with "no leader". Meanwhile, n1`: canceled,
 		"The leader n2 was deposed at 61.3 s, 1.3 s after n1 returned, and n3 was elected at 62.8 s (1.5 s without a " +
-			"leader). No call to n1": down("n2").observes("n2", 2, 100, a).
+			"leader). No observer's poll of n1": down("n2").observes("n2", 2, 100, a).
 			becomes(61.3, "n2", "follower").becomes(62.8, "n3", "leader"),
 		"The cluster lost its leader n1 at 20.0 s, and n2 was elected at 23.0 s": down("n1").observes("n2", 2, 100, a).
 			becomes(23, "n2", "leader"),
 		"The instance of e2 stayed listed for 31.0 s after the client's last sign of life (17.0 s to 48.0 s), and as " +
-			"healthy for 16.0 s. No call to n1": down("n2").registers("e2", b, 1, 1.1).heartbeats("e2", b, 2, 17).
-			event("e2", model.ClientSilent, 20).
+			"healthy for 16.0 s. No observer's poll of n1": down("n2").registers("e2", b, 1, 1.1).
+			heartbeats("e2", b, 2, 17).event("e2", model.ClientSilent, 20).
 			observes("n2", 2, 33, a, b).observes("n2", 33, 48, a, sick(b)).observes("n2", 48, 100, a),
 		"From 17.0 s to 22.0 s, 1 live instance was listed as unhealthy at n1, for up to 5.0 s. Such episodes occurred " +
 			"4 times between 17.0 s and 82.0 s, about every 20 s. Clients send a heartbeat only every 20 s, and nodes " +

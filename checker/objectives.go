@@ -29,6 +29,7 @@ type Objectives struct {
 	ReadLatency      *time.Duration `json:"read_latency_ns,omitempty"`
 	FailedCalls      *int           `json:"failed_calls,omitempty"`
 	FailedHeartbeats *int           `json:"failed_heartbeats,omitempty"`
+	ClientsAtNode    *int           `json:"clients_at_node,omitempty"`
 	Elections        *int           `json:"elections,omitempty"`
 	Leaderless       *time.Duration `json:"leaderless_ns,omitempty"`
 }

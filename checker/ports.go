@@ -14,8 +14,8 @@ const (
 	forwarding // of clients' requests, over HTTP
 )
 
-// cutsPort reports whether a step is a cut that is limited to a port.
-func cutsPort(s run.Injection) bool { return s.Port != 0 && s.Skipped == "" }
+// cutsPort reports whether a step is a cut that is limited to a port, or to the ports of UDP.
+func cutsPort(s run.Injection) bool { return (s.Port != 0 || s.UDP) && s.Skipped == "" }
 
 // portsOf returns the protocols of the ports whose use is known. A --node may have its Raft on the members' port.
 func portsOf(r run.Run) map[int]protocol {
@@ -31,7 +31,7 @@ func portsOf(r run.Run) map[int]protocol {
 // portQuality returns what the cut of a port leaves of a link.
 func (c *cluster) portQuality(s run.Injection) quality {
 	switch cut, known := c.ports[s.Port]; {
-	case !known:
+	case !known || s.UDP:
 		return impaired
 	case cut == c.protocol:
 		return severed

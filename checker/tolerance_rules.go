@@ -240,7 +240,7 @@ func (c *check) overwritten(sign action) bool {
 func (m *registryModel) forwardedHeartbeat(in Input) widening {
 	var cuts []span
 	for _, s := range in.Plan.Strikes {
-		if cutsPort(s) && s.Port == run.MembersPort {
+		if cutsPort(s) && s.Port == run.MembersPort && !s.UDP {
 			cuts = append(cuts, m.times.periodOf(s))
 		}
 	}

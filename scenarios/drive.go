@@ -280,7 +280,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 		default:
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
-			record.Port = injection.Port
+			record.Port, record.UDP = injection.Port, injection.UDP
 			e.recorder.injected(injection)
 			interruption = e.awaitRestarts(ctx, &record, injection.Undone)
 			e.undo(&record, injection)

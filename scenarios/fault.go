@@ -53,6 +53,8 @@ type Parameters struct {
 	Rejects bool `json:"rejects,omitempty"`
 	// Port limits a cut to the packets from or to one port. With 0 it affects all.
 	Port int `json:"port,omitempty"`
+	// UDP limits a cut to datagrams.
+	UDP bool `json:"udp,omitempty"`
 	// Failpoint names the defect to enable: "liveness/neverExpire". Term is its pingcap/failpoint expression:
 	// "return(true)".
 	Failpoint string `json:"failpoint,omitempty"`
@@ -178,6 +180,9 @@ func (f Fault) validateParameters(kind run.Fault) error {
 	}
 	if f.Port < 0 {
 		return fmt.Errorf("%s: port must be between 1 and 65535, got %d", f.Kind, f.Port)
+	}
+	if f.UDP && !kind.Cuts {
+		return fmt.Errorf("%s cannot have \"udp\"; only cuts can", f.Kind)
 	}
 	if f.Rejects && !kind.Cuts {
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)

@@ -83,6 +83,7 @@ var limits = map[string]Limit{
 	"objectives.empty_lists":       {Most: 1e9},
 	"objectives.failed_calls":      {Most: 1e9},
 	"objectives.failed_heartbeats": {Most: 1e9},
+	"objectives.clients_at_node":   {Most: 1e9},
 	"objectives.elections":         {Most: 1e9},
 
 	"load.store_features.defragment_interval": interval,

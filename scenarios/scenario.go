@@ -88,6 +88,7 @@ type Cluster struct {
 	// Arguments are given to every node after the stage's own arguments (address, members, data folder).
 	Arguments []string `json:"arguments,omitempty"`
 	// Settings are the server's own settings, by the names in its manual. Each server gets them in its own form.
+	// See [Cluster.SettingsOf] for those of one node.
 	Settings map[string]string `json:"settings,omitempty"`
 	// Zones, if not empty, place each node and spare at a site. Messages between two zones take ZoneDelay longer in
 	// each direction, unless ZoneLinks has that pair. These delays are no fault.

@@ -9,16 +9,44 @@ import (
 	"unicode"
 )
 
-// NodeArguments returns Arguments, followed by Settings in the form of muster's node: a name with a dot is a property
-// of Nacos, and any other is a flag.
-func (c Cluster) NodeArguments() []string {
-	arguments := slices.Clone(c.Arguments)
-	for _, name := range slices.Sorted(maps.Keys(c.Settings)) {
+// SettingsOf returns a node's settings. One that is written as NODE/NAME applies to that node only, and overrides NAME.
+func (c Cluster) SettingsOf(node string) map[string]string {
+	settings := maps.Clone(c.Settings)
+	maps.DeleteFunc(settings, func(key, _ string) bool { return strings.Contains(key, "/") })
+	for key, value := range c.Settings {
+		if name, own := strings.CutPrefix(key, node+"/"); own {
+			settings[name] = value
+		}
+	}
+	return settings
+}
+
+// DistinctNodes returns the nodes and spares that have settings of their own, and the first of the others.
+func (c Cluster) DistinctNodes() (nodes []string) {
+	own, usual := map[string]bool{}, false
+	for key := range c.Settings {
+		if node, _, found := strings.Cut(key, "/"); found {
+			own[node] = true
+		}
+	}
+	for number := 1; number <= max(c.Nodes+c.Spares, 1); number++ {
+		if node := NodeName(number); own[node] || !usual {
+			nodes, usual = append(nodes, node), usual || !own[node]
+		}
+	}
+	return nodes
+}
+
+// NodeArguments returns Arguments, followed by a node's settings in the form of muster's node: a name with a dot is a
+// property of Nacos, and any other is a flag.
+func (c Cluster) NodeArguments(node string) []string {
+	arguments, settings := slices.Clone(c.Arguments), c.SettingsOf(node)
+	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		prefix := "--"
 		if strings.Contains(name, ".") {
 			prefix = "-D"
 		}
-		arguments = append(arguments, prefix+name+"="+c.Settings[name])
+		arguments = append(arguments, prefix+name+"="+settings[name])
 	}
 	return arguments
 }
@@ -36,9 +64,17 @@ const maxName, maxSetting = 200, 4096
 
 // settingProblems returns what is wrong with the settings, whatever the server.
 func (c Cluster) settingProblems() (wrong []problem) {
-	for _, name := range slices.Sorted(maps.Keys(c.Settings)) {
+	nodes := c.DistinctNodes()
+	for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
 		var err error
-		switch value := c.Settings[name]; {
+		node, name, own := strings.Cut(key, "/")
+		if !own {
+			name = key
+		}
+		switch value := c.Settings[key]; {
+		case own && !slices.Contains(nodes, node):
+			err = fmt.Errorf("the cluster has no node %q; write a name from n1 to %s before the slash",
+				node, NodeName(c.Nodes+c.Spares))
 		case len(name) > maxName || !settingName.MatchString(name):
 			err = fmt.Errorf("%q is not the name of a setting; write NAME: VALUE, without -- or -D", name)
 		case value == "":
@@ -48,7 +84,7 @@ func (c Cluster) settingProblems() (wrong []problem) {
 		default:
 			continue
 		}
-		wrong = append(wrong, problem{"cluster.settings." + name, err})
+		wrong = append(wrong, problem{"cluster.settings." + key, err})
 	}
 	return wrong
 }

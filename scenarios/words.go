@@ -66,9 +66,12 @@ func describe(injection Injection, words map[string]string) string {
 	).Replace(injection.Kind.Fault().Words)
 }
 
-// manner describes a cut's port, flapping and rejecting.
+// manner describes a cut's protocol, port, flapping and rejecting.
 func manner(s Injection) string {
 	text := ""
+	if s.UDP {
+		text += " for UDP"
+	}
 	if s.Port != 0 {
 		text += fmt.Sprintf(" on port %d", s.Port)
 	}

@@ -49,13 +49,26 @@ func (w *World) Reject(from, to *Machine) {
 
 // CutPort is like Cut, or like Reject, for the packets whose source or destination is a port.
 func (w *World) CutPort(from, to *Machine, port uint16, rejects bool) {
-	fault := trace.Record{Kind: trace.Cut, Text: fmt.Sprint("port ", port)}
-	if rejects {
-		fault.Text = "reject " + fault.Text
+	w.applyFault(&w.cuts, from, to, cutOf(fmt.Sprint("port ", port), rejects),
+		func(q *queue.Queue, from, to network.Host) { w.network.CutPort(q, from, to, port, rejects) })
+}
+
+// CutDatagrams is like CutPort, for UDP only. Port 0 means every port.
+func (w *World) CutDatagrams(from, to *Machine, port uint16, rejects bool) {
+	what := "UDP"
+	if port != 0 {
+		what = fmt.Sprint("UDP port ", port)
 	}
-	w.applyFault(&w.cuts, from, to, fault, func(q *queue.Queue, from, to network.Host) {
-		w.network.CutPort(q, from, to, port, rejects)
-	})
+	w.applyFault(&w.cuts, from, to, cutOf(what, rejects),
+		func(q *queue.Queue, from, to network.Host) { w.network.CutDatagrams(q, from, to, port, rejects) })
+}
+
+// cutOf returns the record of a cut that affects only some packets.
+func cutOf(what string, rejects bool) trace.Record {
+	if rejects {
+		what = "reject " + what
+	}
+	return trace.Record{Kind: trace.Cut, Text: what}
 }
 
 // Clog holds packets from one machine to another until Unclog. None is lost.
@@ -114,7 +127,7 @@ func (w *World) Heal() {
 	}
 }
 
-// IsCut reports whether Cut, CutPort or Reject applies from one machine to another.
+// IsCut reports whether Reject or any kind of cut applies from one machine to another.
 func (w *World) IsCut(from, to *Machine) bool {
 	return slices.Contains(w.cuts, way{from.host, to.host})
 }

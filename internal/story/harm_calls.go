@@ -57,7 +57,12 @@ func outageHarms(d *diagnosis) []harm {
 	delete(byNode, "")
 	for _, node := range words.SortedNames(nodes) {
 		for _, o := range further(byNode[node]) {
-			h := d.outageHarm(nodeFailed, claim.Outage{During: o.Span, Node: node}, o.Among(byNode[node]))
+			failed := o.Among(byNode[node])
+			polls := !slices.ContainsFunc(failed, func(o *model.Operation) bool {
+				_, ofClient := facts.KindOf(o.Invoked)
+				return ofClient
+			})
+			h := d.outageHarm(nodeFailed, claim.Outage{During: o.Span, Node: node, Polls: polls}, failed)
 			h.nodes, h.topic = []string{node}, node
 			ofNodes = append(ofNodes, h)
 		}

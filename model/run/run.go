@@ -264,6 +264,8 @@ type Injection struct {
 	Period time.Duration `json:"period_ns,omitempty"`
 	// Port is the only port that a cut affects, or 0 for all.
 	Port int `json:"port,omitempty"`
+	// UDP is set if a cut affects only datagrams.
+	UDP bool `json:"udp,omitempty"`
 	// Skipped says why the stage could not inject the fault. It is empty if the fault was injected.
 	Skipped string `json:"skipped,omitempty"`
 	// SkipCause classifies Skipped for programs. Older builds wrote none.

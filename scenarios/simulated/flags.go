@@ -32,48 +32,55 @@ func (p *Programs) RefusedFlagContext(ctx context.Context, scenario scenarios.Sc
 // Refusal is like RefusedFlagContext, and also returns the line in which the node rejects the flag.
 func (p *Programs) Refusal(ctx context.Context, scenario scenarios.Scenario) (flag, line string, err error) {
 	scenario.Cluster.Nodes, scenario.Cluster.Spares = 1, 0
-	arguments, said, err := p.failedStart(ctx, scenario)
-	flag, line = postmortem.RefusedFlag(arguments, said)
+	failed, err := p.failedStart(ctx, scenario)
+	flag, line = postmortem.RefusedFlag(failed.arguments, failed.said)
 	return flag, line, err
 }
 
-// Starts boots a scenario's nodes. It returns an error with the first node's own words if that exits before it listens.
+// Starts boots a scenario's nodes. It returns an error with a node's own words if that exits before it listens.
 func (p *Programs) Starts(ctx context.Context, scenario scenarios.Scenario) error {
-	arguments, said, err := p.failedStart(ctx, scenario)
-	if arguments == nil {
+	failed, err := p.failedStart(ctx, scenario)
+	if failed.node == "" {
 		return err
 	}
-	return postmortem.RefusedSettings(scenarios.NodeName(1), scenario.Cluster.NodeArguments(), said)
+	return postmortem.RefusedSettings(failed.node, scenario.Cluster.NodeArguments(failed.node), failed.said)
 }
 
-// failedStart boots a scenario's nodes. If the first one fails before it listens, it returns that node's arguments and
-// output.
-func (p *Programs) failedStart(ctx context.Context, scenario scenarios.Scenario) (arguments, said []string, err error) {
+// failedNode is a node that exited before it listened, with its arguments and output.
+type failedNode struct {
+	node            string
+	arguments, said []string
+}
+
+// failedStart boots a scenario's nodes, and returns the first that fails, if any. Of nodes with the same settings, it
+// watches only one.
+func (p *Programs) failedStart(ctx context.Context, scenario scenarios.Scenario) (_ failedNode, err error) {
 	s := New(p, Options{})
 	defer func() { err = errors.Join(err, s.Close()) }()
+	said := map[string][]string{}
 	s.world, err = sim.New(sim.Options{Output: func(line sim.Line) {
-		if line.Machine == scenarios.NodeName(1) {
-			said = append(said, line.Text)
-		}
+		said[line.Machine] = append(said[line.Machine], line.Text)
 	}})
 	if err != nil {
-		return nil, nil, err
+		return failedNode{}, err
 	}
 	s.world.SetContext(ctx)
 	deployment := scenarios.Deployment{
 		Profile: scenario.Profiles[0], Cluster: scenario.Cluster, Faults: scenario.Drawn(1).Plan.Kinds(),
 	}
 	if _, err := s.bootNodes(deployment); err != nil {
-		return nil, nil, err
+		return failedNode{}, err
 	}
-	node := s.machines[0]
-	for node.Status() == sim.Running && !node.Listens(p.port()) && s.world.Now() < startsWithin {
-		if err := s.world.Run(listenCheck); err != nil {
-			return nil, nil, err
+	for _, name := range scenario.Cluster.DistinctNodes() {
+		node := s.world.Machine(name)
+		for node.Status() == sim.Running && !node.Listens(p.port()) && s.world.Now() < startsWithin {
+			if err := s.world.Run(listenCheck); err != nil {
+				return failedNode{}, err
+			}
+		}
+		if node.Status() == sim.Exited && node.Exit().Code != 0 {
+			return failedNode{name, node.Arguments(), said[name]}, nil
 		}
 	}
-	if node.Status() != sim.Exited || node.Exit().Code == 0 {
-		return nil, nil, nil
-	}
-	return append([]string{}, node.Arguments()...), said, nil
+	return failedNode{}, nil
 }

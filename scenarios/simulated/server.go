@@ -69,7 +69,8 @@ func (s Server) launch(self int, nodes []run.Machine, c scenarios.Cluster) (l la
 	more := slices.Concat(s.Arguments, c.Arguments)
 	switch {
 	case s.Start == nil:
-		return s.launcher(self, nodes, registries.Tuning{Settings: c.Settings, Arguments: more, Simulated: true})
+		settings := c.SettingsOf(nodes[self].Name)
+		return s.launcher(self, nodes, registries.Tuning{Settings: settings, Arguments: more, Simulated: true})
 	case len(c.Settings) > 0:
 		return l, errors.New("a server with its own Start takes no cluster.settings; use cluster.arguments")
 	}

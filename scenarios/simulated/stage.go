@@ -265,7 +265,7 @@ func (s *Stage) start(
 	if accounts := d.Cluster.Accounts; accounts != nil {
 		arguments, files[accountsFile] = append(arguments, "--accounts", accountsFile), accounts.File
 	}
-	return launch{arguments: append(arguments, d.Cluster.NodeArguments()...), files: files}, nil
+	return launch{arguments: append(arguments, d.Cluster.NodeArguments(node.Name)...), files: files}, nil
 }
 
 // writeFile writes a file to a machine's disk.

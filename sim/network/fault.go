@@ -28,13 +28,23 @@ func (n *Network) Reject(q *queue.Queue, from, to Host) {
 
 // CutPort is like Cut, or like Reject, for the packets whose source or destination is a port.
 func (n *Network) CutPort(q *queue.Queue, from, to Host, port uint16, rejects bool) {
-	if l, cut := n.link(from, to), (closedPort{port, rejects}); from != to && !slices.Contains(l.closed, cut) {
+	n.closePort(q, from, to, closedPort{port: port, rejects: rejects})
+}
+
+// CutDatagrams is like CutPort, for UDP only. Port 0 means every port.
+func (n *Network) CutDatagrams(q *queue.Queue, from, to Host, port uint16, rejects bool) {
+	n.closePort(q, from, to, closedPort{port: port, rejects: rejects, udp: true})
+}
+
+func (n *Network) closePort(q *queue.Queue, from, to Host, cut closedPort) {
+	if l := n.link(from, to); from != to && !slices.Contains(l.closed, cut) {
 		l.closed = append(slices.Clip(l.closed), cut)
 		n.watchBetween(q, from, to)
 	}
 }
 
-// Uncut undoes Cut, Reject and CutPort. A connection recovers at its next transmission, which may wait for its backoff.
+// Uncut undoes Reject and all kinds of cut. A connection recovers at its next transmission, which may wait for its
+// backoff.
 func (n *Network) Uncut(q *queue.Queue, from, to Host) {
 	l := n.link(from, to)
 	l.cut, l.reject, l.closed = false, false, nil

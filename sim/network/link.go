@@ -103,17 +103,21 @@ type link struct {
 	bytesSent, bytesDelivered uint64 // of payload
 }
 
-// closedPort is a cut of the packets from or to one port.
+// closedPort is a cut of the packets from or to one port. If udp is set, it affects only datagrams, and port 0 means
+// every port.
 type closedPort struct {
-	port    uint16
-	rejects bool
+	port         uint16
+	rejects, udp bool
 }
 
-// blocks reports whether the link cuts or rejects the packets between two addresses, given in any order.
-func (l *link) blocks(a, b netip.AddrPort) (cut, reject bool) {
+// blocks reports whether the link cuts or rejects a kind of packet between two addresses, given in any order.
+func (l *link) blocks(kind packetKind, a, b netip.AddrPort) (cut, reject bool) {
 	cut, reject = l.cut, l.reject
 	for _, c := range l.closed {
-		if c.port == a.Port() || c.port == b.Port() {
+		if c.udp && kind != datagram {
+			continue
+		}
+		if c.port == a.Port() || c.port == b.Port() || c.udp && c.port == 0 {
 			cut, reject = cut || !c.rejects, reject || c.rejects
 		}
 	}
@@ -147,10 +151,10 @@ const (
 )
 
 // fate decides what becomes of a packet with size bytes of payload, and counts it.
-func (l *link) fate(from, to netip.AddrPort, size int) fate {
+func (l *link) fate(kind packetKind, from, to netip.AddrPort, size int) fate {
 	l.counters.Sent++
 	l.bytesSent += uint64(size)
-	switch cut, reject := l.blocks(from, to); {
+	switch cut, reject := l.blocks(kind, from, to); {
 	case cut:
 		l.counters.Cut++
 		return isCut

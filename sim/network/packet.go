@@ -55,7 +55,7 @@ func (n *Network) sendFrom(q *queue.Queue, s *socket, p packet) {
 // if the packet does not get through.
 func (n *Network) post(q *queue.Queue, p packet, notBefore int64) int64 {
 	l := n.link(p.from, p.to)
-	switch f := l.fate(p.sourceAddress, p.destinationAddress, len(p.data)); f {
+	switch f := l.fate(p.kind, p.sourceAddress, p.destinationAddress, len(p.data)); f {
 	case arrives:
 		return n.launch(q, l, p, notBefore)
 	case waits:
@@ -130,7 +130,7 @@ func (n *Network) refuse(q *queue.Queue, p *packet) {
 // reject refuses a packet as a firewall does. The firewall does not reject its own answer.
 func (n *Network) reject(q *queue.Queue, p *packet) {
 	back := n.link(p.to, p.from)
-	if cut, reject := back.blocks(p.destinationAddress, p.sourceAddress); !reject || cut {
+	if cut, reject := back.blocks(p.kind, p.destinationAddress, p.sourceAddress); !reject || cut {
 		n.refuse(q, p)
 	} else if answer, ok := p.refusal(q.Now()); ok {
 		n.launch(q, back, answer, 0)
@@ -274,7 +274,7 @@ func (n *Network) acknowledge(q *queue.Queue, s *socket) {
 		n.sendAck(q, s)
 		return
 	}
-	if f := l.fate(s.local, s.remote, 0); f != arrives {
+	if f := l.fate(ack, s.local, s.remote, 0); f != arrives {
 		p := s.packetFrom(ack, q.Now())
 		n.drop(q, f, &p)
 		return

@@ -323,5 +323,5 @@ func (s *System) Supported(
 func nodeFlagsKey(s scenarios.Scenario) string {
 	d := scenarios.Deployment{Faults: s.Drawn(1).Plan.Kinds()}
 	return fmt.Sprint(d.Needs(run.NeedsMembersFile), d.Needs(run.NeedsFailpointsFile),
-		s.Cluster.Accounts != nil, s.Cluster.NodeArguments())
+		s.Cluster.Accounts != nil, s.Cluster.Arguments, s.Cluster.Settings)
 }

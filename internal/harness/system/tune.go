@@ -6,14 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/checker"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
-	"muster/registries/nacos"
 	"muster/scenarios"
 )
 
@@ -33,9 +31,7 @@ func (s Spec) tune(
 		name = cmp.Or(s.Node, "the target")
 	}
 	dropChoices(load, name, own, omit)
-	effect, err := s.assess(registries.Tuning{
-		Settings: cluster.Settings, Arguments: cluster.Arguments, Lease: load.Lease, Simulated: !s.Live,
-	})
+	effect, err := s.assessNodes(scenario)
 	if err != nil {
 		return scenario, nil, fmt.Errorf("%s: cluster.settings: %w", cmp.Or(scenario.File, scenario.Name), err)
 	}
@@ -125,21 +121,6 @@ func dropChoices(load *model.Load, name string, own bool, omit func(what, why st
 	}
 }
 
-// assess returns what a tuning does to the system.
-func (s Spec) assess(tuning registries.Tuning) (registries.Effect, error) {
-	if registry, _ := s.Driver(); registry != nil {
-		return registries.Assess(registry, tuning)
-	}
-	if s.Node == "" {
-		return nacos.AssessNode(tuning)
-	}
-	// Another implementation may have any of Nacos's properties, and refuses a flag that it does not know.
-	effect, err := nacos.Registry{}.Assess(tuning)
-	isFlag := func(name string) bool { return !strings.Contains(name, ".") }
-	effect.Unchecked = slices.DeleteFunc(effect.Unchecked, isFlag)
-	return effect, err
-}
-
 // usualStart is the time in which a cluster with the usual settings serves: the warm-up of the catalog.
 const usualStart = 8 * time.Second
 
@@ -176,7 +157,8 @@ func boundsWith(s scenarios.Scenario, effect registries.Effect, written checker.
 func (s *System) checkStarts(ctx context.Context, chosen []scenarios.Scenario) error {
 	tried := map[string]bool{}
 	for _, scenario := range chosen {
-		c, key := scenario.Cluster, fmt.Sprintf("%q", scenario.Cluster.NodeArguments())
+		c := scenario.Cluster
+		key := fmt.Sprintf("%q %q", c.Arguments, c.Settings)
 		// A user's own node that crashes with some arguments is a finding, and not a mistake in the file.
 		exempt := len(c.Settings) == 0 && (scenario.File == "" || s.Spec.Node != "")
 		if s.Programs == nil || tried[key] || !c.Tuned() || exempt {

@@ -52,6 +52,28 @@ func TestBoundsAndTimesFollowTheSettings(t *testing.T) {
 		[]time.Duration{leased.Bounds.RemovedAfter, leased.Load.BeatInterval, leased.Lasts})
 }
 
+func TestBoundsAllowForEveryNode(t *testing.T) {
+	etcd := Spec{Registry: "etcd"}
+	all, _ := tuned(t, etcd, "cluster: {settings: {election-timeout: 5000}}")
+	for _, settings := range []string{
+		"n1/election-timeout: 5000", "n3/election-timeout: 5000",
+		"election-timeout: 5000, n1/election-timeout: 1000", "election-timeout: 2000, n2/election-timeout: 5000",
+	} {
+		some, _ := tuned(t, etcd, "cluster: {settings: {"+settings+"}}")
+		assert.Equal(t, all.Bounds, some.Bounds, settings)
+	}
+
+	// With a long election timeout, etcd grants at least 8 s instead of the 3 s that clients ask for.
+	const short = "load: {lease: 3s}\n"
+	usual, _ := tuned(t, etcd, short)
+	slow, _ := tuned(t, etcd, short+"cluster: {settings: {election-timeout: 5000}}")
+	mixed, _ := tuned(t, etcd, short+"cluster: {settings: {n2/election-timeout: 5000}}")
+	require.Greater(t, slow.Bounds.RemovedAfter, usual.Bounds.RemovedAfter)
+	assert.Equal(t, usual.Bounds.RemovedAfter, mixed.Bounds.RemovedAfter)
+	assert.Equal(t, slow.Bounds.RemovedAfter+slow.Bounds.ExpirySlack,
+		mixed.Bounds.RemovedAfter+mixed.Bounds.ExpirySlack)
+}
+
 func TestTheCatalogGetsTimeForALongerLease(t *testing.T) {
 	for _, scenario := range scenarios.Catalog() {
 		if len(scenario.Load.Silences) == 0 || scenario.Load.Protocol != "" || scenario.Load.Variety.Leases {
@@ -82,6 +104,8 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		{Spec{Registry: "zookeeper", Live: true}, "load: {lease: 60s}", "load.lease", run.NotApplied},
 		{Spec{Registry: "r-nacos", Live: true}, "load: {lease: 60s}", "load.lease", run.NotApplied},
 		{Spec{Registry: "nacos", Live: true}, "cluster: {settings: {nacos.new: 1}}", "nacos.new", run.NotChecked},
+		{Spec{Registry: "nacos", Live: true}, "cluster: {settings: {n2/nacos.new: 1}}", "n2/nacos.new", run.NotChecked},
+		{Spec{}, "cluster: {settings: {n2/server.port: 1}}", "n2/server.port", run.NotApplied},
 		{target, "load: {}\ncluster: {settings: {a.b: 1}}",
 			"cluster.settings", run.NotApplied},
 		{target, "load: {}\ncluster: {zones: [{name: a, nodes: [1]}]}",

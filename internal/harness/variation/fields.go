@@ -143,7 +143,7 @@ func endsOf(path string) (ends []string) {
 
 var (
 	// settingForm matches the names that can pass for a setting.
-	settingForm = regexp.MustCompile(`^\w+([.-]\w+)*$`)
+	settingForm = regexp.MustCompile(`^(n\d+/)?\w+([.-]\w+)*$`)
 	// index matches the index of a list's element.
 	index = regexp.MustCompile(`\[[^]]*]`)
 )

@@ -25,6 +25,8 @@ type Outage struct {
 	During facts.Span
 	Kind   facts.Kind
 	Node   string
+	// Polls is set if only observers tried, whose polls Calls does not count.
+	Polls bool
 	// Clients are those that tried meanwhile, and Of counts all that ever made a call of the Kind. Both need a Kind.
 	Clients []string
 	Of      int
@@ -33,7 +35,9 @@ type Outage struct {
 
 func (c Outage) String() string {
 	which, who := cmp.Or(c.Kind.Noun(), "call"), ""
-	if c.Node != "" {
+	if c.Node != "" && c.Polls {
+		which = "observer's poll of " + c.Node
+	} else if c.Node != "" {
 		which += " to " + c.Node
 	}
 	if len(c.Clients) < c.Of {

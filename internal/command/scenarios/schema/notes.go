@@ -110,7 +110,7 @@ var notes = withObjectives(map[string]note{
 		"`{\"muster/nodes/distro/skipSync\": \"return(true)\"}`."},
 	"cluster.arguments": {says: "Further command-line arguments for every node."},
 	"cluster.settings": {says: "The server's own [settings](registries.md#your-own-settings), by the names in its " +
-		"manual: `{election-timeout: 5000}`."},
+		"manual: `{election-timeout: 5000}`. Write `n2/election-timeout` for one node."},
 	"cluster.zones": {says: "The [sites](scenarios.md#zones) of the nodes. Each node and spare must be in one."},
 	"cluster.zones.name": {required: true, pattern: `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`,
 		says: "Its name in the role `zone:NAME`."},
@@ -323,6 +323,7 @@ var notes = withObjectives(map[string]note{
 	"plan.fault.period": {says: "The cycle of a `clock-strobe`, or of a cut that flaps. The fault is active for " +
 		"half of it, so it must be an even number of nanoseconds."},
 	"plan.fault.port":      {says: "Limits a cut to the packets from or to this port."},
+	"plan.fault.udp":       {says: "Limits a cut to datagrams, such as Nacos's pushes and Consul's gossip."},
 	"plan.fault.rejects":   {says: "Makes a cut answer with resets instead of dropping packets."},
 	"plan.fault.failpoint": {says: "The defect that a `failpoint` switches on, such as `liveness/neverExpire`."},
 	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},
