@@ -188,9 +188,8 @@ timings-table: timings ## the same, and name the file with the table
 	@echo $(OUT)/timings/timings.md
 
 # docs/timings.md says how the unseen scenarios were drawn.
-studied := leader-killed leader-isolated zone-cut-off long-isolation rolling-restart connections-move
-unseen  := follower-from-backup all-restarted clock-storm connections-rolling-restart
-unseen  += standing-one-way-cut flapping-leader
+studied := leader-killed zone-cut-off rolling-restart connections-move clock-storm all-restarted
+unseen  := starved-leader bad-network full-disk clock-skew node-paused blind-balancer
 REAL    ?= $(OUT)/prediction/real
 .PHONY: prediction
 prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/timings.md; reuses real runs (REAL=folder)

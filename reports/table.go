@@ -305,7 +305,13 @@ func speedOf(results []Result) string {
 	if len(speeds) == 0 {
 		return ""
 	}
-	slowest, fastest := fmt.Sprintf("%.0f", slices.Min(speeds)), fmt.Sprintf("%.0f", slices.Max(speeds))
+	format := func(speed float64) string {
+		if speed < 9.5 {
+			return fmt.Sprintf("%.2g", speed)
+		}
+		return fmt.Sprintf("%.0f", speed)
+	}
+	slowest, fastest := format(slices.Min(speeds)), format(slices.Max(speeds))
 	if slowest == fastest {
 		return slowest
 	}
