@@ -50,7 +50,7 @@ type cluster struct {
 	blocked map[[2]int]int
 	// novices are the nodes that have joined, moved or lost their data, and that the others may not count on yet.
 	novices nodeSet
-	// scrambled counts the faults in force that duplicate or reorder datagrams, and healing the heals in progress.
+	// scrambled counts the faults in force that disturb only datagrams, and healing the heals in progress.
 	scrambled, healing int
 }
 

@@ -255,7 +255,7 @@ func (c *cluster) linkChanges(s run.Injection) []change {
 		})
 	}
 	switch {
-	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink:
+	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink, s.UDP && c.onlyPushes():
 		return whileInForce(s, func(n int) { c.scrambled += n })
 	case s.Kind == run.KindSilentResolver, s.Kind == run.KindFailingResolver, s.Kind == run.KindStaleResolver:
 		return onLinks(func(link *linkState, n int) { link.unresolved += n })

@@ -83,7 +83,7 @@ type epoch struct {
 	// that it has reached for Bounds.Converge. connected is like reached for the connections that it has, which need
 	// no resolver. dropped holds the nodes to which it has lost its connections at from.
 	reached, served, connected, dropped []nodeSet
-	// scrambled is set while datagrams are duplicated or reordered, and for Bounds.Converge afterwards.
+	// scrambled is set while datagrams are duplicated, reordered or cut, and for Bounds.Converge afterwards.
 	scrambled bool
 	// calm is set if there is a stable majority that serves all clients, and any other member has been stopped or
 	// paused for Bounds.Detect.

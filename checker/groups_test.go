@@ -330,6 +330,19 @@ func TestWritesCrossAClosedMembersPortUntilItIsNoticed(t *testing.T) {
 	}
 }
 
+func TestACutOfUDPSeparatesNoNodesOfNacos(t *testing.T) {
+	missing := func() *sketch {
+		return ephemeralSketch(200).onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2").
+			with(func(s *run.Injection) { s.UDP = true }).registers("c1", subject, 40, 40.1).observes("n3", 46, 49)
+	}
+	otherNode := missing()
+	otherNode.in.Run.Options = map[string]string{run.OptionNode: "example.org/registry"}
+	checkExamples(t, NoLoss, []example{
+		{"muster's node", missing(), Violated, "n3 does not list"},
+		{"a node that may gossip over UDP", otherNode, Undecided, ""},
+	})
+}
+
 func TestAHeartbeatMayBypassANodeBetweenTwoCuts(t *testing.T) {
 	cutAgain := func(from ...string) *sketch {
 		return ephemeralSketch(120).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 120).

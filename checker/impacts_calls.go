@@ -139,26 +139,45 @@ func failuresOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 	}
 }
 
-// clientsAtNode counts each client at the node that acknowledged its last heartbeat, unless it has left or died since.
+// clientsAtNode counts each client at the node that acknowledged its last heartbeat, unless it has since died or
+// deregistered all the instances for which it sent any.
 func clientsAtNode(in Input, i *Impact) doubt {
-	at := map[string]string{}
+	type instance struct {
+		service model.Service
+		key     model.InstanceKey
+	}
+	at, kept := map[string]string{}, map[string]map[instance]bool{}
 	for j := range in.History.Records {
-		switch r := &in.History.Records[j]; {
+		r := &in.History.Records[j]
+		var own instance
+		if r.Instance != nil {
+			own = instance{r.Service, inCluster(*r.Instance).Key()}
+		}
+		switch {
+		case r.Call == model.Heartbeat && r.Phase == model.Invoke:
+			if kept[r.Client] == nil {
+				kept[r.Client] = map[instance]bool{}
+			}
+			kept[r.Client][own] = true
 		case r.Call == model.Heartbeat && r.Phase == model.OK && r.Node != "":
 			at[r.Client] = r.Node
-		case r.Call == model.Deregister && r.Ephemeral, r.Call == model.ClientSilent:
+		case r.Call == model.Deregister && r.Phase == model.Invoke:
+			delete(kept[r.Client], own)
+		case r.Call == model.ClientSilent:
 			delete(at, r.Client)
 		}
 	}
-	if len(at) == 0 {
+	if len(kept) == 0 {
 		return noCalls("heartbeat")
 	}
 	counts := map[string]int{}
 	for _, node := range nodes(in) {
 		counts[node] = 0
 	}
-	for _, node := range at {
-		counts[node]++
+	for client, node := range at {
+		if len(kept[client]) > 0 {
+			counts[node]++
+		}
 	}
 	var shares []string
 	for _, node := range words.SortedNames(slices.Collect(maps.Keys(counts))) {

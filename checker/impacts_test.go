@@ -89,7 +89,15 @@ func TestImpacts(t *testing.T) {
 		"clients count at the node of their last heartbeat": {
 			both().heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, 99), map[Property]string{"clients_at_node": "2"},
 		},
-		"a client that has moved":     {moved, map[Property]string{"clients_at_node": "1"}},
+		"a client that has moved": {moved, map[Property]string{"clients_at_node": "1"}},
+		"a client that has left": {
+			both().heartbeats("e1", a, 2, 90).deregisters("e1", a, 95, 95.1),
+			map[Property]string{"clients_at_node": "0"},
+		},
+		"a client that keeps one of two instances": {
+			both().heartbeats("e1", a, 2, 90).heartbeats("e1", b, 3, 90).deregisters("e1", a, 95, 95.1),
+			map[Property]string{"clients_at_node": "1"},
+		},
 		"a dead client is at no node": {dies(), map[Property]string{"clients_at_node": "1"}},
 		"a subscriber keeps a dead instance": {
 			dies().allObserve(2, 48, a, b).allObserve(48, 100, a).receives("s1", 2, a, b),

@@ -15,7 +15,7 @@ const (
 )
 
 // cutsPort reports whether a step is a cut that is limited to a port, or to the ports of UDP.
-func cutsPort(s run.Injection) bool { return (s.Port != 0 || s.UDP) && s.Skipped == "" }
+func cutsPort(s run.Injection) bool { return s.Partial() && s.Skipped == "" }
 
 // portsOf returns the protocols of the ports whose use is known. A --node may have its Raft on the members' port.
 func portsOf(r run.Run) map[int]protocol {
@@ -26,6 +26,12 @@ func portsOf(r run.Run) map[int]protocol {
 		return map[int]protocol{run.RaftPort: raft, run.MembersPort: distro}
 	}
 	return nil
+}
+
+// onlyPushes reports whether UDP is known to carry nothing but the pushes to subscribers.
+func (c *cluster) onlyPushes() bool {
+	_, known := c.ports[run.MembersPort]
+	return known
 }
 
 // portQuality returns what the cut of a port leaves of a link.

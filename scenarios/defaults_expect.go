@@ -109,7 +109,7 @@ func (s Scenario) outlook() (o outlook) {
 			o.zoned = o.zoned || kind.Kind == run.KindZone || slices.Contains(step.Fault.roles(), Clients) ||
 				kind.Cuts && slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
 			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
-				kind.Kind == run.KindLossyLink && (len(step.Fault.Sides) == 0 || o.zoned)
+				step.Fault.UDP || kind.Kind == run.KindLossyLink && (len(step.Fault.Sides) == 0 || o.zoned)
 			o.failing = o.failing || kind.Fells && !kind.Stops
 		}
 	}
@@ -131,7 +131,8 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 	switch kind := f.Kind.Fault(); {
 	case facts.LeavesRunning(step) || facts.Slows(step, sync) || kind.Family == run.DefectFamily:
 		return 0, true
-	case f.Kind == run.KindDuplicatingLink || f.Kind == run.KindReorderingLink:
+	case f.Kind == run.KindDuplicatingLink, f.Kind == run.KindReorderingLink,
+		f.UDP && slices.Contains(f.roles(), Clients):
 		return 0, true
 	case kind.Stops || kind.Fells:
 		return count(f.On), true

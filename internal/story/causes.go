@@ -180,7 +180,7 @@ func (d *diagnosis) stopped(node string, during span) claim.State {
 // cut reports whether all ports between two machines were blocked, in either direction, at some time in a period.
 func (d *diagnosis) cut(a, b string, during span) bool {
 	return slices.ContainsFunc(d.faults, func(s run.Injection) bool {
-		return (slices.Contains(s.Links[a], b) || slices.Contains(s.Links[b], a)) && s.Port == 0 &&
+		return (slices.Contains(s.Links[a], b) || slices.Contains(s.Links[b], a)) && !s.Partial() &&
 			inForce(s).Overlaps(during) && s.Kind.Cuts()
 	})
 }

@@ -280,6 +280,9 @@ type Injection struct {
 	Losses string `json:"losses,omitempty"`
 }
 
+// Partial reports whether a cut affects only one port, or only UDP.
+func (s Injection) Partial() bool { return s.Port != 0 || s.UDP }
+
 // SkipCause says why a step was not injected.
 type SkipCause string
 

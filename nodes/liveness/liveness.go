@@ -164,8 +164,9 @@ func (l *Liveness) Check(now time.Time) {
 	last := l.checked
 	deaf := now.Sub(last) > 2*CheckInterval || l.options.Unlisted != nil && l.options.Unlisted()
 	l.checked = now
+	reading := now // Nacos too schedules its checks by the monotonic clock
 	if defect.On(WallClock) {
-		now, deaf = now.Round(0), false
+		reading, deaf = now.Round(0), false
 	}
 	enabled := l.options.Registry.Switches().HealthCheckEnabled
 	owned := l.options.Registry.ResponsibleClients()
@@ -187,7 +188,7 @@ func (l *Liveness) Check(now time.Time) {
 		l.publications = l.options.Registry.AppendPublications(l.publications[:0], id)
 		since := l.listening[id]
 		for _, p := range l.publications {
-			l.checkOne(p, since, now)
+			l.checkOne(p, since, reading)
 		}
 	}
 	l.owned = owned

@@ -407,7 +407,7 @@ func TestNeverExpire(t *testing.T) {
 	})
 }
 
-// The catalog's clock-storm shows what a jump of the clock does; see the script as_nacos of cmd/muster.
+// Virtual time cannot jump, so the script as_nacos of cmd/muster tests that.
 func TestWallClockCountsAPause(t *testing.T) {
 	enable(t, liveness.WallClock)
 	inVirtualTime(t, func(t *testing.T, n *node) {

@@ -143,6 +143,9 @@ func (s *Stage) prepareNodes(ctx context.Context, cluster scenarios.Cluster, nam
 	return nil
 }
 
+// maxSettling limits the wait for a cluster whose settings make it settle slowly.
+const maxSettling = 2 * time.Minute
+
 // settle waits for registries.Effect.Settling. A single node has no peers to settle with.
 func (r *Release) settle(ctx context.Context, cluster scenarios.Cluster) error {
 	if cluster.Nodes == 1 {
@@ -157,7 +160,7 @@ func (r *Release) settle(ctx context.Context, cluster scenarios.Cluster) error {
 		}
 		longest = max(longest, effect.Settling)
 	}
-	return wait(ctx, longest)
+	return wait(ctx, min(longest, maxSettling))
 }
 
 // quiet is extra time for the nodes to settle at the end of a run, since the host may be busy.

@@ -61,6 +61,28 @@ func TestCutIsOneWayAndOneLink(t *testing.T) {
 	require.Equal(t, []string{"z"}, w.datagrams(other))
 }
 
+func TestCutDatagrams(t *testing.T) {
+	for _, test := range []struct {
+		port    uint16
+		rejects bool
+		want    []string
+	}{
+		{0, false, nil}, {0, true, nil}, {53, false, nil}, {54, false, []string{"x"}},
+	} {
+		w := newWorld(t)
+		client, server := w.pair(a, b)
+		w.CutDatagrams(&w.q, a, b, test.port, test.rejects)
+		there, back := w.bind(b, "0.0.0.0:53"), w.bind(a, "0.0.0.0:5353")
+		w.sendTo(back, "x", "10.0.0.2:53")
+		w.sendTo(there, "y", "10.0.0.1:5353")
+		w.send(client, "z")
+		w.pass(time.Second)
+		require.Equal(t, test.want, w.datagrams(there), test)
+		require.Equal(t, []string{"y"}, w.datagrams(back), test)
+		w.requireRead(server, "z")
+	}
+}
+
 func TestWhatIsUnderWaySurvivesACut(t *testing.T) {
 	w := newWorld(t)
 	client, server := w.pair(a, b)

@@ -35,7 +35,8 @@ Kinds marked ¹ are cuts. A cut drops packets silently. With ` + "`\"rejects\": 
 firewall does (simulated only). With a ` + "`period`" + ` it flaps: it is active for half of each period.
 With a ` + "`port`" + ` it affects only the packets from or to that port (simulated only). muster's node uses 7848 for
 Raft, and 9849 for its other messages to members.
-`
+` + "With `udp: true` it affects only datagrams (simulated only). This fault blocks the pushes to subscribers that\n" +
+	"use HTTP, but not their polls: `{kind: cut, sides: [[all], [clients]], udp: true}`.\n"
 
 const sitesNote = "\n" +
 	"[Preemption](preemption.md) explains these faults. `site` is a line (`store.go:88`), a file (`raft.go`), a\n" +

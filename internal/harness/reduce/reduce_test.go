@@ -81,3 +81,16 @@ func TestJobsChangeNothing(t *testing.T) {
 		require.Equal(t, wantRuns, runs)
 	}
 }
+
+func TestFewerNodesLoseTheirSettings(t *testing.T) {
+	s, err := scenarios.Find("calm")
+	require.NoError(t, err)
+	s.Cluster.Settings = map[string]string{"a.b": "1", "n1/a.b": "2", "n3/a.b": "3"}
+	simpler := withFewerNodes(s)
+	require.NotEmpty(t, simpler)
+	for _, fewer := range simpler {
+		require.NoError(t, fewer.Validate())
+		require.Equal(t, map[string]string{"a.b": "1", "n1/a.b": "2"}, fewer.Cluster.Settings)
+	}
+	require.Len(t, s.Cluster.Settings, 3)
+}

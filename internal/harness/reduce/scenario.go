@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker"
@@ -75,7 +76,7 @@ func withFewerNodes(s scenarios.Scenario) []scenarios.Scenario {
 	for _, spares := range below(s.Cluster.Spares, 0, 1) {
 		fewer := s
 		fewer.Cluster.Spares = spares
-		simpler = append(simpler, fewer)
+		simpler = append(simpler, withoutLostSettings(fewer))
 	}
 	for _, nodes := range below(s.Cluster.Nodes, 1, 1) {
 		fewer := withRoles(s, func(role scenarios.Role) scenarios.Role {
@@ -87,9 +88,20 @@ func withFewerNodes(s scenarios.Scenario) []scenarios.Scenario {
 			return role
 		})
 		fewer.Cluster.Nodes = nodes
-		simpler = append(simpler, fewer)
+		simpler = append(simpler, withoutLostSettings(fewer))
 	}
 	return simpler
+}
+
+// withoutLostSettings removes the settings of nodes that the cluster no longer has.
+func withoutLostSettings(s scenarios.Scenario) scenarios.Scenario {
+	nodes := s.Cluster.DistinctNodes()
+	s.Cluster.Settings = maps.Clone(s.Cluster.Settings)
+	maps.DeleteFunc(s.Cluster.Settings, func(key, _ string) bool {
+		node, _, own := strings.Cut(key, "/")
+		return own && !slices.Contains(nodes, node)
+	})
+	return s
 }
 
 // withRoles returns the scenario with the roles of all faults replaced.

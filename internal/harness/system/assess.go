@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/registries"
 	"muster/registries/nacos"
@@ -18,7 +19,8 @@ func (s Spec) assessNodes(scenario scenarios.Scenario) (all registries.Effect, _
 	c := scenario.Cluster
 	applied, ignored := maps.Clone(c.Settings), map[string]string{}
 	var unchecked []string
-	for i, node := range c.DistinctNodes() {
+	var effects []registries.Effect
+	for _, node := range c.DistinctNodes() {
 		effect, err := s.assess(registries.Tuning{
 			Settings: c.SettingsOf(node), Arguments: c.Arguments, Lease: scenario.Load.Lease, Simulated: !s.Live,
 		})
@@ -37,6 +39,7 @@ func (s Spec) assessNodes(scenario scenarios.Scenario) (all registries.Effect, _
 			ignored[written(name)] = why
 			if _, stays := effect.Applied.Settings[name]; !stays {
 				delete(applied, written(name))
+				delete(applied, name) // which the node would get instead
 			}
 		}
 		for _, name := range effect.Unchecked {
@@ -44,35 +47,35 @@ func (s Spec) assessNodes(scenario scenarios.Scenario) (all registries.Effect, _
 				unchecked = append(unchecked, written(name))
 			}
 		}
-		if i == 0 {
-			all = effect
-		} else {
-			all = either(all, effect, scenario)
-		}
+		effects = append(effects, effect)
 	}
+	all = anyOf(effects, scenario)
 	all.Applied.Settings, all.Ignored, all.Unchecked = applied, ignored, unchecked
 	return all, nil
 }
 
-// either returns an effect that allows for the times of two nodes. An instance may expire as early as on the one, and
-// as late as on the other.
-func either(a, b registries.Effect, scenario scenarios.Scenario) registries.Effect {
-	usual := scenario.Bounds.OrDefaults()
-	a.Recovery, a.Sync, a.Startup = max(a.Recovery, b.Recovery), max(a.Sync, b.Sync), max(a.Startup, b.Startup)
-	a.Slack, a.Orphaned, a.Keeps = max(a.Slack, b.Slack), max(a.Orphaned, b.Orphaned), a.Keeps || b.Keeps
-	if a.Lease == b.Lease && a.UnhealthyAfter == b.UnhealthyAfter {
-		return a
+// anyOf returns an effect that allows for the times of each of some nodes. An instance may expire as early as on the
+// fastest, and as late as on the slowest.
+func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.Effect {
+	all, usual := effects[0], scenario.Bounds.OrDefaults()
+	var leases, unhealthy []time.Duration
+	for _, e := range effects {
+		all.Recovery, all.Sync = max(all.Recovery, e.Recovery), max(all.Sync, e.Sync)
+		all.Startup, all.Slack = max(all.Startup, e.Startup), max(all.Slack, e.Slack)
+		all.Orphaned, all.Keeps = max(all.Orphaned, e.Orphaned), all.Keeps || e.Keeps
+		leases = append(leases, cmp.Or(e.Lease, scenario.Load.Lease, usual.RemovedAfter))
+		unhealthy = append(unhealthy, cmp.Or(e.UnhealthyAfter, usual.UnhealthyAfter))
 	}
-	lease := cmp.Or(scenario.Load.Lease, usual.RemovedAfter)
-	one, other := cmp.Or(a.Lease, lease), cmp.Or(b.Lease, lease)
-	apart := (one - other).Abs()
-	a.Lease = min(one, other)
-	if a.UnhealthyAfter != b.UnhealthyAfter {
-		one, other = cmp.Or(a.UnhealthyAfter, usual.UnhealthyAfter), cmp.Or(b.UnhealthyAfter, usual.UnhealthyAfter)
-		apart, a.UnhealthyAfter = max(apart, (one-other).Abs()), min(one, other)
+	// earliest sets a time to the shortest if the nodes differ, and returns by how much they do.
+	earliest := func(limit *time.Duration, each []time.Duration) time.Duration {
+		apart := slices.Max(each) - slices.Min(each)
+		if apart > 0 {
+			*limit = slices.Min(each)
+		}
+		return apart
 	}
-	a.Slack += apart
-	return a
+	all.Slack += max(earliest(&all.Lease, leases), earliest(&all.UnhealthyAfter, unhealthy))
+	return all
 }
 
 // assess returns what a tuning does to the system.

@@ -67,11 +67,15 @@ func TestBoundsAllowForEveryNode(t *testing.T) {
 	const short = "load: {lease: 3s}\n"
 	usual, _ := tuned(t, etcd, short)
 	slow, _ := tuned(t, etcd, short+"cluster: {settings: {election-timeout: 5000}}")
-	mixed, _ := tuned(t, etcd, short+"cluster: {settings: {n2/election-timeout: 5000}}")
 	require.Greater(t, slow.Bounds.RemovedAfter, usual.Bounds.RemovedAfter)
-	assert.Equal(t, usual.Bounds.RemovedAfter, mixed.Bounds.RemovedAfter)
-	assert.Equal(t, slow.Bounds.RemovedAfter+slow.Bounds.ExpirySlack,
-		mixed.Bounds.RemovedAfter+mixed.Bounds.ExpirySlack)
+	for _, settings := range []string{
+		"n2/election-timeout: 5000", "n1/election-timeout: 5000, n3/election-timeout: 5000",
+	} {
+		mixed, _ := tuned(t, etcd, short+"cluster: {settings: {"+settings+"}}")
+		assert.Equal(t, usual.Bounds.RemovedAfter, mixed.Bounds.RemovedAfter, settings)
+		assert.Equal(t, slow.Bounds.RemovedAfter+slow.Bounds.ExpirySlack,
+			mixed.Bounds.RemovedAfter+mixed.Bounds.ExpirySlack, settings)
+	}
 }
 
 func TestTheCatalogGetsTimeForALongerLease(t *testing.T) {

@@ -91,8 +91,8 @@ func inPassive(r run.Run, s run.Injection) (text string, ok bool) {
 	if !facts.HitsNode(r, s) {
 		phrase = strings.Replace(phrase, "the other nodes", "the nodes", 1)
 	}
-	if s.Port != 0 {
-		return "", false // only the fault's own text names the port
+	if s.Partial() {
+		return "", false // only the fault's own text says which packets it affects
 	}
 	return subject + " " + strings.Replace(phrase, "was ", words.Were(number)+" ", 1), phrase != "" && subject != ""
 }

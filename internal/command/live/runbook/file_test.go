@@ -124,6 +124,9 @@ func TestCovers(t *testing.T) {
 			require.Regexp(t, want, err, name)
 		}
 	}
+	datagrams := scenarios.Isolate(scenarios.Leader)
+	datagrams.UDP = true
+	require.ErrorContains(t, f.Covers(scenarios.Plan{{Fault: datagrams}}), "cannot limit isolate to UDP")
 }
 
 func TestFindPrograms(t *testing.T) {

@@ -205,6 +205,8 @@ func faultRules(fields []field) (rules []object) {
 		}
 	}
 	rule(func(kind run.Fault) bool { return !kind.Cuts },
-		object{"properties": object{"rejects": object{"const": false}, "port": object{"const": 0}}})
+		object{"properties": object{
+			"rejects": object{"const": false}, "port": object{"const": 0}, "udp": object{"const": false},
+		}})
 	return rules
 }

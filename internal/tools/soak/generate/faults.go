@@ -89,10 +89,10 @@ func (t target) cut() (episode, bool) {
 	if !betweenNodes {
 		f.Port = 0
 	}
-	f.UDP = !betweenNodes && t.chance(0.25)
+	f.UDP = t.chance(0.08)
 	e := undoneBy(f, run.KindHeal)
-	e.mayStay, e.splits, e.mayIdle = minority, overlapping, f.Port != 0 || !betweenNodes
-	e.separates = minority && betweenNodes && f.Period == 0 && f.Port == 0 && f.Kind != run.KindCut
+	e.mayStay, e.splits, e.mayIdle = minority, overlapping, f.Port != 0 || f.UDP || !betweenNodes
+	e.separates = minority && betweenNodes && f.Period == 0 && f.Port == 0 && !f.UDP && f.Kind != run.KindCut
 	return e, t.members() >= nodes
 }
 
