@@ -12,6 +12,9 @@ type Tuning struct {
 	Lease time.Duration
 	// Simulated is set if the nodes run on simulated machines.
 	Simulated bool
+	// Instances and Writes estimate the load's ephemeral instances and its writes, so that a driver can make room for
+	// them. They may be 0 unless Simulated is set.
+	Instances, Writes int
 }
 
 // Tunable is a registry that has settings.

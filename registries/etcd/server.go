@@ -45,8 +45,6 @@ func (Registry) Facts() registries.Facts {
 		Adapter:  "registries/etcd/etcdclient",
 		Guest: &registries.Guest{
 			Module: module, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
-			// The quota limits how much memory the database takes in a guest.
-			Arguments: []string{"--quota-backend-bytes", "4194304"},
 			Environment: []string{
 				"ETCD_UNSUPPORTED_ARCH=wasm", // required on processors that etcd is not tested on
 				"ETCD_VERIFY=all",            // etcd checks its own invariants, and panics if one is broken

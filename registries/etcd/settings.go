@@ -47,9 +47,6 @@ func parseFlag(arguments []string) (name, value string, length int) {
 	return name, arguments[1], 2
 }
 
-// maxSimulatedQuota is the largest database, in bytes, that a simulated machine can map into its memory.
-const maxSimulatedQuota = 128 << 20
-
 // Assess implements registries.Tunable. A round of an election takes up to two timeouts, and a split vote needs a
 // second round. A new leader extends each lease by one timeout, and no lease is shorter than one and a half.
 func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
@@ -68,6 +65,9 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 		}
 	}
 	r := known.Read(tuning)
+	if err := assessSize(tuning, r.Ignored); err != nil {
+		return r.Effect, err
+	}
 	election := r.Time("election-timeout", time.Millisecond, time.Second)
 	r.Slack = max(0, election-time.Second)
 	r.Recovery, r.Startup = 4*r.Slack, 4*r.Slack
@@ -84,6 +84,8 @@ func (registry Registry) TunedCommand(
 ) (registries.Command, error) {
 	command, err := registry.Command(fetched, members, self, data)
 	flags := settings.Each(tuning, func(name, value string) string { return "--" + name + "=" + value })
-	command.Arguments = slices.Concat(command.Arguments, tuning.Arguments, flags)
+	room, environment := forSize(tuning)
+	command.Arguments = slices.Concat(command.Arguments, room, tuning.Arguments, flags)
+	command.Environment = append(command.Environment, environment...)
 	return command, err
 }

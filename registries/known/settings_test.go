@@ -82,7 +82,7 @@ func TestEffectsOfSettings(t *testing.T) {
 		{"consul", tuning{Arguments: []string{"-hcl", "performance { raft_multiplier = 5 }"}},
 			effect{Recovery: 28 * s, Startup: 28 * s}},
 		{"nacos", tuning{Settings: settings{"nacos.naming.client.expired.time": "600000", "nacos.new": "1"}},
-			effect{Orphaned: 600 * s, Unchecked: []string{"nacos.new"}}},
+			effect{Orphaned: 600 * s, Unchecked: []string{"nacos.new"}, Settling: 30 * s}},
 		{"r-nacos", tuning{Settings: settings{"RNACOS_NAMING_HEALTH_TIMEOUT_SECOND": "40"}},
 			effect{UnhealthyAfter: 40 * s, Lease: 55 * s}},
 		{"zookeeper", tuning{Settings: settings{"tickTime": "500"}}, effect{Lease: 10 * s}},

@@ -53,7 +53,7 @@ type Server struct {
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
 func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {
-	l, err := s.launch(self, nodes, scenarios.Cluster{})
+	l, err := s.launch(self, nodes, scenarios.Deployment{})
 	return l.arguments, l.files, err
 }
 
@@ -64,13 +64,16 @@ type launch struct {
 	files map[string]string
 }
 
-// launch returns what nodes[self] starts with, given a cluster's arguments and settings.
-func (s Server) launch(self int, nodes []run.Machine, c scenarios.Cluster) (l launch, err error) {
+// launch returns what nodes[self] starts with, given a cluster's arguments and settings, and its load.
+func (s Server) launch(self int, nodes []run.Machine, d scenarios.Deployment) (l launch, err error) {
+	c, load := d.Cluster, sizeOf(d)
 	more := slices.Concat(s.Arguments, c.Arguments)
 	switch {
 	case s.Start == nil:
-		settings := c.SettingsOf(nodes[self].Name)
-		return s.launcher(self, nodes, registries.Tuning{Settings: settings, Arguments: more, Simulated: true})
+		return s.launcher(self, nodes, registries.Tuning{
+			Settings: c.SettingsOf(nodes[self].Name), Arguments: more,
+			Simulated: true, Instances: load.Instances(), Writes: load.Writes(),
+		})
 	case len(c.Settings) > 0:
 		return l, errors.New("a server with its own Start takes no cluster.settings; use cluster.arguments")
 	}

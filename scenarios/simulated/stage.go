@@ -244,14 +244,14 @@ func (s *Stage) start(
 			return launch{}, nil // a spare cannot join
 		}
 		if next := s.programs.next.server; next != nil {
-			if s.upgrades[node.Name], err = next.launch(self, all[:d.Cluster.Nodes], d.Cluster); err != nil {
+			if s.upgrades[node.Name], err = next.launch(self, all[:d.Cluster.Nodes], d); err != nil {
 				return launch{}, err
 			}
 			maps.DeleteFunc(s.upgrades[node.Name].files, func(path, _ string) bool {
 				return strings.HasPrefix(path, dataFolder+"/")
 			})
 		}
-		return server.launch(self, all[:d.Cluster.Nodes], d.Cluster)
+		return server.launch(self, all[:d.Cluster.Nodes], d)
 	}
 	membership := []string{"--members", strings.Join(members, ",")}
 	if d.Needs(run.NeedsMembersFile) {

@@ -147,9 +147,19 @@ func (r Run) Calls() Sources {
 	return calls
 }
 
+// Instances returns the number of ephemeral instances.
+func (r Run) Instances() int {
+	return r.Load.EphemeralInstances() + providerInstances*r.Load.Variety.Providers
+}
+
+// Writes returns the number of registrations and other writes, without heartbeats.
+func (r Run) Writes() int {
+	return r.Instances() + int((1-r.Load.ReadShare)*r.operations()+times(r.busy(), r.Load.FailoverProbe))
+}
+
 // recorded is like Calls, with the registrations, and the heartbeats that are repeated. A connection repeats none.
 func (r Run) recorded() Sources {
-	instances := float64(r.Load.EphemeralInstances() + providerInstances*r.Load.Variety.Providers)
+	instances := float64(r.Instances())
 	more := Sources{{"load.ephemeral_clients", instances}}
 	if r.Load.Protocol != model.GRPC {
 		more = append(more, Source{"plan", instances * times(min(r.Retrying, r.running()), retryEvery)})

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/base/size"
 	"muster/registries"
 	"muster/registries/nacos"
 	"muster/scenarios"
@@ -16,18 +17,23 @@ import (
 // assessNodes returns what a scenario's settings do to the system. Where the nodes differ, the result allows for each
 // of them. It names the settings as the scenario does.
 func (s Spec) assessNodes(scenario scenarios.Scenario) (all registries.Effect, _ error) {
-	c := scenario.Cluster
+	c, load := scenario.Cluster, size.Run{Load: scenario.Load, Lasts: scenario.Lasts}
 	applied, ignored := maps.Clone(c.Settings), map[string]string{}
 	var unchecked []string
 	var effects []registries.Effect
 	for _, node := range c.DistinctNodes() {
 		effect, err := s.assess(registries.Tuning{
 			Settings: c.SettingsOf(node), Arguments: c.Arguments, Lease: scenario.Load.Lease, Simulated: !s.Live,
+			Instances: load.Instances(), Writes: load.Writes(),
 		})
-		if err != nil && len(c.DistinctNodes()) > 1 {
-			return all, fmt.Errorf("for %s: %w", node, err)
-		} else if err != nil {
+		switch {
+		case err == nil:
+		case len(c.Settings)+len(c.Arguments) == 0:
 			return all, err
+		case len(c.DistinctNodes()) > 1:
+			return all, fmt.Errorf("cluster.settings of %s: %w", node, err)
+		default:
+			return all, fmt.Errorf("cluster.settings: %w", err)
 		}
 		written := func(name string) string {
 			if _, own := c.Settings[node+"/"+name]; own {

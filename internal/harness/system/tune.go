@@ -33,7 +33,7 @@ func (s Spec) tune(
 	dropChoices(load, name, own, omit)
 	effect, err := s.assessNodes(scenario)
 	if err != nil {
-		return scenario, nil, fmt.Errorf("%s: cluster.settings: %w", cmp.Or(scenario.File, scenario.Name), err)
+		return scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
 	}
 	if len(effect.Ignored) > 0 {
 		cluster.Settings, cluster.Arguments = effect.Applied.Settings, effect.Applied.Arguments
