@@ -66,8 +66,9 @@ func (Registry) Fetch(ctx context.Context, version, folder string, progress func
 }
 
 // settings are the options that have no flag. Raft's timing is as advised for production; the default is five times as
-// slow. The update check is off.
+// slow. The update check is off. So is the limit on the connections of one address, because clients share machines.
 const settings = `performance { raft_multiplier = 1 }
+limits { http_max_conns_per_client = 0 }
 connect { enabled = false }
 disable_update_check = true`
 

@@ -1,6 +1,7 @@
 package consul
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -47,11 +48,19 @@ var assignment = regexp.MustCompile(`(\w+)"?\s*[=:]\s*"?(\d[\w.]*)`)
 // wanBlock matches the block gossip_wan, whose keys have the same names as those of gossip_lan.
 var wanBlock = regexp.MustCompile(`gossip_wan"?\s*[=:]?\s*\{[^}]*\}`)
 
+// maxSimulated limits the instances of a simulated cluster, whose cost grows with the square of their number.
+const maxSimulated = 5000
+
 // Assess implements registries.Tunable. Raft's timeouts are the multiplier in seconds. A follower notices a lost leader
 // within three of them, and each of two rounds of an election takes up to two. Gossip declares a member dead after a
 // probe and at most six times suspicion_mult intervals.
 func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	usable := known
+	if tuning.Simulated && tuning.Instances > maxSimulated {
+		return registries.Effect{}, fmt.Errorf("the load has %d instances, but a simulated Consul takes at most %d, "+
+			"because its agents go through all their checks at each heartbeat; use fewer, or muster live",
+			tuning.Instances, maxSimulated)
+	}
 	if tuning.Simulated {
 		usable.Ignored = manual.Ignoring(map[string]string{
 			"muster finds the leader of simulated nodes in their usual log": "log_level log_json",

@@ -31,6 +31,4 @@ func TestASimulatedNodeHasRoomForItsLoad(t *testing.T) {
 		require.Regexp(t, test.ends+"$", strings.Join(command.Arguments, " "))
 		require.Equal(t, test.verifies, len(command.Environment) == 0, test.tuning)
 	}
-	_, err := Registry{}.Assess(registries.Tuning{Simulated: true, Instances: 200_000})
-	require.ErrorContains(t, err, "the load has 200000 instances, but a simulated etcd has room for 131072")
 }

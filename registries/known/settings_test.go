@@ -127,3 +127,16 @@ func TestWrongSettingsAreRefusedOrNamed(t *testing.T) {
 		assert.Empty(t, effect.Applied.Settings, c.name)
 	}
 }
+
+func TestLoadsThatASimulatedServerCannotRunAreRefused(t *testing.T) {
+	for name, limit := range map[string]int{"consul": 5000, "etcd": 131_072} {
+		registry, _, err := known.Find(name)
+		require.NoError(t, err)
+		_, err = registries.Assess(registry, registries.Tuning{Simulated: true, Instances: limit})
+		require.NoError(t, err)
+		_, err = registries.Assess(registry, registries.Tuning{Instances: limit + 1})
+		require.NoError(t, err)
+		_, err = registries.Assess(registry, registries.Tuning{Simulated: true, Instances: limit + 1})
+		require.ErrorContains(t, err, "use fewer, or muster live")
+	}
+}
