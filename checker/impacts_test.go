@@ -374,3 +374,13 @@ func TestSummaryLeadsWithWhatNobodyExpects(t *testing.T) {
 		require.True(t, strings.HasPrefix(summary, want), "%s\ndoes not begin with\n%s", summary, want)
 	}
 }
+
+func TestAViolationHidesNoMissingInstance(t *testing.T) {
+	a := instance(1, "1")
+	s := ephemeralSketch(200).registers("e1", a, 1, 1.1).heartbeats("e1", a, 2, 199).
+		onLinks(run.KindIsolate, 60, 150, "n3", "n1", "n2").observes("n1", 2, 200, a).
+		observes("n3", 2, 30, a).observes("n3", 30, 35, sick(a)).observes("n3", 35, 95, a).observes("n3", 95, 150).
+		observes("n3", 150, 200, a)
+	summary := partOf(s, NoLoss, func(s Sentence) bool { return s.About == story.AboutSummary })
+	require.Regexp(t, `^From 30.0 s to 35.0 s, .* unhealthy .* From 95.0 s to 150.0 s, .* missing at n3`, summary)
+}

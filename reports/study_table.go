@@ -12,20 +12,21 @@ import (
 
 	"muster/checker"
 	"muster/internal/base/words"
+	"muster/internal/results/narrative"
 )
 
 // Varies reports whether the results have several values of --vary for one scenario.
 func Varies(results []Result) bool { return slices.ContainsFunc(studies(results), study.varies) }
 
 // WhatIf writes a table for each varied scenario, with a row for each combination of values and a column for each
-// objective. Below it, one run stands for each property that is not as expected. WhatIf returns a line for each
-// scenario that says which values meet all objectives, so that the caller can print these last. colour and control
-// characters are as in Table.
+// objective. Below it, one run stands for each property that is not as expected, and one for the first objective that
+// is missed. WhatIf returns a line for each scenario that says which values meet all objectives, so that the caller can
+// print these last. colour and control characters are as in Table.
 func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err error) {
 	var out strings.Builder
 	all := studies(results)
 	for _, s := range all {
-		out.WriteString(s.table(colour) + s.notes(colour))
+		out.WriteString(s.table(colour) + s.notes(colour) + s.worstMiss())
 		answer, _ := s.answer()
 		if len(all) > 1 {
 			answer = s.title + ": " + answer
@@ -165,6 +166,32 @@ func (s study) notes(colour bool) string {
 		}
 	}
 	return legend + notes.String()
+}
+
+// worstMiss returns the summary of the run that is furthest from the first objective that any run misses, or "".
+func (s study) worstMiss() string {
+	for _, name := range s.objectives {
+		var worst Result
+		highest := -1.0
+		for _, r := range s.results() {
+			for _, v := range r.Verdicts {
+				if v.Property == name && v.Outcome == checker.Violated && v.Objective.Measured != nil &&
+					v.Objective.Measured.Value > highest {
+					worst, highest = r, v.Objective.Measured.Value
+				}
+			}
+		}
+		if highest < 0 {
+			continue
+		}
+		lines := narrative.Lines(worst.summary(worst.wholeStory()))
+		if len(lines) == 0 {
+			return ""
+		}
+		heading := fmt.Sprintf("%s seed %s has the worst %s:", worst.Run.Varied, worst.Seed(), name)
+		return wrapped(escaped(heading)) + strings.Join(lines, "\n") + "\n"
+	}
+	return ""
 }
 
 const alwaysZero = "hidden because they are 0 in all runs that measure them"

@@ -61,11 +61,12 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 	e := v.Evidence[0]
 	text, _, _ := strings.Cut(evidenceText(v.Property, e), "\n")
 	what, began := plain(strings.ReplaceAll(text, "#"+model.DefaultCluster, ""), quoteEvidence(e)), e.T
+	var own rank // of the violation's harm
 	if v.Property == verdict.Linearizable && e.Orders != "" && e.Node != "" { // a stale list alone would be allowed
 		what = plain(fmt.Sprintf("At %s, %s answered a linearizable read with a list that no order of the clients' "+
 			"calls explains.", words.Tenths(e.T), e.Node), citeEvidence(e))
 	} else if at := slices.IndexFunc(harms, func(h harm) bool { return h.shows(e) }); at >= 0 {
-		what, began = harms[at].clauses[0], harms[at].span.From
+		what, began, own = harms[at].clauses[0], harms[at].span.From, harms[at].rank
 	} else if e.Orders != "" {
 		what = plain(fmt.Sprintf("At %s, %s gave an answer that no order of the clients' calls explains.",
 			words.Tenths(e.T), cmp.Or(e.Node, "the system")), citeEvidence(e))
@@ -77,6 +78,9 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 	if !v.Unexpected { // it must not hide what else clients suffered in a passing run
 		others := slices.DeleteFunc(slices.Clone(harms), func(h harm) bool { return h.shows(e) })
 		summary = append(summary, summarizeHarms(others, nil, nil)...)
+	} else if own > liveMissing { // nor that instances went missing, which a fault may excuse
+		missing := slices.DeleteFunc(slices.Clone(harms), func(h harm) bool { return h.rank != liveMissing })
+		summary = append(summary, summarizeHarms(missing, nil, nil)...)
 	}
 	return summary[:min(len(summary), 3)]
 }

@@ -89,7 +89,8 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindCut, Family: NetworkFamily,
-		Does:  "Blocks packets from one side to the other. The opposite direction stays open.",
+		Does: "Blocks packets from one side to the other. The opposite direction stays open, but TCP needs both, so " +
+			"calls time out whichever side makes them.",
 		Words: "cut what {from} sends to {to}{manner}", Past: "cut",
 		Names: NamesDirection, UndoneBy: byHeal, Cuts: true,
 	},
@@ -372,7 +373,7 @@ var faults = []Fault{
 
 	{
 		Kind: KindAddNode, Family: MembershipFamily,
-		Does:  "Starts a spare node and adds it to the member list.",
+		Does:  "Starts a spare node and adds it to the member lists of all nodes at once.",
 		Words: "add {machines} to the cluster", Past: "added",
 		Stays: true, Needs: []Need{NeedsMembersFile},
 	},
@@ -406,7 +407,7 @@ var faults = []Fault{
 		Does: "Restarts nodes with a member list that names only the targets. A node that is stopped gets that list " +
 			"when it runs again.",
 		Words: "switch {machines} to a member list without the other nodes", Past: "switched",
-		Passive:  "had only itself in its member list",
+		Passive:  "had a member list without the other nodes",
 		UndoneBy: []Kind{KindRightMembers}, Needs: []Need{NeedsMembersFile},
 	},
 	{

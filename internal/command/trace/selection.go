@@ -95,14 +95,14 @@ func (s selector) print(stdout, stderr io.Writer, file io.Reader, path string) e
 	}
 	if shown == 0 {
 		fmt.Fprintf(stderr, "none of the %d records up to %s matches%s\n", seen, runs.Seconds(last),
-			s.hint(reader.Level(), path))
+			s.hint(reader.Level(), path, last))
 	}
 	return nil
 }
 
 // hint names the requested records that this trace level omits, and a command that shows them. It returns "" if the
-// level omits none.
-func (s selector) hint(level trace.Level, path string) string {
+// level omits none. last is the time of the trace's last record.
+func (s selector) hint(level trace.Level, path string, last time.Duration) string {
 	what := "packets, wake-ups and disk changes"
 	if level < trace.Normal {
 		what = "connections, program output, " + what
@@ -122,6 +122,8 @@ func (s selector) hint(level trace.Level, path string) string {
 	command := []string{"muster", "replay", path, "--from", s.From.String()}
 	if s.To.Duration > 0 {
 		command = append(command, "--to", s.To.String())
+	} else if last > s.From.Duration { // without --to, a replay shows only one second
+		command = append(command, "--to", last.String())
 	}
 	if len(s.filter.Machines) > 0 {
 		command = append(command, "--machine", strings.Join(s.filter.Machines, ","))
