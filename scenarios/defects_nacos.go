@@ -44,8 +44,14 @@ var nacosDefects = []Defect{
 		"the tests of nodes/distro: a node that takes over a dead instance lists it for longer",
 	},
 	{
+		"distro/offersNothing", "a node does not offer its copy of a client that the responsible node lacks",
+		"Nacos (DistroVerifyTimedTask): a verification goes one way",
+		"the tests of nodes/distro: after a cut, a live instance is missing until its client registers again",
+	},
+	{
 		"liveness/wallClock", "a node measures a client's silence by its wall clock, and includes its own pauses",
-		"Nacos 2.5 (UnhealthyInstanceChecker, ExpiredInstanceChecker)", "clock-storm: expiry",
+		"Nacos 2.5 (UnhealthyInstanceChecker, ExpiredInstanceChecker)",
+		"muster simulate clock-storm --as-nacos: instances expire early and late",
 	},
 	{
 		"membership/ignoresTimeouts", "a member report that times out does not count as failed",

@@ -23,6 +23,15 @@ func TestSymptomsOfDefects(t *testing.T) {
 			synctest.Wait()
 			return strings.Count(c.nodes["a:1"].log.String(), run.EventDistroVerifyFailed) >= 10
 		},
+		OffersNothing: func(c *cluster) bool {
+			id := registry.ClientID(instance.IP, instance.Port, true)
+			require.NoError(c.t, c.nodes["b:2"].registry.ApplySync(registry.ClientData{
+				ID: id, Revision: 1, Published: []registry.ServicePublished{{Service: orders, Published: instance}},
+			}))
+			time.Sleep(21 * time.Second)
+			_, known := c.nodes["a:1"].registry.Published(orders, id)
+			return !known
+		},
 		VerifyRenews: func(c *cluster) bool {
 			c.register("a:1", instance)
 			time.Sleep(12 * time.Second)

@@ -93,9 +93,15 @@ func (d *Distro) change(request *DistroDataRequest, late time.Duration) (offered
 	return offered
 }
 
+// OffersNothing makes a node keep silent about its copy of a client that the responsible node lacks, as Nacos does.
+const OffersNothing defect.Name = "distro/offersNothing"
+
 // offer returns as many of the clients as fit into an answer. The next verification asks for the rest. A client that
 // is larger than an answer is never offered.
 func (d *Distro) offer(clientIDs []string) (offered []registry.ClientData) {
+	if defect.On(OffersNothing) {
+		return nil
+	}
 	size := 0
 	for _, id := range clientIDs {
 		if data, exists := d.config.Registry.Snapshot(id); exists && size+sizeOfClient(data) <= room {
