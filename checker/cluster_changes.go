@@ -255,6 +255,8 @@ func (c *cluster) linkChanges(s run.Injection) []change {
 		})
 	}
 	switch {
+	case s.UDP && c.onlyPushes() && !c.reachesClients(s):
+		return whileInForce(s, func(int) {})
 	case s.Kind == run.KindDuplicatingLink, s.Kind == run.KindReorderingLink, s.UDP && c.onlyPushes():
 		return whileInForce(s, func(n int) { c.scrambled += n })
 	case s.Kind == run.KindSilentResolver, s.Kind == run.KindFailingResolver, s.Kind == run.KindStaleResolver:

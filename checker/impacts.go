@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"muster/internal/base/facts"
@@ -44,7 +45,7 @@ func (i Impact) String() string {
 func FormatImpact(value float64, unit string) string {
 	switch {
 	case unit != unitTime:
-		return fmt.Sprint(value)
+		return strconv.FormatFloat(value, 'f', -1, 64)
 	case value == 0:
 		return "0 s"
 	case value < 999.5:

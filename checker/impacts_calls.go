@@ -139,7 +139,7 @@ func failuresOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 	}
 }
 
-// clientsAtNode counts each client at the node that acknowledged its last heartbeat, unless it has since died or
+// clientsAtNode counts each client at the node that acknowledged its last heartbeat, unless it is dead or has
 // deregistered all the instances for which it sent any.
 func clientsAtNode(in Input, i *Impact) doubt {
 	type instance struct {
@@ -163,19 +163,20 @@ func clientsAtNode(in Input, i *Impact) doubt {
 			at[r.Client] = r.Node
 		case r.Call == model.Deregister && r.Phase == model.Invoke:
 			delete(kept[r.Client], own)
-		case r.Call == model.ClientSilent:
-			delete(at, r.Client)
 		}
 	}
-	if len(kept) == 0 {
+	if len(at) == 0 {
 		return noCalls("heartbeat")
 	}
 	counts := map[string]int{}
 	for _, node := range nodes(in) {
 		counts[node] = 0
 	}
+	end := endOf(in)
+	absent := clientAbsences(in, end)
 	for client, node := range at {
-		if len(kept[client]) > 0 {
+		dead := slices.ContainsFunc(absent[client], func(s span) bool { return s.To >= end })
+		if len(kept[client]) > 0 && !dead {
 			counts[node]++
 		}
 	}
@@ -183,6 +184,6 @@ func clientsAtNode(in Input, i *Impact) doubt {
 	for _, node := range words.SortedNames(slices.Collect(maps.Keys(counts))) {
 		i.Value, shares = max(i.Value, float64(counts[node])), append(shares, fmt.Sprint(counts[node], " at ", node))
 	}
-	i.Worst = &Evidence{T: endOf(in), Text: "the run ended with " + words.ListOf(shares)}
+	i.Worst = &Evidence{T: end, Text: "the run ended with " + words.ListOf(shares)}
 	return doubt{}
 }

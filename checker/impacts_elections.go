@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
@@ -12,7 +13,7 @@ import (
 
 // leaderlessPeriods returns the times without a leader that lasted into the clients' calls.
 func leaderlessPeriods(in Input) []facts.Vacancy {
-	began, end := never, endOf(in)
+	began, end := time.Duration(0), endOf(in)
 	for _, o := range in.operations() {
 		if _, ok := KindOf(o.Invoked); ok {
 			began = o.Invoked.T

@@ -99,6 +99,10 @@ func TestImpacts(t *testing.T) {
 			map[Property]string{"clients_at_node": "1"},
 		},
 		"a dead client is at no node": {dies(), map[Property]string{"clients_at_node": "1"}},
+		"an instance is missing just before its client dies": {
+			dies().allObserve(2, 17.5, a, b).allObserve(17.5, 19.5, a).allObserve(19.5, 100, a, b),
+			map[Property]string{"live_missing": "2.0 s"},
+		},
 		"a subscriber keeps a dead instance": {
 			dies().allObserve(2, 48, a, b).allObserve(48, 100, a).receives("s1", 2, a, b),
 			map[Property]string{"dead_listed": "at least 83.0 s"},
@@ -191,6 +195,15 @@ func TestImpacts(t *testing.T) {
 		"a restart that ends after the node is elected again": {
 			led().fault(run.KindKill, 20, 40).becomes(35, "n1", "leader").fault(run.KindRestart, 40, 0),
 			map[Property]string{"elections": "1", "leaderless": "15.0 s"},
+		},
+		"a cut of another port than Raft's before the leader is killed": {
+			led().onLinks(run.KindIsolate, 10, 0, "n1", "n2", "n3").with(onPort(run.MembersPort)).
+				fault(run.KindKill, 40, 0).becomes(44, "n2", "leader"),
+			map[Property]string{"leaderless": "4.0 s"},
+		},
+		"an election while nobody calls": {
+			persistentSketch().becomes(0.5, "n1", "leader").fault(run.KindKill, 20, 0).becomes(24, "n2", "leader"),
+			map[Property]string{"elections": "1"},
 		},
 		"one leader": {led(), map[Property]string{"elections": "0", "leaderless": "0 s"}},
 		"a second election before the clients begin": {

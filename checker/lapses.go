@@ -89,7 +89,7 @@ func followEphemeral(all *facts.Lists, in Input) {
 					all.Outdated = append(all.Outdated, h.fitted(l, before, versions.periodOf(id)))
 				}
 			}
-			h.addLapses(all, id, exact.rule(id), late.rule(id), exact.periodOf)
+			h.addLapses(all, id, exact.rule(id), late.rule(id), exact.periodOf(id))
 			if len(exact.dead)+len(exact.gone) > 0 {
 				h.addDeadHealthy(all, id, joined(slices.Concat(exact.dead, exact.gone)), exact.dead)
 			}

@@ -34,14 +34,22 @@ func (l life) rule(id instanceID) flawRule {
 	}
 }
 
-// periodOf returns the period that makes a flawed list wrong.
-func (l life) periodOf(v *view) span {
-	for _, periods := range [][]span{l.gone, l.dead, l.live} {
-		if facts.Within(periods, v.Asked, v.Answered) {
-			return span{From: v.Asked, To: v.Asked}.Among(periods)[0]
+// periodOf returns the period that makes a flawed list wrong. The flaw decides which, because a client is still live
+// between its last heartbeat and its death.
+func (l life) periodOf(id instanceID) func(*view) span {
+	flawIn := l.rule(id)
+	return func(v *view) span {
+		periods := l.live
+		switch flawIn(v) {
+		case facts.FlawNone:
+			return v.During()
+		case facts.FlawLingering:
+			periods = l.gone
+		case facts.FlawDead:
+			periods = l.dead
 		}
+		return span{From: v.Asked, To: v.Asked}.Among(periods)[0]
 	}
-	return v.During()
 }
 
 // versions are the registrations and changes of an ephemeral instance, in the order of their invocation.

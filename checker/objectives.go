@@ -89,7 +89,7 @@ func judgeObjectives(ctx context.Context, in Input) (verdicts []Verdict) {
 }
 
 func (k impactKind) judge(in Input, limit float64) Verdict {
-	bound := fmt.Sprint(limit)
+	bound := FormatImpact(limit, k.unit)
 	if k.unit == unitTime {
 		bound = words.Bound(fromMilliseconds(limit))
 	}

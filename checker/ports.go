@@ -1,6 +1,10 @@
 package checker
 
-import "muster/model/run"
+import (
+	"slices"
+
+	"muster/model/run"
+)
 
 // A Nacos node has a port for Raft, and one for its other messages to members. A cut of one of them gives the
 // protocols different groups. So the faults are replayed once for each, and the majority is the one that Raft has.
@@ -32,6 +36,16 @@ func portsOf(r run.Run) map[int]protocol {
 func (c *cluster) onlyPushes() bool {
 	_, known := c.ports[run.MembersPort]
 	return known
+}
+
+// reachesClients reports whether a cut blocks what is sent to or from a machine of the clients.
+func (c *cluster) reachesClients(s run.Injection) bool {
+	for from, all := range s.Links {
+		if slices.ContainsFunc(all, func(to string) bool { return max(c.number(from), c.number(to)) >= len(c.nodes) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // portQuality returns what the cut of a port leaves of a link.

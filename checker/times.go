@@ -110,7 +110,7 @@ func (t *times) add(in Input, s run.Injection) {
 		recovery.From = fault.To
 	}
 	t.delaying = append(t.delaying, recovery)
-	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) {
+	if slices.Contains(s.Kind.UndoneBy(), run.KindHeal) && !slices.Contains(harmlessToTCP, s.Kind) && !s.UDP {
 		t.lossy = append(t.lossy, fault)
 	}
 }

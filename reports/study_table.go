@@ -145,7 +145,7 @@ func wrapValue(value string) string {
 }
 
 // notes returns the lines below a study's table. They explain the first run with each unexpected verdict, except a
-// missed objective, of which the table says enough.
+// missed objective; see worstMiss.
 func (s study) notes(colour bool) string {
 	var notes strings.Builder
 	explained, legend := map[string]bool{}, ""
@@ -168,7 +168,7 @@ func (s study) notes(colour bool) string {
 	return legend + notes.String()
 }
 
-// worstMiss returns the summary of the run that is furthest from the first objective that any run misses, or "".
+// worstMiss returns the summary of the run with the highest value of the first objective that is missed, or "".
 func (s study) worstMiss() string {
 	for _, name := range s.objectives {
 		var worst Result

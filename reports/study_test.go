@@ -175,3 +175,12 @@ func TestIndexPlotsEachObjectiveAgainstTheValue(t *testing.T) {
 	assert.Contains(t, string(html), s.Answer)
 	assert.NotContains(t, string(html), odd)
 }
+
+func TestWhatIfTellsTheStoryOfTheWorstRun(t *testing.T) {
+	results := slices.Concat(runsWith("lease=1m", 59, 61), runsWith("lease=2m", 121, 125, 122))
+	for i := range results {
+		results[i].Story = []checker.Sentence{{About: "summary", Text: fmt.Sprint("Story ", i, ".")}}
+	}
+	table, _ := whatIf(t, results)
+	assert.Regexp(t, `lease=2m seed 2 has the worst dead_listed:\s+Summary:\s+Story 3\.\n$`, table)
+}

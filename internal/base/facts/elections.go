@@ -60,7 +60,7 @@ func Vacancies(events []run.NodeEvent, plan run.Plan, members []string) (all []V
 
 // disables reports whether a step stops a node, or cuts it off from the majority of the members.
 func disables(s run.Injection, node string, members []string) bool {
-	if !s.Kind.Cuts() || s.UDP { // no registry runs Raft over UDP
+	if !s.Kind.Cuts() || s.UDP || s.Port != 0 && s.Port != run.RaftPort { // such a cut need not affect Raft
 		return slices.Contains(s.Machines, node) && s.Kind.Fault().Stops
 	}
 	lost := 0

@@ -18,21 +18,21 @@ import (
 // of them. It names the settings as the scenario does.
 func (s Spec) assessNodes(scenario scenarios.Scenario) (all registries.Effect, _ error) {
 	c, load := scenario.Cluster, size.Run{Load: scenario.Load, Lasts: scenario.Lasts}
+	tuning := registries.Tuning{
+		Lease: scenario.Load.Lease, Simulated: !s.Live, Instances: load.Instances(), Writes: load.Writes(),
+	}
+	if _, err := s.assess(tuning); err != nil { // no setting is to blame
+		return all, err
+	}
 	applied, ignored := maps.Clone(c.Settings), map[string]string{}
 	var unchecked []string
 	var effects []registries.Effect
 	for _, node := range c.DistinctNodes() {
-		effect, err := s.assess(registries.Tuning{
-			Settings: c.SettingsOf(node), Arguments: c.Arguments, Lease: scenario.Load.Lease, Simulated: !s.Live,
-			Instances: load.Instances(), Writes: load.Writes(),
-		})
-		switch {
-		case err == nil:
-		case len(c.Settings)+len(c.Arguments) == 0:
-			return all, err
-		case len(c.DistinctNodes()) > 1:
+		tuning.Settings, tuning.Arguments = c.SettingsOf(node), c.Arguments
+		effect, err := s.assess(tuning)
+		if err != nil && len(c.DistinctNodes()) > 1 {
 			return all, fmt.Errorf("cluster.settings of %s: %w", node, err)
-		default:
+		} else if err != nil {
 			return all, fmt.Errorf("cluster.settings: %w", err)
 		}
 		written := func(name string) string {
@@ -45,7 +45,6 @@ func (s Spec) assessNodes(scenario scenarios.Scenario) (all registries.Effect, _
 			ignored[written(name)] = why
 			if _, stays := effect.Applied.Settings[name]; !stays {
 				delete(applied, written(name))
-				delete(applied, name) // which the node would get instead
 			}
 		}
 		for _, name := range effect.Unchecked {
@@ -54,6 +53,13 @@ func (s Spec) assessNodes(scenario scenarios.Scenario) (all registries.Effect, _
 			}
 		}
 		effects = append(effects, effect)
+	}
+	if len(applied) < len(c.Settings) { // a node that loses a setting of its own gets the common one
+		scenario.Cluster.Settings = applied
+		rest, err := s.assessNodes(scenario)
+		maps.Copy(ignored, rest.Ignored)
+		rest.Ignored = ignored
+		return rest, err
 	}
 	all = anyOf(effects, scenario)
 	all.Applied.Settings, all.Ignored, all.Unchecked = applied, ignored, unchecked

@@ -3,6 +3,8 @@ package system
 import (
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -75,6 +77,18 @@ func TestBoundsAllowForEveryNode(t *testing.T) {
 		assert.Equal(t, usual.Bounds.RemovedAfter, mixed.Bounds.RemovedAfter, settings)
 		assert.Equal(t, slow.Bounds.RemovedAfter+slow.Bounds.ExpirySlack,
 			mixed.Bounds.RemovedAfter+mixed.Bounds.ExpirySlack, settings)
+	}
+}
+
+func TestAnIgnoredSettingOfOneNodeLeavesTheCommonOne(t *testing.T) {
+	for text, want := range map[string]map[string]string{
+		"{settings: {log-level: debug, n2/log-level: warn}}":           {"log-level": "debug"},
+		"{nodes: 1, settings: {log-level: error, n1/log-level: warn}}": {},
+	} {
+		fitted, omitted := tuned(t, Spec{Registry: "etcd"}, "cluster: "+text)
+		assert.Equal(t, want, fitted.Cluster.Settings, text)
+		other := func(o run.Omission) bool { return !strings.HasSuffix(o.What, "log-level") }
+		assert.Len(t, slices.DeleteFunc(omitted, other), 2-len(want), text)
 	}
 }
 
