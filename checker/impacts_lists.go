@@ -153,7 +153,9 @@ func changeDelay(in Input, i *Impact) doubt {
 	if !why.exists() && in.record(true).AcknowledgedWrites()+persistent.AcknowledgedWrites() == 0 {
 		return doubtf(CauseNothingToJudge, "no write was acknowledged")
 	}
-	for _, l := range slices.Concat(in.followed().Lapses, in.followed().Outdated) {
+	ofPersistent := func(l facts.Lapse) bool { return l.Flaw.Class() == facts.FlawLost } // Outdated has their parts
+	lists := in.followed()
+	for _, l := range append(slices.DeleteFunc(slices.Clone(lists.Lapses), ofPersistent), lists.Outdated...) {
 		if l.Flaw.Class() == facts.FlawLost || l.Flaw != facts.FlawDead && l.Pending {
 			i.raiseTo(l, l.Span.From, "did not show an acknowledged write of")
 		}

@@ -50,6 +50,13 @@ func TestImpacts(t *testing.T) {
 	both := func() *sketch { return ephemeralSketch(100).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1) }
 	moved := both().heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, 99)
 	moved.records[len(moved.records)-1].Node = "n3"
+	behind, behindPersistent := ephemeralSketch(100), persistentSketch()
+	for i := 1; i <= 20; i++ {
+		t, version := float64(2*i), instance(1, fmt.Sprint(i))
+		for _, s := range []*sketch{behind, behindPersistent} {
+			s.registers("c1", version, t, t+0.1).observes("n1", t+2.5, t+3.6, version)
+		}
+	}
 	patient := both()
 	patient.in.Bounds.Sync = time.Minute
 	rare := both().observes("n1", 2, 20, a, b).observes("n1", 90, 91, a, b)
@@ -137,6 +144,10 @@ func TestImpacts(t *testing.T) {
 			both().registers("e1", instance(1, "2"), 10, 10.1).receives("s1", 2, a, b).
 				receives("s1", 18.1, instance(1, "2"), b),
 			map[Property]string{"change_delay": "8.0 s"},
+		},
+		"lists that are always one change behind": {behind, map[Property]string{"change_delay": "2.4 s"}},
+		"lists that are always one persistent write behind": {
+			behindPersistent, map[Property]string{"change_delay": "2.4 s"},
 		},
 		"a node lacks a registration after a gap": {
 			ephemeralSketch(100).registers("e1", a, 10, 10.1).observes("n1", 2, 5).observes("n1", 40, 60).

@@ -86,7 +86,8 @@ func followEphemeral(all *facts.Lists, in Input) {
 		for _, h := range holders[id.Service] {
 			if len(versions) > 1 {
 				for l, before := range h.follow(id, versions.rule(id)) {
-					all.Outdated = append(all.Outdated, h.fitted(l, before, versions.periodOf(id)))
+					periodOf := versions.periodOf(id)
+					all.Outdated = append(all.Outdated, byWrite(h.fitted(l, before, periodOf), periodOf)...)
 				}
 			}
 			h.addLapses(all, id, exact.rule(id), late.rule(id), exact.periodOf(id))
@@ -107,7 +108,11 @@ func followPersistent(all *facts.Lists, in Input) {
 	for service, ledgers := range ledgersOf(in.record(false).ByInstance()) {
 		for _, l := range ledgers.all {
 			for _, h := range holders[service] {
+				known := len(all.Lapses)
 				h.addLapses(all, l.id, l.rule(0), l.rule(in.Bounds.Sync), l.periodOf)
+				for _, lapse := range all.Lapses[known:] {
+					all.Outdated = append(all.Outdated, byWrite(lapse, l.periodOf)...)
+				}
 			}
 		}
 	}
@@ -283,6 +288,22 @@ func (h holder) fitted(l facts.Lapse, before *view, periodOf func(*view) span) f
 		l.Span.To, l.ToTheEnd = min(l.Span.To, until), false
 	}
 	return l
+}
+
+// byWrite divides a lapse by the first write that its lists fail to show. The lists of an instance that is written
+// often can be behind all the time, although each write appears soon.
+func byWrite(l facts.Lapse, periodOf func(*view) span) (parts []facts.Lapse) {
+	part, first := l, 0
+	for i, v := range l.Lists {
+		// A period that begins with its list means that nobody wrote what that shows.
+		if since := periodOf(v).From; since > part.Since && since < v.Answered {
+			part.Lists, part.Span.To, part.ToTheEnd = l.Lists[first:i], v.Answered, false
+			parts, part, first = append(parts, part), l, i
+			part.Since, part.Span.From, part.Pending = since, max(since, l.Span.From), true
+		}
+	}
+	part.Lists = l.Lists[first:]
+	return append(parts, part)
 }
 
 // follow yields the lapses of one instance from their first flawed list, each with the list before it or nil. Nothing

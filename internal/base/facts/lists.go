@@ -64,7 +64,8 @@ type Lists struct {
 	Lapses, Overdue []Lapse
 	// DeadHealthy are the periods in which an instance with a dead client or server was listed as healthy.
 	DeadHealthy []Lapse
-	// Outdated are the periods in which an ephemeral instance was listed with the values of an earlier write.
+	// Outdated are the periods in which lists failed to show one write of a persistent instance, or of an ephemeral
+	// instance's values.
 	Outdated []Lapse
 	// Deaths and Deregistrations count those of the ephemeral instances in listed services, and ServersDown the outages
 	// of the servers of persistent ones.
