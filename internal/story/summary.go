@@ -61,7 +61,8 @@ func summarizeViolation(in Input, v Violation, one incident, harms []harm, event
 	e := v.Evidence[0]
 	text, _, _ := strings.Cut(evidenceText(v.Property, e), "\n")
 	what, began := plain(strings.ReplaceAll(text, "#"+model.DefaultCluster, ""), quoteEvidence(e)), e.T
-	var own rank                                                              // of the violation's harm
+	// own is the rank of the harm that shows the violation, if one does.
+	var own rank
 	if v.Property == verdict.Linearizable && e.Orders != "" && e.Node != "" { // a stale list alone would be allowed
 		what = plain(fmt.Sprintf("At %s, %s answered a linearizable read with a list that no order of the clients' "+
 			"calls explains.", words.Tenths(e.T), e.Node), citeEvidence(e))
