@@ -109,6 +109,13 @@ const (
 	ListNamespaces Call = "list-namespaces"
 )
 
+// The parts that a partial Update may leave out. They are named like the parameters.
+const (
+	KeepsWeight   = "weight"
+	KeepsEnabled  = "enabled"
+	KeepsMetadata = "metadata"
+)
+
 // The operations of a cluster's administrators.
 const (
 	// TransferLeader hands Raft's leadership to the node in Names, TakeSnapshot makes that node take a snapshot, and
@@ -211,7 +218,9 @@ type Record struct {
 	Filter Filter `json:"filter,omitzero"`
 	// Settings is the argument of CreateService and UpdateService, and the result of DescribeService.
 	Settings *ServiceSettings `json:"settings,omitempty"`
-	// Names is the result of ListServices and ListNamespaces, sorted.
+	// Names is the result of ListServices and ListNamespaces, sorted. In an Update it names the parts of the operator's
+	// values that stay as they are: KeepsWeight, KeepsEnabled and KeepsMetadata. Instance then holds what the client
+	// believes them to be.
 	Names []string `json:"names,omitempty"`
 	// Data holds the arguments or results of an operation on a key-value store or stream.
 	Data *kv.Data `json:"data,omitempty"`

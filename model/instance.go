@@ -62,3 +62,19 @@ func (k InstanceKey) Compare(other InstanceKey) int {
 func (k InstanceKey) String() string {
 	return net.JoinHostPort(k.IP, strconv.Itoa(k.Port)) + "#" + k.Cluster
 }
+
+// Keeping returns the operator's values after a partial update to i: the parts in kept are those of earlier. See
+// Record.Names.
+func (i Instance) Keeping(earlier Instance, kept []string) Instance {
+	for _, part := range kept {
+		switch part {
+		case KeepsWeight:
+			i.Weight = earlier.Weight
+		case KeepsEnabled:
+			i.Enabled = earlier.Enabled
+		case KeepsMetadata:
+			i.Metadata = earlier.Metadata
+		}
+	}
+	return i
+}

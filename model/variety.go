@@ -74,6 +74,15 @@ type Variety struct {
 	Leases bool `json:"leases,omitempty"`
 	// Patches lets providers also override instances with partial updates and batches of metadata.
 	Patches bool `json:"patches,omitempty"`
+	// Omissions lets clients leave out optional parameters that have their default value, and write others in another
+	// form with the same meaning. With Patches, partial updates also leave out the values that are to stay.
+	Omissions bool `json:"omissions,omitempty"`
+	// Extremes takes the clients of the shared services to the limits of the API: the longest names and metadata, the
+	// smallest and largest weights, ports and pages, and changes without a pause. Some metadata are one character too
+	// long.
+	Extremes bool `json:"extremes,omitempty"`
+	// Lapses lets providers stop the heartbeats of one instance for a while, and continue those of the others.
+	Lapses bool `json:"lapses,omitempty"`
 	// Probe is how the registry learns the health of Load.Servers. Empty means ProbeTCP.
 	Probe Probe `json:"probe,omitempty"`
 }
@@ -193,6 +202,8 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		{"batchers", v.Batchers, v.Batchers <= 0 || l.EphemeralClients > 0, "be 0 without ephemeral_clients"},
 		{"ballast", v.Ballast, !v.Ballast || v.Batchers > 0, "be false without batchers"},
 		{"patches", v.Patches, !v.Patches || v.Shares(), "be false without providers"},
+		{"extremes", v.Extremes, !v.Extremes || v.Shares(), "be false without providers"},
+		{"lapses", v.Lapses, !v.Lapses || v.Shares(), "be false without providers"},
 		{"newest_api", v.NewestAPI, v.NewestAPI >= 0 && v.NewestAPI <= 3, "be 1, 2 or 3"},
 		{"grpc_share", v.GRPCShare, v.GRPCShare >= 0 && v.GRPCShare <= 1, "be 0 to 1"},
 		{"probe", v.Probe, slices.Contains([]Probe{"", ProbeTCP, ProbeHTTP, ProbeNone}, v.Probe),

@@ -130,6 +130,19 @@ func parseFlags(arguments []string, out io.Writer) (settings, error) {
 	flags.Int64Var(&s.DataMiB, "data-limit", registry.DefaultBytes>>20,
 		"approximate memory limit in `MiB` for registrations and subscriptions; requests over it are refused")
 	flags.Uint64Var(&s.SnapshotEvery, "snapshot-every", 0, "Raft log `entries` between two snapshots (0: 2048)")
+	flags.DurationVar(&s.CommitInterval, "commit-interval", 0,
+		"`time` after which Raft's leader tells idle followers of a commit (0: 100ms)")
+	flags.IntVar(&s.AppendEntries, "append-entries", 0, "maximum `number` of Raft entries in a message (0: 64)")
+	flags.IntVar(&s.CachedEntries, "cached-entries", 0, "`number` of Raft entries that are kept decoded (0: 256)")
+	flags.IntVar(&s.SegmentBytes, "segment-bytes", 0, "`size` at which Raft's log begins another file (0: 1 MiB)")
+	flags.IntVar(&s.SyncClients, "sync-clients", 0, "maximum `number` of clients in a message to a peer (0: 1000)")
+	flags.IntVar(&s.SyncBytes, "sync-bytes", 0,
+		"approximate maximum `size` of such a message; a larger client is sent in parts (0: 1 MiB)")
+	flags.IntVar(&s.VerifyClients, "verify-clients", 0,
+		"maximum `number` of clients that one message to a peer verifies (0: 5000)")
+	flags.DurationVar(&s.ReportEvery, "report-every", 0, "`time` between two reports to peers (0: 2s)")
+	flags.IntVar(&s.PushQueue, "push-queue", 0,
+		"maximum `number` of messages that wait for a gRPC client; further pushes are retried later (0: 256)")
 	flags.TextVar(&s.level, "log-level", slog.LevelInfo, "minimum `level` to log: DEBUG, INFO, WARN or ERROR")
 	err := flags.Parse(arguments)
 	if err == nil {
@@ -215,5 +228,8 @@ var flagOf = map[string]string{
 	"Accounts": "--accounts", "Profile": "--profile",
 	"Connections.All": "--connections", "Connections.PerAddress": "--connections-per-address",
 	"SDKConnections": "--sdk-connections", "SDKConnectionsPerAddress": "--sdk-connections-per-address",
-	"DataMiB": "--data-limit",
+	"DataMiB": "--data-limit", "CommitInterval": "--commit-interval", "AppendEntries": "--append-entries",
+	"CachedEntries": "--cached-entries", "SegmentBytes": "--segment-bytes", "SyncClients": "--sync-clients",
+	"SyncBytes": "--sync-bytes", "VerifyClients": "--verify-clients", "ReportEvery": "--report-every",
+	"FailuresAllowed": "nacos.core.member.fail-access-cnt", "PushQueue": "--push-queue",
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -52,6 +53,9 @@ type Config struct {
 	// OnlyV3 is for servers without versions 1 and 2, such as Nacos 3.2. It overrides API. Follow then only lists,
 	// since version 3 has no pushes. FullHeartbeat, CommandRaft and the filter HealthyOnly still need an older version.
 	OnlyV3 bool
+	// Rewrite, if not nil, may replace the parameters of each request by others with the same meaning. It reports
+	// whether to send them as a form instead of a query. It is called concurrently if the client is.
+	Rewrite func(method, path string, parameters url.Values) (form bool)
 }
 
 // Client calls one registry cluster. It shares no connections with other clients. It is safe for concurrent use.
@@ -62,6 +66,7 @@ type Client struct {
 	agent     string
 	api       int
 	onlyV3    bool
+	rewrite   func(method, path string, parameters url.Values) bool
 	session   *login.Session
 	transport *http.Transport
 }
@@ -75,7 +80,7 @@ func New(config Config) (*Client, error) {
 		return nil, fmt.Errorf("client timeout %v: must be positive", config.Timeout)
 	}
 	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
-	c.absent = config.Absent
+	c.absent, c.rewrite = config.Absent, config.Rewrite
 	if c.api = cmp.Or(config.API, 1); c.api < 1 || c.api > 3 {
 		return nil, fmt.Errorf("API version %d: must be 1, 2 or 3", config.API)
 	}
@@ -214,19 +219,18 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 		lost = model.Unknown
 	}
 	var wire wire
-	// Parameters always go into the query. Nacos 1.4 ignores the form of a POST, and a forwarding node fails on the
-	// body of a DELETE.
-	target := c.nodes[node] + cmp.Or(r.prefix, apiPrefix) + r.path + "?" + r.parameters.Encode()
+	path, query, content, contentType := c.encode(r)
+	target := c.nodes[node] + path + "?" + query
 	if token != "" { // as in the SDKs; r-nacos does not take it as a bearer token
 		target += "&accessToken=" + url.QueryEscape(token)
 	}
-	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, strings.NewReader(r.body))
+	httpRequest, err := http.NewRequestWithContext(wire.watch(ctx), r.method, target, strings.NewReader(content))
 	if err != nil {
 		return Answer{Outcome: model.Fail, Err: err}
 	}
 	httpRequest.Header.Set("User-Agent", c.agent)
-	if r.body != "" {
-		httpRequest.Header.Set("Content-Type", "application/json")
+	if content != "" {
+		httpRequest.Header.Set("Content-Type", contentType)
 	}
 	// Use the transport directly, not an http.Client: this protocol has no redirects or cookies.
 	response, err := c.transport.RoundTrip(httpRequest)
@@ -262,6 +266,18 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 		}
 	}
 	return answer
+}
+
+// encode returns the parts of a request. Parameters go into the query, unless Config.Rewrite asks for a form: Nacos 1.4
+// ignores the form of a POST, and a forwarding node fails on the body of a DELETE.
+func (c *Client) encode(r request) (path, query, content, contentType string) {
+	path = cmp.Or(r.prefix, apiPrefix) + r.path
+	if c.rewrite != nil && r.body == "" {
+		if r.parameters = maps.Clone(r.parameters); c.rewrite(r.method, path, r.parameters) {
+			return path, "", r.parameters.Encode(), "application/x-www-form-urlencoded"
+		}
+	}
+	return path, r.parameters.Encode(), r.body, "application/json"
 }
 
 // explain rewords a cancellation or timeout error.

@@ -35,7 +35,17 @@ func (c *Client) Update(ctx context.Context, route Route, service model.Service,
 
 // Patch is like Update, but fails if the node does not have the instance (InstanceController.patch).
 func (c *Client) Patch(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
+	return c.PatchExcept(ctx, route, service, instance, nil)
+}
+
+// PatchExcept is like Patch, but keeps some of the operator's values as they are; see model.Record.Names.
+func (c *Client) PatchExcept(
+	ctx context.Context, route Route, service model.Service, instance model.Instance, kept []string,
+) Answer {
 	r := write(http.MethodPatch, "/instance", describe(service, instance))
+	for _, name := range kept {
+		r.parameters.Del(name)
+	}
 	if c.api == 3 {
 		r = c.versioned(v3Admin, write(http.MethodPut, "/instance/partial", r.parameters))
 	}

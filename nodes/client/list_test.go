@@ -125,7 +125,7 @@ func TestScanListed(t *testing.T) {
 		require.True(t, ok, list)
 	}
 	for _, odd := range []string{
-		`{"name":null}`, `{"Name":"orders"}`, `{"name":"a","name":"b"}`, `{"name":"\n"}`, `{"name":"a"`, `[]`,
+		`{"name":null}`, `{"Name":"orders"}`, `{"name":"a","name":"b"}`, `{"name":"\ud800"}`, `{"name":"a"`, `[]`,
 	} {
 		_, ok := scanListed([]byte(odd))
 		require.False(t, ok, odd)

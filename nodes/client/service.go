@@ -92,11 +92,18 @@ const listPage = 500
 // ListServices returns the services of a group, sorted (ServiceController.list). It reads page by page, so the result
 // is not atomic.
 func (c *Client) ListServices(ctx context.Context, route Route, namespace, group string) ([]model.Service, Answer) {
+	return c.ListServicesBy(ctx, route, namespace, group, listPage)
+}
+
+// ListServicesBy is like ListServices with pages of a given size.
+func (c *Client) ListServicesBy(
+	ctx context.Context, route Route, namespace, group string, pageSize int,
+) ([]model.Service, Answer) {
 	var services []model.Service
 	for number, seen := 1, 0; ; number++ {
 		var page servicePage
 		r := request{method: http.MethodGet, path: "/service/list", parameters: url.Values{
-			"namespaceId": {namespace}, "pageNo": {strconv.Itoa(number)}, "pageSize": {strconv.Itoa(listPage)},
+			"namespaceId": {namespace}, "pageNo": {strconv.Itoa(number)}, "pageSize": {strconv.Itoa(pageSize)},
 		}}
 		if c.onlyV3 {
 			r.accept = func(body []byte) error { return page.parseV3(body, group) }
@@ -112,7 +119,7 @@ func (c *Client) ListServices(ctx context.Context, route Route, namespace, group
 		for _, name := range page.names {
 			services = append(services, model.Service{Namespace: namespace, Group: group, Name: name})
 		}
-		if seen += page.size; page.size < listPage || seen >= page.total {
+		if seen += page.size; page.size < pageSize || seen >= page.total {
 			slices.SortFunc(services, func(a, b model.Service) int { return cmp.Compare(a.Name, b.Name) })
 			return services, answer
 		}

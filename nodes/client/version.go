@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/model"
+	"muster/nodes/jsonscan"
 )
 
 // Where versions 2 and 3 of the naming API are served.
@@ -73,7 +74,7 @@ func unwrap(body []byte, success int) ([]byte, error) {
 		Code *int            `json:"code"`
 		Data json.RawMessage `json:"data"`
 	}
-	switch err := json.Unmarshal(body, &envelope); {
+	switch err := jsonscan.UnmarshalLarge(body, &envelope, "data", &envelope.Data); {
 	case err == nil && envelope.Code != nil && *envelope.Code == codeInstanceUnknown:
 		return nil, ErrNotRegistered
 	case err != nil || envelope.Code == nil || *envelope.Code != success:

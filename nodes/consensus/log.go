@@ -4,6 +4,7 @@ import (
 	"errors"
 	"sync/atomic"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
 	"github.com/hashicorp/raft"
 )
 
@@ -22,6 +23,7 @@ func (l *raftLog) reconcile(request any) (response any) {
 	switch request := request.(type) {
 	case *raft.InstallSnapshotRequest:
 		if request.Term >= l.raft.Load().CurrentTerm() && l.holds(request.LastLogIndex, request.LastLogTerm) {
+			assert.Reachable("a follower already has the snapshot that it is sent", nil)
 			return &raft.InstallSnapshotResponse{Term: request.Term, Success: true}
 		}
 	case *raft.AppendEntriesRequest:
@@ -61,6 +63,7 @@ func (l *raftLog) GetLog(index uint64, into *raft.Log) error {
 	}
 	r := l.raft.Load()
 	if last, _ := l.LastIndex(); last == 0 && r != nil && r.State() == raft.Follower && index > r.AppliedIndex() {
+		assert.Reachable("an entry after the snapshot was cleared", nil)
 		*into = raft.Log{Index: index, Type: raft.LogNoop}
 		return nil
 	}

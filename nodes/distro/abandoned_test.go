@@ -18,7 +18,7 @@ func TestATransferThatAPeerAbandonsIsReleased(t *testing.T) {
 		a, b := c.nodes["a:1"], c.nodes["b:2"]
 		publishMuch(t, a, connection, 4)
 		large, _ := a.registry.Snapshot(connection)
-		first, more := part(large, 0)
+		first, more := Config{SyncBytes: room}.part(large, 0)
 		require.True(t, more)
 		c.kill("a:1")
 

@@ -121,14 +121,14 @@ func TestPartsHoldEverythingOnce(t *testing.T) {
 	var joined []registry.ServicePublished
 	for number, more := 0, true; more; number++ {
 		var piece registry.ClientData
-		piece, more = part(whole, number)
+		piece, more = Config{SyncBytes: room}.part(whole, number)
 		require.LessOrEqual(t, sizeOfClient(piece), room+sizeOfClient(registry.ClientData{ID: "x"}))
 		require.NotEmpty(t, piece.Published)
 		joined = append(joined, piece.Published...)
 	}
 	require.Equal(t, whole.Published, joined)
 	for _, number := range []int{1000, -1, math.MinInt, math.MaxInt} {
-		none, more := part(whole, number)
+		none, more := Config{SyncBytes: room}.part(whole, number)
 		require.Empty(t, none.Published)
 		require.False(t, more)
 	}
@@ -140,7 +140,8 @@ func TestMentionLimit(t *testing.T) {
 		{3, 2 * room, 1}, {200, room / 10, 9},
 	} {
 		require.Equal(t, test.want,
-			mentionable(slices.Repeat([]string{strings.Repeat("x", test.length)}, test.clients)), "%+v", test)
+			Config{SyncBytes: room, VerifyClients: mentions}.mentionable(
+				slices.Repeat([]string{strings.Repeat("x", test.length)}, test.clients)), "%+v", test)
 	}
 }
 

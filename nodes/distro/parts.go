@@ -4,11 +4,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
 	"muster/nodes/registry"
 )
 
-// room is the approximate size limit of a message's clients, in bytes. JSON escaping can multiply it by six, which must
-// still fit rpc.MaxMessage.
+// room is the largest Config.SyncBytes. JSON escaping can multiply it by six, which must still fit rpc.MaxMessage.
 const room = 1 << 20
 
 // maxLags is the number of DistroDataRequest.LagMillis that fill a message.
@@ -36,9 +37,9 @@ func sizeOfClient(data registry.ClientData) int {
 func sizeOfMention(name string) int { return 96 + len(name) }
 
 // mentionable returns how many of the names fit into one message.
-func mentionable(names []string) (count int) {
-	for size := 0; count < min(mentions, len(names)); count++ {
-		if size += sizeOfMention(names[count]); size > room && count > 0 {
+func (c Config) mentionable(names []string) (count int) {
+	for size := 0; count < min(c.VerifyClients, len(names)); count++ {
+		if size += sizeOfMention(names[count]); size > c.SyncBytes && count > 0 {
 			break
 		}
 	}
@@ -46,11 +47,11 @@ func mentionable(names []string) (count int) {
 }
 
 // part returns one part of a large client, counted from 0, and whether more follow. A part out of range is empty.
-func part(data registry.ClientData, number int) (piece registry.ClientData, more bool) {
+func (c Config) part(data registry.ClientData, number int) (piece registry.ClientData, more bool) {
 	all := data.Published
 	for at := 0; ; at++ {
 		count, size := 0, 0
-		for count < len(all) && (count == 0 || size+sizeOf(all[count]) <= room) {
+		for count < len(all) && (count == 0 || size+sizeOf(all[count]) <= c.SyncBytes) {
 			size += sizeOf(all[count])
 			count++
 		}
@@ -91,6 +92,7 @@ func (a *assembly) add(
 	case p == nil || p.parts != number || p.data.ID != piece.ID || p.data.Revision != piece.Revision:
 		return registry.ClientData{}, false
 	default:
+		assert.Reachable("a client arrives in parts", nil)
 		p.data.Published = append(p.data.Published, piece.Published...)
 		p.data.Silent = piece.Silent
 	}

@@ -28,6 +28,8 @@ type Options struct {
 	Barrier func(context.Context) error
 	// Most limits all connections, MostPerIP the connections from one address. 0 means no limit.
 	Most, MostPerIP int
+	// Queue is that of rpc.SDKOptions.
+	Queue int
 }
 
 // handlers answer naming requests.
@@ -50,7 +52,7 @@ func New(options Options) *rpc.SDK {
 			}
 		},
 		Closed: func(c *rpc.Connection) { options.Registry.Disconnect(c.ID) },
-		Most:   options.Most, MostPerIP: options.MostPerIP,
+		Most:   options.Most, MostPerIP: options.MostPerIP, Queue: options.Queue,
 	})
 	h := handlers{options}
 	rpc.Handle(server.Server, h.instance)

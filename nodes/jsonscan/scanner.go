@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -79,7 +80,9 @@ func (s *Scanner) Object(names []string) iter.Seq[string] {
 			s.expect(':')
 			which := slices.IndexFunc(names, func(known string) bool { return known == string(name) })
 			if which < 0 {
-				otherCase := func(known string) bool { return strings.EqualFold(known, string(name)) }
+				otherCase := func(known string) bool { // only non-ASCII letters fold to another length
+					return len(name) >= len(known) && strings.EqualFold(known, string(name))
+				}
 				if slices.ContainsFunc(names, otherCase) {
 					s.giveUp() // encoding/json would match it
 				}
@@ -124,28 +127,61 @@ func (s *Scanner) Texts() map[string]string {
 // Text reads a string.
 func (s *Scanner) Text() string { return string(s.raw()) }
 
-// raw reads a string without escapes and without copying it.
+// plain is true for the ASCII bytes that stand for themselves in a string.
+var plain = func() (plain [256]bool) {
+	for c := ' '; c < utf8.RuneSelf; c++ {
+		plain[c] = c != '"' && c != '\\'
+	}
+	return plain
+}()
+
+// raw reads a string. It copies only one that has escapes.
 func (s *Scanner) raw() []byte {
 	s.expect('"')
-	ascii := true
-	for from, i := s.at, s.at; i < len(s.text); i++ {
-		switch c := s.text[i]; {
-		case c == '"':
-			s.at = i + 1
-			if raw := s.text[from:i]; ascii || utf8.Valid(raw) {
-				return raw
+	var copied []byte
+	text, from := s.text, s.at
+	for i := from; ; {
+		for i < len(text) && plain[text[i]] {
+			i++
+		}
+		char, size := utf8.DecodeRune(text[i:])
+		switch {
+		case char == '"':
+			if s.at = i + 1; copied == nil {
+				return text[from:i]
 			}
-			s.giveUp() // encoding/json replaces invalid UTF-8
-			return nil
-		case c == '\\' || c < ' ':
+			return append(copied, text[from:i]...)
+		case char == '\\':
+			char, size = unescape(text[i+1:])
+			copied, from = utf8.AppendRune(append(copied, text[from:i]...), char), i+size
+		case char < ' ' || size == 1: // encoding/json replaces invalid UTF-8
+			size = 0
+		}
+		if i += size; size == 0 {
 			s.giveUp()
 			return nil
-		case c >= utf8.RuneSelf:
-			ascii = false
 		}
 	}
-	s.giveUp()
-	return nil
+}
+
+// unescape decodes the escape whose backslash precedes text. Its size includes the backslash, and is 0 for an invalid
+// escape or half of a surrogate pair.
+func unescape(text []byte) (char rune, size int) {
+	const letters, meanings = `"\/bfnrt`, "\"\\/\b\f\n\r\t"
+	if len(text) == 0 {
+		return 0, 0
+	}
+	if at := strings.IndexByte(letters, text[0]); at >= 0 {
+		return rune(meanings[at]), len(`\n`)
+	}
+	if len(text) < len("u0000") || text[0] != 'u' {
+		return 0, 0
+	}
+	code, err := strconv.ParseUint(string(text[1:len("u0000")]), 16, 16)
+	if err != nil || utf16.IsSurrogate(rune(code)) {
+		return 0, 0
+	}
+	return rune(code), len(`\u0000`)
 }
 
 // Int reads an integer.

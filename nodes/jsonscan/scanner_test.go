@@ -58,21 +58,22 @@ var ordinary = []string{
 	`{"texts":{"a":"1","b":"2"},"things":[{"whole":1},{"truth":false}]}`,
 	`{"other":{"a":[1,{"b":null}],"c":"d"},"more":true,"number":0}`,
 	`{"any" : {"a":[1, -2.5e+3,{}],"b":null} }`, `{"any":"ü x"}`, `{"any":[ ],"whole":1}`,
+	`{"text":"a\n\"\\\/\u00fc\u0000b"}`, `{"te\u0078t":"a"}`, `{"any":"a\\n"}`,
 }
 
 var unusual = []string{
 	``, `{`, `{}}`, `{} {}`, `[]`, `null`, `"a"`, `{"text"}`, `{"text":}`, `{"text":"a",}`, `{,}`,
 	`{"text":"a" "whole":1}`, `{text:"a"}`,
-	`{"text":null}`, `{"text":1}`, `{"text":"a\n"}`, "{\"text\":\"a\n\"}", "{\"text\":\"\xff\"}", `{"text":"a`,
-	`{"te\u0078t":"a"}`,
-	`{"text":"a","text":"b"}`, `{"TEXT":"a"}`, `{"\u212a":1}`, `{"whole":1.5}`, `{"whole":1e2}`,
+	`{"text":null}`, `{"text":1}`, `{"text":"a\x"}`, "{\"text\":\"a\n\"}", "{\"text\":\"\xff\"}", `{"text":"a`,
+	`{"text":"\ud83d\ude00"}`, `{"text":"\u12"}`, `{"text":"\u+123"}`, `{"text":"a\`,
+	`{"text":"a","text":"b"}`, `{"TEXT":"a"}`, `{"thing\u017f":[]}`, `{"whole":1.5}`, `{"whole":1e2}`,
 	`{"whole":01}`, `{"whole":-}`,
 	`{"whole":9223372036854775808}`, `{"number":1.}`, `{"number":.5}`, `{"number":1e}`, `{"number":1e999}`,
 	`{"number":+1}`, `{"number":"1"}`,
 	`{"truth":tru}`, `{"truth":"true"}`, `{"truth":1}`, `{"texts":{"a":null}}`, `{"texts":[]}`, `{"texts":{"a":1}}`,
 	`{"things":{}}`,
 	`{"things":[{}`, `{"things":[{},]}`, `{"things":[null]}`, `{"other":nul}`, `{"other":[1,]}`, `{"any":}`,
-	`{"any":01}`, `{"any":"a\\n"}`, `{"other":` + strings.Repeat("[", 100) + strings.Repeat("]", 100) + `}`,
+	`{"any":01}`, `{"other":` + strings.Repeat("[", 100) + strings.Repeat("]", 100) + `}`,
 }
 
 func TestScanner(t *testing.T) {
@@ -104,5 +105,12 @@ func FuzzScanner(f *testing.F) {
 		s := jsonscan.New([]byte(text))
 		scan(s)
 		requireSame(t, text, s.Ended())
+
+		var want, got thing
+		err := json.Unmarshal([]byte(text), &want)
+		require.Equal(t, err == nil, jsonscan.UnmarshalLarge([]byte(text), &got, "any", &got.Any) == nil)
+		if err == nil {
+			require.Equal(t, want, got)
+		}
 	})
 }

@@ -19,4 +19,6 @@ type ReportedMember struct {
 	Port    int    `json:"port"`
 	State   State  `json:"state"`
 	Address string `json:"address"`
+	// Checksum is that of Config.Checksum. Only requests have it.
+	Checksum string `json:"checksum,omitempty"`
 }

@@ -56,6 +56,17 @@ type Options struct {
 	// SyncDelay, SyncTimeout, SyncRetryDelay, VerifyEvery and LoadRetry are the times of Distro. Default: see
 	// distro.Config.
 	SyncDelay, SyncTimeout, SyncRetryDelay, VerifyEvery, LoadRetry time.Duration
+	// SyncClients, SyncBytes and VerifyClients limit the messages of Distro. Default: see distro.Config.
+	SyncClients, SyncBytes, VerifyClients int
+	// ReportEvery and FailuresAllowed decide when a peer is DOWN. Default: see membership.Config.
+	ReportEvery     time.Duration
+	FailuresAllowed int
+	// PushDelay is the time from a change to its push. Default: that of the profile.
+	PushDelay time.Duration
+	// PushTimeout and PushRetryDelay are the times of pushes over gRPC. Default: push.AckTime and push.RetryDelay.
+	PushTimeout, PushRetryDelay time.Duration
+	// PushQueue limits the messages that wait for one gRPC client. Default: see rpc.SDKOptions.
+	PushQueue int
 	// ParamCheck configures the parameter check.
 	ParamCheck paramcheck.Rules
 	// Ages are the retention times of unused data. Default: see registry.Ages.
@@ -81,6 +92,9 @@ type Options struct {
 	DataMiB int64
 	// SnapshotEvery is how many entries of Raft's log lie between two snapshots. Default: 2048.
 	SnapshotEvery uint64
+	// CommitInterval, AppendEntries, CachedEntries and SegmentBytes tune Raft. Default: see consensus.Config.
+	CommitInterval                             time.Duration
+	AppendEntries, CachedEntries, SegmentBytes int
 	// Log receives the node's events. Default: slog.Default().
 	Log *slog.Logger
 }
@@ -229,18 +243,34 @@ func (o Options) checkAccess() error {
 
 func (o Options) checkLimits() error {
 	for _, limit := range []struct {
-		option         string
-		value, minimum int64
+		option                  string
+		value, minimum, maximum int64
 	}{
-		{"Connections.All", int64(o.Connections.All), 1},
-		{"Connections.PerAddress", int64(o.Connections.PerAddress), 1},
-		{"SDKConnections", int64(o.SDKConnections), 0},
-		{"SDKConnectionsPerAddress", int64(o.SDKConnectionsPerAddress), 0},
-		{"DataMiB", o.DataMiB, 1},
+		{"Connections.All", int64(o.Connections.All), 1, maxLimit},
+		{"Connections.PerAddress", int64(o.Connections.PerAddress), 1, maxLimit},
+		{"SDKConnections", int64(o.SDKConnections), 0, maxLimit},
+		{"SDKConnectionsPerAddress", int64(o.SDKConnectionsPerAddress), 0, maxLimit},
+		{"DataMiB", o.DataMiB, 1, maxLimit},
+		{"SyncClients", int64(o.SyncClients), 0, maxLimit},
+		{"SyncBytes", int64(o.SyncBytes), 0, 1 << 20},
+		{"VerifyClients", int64(o.VerifyClients), 0, maxLimit},
+		{"FailuresAllowed", int64(o.FailuresAllowed), 0, maxLimit},
+		{"PushQueue", int64(o.PushQueue), 0, 1 << 16},
+		{"AppendEntries", int64(o.AppendEntries), 0, 1024},
+		{"CachedEntries", int64(o.CachedEntries), 0, 1 << 20},
+		{"SegmentBytes", int64(o.SegmentBytes), 0, maxLimit},
 	} {
-		if limit.value < limit.minimum || limit.value > maxLimit {
+		if limit.value < limit.minimum || limit.value > limit.maximum {
 			return &OptionError{limit.option, fmt.Errorf("%d: must be between %d and %d",
-				limit.value, limit.minimum, maxLimit)}
+				limit.value, limit.minimum, limit.maximum)}
+		}
+	}
+	for _, timer := range []struct {
+		option string
+		value  time.Duration
+	}{{"ReportEvery", o.ReportEvery}, {"CommitInterval", o.CommitInterval}} {
+		if timer.value != 0 && timer.value < time.Millisecond {
+			return &OptionError{timer.option, fmt.Errorf("%v: must be at least 1ms", timer.value)}
 		}
 	}
 	return nil

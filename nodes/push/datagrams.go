@@ -15,6 +15,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
 	"muster/nodes/jackson"
 	"muster/nodes/registry"
 )
@@ -234,6 +236,7 @@ func (d *Datagrams) resend(key subscription, push *datagram) {
 		d.state.Failed++
 		return
 	}
+	assert.Reachable("a push over UDP is sent again", nil)
 	push.timer.Reset(udpAckTime)
 }
 
@@ -268,13 +271,21 @@ func (d *Datagrams) acknowledged(content []byte, from net.Addr) {
 	}
 }
 
+// compressors are pooled, because each takes a megabyte. Only the fastest level can be reset without clearing that.
+var compressors = sync.Pool{New: func() any {
+	w, _ := gzip.NewWriterLevel(nil, gzip.BestSpeed) // the level is valid
+	return w
+}}
+
 // packed returns text, compressed if it is long.
 func packed(text []byte) ([]byte, error) {
 	if len(text) < compressFrom {
 		return text, nil
 	}
 	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
+	w := compressors.Get().(*gzip.Writer)
+	defer compressors.Put(w)
+	w.Reset(&b)
 	_, err := w.Write(text)
 	if err == nil {
 		err = w.Close()

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
 	"muster/model"
 )
 
@@ -124,6 +126,7 @@ func (r *Registry) takeMissed(data ClientData, theirs time.Time) bool {
 
 // store makes a client publish the result of a merge, and reports whether there is one.
 func (r *Registry) store(clientID string, merged []ServicePublished, heard time.Time) bool {
+	assert.Sometimes(merged != nil, "two copies of a client are merged", nil)
 	if merged == nil {
 		return false
 	}

@@ -3,6 +3,8 @@ package registry
 import (
 	"time"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
 	"muster/model"
 	"muster/nodes/defect"
 )
@@ -52,6 +54,7 @@ func (r *Registry) undoLateMoves(ended *client) {
 		for i := range p.count() {
 			id := p.at(i).metadataID()
 			if moved := s.moved[id]; moved.to == ended.id && moved.from > ended.id {
+				assert.Reachable("a late report of a connection is undone", nil)
 				s.moved[id] = move{to: moved.from, at: moved.at}
 			}
 		}
@@ -89,6 +92,7 @@ func (r *Registry) confirm(c *client, now time.Time) {
 			shown = append(shown, r.services[key])
 		}
 	}
+	assert.Sometimes(len(shown) > 0, "a hidden copy of a connection is confirmed again", nil)
 	c.verified = now
 	for _, s := range shown {
 		r.changed(s)

@@ -3,6 +3,8 @@ package registry
 import (
 	"slices"
 	"time"
+
+	"github.com/antithesishq/antithesis-sdk-go/assert"
 )
 
 // If the responsible node does not mention a client, its removal may have been lost. Nacos then keeps the copy for
@@ -38,6 +40,7 @@ func (r *Registry) DropUnlisted(
 		}
 		return silent > grace && !livesAt(all, now.Add(-Untold))
 	})
+	assert.Sometimes(len(dropped) > 0, "a copy that its node no longer lists is dropped", nil)
 	slices.Sort(living)
 	return dropped, living
 }
@@ -92,6 +95,7 @@ func (r *Registry) Adopt(data ClientData) error {
 		return err
 	}
 	if r.Silent(data.ID)-tolerance > data.Silent {
+		assert.Reachable("a node adopts a copy that a peer offers", nil)
 		return r.ApplySync(data)
 	}
 	_, known := r.Revision(data.ID)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/nodes/internal/checks"
 )
 
 // Host is an instance as a query returns it, with operators' overrides applied (Nacos: Instance).
@@ -73,7 +74,11 @@ func (r *Registry) DropViews() {
 
 // Timestamp returns the lastRefTime of a list: the wall time in Unix milliseconds. Clients drop a list that seems no
 // newer than the one they have. So if the clock is set back, timestamps advance at half speed until it has caught up.
-func (r *Registry) Timestamp() int64 {
+func (r *Registry) Timestamp() (stamp int64) {
+	if checks.On {
+		earlier := r.stamped.Load()
+		defer func() { r.assertForward(earlier, stamp) }()
+	}
 	now := time.Now()
 	slow := now.Sub(r.began).Milliseconds() / 2
 	for {

@@ -103,7 +103,7 @@ func TestAConnectionIsCountedOnce(t *testing.T) {
 	ours, theirs := net.Pipe()
 	defer ours.Close()
 	defer theirs.Close()
-	comes := func() *Connection { return &Connection{ID: "1", sdk: s, host: "10.0.0.1", stream: newOutbox()} }
+	comes := func() *Connection { return &Connection{ID: "1", sdk: s, host: "10.0.0.1", stream: newOutbox(0)} }
 	s.opened("1", theirs)
 	require.NoError(t, s.register(comes()))
 	require.Equal(t, codes.AlreadyExists, status.Code(s.register(comes())), "over another stream at the same time")

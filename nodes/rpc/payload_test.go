@@ -115,7 +115,7 @@ func TestSlowClientsHaveLittleWaiting(t *testing.T) {
 		{"short ones", 10, outboxSize}, {"long ones", outboxBytes/4 - 100, 4},
 		{"one beyond all bounds", 2 * outboxBytes, 1},
 	} {
-		out := newOutbox()
+		out := newOutbox(0)
 		for range 2 * outboxSize {
 			out.put(send(c.size))
 		}

@@ -1,12 +1,14 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 )
@@ -30,6 +32,11 @@ type Store struct {
 
 // Open opens or creates the data folder and checks its consistency. It fails if another process has it open.
 func Open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (*Store, error) {
+	return OpenWith(folder, 0, logger, raftLogger)
+}
+
+// OpenWith is like Open for a log that begins another file after a number of bytes. 0 means 1 MiB.
+func OpenWith(folder string, segmentBytes int, logger *slog.Logger, raftLogger hclog.Logger) (*Store, error) {
 	if err := makeFolder(folder); err != nil {
 		return nil, fmt.Errorf("create the data folder: %w", err)
 	}
@@ -38,17 +45,17 @@ func Open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (*Store, 
 		return nil, fmt.Errorf("data folder %s: %w", folder, err)
 	}
 	store := &Store{lock: lock}
-	if err := store.open(folder, logger, raftLogger); err != nil {
+	if err := store.open(folder, cmp.Or(segmentBytes, segmentSize), logger, raftLogger); err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
 	return store, nil
 }
 
-func (s *Store) open(folder string, logger *slog.Logger, raftLogger hclog.Logger) (err error) {
+func (s *Store) open(folder string, segmentBytes int, logger *slog.Logger, raftLogger hclog.Logger) (err error) {
 	if s.Stable, err = OpenStable(filepath.Join(folder, "stable"), logger); err != nil {
 		return err
 	}
-	if s.Log, err = OpenLog(filepath.Join(folder, "log"), logger); err != nil {
+	if s.Log, err = openSegments(filepath.Join(folder, "log"), segmentBytes, logger); err != nil {
 		return err
 	}
 	if err := s.Stable.getJSON(resetKey, &s.Log.reset); err != nil {
@@ -91,6 +98,7 @@ func (s *Store) checkGap(folder string) error {
 		}
 		s.Log.logger.Warn("cleared a log that contradicts the leader's snapshot", "first", first, "last", last)
 	}
+	assert.Reachable("a log that does not continue the snapshot is cleared", nil)
 	return s.Log.DeleteRange(first, max(last, covered))
 }
 

@@ -40,6 +40,8 @@ type Options struct {
 	TLS *tls.Config
 	// OnlyV3 is as in client.Config. Subscriptions then only poll.
 	OnlyV3 bool
+	// Rewrite is as in client.Config.
+	Rewrite func(method, path string, parameters url.Values) (form bool)
 	// Pushes is the optional socket for pushes. The client closes it.
 	Pushes net.PacketConn
 	// Draw returns a number below n to choose a node. The default is random.
@@ -101,6 +103,7 @@ func New(options Options) (*Client, error) {
 		}
 		return conn, err
 	}
+	config.Rewrite = options.Rewrite
 	var err error
 	if c.http, err = client.New(config); err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"muster/model"
@@ -264,24 +265,31 @@ type push struct {
 // parsePush reads the text of a datagram.
 func parsePush(text []byte) (push, error) {
 	var envelope struct {
-		Type        string      `json:"type"`
-		Data        string      `json:"data"`
-		LastRefTime json.Number `json:"lastRefTime"`
+		Type        string          `json:"type"`
+		Data        json.RawMessage `json:"data"`
+		LastRefTime json.Number     `json:"lastRefTime"`
 	}
-	if err := json.Unmarshal(text, &envelope); err != nil {
+	if err := jsonscan.UnmarshalLarge(text, &envelope, "data", &envelope.Data); err != nil {
 		return push{}, fmt.Errorf("invalid push: %w", err)
 	}
 	if envelope.Type != "dom" && envelope.Type != "service" {
 		return push{}, fmt.Errorf("invalid push type %q: must be dom or service", envelope.Type)
 	}
-	about, err := parseSubject([]byte(envelope.Data))
+	quoted := jsonscan.New(envelope.Data)
+	data := quoted.Text()
+	if !quoted.Ended() {
+		if err := json.Unmarshal(envelope.Data, &data); err != nil {
+			return push{}, fmt.Errorf("invalid data in a push: %w", err)
+		}
+	}
+	about, err := parseSubject([]byte(data))
 	if err != nil {
 		return push{}, fmt.Errorf("invalid data in a push: %w", err)
 	}
 	if !strings.Contains(about.Name, "@@") {
 		return push{}, fmt.Errorf("invalid service name %q in a push: must be group@@service", about.Name)
 	}
-	return push{envelope.LastRefTime, envelope.Data, about.Name, about.Clusters}, nil
+	return push{envelope.LastRefTime, data, about.Name, about.Clusters}, nil
 }
 
 // subject is what a pushed list is about.
@@ -307,13 +315,17 @@ func parseSubject(list []byte) (about subject, err error) {
 	return about, err
 }
 
+// decompressors are pooled, because each takes 40 kB.
+var decompressors = sync.Pool{New: func() any { return new(gzip.Reader) }}
+
 // unpack reads a datagram, which may be compressed.
 func unpack(datagram []byte) ([]byte, error) {
 	if !bytes.HasPrefix(datagram, []byte{0x1f, 0x8b}) {
 		return datagram, nil
 	}
-	r, err := gzip.NewReader(bytes.NewReader(datagram))
-	if err != nil {
+	r := decompressors.Get().(*gzip.Reader)
+	defer decompressors.Put(r)
+	if err := r.Reset(bytes.NewReader(datagram)); err != nil {
 		return nil, fmt.Errorf("decompress a push: %w", err)
 	}
 	text, err := io.ReadAll(io.LimitReader(r, unpackedLimit+1))

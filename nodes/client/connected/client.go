@@ -64,6 +64,9 @@ type Options struct {
 	Log *slog.Logger
 	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Rewrite, if not nil, returns the JSON to send in place of a request's. It must have the same meaning. It is
+	// called concurrently.
+	Rewrite func(body []byte) []byte
 	// OnRedo, if not nil, is called before each redo. It may return a function that receives the outcome.
 	OnRedo func(Redo) func(client.Answer)
 	// OnRefusal, if not nil, is called with a server's index when connecting fails or the connection is lost.

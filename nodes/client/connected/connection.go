@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/peer"
 
+	"muster/nodes/jsonscan"
 	"muster/nodes/rpc"
 )
 
@@ -150,6 +151,9 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 	if err != nil {
 		return fmt.Errorf("%w: %w", rpc.ErrNotSent, err)
 	}
+	if rewrite := n.client.options.Rewrite; rewrite != nil {
+		payload.Body.Value = rewrite(payload.Body.Value)
+	}
 	if token != "" {
 		payload.Metadata.Headers = map[string]string{"accessToken": token}
 	}
@@ -209,9 +213,10 @@ func (n *connection) listen() {
 func (n *connection) handle(in *rpc.Payload) {
 	body := in.GetBody().GetValue()
 	var ask struct {
-		RequestID string `json:"requestId"`
+		RequestID   string          `json:"requestId"`
+		ServiceInfo json.RawMessage `json:"serviceInfo"`
 	}
-	if err := json.Unmarshal(body, &ask); err != nil {
+	if err := jsonscan.UnmarshalLarge(body, &ask, "serviceInfo", &ask.ServiceInfo); err != nil {
 		n.client.log.Warn("client.unreadable", "type", in.GetMetadata().GetType(), "error", err.Error())
 		return
 	}
@@ -233,7 +238,7 @@ func (n *connection) handle(in *rpc.Payload) {
 		}
 		err = n.send(ConnectResetResponse{done})
 	case "NotifySubscriberRequest":
-		if failed := n.client.pushed(n, body); failed != nil {
+		if failed := n.client.pushed(n, ask.ServiceInfo); failed != nil {
 			n.client.log.Warn("client.push", "error", failed.Error())
 			done.Success, done.ResultCode, done.Message = false, rpc.ResultFail, failed.Error()
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"muster/model"
+	"muster/nodes/jsonscan"
 	"muster/nodes/rpc"
 )
 
@@ -89,6 +90,16 @@ type ServiceQueryRequest struct {
 type QueryServiceResponse struct {
 	rpc.Result
 	ServiceInfo json.RawMessage `json:"serviceInfo"`
+}
+
+// ReadPlain implements rpc.Plain.
+func (r *QueryServiceResponse) ReadPlain(body []byte) bool {
+	read := *r
+	if jsonscan.UnmarshalLarge(body, &read, "serviceInfo", &read.ServiceInfo) != nil {
+		return false
+	}
+	*r = read
+	return true
 }
 
 // ServiceListRequest asks for the names of the services of a group.

@@ -1,0 +1,123 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// defaults holds what an optional parameter means if it is absent, as clients write it.
+var defaults = map[string][]string{
+	"namespaceId": {"public"}, "groupName": {"DEFAULT_GROUP"}, "clusterName": {"DEFAULT"}, "clusters": {""},
+	"weight": {"1"}, "enabled": {"true"}, "healthy": {"true"}, "ephemeral": {"true"}, "metadata": {"{}"},
+	"healthyOnly": {"false"}, "protectThreshold": {"0"},
+}
+
+// defaultsOf returns the defaults of a route's optional parameters.
+func defaultsOf(method, path string, marked []string) map[string][]string {
+	own := map[string][]string{}
+	for _, each := range marked {
+		name := strings.TrimRight(each, "?")
+		// The mark on the namespace only keeps sequences apart.
+		if each == "namespaceId!" && strings.Contains(path, "/ns/") {
+			name = "namespaceId"
+		}
+		if defaults[name] != nil {
+			own[name] = defaults[name]
+		}
+	}
+	switch {
+	case method == http.MethodPatch || strings.HasSuffix(path, "/partial"): // an absent value stays as it is
+		maps.DeleteFunc(own, func(name string, _ []string) bool {
+			return name == "weight" || name == "enabled" || name == "metadata"
+		})
+	case strings.HasSuffix(path, "/ns/service") && own["ephemeral"] != nil:
+		own["ephemeral"] = []string{"false"}
+	case strings.HasSuffix(path, "/instance/list") && own["clusterName"] != nil: // here it is a filter
+		own["clusterName"] = []string{""}
+	}
+	return own
+}
+
+// route is what a client may vary in the requests of a route.
+type route struct {
+	defaults map[string][]string
+	// splits is set if the group may be given apart from the service's name.
+	splits bool
+}
+
+// routesByName holds the routes by method and path, such as "GET /nacos/v1/ns/instance".
+var routesByName = sync.OnceValue(func() map[string]route {
+	all := map[string]route{}
+	for _, text := range slices.Backward(Routes) { // the first line of a route has all its parameters
+		fields := strings.Fields(text)
+		method, path, marked := fields[1], fields[2], fields[3:]
+		all[method+" /nacos"+path] = route{
+			defaults: defaultsOf(method, path, marked),
+			splits:   slices.Contains(marked, "serviceName!") && slices.Contains(marked, "groupName?"),
+		}
+	}
+	return all
+})
+
+// Reword replaces the parameters of an HTTP request by others with the same meaning. It calls toss for each change that
+// it could make: to leave out a parameter that has its default, to give the group apart from the name, and to write
+// metadata as pairs. It never changes a slice of values in place.
+func Reword(method, path string, parameters url.Values, toss func() bool) {
+	r := routesByName()[method+" "+path]
+	if group, name, grouped := strings.Cut(parameters.Get("serviceName"), "@@"); grouped && r.splits {
+		if toss() {
+			parameters.Set("groupName", group)
+			parameters.Set("serviceName", name)
+		} else if toss() {
+			parameters.Del("groupName")
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(parameters)) {
+		if usual := r.defaults[name]; usual != nil && slices.Equal(parameters[name], usual) && toss() {
+			parameters.Del(name)
+		}
+	}
+	if pairs := asPairs(parameters.Get("metadata")); pairs != "" && toss() {
+		parameters.Set("metadata", pairs)
+	}
+}
+
+// asPairs returns metadata in JSON as "a=b,c=d", or "" if that form cannot hold them.
+func asPairs(text string) string {
+	var metadata map[string]string
+	if text == "" || json.Unmarshal([]byte(text), &metadata) != nil {
+		return ""
+	}
+	var pairs []string
+	for _, key := range slices.Sorted(maps.Keys(metadata)) {
+		if key == "" || metadata[key] == "" || strings.ContainsAny(key+metadata[key], `=,{"`) {
+			return ""
+		}
+		pairs = append(pairs, key+"="+metadata[key])
+	}
+	return strings.Join(pairs, ",")
+}
+
+// defaultMembers are the members of gRPC requests that have their default, as encoding/json writes them after another.
+var defaultMembers = []string{
+	`,"weight":1`, `,"healthy":true`, `,"enabled":true`, `,"ephemeral":true`, `,"clusterName":"DEFAULT"`,
+	`,"metadata":{}`, `,"cluster":""`, `,"clusters":""`, `,"healthyOnly":false`, `,"udpPort":0`,
+}
+
+// RewordJSON is like Reword for the body of a gRPC request, which must have no white space between its tokens. Metadata
+// must not have the keys of such members.
+func RewordJSON(body []byte, toss func() bool) []byte {
+	for _, member := range defaultMembers {
+		if bytes.Contains(body, []byte(member)) && toss() {
+			body = bytes.ReplaceAll(body, []byte(member+","), []byte(","))
+			body = bytes.ReplaceAll(body, []byte(member+"}"), []byte("}"))
+		}
+	}
+	return body
+}

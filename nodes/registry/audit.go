@@ -1,0 +1,157 @@
+package registry
+
+import (
+	"slices"
+
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
+	"muster/nodes/internal/checks"
+)
+
+// Audit asserts that the parts of the state agree with each other. It does nothing unless the program was built with
+// the assertions of the Antithesis SDK, as it is for simulated machines.
+func (r *Registry) Audit() {
+	if !checks.On {
+		return
+	}
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	wrong := r.wrongPublishers()
+	assert.Always(wrong == nil, "the services index exactly the clients that publish in them", details(wrong))
+	wrong = r.wrongSubscribers()
+	assert.Always(wrong == nil, "the services index exactly the clients that subscribe to them", details(wrong))
+	wrong = r.wrongRevisions()
+	assert.Always(wrong == nil, "a client's revision follows what it publishes", details(wrong))
+	wrong = r.unpushed()
+	assert.Always(wrong == nil, "each change of a service is pushed, or a push is scheduled", details(wrong))
+	size := r.size()
+	assert.Always(r.kept == size, "the memory that counts against the limit is that of the state",
+		map[string]any{"counted": r.kept, "state": size})
+}
+
+// details names the first of the things that break an invariant.
+func details(wrong []string) map[string]any {
+	if len(wrong) == 0 {
+		return nil
+	}
+	return map[string]any{"first": slices.Min(wrong), "count": len(wrong)}
+}
+
+func (r *Registry) wrongPublishers() (wrong []string) {
+	for id, c := range r.clients {
+		for _, p := range c.published {
+			if s := r.services[*p.service]; s == nil || s.publishers[id] != c {
+				wrong = append(wrong, id+" in "+p.service.String())
+			}
+		}
+	}
+	for key, s := range r.services {
+		for id, c := range s.publishers {
+			if r.clients[id] != c || c.published.of(key) == nil {
+				wrong = append(wrong, id+" in "+key.String())
+			}
+		}
+	}
+	return wrong
+}
+
+func (r *Registry) wrongSubscribers() (wrong []string) {
+	overUDP := 0
+	for id, c := range r.clients {
+		for key := range c.subscribed {
+			if r.subscribers[key][id] != c {
+				wrong = append(wrong, id+" of "+key.String())
+			}
+			if c.connection == nil {
+				overUDP++
+			}
+		}
+	}
+	for key, subscribers := range r.subscribers {
+		for id, c := range subscribers {
+			if _, subscribes := c.subscribed[key]; r.clients[id] != c || !subscribes {
+				wrong = append(wrong, id+" of "+key.String())
+			}
+		}
+	}
+	if overUDP != r.overUDP {
+		wrong = append(wrong, "the number of subscriptions over UDP")
+	}
+	return wrong
+}
+
+// wrongRevisions checks a revision only if this node has computed it. A copy keeps its sender's, although it may lack
+// instances.
+func (r *Registry) wrongRevisions() (wrong []string) {
+	for id, c := range r.clients {
+		var content digest
+		for _, p := range c.published {
+			content += p.content()
+		}
+		own := c.connection != nil && len(c.published) > 0
+		if content != c.content || own && c.revision != c.contentRevision() {
+			wrong = append(wrong, id)
+		}
+	}
+	return wrong
+}
+
+// unpushed returns the services whose cached or last pushed view is out of date, with no new view scheduled.
+func (r *Registry) unpushed() (wrong []string) {
+	for key, s := range r.services {
+		if a := r.awaited[key]; a != nil && a.all {
+			continue
+		}
+		hosts := r.compute(s).Hosts
+		if !slices.EqualFunc(s.pushed, hosts, (*Host).equal) ||
+			s.view != nil && !slices.EqualFunc(s.view.Hosts, hosts, (*Host).equal) {
+			wrong = append(wrong, key.String())
+		}
+	}
+	return wrong
+}
+
+// size adds up what Registry.kept counts step by step.
+func (r *Registry) size() (bytes int64) {
+	for _, s := range r.services {
+		bytes += s.takes
+	}
+	for _, c := range r.clients {
+		for _, p := range c.published {
+			bytes += p.size()
+		}
+		for _, sub := range c.subscribed {
+			bytes += sub.size()
+		}
+	}
+	for id := range r.tombstones {
+		bytes += tombstoneSize + int64(len(id))
+	}
+	for id, all := range r.deregistered {
+		for _, d := range all {
+			bytes += d.size(id)
+		}
+	}
+	return bytes
+}
+
+// assertCompared asserts that the two ways of comparing a publication with a peer's agree. If either overlooks a field,
+// a change of that field never reaches this node, or is never repaired.
+func assertCompared(c *client, old *publication, instances []Published) {
+	if !checks.On || old == nil {
+		return
+	}
+	theirs := publication{Published: instances[0], more: instances[1:], service: old.service}
+	if old.publishes(instances) != (old.digest == theirs.content()) {
+		assert.Unreachable("instances are equal although their digests differ, or the reverse",
+			map[string]any{"client": c.id, "service": old.service.String()})
+	}
+}
+
+// assertForward asserts that a timestamp is not before an earlier one, and records it.
+func (r *Registry) assertForward(earlier, stamp int64) {
+	if stamp < earlier {
+		assert.Unreachable("the timestamp of a list goes back", map[string]any{"from": earlier, "to": stamp})
+	}
+	r.stamped.Store(stamp)
+}
