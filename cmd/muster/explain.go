@@ -26,13 +26,17 @@ that differs from that build's, and with the changed line that ran before it. Th
 The result is printed, and added to the top of the run's report with a diagram of the messages. Its times are those of
 the reduced run, which replaces RUN_FOLDER-reduced. Lines are ranked in the server's own module, or in --coverpkg.
 
-For the run of a Go test, call it in the test's module, or add -muster.explain=2m to go test.
+With --jobs, runs start ahead of their turn. That gives the same result sooner, but the runs that prove needless also
+use the budget.
+
+For the run of a Go test, call it in the test's module, or add -muster.explain=2m to go test. Its runs never overlap.
 
 Exit codes: 0 the explanation was written, even a weak one; 2 there is nothing to explain, or it was interrupted.`
 
 func newExplainCommand() *cobra.Command {
 	var property, against string
 	var budget time.Duration
+	var jobs int
 	command := &cobra.Command{
 		Use:         "explain RUN_FOLDER",
 		Short:       "Find the faults and the moment that cause a failure, and suggest source lines",
@@ -56,7 +60,7 @@ func newExplainCommand() *cobra.Command {
 			covered, _ := command.Context().Value(coveringKey{}).(covering)
 			err = explain.Request{
 				Folder: run.Folder(folder), Reduced: run.Folder(reduced), Property: checker.Property(property),
-				Against: against, Budget: budget, Packages: covered.packages,
+				Against: against, Budget: budget, Jobs: jobs, Packages: covered.packages,
 				Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 			}.Run(command.Context())
 			if err != nil {
@@ -71,6 +75,7 @@ func newExplainCommand() *cobra.Command {
 		"a `BASE` on which the run passes: a git revision, a folder or a version")
 	command.Flags().DurationVar(&budget, "budget", 2*time.Minute,
 		"the CPU `time` for runs, without builds; it stops sooner if the evidence is clear")
+	countFlag(command, &jobs, "jobs", "j", 1, "how many runs to simulate in parallel")
 	completeProperty(command)
 	return command
 }

@@ -39,6 +39,8 @@ type Request struct {
 	Against string
 	// Budget limits the CPU time after the programs are loaded.
 	Budget time.Duration
+	// Jobs is how many runs of a scenario are made at a time.
+	Jobs int
 	// Packages selects the code whose lines are ranked.
 	Packages       coverage.Packages
 	Stdout, Stderr io.Writer
@@ -70,18 +72,18 @@ func (r Request) Run(ctx context.Context) error {
 			fmt.Fprintln(r.Stderr, strings.Join(doubts, " "))
 		}
 	}
-	s, err := newSubject(ctx, failure, r.Packages, string(r.Reduced)+runs.ScenarioExtension)
+	s, err := newSubject(ctx, failure, r.Packages, r.Jobs, string(r.Reduced)+runs.ScenarioExtension)
 	if err != nil {
 		return err
 	}
 	began := self.CPUTime()
 	result, err := diagnose.Explain(ctx, s, diagnose.Options{
-		Code: &s.code, Budget: r.Budget, Unranked: change != nil && len(change.Lines) > 0,
+		Code: &s.code, Budget: r.Budget, Jobs: r.Jobs, Unranked: change != nil && len(change.Lines) > 0,
 		Progress: func(stage string) {
 			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (self.CPUTime() - began).Seconds(), stage)
 		},
 	})
-	if err := errors.Join(err, s.forks.Close()); err != nil {
+	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
 	result.Change, result.Doubts = change, append(doubts, result.Doubts...)

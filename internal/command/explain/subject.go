@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"muster/checker"
@@ -27,21 +28,25 @@ import (
 
 type (
 	candidate = cases.Case[cases.Setup]
-	trial     = reduce.Trial[cases.Setup, struct{}]
+	trial     = reduce.Trial[cases.Setup, diagnose.Run]
 )
 
 // subject implements diagnose.Subject for a scenario.
 type subject struct {
 	failure shrinkcmd.Failure
 	// file will hold the reduced scenario.
-	file  string
-	forks reduce.Forks
-	code  diagnose.Code
+	file     string
+	newStage func() scenarios.Stage
+	// idle holds the paused runs of each job that is free.
+	idle chan *reduce.Forks
+	code diagnose.Code
 	// first is the verdict of the first run.
 	first *checker.Verdict
 }
 
-func newSubject(ctx context.Context, f shrinkcmd.Failure, packages coverage.Packages, file string) (*subject, error) {
+func newSubject(
+	ctx context.Context, f shrinkcmd.Failure, packages coverage.Packages, jobs int, file string,
+) (*subject, error) {
 	probed, err := f.System.Programs.Probed(ctx, packages...)
 	if err != nil {
 		return nil, err
@@ -50,19 +55,32 @@ func newSubject(ctx context.Context, f shrinkcmd.Failure, packages coverage.Pack
 		return nil, errors.New("--coverpkg selects no code of the server; give import paths that it uses")
 	}
 	probed = probed.WithSteps()
-	s := &subject{failure: f, file: file, forks: reduce.Forks{Seed: f.Run.Seed, NewStage: func() scenarios.Stage {
-		return simulated.New(probed, simulated.Options{Trace: trace.None})
-	}}}
+	s := &subject{failure: f, file: file, idle: make(chan *reduce.Forks, max(jobs, 1))}
+	s.newStage = func() scenarios.Stage { return simulated.New(probed, simulated.Options{Trace: trace.None}) }
+	for range cap(s.idle) {
+		s.idle <- &reduce.Forks{Seed: f.Run.Seed, NewStage: s.newStage}
+	}
 	return s, s.code.Add(ctx, probed.Node())
+}
+
+// close releases the paused runs.
+func (s *subject) close() (err error) {
+	for range cap(s.idle) {
+		err = errors.Join(err, (<-s.idle).Close())
+	}
+	return err
 }
 
 // slack is added to the end of the reduced case. A variation would otherwise pass by showing the failure a little late.
 const slack = 2 * time.Second
 
 func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (_ candidate, err error) {
-	more := true
-	try := func(c candidate) (trial, error) {
-		running, err := s.forks.Begin(ctx, cases.Scenario(c), scenarios.NoFolder)
+	var more atomic.Bool
+	count := func(t trial) { more.Store(observe(t.Result)) }
+	try := func(ctx context.Context, c candidate) (trial, error) {
+		forks := <-s.idle
+		defer func() { s.idle <- forks }()
+		running, err := forks.Begin(ctx, cases.Scenario(c), scenarios.NoFolder)
 		if err != nil {
 			return trial{}, err
 		}
@@ -70,27 +88,29 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 		if err != nil {
 			return trial{}, err
 		}
-		more = observe(r.Run)
-		return s.failure.Trial(c, r.verdict, *s.first, r.delays), nil
+		t := s.failure.Trial(c, r.verdict, *s.first, r.delays)
+		return trial{Case: t.Case, Fails: t.Fails, At: t.At, Delays: t.Delays, Result: r.Run}, nil
 	}
-	shrinker := reduce.Shrinker[cases.Setup, struct{}]{
-		Key: s.key, Run: func(_ context.Context, c candidate) (trial, error) {
-			if !more {
+	shrinker := reduce.Shrinker[cases.Setup, diagnose.Run]{
+		Key: s.key, Jobs: cap(s.idle), Counted: count, Run: func(ctx context.Context, c candidate) (trial, error) {
+			if !more.Load() {
 				return trial{}, reduce.ErrBudget
 			}
-			return try(c)
+			return try(ctx, c)
 		},
 	}
-	if shrinker.Best, err = try(cases.Of(s.failure.Scenario, s.forks.Seed)); err != nil {
+	if shrinker.Best, err = try(ctx, cases.Of(s.failure.Scenario, s.failure.Run.Seed)); err != nil {
 		return candidate{}, err
 	}
+	count(shrinker.Best)
 	if err := reduce.Scenario(ctx, &shrinker); err != nil && !errors.Is(err, reduce.ErrBudget) {
 		return candidate{}, err
 	}
 	longer := shrinker.Best.Clone()
 	longer.Phases[0].Lasts += slack
 	if s.key(longer) != "" {
-		if t, err := try(longer); err != nil || t.Fails {
+		t, err := try(ctx, longer)
+		if count(t); err != nil || t.Fails {
 			return longer, err
 		}
 	}
@@ -109,7 +129,9 @@ func (s *subject) Run(ctx context.Context, c candidate, at time.Duration, seed u
 	if s.key(c) == "" {
 		return diagnose.Run{}, nil
 	}
-	running, err := s.forks.Branch(ctx, cases.Scenario(c), at, seed)
+	forks := <-s.idle
+	defer func() { s.idle <- forks }()
+	running, err := forks.Branch(ctx, cases.Scenario(c), at, seed)
 	if err != nil {
 		return diagnose.Run{}, err
 	}
@@ -129,7 +151,7 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 		scenario.Expect, scenario.Sometimes = s.failure.Scenario.Expect, nil
 		scenario.Objectives = s.failure.Scenario.Objectives
 		return diagnose.Check{Case: name, Run: func(ctx context.Context, seed uint64) (diagnose.Run, error) {
-			stage := s.forks.NewStage()
+			stage := s.newStage()
 			running, err := scenarios.Begin(ctx, stage, scenario, seed, scenarios.NoFolder)
 			if err != nil {
 				return diagnose.Run{}, errors.Join(err, stage.Close())

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
@@ -36,12 +37,13 @@ type Step struct {
 	Path int
 }
 
-// Code numbers the sites of the programs under test. It is not safe for concurrent use.
+// Code numbers the sites of the programs under test. Only calls of Steps may overlap.
 type Code struct {
 	Sites []Site
 	// Paths are the sets of sites that steps have executed. Most steps repeat an earlier path.
 	Paths [][]int
 
+	mu       sync.Mutex
 	programs []program
 	// logs holds the path of each kind of log line.
 	logs map[string]int
@@ -84,6 +86,8 @@ func (c *Code) Add(ctx context.Context, p sim.Program) error {
 
 // Steps returns what the programs have executed in a world, and the lines that they have printed, in order of time.
 func (c *Code) Steps(world *sim.World, lines []sim.Line) (steps []Step) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	var key []byte
 	for _, p := range c.programs {
 		for _, step := range world.Steps(p.Program) {

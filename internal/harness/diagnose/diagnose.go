@@ -1,12 +1,15 @@
 package diagnose
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"iter"
 	"slices"
 	"time"
 
 	"muster/internal/base/explanation"
+	"muster/internal/base/pool"
 	"muster/internal/base/words"
 	"muster/internal/harness/cases"
 	"muster/internal/host/self"
@@ -30,6 +33,8 @@ type Options struct {
 	Code *Code
 	// Budget limits the CPU time of the process. A run that has begun is completed.
 	Budget time.Duration
+	// Jobs is how many calls of Subject.Run and Check.Run may overlap; 0 means 1.
+	Jobs int
 	// Unranked omits the ranking of lines, for a caller that has better evidence.
 	Unranked bool
 	// Progress, if not nil, is called with the name of each stage.
@@ -131,18 +136,57 @@ func (q *inquiry[L]) add(r Run) {
 	}
 }
 
-// run makes and keeps a run that resembles the reduced one.
-func (q *inquiry[L]) run(c cases.Case[L], at time.Duration, seed uint64) (r Run) {
-	r, q.err = q.subject.Run(q.ctx, c, at, seed)
-	r.Aligned = true
-	q.add(r)
-	return r
+// experiment makes a run.
+type experiment func(context.Context) (Run, error)
+
+// resembling returns the experiment that runs a case with its own seed until a time, and then with another.
+func (q *inquiry[L]) resembling(c cases.Case[L], at time.Duration, seed uint64) experiment {
+	return func(ctx context.Context) (Run, error) {
+		r, err := q.subject.Run(ctx, c, at, seed)
+		r.Aligned = true
+		return r, err
+	}
 }
 
-// newSeed returns a seed that no run has had.
-func (q *inquiry[L]) newSeed() uint64 {
-	q.seeds++
-	return q.Case.Seed + q.seeds
+// each makes up to count experiments while the budget lasts, keeps their runs, and yields those in order. A run that
+// was started ahead of its turn is dropped if the loop ends before it.
+func (q *inquiry[L]) each(count int, next func(i int) experiment) iter.Seq2[int, Run] {
+	type result struct {
+		Run
+		err error
+	}
+	experiments := func(yield func(experiment) bool) {
+		for i := 0; i < count && q.more() && yield(next(i)); i++ {
+		}
+	}
+	do := func(ctx context.Context, e experiment) (r result) {
+		r.Run, r.err = e(ctx)
+		return r
+	}
+	return func(yield func(int, Run) bool) {
+		i := 0
+		for r := range pool.Ordered(q.ctx, q.Jobs, 1, experiments, do) {
+			if q.err = cmp.Or(q.err, r.err); q.err != nil {
+				return
+			}
+			if q.add(r.Run); !yield(i, r.Run) {
+				return
+			}
+			i++
+		}
+	}
+}
+
+// eachSeed is like each, and gives each experiment a seed that no run which was kept has had.
+func (q *inquiry[L]) eachSeed(count int, next func(i int, seed uint64) experiment) iter.Seq2[int, Run] {
+	return func(yield func(int, Run) bool) {
+		first := q.Case.Seed + q.seeds + 1
+		for i, r := range q.each(count, func(i int) experiment { return next(i, first+uint64(i)) }) {
+			if q.seeds++; !yield(i, r) {
+				return
+			}
+		}
+	}
 }
 
 func (q *inquiry[L]) shrink() {
@@ -154,8 +198,8 @@ func (q *inquiry[L]) shrink() {
 		return
 	}
 	began := self.CPUTime()
-	q.Reference = q.run(q.Case, 0, q.Case.Seed)
-	if q.err == nil && q.Reference.Outcome != Fails {
+	q.Reference, q.err = q.resembling(q.Case, 0, q.Case.Seed)(q.ctx)
+	if q.add(q.Reference); q.err == nil && q.Reference.Outcome != Fails {
 		q.err = ErrNotRepeated
 	}
 	q.runCost = self.CPUTime() - began
@@ -176,11 +220,7 @@ func (q *inquiry[L]) compare() {
 		if q.Moment != nil {
 			latest = q.Moment.Avoidable
 		}
-		for _, at := range []time.Duration{latest / 2, max(0, latest-time.Second), latest} {
-			for i := 0; i < kindsOfChange && q.more(); i++ {
-				q.vary(at, i)
-			}
-		}
+		q.vary(false, latest/2, max(0, latest-time.Second), latest)
 		before := q.TopLines()
 		q.Moment = momentOf(q.variations, q.Shown)
 		q.Lines, q.Logs = q.comparison().rank()

@@ -106,6 +106,17 @@ func TestExplain(t *testing.T) {
 	require.Regexp(t, `Disk +At 0.0 s on n1, /log vanished.\n +Moment`, r.String())
 }
 
+func TestJobsChangeNothing(t *testing.T) {
+	var results []Result[cases.Setup]
+	for _, jobs := range []int{1, 5} {
+		r, err := Explain(t.Context(), timeout{}, Options{Code: timeout{}.code(), Budget: time.Hour, Jobs: jobs})
+		require.NoError(t, err)
+		r.CPU = 0
+		results = append(results, r)
+	}
+	require.Equal(t, results[0], results[1])
+}
+
 func TestWeakEvidence(t *testing.T) {
 	r, err := timeout{always: true}.explain(t.Context(), time.Hour)
 	require.NoError(t, err)

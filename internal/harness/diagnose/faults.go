@@ -36,15 +36,22 @@ func (q *inquiry[L]) testFaults() {
 			q.Faults = append(q.Faults, explanation.Fault{Text: f.Text, At: f.At})
 		}
 	}
-	for round, seed := 0, q.Case.Seed; round < controlSeeds; round, seed = round+1, q.newSeed() {
-		for i, c := range controls {
-			if q.Faults[i].Without.Count > 0 || !q.more() {
-				continue
-			}
-			if outcome := q.run(c.Case, c.At, seed).Outcome; outcome != Unusable {
-				q.Faults[i].Without.Add(outcome == Fails)
+	for range controlSeeds {
+		var open []int // the controls that have not failed
+		for i := range controls {
+			if q.Faults[i].Without.Count == 0 {
+				open = append(open, i)
 			}
 		}
+		control := func(i int) experiment {
+			return q.resembling(controls[open[i]].Case, controls[open[i]].At, q.Case.Seed+q.seeds)
+		}
+		for i, r := range q.each(len(open), control) {
+			if r.Outcome != Unusable {
+				q.Faults[open[i]].Without.Add(r.Outcome == Fails)
+			}
+		}
+		q.seeds++
 	}
 }
 

@@ -18,10 +18,8 @@ const (
 // may be chance, so the final time gets a second set, and the search resumes if one of those passes.
 func (q *inquiry[L]) findMoment() {
 	for at, confirming, probes := time.Duration(0), false, 0; probes < maxProbes && q.more(); probes++ {
-		passed, usable := false, len(q.variations)
-		for i := 0; i < kindsOfChange && !passed && q.more(); i++ {
-			passed = q.vary(at, i) == Passes
-		}
+		usable := len(q.variations)
+		passed := q.vary(true, at)
 		if q.Moment = momentOf(q.variations, q.Shown); confirming && !passed {
 			return
 		}

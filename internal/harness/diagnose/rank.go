@@ -88,6 +88,10 @@ func (c comparison) rank() (lines, logs []explanation.Suspect) {
 			ofLogs = append(ofLogs, log)
 		}
 	}
+	// The numbers of log lines depend on which of several parallel runs ended first.
+	slices.SortFunc(ofLogs, func(a, b candidate) int {
+		return cmp.Compare(c.Code.Sites[a.site].Text, c.Code.Sites[b.site].Text)
+	})
 	return c.suspects(ofCode, t, maxLines), c.suspects(ofLogs, t, maxLogs)
 }
 

@@ -20,11 +20,13 @@ func (q *inquiry[L]) countSeeds() {
 	const maxSeeds, enoughFailures = 16, 4
 	for _, check := range q.subject.Checks(q.Case) {
 		var failed explanation.Share
-		for tried := 0; tried < maxSeeds && failed.Count < enoughFailures && q.more(); tried++ {
-			var r Run
-			r, q.err = check.Run(q.ctx, q.newSeed())
-			q.add(r)
-			failed.Add(r.Outcome == Fails)
+		seeded := func(_ int, seed uint64) experiment {
+			return func(ctx context.Context) (Run, error) { return check.Run(ctx, seed) }
+		}
+		for _, r := range q.eachSeed(maxSeeds, seeded) {
+			if failed.Add(r.Outcome == Fails); failed.Count >= enoughFailures {
+				break
+			}
 		}
 		seeds := cleanSeeds(failed)
 		better := failed.Count > 0 && (q.Check.Failed.Count == 0 || seeds < q.Check.Seeds)

@@ -24,20 +24,28 @@ type variation struct {
 	fails bool
 }
 
-// vary runs a variation of the reduced case.
-func (q *inquiry[L]) vary(at time.Duration, change int) Outcome {
-	c, seed := q.Case, q.newSeed()
-	switch change {
-	case endFaults:
-		c = calmFrom(c, at)
-	case moveFaults:
-		c = movedFrom(c, at, search.Random(seed, 0))
+// vary runs a variation of the reduced case for each time and each change, and reports whether one passed. With
+// untilPass, it stops there.
+func (q *inquiry[L]) vary(untilPass bool, times ...time.Duration) (passed bool) {
+	varied := func(i int, seed uint64) experiment {
+		c, at := q.Case, times[i/kindsOfChange]
+		switch i % kindsOfChange {
+		case endFaults:
+			c = calmFrom(c, at)
+		case moveFaults:
+			c = movedFrom(c, at, search.Random(seed, 0))
+		}
+		return q.resembling(c, at, seed)
 	}
-	outcome := q.run(c, at, seed).Outcome
-	if outcome != Unusable {
-		q.variations = append(q.variations, variation{at, outcome == Fails})
+	for i, r := range q.eachSeed(len(times)*kindsOfChange, varied) {
+		if r.Outcome != Unusable {
+			q.variations = append(q.variations, variation{times[i/kindsOfChange], r.Outcome == Fails})
+		}
+		if passed = passed || r.Outcome == Passes; passed && untilPass {
+			break
+		}
 	}
-	return outcome
+	return passed
 }
 
 // calmFrom returns the case in which all faults are undone at a true time, and no more follow.
