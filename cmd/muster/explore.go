@@ -13,9 +13,9 @@ import (
 )
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
-the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in a corpus, and varies
-them. To vary a run, it replays it until a node logs an event, and then injects a fault there. Some runs also preempt
-goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
+each node's settings, the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in
+a corpus, and varies them. To vary a run, it replays it until a node logs an event, and then injects a fault there. Some
+runs also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
@@ -76,7 +76,7 @@ func newExploreCommand() *cobra.Command {
 	flags.StringVarP(&s.Out, "out", "o", "runs", "folder `OUT` in which the search creates its folder")
 	flags.StringSliceVar(&s.Ignored, "ignore", nil, "do not judge this `PROPERTY` (repeatable)")
 	flags.BoolVar(&s.ListReached, "reached", false,
-		"at the end, list every behaviour that was seen, and in how many runs")
+		"at the end, list the behaviours that were seen, the coverage of each package, and the unreached assertions")
 	flags.StringVar(&s.Reach, "reach", "", "stop at the first run that reaches this `FILE:LINE`, and save that run")
 	systemFlags(command, &s.Spec, "node-next")
 	preemptFlag(command, &s.Spec, "of the search")

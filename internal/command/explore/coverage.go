@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"muster/internal/command/simulate"
 	"muster/internal/harness/runs"
@@ -18,12 +18,8 @@ import (
 	"muster/scenarios/simulated"
 )
 
-// coverageFile holds the whole table and all error branches, in a search's folder. The terminal shows only the first.
-const (
-	coverageFile  = "coverage.txt"
-	shownPackages = 10
-	shownBranches = 5
-)
+// coverageFile holds the table of packages and the error branches that never ran, in a search's folder.
+const coverageFile = "coverage.txt"
 
 // probe sets the programs with probes, their blocks, and the block of Reach. A search that asks nothing about coverage
 // continues without it if it cannot be measured.
@@ -48,7 +44,8 @@ func (s *Search) probe(ctx context.Context, programs *simulated.Programs) (err e
 	return nil
 }
 
-// showCoverage prints and saves what the search has reached, in all its sessions.
+// showCoverage saves what the search has reached in all its sessions, and prints a line about it, or with ListReached
+// all of it.
 func (r *report) showCoverage(p explore.Progress) error {
 	if len(p.Coverage.Reached) == 0 {
 		return nil
@@ -57,12 +54,25 @@ func (r *report) showCoverage(p explore.Progress) error {
 		r.Profile.Add(r.probed.Node(), p.Coverage.Reached)
 	}
 	summary, path := r.blocks.Summarize(p.Coverage.Calm, p.Coverage.Reached), filepath.Join(r.folder, coverageFile)
-	fmt.Fprintln(r.Stdout)
-	summary.Print(r.Stdout, shownPackages, shownBranches)
-	fmt.Fprintf(r.Stdout, "  Runs without faults: %d. The whole list is in %s\n", p.Calm, path)
 	var whole bytes.Buffer
-	summary.Print(&whole, math.MaxInt, math.MaxInt)
+	summary.Print(&whole)
+	fmt.Fprintf(&whole, "  Runs without faults: %d\n", p.Calm)
+	all := summary.Total()
+	fmt.Fprintf(r.Stdout, "  code     %d %% of the blocks ran, %d of them only under faults; see %s\n",
+		all.Percent(), all.UnderFaults, path)
+	if r.ListReached {
+		fmt.Fprintf(r.Stdout, "\n%s\n", &whole)
+	}
 	return os.WriteFile(path, whole.Bytes(), 0o666)
+}
+
+// showUnreached prints the assertions that no run has reached. After a failure, their number is enough.
+func (r *report) showUnreached(ctx context.Context, p explore.Progress) {
+	text := r.on.UnreachedBySearch(ctx, p.Assertions)
+	if count, list, _ := strings.Cut(text, "\n"); list != "" && len(p.Findings) > 0 && !r.ListReached {
+		text = count + " (--reached lists the others)\n"
+	}
+	fmt.Fprint(r.Stdout, text)
 }
 
 // saveReach repeats the first run that reached the line of Reach into a run folder. It fails if there is none.

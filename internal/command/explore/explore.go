@@ -41,7 +41,7 @@ type Search struct {
 	// Queue, if not empty, is the address of a NATS server through which searches share their corpus.
 	Queue string
 	Login sweep.Login
-	// ListReached prints every feature at the end.
+	// ListReached prints every feature, the whole coverage and every unreached assertion at the end.
 	ListReached bool
 	// Out receives the search's folder.
 	Out            string
@@ -170,6 +170,7 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 	case limited.Err() != nil && errors.Is(err, limited.Err()):
 		why, err = fmt.Sprintf("the time limit of %v was reached (--for)", s.Limit), nil
 	case err != nil:
+		r.showFailures()
 		return err
 	}
 	p := search.Progress()
@@ -177,10 +178,12 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 		err = r.update(ctx, p) // the time may have run out between a failure and its report
 	}
 	r.conclude(p, why)
-	if err = cmp.Or(err, r.showCoverage(p)); err == nil && s.goal != nil {
+	err = cmp.Or(err, r.showCoverage(p))
+	r.showUnreached(ctx, p)
+	if err == nil && s.goal != nil {
 		err = r.saveReach(ctx, p)
 	}
-	fmt.Fprint(s.Stdout, r.on.Unreached(ctx, p.Assertions))
+	r.showFailures()
 	switch {
 	case slices.ContainsFunc(p.Findings, func(f explore.Finding) bool { return f.Failure.Property != "" }):
 		return exit.With(exit.Unexpected, err)

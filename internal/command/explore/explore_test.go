@@ -61,15 +61,16 @@ func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
 		other, own, want string
 	}{
 		{checker.NoGhost, "FFFFF.", "......", "(?s)node +5 failed in the same way, 1 passed.*probably in your node"},
-		{checker.NoGhost, "FFFFK.", "......", "(?s)4 failed in the same way, 1 in another way, 1 passed.*do not show"},
-		{checker.NoGhost, "F.....", "......", "own node +0 failed in the same way, 6 passed\nThese runs do not show"},
-		{checker.NoGhost, "FFFFFF", "....ux", "2 undecided, 4 passed\nThese runs do not show"},
+		{checker.NoGhost, "FFFFK.", "......", "(?s)4 failed in the same way, 1 in another way, 1 passed.*your node first"},
+		{checker.NoGhost, "F.....", "......", "own node +0 failed in the same way, 6 passed\n.*its own seed, 7, your"},
+		{checker.NoGhost, "FFFFFF", "ux....", "2 undecided, 4 passed\nThese runs do not show"},
+		{checker.NoGhost, "F.....", "....ux", "its own seed, 7, your node fails and muster's own node passes"},
 		{checker.NoGhost, "FFFFFF", ".....F", "fails this case too.*: no-ghost is violated: why"},
 		{checker.NoGhost, "FFFFFF", ".....K", "fails this case too.*: kept is violated"},
 		{"", "EEEEEE", "......", "probably in your node"},
 		{"", "EEEEEE", ".....E", "1 failed in the same way, 5 passed\n.*too.*: the clients exited"},
 	} {
-		require.Regexp(t, c.want, describeControl(count(c.failed, c.other), count(c.failed, c.own)), c)
+		require.Regexp(t, c.want, describeControl(7, count(c.failed, c.other), count(c.failed, c.own)), c)
 	}
 }
 

@@ -48,7 +48,7 @@ func (r *report) compareWithOwnNode(
 	}
 	property := finding.Failure.Property
 	return fmt.Sprintf("The same case with the seeds %d to %d:\n%s", first, last,
-		describeControl(tallyOf(property, append(other, found)), tallyOf(property, own))), nil
+		describeControl(first, tallyOf(property, append(other, found)), tallyOf(property, own))), nil
 }
 
 // runSeeds runs a scenario with a range of seeds, and keeps no folders.
@@ -77,13 +77,15 @@ func (r *report) runSeeds(
 type tally struct {
 	// same counts the runs that failed like the one that was found, and otherwise the other failing runs.
 	same, otherwise, undecided, passed int
+	// firstPassed is set if the run with the first seed passed.
+	firstPassed bool
 	// example describes the first failure.
 	example string
 }
 
 // tallyOf counts results. failed is the property that was found violated, or "" if the clients exited.
 func tallyOf(failed checker.Property, results []runner.Result) (t tally) {
-	for _, result := range results {
+	for i, result := range results {
 		failures := map[checker.Property]bool{}
 		for _, v := range result.Verdicts {
 			if v.Outcome == checker.Violated {
@@ -104,6 +106,7 @@ func tallyOf(failed checker.Property, results []runner.Result) (t tally) {
 			t.undecided++
 		default:
 			t.passed++
+			t.firstPassed = t.firstPassed || i == 0
 		}
 	}
 	return t
@@ -121,8 +124,8 @@ func (t tally) String() string {
 	return strings.Join(append(parts, fmt.Sprintf("%d passed", t.passed)), ", ")
 }
 
-// describeControl gives the counts of both nodes, and what follows from them.
-func describeControl(other, own tally) string {
+// describeControl gives the counts of both nodes, and what follows from them. seed is that of the failing run.
+func describeControl(seed uint64, other, own tally) string {
 	conclusion := "These runs do not show whether the cause is in your node."
 	switch {
 	case own.same+own.otherwise > 0:
@@ -130,6 +133,9 @@ func describeControl(other, own tally) string {
 			own.example
 	case own.passed == controlSeeds && other.same >= failsRegularly:
 		conclusion = "Only your node fails this case, so the cause is probably in your node."
+	case own.firstPassed:
+		conclusion = fmt.Sprintf("The failure depends on timing. With its own seed, %d, your node fails and muster's "+
+			"own node passes, so look at your node first.", seed)
 	}
 	return fmt.Sprintf("  your node          %s\n  muster's own node  %s\n%s", other, own, conclusion)
 }

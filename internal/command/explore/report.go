@@ -31,10 +31,16 @@ type report struct {
 	// printed is when the last line of progress was written, and runs and reached are what it counted.
 	printed       time.Time
 	runs, reached int
-	// saved are the folders of the failures so far.
-	saved []run.Folder
+	// saved are the failures so far.
+	saved []savedFailure
 	// own is muster's node. It is loaded for the first failure of another node.
 	own *system.System
+}
+
+// savedFailure is a failing run in its folder. text tells what happened in it, and ends with the commands to run next.
+type savedFailure struct {
+	folder run.Folder
+	text   string
 }
 
 // newReport prints where a search begins.
@@ -69,12 +75,14 @@ func (r *report) update(ctx context.Context, p explore.Progress) error {
 		if err := r.save(ctx, finding, folder); err != nil {
 			return fmt.Errorf("%s: %w", folder, err)
 		}
-		r.saved = append(r.saved, folder)
+		if len(r.saved) < r.StopAfter { // the story comes at the end, which may be hours away
+			fmt.Fprintf(r.Stderr, "run %d failed, and is saved in %s\n", finding.Run, folder)
+		}
 	}
 	return nil
 }
 
-// save repeats a failed run from its start into a run folder, and prints what happened in it.
+// save repeats a failed run from its start into a run folder, and adds it to r.saved.
 func (r *report) save(ctx context.Context, finding explore.Finding, folder run.Folder) error {
 	scenario, failure := finding.Scenario, finding.Failure
 	scenario.Seed = &finding.Seed
@@ -93,11 +101,12 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 	if err := cmp.Or(err, simulate.WriteOverview(ctx, r.folder, []run.Folder{folder})); err != nil {
 		return err
 	}
-	headline, next := failure.Reason, []string{folder.Path(run.ReportFile), result.Run.Replay}
+	headline := failure.Reason
+	next := []string{folder.Path(run.ReportFile), run.CommandLine("muster", "serve", r.folder), result.Run.Replay}
 	if failure.Property != "" {
 		headline = fmt.Sprintf("%s is violated: %s", failure.Property, failure.Reason)
-		next = append(next, run.CommandLine("muster", "shrink", string(folder)),
-			run.CommandLine("muster", "explain", string(folder)))
+		next = append(next, run.CommandLine("muster", "explain", string(folder)),
+			run.CommandLine("muster", "shrink", string(folder)))
 	}
 	for _, v := range result.Verdicts {
 		if v.Outcome == checker.Violated && v.Property != failure.Property {
@@ -115,13 +124,20 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 	if finding.Aim != "" {
 		lines = append(lines, narrative.Section("Search", "The search tried "+finding.Aim+".")...)
 	}
-	fmt.Fprintf(r.Stdout, "\nRun %d: %s\n\n", finding.Run, headline)
-	for _, line := range lines {
-		fmt.Fprintln(r.Stdout, line)
+	var text strings.Builder
+	if len(lines) > 0 {
+		fmt.Fprintf(&text, "\nWhat happened in run %d:\n%s\n", finding.Run, strings.Join(lines, "\n"))
 	}
-	next = append(next, run.CommandLine("muster", "serve", r.folder))
-	fmt.Fprintf(r.Stdout, "\n  %s\n", strings.Join(next, "\n  "))
+	fmt.Fprintf(&text, "\nRun %d: %s\n\n  %s\n", finding.Run, headline, strings.Join(next, "\n  "))
+	r.saved = append(r.saved, savedFailure{folder, text.String()})
 	return nil
+}
+
+// showFailures prints the saved failures. They end the output.
+func (r *report) showFailures() {
+	for _, failure := range r.saved {
+		fmt.Fprint(r.Stdout, failure.text)
+	}
 }
 
 // conclude prints why the search ended and what it reached.
@@ -151,8 +167,8 @@ func (r *report) conclude(p explore.Progress, why string) {
 	}
 	excused := slices.DeleteFunc(checker.Tolerances(), func(t checker.Tolerance) bool { return p.Excused[t] == 0 })
 	fmt.Fprintf(w, "  excused  %s\n", cmp.Or(countsOf(excused, p.Excused), "nothing"))
-	for i, folder := range r.saved {
-		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, folder)
+	for i, failure := range r.saved {
+		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, failure.folder)
 	}
 	if len(p.Findings) == 0 {
 		fmt.Fprintln(w, "  failed   none")

@@ -9,13 +9,34 @@ import (
 	"muster/model/run"
 )
 
-// Unreached returns lines of text about the assertions of the system's programs that runs have not reached. It returns
-// "" if the programs have none that must be reached.
+// Unreached returns lines of text about the assertions of the user's programs that runs have not reached. It returns ""
+// if the programs have none that must be reached, or are all muster's own: a scenario is not meant to reach every path
+// of the node.
 func (s *System) Unreached(ctx context.Context, reached assertions.Coverage) string {
+	if s.hasOwnNode() && s.Spec.Next == "" {
+		return ""
+	}
+	return s.unreached(ctx, reached, s.modules)
+}
+
+// UnreachedBySearch is like Unreached, but also covers muster's own node.
+func (s *System) UnreachedBySearch(ctx context.Context, reached assertions.Coverage) string {
+	m := s.modules
+	if s.hasOwnNode() {
+		m.node = s.Programs.Node().Guest()
+	}
+	return s.unreached(ctx, reached, m)
+}
+
+// hasOwnNode reports whether simulated machines boot muster's node.
+func (s *System) hasOwnNode() bool {
+	return s.Programs != nil && s.modules.node.SHA256+s.modules.server.SHA256 == ""
+}
+
+func (s *System) unreached(ctx context.Context, reached assertions.Coverage, m modules) string {
 	if s.Programs == nil || !slices.ContainsFunc(s.Programs.Guests(), func(g run.Guest) bool { return g.Asserts }) {
 		return reached.Report(nil)
 	}
-	m := s.modules
 	// An interrupted command still reports.
 	declared, err := assertions.Declared(context.WithoutCancel(ctx), m.node, m.next, m.server)
 	if err != nil {

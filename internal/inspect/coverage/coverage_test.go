@@ -94,7 +94,7 @@ func TestSummary(t *testing.T) {
 	before := blocks.Summarize(calm, calm)
 	require.Len(t, before.Rows, 1, "only the program's own module has probes")
 	var text strings.Builder
-	before.Print(&text, 5, 5)
+	before.Print(&text)
 	assert.Contains(t, text.String(), marked(t, "error")[0]+" in main\n")
 
 	_, reached := measure(t, build(t), nil, "five")

@@ -55,40 +55,35 @@ func (bs Blocks) Summarize(calm, reached Set) (s Summary) {
 	return s
 }
 
-// Print prints the table with up to rows packages, and up to branches error branches.
-func (s Summary) Print(w io.Writer, rows, branches int) {
+// Total returns the sum of the rows.
+func (s Summary) Total() Row {
+	all := Row{Package: "all"}
+	for _, row := range s.Rows {
+		all.add(row)
+	}
+	return all
+}
+
+// Percent returns the share of the blocks that were reached, rounded down.
+func (r Row) Percent() int {
+	return 100 * (r.Calm + r.UnderFaults) / max(1, r.Calm+r.UnderFaults+r.Missed)
+}
+
+// Print prints the table and the error branches.
+func (s Summary) Print(w io.Writer) {
 	const heading = "blocks of code"
-	if len(s.Rows)-1 <= rows { // a row for one more package would save nothing
-		rows = len(s.Rows)
-	}
-	all, others := Row{Package: "all"}, Row{Package: fmt.Sprintf("%d more packages", len(s.Rows)-rows)}
-	for i, row := range s.Rows {
-		if all.add(row); i >= rows {
-			others.add(row)
-		}
-	}
-	shown := slices.Clone(s.Rows[:rows])
-	if rows < len(s.Rows) {
-		shown = append(shown, others)
-	}
 	width := len(heading)
-	for _, row := range shown {
+	for _, row := range s.Rows {
 		width = max(width, len(row.Package))
 	}
 	fmt.Fprintf(w, "  %-*s  without faults  only under faults  never  reached\n", width, heading)
-	for _, r := range append(shown, all) {
-		reached := r.Calm + r.UnderFaults
-		fmt.Fprintf(w, "  %-*s  %14d  %17d  %5d  %6d%%\n",
-			width, r.Package, r.Calm, r.UnderFaults, r.Missed, 100*reached/max(1, reached+r.Missed))
+	for _, r := range append(slices.Clone(s.Rows), s.Total()) {
+		fmt.Fprintf(w, "  %-*s  %14d  %17d  %5d  %6d%%\n", width, r.Package, r.Calm, r.UnderFaults, r.Missed, r.Percent())
 	}
 	if len(s.Errors) > 0 {
 		fmt.Fprintf(w, "\n  error branches that never ran, in code that did: %d\n", len(s.Errors))
 	}
-	for i, b := range s.Errors {
-		if i == branches {
-			fmt.Fprintln(w, "    …")
-			break
-		}
+	for _, b := range s.Errors {
 		fmt.Fprintf(w, "    %s:%d in %s\n", b.File, b.Begin.Line, b.Function)
 	}
 }
