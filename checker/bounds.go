@@ -22,6 +22,7 @@ import (
 //	RemovedAfter 30 s      likewise; seen 30.2 to 35.6 s, and 31.2 to 36.7 s at other nodes
 //	ExpirySlack 8 s        5 s between two checks, 1.1 s sync, 0.6 s view: at most 6.8 s were seen
 //	Orphaned 180 s         the server's own limit, nacos.naming.client.expired.time
+//	Retained 60 s          the server's own limits, nacos.naming.clean.*.expired-time
 //	ProbedDown 10 s        7 s between the first two checks, 5 s later, at most; 0.5 s for the check, 1 s for Raft,
 //	                       0.5 s view
 //	ProbedUp 18 s          three checks 5 s apart at most, and the same
@@ -38,6 +39,7 @@ func DefaultBounds() Bounds {
 		RemovedAfter:   30 * time.Second,
 		ExpirySlack:    8 * time.Second,
 		Orphaned:       3 * time.Minute,
+		Retained:       retained,
 		ProbedDown:     10 * time.Second,
 		ProbedUp:       18 * time.Second,
 		MinOperations:  100,
@@ -60,6 +62,8 @@ func (b Bounds) OrDefaults() Bounds {
 		RemovedAfter:   cmp.Or(b.RemovedAfter, defaults.RemovedAfter),
 		ExpirySlack:    cmp.Or(b.ExpirySlack, defaults.ExpirySlack),
 		Orphaned:       cmp.Or(b.Orphaned, defaults.Orphaned),
+		Retained:       cmp.Or(b.Retained, defaults.Retained),
+		ExtraTrips:     b.ExtraTrips,
 		ProbedDown:     cmp.Or(b.ProbedDown, defaults.ProbedDown),
 		ProbedUp:       cmp.Or(b.ProbedUp, defaults.ProbedUp),
 		MinOperations:  cmp.Or(b.MinOperations, defaults.MinOperations),

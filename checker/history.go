@@ -177,8 +177,8 @@ func actionOf(o *model.Operation) action {
 	}
 	return action{
 		ID: instanceID{Service: o.Invoked.Service, Key: instance.Key()}, Call: o.Invoked.Call, Instance: instance,
-		Settings: o.Invoked.Settings,
-		Client:   o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
+		Settings: o.Invoked.Settings, Kept: o.Invoked.Names,
+		Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
 		Invoked: o.Invoked.T, Returned: max(o.Invoked.T, o.Completed.T), Phase: o.Completed.Phase,
 	}
 }

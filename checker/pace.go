@@ -19,6 +19,8 @@ type pace struct {
 	slowdowns []slowdown
 	// recovery is how long a slowdown may still be felt after its end.
 	recovery time.Duration
+	// trips is how many round trips a change may take.
+	trips time.Duration
 }
 
 // slowdown is what a fault adds to the time that things take, together with the faults that are in force at its start.
@@ -88,7 +90,7 @@ func paceOf(in Input) pace {
 			}
 		}
 	}
-	return pace{all, in.Bounds.Converge}
+	return pace{all, in.Bounds.Converge, time.Duration(facts.WriteTrips + in.Bounds.ExtraTrips)}
 }
 
 // touchesClients reports whether a fault may affect a link of the clients.
@@ -143,7 +145,7 @@ func (p pace) latest(from, limit time.Duration) time.Duration {
 	end := from + limit
 	for _, s := range p.slowdowns {
 		if s.From <= end {
-			end = max(end, min(from+s.takes(limit, facts.WriteTrips), s.To+max(limit, p.recovery)))
+			end = max(end, min(from+s.takes(limit, p.trips), s.To+max(limit, p.recovery)))
 		}
 	}
 	return end
@@ -154,7 +156,7 @@ func (p pace) earliest(end, limit time.Duration) time.Duration {
 	from := end - limit
 	for _, s := range p.slowdowns {
 		if s.From <= end && end < s.To+max(limit, p.recovery) {
-			from = min(from, end-s.takes(limit, facts.WriteTrips))
+			from = min(from, end-s.takes(limit, p.trips))
 		}
 	}
 	return from

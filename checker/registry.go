@@ -13,12 +13,14 @@ import (
 // Nacos's retention times (ExpiredMetadataCleaner, EmptyServiceAutoCleanerV2). The overrides of an instance outlive it
 // by a minute, and are checked every 5 s. An empty service stays for a minute, and is checked once a minute.
 const (
-	retained        = 60 * time.Second
-	overridesGone   = retained + 15*time.Second
-	emptiesGone     = 2*retained + 15*time.Second
-	profileNacos1   = "nacos1"
-	retainedAtLeast = retained - 5*time.Second // allows for nodes that count from different moments
+	retained      = 60 * time.Second
+	overridesGone = retained + 15*time.Second
+	emptiesGone   = 2*retained + 15*time.Second
+	profileNacos1 = "nacos1"
 )
+
+// retainedAtLeast is Bounds.Retained for nodes that count from different moments.
+func (g *groups) retainedAtLeast() time.Duration { return g.bounds.Retained - 5*time.Second }
 
 // registryModel is what the writes of a history say about a Nacos registry at any moment. allowed.go derives from it
 // what a list may show.
@@ -51,7 +53,8 @@ type serviceModel struct {
 	settings  timeline
 	// occupied are the periods in which every node certainly had an instance of the service. vacant are the long gaps
 	// between them.
-	occupied, vacant []span
+	occupied []span
+	vacant   vacancy
 }
 
 // instanceModel holds the writes of one instance.
@@ -74,7 +77,10 @@ type instanceModel struct {
 	published, lossy timeline
 	overrides        timeline
 	// present are the periods in which every node certainly had it, and vacant the long gaps between them.
-	present, vacant []span
+	present []span
+	vacant  vacancy
+	// partial caches the results of its partial updates.
+	partial map[*action][]*action
 }
 
 // registry returns the model of the history. Copies of an indexed input share it.
@@ -135,7 +141,7 @@ func (in Input) registry() *registryModel {
 	m.names = sortedKeys(m.services, model.Service.Compare)
 	for _, s := range m.services {
 		s.occupied = joined(s.occupied)
-		s.vacant = vacancies(s.occupied)
+		s.vacant = vacancies(s.occupied, m.retainedAtLeast())
 	}
 	in.index.model = m
 	return m
@@ -178,7 +184,7 @@ func (m *registryModel) instanceOf(id instanceID, ephemeral bool, actions []acti
 	for _, s := range joined(m.registered(i)) {
 		i.present = append(i.present, s.Without(m.unsettled)...)
 	}
-	i.vacant = vacancies(i.present)
+	i.vacant = vacancies(i.present, m.retainedAtLeast())
 	return i
 }
 
@@ -254,22 +260,28 @@ func (m *registryModel) has(v view, i *instanceModel) bool {
 	return must
 }
 
-// vacancies returns the gaps in present that are long enough for Nacos to expire unused data.
-func vacancies(present []span) []span {
-	return slices.DeleteFunc(span{From: 0, To: never}.Without(present), func(gap span) bool {
-		return gap.Length() < retainedAtLeast
-	})
+// vacancy holds the periods in which something may have been unused for long enough that Nacos expires its data.
+type vacancy struct {
+	gaps []span
+	// retained is how long that takes.
+	retained time.Duration
 }
 
-// mayExpire reports whether one of the vacancies reaches into a period, and has lasted long enough by its end. Counting
+// vacancies returns the gaps in present that last for retained.
+func vacancies(present []span, retained time.Duration) vacancy {
+	short := func(gap span) bool { return gap.Length() < retained }
+	return vacancy{slices.DeleteFunc(span{From: 0, To: never}.Without(present), short), retained}
+}
+
+// mayExpire reports whether one of the gaps reaches into a period, and has lasted long enough by its end. Counting
 // starts no earlier than since.
-func mayExpire(vacancies []span, since time.Duration, during span) bool {
-	first := sort.Search(len(vacancies), func(i int) bool { return vacancies[i].To >= during.From })
-	for _, gap := range vacancies[first:] {
+func (v vacancy) mayExpire(since time.Duration, during span) bool {
+	first := sort.Search(len(v.gaps), func(i int) bool { return v.gaps[i].To >= during.From })
+	for _, gap := range v.gaps[first:] {
 		if gap.From > during.To {
 			break
 		}
-		if min(gap.To, during.To)-max(gap.From, since) >= retainedAtLeast {
+		if min(gap.To, during.To)-max(gap.From, since) >= v.retained {
 			return true
 		}
 	}
@@ -286,7 +298,7 @@ func (s *serviceModel) settingsAt(read reading) (all []*model.ServiceSettings) {
 			continue
 		}
 		all = append(all, w.Settings)
-		none = none || mayExpire(s.vacant, w.Invoked, span{From: w.Invoked, To: read.To})
+		none = none || s.vacant.mayExpire(w.Invoked, span{From: w.Invoked, To: read.To})
 	}
 	if none {
 		all = append(all, nil)
@@ -295,13 +307,19 @@ func (s *serviceModel) settingsAt(read reading) (all []*model.ServiceSettings) {
 }
 
 // overridesAt returns the overrides that an instance can have in a period. nil stands for none.
-func (m *registryModel) overridesAt(i *instanceModel, read reading) (all []*action) {
+func (m *registryModel) overridesAt(i *instanceModel, read reading) []*action {
+	return m.overridesBefore(i, read, never)
+}
+
+// overridesBefore is overridesAt without the updates that were sent from a moment on.
+func (m *registryModel) overridesBefore(i *instanceModel, read reading, sent time.Duration) (all []*action) {
 	writes, none := i.overrides.possible(read)
+	writes = slices.DeleteFunc(writes, func(w *action) bool { return w.Invoked >= sent })
 	for _, w := range writes {
 		if read.shows != nil || !m.outlived(i, w, read.From) {
-			all = append(all, w)
+			all = append(all, m.resultsOf(i, w)...)
 		}
-		none = none || mayExpire(i.vacant, 0, span{From: m.replicated(w.Invoked), To: read.To}) ||
+		none = none || i.vacant.mayExpire(0, span{From: m.replicated(w.Invoked), To: read.To}) ||
 			!m.retains && i.writtenSince(w, read.To) ||
 			slices.ContainsFunc(m.services[i.id.Service].settings.writes, func(a action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
@@ -311,6 +329,37 @@ func (m *registryModel) overridesAt(i *instanceModel, read reading) (all []*acti
 		all = append(all, nil)
 	}
 	return all
+}
+
+// resultsOf returns the overrides that an update can leave. A partial one keeps parts of the override that its node
+// had, and that node may lag like one that answers a list.
+func (m *registryModel) resultsOf(i *instanceModel, update *action) []*action {
+	if len(update.Kept) == 0 {
+		return []*action{update}
+	}
+	if i.partial[update] != nil {
+		return i.partial[update]
+	}
+	handled := view{
+		Service: i.id.Service, Client: update.Client, Node: update.Node, Call: model.Query,
+		Asked: update.Invoked, Answered: min(update.Effective(), m.times.end),
+	}
+	var results []*action
+	for _, earlier := range m.overridesBefore(i, m.reading(handled, false), update.Invoked) {
+		result, had := *update, model.Instance{Weight: 1, Enabled: true}
+		if earlier != nil {
+			had = earlier.Instance
+		}
+		result.Instance = update.Instance.Keeping(had, update.Kept)
+		if !slices.ContainsFunc(results, func(r *action) bool { return sameInstance(r.Instance, result.Instance) }) {
+			results = append(results, &result)
+		}
+	}
+	if i.partial == nil {
+		i.partial = map[*action][]*action{}
+	}
+	i.partial[update] = results
+	return results
 }
 
 // writtenSince reports whether another write that was sent by a moment may have followed an override.

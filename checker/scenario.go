@@ -9,7 +9,10 @@ import (
 
 // scenarioDetails is what checkers read of the scenario in run.json.
 type scenarioDetails struct {
-	Load *model.Load `json:"load"`
+	Load    *model.Load `json:"load"`
+	Cluster struct {
+		Settings map[string]string `json:"settings"`
+	} `json:"cluster"`
 	// Plan has a step for each of Plan.Strikes, in the same order.
 	Plan []struct {
 		At     time.Duration `json:"at_ns"`

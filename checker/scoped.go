@@ -87,6 +87,9 @@ func originsOf(actions []action) origins {
 		}
 		all[origin{id: a.ID}] = a.Invoked
 		all[origin{id: a.ID, kind: ofWeight, weight: a.Instance.Weight}] = a.Invoked
+		if slices.Contains(a.Kept, model.KeepsWeight) { // the node may have had none
+			all[origin{id: a.ID, kind: ofWeight, weight: 1}] = a.Invoked
+		}
 		for key, value := range a.Instance.Metadata {
 			all[origin{id: a.ID, kind: ofMetadata, key: key, value: value}] = a.Invoked
 		}

@@ -125,7 +125,7 @@ func (s *serviceModel) createdTwice() (first, second *action) {
 			deletes := func(a action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= both.To && a.Effective() >= both.From
 			}
-			if both.Length() < retainedAtLeast && !slices.ContainsFunc(s.settings.writes, deletes) {
+			if both.Length() < s.vacant.retained && !slices.ContainsFunc(s.settings.writes, deletes) {
 				return first, w
 			}
 		}

@@ -46,6 +46,7 @@ func Tell(in Input, verdicts []Verdict) []Sentence {
 		Operations: in.operations(), FairCalls: fairCalls(in),
 		Ephemeral: in.record(true), Persistent: in.record(false), Lists: in.followed(),
 		Vacancies: leaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
+		Settings: scenarioOf(in).Cluster.Settings,
 	}, violations)
 }
 

@@ -106,6 +106,10 @@ type Bounds struct {
 	ExpirySlack    time.Duration `json:"expiry_slack_ns,omitempty"`
 	// Orphaned: how long nodes may keep the instances of the connections at a node that they have lost.
 	Orphaned time.Duration `json:"orphaned_ns,omitempty"`
+	// Retained: how long nodes keep an empty service, and the overrides of an instance that has left, at least.
+	Retained time.Duration `json:"retained_ns,omitempty"`
+	// ExtraTrips is how many more round trips than usual a change may take, as with small messages between nodes.
+	ExtraTrips int `json:"extra_trips,omitempty"`
 	// ProbedDown and ProbedUp limit the time to detect that a server stopped or resumed listening. Nacos checks every 1
 	// to 7 s, and needs one refused connection or three successful ones.
 	ProbedDown time.Duration `json:"probed_down_ns,omitempty"`

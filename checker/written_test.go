@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -47,6 +48,13 @@ func (s *sketch) overrides(i model.Instance, from float64) *sketch {
 	return s.writes("c1", model.Update, i, from, from+0.1, model.OK)
 }
 
+// patches overrides an instance, except for the parts in kept.
+func (s *sketch) patches(i model.Instance, from float64, kept ...string) *sketch {
+	return s.does("c1", model.Update, "n1", from, from+0.1, model.OK, func(invoked, _ *model.Record) {
+		invoked.Instance, invoked.Names = &i, kept
+	})
+}
+
 func (s *sketch) selects(filter model.Filter, from float64, listed ...model.Instance) *sketch {
 	return s.does("auditor", model.Select, "n1", from, from+0.1, model.OK, func(invoked, completed *model.Record) {
 		invoked.Filter, completed.Instances = filter, listed
@@ -81,10 +89,24 @@ func TestAsWritten(t *testing.T) {
 			deregisters("c1", a, 20, 20.1).registers("c1", a, at, at+0.1).heartbeats("c1", a, at+5, 200).
 			selects(model.Filter{Clusters: "east"}, 2)
 	}
+	retaining := func(s *sketch) *sketch {
+		s.in.Bounds.Retained = 20 * time.Second
+		return s
+	}
 	halfSick := func(threshold float64) *sketch {
 		return provides(50, a, sick(b)).speaking(model.GRPC, "nacos2").sets(model.UpdateService, 2, threshold)
 	}
+	// The patch has weight 7, and other metadata, which it does not send.
+	patched := func(earlier model.Instance) *sketch {
+		return provides(50, a).overrides(earlier, 8).
+			patches(with(a, weighing(7), describedAs("zone", "c")), 20, model.KeepsMetadata, model.KeepsEnabled)
+	}
 	checkExamples(t, AsWritten, []example{
+		{"a patch keeps the rest", patched(override).observes("n1", 30, 50, with(merged, weighing(7))), Holds, ""},
+		{"a patch is lost", patched(override).observes("n1", 30, 50, merged), Violated, "overrode"},
+		{"a patch clears the rest", patched(override).observes("n1", 30, 50, with(a, weighing(7))), Violated, "overrode"},
+		{"a patch enables", patched(with(override, switchedOff)).observes("n1", 30, 50, with(merged, weighing(7))),
+			Violated, "disabled"},
 		{"as written", provides(50, a, b).observes("n1", 2, 50, a, b), Holds, "2 instances shown as written"},
 		{"nothing listed", ephemeralSketch(50).allObserve(0, 50), Undecided, "no instance"},
 		{"all nodes lose a field", provides(50, a).allObserve(10, 50, with(a, describedAs())), Violated,
@@ -113,6 +135,7 @@ func TestAsWritten(t *testing.T) {
 			observes("n1", 20, 50, a2), Holds, ""},
 		{"an override may expire after a minute", returns(80).observes("n1", 90, 99, a).observes("n1", 99, 200, merged),
 			Holds, ""},
+		{"or as soon as the settings say", retaining(returns(50)).observes("n1", 60, 200, a), Holds, ""},
 		{"an override must expire in the end", returns(120).observes("n1", 130, 200, merged), Violated, "wrote"},
 
 		{"a filter", provides(50, a, east).selects(model.Filter{Clusters: "east"}, 20, east), Holds, ""},

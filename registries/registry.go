@@ -69,6 +69,8 @@ type Facts struct {
 	// fixed list, as a scenario's own list does.
 	Weaknesses *run.Weaknesses
 	Tolerances []string
+	// Ranges are the settings that a search varies, if the registry is Tunable. Each must suit every version.
+	Ranges []Range
 	// Adapter is the folder of the package whose function Connect returns an [Adapter]. It is absolute, or relative to
 	// muster's sources. A registry with its own protocol needs it on simulated machines.
 	Adapter string

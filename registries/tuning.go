@@ -46,6 +46,10 @@ type Effect struct {
 	Lease, UnhealthyAfter time.Duration
 	// Orphaned, if not zero, is how long nodes keep the instances of the connections at a node that they have lost.
 	Orphaned time.Duration
+	// Retained, if not zero, is the shortest time for which nodes keep empty services and unused overrides.
+	Retained time.Duration
+	// Trips is how many more round trips a change may take, because the messages between nodes are small.
+	Trips int
 	// Keeps is set if the server may keep silent instances for ever.
 	Keeps bool
 }

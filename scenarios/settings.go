@@ -62,29 +62,35 @@ var settingName = regexp.MustCompile(`^[A-Za-z]\w*([.-]\w+)*$`)
 // maxName and maxSetting limit the name and the value of a setting, in bytes.
 const maxName, maxSetting = 200, 4096
 
+// CheckSetting returns an error if no server could be given a setting.
+func CheckSetting(name, value string) error {
+	switch {
+	case len(name) > maxName || !settingName.MatchString(name):
+		return fmt.Errorf("%q is not the name of a setting; write NAME: VALUE, without -- or -D", name)
+	case value == "":
+		return fmt.Errorf("the setting %s has no value", name)
+	case len(value) > maxSetting || strings.ContainsFunc(value, unicode.IsControl):
+		return fmt.Errorf("the value of the setting %s must be one line of at most %d bytes", name, maxSetting)
+	}
+	return nil
+}
+
 // settingProblems returns what is wrong with the settings, whatever the server.
 func (c Cluster) settingProblems() (wrong []problem) {
 	nodes := c.DistinctNodes()
 	for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
-		var err error
 		node, name, own := strings.Cut(key, "/")
 		if !own {
 			name = key
 		}
-		switch value := c.Settings[key]; {
-		case own && !slices.Contains(nodes, node):
+		err := CheckSetting(name, c.Settings[key])
+		if own && !slices.Contains(nodes, node) {
 			err = fmt.Errorf("the cluster has no node %q; write a name from n1 to %s before the slash",
 				node, NodeName(c.Nodes+c.Spares))
-		case len(name) > maxName || !settingName.MatchString(name):
-			err = fmt.Errorf("%q is not the name of a setting; write NAME: VALUE, without -- or -D", name)
-		case value == "":
-			err = fmt.Errorf("the setting %s has no value", name)
-		case len(value) > maxSetting || strings.ContainsFunc(value, unicode.IsControl):
-			err = fmt.Errorf("the value of the setting %s must be one line of at most %d bytes", name, maxSetting)
-		default:
-			continue
 		}
-		wrong = append(wrong, problem{"cluster.settings." + key, err})
+		if err != nil {
+			wrong = append(wrong, problem{"cluster.settings." + key, err})
+		}
 	}
 	return wrong
 }

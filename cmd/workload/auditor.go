@@ -22,7 +22,7 @@ func (a *auditor) work(ctx context.Context) {
 	next := a.at(load.WarmUp + a.jitter(load.ObserveInterval))
 	for round := a.preferred; a.until(ctx, next); round++ {
 		scope := scopes[round%len(scopes)]
-		names, answered := a.listServices(ctx, scope)
+		names, answered := a.listServices(ctx, scope, load.Variety.Extremes)
 		for _, name := range names {
 			scope.Name = name
 			if answered = a.describe(ctx, scope); !answered {
@@ -58,24 +58,48 @@ func (w *worker) selectSome(ctx context.Context, service sharedService) {
 }
 
 // listServices returns the names of all services in the same scope as service. It reports whether the node answered at
-// all.
-func (w *worker) listServices(ctx context.Context, service model.Service) (names []string, answered bool) {
+// all. With paged it sometimes reads them in small pages.
+func (w *worker) listServices(ctx context.Context, service model.Service, paged bool) (names []string, answered bool) {
 	node := w.preferred
 	if w.connection != nil {
 		node, _ = w.connection.Server()
 	}
 	complete := w.invoke(node, model.Record{Call: model.ListServices, Service: service.Scope()})
-	var answer client.Answer
-	if w.connection != nil {
-		names, _, answer = w.connection.ListServices(ctx, service.Group, 1, model.MaxClients)
-		slices.Sort(names)
-	} else {
-		var services []model.Service
-		services, answer = w.registry.ListServices(ctx, client.Only(node), service.Namespace, service.Group)
-		for _, listed := range services {
-			names = append(names, listed.Name)
+	names, answer := w.namesByPages(ctx, node, service, model.MaxClients)
+	if paged && answer.Outcome == model.OK && len(names) > 1 && w.random.IntN(2) == 0 {
+		// Pages are not read at one moment, so they count only if the whole list is the same before and after them.
+		fromPages, last := w.namesByPages(ctx, node, service, oneOf(w.random, 1, len(names)-1, len(names)))
+		after, again := w.namesByPages(ctx, node, service, model.MaxClients)
+		if last.Outcome == model.OK && again.Outcome == model.OK && last.Node == answer.Node &&
+			again.Node == answer.Node && slices.Equal(names, after) {
+			names = fromPages
 		}
 	}
 	complete(model.Record{Names: names}, answer)
 	return names, answer.Status != 0
 }
+
+// namesByPages reads the sorted names in a service's scope, and does not record that.
+func (w *worker) namesByPages(
+	ctx context.Context, node int, scope model.Service, size int,
+) (names []string, answer client.Answer) {
+	if w.connection == nil {
+		var services []model.Service
+		services, answer = w.registry.ListServicesBy(ctx, client.Only(node), scope.Namespace, scope.Group,
+			min(size, usualPage))
+		for _, listed := range services {
+			names = append(names, listed.Name)
+		}
+		return names, answer
+	}
+	for page := 1; ; page++ {
+		more, count, answer := w.connection.ListServices(ctx, scope.Group, page, size)
+		if names = append(names, more...); len(more) < size || len(names) >= count {
+			slices.Sort(names)
+			return names, answer
+		}
+	}
+}
+
+// usualPage is how many names a client asks for at once over HTTP.
+const usualPage = 500

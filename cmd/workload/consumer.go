@@ -56,7 +56,7 @@ func (c *consumer) session(ctx context.Context) error {
 	}
 	if c.connection != nil {
 		c.selectSome(ctx, services[0])
-		c.listServices(ctx, services[0].Service)
+		c.listServices(ctx, services[0].Service, c.shared.load.Variety.Extremes)
 	}
 	mean := oneOf(c.random, 8*time.Second, 15*time.Second, 45*time.Second)
 	switch {

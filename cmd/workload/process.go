@@ -255,7 +255,7 @@ func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo
 	w.connection, err = connected.New(connected.Options{
 		Servers: p.hosts(), First: w.preferred, Absent: p.spares.absent, Delay: p.connectDelay(w),
 		Namespace: namespace, App: w.name,
-		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session,
+		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session, Rewrite: w.wording.grpc,
 		OnRefusal: func(server int, err error) { p.unserved(w, server, model.Service{}, err) },
 	})
 	return err
@@ -296,7 +296,8 @@ func (p process) named(name string) model.Service {
 func (p process) worker(printer *history, began time.Time, name string, timeout time.Duration) (*worker, error) {
 	habits := p.stream("habits of " + name)
 	api := 1 + habits.IntN(max(p.load.Variety.NewestAPI, 1))
-	registry, session, err := p.client(timeout, api)
+	wording := p.wordingOf(name)
+	registry, session, err := p.client(timeout, api, wording)
 	if err != nil {
 		return nil, err
 	}
@@ -305,7 +306,7 @@ func (p process) worker(printer *history, began time.Time, name string, timeout 
 		w.nodes = append(w.nodes, n.Name)
 	}
 	w.registry, w.random, w.stopped = registry, p.stream(name), p.stopped
-	w.spares = p.spares
+	w.spares, w.wording = p.spares, wording
 	w.reregisters = !p.access.API.Administers()
 	if p.access.API == access.GRPCOnly {
 		w.pinned = p.newPinned(w, timeout)
@@ -350,14 +351,14 @@ func (p process) login() (*login.Session, error) {
 }
 
 // client returns a new HTTP client of the Nacos protocols, and its login session.
-func (p process) client(timeout time.Duration, api int) (*client.Client, *login.Session, error) {
+func (p process) client(timeout time.Duration, api int, w wording) (*client.Client, *login.Session, error) {
 	session, err := p.login()
 	if err != nil {
 		return nil, nil, err
 	}
 	registry, err := client.New(client.Config{
 		Nodes: p.urls(), Timeout: timeout, Dial: p.dial, Session: session, TLS: p.access.TLS, API: api,
-		OnlyV3: p.access.API.IsV3(), Absent: p.spares.absent,
+		OnlyV3: p.access.API.IsV3(), Absent: p.spares.absent, Rewrite: w.http,
 	})
 	return registry, session, err
 }

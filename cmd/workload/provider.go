@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"muster/internal/base/api"
 	"muster/model"
 	"muster/nodes/client"
 	"muster/nodes/client/connected"
@@ -39,6 +40,8 @@ type offer struct {
 	once bool
 	// edited is true if its overrides are batches of metadata.
 	edited bool
+	// override holds the operator's values, as far as the provider knows them.
+	override model.Instance
 	// wanted is true if the instance should be registered.
 	wanted bool
 	// owed is the write that has not been acknowledged yet, or "".
@@ -67,6 +70,10 @@ func newProvider(w *worker, s shared, number int) *provider {
 				Ephemeral: service.ephemeral,
 			},
 		}
+		if s.load.Variety.Extremes {
+			placeAtLimits(&o.instance, number)
+		}
+		o.override = model.Instance{Weight: 1, Enabled: true}
 		o.edited = s.load.Variety.Patches && p.random.IntN(2) == 0
 		if first || o.once || p.random.IntN(2) == 0 {
 			p.redraw(o, fmt.Sprintf("%s-0.%d", p.name, i))
@@ -156,6 +163,7 @@ func (p *provider) maintain(ctx context.Context, o *offer) {
 	switch answer := p.send(ctx, o, model.Heartbeat, o.instance); {
 	case answer.Outcome == model.OK:
 		o.due = time.Now().Add(p.shared.load.BeatInterval)
+		p.afterHeartbeat(ctx, o)
 	case errors.Is(answer.Err, client.ErrNotRegistered):
 		o.owed, o.due = model.Register, time.Now()
 	default:
@@ -185,6 +193,8 @@ func (p *provider) follow(ctx context.Context, r round) {
 	switch o := p.offers[at]; {
 	case r.kind == single && (mine || p.random.IntN(p.shared.load.Variety.Providers) == 0):
 		p.change(ctx, o)
+	case r.kind == churn && mine:
+		p.churn(ctx, o)
 	case r.kind == drain && o.wanted && p.free(o):
 		p.write(ctx, o, model.Deregister)
 	case r.kind == burst:
@@ -222,29 +232,38 @@ func (p *provider) change(ctx context.Context, o *offer) {
 	if !p.free(o) {
 		return
 	}
-	version := fmt.Sprintf("%s-%d", p.name, p.worker.number())
+	version := p.version()
 	switch draw := p.random.IntN(10); {
 	case !o.wanted || draw < 5:
-		p.redraw(o, version)
-		p.write(ctx, o, model.Register)
+		p.register(ctx, o, version)
 	case draw < 8:
 		p.write(ctx, o, model.Deregister)
 	case o.edited:
 		p.edit(ctx, o, version)
 	default:
-		override := o.instance
-		override.Weight, override.Enabled = drawWeight(p.random), p.random.IntN(4) > 0
-		// The version goes under a key of its own, so that both writes stay visible.
-		override.Metadata = drawMetadata(p.random, version)
-		override.Metadata["override"] = version
-		delete(override.Metadata, versionKey)
-		if !p.shared.load.Variety.Patches {
-			p.send(ctx, o, model.Update, override)
-			return
-		}
-		p.conclude(o, model.Update, p.call(o.operation(model.Update, override), func(route client.Route) client.Answer {
-			return p.registry.Patch(ctx, route, o.service, override)
-		}))
+		p.override(ctx, o, version, nil)
+	}
+}
+
+// override sets the operator's values of an instance. A partial update keeps some; see model.Record.Names.
+func (p *provider) override(ctx context.Context, o *offer, version string, kept []string) {
+	override := o.instance
+	override.Weight, override.Enabled = drawWeight(p.random), p.random.IntN(4) > 0
+	// The version goes under a key of its own, so that both writes stay visible.
+	override.Metadata = drawMetadata(p.random, version)
+	override.Metadata["override"] = version
+	delete(override.Metadata, versionKey)
+	if !p.shared.load.Variety.Patches {
+		p.send(ctx, o, model.Update, override)
+		return
+	}
+	override = override.Keeping(o.override, kept)
+	operation := o.operation(model.Update, override)
+	operation.Names = kept
+	if p.conclude(o, model.Update, p.call(operation, func(route client.Route) client.Answer {
+		return p.registry.PatchExcept(ctx, route, o.service, override, kept)
+	})).Outcome == model.OK {
+		o.override = override
 	}
 }
 
@@ -267,6 +286,7 @@ func (p *provider) redraw(o *offer, version string) {
 	i, before := &o.instance, o.instance
 	i.Weight, i.Enabled, i.Metadata = drawWeight(p.random), p.random.IntN(6) > 0, drawMetadata(p.random, version)
 	i.Healthy = i.Ephemeral && (!p.shared.overGRPC(p.worker) || p.random.IntN(4) > 0)
+	p.redrawUnusual(i)
 	switch {
 	case before.Metadata == nil || !p.changesLittle(p.shared.load):
 	case o.wanted:
@@ -274,6 +294,16 @@ func (p *provider) redraw(o *offer, version string) {
 	default: // its return is the change
 		*i = before
 	}
+	if api.MetadataLength(i.Metadata) > api.MaxMetadata { // a step has added a key to the longest metadata
+		i.Metadata = before.Metadata
+	}
+}
+
+// register gives an instance new content and registers it.
+func (p *provider) register(ctx context.Context, o *offer, version string) {
+	p.redraw(o, version)
+	p.exceedLimit(ctx, o)
+	p.write(ctx, o, model.Register)
 }
 
 // write registers or deregisters an instance, and schedules what follows.

@@ -3,6 +3,7 @@ package main
 import (
 	"math/rand/v2"
 
+	"muster/internal/base/api"
 	"muster/model"
 )
 
@@ -19,6 +20,9 @@ func (p process) scopes() [4]model.Service {
 		namespace += "-2"
 	}
 	group := oneOf(random, "payments", own.Group+"_2")
+	if p.load.Variety.Extremes && random.IntN(4) == 0 {
+		namespace, group = padded(namespace+"-", api.MaxNamespace), padded(group, api.MaxGroup)
+	}
 	all := [4]model.Service{own, own, own, own}
 	first := 1 + random.IntN(2)
 	all[first].Namespace, all[3-first].Group = namespace, group

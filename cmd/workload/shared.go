@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/api"
 	"muster/model"
 )
 
@@ -31,6 +32,9 @@ func (p process) shared() shared {
 	random := p.stream("shared services")
 	order := random.Perm(4)
 	orders, stock := p.named("orders"), p.named("orders-stock")
+	if p.load.Variety.Extremes && random.IntN(4) == 0 {
+		stock.Name = padded(stock.Name, api.MaxService)
+	}
 	if random.IntN(2) == 0 { // the same name for both kinds of services
 		return shared{p, []sharedService{
 			{p.inScope(orders, order[0]), true, false},
@@ -132,6 +136,8 @@ const (
 	redeploy
 	// contest makes all operators create the same service.
 	contest
+	// churn makes one provider write without a pause; see provider.churn.
+	churn
 )
 
 // burstLasts spans the delay of a push, so that some writes of a burst arrive while a push is under way.
@@ -160,6 +166,9 @@ func (s shared) drawRound(random *rand.Rand, at time.Duration) round {
 	service := oneOf(random, s.services...)
 	kind := oneOf(random, single, single, single, single, single, burst, burst, drain, restart, redeploy, redeploy,
 		contest)
+	if s.load.Variety.Extremes && random.IntN(10) == 0 {
+		kind = churn
+	}
 	if kind == drain && !service.transient || kind == restart && s.load.Protocol != model.GRPC && !s.load.Mixed() {
 		kind = single
 	}

@@ -47,7 +47,7 @@ func (p process) polling(w *worker, options beating.Options) (*beating.Client, e
 		}
 	}
 	options.Nodes, options.Timeout, options.Session, options.Dial = p.urls(), p.load.Timeout, w.session, p.dial
-	options.TLS, options.Absent = p.access.TLS, p.spares.absent
+	options.TLS, options.Absent, options.Rewrite = p.access.TLS, p.spares.absent, w.wording.http
 	options.OnRefusal = func(node int, service model.Service, err error) { p.unserved(w, node, service, err) }
 	return beating.New(options)
 }

@@ -33,6 +33,8 @@ type worker struct {
 	session  *login.Session
 	// api is its version of the HTTP API.
 	api int
+	// wording varies its requests.
+	wording wording
 	// connection is the gRPC client; nil for HTTP.
 	connection *connected.Client
 	// pinned replaces registry if the cluster offers only gRPC.

@@ -38,6 +38,8 @@ type Input struct {
 	Vacancies []facts.Vacancy
 	// HeartbeatInterval is that of the load, or 0 if it is unknown.
 	HeartbeatInterval time.Duration
+	// Settings are those of the scenario's cluster.
+	Settings map[string]string
 }
 
 // Bounds are the fields of checker.Bounds that stories and advice use, with their defaults filled in.
@@ -171,7 +173,11 @@ func Write(in Input, violated []Violation) []Sentence {
 		first := max(0, slices.IndexFunc(violated, func(v Violation) bool { return v.Unexpected }))
 		summary = summarizeViolation(in, violated[first], f.incidents[first], harms, events)
 	}
-	return slices.Concat(summary, violations, suffered, failedCalls, f.describe(in, events))
+	all := slices.Concat(summary, violations, suffered, failedCalls, f.describe(in, events))
+	if f.violated {
+		all = append(all, describeSettings(in.Settings)...)
+	}
+	return all
 }
 
 // focusOn returns the focus of a story without violations: the first harm, and the nodes that any harm blames.

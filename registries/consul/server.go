@@ -38,6 +38,7 @@ func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "consul",
 		Versions: []string{"1.12.9"},
+		Ranges:   ranges,
 		Ports:    []int{8500, 8300, 8301},
 		Scheme:   "http://",
 		Use:      "export CONSUL_HTTP_ADDR={node}",

@@ -51,6 +51,14 @@ var wanBlock = regexp.MustCompile(`gossip_wan"?\s*[=:]?\s*\{[^}]*\}`)
 // maxSimulated limits the instances of a simulated cluster, whose cost grows with the square of their number.
 const maxSimulated = 5000
 
+// ranges are the settings that a search varies.
+var ranges = []registries.Range{
+	{Setting: "raft_snapshot_threshold", Min: 2, Max: 100},
+	{Setting: "raft_snapshot_interval", Min: 1, Max: 30, Unit: "s"},
+	{Setting: "raft_trailing_logs", Min: 10, Max: 1000},
+	{Setting: "gossip_lan.gossip_nodes", Min: 1, Max: 3},
+}
+
 // Assess implements registries.Tunable. Raft's timeouts are the multiplier in seconds. A follower notices a lost leader
 // within three of them, and each of two rounds of an election takes up to two. Gossip declares a member dead after a
 // probe and at most six times suspicion_mult intervals.

@@ -36,6 +36,7 @@ func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "etcd",
 		Versions: []string{"3.6.16"},
+		Ranges:   ranges,
 		Ports:    []int{2379, 2380},
 		Scheme:   "http://",
 		Use:      "export ETCDCTL_ENDPOINTS={nodes}",

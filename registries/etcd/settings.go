@@ -47,6 +47,15 @@ func parseFlag(arguments []string) (name, value string, length int) {
 	return name, arguments[1], 2
 }
 
+// ranges are the settings that a search varies.
+var ranges = []registries.Range{
+	{Setting: "election-timeout", Min: 1000, Max: 1600},
+	{Setting: "snapshot-count", Min: 2, Max: 100},
+	{Setting: "max-snapshots", Min: 1, Max: 5},
+	{Setting: "backend-batch-limit", Min: 1, Max: 100},
+	{Setting: "backend-batch-interval", Min: 20, Max: 1000, Unit: "ms"},
+}
+
 // Assess implements registries.Tunable. A round of an election takes up to two timeouts, and a split vote needs a
 // second round. A new leader extends each lease by one timeout, and no lease is shorter than one and a half.
 func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {

@@ -21,6 +21,22 @@ const (
 	pushDelay       = "nacos.naming.push.pushTaskDelay"
 	clientExpiry    = "nacos.naming.client.expired.time"
 	expireInstance  = "nacos.naming.expireInstance"
+	pushTimeout     = "nacos.naming.push.pushTaskTimeout"
+	pushRetry       = "nacos.naming.push.pushTaskRetryDelay"
+	failuresAllowed = "nacos.core.member.fail-access-cnt"
+	emptyServiceAge = "nacos.naming.clean.empty-service.expired-time"
+	metadataAge     = "nacos.naming.clean.expired-metadata.expired-time"
+)
+
+// The flags of muster's node that decide bounds.
+const (
+	syncClients    = "sync-clients"
+	syncBytes      = "sync-bytes"
+	verifyClients  = "verify-clients"
+	reportEvery    = "report-every"
+	pushQueue      = "push-queue"
+	commitInterval = "commit-interval"
+	appendEntries  = "append-entries"
 )
 
 // reserved are the settings that the stage decides.
@@ -34,14 +50,13 @@ var shared = append(strings.Fields(`nacos.server.contextPath server.servlet.cont
 	nacos.core.auth.plugin.nacos.token.expire.seconds nacos.core.auth.default.token.expire.seconds
 	nacos.core.auth.server.identity.key nacos.core.auth.server.identity.value nacos.core.param.check.enabled
 	nacos.naming.service.metadata.length nacos.naming.empty-service.auto-clean
-	nacos.naming.clean.empty-service.expired-time nacos.naming.clean.expired-metadata.expired-time
 	nacos.naming.clean.empty-service.interval nacos.naming.clean.expired-metadata.interval
 	management.endpoints.web.exposure.include`),
-	electionTimeout, syncDelay, syncTimeout, syncRetry, verifyInterval, loadRetry, clientExpiry, expireInstance)
+	electionTimeout, syncDelay, syncTimeout, syncRetry, verifyInterval, loadRetry, clientExpiry, expireInstance,
+	pushDelay, pushTimeout, pushRetry, failuresAllowed, emptyServiceAge, metadataAge)
 
 // onlyNacos are the settings that operators tune and muster's node lacks.
-const onlyNacos = pushDelay + ` nacos.naming.push.pushTaskTimeout nacos.naming.push.pushTaskRetryDelay
-	nacos.naming.data.warmup nacos.core.protocol.distro.data.verify.timeoutMs
+const onlyNacos = `nacos.naming.data.warmup nacos.core.protocol.distro.data.verify.timeoutMs
 	nacos.core.protocol.distro.data.load.timeoutMs nacos.core.protocol.raft.data.snapshot_interval_secs
 	nacos.core.protocol.raft.data.read_index_type nacos.core.protocol.raft.data.rpc_request_timeout_ms
 	nacos.remote.server.grpc.sdk.keep-alive-time nacos.remote.server.grpc.sdk.keep-alive-timeout
@@ -84,23 +99,56 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	maps.Copy(node.Ignored, manual.Ignoring(map[string]string{
 		manual.Reserved: "addr listen members members-file data", "the profile is chosen with --profile": "profile",
 	}))
-	effect, err := assess(node.Read(tuning))
-	effect.Settling = 0 // it tries again as soon as a peer is there
-	return effect, err
+	r := node.Read(tuning)
+	r.Trips = extraTrips(r, tuning)
+	// An idle follower learns of a commit within two intervals.
+	r.Sync = 2 * r.Longer(commitInterval, 0, 100*time.Millisecond)
+	if r.Number(pushQueue, smallQueue) < smallQueue { // a push that finds no room is retried
+		r.Sync += r.Time(pushTimeout, time.Millisecond, 5*time.Second) + r.Time(pushRetry, time.Millisecond, time.Second)
+	}
+	// Each of four peers in turn must miss four reports.
+	r.Recovery = 4 * 4 * r.Longer(reportEvery, 0, 2*time.Second)
+	return assess(r)
+}
+
+// smallQueue is the number of waiting pushes that one change of many services can exceed.
+const smallQueue = 16
+
+// extraTrips returns how many more messages muster's node may send one after the other: a sync and a verification of
+// all instances, or all writes to a follower that was away.
+func extraTrips(r *manual.Reading, tuning registries.Tuning) (trips int) {
+	const instanceBytes = 500 // as the node estimates a client with one instance
+	for _, limit := range []struct {
+		flag string
+		// load is in the unit of the flag.
+		load int
+	}{
+		{syncClients, tuning.Instances}, {syncBytes, tuning.Instances * instanceBytes},
+		{verifyClients, tuning.Instances}, {appendEntries, tuning.Writes},
+	} {
+		if each := r.Number(limit.flag, 0); each > 0 {
+			trips += limit.load / each
+		}
+	}
+	return trips
 }
 
 // assess derives the effect of the timing. A change is sent after a delay, and once more after a failure. What is lost
-// then is repaired by the next verification but one. Each of two rounds of an election takes up to two timeouts.
+// then is repaired by the next verification but one. Each of two rounds of an election takes up to two timeouts. A
+// report to a dead peer fails every 8 s.
 func assess(r *manual.Reading) (registries.Effect, error) {
 	longer := func(name string, usual time.Duration) time.Duration { return r.Longer(name, time.Millisecond, usual) }
-	r.Sync = longer(syncDelay, time.Second) + longer(syncRetry, 3*time.Second) + longer(pushDelay, time.Second/2)
+	r.Sync += longer(syncDelay, time.Second) + longer(syncRetry, 3*time.Second) + longer(pushDelay, time.Second/2)
 	r.Slack = r.Sync
 	// Nodes that start together fail to load each other's clients, and verify nothing until they have tried again.
 	// Meanwhile, a node that takes over a client knows of no heartbeat since its registration.
 	const usualLoadRetry = 30 * time.Second
 	r.Settling = r.Time(loadRetry, time.Millisecond, usualLoadRetry)
-	r.Recovery = r.Sync + longer(syncTimeout, 3*time.Second) + 2*longer(verifyInterval, 5*time.Second) +
-		max(r.Settling-usualLoadRetry, 0) + 4*longer(electionTimeout, 5*time.Second)
+	r.Recovery += r.Sync + longer(syncTimeout, 3*time.Second) + 2*longer(verifyInterval, 5*time.Second) +
+		max(r.Settling-usualLoadRetry, 0) + 4*longer(electionTimeout, 5*time.Second) +
+		8*time.Second*time.Duration(min(max(r.Number(failuresAllowed, 3)-3, 0), 1000))
+	r.Retained = min(r.Time(emptyServiceAge, time.Millisecond, time.Minute),
+		r.Time(metadataAge, time.Millisecond, time.Minute))
 	r.Startup = 4 * longer(electionTimeout, time.Second) // muster's node is ready before it has a leader
 	r.Orphaned, r.Keeps = r.Time(clientExpiry, time.Millisecond, 0), r.Is(expireInstance, false)
 	return r.Result()

@@ -54,6 +54,7 @@ func (Registry) Facts() registries.Facts {
 	return registries.Facts{
 		Name:     "nats",
 		Versions: []string{"2.15.2"},
+		Ranges:   ranges,
 		Ports:    []int{4222, 6222, 8222},
 		Scheme:   "nats://",
 		Use:      "export NATS_URL={nodes}",

@@ -28,6 +28,13 @@ var known = manual.Manual{
 	Fold:      func(name string) string { return manual.Qualified(strings.ReplaceAll(name, "-", "_"), names) },
 }
 
+// ranges are the settings that a search varies.
+var ranges = []registries.Range{
+	{Setting: "cluster.pool_size", Min: 1, Max: 3, Common: true},
+	{Setting: "cluster.compression", Values: []string{"off", "s2_fast"}},
+	{Setting: "jetstream.max_outstanding_catchup", Min: 4096, Max: 1 << 20},
+}
+
 // Assess implements registries.Tunable. No setting changes the timing of JetStream's elections.
 func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	return known.Read(tuning).Result()

@@ -45,6 +45,8 @@ const (
 	profileFlag  = "--profile"
 	snapshotFlag = "--snapshot-every"
 	membersFlag  = "--members-file"
+	// limitsFlag stands for all settings in nacos.NodeRanges.
+	limitsFlag = "--sync-bytes"
 )
 
 // What a usage may need besides flags and offers.
@@ -166,6 +168,9 @@ func (s Space) draw(random *rand.Rand) Case {
 		c.Scenario = foreign.AsNacos(c.Scenario)
 		c.Scenario.Draw = nil
 	}
+	if s.drawSettings(&c, random) != nil {
+		return s.draw(random) // the values do not go together
+	}
 	s.ignore(&c)
 	if slices.Contains(s.Ignored, checker.Linearizable) { // Durable relies on such reads, too
 		c.Scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
@@ -217,8 +222,11 @@ func (c *Case) schedule() {
 		due = max(due, c.settled()+bounds.ProbedUp, outage.From+bounds.ProbedDown)
 	}
 	c.Scenario.Lasts = due + judgedFor
-	if c.outlastsTimers() {
+	switch { // observers make many of the requests
+	case c.outlastsTimers():
 		load.ObserveInterval *= 2
+	case c.services() > fewServices:
+		load.ObserveInterval = 7 * time.Second / 2 // two rounds still fit into judgedFor
 	}
 	load.OperationsPerSecond = min(load.OperationsPerSecond, c.highestRate())
 	// Each rival does two operations at its pace.
@@ -228,7 +236,7 @@ func (c *Case) schedule() {
 
 // highestRate returns the operations per second that the case can afford.
 func (c *Case) highestRate() float64 {
-	operations := 800.0 // in the whole run
+	operations := 400.0 // in the whole run
 	if c.provides() {
 		operations /= 2
 	}
@@ -331,16 +339,25 @@ func (c *Case) rate() float64 {
 		float64(2*v.Rivals)/cmp.Or(v.RivalPace, model.DefaultPace).Seconds()
 }
 
-// cost estimates the work of a run, in requests. Unlike a measured time, it is the same on every computer.
-func (c *Case) cost() float64 {
-	load, nodes := c.Scenario.Load, float64(c.Scenario.Cluster.Nodes)
-	services := float64(load.EphemeralServices + load.PersistentServices + load.Servers/2 + min(load.Variety.Rivals, 1))
+// fewServices is how many services a case can afford to observe every two seconds.
+const fewServices = 3
+
+// services returns about how many lists an observer reads in a round.
+func (c *Case) services() int {
+	load := c.load()
+	services := load.EphemeralServices + load.PersistentServices + load.Servers/2 + min(load.Variety.Rivals, 1)
 	if c.shares() {
 		services += 10 // five are observed, and about as many are audited
 	}
 	if load.Variety.Sparse {
 		services += 3
 	}
+	return services
+}
+
+// cost estimates the work of a run, in requests. Unlike a measured time, it is the same on every computer.
+func (c *Case) cost() float64 {
+	load, nodes, services := c.Scenario.Load, float64(c.Scenario.Cluster.Nodes), float64(c.services())
 	if load.Variety.Watchers {
 		services *= 1.3
 	}

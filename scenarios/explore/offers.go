@@ -31,6 +31,9 @@ const (
 	ownTimeouts    = "timeouts in an instance's metadata"
 	fullHeartbeats = "heartbeats that register"
 	loginRoute     = "logins"
+
+	omittedParameters = "requests without their optional parameters"
+	extremeValues     = "values at the limits of the API"
 )
 
 // offer is an optional part of the API, with a load that shows whether a node has it.
@@ -53,6 +56,8 @@ var offers = []offer{
 	{httpChecks, model.Variety{Probe: model.ProbeHTTP}, oneServer},
 	{manualHealth, model.Variety{Probe: model.ProbeNone}, oneServer},
 	{fullHeartbeats, model.Variety{FullHeartbeats: true}, nil},
+	{omittedParameters, model.Variety{Omissions: true}, nil},
+	{extremeValues, model.Variety{Providers: 3, Extremes: true}, nil},
 	{loginRoute, model.Variety{}, logins},
 	// A node that ignores these accepts them all the same, so only their effect shows whether it has them.
 	{ownTimeouts, model.Variety{Leases: true}, func(c *Case, _ *rand.Rand) {

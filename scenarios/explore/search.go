@@ -52,7 +52,7 @@ func OpenContext(ctx context.Context, folder string, programs *simulated.Program
 	}
 	options.Space.otherNode = !programs.OwnNode()
 	if options.Space.thirdParty() {
-		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag}
+		options.Space.lacks = []string{profileFlag, snapshotFlag, membersFlag, limitsFlag}
 	} else if options.Space.lacks, err = lacking(ctx, programs); err != nil {
 		return nil, err
 	}
@@ -94,6 +94,7 @@ func lacking(ctx context.Context, programs *simulated.Programs) (flags []string,
 	for _, trial := range []scenarios.Scenario{
 		{Cluster: scenarios.Cluster{Arguments: []string{profileFlag, string(scenarios.Nacos1)}}},
 		{Cluster: scenarios.Cluster{Arguments: []string{snapshotFlag, "8"}}},
+		{Cluster: scenarios.Cluster{Arguments: []string{limitsFlag, "1000"}}},
 		{Plan: scenarios.Plan{{Fault: scenarios.RemoveNode(scenarios.Any)}}},
 	} {
 		trial.Profiles = []scenarios.Profile{scenarios.Nacos2}
@@ -101,7 +102,7 @@ func lacking(ctx context.Context, programs *simulated.Programs) (flags []string,
 		switch {
 		case err != nil:
 			return nil, err
-		case flag == profileFlag || flag == snapshotFlag || flag == membersFlag:
+		case flag == profileFlag || flag == snapshotFlag || flag == membersFlag || flag == limitsFlag:
 			flags = append(flags, flag)
 		case flag != "":
 			return nil, fmt.Errorf("the node does not know the flag %s, which every run needs; it printed %q",

@@ -26,10 +26,12 @@ type Action struct {
 	Call     model.Call
 	Instance model.Instance
 	Settings *model.ServiceSettings
-	Client   string
-	Op       int64
-	Node     string
-	Invoked  time.Duration
+	// Kept names the parts that a partial update leaves as they are. Instance holds what its client expects of them.
+	Kept    []string
+	Client  string
+	Op      int64
+	Node    string
+	Invoked time.Duration
 	// Returned is when the client got an answer or gave up. See Effective.
 	Returned time.Duration
 	Phase    model.Phase

@@ -83,7 +83,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 		return fmt.Errorf("the failure did not reproduce: %s %s (muster replay shows whether the run has changed)",
 			s.failure.Property, describe(first))
 	}
-	scenario.Claim = first.Guarantee
+	scenario.Claim = fmt.Sprintf("The property %s holds.", first.Property)
 	smallest, ended := s.smallest(ctx, scenario, first)
 	if ended != nil && !errors.Is(ended, reduce.ErrBudget) && ctx.Err() == nil {
 		return ended

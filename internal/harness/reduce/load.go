@@ -38,6 +38,7 @@ func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 		withLoad(s, func(l *model.Load) { l.Variety.QuietFrom, l.Variety.QuietFor = 0, 0 }),
 		withLoad(s, func(l *model.Load) {
 			l.Variety.Providers, l.Variety.Consumers, l.Variety.Operators, l.Variety.Patches = 0, 0, 0, false
+			l.Variety.Extremes, l.Variety.Lapses = false, false
 		}),
 		withLoad(s, func(l *model.Load) { l.Variety.Rivals, l.Variety.RivalPace = 0, 0 }),
 		withLoad(s, func(l *model.Load) { l.Variety.Batchers, l.Variety.Ballast = 0, false }),
@@ -55,6 +56,9 @@ func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 		withLoad(s, func(l *model.Load) { l.Variety.FullHeartbeats = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Leases = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Patches = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Omissions = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Extremes = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Lapses = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Probe = "" }),
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/checker"
@@ -45,10 +44,11 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 	// The steps that make later runs cheaper come early. The load is reduced late, because under a high load a failure
 	// survives other changes.
 	return s.Reduce(ctx, nil, []func(){
-		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, roundTimes, s.RemoveFaults, removePauses,
+		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, func() { restoreDefaults(s) },
+		step(withoutArguments), roundTimes, s.RemoveFaults, removePauses,
 		step(withFewerDefects), s.RemoveTargets, step(withFewerNodes), s.ShortenWaits, step(withFewerClients),
 		step(withOneClientForLonger), step(withFewerOperations), s.WeakenFaults, step(withPlainRoles),
-		step(withoutSettings),
+		step(withoutDetails),
 	})
 }
 
@@ -91,17 +91,6 @@ func withFewerNodes(s scenarios.Scenario) []scenarios.Scenario {
 		simpler = append(simpler, withoutLostSettings(fewer))
 	}
 	return simpler
-}
-
-// withoutLostSettings removes the settings of nodes that the cluster no longer has.
-func withoutLostSettings(s scenarios.Scenario) scenarios.Scenario {
-	nodes := s.Cluster.DistinctNodes()
-	s.Cluster.Settings = maps.Clone(s.Cluster.Settings)
-	maps.DeleteFunc(s.Cluster.Settings, func(key, _ string) bool {
-		node, _, own := strings.Cut(key, "/")
-		return own && !slices.Contains(nodes, node)
-	})
-	return s
 }
 
 // withRoles returns the scenario with the roles of all faults replaced.
@@ -157,10 +146,13 @@ func withFewerDefects(s scenarios.Scenario) []scenarios.Scenario {
 	return simpler
 }
 
-// withoutSettings leaves out what only makes the scenario longer to read.
-func withoutSettings(s scenarios.Scenario) []scenarios.Scenario {
+// withoutDetails leaves out what only makes the scenario longer to read.
+func withoutDetails(s scenarios.Scenario) []scenarios.Scenario {
 	noBounds, noAccounts, noDisk := s, s, s
-	noBounds.Bounds, noAccounts.Cluster.Accounts, noDisk.Cluster.Disk = checker.Bounds{}, nil, ""
+	noAccounts.Cluster.Accounts, noDisk.Cluster.Disk = nil, ""
+	if len(s.Cluster.Settings) == 0 { // otherwise the bounds may follow from them
+		noBounds.Bounds = checker.Bounds{}
+	}
 	return []scenarios.Scenario{
 		noBounds, noAccounts, noDisk,
 		withLoad(s, func(l *model.Load) { l.Stop = 0 }),

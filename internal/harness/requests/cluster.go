@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"muster/internal/base/api"
 )
 
 // Cluster holds the settings that determine the sequences for simulated nodes.
@@ -31,7 +33,7 @@ type Cluster struct {
 // Routes returns all routes that a Cluster can use, each as a method and a path, such as "GET /nacos/v1/ns/instance".
 func Routes() []string {
 	var list []string
-	for _, route := range weigh(slices.Concat(clusterRoutes, globalRoutes)) {
+	for _, route := range weigh(slices.Concat(api.Routes, api.GlobalRoutes)) {
 		list = append(list, nameOf(route))
 	}
 	slices.Sort(list)
@@ -49,7 +51,7 @@ func nameOf(route string) string {
 func (c Cluster) Sequences(seed uint64, count int) []Sequence {
 	unserved := func(route string) bool { return !slices.Contains(c.Routes, nameOf(route)) }
 	var offered, global repertoire
-	for _, route := range slices.DeleteFunc(weigh(clusterRoutes), unserved) {
+	for _, route := range slices.DeleteFunc(weigh(api.Routes), unserved) {
 		offered.add(route)
 	}
 	if c.GRPC {
@@ -58,7 +60,7 @@ func (c Cluster) Sequences(seed uint64, count int) []Sequence {
 		}
 	}
 	if c.Alone {
-		for _, route := range slices.DeleteFunc(weigh(globalRoutes), unserved) {
+		for _, route := range slices.DeleteFunc(weigh(api.GlobalRoutes), unserved) {
 			global.add(route)
 		}
 	}

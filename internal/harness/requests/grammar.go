@@ -16,6 +16,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"muster/internal/base/api"
 )
 
 // Sequence is a list of steps as the recordings of package golden have them, without answers. In its names, ${run}
@@ -78,9 +80,9 @@ func (g Grammar) Sequence(number uint64) Sequence {
 const Nacos1 = "nacos1"
 
 var (
-	weighted       = weigh(routes)
-	weightedNacos1 = slices.DeleteFunc(weigh(routes), func(route string) bool {
-		return !strings.Contains(route, " /v1/") || isMetrics(route)
+	weighted       = weigh(api.Nacos2Routes)
+	weightedNacos1 = slices.DeleteFunc(weigh(api.Nacos2Routes), func(route string) bool {
+		return !strings.Contains(route, " /v1/") || api.IsMetrics(route)
 	})
 )
 

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"muster/internal/base/api"
 )
 
 func TestSameSeedSameSequences(t *testing.T) {
@@ -28,7 +30,7 @@ func TestSameSeedSameSequences(t *testing.T) {
 func TestEveryParameterHasValues(t *testing.T) {
 	d := &draw{Rand: rand.New(rand.NewPCG(1, 1)), subject: &subject{}}
 	*d.subject = d.newSubject()
-	for _, route := range weigh(slices.Concat(globalRoutes, clusterRoutes)) {
+	for _, route := range weigh(slices.Concat(api.GlobalRoutes, api.Routes)) {
 		for _, parameter := range strings.Fields(route)[2:] {
 			require.NotPanics(t, func() { d.value(strings.TrimRight(parameter, "=!@?")) }, route)
 		}

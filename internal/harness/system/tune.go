@@ -6,12 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"muster/checker"
+	"muster/internal/harness/tuning"
 	"muster/model"
 	"muster/model/run"
-	"muster/registries"
 	"muster/scenarios"
 )
 
@@ -31,7 +30,7 @@ func (s Spec) tune(
 		name = cmp.Or(s.Node, "the target")
 	}
 	dropChoices(load, name, own, omit)
-	effect, err := s.assessNodes(scenario)
+	effect, err := tuning.Assess(scenario, !s.Live, s.assess)
 	if err != nil {
 		return scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
 	}
@@ -68,7 +67,7 @@ func (s Spec) tune(
 	if own { // the instances of Nacos carry their lease, and only some clients ask for it
 		effect.Lease = cmp.Or(effect.Lease, load.Lease)
 	}
-	scenario = scenario.WithBounds(boundsWith(scenario, effect, written))
+	scenario = scenario.WithBounds(tuning.Bounds(scenario, effect, written))
 	if !keeps || expectsRemovals(scenario) {
 		return scenario, omitted, nil
 	}
@@ -119,37 +118,6 @@ func dropChoices(load *model.Load, name string, own bool, omit func(what, why st
 		omit("load.etcd", "these clients do not use etcd's library")
 		load.Etcd = model.EtcdClient{}
 	}
-}
-
-// usualStart is the time in which a cluster with the usual settings serves: the warm-up of the catalog.
-const usualStart = 8 * time.Second
-
-// boundsWith returns a scenario's bounds under an effect. The bounds in written stay.
-func boundsWith(s scenarios.Scenario, effect registries.Effect, written checker.Bounds) checker.Bounds {
-	bounds, usual := s.Bounds, s.Bounds.OrDefaults()
-	if s.Load.Protocol == model.GRPC {
-		usual.ExpirySlack = cmp.Or(bounds.ExpirySlack, usual.OfConnections().ExpirySlack)
-	} else if effect.Lease > 0 {
-		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, effect.Lease)
-		bounds.UnhealthyAfter = cmp.Or(written.UnhealthyAfter, effect.UnhealthyAfter, bounds.RemovedAfter)
-	}
-	raise := func(bound *time.Duration, written, present, needed time.Duration) {
-		if written == 0 && needed > present {
-			*bound = needed
-		}
-	}
-	if effect.Startup > 0 {
-		raise(&bounds.Start, written.Start, usual.Start, usualStart+effect.Startup)
-	}
-	raise(&bounds.Sync, written.Sync, usual.Sync, usual.Sync+effect.Sync)
-	raise(&bounds.ExpirySlack, written.ExpirySlack, usual.ExpirySlack, usual.ExpirySlack+effect.Slack)
-	raise(&bounds.Orphaned, written.Orphaned, usual.Orphaned, effect.Orphaned)
-	raise(&bounds.Converge, written.Converge, usual.Converge, usual.Converge+effect.Recovery)
-	// Unless they are set, Detect and Elect follow Converge, and Detect also the cluster's size.
-	following := bounds.OrDefaults()
-	raise(&bounds.Detect, written.Detect, following.Detect, usual.Detect+effect.Recovery)
-	raise(&bounds.Elect, written.Elect, following.Elect, usual.Elect+effect.Recovery)
-	return bounds
 }
 
 // checkStarts returns an error if simulated nodes do not start with a scenario's own settings. Otherwise each run would

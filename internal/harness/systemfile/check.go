@@ -31,7 +31,7 @@ var nameForm = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,39}$`)
 // check records in d what is wrong with the settings, and reads the templates.
 func (f *File) check(d *document.Document) {
 	if max(len(f.Executable), len(f.Ports), len(f.Arguments), len(f.Environment), len(f.Files), len(f.Tolerances),
-		len(f.Promises.Except)) > maxEntries {
+		len(f.Promises.Except), len(f.Ranges)) > maxEntries {
 		d.Errorf("", "a list or map may have at most %d entries", maxEntries)
 		return
 	}
@@ -105,9 +105,11 @@ func (f *File) readTemplates(d *document.Document) {
 }
 
 func (f *File) tryTemplates(d *document.Document) {
-	_, err := f.expandUsual(nil)
+	read, err := f.expandUsual(nil)
 	if invalid, ok := errors.AsType[*templateError](err); ok {
 		d.Errorf(invalid.key, "%w; %s", invalid.err, templateHint)
+	} else if err == nil {
+		f.checkRanges(d, read)
 	}
 }
 

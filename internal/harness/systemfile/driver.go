@@ -49,9 +49,9 @@ func (f *File) Facts() registries.Facts {
 		// Whatever speaks Nacos's API may probe, unless a flag switches that off.
 		Probes:   f.Probes || f.Adapter == "" && !f.startsAsNode() && f.Promises.Persistent,
 		Promises: f.promises(), Unpromised: names(f.Promises.Except), Tolerances: names(f.tolerances()),
-		ParseLog: f.logParser(),
-		Flags:    []string{"--system", f.Path},
-		Options:  map[string]string{run.OptionSystem: f.Path, run.OptionSystemHash: f.StartHash()},
+		ParseLog: f.logParser(), Ranges: f.Ranges,
+		Flags:   []string{"--system", f.Path},
+		Options: map[string]string{run.OptionSystem: f.Path, run.OptionSystemHash: f.StartHash()},
 	}
 	if f.Node {
 		facts.Flags, facts.Options[run.OptionSystemServer] = append(facts.Flags, "--node", f.Server), f.Server

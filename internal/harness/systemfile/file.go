@@ -13,6 +13,7 @@ import (
 
 	"muster/checker"
 	"muster/model/document"
+	"muster/registries"
 )
 
 // Settings are the keys of a system file, which docs/system-files.md describes.
@@ -32,6 +33,7 @@ type Settings struct {
 	Adapter       string              `json:"adapter"`
 	Promises      Promises            `json:"promises"`
 	Tolerances    []checker.Tolerance `json:"tolerances"`
+	Ranges        []registries.Range  `json:"ranges"`
 }
 
 // Log holds regular expressions for the lines in which a node announces its role.

@@ -18,6 +18,8 @@ import (
 const (
 	named = "name: book\nserver: example.com/book@v1.2.3\nadapter: .\n"
 	valid = named + "promises: {lease: 90s}\n"
+	// ticking has one setting.
+	ticking = valid + `arguments: ['{{.Setting "tick" "1s"}}']` + "\n"
 )
 
 func read(t *testing.T, text string, live bool) (*File, error) {
@@ -54,6 +56,11 @@ var mistakes = []struct{ text, says string }{
 	{valid + "files: {/a: bad.tmpl}", "bad.tmpl:2"},
 	{valid + "arguments: ['{{.Port 1}}']", "from 0 to 0, got [1]"},
 	{valid + "arguments: ['{{range 9999999}}long{{end}}']", "longer than 1 MiB"},
+	{valid + "ranges: [{setting: tick, min: 1, max: 2}]", `no template reads the setting "tick"`},
+	{ticking + "ranges: [{setting: tick, min: 3, max: 2}]", "got 3 and 2"},
+	{ticking + "ranges: [{setting: tick}]", "must have values, or a min"},
+	{ticking + "ranges: [{setting: tick, min: 1, values: [a]}]", "either values"},
+	{ticking + "ranges: [{setting: tick, values: [a]}, {setting: tick, values: [b]}]", "has a range already"},
 	{valid + "arguments: [" + strings.Repeat("a,", 201) + "]", "at most 200 entries"},
 }
 
@@ -110,6 +117,12 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 	}
 	_, ok := facts.ParseLog("it sleeps")
 	require.False(t, ok)
+}
+
+func TestRanges(t *testing.T) {
+	f, err := read(t, ticking+"ranges: [{setting: tick, min: 10, max: 900, unit: ms, common: true}]", false)
+	require.NoError(t, err)
+	require.Equal(t, []registries.Range{{Setting: "tick", Min: 10, Max: 900, Unit: "ms", Common: true}}, f.Facts().Ranges)
 }
 
 // Whatever file is accepted makes valid scenarios of the catalog.

@@ -3,10 +3,13 @@ package systemfile
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
+	"muster/model/document"
 	"muster/model/spelling"
 	"muster/registries"
+	"muster/scenarios"
 )
 
 // Setting returns the value that a scenario gives a setting, or else usual.
@@ -40,4 +43,29 @@ func (f *File) Assess(tuning registries.Tuning) (registries.Effect, error) {
 		delete(effect.Applied.Settings, name)
 	}
 	return effect, nil
+}
+
+// checkRanges records in d what is wrong with the ranges. read holds the settings that the templates read.
+func (f *File) checkRanges(d *document.Document, read map[string]bool) {
+	for i, r := range f.Ranges {
+		at := fmt.Sprintf("ranges[%d]", i)
+		same := func(other registries.Range) bool { return other.Setting == r.Setting }
+		switch {
+		case !read[r.Setting]:
+			d.Errorf(at, "no template reads the setting %q; write {{.Setting %[1]q DEFAULT}} in an argument or a file",
+				r.Setting)
+		case slices.ContainsFunc(f.Ranges[:i], same):
+			d.Errorf(at, "%s has a range already; remove one", r.Setting)
+		case len(r.Values) > 0 && (r.Min != 0 || r.Max != 0 || r.Unit != ""):
+			d.Errorf(at, "must have either values, or min, max and unit")
+		case len(r.Values) == 0 && (r.Min < 1 || r.Max < r.Min || r.Max > math.MaxInt32):
+			d.Errorf(at, "must have values, or a min and a max with 1 ≤ min ≤ max ≤ %d; got %d and %d",
+				math.MaxInt32, r.Min, r.Max)
+		}
+		for _, value := range append([]string{"1" + r.Unit}, r.Values...) {
+			if err := scenarios.CheckSetting(r.Setting, value); err != nil && read[r.Setting] {
+				d.Errorf(at, "%w", err)
+			}
+		}
+	}
 }

@@ -39,7 +39,7 @@ func (p Paragraph) Listed() bool {
 // headings holds the heading of each topic.
 var headings = map[string]string{
 	story.AboutSummary: "Summary", story.AboutClients: "Clients", story.AboutFailedCalls: "Failed calls",
-	aboutCircumstances: "Circumstances",
+	aboutCircumstances: "Circumstances", story.AboutSettings: "Settings",
 }
 
 // Summary returns the one to three sentences with which a story begins: what clients suffered, and why. It returns
@@ -68,7 +68,8 @@ func Brief(sentences []checker.Sentence) []checker.Sentence {
 		case len(s.Clauses) > 1 && slices.ContainsFunc(summary, func(first checker.Sentence) bool {
 			return strings.Contains(first.Text, s.Text)
 		}): // too long to say twice
-		case headings[s.About] == "", s.About == story.AboutFailedCalls && (len(violations) == 0 || unavailable):
+		case headings[s.About] == "", s.About == story.AboutSettings,
+			s.About == story.AboutFailedCalls && (len(violations) == 0 || unavailable):
 			rest = append(rest, s)
 		}
 	}

@@ -293,6 +293,14 @@ var notes = withObjectives(map[string]note{
 	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service," +
 		" for `available`."},
 
+	"load.variety.omissions": {
+		says: "Clients leave out optional parameters that have their default, and write others in another form. With " +
+			"`patches`, partial updates leave out the values that are to stay."},
+	"load.variety.extremes": {
+		says: "Providers and their readers use the longest names and metadata, the extreme weights, ports and page " +
+			"sizes, and change an instance without a pause. Some metadata are too long, and may be refused."},
+	"load.variety.lapses": {
+		says: "Providers that use HTTP stop the heartbeats of one instance for a while, and continue the others."},
 	"load.variety.small_changes": {
 		says: "Most writes of providers and batchers change only one detail. That exposes checksums that omit a " +
 			"field."},
@@ -347,6 +355,10 @@ var notes = withObjectives(map[string]note{
 	"bounds.start": {says: "How long a new cluster may take to serve. By default it must when the clients start."},
 	"bounds.orphaned": withDefault("How long nodes may keep the gRPC instances of a node that they have lost.",
 		bounds.Orphaned),
+	"bounds.retained": withDefault("How long nodes keep an empty service, and the overrides of a departed instance, "+
+		"at least.", bounds.Retained),
+	"bounds.extra_trips": {
+		says: "How many more round trips than six a change may take. They count on slow links and disks."},
 	"bounds.elect": withDefault("How long a majority that has lost its leader may take to serve again.", bounds.Elect),
 	"bounds.sync":  withDefault("How long a change may take to reach every node of its group.", bounds.Sync),
 	"bounds.unhealthy_after": withDefault("The earliest time at which a silent instance may turn unhealthy.",

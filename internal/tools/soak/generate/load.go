@@ -75,6 +75,7 @@ func (d *draft) drawVariety() {
 		v.Providers, v.Consumers, v.Operators = d.between(1, 6), d.between(0, 5), d.between(0, 2)
 		v.Pace = sometimes(d.dice, 0.5, d.duration(500*time.Millisecond, 4*time.Second))
 		v.SmallChanges, v.Patches = some(), d.nacos2() && some()
+		v.Omissions, v.Extremes, v.Lapses = some(), some(), some()
 	}
 	if some() {
 		v.Rivals, v.RivalPace = d.between(2, 3), sometimes(d.dice, 0.5, d.duration(time.Second, 3*time.Second))

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"strings"
+	"time"
+
+	"muster/internal/base/api"
+	"muster/model"
+)
+
+// This file holds what providers do with the Omissions, Extremes and Lapses of a model.Variety.
+
+const (
+	// A churn has a write in each churnPace. It lasts for longer than a change may take to reach every node.
+	churnPace, churnLasts = 300 * time.Millisecond, 7 * time.Second
+	// A lapse may end before the instance is unhealthy, or after it is removed.
+	shortestLapse, longestLapse = 10 * time.Second, 50 * time.Second
+	// lapseEvery is the mean number of heartbeats among which one is followed by a lapse.
+	lapseEvery = 12
+	// paddingKey holds what brings metadata to a length.
+	paddingKey = "padding"
+)
+
+// padded returns a name with the given length, unless it is longer.
+func padded(name string, length int) string {
+	return name + strings.Repeat("x", max(length-len(name), 0))
+}
+
+// paddedTo returns a copy of metadata with the given api.MetadataLength.
+func paddedTo(metadata map[string]string, length int) map[string]string {
+	longer := map[string]string{}
+	maps.Copy(longer, metadata)
+	longer[paddingKey] = ""
+	longer[paddingKey] = padded("", length-api.MetadataLength(longer))
+	return longer
+}
+
+// placeAtLimits gives the instances of the first providers unusual addresses and clusters.
+func placeAtLimits(i *model.Instance, provider int) {
+	switch provider {
+	case 1:
+		i.Port = api.MaxPort
+	case 2:
+		i.Port, i.Cluster = 1, padded("west", api.MaxCluster)
+	case 3:
+		i.IP = "fd00:4::3"
+	}
+}
+
+// redrawUnusual sometimes replaces the content of an instance by defaults, which a request may omit, or by extremes.
+func (p *provider) redrawUnusual(i *model.Instance) {
+	v := p.shared.load.Variety
+	if v.Omissions && p.random.IntN(4) == 0 {
+		i.Weight = 1
+	}
+	if v.Omissions && p.random.IntN(8) == 0 {
+		i.Metadata = map[string]string{}
+	}
+	if v.Extremes && p.random.IntN(4) == 0 {
+		i.Weight = oneOf(p.random, 0, api.MinWeight, api.MaxWeight)
+	}
+	if v.Extremes && p.random.IntN(10) == 0 {
+		i.Metadata = paddedTo(i.Metadata, api.MaxMetadata-p.random.IntN(2))
+	}
+}
+
+// exceedLimit sometimes registers an instance with metadata that are one character too long. If the node refuses, that
+// must have no effect. A connection would repeat the refused request for ever, so only providers without one try.
+func (p *provider) exceedLimit(ctx context.Context, o *offer) {
+	if p.shared.load.Variety.Extremes && p.connection == nil && p.random.IntN(16) == 0 {
+		long := o.instance
+		long.Metadata = paddedTo(long.Metadata, api.MaxMetadata+1)
+		p.send(ctx, o, model.Register, long)
+	}
+}
+
+// churn registers an instance again and again. A node that waits for a pause in the changes then never passes one on.
+func (p *provider) churn(ctx context.Context, o *offer) {
+	for end := time.Now().Add(churnLasts); time.Now().Before(end) && p.free(o) && p.isWorking(); {
+		p.register(ctx, o, p.version())
+		if !p.maintainUntil(ctx, time.Now().Add(churnPace)) {
+			return
+		}
+	}
+}
+
+// afterHeartbeat sometimes stops the heartbeats of an instance for a while, or updates a part of its values.
+func (p *provider) afterHeartbeat(ctx context.Context, o *offer) {
+	switch v := p.shared.load.Variety; {
+	case !p.isWorking():
+	case v.Lapses && p.connection == nil && p.random.IntN(lapseEvery) == 0:
+		o.due = time.Now().Add(shortestLapse + time.Duration(p.random.Int64N(int64(longestLapse-shortestLapse))))
+	case v.Omissions && v.Patches && !o.edited && p.free(o) && p.random.IntN(2) == 0:
+		kept := []string{model.KeepsEnabled, model.KeepsMetadata, model.KeepsWeight}
+		p.random.Shuffle(len(kept), func(i, j int) { kept[i], kept[j] = kept[j], kept[i] })
+		p.override(ctx, o, p.version(), kept[:1+p.random.IntN(2)])
+	}
+}
+
+// isWorking reports whether the clients have not stopped, and are not in their quiet phase.
+func (p *provider) isWorking() bool {
+	now := time.Since(p.began)
+	at, working := active(p.shared.load, now)
+	return working && at == now && !p.mustStop()
+}
+
+// version identifies the provider's next write.
+func (p *provider) version() string { return fmt.Sprintf("%s-%d", p.name, p.worker.number()) }

@@ -1,0 +1,52 @@
+package reduce
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"muster/internal/base/minimize"
+	"muster/internal/harness/cases"
+	"muster/scenarios"
+)
+
+// restoreDefaults removes the settings that the failure does not need. The bounds stay, and allow for the defaults too.
+func restoreDefaults[R any](s *Shrinker[cases.Setup, R]) {
+	base, seed := cases.Scenario(s.Best.Case), s.Best.Seed
+	// The values that nodes have of one setting are adjacent, so that they go together.
+	keys := slices.SortedFunc(maps.Keys(base.Cluster.Settings), func(a, b string) int {
+		return slices.Compare([]string{a[strings.Index(a, "/")+1:], a}, []string{b[strings.Index(b, "/")+1:], b})
+	})
+	Remove(s, keys, minimize.Without, func(fewer []string) cases.Case[cases.Setup] {
+		return cases.Of(withSettings(base, func(key string) bool { return slices.Contains(fewer, key) }), seed)
+	})
+}
+
+// withSettings returns the scenario with the settings for which keep returns true.
+func withSettings(s scenarios.Scenario, keep func(key string) bool) scenarios.Scenario {
+	s.Cluster.Settings = maps.Clone(s.Cluster.Settings)
+	maps.DeleteFunc(s.Cluster.Settings, func(key, _ string) bool { return !keep(key) })
+	if len(s.Cluster.Settings) == 0 {
+		s.Cluster.Settings = nil
+	}
+	return s
+}
+
+// withoutLostSettings removes the settings of nodes that the cluster no longer has.
+func withoutLostSettings(s scenarios.Scenario) scenarios.Scenario {
+	nodes := s.Cluster.DistinctNodes()
+	return withSettings(s, func(key string) bool {
+		node, _, own := strings.Cut(key, "/")
+		return !own || slices.Contains(nodes, node)
+	})
+}
+
+// withoutArguments restores the usual interval of snapshots. Other arguments may be what the nodes need to start.
+func withoutArguments(s scenarios.Scenario) []scenarios.Scenario {
+	at := slices.Index(s.Cluster.Arguments, "--snapshot-every")
+	if at < 0 || at+1 == len(s.Cluster.Arguments) {
+		return nil
+	}
+	s.Cluster.Arguments = slices.Concat(s.Cluster.Arguments[:at], s.Cluster.Arguments[at+2:])
+	return []scenarios.Scenario{s}
+}

@@ -1,0 +1,34 @@
+package registries
+
+import (
+	"math"
+	"math/rand/v2"
+	"strconv"
+)
+
+// Range holds the values that a search may give a setting. Small timers, batches and limits make rare paths common, and
+// values that differ between nodes keep their timers out of phase.
+type Range struct {
+	// Setting is the name, as in Tuning.Settings.
+	Setting string `json:"setting"`
+	// Min and Max bound a whole number of at least 1. Unit follows the number, as in "50ms".
+	Min  int    `json:"min"`
+	Max  int    `json:"max"`
+	Unit string `json:"unit"`
+	// Values, if not empty, are drawn instead of a number.
+	Values []string `json:"values"`
+	// Common is set if all nodes must have the same value.
+	Common bool `json:"common"`
+}
+
+// Draw returns a value. A third of the numbers are Min. The others are as often small as large, in proportion.
+func (r Range) Draw(random *rand.Rand) string {
+	if len(r.Values) > 0 {
+		return r.Values[random.IntN(len(r.Values))]
+	}
+	number := r.Min
+	if random.IntN(3) > 0 {
+		number = min(int(float64(r.Min)*math.Pow(float64(r.Max+1)/float64(r.Min), random.Float64())), r.Max)
+	}
+	return strconv.Itoa(number) + r.Unit
+}

@@ -1,0 +1,73 @@
+package explore
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"muster/checker"
+	"muster/internal/base/pick"
+	"muster/internal/harness/tuning"
+	"muster/registries"
+	"muster/registries/nacos"
+	"muster/scenarios"
+)
+
+// ranges returns the ranges of the nodes' settings, and the function that says what their values do.
+func (s Space) ranges() ([]registries.Range, tuning.Assessor) {
+	switch {
+	case s.Registry != nil:
+		assess := func(t registries.Tuning) (registries.Effect, error) { return registries.Assess(s.Registry, t) }
+		return s.Registry.Facts().Ranges, assess
+	case s.AsNacos || !s.has(limitsFlag): // a prediction is about the usual settings
+		return nil, nil
+	}
+	return nacos.NodeRanges(), nacos.AssessNode
+}
+
+// drawSettings gives the nodes of a complete case values from some of their ranges. It moves the bounds that follow
+// from those, and lengthens the run for them. An error means that the nodes would refuse the values.
+func (s Space) drawSettings(c *Case, random *rand.Rand) error {
+	ranges, assess := s.ranges()
+	if len(ranges) == 0 {
+		return nil
+	}
+	// As with usages, few settings hide nothing of each other, and some bugs need many.
+	share, settings := pick.One(random, 0, 0.15, 0.4, 0.8), map[string]string{}
+	for _, r := range ranges {
+		if random.Float64() >= share || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {
+			continue // the ballast would take a message for each instance
+		}
+		settings[r.Setting] = r.Draw(random) // a spare has this value too
+		if r.Common || random.IntN(3) == 0 {
+			continue
+		}
+		for number := 2; number <= c.Scenario.Cluster.Nodes; number++ {
+			if value := r.Draw(random); value != settings[r.Setting] {
+				settings[scenarios.NodeName(number)+"/"+r.Setting] = value
+			}
+		}
+	}
+	if len(settings) == 0 {
+		return nil
+	}
+	c.Scenario.Cluster.Settings = settings
+	effect, err := tuning.Assess(c.Scenario, true, assess)
+	if err != nil {
+		return err
+	}
+	before := c.Scenario.Bounds.OrDefaults()
+	c.Scenario.Bounds = tuning.Bounds(c.Scenario, effect, checker.Bounds{})
+	c.waitLonger(c.Scenario.Bounds.OrDefaults().Converge - before.Converge)
+	return nil
+}
+
+// waitLonger postpones what follows the recovery.
+func (c *Case) waitLonger(by time.Duration) {
+	load := c.load()
+	if c.Scenario.Lasts += by; load.Stop > c.Until+c.stretched(workAfter) {
+		load.Stop += by
+	}
+	if load.Variety.CanaryAt > 0 {
+		load.Variety.CanaryAt += by
+	}
+}
