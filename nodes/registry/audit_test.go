@@ -1,0 +1,39 @@
+package registry
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/model"
+)
+
+func TestAuditNoticesDamage(t *testing.T) {
+	key := model.Service{Namespace: "public", Group: "g", Name: "orders"}
+	wrong := func(r *Registry) []string {
+		return slices.Concat(r.wrongPublishers(), r.wrongSubscribers(), r.wrongRevisions(), r.unpushed())
+	}
+	for name, damage := range map[string]func(*Registry){
+		"a publisher is not indexed":  func(r *Registry) { clear(r.services[key].publishers) },
+		"a subscriber is not indexed": func(r *Registry) { clear(r.subscribers) },
+		"a client has left a trace":   func(r *Registry) { clear(r.clients) },
+		"a revision is out of date":   func(r *Registry) { r.clients["c"].revision++ },
+		"a change was not pushed":     func(r *Registry) { r.services[key].pushed = nil },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := New(Options{Self: "10.0.0.1:8848"})
+			r.Connect(Connection{ID: "c"})
+			require.NoError(t, r.PublishConnected("c", key, Published{IP: "10.0.0.9", Port: 80, Cluster: "DEFAULT"}))
+			require.NoError(t, r.Subscribe("c", Subscription{Service: key}))
+			require.Empty(t, wrong(r), "while a push is scheduled")
+			time.Sleep(5 * time.Second)
+			require.Empty(t, wrong(r))
+			require.Equal(t, r.kept, r.size())
+			damage(r)
+			require.NotEmpty(t, wrong(r), name)
+		})
+	}
+}
