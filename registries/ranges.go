@@ -32,3 +32,12 @@ func (r Range) Draw(random *rand.Rand) string {
 	}
 	return strconv.Itoa(number) + r.Unit
 }
+
+// DrawLarge is like Draw, but returns a number from the upper half of the range. Timers with such values drift apart,
+// and leave the widest gaps between the events of different nodes.
+func (r Range) DrawLarge(random *rand.Rand) string {
+	if len(r.Values) > 0 {
+		return r.Draw(random)
+	}
+	return strconv.Itoa(r.Max-random.IntN((r.Max-r.Min)/2+1)) + r.Unit
+}

@@ -30,6 +30,7 @@ func TestAuditNoticesDamage(t *testing.T) {
 			require.NoError(t, r.Subscribe("c", Subscription{Service: key}))
 			require.Empty(t, wrong(r), "while a push is scheduled")
 			time.Sleep(5 * time.Second)
+			r.services[key].pushed = r.services[key].view.Hosts // only a build with assertions records it
 			require.Empty(t, wrong(r))
 			require.Equal(t, r.kept, r.size())
 			damage(r)

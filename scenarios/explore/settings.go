@@ -33,16 +33,20 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 	}
 	// As with usages, few settings hide nothing of each other, and some bugs need many.
 	share, settings := pick.One(random, 0, 0.15, 0.4, 0.8), map[string]string{}
+	draw := registries.Range.Draw
+	if random.IntN(3) == 0 {
+		share, draw = 0.8, registries.Range.DrawLarge
+	}
 	for _, r := range ranges {
 		if random.Float64() >= share || c.variety().Ballast && r.Setting == limitsFlag[len("--"):] {
 			continue // the ballast would take a message for each instance
 		}
-		settings[r.Setting] = r.Draw(random) // a spare has this value too
-		if r.Common || random.IntN(3) == 0 {
+		settings[r.Setting] = draw(r, random) // a spare has this value too
+		if r.Common || random.IntN(4) == 0 {
 			continue
 		}
 		for number := 2; number <= c.Scenario.Cluster.Nodes; number++ {
-			if value := r.Draw(random); value != settings[r.Setting] {
+			if value := draw(r, random); value != settings[r.Setting] {
 				settings[scenarios.NodeName(number)+"/"+r.Setting] = value
 			}
 		}

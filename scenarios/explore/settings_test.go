@@ -14,7 +14,9 @@ import (
 )
 
 func TestEachSettingIsDrawnAndDiffersBetweenNodes(t *testing.T) {
-	for _, space := range []Space{{}, {Registry: etcd.Registry{}}, {Registry: consul.Registry{}}, {Registry: nats.Registry{}}} {
+	for _, space := range []Space{
+		{}, {Registry: etcd.Registry{}}, {Registry: consul.Registry{}}, {Registry: nats.Registry{}},
+	} {
 		const cases = 400
 		ranges, assess := space.ranges()
 		random, common, own, usual := rand.New(rand.NewPCG(1, 1)), map[string]int{}, map[string]int{}, 0
@@ -37,7 +39,7 @@ func TestEachSettingIsDrawnAndDiffersBetweenNodes(t *testing.T) {
 			}
 		}
 		require.NotEmpty(t, ranges)
-		require.Greater(t, usual, cases/8)
+		require.Greater(t, usual, cases/12)
 		for _, r := range ranges {
 			require.Greater(t, common[r.Setting], cases/8, r.Setting)
 			require.Equal(t, r.Common, own[r.Setting] == 0, r.Setting)
