@@ -104,7 +104,8 @@ func TestAsWritten(t *testing.T) {
 	checkExamples(t, AsWritten, []example{
 		{"a patch keeps the rest", patched(override).observes("n1", 30, 50, with(merged, weighing(7))), Holds, ""},
 		{"a patch is lost", patched(override).observes("n1", 30, 50, merged), Violated, "overrode"},
-		{"a patch clears the rest", patched(override).observes("n1", 30, 50, with(a, weighing(7))), Violated, "overrode"},
+		{"a patch clears the rest", patched(override).observes("n1", 30, 50, with(a, weighing(7))), Violated,
+			"overrode"},
 		{"a patch enables", patched(with(override, switchedOff)).observes("n1", 30, 50, with(merged, weighing(7))),
 			Violated, "disabled"},
 		{"as written", provides(50, a, b).observes("n1", 2, 50, a, b), Holds, "2 instances shown as written"},

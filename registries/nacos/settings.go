@@ -104,7 +104,8 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	// An idle follower learns of a commit within two intervals.
 	r.Sync = 2 * r.Longer(commitInterval, 0, 100*time.Millisecond)
 	if r.Number(pushQueue, smallQueue) < smallQueue { // a push that finds no room is retried
-		r.Sync += r.Time(pushTimeout, time.Millisecond, 5*time.Second) + r.Time(pushRetry, time.Millisecond, time.Second)
+		r.Sync += r.Time(pushTimeout, time.Millisecond, 5*time.Second) +
+			r.Time(pushRetry, time.Millisecond, time.Second)
 	}
 	// Each of four peers in turn must miss four reports.
 	r.Recovery = 4 * 4 * r.Longer(reportEvery, 0, 2*time.Second)
@@ -147,8 +148,10 @@ func assess(r *manual.Reading) (registries.Effect, error) {
 	r.Recovery += r.Sync + longer(syncTimeout, 3*time.Second) + 2*longer(verifyInterval, 5*time.Second) +
 		max(r.Settling-usualLoadRetry, 0) + 4*longer(electionTimeout, 5*time.Second) +
 		8*time.Second*time.Duration(min(max(r.Number(failuresAllowed, 3)-3, 0), 1000))
-	r.Retained = min(r.Time(emptyServiceAge, time.Millisecond, time.Minute),
-		r.Time(metadataAge, time.Millisecond, time.Minute))
+	age := func(name string) time.Duration { return r.Time(name, time.Millisecond, time.Minute) }
+	if shortest := min(age(emptyServiceAge), age(metadataAge)); shortest < time.Minute {
+		r.Retained = shortest
+	}
 	r.Startup = 4 * longer(electionTimeout, time.Second) // muster's node is ready before it has a leader
 	r.Orphaned, r.Keeps = r.Time(clientExpiry, time.Millisecond, 0), r.Is(expireInstance, false)
 	return r.Result()

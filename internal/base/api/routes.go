@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// Nacos2Routes lists weight, method, path and parameters. A parameter marked ! is nearly always given, ? sometimes, and an
-// unmarked one rarely. = always gives the first usual value, without which the answer would depend on other sequences.
-// @ is like !, for a service's name that must include its group.
+// Nacos2Routes lists weight, method, path and parameters. A parameter marked ! is nearly always given, ? sometimes,
+// and an unmarked one rarely. = always gives the first usual value, without which the answer would depend on other
+// sequences. @ is like !, for a service's name that must include its group.
 //
 // Routes that stop or move a node, change global settings or report the machine's load are left out.
 var Nacos2Routes = []string{

@@ -122,7 +122,8 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 func TestRanges(t *testing.T) {
 	f, err := read(t, ticking+"ranges: [{setting: tick, min: 10, max: 900, unit: ms, common: true}]", false)
 	require.NoError(t, err)
-	require.Equal(t, []registries.Range{{Setting: "tick", Min: 10, Max: 900, Unit: "ms", Common: true}}, f.Facts().Ranges)
+	want := registries.Range{Setting: "tick", Min: 10, Max: 900, Unit: "ms", Common: true}
+	require.Equal(t, []registries.Range{want}, f.Facts().Ranges)
 }
 
 // Whatever file is accepted makes valid scenarios of the catalog.

@@ -78,7 +78,8 @@ func (s Summary) Print(w io.Writer) {
 	}
 	fmt.Fprintf(w, "  %-*s  without faults  only under faults  never  reached\n", width, heading)
 	for _, r := range append(slices.Clone(s.Rows), s.Total()) {
-		fmt.Fprintf(w, "  %-*s  %14d  %17d  %5d  %6d%%\n", width, r.Package, r.Calm, r.UnderFaults, r.Missed, r.Percent())
+		fmt.Fprintf(w, "  %-*s  %14d  %17d  %5d  %6d%%\n",
+			width, r.Package, r.Calm, r.UnderFaults, r.Missed, r.Percent())
 	}
 	if len(s.Errors) > 0 {
 		fmt.Fprintf(w, "\n  error branches that never ran, in code that did: %d\n", len(s.Errors))
