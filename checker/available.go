@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/api"
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/model"
@@ -156,6 +157,10 @@ func (f *failures) add(o *model.Operation) {
 	if len(all) == 0 {
 		return
 	}
+	if rightlyRefused(o) {
+		f.coverage.count(false)
+		return
+	}
 	if needsLeader(o) && o.Completed.Phase == model.OK {
 		delete(f.streaks, nodeOf(o))
 	}
@@ -181,6 +186,12 @@ func (f *failures) add(o *model.Operation) {
 			f.report(s, o, period)
 		}
 	}
+}
+
+// rightlyRefused reports whether a node has refused a registration whose metadata are longer than the API allows.
+func rightlyRefused(o *model.Operation) bool {
+	return o.Completed.Phase == model.Fail && o.Invoked.Call == model.Register && o.Invoked.Instance != nil &&
+		api.MetadataLength(o.Invoked.Instance.Metadata) > api.MaxMetadata
 }
 
 // streak is the calls that need the leader and have failed in a row at one node, although it owed them.

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"strings"
 	"testing"
 
 	"muster/model"
@@ -19,7 +20,14 @@ func (s *sketch) failsEach(node string, call model.Call, from, to float64) *sket
 
 func TestAvailable(t *testing.T) {
 	healed := func() *sketch { return persistentSketch().fault("isolate", 10, 40).allObserve(0, 100) }
+	refuses := func(length int) *sketch {
+		s, long := healed(), with(instance(1, "1"), describedAs("k", strings.Repeat("v", length-1)))
+		return s.writes("c1", model.Register, long, 70, 70.1, model.Fail).
+			writes("c1", model.Register, long, 80, 80.1, model.Fail)
+	}
 	checkExamples(t, Available, []example{
+		{"metadata that are too long may be refused", refuses(1025), Holds, ""},
+		{"the longest metadata may not", refuses(1024), Violated, "no register request succeeded"},
 		{"it recovers in time", healed().failsEach("n2", model.Register, 10, 63), Holds, "all 3 nodes"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},

@@ -40,8 +40,9 @@ type offer struct {
 	once bool
 	// edited is true if its overrides are batches of metadata.
 	edited bool
-	// override holds the operator's values, as far as the provider knows them.
-	override model.Instance
+	// override holds the operator's values, as far as the provider knows them, and overridden is when it set them.
+	override   model.Instance
+	overridden time.Time
 	// wanted is true if the instance should be registered.
 	wanted bool
 	// owed is the write that has not been acknowledged yet, or "".
@@ -74,7 +75,8 @@ func newProvider(w *worker, s shared, number int) *provider {
 			placeAtLimits(&o.instance, number)
 		}
 		o.override = model.Instance{Weight: 1, Enabled: true}
-		o.edited = s.load.Variety.Patches && p.random.IntN(2) == 0
+		o.edited = s.load.Variety.Patches && p.random.IntN(2) == 0 &&
+			(!s.load.Variety.Omissions || p.random.IntN(2) == 0) // leave more to partial updates
 		if first || o.once || p.random.IntN(2) == 0 {
 			p.redraw(o, fmt.Sprintf("%s-0.%d", p.name, i))
 			o.wanted, o.owed, o.due = true, model.Register, p.at(s.load.WarmUp+p.jitter(time.Second/2))
@@ -241,12 +243,12 @@ func (p *provider) change(ctx context.Context, o *offer) {
 	case o.edited:
 		p.edit(ctx, o, version)
 	default:
-		p.override(ctx, o, version, nil)
+		p.override(ctx, o, version)
 	}
 }
 
-// override sets the operator's values of an instance. A partial update keeps some; see model.Record.Names.
-func (p *provider) override(ctx context.Context, o *offer, version string, kept []string) {
+// override sets the operator's values of an instance, or some of them.
+func (p *provider) override(ctx context.Context, o *offer, version string) {
 	override := o.instance
 	override.Weight, override.Enabled = drawWeight(p.random), p.random.IntN(4) > 0
 	// The version goes under a key of its own, so that both writes stay visible.
@@ -257,13 +259,14 @@ func (p *provider) override(ctx context.Context, o *offer, version string, kept 
 		p.send(ctx, o, model.Update, override)
 		return
 	}
+	kept := p.drawKept(o, &override)
 	override = override.Keeping(o.override, kept)
 	operation := o.operation(model.Update, override)
 	operation.Names = kept
 	if p.conclude(o, model.Update, p.call(operation, func(route client.Route) client.Answer {
 		return p.registry.PatchExcept(ctx, route, o.service, override, kept)
 	})).Outcome == model.OK {
-		o.override = override
+		o.override, o.overridden = override, time.Now()
 	}
 }
 

@@ -20,6 +20,8 @@ const (
 	shortestLapse, longestLapse = 10 * time.Second, 50 * time.Second
 	// lapseEvery is the mean number of heartbeats among which one is followed by a lapse.
 	lapseEvery = 12
+	// patchAfter is when every node should have an update, so that it is certain what the next one keeps.
+	patchAfter = 6 * time.Second
 	// paddingKey holds what brings metadata to a length.
 	paddingKey = "padding"
 )
@@ -93,11 +95,24 @@ func (p *provider) afterHeartbeat(ctx context.Context, o *offer) {
 	case !p.isWorking():
 	case v.Lapses && p.connection == nil && p.random.IntN(lapseEvery) == 0:
 		o.due = time.Now().Add(shortestLapse + time.Duration(p.random.Int64N(int64(longestLapse-shortestLapse))))
-	case v.Omissions && v.Patches && !o.edited && p.free(o) && p.random.IntN(2) == 0:
-		kept := []string{model.KeepsEnabled, model.KeepsMetadata, model.KeepsWeight}
-		p.random.Shuffle(len(kept), func(i, j int) { kept[i], kept[j] = kept[j], kept[i] })
-		p.override(ctx, o, p.version(), kept[:1+p.random.IntN(2)])
+	case v.Omissions && v.Patches && !o.edited && p.free(o) && time.Since(o.overridden) > patchAfter:
+		p.override(ctx, o, p.version())
 	}
+}
+
+// drawKept returns the parts that an update leaves out; see model.Record.Names. A part that has its default would not
+// show whether it was kept, so such updates often disable the instance.
+func (p *provider) drawKept(o *offer, update *model.Instance) []string {
+	if !p.shared.load.Variety.Omissions {
+		return nil
+	}
+	update.Enabled = p.random.IntN(2) == 0
+	if time.Since(o.overridden) <= patchAfter {
+		return nil
+	}
+	kept := []string{model.KeepsEnabled, model.KeepsMetadata, model.KeepsWeight}
+	p.random.Shuffle(len(kept), func(i, j int) { kept[i], kept[j] = kept[j], kept[i] })
+	return kept[:1+p.random.IntN(2)]
 }
 
 // isWorking reports whether the clients have not stopped, and are not in their quiet phase.
