@@ -227,7 +227,7 @@ func needsLeader(o *model.Operation) bool {
 
 // impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
 func (g *groups) impatient(o *model.Operation, took span) bool {
-	timeout, trips := g.load.Timeout, g.trips
+	timeout, trips := g.load.Timeout, time.Duration(facts.WriteTrips)
 	if o.Invoked.Call == model.Observe || o.Invoked.Client == "auditor-"+nodeOf(o) {
 		timeout = min(timeout, g.load.ObserveInterval)
 	}

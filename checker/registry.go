@@ -345,7 +345,13 @@ func (m *registryModel) resultsOf(i *instanceModel, update *action) []*action {
 		Asked: update.Invoked, Answered: min(update.Effective(), m.times.end),
 	}
 	var results []*action
-	for _, earlier := range m.overridesBefore(i, m.reading(handled, false), update.Invoked) {
+	merged := m.overridesBefore(i, m.reading(handled, false), update.Invoked)
+	for n, later := range i.overrides.writes {
+		if later.Invoked > update.Invoked && later.Invoked < update.Effective() { // it may have overtaken the update
+			merged = append(merged, &i.overrides.writes[n])
+		}
+	}
+	for _, earlier := range merged {
 		result, had := *update, model.Instance{Weight: 1, Enabled: true}
 		if earlier != nil {
 			had = earlier.Instance

@@ -103,6 +103,10 @@ func TestAsWritten(t *testing.T) {
 	}
 	checkExamples(t, AsWritten, []example{
 		{"a patch keeps the rest", patched(override).observes("n1", 30, 50, with(merged, weighing(7))), Holds, ""},
+		{"an unanswered patch may follow a later update", provides(50, a).
+			does("c1", model.Update, "n1", 8, 9, model.Unknown, func(invoked, _ *model.Record) {
+				invoked.Instance, invoked.Names = new(with(a, weighing(7))), []string{model.KeepsMetadata}
+			}).overrides(override, 20).observes("n1", 30, 50, with(merged, weighing(7))), Holds, ""},
 		{"a patch is lost", patched(override).observes("n1", 30, 50, merged), Violated, "overrode"},
 		{"a patch clears the rest", patched(override).observes("n1", 30, 50, with(a, weighing(7))), Violated,
 			"overrode"},

@@ -79,6 +79,7 @@ var limits = map[string]Limit{
 	"load.scripted.owner":          {Most: MaxNodes},
 	"load.scripted.actions.every":  interval,
 	"load.scripted.actions.weight": {Most: 1e9},
+	"bounds.retained":              {Most: float64(time.Minute)},
 	"bounds.extra_trips":           {Most: 1e6},
 	"bounds.min_operations":        {Most: 1e9},
 	"objectives.empty_lists":       {Most: 1e9},

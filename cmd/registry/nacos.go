@@ -139,16 +139,16 @@ var nacosTable = []nacosSetting{
 		use:  func(s *nacosSettings, value string) error { return setMillis(&s.LoadRetry, value) }},
 	{properties: []string{"nacos.core.member.fail-access-cnt"},
 		what: "how many failed reports in a row leave a peer SUSPICIOUS and not DOWN (default 3)",
-		use:  func(s *nacosSettings, value string) error { return setCount(&s.FailuresAllowed, value) }},
+		use:  func(s *nacosSettings, value string) error { return setCount(&s.FailuresAllowed, oneForZero(value)) }},
 	{properties: []string{"nacos.naming.push.pushTaskDelay"},
 		what: "delay from a change to its push, in ms (default 500; 1000 as nacos1)",
-		use:  func(s *nacosSettings, value string) error { return setMillis(&s.PushDelay, value) }},
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.PushDelay, oneForZero(value)) }},
 	{properties: []string{"nacos.naming.push.pushTaskTimeout"},
 		what: "how long a gRPC subscriber has to acknowledge a push, in ms (default 5000)",
-		use:  func(s *nacosSettings, value string) error { return setMillis(&s.PushTimeout, value) }},
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.PushTimeout, oneForZero(value)) }},
 	{properties: []string{"nacos.naming.push.pushTaskRetryDelay"},
 		what: "pause after a failed push, in ms (default 1000)",
-		use:  func(s *nacosSettings, value string) error { return setMillis(&s.PushRetryDelay, value) }},
+		use:  func(s *nacosSettings, value string) error { return setMillis(&s.PushRetryDelay, oneForZero(value)) }},
 	{properties: []string{"management.endpoints.web.exposure.include"}, flag: "metrics",
 		what: "`*` or a list that contains `prometheus`: enables metrics",
 		use: func(s *nacosSettings, value string) error {
@@ -177,6 +177,14 @@ func setCount(to *int, value string) error {
 	}
 	*to = int(count)
 	return nil
+}
+
+// oneForZero replaces a 0, which Nacos accepts, by the smallest value that the node's options can hold.
+func oneForZero(value string) string {
+	if value == "0" {
+		return "1"
+	}
+	return value
 }
 
 func setMillis(to *time.Duration, value string) error {

@@ -67,11 +67,15 @@ func (w *worker) listServices(ctx context.Context, service model.Service, paged 
 	complete := w.invoke(node, model.Record{Call: model.ListServices, Service: service.Scope()})
 	names, answer := w.namesByPages(ctx, node, service, model.MaxClients)
 	if paged && answer.Outcome == model.OK && len(names) > 1 && w.random.IntN(2) == 0 {
-		// Pages are not read at one moment, so they count only if the whole list is the same before and after them.
-		fromPages, last := w.namesByPages(ctx, node, service, oneOf(w.random, 1, len(names)-1, len(names)))
-		after, again := w.namesByPages(ctx, node, service, model.MaxClients)
-		if last.Outcome == model.OK && again.Outcome == model.OK && last.Node == answer.Node &&
-			again.Node == answer.Node && slices.Equal(names, after) {
+		// Pages are not read at one moment. They count only if they are the same twice, and so is the whole list.
+		size, steady := oneOf(w.random, 1, len(names)-1, len(names)), true
+		read := func(size int) []string {
+			got, again := w.namesByPages(ctx, node, service, size)
+			steady = steady && again.Outcome == model.OK && again.Node == answer.Node
+			return got
+		}
+		if fromPages := read(size); !slices.Equal(fromPages, names) && slices.Equal(read(model.MaxClients), names) &&
+			slices.Equal(read(size), fromPages) && steady {
 			names = fromPages
 		}
 	}

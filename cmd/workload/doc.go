@@ -2,7 +2,8 @@
 // and subscribe: over HTTP like Nacos 1.x clients, over gRPC like 2.x clients, or through the driver that --registry
 // names.
 //
-// With a model.Variety they also use scopes, filters and services; shared.go has their schedule.
+// With a model.Variety they also use scopes, filters and services; shared.go has their schedule. wording.go varies
+// the form of their requests, and unusual.go their values.
 //
 //	workload --nodes n1=http://10.0.0.1:8848,n2=http://10.0.0.2:8848 --load '{"persistent_clients":3,…}' --seed 7
 //

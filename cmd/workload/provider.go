@@ -305,8 +305,8 @@ func (p *provider) redraw(o *offer, version string) {
 // register gives an instance new content and registers it.
 func (p *provider) register(ctx context.Context, o *offer, version string) {
 	p.redraw(o, version)
-	p.exceedLimit(ctx, o)
 	p.write(ctx, o, model.Register)
+	p.exceedLimit(ctx, o)
 }
 
 // write registers or deregisters an instance, and schedules what follows.

@@ -14,11 +14,11 @@ import (
 // This file holds what providers do with the Omissions, Extremes and Lapses of a model.Variety.
 
 const (
-	// A churn has a write in each churnPace. It lasts for longer than a change may take to reach every node.
+	// A churn has a write in each churnPace. It lasts for longer than the default bound of a sync.
 	churnPace, churnLasts = 300 * time.Millisecond, 7 * time.Second
 	// A lapse may end before the instance is unhealthy, or after it is removed.
 	shortestLapse, longestLapse = 10 * time.Second, 50 * time.Second
-	// lapseEvery is the mean number of heartbeats among which one is followed by a lapse.
+	// On average, one in lapseEvery heartbeats is followed by a lapse.
 	lapseEvery = 12
 	// patchAfter is when every node should have an update, so that it is certain what the next one keeps.
 	patchAfter = 6 * time.Second
@@ -72,7 +72,7 @@ func (p *provider) redrawUnusual(i *model.Instance) {
 // exceedLimit sometimes registers an instance with metadata that are one character too long. If the node refuses, that
 // must have no effect. A connection would repeat the refused request for ever, so only providers without one try.
 func (p *provider) exceedLimit(ctx context.Context, o *offer) {
-	if p.shared.load.Variety.Extremes && p.connection == nil && p.random.IntN(16) == 0 {
+	if p.shared.load.Variety.Extremes && p.connection == nil && p.free(o) && p.random.IntN(16) == 0 {
 		long := o.instance
 		long.Metadata = paddedTo(long.Metadata, api.MaxMetadata+1)
 		p.send(ctx, o, model.Register, long)

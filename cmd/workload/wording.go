@@ -27,7 +27,7 @@ func (p process) wordingOf(name string) wording {
 		defer mu.Unlock()
 		return random.IntN(2) == 0
 	}
-	readsForms := p.load.Variety.NeedsNacos2() != ""
+	readsForms := p.load.Variety.NeedsNacos2() != "" // only such a load is sure not to meet Nacos 1.x
 	return wording{
 		http: func(method, path string, parameters url.Values) bool {
 			api.Reword(method, path, parameters, toss)

@@ -119,7 +119,7 @@ func (c *Client) ListServicesBy(
 		for _, name := range page.names {
 			services = append(services, model.Service{Namespace: namespace, Group: group, Name: name})
 		}
-		if seen += page.size; page.size < pageSize || seen >= page.total {
+		if seen += page.size; page.size < max(pageSize, 1) || seen >= page.total {
 			slices.SortFunc(services, func(a, b model.Service) int { return cmp.Compare(a.Name, b.Name) })
 			return services, answer
 		}

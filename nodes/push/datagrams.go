@@ -282,9 +282,17 @@ func packed(text []byte) ([]byte, error) {
 	if len(text) < compressFrom {
 		return text, nil
 	}
-	var b bytes.Buffer
 	w := compressors.Get().(*gzip.Writer)
 	defer compressors.Put(w)
+	const fits = 60_000 // into a datagram
+	if quick, err := compress(w, text); err != nil || len(quick) <= fits {
+		return quick, err
+	}
+	return compress(gzip.NewWriter(nil), text)
+}
+
+func compress(w *gzip.Writer, text []byte) ([]byte, error) {
+	var b bytes.Buffer
 	w.Reset(&b)
 	_, err := w.Write(text)
 	if err == nil {

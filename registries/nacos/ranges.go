@@ -18,11 +18,11 @@ func NodeRanges() []registries.Range {
 		{Setting: pushDelay, Min: 10, Max: 500},
 		{Setting: pushTimeout, Min: 300, Max: 5000},
 		{Setting: pushRetry, Min: 100, Max: 1000},
-		{Setting: pushQueue, Min: 4, Max: 256},
+		{Setting: pushQueue, Min: smallQueue, Max: 256},
 		// The checkers expect a leader to outlast a round trip of half a second, which a shorter timeout does not.
 		{Setting: electionTimeout, Min: 1000, Max: 1600},
 		{Setting: commitInterval, Min: 100, Max: 500, Unit: "ms"},
-		{Setting: appendEntries, Min: 2, Max: 64},
+		{Setting: appendEntries, Min: 4, Max: 64},
 		{Setting: "cached-entries", Min: 1, Max: 256},
 		{Setting: "segment-bytes", Min: 1000, Max: 16_000},
 		// A copy must outlast the time in which its dead node is noticed, and the next one takes over.

@@ -100,7 +100,7 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 		manual.Reserved: "addr listen members members-file data", "the profile is chosen with --profile": "profile",
 	}))
 	r := node.Read(tuning)
-	r.Trips = extraTrips(r, tuning)
+	r.Trips = extraTrips(r, tuning.Instances)
 	// An idle follower learns of a commit within two intervals.
 	r.Sync = 2 * r.Longer(commitInterval, 0, 100*time.Millisecond)
 	if r.Number(pushQueue, smallQueue) < smallQueue { // a push that finds no room is retried
@@ -109,29 +109,29 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	}
 	// Each of four peers in turn must miss four reports.
 	r.Recovery = 4 * 4 * r.Longer(reportEvery, 0, 2*time.Second)
+	// A follower that was away may lack all writes. A search's background adds this much to a round trip.
+	const roundTrip = 60 * time.Millisecond
+	r.Recovery += roundTrip * time.Duration(min(messages(r, appendEntries, tuning.Writes), 1e6))
 	return assess(r)
 }
 
 // smallQueue is the number of waiting pushes that one change of many services can exceed.
 const smallQueue = 16
 
-// extraTrips returns how many more messages muster's node may send one after the other: a sync and a verification of
-// all instances, or all writes to a follower that was away.
-func extraTrips(r *manual.Reading, tuning registries.Tuning) (trips int) {
+// extraTrips returns how many more messages muster's node may send one after the other, to verify and to sync all
+// instances.
+func extraTrips(r *manual.Reading, instances int) int {
 	const instanceBytes = 500 // as the node estimates a client with one instance
-	for _, limit := range []struct {
-		flag string
-		// load is in the unit of the flag.
-		load int
-	}{
-		{syncClients, tuning.Instances}, {syncBytes, tuning.Instances * instanceBytes},
-		{verifyClients, tuning.Instances}, {appendEntries, tuning.Writes},
-	} {
-		if each := r.Number(limit.flag, 0); each > 0 {
-			trips += limit.load / each
-		}
+	return max(messages(r, syncClients, instances), messages(r, syncBytes, instances*instanceBytes)) +
+		messages(r, verifyClients, instances)
+}
+
+// messages returns how many full messages a load takes under the limit of a flag, or 0 if that is not set.
+func messages(r *manual.Reading, flag string, load int) int {
+	if each := r.Number(flag, 0); each > 0 {
+		return load / each
 	}
-	return trips
+	return 0
 }
 
 // assess derives the effect of the timing. A change is sent after a delay, and once more after a failure. What is lost

@@ -55,14 +55,26 @@ func (s Space) drawSettings(c *Case, random *rand.Rand) error {
 		return nil
 	}
 	c.Scenario.Cluster.Settings = settings
-	effect, err := tuning.Assess(c.Scenario, true, assess)
-	if err != nil {
-		return err
+	return c.followSettings(assess)
+}
+
+// followSettings moves the bounds that depend on the settings, and lengthens the run for them.
+func (c *Case) followSettings(assess tuning.Assessor) error {
+	// A longer run has more writes, which may raise a bound a little more.
+	for usual := c.Scenario.Bounds; ; {
+		s := c.Scenario
+		s.Bounds = usual
+		effect, err := tuning.Assess(s, true, assess)
+		if err != nil {
+			return err
+		}
+		bounds := tuning.Bounds(s, effect, checker.Bounds{})
+		more := bounds.OrDefaults().Converge - c.Scenario.Bounds.OrDefaults().Converge
+		if c.Scenario.Bounds = bounds; more <= 0 {
+			return nil
+		}
+		c.waitLonger(more)
 	}
-	before := c.Scenario.Bounds.OrDefaults()
-	c.Scenario.Bounds = tuning.Bounds(c.Scenario, effect, checker.Bounds{})
-	c.waitLonger(c.Scenario.Bounds.OrDefaults().Converge - before.Converge)
-	return nil
 }
 
 // waitLonger postpones what follows the recovery.

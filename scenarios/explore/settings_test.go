@@ -28,6 +28,7 @@ func TestEachSettingIsDrawnAndDiffersBetweenNodes(t *testing.T) {
 			}
 			effect, err := tuning.Assess(s, true, assess)
 			require.NoError(t, err)
+			require.Equal(t, s.Bounds, tuning.Bounds(s, effect, s.Bounds), "the bounds of the saved file")
 			require.Empty(t, effect.Ignored)
 			require.Empty(t, effect.Unchecked)
 			for key := range s.Cluster.Settings {

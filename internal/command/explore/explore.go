@@ -127,7 +127,7 @@ func (s Search) name() string {
 		words = []string{"explore", "hunt", s.Spec.Finding, s.Spec.Slug()}
 	}
 	if file := s.Spec.File(); file != nil { // cases hold what was promised when they were drawn
-		words = append(words, file.PromisesHash())
+		words = append(words, file.SearchHash())
 	}
 	if len(s.Ignored) > 0 {
 		words = append(append(words, "ignoring"), slices.Compact(slices.Sorted(slices.Values(s.Ignored)))...)

@@ -62,9 +62,9 @@ func TestControlBlamesANodeOnlyOnEvidence(t *testing.T) {
 	}{
 		{checker.NoGhost, "FFFFF.", "......", "(?s)node +5 failed in the same way, 1 passed.*probably in your node"},
 		{checker.NoGhost, "FFFFK.", "......", "(?s)4 failed in the same way, 1 in another way, 1 passed.*node first"},
-		{checker.NoGhost, "F.....", "......", "own node +0 failed in the same way, 6 passed\n.*its own seed, 7, your"},
+		{checker.NoGhost, "F.....", "......", "own node +0 failed in the same way, 6 passed\n.*own seed, 7, your"},
 		{checker.NoGhost, "FFFFFF", "ux....", "2 undecided, 4 passed\nThese runs do not show"},
-		{checker.NoGhost, "F.....", "....ux", "its own seed, 7, your node fails and muster's own node passes"},
+		{checker.NoGhost, "F.....", "....ux", "own seed, 7, your node fails and muster's own node passes"},
 		{checker.NoGhost, "FFFFFF", ".....F", "fails this case too.*: no-ghost is violated: why"},
 		{checker.NoGhost, "FFFFFF", ".....K", "fails this case too.*: kept is violated"},
 		{"", "EEEEEE", "......", "probably in your node"},

@@ -20,8 +20,9 @@ import (
 )
 
 // Another program changes the whole schedule of a run, so one passing run on muster's node says little. The control
-// runs a case with controlSeeds seeds on both nodes. The first seed was chosen because it fails, and is no evidence. If
-// the nodes were equally good, the chance that 4 of the other 5 fail on one and all 6 pass on the other is below 1 %.
+// runs a case with controlSeeds seeds on both nodes. The first seed was chosen because it fails, and is weak evidence.
+// If the nodes were equally good, the chance that 4 of the other 5 fail on one and all 6 pass on the other is below
+// 1 %.
 const (
 	controlSeeds   = 6
 	failsRegularly = 5
@@ -134,8 +135,8 @@ func describeControl(seed uint64, other, own tally) string {
 	case own.passed == controlSeeds && other.same >= failsRegularly:
 		conclusion = "Only your node fails this case, so the cause is probably in your node."
 	case own.firstPassed:
-		conclusion = fmt.Sprintf("The failure depends on timing. With its own seed, %d, your node fails and muster's "+
-			"own node passes, so look at your node first.", seed)
+		conclusion = fmt.Sprintf("With the failure's own seed, %d, your node fails and muster's own node passes. "+
+			"That is weak evidence, but look at your node first.", seed)
 	}
 	return fmt.Sprintf("  your node          %s\n  muster's own node  %s\n%s", other, own, conclusion)
 }

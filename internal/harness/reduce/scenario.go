@@ -45,7 +45,7 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 	// survives other changes.
 	return s.Reduce(ctx, nil, []func(){
 		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, func() { restoreDefaults(s) },
-		step(withoutArguments), roundTimes, s.RemoveFaults, removePauses,
+		step(withUsualSnapshots), roundTimes, s.RemoveFaults, removePauses,
 		step(withFewerDefects), s.RemoveTargets, step(withFewerNodes), s.ShortenWaits, step(withFewerClients),
 		step(withOneClientForLonger), step(withFewerOperations), s.WeakenFaults, step(withPlainRoles),
 		step(withoutDetails),

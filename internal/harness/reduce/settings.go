@@ -10,7 +10,7 @@ import (
 	"muster/scenarios"
 )
 
-// restoreDefaults removes the settings that the failure does not need. The bounds stay, and allow for the defaults too.
+// restoreDefaults removes the settings that the failure does not need. The bounds stay.
 func restoreDefaults[R any](s *Shrinker[cases.Setup, R]) {
 	base, seed := cases.Scenario(s.Best.Case), s.Best.Seed
 	// The values that nodes have of one setting are adjacent, so that they go together.
@@ -41,8 +41,8 @@ func withoutLostSettings(s scenarios.Scenario) scenarios.Scenario {
 	})
 }
 
-// withoutArguments restores the usual interval of snapshots. Other arguments may be what the nodes need to start.
-func withoutArguments(s scenarios.Scenario) []scenarios.Scenario {
+// withUsualSnapshots removes the interval of snapshots. Other arguments may be what the nodes need to start.
+func withUsualSnapshots(s scenarios.Scenario) []scenarios.Scenario {
 	at := slices.Index(s.Cluster.Arguments, "--snapshot-every")
 	if at < 0 || at+1 == len(s.Cluster.Arguments) {
 		return nil

@@ -137,6 +137,14 @@ func (f *File) PromisesHash() string {
 	return hash(f.Promises, f.Tolerances, f.Startup, f.StartInterval)
 }
 
+// SearchHash is like PromisesHash, but also covers what a search draws.
+func (f *File) SearchHash() string {
+	if len(f.Ranges) == 0 { // stored searches keep their names
+		return f.PromisesHash()
+	}
+	return hash(f.PromisesHash(), f.Ranges)
+}
+
 func hash(values ...any) string {
 	text, _ := json.Marshal(values) // plain data always encodes
 	return fmt.Sprintf("%x", sha256.Sum256(text))[:8]

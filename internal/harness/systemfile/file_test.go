@@ -124,6 +124,9 @@ func TestRanges(t *testing.T) {
 	require.NoError(t, err)
 	want := registries.Range{Setting: "tick", Min: 10, Max: 900, Unit: "ms", Common: true}
 	require.Equal(t, []registries.Range{want}, f.Facts().Ranges)
+	require.NotEqual(t, f.PromisesHash(), f.SearchHash())
+	f.Ranges = nil
+	require.Equal(t, f.PromisesHash(), f.SearchHash())
 }
 
 // Whatever file is accepted makes valid scenarios of the catalog.

@@ -129,6 +129,10 @@ func Bounds(s scenarios.Scenario, effect registries.Effect, written checker.Boun
 	bounds.ExtraTrips = cmp.Or(written.ExtraTrips, max(bounds.ExtraTrips, min(effect.Trips, maxTrips)))
 	// Unless they are set, Detect and Elect follow Converge, and Detect also the cluster's size.
 	following := bounds.OrDefaults()
+	if written.Converge != 0 { // it may include the recovery already, as in a file that a search has saved
+		s.Bounds.Converge = 0
+		usual = s.Bounds.OrDefaults()
+	}
 	raise(&bounds.Detect, written.Detect, following.Detect, usual.Detect+effect.Recovery)
 	raise(&bounds.Elect, written.Elect, following.Elect, usual.Elect+effect.Recovery)
 	return bounds

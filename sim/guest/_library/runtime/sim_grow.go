@@ -7,16 +7,21 @@ package runtime
 
 const (
 	largeStack = 16 << 10
-	// fewGoroutines limits the memory of large stacks to 16 MiB.
+	// From the first collection that finds this many goroutines, stacks start small and shrink, as usual.
 	fewGoroutines = 1024
 )
 
-func init() { startingStackSize, debug.gcshrinkstackoff = largeStack, 1 }
+// shrinkingOff is the value that GODEBUG has given to gcshrinkstackoff.
+var shrinkingOff int32
+
+func init() {
+	shrinkingOff, startingStackSize, debug.gcshrinkstackoff = debug.gcshrinkstackoff, largeStack, 1
+}
 
 //graft:keep computeStartingStackOriginal
 func gcComputeStartingStackSize() {
 	computeStartingStackOriginal()
-	if debug.gcshrinkstackoff = 0; allglen < fewGoroutines {
+	if debug.gcshrinkstackoff = shrinkingOff; allglen < fewGoroutines {
 		startingStackSize, debug.gcshrinkstackoff = max(startingStackSize, largeStack), 1
 	}
 }
