@@ -205,6 +205,24 @@ func TestPeerThatNamesNoFurtherClientsHasNotAnswered(t *testing.T) {
 	})
 }
 
+func TestSnapshotOfAPeerThatLoadsMeanwhileIsIncomplete(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, names...)
+		time.Sleep(6 * time.Second)
+		instance := owned("a:1", 1)
+		c.register("a:1", instance)
+		peer := c.nodes["a:1"]
+		rpc.Handle(peer.server, func(_ context.Context, request *DistroDataRequest) (DistroDataResponse, error) {
+			page, first := peer.distro.page(request), request.After == ""
+			page.Result, page.More, page.Loaded = rpc.OK(), first, !first
+			return page, nil
+		})
+		sent := c.nodes["b:2"].distro.loadFrom(t.Context(), "a:1")
+		require.NoError(t, sent.err)
+		require.False(t, sent.complete)
+	})
+}
+
 func TestDeadPeerHoldsUpNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, names...)
