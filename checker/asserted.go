@@ -58,9 +58,12 @@ func asserts(in Input) bool {
 }
 
 // assertedByDefault returns what is expected of Asserted if the scenario does not say. A run that provokes a known bug
-// of a released server expects nothing, because the server may notice that bug itself.
+// of a released server or of muster's node expects nothing, because the program may notice that bug itself.
 func assertedByDefault(in Input, expected map[Property]Outcome) Outcome {
-	if in.Run.Options[optionServer] != "" && slices.Contains(slices.Collect(maps.Values(expected)), Violated) {
+	options := in.Run.Options
+	system, _ := systemOf(in.Run)
+	own := system == ownNode && options[run.OptionNode]+options[run.OptionSystem]+options[run.OptionTest] == ""
+	if (own || options[optionServer] != "") && slices.Contains(slices.Collect(maps.Values(expected)), Violated) {
 		return ""
 	}
 	return Holds

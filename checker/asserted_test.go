@@ -89,6 +89,8 @@ func TestAssertedIsJudgedWithoutBeingAsked(t *testing.T) {
 	require.Equal(t, Holds, judge(asserting(), Holds)[0].Outcome)
 	s := asserting().fails(5, "lost commits")
 	require.False(t, judge(s, Holds)[0].AsExpected())
+	require.True(t, judge(s, Violated)[0].AsExpected(), "muster's node is meant to show a defect")
+	s.in.Run.Options = map[string]string{run.OptionNode: "./mine"}
 	require.False(t, judge(s, Violated)[0].AsExpected())
 
 	s.in.Run.Options = map[string]string{optionServer: "nats-server v2.12.3"}

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/api"
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
 	"muster/model"
+	"muster/model/api"
 	"muster/model/run"
 )
 

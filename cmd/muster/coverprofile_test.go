@@ -17,13 +17,18 @@ func TestExploreReportsCoverage(t *testing.T) {
 	explore := func(flags ...string) (int, string, string) {
 		return invoke(t, append([]string{"explore", "--runs", "1", "--jobs", "1", "--out", out}, flags...)...)
 	}
-	code, table, stderr := explore()
+	code, brief, stderr := explore()
+	require.Zero(t, code, stderr)
+	require.Regexp(t, `code +[1-9]\d % of the blocks ran`, brief)
+	require.NotContains(t, brief, "blocks of code")
+	require.Regexp(t, `never reached: Reachable ".*" at muster/nodes/`, brief)
+	code, table, stderr := explore("--reached")
 	require.Zero(t, code, stderr)
 	require.Regexp(t, `(?m)^  all +[1-9]\d+ +[1-9]\d+ +[1-9]\d+ +\d+%$`, table)
 
 	// The search is over, so the rest comes from its corpus.
 	profile := filepath.Join(out, "cover.out")
-	code, resumed, stderr := explore("--coverprofile", profile)
+	code, resumed, stderr := explore("--reached", "--coverprofile", profile)
 	require.Zero(t, code, stderr)
 	require.Equal(t, table, resumed)
 	content, err := os.ReadFile(profile)

@@ -38,6 +38,7 @@ func TestExploreFindsADefect(t *testing.T) {
 	require.Contains(t, stdout, "linearizable is violated")
 	require.NotContains(t, stdout, "muster's own node")
 	folder := foundIn(t, stdout)
+	require.True(t, strings.HasSuffix(stdout, "muster shrink "+folder+"\n"), stdout)
 	junit, err := os.ReadFile(filepath.Join(filepath.Dir(folder), simulate.JUnitFile))
 	require.NoError(t, err)
 	require.Contains(t, string(junit), "operations have no valid order")

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/internal/base/api"
 	"muster/model"
+	"muster/model/api"
 	"muster/nodes/client"
 	"muster/nodes/client/connected"
 )

@@ -3,8 +3,8 @@ package main
 import (
 	"math/rand/v2"
 
-	"muster/internal/base/api"
 	"muster/model"
+	"muster/model/api"
 )
 
 // clusters are the clusters that instances are randomly assigned to. One name is a prefix of another, to expose sloppy

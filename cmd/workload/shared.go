@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/base/api"
 	"muster/model"
+	"muster/model/api"
 )
 
 // shared holds the services that providers, consumers and operators have in common, and the schedule of their changes.

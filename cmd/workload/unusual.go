@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/api"
 	"muster/model"
+	"muster/model/api"
 )
 
 // This file holds what providers do with the Omissions, Extremes and Lapses of a model.Variety.

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"sync"
 
-	"muster/internal/base/api"
+	"muster/model/api"
 )
 
 // wording holds the functions by which a client varies its requests without changing their meaning; see

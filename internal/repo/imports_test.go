@@ -80,7 +80,7 @@ var only = map[string][]string{
 	},
 	// The programs that also run as guests must not know that they are simulated.
 	"cmd/registry":       {"model", "nodes"},
-	"cmd/workload":       {"model", "nodes", "registries", "internal/base/api"},
+	"cmd/workload":       {"model", "nodes", "registries"},
 	"conformance/player": {"model", "nodes"},
 	"findings/clients":   {"model"},
 }

@@ -29,6 +29,8 @@ type Explanation struct {
 	Reduced string `json:"reduced,omitempty"`
 	// Nodes compares the size of the reduced run's cluster with the original's. It is zero for a Go test.
 	Nodes Share `json:"nodes,omitzero"`
+	// Settings are those that the reduced run has in place of the defaults, as NAME=VALUE or NODE/NAME=VALUE.
+	Settings []string `json:"settings,omitempty"`
 	// Losses say what the reduced run's crashes did to files before the failure showed.
 	Losses []string `json:"losses,omitempty"`
 	// Shown is when the failure showed, and Symptom how.

@@ -140,6 +140,9 @@ func (e Explanation) String() string {
 		row("Run", "The following times and machines are those of "+e.Reduced+e.NodesText()+".")
 	}
 	row("Faults", e.FaultsText())
+	for _, setting := range e.Settings {
+		row("Settings", setting)
+	}
 	for _, loss := range e.Losses {
 		row("Disk", loss)
 	}

@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -88,6 +90,9 @@ func (r Request) Run(ctx context.Context) error {
 	}
 	result.Change, result.Doubts = change, append(doubts, result.Doubts...)
 	job := scenarios.Job{Scenario: cases.Scenario(result.Case), Seed: before.Seed, Folder: r.Reduced}
+	for _, name := range slices.Sorted(maps.Keys(job.Scenario.Cluster.Settings)) {
+		result.Settings = append(result.Settings, name+"="+job.Scenario.Cluster.Settings[name])
+	}
 	reduced := simulate.RunAndSave(ctx, failure.System, job)
 	if reduced.Err != nil {
 		return reduced.Err

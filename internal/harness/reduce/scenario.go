@@ -44,8 +44,8 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 	// The steps that make later runs cheaper come early. The load is reduced late, because under a high load a failure
 	// survives other changes.
 	return s.Reduce(ctx, nil, []func(){
-		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, func() { restoreDefaults(s) },
-		step(withUsualSnapshots), roundTimes, s.RemoveFaults, removePauses,
+		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, step(withoutSettings),
+		roundTimes, s.RemoveFaults, removePauses, func() { restoreDefaults(s) }, step(withUsualSnapshots),
 		step(withFewerDefects), s.RemoveTargets, step(withFewerNodes), s.ShortenWaits, step(withFewerClients),
 		step(withOneClientForLonger), step(withFewerOperations), s.WeakenFaults, step(withPlainRoles),
 		step(withoutDetails),

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/base/api"
+	"muster/model/api"
 )
 
 // Cluster holds the settings that determine the sequences for simulated nodes.

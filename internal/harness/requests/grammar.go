@@ -17,7 +17,7 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/base/api"
+	"muster/model/api"
 )
 
 // Sequence is a list of steps as the recordings of package golden have them, without answers. In its names, ${run}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/base/api"
+	"muster/model/api"
 )
 
 func TestSameSeedSameSequences(t *testing.T) {

@@ -58,6 +58,8 @@ var mistakes = []struct{ text, says string }{
 	{valid + "arguments: ['{{range 9999999}}long{{end}}']", "longer than 1 MiB"},
 	{valid + "ranges: [{setting: tick, min: 1, max: 2}]", `no template reads the setting "tick"`},
 	{ticking + "ranges: [{setting: tick, min: 3, max: 2}]", "got 3 and 2"},
+	{ticking + "ranges: [{min: 1, max: 2}]", "must name its setting"},
+	{ticking + "ranges: [{setting: tikc, min: 1, max: 2}]", "did you mean tick?"},
 	{ticking + "ranges: [{setting: tick}]", "must have values, or a min"},
 	{ticking + "ranges: [{setting: tick, min: 1, values: [a]}]", "either values"},
 	{ticking + "ranges: [{setting: tick, values: [a]}, {setting: tick, values: [b]}]", "has a range already"},
@@ -125,6 +127,9 @@ func TestRanges(t *testing.T) {
 	want := registries.Range{Setting: "tick", Min: 10, Max: 900, Unit: "ms", Common: true}
 	require.Equal(t, []registries.Range{want}, f.Facts().Ranges)
 	require.NotEqual(t, f.PromisesHash(), f.SearchHash())
+	_, err = read(t, valid+`arguments: ['{{if eq (.Setting "mode" "a") "b"}}{{.Setting "x" 1}}{{end}}']
+ranges: [{setting: x, min: 1, max: 5}, {setting: mode, values: [a, b]}]`, false)
+	require.NoError(t, err, "x is read only in mode b")
 	f.Ranges = nil
 	require.Equal(t, f.PromisesHash(), f.SearchHash())
 }

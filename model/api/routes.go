@@ -1,6 +1,7 @@
 // Package api describes the API of Nacos's naming service: its routes, their optional parameters with their defaults,
-// and its limits. Package requests generates sequences from it for comparisons, and the workload varies its requests by
-// it for the checkers.
+// and its limits. muster diff generates sequences of requests from it, and the workload varies its requests by it.
+//
+// It is not internal, because the workload is also built within the modules of users' adapters.
 package api
 
 import (
