@@ -30,8 +30,8 @@ func describeSettings(settings map[string]string) []Sentence {
 	}
 	text := fmt.Sprintf("The nodes ran with %s.", words.ListOf(named))
 	if len(named) > maxSettings {
-		text = fmt.Sprintf("The nodes ran with %d settings in place of the defaults; muster shrink keeps those that "+
-			"matter.", len(named))
+		text = fmt.Sprintf("The nodes ran with %d settings in place of the defaults; `muster shrink` keeps those "+
+			"that matter.", len(named))
 	}
 	return []Sentence{about(AboutSettings, 0, plain(text, "the scenario has them in cluster.settings"))}
 }
