@@ -28,8 +28,12 @@ func TestAuditNoticesDamage(t *testing.T) {
 			r.Connect(Connection{ID: "c"})
 			require.NoError(t, r.PublishConnected("c", key, Published{IP: "10.0.0.9", Port: 80, Cluster: "DEFAULT"}))
 			require.NoError(t, r.Subscribe("c", Subscription{Service: key}))
+			r.mu.Lock()
 			require.Empty(t, wrong(r), "while a push is scheduled")
+			r.mu.Unlock()
 			time.Sleep(5 * time.Second)
+			r.mu.Lock()
+			defer r.mu.Unlock()
 			r.services[key].pushed = r.services[key].view.Hosts // only a build with assertions records it
 			require.Empty(t, wrong(r))
 			require.Equal(t, r.kept, r.size())
