@@ -157,7 +157,7 @@ func (f *failures) add(o *model.Operation) {
 	if len(all) == 0 {
 		return
 	}
-	if rightlyRefused(o) {
+	if f.rightlyRefused(o) {
 		f.coverage.count(false)
 		return
 	}
@@ -188,10 +188,11 @@ func (f *failures) add(o *model.Operation) {
 	}
 }
 
-// rightlyRefused reports whether a node has refused a registration whose metadata are longer than the API allows.
-func rightlyRefused(o *model.Operation) bool {
-	return o.Completed.Phase == model.Fail && o.Invoked.Call == model.Register && o.Invoked.Instance != nil &&
-		api.MetadataLength(o.Invoked.Instance.Metadata) > api.MaxMetadata
+// rightlyRefused reports whether a node has refused a registration that the load made invalid on purpose, with metadata
+// that are longer than the API allows.
+func (f *failures) rightlyRefused(o *model.Operation) bool {
+	return f.load.Variety.Extremes && o.Completed.Status/100 == 4 && o.Invoked.Call == model.Register &&
+		o.Invoked.Instance != nil && api.MetadataLength(o.Invoked.Instance.Metadata) > api.MaxMetadata
 }
 
 // streak is the calls that need the leader and have failed in a row at one node, although it owed them.

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -20,14 +21,22 @@ func (s *sketch) failsEach(node string, call model.Call, from, to float64) *sket
 
 func TestAvailable(t *testing.T) {
 	healed := func() *sketch { return persistentSketch().fault("isolate", 10, 40).allObserve(0, 100) }
-	refuses := func(length int) *sketch {
+	refuses := func(length, status int, extremes bool) *sketch {
 		s, long := healed(), with(instance(1, "1"), describedAs("k", strings.Repeat("v", length-1)))
-		return s.writes("c1", model.Register, long, 70, 70.1, model.Fail).
-			writes("c1", model.Register, long, 80, 80.1, model.Fail)
+		s.in.Run.Details = fmt.Appendf(nil, `{"load": {"variety": {"extremes": %t}}}`, extremes)
+		for _, t := range []float64{70, 80} {
+			s.does("c1", model.Register, "n1", t, t+0.1, model.Fail, func(invoked, completed *model.Record) {
+				invoked.Instance, completed.Status = &long, status
+			})
+		}
+		return s
 	}
+	const outage = "no register request succeeded"
 	checkExamples(t, Available, []example{
-		{"metadata that are too long may be refused", refuses(1025), Holds, ""},
-		{"the longest metadata may not", refuses(1024), Violated, "no register request succeeded"},
+		{"metadata that are too long may be refused", refuses(1025, 400, true), Holds, ""},
+		{"the longest metadata may not", refuses(1024, 400, true), Violated, outage},
+		{"an error of the server is no refusal", refuses(1025, 500, true), Violated, outage},
+		{"other loads mean every request", refuses(1025, 400, false), Violated, outage},
 		{"it recovers in time", healed().failsEach("n2", model.Register, 10, 63), Holds, "all 3 nodes"},
 		{"writes never recover", healed().failsEach("n2", model.Register, 10, 70), Violated,
 			"no register request succeeded at n2 from 60.000 s to 65.100 s: no leader is known"},
