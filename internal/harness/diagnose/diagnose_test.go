@@ -28,7 +28,11 @@ func caseOf(plan ...scenarios.Step) scenarioCase {
 
 // timeout is a subject whose answers are known: it fails with every seed once a cut has lasted 2 s, and shows that at
 // 9 s. Forks alone would find it certain from the start.
-type timeout struct{ always, never bool }
+type timeout struct {
+	always, never bool
+	// flaky makes every third seed pass.
+	flaky bool
+}
 
 func (timeout) code() *Code {
 	return &Code{Paths: [][]int{{0}, {1}, {2, 3, 6}, {4, 5}}, Sites: []Site{
@@ -47,7 +51,7 @@ func (timeout) Shrink(context.Context, func(Run) bool) (scenarioCase, error) {
 		scenarios.At(3*second, scenarios.Isolate("node:1")), scenarios.At(8*second, scenarios.Heal())), nil
 }
 
-func (s timeout) Run(_ context.Context, c scenarioCase, _ time.Duration, _ uint64) (Run, error) {
+func (s timeout) Run(_ context.Context, c scenarioCase, _ time.Duration, seed uint64) (Run, error) {
 	r, fails := Run{Outcome: Passes, Lasted: c.End(), Steps: []Step{{0, "n1", 0}}}, s.always
 	r.Faults = []run.Injection{
 		{Kind: run.KindRestart, Losses: "on n1, /log vanished"},
@@ -60,7 +64,7 @@ func (s timeout) Run(_ context.Context, c scenarioCase, _ time.Duration, _ uint6
 		}
 		fails = fails || f.Kind == run.KindHeal && f.At-cut >= 2*second
 	}
-	if fails && !s.never {
+	if fails && !s.never && (!s.flaky || seed%3 != 0) {
 		r.Outcome, r.Symptom.T = Fails, 9*second
 		r.Steps = append(r.Steps, Step{cut + 2*second, "n1", 2}, Step{10 * second, "n1", 3})
 	}
@@ -71,7 +75,9 @@ func (timeout) Controls(scenarioCase) []Control[cases.Setup] { return nil }
 
 func (s timeout) Checks(reduced scenarioCase) []Check {
 	check := func(name string, c scenarioCase) Check {
-		return Check{Case: name, Run: func(ctx context.Context, _ uint64) (Run, error) { return s.Run(ctx, c, 0, 0) }}
+		return Check{Case: name, Run: func(ctx context.Context, seed uint64) (Run, error) {
+			return s.Run(ctx, c, 0, seed)
+		}}
 	}
 	return []Check{check("calm", caseOf()), check("cut", reduced)}
 }
@@ -109,7 +115,8 @@ func TestExplain(t *testing.T) {
 func TestJobsChangeNothing(t *testing.T) {
 	var results []Result[cases.Setup]
 	for _, jobs := range []int{1, 5} {
-		r, err := Explain(t.Context(), timeout{}, Options{Code: timeout{}.code(), Budget: time.Hour, Jobs: jobs})
+		s := timeout{flaky: true}
+		r, err := Explain(t.Context(), s, Options{Code: s.code(), Budget: time.Hour, Jobs: jobs})
 		require.NoError(t, err)
 		r.CPU = 0
 		results = append(results, r)
