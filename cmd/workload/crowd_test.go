@@ -141,3 +141,16 @@ func TestEachClientIsInOnePart(t *testing.T) {
 }
 
 func (w *worker) called() string { return w.name }
+
+func TestTheInstancesOfAConnectionShareItsNamespace(t *testing.T) {
+	load := crowd()
+	load.EphemeralClients, load.InstancesPerClient, load.EphemeralServices, load.Variety.Scopes = 2, 4, 4, true
+	onBothProtocols(t, load, func(t *testing.T, s *stage, load model.Load) {
+		services := map[model.Service]bool{}
+		for _, o := range s.run(t, load, 7, 10*time.Second).Operations() {
+			require.Equal(t, model.OK, o.Completed.Phase, "%+v", o.Completed)
+			services[o.Invoked.Service] = true
+		}
+		require.Len(t, services, 4)
+	})
+}

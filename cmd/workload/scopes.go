@@ -2,6 +2,7 @@ package main
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"muster/model"
 	"muster/model/api"
@@ -32,11 +33,20 @@ func (p process) scopes() [4]model.Service {
 
 // services returns the services of the ephemeral or the persistent clients. With scopes, up to four share a name.
 func (p process) services(kind string, count int) []model.Service {
+	all := p.scopes()
+	scopes := all[:]
+	if kind == "ephemeral" && p.load.InstancesPerClient > 1 &&
+		(p.load.Protocol == model.GRPC || p.load.Variety.GRPCShare > 0) {
+		// A client's instances share its connection, and a connection belongs to one namespace.
+		own := all[0].Namespace
+		scopes = slices.DeleteFunc(scopes, func(s model.Service) bool { return s.Namespace != own })
+	}
 	services := make([]model.Service, count)
 	for i := range services {
 		services[i] = p.service(kind, i)
 		if p.load.Variety.Scopes {
-			services[i] = p.inScope(p.service(kind, i/4), i%4)
+			services[i] = scopes[i%len(scopes)]
+			services[i].Name = p.service(kind, i/len(scopes)).Name
 		}
 	}
 	return services
