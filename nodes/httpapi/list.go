@@ -24,15 +24,21 @@ func (s *Server) list(r *request) (answer, *failure) {
 		return nil, failed
 	}
 	pushed := s.subscribe(r, service, from, at, want.Clusters)
+	// Clients keep the list with the latest stamp. One taken after the view could be later than that of a newer push.
+	stamp := s.options.Registry.Timestamp()
 	view, failed := s.view(r, service)
 	if failed != nil {
 		return nil, failed
 	}
 	if s.nacos1() {
-		return s.listNacos1(r, view, want, pushed)
+		return s.listNacos1(r, view, push.Dom{Selection: want, Stamp: stamp}, pushed)
+	}
+	grouped := service.GroupedName()
+	info := push.ServiceInfo{
+		Name: &grouped, Group: &service.Group, Clusters: &want.Clusters, HealthyOnly: want.HealthyOnly, Stamp: stamp,
 	}
 	list := lists.Get().(*pooledJSON)
-	list.text = s.appendList(list.text[:0], service, view, want)
+	list.text = info.Append(list.text[:0], s.options.Registry, view)
 	return list, nil
 }
 
@@ -41,15 +47,6 @@ type pooledJSON struct{ text []byte }
 
 // lists pools the JSON buffers: a list of 100 instances is 35 kB, and there may be thousands a second.
 var lists = sync.Pool{New: func() any { return new(pooledJSON) }}
-
-// appendList appends the selected instances of a view as JSON.
-func (s *Server) appendList(b []byte, service model.Service, view *registry.View, want registry.Selection) []byte {
-	grouped := service.GroupedName()
-	info := push.ServiceInfo{
-		Name: &grouped, Group: &service.Group, Clusters: &want.Clusters, HealthyOnly: want.HealthyOnly,
-	}
-	return info.Append(b, s.options.Registry, view)
-}
 
 // equalsTrue implements Java's Boolean.parseBoolean.
 func equalsTrue(text string) bool { return len(text) == 4 && nacosBool(text) }

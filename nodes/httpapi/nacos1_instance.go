@@ -153,19 +153,17 @@ func (s *Server) patchNacos1(r *request) (answer, *failure) {
 	return ok, s.publishNacos1(r, service, i, host.Ephemeral)
 }
 
-// listNacos1 formats the answer of GET /instance/list.
-func (s *Server) listNacos1(r *request, view *registry.View, want registry.Selection, pushed bool) (answer, *failure) {
+// listNacos1 formats the answer of GET /instance/list. dom has its selection and stamp.
+func (s *Server) listNacos1(r *request, view *registry.View, dom push.Dom, pushed bool) (answer, *failure) {
 	selected := func(h *registry.Host) bool {
-		return want.Clusters == "" || slices.Contains(strings.Split(want.Clusters, ","), h.Cluster)
+		return dom.Clusters == "" || slices.Contains(strings.Split(dom.Clusters, ","), h.Cluster)
 	}
 	if equalsTrue(r.optional("isCheck", "false")) && slices.ContainsFunc(view.Hosts, selected) {
 		return rawJSON(`{}`), nil
 	}
 	switches := s.options.Registry.Switches()
-	dom := push.Dom{
-		Selection: want, Env: r.optional("env", ""), Grouped: push.KnowsGroups(r.agent()),
-		CacheMillis: switches.DefaultCacheMillis,
-	}
+	dom.Env, dom.Grouped = r.optional("env", ""), push.KnowsGroups(r.agent())
+	dom.CacheMillis = switches.DefaultCacheMillis
 	if pushed {
 		dom.CacheMillis = switches.DefaultPushCacheMillis
 	}

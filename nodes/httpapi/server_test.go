@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -173,6 +175,23 @@ func TestReadModes(t *testing.T) {
 	status, body = n.ask(t, "GET", instancePath+"/list", "serviceName=s", "read=quick")
 	require.Equal(t, 400, status)
 	require.Contains(t, body, "must be local or linearizable")
+}
+
+// A push that overtakes a delayed list must have the later stamp, because clients keep the list that has it.
+func TestAListIsStampedBeforeItIsRead(t *testing.T) {
+	var overtaking int64
+	n := newNode(t, func(o *Options) {
+		o.Barrier = func(context.Context) error {
+			time.Sleep(2 * time.Millisecond)
+			overtaking = o.Registry.Timestamp()
+			return nil
+		}
+	})
+	_, body := n.ask(t, "GET", instancePath+"/list", "serviceName=s", "read=linearizable")
+	var list struct{ LastRefTime int64 }
+	require.NoError(t, json.Unmarshal([]byte(body), &list))
+	require.Positive(t, list.LastRefTime)
+	require.Less(t, list.LastRefTime, overtaking)
 }
 
 func TestRaftFailuresAreErrors(t *testing.T) {

@@ -20,6 +20,8 @@ type Dom struct {
 	Grouped bool
 	// CacheMillis is how long the client may cache the list.
 	CacheMillis int64
+	// Stamp is as in ServiceInfo.
+	Stamp int64
 }
 
 // JSON encodes a view. Like ServiceInfo.Append, it avoids reflection.
@@ -50,7 +52,7 @@ func (d Dom) JSON(state *registry.Registry, view *registry.View) json.RawMessage
 	b = jackson.AppendText(append(b, `],"dom":`...), shown)
 	b = jackson.AppendText(append(b, `,"name":`...), grouped)
 	b = strconv.AppendInt(append(b, `,"cacheMillis":`...), d.CacheMillis, 10)
-	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), state.Timestamp(), 10)
+	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), stampOrNow(d.Stamp, state), 10)
 	b = append(append(b, `,"checksum":"`...), Checksum(view, metadata)...)
 	b = jackson.AppendText(append(b, `","useSpecifiedURL":false,"clusters":`...), d.Clusters)
 	b = jackson.AppendText(append(b, `,"env":`...), d.Env)

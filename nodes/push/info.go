@@ -18,6 +18,8 @@ type ServiceInfo struct {
 	Clusters *string
 	// HealthyOnly leaves unhealthy instances out.
 	HealthyOnly bool
+	// Stamp is the list's lastRefTime. Zero means the time of encoding.
+	Stamp int64
 }
 
 // JSON encodes a view.
@@ -44,10 +46,17 @@ func (s ServiceInfo) Append(b []byte, state *registry.Registry, view *registry.V
 	} else {
 		b = AppendHosts(b, view.Service, hosts)
 	}
-	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), state.Timestamp(), 10)
+	b = strconv.AppendInt(append(b, `,"lastRefTime":`...), stampOrNow(s.Stamp, state), 10)
 	b = append(b, `,"checksum":"","allIPs":false,"reachProtectionThreshold":`...)
 	b = strconv.AppendBool(b, protected)
 	return append(b, `,"valid":true}`...)
+}
+
+func stampOrNow(stamp int64, state *registry.Registry) int64 {
+	if stamp == 0 {
+		return state.Timestamp()
+	}
+	return stamp
 }
 
 // Attached returns an rpc.Attached that encodes the view when its message is encoded.
