@@ -41,7 +41,9 @@ func available(_ context.Context, in Input) Verdict {
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
-		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) }) {
+		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
+			return cripples(s, exit) || restartsTooSoon(s, exit, in.Bounds.Sync)
+		}) {
 			continue
 		}
 		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
@@ -96,6 +98,12 @@ func cripples(s run.Injection, exit run.Exit) bool {
 	fault := s.Kind.Fault()
 	return s.Skipped == "" && fault.Fells && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
 		(fault.Stays || fault.Stops || s.Until == 0)
+}
+
+// restartsTooSoon reports whether a step is a restart that came while a node was still on its way to an exit.
+func restartsTooSoon(s run.Injection, exit run.Exit, within time.Duration) bool {
+	return s.Kind == run.KindRestart && s.At <= exit.At && exit.At < s.At+within &&
+		!slices.Contains(s.Machines, exit.Machine)
 }
 
 // series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs

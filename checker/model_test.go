@@ -249,7 +249,15 @@ func TestANodeThatExitsOwesAnswersUnlessItsDiskIsLost(t *testing.T) {
 		s.in.Plan.Exits = []run.Exit{{At: at(11), Machine: "n3"}}
 		return s
 	}
+	restartAt := func(seconds float64) *sketch {
+		s := exits(run.KindDiskErrors, 10.9)
+		s.in.Plan.Strikes = append(s.in.Plan.Strikes,
+			run.Injection{At: at(seconds), Kind: run.KindRestart, Skipped: "no node has a fault"})
+		return s
+	}
 	checkExamples(t, Available, []example{
+		{"its restart came just too soon", restartAt(10.9), Holds, ""},
+		{"a restart came long before", restartAt(2), Violated, "at n3"},
 		{"its disk failed for a moment", exits(run.KindDiskErrors, 12), Violated, "at n3"},
 		{"its disk keeps failing", exits(run.KindDiskErrors, 0), Holds, ""},
 		{"its data is damaged", exits(run.KindBitRot, 10), Holds, ""},

@@ -281,7 +281,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
-			e.recorder.injected(injection)
+			e.recorder.injected(injection, record.At+e.scenario.Bounds.OrDefaults().Sync)
 			interruption = e.awaitRestarts(ctx, &record, injection.Undone)
 			e.undo(&record, injection)
 			e.flap(record.At, injection)

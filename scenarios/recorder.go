@@ -208,10 +208,11 @@ func (r *Recorder) resolve(number int, fault Fault) (injection Injection, text s
 	return r.roster.resolve(number, fault)
 }
 
-// injected calls roster.injected under the mutex.
-func (r *Recorder) injected(injection Injection) {
+// injected calls roster.repairs and roster.injected under the mutex.
+func (r *Recorder) injected(injection Injection, handledBy time.Duration) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	r.roster.repairs(injection, handledBy)
 	r.roster.injected(injection)
 }
 
