@@ -52,10 +52,12 @@ func writeIndex(ctx context.Context, out, template string, shown any, pictures [
 // indexPage is what the template index.html shows.
 type indexPage struct {
 	Headline, Mood string
-	Omitted        []string
-	Studies        []shownStudy
-	Matrix         matrix
-	Failures       []shownFailure
+	// Report is the link to the report of the only run, or "".
+	Report   string
+	Omitted  []string
+	Studies  []shownStudy
+	Matrix   matrix
+	Failures []shownFailure
 	// Columns name the figures of the overview.
 	Columns   []string
 	Scenarios []indexScenario
@@ -139,7 +141,11 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	p.Matrix = newMatrix(rows)
 	linkOf := func(r Result) string { return links[r.Folder] }
 	p.Studies, p.Failures = showStudies(results, linkOf), showFailures(failures.List(), linkOf)
-	p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
+	if len(results) > 1 {
+		p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
+	} else if len(results) == 1 {
+		p.Report = links[results[0].Folder]
+	}
 	return p, nil
 }
 

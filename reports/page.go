@@ -18,15 +18,16 @@ var templateFiles embed.FS
 
 // pages holds the templates of all pages.
 var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
-	"moment":  words.Seconds,
-	"seconds": seconds,
-	"plural":  words.Plural,
-	"symbol":  symbol,
-	"mood":    runMood,
-	"inline":  func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
-	"place":   place,
-	"style":   stylesheet,
-	"script":  script,
+	"moment":   words.Seconds,
+	"seconds":  seconds,
+	"plural":   words.Plural,
+	"symbol":   symbol,
+	"mood":     runMood,
+	"inline":   func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
+	"unmarked": func(p *plots.Picture) shownPicture { return shownPicture{Picture: *p} },
+	"place":    place,
+	"style":    stylesheet,
+	"script":   script,
 
 	"timelineStyle":  timeline.Style,
 	"timelineScript": timeline.Script,

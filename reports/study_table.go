@@ -73,6 +73,8 @@ func (s study) table(colour bool) string {
 		wrapped(noteOn(zero, alwaysZero))
 }
 
+const symbolsLegend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
+
 // valueWidth limits the columns of the varied fields.
 const valueWidth = 22
 

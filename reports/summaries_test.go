@@ -38,37 +38,34 @@ func asExpected(seed uint64) fixture {
 	return f
 }
 
-// A table of runs that are judged by everything that a registry promises is the widest. No run is judged by what stores
-// of keys promise, too.
-func TestTheWidestTableFitsATerminal(t *testing.T) {
-	f := newFixture(1000)
-	f.scenario = "connections-rolling-restarts"
-	f.verdicts = nil
-	ofStores := []checker.Property{
-		checker.Stored, checker.KeysLinearizable, checker.Fresh, checker.Watched, checker.Leased, checker.Alike,
-		checker.Running,
-	}
-	for _, property := range checker.Properties {
-		if !slices.Contains(ofStores, property) {
-			f.verdicts = append(f.verdicts, checker.Verdict{Property: property, Outcome: checker.Holds})
+func TestTheWidestTablesFitATerminal(t *testing.T) {
+	for _, outcome := range []checker.Outcome{checker.Holds, checker.Violated, checker.Undecided} {
+		f := newFixture(999999)
+		f.scenario, f.verdicts = "connections-rolling-restarts", nil
+		for _, property := range checker.Properties {
+			f.verdicts = append(f.verdicts, checker.Verdict{Property: property, Outcome: outcome})
+		}
+		results := resultsOf(t, f, asExpected(1))
+		shown := tabulateVerdicts(groups(results), results, false) + listVerdicts(f.scenario, results[0], false)
+		for line := range strings.SplitSeq(shown, "\n") {
+			require.LessOrEqual(t, utf8.RuneCountInString(line), tableWidth, line)
 		}
 	}
-	f.change = func(r *run.Run) { r.Lasted, r.Cost.CPU = 300*time.Second, time.Second }
-	var text strings.Builder
-	require.NoError(t, Table(&text, resultsOf(t, f), false))
-	for _, line := range strings.Split(text.String(), "\n")[:3] {
-		require.LessOrEqual(t, utf8.RuneCountInString(line), 120, line)
-		require.Greater(t, utf8.RuneCountInString(line), 110, line)
-	}
-	require.Regexp(t, `hidden because they hold in all runs that judge them: .*one-leader,\nreleased, unblocked, asserted, exercised\n`,
-		text.String())
+}
 
-	f.verdicts[len(f.verdicts)-1].Outcome = checker.Undecided
-	text.Reset()
-	require.NoError(t, Table(&text, resultsOf(t, f), false))
-	head, _, _ := strings.Cut(text.String(), "\n")
-	require.Contains(t, head, "exerc", "a property that does not hold keeps its column")
-	require.LessOrEqual(t, utf8.RuneCountInString(head), 120)
+func TestOneRunIsListedWithWhatItsPropertiesMean(t *testing.T) {
+	var text strings.Builder
+	require.NoError(t, Table(&text, resultsOf(t, newFixture(7)), false))
+	first, _, _ := strings.Cut(text.String(), "leader-isolated seed 7: ")
+	require.Equal(t, `leader-isolated seed 7, 60 s
+  linearizable              ✓ holds                    Persistent writes and linearizable reads fit one order.
+  local-reads-linearizable  ✗ violated, as expected    Persistent writes and local reads fit one order.
+  durable                   ✓ holds                    No acknowledged persistent write is lost.
+  converged                 ✗ violated                 Connected nodes come to list the same ephemeral instances.
+  no-loss                   ? undecided                A live client's ephemeral instance stays listed and healthy.
+  expiry                    ? undecided, not required  A silent instance expires neither too early nor too late.
+live instances missing: 98 at n3 for 57 s
+`, first)
 }
 
 func TestTable(t *testing.T) {
@@ -81,14 +78,17 @@ func TestTable(t *testing.T) {
 			require.LessOrEqualf(t, utf8.RuneCountInString(strings.TrimRight(line, "\n")), 120, "%s", line)
 		}
 	}
-	lines := strings.Split(text.String(), "\n")
-	require.Equal(t, []string{"scenario", "seed", "linear", "local", "durab", "conv", "no-loss", "exp", "lasted",
-		"missing"}, strings.Fields(lines[0]))
-	require.Equal(t, []string{"calm", "7", "✓", "✗", "✓", "–", "–", "–", "60", "s", "n3", "98,", "57", "s"},
-		strings.Fields(lines[2]))
-	require.Equal(t, []string{"leader-isolated", "7", "✓", "✗", "✓", "✗!", "?!", "?", "60", "s", "n3", "98,", "57",
-		"s"}, strings.Fields(lines[3]))
-	require.Equal(t, "12", strings.Fields(lines[4])[0])
+	require.Contains(t, text.String(), `
+calm                7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at n3 for 57 s
+                               ✓ 2 hold
+leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at n3 for 57 s
+                               ✗ converged: violated
+                               ? no-loss: undecided
+                               ? expiry: undecided, not required
+                               ✓ 2 hold
+                   12    60 s  ✗ local-reads`)
+	require.Contains(t, text.String(), "\nconverged: "+meanings[checker.Converged]+"\n")
+	require.Contains(t, text.String(), "\nproperties that hold wherever they were judged: linearizable, durable\n")
 	require.Contains(t, text.String(),
 		"leader-isolated seed 7: converged is VIOLATED, expected holds: n3 lacked 2 instances until the end.\n")
 	require.Contains(t, text.String(), "leader-isolated seed 12: no-loss is UNDECIDED, expected holds")
@@ -107,9 +107,9 @@ func TestTableBreaksLongNamesBetweenWords(t *testing.T) {
 		"abcdefghijklmnopqrstuvwxyz":   {"abcdefghijklmnopqrstuvwx", "yz"},
 	} {
 		var text strings.Builder
-		require.NoError(t, Table(&text, []Result{{Run: run.Run{Scenario: name}}}, false))
+		require.NoError(t, Table(&text, slices.Repeat([]Result{{Run: run.Run{Scenario: name}}}, 2), false))
 		for i, line := range strings.Split(text.String(), "\n")[2:4] {
-			require.Equal(t, want[i], strings.TrimSpace(line[:len(want[0])+1]), name)
+			require.Equal(t, want[i], strings.TrimSpace(line[:min(len(line), len(want[0])+1)]), name)
 		}
 	}
 }
@@ -227,11 +227,18 @@ func TestIndexOfNothing(t *testing.T) {
 	require.Contains(t, text, "There are no runs here.")
 }
 
-func TestEveryPropertyHasANarrowColumn(t *testing.T) {
+func TestEveryPropertyHasAMeaning(t *testing.T) {
 	for _, property := range checker.Properties {
-		require.NotEmptyf(t, columns[property], "%s", property)
-		require.LessOrEqualf(t, len(columns[property]), 8, "%s", property)
+		require.NotEmpty(t, meanings[property], property)
 	}
+}
+
+func TestIndexOfOneRunLeadsToItsReport(t *testing.T) {
+	out := t.TempDir()
+	require.NoError(t, WriteIndex(t.Context(), out, writeFolders(t, out, newFixture(1))))
+	text, root := parsePage(t, filepath.Join(out, IndexFile))
+	require.Equal(t, "leader-isolated-1/report.html", attribute(byID(t, root, "report"), "href"))
+	require.NotContains(t, text, "Over the seeds")
 }
 
 // overGRPC returns a fixture whose clients speak gRPC.

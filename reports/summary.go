@@ -35,7 +35,7 @@ func (r Result) summary(whole []checker.Sentence) []checker.Sentence {
 	return narrative.Summary(r.wholeStory())
 }
 
-// missing returns the table cell for the longest absence of live instances, as node, count and time: "n1 3, 12 s".
+// missing describes the longest absence of live instances at a node or subscriber: "3 at n1 for 12 s".
 func (r Result) missing() string {
 	switch all := r.Figures.Missing; {
 	case r.Run.Interrupted != "":
@@ -50,7 +50,7 @@ func (r Result) missing() string {
 			worst = all[max(at, 0)]
 			worst.Longest = impact.Value
 		}
-		return fmt.Sprintf("%s %d, %.0f s", worst.Node, worst.Instances, max(1, worst.Longest/1000))
+		return fmt.Sprintf("%d at %s for %.0f s", worst.Instances, worst.Node, max(1, worst.Longest/1000))
 	case r.Figures.Living > 0:
 		return "none"
 	}

@@ -66,7 +66,7 @@ func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	require.Contains(t, page, "(isolate n1): side persistent writes n1 (cut off) 0 of 7 n2, n3 15 of 17")
 	require.Regexp(t, "Clients: .*No call to n3 succeeded from 4", page)
 	require.Regexp(t, `(?s)Summary:\n.*live instances were missing`, terminal.String())
-	require.Contains(t, terminal.String(), "n2 3, 8 s")
+	require.Contains(t, terminal.String(), "live instances missing: 3 at n2 for 8 s")
 	require.LessOrEqual(t, strings.Count(terminal.String(), "\n"), 14, "a passing run takes a few lines")
 }
 
@@ -90,7 +90,7 @@ func TestTablesOfSidesStaySmall(t *testing.T) {
 func TestTableOfAKilledRun(t *testing.T) {
 	killed := Result{Run: run.Run{Scenario: "calm", Interrupted: "not over: it still runs, or was killed"}}
 	var terminal strings.Builder
-	require.NoError(t, Table(&terminal, []Result{killed}, false))
+	require.NoError(t, Table(&terminal, []Result{killed, killed}, false))
 	row := strings.Split(terminal.String(), "\n")[2]
-	require.Equal(t, []string{"calm", "0", "–", "interrupted"}, strings.Fields(row))
+	require.Equal(t, []string{"calm", "0", "–", "none", "interrupted"}, strings.Fields(row))
 }

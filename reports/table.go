@@ -1,11 +1,9 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -19,26 +17,18 @@ import (
 	"muster/model/run"
 )
 
-// columns holds the abbreviated column heading of each property.
-var columns = map[checker.Property]string{
-	checker.Linearizable: "linear", checker.LocalReads: "local", checker.Durable: "durab", checker.Converged: "conv",
-	checker.NoLoss: "no-loss", checker.Kept: "kept", checker.NoGhost: "no-ghost", checker.Expiry: "exp",
-	checker.Probed: "prob", checker.Stored: "stored", checker.KeysLinearizable: "keys", checker.Fresh: "fresh",
-	checker.Watched: "watch", checker.Leased: "lease", checker.Alike: "alike", checker.Running: "runs",
-	checker.Spread: "sprd", checker.OneLeader: "lead", checker.Exercised: "exerc", checker.MonotonicReads: "mono",
-	checker.AsWritten: "as-wr", checker.Scoped: "scope", checker.Services: "svcs", checker.Pushed: "push",
-	checker.Available: "avail", checker.Released: "rel", checker.NoRepeat: "repeat", checker.Unblocked: "unblk",
-	checker.Asserted: "assert",
-}
-
-// Table writes one row per run, in at most 120 columns, followed by a line for each unexpected verdict. The symbols are
-// ✓ holds, ✗ violated, ? undecided and – not judged, with ! for an unexpected outcome. colour adds ANSI colours.
-// What the runs left out is named once for all of them, with the reasons. Control characters in the runs' text are
-// escaped.
+// Table writes the verdicts of runs for a terminal of 120 columns: a list for one run, and a row for each of several.
+// A line for each unexpected verdict follows. colour adds ANSI colours. What the runs left out is named once for all of
+// them, with the reasons. Control characters in the runs' text are escaped.
 func Table(w io.Writer, results []Result, colour bool) error {
 	all := groups(results)
 	heading := takeCommonRegistry(all)
-	rows, omitted := fittingRows(all, results, colour)
+	var verdicts string
+	if len(results) == 1 {
+		verdicts = listVerdicts(all[0].title(), results[0], colour)
+	} else {
+		verdicts = tabulateVerdicts(all, results, colour)
+	}
 	var lines []string
 	broken := map[string]bool{}
 	described := 0
@@ -64,10 +54,6 @@ func Table(w io.Writer, results []Result, colour bool) error {
 		summary += "; " + speed + " simulated seconds per CPU second"
 	}
 	var below strings.Builder
-	if len(omitted) > 0 {
-		note := "hidden because they hold in all runs that judge them: " + strings.Join(omitted, ", ")
-		below.WriteString(wrapped(note))
-	}
 	below.WriteString(objectiveTables(results, colour))
 	for _, defects := range slices.Sorted(maps.Keys(broken)) {
 		fmt.Fprintf(&below, "enabled defects: %s\n", escaped(defects))
@@ -85,7 +71,7 @@ func Table(w io.Writer, results []Result, colour bool) error {
 		fmt.Fprintln(&below, "to look for the cause:",
 			escaped(run.CommandLine("muster", "explain", string(results[at].Folder))))
 	}
-	_, err := fmt.Fprintf(w, "%s%s\n%s%s%s\n", visible.Text(heading), rows, legendOf(results), &below, summary)
+	_, err := fmt.Fprintf(w, "%s%s%s%s\n", visible.Text(heading), verdicts, &below, summary)
 	return err
 }
 
@@ -103,20 +89,6 @@ func takeCommonRegistry(all []group) (line string) {
 	return line
 }
 
-const symbolsLegend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
-
-// legendOf explains the symbols and the last column, unless all properties hold and no instance was missing.
-func legendOf(results []Result) (legend string) {
-	notable := func(v checker.Verdict) bool { return v.Outcome != checker.Holds || !v.AsExpected() }
-	if slices.ContainsFunc(results, func(r Result) bool { return slices.ContainsFunc(r.Verdicts, notable) }) {
-		legend = symbolsLegend
-	}
-	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
-		legend += "missing: the node that omitted live instances for longest, how many, and for how long\n"
-	}
-	return legend
-}
-
 // tableWidth is the width of a terminal, in columns.
 const tableWidth = 120
 
@@ -126,42 +98,6 @@ func wrapped(note string) (lines string) {
 		lines += strings.TrimRight(line, " \n") + "\n"
 	}
 	return lines
-}
-
-// fittingRows renders the table. To fit a terminal, it omits properties that hold in all runs, and returns their names.
-func fittingRows(all []group, results []Result, colour bool) (rows string, omitted []string) {
-	properties := group{results: results}.properties()
-	for at := len(properties) - 1; ; at-- {
-		rows = renderRows(all, properties, colour)
-		for at >= 0 && slices.ContainsFunc(results, func(r Result) bool {
-			v, judged := r.verdict(properties[at])
-			return judged && (v.Outcome != checker.Holds || !v.AsExpected() || v.Objective != nil)
-		}) {
-			at--
-		}
-		if head, _, _ := strings.Cut(rows, "\n"); at < 0 || text.StringWidth(head) <= tableWidth {
-			return rows, omitted
-		}
-		omitted = slices.Insert(omitted, 0, string(properties[at]))
-		properties = slices.Delete(properties, at, at+1)
-	}
-}
-
-func renderRows(all []group, properties []checker.Property, colour bool) string {
-	writer := emptyTable(properties)
-	for _, g := range all {
-		for i, r := range g.results {
-			row := table.Row{"", escaped(r.Seed())}
-			if i == 0 {
-				row[0] = escaped(g.title())
-			}
-			for _, property := range properties {
-				row = append(row, tableCell(r, property, colour))
-			}
-			writer.AppendRow(append(row, lastedOf(r), escaped(r.missing())))
-		}
-	}
-	return writer.Render()
 }
 
 // unexpectedLines returns the lines below the table about a run: one for each verdict that is not the one expected.
@@ -210,65 +146,6 @@ func plainTable() table.Writer {
 	writer.Style().Format.Header = text.FormatDefault
 	writer.Style().Options = table.Options{SeparateHeader: true}
 	return writer
-}
-
-// emptyTable returns a table of runs with only its header.
-func emptyTable(properties []checker.Property) table.Writer {
-	writer := plainTable()
-	writer.Style().Box.PaddingLeft = ""
-	head := table.Row{"scenario", "seed"}
-	aligned := []table.ColumnConfig{
-		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapTitle},
-		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
-	}
-	for _, property := range properties {
-		head = append(head, cmp.Or(columns[property], escaped(property)))
-		aligned = append(aligned, table.ColumnConfig{
-			Number: len(head), Align: text.AlignCenter, AlignHeader: text.AlignCenter,
-		})
-	}
-	head = append(head, "lasted", "missing")
-	for number := len(head) - 1; number <= len(head); number++ {
-		aligned = append(aligned, table.ColumnConfig{
-			Number: number, Align: text.AlignRight, AlignHeader: text.AlignRight,
-		})
-	}
-	writer.AppendHeader(head)
-	writer.SetColumnConfigs(aligned)
-	return writer
-}
-
-// titlePart matches up to the next place where a title may be broken.
-var titlePart = regexp.MustCompile(`[^ /-]*[ /-]?`)
-
-// wrapTitle breaks a title after spaces, hyphens and slashes. Only a part that is wider than a line is broken inside.
-func wrapTitle(title string, width int) string {
-	lines := []string{""}
-	for _, part := range titlePart.FindAllString(title, -1) {
-		if last := lines[len(lines)-1]; last != "" && text.StringWidth(strings.TrimSpace(last+part)) > width {
-			lines = append(lines, "")
-		}
-		lines[len(lines)-1] += part
-	}
-	for i, line := range lines {
-		lines[i] = text.WrapHard(strings.TrimSpace(line), width)
-	}
-	return strings.Join(lines, "\n")
-}
-
-func tableCell(r Result, property checker.Property, colour bool) string {
-	v, ok := r.verdict(property)
-	if !ok {
-		return "–"
-	}
-	cell := symbol(v.Outcome)
-	if !v.AsExpected() {
-		cell += "!"
-	}
-	if v.Objective != nil && v.Objective.Measured != nil {
-		cell += " " + impactCell(*v.Objective.Measured)
-	}
-	return coloured(cell, v, colour)
 }
 
 // symbol returns an outcome's symbol, for terminals and pages.

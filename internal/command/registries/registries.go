@@ -16,6 +16,7 @@ import (
 	"muster/internal/results/exit"
 	"muster/model/run"
 	"muster/reports"
+	"muster/reports/plots"
 	"muster/scenarios"
 	"muster/scenarios/compared"
 )
@@ -230,7 +231,7 @@ func pageOf(rows []compared.Row) reports.TablesPage {
 	tables := reports.TablesPage{Title: "Registries side by side", Notes: compared.Legend(),
 		Columns: compared.Columns()}
 	for _, question := range compared.Questions() {
-		table := reports.PageTable{Heading: question.Text}
+		table := reports.PageTable{Heading: question.Text, Picture: outagePicture(question, rows)}
 		for _, row := range rows {
 			if row.Scenario == question.Scenario {
 				table.Rows = append(table.Rows, reports.PageRow{
@@ -244,4 +245,28 @@ func pageOf(rows []compared.Row) reports.TablesPage {
 		}
 	}
 	return tables
+}
+
+// outagePicture plots how long the worst client of each run could not register. It returns nil if none had to wait.
+func outagePicture(question compared.Question, rows []compared.Row) *plots.Picture {
+	var samples []plots.Sample
+	waited := false
+	for _, row := range rows {
+		sample := plots.Sample{Name: row.Registry}
+		for _, outage := range row.Outages {
+			if row.Scenario == question.Scenario && len(outage.Registering) > 0 {
+				worst := slices.Max(outage.Registering)
+				sample.Values, waited = append(sample.Values, worst.Seconds()), waited || worst > 0
+			}
+		}
+		if len(sample.Values) > 0 {
+			samples = append(samples, sample)
+		}
+	}
+	if !waited {
+		return nil
+	}
+	picture := plots.Strip(question.Scenario, "How long a client could not register",
+		question.Text+". Each triangle is the worst client of one run.", "seconds", samples)
+	return &picture
 }

@@ -121,7 +121,11 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 	}
 	code, answers, err := printResults(b.Stdout, results, reports.Varies(results))
 	if err = cmp.Or(err, WriteOverview(ctx, out, folders), b.printUnreached(ctx, folders)); err == nil {
-		fmt.Fprintln(b.Stdout, filepath.Join(out, reports.IndexFile))
+		page := filepath.Join(out, reports.IndexFile)
+		if len(folders) == 1 {
+			page = folders[0].Path(run.ReportFile)
+		}
+		fmt.Fprintln(b.Stdout, page)
 		err = b.writeConformance(out, results)
 	}
 	fmt.Fprint(b.Stdout, answers)

@@ -1,0 +1,170 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/jedib0t/go-pretty/v6/text"
+
+	"muster/checker"
+)
+
+// missingHeading names the figure of Result.missing.
+const missingHeading = "live instances missing"
+
+// listVerdicts returns the verdicts of a single run, each with what its property guarantees.
+func listVerdicts(title string, r Result, colour bool) string {
+	list := escaped(title + " seed " + r.Seed())
+	if r.Run.Lasted > 0 {
+		list += ", " + lastedOf(r)
+	}
+	if r.Run.Interrupted != "" {
+		list += ", interrupted"
+	}
+	list = wrapped(list)
+	names, outcomes := 0, 0
+	for _, v := range r.Verdicts {
+		names, outcomes = max(names, text.StringWidth(escaped(v.Property))), max(outcomes, text.StringWidth(outcomeText(v)))
+	}
+	for _, v := range r.Verdicts {
+		list += strings.TrimRight(fmt.Sprintf("  %s  %s  %s", text.Pad(escaped(v.Property), names, ' '),
+			coloured(text.Pad(outcomeText(v), outcomes, ' '), v, colour), cmp.Or(measuredText(v), meanings[v.Property])),
+			" ") + "\n"
+	}
+	if len(r.Figures.Missing) > 0 && r.Run.Interrupted == "" {
+		list += missingHeading + ": " + escaped(r.missing()) + "\n"
+	}
+	return list
+}
+
+// outcomeText returns a verdict's symbol and word, and says if they are not the bad or good news that they seem.
+func outcomeText(v checker.Verdict) string {
+	word := symbol(v.Outcome) + " " + escaped(v.Word())
+	switch {
+	case v.Outcome == checker.Holds && !v.AsExpected():
+		return word + ", unexpectedly"
+	case v.Outcome == checker.Holds:
+		return word
+	case v.Expected == "":
+		return word + ", not required"
+	case v.AsExpected():
+		return word + ", as expected"
+	}
+	return word
+}
+
+// measuredText returns the figure of an objective, or "".
+func measuredText(v checker.Verdict) string {
+	if v.Objective == nil || v.Objective.Measured == nil {
+		return ""
+	}
+	return "measured " + impactCell(*v.Objective.Measured)
+}
+
+// isRoutine reports whether a verdict is counted in a run's row, and not named.
+func isRoutine(v checker.Verdict) bool {
+	return v.Outcome == checker.Holds && v.AsExpected() && v.Objective == nil
+}
+
+// tabulateVerdicts returns a row for each run, followed by what the named properties guarantee.
+func tabulateVerdicts(all []group, results []Result, colour bool) string {
+	writer := plainTable()
+	writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "", "  "
+	writer.SuppressTrailingSpaces()
+	writer.AppendHeader(table.Row{"scenario", "seed", "lasted", "verdicts", missingHeading})
+	writer.SetColumnConfigs([]table.ColumnConfig{
+		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapTitle},
+		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
+		{Number: 3, Align: text.AlignRight, AlignHeader: text.AlignRight},
+	})
+	for _, g := range all {
+		title := escaped(g.title())
+		for _, r := range g.results {
+			writer.AppendRow(table.Row{
+				title, escaped(r.Seed()), lastedOf(r), verdictsCell(r, colour), escaped(r.missing()),
+			})
+			title = ""
+		}
+	}
+	return writer.Render() + "\n" + legendOf(results)
+}
+
+// verdictsWidth limits the column of verdicts, so that the table fits a terminal.
+const verdictsWidth = 49
+
+// verdictsCell counts the properties that hold as expected, and has a line for each other verdict.
+func verdictsCell(r Result, colour bool) string {
+	var lines []string
+	routine := 0
+	for _, v := range r.Verdicts {
+		if isRoutine(v) {
+			routine++
+			continue
+		}
+		mark, word, _ := strings.Cut(outcomeText(v), " ")
+		line := fmt.Sprintf("%s %s: %s", mark, escaped(v.Property), word)
+		if figure := measuredText(v); figure != "" {
+			line += ", " + figure
+		}
+		for part := range strings.SplitSeq(text.WrapSoft(line, verdictsWidth), "\n") {
+			lines = append(lines, coloured(strings.TrimRight(part, " "), v, colour))
+		}
+	}
+	if routine == 0 {
+		return cmp.Or(strings.Join(lines, "\n"), "none")
+	}
+	count := fmt.Sprintf("%d hold", routine)
+	switch {
+	case routine == 1:
+		count = "1 holds"
+	case len(lines) == 0:
+		count = "all " + count
+	}
+	count = coloured(symbol(checker.Holds)+" "+count, r.Verdicts[slices.IndexFunc(r.Verdicts, isRoutine)], colour)
+	return strings.Join(append(lines, count), "\n")
+}
+
+// legendOf says what the properties guarantee that the rows name, and lists those that they only count.
+func legendOf(results []Result) (legend string) {
+	var counted []string
+	for _, property := range (group{results: results}).properties() {
+		named := slices.ContainsFunc(results, func(r Result) bool {
+			v, judged := r.verdict(property)
+			return judged && !isRoutine(v)
+		})
+		if !named {
+			counted = append(counted, escaped(property))
+		} else if meaning := meanings[property]; meaning != "" {
+			legend += fmt.Sprintf("%s: %s\n", property, meaning)
+		}
+	}
+	if len(counted) > 0 {
+		legend += wrapped("properties that hold wherever they were judged: " + strings.Join(counted, ", "))
+	}
+	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
+		legend += missingHeading + ": at the node or subscriber that omitted them for longest, even if a fault excuses that\n"
+	}
+	return legend
+}
+
+// titlePart matches up to the next place where a title may be broken.
+var titlePart = regexp.MustCompile(`[^ /-]*[ /-]?`)
+
+// wrapTitle breaks a title after spaces, hyphens and slashes. Only a part that is wider than a line is broken inside.
+func wrapTitle(title string, width int) string {
+	lines := []string{""}
+	for _, part := range titlePart.FindAllString(title, -1) {
+		if last := lines[len(lines)-1]; last != "" && text.StringWidth(strings.TrimSpace(last+part)) > width {
+			lines = append(lines, "")
+		}
+		lines[len(lines)-1] += part
+	}
+	for i, line := range lines {
+		lines[i] = text.WrapHard(strings.TrimSpace(line), width)
+	}
+	return strings.Join(lines, "\n")
+}
