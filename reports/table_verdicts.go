@@ -28,12 +28,17 @@ func listVerdicts(title string, r Result, colour bool) string {
 	list = wrapped(list)
 	names, outcomes := 0, 0
 	for _, v := range r.Verdicts {
-		names, outcomes = max(names, text.StringWidth(escaped(v.Property))), max(outcomes, text.StringWidth(outcomeText(v)))
+		names = max(names, text.StringWidth(escaped(v.Property)))
+		outcomes = max(outcomes, text.StringWidth(outcomeText(v)))
 	}
 	for _, v := range r.Verdicts {
-		list += strings.TrimRight(fmt.Sprintf("  %s  %s  %s", text.Pad(escaped(v.Property), names, ' '),
-			coloured(text.Pad(outcomeText(v), outcomes, ' '), v, colour), cmp.Or(measuredText(v), meanings[v.Property])),
-			" ") + "\n"
+		detail := meanings[v.Property]
+		if figure := measuredText(v); figure != "" {
+			detail = figure + ", for a limit of " + checker.FormatImpact(v.Objective.Limit, v.Objective.Measured.Unit)
+		}
+		line := fmt.Sprintf("  %s  %s  %s", text.Pad(escaped(v.Property), names, ' '),
+			coloured(text.Pad(outcomeText(v), outcomes, ' '), v, colour), detail)
+		list += strings.TrimRight(line, " ") + "\n"
 	}
 	if len(r.Figures.Missing) > 0 && r.Run.Interrupted == "" {
 		list += missingHeading + ": " + escaped(r.missing()) + "\n"
@@ -146,7 +151,8 @@ func legendOf(results []Result) (legend string) {
 		legend += wrapped("properties that hold wherever they were judged: " + strings.Join(counted, ", "))
 	}
 	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
-		legend += missingHeading + ": at the node or subscriber that omitted them for longest, even if a fault excuses that\n"
+		legend += missingHeading +
+			": at the node or subscriber that omitted them for longest, even if a fault excuses that\n"
 	}
 	return legend
 }
