@@ -42,7 +42,7 @@ func available(_ context.Context, in Input) Verdict {
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
 		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
-			return cripples(s, exit) || restartsTooSoon(s, exit, in.Bounds.Sync)
+			return cripples(s, exit) || outranRestart(in, s, exit)
 		}) {
 			continue
 		}
@@ -100,10 +100,18 @@ func cripples(s run.Injection, exit run.Exit) bool {
 		(fault.Stays || fault.Stops || s.Until == 0)
 }
 
-// restartsTooSoon reports whether a step is a restart that came while a node was still on its way to an exit.
-func restartsTooSoon(s run.Injection, exit run.Exit, within time.Duration) bool {
-	return s.Kind == run.KindRestart && s.At <= exit.At && exit.At < s.At+within &&
-		!slices.Contains(s.Machines, exit.Machine)
+// outranRestart reports whether a node exited for a disk fault just after its repair, and after a restart that was
+// meant to follow the exit.
+func outranRestart(in Input, fault run.Injection, exit run.Exit) bool {
+	repaired := fault.Until
+	if fault.Skipped != "" || !fault.Kind.Fault().Fells || !slices.Contains(fault.Machines, exit.Machine) ||
+		repaired == 0 || exit.At >= repaired+in.Bounds.Sync {
+		return false
+	}
+	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
+		started := s.Skipped == "" && slices.Contains(s.Machines, exit.Machine)
+		return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At && !started
+	})
 }
 
 // series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs

@@ -249,15 +249,17 @@ func TestANodeThatExitsOwesAnswersUnlessItsDiskIsLost(t *testing.T) {
 		s.in.Plan.Exits = []run.Exit{{At: at(11), Machine: "n3"}}
 		return s
 	}
-	restartAt := func(seconds float64) *sketch {
-		s := exits(run.KindDiskErrors, 10.9)
+	restartAt := func(seconds, repair float64, nodes ...string) *sketch {
+		s := exits(run.KindDiskErrors, repair)
 		s.in.Plan.Strikes = append(s.in.Plan.Strikes,
-			run.Injection{At: at(seconds), Kind: run.KindRestart, Skipped: "no node has a fault"})
+			run.Injection{At: at(seconds), Kind: run.KindRestart, Machines: nodes, Skipped: "no target is down"})
 		return s
 	}
 	checkExamples(t, Available, []example{
-		{"its restart came just too soon", restartAt(10.9), Holds, ""},
-		{"a restart came long before", restartAt(2), Violated, "at n3"},
+		{"its restart came just too soon", restartAt(10.9, 10.9), Holds, ""},
+		{"that restart named it", restartAt(10.9, 10.9, "n3"), Holds, ""},
+		{"a restart came before the repair", restartAt(10.5, 10.9), Violated, "at n3"},
+		{"it exited before the repair", restartAt(10.9, 12), Violated, "at n3"},
 		{"its disk failed for a moment", exits(run.KindDiskErrors, 12), Violated, "at n3"},
 		{"its disk keeps failing", exits(run.KindDiskErrors, 0), Holds, ""},
 		{"its data is damaged", exits(run.KindBitRot, 10), Holds, ""},
