@@ -12,7 +12,8 @@ import (
 // in it is drawn from the run's seed. The zero value adds nothing.
 type Variety struct {
 	// Scopes spreads the services of the ephemeral and persistent clients over namespaces and groups, under equal
-	// names, and their instances over clusters. Some persistent instances are registered as disabled.
+	// names, and their instances over clusters. Some persistent instances are registered as disabled. If gRPC
+	// clients have several instances each, all ephemeral services stay in one namespace.
 	Scopes bool `json:"scopes,omitempty"`
 	// Providers each register one address in several of the shared services, of which three are ephemeral and two
 	// persistent. They change, override, disable and deregister their instances, singly and in bursts, and never touch

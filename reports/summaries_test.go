@@ -64,7 +64,7 @@ func TestOneRunIsListedWithWhatItsPropertiesMean(t *testing.T) {
   converged                 ✗ violated                 Connected nodes come to list the same ephemeral instances.
   no-loss                   ? undecided                A live client's ephemeral instance stays listed and healthy.
   expiry                    ? undecided, not required  A silent instance expires neither too early nor too late.
-live instances missing: 98 at n3 for 57 s
+live instances missing: 98 at n3 for 57 s, whether or not a fault excuses that
 `, first)
 }
 

@@ -41,7 +41,7 @@ func listVerdicts(title string, r Result, colour bool) string {
 		list += strings.TrimRight(line, " ") + "\n"
 	}
 	if len(r.Figures.Missing) > 0 && r.Run.Interrupted == "" {
-		list += missingHeading + ": " + escaped(r.missing()) + "\n"
+		list += missingHeading + ": " + escaped(r.missing()) + ", whether or not a fault excuses that\n"
 	}
 	return list
 }

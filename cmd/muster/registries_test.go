@@ -46,7 +46,8 @@ func TestSimulatedConsul(t *testing.T) {
 		{[]string{"replay", filepath.Join(out, "leader-isolated-consul-1.12.9-seed1")}, exit.OK, "bit for bit"},
 		{[]string{"simulate", "power-cut", "--registry", "consul", "--out", out}, exit.OK, "as expected"},
 		{[]string{"explore", "--registry", "consul", "--runs", "1", "-j", "1", "--out", out}, exit.OK, "failed none"},
-		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected, "durable"},
+		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected,
+			"durable is VIOLATED"},
 		{[]string{"shrink", filepath.Join(out, "wiped-consul-1.12.9-seed1")}, exit.OK, `"kind": "wipe-disk"`},
 	} {
 		code, stdout, stderr := invoke(t, step.arguments...)

@@ -21,6 +21,7 @@ func (h handlers) query(ctx context.Context, r *ServiceQueryRequest) (QueryServi
 	}
 	clusters := text(r.Cluster)
 	info := push.ServiceInfo{Name: r.Service, Group: r.Group, Clusters: &clusters, HealthyOnly: r.HealthyOnly}
+	info.Stamp = h.options.Registry.Timestamp()
 	view, err := h.view(ctx, r)
 	if err != nil {
 		return QueryServiceResponse{}, err
@@ -81,6 +82,7 @@ func (h handlers) subscribe(ctx context.Context, r *SubscribeServiceRequest) (Su
 	}
 	client := rpc.CallerOf(ctx).ConnectionID
 	info := push.ServiceInfo{Name: r.Service, Group: r.Group, Clusters: r.Clusters}
+	info.Stamp = h.options.Registry.Timestamp()
 	response := SubscribeServiceResponse{rpc.OK(), info.Attached(h.options.Registry, h.options.Registry.View(r.key()))}
 	response.Message = "success"
 	var err error

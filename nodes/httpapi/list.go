@@ -24,8 +24,7 @@ func (s *Server) list(r *request) (answer, *failure) {
 		return nil, failed
 	}
 	pushed := s.subscribe(r, service, from, at, want.Clusters)
-	// Clients keep the list with the latest stamp. One taken after the view could be later than that of a newer push.
-	stamp := s.options.Registry.Timestamp()
+	stamp := s.options.Registry.Timestamp() // before the view; see push.ServiceInfo.Stamp
 	view, failed := s.view(r, service)
 	if failed != nil {
 		return nil, failed

@@ -18,7 +18,8 @@ type ServiceInfo struct {
 	Clusters *string
 	// HealthyOnly leaves unhealthy instances out.
 	HealthyOnly bool
-	// Stamp is the list's lastRefTime. Zero means the time of encoding.
+	// Stamp is the list's lastRefTime. Zero means the time of encoding, which suits a push. An answer must take its
+	// stamp before its view: clients keep the list with the latest stamp, and a newer push may overtake the answer.
 	Stamp int64
 }
 
