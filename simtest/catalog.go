@@ -135,11 +135,12 @@ func openRegistry(ctx context.Context, program string) (*system.System, error) {
 }
 
 // fit adapts a scenario to the registry. It skips the test if the registry rejects a flag that the scenario needs.
+// It logs what it has left out.
 func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.Scenario {
 	if why := registry.Spec.Skips(s); why != "" {
 		t.Skip("not applicable: " + why)
 	}
-	s, err := registry.Spec.Fit(s)
+	s, omitted, err := registry.Spec.Adapt(s)
 	if err == nil {
 		_, _, err = registry.Supported(t.Context(), []scenarios.Scenario{s}, io.Discard)
 	}
@@ -147,6 +148,9 @@ func fit(t *testing.T, registry *system.System, s scenarios.Scenario) scenarios.
 		t.Skip(err)
 	} else if err != nil {
 		t.Fatal(err)
+	}
+	for _, o := range omitted {
+		t.Logf("%s: %s (%s)", o.Kind, o.What, o.Why)
 	}
 	return s
 }

@@ -15,10 +15,10 @@ import (
 	"muster/sim/trace"
 )
 
-// print puts a line of a program into the test's log.
+// print puts a line of a program into the test's log. It leaves out registries, whose lines would bury the others.
 func (w *World) print(l sim.Line) {
 	w.record.Lines = append(w.record.Lines, l)
-	if w.execution.quiet {
+	if w.execution.quiet || slices.Contains(w.record.Dependencies, l.Machine) {
 		return
 	}
 	w.logEffect(fmt.Sprintf("%11s %s: %s\n", l.At.Round(time.Microsecond), l.Machine, l.Text))

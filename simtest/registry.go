@@ -84,6 +84,7 @@ func (w *World) registry(kind dependency.Registry, n int) *Registry {
 		if err != nil {
 			w.Fatal(err)
 		}
+		w.record.Dependencies = append(w.record.Dependencies, node.Name)
 		m := w.boot(node.Name, program, arguments)
 		m.machine.Disk().SetMode(disk.Ext4) // whether a registry survives a worse disk is not this test's question
 		for _, path := range slices.Sorted(maps.Keys(files)) {
@@ -102,7 +103,7 @@ func (w *World) registry(kind dependency.Registry, n int) *Registry {
 			w.Run(250 * time.Millisecond)
 		}
 	}
-	w.note(kind.Name, "is ready at", r.Endpoints())
+	w.note(kind.Name, "is ready at", r.Endpoints(), "(its output is only in the run folder of a failure)")
 	return r
 }
 

@@ -14,6 +14,7 @@ import (
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim"
 )
 
 // listed provides or consumes "shop" in Nacos.
@@ -78,6 +79,19 @@ func TestRecoversNeedsARunningConsumer(t *testing.T) {
 		})
 	})
 	require.Contains(t, log, "none of its consumers is running")
+}
+
+func TestTheLogLeavesOutTheRegistry(t *testing.T) {
+	slow.Long(t)
+	r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
+		nacos := w.Nacos(1).Endpoints()
+		w.Cluster(1, listed, "-nacos", nacos, "-register", "{ip}")
+		w.Boot("front", listed, "-nacos", nacos)
+		w.Run(5 * time.Second)
+	})
+	require.Contains(t, log, " front: ")
+	require.NotContains(t, log, " nacos1: ")
+	require.True(t, slices.ContainsFunc(r.Lines, func(l sim.Line) bool { return l.Machine == "nacos1" }))
 }
 
 func TestNacosCluster(t *testing.T) {

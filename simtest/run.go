@@ -151,7 +151,9 @@ func (s *session) execute(a *attempt, e *execution) simtestcore.Result {
 	e.Helper()
 	r := e.execute(s.outer, a, s.f)
 	s.coverage.declare(e.coverage.calls())
-	s.coverage.add(r.Assertions)
+	s.coverage.add(slices.DeleteFunc(slices.Clone(r.Assertions), func(a run.Assertion) bool {
+		return slices.Contains(r.Dependencies, a.Machine) // the test is not meant to reach all paths of a registry
+	}))
 	return r
 }
 

@@ -99,7 +99,8 @@ func (w *World) Setenv(name, value string) {
 func (w *World) SetDisk(mode disk.Mode) { w.disk = mode }
 
 // Boot adds a machine with the given host name and starts a program on it. It starts to run when the test next
-// blocks. program names a main package in one of these ways:
+// blocks. Unlike [World.Cluster], Boot replaces no placeholders in the arguments. program names a main package in one
+// of these ways:
 //
 //	../cmd/server                       a folder, built with the go.mod of the module that contains it
 //	example.com/shop/cmd/server@v1.4.0  a release, built with its own go.mod

@@ -42,6 +42,8 @@ type Result struct {
 	// Built holds each of them once, and Names how the test has named them.
 	Built []guest.Program
 	Names []string
+	// Dependencies are the machines of registries that are not under test themselves.
+	Dependencies []string
 	// Followed, if not nil, has replaced the delays that the seed would draw.
 	Followed *sim.Recorded
 	// Verdicts includes the verdicts that hold.
