@@ -25,7 +25,7 @@ func coverageNote(results []Result) string {
 	if len(shares) == 0 {
 		return ""
 	}
-	return "share that could be judged: " + strings.Join(shares, ", ")
+	return "share of the checks that no fault or recent write left open: " + strings.Join(shares, ", ")
 }
 
 // uncheckedNotes names the properties that hold although a part of them could not be checked. For a single run it gives

@@ -15,8 +15,9 @@ func TestCoverageAddsUpOverRuns(t *testing.T) {
 			{Property: checker.NoLoss, Coverage: checker.Coverage{Judged: judged, Total: 1000}},
 		}}
 	}
-	require.Equal(t, "share that could be judged: no-loss 75%", coverageNote([]Result{result(500), result(1000)}))
-	require.Equal(t, "share that could be judged: no-loss 99%", coverageNote([]Result{result(999)}), "rounded down")
+	const prefix = "share of the checks that no fault or recent write left open: "
+	require.Equal(t, prefix+"no-loss 75%", coverageNote([]Result{result(500), result(1000)}))
+	require.Equal(t, prefix+"no-loss 99%", coverageNote([]Result{result(999)}), "rounded down")
 	require.Empty(t, coverageNote([]Result{result(1000)}))
 }
 

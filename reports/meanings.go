@@ -32,5 +32,5 @@ var meanings = map[checker.Property]string{
 	checker.Running:          "No server exits unexpectedly.",
 	checker.Released:         "Idle nodes release their memory, sockets and goroutines.",
 	checker.Unblocked:        "No goroutine is deadlocked or leaked.",
-	checker.Exercised:        "The run had enough traffic, and its faults had an effect.",
+	checker.Exercised:        "The run had enough traffic, and any faults had an effect.",
 }

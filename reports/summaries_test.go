@@ -57,7 +57,8 @@ func TestOneRunIsListedWithWhatItsPropertiesMean(t *testing.T) {
 	var text strings.Builder
 	require.NoError(t, Table(&text, resultsOf(t, newFixture(7)), false))
 	first, _, _ := strings.Cut(text.String(), "leader-isolated seed 7: ")
-	require.Equal(t, `leader-isolated seed 7, 60 s
+	require.Equal(t, `leader-isolated seed 7 lasted 60 s
+  check                     verdict                    requirement
   linearizable              ✓ holds                    Persistent writes and linearizable reads fit one order.
   local-reads-linearizable  ✗ violated, as expected    Persistent writes and local reads fit one order.
   durable                   ✓ holds                    No acknowledged persistent write is lost.
@@ -66,6 +67,17 @@ func TestOneRunIsListedWithWhatItsPropertiesMean(t *testing.T) {
   expiry                    ? undecided, not required  A silent instance expires neither too early nor too late.
 live instances missing: 98 at n3 for 57 s, whether or not a fault excuses that
 `, first)
+}
+
+func TestAnObjectiveIsListedWithItsLimitAndFigure(t *testing.T) {
+	for want, figure := range map[string]*checker.Impact{
+		".":                 nil,
+		"; measured 3.0 s.": {Value: 3000, Unit: "ms", AtSubscribers: new(3000.0)},
+		"; measured 3.0 s, but 0 s at subscribers.": {Value: 3000, Unit: "ms", AtSubscribers: new(0.0)},
+	} {
+		objective := &checker.Objective{Limit: 2000, Unit: "ms", Measured: figure}
+		require.Equal(t, "Your limit is 2.0 s"+want, requirement(checker.Verdict{Objective: objective}))
+	}
 }
 
 func TestTable(t *testing.T) {

@@ -67,6 +67,9 @@ func Table(w io.Writer, results []Result, colour bool) error {
 	for _, line := range append(uncheckedNotes(results), omissionsOf(results...).lines()...) {
 		below.WriteString(wrapped(line))
 	}
+	if slices.ContainsFunc(results, func(r Result) bool { return r.Run.Options[run.OptionAsNacos] != "" }) {
+		below.WriteString("--as-nacos only imitates Nacos, and misses some of its failures; see docs/timings.md\n")
+	}
 	if at := slices.IndexFunc(results, Result.explainable); at >= 0 {
 		fmt.Fprintln(&below, "to look for the cause:",
 			escaped(run.CommandLine("muster", "explain", string(results[at].Folder))))

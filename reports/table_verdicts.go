@@ -16,34 +16,47 @@ import (
 // missingHeading names the figure of Result.missing.
 const missingHeading = "live instances missing"
 
-// listVerdicts returns the verdicts of a single run, each with what its property guarantees.
+// listVerdicts returns the verdicts of a single run, each with what was checked.
 func listVerdicts(title string, r Result, colour bool) string {
-	list := escaped(title + " seed " + r.Seed())
+	heading := escaped(title + " seed " + r.Seed())
 	if r.Run.Lasted > 0 {
-		list += ", " + lastedOf(r)
+		heading += " lasted " + lastedOf(r)
 	}
 	if r.Run.Interrupted != "" {
-		list += ", interrupted"
+		heading += " (interrupted)"
 	}
-	list = wrapped(list)
-	names, outcomes := 0, 0
+	if len(r.Verdicts) == 0 {
+		return wrapped(heading)
+	}
+	writer := plainTable()
+	writer.Style().Options.SeparateHeader = false
+	writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "  ", ""
+	writer.SuppressTrailingSpaces()
+	writer.AppendHeader(table.Row{"check", "verdict", "requirement"})
 	for _, v := range r.Verdicts {
-		names = max(names, text.StringWidth(escaped(v.Property)))
-		outcomes = max(outcomes, text.StringWidth(outcomeText(v)))
+		writer.AppendRow(table.Row{escaped(v.Property), coloured(outcomeText(v), v, colour), requirement(v)})
 	}
-	for _, v := range r.Verdicts {
-		detail := meanings[v.Property]
-		if figure := measuredText(v); figure != "" {
-			detail = figure + ", for a limit of " + checker.FormatImpact(v.Objective.Limit, v.Objective.Measured.Unit)
-		}
-		line := fmt.Sprintf("  %s  %s  %s", text.Pad(escaped(v.Property), names, ' '),
-			coloured(text.Pad(outcomeText(v), outcomes, ' '), v, colour), detail)
-		list += strings.TrimRight(line, " ") + "\n"
-	}
+	list := wrapped(heading) + writer.Render() + "\n"
 	if len(r.Figures.Missing) > 0 && r.Run.Interrupted == "" {
 		list += missingHeading + ": " + escaped(r.missing()) + ", whether or not a fault excuses that\n"
 	}
 	return list
+}
+
+// requirement returns what a property guarantees, or an objective's limit with the measured figure.
+func requirement(v checker.Verdict) string {
+	if v.Objective == nil {
+		return meanings[v.Property]
+	}
+	limit := "Your limit is " + checker.FormatImpact(v.Objective.Limit, v.Objective.Unit)
+	figure := v.Objective.Measured
+	if figure == nil {
+		return limit + "."
+	}
+	if at := figure.AtSubscribers; at != nil && *at != figure.Value {
+		return limit + "; " + measuredText(v) + ", but " + checker.FormatImpact(*at, figure.Unit) + " at subscribers."
+	}
+	return limit + "; " + measuredText(v) + "."
 }
 
 // outcomeText returns a verdict's symbol and word, and says if they are not the bad or good news that they seem.

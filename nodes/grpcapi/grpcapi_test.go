@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/types/known/anypb"
@@ -48,6 +50,29 @@ func ask[Request, Response any](
 }
 
 const ofOrders = `"namespace":"public","groupName":"DEFAULT_GROUP","serviceName":"orders"`
+
+// A push that overtakes a delayed answer must have the later stamp, because clients keep the list that has it.
+func TestAnswersAreStampedBeforeTheyAreEncoded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, began := newHandlers(), time.Now().UnixMilli()
+		queried, err := ask(t, late(h.query), `{`+ofOrders+`}`)
+		require.NoError(t, err)
+		require.Contains(t, queried, fmt.Sprintf(`"lastRefTime":%d,`, began))
+		subscribed, err := ask(t, late(h.subscribe), `{`+ofOrders+`,"clusters":"","subscribe":true}`)
+		require.NoError(t, err)
+		require.Contains(t, subscribed, fmt.Sprintf(`"lastRefTime":%d,`, began+1000))
+	})
+}
+
+// late delays a handler's answer by a second.
+func late[Request, Response any](
+	answer func(context.Context, *Request) (Response, error),
+) func(context.Context, *Request) (Response, error) {
+	return func(ctx context.Context, r *Request) (Response, error) {
+		defer time.Sleep(time.Second)
+		return answer(ctx, r)
+	}
+}
 
 func TestRegister(t *testing.T) {
 	h := newHandlers()

@@ -81,7 +81,7 @@ func TestASearchNamesWhatItHasNotJudged(t *testing.T) {
 		why[o.What] = o.Why
 	}
 	require.Subset(t, why, map[string]string{
-		"expiry": "--ignore", "kept": "the driver of consul declares no such guarantee",
+		"expiry": "--ignore", "kept": "muster knows of no such promise by consul",
 		"no-loss": "it held in no run so far",
 	})
 	require.NotContains(t, why, "durable")

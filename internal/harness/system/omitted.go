@@ -124,7 +124,7 @@ func Unpromised(facts registries.Facts) string {
 	if facts.Options[run.OptionSystem] != "" {
 		return facts.Name + " does not promise it"
 	}
-	return "the driver of " + facts.Name + " declares no such guarantee"
+	return "muster knows of no such promise by " + facts.Name
 }
 
 // registryReasons explains what foreign.Fit leaves out.

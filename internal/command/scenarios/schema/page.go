@@ -25,7 +25,7 @@ appended. Unless its range is given, it is 0 to 365 days. The times of the load 
 which on simulated machines is the start of the run.
 
 See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [properties](properties.md),
-[tolerances](tolerances.md) and [bounds on input](bounds.md).
+[tolerances](tolerances.md) and [bounds on input](limits.md#bounds-on-input).
 `
 
 // WritePage writes the reference of all fields as Markdown.
