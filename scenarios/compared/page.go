@@ -103,7 +103,7 @@ func missedFault(plan run.Plan) string {
 func Columns() []string {
 	return []string{
 		"", "could not register", "could not read", "dead instances listed", "live instances missing",
-		"acknowledged writes lost", "non-monotonic reads", "runs", "again",
+		"writes lost or stale", "non-monotonic reads", "runs", "again",
 	}
 }
 
@@ -112,8 +112,9 @@ func Legend() []string {
 	return []string{
 		"Could not register, could not read: a client's longest period of failed attempts, for the median client and " +
 			"the worst one. Dead instances listed: how long after their last sign of life. Live instances " +
-			"missing: how many a node did not list, and the longest such gap. Non-monotonic reads: a client read " +
-			"older data than it had read before.",
+			"missing: how many a node did not list, and the longest such gap. Writes lost or stale: a list " +
+			"lacked an acknowledged persistent write for longer than the faults excuse. Non-monotonic reads: a " +
+			"client read older data than it had read before.",
 		"Figures are medians over the runs, with the range in brackets. " + nothing +
 			" means not guaranteed or not measured.",
 		"Other load is the share of the host's processors that other processes used in the busiest ten seconds. " +
