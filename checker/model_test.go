@@ -77,6 +77,25 @@ func TestASubscriberHasItsOwnPolling(t *testing.T) {
 	})
 }
 
+func TestAScriptedSubscriberDependsOnItsNode(t *testing.T) {
+	// keeps has s1 miss a deregistration, long after n2 was removed.
+	keeps := func(script string) *sketch {
+		s := ephemeralSketch(200).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 95).
+			deregisters("e1", subject, 100, 100.1).fault(run.KindRemoveNode, 10, 10).on("n2").pushed("s1", 2, subject)
+		for _, node := range []string{"n1", "n3"} {
+			s.observes(node, 2, 100, subject).observes(node, 101, 200)
+		}
+		s.in.Run.Details = []byte(`{"load": {"scripted": [{"name": "s1", ` + script + `}]}}`)
+		return s
+	}
+	checkExamples(t, NoGhost, []example{
+		{"its node is gone", keeps(`"node": 2`), Holds, ""},
+		{"its node is still a member", keeps(`"node": 1`), Violated, "s1"},
+		{"it is pinned over gRPC", keeps(`"node": 2, "protocol": "grpc", "pinned": true`), Holds, ""},
+		{"it can fail over", keeps(`"node": 2, "protocol": "grpc"`), Violated, "s1"},
+	})
+}
+
 func TestASubscriberPollsSoonUntilItsFirstList(t *testing.T) {
 	// misses has two polls fail before the first list with an instance, and a registration at 30 s that is not pushed.
 	misses := func() *sketch {

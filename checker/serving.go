@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"fmt"
 	"slices"
 
 	"muster/internal/base/facts"
@@ -15,6 +16,16 @@ func (g *groups) usesConnection(client string) bool {
 		return connected
 	}
 	return g.protocol == model.GRPC || g.load.Mixed() && g.load.ProtocolOf(client) == model.GRPC
+}
+
+// onlyNodeOf returns the number of the node of a scripted client that never fails over, or false for any other client.
+func (g *groups) onlyNodeOf(client string) (node int, pinned bool) {
+	for _, script := range g.load.Scripted {
+		if script.Name == client && (script.Pinned || script.Protocol != model.GRPC) {
+			node, pinned = g.numbers[fmt.Sprint("n", script.Node)]
+		}
+	}
+	return node, pinned
 }
 
 // origins returns the nodes whose state a view can show: the node that answered, any running node behind a load
