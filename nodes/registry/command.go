@@ -365,6 +365,11 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 			r.dropService(s)
 		}
 	}
+	for key := range r.instanceMetadata { // the snapshot may no longer have these overrides
+		if s := r.services[key]; s != nil {
+			r.changed(s)
+		}
+	}
 	r.serviceMetadata = make(map[model.Service]ServiceMetadata, len(state.Services))
 	r.instanceMetadata = make(map[model.Service]map[string]InstanceMetadata, len(state.Covers))
 	r.setSwitches(state.Switches)

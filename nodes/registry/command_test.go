@@ -128,6 +128,23 @@ func TestEqualCommandsMakeEqualStates(t *testing.T) {
 	require.Len(t, busy.EphemeralClients(), len(script()), "a snapshot leaves ephemeral clients alone")
 }
 
+func TestASnapshotWithoutAnOverrideChangesTheView(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := registry.New(registry.Options{Self: nodeA})
+		empty := snapshot(t, r)
+		require.NoError(t, r.RegisterEphemeral(orders, instance()))
+		apply(t, r, registry.Command{
+			Kind: registry.SetInstanceMetadata, Service: orders, MetadataID: "10.1.0.1:80:DEFAULT",
+			InstanceMetadata: &registry.InstanceMetadata{Weight: 3, Enabled: true},
+		})
+		time.Sleep(2 * registry.ViewDelay)
+		require.Equal(t, 3.0, r.View(orders).Hosts[0].Weight)
+		require.NoError(t, r.RestorePersistent(bytes.NewReader(empty)))
+		time.Sleep(2 * registry.ViewDelay)
+		require.Equal(t, instance().Weight, r.View(orders).Hosts[0].Weight)
+	})
+}
+
 func TestRefusals(t *testing.T) {
 	r := registry.New(registry.Options{Self: nodeA})
 	metadata := registry.NewServiceMetadata(false)
