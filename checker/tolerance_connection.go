@@ -40,7 +40,7 @@ func (c *check) staleConnection(s *states) {
 // touch with clients.
 func (g *groups) stranded(v view, actions []action) (cutOff, unserved nodeSet) {
 	origins := g.origins(v)
-	registered := map[int]time.Duration{} // by node, since its last deregistration that could reach the view's nodes
+	registered := map[int]time.Duration{} // by node, since its last deregistration that the view must show
 	for _, a := range actions {
 		node, known := g.numbers[a.Node]
 		since, found := registered[node]
@@ -48,7 +48,7 @@ func (g *groups) stranded(v view, actions []action) (cutOff, unserved nodeSet) {
 		switch {
 		case known && a.Call == model.Register && !found:
 			registered[node] = a.Invoked
-		case known && a.Call == model.Deregister && a.Acknowledged() &&
+		case known && a.Call == model.Deregister && a.Acknowledged() && g.due(a) <= v.Asked &&
 			!g.restarted(node, span{From: since, To: a.Invoked}) &&
 			g.always(span{From: a.Invoked, To: g.due(a)}, linked):
 			delete(registered, node)

@@ -350,6 +350,16 @@ func TestAnEarlierConnectionToTheSameNodeExplainsOnlyADuplicate(t *testing.T) {
 	}
 }
 
+func TestADeregistrationEndsADuplicateOnlyWhenItIsDue(t *testing.T) {
+	for from, excused := range map[float64]bool{20: true, 26: false} {
+		s := provides(18, with(subject)).onLinks(run.KindIsolate, 10, 12, "clients", "n1").
+			registers("c1", with(subject), 13, 13.1).deregisters("c1", with(subject), 19, 19.1).
+			observes("n2", from, from+2, with(subject), with(subject))
+		verdict := s.tolerating(StaleConnection).judged(t, AsWritten)
+		require.Equal(t, excused, verdict.Outcome != Violated, verdict.Reason)
+	}
+}
+
 // n1 dies just after a write, and n3 stays down, so n2 cannot rule out that n3 has the connection.
 func TestARestartedNodeCannotRepairACopy(t *testing.T) {
 	old, changed, unwritten := with(subject), with(instance(1, "2")), with(instance(1, "3"))
