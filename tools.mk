@@ -112,7 +112,7 @@ build/skips:
 
 # All other tests already use the installed release.
 RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
-releases: simulate-releases ## test the other supported Go releases (docs/go-releases.md)
+releases: simulate-releases ## test the other supported Go releases (CONTRIBUTING.md)
 	$(slow_test) -run 'TestReleases|TestAnotherGoIsFetched' ./sim/guest
 
 simulate-releases: build/muster
@@ -258,6 +258,11 @@ picture: build/muster ## redraw the pictures of the README and the docs; needs c
 	echo '<style>body > :not(main), main > :not(.study), .study > :not(figure), figcaption { display: none }</style>' | \
 	  cat build/picture/what-if/index.html - > build/picture/what-if.html
 	$(screenshot) --window-size=1200,720 --screenshot=docs/lost-host.png 'file://$(CURDIR)/build/picture/what-if.html'
+	build/muster registries muster etcd consul nats --stage simulated --seeds 3 --out build/picture/registries \
+	  --scenario leader-killed,zone-cut-off,silent-clients --page docs/registries.md
+	echo '<style>header, section > :not(figure), .file { display: none }</style>' | \
+	  cat build/picture/registries/registries.html - > build/picture/registries.html
+	$(screenshot) --window-size=1200,560 --screenshot=docs/registries.png 'file://$(CURDIR)/build/picture/registries.html'
 
 # Releasing
 

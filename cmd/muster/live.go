@@ -33,12 +33,12 @@ one. Each option that changes what is tested adds a word to its name.
 --registry runs a third-party registry (muster up --help lists them). A package manager fetches it on first use. muster
 checks the guarantees that this registry gives and whatever a scenario file expects, and names what it does not judge.
 
---node builds your own registry for this host and runs it (see docs/your-registry.md).
+--node builds your own registry for this host and runs it (see docs/conformance.md).
 
 --target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
 write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry.
 Some instances have no lease, and stay if muster is killed. For TLS and logins, set the variables of the registry's own
-client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/tls.md.
+client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/your-cluster.md.
 
 There are two ways to test the failover of such a cluster (see docs/your-cluster.md). --watch runs the clients while
 you work on it by hand, and needs no SCENARIO. Ctrl-C stops the load; muster waits for the cluster to settle, and judges

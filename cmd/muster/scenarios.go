@@ -21,7 +21,7 @@ func newScenariosCommand() *cobra.Command {
 		Use:   "scenarios [SCENARIO...]",
 		Short: "List the built-in scenarios, faults or defects",
 		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests. Given a system
-file, it checks that file without starting anything.
+file, it checks that file without starting anything, and lists the scenarios that apply.
 
 Your own file needs only a plan of faults (--faults lists them). The other fields (--fields) have defaults, which --yaml
 and --json fill in. You can also save the closest scenario with one of these flags, then rename and edit it.

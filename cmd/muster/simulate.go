@@ -34,7 +34,7 @@ purpose; with this flag it behaves as Nacos does, and is judged like it. docs/ti
 
 --node replaces muster's node with any main package that serves the Nacos Open API and accepts --addr IP:PORT,
 --members IP:PORT,…, --data FOLDER and --insecure. Faults aimed at a role, such as the leader, need the node to log
-its role (see docs/your-registry.md). The clients' history is judged even if it logs none.
+its role (see docs/conformance.md). The clients' history is judged even if it logs none.
 
 --system tests any registry. The file says how its nodes start and what it promises, and names a small adapter for its
 protocol (see docs/system-files.md). The catalog adapts to the promises, and OUT/conformance.html summarizes the result.

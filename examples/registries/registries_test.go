@@ -15,6 +15,9 @@ func TestShopWithEtcd(t *testing.T) {
 		etcd := w.Etcd(3)
 		shops := w.Cluster(2, "../etcd", "-etcd", etcd.Endpoints(), "-register", "{ip}:8080", "-listen", ":8080")
 		front := w.Boot("front", "../etcd", "-etcd", etcd.Endpoints(), "-listen", ":8080")
+		w.Isolate("n1") // for longer than its lease, which random faults rarely do
+		w.Run(time.Minute)
+		w.Heal()
 		w.Chaos(2*time.Minute, simtest.LongOutages())
 		etcd.Recovers(time.Minute, simtest.Service{
 			Name: "shop", Providers: shops.Machines(), Consumers: []*simtest.Machine{front}, URL: ":8080/providers",
@@ -28,6 +31,9 @@ func TestShopWithNacos(t *testing.T) {
 		nacos := w.Nacos(3)
 		shops := w.Cluster(2, "../nacos/shop", "-nacos", nacos.Endpoints(), "-register", "{ip}")
 		front := w.Boot("front", "../nacos/shop", "-nacos", nacos.Endpoints())
+		w.Isolate("n1") // for longer than its lease, which random faults rarely do
+		w.Run(time.Minute)
+		w.Heal()
 		w.Chaos(2*time.Minute, simtest.LongOutages())
 		nacos.Recovers(2*time.Minute, simtest.Service{
 			Name: "shop", Providers: shops.Machines(), Consumers: []*simtest.Machine{front}, Log: "providers:",

@@ -14,7 +14,7 @@ import (
 	"muster/sim/machine"
 )
 
-// BenchmarkSpeed measures the tables of docs/performance.md. It leaves out the worlds without optimizations, which take
+// BenchmarkSpeed measures the table of docs/measurements.md. It leaves out the worlds without optimizations, which take
 // minutes to compile.
 func BenchmarkSpeed(b *testing.B) {
 	speed(b, "raft100", func(b *testing.B) func() float64 {

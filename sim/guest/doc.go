@@ -11,6 +11,6 @@
 //
 // A receipt records the inputs of each build. While they stay the same, the go command is not run at all.
 //
-// releases.txt lists the supported Go releases, and docs/go-releases.md explains how to add one. The package knows
+// releases.txt lists the supported Go releases, and CONTRIBUTING.md explains how to add one. The package knows
 // nothing about worlds: it runs the go command and writes files.
 package guest

@@ -34,7 +34,7 @@ import (
 //go:embed _library
 var libraryFiles embed.FS
 
-// releasesText is the graft.Accepted table of supported Go releases. docs/go-releases.md explains how to update it.
+// releasesText is the graft.Accepted table of supported Go releases. CONTRIBUTING.md explains how to update it.
 //
 //go:embed releases.txt
 var releasesText string

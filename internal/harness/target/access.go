@@ -141,7 +141,7 @@ func (c Cluster) DeniesPersistent(ctx context.Context, workload string) (string,
 	failures, err := c.runCheck(ctx, workload, model.HTTP, "--persistent")
 	for _, f := range failures {
 		if f.Denied {
-			return "the login may not write without a lease, see docs/tls.md: " + f.Error, nil
+			return "the login may not write without a lease, see docs/your-cluster.md: " + f.Error, nil
 		}
 	}
 	return "", err

@@ -1,4 +1,4 @@
-// Mutants measures how many mechanical changes of the node muster catches. docs/mutants.md describes the method.
+// Mutants measures how many mechanical changes of the node muster catches. docs/measurements.md has the method.
 //
 //	mutants list               print the drawn mutants
 //	mutants run                try all, continuing earlier trials, and report
