@@ -14,7 +14,8 @@ func TestFiguresOfTheReadmeAreOnTheirPages(t *testing.T) {
 	t.Chdir(root)
 	readme, err := os.ReadFile("README.md")
 	require.NoError(t, err)
-	figures := regexp.MustCompile(`\[(\d[\d.,]*(?: of \d+)?(?: \(\d+ %\))?)[^]]*\]\(([^)#]+)`).FindAllStringSubmatch(string(readme), -1)
+	link := regexp.MustCompile(`\[(\d[\d.,]*(?: of \d+)?(?: \(\d+ %\))?)[^]]*\]\(([^)#]+)`)
+	figures := link.FindAllStringSubmatch(string(readme), -1)
 	require.NotEmpty(t, figures)
 	for _, figure := range figures {
 		page, err := os.ReadFile(figure[2])
