@@ -41,9 +41,7 @@ func available(_ context.Context, in Input) Verdict {
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
-		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
-			return cripples(s, exit) || outranRestart(in, s, exit)
-		}) {
+		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) }) {
 			continue
 		}
 		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
@@ -98,20 +96,6 @@ func cripples(s run.Injection, exit run.Exit) bool {
 	fault := s.Kind.Fault()
 	return s.Skipped == "" && fault.Fells && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
 		(fault.Stays || fault.Stops || s.Until == 0)
-}
-
-// outranRestart reports whether a node exited for a disk fault just after its repair, and after a restart that was
-// meant to follow the exit.
-func outranRestart(in Input, fault run.Injection, exit run.Exit) bool {
-	repaired := fault.Until
-	if fault.Skipped != "" || !fault.Kind.Fault().Fells || !slices.Contains(fault.Machines, exit.Machine) ||
-		repaired == 0 || exit.At >= repaired+in.Bounds.Sync {
-		return false
-	}
-	return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
-		started := s.Skipped == "" && slices.Contains(s.Machines, exit.Machine)
-		return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At && !started
-	})
 }
 
 // series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs

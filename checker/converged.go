@@ -36,7 +36,11 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 		if tolerance := excused.find(d); tolerance != "" {
 			excused.count(excusedCase{tolerance: tolerance, id: d.id}, evidence)
 		} else if !slices.ContainsFunc(d.nodes[:], func(node string) bool {
-			return audit.excuses(view{Node: node, Asked: d.owed, Answered: d.owed}, d.id, evidence)
+			v := view{Node: node, Asked: d.owed, Answered: d.owed}
+			if _, scripted := m.scripts[node]; scripted { // FormerMember depends on the node of its script
+				v.Client = node
+			}
+			return audit.excuses(v, d.id, evidence)
 		}) {
 			verdict.Evidence = append(verdict.Evidence, evidence)
 		}

@@ -81,19 +81,21 @@ func TestAScriptedSubscriberDependsOnItsNode(t *testing.T) {
 	// keeps has s1 miss a deregistration, long after n2 was removed.
 	keeps := func(script string) *sketch {
 		s := ephemeralSketch(200).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 95).
-			deregisters("e1", subject, 100, 100.1).fault(run.KindRemoveNode, 10, 10).on("n2").pushed("s1", 2, subject)
+			deregisters("e1", subject, 100, 100.1).fault(run.KindRemoveNode, 10, 10).on("n2").
+			pushed("s1", 2, with(subject))
 		for _, node := range []string{"n1", "n3"} {
 			s.observes(node, 2, 100, subject).observes(node, 101, 200)
 		}
 		s.in.Run.Details = []byte(`{"load": {"scripted": [{"name": "s1", ` + script + `}]}}`)
 		return s
 	}
-	checkExamples(t, NoGhost, []example{
-		{"its node is gone", keeps(`"node": 2`), Holds, ""},
-		{"its node is still a member", keeps(`"node": 1`), Violated, "s1"},
-		{"it is pinned over gRPC", keeps(`"node": 2, "protocol": "grpc", "pinned": true`), Holds, ""},
-		{"it can fail over", keeps(`"node": 2, "protocol": "grpc"`), Violated, "s1"},
-	})
+	for _, property := range []Property{NoGhost, Converged, Pushed} {
+		checkExamples(t, property, []example{
+			{"its node is gone", keeps(`"node": 2`).tolerating(FormerMember), Holds, "excused: former-member"},
+			{"without the tolerance", keeps(`"node": 2`).tolerating(WallClock), Violated, "s1"},
+			{"its node is still a member", keeps(`"node": 1`).tolerating(FormerMember), Violated, "s1"},
+		})
+	}
 }
 
 func TestASubscriberPollsSoonUntilItsFirstList(t *testing.T) {
@@ -268,17 +270,7 @@ func TestANodeThatExitsOwesAnswersUnlessItsDiskIsLost(t *testing.T) {
 		s.in.Plan.Exits = []run.Exit{{At: at(11), Machine: "n3"}}
 		return s
 	}
-	restartAt := func(seconds, repair float64, nodes ...string) *sketch {
-		s := exits(run.KindDiskErrors, repair)
-		s.in.Plan.Strikes = append(s.in.Plan.Strikes,
-			run.Injection{At: at(seconds), Kind: run.KindRestart, Machines: nodes, Skipped: "no target is down"})
-		return s
-	}
 	checkExamples(t, Available, []example{
-		{"its restart came just too soon", restartAt(10.9, 10.9), Holds, ""},
-		{"that restart named it", restartAt(10.9, 10.9, "n3"), Holds, ""},
-		{"a restart came before the repair", restartAt(10.5, 10.9), Violated, "at n3"},
-		{"it exited before the repair", restartAt(10.9, 12), Violated, "at n3"},
 		{"its disk failed for a moment", exits(run.KindDiskErrors, 12), Violated, "at n3"},
 		{"its disk keeps failing", exits(run.KindDiskErrors, 0), Holds, ""},
 		{"its data is damaged", exits(run.KindBitRot, 10), Holds, ""},

@@ -133,8 +133,7 @@ func (g *groups) catchingUp(client string, service model.Service) []span {
 	add := func(p span, wait time.Duration) {
 		all = append(all, span{From: p.From, To: g.latest(p.To, wait+g.load.Timeout)})
 	}
-	only, pinned := g.onlyNodeOf(client)
-	outages := g.periods(func(e *epoch) bool { return e.reached[home].empty() || pinned && !e.running.has(only) })
+	outages := g.periods(func(e *epoch) bool { return e.reached[home].empty() })
 	for _, p := range outages {
 		add(p, 0)
 	}

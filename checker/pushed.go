@@ -139,7 +139,8 @@ func pushes(_ context.Context, in Input) Verdict {
 // it.
 func (g *groups) excusePush(excused *excuses[view], s *subscription, d difference, tooLong func(span) bool) bool {
 	polls := s.polls || !g.usesConnection(s.client)
-	if !polls || !excused.grants(FormerMember) || slices.ContainsFunc(d.span.Without(g.departures()), tooLong) {
+	if !polls || !excused.grants(FormerMember) ||
+		slices.ContainsFunc(d.span.Without(g.departures(s.client)), tooLong) {
 		return false
 	}
 	if of := (excusedCase{FormerMember, d.id, s.client, int64(d.span.From)}); !excused.seen[of] { // in another aspect

@@ -18,16 +18,6 @@ func (g *groups) usesConnection(client string) bool {
 	return g.protocol == model.GRPC || g.load.Mixed() && g.load.ProtocolOf(client) == model.GRPC
 }
 
-// onlyNodeOf returns the number of the node of a scripted client that never fails over, or false for any other client.
-func (g *groups) onlyNodeOf(client string) (node int, pinned bool) {
-	for _, script := range g.load.Scripted {
-		if script.Name == client && (script.Pinned || script.Protocol != model.GRPC) {
-			node, pinned = g.numbers[fmt.Sprint("n", script.Node)]
-		}
-	}
-	return node, pinned
-}
-
 // origins returns the nodes whose state a view can show: the node that answered, any running node behind a load
 // balancer, or the nodes that serve a subscriber. It returns none if the view may be arbitrarily old, because that node
 // was not a running member or the subscriber was not served.
@@ -63,21 +53,26 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 }
 
 // departures returns the periods in which a client may poll only a node that has left the cluster: while that node
-// runs, and until the client has had time to notice its end.
-func (g *groups) departures() []span {
-	return g.periods(func(e *epoch) bool { return e.members.union(e.gone).size() < len(g.nodes) })
+// runs, and until the client has had time to notice its end. A scripted client never polls another node.
+func (g *groups) departures(client string) []span {
+	only, pinned := 0, false
+	if i := slices.IndexFunc(g.load.Scripted, func(s model.Scripted) bool { return s.Name == client }); i >= 0 {
+		only, pinned = g.numbers[fmt.Sprint("n", g.load.Scripted[i].Node)]
+	}
+	return g.periods(func(e *epoch) bool {
+		return e.members.union(e.gone).size() < len(g.nodes) || pinned && !e.members.has(only)
+	})
 }
 
 // formerMember returns the rule of FormerMember, or none if no member leaves.
 func (g *groups) formerMember() []excuse[view] {
-	departures := g.departures()
-	if len(departures) == 0 {
+	if len(g.periods(func(e *epoch) bool { return e.members.size() < len(g.nodes) })) == 0 {
 		return nil
 	}
 	when := "its subscriber may have polled only a node that has left the cluster"
 	return []excuse[view]{{FormerMember, when, func(v view) bool {
 		return v.Pushed() && (v.Sender == "" || !g.usesConnection(v.Client)) &&
-			facts.Within(departures, v.Asked, v.Answered)
+			facts.Within(g.departures(v.Client), v.Asked, v.Answered)
 	}}}
 }
 

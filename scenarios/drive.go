@@ -281,7 +281,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
-			e.recorder.injected(injection, e.errorsHandledBy(record.At, injection.Undone))
+			e.recorder.injected(injection)
 			interruption = e.awaitRestarts(ctx, &record, injection.Undone)
 			e.undo(&record, injection)
 			e.flap(record.At, injection)
@@ -293,18 +293,6 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	e.run.Options[faultOption(number)] = record.Text
 	e.plan.Strikes = append(e.plan.Strikes, record)
 	return interruption
-}
-
-// errorsHandledBy returns until when a node may exit for the faults that a step undoes at a time. That is no later than
-// the step if none of them had an effect.
-func (e *Execution) errorsHandledBy(at time.Duration, undone []int) time.Duration {
-	if len(undone) > 0 && !slices.ContainsFunc(undone, func(number int) bool {
-		fault := e.plan.Strikes[number-1]
-		return fault.Bit && fault.Kind.Fault().Fells
-	}) {
-		return at
-	}
-	return at + e.scenario.Bounds.OrDefaults().Sync
 }
 
 // undo records the end of the faults that injection undid.

@@ -247,33 +247,6 @@ func TestDiskFaultsExcuseExits(t *testing.T) {
 	require.ErrorContains(t, err, "no node has a fault")
 }
 
-func TestARepairedDiskExcusesAnOrderlyExitForAMoment(t *testing.T) {
-	for name, c := range map[string]struct {
-		node, reason string
-		at           time.Duration
-		then         []Fault
-		excused      bool
-	}{
-		"just after the repair": {node: "n1", reason: "exit status 1", at: time.Second, excused: true},
-		"too late":              {node: "n1", reason: "exit status 1", at: 3 * time.Second},
-		"a panic":               {node: "n1", reason: "exit status 2, panic: nil", at: time.Second},
-		"another node":          {node: "n2", reason: "exit status 1", at: time.Second},
-		"a new process": {
-			node: "n1", reason: "exit status 1", at: time.Second, then: []Fault{Kill(Node(1)), Restart(Victims)},
-		},
-	} {
-		r := troupe(1, state("n2", "leader", 2))
-		for i, fault := range append([]Fault{DiskErrors(Node(1), 0.5), DiskRepair(Victims)}, c.then...) {
-			injection, _, err := r.resolve(i+1, fault)
-			require.NoError(t, err)
-			r.repairs(injection, 3*time.Second)
-			r.injected(injection)
-		}
-		require.Equal(t, c.excused, r.excuseExit(c.node, c.at, c.reason), name)
-		require.Empty(t, r.afterDataLoss, name)
-	}
-}
-
 func TestLostDataExcusesAnExitAfterTheRestart(t *testing.T) {
 	c := troupe(1, state("n2", "leader", 2))
 	for i, fault := range []Fault{WipeDisk(Node(1)), Restart(Victims)} {

@@ -208,11 +208,10 @@ func (r *Recorder) resolve(number int, fault Fault) (injection Injection, text s
 	return r.roster.resolve(number, fault)
 }
 
-// injected calls roster.repairs and roster.injected under the mutex.
-func (r *Recorder) injected(injection Injection, handledBy time.Duration) {
+// injected calls roster.injected under the mutex.
+func (r *Recorder) injected(injection Injection) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.roster.repairs(injection, handledBy)
 	r.roster.injected(injection)
 }
 

@@ -36,8 +36,6 @@ type roster struct {
 	term   float64
 	// inForce holds the faults not yet undone, oldest first.
 	inForce []Injection
-	// repaired holds, for each node whose disk was repaired since its start, until when the fault can still end it.
-	repaired map[string]time.Duration
 	// removals holds the node of each request for a removal that was not refused. Clones share it.
 	removals []string
 	// afterDataLoss becomes checker.DataLoss.Exits.
@@ -48,7 +46,6 @@ func newRoster(nodes []string, seeding seeding) *roster {
 	return &roster{
 		seeding: seeding, nodes: slices.Clone(nodes),
 		names: map[string]string{}, beside: map[string]string{}, serving: map[string]string{},
-		repaired: map[string]time.Duration{},
 	}
 }
 
@@ -58,7 +55,7 @@ func (c *roster) clone(seeding seeding) *roster {
 	other.seeding, other.serving = seeding, maps.Clone(c.serving)
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
 	other.names, other.inForce, other.beside = maps.Clone(c.names), slices.Clone(c.inForce), maps.Clone(c.beside)
-	other.afterDataLoss, other.repaired = slices.Clone(c.afterDataLoss), maps.Clone(c.repaired)
+	other.afterDataLoss = slices.Clone(c.afterDataLoss)
 	return &other
 }
 
@@ -161,32 +158,16 @@ func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
 		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
 	})
-	if len(faults) == 0 && (at >= c.repaired[node] || checker.Exit{Reason: reason}.Crashed()) {
+	if len(faults) == 0 {
 		return false
 	}
-	delete(c.repaired, node)
 	// A wipe or a restore stays in force as bit rot without a number; see injected.
 	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
-	if len(faults) > 0 && !slices.ContainsFunc(faults, damages) && !slices.Contains(c.workloads, node) {
+	if !slices.ContainsFunc(faults, damages) && !slices.Contains(c.workloads, node) {
 		c.afterDataLoss = append(c.afterDataLoss, checker.Exit{Exit: run.Exit{At: at, Machine: node}, Reason: reason})
 	}
 	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
 	return true
-}
-
-// repairs lets the disk faults that an injection undoes explain an exit until a later time: a node that is delayed may
-// have met an error just before the repair.
-func (c *roster) repairs(injection Injection, until time.Duration) {
-	for _, s := range c.inForce {
-		if !s.Kind.Fault().Fells || !slices.Contains(s.Kind.Fault().UndoneBy, injection.Kind) || s.Kind.Fault().Stops {
-			continue
-		}
-		for _, node := range s.Machines {
-			if slices.Contains(injection.Machines, node) && !c.down(node) {
-				c.repaired[node] = until
-			}
-		}
-	}
 }
 
 // excuseRemoved reports whether a client may have removed a node that has exited without a crash. If so, it records
@@ -231,11 +212,6 @@ func (c *roster) injected(injection Injection) {
 	// The restart ends the outage, but the files stay changed.
 	if injection.Kind.Lasts() && injection.Kind.Fault().Stays {
 		c.inForce = append(c.inForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
-	}
-	if injection.Kind.Fault().Stops {
-		maps.DeleteFunc(c.repaired, func(node string, _ time.Duration) bool {
-			return slices.Contains(injection.Machines, node)
-		})
 	}
 	undoes := injection.Kind.Undoes()
 	for i, s := range c.inForce {
