@@ -16,7 +16,9 @@ import (
 // for Bounds.Sync after an operation on an instance, or after a change such as an expiry.
 func convergence(_ context.Context, in Input) Verdict {
 	audit := newAudit(in, "list", wallClock(in))
-	excused := newExcuses(in, "instance", divergedConnection(in))
+	m := in.registry()
+	late := m.lateSubscribers(func(s span) bool { return s.Length() > m.sync(s.From) })
+	excused := newExcuses(in, "instance", append(late, divergedConnection(in))...)
 	return audit.addTo(excused.addTo(judgeConvergence(in, audit, excused)))
 }
 
@@ -36,11 +38,7 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 		if tolerance := excused.find(d); tolerance != "" {
 			excused.count(excusedCase{tolerance: tolerance, id: d.id}, evidence)
 		} else if !slices.ContainsFunc(d.nodes[:], func(node string) bool {
-			v := view{Node: node, Asked: d.owed, Answered: d.owed}
-			if _, scripted := m.scripts[node]; scripted { // FormerMember depends on the node of its script
-				v.Client = node
-			}
-			return audit.excuses(v, d.id, evidence)
+			return audit.excuses(view{Node: node, Asked: d.owed, Answered: d.owed}, d.id, evidence)
 		}) {
 			verdict.Evidence = append(verdict.Evidence, evidence)
 		}

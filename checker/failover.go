@@ -26,8 +26,8 @@ func newAudit(in Input, unit string, more ...excuse[view]) *audit {
 // viewExcuses returns the rules of the tolerances under which a whole list may be out of date.
 func viewExcuses(in Input) []excuse[view] {
 	g := groupsOf(in)
-	return append(g.formerMember(),
-		excuse[view]{NeedsMajority, "its node does not reach a majority whose disks work", func(v view) bool {
+	return []excuse[view]{
+		{NeedsMajority, "its node does not reach a majority whose disks work", func(v view) bool {
 			return !g.from(v, func(e *epoch) nodeSet {
 				if e.faulty.intersection(e.quorum).empty() {
 					return e.quorum
@@ -35,9 +35,10 @@ func viewExcuses(in Input) []excuse[view] {
 				return nodeSet{}
 			})
 		}},
-		excuse[view]{SlowFailover, "its node's group has not had time to notice a change", func(v view) bool {
+		{SlowFailover, "its node's group has not had time to notice a change", func(v view) bool {
 			return !g.stable(v)
-		}})
+		}},
+	}
 }
 
 // wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.

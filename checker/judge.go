@@ -45,7 +45,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 		case checker.Property() == Exercised && hasFaults && len(effective) == 0:
 			outcome = Holds // no scenario may expect that its faults do nothing
 		case checker.Property() == Running && outcome == "" &&
-			(serverExited(in) || len(in.DataLoss.Exits) > 0):
+			(serverExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0):
 			outcome = Holds
 		case checker.Property() == Asserted && !named && asserts(in):
 			outcome = assertedByDefault(in, expected)

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -78,22 +79,74 @@ func TestASubscriberHasItsOwnPolling(t *testing.T) {
 }
 
 func TestAScriptedSubscriberDependsOnItsNode(t *testing.T) {
-	// keeps has s1 miss a deregistration, long after n2 was removed.
-	keeps := func(script string) *sketch {
-		s := ephemeralSketch(200).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 95).
-			deregisters("e1", subject, 100, 100.1).fault(run.KindRemoveNode, 10, 10).on("n2").
-			pushed("s1", 2, with(subject))
-		for _, node := range []string{"n1", "n3"} {
-			s.observes(node, 2, 100, subject).observes(node, 101, 200)
+	for _, property := range []Property{NoGhost, Converged, Pushed} {
+		for _, kind := range []run.Kind{run.KindRemoveNode, run.KindKill} {
+			const excused = "excused: pinned-client"
+			checkExamples(t, property, []example{
+				{"its node is gone", scriptedAfter(kind, `"node": 2`), Holds, excused},
+				{"it is pinned", scriptedAfter(kind, `"node": 2, "protocol": "grpc", "pinned": true`), Holds, excused},
+				{"it can fail over", scriptedAfter(kind, `"node": 2, "protocol": "grpc"`), Violated, "s1"},
+				{"without the tolerance", scriptedAfter(kind, `"node": 2`).tolerating(FormerMember), Violated, "s1"},
+				{"its node serves it", scriptedAfter(kind, `"node": 1`), Violated, "s1"},
+			})
 		}
-		s.in.Run.Details = []byte(`{"load": {"scripted": [{"name": "s1", ` + script + `}]}}`)
+	}
+}
+
+// scriptedAfter has a scripted s1 miss a deregistration, long after a step has taken n2 away.
+func scriptedAfter(kind run.Kind, script string) *sketch {
+	s := ephemeralSketch(200).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 95).
+		deregisters("e1", subject, 100, 100.1).step(kind, 10, "n2").pushed("s1", 2, with(subject))
+	for _, node := range []string{"n1", "n3"} {
+		s.observes(node, 2, 100, subject).observes(node, 101, 200)
+	}
+	s.in.Run.Details = []byte(`{"load": {"scripted": [{"name": "s1", ` + script + `}]}}`)
+	return s.tolerating(PinnedClient)
+}
+
+// pollsLate has s1 learn of a deregistration at 100 s only at a later moment. Its calls time out after 6 s. Of the
+// nodes, those that are not named have crashed.
+func pollsLate(profile string, learns float64, nodes ...string) *sketch {
+	s := ephemeralSketch(200).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 95).
+		deregisters("e1", subject, 100, 100.1).pushed("s1", 2, with(subject)).pushed("s1", learns)
+	for _, node := range []string{"n1", "n2", "n3"} {
+		if slices.Contains(nodes, node) {
+			s.observes(node, 2, 100, subject).observes(node, 100.5, 200)
+		} else {
+			s.step(run.KindCrash, 10, node)
+		}
+	}
+	s.in.Run.Profile, s.in.Run.Details = profile, []byte(`{"load": {"timeout_ns": 6000000000}}`)
+	return s.tolerating(LatePoll)
+}
+
+func TestAPollThatWaitsForADeadNodeComesLate(t *testing.T) {
+	for _, property := range []Property{NoGhost, Converged, Pushed} {
+		checkExamples(t, property, []example{
+			{"one timeout", pollsLate("nacos1", 107, "n1", "n3"), Holds, "excused: late-poll"},
+			{"longer", pollsLate("nacos1", 113, "n1", "n3"), Violated, "s1"},
+			{"the pushes outlast it", pollsLate("nacos2", 107, "n1", "n3"), Violated, "s1"},
+			{"all nodes run", pollsLate("nacos1", 107, "n1", "n2", "n3"), Violated, "s1"},
+		})
+	}
+}
+
+func TestAPollThatTimesOutOnASlowLinkBacksOff(t *testing.T) {
+	fails := func(delay time.Duration, learns float64) *sketch {
+		s := pollsLate("nacos2", learns, "n1", "n2", "n3").
+			onLinks(run.KindSlowLink, 40, 90, "clients", "n1", "n2", "n3").with(delayed(delay))
+		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 1000000000}}`)
+		for _, t := range []float64{60, 81} {
+			s.event("s1", model.ClientUnserved, t)
+			s.records[len(s.records)-1].Service = s.service
+		}
 		return s
 	}
 	for _, property := range []Property{NoGhost, Converged, Pushed} {
 		checkExamples(t, property, []example{
-			{"its node is gone", keeps(`"node": 2`).tolerating(FormerMember), Holds, "excused: former-member"},
-			{"without the tolerance", keeps(`"node": 2`).tolerating(WallClock), Violated, "s1"},
-			{"its node is still a member", keeps(`"node": 1`).tolerating(FormerMember), Violated, "s1"},
+			{"until its next poll", fails(600*time.Millisecond, 122), Holds, "excused: late-poll"},
+			{"longer", fails(600*time.Millisecond, 170), Violated, "s1"},
+			{"the link was fast enough", fails(100*time.Millisecond, 122), Violated, "s1"},
 		})
 	}
 }

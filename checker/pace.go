@@ -34,6 +34,8 @@ type slowdown struct {
 	// packets.
 	between     []string
 	hitsClients bool
+	// onDisk is set for a slow disk.
+	onDisk bool
 }
 
 const (
@@ -69,7 +71,7 @@ func paceOf(in Input) pace {
 		case s.Kind.Family() == run.SchedulingFamily:
 			own.backoff = stalledSteps * max(stalls[i+1], s.Delay)
 		default:
-			own.delay = s.Delay
+			own.delay, own.onDisk = s.Delay, s.Kind.Family() == run.DiskFamily
 		}
 		if !touchesClients(in, s) {
 			for from, to := range s.Links {

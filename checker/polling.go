@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -21,13 +20,16 @@ const (
 
 // poller is what a history shows of the polls of one subscriber.
 type poller struct {
+	// polls is false if it is known to use a connection instead.
+	polls bool
 	// empty are the periods in which a poll may have found no instance, and filled the times of the other lists.
 	empty  []span
 	filled []time.Duration
-	// first is the time of its first list, or 0.
-	first time.Duration
-	// unanswered are the polls that failed before its first instance, or during a fault.
-	unanswered []span
+	// lists are the times of all its lists.
+	lists []time.Duration
+	// unanswered are the polls that failed before its first instance, or during a fault. timedOut are the others that
+	// failed while its link was too slow for its timeout.
+	unanswered, timedOut []span
 }
 
 // pollersOf returns the subscribers of a run. Only a node that lists no instance makes a poll find none, so a
@@ -53,8 +55,9 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			subscribed = min(subscribed, failed)
 		}
 		p, of := all[place{s.service, s.client}], selection{s.service, s.filter}
+		p.polls = p.polls || s.polls || !g.usesConnection(s.client)
 		for i, push := range s.pushes {
-			if p.first = cmp.Or(p.first, push.Answered); len(push.Listed) > 0 {
+			if p.lists = append(p.lists, push.Answered); len(push.Listed) > 0 {
 				p.filled = append(p.filled, push.Answered)
 				continue
 			}
@@ -74,8 +77,10 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) ||
 				!g.usesConnection(r.Client) && !g.calm(failed) {
 				p.unanswered = append(p.unanswered, failed)
-				all[place{r.Service, r.Client}] = p
+			} else if g.load.Timeout <= g.needs(span{From: r.T - g.load.Timeout, To: r.T}, facts.ReadTrips) {
+				p.timedOut = append(p.timedOut, failed)
 			}
+			all[place{r.Service, r.Client}] = p
 		}
 	}
 	return all
@@ -133,7 +138,7 @@ func (g *groups) catchingUp(client string, service model.Service) []span {
 	add := func(p span, wait time.Duration) {
 		all = append(all, span{From: p.From, To: g.latest(p.To, wait+g.load.Timeout)})
 	}
-	outages := g.periods(func(e *epoch) bool { return e.reached[home].empty() })
+	outages := g.outages(client)
 	for _, p := range outages {
 		add(p, 0)
 	}
@@ -151,6 +156,11 @@ func (g *groups) catchingUp(client string, service model.Service) []span {
 	return g.behind[at]
 }
 
+// outages returns the periods in which a client reaches no node for certain.
+func (g *groups) outages(client string) []span {
+	return g.periods(func(e *epoch) bool { return e.reached[g.homes[client]].empty() })
+}
+
 // forgotten returns the periods in which no node may know of a subscriber, because it polls too rarely.
 func (g *groups) forgotten(of poller, outages []span) (all []span) {
 	failing := span{From: longAgo, To: longAgo} // from the first failure in a row to the next poll
@@ -165,7 +175,7 @@ func (g *groups) forgotten(of poller, outages []span) (all []span) {
 		if next < len(of.filled) {
 			failing.To = min(failing.To, of.filled[next]-1)
 		}
-		if p.To < of.first && len(of.filled) > 0 { // no node had told it to poll less often
+		if len(of.filled) > 0 && p.To < of.lists[0] { // no node had told it to poll less often
 			polled := g.latest(p.To, of.wait(firstPoll, span{From: failing.From, To: p.To})+g.load.Timeout)
 			failing.To = min(failing.To, max(polled, of.filled[0]))
 		}

@@ -3,6 +3,7 @@ package checker
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"muster/internal/base/facts"
@@ -19,11 +20,31 @@ import (
 // It judges the lists of a stable majority that reaches all servers. The deadlines restart when that changes.
 func probed(_ context.Context, in Input) Verdict {
 	coverage := Coverage{Unit: "list"}
-	verdict := judgeProbes(in, &coverage)
-	return coverage.addTo(verdict)
+	excused := newExcuses(in, "instance", probeTimeout(in)...)
+	return coverage.addTo(excused.addTo(judgeProbes(in, &coverage, excused)))
 }
 
-func judgeProbes(in Input, coverage *Coverage) Verdict {
+// probeLimit is how long a health check of Nacos may take, and probeTrips how many round trips it needs at most.
+const probeLimit, probeTrips = 500 * time.Millisecond, 2
+
+// probeTimeout returns the rule of ProbeTimeout, or none if the links to the servers are never slow enough. The servers
+// run beside the clients.
+func probeTimeout(in Input) []excuse[view] {
+	links := groupsOf(in).pace
+	links.slowdowns = slices.DeleteFunc(slices.Clone(links.slowdowns), func(s slowdown) bool {
+		return s.between != nil || s.onDisk
+	})
+	if links.needs(span{To: never}, probeTrips) < probeLimit {
+		return nil
+	}
+	when := fmt.Sprintf("it shows the health that checks find if they time out after %s on a slow link", probeLimit)
+	return []excuse[view]{{ProbeTimeout, when, func(v view) bool {
+		since := links.earliest(v.Asked, in.Bounds.ProbedUp)
+		return links.needs(span{From: since, To: v.Answered}, probeTrips) >= probeLimit
+	}}}
+}
+
+func judgeProbes(in Input, coverage *Coverage, excused *excuses[view]) Verdict {
 	verdict := Verdict{Property: Probed, Guarantee: fmt.Sprintf(
 		"A persistent instance is listed as unhealthy within %s after its server stops listening, but not before, "+
 			"and as healthy within %s after the server listens again.",
@@ -71,7 +92,13 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 				if instance.Healthy {
 					health = "healthy"
 				}
-				wrong.add(v, s.id, "lists %s as %s at %s, %s", s.id.Key, health, words.Seconds(v.Answered), why)
+				text := fmt.Sprintf("lists %s as %s at %s, %s", s.id.Key, health, words.Seconds(v.Answered), why)
+				// If all checks fail, the protect threshold shows every instance as healthy.
+				if tolerance := excused.find(v); tolerance != "" && (!instance.Healthy || allHealthy(v)) {
+					excused.count(excusedCase{tolerance: tolerance, id: s.id}, viewEvidence(v, s.id, "%s", text))
+				} else {
+					wrong.add(v, s.id, "%s", text)
+				}
 			}
 		}
 	}
@@ -92,6 +119,11 @@ func judgeProbes(in Input, coverage *Coverage) Verdict {
 	}
 	return verdict.holds("%s and %s detected in time, none early",
 		words.Counted(len(downs), "outage"), words.Counted(len(ups), "return"))
+}
+
+// allHealthy reports whether a list shows no instance as unhealthy.
+func allHealthy(v view) bool {
+	return !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return !i.Healthy })
 }
 
 // served is a persistent instance with its server's up and down periods.

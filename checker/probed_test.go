@@ -2,8 +2,10 @@ package checker
 
 import (
 	"testing"
+	"time"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 // serves has a server listen from a time on, or be gone.
@@ -12,6 +14,29 @@ func (s *sketch) serves(i model.Instance, call model.Call, t float64) *sketch {
 		T: at(t), Client: "v", Phase: model.Event, Call: call, Service: s.service, Instance: &i,
 	})
 	return s
+}
+
+// probedBehind has the clients' links slow from 30 s to 60 s. n1 lists a server that is up as unhealthy for a second.
+func probedBehind(delay time.Duration, from float64) *sketch {
+	a := instance(1, "1")
+	return persistentSketch().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).allObserve(3, 30, a).
+		onLinks(run.KindSlowLink, 30, 60, "clients", "n1", "n2", "n3").with(delayed(delay)).
+		observes("n1", from, from+1, sick(a))
+}
+
+func TestChecksThatTimeOutExplainOnlyAProtectedList(t *testing.T) {
+	a, b := instance(1, "1"), instance(2, "1")
+	// lists has b's server gone from 10 s on, behind slow links.
+	lists := func(listed ...model.Instance) *sketch {
+		return persistentSketch().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
+			serves(b, model.ServerListens, 1).registers("v2", b, 1, 2).serves(b, model.ServerGone, 10).
+			onLinks(run.KindSlowLink, 30, 60, "clients", "n1", "n2", "n3").with(delayed(300*time.Millisecond)).
+			allObserve(22, 30, a, sick(b)).observes("n1", 55, 56, listed...).tolerating(ProbeTimeout)
+	}
+	checkExamples(t, Probed, []example{
+		{"all are shown as healthy", lists(a, b), Holds, "1 instance excused: probe-timeout"},
+		{"only the dead one is", lists(sick(a), b), Violated, "as healthy"},
+	})
 }
 
 func TestProbed(t *testing.T) {

@@ -40,7 +40,7 @@ func pushes(_ context.Context, in Input) Verdict {
 	differed, confirmed := map[*subscription]bool{}, map[*subscription]bool{}
 	long := func(s span) bool { return s.To > m.latest(s.From, limit) }
 	tooLong := func(d difference) bool { return long(d.span) && d.shows[0] != d.shows[1] }
-	excused := newExcuses(in, "wrong list", m.formerMember()...)
+	excused := newExcuses(in, "wrong list", m.lateSubscribers(long)...)
 	for _, ephemeral := range []bool{true, false} {
 		r := in.record(ephemeral)
 		observed, services := byService(slices.DeleteFunc(r.Observed(), view.Pushed))
@@ -98,7 +98,7 @@ func pushes(_ context.Context, in Input) Verdict {
 								if judged[s], c.id = true, id; !tooLong(c) {
 									continue
 								}
-								if confirmed[s] = true; !wrong[s] && !m.excusePush(excused, s, c, long) {
+								if confirmed[s] = true; !wrong[s] && !excusePush(excused, s, c) {
 									wrong[s] = true
 									verdict.Evidence = append(verdict.Evidence, c.evidence())
 								}
@@ -135,18 +135,14 @@ func pushes(_ context.Context, in Input) Verdict {
 	return coverage.addTo(excused.addTo(verdict))
 }
 
-// excusePush reports whether a subscriber's difference exceeds the limit only because of FormerMember, and then counts
+// excusePush reports whether a subscriber's difference exceeds the limit only because of a tolerance, and then counts
 // it.
-func (g *groups) excusePush(excused *excuses[view], s *subscription, d difference, tooLong func(span) bool) bool {
-	polls := s.polls || !g.usesConnection(s.client)
-	if !polls || !excused.grants(FormerMember) ||
-		slices.ContainsFunc(d.span.Without(g.departures(s.client)), tooLong) {
-		return false
-	}
-	if of := (excusedCase{FormerMember, d.id, s.client, int64(d.span.From)}); !excused.seen[of] { // in another aspect
+func excusePush(excused *excuses[difference], s *subscription, d difference) bool {
+	of := excusedCase{excused.find(d), d.id, s.client, int64(d.span.From)}
+	if of.tolerance != "" && !excused.seen[of] { // in another aspect
 		excused.count(of, d.evidence())
 	}
-	return true
+	return of.tolerance != ""
 }
 
 // unseen returns the periods from each write to the next view of one node. A second write may undo the first before

@@ -8,13 +8,18 @@ import (
 	"strings"
 
 	"muster/internal/base/words"
+	"muster/model"
 	"muster/model/run"
 )
 
-// DataLoss is the part of plan.json about nodes whose disks were wiped or restored. Older builds wrote none.
+// DataLoss is the part of plan.json about exits that only a tolerance can excuse. Older builds wrote none.
 type DataLoss struct {
-	// Exits lists every exit of such a node while its disk had no other fault. These do not end the run.
+	// Exits lists every exit of a node whose disk was wiped or restored, while that had no other fault. These do not
+	// end the run.
 	Exits []Exit `json:"exits_after_data_loss,omitempty"`
+	// AfterRepair lists the exits, other than crashes, up to Bounds.Sync after the repair of a disk whose fault had
+	// taken effect. They do not end the run either.
+	AfterRepair []Exit `json:"exits_after_repair,omitempty"`
 }
 
 // Exit is the end of a node's program, with a reason like that of run.End.
@@ -23,20 +28,31 @@ type Exit struct {
 	Reason string `json:"reason"`
 }
 
-// running judges whether the servers kept running. The first unexpected exit ends the run, unless that server had lost
-// its data.
+// running judges whether the servers kept running. The first unexpected exit ends the run, unless it is one of those in
+// DataLoss.
 func running(_ context.Context, in Input) Verdict {
 	verdict := Verdict{
 		Property: Running, Guarantee: "No server exits unexpectedly, and each restarts from what it left on its disk.",
 	}
-	excused := newExcuses(in, "exit", excuse[Exit]{
-		ExitAfterDataLoss, "the server's disk was wiped or restored, and it did not crash", refusesData,
-	})
+	lost, all := in.DataLoss.Exits, slices.Concat(in.DataLoss.Exits, in.DataLoss.AfterRepair)
+	rules := []excuse[Exit]{{ExitAfterDataLoss, "the server's disk was wiped or restored, and it did not crash",
+		func(exit Exit) bool { return slices.Contains(lost, exit) && refusesData(exit) }}}
+	if len(in.DataLoss.AfterRepair) > 0 {
+		rules = append(rules, excuse[Exit]{ExitAfterRepair,
+			fmt.Sprintf("it came within %s after the repair of the server's disk, and was no crash",
+				words.Bound(in.Bounds.Sync)),
+			func(exit Exit) bool { return !slices.Contains(lost, exit) && !exit.Crashed() }})
+	}
+	excused := newExcuses(in, "exit", rules...)
 	excused.subject = "An exit"
 	var wrong []Exit
-	for i, exit := range in.DataLoss.Exits {
+	for i, exit := range all {
+		after := "it had lost its data"
+		if i >= len(lost) {
+			after = "the repair of its disk"
+		}
 		evidence := Evidence{T: exit.At, Node: exit.Machine,
-			Text: fmt.Sprintf("%s exited after it had lost its data: %s", exit.Machine, exit.Reason)}
+			Text: fmt.Sprintf("%s exited after %s: %s", exit.Machine, after, exit.Reason)}
 		if tolerance := excused.find(exit); tolerance != "" {
 			excused.count(excusedCase{tolerance: tolerance, op: int64(i)}, evidence)
 			continue
@@ -70,6 +86,35 @@ const etcdRefusal = "Was the raft log corrupted, truncated, or lost?"
 // refusesData is the rule of ExitAfterDataLoss.
 func refusesData(exit Exit) bool {
 	return !exit.Crashed() || strings.Contains(exit.Reason, etcdRefusal)
+}
+
+// missedRestart returns the rule of ExitAfterRepair for requests, or none if no node missed its restart: a step that
+// came between the repair of its disk and its exit, and so found it running.
+func missedRestart(in Input) []excuse[*model.Operation] {
+	var missed []run.Exit
+	for _, exit := range in.DataLoss.AfterRepair {
+		repaired := never
+		for _, s := range in.Plan.Strikes {
+			if s.Skipped == "" && s.Kind == run.KindDiskRepair && s.At <= exit.At &&
+				slices.Contains(s.Machines, exit.Machine) {
+				repaired = s.At
+			}
+		}
+		if slices.Contains(in.Plan.Exits, exit.Exit) && slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
+			return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At
+		}) {
+			missed = append(missed, exit.Exit)
+		}
+	}
+	if len(missed) == 0 {
+		return nil
+	}
+	when := "its node exited for an error of its disk just after the step that would have restarted it"
+	return []excuse[*model.Operation]{{ExitAfterRepair, when, func(o *model.Operation) bool {
+		return slices.ContainsFunc(missed, func(exit run.Exit) bool {
+			return exit.Machine == nodeOf(o) && exit.At <= o.Completed.T
+		})
+	}}}
 }
 
 // serverExited reports whether the run ended because a node exited, as opposed to the clients.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -13,6 +14,31 @@ func exitsAfterWipe(reason string) *sketch {
 	s := persistentSketch().fault(run.KindWipeDisk, 2, 3).on("n2").tolerating(ExitAfterDataLoss)
 	s.in.DataLoss.Exits = []Exit{{run.Exit{At: at(4), Machine: "n2"}, reason}}
 	return s
+}
+
+// exitsAfterRepair returns a sketch in which n3 exits for a reason at 11 s, a second after the repair of its disk.
+func exitsAfterRepair(reason string) *sketch {
+	s := ephemeralSketch(100).fault(run.KindDiskErrors, 5, 10).on("n3").step(run.KindDiskRepair, 10, "n3")
+	s.in.DataLoss.AfterRepair = []Exit{{run.Exit{At: at(11), Machine: "n3"}, reason}}
+	return s
+}
+
+// missesRestart is like exitsAfterRepair with a restart that finds no node down. Calls then fail at n3.
+func missesRestart(restart float64) *sketch {
+	s := exitsAfterRepair("exit status 1").observes("n1", 70, 100).observes("n2", 70, 100).
+		failsEach("n3", model.Query, 70, 76)
+	s.in.Plan.Exits = []run.Exit{s.in.DataLoss.AfterRepair[0].Exit}
+	s.in.Plan.Strikes = append(s.in.Plan.Strikes,
+		run.Injection{At: at(restart), Kind: run.KindRestart, Skipped: "no target is down"})
+	return s.tolerating(ExitAfterRepair)
+}
+
+func TestANodeThatExitsAfterItsRestartStaysDown(t *testing.T) {
+	checkExamples(t, Available, []example{
+		{"the restart came just too soon", missesRestart(10.5), Undecided, "1 outage excused: exit-after-repair"},
+		{"without the tolerance", missesRestart(10.5).tolerating(), Violated, "at n3"},
+		{"the restart came before the repair", missesRestart(9), Violated, "at n3"},
+	})
 }
 
 func TestAnExitAfterDataLossIsAlwaysJudged(t *testing.T) {

@@ -1,10 +1,8 @@
 package checker
 
 import (
-	"fmt"
 	"slices"
 
-	"muster/internal/base/facts"
 	"muster/model"
 )
 
@@ -50,30 +48,6 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 		return e.running
 	}
 	return nodeSet{}
-}
-
-// departures returns the periods in which a client may poll only a node that has left the cluster: while that node
-// runs, and until the client has had time to notice its end. A scripted client never polls another node.
-func (g *groups) departures(client string) []span {
-	only, pinned := 0, false
-	if i := slices.IndexFunc(g.load.Scripted, func(s model.Scripted) bool { return s.Name == client }); i >= 0 {
-		only, pinned = g.numbers[fmt.Sprint("n", g.load.Scripted[i].Node)]
-	}
-	return g.periods(func(e *epoch) bool {
-		return e.members.union(e.gone).size() < len(g.nodes) || pinned && !e.members.has(only)
-	})
-}
-
-// formerMember returns the rule of FormerMember, or none if no member leaves.
-func (g *groups) formerMember() []excuse[view] {
-	if len(g.periods(func(e *epoch) bool { return e.members.size() < len(g.nodes) })) == 0 {
-		return nil
-	}
-	when := "its subscriber may have polled only a node that has left the cluster"
-	return []excuse[view]{{FormerMember, when, func(v view) bool {
-		return v.Pushed() && (v.Sender == "" || !g.usesConnection(v.Client)) &&
-			facts.Within(g.departures(v.Client), v.Asked, v.Answered)
-	}}}
 }
 
 // term is the part of a subscription in which the same nodes served it. outside is the rest of its time.

@@ -35,8 +35,19 @@ const (
 	// NoGhost, Expiry, Spread, Converged and AsWritten.
 	StaleConnection Tolerance = "stale-connection"
 	// FormerMember: only the nodes that a subscriber has polled push to it over UDP, and a node that leaves the cluster
-	// does not hand its subscribers over. It affects Pushed, and subscribers' lists in the properties of lists.
+	// does not hand its subscribers over. It affects Pushed, Converged, and subscribers' lists in the properties of
+	// lists.
 	FormerMember Tolerance = "former-member"
+	// PinnedClient: a scripted client that does not fail over learns nothing while its node is down, unreachable or no
+	// member. It affects Pushed, Converged, and subscribers' lists in the properties of lists.
+	PinnedClient Tolerance = "pinned-client"
+	// LatePoll: nodes push to a subscriber over UDP only for a while after its last poll. Its polls come too late for
+	// that if they wait for a node that is down, or back off after a timeout on a slow link. It affects Pushed,
+	// Converged, and subscribers' lists in the properties of lists.
+	LatePoll Tolerance = "late-poll"
+	// ProbeTimeout: a health check fails after half a second, so a server behind a slow link counts as down. It affects
+	// Probed.
+	ProbeTimeout Tolerance = "probe-timeout"
 	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
 	// nodes think that they are responsible, or if only the port for replication is cut.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
@@ -66,6 +77,9 @@ const (
 	// ExitAfterDataLoss: a node whose disk was wiped or restored exits instead of serving with data that it cannot
 	// trust. A crash is not excused, except the panic by which etcd refuses such a log. It affects Running.
 	ExitAfterDataLoss Tolerance = "exit-after-data-loss"
+	// ExitAfterRepair: a node that has met an error of its disk exits up to Bounds.Sync after the disk's repair, and
+	// may miss its restart. A crash is not excused. It affects Running and Available.
+	ExitAfterRepair Tolerance = "exit-after-repair"
 )
 
 // Tolerances returns all tolerances, in the order in which verdicts list them.
@@ -73,7 +87,8 @@ func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
-		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader,
+		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, LatePoll, ProbeTimeout, ExitAfterRepair,
+		PinnedClient,
 	}
 }
 
@@ -143,11 +158,6 @@ func (e *excuses[W]) find(wrong W) Tolerance {
 		}
 	}
 	return ""
-}
-
-// grants reports whether the run has the tolerance of one of the rules.
-func (e *excuses[W]) grants(tolerance Tolerance) bool {
-	return slices.ContainsFunc(e.rules, func(r excuse[W]) bool { return r.tolerance == tolerance })
 }
 
 // count records a list that a tolerance has excused.

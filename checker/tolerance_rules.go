@@ -73,7 +73,11 @@ func (m *registryModel) widenings(in Input) []widening {
 		},
 	}}
 	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)
-	for _, rule := range append([]excuse[view]{wallClock(in)}, viewExcuses(in)...) {
+	outdated := []excuse[view]{wallClock(in)}
+	for _, rule := range m.lags() {
+		outdated = append(outdated, rule.ofLists(m.groups))
+	}
+	for _, rule := range append(outdated, viewExcuses(in)...) {
 		properties := slices.DeleteFunc(slices.Clone(all), func(p Property) bool {
 			return p == Spread || rule.tolerance == WallClock && p == Expiry || rule.tolerance != WallClock && p == Kept
 		})

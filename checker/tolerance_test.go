@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -171,6 +172,10 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{RenewingUpdate, NoGhost, updatedLast(61), Holds, "1 instance", 15},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
 		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
+		{PinnedClient, Pushed, scriptedAfter(run.KindKill, `"node": 2`), Holds, "1 wrong list", 1},
+		{LatePoll, Pushed, pollsLate("nacos1", 107, "n1", "n3"), Holds, "1 wrong list", 1},
+		{ProbeTimeout, Probed, probedBehind(300*time.Millisecond, 50), Holds, "1 instance", 2},
+		{ExitAfterRepair, Running, exitsAfterRepair("exit status 1"), Holds, "1 exit", 1},
 		{ForwardedHeartbeat, Kept, droppedBehind(run.MembersPort, 45), Holds, "1 instance", 10},
 		{WallClock, Kept, clockSet(run.KindClockJump).observes("n1", 45, 50), Holds, "1 instance", 10},
 		{ProtectThreshold, Expiry, ephemeralSketch(40).registers("c1", subject, 1, 1.1).allObserve(25, 30, subject),
@@ -235,6 +240,9 @@ func TestTolerancesAreNarrow(t *testing.T) {
 		"the node is still paused":           {Kept, lostAround(run.KindPause, 80, 76)},
 		"the node has long resumed":          {Kept, lostAround(run.KindPause, 80, 105)},
 		"a node that is cut off steps down":  {Kept, lostAround(run.KindIsolate, 80, 80)},
+		"checks are fast enough":             {Probed, probedBehind(100*time.Millisecond, 50)},
+		"the link has long been fast":        {Probed, probedBehind(300*time.Millisecond, 85)},
+		"a panic after a repair":             {Running, exitsAfterRepair("exit status 2, panic: nil")},
 		"one node survived":                  {Expiry, vanished(12, "n1", "n2")},
 		"the other connection's node is up":  {Spread, reconnected("n1").movedTo("n2")},
 		"a majority has no excuse":           {NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)},

@@ -281,6 +281,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
+			e.recorder.repairs(injection, e.effective(), record.At+e.scenario.Bounds.OrDefaults().Sync)
 			e.recorder.injected(injection)
 			interruption = e.awaitRestarts(ctx, &record, injection.Undone)
 			e.undo(&record, injection)
@@ -293,6 +294,16 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	e.run.Options[faultOption(number)] = record.Text
 	e.plan.Strikes = append(e.plan.Strikes, record)
 	return interruption
+}
+
+// effective returns the numbers of the faults that are known to have taken effect.
+func (e *Execution) effective() (numbers []int) {
+	for i, fault := range e.plan.Strikes {
+		if fault.Bit {
+			numbers = append(numbers, i+1)
+		}
+	}
+	return numbers
 }
 
 // undo records the end of the faults that injection undid.
@@ -372,10 +383,7 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	maps.Copy(e.run.Options, ending.Options)
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
-		if len(e.recorder.dataLoss().Exits) > 0 { // every system has it, but few runs need it
-			tolerances = append(tolerances, checker.ExitAfterDataLoss)
-		}
-		checker.RecordTolerances(&e.run, tolerances)
+		checker.RecordTolerances(&e.run, append(tolerances, commonTolerances(e.scenario.Load, e.recorder.dataLoss())...))
 	}
 	e.run.TraceHash, e.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	e.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}

@@ -257,6 +257,8 @@ type checkpoint struct {
 	Taken     lineCounts        `json:"taken"`
 	// Clients are the names of each workload's clients.
 	Clients map[string][]string `json:"clients"`
+	// Repaired is roster.repaired.
+	Repaired map[string]time.Duration `json:"repaired,omitempty"`
 	checker.DataLoss
 }
 

@@ -231,7 +231,7 @@ func TestDiskFaultsExcuseExits(t *testing.T) {
 	require.True(t,
 		c.excuseExit("n1", time.Second, "exit status 1") && c.excuseExit("n3", time.Second, "exit status 1"))
 	require.True(t, c.down("n1") && c.down("n3") && !c.down("n4"))
-	require.Empty(t, c.afterDataLoss)
+	require.Zero(t, c.tolerable)
 	_, _, err := c.resolve(4, Kill(Node(1)))
 	require.ErrorContains(t, err, "no target is running", "the step is skipped, and does not end the run")
 	kill, _, err := c.resolve(4, Kill(Node(1), Node(2)))
@@ -245,6 +245,39 @@ func TestDiskFaultsExcuseExits(t *testing.T) {
 	require.False(t, c.down("n1") || c.down("n3"))
 	_, _, err = c.resolve(5, Restart(Victims))
 	require.ErrorContains(t, err, "no node has a fault")
+}
+
+func TestARepairedDiskExplainsAnOrderlyExitForAMoment(t *testing.T) {
+	for name, c := range map[string]struct {
+		node, reason string
+		at           time.Duration
+		then         []Fault
+		idle, listed bool
+	}{
+		"just after the repair": {node: "n1", reason: "exit status 1", at: time.Second, listed: true},
+		"too late":              {node: "n1", reason: "exit status 1", at: 3 * time.Second},
+		"a panic":               {node: "n1", reason: "exit status 2, panic: nil", at: time.Second},
+		"another node":          {node: "n2", reason: "exit status 1", at: time.Second},
+		"no call had failed":    {node: "n1", reason: "exit status 1", at: time.Second, idle: true},
+		"a new process": {
+			node: "n1", reason: "exit status 1", at: time.Second, then: []Fault{Kill(Node(1)), Restart(Victims)},
+		},
+	} {
+		r, effective := troupe(1, state("n2", "leader", 2)), []int{1}
+		if c.idle {
+			effective = nil
+		}
+		for i, fault := range append([]Fault{DiskErrors(Node(1), 0.5), DiskRepair(Victims)}, c.then...) {
+			injection, _, err := r.resolve(i+1, fault)
+			require.NoError(t, err)
+			r.repairs(injection, effective, 3*time.Second)
+			r.injected(injection)
+		}
+		r = r.clone(r.seeding)
+		require.Equal(t, c.listed, r.excuseExit(c.node, c.at, c.reason), name)
+		require.Equal(t, c.listed, len(r.tolerable.AfterRepair) == 1, name)
+		require.Empty(t, r.tolerable.Exits, name)
+	}
 }
 
 func TestLostDataExcusesAnExitAfterTheRestart(t *testing.T) {
@@ -264,7 +297,7 @@ func TestLostDataExcusesAnExitAfterTheRestart(t *testing.T) {
 	c.injected(restart)
 	require.Empty(t, c.exits())
 	require.Equal(t, []checker.Exit{{Exit: run.Exit{At: time.Minute, Machine: "n1"}, Reason: "exit status 1"}},
-		c.clone(c.seeding).afterDataLoss, "checkers see the exit even if the node runs again, also in a fork")
+		c.clone(c.seeding).tolerable.Exits, "checkers see the exit even if the node runs again, also in a fork")
 }
 
 func TestRestoreNeedsABackup(t *testing.T) {

@@ -96,7 +96,7 @@ func (r *Recorder) keep(state *checkpoint) {
 	state.Names, state.Serving, state.Removals = r.roster.names, r.roster.serving, r.roster.removals
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
 	state.Taken = r.output.(*fileOutput).lineCounts()
-	state.Clients, state.DataLoss.Exits = r.clients, r.roster.afterDataLoss
+	state.Clients, state.DataLoss, state.Repaired = r.clients, r.roster.tolerable, r.roster.repaired
 }
 
 // restore loads a checkpoint into a new recorder that has a folder; see fileOutput.resume.
@@ -109,7 +109,8 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.roster.serving, state.Serving)
 	maps.Copy(r.clients, state.Clients)
 	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
-	r.roster.afterDataLoss, r.roster.removals = state.DataLoss.Exits, state.Removals
+	maps.Copy(r.roster.repaired, state.Repaired)
+	r.roster.tolerable, r.roster.removals = state.DataLoss, state.Removals
 	r.recorded = state.Taken.History - 1 // the header
 	return r.output.(*fileOutput).resume(state.Taken, past)
 }
@@ -208,6 +209,13 @@ func (r *Recorder) resolve(number int, fault Fault) (injection Injection, text s
 	return r.roster.resolve(number, fault)
 }
 
+// repairs calls roster.repairs under the mutex.
+func (r *Recorder) repairs(injection Injection, effective []int, until time.Duration) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.roster.repairs(injection, effective, until)
+}
+
 // injected calls roster.injected under the mutex.
 func (r *Recorder) injected(injection Injection) {
 	r.mutex.Lock()
@@ -237,11 +245,11 @@ func (r *Recorder) excused() []run.Exit {
 	return r.roster.exits()
 }
 
-// dataLoss returns the exits after a wipe or a restore so far.
+// dataLoss returns the exits after a wipe, a restore or a repair so far.
 func (r *Recorder) dataLoss() checker.DataLoss {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return checker.DataLoss{Exits: slices.Clone(r.roster.afterDataLoss)}
+	return r.roster.tolerable
 }
 
 // records returns how many records the history has so far.

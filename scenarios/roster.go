@@ -38,14 +38,17 @@ type roster struct {
 	inForce []Injection
 	// removals holds the node of each request for a removal that was not refused. Clones share it.
 	removals []string
-	// afterDataLoss becomes checker.DataLoss.Exits.
-	afterDataLoss []checker.Exit
+	// repaired holds, for each node whose disk was repaired since its start, until when the fault can still end it.
+	repaired map[string]time.Duration
+	// tolerable are the exits that the checkers have to judge. Clones share its slices.
+	tolerable checker.DataLoss
 }
 
 func newRoster(nodes []string, seeding seeding) *roster {
 	return &roster{
 		seeding: seeding, nodes: slices.Clone(nodes),
 		names: map[string]string{}, beside: map[string]string{}, serving: map[string]string{},
+		repaired: map[string]time.Duration{},
 	}
 }
 
@@ -55,7 +58,7 @@ func (c *roster) clone(seeding seeding) *roster {
 	other.seeding, other.serving = seeding, maps.Clone(c.serving)
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
 	other.names, other.inForce, other.beside = maps.Clone(c.names), slices.Clone(c.inForce), maps.Clone(c.beside)
-	other.afterDataLoss = slices.Clone(c.afterDataLoss)
+	other.repaired = maps.Clone(c.repaired)
 	return &other
 }
 
@@ -158,16 +161,37 @@ func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	faults := slices.DeleteFunc(slices.Clone(c.inForce), func(s Injection) bool {
 		return !s.Kind.Fault().Fells || !slices.Contains(s.Machines, node)
 	})
-	if len(faults) == 0 {
-		return false
-	}
 	// A wipe or a restore stays in force as bit rot without a number; see injected.
 	damages := func(s Injection) bool { return s.Number != 0 && s.Kind.Family() == run.DiskFamily }
-	if !slices.ContainsFunc(faults, damages) && !slices.Contains(c.workloads, node) {
-		c.afterDataLoss = append(c.afterDataLoss, checker.Exit{Exit: run.Exit{At: at, Machine: node}, Reason: reason})
+	exit := checker.Exit{Exit: run.Exit{At: at, Machine: node}, Reason: reason}
+	switch {
+	case len(faults) == 0 && (at >= c.repaired[node] || exit.Crashed()):
+		return false
+	case slices.ContainsFunc(faults, damages) || slices.Contains(c.workloads, node):
+	case len(faults) == 0:
+		c.tolerable.AfterRepair = append(slices.Clip(c.tolerable.AfterRepair), exit)
+	default:
+		c.tolerable.Exits = append(slices.Clip(c.tolerable.Exits), exit)
 	}
+	delete(c.repaired, node)
 	c.inForce = append(c.inForce, Injection{Kind: run.KindKill, Machines: []string{node}, Exited: at})
 	return true
+}
+
+// repairs lets the disk faults that an injection undoes explain an exit until a later time: a node that is delayed may
+// have met an error just before the repair. effective holds the numbers of the faults that have taken effect.
+func (c *roster) repairs(injection Injection, effective []int, until time.Duration) {
+	for _, s := range c.inForce {
+		if fault := s.Kind.Fault(); !fault.Fells || fault.Stops || !slices.Contains(fault.UndoneBy, injection.Kind) ||
+			!slices.Contains(effective, s.Number) {
+			continue
+		}
+		for _, node := range s.Machines {
+			if slices.Contains(injection.Machines, node) && !c.down(node) && !slices.Contains(c.workloads, node) {
+				c.repaired[node] = until
+			}
+		}
+	}
 }
 
 // excuseRemoved reports whether a client may have removed a node that has exited without a crash. If so, it records
@@ -212,6 +236,11 @@ func (c *roster) injected(injection Injection) {
 	// The restart ends the outage, but the files stay changed.
 	if injection.Kind.Lasts() && injection.Kind.Fault().Stays {
 		c.inForce = append(c.inForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
+	}
+	if injection.Kind.Fault().Stops {
+		for _, node := range injection.Machines {
+			delete(c.repaired, node)
+		}
 	}
 	undoes := injection.Kind.Undoes()
 	for i, s := range c.inForce {

@@ -12,9 +12,11 @@ import (
 // NodeWeaknesses returns the weaknesses of muster's node or, if replaced is set, of a program that runs in its place.
 func NodeWeaknesses(replaced bool) *run.Weaknesses {
 	w := &run.Weaknesses{
-		Always: []string{"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat"},
-		HTTP:   []string{"lost-update"},
-		GRPC:   []string{"stale-connection"},
+		Always: []string{
+			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "late-poll", "probe-timeout",
+		},
+		HTTP: []string{"lost-update"},
+		GRPC: []string{"stale-connection"},
 		// As nacos2, the node protects only the services that have a threshold.
 		Nacos1: []string{"late-update", "renewing-update", "protect-threshold"},
 	}
@@ -45,6 +47,20 @@ func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []checke
 		if tolerance := checker.Tolerance(name); tolerance != checker.GoroutineLeak || r.Blockage != nil {
 			tolerances = append(tolerances, tolerance)
 		}
+	}
+	return tolerances
+}
+
+// commonTolerances returns the tolerances of every system that a run can need. Few runs need any.
+func commonTolerances(load model.Load, exits checker.DataLoss) (tolerances []checker.Tolerance) {
+	if len(exits.Exits) > 0 {
+		tolerances = append(tolerances, checker.ExitAfterDataLoss)
+	}
+	if len(exits.AfterRepair) > 0 {
+		tolerances = append(tolerances, checker.ExitAfterRepair)
+	}
+	if len(load.Scripted) > 0 {
+		tolerances = append(tolerances, checker.PinnedClient)
 	}
 	return tolerances
 }

@@ -58,6 +58,9 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 				}
 				agree := func() {
 					declared := scenarios.TolerancesOf(r, load, s.declared)
+					declared = slices.DeleteFunc(declared, func(t checker.Tolerance) bool {
+						return t == checker.LatePoll || t == checker.ProbeTimeout // newer than the fallback
+					})
 					slices.Sort(declared)
 					require.ElementsMatch(t, checker.SystemTolerances(r), slices.Compact(declared),
 						"%v, %s, %s", s.options, profile, details)

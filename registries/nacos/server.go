@@ -48,7 +48,10 @@ func (Registry) Facts() registries.Facts {
 			Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true,
 		},
 		Weaknesses: &run.Weaknesses{
-			Always: []string{"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock"},
+			Always: []string{
+				"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock", "late-poll",
+				"probe-timeout",
+			},
 			HTTP:   []string{"lost-update"},
 			GRPC:   []string{"stale-connection"},
 			Nacos1: []string{"late-update", "renewing-update"},

@@ -73,7 +73,7 @@ func (f *File) tolerances() []checker.Tolerance {
 	default:
 		all = []checker.Tolerance{checker.UnreplicatedWrite, checker.MemoryOnly}
 	}
-	return append(all, checker.ExitAfterDataLoss)
+	return append(all, checker.ExitAfterDataLoss, checker.ExitAfterRepair, checker.PinnedClient)
 }
 
 func (f *File) checkPromises(d *document.Document) {

@@ -1,0 +1,113 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// lag is the rule of a tolerance under which no node pushes to a subscriber.
+type lag struct {
+	tolerance Tolerance
+	// when completes the sentence "A wrong list is excused if".
+	when string
+	// periods returns when a subscriber may be behind, if it catches up at the given time.
+	periods func(of place, until time.Duration) []span
+}
+
+// lags returns the rules for subscribers that a run can need.
+func (g *groups) lags() (rules []lag) {
+	ever := func(holds func(*epoch) bool) bool { return len(g.periods(holds)) > 0 }
+	if ever(func(e *epoch) bool { return e.members.size() < len(g.nodes) }) {
+		rules = append(rules,
+			lag{FormerMember, "its subscriber may have polled only a node that has left the cluster", g.departures})
+	}
+	if slices.ContainsFunc(g.load.Scripted, func(s model.Scripted) bool {
+		return len(g.stuck(place{node: s.Name}, never)) > 0
+	}) {
+		rules = append(rules, lag{PinnedClient, "its subscriber asks only one node, which does not serve it", g.stuck})
+	}
+	if len(g.pollers) > 0 && (ever(func(e *epoch) bool { return g.unpushed(e) > 0 }) ||
+		g.load.Timeout > 0 && g.load.Timeout <= g.needs(span{To: never}, facts.ReadTrips)) {
+		rules = append(rules, lag{LatePoll,
+			"its subscriber polled too late, after a timeout on a slow link or at a node that is down", g.latePolls})
+	}
+	return rules
+}
+
+// departures returns the periods of FormerMember: while a node that has left the cluster runs, and until the subscriber
+// has had time to notice its end.
+func (g *groups) departures(of place, _ time.Duration) []span {
+	if !g.pollers[of].polls {
+		return nil
+	}
+	return g.periods(func(e *epoch) bool { return e.members.union(e.gone).size() < len(g.nodes) })
+}
+
+// stuck returns the periods of PinnedClient.
+func (g *groups) stuck(of place, _ time.Duration) []span {
+	for _, s := range g.load.Scripted {
+		node, known := g.numbers[fmt.Sprint("n", s.Node)]
+		if known && s.Name == of.node && (s.Pinned || s.Protocol != model.GRPC) {
+			return g.periods(func(e *epoch) bool { return !e.running.has(node) || !e.served[g.homes[s.Name]].has(node) })
+		}
+	}
+	return nil
+}
+
+// unpushed returns for how long a subscriber gets no pushes if its poll first waits for each member that is down. It is
+// 0 or less if the pushes go on.
+//
+//	poll |<- pushLease ->|<- unpushed ->|
+//	     |<- pollInterval ->| timeout   | answer
+func (g *groups) unpushed(e *epoch) time.Duration {
+	return pollInterval + time.Duration(e.members.minus(e.running).size())*g.load.Timeout - g.pushLease
+}
+
+// latePolls returns the periods of LatePoll.
+func (g *groups) latePolls(of place, until time.Duration) (all []span) {
+	p := g.pollers[of]
+	if !p.polls {
+		return nil
+	}
+	if len(p.timedOut) > 0 {
+		p.unanswered = slices.Concat(p.unanswered, p.timedOut)
+		all = g.forgotten(p, joined(slices.Concat(g.outages(of.node), p.unanswered)))
+	}
+	if gap := g.unpushed(&g.epochs[g.at(until)]); gap > 0 && until < never {
+		all = append(all, span{From: until - gap, To: until})
+	}
+	return joined(all)
+}
+
+// ofLists returns the rule for the lists that a subscriber receives or holds.
+func (l lag) ofLists(g *groups) excuse[view] {
+	return excuse[view]{l.tolerance, l.when, func(v view) bool {
+		of, until := place{v.Service, v.Client}, never
+		if !v.Pushed() {
+			return false
+		}
+		lists := g.pollers[of].lists
+		if next, _ := slices.BinarySearch(lists, v.Answered); v.Sampled && next < len(lists) {
+			until = lists[next]
+		}
+		return facts.Within(l.periods(of, until), v.Asked, v.Answered)
+	}}
+}
+
+// lateSubscribers returns the rules for the differences of subscribers. No other part of one may be too long.
+func (g *groups) lateSubscribers(tooLong func(span) bool) (rules []excuse[difference]) {
+	for _, l := range g.lags() {
+		rules = append(rules, excuse[difference]{l.tolerance, l.when, func(d difference) bool {
+			var behind []span
+			for _, viewer := range d.nodes {
+				behind = append(behind, l.periods(place{d.id.Service, viewer}, d.span.To)...)
+			}
+			return len(behind) > 0 && !slices.ContainsFunc(d.span.Without(joined(behind)), tooLong)
+		}})
+	}
+	return rules
+}
