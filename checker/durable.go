@@ -47,7 +47,7 @@ func judgeDurability(in Input, audit *audit) Verdict {
 	writes, ids := persistent.ByInstance()
 	wrong := wrongViews{verdict: &verdict}
 	shown := judgeLists(in, ledgersOf(writes, ids), &wrong, audit)
-	parted := disagreements(in, persistent)
+	parted := disagreements(in, persistent, audit)
 	verdict.Evidence = append(verdict.Evidence, parted...)
 	judged, unheard := seenInTheEnd(in, times, writes, ids)
 	switch {
@@ -141,14 +141,17 @@ func seenInTheEnd(in Input, t times, writes map[instanceID][]action, ids []insta
 
 // disagreements returns evidence of nodes that kept listing an instance differently, with no fault or write in
 // progress. An unanswered write may take effect at any time, but must do so at all nodes.
-func disagreements(in Input, persistent record) []Evidence {
+func disagreements(in Input, persistent record, audit *audit) []Evidence {
 	agreed, g := timesOf(in).agreed, groupsOf(in)
 	observed := slices.DeleteFunc(persistent.Observed(), func(v view) bool { return v.Asked < agreed || !g.current(v) })
 	var evidence []Evidence
 	brief := func(d difference) bool { return d.span.Length() <= g.sync(d.span.From) }
 	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.Actions, 0, 0, facts.Showing),
 		brief)) {
-		evidence = append(evidence, d.evidence())
+		last := view{Node: d.nodes[1], Asked: d.span.To, Answered: d.span.To}
+		if audit.excused.find(last) != PeerTimeout || !audit.excuses(last, d.id, d.evidence()) {
+			evidence = append(evidence, d.evidence())
+		}
 	}
 	return evidence
 }

@@ -26,7 +26,7 @@ func newAudit(in Input, unit string, more ...excuse[view]) *audit {
 // viewExcuses returns the rules of the tolerances under which a whole list may be out of date.
 func viewExcuses(in Input) []excuse[view] {
 	g := groupsOf(in)
-	return []excuse[view]{
+	return append(g.peerTimeout(), []excuse[view]{
 		{NeedsMajority, "its node does not reach a majority whose disks work", func(v view) bool {
 			return !g.from(v, func(e *epoch) nodeSet {
 				if e.faulty.intersection(e.quorum).empty() {
@@ -38,7 +38,7 @@ func viewExcuses(in Input) []excuse[view] {
 		{SlowFailover, "its node's group has not had time to notice a change", func(v view) bool {
 			return !g.stable(v)
 		}},
-	}
+	}...)
 }
 
 // wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.

@@ -48,6 +48,13 @@ const (
 	// ProbeTimeout: a health check fails after half a second, so a server behind a slow link counts as down. It affects
 	// Probed.
 	ProbeTimeout Tolerance = "probe-timeout"
+	// PeerTimeout: nodes wait only a few seconds for each other. With a round trip of 1 s, a node that starts serves
+	// before it has loaded. With one of 2 s, nodes neither forward nor commit. It affects Available, Durable, Converged
+	// and the properties of lists, except Kept and Spread.
+	PeerTimeout Tolerance = "peer-timeout"
+	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. It
+	// affects Available.
+	EmptyNode Tolerance = "empty-node"
 	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
 	// nodes think that they are responsible, or if only the port for replication is cut.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
@@ -88,7 +95,7 @@ func Tolerances() []Tolerance {
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, LatePoll, ProbeTimeout, ExitAfterRepair,
-		PinnedClient,
+		PinnedClient, PeerTimeout, EmptyNode,
 	}
 }
 

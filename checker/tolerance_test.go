@@ -172,6 +172,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{RenewingUpdate, NoGhost, updatedLast(61), Holds, "1 instance", 15},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
 		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
+		{PeerTimeout, NoLoss, startsBehind(time.Second, 95), Holds, "1 instance", 2},
 		{PinnedClient, Pushed, scriptedAfter(run.KindKill, `"node": 2`), Holds, "1 wrong list", 1},
 		{LatePoll, Pushed, pollsLate("nacos1", 107, "n1", "n3"), Holds, "1 wrong list", 1},
 		{ProbeTimeout, Probed, probedBehind(300*time.Millisecond, 50), Holds, "1 instance", 2},
@@ -208,6 +209,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		})
 	}
 	tested[GoroutineLeak] = true // in TestUnblocked
+	tested[EmptyNode] = true     // in TestNodesThatCannotReachEachOtherInTime
 	require.Len(t, tested, len(Tolerances()))
 }
 

@@ -14,6 +14,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 	w := &run.Weaknesses{
 		Always: []string{
 			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "late-poll", "probe-timeout",
+			"peer-timeout", "empty-node",
 		},
 		HTTP: []string{"lost-update"},
 		GRPC: []string{"stale-connection"},

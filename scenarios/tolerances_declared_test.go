@@ -44,6 +44,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 		server := finding.Server(finding.Has)
 		systems = append(systems, system{server.Options, server.Weaknesses, true})
 	}
+	newer := []checker.Tolerance{checker.LatePoll, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode}
 	loads := []model.Load{
 		{Protocol: model.HTTP}, {Protocol: model.GRPC}, {Protocol: model.HTTP, Variety: model.Variety{GRPCShare: 0.5}},
 	}
@@ -59,7 +60,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 				agree := func() {
 					declared := scenarios.TolerancesOf(r, load, s.declared)
 					declared = slices.DeleteFunc(declared, func(t checker.Tolerance) bool {
-						return t == checker.LatePoll || t == checker.ProbeTimeout // newer than the fallback
+						return slices.Contains(newer, t)
 					})
 					slices.Sort(declared)
 					require.ElementsMatch(t, checker.SystemTolerances(r), slices.Compact(declared),

@@ -54,17 +54,21 @@ func (l *link) doubt() {
 // dial connects with SO_LINGER 0 where the system supports it. An abandoned request must not arrive after a partition
 // heals.
 func (l *link) dial(ctx context.Context, address string) (net.Conn, error) {
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
 	connection, err := l.connect(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
+	_ = connection.SetReadDeadline(began.Add(max(dialTimeout, 2*time.Since(began)+handshakeSlack)))
 	if tcp, ok := connection.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0)
 	}
-	w := wire{connection, l}
+	w := &wire{Conn: connection, link: l}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.wire = w
+	l.wire, l.asked = w, time.Time{}
 	return w, nil
 }
 
@@ -72,12 +76,18 @@ func (l *link) dial(ctx context.Context, address string) (net.Conn, error) {
 type wire struct {
 	net.Conn
 	link *link
+	// greeted is set once the peer has sent something.
+	greeted bool
 }
 
 // Read records that the peer is alive.
-func (w wire) Read(into []byte) (int, error) {
+func (w *wire) Read(into []byte) (int, error) {
 	n, err := w.Conn.Read(into)
 	if n > 0 {
+		if !w.greeted {
+			w.greeted = true
+			_ = w.SetReadDeadline(time.Time{})
+		}
 		w.link.heard()
 	}
 	return n, err

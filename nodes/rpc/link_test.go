@@ -11,6 +11,51 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// slowConn delays its first read, as a link delays the peer's greeting.
+type slowConn struct {
+	net.Conn
+	delay time.Duration
+}
+
+func (c *slowConn) Read(into []byte) (int, error) {
+	time.Sleep(c.delay)
+	c.delay = 0
+	return c.Conn.Read(into)
+}
+
+// A peer gets as long for its greeting as its link needs, and no longer.
+func TestPoolConnectsOverASlowLink(t *testing.T) {
+	for name, c := range map[string]struct {
+		connects, greets time.Duration
+		works            bool
+	}{
+		"a round trip of 1.2 s":        {1200 * time.Millisecond, 1200 * time.Millisecond, true},
+		"a round trip of 2 s":          {2 * time.Second, 2 * time.Second, true},
+		"a stalled peer on a fast one": {time.Millisecond, 3 * time.Second, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			server, listener := quietServer(), pipes{make(chan net.Conn), make(chan struct{})}
+			go server.Serve(listener)
+			pool := NewPool(func(string) (string, error) { return "10.0.0.1:9849", nil })
+			pool.connect = func(ctx context.Context, _, _ string) (net.Conn, error) {
+				if time.Sleep(c.connects); ctx.Err() != nil {
+					return nil, ctx.Err()
+				}
+				ours, theirs := net.Pipe()
+				listener.connections <- theirs
+				return &slowConn{ours, c.greets}, nil
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			err := pool.Call(ctx, "peer", HealthCheckRequest{}, &HealthCheckResponse{})
+			require.Equal(t, c.works, err == nil, "%s: %v", name, err)
+			require.NoError(t, pool.Close())
+			time.Sleep(10 * time.Second)
+			stop(server)
+		})
+	}
+}
+
 // The pool reconnects to a peer that stays silent despite requests, but not to one that sends anything.
 func TestPoolReconnectsToSilentPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

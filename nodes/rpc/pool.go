@@ -22,9 +22,12 @@ import (
 // Timings of peer connections. They must recover within seconds of a partition's end. TCP's own backoff can last as
 // long as the partition did.
 const (
-	dialTimeout = 2 * time.Second
-	backoffBase = 200 * time.Millisecond
-	backoffMax  = time.Second
+	// dialTimeout limits TCP's handshake, and suffices for a round trip of 2 s. HTTP/2's handshake must end by then too,
+	// unless the link is slow: it needs another round trip, and handshakeSlack.
+	dialTimeout    = 2*time.Second + handshakeSlack
+	handshakeSlack = 200 * time.Millisecond
+	backoffBase    = 200 * time.Millisecond
+	backoffMax     = time.Second
 	// silence is how long a peer may send nothing before an unanswered request closes the connection. It replaces
 	// gRPC's keep-alive, which uses the wall clock (http2_client.go) and closes live connections when that is set back.
 	silence = 3 * time.Second
@@ -192,8 +195,9 @@ func (p *Pool) connection(to string) (*link, error) {
 	}
 	l := &link{connect: p.connect}
 	options := []grpc.DialOption{grpc.WithContextDialer(l.dial)}
+	connectTimeout := 2*dialTimeout + handshakeSlack // link.dial has the tighter limits
 	if p.stubborn {
-		options = nil
+		options, connectTimeout = nil, dialTimeout
 	}
 	l.ClientConn, err = grpc.NewClient("passthrough:///"+address, append(options,
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
@@ -205,7 +209,7 @@ func (p *Pool) connection(to string) (*link, error) {
 			Backoff: backoff.Config{
 				BaseDelay: backoffBase, Multiplier: 1.6, Jitter: 0.2, MaxDelay: backoffMax,
 			},
-			MinConnectTimeout: dialTimeout,
+			MinConnectTimeout: connectTimeout,
 		}))...)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s at %s: %w", to, address, err)

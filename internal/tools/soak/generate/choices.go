@@ -9,16 +9,20 @@ import (
 )
 
 // drawChoices adds an operator's zones, settings and options of clients to some files. It has dice of its own, and its
-// ranges stay near the defaults, because the run's length and expectations are already drawn.
+// ranges stay near the defaults if the file states the run's length or expectations, which are already drawn.
 func (d *draft) drawChoices(own dice) {
 	const share = 0.06
 	if c := &d.Cluster; !d.omits.cluster {
-		if own.chance(share) && c.Nodes > 1 {
+		if (own.chance(share) || d.omits.lasts && d.omits.expect && own.chance(0.3)) && c.Nodes > 1 {
 			c.Zones = []scenarios.ClusterZone{{Name: "east"}, {Name: "west"}}
 			for node := range c.Nodes + c.Spares {
 				c.Zones[node%2].Nodes = append(c.Zones[node%2].Nodes, node+1)
 			}
-			if c.ZoneDelay = own.duration(time.Millisecond, 20*time.Millisecond); own.chance(0.5) {
+			longest := 20 * time.Millisecond
+			if d.omits.lasts && d.omits.expect {
+				longest = time.Second
+			}
+			if c.ZoneDelay = own.scaledDuration(time.Millisecond, longest); own.chance(0.5) {
 				c.ZoneLinks = []scenarios.ZoneLink{{Between: []string{"east", "west"}, Delay: c.ZoneDelay / 2}}
 			}
 		}

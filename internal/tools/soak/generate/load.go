@@ -152,6 +152,17 @@ func (d *draft) drawScripts(busy time.Duration) {
 		s.Deeds = d.drawActions(s, from, d.duration(from+5*time.Second, busy))
 		d.Load.Scripted = append(d.Load.Scripted, s)
 	}
+	if first := d.Load.Scripted[0]; first.Deeds[0].Do == model.Register && d.chance(0.5) {
+		s := model.Scripted{
+			Name: "script-subscriber", Service: first.Service, Ephemeral: first.Ephemeral,
+			Node:  d.between(1, d.Cluster.Nodes),
+			Deeds: []model.Action{{At: d.Load.WarmUp + d.duration(time.Second, 10*time.Second), Do: model.Pushed}},
+		}
+		if d.nacos2() && d.chance(0.5) {
+			s.Protocol, s.Pinned = model.GRPC, d.chance(0.5)
+		}
+		d.Load.Scripted = append(d.Load.Scripted, s)
+	}
 }
 
 func (d *draft) drawActions(s model.Scripted, from, until time.Duration) []model.Action {

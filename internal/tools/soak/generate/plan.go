@@ -23,6 +23,8 @@ type consequences struct {
 	changesVoter bool
 	// separates is set if a minority is down or cut off for at least 10 s.
 	separates bool
+	// early is set if the first fault comes while the cluster starts.
+	early bool
 	// shrunk is set once a member has been removed.
 	shrunk bool
 }
@@ -57,11 +59,14 @@ func (d *draft) drawPlan() {
 	if d.omits.load { // a file needs a plan or a load
 		faults = max(faults, 1)
 	}
+	if early := d.chance(0.04); early && d.Cluster.Accounts == nil { // perhaps before the first leader
+		at, d.early = d.duration(0, 3*time.Second), true
+	}
 	var end time.Duration
 	for i := range faults {
 		overlaps := at < end
 		// Roles such as leader are unknown while the cluster recovers.
-		e := d.drawEpisode(target{draft: d, settled: i == 0 || at > end+15*time.Second, last: i == faults-1})
+		e := d.drawEpisode(target{draft: d, settled: i == 0 && !d.early || at > end+15*time.Second, last: i == faults-1})
 		for j, fault := range e.begin {
 			fault.Optional = !fault.Kind.Ends() && (e.mayIdle || overlaps || d.chance(0.05))
 			step := scenarios.At(at+time.Duration(j)*2*time.Second, fault)

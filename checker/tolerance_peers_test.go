@@ -1,0 +1,51 @@
+package checker
+
+import (
+	"testing"
+	"time"
+
+	"muster/model"
+	"muster/model/run"
+)
+
+// startsBehind has n3 behind slow links, and restart at 40 s. It lacks a live instance for a second.
+func startsBehind(delay time.Duration, from float64) *sketch {
+	return alive(120).onLinks(run.KindSlowLink, 10, 0, "n3", "n1", "n2").with(delayed(delay)).
+		fault(run.KindKill, 35, 40).on("n3").observes("n1", 7, 120, subject).observes("n2", 7, 120, subject).
+		observes("n3", 7, 35, subject).observes("n3", from, from+1).observes("n3", 100, 120, subject)
+}
+
+func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
+	checkExamples(t, NoLoss, []example{
+		{"it serves before it has loaded", startsBehind(600*time.Millisecond, 45).tolerating(PeerTimeout), Holds,
+			"1 instance excused: peer-timeout"},
+		{"it had time to load", startsBehind(400*time.Millisecond, 45).tolerating(PeerTimeout), Violated, "n3"},
+		{"it started long ago", startsBehind(900*time.Millisecond, 95).tolerating(PeerTimeout), Violated, "n3"},
+	})
+	// fails has persistent registrations fail at n2 from 65 s on.
+	fails := func() *sketch {
+		return persistentSketch().allObserve(60, 90).failsEach("n2", model.Register, 65, 85).
+			tolerating(PeerTimeout, EmptyNode)
+	}
+	led := func(s *sketch, nodes ...string) *sketch {
+		for _, node := range nodes {
+			s.logs(2, node, run.EventRaftLeader, map[string]any{"leader": "10.0.0.2:8848"})
+		}
+		return s
+	}
+	cut := func() *sketch { return fails().onLinks(run.KindIsolate, 3, 0, "n1", "n2", "n3") }
+	slow := func(delay time.Duration, machine string) *sketch {
+		return fails().onLinks(run.KindSlowLink, 3, 0, machine, "n2", "n3").with(delayed(delay))
+	}
+	checkExamples(t, Available, []example{
+		{"a member is cut off before the first leader", cut(), Holds, "excused: empty-node"},
+		{"one node of the majority is empty", led(cut(), "n1", "n2"), Holds, "excused: empty-node"},
+		{"the majority has had a leader", led(cut(), "n2", "n3"), Violated, "at n2"},
+		{"without the tolerance", cut().tolerating(), Violated, "at n2"},
+		{"all members answer", fails(), Violated, "at n2"},
+		{"they answer too slowly", slow(600*time.Millisecond, "n1"), Holds, "excused: empty-node"},
+		{"they had a leader", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3"), Violated, "at n2"},
+		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Holds, "excused: peer-timeout"},
+		{"only the clients are", led(slow(time.Second, "clients"), "n1", "n2", "n3"), Violated, "at n2"},
+	})
+}
