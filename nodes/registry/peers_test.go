@@ -124,6 +124,25 @@ func TestLatestHeartbeatWins(t *testing.T) {
 	}
 }
 
+func TestAFormerOwnerReportsAHeartbeatThatTheNewOneLacks(t *testing.T) {
+	for silence, reports := range map[time.Duration]int{registry.Untold - time.Second: 0, 4 * registry.Untold: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			a, b := twoNodes(t)
+			time.Sleep(silence)
+			require.True(t, a.Beat(orders, client))
+			var reported changes
+			reported.of(a)
+			require.True(t, verify(t, b, a))
+			require.Equal(t, reports, reported.changed, "after %s", silence)
+
+			require.NoError(t, tell(t, a, b))
+			require.Zero(t, b.Silent(client))
+			require.True(t, verify(t, b, a))
+			require.Equal(t, reports, reported.changed, "once is enough")
+		})
+	}
+}
+
 // b took a heartbeat while it thought that it was responsible. a, which is, never learned of that one.
 func TestAnOverdueHeartbeatHealsNothing(t *testing.T) {
 	for name, c := range map[string]struct {
