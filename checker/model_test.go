@@ -117,13 +117,13 @@ func pollsLate(profile string, learns float64, nodes ...string) *sketch {
 		}
 	}
 	s.in.Run.Profile, s.in.Run.Details = profile, []byte(`{"load": {"timeout_ns": 6000000000}}`)
-	return s.tolerating(LatePoll)
+	return s.tolerating(ClientTimeout)
 }
 
 func TestAPollThatWaitsForADeadNodeComesLate(t *testing.T) {
 	for _, property := range []Property{NoGhost, Converged, Pushed} {
 		checkExamples(t, property, []example{
-			{"one timeout", pollsLate("nacos1", 107, "n1", "n3"), Holds, "excused: late-poll"},
+			{"one timeout", pollsLate("nacos1", 107, "n1", "n3"), Holds, "excused: client-timeout"},
 			{"longer", pollsLate("nacos1", 113, "n1", "n3"), Violated, "s1"},
 			{"the pushes outlast it", pollsLate("nacos2", 107, "n1", "n3"), Violated, "s1"},
 			{"all nodes run", pollsLate("nacos1", 107, "n1", "n2", "n3"), Violated, "s1"},
@@ -131,7 +131,7 @@ func TestAPollThatWaitsForADeadNodeComesLate(t *testing.T) {
 	}
 }
 
-func TestAPollThatTimesOutOnASlowLinkBacksOff(t *testing.T) {
+func TestASubscriberTimesOutOnASlowLink(t *testing.T) {
 	fails := func(delay time.Duration, learns float64) *sketch {
 		s := pollsLate("nacos2", learns, "n1", "n2", "n3").
 			onLinks(run.KindSlowLink, 40, 90, "clients", "n1", "n2", "n3").with(delayed(delay))
@@ -142,9 +142,16 @@ func TestAPollThatTimesOutOnASlowLinkBacksOff(t *testing.T) {
 		}
 		return s
 	}
+	connects := func(delay time.Duration) *sketch {
+		s := fails(delay, 112).speaking(model.GRPC, "nacos2").event("s1", model.ClientUnserved, 92)
+		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 9000000000}}`)
+		return s
+	}
 	for _, property := range []Property{NoGhost, Converged, Pushed} {
 		checkExamples(t, property, []example{
-			{"until its next poll", fails(600*time.Millisecond, 122), Holds, "excused: late-poll"},
+			{"its connection cannot be set up", connects(600 * time.Millisecond), Holds, "excused: client-timeout"},
+			{"there is time for that", connects(400 * time.Millisecond), Violated, "s1"},
+			{"until its next poll", fails(600*time.Millisecond, 122), Holds, "excused: client-timeout"},
 			{"longer", fails(600*time.Millisecond, 170), Violated, "s1"},
 			{"the link was fast enough", fails(100*time.Millisecond, 122), Violated, "s1"},
 		})

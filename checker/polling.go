@@ -18,6 +18,9 @@ const (
 	pollLimit    = time.Minute
 )
 
+// A Nacos client over gRPC allows setUpLimit for a new connection to be answered, which takes setUpTrips round trips.
+const setUpLimit, setUpTrips = 3 * time.Second, 3
+
 // poller is what a history shows of the polls of one subscriber.
 type poller struct {
 	// polls is false if it is known to use a connection instead.
@@ -27,8 +30,8 @@ type poller struct {
 	filled []time.Duration
 	// lists are the times of all its lists.
 	lists []time.Duration
-	// unanswered are the polls that failed before its first instance, or during a fault. timedOut are the others that
-	// failed while its link was too slow for its timeout.
+	// unanswered are the polls that failed before its first instance, or during a fault. timedOut are the other
+	// polls, or the connections, that failed while its link was too slow. Connections belong to no service.
 	unanswered, timedOut []span
 }
 
@@ -74,16 +77,26 @@ func pollersOf(in Input, g *groups) map[place]poller {
 		if r := &in.History.Records[i]; r.Call == model.ClientUnserved {
 			p := all[place{r.Service, r.Client}]
 			failed := span{From: r.T, To: r.T + firstPoll}
-			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) ||
-				!g.usesConnection(r.Client) && !g.calm(failed) {
+			connects := g.usesConnection(r.Client)
+			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) || !connects && !g.calm(failed) {
 				p.unanswered = append(p.unanswered, failed)
-			} else if g.load.Timeout <= g.needs(span{From: r.T - g.load.Timeout, To: r.T}, facts.ReadTrips) {
+			}
+			if g.timesOut(r.Client, r.T) && (connects || !slices.Contains(p.unanswered, failed)) {
 				p.timedOut = append(p.timedOut, failed)
 			}
 			all[place{r.Service, r.Client}] = p
 		}
 	}
 	return all
+}
+
+// timesOut reports whether a subscriber's link is too slow for its poll, or for the set-up of its connection.
+func (g *groups) timesOut(client string, at time.Duration) bool {
+	limit, trips := g.load.Timeout, time.Duration(facts.ReadTrips)
+	if g.usesConnection(client) {
+		limit, trips = min(limit, setUpLimit), setUpTrips
+	}
+	return 0 < limit && limit <= g.needs(span{From: at - limit, To: at}, trips)
 }
 
 // emptyAtNodes returns the periods in which a node may have listed no instance that passes a filter.

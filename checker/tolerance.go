@@ -41,16 +41,16 @@ const (
 	// PinnedClient: a scripted client that does not fail over learns nothing while its node is down, unreachable or no
 	// member. It affects Pushed, Converged, and subscribers' lists in the properties of lists.
 	PinnedClient Tolerance = "pinned-client"
-	// LatePoll: nodes push to a subscriber over UDP only for a while after its last poll. Its polls come too late for
-	// that if they wait for a node that is down, or back off after a timeout on a slow link. It affects Pushed,
-	// Converged, and subscribers' lists in the properties of lists.
-	LatePoll Tolerance = "late-poll"
+	// ClientTimeout: a subscriber gets no pushes while it cannot set up its connection on a slow link, or while its
+	// polls come late: because they wait for a node that is down, or back off after a timeout on a slow link. It
+	// affects Pushed, Converged, and subscribers' lists in the properties of lists.
+	ClientTimeout Tolerance = "client-timeout"
 	// ProbeTimeout: a health check fails after half a second, so a server behind a slow link counts as down. It affects
 	// Probed.
 	ProbeTimeout Tolerance = "probe-timeout"
 	// PeerTimeout: nodes wait only a few seconds for each other. With a round trip of 1 s, a node that starts serves
-	// before it has loaded. With one of 2 s, nodes neither forward nor commit. It affects Available, Durable, Converged
-	// and the properties of lists, except Kept and Spread.
+	// before it has loaded, and elections may fail, as they may on slow disks. With one of 2 s, nodes neither forward
+	// nor commit. It affects Available, Durable, Converged and the properties of lists, except Kept and Spread.
 	PeerTimeout Tolerance = "peer-timeout"
 	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. It
 	// affects Available.
@@ -94,7 +94,7 @@ func Tolerances() []Tolerance {
 	return []Tolerance{
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
-		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, LatePoll, ProbeTimeout, ExitAfterRepair,
+		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode,
 	}
 }

@@ -37,13 +37,23 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 	slow := func(delay time.Duration, machine string) *sketch {
 		return fails().onLinks(run.KindSlowLink, 3, 0, machine, "n2", "n3").with(delayed(delay))
 	}
+	disks := func(delay time.Duration) *sketch { return fails().fault(run.KindSlowDisk, 3, 0).with(delayed(delay)) }
+	elects := func(s *sketch, until float64) *sketch {
+		if s.becomes(20, "n2", "candidate"); until > 0 {
+			s.becomes(until, "n2", "leader")
+		}
+		return s
+	}
 	checkExamples(t, Available, []example{
 		{"a member is cut off before the first leader", cut(), Holds, "excused: empty-node"},
 		{"one node of the majority is empty", led(cut(), "n1", "n2"), Holds, "excused: empty-node"},
 		{"the majority has had a leader", led(cut(), "n2", "n3"), Violated, "at n2"},
 		{"without the tolerance", cut().tolerating(), Violated, "at n2"},
 		{"all members answer", fails(), Violated, "at n2"},
-		{"they answer too slowly", slow(600*time.Millisecond, "n1"), Holds, "excused: empty-node"},
+		{"votes travel too slowly", elects(slow(600*time.Millisecond, "n1"), 0), Holds, "excused: peer-timeout"},
+		{"they are written too slowly", elects(disks(150*time.Millisecond), 0), Holds, "excused: peer-timeout"},
+		{"the disks are fast enough", elects(disks(50*time.Millisecond), 0), Violated, "at n2"},
+		{"the election is over", elects(disks(150*time.Millisecond), 30), Violated, "at n2"},
 		{"they had a leader", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3"), Violated, "at n2"},
 		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Holds, "excused: peer-timeout"},
 		{"only the clients are", led(slow(time.Second, "clients"), "n1", "n2", "n3"), Violated, "at n2"},

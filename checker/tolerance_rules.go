@@ -33,7 +33,9 @@ func (m *registryModel) widenings(in Input) []widening {
 		func(c *check, s *states) { c.unreplicated(s, observed[c.Service]) },
 	}, {
 		MemoryOnly, losses, "all nodes have died since the last sign of life",
-		func(c *check, s *states) { s.loseIf(c.sign != nil && m.times.allDied(c.sign.Invoked, c.Asked)) },
+		func(c *check, s *states) {
+			s.loseIf(c.sign != nil && m.times.allDied(c.signBefore(m.replicated(c.Asked)).Invoked, c.Asked))
+		},
 	}, {
 		LateHeartbeat, ghosts, "an unanswered heartbeat may have waited in a stalled node during the deregistration",
 		func(c *check, s *states) { c.undo(s, c.overtaken) },
@@ -98,6 +100,12 @@ func (s *states) loseIf(lost bool) {
 	if lost {
 		s.heard.From = longAgo
 	}
+}
+
+// signBefore returns the last sign of life that was sent by a moment, up to the check's own sign. That must not be nil,
+// and may be a later renewal of the same lease.
+func (c *check) signBefore(moment time.Duration) *action {
+	return cmp.Or(lastSign(c.actions, min(c.sign.Invoked, moment)), c.sign)
 }
 
 // ignoring returns a reading that need not show the lost writes. nil stands for all.
@@ -255,7 +263,7 @@ func (m *registryModel) forwardedHeartbeat(in Input) widening {
 		if c.connected || c.sign == nil {
 			return
 		}
-		last := cmp.Or(lastSign(c.actions, min(c.sign.Invoked, c.Asked)), c.sign)
+		last := c.signBefore(c.Asked)
 		then := view{Node: c.Node, Client: c.Client, Asked: last.Invoked, Answered: last.Invoked}
 		s.loseIf(facts.Within(closed, then.Asked, then.Asked) && !m.stable(then))
 		for node := range c.origins.all() { // it may miss one heartbeat, and no more

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -30,10 +31,11 @@ func (g *groups) lags() (rules []lag) {
 	}) {
 		rules = append(rules, lag{PinnedClient, "its subscriber asks only one node, which does not serve it", g.stuck})
 	}
-	if len(g.pollers) > 0 && (ever(func(e *epoch) bool { return g.unpushed(e) > 0 }) ||
-		g.load.Timeout > 0 && g.load.Timeout <= g.needs(span{To: never}, facts.ReadTrips)) {
-		rules = append(rules, lag{LatePoll,
-			"its subscriber polled too late, after a timeout on a slow link or at a node that is down", g.latePolls})
+	timedOut := func(p poller) bool { return len(p.timedOut) > 0 }
+	if slices.ContainsFunc(slices.Collect(maps.Values(g.pollers)), timedOut) ||
+		len(g.pollers) > 0 && ever(func(e *epoch) bool { return g.unpushed(e) > 0 }) {
+		rules = append(rules, lag{ClientTimeout,
+			"a call of its subscriber timed out on a slow link, or at a node that is down", g.afterTimeouts})
 	}
 	return rules
 }
@@ -67,11 +69,11 @@ func (g *groups) unpushed(e *epoch) time.Duration {
 	return pollInterval + time.Duration(e.members.minus(e.running).size())*g.load.Timeout - g.pushLease
 }
 
-// latePolls returns the periods of LatePoll.
-func (g *groups) latePolls(of place, until time.Duration) (all []span) {
+// afterTimeouts returns the periods of ClientTimeout.
+func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 	p := g.pollers[of]
 	if !p.polls {
-		return nil
+		return extended(g.pollers[place{node: of.node}].timedOut, g.bounds.Converge)
 	}
 	if len(p.timedOut) > 0 {
 		p.unanswered = slices.Concat(p.unanswered, p.timedOut)

@@ -88,6 +88,14 @@ func TestAnUpdateExcusesNoMoreThanALease(t *testing.T) {
 	}
 }
 
+func TestALaterHeartbeatDoesNotHideTheDeathOfAllNodes(t *testing.T) {
+	s := ephemeralSketch(100).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 60, 61).
+		fault(run.KindCrash, 10, 12).on("n1", "n2", "n3").observes("n1", 40, 41).observes("n2", 61, 62).
+		allObserve(90, 100, subject)
+	s.in.Bounds.UnhealthyAfter, s.in.Bounds.RemovedAfter = 2*time.Minute, 3*time.Minute
+	checkExamples(t, NoLoss, []example{{"a long lease", s.tolerating(MemoryOnly), Holds, "excused: memory-only"}})
+}
+
 func TestANodeThatWasDownHasNoCopy(t *testing.T) {
 	downUntil := func(restart float64) *sketch {
 		return vanished(20, "n1", "n2").fault(run.KindKill, 3, restart).on("n3")
@@ -174,7 +182,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
 		{PeerTimeout, NoLoss, startsBehind(time.Second, 95), Holds, "1 instance", 2},
 		{PinnedClient, Pushed, scriptedAfter(run.KindKill, `"node": 2`), Holds, "1 wrong list", 1},
-		{LatePoll, Pushed, pollsLate("nacos1", 107, "n1", "n3"), Holds, "1 wrong list", 1},
+		{ClientTimeout, Pushed, pollsLate("nacos1", 107, "n1", "n3"), Holds, "1 wrong list", 1},
 		{ProbeTimeout, Probed, probedBehind(300*time.Millisecond, 50), Holds, "1 instance", 2},
 		{ExitAfterRepair, Running, exitsAfterRepair("exit status 1"), Holds, "1 exit", 1},
 		{ForwardedHeartbeat, Kept, droppedBehind(run.MembersPort, 45), Holds, "1 instance", 10},

@@ -50,8 +50,8 @@ type Effect struct {
 	Retained time.Duration
 	// Trips is how many more round trips a change may take, because the messages between nodes are small.
 	Trips int
-	// Keeps is set if the server may keep silent instances for ever.
-	Keeps bool
+	// Keeps is set if the server may keep silent instances for ever. Differs is set if only some of its nodes do.
+	Keeps, Differs bool
 }
 
 // Assess is [Tunable.Assess] for any registry. One that is not Tunable takes arguments, and ignores all settings.

@@ -173,7 +173,7 @@ func pushedOnce() Scenario {
 
 // serviceRecreated returns the scenario in which a service is deleted while a push of it is pending.
 func serviceRecreated() Scenario {
-	// No change comes near the subscribers' polls, at 13 and 23 s. The history has only the pushes.
+	// No change comes near the subscribers' polls, at 13 and 23 s.
 	const at = 18 * time.Second
 	clients := []model.Scripted{
 		script("provider", 1, 1, 1, registers, model.Action{At: 14 * time.Second, Do: model.Register, Version: "2"},

@@ -111,6 +111,12 @@ func TestDefaultTimes(t *testing.T) {
 }
 
 func TestDefaultExpectations(t *testing.T) {
+	// beside has a script b in the service of a, which holds its ephemeral address from 10 s to 20 s.
+	beside := func(b string) string {
+		return `load: {ephemeral_clients: 2, scripted: [{name: a, node: 1, service: s, number: 1, ephemeral: true,
+  actions: [{at: 10s, do: register}, {at: 20s, do: deregister}]}, {name: b, node: 1, service: s, ` + b + "}]}"
+	}
+	const connects = "number: 1, ephemeral: true, protocol: grpc, "
 	for _, c := range []struct{ text, with, without string }{
 		{planOf(killsLeader), "linearizable durable no-loss no-ghost expiry kept spread pushed", "monotonic-reads"},
 		{planOf(killsLeader, "20s restart, on: [victims]"), "durable expiry", "spread"},
@@ -129,6 +135,12 @@ func TestDefaultExpectations(t *testing.T) {
 		{planOf(killsLeader) + "expect: {durable: violated}", "durable", "linearizable"},
 		{planOf("15s blind-balancer, on: [any]"), "kept", ""},
 		{planOf("15s blind-balancer, on: [any]") + "load: {ephemeral_clients: 2}", "no-loss", "kept"},
+		{beside(connects + "actions: [{at: 15s, do: register}]"), "converged", "no-loss as-written"},
+		{beside(connects + "actions: [{at: 25s, do: register}]"), "no-loss as-written", ""},
+		{beside(connects + "actions: [{at: 25s, do: register, every: 2s, until: 30s}]"), "converged", "no-loss"},
+		{beside("number: 1, ephemeral: true, actions: [{at: 15s, do: register}]"), "no-loss", ""},
+		{beside("number: 2, actions: [{at: 25s, do: register}]"), "converged", "no-ghost"},
+		{beside("actions: [{at: 25s, do: observe}]"), "no-ghost", ""},
 		{"load: {protocol: grpc}", "no-loss", "kept spread"},
 		{"load: {ephemeral_clients: 20}", "no-loss no-ghost", "durable linearizable expiry pushed"},
 		{"load: {read_modes: [local]}", "durable", "linearizable local-reads-linearizable"},

@@ -13,7 +13,7 @@ import (
 func NodeWeaknesses(replaced bool) *run.Weaknesses {
 	w := &run.Weaknesses{
 		Always: []string{
-			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "late-poll", "probe-timeout",
+			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout", "probe-timeout",
 			"peer-timeout", "empty-node",
 		},
 		HTTP: []string{"lost-update"},

@@ -38,6 +38,8 @@ type scriptedClient struct {
 	interval time.Duration // of heartbeats; 0 if a registration starts none
 	ports    []int         // of its instances, in the order in which they are registered
 	beating  context.CancelFunc
+	// recordsPolls is set if checkers compare its lists with the observers'. Otherwise the history times only pushes.
+	recordsPolls bool
 	// connect opens the gRPC connection; nil for HTTP. It is called just before the first step, when the node is up.
 	connect func() error
 	// working tracks asynchronous writes and the heartbeat loop.
@@ -58,7 +60,9 @@ func (p process) scripted(printer *history, began time.Time, script model.Script
 		return nil, err
 	}
 	w.preferred = script.Node - 1
-	c := &scriptedClient{worker: w, script: script, service: p.named(script.Service)}
+	c := &scriptedClient{
+		worker: w, script: script, service: p.named(script.Service), recordsPolls: p.load.ObserveInterval > 0,
+	}
 	// A connection needs no heartbeats, but the checkers need them to know that a listed instance is alive.
 	forCheckers := p.load.ObserveInterval > 0 && !does(script, model.Heartbeat)
 	if script.Ephemeral && (script.Protocol != model.GRPC || forCheckers) {
@@ -180,7 +184,7 @@ func (c *scriptedClient) do(ctx context.Context, action model.Action) {
 	case model.Pushed:
 		if c.asking != nil {
 			c.asking.Subscribe(ctx, c.service, "", func(update beating.Update) {
-				if update.Pushed { // ignore polled results
+				if update.Pushed || c.recordsPolls {
 					c.learned(c.preferred, c.service, c.script.Ephemeral, update.Instances)
 				}
 			})

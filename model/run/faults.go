@@ -144,19 +144,19 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindSilentResolver, Family: NetworkFamily,
-		Does:  "Leaves the machines' DNS queries unanswered.",
+		Does:  "Leaves the machines' DNS queries unanswered. Aim it at `clients`: nodes know each other by address.",
 		Words: "ignore the DNS queries of {machines}", Past: "ignored",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
 		Kind: KindFailingResolver, Family: NetworkFamily,
-		Does:  "Answers the machines' DNS queries with SERVFAIL.",
+		Does:  "Answers the DNS queries of `clients` with SERVFAIL.",
 		Words: "answer the DNS queries of {machines} with SERVFAIL", Past: "answered",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},
 	{
 		Kind: KindStaleResolver, Family: NetworkFamily,
-		Does: "Answers the machines' DNS queries from the records as they are now, so that a node that moves later " +
+		Does: "Answers the DNS queries of `clients` from the records as they are now, so that a node that moves later " +
 			"keeps its old address for them.",
 		Words: "answer the DNS queries of {machines} with stale records", Past: "answered",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},

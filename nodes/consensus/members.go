@@ -22,8 +22,8 @@ const (
 	arrivalRetry = 200 * time.Millisecond
 	// changeRetry is the leader's pause between attempts to change the configuration.
 	changeRetry = 500 * time.Millisecond
-	// questionTimeout limits a ProgressRequest.
-	questionTimeout = time.Second
+	// questionTimeout limits a ProgressRequest. An empty node cannot join over a link with a longer round trip.
+	questionTimeout = 2500 * time.Millisecond
 	// maxLag is how many entries a new member may be behind when it becomes a voter.
 	maxLag = 128
 	// stuckAfter is how long a node goes without a leader before it logs advice.

@@ -42,6 +42,8 @@ type Deregistration struct {
 type deregistration struct {
 	service model.Service
 	at      time.Time
+	// beat is the last heartbeat of the instance that it removed at this node, if a peer reported it.
+	beat time.Time
 }
 
 // ends reports whether the deregistration applies to an instance that was registered at a time.
@@ -75,7 +77,7 @@ func (r *Registry) ApplyDeregistration(clientID string, theirs Deregistration) {
 	if !isEphemeralID(clientID) || IsConnection(clientID) || theirs.Age >= tombstoneAge {
 		return
 	}
-	d := deregistration{theirs.Service, time.Now().Add(-max(theirs.Age, 0))}
+	d := deregistration{service: theirs.Service, at: time.Now().Add(-max(theirs.Age, 0))}
 	r.mu.Lock()
 	if !r.publishes(clientID, d.service) {
 		r.remember(clientID, d)
@@ -88,9 +90,32 @@ func (r *Registry) ApplyDeregistration(clientID string, theirs Deregistration) {
 		if len(c.published) == 1 { // a late heartbeat must not make the tombstone refuse a new registration
 			c.heard, c.heardHere = d.at, time.Time{}
 		}
+		d.beat = c.published.of(d.service).beat
 		r.remember(clientID, d)
 		return true
 	})
+}
+
+// resumeBeats gives a client's instances the heartbeats that arrived for their predecessors, and reports whether there
+// were any. ended holds the client's deregistrations from before it published again.
+//
+//	client   deregister   register   beat   beat
+//	node A   removes it   has it                           tells B of both writes, in turn
+//	node B   cut off                 hears  hears          must not count from the registration
+func (r *Registry) resumeBeats(c *client, ended []deregistration) (resumed bool) {
+	for _, d := range ended {
+		p := c.published.of(d.service)
+		if p == nil || d.beat.Sub(p.beat) <= tolerance {
+			continue
+		}
+		if p.noteBeat(d.beat); d.beat.After(c.heard) {
+			c.heard = d.beat
+		}
+		if resumed = true; !p.Healthy && time.Since(d.beat) < overdue {
+			r.setHealth(c, d.service, true)
+		}
+	}
+	return resumed
 }
 
 // publishes reports whether a client has an instance in a service.

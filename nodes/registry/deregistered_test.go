@@ -41,6 +41,34 @@ func TestACopyWithALateHeartbeatIsRefused(t *testing.T) {
 	})
 }
 
+func TestHeartbeatsCountForARegistrationThatArrivesAfterThem(t *testing.T) {
+	for _, marked := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			a, b := twoNodes(t)
+			time.Sleep(5 * time.Second)
+			require.True(t, a.Deregister(orders, client))
+			time.Sleep(4 * time.Second)
+			require.NoError(t, a.RegisterEphemeral(orders, instance()))
+			time.Sleep(16 * time.Second)
+			require.True(t, b.Beat(orders, client))
+			if marked {
+				require.True(t, a.MarkUnhealthy(orders, client, time.Now()))
+			}
+			b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: 20 * time.Second})
+			require.Empty(t, hosts(b))
+
+			var atB changes
+			atB.of(b)
+			require.NoError(t, tell(t, a, b))
+			require.Zero(t, b.Silent(client))
+			require.Equal(t, changes{changed: 1}, atB, "b corrects a")
+			require.NoError(t, tell(t, b, a))
+			require.True(t, hosts(a)[0].Healthy && hosts(b)[0].Healthy)
+			time.Sleep(time.Second) // for the view's timer
+		})
+	}
+}
+
 // Older nodes send no time of registration and ignore deregistrations. Refusing their copies would never converge.
 func TestAnOlderNodesCopyIsOrderedByItsLastHeartbeat(t *testing.T) {
 	for silent, want := range map[time.Duration]error{0: nil, 12 * time.Second: registry.ErrStale} {

@@ -49,7 +49,7 @@ func (Registry) Facts() registries.Facts {
 		},
 		Weaknesses: &run.Weaknesses{
 			Always: []string{
-				"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock", "late-poll",
+				"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock", "client-timeout",
 				"probe-timeout",
 			},
 			HTTP:   []string{"lost-update"},

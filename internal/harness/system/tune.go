@@ -74,7 +74,7 @@ func (s Spec) tune(
 	omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the removal of silent instances",
 		Why: name + " may keep them with these settings; the figure dead_listed says for how long"})
 	switch bounds := &scenario.Bounds; {
-	case own:
+	case own || effect.Differs:
 		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
 	default:
 		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, scenario.Lasts)

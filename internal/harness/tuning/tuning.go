@@ -79,6 +79,7 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		all.Recovery, all.Sync = max(all.Recovery, e.Recovery), max(all.Sync, e.Sync)
 		all.Startup, all.Slack = max(all.Startup, e.Startup), max(all.Slack, e.Slack)
 		all.Orphaned, all.Keeps = max(all.Orphaned, e.Orphaned), all.Keeps || e.Keeps
+		all.Differs = all.Differs || e.Keeps != effects[0].Keeps
 		all.Retained = min(cmp.Or(all.Retained, usual.Retained), cmp.Or(e.Retained, usual.Retained))
 		all.Trips = max(all.Trips, e.Trips)
 		leases = append(leases, cmp.Or(e.Lease, scenario.Load.Lease, usual.RemovedAfter))
