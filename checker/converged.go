@@ -18,7 +18,10 @@ func convergence(_ context.Context, in Input) Verdict {
 	audit := newAudit(in, "list", wallClock(in))
 	m := in.registry()
 	late := m.lateSubscribers(func(s span) bool { return s.Length() > m.sync(s.From) })
-	excused := newExcuses(in, "instance", append(late, divergedConnection(in))...)
+	uncommitted := ofCommits(peerTimeoutsOf(in), func(d difference) (span, bool) {
+		return span{From: d.owed, To: d.owed}, m.dependsOnCommits(d.id)
+	})
+	excused := newExcuses(in, "instance", append(slices.Concat(late, uncommitted), divergedConnection(in))...)
 	return audit.addTo(excused.addTo(judgeConvergence(in, audit, excused)))
 }
 

@@ -26,7 +26,8 @@ import (
 //
 // It cannot see the loss of a write that was overwritten before any list had to reflect it.
 func durability(_ context.Context, in Input) Verdict {
-	audit := newAudit(in, "list")
+	during := func(v view) (span, bool) { return v.During(), true }
+	audit := newAudit(in, "list", ofCommits(peerTimeoutsOf(in), during)...)
 	return audit.addTo(judgeDurability(in, audit))
 }
 
@@ -145,11 +146,15 @@ func disagreements(in Input, persistent record, audit *audit) []Evidence {
 	agreed, g := timesOf(in).agreed, groupsOf(in)
 	observed := slices.DeleteFunc(persistent.Observed(), func(v view) bool { return v.Asked < agreed || !g.current(v) })
 	var evidence []Evidence
-	brief := func(d difference) bool { return d.span.Length() <= g.sync(d.span.From) }
+	long := func(s span) bool { return s.Length() > g.sync(s.From) }
+	brief := func(d difference) bool { return !long(d.span) }
+	timeouts, granted := peerTimeoutsOf(in), slices.Contains(TolerancesOf(in.Run), PeerTimeout)
+	stalled := joined(slices.Concat(timeouts.lost, timeouts.electing))
 	for _, d := range oddOneLast(slices.DeleteFunc(differences(observed, persistent.Actions, 0, 0, facts.Showing),
 		brief)) {
-		last := view{Node: d.nodes[1], Asked: d.span.To, Answered: d.span.To}
-		if audit.excused.find(last) != PeerTimeout || !audit.excuses(last, d.id, d.evidence()) {
+		if granted && !slices.ContainsFunc(d.span.Without(stalled), long) {
+			audit.excused.count(excusedCase{tolerance: PeerTimeout, id: d.id}, d.evidence())
+		} else {
 			evidence = append(evidence, d.evidence())
 		}
 	}

@@ -28,16 +28,12 @@ type slowdown struct {
 	span
 	// delay is added to each message, and backoff once: for retransmissions, or for stalled goroutines.
 	delay, backoff time.Duration
-	// amongNodes is the part of delay that the links between nodes have.
-	amongNodes time.Duration
 	// fast and slow are the shares by which a clock gains and loses.
 	fast, slow float64
 	// between holds the ends of its links, if it affects only links between nodes. hitsClients is set if clients lose
 	// packets.
 	between     []string
 	hitsClients bool
-	// onDisk is set for a slow disk.
-	onDisk bool
 }
 
 const (
@@ -54,7 +50,7 @@ const (
 func paceOf(in Input) pace {
 	var all []slowdown
 	if in.Run.ZoneDelay > 0 {
-		all = append(all, slowdown{span: span{To: never / 2}, delay: in.Run.ZoneDelay, amongNodes: in.Run.ZoneDelay})
+		all = append(all, slowdown{span: span{To: never / 2}, delay: in.Run.ZoneDelay})
 	}
 	stalls := longestStalls(in.Delays)
 	for i, s := range in.Plan.Strikes {
@@ -72,10 +68,6 @@ func paceOf(in Input) pace {
 			own.hitsClients = touchesClients(in, s)
 		case s.Kind.Family() == run.SchedulingFamily:
 			own.backoff = stalledSteps * max(stalls[i+1], s.Delay)
-		case s.Kind == run.KindSlowDisk:
-			own.delay, own.onDisk = s.Delay, true
-		case linksNodes(in, s):
-			own.delay, own.amongNodes = s.Delay, s.Delay
 		default:
 			own.delay = s.Delay
 		}
@@ -90,7 +82,6 @@ func paceOf(in Input) pace {
 		for _, earlier := range all[:i] {
 			if s := &all[i]; earlier.To > s.From {
 				s.delay, s.backoff = s.delay+earlier.delay, s.backoff+earlier.backoff
-				s.amongNodes += earlier.amongNodes
 				if s.slow = max(s.slow, earlier.slow); earlier.between == nil {
 					s.between = nil
 				} else if s.between != nil {
@@ -112,18 +103,6 @@ func touchesClients(in Input, s run.Injection) bool {
 		}
 	}
 	return len(s.Links) == 0
-}
-
-// linksNodes reports whether a fault affects a link between two nodes.
-func linksNodes(in Input, s run.Injection) bool {
-	nodes := slices.Concat(firstMembers(in), in.Run.Nodes())
-	isNode := func(machine string) bool { return slices.Contains(nodes, machine) }
-	for from, to := range s.Links {
-		if isNode(from) && slices.ContainsFunc(to, isNode) {
-			return true
-		}
-	}
-	return false
 }
 
 // longestStalls returns for how long each fault, by its position from 1, held up one goroutine without a break.

@@ -73,6 +73,11 @@ func pollersOf(in Input, g *groups) map[place]poller {
 		}
 		all[place{s.service, s.client}] = p
 	}
+	// The periods in which the clients' links are too slow for a poll, and for the set-up of a connection.
+	tooSlow := map[bool][]span{
+		false: clientsBehind(in, g.load.Timeout, facts.ReadTrips),
+		true:  clientsBehind(in, min(g.load.Timeout, setUpLimit), setUpTrips),
+	}
 	for i := range in.History.Records {
 		if r := &in.History.Records[i]; r.Call == model.ClientUnserved {
 			p := all[place{r.Service, r.Client}]
@@ -81,22 +86,14 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) || !connects && !g.calm(failed) {
 				p.unanswered = append(p.unanswered, failed)
 			}
-			if g.timesOut(r.Client, r.T) && (connects || !slices.Contains(p.unanswered, failed)) {
+			waited := span{From: r.T - g.load.Timeout, To: r.T}
+			if len(waited.Among(tooSlow[connects])) > 0 && (connects || !slices.Contains(p.unanswered, failed)) {
 				p.timedOut = append(p.timedOut, failed)
 			}
 			all[place{r.Service, r.Client}] = p
 		}
 	}
 	return all
-}
-
-// timesOut reports whether a subscriber's link is too slow for its poll, or for the set-up of its connection.
-func (g *groups) timesOut(client string, at time.Duration) bool {
-	limit, trips := g.load.Timeout, time.Duration(facts.ReadTrips)
-	if g.usesConnection(client) {
-		limit, trips = min(limit, setUpLimit), setUpTrips
-	}
-	return 0 < limit && limit <= g.needs(span{From: at - limit, To: at}, trips)
 }
 
 // emptyAtNodes returns the periods in which a node may have listed no instance that passes a filter.

@@ -30,17 +30,15 @@ const probeLimit, probeTrips = 500 * time.Millisecond, 2
 // probeTimeout returns the rule of ProbeTimeout, or none if the links to the servers are never slow enough. The servers
 // run beside the clients.
 func probeTimeout(in Input) []excuse[view] {
-	links := groupsOf(in).pace
-	links.slowdowns = slices.DeleteFunc(slices.Clone(links.slowdowns), func(s slowdown) bool {
-		return s.between != nil || s.onDisk
-	})
-	if links.needs(span{To: never}, probeTrips) < probeLimit {
+	g := groupsOf(in)
+	failing := joined(slices.Concat(clientsBehind(in, probeLimit, probeTrips), g.clientLosses))
+	if len(failing) == 0 {
 		return nil
 	}
-	when := fmt.Sprintf("it shows the health that checks find if they time out after %s on a slow link", probeLimit)
+	when := fmt.Sprintf("it shows the health that checks find if they time out after %s on a slow or lossy link",
+		probeLimit)
 	return []excuse[view]{{ProbeTimeout, when, func(v view) bool {
-		since := links.earliest(v.Asked, in.Bounds.ProbedUp)
-		return links.needs(span{From: since, To: v.Answered}, probeTrips) >= probeLimit
+		return len(span{From: g.earliest(v.Asked, in.Bounds.ProbedUp), To: v.Answered}.Among(failing)) > 0
 	}}}
 }
 

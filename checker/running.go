@@ -100,9 +100,8 @@ func missedRestart(in Input) []excuse[*model.Operation] {
 				repaired = s.At
 			}
 		}
-		if slices.Contains(in.Plan.Exits, exit.Exit) && slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
-			return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At
-		}) {
+		early := func(s run.Injection) bool { return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At }
+		if slices.Contains(in.Plan.Exits, exit.Exit) && slices.ContainsFunc(in.Plan.Strikes, early) {
 			missed = append(missed, exit.Exit)
 		}
 	}

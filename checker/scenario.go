@@ -12,6 +12,8 @@ type scenarioDetails struct {
 	Load    *model.Load `json:"load"`
 	Cluster struct {
 		Settings map[string]string `json:"settings"`
+		// Accounts is not nil if clients must log in.
+		Accounts *struct{} `json:"accounts"`
 	} `json:"cluster"`
 	// Plan has a step for each of Plan.Strikes, in the same order.
 	Plan []struct {

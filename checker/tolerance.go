@@ -50,11 +50,15 @@ const (
 	ProbeTimeout Tolerance = "probe-timeout"
 	// PeerTimeout: nodes wait only a few seconds for each other. With a round trip of 1 s, a node that starts serves
 	// before it has loaded, and elections may fail, as they may on slow disks. With one of 2 s, nodes neither forward
-	// nor commit. It affects Available, Durable, Converged and the properties of lists, except Kept and Spread.
+	// nor commit. Large messages time out on a lossy link. It affects Available, Durable, Converged and the properties
+	// of lists, except Kept and Spread.
 	PeerTimeout Tolerance = "peer-timeout"
 	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. It
 	// affects Available.
 	EmptyNode Tolerance = "empty-node"
+	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it has known a leader. It
+	// affects Available.
+	AccountsNeedLeader Tolerance = "accounts-need-leader"
 	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
 	// nodes think that they are responsible, or if only the port for replication is cut.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
@@ -95,7 +99,7 @@ func Tolerances() []Tolerance {
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
-		PinnedClient, PeerTimeout, EmptyNode,
+		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader,
 	}
 }
 
@@ -187,9 +191,10 @@ func (e *excuses[W]) count(of excusedCase, list Evidence) {
 // that excuses do not make one kind of violation look like two.
 func (e *excuses[W]) addTo(v Verdict) Verdict {
 	var conditions []string
-	for _, rule := range e.rules {
+	for i, rule := range e.rules {
 		conditions = append(conditions, fmt.Sprintf("%s (%s)", rule.when, rule.tolerance))
-		if total := e.counts[rule.tolerance]; total != nil {
+		first := slices.IndexFunc(e.rules, func(r excuse[W]) bool { return r.tolerance == rule.tolerance })
+		if total := e.counts[rule.tolerance]; total != nil && i == first {
 			noun := cmp.Or(e.nouns[rule.tolerance], e.noun)
 			v.Excused = append(v.Excused, *total)
 			v.Reason += fmt.Sprintf("; %s excused: %s", words.Counted(total.Count, noun), rule.tolerance)

@@ -15,94 +15,165 @@ const slowPeers, lostPeers = 500 * time.Millisecond, time.Second
 // slowVotes is the delay of a disk at which the writes for one vote take as long as an election may.
 const slowVotes = 100 * time.Millisecond
 
-// peersBehind returns the periods in which links between nodes have at least a delay, with the recovery after them.
-func (g *groups) peersBehind(delay time.Duration) (all []span) {
-	for _, s := range g.slowdowns {
-		if s.amongNodes >= delay {
-			all = append(all, span{From: s.From, To: g.latest(s.To, g.bounds.Converge)})
-		}
-	}
-	return joined(all)
+// peerTimeouts holds the periods of PeerTimeout. Each includes the recovery after it.
+type peerTimeouts struct {
+	*groups
+	// slow are the periods of slowPeers, lost those of lostPeers and of large messages on lossy links, and electing
+	// those of elections with slow votes.
+	slow, lost, electing []span
 }
 
-// stalled returns the periods in which timeouts may keep the nodes from committing anything: while they are lostPeers
-// apart, and while an election is going on whose votes are too slow.
-func (g *groups) stalled(events []run.NodeEvent) []span {
-	slow := g.peersBehind(slowPeers)
-	for _, s := range g.slowdowns {
-		if s.onDisk && s.delay >= slowVotes {
-			slow = append(slow, span{From: s.From, To: g.latest(s.To, g.bounds.Elect)})
-		}
-	}
-	var elections []span
-	for _, e := range events {
-		switch last := len(elections) - 1; {
-		case e.Name != run.EventRaftState:
-		case leads(e) && last >= 0 && elections[last].To == never:
-			elections[last].To = g.latest(e.T, g.bounds.Sync)
-		case e.Text("state") == "candidate" && (last < 0 || elections[last].To != never):
-			elections = append(elections, span{From: e.T, To: never})
-		}
-	}
-	all := g.peersBehind(lostPeers)
-	for _, election := range elections {
-		all = append(all, election.Within(joined(slow))...)
-	}
-	return joined(all)
-}
-
-// peerTimeout returns the rule of PeerTimeout for lists, or none if the run cannot need it.
-func peerTimeout(in Input) []excuse[view] {
+func peerTimeoutsOf(in Input) peerTimeouts {
 	g := groupsOf(in)
-	slow, lost := g.peersBehind(slowPeers), g.stalled(in.Events)
-	if len(slow)+len(lost) == 0 {
+	recovering := func(periods []span) []span {
+		for i := range periods {
+			periods[i].To = g.latest(periods[i].To, g.bounds.Converge)
+		}
+		return joined(periods)
+	}
+	p := peerTimeouts{groups: g}
+	p.slow, p.lost = recovering(peersBehind(in, slowPeers)), recovering(peersBehind(in, lostPeers))
+	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
+		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
+	}
+	if votes := joined(slices.Concat(p.slow, recovering(disksBehind(in, slowVotes)))); len(votes) > 0 {
+		for _, election := range g.elections(in.Events) {
+			p.electing = append(p.electing, election.Within(votes)...)
+		}
+	}
+	return p
+}
+
+// elections returns the periods from the candidacy of a node that reaches a majority, until a node leads or it knows of
+// a leader, and the others have had time to follow.
+func (g *groups) elections(events []run.NodeEvent) (all []span) {
+	since := map[string]time.Duration{}
+	end := func(node string, at time.Duration) {
+		if from, open := since[node]; open {
+			all = append(all, span{From: from, To: g.latest(at, g.bounds.Sync)})
+			delete(since, node)
+		}
+	}
+	for _, event := range events {
+		node, known := g.numbers[event.Machine]
+		_, open := since[event.Machine]
+		switch e := &g.epochs[g.at(event.T)]; {
+		case event.Name == run.EventRaftLeader && event.Text("leader") != "":
+			end(event.Machine, event.T)
+		case event.Name != run.EventRaftState || !known:
+		case leads(event):
+			for _, name := range g.nodes {
+				end(name, event.T)
+			}
+		case event.Text("state") == "candidate" && !open && 2*e.reach[node].size() > e.members.size():
+			since[event.Machine] = event.T
+		}
+	}
+	for _, name := range g.nodes {
+		end(name, never)
+	}
+	return joined(all)
+}
+
+// ofLists returns the rule for all lists, or none if the run cannot need it.
+func (p peerTimeouts) ofLists() []excuse[view] {
+	if len(p.slow)+len(p.lost) == 0 {
 		return nil
 	}
-	when := "slow links or disks keep the nodes from committing, or its node has just started behind a slow link"
+	when := "messages between the nodes time out, or its node has just started 500 ms away from a peer"
 	return []excuse[view]{{PeerTimeout, when, func(v view) bool {
-		lately := span{From: g.earliest(v.Asked, g.bounds.Converge), To: v.Answered}
-		return len(v.During().Among(lost)) > 0 || slices.ContainsFunc(g.during(lately), func(e epoch) bool {
-			return e.from >= lately.From && !e.started.intersection(g.origins(v)).empty() &&
-				len(span{From: e.from, To: e.from}.Among(slow)) > 0
+		lately := span{From: p.earliest(v.Asked, p.bounds.Converge), To: v.Answered}
+		return len(v.During().Among(p.lost)) > 0 || slices.ContainsFunc(p.during(lately), func(e epoch) bool {
+			return e.from >= lately.From && !e.started.intersection(p.origins(v)).empty() &&
+				len(span{From: e.from, To: e.from}.Among(p.slow)) > 0
 		})
 	}}}
 }
 
-// peerExcuses returns the rules of PeerTimeout and EmptyNode for requests, if a run can need them.
-func peerExcuses(in Input) (rules []excuse[*model.Operation]) {
-	g := groupsOf(in)
+// ofCommits returns the rule for what a leader must commit, or none if the run cannot need it. during returns the
+// period of a wrong list or a request, and whether it depends on a commit.
+func ofCommits[W any](p peerTimeouts, during func(W) (span, bool)) []excuse[W] {
+	if len(p.electing) == 0 {
+		return nil
+	}
+	return []excuse[W]{{PeerTimeout, "it needs a leader, and slow links or disks hold up the election", func(w W) bool {
+		period, commits := during(w)
+		return commits && len(period.Among(p.electing)) > 0
+	}}}
+}
+
+// peerExcuses returns the rules of PeerTimeout, EmptyNode and AccountsNeedLeader that a run can need for requests.
+func peerExcuses(in Input) []excuse[*model.Operation] {
+	p := peerTimeoutsOf(in)
 	took := func(o *model.Operation) span { return span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)} }
-	if lost := g.stalled(in.Events); len(lost) > 0 {
-		rules = append(rules, excuse[*model.Operation]{PeerTimeout, "slow links or disks keep the nodes from committing",
+	rules := ofCommits(p, func(o *model.Operation) (span, bool) { return took(o), needsLeader(o) })
+	if len(p.lost) > 0 {
+		rules = append(rules, excuse[*model.Operation]{PeerTimeout, "it needs other nodes, whose messages time out",
 			func(o *model.Operation) bool {
-				return needsLeader(o) && len(took(o).Among(lost)) > 0 ||
-					o.Invoked.Instance != nil && len(took(o).Among(g.peersBehind(lostPeers))) > 0
+				return (needsLeader(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
-	joinedAt := firstLeaders(in)
-	// waits reports whether a node that a request depends on is empty, and may not hear from all members.
+	return slices.Concat(rules, emptyNode(in), withoutAccounts(in))
+}
+
+// emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member.
+func emptyNode(in Input) []excuse[*model.Operation] {
+	g, joinedAt := groupsOf(in), firstLeaders(in)
+	// waits reports whether a node, or the majority that it needs, is empty and does not hear from all members.
 	waits := func(node int, at time.Duration) bool {
 		e := &g.epochs[g.at(at)]
+		var waiting nodeSet
 		for peer := range e.reach[node].all() {
-			if first, ever := joinedAt[g.nodes[peer]]; (!ever || first > at) && slices.Contains(g.times.nodes, g.nodes[peer]) {
-				return !e.settled[peer].contains(e.members)
-			}
+			first, ever := joinedAt[g.nodes[peer]]
+			waiting.set(peer, (!ever || first > at) && slices.Contains(g.times.nodes, g.nodes[peer]) &&
+				!e.settled[peer].contains(e.members))
 		}
-		return false
+		return waiting.has(node) || !waiting.empty() && 2*e.reach[node].minus(waiting).size() <= e.members.size()
 	}
 	if !slices.ContainsFunc(g.epochs, func(e epoch) bool {
 		return slices.ContainsFunc(slices.Collect(e.running.all()), func(node int) bool { return waits(node, e.from) })
 	}) {
-		return rules
+		return nil
 	}
-	when := "it needs a leader, and its group has a node that has never known one and does not hear from all members"
-	return append(rules, excuse[*model.Operation]{EmptyNode, when, func(o *model.Operation) bool {
+	when := "it needs a node that has never known a leader, and does not hear from all members"
+	return []excuse[*model.Operation]{{EmptyNode, when, func(o *model.Operation) bool {
 		node, known := g.numbers[nodeOf(o)]
 		return known && needsLeader(o) && waits(node, o.Invoked.T)
-	}})
+	}}}
 }
 
-// firstLeaders returns when each node first knew a leader, by its events or by an answer that needed one.
+// withoutAccounts returns the rule of AccountsNeedLeader, or none if the cluster has no accounts.
+func withoutAccounts(in Input) []excuse[*model.Operation] {
+	if scenarioOf(in).Cluster.Accounts == nil {
+		return nil
+	}
+	g := groupsOf(in)
+	lacksAccounts := func(node int, at time.Duration) bool {
+		for i := g.at(at); !g.epochs[i].majority.has(node); i-- {
+			if i == 0 || g.epochs[i].started.has(node) {
+				return true
+			}
+		}
+		return false
+	}
+	when := "it needs the accounts of a node that has been in no majority since its start"
+	return []excuse[*model.Operation]{{AccountsNeedLeader, when, func(o *model.Operation) bool {
+		node, known := g.numbers[nodeOf(o)]
+		if !known {
+			return false
+		}
+		involved := setOf(node)
+		if o.Invoked.Instance != nil { // a write may be forwarded
+			involved = involved.union(g.epochs[g.at(o.Invoked.T)].forwardedFrom(involved))
+		}
+		return slices.ContainsFunc(slices.Collect(involved.all()), func(node int) bool {
+			return lacksAccounts(node, o.Invoked.T)
+		})
+	}}}
+}
+
+// firstLeaders returns when each node first knew a leader, by its events. Without such events, the first answer that
+// needed a leader counts for all nodes.
 func firstLeaders(in Input) map[string]time.Duration {
 	first := map[string]time.Duration{}
 	note := func(node string, at time.Duration) {
@@ -115,9 +186,14 @@ func firstLeaders(in Input) map[string]time.Duration {
 			note(event.Machine, event.T)
 		}
 	}
+	if len(first) > 0 {
+		return first
+	}
 	for _, o := range in.operations() {
 		if o.Completed.Phase == model.OK && needsLeader(o) {
-			note(nodeOf(o), o.Completed.T)
+			for _, node := range firstMembers(in) {
+				note(node, o.Completed.T)
+			}
 		}
 	}
 	return first

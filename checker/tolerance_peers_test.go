@@ -16,9 +16,20 @@ func startsBehind(delay time.Duration, from float64) *sketch {
 }
 
 func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
+	loses := func(load string) *sketch {
+		s := alive(120).onLinks(run.KindLossyLink, 10, 0, "n3", "n1").with(losing(0.02)).observes("n3", 90, 91).
+			allObserve(100, 120, subject)
+		s.in.Run.Details = []byte(`{"load": {"variety": {` + load + `}}}`)
+		return s.tolerating(PeerTimeout)
+	}
 	checkExamples(t, NoLoss, []example{
+		{"large messages are lost", loses(`"ballast": true`), Holds, "excused: peer-timeout"},
+		{"small ones get through", loses(""), Violated, "n3"},
 		{"it serves before it has loaded", startsBehind(600*time.Millisecond, 45).tolerating(PeerTimeout), Holds,
 			"1 instance excused: peer-timeout"},
+		{"an election is no reason", alive(120).fault(run.KindSlowDisk, 3, 0).on("n1", "n2", "n3").
+			with(delayed(150*time.Millisecond)).becomes(20, "n2", "candidate").observes("n3", 60, 61).
+			tolerating(PeerTimeout), Violated, "n3"},
 		{"it had time to load", startsBehind(400*time.Millisecond, 45).tolerating(PeerTimeout), Violated, "n3"},
 		{"it started long ago", startsBehind(900*time.Millisecond, 95).tolerating(PeerTimeout), Violated, "n3"},
 	})
@@ -37,7 +48,9 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 	slow := func(delay time.Duration, machine string) *sketch {
 		return fails().onLinks(run.KindSlowLink, 3, 0, machine, "n2", "n3").with(delayed(delay))
 	}
-	disks := func(delay time.Duration) *sketch { return fails().fault(run.KindSlowDisk, 3, 0).with(delayed(delay)) }
+	disks := func(delay time.Duration) *sketch {
+		return fails().fault(run.KindSlowDisk, 3, 0).on("n1", "n2").with(delayed(delay))
+	}
 	elects := func(s *sketch, until float64) *sketch {
 		if s.becomes(20, "n2", "candidate"); until > 0 {
 			s.becomes(until, "n2", "leader")
@@ -53,9 +66,32 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		{"votes travel too slowly", elects(slow(600*time.Millisecond, "n1"), 0), Holds, "excused: peer-timeout"},
 		{"they are written too slowly", elects(disks(150*time.Millisecond), 0), Holds, "excused: peer-timeout"},
 		{"the disks are fast enough", elects(disks(50*time.Millisecond), 0), Violated, "at n2"},
+		{"a majority's are", elects(disks(150*time.Millisecond).on("n1"), 0), Violated, "at n2"},
+		{"the candidate has found its leader", elects(disks(150*time.Millisecond), 0).
+			logs(25, "n2", run.EventRaftLeader, map[string]any{"leader": "10.0.0.1:8848"}), Violated, "at n2"},
+		{"two links do not add up", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3").
+			onLinks(run.KindSlowLink, 3, 0, "n2", "n3").with(delayed(600*time.Millisecond)).
+			failsEach("n2", model.Register, 86, 95), Violated, "at n2"},
 		{"the election is over", elects(disks(150*time.Millisecond), 30), Violated, "at n2"},
 		{"they had a leader", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3"), Violated, "at n2"},
 		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Holds, "excused: peer-timeout"},
 		{"only the clients are", led(slow(time.Second, "clients"), "n1", "n2", "n3"), Violated, "at n2"},
+	})
+}
+
+func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
+	// refuses has n3 cut off from 20 s on. It restarts at a time, and fails local reads from 70 s on.
+	refuses := func(cluster string, restart float64) *sketch {
+		s := ephemeralSketch(100).onLinks(run.KindIsolate, 20, 0, "n3", "n1", "n2").allObserve(90, 100).
+			failsEach("n3", model.Query, 70, 80)
+		if s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`); restart > 0 {
+			s.fault(run.KindKill, restart-1, restart).on("n3")
+		}
+		return s.tolerating(AccountsNeedLeader)
+	}
+	checkExamples(t, Available, []example{
+		{"it starts behind the cut", refuses(`"accounts": {}`, 30), Holds, "excused: accounts-need-leader"},
+		{"it has had a leader", refuses(`"accounts": {}`, 0), Violated, "at n3"},
+		{"there are no accounts", refuses("", 30), Violated, "at n3"},
 	})
 }

@@ -32,7 +32,7 @@ func (m *registryModel) widenings(in Input) []widening {
 		"a node died before the write or heartbeat that contradicts it had reached all nodes",
 		func(c *check, s *states) { c.unreplicated(s, observed[c.Service]) },
 	}, {
-		MemoryOnly, losses, "all nodes have died since the last sign of life",
+		MemoryOnly, losses, "all nodes have died since the last sign of life that had time to spread",
 		func(c *check, s *states) {
 			s.loseIf(c.sign != nil && m.times.allDied(c.signBefore(m.replicated(c.Asked)).Invoked, c.Asked))
 		},
@@ -75,6 +75,14 @@ func (m *registryModel) widenings(in Input) []widening {
 		},
 	}}
 	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)
+	for _, rule := range ofCommits(peerTimeoutsOf(in), func(c *check) (span, bool) { return c.During(), true }) {
+		rules = append(rules, widening{rule.tolerance, losses, rule.when, func(c *check, s *states) {
+			if rule.applies(c) {
+				c.undo(s, func(action) bool { return !c.ephemeral })
+				s.overrides = append(m.overridesAt(c.instanceModel, c.ignoring(c.committed, nil)), s.overrides...)
+			}
+		}})
+	}
 	outdated := []excuse[view]{wallClock(in)}
 	for _, rule := range m.lags() {
 		outdated = append(outdated, rule.ofLists(m.groups))
@@ -102,8 +110,8 @@ func (s *states) loseIf(lost bool) {
 	}
 }
 
-// signBefore returns the last sign of life that was sent by a moment, up to the check's own sign. That must not be nil,
-// and may be a later renewal of the same lease.
+// signBefore returns the last sign of life that was sent by a moment, up to c.sign. c.sign must not be nil, and may be
+// a later renewal of the same lease.
 func (c *check) signBefore(moment time.Duration) *action {
 	return cmp.Or(lastSign(c.actions, min(c.sign.Invoked, moment)), c.sign)
 }

@@ -15,7 +15,7 @@ type lag struct {
 	tolerance Tolerance
 	// when completes the sentence "A wrong list is excused if".
 	when string
-	// periods returns when a subscriber may be behind, if it catches up at the given time.
+	// periods returns when a subscriber may be behind, if it holds a list until the given time or later.
 	periods func(of place, until time.Duration) []span
 }
 
@@ -54,7 +54,8 @@ func (g *groups) stuck(of place, _ time.Duration) []span {
 	for _, s := range g.load.Scripted {
 		node, known := g.numbers[fmt.Sprint("n", s.Node)]
 		if known && s.Name == of.node && (s.Pinned || s.Protocol != model.GRPC) {
-			return g.periods(func(e *epoch) bool { return !e.running.has(node) || !e.served[g.homes[s.Name]].has(node) })
+			home := g.homes[s.Name]
+			return g.periods(func(e *epoch) bool { return !e.running.has(node) || !e.served[home].has(node) })
 		}
 	}
 	return nil
@@ -79,8 +80,14 @@ func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 		p.unanswered = slices.Concat(p.unanswered, p.timedOut)
 		all = g.forgotten(p, joined(slices.Concat(g.outages(of.node), p.unanswered)))
 	}
-	if gap := g.unpushed(&g.epochs[g.at(until)]); gap > 0 && until < never {
-		all = append(all, span{From: until - gap, To: until})
+	if _, scripted := g.scripts[of.node]; !scripted && until < never {
+		learns := g.times.end
+		if next, _ := slices.BinarySearch(p.lists, until); next < len(p.lists) {
+			learns = p.lists[next]
+		}
+		if gap := g.unpushed(&g.epochs[g.at(learns)]); gap > 0 {
+			all = append(all, span{From: learns - gap, To: learns})
+		}
 	}
 	return joined(all)
 }
@@ -88,15 +95,11 @@ func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 // ofLists returns the rule for the lists that a subscriber receives or holds.
 func (l lag) ofLists(g *groups) excuse[view] {
 	return excuse[view]{l.tolerance, l.when, func(v view) bool {
-		of, until := place{v.Service, v.Client}, never
-		if !v.Pushed() {
-			return false
+		until := never // a list that it has just received is not late
+		if v.Sampled {
+			until = v.Answered
 		}
-		lists := g.pollers[of].lists
-		if next, _ := slices.BinarySearch(lists, v.Answered); v.Sampled && next < len(lists) {
-			until = lists[next]
-		}
-		return facts.Within(l.periods(of, until), v.Asked, v.Answered)
+		return v.Pushed() && facts.Within(l.periods(place{v.Service, v.Client}, until), v.Asked, v.Answered)
 	}}
 }
 

@@ -40,11 +40,11 @@ func RecordTolerances(r *run.Run, tolerances []Tolerance) {
 }
 
 // TolerancesOf returns the tolerances by which a run is judged. A run of an older build, or one whose muster was
-// killed, has recorded none. It gets the tolerances of the system that it tested, and ExitAfterDataLoss.
+// killed, has recorded none. It gets the tolerances of the system that it tested, and those of every system.
 func TolerancesOf(r run.Run) []Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {
-		tolerances := append(SystemTolerances(r), ExitAfterDataLoss)
+		tolerances := append(SystemTolerances(r), ExitAfterDataLoss, ExitAfterRepair, PinnedClient)
 		if name, _ := systemOf(r); name == ownNode { // it did not yet order deregistrations before heartbeats
 			tolerances = append(tolerances, LateHeartbeat)
 		}
@@ -77,7 +77,7 @@ func validateTolerances(r run.Run) error {
 }
 
 // SystemTolerances returns the tolerances of a run's system, for a run that has recorded none. Unknown systems get
-// none. It leaves out ExitAfterDataLoss, which a run of any system records only if it has such an exit.
+// none. It leaves out those of every system, which a run records only if it can need them.
 //
 // Drivers declare their tolerances ([run.Weaknesses]), and runs record them. This function is a frozen copy of the
 // declarations from before that, so that stored runs keep their verdicts. Do not add systems or tolerances to it.

@@ -216,8 +216,8 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			require.Contains(t, with.Guarantee, c.tolerance)
 		})
 	}
-	tested[GoroutineLeak] = true // in TestUnblocked
-	tested[EmptyNode] = true     // in TestNodesThatCannotReachEachOtherInTime
+	tested[GoroutineLeak] = true                               // in TestUnblocked
+	tested[EmptyNode], tested[AccountsNeedLeader] = true, true // in tolerance_peers_test.go
 	require.Len(t, tested, len(Tolerances()))
 }
 
@@ -326,7 +326,8 @@ func TestTolerancesOfSystems(t *testing.T) {
 		})
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
-	require.Equal(t, append(etcd, ExitAfterDataLoss), TolerancesOf(live("etcd", "3.6.16")))
+	require.Equal(t, append(etcd, ExitAfterDataLoss, ExitAfterRepair, PinnedClient),
+		TolerancesOf(live("etcd", "3.6.16")))
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", optionTolerances: noTolerances}}
 	require.Equal(t, []Tolerance{NeedsMajority}, TolerancesOf(older), "a build that did not judge during faults")
 }

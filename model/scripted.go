@@ -36,7 +36,8 @@ type Action struct {
 	// At is the time of the step, counted from the start of the workload.
 	At time.Duration `json:"at_ns"`
 	// Do is Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService or an operation on
-	// namespaces. Pushed subscribes; its polls are recorded only if the load has observers. ClientSilent is permanent.
+	// namespaces. Pushed subscribes; polls over HTTP are recorded only if the load has observers. ClientSilent is
+	// permanent.
 	// Registering an ephemeral instance over HTTP starts its heartbeats. Over gRPC it starts them too, if the load has
 	// observers and the script has no Heartbeat: only heartbeats show the checkers that the client is alive.
 	Do Call `json:"do"`

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -25,7 +24,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		settles    = observed && end.group
 		heartbeats = l.EphemeralClients > 0 && l.Protocol != model.GRPC && !s.scattersHeartbeats()
 		subscribed = l.Subscribers+l.Variety.Consumers > 0
-		ambiguous  = ambiguousScripts(l.Scripted)
+		ambiguous  = facts.AmbiguousScripts(l.Scripted)
 		departs    = l.Leaving > 0 && l.Stop > 0 || s.showsExpiry()
 	)
 	for property, decides := range map[checker.Property]bool{
@@ -153,46 +152,4 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 // ofInstances are the properties that follow each instance from its writes to the lists.
 var ofInstances = []checker.Property{
 	checker.Durable, checker.NoLoss, checker.NoGhost, checker.Expiry, checker.Kept, checker.Spread, checker.AsWritten,
-}
-
-// ambiguousScripts reports whether scripts use instances in a way that the checkers do not model: a service with both
-// kinds of instance, a connection whose registrations replace each other, or one ephemeral address that two live
-// clients hold, one of them over a connection.
-func ambiguousScripts(scripts []model.Scripted) bool {
-	for i, a := range scripts {
-		from, until := holding(a)
-		if from == until {
-			continue
-		}
-		if a.Ephemeral && a.Protocol == model.GRPC && slices.ContainsFunc(a.Deeds, func(action model.Action) bool {
-			return action.Do == model.Register && action.Every > 0
-		}) {
-			return true
-		}
-		for _, b := range scripts[:i] {
-			otherFrom, otherUntil := holding(b)
-			twice := a.Ephemeral && a.Number == b.Number && a.Owner == b.Owner && from < otherUntil &&
-				otherFrom < until && (a.Protocol == model.GRPC || b.Protocol == model.GRPC)
-			if a.Service == b.Service && otherFrom != otherUntil && (a.Ephemeral != b.Ephemeral || twice) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// holding returns when a script first registers, and when it last deregisters or falls silent. Both are 0 if it
-// registers nothing.
-func holding(script model.Scripted) (from, until time.Duration) {
-	for _, action := range script.Deeds {
-		switch {
-		case action.Do == model.Register && until == 0:
-			from, until = action.At, math.MaxInt64
-		case action.Do == model.Register:
-			until = math.MaxInt64
-		case until > 0 && (action.Do == model.Deregister || action.Do == model.ClientSilent):
-			until = action.At
-		}
-	}
-	return from, until
 }

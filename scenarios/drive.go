@@ -281,7 +281,9 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Sides, record.Links, record.Drift = injection.Sides, linksOf(injection.Ways), injection.Drift
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
-			e.recorder.repairs(injection, e.effective(), record.At+e.scenario.Bounds.OrDefaults().Sync)
+			if injection.Kind == run.KindDiskRepair {
+				e.recorder.repairs(injection, e.failedDisks(), record.At+e.scenario.Bounds.OrDefaults().Sync)
+			}
 			e.recorder.injected(injection)
 			interruption = e.awaitRestarts(ctx, &record, injection.Undone)
 			e.undo(&record, injection)
@@ -296,10 +298,11 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	return interruption
 }
 
-// effective returns the numbers of the faults that are known to have taken effect.
-func (e *Execution) effective() (numbers []int) {
+// failedDisks returns the numbers of the disk faults that have taken effect, and are not undone yet.
+func (e *Execution) failedDisks() (numbers []int) {
 	for i, fault := range e.plan.Strikes {
-		if fault.Bit {
+		open := fault.Skipped == "" && fault.Until == 0 && fault.Kind.Fault().Fells
+		if open && (fault.Bit || e.stage.Evidence(i+1).Bit) {
 			numbers = append(numbers, i+1)
 		}
 	}
@@ -383,7 +386,8 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	maps.Copy(e.run.Options, ending.Options)
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
-		checker.RecordTolerances(&e.run, append(tolerances, commonTolerances(e.scenario.Load, e.recorder.dataLoss())...))
+		common := commonTolerances(e.scenario.Load, e.recorder.dataLoss())
+		checker.RecordTolerances(&e.run, append(tolerances, common...))
 	}
 	e.run.TraceHash, e.run.TraceRecords = ending.TraceHash, ending.TraceRecords
 	e.run.Cost = run.Cost{Wall: wall, CPU: ending.CPU, Shared: ending.Shared}

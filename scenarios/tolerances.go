@@ -13,8 +13,8 @@ import (
 func NodeWeaknesses(replaced bool) *run.Weaknesses {
 	w := &run.Weaknesses{
 		Always: []string{
-			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout", "probe-timeout",
-			"peer-timeout", "empty-node",
+			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout",
+			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader",
 		},
 		HTTP: []string{"lost-update"},
 		GRPC: []string{"stale-connection"},

@@ -44,7 +44,9 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 		server := finding.Server(finding.Has)
 		systems = append(systems, system{server.Options, server.Weaknesses, true})
 	}
-	newer := []checker.Tolerance{checker.ClientTimeout, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode}
+	newer := []checker.Tolerance{
+		checker.ClientTimeout, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode, checker.AccountsNeedLeader,
+	}
 	loads := []model.Load{
 		{Protocol: model.HTTP}, {Protocol: model.GRPC}, {Protocol: model.HTTP, Variety: model.Variety{GRPCShare: 0.5}},
 	}

@@ -156,8 +156,8 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindStaleResolver, Family: NetworkFamily,
-		Does: "Answers the DNS queries of `clients` from the records as they are now, so that a node that moves later " +
-			"keeps its old address for them.",
+		Does: "Answers the DNS queries of `clients` from the records as they are now, so that a node that moves " +
+			"later keeps its old address for them.",
 		Words: "answer the DNS queries of {machines} with stale records", Past: "answered",
 		UndoneBy: byHeal, Needs: []Need{NeedsNames},
 	},

@@ -111,7 +111,8 @@ func (r *Registry) resumeBeats(c *client, ended []deregistration) (resumed bool)
 		if p.noteBeat(d.beat); d.beat.After(c.heard) {
 			c.heard = d.beat
 		}
-		if resumed = true; !p.Healthy && time.Since(d.beat) < overdue {
+		timeout := Publication{Published: p.Published}.Timeout(BeatTimeoutKey)
+		if resumed = true; !p.Healthy && time.Since(d.beat) < timeout {
 			r.setHealth(c, d.service, true)
 		}
 	}
@@ -135,7 +136,12 @@ func (r *Registry) remember(clientID string, d deregistration) {
 		r.overflowed = time.Now()
 		return
 	}
-	r.forget(clientID, func(known deregistration) bool { return known.service == d.service })
+	r.forget(clientID, func(known deregistration) bool {
+		if known.service == d.service && known.beat.After(d.beat) {
+			d.beat = known.beat // peers repeat their reports
+		}
+		return known.service == d.service
+	})
 	if all := r.deregistered[clientID]; len(all) == maxDeregistrations {
 		oldest := slices.MinFunc(all, func(a, b deregistration) int { return a.at.Compare(b.at) })
 		r.forget(clientID, func(known deregistration) bool { return known.service == oldest.service })

@@ -55,6 +55,7 @@ func TestHeartbeatsCountForARegistrationThatArrivesAfterThem(t *testing.T) {
 				require.True(t, a.MarkUnhealthy(orders, client, time.Now()))
 			}
 			b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: 20 * time.Second})
+			b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: 19999 * time.Millisecond})
 			require.Empty(t, hosts(b))
 
 			var atB changes

@@ -134,9 +134,11 @@ func (r *Registry) store(clientID string, merged []ServicePublished, heard time.
 	if c == nil {
 		c = r.newClient(clientID)
 	}
+	ended := slices.Clone(r.deregistered[clientID])
 	r.replace(c, merged, heard)
 	c.noteRegistrations(merged, heard)
 	c.noteBeats(merged, heard)
 	c.heard, c.verified, c.revision = heard, time.Now(), c.contentRevision()
+	r.resumeBeats(c, ended)
 	return true
 }

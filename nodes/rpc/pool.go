@@ -22,8 +22,8 @@ import (
 // Timings of peer connections. They must recover within seconds of a partition's end. TCP's own backoff can last as
 // long as the partition did.
 const (
-	// dialTimeout limits TCP's handshake, and suffices for a round trip of 2 s. HTTP/2's handshake must end by then too,
-	// unless the link is slow: it needs another round trip, and handshakeSlack.
+	// dialTimeout limits TCP's handshake, and suffices for a round trip of 2 s. HTTP/2's handshake must end by then
+	// too, unless the link is slow: it then gets another round trip, and handshakeSlack.
 	dialTimeout    = 2*time.Second + handshakeSlack
 	handshakeSlack = 200 * time.Millisecond
 	backoffBase    = 200 * time.Millisecond

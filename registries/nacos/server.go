@@ -49,8 +49,8 @@ func (Registry) Facts() registries.Facts {
 		},
 		Weaknesses: &run.Weaknesses{
 			Always: []string{
-				"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock", "client-timeout",
-				"probe-timeout",
+				"unreplicated-write", "memory-only", "protect-threshold", "late-heartbeat", "wall-clock",
+				"client-timeout", "probe-timeout",
 			},
 			HTTP:   []string{"lost-update"},
 			GRPC:   []string{"stale-connection"},

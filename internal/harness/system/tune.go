@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/internal/harness/tuning"
 	"muster/model"
 	"muster/model/run"
@@ -30,6 +31,10 @@ func (s Spec) tune(
 		name = cmp.Or(s.Node, "the target")
 	}
 	dropChoices(load, name, own, omit)
+	if facts.AmbiguousScripts(load.Scripted) && scenario.Expect[checker.AsWritten] == "" {
+		omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the lists' instances",
+			Why: "scripts mix kinds of instance in a service, share an address, or repeat a registration over gRPC"})
+	}
 	effect, err := tuning.Assess(scenario, !s.Live, s.assess)
 	if err != nil {
 		return scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)

@@ -80,6 +80,23 @@ func TestBoundsAllowForEveryNode(t *testing.T) {
 	}
 }
 
+func TestANodeThatKeepsSilentInstancesDoesNotBindTheOthers(t *testing.T) {
+	usual, _ := tuned(t, Spec{}, "")
+	all, _ := tuned(t, Spec{}, `cluster: {settings: {nacos.naming.expireInstance: "false"}}`)
+	one, omitted := tuned(t, Spec{}, `cluster: {settings: {n2/nacos.naming.expireInstance: "false"}}`)
+	assert.Equal(t, all.Lasts, all.Bounds.RemovedAfter)
+	assert.Equal(t, usual.Bounds.OrDefaults().RemovedAfter, one.Bounds.OrDefaults().RemovedAfter)
+	assert.Equal(t, one.Lasts, one.Bounds.ExpirySlack)
+	assert.Len(t, omitted, 1)
+}
+
+func TestScriptsThatCannotBeJudgedAreNamed(t *testing.T) {
+	_, omitted := tuned(t, Spec{}, `load: {scripted: [{name: a, node: 1, service: s, number: 1, ephemeral: true,
+  protocol: grpc, actions: [{at: 10s, do: register, every: 1s, until: 20s}]}]}`)
+	require.Len(t, omitted, 1)
+	assert.Equal(t, run.NotJudged, omitted[0].Kind)
+}
+
 func TestAnIgnoredSettingOfOneNodeLeavesTheCommonOne(t *testing.T) {
 	for text, want := range map[string]map[string]string{
 		"{settings: {log-level: debug, n2/log-level: warn}}":           {"log-level": "debug"},

@@ -63,7 +63,7 @@ func (f *File) tolerances() []checker.Tolerance {
 	all := slices.Clone(f.Tolerances)
 	switch {
 	case all != nil:
-	case f.Adapter == "": // like any --node
+	case f.Adapter == "": // those of Nacos's design
 		all = []checker.Tolerance{
 			checker.UnreplicatedWrite, checker.MemoryOnly, checker.ProtectThreshold, checker.LostUpdate,
 			checker.StaleConnection,

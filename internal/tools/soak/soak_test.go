@@ -30,6 +30,26 @@ func TestUndamagedNodeViolatesNothing(t *testing.T) {
 	require.Zero(t, generated.failed(), "make soak SEED=%d SCENARIOS=%d RUNS=0 keeps these runs", s.seed, s.scenarios)
 }
 
+// Each file once accused the undamaged node, through a bug of the node or a mistake of the checkers.
+func TestFormerAlarmsViolateNothing(t *testing.T) {
+	slow.Test(t, "it simulates long scenarios")
+	files, err := filepath.Glob("testdata/*.yaml")
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	node, err := system.Open(t.Context(), system.Spec{}, t.Output())
+	require.NoError(t, err)
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			result, err := simulate(t.Context(), node, file, run.Folder(t.TempDir()))
+			require.NoError(t, errors.Join(err, result.Err))
+			for _, verdict := range result.Verdicts {
+				assert.NotEqual(t, checker.Violated, verdict.Outcome, "%s", verdict)
+			}
+		})
+	}
+}
+
 func TestKeptRunsAreThoseOfAPlainSearch(t *testing.T) {
 	slow.Test(t, "it makes a search twice")
 	s := soak{seed: 1, runs: 4, perSearch: 4, jobs: 1, keep: true, out: t.TempDir(), log: t.Output()}

@@ -66,7 +66,8 @@ func (d *draft) drawPlan() {
 	for i := range faults {
 		overlaps := at < end
 		// Roles such as leader are unknown while the cluster recovers.
-		e := d.drawEpisode(target{draft: d, settled: i == 0 && !d.early || at > end+15*time.Second, last: i == faults-1})
+		settled := i == 0 && !d.early || at > end+15*time.Second
+		e := d.drawEpisode(target{draft: d, settled: settled, last: i == faults-1})
 		for j, fault := range e.begin {
 			fault.Optional = !fault.Kind.Ends() && (e.mayIdle || overlaps || d.chance(0.05))
 			step := scenarios.At(at+time.Duration(j)*2*time.Second, fault)

@@ -1,0 +1,102 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/model/run"
+)
+
+// This file says when single links and disks are too slow for a fixed timeout. Unlike pace, it adds up only the delays
+// of one link.
+
+// whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.
+func whileSlowed(in Input, holds func(from time.Duration, inForce []run.Injection) bool) (all []span) {
+	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
+		return s.Skipped != "" || !facts.Slows(s, boundsOf(in).Sync)
+	})
+	moments := []time.Duration{0, never / 2}
+	for _, s := range in.Plan.Strikes {
+		moments = append(moments, s.At, s.Until)
+	}
+	slices.Sort(moments)
+	moments = slices.Compact(moments)
+	for i, at := range moments[:len(moments)-1] {
+		inForce := slices.DeleteFunc(slices.Clone(faults), func(s run.Injection) bool {
+			return at < s.At || 0 < s.Until && s.Until <= at
+		})
+		if holds(at, inForce) {
+			all = append(all, span{From: at, To: moments[i+1]})
+		}
+	}
+	return joined(all)
+}
+
+// linksOf returns the links that a fault affects: those between two nodes, or those between a node and the clients.
+func linksOf(in Input, s run.Injection, amongNodes bool) (links [][2]string) {
+	nodes := slices.Concat(firstMembers(in), in.Run.Nodes())
+	for from, targets := range s.Links {
+		for _, to := range targets {
+			if amongNodes == (slices.Contains(nodes, from) && slices.Contains(nodes, to)) {
+				links = append(links, [2]string{from, to})
+			}
+		}
+	}
+	return links
+}
+
+// longestDelay returns the longest delay of one of those links.
+func longestDelay(in Input, inForce []run.Injection, amongNodes bool) (longest time.Duration) {
+	delays := map[[2]string]time.Duration{}
+	for _, s := range inForce {
+		for _, link := range linksOf(in, s, amongNodes) {
+			delays[link] += s.Delay
+			longest = max(longest, delays[link])
+		}
+	}
+	return in.Run.ZoneDelay + longest
+}
+
+// peersBehind returns the periods in which a link between nodes has at least a delay.
+func peersBehind(in Input, delay time.Duration) []span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		return longestDelay(in, inForce, true) >= delay
+	})
+}
+
+// peersLosing returns the periods in which a link between nodes loses some packets.
+func peersLosing(in Input) []span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
+			return s.Kind == run.KindLossyLink && len(linksOf(in, s, true)) > 0
+		})
+	})
+}
+
+// clientsBehind returns the periods in which some round trips on a link of the clients take at least a time.
+func clientsBehind(in Input, limit, trips time.Duration) []span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		return limit > 0 && 2*trips*longestDelay(in, inForce, false) >= limit
+	})
+}
+
+// disksBehind returns the periods in which some disks have at least a delay, and the other running nodes are no
+// majority.
+func disksBehind(in Input, delay time.Duration) []span {
+	g := groupsOf(in)
+	return whileSlowed(in, func(from time.Duration, inForce []run.Injection) bool {
+		var slow nodeSet
+		for node, name := range g.nodes {
+			var own time.Duration
+			for _, s := range inForce {
+				if s.Kind == run.KindSlowDisk && slices.Contains(s.Machines, name) {
+					own += s.Delay
+				}
+			}
+			slow.set(node, own >= delay)
+		}
+		e := &g.epochs[g.at(from)]
+		return !slow.empty() && 2*e.running.minus(slow).size() <= e.members.size()
+	})
+}
