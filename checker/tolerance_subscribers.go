@@ -31,11 +31,11 @@ func (g *groups) lags() (rules []lag) {
 	}) {
 		rules = append(rules, lag{PinnedClient, "its subscriber asks only one node, which does not serve it", g.stuck})
 	}
-	timedOut := func(p poller) bool { return len(p.timedOut) > 0 }
-	if slices.ContainsFunc(slices.Collect(maps.Values(g.pollers)), timedOut) ||
+	late := func(of place) bool { return len(g.pollers[of].timedOut)+len(g.backoffs(of)) > 0 }
+	if slices.ContainsFunc(slices.Collect(maps.Keys(g.pollers)), late) ||
 		len(g.pollers) > 0 && ever(func(e *epoch) bool { return g.unpushed(e) > 0 }) {
 		rules = append(rules, lag{ClientTimeout,
-			"a call of its subscriber timed out on a slow link, or at a node that is down", g.afterTimeouts})
+			"its subscriber had backed off, or timed out on a slow link or at a node that is down", g.afterTimeouts})
 	}
 	return rules
 }
@@ -70,15 +70,28 @@ func (g *groups) unpushed(e *epoch) time.Duration {
 	return pollInterval + time.Duration(e.members.minus(e.running).size())*g.load.Timeout - g.pushLease
 }
 
+// backoffs returns the periods of catchingUp that a poll has ended. The new list may differ from a node's as the old
+// one did, because that node has yet to learn of a change. Converged would take both for one long difference.
+func (g *groups) backoffs(of place) (all []span) {
+	if p := g.pollers[of]; p.polls {
+		for _, period := range g.catchingUp(of.node, of.service) {
+			if next, _ := slices.BinarySearch(p.lists, period.To); next < len(p.lists) && p.lists[next] <= period.To+1 {
+				all = append(all, period)
+			}
+		}
+	}
+	return all
+}
+
 // afterTimeouts returns the periods of ClientTimeout.
 func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 	p := g.pollers[of]
 	if !p.polls {
 		return extended(g.pollers[place{node: of.node}].timedOut, g.bounds.Converge)
 	}
-	if len(p.timedOut) > 0 {
+	if all = g.backoffs(of); len(p.timedOut) > 0 {
 		p.unanswered = slices.Concat(p.unanswered, p.timedOut)
-		all = g.forgotten(p, joined(slices.Concat(g.outages(of.node), p.unanswered)))
+		all = append(all, g.forgotten(p, joined(slices.Concat(g.outages(of.node), p.unanswered)))...)
 	}
 	if _, scripted := g.scripts[of.node]; !scripted && until < never {
 		learns := g.times.end
