@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/internal/base/facts"
 	"muster/internal/base/words"
@@ -28,10 +29,23 @@ import (
 func durability(_ context.Context, in Input) Verdict {
 	during := func(v view) (span, bool) { return v.During(), true }
 	audit := newAudit(in, "list", ofCommits(peerTimeoutsOf(in), during)...)
-	return audit.addTo(judgeDurability(in, audit))
+	var rules []excuse[deletion]
+	if m := in.registry(); m.nacos1 && m.deletesServices() {
+		rules = append(rules, excuse[deletion]{ForcedDelete, deletedWithService, func(d deletion) bool {
+			return m.deletedSince(d.write, d.by)
+		}})
+	}
+	deleted := newExcuses(in, "instance", rules...)
+	return audit.addTo(deleted.addTo(judgeDurability(in, audit, deleted)))
 }
 
-func judgeDurability(in Input, audit *audit) Verdict {
+// deletion is the absence of an acknowledged write from a list that was answered at a time.
+type deletion struct {
+	write action
+	by    time.Duration
+}
+
+func judgeDurability(in Input, audit *audit, deleted *excuses[deletion]) Verdict {
 	verdict := Verdict{Property: Durable, Guarantee: fmt.Sprintf(
 		"An acknowledged persistent write is never lost. Until it is overwritten, every linearizable read shows it, "+
 			"and so does every node that shows a later write. After %s every list in the majority shows it, and a "+
@@ -47,7 +61,7 @@ func judgeDurability(in Input, audit *audit) Verdict {
 	}
 	writes, ids := persistent.ByInstance()
 	wrong := wrongViews{verdict: &verdict}
-	shown := judgeLists(in, ledgersOf(writes, ids), &wrong, audit)
+	shown := judgeLists(in, ledgersOf(writes, ids), &wrong, audit, deleted)
 	parted := disagreements(in, persistent, audit)
 	verdict.Evidence = append(verdict.Evidence, parted...)
 	judged, unheard := seenInTheEnd(in, times, writes, ids)
@@ -78,7 +92,9 @@ func judgeDurability(in Input, audit *audit) Verdict {
 
 // judgeLists adds to wrong each instance whose state in a persistent list contradicts its ledger. It
 // returns how often a list had to show a write.
-func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit) (shown int) {
+func judgeLists(
+	in Input, ledgers map[model.Service]serviceLedger, wrong *wrongViews, audit *audit, deleted *excuses[deletion],
+) (shown int) {
 	horizons := newHorizons(in)
 	copies := map[model.InstanceKey]int{}
 	for _, v := range in.record(false).Views {
@@ -93,7 +109,10 @@ func judgeLists(in Input, ledgers map[model.Service]serviceLedger, wrong *wrongV
 				return
 			}
 			why := l.contradiction(v, h)
-			if !l.allows(listed, always.at, v.Answered) || !audit.excuses(v, l.id, viewEvidence(v, l.id, "%s", why)) {
+			if due := l.due(h.at); listed == nil && due != nil && deleted.find(deletion{*due, v.Answered}) != "" {
+				deleted.count(excusedCase{tolerance: ForcedDelete, id: l.id}, viewEvidence(v, l.id, "%s", why))
+			} else if !l.allows(listed, always.at, v.Answered) ||
+				!audit.excuses(v, l.id, viewEvidence(v, l.id, "%s", why)) {
 				wrong.add(v, l.id, "%s", why)
 			}
 		}

@@ -19,11 +19,43 @@ import (
 // succeed. Namespaces and switches are judged too; see checkNamespaces and checkSwitch.
 func serviceLists(_ context.Context, in Input) Verdict {
 	coverage := Coverage{Unit: "list"}
-	verdict := judgeServices(in, &coverage)
-	return coverage.addTo(verdict)
+	losses := newTally(in, &listProperty{property: NoLoss}, in.registry().widenings(in))
+	losses.excused.noun = "service"
+	return coverage.addTo(losses.excused.addTo(judgeServices(in, &coverage, losses)))
 }
 
-func judgeServices(in Input, coverage *Coverage) Verdict {
+// excusesAbsence reports whether a service need not be in a view, because the tolerances of losses excuse the absence
+// of all its instances. It then counts that.
+func (m *registryModel) excusesAbsence(losses *tally, service model.Service, v view) bool {
+	s, last := m.services[service], -1
+	if !slices.Contains(s.settingsAt(reading{span: v.During()}), nil) {
+		return false
+	}
+	v.Service = service
+	for _, i := range s.instances {
+		c := m.newCheck(i, m.listOf(v, i.ephemeral))
+		widened := c.allowed
+		for n := 0; ; n++ {
+			if must, _ := c.exists(widened); !must {
+				break
+			} else if n == len(losses.rules) {
+				return false
+			}
+			losses.rules[n].widen(&c, &widened)
+			last = max(last, n)
+		}
+	}
+	if last >= 0 {
+		id := instanceID{Service: service}
+		evidence := viewEvidence(v, id, "lacks the service %s", service)
+		evidence.Instance = ""
+		losses.excused.count(excusedCase{tolerance: losses.rules[last].tolerance, id: id}, evidence)
+	}
+	return last >= 0
+}
+
+// judgeServices judges the services. losses holds the tolerances for a missing instance.
+func judgeServices(in Input, coverage *Coverage, losses *tally) Verdict {
 	verdict := Verdict{Property: Services, Guarantee: fmt.Sprintf(
 		"Within %s after a write, every node lists the services that have instances or were created, with their "+
 			"settings, and no service that was deleted or has been empty for %s. This applies to a majority "+
@@ -47,7 +79,8 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 		}
 		if o.Completed.Phase != model.OK {
 			// A request without an answer is for Available.
-			if s := m.services[v.Service]; s != nil && o.Completed.Status != 0 && m.exists(s, v) != "" {
+			if s := m.services[v.Service]; s != nil && o.Completed.Status != 0 && m.exists(s, v) != "" &&
+				!m.excusesAbsence(losses, v.Service, v) {
 				wrong.addOfService(v, v.Service, "does not describe the service, but %s: %s",
 					m.exists(s, v), o.Completed.Error)
 			}
@@ -69,6 +102,7 @@ func judgeServices(in Input, coverage *Coverage) Verdict {
 			switch {
 			case at >= 0 && slices.Contains(o.Completed.Names[at+1:], service.Name):
 				wrong.addOfService(v, service, "lists the service %s twice", service)
+			case at < 0 && exists != "" && m.excusesAbsence(losses, service, v):
 			case at < 0 && exists != "":
 				wrong.addOfService(v, service, "does not list the service %s, but %s", service, exists)
 			case at >= 0 && ended != "":

@@ -59,6 +59,9 @@ const (
 	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it has known a leader. It
 	// affects Available.
 	AccountsNeedLeader Tolerance = "accounts-need-leader"
+	// ForcedDelete: a service that still has instances can be deleted, and they go with it. It affects Durable,
+	// Services and the properties of lists.
+	ForcedDelete Tolerance = "forced-delete"
 	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
 	// nodes think that they are responsible, or if only the port for replication is cut.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
@@ -99,7 +102,7 @@ func Tolerances() []Tolerance {
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
-		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader,
+		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete,
 	}
 }
 

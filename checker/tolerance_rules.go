@@ -74,6 +74,13 @@ func (m *registryModel) widenings(in Input) []widening {
 			s.mayProtect = s.mayProtect || c.surelyHealthy == 0 && (c.ephemeral || m.nacos1)
 		},
 	}}
+	if m.deletesServices() {
+		rules = append(rules, widening{ForcedDelete, losses, deletedWithService, func(c *check, s *states) {
+			lost := func(w action) bool { return m.deletedSince(w, c.Answered) }
+			c.undo(s, lost)
+			s.loseIf(len(c.allowed.writes) > 0 && lost(*c.allowed.writes[len(c.allowed.writes)-1]))
+		}})
+	}
 	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)
 	for _, rule := range ofCommits(peerTimeoutsOf(in), func(c *check) (span, bool) { return c.During(), true }) {
 		rules = append(rules, widening{rule.tolerance, losses, rule.when, func(c *check, s *states) {
@@ -108,6 +115,24 @@ func (s *states) loseIf(lost bool) {
 	if lost {
 		s.heard.From = longAgo
 	}
+}
+
+// deletedWithService describes the rule of ForcedDelete.
+const deletedWithService = "it lacks an instance whose service has been deleted since its registration"
+
+// deletesServices reports whether a client has tried to delete any service.
+func (m *registryModel) deletesServices() bool {
+	return slices.ContainsFunc(m.names, func(name model.Service) bool {
+		return m.deletedSince(action{ID: instanceID{Service: name}}, never)
+	})
+}
+
+// deletedSince reports whether the service of a write may have been deleted after it, and by a moment.
+func (m *registryModel) deletedSince(write action, by time.Duration) bool {
+	s := m.services[write.ID.Service]
+	return s != nil && slices.ContainsFunc(s.settings.writes, func(d action) bool {
+		return d.Call == model.DeleteService && d.Invoked <= by && write.Invoked <= d.Effective()
+	})
 }
 
 // signBefore returns the last sign of life that was sent by a moment, up to c.sign. c.sign must not be nil, and may be

@@ -122,6 +122,24 @@ func TestAFormerMemberExcusesOnlySubscribers(t *testing.T) {
 	})
 }
 
+// deletedUnder has the service of an instance deleted at a time. n1 lacks the instance at 12 s.
+func deletedUnder(s *sketch, at float64) *sketch {
+	return s.speaking(model.HTTP, "nacos1").registers("c1", subject, 1, 1.1).sets(model.DeleteService, at, 0).
+		allObserve(7, 10, subject).observes("n1", 12, 13).allObserve(14, 16, subject)
+}
+
+func TestALostInstanceTakesItsServiceAlong(t *testing.T) {
+	lost := func(nodes ...string) *sketch {
+		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 21).
+			listsServices(8, "ephemeral-1").fault(run.KindCrash, 26, 27).on(nodes...).listsServices(48)
+	}
+	checkExamples(t, Services, []example{
+		{"all nodes died", lost("n1", "n2", "n3").tolerating(MemoryOnly), Holds, "1 service excused: memory-only"},
+		{"without the tolerance", lost("n1", "n2", "n3").tolerating(), Violated, "it has instances"},
+		{"one survived", lost("n1", "n2").tolerating(MemoryOnly), Violated, "it has instances"},
+	})
+}
+
 // failsWithoutN1 has a fault of n1 from 10 s to 150 s. Calls fail at n2 for 6 s.
 func failsWithoutN1(kind run.Kind, call model.Call, from float64) *sketch {
 	return ephemeralSketch(200).fault(kind, 10, 150).allObserve(190, 200).failsEach("n2", call, from, from+6)
@@ -181,6 +199,8 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
 		{FormerMember, Pushed, pushedAfterRemoval(29), Holds, "1 wrong list", 1},
 		{PeerTimeout, NoLoss, startsBehind(time.Second, 95), Holds, "1 instance", 2},
+		{ForcedDelete, Durable, deletedUnder(persistentSketch(), 10), Holds, "1 instance", 2},
+		{ForcedDelete, NoLoss, deletedUnder(ephemeralSketch(40), 10), Holds, "1 instance", 2},
 		{PinnedClient, Pushed, scriptedAfter(run.KindKill, `"node": 2`), Holds, "1 wrong list", 1},
 		{ClientTimeout, Pushed, pollsLate("nacos1", 107, "n1", "n3"), Holds, "1 wrong list", 1},
 		{ProbeTimeout, Probed, probedBehind(300*time.Millisecond, 50), Holds, "1 instance", 2},
@@ -253,6 +273,8 @@ func TestTolerancesAreNarrow(t *testing.T) {
 		"checks are fast enough":             {Probed, probedBehind(100*time.Millisecond, 50)},
 		"the link has long been fast":        {Probed, probedBehind(300*time.Millisecond, 85)},
 		"a panic after a repair":             {Running, exitsAfterRepair("exit status 2, panic: nil")},
+		"the service was deleted earlier":    {Durable, deletedUnder(persistentSketch(), 0.5)},
+		"it is deleted only later":           {NoLoss, deletedUnder(ephemeralSketch(40), 30)},
 		"one node survived":                  {Expiry, vanished(12, "n1", "n2")},
 		"the other connection's node is up":  {Spread, reconnected("n1").movedTo("n2")},
 		"a majority has no excuse":           {NoLoss, clockSet(run.KindKill).on("n3").observes("n1", 75, 80)},

@@ -19,7 +19,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 		HTTP: []string{"lost-update"},
 		GRPC: []string{"stale-connection"},
 		// As nacos2, the node protects only the services that have a threshold.
-		Nacos1: []string{"late-update", "renewing-update", "protect-threshold"},
+		Nacos1: []string{"late-update", "renewing-update", "protect-threshold", "forced-delete"},
 	}
 	if replaced {
 		w.Always = append(w.Always, "protect-threshold")

@@ -208,7 +208,7 @@ func (c *ephemeralClient) stop(ctx context.Context) {
 	c.stopAt, c.hasStopped = time.Time{}, true
 	leaves := c.leaves || c.substitute && !c.history.hasDeregistered.Load()
 	for _, one := range c.all {
-		if one.operateAt = (time.Time{}); leaves && one.mayLeave() {
+		if one.operateAt = (time.Time{}); leaves {
 			one.leave(ctx)
 		}
 	}

@@ -54,7 +54,7 @@ func (Registry) Facts() registries.Facts {
 			},
 			HTTP:   []string{"lost-update"},
 			GRPC:   []string{"stale-connection"},
-			Nacos1: []string{"late-update", "renewing-update"},
+			Nacos1: []string{"late-update", "renewing-update", "forced-delete"},
 		},
 	}
 }
