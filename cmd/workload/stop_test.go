@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,5 +40,28 @@ func TestStopOnRequest(t *testing.T) {
 		require.Contains(t, later[model.Heartbeat], "e1")
 		require.NotEmpty(t, later[model.Observe])
 		require.Len(t, later, 3)
+	})
+}
+
+func TestAClientLeavesAlthoughARegistrationWentUnanswered(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, first := newStage(t), true
+		s.registry.disturb = func(_ int, r *http.Request) disturbance {
+			if r.Method == http.MethodPost && first {
+				first = false
+				return doneAnd500
+			}
+			return nothing
+		}
+		load := standard()
+		load.EphemeralClients, load.PersistentClients, load.OperationsPerSecond = 1, 0, 0
+		load.Leaving, load.Stop = 1, 20*time.Second
+		var calls []model.Call
+		for _, o := range s.run(t, load, 1, 30*time.Second).Operations() {
+			if o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister {
+				calls = append(calls, o.Invoked.Call)
+			}
+		}
+		require.Equal(t, []model.Call{model.Register, model.Register, model.Deregister}, calls)
 	})
 }
