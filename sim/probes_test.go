@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -40,6 +41,7 @@ func TestProbesChangeNothing(t *testing.T) {
 }
 
 func TestEnginesReachTheSameProbes(t *testing.T) {
+	slow.Test(t, "it compiles a guest with probes for each engine")
 	hits := func(p sim.Program) []sim.Hit {
 		p = probed(t, p, "testdata/control")
 		l := newLab(t, sim.Options{Seed: 3})

@@ -14,7 +14,7 @@ import (
 
 // The flags apply to a whole process, so this test starts itself.
 func TestCoverProfile(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest with probes")
 	if os.Getenv("SIMTEST_SUBJECT") != "" {
 		t.Run("connects", func(t *testing.T) {
 			Run(t, func(w *World) {

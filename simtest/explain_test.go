@@ -17,7 +17,7 @@ import (
 
 // The flags apply to a whole process, so this test starts itself.
 func TestExplain(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest with probes, and repeats its run many times")
 	if program := os.Getenv("SIMTEST_PROGRAM"); program != "" {
 		Run(t, func(w *World) {
 			w.Cluster(1, program)

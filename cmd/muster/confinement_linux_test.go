@@ -89,7 +89,7 @@ func TestASecondCommandStartsNoGo(t *testing.T) {
 }
 
 func TestStoredRunsDoNotNameTheTemporaryFolder(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it simulates with a temporary folder of its own")
 	t.Parallel()
 	s := withRealTools(t)
 	said := s.succeed("simulate", scenarioFile(t, short()), "--out", s.work)

@@ -79,7 +79,7 @@ func (c *cancelAt) Write(p []byte) (int, error) {
 }
 
 func TestExploreIsInterrupted(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds the node with probes")
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	stderr := &cancelAt{text: "exploring in", cancel: cancel}

@@ -49,7 +49,7 @@ func TestServeListensOnLoopbackUntilInterrupted(t *testing.T) {
 }
 
 func TestServeRunsCommands(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it replays and forks a run")
 	t.Parallel()
 	folder, forks := brief(t), t.TempDir()
 	site := serve.Handler(string(folder), forks, execute)

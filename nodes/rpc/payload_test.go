@@ -102,7 +102,7 @@ func TestSharedFieldsAreSentWithoutCopies(t *testing.T) {
 }
 
 func TestSlowClientsHaveLittleWaiting(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it queues large messages")
 	send := func(size int) outgoing {
 		l, err := newOutgoing(shared{"n", make([]byte, size)})
 		require.NoError(t, err)

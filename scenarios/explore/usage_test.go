@@ -16,6 +16,7 @@ import (
 )
 
 func TestUsagesMeetEachOtherAndAreSometimesAbsent(t *testing.T) {
+	slow.Test(t, "it draws 10,000 cases")
 	const cases = 10_000
 	random, met := rand.New(rand.NewPCG(1, 1)), map[[2]string]int{}
 	for range cases {
