@@ -17,11 +17,13 @@ import (
 func convergence(_ context.Context, in Input) Verdict {
 	audit := newAudit(in, "list", wallClock(in))
 	m := in.registry()
-	late := m.lateSubscribers(func(s span) bool { return s.Length() > m.sync(s.From) })
-	uncommitted := ofCommits(peerTimeoutsOf(in), func(d difference) (span, bool) {
-		return span{From: d.owed, To: d.owed}, m.dependsOnCommits(d.id)
+	long := func(s span) bool { return s.Length() > m.sync(s.From) }
+	timeouts := peerTimeoutsOf(in)
+	uncommitted := ofCommits(timeouts, func(d difference) (span, bool) {
+		return d.span, m.dependsOnCommits(d.id) && !slices.ContainsFunc(d.span.Without(timeouts.electing), long)
 	})
-	excused := newExcuses(in, "instance", append(slices.Concat(late, uncommitted), divergedConnection(in))...)
+	rules := append(slices.Concat(m.lateSubscribers(long), uncommitted), divergedConnection(in))
+	excused := newExcuses(in, "instance", rules...)
 	return audit.addTo(excused.addTo(judgeConvergence(in, audit, excused)))
 }
 

@@ -30,7 +30,8 @@ func durability(_ context.Context, in Input) Verdict {
 	during := func(v view) (span, bool) { return v.During(), true }
 	audit := newAudit(in, "list", ofCommits(peerTimeoutsOf(in), during)...)
 	var rules []excuse[deletion]
-	if m := in.registry(); m.nacos1 && m.deletesServices() {
+	if slices.Contains(TolerancesOf(in.Run), ForcedDelete) && in.registry().deletesServices() {
+		m := in.registry()
 		rules = append(rules, excuse[deletion]{ForcedDelete, deletedWithService, func(d deletion) bool {
 			return m.deletedSince(d.write, d.by)
 		}})
@@ -39,7 +40,7 @@ func durability(_ context.Context, in Input) Verdict {
 	return audit.addTo(deleted.addTo(judgeDurability(in, audit, deleted)))
 }
 
-// deletion is the absence of an acknowledged write from a list that was answered at a time.
+// deletion is the absence of an acknowledged write from a list. by is when the list was answered.
 type deletion struct {
 	write action
 	by    time.Duration

@@ -19,7 +19,10 @@ import (
 // succeed. Namespaces and switches are judged too; see checkNamespaces and checkSwitch.
 func serviceLists(_ context.Context, in Input) Verdict {
 	coverage := Coverage{Unit: "list"}
-	losses := newTally(in, &listProperty{property: NoLoss}, in.registry().widenings(in))
+	rules := slices.DeleteFunc(in.registry().widenings(in), func(rule widening) bool {
+		return slices.Contains([]Tolerance{FormerMember, PinnedClient, ClientTimeout}, rule.tolerance)
+	})
+	losses := newTally(in, &listProperty{property: NoLoss}, rules)
 	losses.excused.noun = "service"
 	return coverage.addTo(losses.excused.addTo(judgeServices(in, &coverage, losses)))
 }

@@ -13,8 +13,9 @@ import (
 
 // whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.
 func whileSlowed(in Input, holds func(from time.Duration, inForce []run.Injection) bool) (all []span) {
+	sync := boundsOf(in).Sync
 	faults := slices.DeleteFunc(slices.Clone(in.Plan.Strikes), func(s run.Injection) bool {
-		return s.Skipped != "" || !facts.Slows(s, boundsOf(in).Sync)
+		return s.Skipped != "" || !facts.Slows(s, sync)
 	})
 	moments := []time.Duration{0, never / 2}
 	for _, s := range in.Plan.Strikes {
@@ -46,7 +47,8 @@ func linksOf(in Input, s run.Injection, amongNodes bool) (links [][2]string) {
 	return links
 }
 
-// longestDelay returns the longest delay of one of those links.
+// longestDelay returns the longest delay of one of those links. A run records only the longest delay between two zones,
+// so that counts for every link.
 func longestDelay(in Input, inForce []run.Injection, amongNodes bool) (longest time.Duration) {
 	delays := map[[2]string]time.Duration{}
 	for _, s := range inForce {
@@ -58,10 +60,11 @@ func longestDelay(in Input, inForce []run.Injection, amongNodes bool) (longest t
 	return in.Run.ZoneDelay + longest
 }
 
-// peersBehind returns the periods in which a link between nodes has at least a delay.
+// peersBehind returns the periods in which a link between nodes has at least a delay for every packet.
 func peersBehind(in Input, delay time.Duration) []span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
-		return longestDelay(in, inForce, true) >= delay
+		steady := slices.DeleteFunc(inForce, func(s run.Injection) bool { return s.Kind != run.KindSlowLink })
+		return longestDelay(in, steady, true) >= delay
 	})
 }
 

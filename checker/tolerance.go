@@ -50,13 +50,13 @@ const (
 	ProbeTimeout Tolerance = "probe-timeout"
 	// PeerTimeout: nodes wait only a few seconds for each other. With a round trip of 1 s, a node that starts serves
 	// before it has loaded, and elections may fail, as they may on slow disks. With one of 2 s, nodes neither forward
-	// nor commit. Large messages time out on a lossy link. It affects Available, Durable, Converged and the properties
-	// of lists, except Kept and Spread.
+	// nor commit. Large messages time out on a lossy link. It affects Available, Durable, Converged, Services and the
+	// properties of lists.
 	PeerTimeout Tolerance = "peer-timeout"
 	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. It
 	// affects Available.
 	EmptyNode Tolerance = "empty-node"
-	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it has known a leader. It
+	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it is in a majority. It
 	// affects Available.
 	AccountsNeedLeader Tolerance = "accounts-need-leader"
 	// ForcedDelete: a service that still has instances can be deleted, and they go with it. It affects Durable,

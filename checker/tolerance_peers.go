@@ -32,6 +32,9 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 		return joined(periods)
 	}
 	p := peerTimeouts{groups: g}
+	if len(g.slowdowns) == 0 || !slices.Contains(TolerancesOf(in.Run), PeerTimeout) {
+		return p
+	}
 	p.slow, p.lost = recovering(peersBehind(in, slowPeers)), recovering(peersBehind(in, lostPeers))
 	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
@@ -44,12 +47,17 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 	return p
 }
 
-// elections returns the periods from the candidacy of a node that reaches a majority, until a node leads or it knows of
-// a leader, and the others have had time to follow.
+// elections returns the periods from the candidacy of a node that reaches a majority, until a node leads, or it knows
+// of a leader or loses that majority. Each includes the time for the others to follow.
 func (g *groups) elections(events []run.NodeEvent) (all []span) {
 	since := map[string]time.Duration{}
 	end := func(node string, at time.Duration) {
 		if from, open := since[node]; open {
+			for _, e := range g.during(span{From: from, To: at}) {
+				if 2*e.reach[g.numbers[node]].size() <= e.members.size() {
+					at = min(at, e.from)
+				}
+			}
 			all = append(all, span{From: from, To: g.latest(at, g.bounds.Sync)})
 			delete(since, node)
 		}
@@ -80,7 +88,7 @@ func (p peerTimeouts) ofLists() []excuse[view] {
 	if len(p.slow)+len(p.lost) == 0 {
 		return nil
 	}
-	when := "messages between the nodes time out, or its node has just started 500 ms away from a peer"
+	when := "messages between the nodes time out, or its node has just started while a link has a delay of 500 ms"
 	return []excuse[view]{{PeerTimeout, when, func(v view) bool {
 		lately := span{From: p.earliest(v.Asked, p.bounds.Converge), To: v.Answered}
 		return len(v.During().Among(p.lost)) > 0 || slices.ContainsFunc(p.during(lately), func(e epoch) bool {
@@ -147,8 +155,11 @@ func withoutAccounts(in Input) []excuse[*model.Operation] {
 	if scenarioOf(in).Cluster.Accounts == nil {
 		return nil
 	}
-	g := groupsOf(in)
+	g, joinedAt := groupsOf(in), firstLeaders(in)
 	lacksAccounts := func(node int, at time.Duration) bool {
+		if first, ever := joinedAt[g.nodes[node]]; !ever || first > at { // the first epoch has a majority before any election
+			return !g.epochs[g.at(at)].majority.has(node)
+		}
 		for i := g.at(at); !g.epochs[i].majority.has(node); i-- {
 			if i == 0 || g.epochs[i].started.has(node) {
 				return true

@@ -72,6 +72,10 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		{"two links do not add up", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3").
 			onLinks(run.KindSlowLink, 3, 0, "n2", "n3").with(delayed(600*time.Millisecond)).
 			failsEach("n2", model.Register, 86, 95), Violated, "at n2"},
+		{"the candidate is gone", led(disks(150*time.Millisecond).on("n2", "n3"), "n2", "n3").
+			becomes(20, "n1", "candidate").step(run.KindKill, 22, "n1"), Violated, "at n2"},
+		{"only a few packets are late", led(fails(), "n1", "n2", "n3").onLinks(run.KindLongTail, 3, 0, "n1", "n2").
+			with(delayed(time.Second)), Violated, "at n2"},
 		{"the election is over", elects(disks(150*time.Millisecond), 30), Violated, "at n2"},
 		{"they had a leader", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3"), Violated, "at n2"},
 		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Holds, "excused: peer-timeout"},
@@ -84,6 +88,7 @@ func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
 	refuses := func(cluster string, restart float64) *sketch {
 		s := ephemeralSketch(100).onLinks(run.KindIsolate, 20, 0, "n3", "n1", "n2").allObserve(90, 100).
 			failsEach("n3", model.Query, 70, 80)
+		s.logs(2, "n3", run.EventRaftLeader, map[string]any{"leader": "10.0.0.1:8848"})
 		if s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`); restart > 0 {
 			s.fault(run.KindKill, restart-1, restart).on("n3")
 		}

@@ -76,9 +76,11 @@ func (m *registryModel) widenings(in Input) []widening {
 	}}
 	if m.deletesServices() {
 		rules = append(rules, widening{ForcedDelete, losses, deletedWithService, func(c *check, s *states) {
-			lost := func(w action) bool { return m.deletedSince(w, c.Answered) }
-			c.undo(s, lost)
-			s.loseIf(len(c.allowed.writes) > 0 && lost(*c.allowed.writes[len(c.allowed.writes)-1]))
+			deleted := func(w *action) bool { return m.deletedSince(*w, c.Answered) }
+			if c.shown == nil && slices.ContainsFunc(c.allowed.writes, deleted) {
+				s.removed = true
+				s.loseIf(true)
+			}
 		}})
 	}
 	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)

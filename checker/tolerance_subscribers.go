@@ -15,7 +15,8 @@ type lag struct {
 	tolerance Tolerance
 	// when completes the sentence "A wrong list is excused if".
 	when string
-	// periods returns when a subscriber may be behind, if it holds a list until the given time or later.
+	// periods returns when a subscriber may be behind. until is when it still held the list in question, or never if it
+	// has just received that.
 	periods func(of place, until time.Duration) []span
 }
 
@@ -87,7 +88,14 @@ func (g *groups) backoffs(of place) (all []span) {
 func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 	p := g.pollers[of]
 	if !p.polls {
-		return extended(g.pollers[place{node: of.node}].timedOut, g.bounds.Converge)
+		for _, period := range g.pollers[place{node: of.node}].timedOut {
+			period.To += g.bounds.Converge
+			if next, _ := slices.BinarySearch(p.lists, period.From); next < len(p.lists) {
+				period.To = min(period.To, p.lists[next]-1)
+			}
+			all = append(all, period)
+		}
+		return joined(all)
 	}
 	if all = g.backoffs(of); len(p.timedOut) > 0 {
 		p.unanswered = slices.Concat(p.unanswered, p.timedOut)
@@ -116,7 +124,8 @@ func (l lag) ofLists(g *groups) excuse[view] {
 	}}
 }
 
-// lateSubscribers returns the rules for the differences of subscribers. No other part of one may be too long.
+// lateSubscribers returns the rules for the differences of subscribers. A rule excuses a difference if no part outside
+// its periods is too long.
 func (g *groups) lateSubscribers(tooLong func(span) bool) (rules []excuse[difference]) {
 	for _, l := range g.lags() {
 		rules = append(rules, excuse[difference]{l.tolerance, l.when, func(d difference) bool {

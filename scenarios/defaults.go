@@ -212,7 +212,11 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		fill(&l.OperationsPerSecond, given("operations_per_second"), 20)
 		fill(&l.ReadShare, given("read_share"), 0.5)
 	}
-	fill(&l.Leaving, given("leaving"), max(0, min(l.EphemeralClients/2, 2, l.EphemeralClients-len(l.Silences)-1)))
+	silent := map[int]bool{}
+	for _, silence := range l.Silences {
+		silent[silence.Client] = true
+	}
+	fill(&l.Leaving, given("leaving"), max(0, min(l.EphemeralClients/2, 2, l.EphemeralClients-len(silent)-1)))
 	trip := 2 * (s.Plan.longestLinkDelay() + s.Cluster.longestZoneDelay())
 	fill(&l.Timeout, given("timeout"), max(3*time.Second, (facts.WriteTrips+1)*trip))
 	fill(&l.BeatInterval, given("heartbeat_interval"),

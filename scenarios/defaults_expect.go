@@ -32,7 +32,7 @@ func (s Scenario) decidable() (properties []checker.Property) {
 		checker.Exercised:      operates && s.exercises(persistent && strong && l.ReadShare > 0),
 		checker.Linearizable:   persistent && strong && l.ReadShare > 0,
 		checker.MonotonicReads: operates && l.ReadShare > 0,
-		checker.Durable:        persistent && settles && end.majority && !end.failing,
+		checker.Durable:        persistent && settles && end.majority && !end.failing && !facts.MixesKinds(l.Scripted),
 		checker.Probed:         settles && end.majority && l.Servers > 1 && len(l.Outages) > 0,
 		checker.Converged:      ephemeral && settles,
 		checker.NoLoss:         ephemeral && end.survivors,
@@ -151,5 +151,5 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 
 // ofInstances are the properties that follow each instance from its writes to the lists.
 var ofInstances = []checker.Property{
-	checker.Durable, checker.NoLoss, checker.NoGhost, checker.Expiry, checker.Kept, checker.Spread, checker.AsWritten,
+	checker.NoLoss, checker.NoGhost, checker.Expiry, checker.Kept, checker.Spread, checker.AsWritten,
 }

@@ -26,9 +26,23 @@ func AmbiguousScripts(scripts []model.Scripted) bool {
 			otherFrom, otherUntil := holding(b)
 			twice := a.Ephemeral && a.Number == b.Number && a.Owner == b.Owner && from < otherUntil &&
 				otherFrom < until && (a.Protocol == model.GRPC || b.Protocol == model.GRPC)
-			if a.Service == b.Service && otherFrom != otherUntil && (a.Ephemeral != b.Ephemeral || twice) {
+			if a.Service == b.Service && b.Ephemeral && twice {
 				return true
 			}
+		}
+	}
+	return MixesKinds(scripts)
+}
+
+// MixesKinds reports whether scripts register both ephemeral and persistent instances in one service.
+func MixesKinds(scripts []model.Scripted) bool {
+	ephemeral := map[string]bool{}
+	for _, script := range scripts {
+		if from, until := holding(script); from != until {
+			if other, found := ephemeral[script.Service]; found && other != script.Ephemeral {
+				return true
+			}
+			ephemeral[script.Service] = script.Ephemeral
 		}
 	}
 	return false

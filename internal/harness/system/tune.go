@@ -31,7 +31,8 @@ func (s Spec) tune(
 		name = cmp.Or(s.Node, "the target")
 	}
 	dropChoices(load, name, own, omit)
-	if facts.AmbiguousScripts(load.Scripted) && scenario.Expect[checker.AsWritten] == "" {
+	judged := scenario.Expect[checker.AsWritten]+scenario.Expect[checker.NoLoss] != ""
+	if facts.AmbiguousScripts(load.Scripted) && !judged {
 		omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the lists' instances",
 			Why: "scripts mix kinds of instance in a service, share an address, or repeat a registration over gRPC"})
 	}

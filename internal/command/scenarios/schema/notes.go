@@ -191,7 +191,7 @@ var notes = withObjectives(map[string]note{
 	"load.rewrite_all": {
 		says: "Persistent clients keep rewriting a few addresses. Lists stay short, but a later write can hide a loss.",
 	},
-	"load.leaving": {usual: "2, but at most half of the clients, and not all that have no silence",
+	"load.leaving": {usual: "2, but at most half of the clients, and one without a silence stays",
 		maximum: model.MaxClients,
 		says:    "How many ephemeral clients, counted from the last, deregister at `stop`."},
 	"load.silences": {usual: "`e1` after the recovery, with the default clients",
