@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,8 +9,8 @@ import (
 	"muster/model/run"
 )
 
-// This file says when single links and disks are too slow for a fixed timeout. Unlike pace, it adds up only the delays
-// of one link.
+// This file says when links, disks and goroutines are too slow for a fixed timeout. Unlike pace, it adds up only the
+// delays of one link.
 
 // whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.
 func whileSlowed(in Input, holds func(from time.Duration, inForce []run.Injection) bool) (all []span) {
@@ -102,4 +103,15 @@ func disksBehind(in Input, delay time.Duration) []span {
 		e := &g.epochs[g.at(from)]
 		return !slow.empty() && 2*e.running.minus(slow).size() <= e.members.size()
 	})
+}
+
+// longStalls returns the periods in which the recorded stalls of goroutines can hold up one change for at least a time.
+func longStalls(in Input, limit time.Duration) (all []span) {
+	stalls := longestStalls(in.Delays)
+	for i, s := range in.Plan.Strikes {
+		if stalledSteps*stalls[i+1] >= limit {
+			all = append(all, span{From: s.At, To: cmp.Or(s.Until, never/2)})
+		}
+	}
+	return joined(all)
 }

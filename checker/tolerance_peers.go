@@ -12,6 +12,9 @@ import (
 // and the first request of a connection may fail. At lostPeers, every forwarded request does.
 const slowPeers, lostPeers = 500 * time.Millisecond, time.Second
 
+// peerLimit is how long a node waits for the answer to a report or a sync.
+const peerLimit = 3 * time.Second
+
 // slowVotes is the delay of a disk at which the writes for one vote take as long as an election may.
 const slowVotes = 100 * time.Millisecond
 
@@ -19,8 +22,8 @@ const slowVotes = 100 * time.Millisecond
 type peerTimeouts struct {
 	*groups
 	// slow are the periods of slowPeers, lost those of lostPeers and of large messages on lossy links, and electing
-	// those of elections with slow votes.
-	slow, lost, electing []span
+	// those of elections with slow votes. In suspected, stalled goroutines have made a node give up on a peer.
+	slow, lost, electing, suspected []span
 }
 
 func peerTimeoutsOf(in Input) peerTimeouts {
@@ -38,6 +41,11 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 	p.slow, p.lost = recovering(peersBehind(in, slowPeers)), recovering(peersBehind(in, lostPeers))
 	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
+	}
+	if stalls := longStalls(in, peerLimit); len(stalls) > 0 {
+		for _, period := range g.suspicions(in.Events) {
+			p.suspected = append(p.suspected, period.Within(stalls)...)
+		}
 	}
 	if votes := joined(slices.Concat(p.slow, recovering(disksBehind(in, slowVotes)))); len(votes) > 0 {
 		for _, election := range g.elections(in.Events) {
@@ -83,15 +91,34 @@ func (g *groups) elections(events []run.NodeEvent) (all []span) {
 	return joined(all)
 }
 
+// suspicions returns the periods in which a node reports a member as not up, with the time to replicate afterwards.
+func (g *groups) suspicions(events []run.NodeEvent) (all []span) {
+	open := map[[2]string]int{}
+	for _, event := range events {
+		if event.Name != run.EventMemberState {
+			continue
+		}
+		pair := [2]string{event.Machine, event.Text("member")}
+		if at, found := open[pair]; found && event.Text("state") == "UP" {
+			all[at].To = g.latest(event.T, g.bounds.Sync)
+			delete(open, pair)
+		} else if !found && event.Text("state") != "UP" {
+			open[pair], all = len(all), append(all, span{From: event.T, To: never})
+		}
+	}
+	return joined(all)
+}
+
 // ofLists returns the rule for all lists, or none if the run cannot need it.
 func (p peerTimeouts) ofLists() []excuse[view] {
-	if len(p.slow)+len(p.lost) == 0 {
+	if len(p.slow)+len(p.lost)+len(p.suspected) == 0 {
 		return nil
 	}
 	when := "messages between the nodes time out, or its node has just started while a link has a delay of 500 ms"
 	return []excuse[view]{{PeerTimeout, when, func(v view) bool {
 		lately := span{From: p.earliest(v.Asked, p.bounds.Converge), To: v.Answered}
-		return len(v.During().Among(p.lost)) > 0 || slices.ContainsFunc(p.during(lately), func(e epoch) bool {
+		timedOut := len(v.During().Among(p.lost))+len(v.During().Among(p.suspected)) > 0
+		return timedOut || slices.ContainsFunc(p.during(lately), func(e epoch) bool {
 			return e.from >= lately.From && !e.started.intersection(p.origins(v)).empty() &&
 				len(span{From: e.from, To: e.from}.Among(p.slow)) > 0
 		})

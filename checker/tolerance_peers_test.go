@@ -22,7 +22,18 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		s.in.Run.Details = []byte(`{"load": {"variety": {` + load + `}}}`)
 		return s.tolerating(PeerTimeout)
 	}
+	// stalls has a goroutine of n3 stall. n1 gives up on n3 from 40 s to 45 s, and n3 lacks an instance for a second.
+	stalls := func(stall time.Duration, from float64) *sketch {
+		s := alive(120).fault(run.KindPreempt, 10, 110).on("n3").observes("n3", from, from+1).
+			allObserve(111, 120, subject)
+		s.in.Delays = []run.Delay{{T: at(35), Machine: "n3", Fault: 1, For: stall}}
+		return s.logs(40, "n1", run.EventMemberState, map[string]any{"member": "n3", "state": "SUSPICIOUS"}).
+			logs(45, "n1", run.EventMemberState, map[string]any{"member": "n3", "state": "UP"}).tolerating(PeerTimeout)
+	}
 	checkExamples(t, NoLoss, []example{
+		{"a stalled node seems down", stalls(time.Second, 44), Holds, "excused: peer-timeout"},
+		{"it has long been up again", stalls(time.Second, 70), Violated, "n3"},
+		{"its stalls were short", stalls(100*time.Millisecond, 44), Violated, "n3"},
 		{"large messages are lost", loses(`"ballast": true`), Holds, "excused: peer-timeout"},
 		{"small ones get through", loses(""), Violated, "n3"},
 		{"it serves before it has loaded", startsBehind(600*time.Millisecond, 45).tolerating(PeerTimeout), Holds,
