@@ -255,7 +255,8 @@ func topOf(registration, override *action) *model.Instance {
 func (m *registryModel) protect(s *serviceModel, l *list, checks []check) {
 	atMost := len(l.Listed)
 	for n := range checks {
-		if c := &checks[n]; c.shown != nil {
+		// An instance that should be gone may have either health. Its own check reports it, or counts its excuse.
+		if c := &checks[n]; c.shown != nil && len(c.allowed.writes) > 0 {
 			switch healthy, unhealthy := c.health(c.allowed); {
 			case !unhealthy:
 				l.surelyHealthy++

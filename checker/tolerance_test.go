@@ -42,6 +42,16 @@ func reconnected(down string) *sketch {
 		observes("n2", 21, 30, subject, bystander)
 }
 
+func TestAnExcusedGhostCountsAgainstTheProtectThreshold(t *testing.T) {
+	s := ephemeralSketch(60).speaking(model.GRPC, "nacos2").fault(run.KindCrash, 10, 50).on("n3").
+		registers("c1", subject, 5, 5.1).movedTo("n3").sets(model.UpdateService, 2, 0).
+		deregisters("c1", subject, 20, 20.1).registers("c2", sick(bystander), 1, 1.1).
+		observes("n2", 26, 30, with(subject), sick(bystander))
+	checkExamples(t, AsWritten, []example{
+		{"it is excused", s.tolerating(StaleConnection), Holds, "excused: stale-connection"},
+	})
+}
+
 // movedTo moves the calls at n1 to another node.
 func (s *sketch) movedTo(node string) *sketch {
 	for i := range s.records {
