@@ -42,7 +42,8 @@ func available(_ context.Context, in Input) Verdict {
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}
 	f.excused.subject = "A failed request"
 	for _, exit := range in.Plan.Exits { // unlike a node that the plan has stopped, it is meant to serve
-		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) }) {
+		if slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool { return cripples(s, exit) }) ||
+			slices.ContainsFunc(in.DataLoss.Exits, func(lost Exit) bool { return lost.Exit == exit }) {
 			continue
 		}
 		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {

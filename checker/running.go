@@ -14,8 +14,8 @@ import (
 
 // DataLoss is the part of plan.json about exits that only a tolerance can excuse. Older builds wrote none.
 type DataLoss struct {
-	// Exits lists every exit of a node whose disk was wiped or restored, while that had no other fault. These do not
-	// end the run.
+	// Exits lists every exit of a node whose disk was wiped or restored, or lost synced data, while it had no other
+	// fault. These do not end the run.
 	Exits []Exit `json:"exits_after_data_loss,omitempty"`
 	// AfterRepair lists the exits, other than crashes, up to Bounds.Sync after the repair of a disk whose fault had
 	// taken effect. They do not end the run either.
@@ -35,7 +35,7 @@ func running(_ context.Context, in Input) Verdict {
 		Property: Running, Guarantee: "No server exits unexpectedly, and each restarts from what it left on its disk.",
 	}
 	lost, all := in.DataLoss.Exits, slices.Concat(in.DataLoss.Exits, in.DataLoss.AfterRepair)
-	rules := []excuse[Exit]{{ExitAfterDataLoss, "the server's disk was wiped or restored, and it did not crash",
+	rules := []excuse[Exit]{{ExitAfterDataLoss, "the server had lost data that it had synced, and did not crash",
 		func(exit Exit) bool { return slices.Contains(lost, exit) && refusesData(exit) }}}
 	if len(in.DataLoss.AfterRepair) > 0 {
 		rules = append(rules, excuse[Exit]{ExitAfterRepair,

@@ -88,8 +88,9 @@ const (
 	// FailedDiskCall: nats-server asserts that no read, write or sync fails, even on a faulty disk. It affects
 	// Asserted.
 	FailedDiskCall Tolerance = "failed-disk-call"
-	// ExitAfterDataLoss: a node whose disk was wiped or restored exits instead of serving with data that it cannot
-	// trust. A crash is not excused, except the panic by which etcd refuses such a log. It affects Running.
+	// ExitAfterDataLoss: a node whose disk was wiped or restored, or lost synced data, exits instead of serving with
+	// data that it cannot trust. A crash is not excused, except the panic by which etcd refuses such a log. It affects
+	// Running.
 	ExitAfterDataLoss Tolerance = "exit-after-data-loss"
 	// ExitAfterRepair: a node that has met an error of its disk exits up to Bounds.Sync after the disk's repair, and
 	// may miss its restart. A crash is not excused. It affects Running and Available.

@@ -47,9 +47,9 @@ func TestAnExcusedGhostCountsAgainstTheProtectThreshold(t *testing.T) {
 		registers("c1", subject, 5, 5.1).movedTo("n3").sets(model.UpdateService, 2, 0).
 		deregisters("c1", subject, 20, 20.1).registers("c2", sick(bystander), 1, 1.1).
 		observes("n2", 26, 30, with(subject), sick(bystander))
-	checkExamples(t, AsWritten, []example{
-		{"it is excused", s.tolerating(StaleConnection), Holds, "excused: stale-connection"},
-	})
+	s.tolerating(StaleConnection)
+	checkExamples(t, AsWritten, []example{{"the threshold need not be reached", s, Holds, "shown as written"}})
+	checkExamples(t, NoGhost, []example{{"the ghost is counted", s, Undecided, "excused: stale-connection"}})
 }
 
 // movedTo moves the calls at n1 to another node.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/checker"
+	"muster/internal/base/facts"
 	"muster/model"
 	"muster/model/run"
 )
@@ -236,6 +237,15 @@ func (c *roster) injected(injection Injection) {
 	// The restart ends the outage, but the files stay changed.
 	if injection.Kind.Lasts() && injection.Kind.Fault().Stays {
 		c.inForce = append(c.inForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
+	}
+	// So do those of a disk that has lied about what it had synced.
+	for _, s := range c.inForce {
+		if s.Kind != run.KindLyingDisk || !facts.CutsPower(injection.Kind) {
+			continue
+		}
+		if lost := without(s.Machines, without(s.Machines, injection.Machines)); len(lost) > 0 {
+			c.inForce = append(c.inForce, Injection{Kind: run.KindBitRot, Machines: lost})
+		}
 	}
 	if injection.Kind.Fault().Stops {
 		for _, node := range injection.Machines {

@@ -41,3 +41,9 @@ func LeavesRunning(s run.Injection) bool {
 	return s.Kind.Fault().Harmless || s.Kind == run.KindLyingDisk ||
 		s.Kind.Family() == run.ClockFamily && math.Abs(s.Drift) <= maxDrift
 }
+
+// CutsPower reports whether a kind of step ends a machine at once, so that it loses what its disk has not synced.
+func CutsPower(kind run.Kind) bool {
+	return kind == run.KindCrash || kind == run.KindTornCrash || kind == run.KindCrashBeforeCall ||
+		kind == run.KindCrashAfterCall
+}
