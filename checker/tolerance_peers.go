@@ -184,7 +184,8 @@ func withoutAccounts(in Input) []excuse[*model.Operation] {
 	}
 	g, joinedAt := groupsOf(in), firstLeaders(in)
 	lacksAccounts := func(node int, at time.Duration) bool {
-		if first, ever := joinedAt[g.nodes[node]]; !ever || first > at { // the first epoch has a majority before any election
+		// The first epoch has a majority before any election.
+		if first, ever := joinedAt[g.nodes[node]]; !ever || first > at {
 			return !g.epochs[g.at(at)].majority.has(node)
 		}
 		for i := g.at(at); !g.epochs[i].majority.has(node); i-- {
