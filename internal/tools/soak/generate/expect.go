@@ -56,8 +56,9 @@ func (d *draft) expect() {
 			d.Expect[property] = checker.Holds
 		}
 	}
+	remembers := d.Draw == nil && !d.stays && !slices.ContainsFunc(d.Plan.Kinds(), changesNodes)
 	if d.Expect[checker.Exercised] != "" && d.Expect[checker.Expiry] != "" && l.OperationsPerSecond > 0 &&
-		l.Protocol != model.GRPC && v.GRPCShare == 0 && calm {
+		l.Protocol != model.GRPC && v.GRPCShare == 0 && remembers {
 		d.Sometimes = []checker.Condition{checker.InstanceExpired}
 	}
 }
