@@ -47,7 +47,13 @@ func (g *groups) departures(of place, _ time.Duration) []span {
 	if !g.pollers[of].polls {
 		return nil
 	}
-	return g.periods(func(e *epoch) bool { return e.members.union(e.gone).size() < len(g.nodes) })
+	all := g.periods(func(e *epoch) bool { return e.members.union(e.gone).size() < len(g.nodes) })
+	for _, stall := range g.times.stalls { // a node that is removed during a pause runs again before it stops
+		if !g.epochs[g.at(stall.To)].members.contains(g.epochs[g.at(stall.From)].members) {
+			all = append(all, span{From: stall.To, To: g.latest(stall.To, g.bounds.Converge)})
+		}
+	}
+	return joined(all)
 }
 
 // stuck returns the periods of PinnedClient.
