@@ -35,7 +35,7 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 	m, ephemeral := in.registry(), in.record(true)
 	times, observed := m.times, ephemeral.Observed()
 	found := differences(observed, ephemeral.Actions, 0, m.bounds.Sync, lookAll)
-	found = m.withoutProtection(found, ephemeral.Actions)
+	found = m.withoutRevivals(m.withoutProtection(found, ephemeral.Actions), observed)
 	for _, d := range oddOneLast(m.lasting(found)) {
 		evidence := d.evidence()
 		evidence.T = d.owed                           // until then a correct registry may differ, too
@@ -80,36 +80,6 @@ func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verd
 	}
 	return verdict.holds("%s listed identically by %s, starting %s after the last fault", counted,
 		words.Counted(len(survivors(in)), "node"), words.Seconds(in.convergedAt(observed, times)-times.healed))
-}
-
-// withoutProtection cuts the differences that the protect threshold may explain at each write to their service. The
-// threshold lists all instances as healthy when too few are. So a write of another instance, or of the threshold,
-// changes the health that this instance is listed with:
-//
-//	b is registered   ====  ====  ====
-//	n1 lists a            ↑     ↑        as healthy, because no instance is
-//	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
-func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
-	changing := map[model.Service][]span{}
-	for id, spans := range changingTimes(actions, 0) {
-		changing[id.Service] = append(changing[id.Service], spans...)
-	}
-	for name, s := range m.services {
-		for _, a := range s.settings.writes {
-			changing[name] = append(changing[name], span{From: a.Invoked, To: a.Returned})
-		}
-		changing[name] = joined(changing[name])
-	}
-	for _, d := range all {
-		if !d.protected {
-			found = append(found, d)
-			continue
-		}
-		for _, d.span = range d.span.Without(changing[d.id.Service]) {
-			found = append(found, d)
-		}
-	}
-	return found
 }
 
 // pair is two viewers of a service. committed is set if they are compared on something that a majority must commit.

@@ -19,6 +19,15 @@ func TestConverged(t *testing.T) {
 		}
 		return s
 	}
+	// rarelySeen has n1 list a as unhealthy at 18 s and 37 s, and n2 list it as healthy 1.5 s later.
+	rarelySeen := func(heartbeats ...float64) *sketch {
+		s := ephemeralSketch(70).registers("c1", a, 1, 1.1)
+		for _, t := range heartbeats {
+			s.heartbeats("c1", a, t, t)
+		}
+		return s.observes("n1", 18, 18.5, sick(a)).observes("n2", 19.5, 20, a).observes("n1", 37, 37.5, sick(a)).
+			observes("n2", 38.5, 39, a).allObserve(40, 50, a)
+	}
 	a.Ephemeral = true
 	checkExamples(t, Converged, []example{
 		// fault  |=====|
@@ -54,6 +63,11 @@ func TestConverged(t *testing.T) {
 			observes("n1", 0, 50, sick(a), sick(b)).observes("n2", 0, 50, sick(a), sick(b)).
 			observes("n3", 0, 20, sick(a), sick(b)).observes("n3", 20, 30, a, sick(b)).
 			observes("n3", 30, 50, sick(a), sick(b)), Violated, "unhealthy"},
+		{"slow polls alias with slow heartbeats", rarelySeen(19, 38), Holds, ""},
+		{"the same lists without a revival between them", rarelySeen(10, 19, 28, 38), Violated, "unhealthy"},
+		{"a node misses a revival", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 20, 50).
+			allObserve(17, 20, sick(a)).observes("n1", 20, 50, a).observes("n3", 20, 50, sick(a)),
+			Violated, "from 20.010 s"},
 		{"a change is on its way", ephemeralSketch(50).registers("c1", a, 20, 20.1).
 			observes("n1", 0, 20).observes("n2", 0, 24).observes("n3", 0, 24).
 			observes("n1", 20, 50, a).observes("n2", 24, 50, a).observes("n3", 24, 50, a), Holds, ""},

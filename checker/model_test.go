@@ -377,6 +377,19 @@ func TestNotEveryAcknowledgedHeartbeatIsHeard(t *testing.T) {
 		{"one is missed while the group notices a loss", missed(38), Holds, "excused: forwarded-heartbeat"},
 		{"none is missed afterwards", missed(48), Violated, "unhealthy"},
 	})
+
+	// cutOff has heartbeats at 11 s and 21 s. n1 may have forwarded the last to n3, which is then cut off.
+	cutOff := func(cut, from float64, listed ...model.Instance) *sketch {
+		return beatsAt(ephemeralSketch(100).registers("e1", subject, 1, 1.1), "n1", 11, 21).
+			onLinks(run.KindIsolate, cut, 0, "n3", "n1", "n2").
+			observes("n1", 7, 20, subject).observes("n1", from, from+1, listed...).allObserve(95, 100).
+			tolerating(ForwardedHeartbeat)
+	}
+	checkExamples(t, Expiry, []example{
+		{"the last one stays behind the cut", cutOff(21.5, 47), Holds, "excused: forwarded-heartbeat"},
+		{"without the tolerance", cutOff(21.5, 47).tolerating(), Violated, "too early"},
+		{"it had time to spread", cutOff(27, 47), Violated, "too early"},
+	})
 }
 
 func TestADeregistrationThatAFaultUndoesIsOnlyAGhost(t *testing.T) {

@@ -63,7 +63,7 @@ const (
 	// Services and the properties of lists.
 	ForcedDelete Tolerance = "forced-delete"
 	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
-	// nodes think that they are responsible, or if only the port for replication is cut.
+	// nodes think that they are responsible, if that node is then cut off, or if only the port for replication is cut.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
 	// properties of lists, except Expiry and Spread.

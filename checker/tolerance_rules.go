@@ -292,8 +292,8 @@ func (m *registryModel) forwardedHeartbeat(in Input) widening {
 		}
 	}
 	closed := extended(cuts, m.bounds.Sync)
-	when := "it lacks a heartbeat that came before the node's group had noticed a lost member, or a cut of the " +
-		"members' port"
+	when := "it lacks a heartbeat that came just before a cut, or before the node's group had noticed a lost member " +
+		"or a cut of the members' port"
 	return widening{ForwardedHeartbeat, []Property{NoLoss, Kept, Expiry, AsWritten}, when, func(c *check, s *states) {
 		if c.connected || c.sign == nil {
 			return
@@ -301,12 +301,32 @@ func (m *registryModel) forwardedHeartbeat(in Input) widening {
 		last := c.signBefore(c.Asked)
 		then := view{Node: c.Node, Client: c.Client, Asked: last.Invoked, Answered: last.Invoked}
 		s.loseIf(facts.Within(closed, then.Asked, then.Asked) && !m.stable(then))
-		for node := range c.origins.all() { // it may miss one heartbeat, and no more
-			if last.Call == model.Heartbeat && m.epochs[m.at(last.Invoked)].noticing(node, m.holders(*last)) {
-				s.heard.From = min(s.heard.From, sentAt(lastSign(c.actions, last.Invoked-1)))
+		if last.Call != model.Heartbeat {
+			return
+		}
+		holders := m.holders(*last)
+		for node := range c.origins.all() {
+			if m.epochs[m.at(last.Invoked)].noticing(node, holders) { // it may miss one heartbeat, and no more
+				s.heard.From = min(s.heard.From, c.acknowledgedBy(last.Invoked-1))
+			}
+			// A node that takes over waits before it reports an instance as unhealthy, so only its removal is early.
+			for _, e := range m.during(span{From: last.Invoked, To: m.due(*last)}) {
+				if c.shown == nil && e.from > last.Invoked && !e.linked[node].contains(holders) {
+					s.heard.From = min(s.heard.From, c.acknowledgedBy(m.replicated(e.from)))
+				}
 			}
 		}
 	}}
+}
+
+// acknowledgedBy returns when the last acknowledged sign of life up to a moment was sent, or longAgo.
+func (c *check) acknowledgedBy(moment time.Duration) time.Duration {
+	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, moment)]) {
+		if facts.SignOfLife(a) && a.Acknowledged() {
+			return a.Invoked
+		}
+	}
+	return longAgo
 }
 
 // pausedLeader returns the rule of PausedLeader, or none if no node resumes from a pause. Any node counts, because a

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/base/facts"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -101,14 +102,9 @@ func (d *draft) note(e episode, lasts time.Duration) {
 		d.Cluster.Spares = d.between(1, 2)
 	}
 	kinds := d.Plan.Kinds()
-	if slices.Contains(kinds, run.KindLyingDisk) && slices.ContainsFunc(kinds, cutsPower) {
+	if slices.Contains(kinds, run.KindLyingDisk) && slices.ContainsFunc(kinds, facts.CutsPower) {
 		d.forgets, d.stays = true, true
 	}
-}
-
-func cutsPower(kind run.Kind) bool {
-	return slices.Contains(
-		[]run.Kind{run.KindCrash, run.KindTornCrash, run.KindCrashBeforeCall, run.KindCrashAfterCall}, kind)
 }
 
 // order sorts the plan, and lets some steps come at a random time. One step undoes all overlapping faults of its sort,

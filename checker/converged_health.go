@@ -1,0 +1,94 @@
+package checker
+
+import (
+	"slices"
+
+	"muster/internal/base/facts"
+	"muster/model"
+)
+
+// This file says when the health of an instance can change without a write of it. Two lists that agree are then no
+// evidence for the time between them.
+
+// withoutProtection cuts the differences that the protect threshold may explain at each write to their service. The
+// threshold lists all instances as healthy when too few are. So a write of another instance, or of the threshold,
+// changes the health that this instance is listed with:
+//
+//	b is registered   ====  ====  ====
+//	n1 lists a            ↑     ↑        as healthy, because no instance is
+//	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
+func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
+	changing := map[model.Service][]span{}
+	for id, spans := range changingTimes(actions, 0) {
+		changing[id.Service] = append(changing[id.Service], spans...)
+	}
+	for name, s := range m.services {
+		for _, a := range s.settings.writes {
+			changing[name] = append(changing[name], span{From: a.Invoked, To: a.Returned})
+		}
+		changing[name] = joined(changing[name])
+	}
+	for _, d := range all {
+		if !d.protected {
+			found = append(found, d)
+			continue
+		}
+		for _, d.span = range d.span.Without(changing[d.id.Service]) {
+			found = append(found, d)
+		}
+	}
+	return found
+}
+
+// withoutRevivals cuts the differences where a viewer was not asked for longer than Bounds.Sync, and a heartbeat
+// revived the instance meanwhile. The lists before and after that may be equal although the instance has changed twice:
+//
+//	heartbeats   |                  |                  |
+//	n1 lists a                     ↑                  ↑     as unhealthy
+//	n2 lists a                       ↑                  ↑   as healthy
+func (m *registryModel) withoutRevivals(all []difference, observed []view) (found []difference) {
+	revivals := map[instanceID][]span{}
+	for _, name := range m.names {
+		for _, i := range m.services[name].instances {
+			if i.ephemeral && !i.connected {
+				revivals[i.id] = m.revivals(i)
+			}
+		}
+	}
+	asked, gaps := map[place][]span{}, map[place][]span{}
+	for _, v := range observed {
+		asked[place{v.Service, v.Node}] = append(asked[place{v.Service, v.Node}], v.During())
+	}
+	for at, lists := range asked {
+		gaps[at] = slices.DeleteFunc(span{To: never}.Without(joined(lists)),
+			func(gap span) bool { return gap.Length() <= m.bounds.Sync })
+	}
+	for _, d := range all {
+		var unseen []span
+		for _, viewer := range d.nodes {
+			for _, gap := range d.span.Among(gaps[place{d.id.Service, viewer}]) {
+				if len(gap.Among(revivals[d.id])) > 0 {
+					unseen = append(unseen, gap)
+				}
+			}
+		}
+		for _, d.span = range d.span.Without(joined(unseen)) {
+			found = append(found, d)
+		}
+	}
+	return found
+}
+
+// revivals returns the periods in which a heartbeat that may have found an instance unhealthy reaches the nodes.
+func (m *registryModel) revivals(i *instanceModel) (all []span) {
+	healthyUntil := never
+	for _, a := range i.actions {
+		if a.Call == model.Heartbeat && a.Returned >= healthyUntil {
+			all = append(all, span{From: a.Invoked, To: m.due(a)})
+		}
+		if facts.SignOfLife(a) && a.Acknowledged() {
+			healthyUntil = m.soonest(a.Invoked, i.promises.UnhealthyAfter)
+		}
+	}
+	return joined(all)
+}
