@@ -92,6 +92,18 @@ func TestEveryKindIsInjected(t *testing.T) {
 	}
 }
 
+func TestKillingAPausedProgramHasAnEffect(t *testing.T) {
+	t.Parallel()
+	scenario := short(scenarios.At(3*time.Second, scenarios.Pause(one)),
+		scenarios.At(4*time.Second, scenarios.Kill(one)))
+	scenario.Lasts = 5 * time.Second
+	folder, err := drive(t.Context(), t, scenario)
+	require.NoError(t, err)
+	injected, err := folder.ReadPlan()
+	require.NoError(t, err)
+	require.True(t, injected.Strikes[1].Bit, injected.Strikes[1].Evidence)
+}
+
 // Each fault is injected for a second and undone. It must have an effect meanwhile, and none afterwards.
 func TestEveryFaultHasAnEffect(t *testing.T) {
 	slow.Test(t, "it makes a run for each kind of fault")

@@ -51,7 +51,7 @@ func translate(kind run.Kind) (translation, bool) {
 // injected is the record of an injected fault, from which its evidence is computed. It must be plain data; see memory.
 type injected struct {
 	injection scenarios.Injection
-	// ran is the number of target machines that were running.
+	// ran is the number of target machines that were running, or only paused if the fault ends programs.
 	ran int
 	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed, files
 	// copied or replaced, or goroutines delayed.
@@ -95,7 +95,8 @@ func (s *Stage) Strike(ctx context.Context, injection scenarios.Injection) (time
 		if m == nil {
 			return 0, fmt.Errorf("%s: there is no machine %s", injection.Kind, name)
 		}
-		if m.Status() == sim.Running {
+		ends := injection.Kind.Fault().Stops && injection.Kind != run.KindPause
+		if m.Status() == sim.Running || m.Status() == sim.Paused && ends {
 			now.ran++
 		}
 		now.disks = append(now.disks, m.Disk().Counters())
