@@ -36,7 +36,8 @@ func available(_ context.Context, in Input) Verdict {
 		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: Coverage{Unit: "call"},
 		excused: newExcuses(in, "outage",
-			append(slices.Concat(missedRestart(in), peerExcuses(in)), withoutMajority(in), staleRoute(in))...),
+			append(slices.Concat(missedRestart(in), peerExcuses(in), brokeInSilence(in)),
+				withoutMajority(in), staleRoute(in))...),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}

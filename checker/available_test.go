@@ -19,6 +19,21 @@ func (s *sketch) failsEach(node string, call model.Call, from, to float64) *sket
 	return s
 }
 
+func TestASilentClientDoesNotNoticeABrokenConnection(t *testing.T) {
+	// resumes has c1 silent from 12 s to 60 s, and then get no answer from n3.
+	resumes := func(from float64) *sketch {
+		return ephemeralSketch(120).event("c1", model.ClientSilent, 12).event("c1", model.ClientResumed, 60).
+			failsEach("n3", model.Query, from, from+7).allObserve(100, 110).tolerating(ClientTimeout)
+	}
+	restarted := func(s *sketch) *sketch { return s.fault(run.KindCrash, 10, 11).on("n3") }
+	checkExamples(t, Available, []example{
+		{"n3 has restarted", restarted(resumes(60)), Holds, "excused: client-timeout"},
+		{"without the tolerance", restarted(resumes(60)).tolerating(), Violated, "at n3"},
+		{"it has had time since", restarted(resumes(81)), Violated, "at n3"},
+		{"nothing broke", resumes(60), Violated, "at n3"},
+	})
+}
+
 func TestAvailable(t *testing.T) {
 	healed := func() *sketch { return persistentSketch().fault("isolate", 10, 40).allObserve(0, 100) }
 	refuses := func(length, status int, extremes bool) *sketch {

@@ -24,19 +24,25 @@ func convergence(_ context.Context, in Input) Verdict {
 	})
 	rules := append(slices.Concat(m.lateSubscribers(long), uncommitted), divergedConnection(in))
 	excused := newExcuses(in, "instance", rules...)
-	return audit.addTo(excused.addTo(judgeConvergence(in, audit, excused)))
+	observed, actions := in.record(true).Observed(), in.record(true).Actions
+	found := m.withoutProtection(differences(observed, actions, 0, m.bounds.Sync, lookAll), actions)
+	lasting, unconfirmed := m.confirmed(m.lasting(found), observed)
+	verdict := judgeConvergence(in, lasting, audit, excused)
+	if unconfirmed > 0 {
+		verdict.Reason += "; not judged: " + words.Counted(unconfirmed, "difference") + " between distant polls"
+	}
+	return audit.addTo(excused.addTo(verdict))
 }
 
-func judgeConvergence(in Input, audit *audit, excused *excuses[difference]) Verdict {
+// judgeConvergence judges the differences that last.
+func judgeConvergence(in Input, lasting []difference, audit *audit, excused *excuses[difference]) Verdict {
 	verdict := Verdict{Property: Converged, Guarantee: fmt.Sprintf(
 		"Nodes that reach each other list the same ephemeral instances, and a change reaches all of them within %s. "+
 			"This applies from %s after their group has lost a node, and %s after a start or a heal.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Converge))}
 	m, ephemeral := in.registry(), in.record(true)
 	times, observed := m.times, ephemeral.Observed()
-	found := differences(observed, ephemeral.Actions, 0, m.bounds.Sync, lookAll)
-	found = m.withoutRevivals(m.withoutProtection(found, ephemeral.Actions), observed)
-	for _, d := range oddOneLast(m.lasting(found)) {
+	for _, d := range oddOneLast(lasting) {
 		evidence := d.evidence()
 		evidence.T = d.owed                           // until then a correct registry may differ, too
 		d.owed = max(d.owed, m.replicated(d.span.To)) // an excuse must last as long as the difference

@@ -40,13 +40,17 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 	return found
 }
 
-// withoutRevivals cuts the differences where a viewer was not asked for longer than Bounds.Sync, and a heartbeat
-// revived the instance meanwhile. The lists before and after that may be equal although the instance has changed twice:
+// confirmed cuts lasting differences where a viewer was not asked for longer than Bounds.Sync, and a heartbeat revived
+// the instance meanwhile. It counts those that then do not last. The lists before and after such a gap may be equal
+// although the instance has changed twice:
 //
 //	heartbeats   |                  |                  |
 //	n1 lists a                     ↑                  ↑     as unhealthy
 //	n2 lists a                       ↑                  ↑   as healthy
-func (m *registryModel) withoutRevivals(all []difference, observed []view) (found []difference) {
+func (m *registryModel) confirmed(all []difference, observed []view) (found []difference, unconfirmed int) {
+	if len(all) == 0 {
+		return nil, 0
+	}
 	revivals := map[instanceID][]span{}
 	for _, name := range m.names {
 		for _, i := range m.services[name].instances {
@@ -72,11 +76,18 @@ func (m *registryModel) withoutRevivals(all []difference, observed []view) (foun
 				}
 			}
 		}
+		var pieces []difference
 		for _, d.span = range d.span.Without(joined(unseen)) {
-			found = append(found, d)
+			pieces = append(pieces, d)
+		}
+		if len(unseen) > 0 {
+			pieces = m.lasting(pieces)
+		}
+		if found = append(found, pieces...); len(pieces) == 0 {
+			unconfirmed++
 		}
 	}
-	return found
+	return found, unconfirmed
 }
 
 // revivals returns the periods in which a heartbeat that may have found an instance unhealthy reaches the nodes.

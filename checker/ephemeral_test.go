@@ -63,7 +63,7 @@ func TestConverged(t *testing.T) {
 			observes("n1", 0, 50, sick(a), sick(b)).observes("n2", 0, 50, sick(a), sick(b)).
 			observes("n3", 0, 20, sick(a), sick(b)).observes("n3", 20, 30, a, sick(b)).
 			observes("n3", 30, 50, sick(a), sick(b)), Violated, "unhealthy"},
-		{"slow polls alias with slow heartbeats", rarelySeen(19, 38), Holds, ""},
+		{"slow polls alias with slow heartbeats", rarelySeen(19, 38), Holds, "not judged: 1 difference between"},
 		{"the same lists without a revival between them", rarelySeen(10, 19, 28, 38), Violated, "unhealthy"},
 		{"a node misses a revival", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 20, 50).
 			allObserve(17, 20, sick(a)).observes("n1", 20, 50, a).observes("n3", 20, 50, sick(a)),

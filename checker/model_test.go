@@ -120,6 +120,26 @@ func pollsLate(profile string, learns float64, nodes ...string) *sketch {
 	return s.tolerating(ClientTimeout)
 }
 
+func TestAConnectionThatWaitsForADeadNodeComesLate(t *testing.T) {
+	// triedAt has n2 crash at 95 s, and s1 fail to connect to a node at 100.5 s. s1 then learns of a deregistration.
+	triedAt := func(node string, learns float64) *sketch {
+		s := ephemeralSketch(200).speaking(model.GRPC, "nacos2").registers("e1", subject, 1, 1.1).
+			heartbeats("e1", subject, 5, 95).deregisters("e1", subject, 100, 100.1).step(run.KindCrash, 95, "n2").
+			pushed("s1", 2, with(subject)).event("s1", model.ClientUnserved, 100.5)
+		s.records[len(s.records)-1].Node = node
+		for _, survivor := range []string{"n1", "n3"} {
+			s.observes(survivor, 2, 100, subject).observes(survivor, 100.5, 200)
+		}
+		return s.pushed("s1", learns).tolerating(ClientTimeout)
+	}
+	checkExamples(t, Pushed, []example{
+		{"at the node that is down", triedAt("n2", 107), Holds, "excused: client-timeout"},
+		{"without the tolerance", triedAt("n2", 107).tolerating(), Violated, "s1"},
+		{"for too long", triedAt("n2", 130), Violated, "s1"},
+		{"at a node that runs", triedAt("n3", 107), Violated, "s1"},
+	})
+}
+
 func TestAPollThatWaitsForADeadNodeComesLate(t *testing.T) {
 	for _, property := range []Property{NoGhost, Converged, Pushed} {
 		checkExamples(t, property, []example{

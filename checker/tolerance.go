@@ -41,9 +41,10 @@ const (
 	// PinnedClient: a scripted client that does not fail over learns nothing while its node is down, unreachable or no
 	// member. It affects Pushed, Converged, and subscribers' lists in the properties of lists.
 	PinnedClient Tolerance = "pinned-client"
-	// ClientTimeout: a subscriber gets no pushes while it cannot set up its connection on a slow link, or while its
-	// polls come late: because they wait for a node that is down, or back off after a timeout on a slow link. It
-	// affects Pushed, Converged, and subscribers' lists in the properties of lists.
+	// ClientTimeout: a subscriber gets no pushes while its connection or its poll waits for a node that is down, or
+	// times out on a slow link, or while its polls back off. A client that was silent when its connection broke
+	// notices that only by timeouts. It affects Pushed, Converged, Available, and subscribers' lists in the properties
+	// of lists.
 	ClientTimeout Tolerance = "client-timeout"
 	// ProbeTimeout: a health check fails after half a second, so a server behind a slow link counts as down. It affects
 	// Probed.

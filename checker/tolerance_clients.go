@@ -144,3 +144,22 @@ func (g *groups) lateSubscribers(tooLong func(span) bool) (rules []excuse[differ
 	}
 	return rules
 }
+
+// brokeInSilence returns the rule of ClientTimeout for requests, or none if no client is ever silent. The time in which
+// a client must replace a broken connection does not pass while it is silent.
+func brokeInSilence(in Input) []excuse[*model.Operation] {
+	g := groupsOf(in)
+	silences := facts.Silences(in.History, g.times.end)
+	if len(silences) == 0 {
+		return nil
+	}
+	when := "it got no answer over a connection that broke while its client was silent"
+	return []excuse[*model.Operation]{{ClientTimeout, when, func(o *model.Operation) bool {
+		node, known := g.numbers[nodeOf(o)]
+		client := o.Invoked.Client
+		serves := func(e *epoch) bool { return e.served[g.homes[client]].has(node) }
+		return known && o.Completed.Status == 0 && slices.ContainsFunc(silences[client], func(s span) bool {
+			return s.To <= o.Invoked.T && o.Invoked.T < g.latest(s.To, g.bounds.Converge) && !g.always(s, serves)
+		})
+	}}}
+}
