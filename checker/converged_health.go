@@ -17,6 +17,8 @@ import (
 //	b is registered   ====  ====  ====
 //	n1 lists a            ↑     ↑        as healthy, because no instance is
 //	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
+//
+// So does a difference between the same viewers in another instance, which is reported or excused itself.
 func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
 	changing := map[model.Service][]span{}
 	for id, spans := range changingTimes(actions, 0) {
@@ -28,12 +30,24 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 		}
 		changing[name] = joined(changing[name])
 	}
+	causes := map[pair][]difference{}
+	for _, d := range all {
+		if viewers := (pair{viewers: d.nodes, service: d.id.Service}); !d.protected {
+			causes[viewers] = append(causes[viewers], d)
+		}
+	}
 	for _, d := range all {
 		if !d.protected {
 			found = append(found, d)
 			continue
 		}
-		for _, d.span = range d.span.Without(changing[d.id.Service]) {
+		explained := slices.Clone(d.span.Among(changing[d.id.Service]))
+		for _, cause := range causes[pair{viewers: d.nodes, service: d.id.Service}] {
+			if cause.id != d.id && cause.span.Length() > m.bounds.Sync && cause.span.Overlaps(d.span) {
+				explained = append(explained, cause.span)
+			}
+		}
+		for _, d.span = range d.span.Without(joined(explained)) {
 			found = append(found, d)
 		}
 	}

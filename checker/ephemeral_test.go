@@ -63,6 +63,8 @@ func TestConverged(t *testing.T) {
 			observes("n1", 0, 50, sick(a), sick(b)).observes("n2", 0, 50, sick(a), sick(b)).
 			observes("n3", 0, 20, sick(a), sick(b)).observes("n3", 20, 30, a, sick(b)).
 			observes("n3", 30, 50, sick(a), sick(b)), Violated, "unhealthy"},
+		{"the protect threshold, at a node that lacks another instance", ephemeralSketch(50).
+			observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a), Violated, "in 1 case"},
 		{"slow polls alias with slow heartbeats", rarelySeen(19, 38), Holds, "not judged: 1 difference between"},
 		{"the same lists without a revival between them", rarelySeen(10, 19, 28, 38), Violated, "unhealthy"},
 		{"a node misses a revival", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 20, 50).
