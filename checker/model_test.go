@@ -135,6 +135,8 @@ func TestAConnectionThatWaitsForADeadNodeComesLate(t *testing.T) {
 	checkExamples(t, Pushed, []example{
 		{"at the node that is down", triedAt("n2", 107), Holds, "excused: client-timeout"},
 		{"without the tolerance", triedAt("n2", 107).tolerating(), Violated, "s1"},
+		{"at one that has just restarted", triedAt("n3", 107).fault(run.KindCrash, 90, 99).on("n3"),
+			Holds, "excused: client-timeout"},
 		{"for too long", triedAt("n2", 130), Violated, "s1"},
 		{"at a node that runs", triedAt("n3", 107), Violated, "s1"},
 	})

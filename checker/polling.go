@@ -32,7 +32,7 @@ type poller struct {
 	lists []time.Duration
 	// unanswered are the polls that failed before its first instance, or during a fault. timedOut are the other
 	// polls, or the connections, that failed while its link was too slow, and the connections that failed at a node
-	// that it did not reach. Connections belong to no service.
+	// that did not serve it. Connections belong to no service.
 	unanswered, timedOut []span
 }
 
@@ -90,7 +90,7 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			waited := span{From: r.T - g.load.Timeout, To: r.T}
 			node, known := g.numbers[r.Node]
 			if len(waited.Among(tooSlow[connects])) > 0 && (connects || !slices.Contains(p.unanswered, failed)) ||
-				connects && known && !g.epochs[g.at(r.T)].reached[g.homes[r.Client]].has(node) {
+				connects && known && !g.epochs[g.at(r.T)].served[g.homes[r.Client]].has(node) {
 				p.timedOut = append(p.timedOut, failed)
 			}
 			all[place{r.Service, r.Client}] = p
