@@ -143,6 +143,32 @@ func TestAFormerOwnerReportsAHeartbeatThatTheNewOneLacks(t *testing.T) {
 	}
 }
 
+// Only a heard one instance's last heartbeat. b has since heard from the client about another instance.
+func TestAFormerOwnerReportsTheHeartbeatOfOneInstance(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stock := model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "stock"}
+		a, b := twoNodes(t)
+		require.NoError(t, a.RegisterEphemeral(stock, instance()))
+		require.NoError(t, tell(t, a, b))
+		time.Sleep(10 * time.Second)
+		require.True(t, a.Beat(orders, client))
+		time.Sleep(3 * time.Second)
+		require.True(t, b.Beat(stock, client))
+
+		var reported changes
+		reported.of(a)
+		summary, _ := b.Summary(client)
+		require.True(t, a.ApplySummary(client, summary))
+		require.Equal(t, 1, reported.changed)
+
+		_ = tell(t, a, b) // b merges the copy, whether or not it calls it stale
+		summary, _ = b.Summary(client)
+		require.Equal(t, []time.Duration{3 * time.Second, 0}, summary.Lags)
+		require.True(t, a.ApplySummary(client, summary))
+		require.Equal(t, 1, reported.changed, "once is enough")
+	})
+}
+
 // b took a heartbeat while it thought that it was responsible. a, which is, never learned of that one.
 func TestAnOverdueHeartbeatHealsNothing(t *testing.T) {
 	for name, c := range map[string]struct {
