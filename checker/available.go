@@ -36,7 +36,7 @@ func available(_ context.Context, in Input) Verdict {
 		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: Coverage{Unit: "call"},
 		excused: newExcuses(in, "outage",
-			append(slices.Concat(missedRestart(in), peerExcuses(in), brokeInSilence(in)),
+			append(slices.Concat(missedRestart(in), peerExcuses(in), brokeInSilence(in), waitsForLogin(in)),
 				withoutMajority(in), staleRoute(in))...),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.

@@ -34,6 +34,24 @@ func TestASilentClientDoesNotNoticeABrokenConnection(t *testing.T) {
 	})
 }
 
+func TestALoginMayWaitForADeadNode(t *testing.T) {
+	// waits has n3 down, and the reads at n1 fail after a time. The clients' timeout is 3 s.
+	waits := func(cluster string, took float64) *sketch {
+		s := ephemeralSketch(100).fault(run.KindCrash, 10, 0).on("n3").observes("n1", 80, 90).observes("n2", 80, 90)
+		for from := 60.0; from < 70; from += 3 {
+			s.does("c1", model.Query, "n1", from, from+took, model.Fail, func(_, _ *model.Record) {})
+		}
+		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}, "load": {"timeout_ns": 3000000000}}`)
+		return s.tolerating(ClientTimeout)
+	}
+	checkExamples(t, Available, []example{
+		{"with accounts", waits(`"accounts": {}`, 3), Holds, "excused: client-timeout"},
+		{"without the tolerance", waits(`"accounts": {}`, 3).tolerating(), Violated, "at n1"},
+		{"without accounts", waits("", 3), Violated, "at n1"},
+		{"it fails at once", waits(`"accounts": {}`, 0.1), Violated, "at n1"},
+	})
+}
+
 func TestAvailable(t *testing.T) {
 	healed := func() *sketch { return persistentSketch().fault("isolate", 10, 40).allObserve(0, 100) }
 	refuses := func(length, status int, extremes bool) *sketch {

@@ -266,13 +266,15 @@ func (g *groups) named(set nodeSet) (names []string) {
 }
 
 // findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
-// its start to its first answer. Peers that are starting too do not count, because they have nothing to give.
+// its start to its first answer. A peer that is starting too has nothing of its own to give. It counts only if it has
+// had other peers, because it may have loaded from them before anyone asked it.
 func (g *groups) findSources(c *cluster) {
-	ready := make([]time.Duration, len(g.nodes)) // when each node first answered after its last start
+	// When each node last started, and when it first answered after that.
+	began, ready := make([]time.Duration, len(g.nodes)), make([]time.Duration, len(g.nodes))
 	for i := range g.epochs {
 		e := &g.epochs[i]
 		for node := range e.started.all() {
-			ready[node] = c.answersAround(g.nodes[node], e.from).To
+			began[node], ready[node] = e.from, c.answersAround(g.nodes[node], e.from).To
 		}
 		for node := range e.started.all() {
 			same := func(later *epoch) bool {
@@ -282,8 +284,15 @@ func (g *groups) findSources(c *cluster) {
 			if e.returned.has(node) || ready[node] == never || !g.always(span{From: e.from, To: ready[node]}, same) {
 				continue
 			}
+			var donors nodeSet
 			for peer := range e.reach[node].all() {
-				e.sources[node].set(peer, ready[peer] < e.from)
+				donors.set(peer, ready[peer] < e.from)
+			}
+			for peer := range e.reach[node].all() {
+				e.sources[node].set(peer, donors.has(peer) || !donors.empty() &&
+					!g.always(span{From: began[peer], To: e.from}, func(earlier *epoch) bool {
+						return earlier.linked[peer].contains(donors) && e.reach[node].contains(earlier.reach[peer])
+					}))
 			}
 		}
 	}

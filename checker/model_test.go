@@ -300,6 +300,19 @@ func TestARestartedNodeOwesWhatItsPeersShowedFirst(t *testing.T) {
 	})
 }
 
+func TestAPeerThatIsStartingMayHaveLoadedAlready(t *testing.T) {
+	// n1 restarts at 47 s, and n3 at 50 s. Neither is asked until 52 s, and n3 then lacks the instance.
+	restarts := func() *sketch {
+		return ephemeralSketch(100).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 100).movedTo("n2").
+			fault(run.KindKill, 30, 47).on("n1").fault(run.KindKill, 30, 50).on("n3").observes("n2", 7, 100, subject).
+			observes("n3", 52, 53).observes("n1", 52, 100, subject).observes("n3", 53, 100, subject).tolerating()
+	}
+	checkExamples(t, NoLoss, []example{
+		{"it has always reached n2", restarts(), Violated, "n3 does not list"},
+		{"it started without n2", restarts().onLinks(run.KindPartition, 40, 48, "n1", "n2"), Holds, ""},
+	})
+}
+
 func TestHeldTrafficKeepsAConnectionAlive(t *testing.T) {
 	// lingers has a last heartbeat at 14 s, a silence from 16 s, and a fault of the clients' link to a node.
 	lingers := func(node string, from, until float64) *sketch {

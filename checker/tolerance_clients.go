@@ -163,3 +163,19 @@ func brokeInSilence(in Input) []excuse[*model.Operation] {
 		})
 	}}}
 }
+
+// waitsForLogin returns the rule of ClientTimeout for logins, or none if the cluster has no accounts. A client logs in
+// at any node, whichever its request is for.
+func waitsForLogin(in Input) []excuse[*model.Operation] {
+	if scenarioOf(in).Cluster.Accounts == nil {
+		return nil
+	}
+	g := groupsOf(in)
+	when := "it timed out, and its client may have been logging in at a node that it does not reach"
+	return []excuse[*model.Operation]{{ClientTimeout, when, func(o *model.Operation) bool {
+		took := span{From: o.Invoked.T, To: o.Completed.T}
+		return o.Completed.Phase == model.Fail && o.Completed.Status == 0 &&
+			took.To >= g.soonest(took.From, g.load.Timeout) &&
+			!g.always(took, func(e *epoch) bool { return e.reached[g.homes[o.Invoked.Client]].contains(e.members) })
+	}}}
+}
