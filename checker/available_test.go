@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"muster/model"
 	"muster/model/run"
@@ -20,35 +21,51 @@ func (s *sketch) failsEach(node string, call model.Call, from, to float64) *sket
 }
 
 func TestASilentClientDoesNotNoticeABrokenConnection(t *testing.T) {
-	// resumes has c1 silent from 12 s to 60 s, and then get no answer from n3.
-	resumes := func(from float64) *sketch {
-		return ephemeralSketch(120).event("c1", model.ClientSilent, 12).event("c1", model.ClientResumed, 60).
+	// resumes has c1 connected to a node, and silent from 12 s to 60 s. It then gets no answer from n3.
+	resumes := func(node string, from float64) *sketch {
+		return ephemeralSketch(120).speaking(model.GRPC, "nacos2").reads("c1", node, "", 9, 9.1).
+			event("c1", model.ClientSilent, 12).event("c1", model.ClientResumed, 60).
 			failsEach("n3", model.Query, from, from+7).allObserve(100, 110).tolerating(ClientTimeout)
 	}
 	restarted := func(s *sketch) *sketch { return s.fault(run.KindCrash, 10, 11).on("n3") }
 	checkExamples(t, Available, []example{
-		{"n3 has restarted", restarted(resumes(60)), Holds, "excused: client-timeout"},
-		{"without the tolerance", restarted(resumes(60)).tolerating(), Violated, "at n3"},
-		{"it has had time since", restarted(resumes(81)), Violated, "at n3"},
-		{"nothing broke", resumes(60), Violated, "at n3"},
+		{"n3 has restarted", restarted(resumes("n3", 60)), Holds, "excused: client-timeout"},
+		{"without the tolerance", restarted(resumes("n3", 60)).tolerating(), Violated, "at n3"},
+		{"it has had time since", restarted(resumes("n3", 81)), Violated, "at n3"},
+		{"it was connected elsewhere", restarted(resumes("n1", 60)), Violated, "at n3"},
+		{"it has no connection", restarted(resumes("n3", 60)).speaking(model.HTTP, "nacos2"), Violated, "at n3"},
+		{"nothing broke", resumes("n3", 60), Violated, "at n3"},
 	})
 }
 
 func TestALoginMayWaitForADeadNode(t *testing.T) {
-	// waits has n3 down, and the reads at n1 fail after a time. The clients' timeout is 3 s.
-	waits := func(cluster string, took float64) *sketch {
-		s := ephemeralSketch(100).fault(run.KindCrash, 10, 0).on("n3").observes("n1", 80, 90).observes("n2", 80, 90)
-		for from := 60.0; from < 70; from += 3 {
-			s.does("c1", model.Query, "n1", from, from+took, model.Fail, func(_, _ *model.Record) {})
+	// waits has n3 down, and one read after another at n1 fail after a time. The clients' timeout is 3 s.
+	waits := func(cluster string, took float64, clients ...string) *sketch {
+		s := ephemeralSketch(100).speaking(model.GRPC, "nacos2").fault(run.KindCrash, 10, 0).on("n3").
+			observes("n1", 80, 90).observes("n2", 80, 90)
+		for i, client := range clients {
+			from := 60 + 6*float64(i)
+			s.does(client, model.Query, "n1", from, from+took, model.Fail, func(_, _ *model.Record) {})
 		}
 		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}, "load": {"timeout_ns": 3000000000}}`)
 		return s.tolerating(ClientTimeout)
 	}
+	const accounts = `"accounts": {}`
+	// slow has all nodes run, behind a link that is fast enough for a read, but not for a login before it.
+	slow := func(cluster string) *sketch {
+		s := waits(cluster, 3, "c1", "c1", "c1", "c1").observes("n3", 80, 90)
+		s.in.Plan.Strikes, s.in.Run.Machines = nil, []run.Machine{{Name: "clients", Role: "workload"}}
+		return s.onLinks(run.KindSlowLink, 10, 0, "clients", "n1", "n2", "n3").with(delayed(600 * time.Millisecond))
+	}
 	checkExamples(t, Available, []example{
-		{"with accounts", waits(`"accounts": {}`, 3), Holds, "excused: client-timeout"},
-		{"without the tolerance", waits(`"accounts": {}`, 3).tolerating(), Violated, "at n1"},
-		{"without accounts", waits("", 3), Violated, "at n1"},
-		{"it fails at once", waits(`"accounts": {}`, 0.1), Violated, "at n1"},
+		{"each client loses a request", waits(accounts, 3, "c1", "c2"), Holds, "excused: client-timeout"},
+		{"without the tolerance", waits(accounts, 3, "c1", "c2").tolerating(), Violated, "at n1"},
+		{"one loses two", waits(accounts, 3, "c1", "c1"), Violated, "at n1"},
+		{"without accounts", waits("", 3, "c1", "c2"), Violated, "at n1"},
+		{"they fail at once", waits(accounts, 0.1, "c1", "c2"), Violated, "at n1"},
+		{"over HTTP", waits(accounts, 3, "c1", "c2").speaking(model.HTTP, "nacos2"), Violated, "at n1"},
+		{"a slow link", slow(accounts), Holds, "calls judged"},
+		{"a slow link without accounts", slow(""), Violated, "at n1"},
 	})
 }
 

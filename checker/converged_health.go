@@ -18,7 +18,8 @@ import (
 //	n1 lists a            ↑     ↑        as healthy, because no instance is
 //	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
 //
-// So does a difference between the same viewers in another instance, which is reported or excused itself.
+// If the service has a threshold, it also cuts them while only one of the two viewers lists another instance. That
+// difference is reported or excused itself.
 func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
 	changing := map[model.Service][]span{}
 	for id, spans := range changingTimes(actions, 0) {
@@ -30,23 +31,23 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 		}
 		changing[name] = joined(changing[name])
 	}
-	causes := map[pair][]difference{}
+	unequal := map[pair][]span{}
 	for _, d := range all {
-		if viewers := (pair{viewers: d.nodes, service: d.id.Service}); !d.protected {
-			causes[viewers] = append(causes[viewers], d)
+		viewers := pair{viewers: d.nodes, service: d.id.Service}
+		if slices.Contains(d.shows[:], "") && d.span.Length() > m.bounds.Sync && m.protects(d.id.Service) {
+			unequal[viewers] = append(unequal[viewers], d.span)
 		}
+	}
+	for viewers, spans := range unequal {
+		unequal[viewers] = joined(spans)
 	}
 	for _, d := range all {
 		if !d.protected {
 			found = append(found, d)
 			continue
 		}
-		explained := slices.Clone(d.span.Among(changing[d.id.Service]))
-		for _, cause := range causes[pair{viewers: d.nodes, service: d.id.Service}] {
-			if cause.id != d.id && cause.span.Length() > m.bounds.Sync && cause.span.Overlaps(d.span) {
-				explained = append(explained, cause.span)
-			}
-		}
+		explained := slices.Concat(d.span.Among(changing[d.id.Service]),
+			d.span.Among(unequal[pair{viewers: d.nodes, service: d.id.Service}]))
 		for _, d.span = range d.span.Without(joined(explained)) {
 			found = append(found, d)
 		}
@@ -54,9 +55,16 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 	return found
 }
 
-// confirmed cuts lasting differences where a viewer was not asked for longer than Bounds.Sync, and a heartbeat revived
-// the instance meanwhile. It counts those that then do not last. The lists before and after such a gap may be equal
-// although the instance has changed twice:
+// protects reports whether a service may have a protect threshold.
+func (m *registryModel) protects(service model.Service) bool {
+	s := m.services[service]
+	return m.nacos1 || s != nil && len(s.settings.writes) > 0
+}
+
+// confirmed cuts lasting differences in health where a viewer was not asked for longer than Bounds.Sync, and a
+// heartbeat revived the instance meanwhile. Under a protect threshold, the revival of any instance counts. It also
+// returns the number of differences that no longer last. The lists before and after such a gap may be equal although
+// the instance has changed twice:
 //
 //	heartbeats   |                  |                  |
 //	n1 lists a                     ↑                  ↑     as unhealthy
@@ -65,13 +73,15 @@ func (m *registryModel) confirmed(all []difference, observed []view) (found []di
 	if len(all) == 0 {
 		return nil, 0
 	}
-	revivals := map[instanceID][]span{}
+	revivals, ofService := map[instanceID][]span{}, map[model.Service][]span{}
 	for _, name := range m.names {
 		for _, i := range m.services[name].instances {
 			if i.ephemeral && !i.connected {
 				revivals[i.id] = m.revivals(i)
+				ofService[name] = append(ofService[name], revivals[i.id]...)
 			}
 		}
+		ofService[name] = joined(ofService[name])
 	}
 	asked, gaps := map[place][]span{}, map[place][]span{}
 	for _, v := range observed {
@@ -83,9 +93,13 @@ func (m *registryModel) confirmed(all []difference, observed []view) (found []di
 	}
 	for _, d := range all {
 		var unseen []span
+		revived := revivals[d.id]
+		if d.protected && m.protects(d.id.Service) {
+			revived = ofService[d.id.Service]
+		}
 		for _, viewer := range d.nodes {
 			for _, gap := range d.span.Among(gaps[place{d.id.Service, viewer}]) {
-				if len(gap.Among(revivals[d.id])) > 0 {
+				if d.inHealth && len(gap.Among(revived)) > 0 {
 					unseen = append(unseen, gap)
 				}
 			}

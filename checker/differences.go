@@ -22,8 +22,9 @@ type difference struct {
 	span span
 	// owed is when the nodes first had to agree. Only lasting sets it.
 	owed time.Duration
-	// protected is true if only the health differs, and one node listed all instances of the service as healthy.
-	protected bool
+	// inHealth is true if only the health differs, and protected if one node also listed all instances of the service
+	// as healthy.
+	inHealth, protected bool
 }
 
 // oddOneLast orders each difference's nodes so that the second is the one that differs from more others.
@@ -148,10 +149,11 @@ func pairDifferences(
 		one, inOne := a.First.Find(id.Key)
 		other, inOther := b.First.Find(id.Key)
 		one.Healthy = !one.Healthy
-		protected := (a.AllHealthy || b.AllHealthy) && inOne && inOther && sameInstance(one, other)
+		inHealth := inOne && inOther && sameInstance(one, other)
 		for _, piece := range a.Span.Without(changing) {
 			found = append(found, difference{
-				id: id, nodes: names, shows: [2]string{a.Shows, b.Shows}, span: piece, protected: protected,
+				id: id, nodes: names, shows: [2]string{a.Shows, b.Shows}, span: piece,
+				inHealth: inHealth, protected: inHealth && (a.AllHealthy || b.AllHealthy),
 			})
 		}
 	}

@@ -19,13 +19,13 @@ func TestConverged(t *testing.T) {
 		}
 		return s
 	}
-	// rarelySeen has n1 list a as unhealthy at 18 s and 37 s, and n2 list it as healthy 1.5 s later.
-	rarelySeen := func(heartbeats ...float64) *sketch {
-		s := ephemeralSketch(70).registers("c1", a, 1, 1.1)
+	// rarelySeen has n1 show a state of a at 18 s and 37 s, and n2 list it as healthy 1.5 s later.
+	rarelySeen := func(beating, shown model.Instance, heartbeats ...float64) *sketch {
+		s := ephemeralSketch(70).registers("c1", beating, 1, 1.1)
 		for _, t := range heartbeats {
-			s.heartbeats("c1", a, t, t)
+			s.heartbeats("c1", beating, t, t)
 		}
-		return s.observes("n1", 18, 18.5, sick(a)).observes("n2", 19.5, 20, a).observes("n1", 37, 37.5, sick(a)).
+		return s.observes("n1", 18, 18.5, shown).observes("n2", 19.5, 20, a).observes("n1", 37, 37.5, shown).
 			observes("n2", 38.5, 39, a).allObserve(40, 50, a)
 	}
 	a.Ephemeral = true
@@ -64,9 +64,16 @@ func TestConverged(t *testing.T) {
 			observes("n3", 0, 20, sick(a), sick(b)).observes("n3", 20, 30, a, sick(b)).
 			observes("n3", 30, 50, sick(a), sick(b)), Violated, "unhealthy"},
 		{"the protect threshold, at a node that lacks another instance", ephemeralSketch(50).
-			observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a), Violated, "in 1 case"},
-		{"slow polls alias with slow heartbeats", rarelySeen(19, 38), Holds, "not judged: 1 difference between"},
-		{"the same lists without a revival between them", rarelySeen(10, 19, 28, 38), Violated, "unhealthy"},
+			sets(model.UpdateService, 1, 0).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a),
+			Violated, "in 1 case"},
+		{"the same without a threshold", ephemeralSketch(50).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a),
+			Violated, "in 2 cases"},
+		{"slow polls alias with slow heartbeats", rarelySeen(a, sick(a), 19, 38), Holds, "not judged: 1 difference"},
+		{"a heartbeat changes no value", rarelySeen(a, instance(1, "2"), 19, 38), Violated, "version"},
+		{"another instance revives", rarelySeen(b, sick(a), 19, 38), Violated, "unhealthy"},
+		{"it does so under a threshold", rarelySeen(b, sick(a), 19, 38).sets(model.UpdateService, 1, 0.5),
+			Holds, "not judged: 1 difference"},
+		{"no revival lies between the polls", rarelySeen(a, sick(a), 10, 19, 28, 38), Violated, "unhealthy"},
 		{"a node misses a revival", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 20, 50).
 			allObserve(17, 20, sick(a)).observes("n1", 20, 50, a).observes("n3", 20, 50, sick(a)),
 			Violated, "from 20.010 s"},

@@ -37,6 +37,8 @@ type groups struct {
 	protocol model.Protocol
 	// load is empty for a run without a scenario.
 	load model.Load
+	// logsIn is set if the cluster has accounts.
+	logsIn bool
 	// pollers holds the subscribers, once Input.registry has been called.
 	// pushLease is how long a node pushes to one after its last poll.
 	pollers   map[place]poller
@@ -152,6 +154,7 @@ func groupsFor(in Input, of protocol) *groups {
 		}
 	}
 	g.load, _ = loadOf(in)
+	g.logsIn = scenarioOf(in).Cluster.Accounts != nil
 	for _, s := range g.slowdowns {
 		if s.hitsClients {
 			g.clientLosses = joined(append(g.clientLosses, span{From: s.From, To: g.latest(s.To, g.lossStaleness())}))
@@ -291,7 +294,8 @@ func (g *groups) findSources(c *cluster) {
 			for peer := range e.reach[node].all() {
 				e.sources[node].set(peer, donors.has(peer) || !donors.empty() &&
 					!g.always(span{From: began[peer], To: e.from}, func(earlier *epoch) bool {
-						return earlier.linked[peer].contains(donors) && e.reach[node].contains(earlier.reach[peer])
+						return earlier.reach[peer].size() == 1 ||
+							earlier.linked[peer].contains(donors) && e.reach[node].contains(earlier.reach[peer])
 					}))
 			}
 		}

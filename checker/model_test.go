@@ -121,12 +121,17 @@ func pollsLate(profile string, learns float64, nodes ...string) *sketch {
 }
 
 func TestAConnectionThatWaitsForADeadNodeComesLate(t *testing.T) {
+	refusedBy := func(s *sketch, node string, when float64) *sketch {
+		s.event("s1", model.ClientUnserved, when)
+		s.records[len(s.records)-1].Node = node
+		return s
+	}
 	// triedAt has n2 crash at 95 s, and s1 fail to connect to a node at 100.5 s. s1 then learns of a deregistration.
 	triedAt := func(node string, learns float64) *sketch {
 		s := ephemeralSketch(200).speaking(model.GRPC, "nacos2").registers("e1", subject, 1, 1.1).
 			heartbeats("e1", subject, 5, 95).deregisters("e1", subject, 100, 100.1).step(run.KindCrash, 95, "n2").
-			pushed("s1", 2, with(subject)).event("s1", model.ClientUnserved, 100.5)
-		s.records[len(s.records)-1].Node = node
+			pushed("s1", 2, with(subject))
+		refusedBy(s, node, 100.5)
 		for _, survivor := range []string{"n1", "n3"} {
 			s.observes(survivor, 2, 100, subject).observes(survivor, 100.5, 200)
 		}
@@ -139,6 +144,7 @@ func TestAConnectionThatWaitsForADeadNodeComesLate(t *testing.T) {
 			Holds, "excused: client-timeout"},
 		{"for too long", triedAt("n2", 130), Violated, "s1"},
 		{"at a node that runs", triedAt("n3", 107), Violated, "s1"},
+		{"the others refuse it", refusedBy(refusedBy(triedAt("n2", 107), "n1", 100.3), "n3", 100.4), Violated, "s1"},
 	})
 }
 
@@ -302,14 +308,17 @@ func TestARestartedNodeOwesWhatItsPeersShowedFirst(t *testing.T) {
 
 func TestAPeerThatIsStartingMayHaveLoadedAlready(t *testing.T) {
 	// n1 restarts at 47 s, and n3 at 50 s. Neither is asked until 52 s, and n3 then lacks the instance.
-	restarts := func() *sketch {
+	restarts := func(n3Stops float64) *sketch {
 		return ephemeralSketch(100).registers("e1", subject, 1, 1.1).heartbeats("e1", subject, 5, 100).movedTo("n2").
-			fault(run.KindKill, 30, 47).on("n1").fault(run.KindKill, 30, 50).on("n3").observes("n2", 7, 100, subject).
-			observes("n3", 52, 53).observes("n1", 52, 100, subject).observes("n3", 53, 100, subject).tolerating()
+			fault(run.KindKill, 30, 47).on("n1").fault(run.KindKill, n3Stops, 50).on("n3").
+			observes("n2", 7, 100, subject).observes("n1", 52, 100, subject).
+			observes("n3", 52, 53).observes("n3", 53, 100, subject).tolerating()
 	}
+	apart := func(s *sketch) *sketch { return s.onLinks(run.KindIsolate, 0.5, 49, "n2", "n1", "n3") }
 	checkExamples(t, NoLoss, []example{
-		{"it has always reached n2", restarts(), Violated, "n3 does not list"},
-		{"it started without n2", restarts().onLinks(run.KindPartition, 40, 48, "n1", "n2"), Holds, ""},
+		{"it has always reached n2", restarts(30), Violated, "n3 does not list"},
+		{"it had nobody to load from", apart(restarts(30)), Violated, "n3 does not list"},
+		{"it had a peer that lacked the instance", apart(restarts(48)), Holds, ""},
 	})
 }
 

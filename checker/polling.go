@@ -79,8 +79,13 @@ func pollersOf(in Input, g *groups) map[place]poller {
 		false: clientsBehind(in, g.load.Timeout, facts.ReadTrips),
 		true:  clientsBehind(in, min(g.load.Timeout, setUpLimit), setUpTrips),
 	}
+	// refusals counts each client's failures at nodes that serve it, since its last push. One may be the end of an idle
+	// connection. After two, it is not waiting for the other nodes.
+	refusals := map[string]int{}
 	for i := range in.History.Records {
-		if r := &in.History.Records[i]; r.Call == model.ClientUnserved {
+		if r := &in.History.Records[i]; r.Call == model.Pushed {
+			delete(refusals, r.Client)
+		} else if r.Call == model.ClientUnserved {
 			p := all[place{r.Service, r.Client}]
 			failed := span{From: r.T, To: r.T + firstPoll}
 			connects := g.usesConnection(r.Client)
@@ -89,8 +94,12 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			}
 			waited := span{From: r.T - g.load.Timeout, To: r.T}
 			node, known := g.numbers[r.Node]
+			unserved := known && !g.epochs[g.at(r.T)].served[g.homes[r.Client]].has(node)
+			if !unserved {
+				refusals[r.Client]++
+			}
 			if len(waited.Among(tooSlow[connects])) > 0 && (connects || !slices.Contains(p.unanswered, failed)) ||
-				connects && known && !g.epochs[g.at(r.T)].served[g.homes[r.Client]].has(node) {
+				connects && unserved && refusals[r.Client] < 2 {
 				p.timedOut = append(p.timedOut, failed)
 			}
 			all[place{r.Service, r.Client}] = p

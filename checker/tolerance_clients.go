@@ -145,8 +145,8 @@ func (g *groups) lateSubscribers(tooLong func(span) bool) (rules []excuse[differ
 	return rules
 }
 
-// brokeInSilence returns the rule of ClientTimeout for requests, or none if no client is ever silent. The time in which
-// a client must replace a broken connection does not pass while it is silent.
+// brokeInSilence returns the rule of ClientTimeout for the first requests after a silence, or none if no client is ever
+// silent. A silent client cannot notice that its connection has broken.
 func brokeInSilence(in Input) []excuse[*model.Operation] {
 	g := groupsOf(in)
 	silences := facts.Silences(in.History, g.times.end)
@@ -158,24 +158,50 @@ func brokeInSilence(in Input) []excuse[*model.Operation] {
 		node, known := g.numbers[nodeOf(o)]
 		client := o.Invoked.Client
 		serves := func(e *epoch) bool { return e.served[g.homes[client]].has(node) }
-		return known && o.Completed.Status == 0 && slices.ContainsFunc(silences[client], func(s span) bool {
-			return s.To <= o.Invoked.T && o.Invoked.T < g.latest(s.To, g.bounds.Converge) && !g.always(s, serves)
-		})
+		lately := span{From: g.earliest(o.Invoked.T, g.bounds.Converge), To: o.Invoked.T}.Among(silences[client])
+		if !known || !g.usesConnection(client) || o.Completed.Status != 0 || len(lately) == 0 {
+			return false
+		}
+		silence := lately[len(lately)-1]
+		answered, _ := lastAnswer(in, o, func(*model.Operation) bool { return true })
+		return answered != nil && nodeOf(answered) == nodeOf(o) && answered.Invoked.T < silence.To &&
+			!g.always(silence, serves)
 	}}}
 }
 
 // waitsForLogin returns the rule of ClientTimeout for logins, or none if the cluster has no accounts. A client logs in
-// at any node, whichever its request is for.
+// at one node after another. Over gRPC that counts towards a request's timeout, so each silent node costs one request.
 func waitsForLogin(in Input) []excuse[*model.Operation] {
-	if scenarioOf(in).Cluster.Accounts == nil {
+	g := groupsOf(in)
+	if !g.logsIn {
 		return nil
 	}
-	g := groupsOf(in)
-	when := "it timed out, and its client may have been logging in at a node that it does not reach"
+	when := "it timed out while its client was logging in at a node that it does not reach"
 	return []excuse[*model.Operation]{{ClientTimeout, when, func(o *model.Operation) bool {
 		took := span{From: o.Invoked.T, To: o.Completed.T}
-		return o.Completed.Phase == model.Fail && o.Completed.Status == 0 &&
-			took.To >= g.soonest(took.From, g.load.Timeout) &&
-			!g.always(took, func(e *epoch) bool { return e.reached[g.homes[o.Invoked.Client]].contains(e.members) })
+		if !g.usesConnection(o.Invoked.Client) || o.Completed.Phase != model.Fail || o.Completed.Status != 0 ||
+			took.To < g.soonest(took.From, g.load.Timeout) {
+			return false
+		}
+		// A heartbeat needs no token.
+		_, failed := lastAnswer(in, o, func(o *model.Operation) bool { return o.Invoked.Call != model.Heartbeat })
+		return !g.always(took, func(e *epoch) bool {
+			return e.members.minus(e.reached[g.homes[o.Invoked.Client]]).size() <= failed
+		})
 	}}}
+}
+
+// lastAnswer returns the last successful operation that the client of another sent before it, or nil. It also counts
+// the failed ones in between. It looks only at the chosen operations.
+func lastAnswer(in Input, o *model.Operation, chosen func(*model.Operation) bool) (last *model.Operation, failed int) {
+	for _, earlier := range in.operations() {
+		switch {
+		case earlier.Invoked.Client != o.Invoked.Client || earlier.Invoked.T >= o.Invoked.T || !chosen(earlier):
+		case earlier.Completed.Phase == model.OK:
+			last, failed = earlier, 0
+		default:
+			failed++
+		}
+	}
+	return last, failed
 }

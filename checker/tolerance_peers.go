@@ -179,7 +179,7 @@ func emptyNode(in Input) []excuse[*model.Operation] {
 
 // withoutAccounts returns the rule of AccountsNeedLeader, or none if the cluster has no accounts.
 func withoutAccounts(in Input) []excuse[*model.Operation] {
-	if scenarioOf(in).Cluster.Accounts == nil {
+	if !groupsOf(in).logsIn {
 		return nil
 	}
 	g, joinedAt := groupsOf(in), firstLeaders(in)

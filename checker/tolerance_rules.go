@@ -307,22 +307,23 @@ func (m *registryModel) forwardedHeartbeat(in Input) widening {
 		holders := m.holders(*last)
 		for node := range c.origins.all() {
 			if m.epochs[m.at(last.Invoked)].noticing(node, holders) { // it may miss one heartbeat, and no more
-				s.heard.From = min(s.heard.From, c.acknowledgedBy(last.Invoked-1))
+				s.heard.From = min(s.heard.From, c.heardDespite(last, last.Invoked))
 			}
 			// A node that takes over waits before it reports an instance as unhealthy, so only its removal is early.
 			for _, e := range m.during(span{From: last.Invoked, To: m.due(*last)}) {
 				if c.shown == nil && e.from > last.Invoked && !e.linked[node].contains(holders) {
-					s.heard.From = min(s.heard.From, c.acknowledgedBy(m.replicated(e.from)))
+					s.heard.From = min(s.heard.From, c.heardDespite(last, m.replicated(e.from)))
 				}
 			}
 		}
 	}}
 }
 
-// acknowledgedBy returns when the last acknowledged sign of life up to a moment was sent, or longAgo.
-func (c *check) acknowledgedBy(moment time.Duration) time.Duration {
-	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, moment)]) {
-		if facts.SignOfLife(a) && a.Acknowledged() {
+// heardDespite returns when the last acknowledged sign of life was sent, if the heartbeats from a moment up to the last
+// one were lost. It returns longAgo if there is none.
+func (c *check) heardDespite(last *action, lost time.Duration) time.Duration {
+	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, last.Invoked)]) {
+		if a.Acknowledged() && (a.Call == model.Register || a.Call == model.Heartbeat && a.Invoked < lost) {
 			return a.Invoked
 		}
 	}

@@ -51,7 +51,7 @@ func translate(kind run.Kind) (translation, bool) {
 // injected is the record of an injected fault, from which its evidence is computed. It must be plain data; see memory.
 type injected struct {
 	injection scenarios.Injection
-	// ran is the number of target machines that were running, or only paused if the fault ends programs.
+	// ran is the number of target machines that were running. If the fault ends programs, paused ones count too.
 	ran int
 	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed, files
 	// copied or replaced, or goroutines delayed.
