@@ -18,8 +18,8 @@ import (
 //	n1 lists a            ↑     ↑        as healthy, because no instance is
 //	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
 //
-// If the service has a threshold, it also cuts them while only one of the two viewers lists another instance. That
-// difference is reported or excused itself.
+// It also cuts them while only one of the two viewers lists another instance. That difference is reported or excused
+// itself.
 func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
 	changing := map[model.Service][]span{}
 	for id, spans := range changingTimes(actions, 0) {
@@ -34,7 +34,7 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 	unequal := map[pair][]span{}
 	for _, d := range all {
 		viewers := pair{viewers: d.nodes, service: d.id.Service}
-		if slices.Contains(d.shows[:], "") && d.span.Length() > m.bounds.Sync && m.protects(d.id.Service) {
+		if slices.Contains(d.shows[:], "") && d.span.Length() > m.bounds.Sync {
 			unequal[viewers] = append(unequal[viewers], d.span)
 		}
 	}
@@ -42,7 +42,7 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 		unequal[viewers] = joined(spans)
 	}
 	for _, d := range all {
-		if !d.protected {
+		if !m.protected(d) {
 			found = append(found, d)
 			continue
 		}
@@ -55,10 +55,10 @@ func (m *registryModel) withoutProtection(all []difference, actions []action) (f
 	return found
 }
 
-// protects reports whether a service may have a protect threshold.
-func (m *registryModel) protects(service model.Service) bool {
-	s := m.services[service]
-	return m.nacos1 || s != nil && len(s.settings.writes) > 0
+// protected reports whether the protect threshold may have caused a difference.
+func (m *registryModel) protected(d difference) bool {
+	s := m.services[d.id.Service]
+	return d.inHealth && d.allHealthy && (m.alwaysProtects || s != nil && len(s.settings.writes) > 0)
 }
 
 // confirmed cuts lasting differences in health where a viewer was not asked for longer than Bounds.Sync, and a
@@ -94,7 +94,7 @@ func (m *registryModel) confirmed(all []difference, observed []view) (found []di
 	for _, d := range all {
 		var unseen []span
 		revived := revivals[d.id]
-		if d.protected && m.protects(d.id.Service) {
+		if m.protected(d) {
 			revived = ofService[d.id.Service]
 		}
 		for _, viewer := range d.nodes {
