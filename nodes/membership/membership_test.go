@@ -107,7 +107,9 @@ func (w wire) Call(ctx context.Context, to string, request any, response rpc.Res
 	case err == nil && server == nil:
 		return errRefused
 	case err != nil:
-		<-ctx.Done()
+		if <-ctx.Done(); errors.Is(err, rpc.ErrNotSent) || errors.Is(err, rpc.ErrNewConnection) {
+			return errors.Join(err, ctx.Err())
+		}
 		return ctx.Err()
 	}
 	payload, err := rpc.Encode(request)
@@ -238,6 +240,21 @@ func TestDownWhenRefused(t *testing.T) {
 		time.Sleep(8 * time.Second)
 		requireState(t, nodes["a:1"], "b:2", Suspicious) // silence is not a refusal
 	})
+}
+
+func TestATimeoutWhileConnectingKeepsTheConnection(t *testing.T) {
+	for _, cause := range []error{rpc.ErrNotSent, rpc.ErrNewConnection} {
+		synctest.Test(t, func(t *testing.T) {
+			n, nodes, _ := cluster(t)
+			time.Sleep(10 * time.Second)
+			n.set(isolated("b:2", cause))
+			time.Sleep(24 * time.Second)
+			requireState(t, nodes["a:1"], "b:2", Down)
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			require.Empty(t, n.resets, cause)
+		})
+	}
 }
 
 func TestTimeOutsCountAndGiveTheConnectionUp(t *testing.T) {

@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"testing"
@@ -54,6 +55,33 @@ func TestPoolConnectsOverASlowLink(t *testing.T) {
 			stop(server)
 		})
 	}
+}
+
+func TestATimeoutSaysWhetherTheConnectionWasNew(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server, listener := quietServer(), pipes{make(chan net.Conn), make(chan struct{})}
+		Handle(server, func(ctx context.Context, _ *EchoRequest) (EchoResponse, error) {
+			time.Sleep(2 * time.Second)
+			return EchoResponse{Result: OK()}, ctx.Err()
+		})
+		go server.Serve(listener)
+		pool := NewPool(func(string) (string, error) { return "10.0.0.1:9849", nil })
+		pool.connect = func(context.Context, string, string) (net.Conn, error) {
+			ours, theirs := net.Pipe()
+			listener.connections <- theirs
+			return ours, nil
+		}
+		for _, isNew := range []bool{true, false} {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			err := pool.Call(ctx, "peer", EchoRequest{}, &EchoResponse{})
+			cancel()
+			require.ErrorIs(t, err, context.DeadlineExceeded)
+			require.Equal(t, isNew, errors.Is(err, ErrNewConnection), err)
+		}
+		require.NoError(t, pool.Close())
+		time.Sleep(10 * time.Second)
+		stop(server)
+	})
 }
 
 // The pool reconnects to a peer that stays silent despite requests, but not to one that sends anything.

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
@@ -38,6 +39,10 @@ var ErrNotSent = errors.New("the request was not sent")
 
 // ErrNotListening accompanies ErrNotSent if the connection was refused.
 var ErrNotListening = errors.New("nothing is listening at the address")
+
+// ErrNewConnection accompanies the error of a request that was sent only after it had waited for a new connection. Its
+// timeout does not show that the connection is broken.
+var ErrNewConnection = errors.New("the request had to wait for a connection")
 
 // Pool calls peers, over one connection to each. It is safe for concurrent use.
 type Pool struct {
@@ -88,6 +93,7 @@ func (p *Pool) Call(ctx context.Context, to string, request any, response Respon
 		return fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
 	connection.ask()
+	waits := connection.GetState() != connectivity.Ready
 	var reached peer.Peer
 	answer := new(Payload)
 	err = connection.Invoke(ctx, "/Request/request", payload, answer, grpc.Peer(&reached))
@@ -98,6 +104,8 @@ func (p *Pool) Call(ctx context.Context, to string, request any, response Respon
 			connection.doubt()
 		}
 		switch {
+		case reached.Addr != nil && waits:
+			err = fmt.Errorf("%w: %w", ErrNewConnection, err)
 		case reached.Addr != nil: // a connection was chosen to carry it
 		case refused:
 			err = fmt.Errorf("%w: %w: %w", ErrNotSent, ErrNotListening, err)
