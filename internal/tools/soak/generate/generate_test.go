@@ -44,6 +44,13 @@ func TestFilesAreValid(t *testing.T) {
 	}
 }
 
+// In this file, a restart ends the crash of one node early, and all nodes then crash before that node's move.
+func TestAMoveNeverTakesTheVictimsOfAnotherFault(t *testing.T) {
+	text := File(6717, 309)
+	require.Contains(t, text, "{kind: crash, on: [all]")
+	require.NotContains(t, text, "kind: move")
+}
+
 func TestFileDependsOnSeedAndNumber(t *testing.T) {
 	load := func(seed uint64, number int) string {
 		_, rest, _ := strings.Cut(File(seed, number), "\nseed:")

@@ -122,7 +122,11 @@ func (d *draft) order() {
 		if len(undoes) > 0 && !slices.ContainsFunc(active, undone) && !afterRepair {
 			continue
 		}
-		if step.Fault.Kind == run.KindMove && slices.ContainsFunc(without(active, undone), mayStop) {
+		// An earlier boot may have ended the stop that a move belongs to, and left it the victims of another.
+		booted := slices.ContainsFunc(plan, func(s scenarios.Step) bool {
+			return slices.Contains(run.KindCrash.UndoneBy(), s.Fault.Kind)
+		})
+		if step.Fault.Kind == run.KindMove && (booted || slices.ContainsFunc(without(active, undone), mayStop)) {
 			step.Fault.Kind = run.KindRestart // the victims could be a majority
 		}
 		plan, active = append(plan, step), append(slices.DeleteFunc(active, undone), step.Fault.Kind)
