@@ -276,7 +276,8 @@ var faults = []Fault{
 	},
 	{
 		Kind: KindMove, Family: MachineFamily,
-		Does:  "Boots stopped machines with a new address and their old disk.",
+		Does: "Boots stopped machines with a new address and their old disk. " +
+			"muster's node [needs an operator](node.md#a-lost-majority) if a majority moves.",
 		Words: "restart {machines} with another address", Past: "restarted",
 		Needs: []Need{NeedsMembersFile, NeedsNames},
 	},

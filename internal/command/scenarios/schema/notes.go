@@ -238,7 +238,9 @@ var notes = withObjectives(map[string]note{
 		values: words(model.Register, model.Deregister, model.Heartbeat, model.Observe, model.Pushed,
 			model.ClientSilent, model.DeleteService, model.CreateNamespace, model.DeleteNamespace,
 			model.ListNamespaces),
-		says: "What the client does. `observe` lists the service, `pushed` subscribes to it, and `silent` is permanent."},
+		says: "What the client does. `observe` lists the service, `pushed` subscribes to it, and `silent` is " +
+			"permanent. A single ephemeral `register` starts heartbeats; over gRPC, only if the load has observers " +
+			"and the script has no `beat`."},
 	"load.scripted.actions.weight":   {says: "The weight of a registered instance; 0 means 1."},
 	"load.scripted.actions.version":  {says: "A value for the metadata of a registered instance."},
 	"load.scripted.actions.disabled": {says: "Registers the instance as disabled."},
