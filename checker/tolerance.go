@@ -54,8 +54,8 @@ const (
 	// nor commit. Large messages time out on a lossy link. It affects Available, Durable, Converged, Services and the
 	// properties of lists.
 	PeerTimeout Tolerance = "peer-timeout"
-	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. It
-	// affects Available.
+	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. A
+	// fault during the cluster's first start delays its first answer. It affects Available.
 	EmptyNode Tolerance = "empty-node"
 	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it is in a majority. It
 	// affects Available.

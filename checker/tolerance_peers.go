@@ -148,7 +148,7 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 				return (needsLeader(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
-	return slices.Concat(rules, emptyNode(in), withoutAccounts(in))
+	return slices.Concat(rules, emptyNode(in), disturbedStart(in), withoutAccounts(in))
 }
 
 // emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member.
@@ -174,6 +174,27 @@ func emptyNode(in Input) []excuse[*model.Operation] {
 	return []excuse[*model.Operation]{{EmptyNode, when, func(o *model.Operation) bool {
 		node, known := g.numbers[nodeOf(o)]
 		return known && needsLeader(o) && waits(node, o.Invoked.T)
+	}}}
+}
+
+// disturbedStart returns the rule of EmptyNode for a cluster's first start, or none if no fault is that early. A node
+// that waits for its first leader then has as long as after any other start.
+func disturbedStart(in Input) []excuse[*model.Operation] {
+	g := groupsOf(in)
+	first := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool { return s.Skipped == "" })
+	if first < 0 || in.Plan.Strikes[first].At >= g.bounds.Start+g.bounds.Sync {
+		return nil
+	}
+	served := map[string]time.Duration{}
+	for _, o := range in.operations() {
+		if at, found := served[nodeOf(o)]; o.Completed.Phase == model.OK && (!found || o.Completed.T < at) {
+			served[nodeOf(o)] = o.Completed.T
+		}
+	}
+	when := "its node has yet to serve, after a fault during the cluster's first start"
+	return []excuse[*model.Operation]{{EmptyNode, when, func(o *model.Operation) bool {
+		at, found := served[nodeOf(o)]
+		return found && o.Invoked.T < at && at <= g.latest(g.bounds.Start, g.bounds.Converge)
 	}}}
 }
 

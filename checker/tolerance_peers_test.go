@@ -111,3 +111,17 @@ func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
 		{"there are no accounts", refuses("", 30), Violated, "at n3"},
 	})
 }
+
+func TestAFaultDuringTheFirstStart(t *testing.T) {
+	// starts has n2 crash, and n1 refuse all requests until it serves.
+	starts := func(crash, serves float64) *sketch {
+		return persistentSketch().fault(run.KindCrash, crash, 6.5).on("n2").failsEach("n1", model.Query, 0, serves-1).
+			observes("n1", serves, 60).allObserve(60, 70).tolerating(EmptyNode)
+	}
+	checkExamples(t, Available, []example{
+		{"it serves soon", starts(1.4, 7), Holds, "excused: empty-node"},
+		{"without the tolerance", starts(1.4, 7).tolerating(), Violated, "at n1"},
+		{"it takes too long", starts(1.4, 25), Violated, "at n1"},
+		{"the fault came later", starts(5.5, 7), Violated, "at n1"},
+	})
+}
