@@ -34,6 +34,8 @@ func TestASilentClientDoesNotNoticeABrokenConnection(t *testing.T) {
 		{"it has had time since", restarted(resumes("n3", 81)), Violated, "at n3"},
 		{"it was connected elsewhere", restarted(resumes("n1", 60)), Violated, "at n3"},
 		{"it has no connection", restarted(resumes("n3", 60)).speaking(model.HTTP, "nacos2"), Violated, "at n3"},
+		{"it has had an answer since", restarted(resumes("n3", 60)).reads("c1", "n3", "", 11.5, 11.6),
+			Violated, "at n3"},
 		{"nothing broke", resumes("n3", 60), Violated, "at n3"},
 	})
 }

@@ -270,7 +270,8 @@ func (g *groups) named(set nodeSet) (names []string) {
 
 // findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
 // its start to its first answer. A peer that is starting too has nothing of its own to give. It counts only if it has
-// had other peers, because it may have loaded from them before anyone asked it.
+// had other peers, because it may have loaded a poorer copy from them before anyone asked it. The node then owes
+// less.
 func (g *groups) findSources(c *cluster) {
 	// When each node last started, and when it first answered after that.
 	began, ready := make([]time.Duration, len(g.nodes)), make([]time.Duration, len(g.nodes))

@@ -64,12 +64,13 @@ const (
 	// Services and the properties of lists.
 	ForcedDelete Tolerance = "forced-delete"
 	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
-	// nodes think that they are responsible, if that node is then cut off, or if only the port for replication is cut.
+	// nodes think that they are responsible, if that node is then lost, or if only the port for replication is cut.
 	ForwardedHeartbeat Tolerance = "forwarded-heartbeat"
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
 	// properties of lists, except Expiry and Spread.
 	WallClock Tolerance = "wall-clock"
-	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy.
+	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy. Converged then assumes
+	// that every service has a threshold.
 	ProtectThreshold Tolerance = "protect-threshold"
 	// NeedsMajority: every request and every expiry goes through a leader, so nodes without a majority refuse requests
 	// and keep their old lists. It affects Available and the properties of lists.

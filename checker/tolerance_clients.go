@@ -157,15 +157,19 @@ func brokeInSilence(in Input) []excuse[*model.Operation] {
 	return []excuse[*model.Operation]{{ClientTimeout, when, func(o *model.Operation) bool {
 		node, known := g.numbers[nodeOf(o)]
 		client := o.Invoked.Client
-		serves := func(e *epoch) bool { return e.served[g.homes[client]].has(node) }
 		lately := span{From: g.earliest(o.Invoked.T, g.bounds.Converge), To: o.Invoked.T}.Among(silences[client])
 		if !known || !g.usesConnection(client) || o.Completed.Status != 0 || len(lately) == 0 {
 			return false
 		}
 		silence := lately[len(lately)-1]
 		answered, _ := lastAnswer(in, o, func(*model.Operation) bool { return true })
-		return answered != nil && nodeOf(answered) == nodeOf(o) && answered.Invoked.T < silence.To &&
-			!g.always(silence, serves)
+		if answered == nil || nodeOf(answered) != nodeOf(o) || answered.Invoked.T >= silence.To {
+			return false
+		}
+		return !g.always(span{From: answered.Invoked.T, To: silence.To}, func(e *epoch) bool {
+			home := g.homes[client]
+			return e.connected[home].has(node) && (e.from <= answered.Invoked.T || !e.dropped[home].has(node))
+		})
 	}}}
 }
 

@@ -177,12 +177,11 @@ func emptyNode(in Input) []excuse[*model.Operation] {
 	}}}
 }
 
-// disturbedStart returns the rule of EmptyNode for a cluster's first start, or none if no fault is that early. A node
-// that waits for its first leader then has as long as after any other start.
+// disturbedStart returns the rule of EmptyNode for a cluster's first start, or none if all members then reach each
+// other. Otherwise a node that waits for its first leader has as long as after any other start.
 func disturbedStart(in Input) []excuse[*model.Operation] {
 	g := groupsOf(in)
-	first := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool { return s.Skipped == "" })
-	if first < 0 || in.Plan.Strikes[first].At >= g.bounds.Start+g.bounds.Sync {
+	if g.always(span{To: g.bounds.Start + g.bounds.Sync}, func(e *epoch) bool { return e.quorum == e.members }) {
 		return nil
 	}
 	served := map[string]time.Duration{}

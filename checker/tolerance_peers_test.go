@@ -122,6 +122,8 @@ func TestAFaultDuringTheFirstStart(t *testing.T) {
 		{"it serves soon", starts(1.4, 7), Holds, "excused: empty-node"},
 		{"without the tolerance", starts(1.4, 7).tolerating(), Violated, "at n1"},
 		{"it takes too long", starts(1.4, 25), Violated, "at n1"},
+		{"the fault is harmless", starts(1.4, 7).with(func(s *run.Injection) { s.Kind = run.KindClockJump }),
+			Violated, "at n1"},
 		{"the fault came later", starts(5.5, 7), Violated, "at n1"},
 	})
 }

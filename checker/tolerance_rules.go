@@ -292,8 +292,8 @@ func (m *registryModel) forwardedHeartbeat(in Input) widening {
 		}
 	}
 	closed := extended(cuts, m.bounds.Sync)
-	when := "it lacks a heartbeat that came just before a cut, or before the node's group had noticed a lost member " +
-		"or a cut of the members' port"
+	when := "it lacks a heartbeat that came just before its node lost a peer, or before its group had noticed " +
+		"that or a cut of the members' port"
 	return widening{ForwardedHeartbeat, []Property{NoLoss, Kept, Expiry, AsWritten}, when, func(c *check, s *states) {
 		if c.connected || c.sign == nil {
 			return

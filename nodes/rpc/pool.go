@@ -40,8 +40,8 @@ var ErrNotSent = errors.New("the request was not sent")
 // ErrNotListening accompanies ErrNotSent if the connection was refused.
 var ErrNotListening = errors.New("nothing is listening at the address")
 
-// ErrNewConnection accompanies the error of a request that was sent only after it had waited for a new connection. Its
-// timeout does not show that the connection is broken.
+// ErrNewConnection accompanies the timeout of a request that was sent only after it had waited for a new connection.
+// Such a timeout does not show that the connection is broken.
 var ErrNewConnection = errors.New("the request had to wait for a connection")
 
 // Pool calls peers, over one connection to each. It is safe for concurrent use.
@@ -104,7 +104,7 @@ func (p *Pool) Call(ctx context.Context, to string, request any, response Respon
 			connection.doubt()
 		}
 		switch {
-		case reached.Addr != nil && waits:
+		case reached.Addr != nil && waits && errors.Is(err, context.DeadlineExceeded):
 			err = fmt.Errorf("%w: %w", ErrNewConnection, err)
 		case reached.Addr != nil: // a connection was chosen to carry it
 		case refused:
