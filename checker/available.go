@@ -238,9 +238,6 @@ func (g *groups) impatient(o *model.Operation, took span) bool {
 	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {
 		trips = facts.ReadTrips
 	}
-	if g.logsIn && g.usesConnection(o.Invoked.Client) && o.Invoked.Call != model.Heartbeat {
-		trips += facts.ReadTrips // a login takes as long as a read
-	}
 	return o.Completed.Phase != model.OK && o.Completed.Status == 0 && 0 < timeout && timeout <= g.needs(took, trips) &&
 		took.To >= g.soonest(took.From, timeout)
 }

@@ -66,7 +66,7 @@ func TestALoginMayWaitForADeadNode(t *testing.T) {
 		{"without accounts", waits("", 3, "c1", "c2"), Violated, "at n1"},
 		{"they fail at once", waits(accounts, 0.1, "c1", "c2"), Violated, "at n1"},
 		{"over HTTP", waits(accounts, 3, "c1", "c2").speaking(model.HTTP, "nacos2"), Violated, "at n1"},
-		{"a slow link", slow(accounts), Holds, "calls judged"},
+		{"a slow link", slow(accounts), Holds, "excused: client-timeout"},
 		{"a slow link without accounts", slow(""), Violated, "at n1"},
 	})
 }

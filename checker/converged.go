@@ -22,27 +22,21 @@ func convergence(_ context.Context, in Input) Verdict {
 	uncommitted := ofCommits(timeouts, func(d difference) (span, bool) {
 		return d.span, m.dependsOnCommits(d.id) && !slices.ContainsFunc(d.span.Without(timeouts.electing), long)
 	})
+	r := in.record(true)
+	found := m.withoutProtection(differences(r.Observed(), r.Actions, 0, m.bounds.Sync, lookAll), r.Actions)
 	rules := append(slices.Concat(m.lateSubscribers(long), uncommitted), divergedConnection(in))
-	excused := newExcuses(in, "instance", rules...)
-	observed, actions := in.record(true).Observed(), in.record(true).Actions
-	found := m.withoutProtection(differences(observed, actions, 0, m.bounds.Sync, lookAll), actions)
-	lasting, unconfirmed := m.confirmed(m.lasting(found), observed)
-	verdict := judgeConvergence(in, lasting, audit, excused)
-	if unconfirmed > 0 {
-		verdict.Reason += "; not judged: " + words.Counted(unconfirmed, "difference") + " between distant polls"
-	}
-	return audit.addTo(excused.addTo(verdict))
+	excused := newExcuses(in, "instance", append(rules, m.unseenHealth(r, found)...)...)
+	return audit.addTo(excused.addTo(judgeConvergence(in, found, audit, excused)))
 }
 
-// judgeConvergence judges the differences that last.
-func judgeConvergence(in Input, lasting []difference, audit *audit, excused *excuses[difference]) Verdict {
+func judgeConvergence(in Input, found []difference, audit *audit, excused *excuses[difference]) Verdict {
 	verdict := Verdict{Property: Converged, Guarantee: fmt.Sprintf(
 		"Nodes that reach each other list the same ephemeral instances, and a change reaches all of them within %s. "+
 			"This applies from %s after their group has lost a node, and %s after a start or a heal.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Converge))}
 	m, ephemeral := in.registry(), in.record(true)
 	times, observed := m.times, ephemeral.Observed()
-	for _, d := range oddOneLast(lasting) {
+	for _, d := range oddOneLast(m.lasting(found)) {
 		evidence := d.evidence()
 		evidence.T = d.owed                           // until then a correct registry may differ, too
 		d.owed = max(d.owed, m.replicated(d.span.To)) // an excuse must last as long as the difference
@@ -86,6 +80,42 @@ func judgeConvergence(in Input, lasting []difference, audit *audit, excused *exc
 	}
 	return verdict.holds("%s listed identically by %s, starting %s after the last fault", counted,
 		words.Counted(len(survivors(in)), "node"), words.Seconds(in.convergedAt(observed, times)-times.healed))
+}
+
+// withoutProtection cuts the differences that the protect threshold may explain at each write to their service. The
+// threshold lists all instances as healthy when too few are. So a write of another instance, or of the threshold,
+// changes the health that this instance is listed with:
+//
+//	b is registered   ====  ====  ====
+//	n1 lists a            ↑     ↑        as healthy, because no instance is
+//	n2 lists a          ↑     ↑     ↑    as unhealthy, beside b
+func (m *registryModel) withoutProtection(all []difference, actions []action) (found []difference) {
+	changing := m.serviceWrites(actions)
+	for _, d := range all {
+		if !d.protected {
+			found = append(found, d)
+			continue
+		}
+		for _, d.span = range d.span.Without(changing[d.id.Service]) {
+			found = append(found, d)
+		}
+	}
+	return found
+}
+
+// serviceWrites returns the merged spans of the writes to each service and its instances.
+func (m *registryModel) serviceWrites(actions []action) map[model.Service][]span {
+	changing := map[model.Service][]span{}
+	for id, spans := range changingTimes(actions, 0) {
+		changing[id.Service] = append(changing[id.Service], spans...)
+	}
+	for name, s := range m.services {
+		for _, a := range s.settings.writes {
+			changing[name] = append(changing[name], span{From: a.Invoked, To: a.Returned})
+		}
+		changing[name] = joined(changing[name])
+	}
+	return changing
 }
 
 // pair is two viewers of a service. committed is set if they are compared on something that a majority must commit.

@@ -22,9 +22,9 @@ type difference struct {
 	span span
 	// owed is when the nodes first had to agree. Only lasting sets it.
 	owed time.Duration
-	// inHealth is true if only the health differs, and allHealthy if one node has listed all instances of the service
-	// as healthy since the difference began.
-	inHealth, allHealthy bool
+	// inHealth is true if only the health differs, and protected if one node also listed all instances of the service
+	// as healthy.
+	inHealth, protected bool
 }
 
 // oddOneLast orders each difference's nodes so that the second is the one that differs from more others.
@@ -153,7 +153,7 @@ func pairDifferences(
 		for _, piece := range a.Span.Without(changing) {
 			found = append(found, difference{
 				id: id, nodes: names, shows: [2]string{a.Shows, b.Shows}, span: piece,
-				inHealth: inHealth, allHealthy: max(a.AllHealthy, b.AllHealthy) >= piece.From,
+				inHealth: inHealth, protected: inHealth && (a.AllHealthy || b.AllHealthy),
 			})
 		}
 	}

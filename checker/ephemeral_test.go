@@ -33,7 +33,7 @@ func TestConverged(t *testing.T) {
 			s.heartbeats("c1", beating, t, t)
 		}
 		return s.observes("n1", 18, 18.5, shown).observes("n2", 19.5, 20, a).observes("n1", 37, 37.5, shown).
-			observes("n2", 38.5, 39, a).allObserve(40, 50, a)
+			observes("n2", 38.5, 39, a).allObserve(40, 50, a).tolerating(UnseenChange)
 	}
 	a.Ephemeral = true
 	checkExamples(t, Converged, []example{
@@ -61,29 +61,28 @@ func TestConverged(t *testing.T) {
 			observes("n3", 0, 50, instance(1, "2")), Violated, "version: \"2\""},
 		{"other health", ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50, sick(a)), Violated, "unhealthy"},
-		{"the protect threshold, whenever n3 is observed", protectedAtN3().sets(model.UpdateService, 1, 0.5).
-			tolerating(), Holds, ""},
-		{"the same in a system that always protects", protectedAtN3().tolerating(ProtectThreshold), Holds, ""},
-		{"the same where nothing protects", protectedAtN3().tolerating(), Violated, "unhealthy"},
+		{"the protect threshold, whenever n3 is observed", protectedAtN3(), Holds, ""},
 		{"the threshold, after n3 has listed another instance as unhealthy", ephemeralSketch(50).
 			sets(model.UpdateService, 1, 0.5).sets(model.UpdateService, 23, 1).sets(model.UpdateService, 27, 0.5).
 			allObserve(2, 20, a, sick(b)).observes("n1", 20, 50, sick(a), b).observes("n3", 20, 30, a, b).
-			observes("n3", 30, 50, sick(a), b), Holds, ""},
+			observes("n3", 30, 50, sick(a), b).tolerating(UnseenChange), Holds, "excused: unseen-change"},
+		{"slow polls without the tolerance", rarelySeen(a, sick(a), 19, 38).tolerating(), Violated, "unhealthy"},
 		{"other health beside an unhealthy instance", ephemeralSketch(50).
 			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
 			observes("n1", 0, 50, sick(a), sick(b)).observes("n2", 0, 50, sick(a), sick(b)).
 			observes("n3", 0, 20, sick(a), sick(b)).observes("n3", 20, 30, a, sick(b)).
 			observes("n3", 30, 50, sick(a), sick(b)), Violated, "unhealthy"},
 		{"the protect threshold, at a node that lacks another instance", ephemeralSketch(50).
-			sets(model.UpdateService, 1, 0).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a).tolerating(),
+			sets(model.UpdateService, 1, 0).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a).
+			tolerating(UnseenChange),
 			Violated, "in 1 case"},
 		{"the same without a threshold", ephemeralSketch(50).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a).
-			tolerating(), Violated, "in 2 cases"},
-		{"slow polls alias with slow heartbeats", rarelySeen(a, sick(a), 19, 38), Holds, "not judged: 1 difference"},
+			tolerating(UnseenChange), Violated, "in 2 cases"},
+		{"slow polls alias with slow heartbeats", rarelySeen(a, sick(a), 19, 38), Holds, "excused: unseen-change"},
 		{"a heartbeat changes no value", rarelySeen(a, instance(1, "2"), 19, 38), Violated, "version"},
-		{"another instance revives", rarelySeen(b, sick(a), 19, 38).tolerating(), Violated, "unhealthy"},
-		{"it does so under a threshold", rarelySeen(b, sick(a), 19, 38).sets(model.UpdateService, 1, 0.5).tolerating(),
-			Holds, "not judged: 1 difference"},
+		{"another instance revives", rarelySeen(b, sick(a), 19, 38), Violated, "unhealthy"},
+		{"it does so under a threshold", rarelySeen(b, sick(a), 19, 38).sets(model.UpdateService, 1, 0.5),
+			Holds, "excused: unseen-change"},
 		{"no revival lies between the polls", rarelySeen(a, sick(a), 10, 19, 28, 38), Violated, "unhealthy"},
 		{"a node misses a revival", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 20, 50).
 			allObserve(17, 20, sick(a)).observes("n1", 20, 50, a).observes("n3", 20, 50, sick(a)),

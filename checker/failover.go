@@ -25,7 +25,7 @@ func newAudit(in Input, unit string, more ...excuse[view]) *audit {
 // viewExcuses returns the rules of the tolerances under which a whole list may be out of date.
 func viewExcuses(in Input) []excuse[view] {
 	g := groupsOf(in)
-	return append(peerTimeoutsOf(in).ofLists(), []excuse[view]{
+	return append(append(peerTimeoutsOf(in).ofLists(), g.unseenLoads()...), []excuse[view]{
 		{NeedsMajority, "its node does not reach a majority whose disks work", func(v view) bool {
 			return !g.from(v, func(e *epoch) nodeSet {
 				if e.faulty.intersection(e.quorum).empty() {

@@ -269,16 +269,13 @@ func (g *groups) named(set nodeSet) (names []string) {
 }
 
 // findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
-// its start to its first answer. A peer that is starting too has nothing of its own to give. It counts only if it has
-// had other peers, because it may have loaded a poorer copy from them before anyone asked it. The node then owes
-// less.
+// its start to its first answer. Peers that are starting too do not count, because they have nothing to give.
 func (g *groups) findSources(c *cluster) {
-	// When each node last started, and when it first answered after that.
-	began, ready := make([]time.Duration, len(g.nodes)), make([]time.Duration, len(g.nodes))
+	ready := make([]time.Duration, len(g.nodes)) // when each node first answered after its last start
 	for i := range g.epochs {
 		e := &g.epochs[i]
 		for node := range e.started.all() {
-			began[node], ready[node] = e.from, c.answersAround(g.nodes[node], e.from).To
+			ready[node] = c.answersAround(g.nodes[node], e.from).To
 		}
 		for node := range e.started.all() {
 			same := func(later *epoch) bool {
@@ -288,16 +285,8 @@ func (g *groups) findSources(c *cluster) {
 			if e.returned.has(node) || ready[node] == never || !g.always(span{From: e.from, To: ready[node]}, same) {
 				continue
 			}
-			var donors nodeSet
 			for peer := range e.reach[node].all() {
-				donors.set(peer, ready[peer] < e.from)
-			}
-			for peer := range e.reach[node].all() {
-				e.sources[node].set(peer, donors.has(peer) || !donors.empty() &&
-					!g.always(span{From: began[peer], To: e.from}, func(earlier *epoch) bool {
-						return earlier.reach[peer].size() == 1 ||
-							earlier.linked[peer].contains(donors) && e.reach[node].contains(earlier.reach[peer])
-					}))
+				e.sources[node].set(peer, ready[peer] < e.from)
 			}
 		}
 	}

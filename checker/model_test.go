@@ -316,9 +316,11 @@ func TestAPeerThatIsStartingMayHaveLoadedAlready(t *testing.T) {
 	}
 	apart := func(s *sketch) *sketch { return s.onLinks(run.KindIsolate, 0.5, 49, "n2", "n1", "n3") }
 	checkExamples(t, NoLoss, []example{
-		{"it has always reached n2", restarts(30), Violated, "n3 does not list"},
-		{"it had nobody to load from", apart(restarts(30)), Violated, "n3 does not list"},
-		{"it had a peer that lacked the instance", apart(restarts(48)), Holds, ""},
+		{"it has always reached n2", restarts(30).tolerating(UnseenChange), Violated, "n3 does not list"},
+		{"it had nobody to load from", apart(restarts(30)).tolerating(UnseenChange), Violated, "n3 does not list"},
+		{"it had a peer that lacked the instance", apart(restarts(48)).tolerating(UnseenChange), Holds,
+			"excused: unseen-change"},
+		{"without the tolerance", apart(restarts(48)), Violated, "n3 does not list"},
 	})
 }
 

@@ -39,8 +39,6 @@ type registryModel struct {
 	pairs   map[pair][]span
 	// nacos1 is true if an update replaces the instance, instead of overriding it.
 	nacos1 bool
-	// alwaysProtects is true if the protect threshold may apply to a service whose settings nobody has written.
-	alwaysProtects bool
 	// retains is true if an override must survive a new registration. Only the clients of a model.Variety rely on that.
 	retains  bool
 	services map[model.Service]*serviceModel
@@ -94,7 +92,6 @@ func (in Input) registry() *registryModel {
 		groups: groupsOf(in), nacos1: in.Run.Profile == profileNacos1, pairs: map[pair][]span{},
 		services: map[model.Service]*serviceModel{}, failures: map[string][]time.Duration{},
 	}
-	m.alwaysProtects = m.nacos1 || slices.Contains(TolerancesOf(in.Run), ProtectThreshold)
 	m.pollers, m.pushLease = pollersOf(in, m.groups), pushLeaseOf(in.Run.Profile)
 	m.sightings = m.sightingsOf(in.record(true).Observed())
 	m.unsettled, m.silences = m.troubled(), facts.Silences(in.History, m.times.end)

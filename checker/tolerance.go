@@ -60,6 +60,10 @@ const (
 	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it is in a majority. It
 	// affects Available.
 	AccountsNeedLeader Tolerance = "accounts-need-leader"
+	// UnseenChange: a node's state changes where no poll shows it. Health follows late heartbeats and the protect
+	// threshold, and a node that starts loads from any peer that has loaded. It affects Converged and the properties of
+	// lists.
+	UnseenChange Tolerance = "unseen-change"
 	// ForcedDelete: a service that still has instances can be deleted, and they go with it. It affects Durable,
 	// Services and the properties of lists.
 	ForcedDelete Tolerance = "forced-delete"
@@ -69,8 +73,7 @@ const (
 	// WallClock: expiry is timed by the wall clock, so setting that clock expires live instances. It affects the
 	// properties of lists, except Expiry and Spread.
 	WallClock Tolerance = "wall-clock"
-	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy. Converged then assumes
-	// that every service has a threshold.
+	// ProtectThreshold: a service with too few healthy instances lists all of them as healthy.
 	ProtectThreshold Tolerance = "protect-threshold"
 	// NeedsMajority: every request and every expiry goes through a leader, so nodes without a majority refuse requests
 	// and keep their old lists. It affects Available and the properties of lists.
@@ -105,7 +108,7 @@ func Tolerances() []Tolerance {
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
-		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete,
+		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange,
 	}
 }
 

@@ -180,12 +180,15 @@ func waitsForLogin(in Input) []excuse[*model.Operation] {
 	if !g.logsIn {
 		return nil
 	}
-	when := "it timed out while its client was logging in at a node that it does not reach"
+	when := "it timed out while its client was logging in over a slow link, or at a node that it does not reach"
 	return []excuse[*model.Operation]{{ClientTimeout, when, func(o *model.Operation) bool {
 		took := span{From: o.Invoked.T, To: o.Completed.T}
 		if !g.usesConnection(o.Invoked.Client) || o.Completed.Phase != model.Fail || o.Completed.Status != 0 ||
 			took.To < g.soonest(took.From, g.load.Timeout) {
 			return false
+		}
+		if g.load.Timeout <= g.needs(took, 2*facts.ReadTrips) { // a login takes as long as a read
+			return true
 		}
 		// A heartbeat needs no token.
 		_, failed := lastAnswer(in, o, func(o *model.Operation) bool { return o.Invoked.Call != model.Heartbeat })

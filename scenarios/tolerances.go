@@ -14,7 +14,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 	w := &run.Weaknesses{
 		Always: []string{
 			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout",
-			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader",
+			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader", "unseen-change",
 		},
 		HTTP: []string{"lost-update"},
 		GRPC: []string{"stale-connection"},

@@ -46,6 +46,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 	}
 	newer := []checker.Tolerance{
 		checker.ClientTimeout, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode, checker.AccountsNeedLeader,
+		checker.UnseenChange,
 		checker.ForcedDelete,
 	}
 	loads := []model.Load{

@@ -117,10 +117,9 @@ func ByNode(views []View) (map[string][]View, []string) {
 type Stretch struct {
 	Shows string
 	Span  Span
-	// First is its first view.
-	First *View
-	// AllHealthy is the latest time at which the node may have listed no unhealthy instance, or -1.
-	AllHealthy time.Duration
+	// First is its first view. AllHealthy is true if none of its views lists an unhealthy instance.
+	First      *View
+	AllHealthy bool
 }
 
 // StretchesOf merges consecutive views of a node that show the same. They must be in the order of their requests. A
@@ -130,14 +129,12 @@ func StretchesOf(views []View, shown func(*View) string) []Stretch {
 	for i := range views {
 		v := &views[i]
 		shows := shown(v)
-		if n := len(all); n == 0 || all[n-1].Shows != shows || v.Resumes {
-			all = append(all, Stretch{shows, Span{v.Answered, v.Asked}, v, -1})
+		allHealthy := v.listsOnlyHealthy()
+		if n := len(all); n > 0 && all[n-1].Shows == shows && !v.Resumes {
+			all[n-1].Span.To, all[n-1].AllHealthy = max(all[n-1].Span.To, v.Asked), all[n-1].AllHealthy && allHealthy
+			continue
 		}
-		last := &all[len(all)-1]
-		last.Span.To = max(last.Span.To, v.Asked)
-		if v.listsOnlyHealthy() || v != last.First && views[i-1].listsOnlyHealthy() {
-			last.AllHealthy = v.Answered
-		}
+		all = append(all, Stretch{shows, Span{v.Answered, v.Asked}, v, allHealthy})
 	}
 	return all
 }
