@@ -118,9 +118,11 @@ func TestOnlyConnectionsThatWereSetUpAreAnswered(t *testing.T) {
 	require.Same(t, c, <-closed)
 }
 
-// setUp sets a connection up and returns the server's side of it.
+// setUp sets a connection up and returns the server's side of it. It waits for the acknowledgement, because the server
+// calls Opened before it lists the connection.
 func (c *sdkClient) setUp(opened chan *Connection, labels string) *Connection {
-	c.send("ConnectionSetupRequest", `{"labels":`+labels+`}`)
+	c.send("ConnectionSetupRequest", `{"labels":`+labels+`,"abilityTable":{}}`)
+	require.Equal(c.t, "SetupAckRequest", c.receive().GetMetadata().GetType())
 	return <-opened
 }
 
