@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"sync"
 
 	"muster/nodes/auth"
 	"muster/nodes/paramcheck"
@@ -33,7 +34,11 @@ type Options struct {
 }
 
 // handlers answer naming requests.
-type handlers struct{ options Options }
+type handlers struct {
+	options Options
+	// writing makes the check and the write of writeUnlessAbandoned one step.
+	writing *sync.Mutex
+}
 
 // namingModule labels the connections that may publish and subscribe. Others may only query.
 const namingModule = "naming"
@@ -54,7 +59,7 @@ func New(options Options) *rpc.SDK {
 		Closed: func(c *rpc.Connection) { options.Registry.Disconnect(c.ID) },
 		Most:   options.Most, MostPerIP: options.MostPerIP, Queue: options.Queue,
 	})
-	h := handlers{options}
+	h := handlers{options, new(sync.Mutex)}
 	rpc.Handle(server.Server, h.instance)
 	rpc.Handle(server.Server, h.batch)
 	rpc.Handle(server.Server, h.persistent)

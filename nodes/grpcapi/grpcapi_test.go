@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"reflect"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -26,7 +27,7 @@ var orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "o
 func newHandlers() handlers {
 	state := registry.New(registry.Options{})
 	state.Connect(registry.Connection{})
-	return handlers{Options{Registry: state, Log: slog.New(slog.DiscardHandler),
+	return handlers{writing: new(sync.Mutex), options: Options{Registry: state, Log: slog.New(slog.DiscardHandler),
 		Propose: func(_ context.Context, command registry.Command) error {
 			text, err := command.Encode()
 			if err != nil {
@@ -71,6 +72,42 @@ func late[Request, Response any](
 	return func(ctx context.Context, r *Request) (Response, error) {
 		defer time.Sleep(time.Second)
 		return answer(ctx, r)
+	}
+}
+
+// A client whose write timed out sends the next one. The first must not take effect after that.
+func TestAnAbandonedWriteChangesNothing(t *testing.T) {
+	const instance = `{"ip":"10.1.0.1","port":80}`
+	single := func(kind string) func(context.Context, handlers) error {
+		return func(ctx context.Context, h handlers) error {
+			r := new(InstanceRequest)
+			require.NoError(t, json.Unmarshal([]byte(`{`+ofOrders+`,"type":"`+kind+`","instance":`+instance+`}`), r))
+			_, err := h.instance(ctx, r)
+			return err
+		}
+	}
+	batch := func(ctx context.Context, h handlers) error {
+		r := new(BatchInstanceRequest)
+		body := `{` + ofOrders + `,"type":"` + batchRegister + `","instances":[` + instance + `]}`
+		require.NoError(t, json.Unmarshal([]byte(body), r))
+		_, err := h.batch(ctx, r)
+		return err
+	}
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, test := range []struct {
+		name            string
+		abandoned, next func(context.Context, handlers) error
+		listed          int
+	}{
+		{"registration", single(registerInstance), single(deregisterInstance), 0},
+		{"batch", batch, single(deregisterInstance), 0},
+		{"deregistration", single(deregisterInstance), single(registerInstance), 1},
+	} {
+		h := newHandlers()
+		require.NoError(t, test.next(t.Context(), h), test.name)
+		require.Error(t, test.abandoned(canceled, h), test.name)
+		require.Len(t, h.options.Registry.FreshView(orders).Hosts, test.listed, test.name)
 	}
 }
 

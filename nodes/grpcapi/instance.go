@@ -55,9 +55,11 @@ func (h handlers) instance(ctx context.Context, r *InstanceRequest) (InstanceRes
 		if err := r.inNamespace(); err != nil {
 			return InstanceResponse{}, err
 		}
-		err = h.options.Registry.PublishConnected(client, r.key(), r.Instance.published(id))
+		err = h.publish(ctx, r.key(), r.Instance.published(id))
 	} else if r.Namespace != nil { // without a namespace there is nothing to remove
-		err = h.options.Registry.DeregisterConnected(client, r.key())
+		err = h.writeUnlessAbandoned(ctx, func() error {
+			return h.options.Registry.DeregisterConnected(client, r.key())
+		})
 	}
 	if err != nil {
 		return InstanceResponse{}, translated(err, client)
@@ -66,6 +68,25 @@ func (h handlers) instance(ctx context.Context, r *InstanceRequest) (InstanceRes
 		return InstanceResponse{}, broken(nullDeregister)
 	}
 	return InstanceResponse{rpc.OK(), *r.Type}, nil
+}
+
+// publish replaces the caller's instances of a service.
+func (h handlers) publish(ctx context.Context, service model.Service, instances ...registry.Published) error {
+	client := rpc.CallerOf(ctx).ConnectionID
+	return h.writeUnlessAbandoned(ctx, func() error {
+		return h.options.Registry.PublishConnected(client, service, instances...)
+	})
+}
+
+// writeUnlessAbandoned calls write, or returns the context's error if the client has canceled the request. Requests run
+// concurrently, so an abandoned write could otherwise undo the client's next one for as long as the connection lasts.
+func (h handlers) writeUnlessAbandoned(ctx context.Context, write func() error) error {
+	h.writing.Lock()
+	defer h.writing.Unlock()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return write()
 }
 
 func refusedInstance(refused *rpc.Result) InstanceResponse {
@@ -147,7 +168,7 @@ func (h handlers) batch(ctx context.Context, r *BatchInstanceRequest) (BatchInst
 		}
 		return BatchInstanceResponse{}, broken(nullInstances)
 	}
-	if err := h.options.Registry.PublishConnected(client, r.key(), published...); err != nil {
+	if err := h.publish(ctx, r.key(), published...); err != nil {
 		return BatchInstanceResponse{}, translated(asBatch(err), client)
 	}
 	return BatchInstanceResponse{rpc.OK(), *r.Type}, nil
