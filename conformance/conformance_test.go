@@ -1,16 +1,20 @@
 package conformance_test
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"muster/conformance"
@@ -97,6 +101,32 @@ func TestSameSeedSameReplay(t *testing.T) {
 	require.Equal(t, golden.MatrixOf(first.Results), golden.MatrixOf(other.Results))
 	_, err = cluster.Play(t.Context(), "v9", "", 7)
 	require.ErrorContains(t, err, `unknown recording "v9"`)
+}
+
+// Cases run side by side, and -only selects any of them. So none may read what another has written. Only the cases with
+// accounts name a fixed service, because their permissions do.
+func TestCasesWithAccountsPassAlone(t *testing.T) {
+	slow.Test(t, "it forks a cluster for each case")
+	cluster, err := guests(t).Boot("auth", *seedFlag)
+	require.NoError(t, err)
+	defer cluster.Close()
+	cases, err := golden.Read("auth-http")
+	require.NoError(t, err)
+	succeedsOnOrders := func(step json.RawMessage) bool {
+		return bytes.Contains(step, []byte("orders")) && bytes.Contains(step, []byte(`"status": 200`))
+	}
+	for _, c := range cases {
+		if !slices.ContainsFunc(c.Steps, succeedsOnOrders) {
+			continue
+		}
+		played, err := cluster.Play(t.Context(), "auth-http", c.ID, *seedFlag)
+		require.NoError(t, err)
+		for _, r := range played.Results {
+			if _, intended := golden.Intended()[r.Name()]; !intended {
+				assert.Equal(t, golden.Strict, r.Outcome, "%s: %v", r.Name(), r.Differences)
+			}
+		}
+	}
 }
 
 // TestSwitches replays cases that differ deliberately because Nacos has a defect there. They match once that defect is
