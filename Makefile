@@ -41,7 +41,7 @@ lean := -gcflags=all=-dwarf=false -ldflags=-w
 # The go command compiles every package again for other flags, so the tools and the other modules use these too.
 stock_flags = $(lean) -tags=minimal$(tier)
 
-# The first build of muster takes less time if the compiler collects garbage only above a limit that few packages reach.
+# A build takes less time if the compiler and the linker collect garbage only above a limit that few packages reach.
 # On two cores, compilers with several threads would only compete. Never switch off optimization for only some packages:
 # each compiles its own copy of a generic function, the linker keeps one, and callers rely on their copy's escape
 # analysis.
@@ -82,8 +82,8 @@ tested = $(shell $(GO) list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.
 usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages))),\
   $(call tested,$(first_packages) ./...))
 
-# make lint runs go vet. Fewer garbage collections save CPU time in the compiler, the linker and the tests.
-go_test = $(GO) test -vet=off -timeout 30m
+# make lint runs go vet. Fewer garbage collections save CPU time in the tests too.
+go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
 test test-slow test-race test-modules lint: export GOGC ?= 400
 test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
 	@$(if $(PACKAGES),,echo "compiling the tests …"; \
@@ -93,10 +93,11 @@ test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
 test-slow: $(fast) ## run all tests, including every scenario
 	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
-# The node, and the harness that runs cases in parallel. .ci/run reads these lines.
-RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/harness/... ./internal/base/pool
-RACE_PACKAGES += ./internal/command/test ./internal/stage/rerun ./internal/inspect/coverage
-RACE_PACKAGES += ./scenarios/explore ./scenarios/shrink ./internal/command/explore ./internal/command/shrink
+# The node, and the packages of the harness that start goroutines. .ci/run reads these lines.
+RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/stage/rerun ./internal/inspect/coverage
+RACE_PACKAGES += ./internal/harness/runner ./internal/harness/search ./internal/harness/reduce ./scenarios/explore
+RACE_PACKAGES += ./internal/harness/programs ./internal/harness/diagnose ./internal/harness/simtestcore
+RACE_PACKAGES += ./internal/harness/system ./internal/harness/target ./internal/command/test
 # The race detector needs cgo. The programs that the tests build do not.
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
@@ -108,13 +109,15 @@ test-standard: build/muster ## run Go's own tests of os, net and others on simul
 	  $$(awk '/^[a-z]/ {print $$1}' .ci/standard) >build/standard.json || [ $$? = 1 ]
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/standard .ci/standard <build/standard.json
 
+go_vet = $(quick) $(GO) vet $(parallel)
 lint: export GOFLAGS += $(stock_flags)
 lint: api ## check formatting, run go vet and staticcheck, and compare the API with the last release
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
-	$(GO) vet ./...
-	GOOS=linux GOARCH=amd64 $(GO) vet -tags=minimal,starter ./cmd/muster
-	GOOS=wasip1 GOARCH=wasm $(GO) vet ./model/... ./nodes/... ./cmd/registry ./cmd/workload \
+	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly
+	$(go_vet) ./...
+	GOOS=linux GOARCH=amd64 $(go_vet) -tags=minimal,starter ./cmd/muster
+	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload \
 	  ./findings/clients ./findings/clients/nats
 	$(GO) tool staticcheck ./...
 

@@ -104,7 +104,7 @@ list-modules:
 test-modules: PACKAGES = .
 test-modules: ## run the tests of the other modules in this repository (MODULES=examples/echo)
 	status=0; for module in $(MODULES); do \
-	  GOFLAGS='$(stock_flags)' $(GO) -C $$module test -timeout 30m $(PACKAGES) || status=1; \
+	  GOFLAGS='$(stock_flags)' $(GO) -C $$module test -timeout 30m -toolexec 'env $(quick)' $(PACKAGES) || status=1; \
 	done; exit $$status
 
 build/skips:
