@@ -73,6 +73,10 @@ verify: build/muster ## simulate each scenario twice, and compare the traces
 slow_packages := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue ./registries/.../...client
 slow_packages += ./registries/registrytest ./findings/... ./internal/command/find/... ./internal/command/registries
 slow_packages += ./scenarios/compared ./scenarios/timings ./internal/command/timings ./sim/machine/unchecked
+slow_packages += ./sim/internal/jit ./sim/guest/restructure ./sim/guest/release ./internal/inspect/coverage
+# Each of these links most of muster, for the unit tests of one further command.
+slow_packages += $(addprefix ./internal/command/,against explore shrink sweep test trace)
+slow_packages += $(addprefix ./internal/harness/,apidiff dependency diagnose exact history reduce)
 # The tag noslow leaves out single files whose imports take long to compile, and which make test does not need.
 noslow := ,noslow
 test: tier = $(if $(MUSTER_SLOW)$(PACKAGES),,$(noslow))

@@ -46,11 +46,8 @@ type storeCorruption struct {
 
 // Every corruption is tried at some operations of each history, and must be found every time.
 func TestCorruptedStoresAreViolations(t *testing.T) {
-	slow.Long(t)
-	seeds, places := 4, 1
-	if slow.Enabled() {
-		places = 2
-	}
+	slow.Test(t, "it is a campaign")
+	const seeds, places = 4, 2
 	for _, c := range slices.Concat(
 		keyCorruptions(), storedCorruptions(), freshCorruptions(), watchCorruptions(), leaseCorruptions(),
 		replicaCorruptions(),

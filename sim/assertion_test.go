@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/disk"
 )
 
 func TestAssertionsAreReported(t *testing.T) {
+	slow.Test(t, "it builds a guest of its own")
 	var got []string
 	collect := func(a sim.Assertion) { got = append(got, fmt.Sprint(a.At.Round(time.Second), " ", a.Failed(), " ", a)) }
 	const at = " at muster/sim/testdata/asserts/main.go:"

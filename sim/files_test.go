@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/disk"
 )
 
 func TestChangesFromOutsideAreNotified(t *testing.T) {
+	slow.Test(t, "it builds a guest of its own")
 	program := load(t, "reality")
 	l := newLab(t, sim.Options{Seed: 1})
 	m := l.boot("n1", program, "watch-config")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/disk"
 )
@@ -19,6 +20,7 @@ func afterRestart(t *testing.T, w *sim.World, m *sim.Machine) string {
 }
 
 func TestWhatSurvivesOfAMapping(t *testing.T) {
+	slow.Test(t, "it builds a guest of its own")
 	for _, test := range []struct{ steps, afterKill, afterCrash string }{
 		{"first=a second=b", "a,b", ","},
 		{"first=a second=b msync", "a,b", "a,b"},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/random"
 	"muster/sim/trace"
@@ -73,6 +74,7 @@ var scripts = []script{
 
 // TestForksResumeExactly forks every script at random points, and forks the forks.
 func TestForksResumeExactly(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	for _, s := range scripts {
 		t.Run(s.name, func(t *testing.T) {
 			for seed := range uint64(4) {

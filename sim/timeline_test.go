@@ -7,12 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 	"muster/sim/random"
 )
 
 // TestVisitsShowPastStates visits moments of a run in any order and compares them with a run that nobody looked at.
 func TestVisitsShowPastStates(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	s := scripts[0]
 	past := newLab(t, sim.Options{Seed: 5})
 	s.boot(past)

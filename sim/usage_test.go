@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 )
 
 // Usage reads the runtime's memory, so this compares it with the runtime's own count.
 func TestUsage(t *testing.T) {
+	slow.Test(t, "it builds a guest of its own")
 	world, err := sim.New(sim.Options{Seed: 1})
 	require.NoError(t, err)
 	defer world.Close()

@@ -337,7 +337,7 @@ func TestClusterArguments(t *testing.T) {
 }
 
 func TestHTTPClientsRepeat(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest of its own")
 	var timeouts atomic.Int64
 	f := func(w *World) {
 		w.Boot("shop", "./testdata/shop").WriteFile("/etc/shop", nil)

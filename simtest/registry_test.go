@@ -21,7 +21,7 @@ import (
 const listed = "./testdata/listed"
 
 func TestRecovers(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest of its own")
 	for name, test := range map[string]struct {
 		providers          int
 		provider, consumer string // a flag

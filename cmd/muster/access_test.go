@@ -282,7 +282,7 @@ func TestSecretsThatAServerRepeats(t *testing.T) {
 
 // A mock of Eureka with basic authentication. A missing login leaves no run folder.
 func TestEurekaWithALogin(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it waits in real time")
 	address, _ := secureMock(t, func(w http.ResponseWriter, r *http.Request) {
 		if name, password, _ := r.BasicAuth(); name != "shop" || password != secretPassword {
 			w.WriteHeader(http.StatusUnauthorized)

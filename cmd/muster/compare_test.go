@@ -14,7 +14,7 @@ import (
 )
 
 func TestCompareOfAPairDoesNotRepeatItself(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it writes several reports")
 	t.Parallel()
 	good, bad := brief(t), brief(t)
 	for outcome, folder := range map[checker.Outcome]run.Folder{checker.Holds: good, checker.Violated: bad} {

@@ -88,7 +88,7 @@ func (s sandbox) requireNoTrace() {
 
 // Whether it fails or is interrupted, no command leaves a file or a process, or prints a control character.
 func TestEveryCommandLeavesNoTraceAndPrintsOnlyText(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it starts every command")
 	bin := installUntidyGo(t)
 	t.Parallel()
 	const hostile = "no\x1b[31m\a\r\xff"

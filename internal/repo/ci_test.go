@@ -17,7 +17,7 @@ import (
 // internal/tools/skips fails CI if a test is skipped and not listed.
 func TestCIRunsEveryTest(t *testing.T) {
 	t.Chdir(root)
-	slow.Long(t)
+	slow.Test(t, "it lists all packages many times")
 	if runtime.GOOS != "linux" {
 		t.Skip("SKIPPED: run this on Linux, as CI does")
 	}

@@ -298,6 +298,7 @@ func FuzzJournal(f *testing.F) {
 
 // What searches found in the node and its clients, without defects, stays fixed.
 func TestFixedBugsStayFixed(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	const second = time.Second
 	at, all := scenarios.At, scenarios.Others
 	restart := at(14*second, scenarios.Restart(scenarios.Victims))

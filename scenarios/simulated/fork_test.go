@@ -87,6 +87,7 @@ func left(t *testing.T, folder run.Folder) map[string]string {
 // TestSharedBeginnings runs scenarios with a shared prefix from one fork and each from boot: everything that they
 // leave is the same.
 func TestSharedBeginnings(t *testing.T) {
+	slow.Test(t, "it makes many runs")
 	for _, seed := range []uint64{1, 2} {
 		level := trace.Normal
 		if seed == 2 {

@@ -92,6 +92,7 @@ func TestUnknownEngineIsRefused(t *testing.T) {
 
 // TestLittleAddressSpace runs itself under a limit.
 func TestLittleAddressSpace(t *testing.T) {
+	slow.Test(t, "it starts another test process")
 	const little = "MUSTER_TEST_LITTLE_ADDRESS_SPACE"
 	module := helloModule(t)
 	if os.Getenv(little) == "" {
