@@ -72,6 +72,25 @@ func TestACallMustMeetAFault(t *testing.T) {
 	assert.Contains(t, Judge(t.Context(), one.input(), nil)[0].Reason, "no client call met isolate n1 at 10.000 s")
 }
 
+func TestARestartAloneTestsNothing(t *testing.T) {
+	restart := run.Injection{At: at(3), Kind: run.KindRestart, Text: "restart n2", Skipped: "n2 has no fault"}
+	for name, c := range map[string]struct {
+		sketch *sketch
+		want   Outcome
+	}{
+		"alone":          {busy(50), Undecided},
+		"beside a fault": {busy(50).fault("isolate", 1, 2), Holds},
+	} {
+		in := under("{}", c.sketch).input()
+		in.Plan.Strikes = append(in.Plan.Strikes, restart)
+		verdicts := Judge(t.Context(), in, map[Property]Outcome{Linearizable: Holds})
+		assert.Len(t, verdicts, 2, name)
+		for _, v := range verdicts {
+			assert.Equal(t, c.want, v.Outcome, "%s: %v", name, v)
+		}
+	}
+}
+
 func TestExercised(t *testing.T) {
 	a := instance(1, "1")
 	unbitten := func(s *sketch) *sketch {

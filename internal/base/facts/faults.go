@@ -8,11 +8,13 @@ import (
 )
 
 // FaultsByEffect splits a plan's faults into effective ones, and idle ones that had no effect or were skipped. Steps
-// that undo or prepare a fault are in neither list.
+// that undo or prepare a fault are in neither list. The exception is a skipped restart in a plan without faults: it is
+// meant as a fault, but stops no node.
 func FaultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
+	hasFault := slices.ContainsFunc(plan.Strikes, run.Injection.Harms)
 	for _, s := range plan.Strikes {
 		switch {
-		case !s.Harms():
+		case !s.Harms() && (hasFault || s.Kind != run.KindRestart || s.Skipped == ""):
 		case s.Skipped == "" && s.Bit:
 			effective = append(effective, s)
 		default:
