@@ -64,8 +64,8 @@ const (
 	// threshold, and a node that starts loads from any peer that has loaded. It affects Converged and the properties of
 	// lists.
 	UnseenChange Tolerance = "unseen-change"
-	// ForcedDelete: a service that still has instances can be deleted, and they go with it. It affects Durable,
-	// Services and the properties of lists.
+	// ForcedDelete: a service that still has instances can be deleted, and they go with it. Subscribers get no
+	// push for that. It affects Durable, Services, Pushed, Converged and the properties of lists.
 	ForcedDelete Tolerance = "forced-delete"
 	// ForwardedHeartbeat: a heartbeat is forwarded to one responsible node. Its group may never learn of it, if two
 	// nodes think that they are responsible, if that node is then lost, or if only the port for replication is cut.

@@ -21,7 +21,8 @@ type lag struct {
 }
 
 // lags returns the rules for subscribers that a run can need.
-func (g *groups) lags() (rules []lag) {
+func (m *registryModel) lags() (rules []lag) {
+	g := m.groups
 	ever := func(holds func(*epoch) bool) bool { return len(g.periods(holds)) > 0 }
 	if ever(func(e *epoch) bool { return e.members.size() < len(g.nodes) }) {
 		rules = append(rules,
@@ -38,7 +39,25 @@ func (g *groups) lags() (rules []lag) {
 		rules = append(rules, lag{ClientTimeout,
 			"its subscriber had backed off, or timed out on a slow link or at a node that is down", g.afterTimeouts})
 	}
+	if len(g.pollers) > 0 && m.deletesServices() {
+		rules = append(rules,
+			lag{ForcedDelete, "its subscriber has not polled since the deletion of its service", m.afterDeletions})
+	}
 	return rules
+}
+
+// afterDeletions returns the periods of ForcedDelete, in which a subscriber waits for its next poll.
+func (m *registryModel) afterDeletions(of place, _ time.Duration) (all []span) {
+	p, s := m.pollers[of], m.services[of.service]
+	if !p.polls || s == nil {
+		return nil
+	}
+	for _, w := range s.settings.writes {
+		if w.Call == model.DeleteService {
+			all = append(all, span{From: w.Invoked, To: m.latest(m.due(w), pollInterval)})
+		}
+	}
+	return joined(all)
 }
 
 // departures returns the periods of FormerMember: while a node that has left the cluster runs, and until the subscriber
@@ -132,8 +151,8 @@ func (l lag) ofLists(g *groups) excuse[view] {
 
 // lateSubscribers returns the rules for the differences of subscribers. A rule excuses a difference if no part outside
 // its periods is too long.
-func (g *groups) lateSubscribers(tooLong func(span) bool) (rules []excuse[difference]) {
-	for _, l := range g.lags() {
+func (m *registryModel) lateSubscribers(tooLong func(span) bool) (rules []excuse[difference]) {
+	for _, l := range m.lags() {
 		rules = append(rules, excuse[difference]{l.tolerance, l.when, func(d difference) bool {
 			var behind []span
 			for _, viewer := range d.nodes {

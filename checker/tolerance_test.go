@@ -138,6 +138,13 @@ func deletedUnder(s *sketch, at float64) *sketch {
 		allObserve(7, 10, subject).observes("n1", 12, 13).allObserve(14, 16, subject)
 }
 
+// deletedUnpushed has a service deleted at 20 s. Its subscriber learns of that at a later moment.
+func deletedUnpushed(learns float64) *sketch {
+	return ephemeralSketch(60).speaking(model.HTTP, "nacos1").registers("c1", subject, 1, 1.1).
+		heartbeats("c1", subject, 5, 19).sets(model.DeleteService, 20, 0).allObserve(2, 20, subject).allObserve(21, 60).
+		pushed("s1", 2, with(subject)).pushed("s1", learns)
+}
+
 func TestALostInstanceTakesItsServiceAlong(t *testing.T) {
 	lost := func(nodes ...string) *sketch {
 		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 21).
@@ -211,6 +218,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{PeerTimeout, NoLoss, startsBehind(time.Second, 95), Holds, "1 instance", 2},
 		{ForcedDelete, Durable, deletedUnder(persistentSketch(), 10), Holds, "1 instance", 2},
 		{ForcedDelete, NoLoss, deletedUnder(ephemeralSketch(40), 10), Holds, "1 instance", 2},
+		{ForcedDelete, Pushed, deletedUnpushed(29), Holds, "1 wrong list", 1},
 		{PinnedClient, Pushed, scriptedAfter(run.KindKill, `"node": 2`), Holds, "1 wrong list", 1},
 		{ClientTimeout, Pushed, pollsLate("nacos1", 107, "n1", "n3"), Holds, "1 wrong list", 1},
 		{ProbeTimeout, Probed, probedBehind(300*time.Millisecond, 50), Holds, "1 instance", 2},
@@ -271,6 +279,7 @@ func TestTolerancesAreNarrow(t *testing.T) {
 		"a lost deregistration is no reason never to expire": {NoGhost,
 			leaving(90).fault(run.KindCrash, 13, 14).allObserve(80, 90, subject)},
 		"an earlier heartbeat had spread":    {Expiry, vanished(12, "n1")},
+		"a poll has followed the deletion":   {Pushed, deletedUnpushed(39)},
 		"the former member is long gone":     {Pushed, pushedAfterRemoval(39)},
 		"the route has timed out":            {Available, failsWithoutN1(run.KindIsolate, model.Query, 101)},
 		"a kill closes the route":            {Available, failsWithoutN1(run.KindKill, model.Query, 60)},

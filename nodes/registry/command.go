@@ -227,6 +227,7 @@ func (r *Registry) applyService(kind CommandKind, key model.Service, metadata Se
 }
 
 func (r *Registry) deleteService(key model.Service) error {
+	pushPending := r.awaited[key] != nil // for an earlier change
 	if r.options.Profile.mixes() {
 		r.removeInstances(key)
 	}
@@ -247,7 +248,7 @@ func (r *Registry) deleteService(key model.Service) error {
 			r.dropService(s)
 		}
 	}
-	if a := r.awaited[key]; a != nil && r.options.Profile.mixes() {
+	if a := r.awaited[key]; a != nil && !pushPending && r.options.Profile.mixes() {
 		a.timer.Stop() // Nacos 1.x does not push a deletion
 		delete(r.awaited, key)
 	}

@@ -2,6 +2,7 @@ package registry_test
 
 import (
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,6 +35,27 @@ func TestViewsLagByTheDelay(t *testing.T) {
 		require.Empty(t, r.FreshView(orders).Hosts)
 		require.Empty(t, r.View(orders).Hosts, "a fresh view is every reader's from then on")
 	})
+}
+
+func TestNacos1PushesOnlyTheChangesBeforeADeletion(t *testing.T) {
+	for pause, want := range map[time.Duration]int{time.Millisecond: 1, time.Minute: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			r := registry.New(registry.Options{Self: nodeA, Profile: registry.Nacos1})
+			var empty atomic.Int64
+			r.OnView(func(view *registry.View, _ []registry.Subscriber) {
+				if len(view.Hosts) == 0 {
+					empty.Add(1)
+				}
+			})
+			require.NoError(t, r.RegisterEphemeral(orders, instance()))
+			time.Sleep(pause)
+			require.NoError(t, r.SubscribeSocket(registry.Connection{IP: "10.0.0.1", Port: 1},
+				registry.Subscription{Service: orders, Clusters: new("")}))
+			apply(t, r, registry.Command{Kind: registry.DeleteService, Service: orders})
+			time.Sleep(5 * time.Second)
+			require.EqualValues(t, want, empty.Load(), "%v after a registration", pause)
+		})
+	}
 }
 
 func TestDroppedViewsAreComputedAgain(t *testing.T) {
