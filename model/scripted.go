@@ -37,7 +37,7 @@ type Action struct {
 	At time.Duration `json:"at_ns"`
 	// Do is Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService or an operation on
 	// namespaces. Pushed subscribes; polls over HTTP are recorded only if the load has observers. ClientSilent is
-	// permanent.
+	// permanent. A script that only observes waits at most 500 ms for an answer over HTTP.
 	// Registering an ephemeral instance over HTTP starts its heartbeats. Over gRPC it starts them too, if the load has
 	// observers and the script has no Heartbeat: only heartbeats show the checkers that the client is alive.
 	Do Call `json:"do"`

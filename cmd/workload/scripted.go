@@ -22,7 +22,7 @@ const (
 	scriptedNetwork = 3
 	// firstPort is the lowest port of a scripted client's instances.
 	firstPort = 8080
-	// observeTimeout is the timeout of a scripted observer. It is short, so that a silent node costs few polls.
+	// observeTimeout is the timeout of a script that only observes. It is short, so that a silent node costs few polls.
 	observeTimeout = 500 * time.Millisecond
 	// connectBefore is how long before its first step a client connects, so that the step is not delayed.
 	connectBefore = 500 * time.Millisecond
@@ -52,7 +52,7 @@ func (p process) scripted(printer *history, began time.Time, script model.Script
 			script.Name, script.Node, script.Owner, len(p.nodes))
 	}
 	timeout := p.load.Timeout
-	if does(script, model.Observe) {
+	if !slices.ContainsFunc(script.Deeds, func(d model.Action) bool { return d.Do != model.Observe }) {
 		timeout = min(timeout, observeTimeout)
 	}
 	w, err := p.worker(printer, began, script.Name, timeout)

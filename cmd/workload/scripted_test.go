@@ -87,6 +87,22 @@ func TestScriptedWritesDoNotWait(t *testing.T) {
 	})
 }
 
+func TestOnlyAScriptThatOnlyObservesHasAShortTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStage(t)
+		s.registry.disturb = func(int, *http.Request) disturbance { return doneAndHung }
+		observe := model.Action{At: 5 * time.Second, Do: model.Observe}
+		history := s.run(t, model.Load{Timeout: 3 * time.Second, Scripted: []model.Scripted{
+			{Name: "poll", Node: 1, Service: "durable", Deeds: []model.Action{observe}},
+			{Name: "writer", Node: 1, Number: 1, Service: "durable",
+				Deeds: []model.Action{{At: time.Second, Do: model.Register}, observe}},
+		}}, 7, 20*time.Second)
+		poll, write := byClient(history, "poll", model.Observe)[0], byClient(history, "writer", model.Register)[0]
+		require.Equal(t, observeTimeout, poll.Completed.T-poll.Invoked.T)
+		require.Equal(t, 3*time.Second, write.Completed.T-write.Invoked.T)
+	})
+}
+
 // What the registry has forgotten is registered again at the next heartbeat, and what it refuses is tried again with
 // each.
 func TestScriptedClientComesBack(t *testing.T) {
