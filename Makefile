@@ -97,11 +97,11 @@ test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
 test-slow: $(fast) ## run all tests, including every scenario
 	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
-# The node, and the packages of the harness that start goroutines. .ci/run reads these lines.
+# The node, and the packages of the harness whose tests run code concurrently. .ci/run reads these lines.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/stage/rerun ./internal/inspect/coverage
 RACE_PACKAGES += ./internal/harness/runner ./internal/harness/search ./internal/harness/reduce ./scenarios/explore
 RACE_PACKAGES += ./internal/harness/programs ./internal/harness/diagnose ./internal/harness/simtestcore
-RACE_PACKAGES += ./internal/harness/system ./internal/harness/target ./internal/command/test
+RACE_PACKAGES += ./internal/harness/system ./internal/harness/target ./internal/command/test ./internal/command/shrink
 # The race detector needs cgo. The programs that the tests build do not.
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler

@@ -21,8 +21,7 @@ type lag struct {
 }
 
 // lags returns the rules for subscribers that a run can need.
-func (m *registryModel) lags() (rules []lag) {
-	g := m.groups
+func (g *groups) lags() (rules []lag) {
 	ever := func(holds func(*epoch) bool) bool { return len(g.periods(holds)) > 0 }
 	if ever(func(e *epoch) bool { return e.members.size() < len(g.nodes) }) {
 		rules = append(rules,
@@ -39,25 +38,7 @@ func (m *registryModel) lags() (rules []lag) {
 		rules = append(rules, lag{ClientTimeout,
 			"its subscriber had backed off, or timed out on a slow link or at a node that is down", g.afterTimeouts})
 	}
-	if len(g.pollers) > 0 && m.deletesServices() {
-		rules = append(rules,
-			lag{ForcedDelete, "its subscriber has not polled since the deletion of its service", m.afterDeletions})
-	}
 	return rules
-}
-
-// afterDeletions returns the periods of ForcedDelete, in which a subscriber waits for its next poll.
-func (m *registryModel) afterDeletions(of place, _ time.Duration) (all []span) {
-	p, s := m.pollers[of], m.services[of.service]
-	if !p.polls || s == nil {
-		return nil
-	}
-	for _, w := range s.settings.writes {
-		if w.Call == model.DeleteService {
-			all = append(all, span{From: w.Invoked, To: m.latest(m.due(w), pollInterval)})
-		}
-	}
-	return joined(all)
 }
 
 // departures returns the periods of FormerMember: while a node that has left the cluster runs, and until the subscriber
@@ -161,7 +142,37 @@ func (m *registryModel) lateSubscribers(tooLong func(span) bool) (rules []excuse
 			return len(behind) > 0 && !slices.ContainsFunc(d.span.Without(joined(behind)), tooLong)
 		}})
 	}
+	if len(m.pollers) > 0 && m.deletesServices() {
+		when := "its subscriber still lists an instance, and has not polled since the deletion of its service"
+		rules = append(rules, excuse[difference]{ForcedDelete, when, func(d difference) bool {
+			absent := slices.Index(d.shows[:], "")
+			if absent < 0 {
+				return false
+			}
+			behind := m.afterDeletions(place{d.id.Service, d.nodes[1-absent]})
+			return len(behind) > 0 && !slices.ContainsFunc(d.span.Without(behind), tooLong)
+		}})
+	}
 	return rules
+}
+
+// afterDeletions returns the periods from each deletion of a service to a subscriber's next poll.
+func (m *registryModel) afterDeletions(of place) (all []span) {
+	p, s := m.pollers[of], m.services[of.service]
+	if !p.polls || s == nil {
+		return nil
+	}
+	for _, w := range s.settings.writes {
+		if w.Call != model.DeleteService {
+			continue
+		}
+		period := span{From: w.Invoked, To: m.latest(m.due(w), pollInterval)}
+		if next, _ := slices.BinarySearch(p.lists, m.due(w)); next < len(p.lists) {
+			period.To = min(period.To, p.lists[next])
+		}
+		all = append(all, period)
+	}
+	return joined(all)
 }
 
 // brokeInSilence returns the rule of ClientTimeout for the first requests after a silence, or none if no client is ever

@@ -112,15 +112,15 @@ func TestCasesWithAccountsPassAlone(t *testing.T) {
 	defer cluster.Close()
 	cases, err := golden.Read("auth-http")
 	require.NoError(t, err)
-	succeedsOnOrders := func(step json.RawMessage) bool {
+	onOrders := func(step json.RawMessage) bool {
 		return bytes.Contains(step, []byte("orders")) && bytes.Contains(step, []byte(`"status": 200`))
 	}
+	cases = slices.DeleteFunc(cases, func(c golden.Case) bool { return !slices.ContainsFunc(c.Steps, onOrders) })
+	require.NotEmpty(t, cases)
 	for _, c := range cases {
-		if !slices.ContainsFunc(c.Steps, succeedsOnOrders) {
-			continue
-		}
 		played, err := cluster.Play(t.Context(), "auth-http", c.ID, *seedFlag)
 		require.NoError(t, err)
+		require.NotEmpty(t, played.Results)
 		for _, r := range played.Results {
 			if _, intended := golden.Intended()[r.Name()]; !intended {
 				assert.Equal(t, golden.Strict, r.Outcome, "%s: %v", r.Name(), r.Differences)

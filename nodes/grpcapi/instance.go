@@ -80,6 +80,7 @@ func (h handlers) publish(ctx context.Context, service model.Service, instances 
 
 // writeUnlessAbandoned calls write, or returns the context's error if the client has canceled the request. Requests run
 // concurrently, so an abandoned write could otherwise undo the client's next one for as long as the connection lasts.
+// That can still happen to a client that gives up without canceling.
 func (h handlers) writeUnlessAbandoned(ctx context.Context, write func() error) error {
 	h.writing.Lock()
 	defer h.writing.Unlock()

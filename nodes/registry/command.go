@@ -227,7 +227,8 @@ func (r *Registry) applyService(kind CommandKind, key model.Service, metadata Se
 }
 
 func (r *Registry) deleteService(key model.Service) error {
-	pushPending := r.awaited[key] != nil // for an earlier change
+	earlier := r.awaited[key]
+	changePending := earlier != nil && earlier.all
 	if r.options.Profile.mixes() {
 		r.removeInstances(key)
 	}
@@ -248,9 +249,8 @@ func (r *Registry) deleteService(key model.Service) error {
 			r.dropService(s)
 		}
 	}
-	if a := r.awaited[key]; a != nil && !pushPending && r.options.Profile.mixes() {
-		a.timer.Stop() // Nacos 1.x does not push a deletion
-		delete(r.awaited, key)
+	if a := r.awaited[key]; a != nil && r.options.Profile.mixes() {
+		a.all = changePending // Nacos 1.x does not push a deletion
 	}
 	return nil
 }

@@ -38,18 +38,21 @@ func TestViewsLagByTheDelay(t *testing.T) {
 }
 
 func TestNacos1PushesOnlyTheChangesBeforeADeletion(t *testing.T) {
-	for pause, want := range map[time.Duration]int{time.Millisecond: 1, time.Minute: 0} {
+	for pause, want := range map[time.Duration]int{time.Millisecond: 2, time.Minute: 1} {
 		synctest.Test(t, func(t *testing.T) {
 			r := registry.New(registry.Options{Self: nodeA, Profile: registry.Nacos1})
 			var empty atomic.Int64
-			r.OnView(func(view *registry.View, _ []registry.Subscriber) {
+			r.OnView(func(view *registry.View, to []registry.Subscriber) {
 				if len(view.Hosts) == 0 {
-					empty.Add(1)
+					empty.Add(int64(len(to)))
 				}
 			})
 			require.NoError(t, r.RegisterEphemeral(orders, instance()))
 			time.Sleep(pause)
 			require.NoError(t, r.SubscribeSocket(registry.Connection{IP: "10.0.0.1", Port: 1},
+				registry.Subscription{Service: orders, Clusters: new("")}))
+			r.ShowLater(orders, r.Subscribers(orders)[0].ID, time.Second) // a retry concerns no other subscriber
+			require.NoError(t, r.SubscribeSocket(registry.Connection{IP: "10.0.0.1", Port: 2},
 				registry.Subscription{Service: orders, Clusters: new("")}))
 			apply(t, r, registry.Command{Kind: registry.DeleteService, Service: orders})
 			time.Sleep(5 * time.Second)

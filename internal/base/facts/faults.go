@@ -13,8 +13,8 @@ import (
 func FaultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
 	hasFault := slices.ContainsFunc(plan.Strikes, run.Injection.Harms)
 	for _, s := range plan.Strikes {
-		switch {
-		case !s.Harms() && (hasFault || s.Kind != run.KindRestart || s.Skipped == ""):
+		switch loneRestart := !hasFault && s.Kind == run.KindRestart && s.Skipped != ""; {
+		case !s.Harms() && !loneRestart:
 		case s.Skipped == "" && s.Bit:
 			effective = append(effective, s)
 		default:

@@ -45,7 +45,7 @@ var withCgo = []string{"GOOS=linux", "CGO_ENABLED=1"}
 func (c *Command) goCommand(ctx context.Context, verb string, arguments ...string) *exec.Cmd {
 	command := exec.CommandContext(ctx, "go",
 		slices.Concat([]string{verb, "-tags=" + strings.Join(c.Tags, ",")}, c.BuildFlags, arguments)...)
-	command.Env = slices.Concat(os.Environ(), guest.Quick, []string{self.NoGoFlags})
+	command.Env = slices.Concat(guest.Quick, os.Environ(), []string{self.NoGoFlags})
 	return command
 }
 

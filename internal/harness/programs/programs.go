@@ -218,7 +218,7 @@ func Native(ctx context.Context, pack, name string, tags ...string) (string, err
 	goCommand := func(arguments ...string) (string, error) {
 		command := exec.CommandContext(ctx, "go",
 			append(arguments, "-tags", strings.Join(tags, ","), "--", options.Package)...)
-		command.Dir, command.Env = options.Dir, slices.Concat(os.Environ(), guest.Quick, []string{self.NoGoFlags})
+		command.Dir, command.Env = options.Dir, slices.Concat(guest.Quick, os.Environ(), []string{self.NoGoFlags})
 		var stderr strings.Builder
 		command.Stderr = &stderr
 		output, err := command.Output()

@@ -99,7 +99,7 @@ func (s *Search) Build(ctx context.Context, log io.Writer) error {
 		arguments = append(arguments, flags...)
 	}
 	build := exec.CommandContext(ctx, "go", append(arguments, "./internal/command/find/discovery")...)
-	build.Dir, build.Env = root, slices.Concat(os.Environ(), guest.Quick, []string{"GOOS=", "GOARCH="})
+	build.Dir, build.Env = root, slices.Concat(guest.Quick, os.Environ(), []string{"GOOS=", "GOARCH="})
 	if output, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("building the test: %w\n%s", err, strings.TrimSpace(string(output)))
 	}

@@ -238,9 +238,9 @@ var notes = withObjectives(map[string]note{
 		values: words(model.Register, model.Deregister, model.Heartbeat, model.Observe, model.Pushed,
 			model.ClientSilent, model.DeleteService, model.CreateNamespace, model.DeleteNamespace,
 			model.ListNamespaces),
-		says: "What the client does. `observe` lists the service; if that is all that a client does over HTTP, it " +
-			"waits at most 500ms for an answer. `pushed` subscribes to the service, and `silent` is " +
-			"permanent. A single ephemeral `register` starts heartbeats; over gRPC, only if the load has observers " +
+		says: "What the client does. `observe` lists the service, `pushed` subscribes to it, and `silent` is " +
+			"permanent. An HTTP client that only observes waits at most 500ms for an answer. " +
+			"A single ephemeral `register` starts heartbeats; over gRPC, only if the load has observers " +
 			"and the script has no `beat`."},
 	"load.scripted.actions.weight":   {says: "The weight of a registered instance; 0 means 1."},
 	"load.scripted.actions.version":  {says: "A value for the metadata of a registered instance."},

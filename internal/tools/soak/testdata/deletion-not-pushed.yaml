@@ -4,7 +4,7 @@ profiles: [nacos1]
 load:
   subscribers: 1
   scripted:
-    - {name: writer, node: 3, service: gone, number: 1, deeds: [{at: 14s, do: register}, {at: 26s, do: delete-service}]}
-    - {name: reader, node: 1, service: gone, deeds: [{at: 14.3s, do: pushed}]}
+    - {name: writer, node: 3, service: gone, number: 1, actions: [{at: 14s, do: register}, {at: 26s, do: delete-service}]}
+    - {name: reader, node: 1, service: gone, actions: [{at: 14.3s, do: pushed}]}
 plan: []
 expect: {pushed: holds}
