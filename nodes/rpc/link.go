@@ -13,12 +13,23 @@ import (
 type link struct {
 	*grpc.ClientConn
 	connect func(ctx context.Context, network, address string) (net.Conn, error)
+	// expiry calls Pool.dropIfUnused. The pool's mutex guards used.
+	used   bool
+	expiry *time.Timer
 
 	mu sync.Mutex
 	// wire is the current connection, or nil before the first.
 	wire net.Conn
 	// asked is the time of the first request since the last received byte, or zero.
 	asked time.Time
+}
+
+// Close closes the connection, and stops its timer.
+func (l *link) Close() error {
+	if l.expiry != nil {
+		l.expiry.Stop()
+	}
+	return l.ClientConn.Close()
 }
 
 // ask records that a request goes out.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc/connectivity"
 )
 
 // slowConn delays its first read, as a link delays the peer's greeting.
@@ -55,6 +56,27 @@ func TestPoolConnectsOverASlowLink(t *testing.T) {
 			stop(server)
 		})
 	}
+}
+
+func TestPoolDropsOnlyUnusedConnections(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pool := NewPool(func(string) (string, error) { return "10.0.0.1:9849", nil })
+		pool.connect = func(context.Context, string, string) (net.Conn, error) { return nil, io.EOF }
+		defer pool.Close()
+		call := func(to string) *link {
+			require.ErrorIs(t, pool.Call(t.Context(), to, HealthCheckRequest{}, &HealthCheckResponse{}), ErrNotSent)
+			pool.mu.Lock()
+			defer pool.mu.Unlock()
+			return pool.peers[to]
+		}
+		member, former := call("member"), call("former member")
+		for range 5 {
+			time.Sleep(unusedCheck/2 + time.Second)
+			require.Same(t, member, call("member"))
+		}
+		require.Equal(t, connectivity.Shutdown, former.GetState())
+		require.NotSame(t, former, call("former member"))
+	})
 }
 
 func TestATimeoutSaysWhetherTheConnectionWasNew(t *testing.T) {

@@ -32,6 +32,8 @@ const (
 	// silence is how long a peer may send nothing before an unanswered request closes the connection. It replaces
 	// gRPC's keep-alive, which uses the wall clock (http2_client.go) and closes live connections when that is set back.
 	silence = 3 * time.Second
+	// unusedCheck is the interval at which a connection is dropped if it has carried no request since the last check.
+	unusedCheck = 2 * time.Minute
 )
 
 // ErrNotSent means that a request certainly did not reach the peer. After other errors it may have.
@@ -195,13 +197,14 @@ func (p *Pool) connection(to string) (*link, error) {
 		return nil, errors.New("the connection pool is closed")
 	}
 	if connection := p.peers[to]; connection != nil {
+		connection.used = true
 		return connection, nil
 	}
 	address, err := p.address(to)
 	if err != nil {
 		return nil, err
 	}
-	l := &link{connect: p.connect}
+	l := &link{connect: p.connect, used: true}
 	options := []grpc.DialOption{grpc.WithContextDialer(l.dial)}
 	connectTimeout := 2*dialTimeout + handshakeSlack // link.dial has the tighter limits
 	if p.stubborn {
@@ -223,5 +226,25 @@ func (p *Pool) connection(to string) (*link, error) {
 		return nil, fmt.Errorf("connect to %s at %s: %w", to, address, err)
 	}
 	p.peers[to] = l
+	if !p.stubborn {
+		l.expiry = time.AfterFunc(unusedCheck, func() { p.dropIfUnused(to, l) })
+	}
 	return l, nil
+}
+
+// dropIfUnused closes a connection that no request needs. A request that races with its peer's removal creates one.
+func (p *Pool) dropIfUnused(to string, l *link) {
+	p.mu.Lock()
+	current, used := p.peers[to] == l, l.used
+	switch {
+	case current && used:
+		l.used = false
+		l.expiry.Reset(unusedCheck)
+	case current:
+		delete(p.peers, to)
+	}
+	p.mu.Unlock()
+	if current && !used {
+		l.Close()
+	}
 }
