@@ -64,6 +64,7 @@ func (d *draft) drawPlan() {
 		at, d.early = d.duration(0, 3*time.Second), true
 	}
 	var end time.Duration
+	began := map[time.Duration]time.Duration{}
 	for i := range faults {
 		overlaps := at < end
 		// Roles such as leader are unknown while the cluster recovers.
@@ -85,10 +86,13 @@ func (d *draft) drawPlan() {
 			}
 		}
 		d.note(e, lasts)
+		if _, known := began[until]; !known {
+			began[until] = at
+		}
 		end = max(end, until)
 		at = pick(d.dice, d.duration(at, until), end+d.duration(time.Second, 20*time.Second))
 	}
-	d.order()
+	d.order(began)
 }
 
 // note records the consequences of an episode.
@@ -108,8 +112,8 @@ func (d *draft) note(e episode, lasts time.Duration) {
 }
 
 // order sorts the plan, and lets some steps come at a random time. One step undoes all overlapping faults of its sort,
-// so order drops the steps that are left with nothing to undo.
-func (d *draft) order() {
+// so order drops the steps that are left with nothing to undo. began maps the end of each episode to its beginning.
+func (d *draft) order(began map[time.Duration]time.Duration) {
 	slices.SortStableFunc(d.Plan, func(a, b scenarios.Step) int { return cmp.Compare(a.At, b.At) })
 	var plan scenarios.Plan
 	var active []run.Kind
@@ -122,9 +126,11 @@ func (d *draft) order() {
 		if len(undoes) > 0 && !slices.ContainsFunc(active, undone) && !afterRepair {
 			continue
 		}
-		// An earlier boot may have ended the stop that a move belongs to, and left it the victims of another.
+		// A boot during a move's episode has ended its stop, and left it the victims of another. After an earlier move,
+		// the cluster may not know that node's address yet.
 		booted := slices.ContainsFunc(plan, func(s scenarios.Step) bool {
-			return slices.Contains(run.KindCrash.UndoneBy(), s.Fault.Kind)
+			return s.Fault.Kind == run.KindMove ||
+				s.At >= began[step.At] && slices.Contains(run.KindCrash.UndoneBy(), s.Fault.Kind)
 		})
 		if step.Fault.Kind == run.KindMove && (booted || slices.ContainsFunc(without(active, undone), mayStop)) {
 			step.Fault.Kind = run.KindRestart // the victims could be a majority
