@@ -36,8 +36,8 @@ func available(_ context.Context, in Input) Verdict {
 		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: Coverage{Unit: "call"},
 		excused: newExcuses(in, "outage",
-			append(slices.Concat(missedRestart(in), peerExcuses(in), brokeInSilence(in), waitsForLogin(in)),
-				withoutMajority(in), staleRoute(in))...),
+			append(slices.Concat(missedRestart(in), peerExcuses(in), brokeInSilence(in), waitsForLogin(in),
+				scriptedPolls(in)), withoutMajority(in), staleRoute(in))...),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}
@@ -231,10 +231,17 @@ func needsLeader(o *model.Operation) bool {
 
 // impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
 func (g *groups) impatient(o *model.Operation, took span) bool {
-	timeout, trips := g.load.Timeout, time.Duration(facts.WriteTrips)
-	if o.Invoked.Call == model.Observe || o.Invoked.Client == "auditor-"+nodeOf(o) {
+	timeout := g.load.Timeout
+	_, scripted := g.scripts[o.Invoked.Client]
+	if o.Invoked.Call == model.Observe && !scripted || o.Invoked.Client == "auditor-"+nodeOf(o) {
 		timeout = min(timeout, g.load.ObserveInterval)
 	}
+	return g.outOfTime(o, took, timeout)
+}
+
+// outOfTime reports whether an operation ran into a timeout that is too short for the delays and losses in force.
+func (g *groups) outOfTime(o *model.Operation, took span, timeout time.Duration) bool {
+	trips := time.Duration(facts.WriteTrips)
 	if o.Invoked.Instance == nil && o.Invoked.Read != model.ReadLinearizable {
 		trips = facts.ReadTrips
 	}

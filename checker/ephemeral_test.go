@@ -19,13 +19,6 @@ func TestConverged(t *testing.T) {
 		}
 		return s
 	}
-	// protectedAtN3 has n3 list all instances as healthy for 10 s, while b comes and goes.
-	protectedAtN3 := func() *sketch {
-		return ephemeralSketch(50).
-			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
-			observes("n1", 0, 50, sick(a), b).observes("n2", 0, 50, sick(a), b).observes("n3", 0, 20, sick(a), b).
-			observes("n3", 20, 30, a, b).observes("n3", 30, 50, sick(a), b)
-	}
 	// rarelySeen has n1 show a state of a at 18 s and 37 s, and n2 list it as healthy 1.5 s later.
 	rarelySeen := func(beating, shown model.Instance, heartbeats ...float64) *sketch {
 		s := ephemeralSketch(70).registers("c1", beating, 1, 1.1)
@@ -61,7 +54,10 @@ func TestConverged(t *testing.T) {
 			observes("n3", 0, 50, instance(1, "2")), Violated, "version: \"2\""},
 		{"other health", ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50, sick(a)), Violated, "unhealthy"},
-		{"the protect threshold, whenever n3 is observed", protectedAtN3(), Holds, ""},
+		{"the protect threshold, whenever n3 is observed", ephemeralSketch(50).
+			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
+			observes("n1", 0, 50, sick(a), b).observes("n2", 0, 50, sick(a), b).observes("n3", 0, 20, sick(a), b).
+			observes("n3", 20, 30, a, b).observes("n3", 30, 50, sick(a), b), Holds, ""},
 		{"the threshold, after n3 has listed another instance as unhealthy", ephemeralSketch(50).
 			sets(model.UpdateService, 1, 0.5).sets(model.UpdateService, 23, 1).sets(model.UpdateService, 27, 0.5).
 			allObserve(2, 20, a, sick(b)).observes("n1", 20, 50, sick(a), b).observes("n3", 20, 30, a, b).

@@ -399,6 +399,27 @@ func TestAnAuditorIsAsImpatientAsAnObserver(t *testing.T) {
 	})
 }
 
+func TestAScriptHasItsOwnTimeout(t *testing.T) {
+	// polls has a script give up on n3 after a time. The observers wait for 250 ms.
+	polls := func(actions string, delay time.Duration, after float64) *sketch {
+		s := persistentSketch().onLinks(run.KindSlowLink, 10, 0, "clients", "n3").with(delayed(delay)).
+			observes("n1", 0, 100).observes("n2", 0, 100).observes("n3", 50, 100)
+		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 3000000000, "observe_interval_ns": 250000000,
+			"scripted": [{"name": "s", "node": 3, "deeds": [` + actions + `]}]}}`)
+		for from := 20.0; from < 40; from += 4 {
+			s.does("s", model.Observe, "n3", from, from+after, model.Fail, func(_, _ *model.Record) {})
+		}
+		return s.tolerating(ClientTimeout)
+	}
+	const observes, writesToo = `{"do": "observe"}`, `{"do": "register"}, {"do": "observe"}`
+	checkExamples(t, Available, []example{
+		{"it only observes", polls(observes, 300*time.Millisecond, 0.5), Holds, "excused: client-timeout"},
+		{"without the tolerance", polls(observes, 300*time.Millisecond, 0.5).tolerating(), Violated, "at n3"},
+		{"the link is fast enough", polls(observes, 20*time.Millisecond, 0.5), Violated, "at n3"},
+		{"it writes too, and waits longer", polls(writesToo, 300*time.Millisecond, 3), Violated, "at n3"},
+	})
+}
+
 func TestNotEveryAcknowledgedHeartbeatIsHeard(t *testing.T) {
 	beatsAt := func(s *sketch, node string, times ...float64) *sketch {
 		for _, from := range times {

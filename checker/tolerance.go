@@ -43,8 +43,8 @@ const (
 	PinnedClient Tolerance = "pinned-client"
 	// ClientTimeout: a subscriber gets no pushes while its connection or its poll waits for a node that is down, or
 	// times out on a slow link, or while its polls back off. A client that was silent when its connection broke
-	// notices that only by timeouts, and a login may wait for a node that is down. It affects Pushed, Converged,
-	// Available, and subscribers' lists in the properties of lists.
+	// notices that only by timeouts, a login may wait for a node that is down, and a script that only observes gives up
+	// early. It affects Pushed, Converged, Available, and subscribers' lists in the properties of lists.
 	ClientTimeout Tolerance = "client-timeout"
 	// ProbeTimeout: a health check fails after half a second, so a server behind a slow link counts as down. It affects
 	// Probed.

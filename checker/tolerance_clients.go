@@ -228,6 +228,25 @@ func waitsForLogin(in Input) []excuse[*model.Operation] {
 	}}}
 }
 
+// scriptedPolls returns the rule of ClientTimeout for scripts with a shorter timeout than the load's, or none if there
+// are no such scripts.
+func scriptedPolls(in Input) []excuse[*model.Operation] {
+	g := groupsOf(in)
+	timeouts := map[string]time.Duration{}
+	for _, script := range g.load.Scripted {
+		if timeout := script.Timeout(g.load); timeout < g.load.Timeout {
+			timeouts[script.Name] = timeout
+		}
+	}
+	if len(timeouts) == 0 {
+		return nil
+	}
+	when := "a script that only observes timed out on a slow link"
+	return []excuse[*model.Operation]{{ClientTimeout, when, func(o *model.Operation) bool {
+		return g.outOfTime(o, span{From: o.Invoked.T, To: o.Completed.T}, timeouts[o.Invoked.Client])
+	}}}
+}
+
 // lastAnswer returns the last successful operation that the client of another sent before it, or nil. It also counts
 // the failed ones in between. It looks only at the chosen operations.
 func lastAnswer(in Input, o *model.Operation, chosen func(*model.Operation) bool) (last *model.Operation, failed int) {

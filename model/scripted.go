@@ -31,6 +31,17 @@ type Scripted struct {
 	Deeds []Action `json:"deeds" key:"actions"`
 }
 
+// pollTimeout is the timeout of a script that only observes. It is short, so that a silent node costs few polls.
+const pollTimeout = 500 * time.Millisecond
+
+// Timeout returns how long the client waits for an answer under a load.
+func (s Scripted) Timeout(l Load) time.Duration {
+	if slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do != Observe }) {
+		return l.Timeout
+	}
+	return min(l.Timeout, pollTimeout)
+}
+
 // Action is one step of a script, possibly repeated.
 type Action struct {
 	// At is the time of the step, counted from the start of the workload.

@@ -22,8 +22,6 @@ const (
 	scriptedNetwork = 3
 	// firstPort is the lowest port of a scripted client's instances.
 	firstPort = 8080
-	// observeTimeout is the timeout of a script that only observes. It is short, so that a silent node costs few polls.
-	observeTimeout = 500 * time.Millisecond
 	// connectBefore is how long before its first step a client connects, so that the step is not delayed.
 	connectBefore = 500 * time.Millisecond
 	// defaultBeatInterval applies to a client over gRPC, for which a load need not set one.
@@ -51,11 +49,7 @@ func (p process) scripted(printer *history, began time.Time, script model.Script
 		return nil, fmt.Errorf("scripted client %q: node %d, owner %d: the cluster has only %d nodes",
 			script.Name, script.Node, script.Owner, len(p.nodes))
 	}
-	timeout := p.load.Timeout
-	if !slices.ContainsFunc(script.Deeds, func(d model.Action) bool { return d.Do != model.Observe }) {
-		timeout = min(timeout, observeTimeout)
-	}
-	w, err := p.worker(printer, began, script.Name, timeout)
+	w, err := p.worker(printer, began, script.Name, script.Timeout(p.load))
 	if err != nil {
 		return nil, err
 	}
