@@ -9,19 +9,20 @@ import (
 
 // Deregistration is a registry.Deregistration in a message. Older nodes ignore it.
 type Deregistration struct {
-	ClientID  string `json:"clientId"`
-	Namespace string `json:"namespace"`
-	Group     string `json:"groupName"`
-	Name      string `json:"serviceName"`
-	AgeMillis int64  `json:"ageMillis"`
+	ClientID  string          `json:"clientId"`
+	Namespace string          `json:"namespace"`
+	Group     string          `json:"groupName"`
+	Name      string          `json:"serviceName"`
+	AgeMillis int64           `json:"ageMillis"`
+	Serial    registry.Serial `json:"serial,omitempty"`
 }
 
 // deregistrationsOf returns a client's recent deregistrations and estimates their JSON size, in bytes.
 func (d *Distro) deregistrationsOf(clientID string) (all []Deregistration, size int) {
 	for _, one := range d.config.Registry.Deregistrations(clientID) {
 		s := one.Service
-		all = append(all, Deregistration{clientID, s.Namespace, s.Group, s.Name, one.Age.Milliseconds()})
-		size += sizeOfMention(clientID) + len(s.Namespace) + len(s.Group) + len(s.Name)
+		all = append(all, Deregistration{clientID, s.Namespace, s.Group, s.Name, one.Age.Milliseconds(), one.Serial})
+		size += sizeOfMention(clientID) + serialSize + len(s.Namespace) + len(s.Group) + len(s.Name)
 	}
 	return all, size
 }
@@ -46,5 +47,6 @@ func (d Deregistration) received(late time.Duration) registry.Deregistration {
 	return registry.Deregistration{
 		Service: model.Service{Namespace: d.Namespace, Group: d.Group, Name: d.Name},
 		Age:     older(milliseconds(d.AgeMillis), late),
+		Serial:  d.Serial,
 	}
 }

@@ -17,7 +17,7 @@ const maxLags = room / len("180000,")
 
 // sizeOf estimates the JSON size of an instance, in bytes.
 func sizeOf(p registry.ServicePublished) int {
-	size := 256 + len(p.Service.Namespace) + len(p.Service.Group) + len(p.Service.Name) +
+	size := 256 + serialSize + len(p.Service.Namespace) + len(p.Service.Group) + len(p.Service.Name) +
 		len(p.IP) + len(p.Cluster) + len(p.InstanceID) + len(p.App)
 	for name, value := range p.Metadata {
 		size += len(name) + len(value) + len(`"":"",`)
@@ -32,6 +32,9 @@ func sizeOfClient(data registry.ClientData) int {
 	}
 	return size
 }
+
+// serialSize is the largest JSON size of a registry.Serial, in bytes.
+const serialSize = len(`"serial":18446744073709551615,`)
 
 // sizeOfMention estimates the JSON size of a Mention or List, in bytes.
 func sizeOfMention(name string) int { return 96 + len(name) }

@@ -19,7 +19,8 @@ import (
 
 const (
 	// clearlyLater is how much later than a registration a deregistration must be to end it. It allows for message
-	// delay and clock drift. Closer events are ordered by when the client was last heard from.
+	// delay and clock drift. Closer events are ordered by their serials if one node served both, and otherwise by when
+	// the client was last heard from.
 	clearlyLater = time.Second
 	// steadyFor is how long heartbeats must keep coming to prove that a client is alive. Delayed ones come in a burst.
 	steadyFor = 15 * time.Second
@@ -35,19 +36,23 @@ const (
 type Deregistration struct {
 	Service model.Service
 	// Age is the time since then.
-	Age time.Duration
+	Age    time.Duration
+	Serial Serial
 }
 
 // deregistration is a remembered Deregistration. It is forgotten when the client publishes in the service again.
 type deregistration struct {
 	service model.Service
 	at      time.Time
+	serial  Serial
 	// beat is the last heartbeat of the instance that it removed at this node, if a peer reported it.
 	beat time.Time
 }
 
-// ends reports whether the deregistration applies to an instance that was registered at a time.
-func (d deregistration) ends(registered time.Time) bool { return d.at.Sub(registered) > clearlyLater }
+// ends reports whether the deregistration applies to a registration with a time and a serial.
+func (d deregistration) ends(registered time.Time, serial Serial) bool {
+	return d.at.Sub(registered) > clearlyLater || serial.before(d.serial)
+}
 
 // size estimates the memory of a client's deregistration.
 func (d deregistration) size(clientID string) int64 {
@@ -65,7 +70,7 @@ func (r *Registry) Deregistrations(clientID string) []Deregistration {
 func (r *Registry) deregistrations(clientID string) []Deregistration {
 	var all []Deregistration
 	for _, d := range r.deregistered[clientID] {
-		all = append(all, Deregistration{d.service, time.Since(d.at)})
+		all = append(all, Deregistration{d.service, time.Since(d.at), d.serial})
 	}
 	return all
 }
@@ -77,20 +82,21 @@ func (r *Registry) ApplyDeregistration(clientID string, theirs Deregistration) {
 	if !isEphemeralID(clientID) || IsConnection(clientID) || theirs.Age >= tombstoneAge {
 		return
 	}
-	d := deregistration{service: theirs.Service, at: time.Now().Add(-max(theirs.Age, 0))}
+	d := deregistration{service: theirs.Service, at: time.Now().Add(-max(theirs.Age, 0)), serial: theirs.Serial}
 	r.mu.Lock()
 	if !r.publishes(clientID, d.service) {
 		r.remember(clientID, d)
 	}
 	r.mu.Unlock()
 	r.removeInstance(d.service, clientID, func(c *client) bool {
-		if !d.ends(c.published.of(d.service).registered) {
+		p := c.published.of(d.service)
+		if !d.ends(p.registered, p.serial) {
 			return false
 		}
 		if len(c.published) == 1 { // a late heartbeat must not make the tombstone refuse a new registration
 			c.heard, c.heardHere = d.at, time.Time{}
 		}
-		d.beat = c.published.of(d.service).beat
+		d.beat = p.beat
 		r.remember(clientID, d)
 		return true
 	})
@@ -172,17 +178,25 @@ func (r *Registry) forget(clientID string, matches func(deregistration) bool) {
 func (r *Registry) listsDeregistered(data ClientData, theirs time.Time) bool {
 	return slices.ContainsFunc(r.deregistered[data.ID], func(d deregistration) bool {
 		return slices.ContainsFunc(data.Published, func(p ServicePublished) bool {
-			return p.Service == d.service && d.ends(theirs.Add(-p.RegisteredFor))
+			return p.Service == d.service && d.ends(theirs.Add(-p.RegisteredFor), p.Serial)
 		})
 	})
 }
 
-// noteRegistrations adopts the registration times of a peer's copy if they are later.
+// noteRegistrations adopts the registrations of a peer's copy if they are later.
 func (c *client) noteRegistrations(list []ServicePublished, theirs time.Time) {
 	for _, listed := range list {
 		registered := theirs.Add(-listed.RegisteredFor)
-		if p := c.published.of(listed.Service); p != nil && registered.After(p.registered) {
+		p := c.published.of(listed.Service)
+		if p == nil {
+			continue
+		}
+		later := registered.After(p.registered)
+		if later {
 			p.registered = registered
+		}
+		if later && !listed.Serial.before(p.serial) || p.serial.before(listed.Serial) {
+			p.serial = listed.Serial
 		}
 	}
 }
@@ -198,6 +212,6 @@ func (p *publication) noteBeat(at time.Time) {
 	}
 	p.beat = at
 	if proven := at.Add(-steadyFor); !proven.Before(p.steadySince) && proven.After(p.registered) {
-		p.registered = proven
+		p.registered, p.serial = proven, 0
 	}
 }

@@ -32,7 +32,9 @@ func TestACopyWithALateHeartbeatIsRefused(t *testing.T) {
 		require.Empty(t, hosts(a))
 
 		atB.of(b)
-		require.Equal(t, []registry.Deregistration{{Service: orders, Age: 10 * time.Second}}, a.Deregistrations(client))
+		require.Len(t, a.Deregistrations(client), 1)
+		require.Equal(t, orders, a.Deregistrations(client)[0].Service)
+		require.Equal(t, 10*time.Second, a.Deregistrations(client)[0].Age)
 		b.ApplyDeregistration(client, a.Deregistrations(client)[0])
 		require.Empty(t, hosts(b))
 		require.Equal(t, changes{removed: 1}, atB, "others may have b's copy")
@@ -76,7 +78,7 @@ func TestAnOlderNodesCopyIsOrderedByItsLastHeartbeat(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			a, b := lateBeat(t)
 			data, _ := b.Snapshot(client)
-			data.Silent, data.Published[0].RegisteredFor = silent, 0
+			data.Silent, data.Published[0].RegisteredFor, data.Published[0].Serial = silent, 0, 0
 			require.ErrorIs(t, a.ApplySync(data), want)
 			time.Sleep(time.Second) // for the view's timer
 		})
@@ -90,6 +92,42 @@ func TestADeregistrationSparesARegistrationOfAboutItsTime(t *testing.T) {
 		b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: 59400 * time.Millisecond})
 		require.Len(t, hosts(b), 1, "a clock that drifts by 1 % errs by 0.6 s in a minute")
 	})
+}
+
+// a serves the writes, and b hears of the deregistration. Another peer then sends b its copy of the client.
+func TestWritesAtOneNodeAreOrderedHoweverCloseTheyAre(t *testing.T) {
+	for name, c := range map[string]struct {
+		registersAgain bool
+		// late is how much later than it was the deregistration seems to b.
+		late time.Duration
+		want error
+	}{
+		"the copy is from before":                 {want: registry.ErrStale},
+		"the copy is from afterwards":             {registersAgain: true},
+		"and the deregistration seems to be last": {registersAgain: true, late: 500 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a, b := twoNodes(t)
+				copied, _ := a.Snapshot(client)
+				time.Sleep(time.Millisecond)
+				require.True(t, a.Deregister(orders, client))
+				ended := a.Deregistrations(client)[0]
+				if c.registersAgain {
+					require.NoError(t, a.RegisterEphemeral(orders, instance()))
+					copied, _ = a.Snapshot(client)
+				}
+				time.Sleep(c.late)
+				b.ApplyDeregistration(client, ended)
+				require.Empty(t, hosts(b))
+
+				copied.Silent = time.Millisecond + c.late
+				require.ErrorIs(t, b.ApplySync(copied), c.want)
+				require.Equal(t, c.registersAgain, len(hosts(b)) == 1)
+				time.Sleep(time.Second) // for the view's timer
+			})
+		})
+	}
 }
 
 func TestOnlySteadyHeartbeatsOutliveADeregistration(t *testing.T) {

@@ -39,7 +39,7 @@ func (r *Registry) replicaOf(clientID string) replica {
 		for _, p := range c.published {
 			own.published = append(own.published, ServicePublished{
 				Service: *p.service, Published: p.Published,
-				RegisteredFor: c.heard.Sub(p.registered), Lag: c.heard.Sub(p.beat),
+				RegisteredFor: c.heard.Sub(p.registered), Lag: c.heard.Sub(p.beat), Serial: p.serial,
 			})
 		}
 	}

@@ -19,6 +19,8 @@ type publication struct {
 	// registered is when an HTTP client last registered the instance at any node, as far as this one knows. steadySince
 	// is when the current series of heartbeats began. See deregistered.go.
 	registered, steadySince time.Time
+	// serial is that of the registration.
+	serial Serial
 	// digest is this publication's share of client.content.
 	digest digest
 }
