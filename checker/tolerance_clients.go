@@ -143,8 +143,7 @@ func (m *registryModel) lateSubscribers(tooLong func(span) bool) (rules []excuse
 		}})
 	}
 	if len(m.pollers) > 0 && m.deletesServices() {
-		when := "its subscriber still lists an instance, and has not polled since the deletion of its service"
-		rules = append(rules, excuse[difference]{ForcedDelete, when, func(d difference) bool {
+		rules = append(rules, excuse[difference]{ForcedDelete, unpolledDeletion, func(d difference) bool {
 			absent := slices.Index(d.shows[:], "")
 			if absent < 0 {
 				return false

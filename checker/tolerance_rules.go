@@ -81,7 +81,7 @@ func (m *registryModel) widenings(in Input) []widening {
 				s.removed = true
 				s.loseIf(true)
 			}
-		}})
+		}}, widening{ForcedDelete, []Property{NoGhost, Expiry, AsWritten}, unpolledDeletion, (*check).heldSinceDeletion})
 	}
 	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)
 	for _, rule := range ofCommits(peerTimeoutsOf(in), func(c *check) (span, bool) { return c.During(), true }) {
@@ -121,6 +121,23 @@ func (s *states) loseIf(lost bool) {
 
 // deletedWithService describes the rule of ForcedDelete.
 const deletedWithService = "it lacks an instance whose service has been deleted since its registration"
+
+// unpolledDeletion describes the rule of ForcedDelete for subscribers.
+const unpolledDeletion = "its subscriber still lists an instance, and has not polled since the deletion of its service"
+
+// heldSinceDeletion adds the states that a subscriber can have held when its service was deleted. The deletion removes
+// the instances whose deregistration or expiry has yet to reach its node, so nothing is left to push for those.
+func (c *check) heldSinceDeletion(s *states) {
+	if c.shown == nil || !c.Pushed() || !c.Sampled {
+		return
+	}
+	for _, period := range c.afterDeletions(place{c.Service, c.Client}) {
+		if period.From <= c.Asked && c.Answered <= period.To {
+			c.undo(s, func(a action) bool { return c.due(a) > period.From })
+			s.heard.To = max(s.heard.To, min(s.heard.To, c.Asked)+c.Asked-period.From) // the instance has not aged since
+		}
+	}
+}
 
 // deletesServices reports whether a client has tried to delete any service.
 func (m *registryModel) deletesServices() bool {

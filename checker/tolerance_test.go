@@ -145,6 +145,33 @@ func deletedUnpushed(learns float64) *sketch {
 		pushed("s1", 2, with(subject)).pushed("s1", learns)
 }
 
+func TestASubscriberKeepsWhatItHeldWhenItsServiceWasDeleted(t *testing.T) {
+	// ends has the service deleted at 20 s, and the instance deregistered before. The subscriber learns of both later.
+	ends := func(deregistered, learns float64) *sketch {
+		return ephemeralSketch(60).speaking(model.HTTP, "nacos1").registers("c1", subject, 1, 1.1).
+			heartbeats("c1", subject, 5, 10).deregisters("c1", subject, deregistered, deregistered+0.1).
+			sets(model.DeleteService, 20, 0).allObserve(2, deregistered, subject).allObserve(21, 60).
+			pushed("s1", 2, with(subject)).pushed("s1", learns).tolerating(ForcedDelete)
+	}
+	checkExamples(t, NoGhost, []example{
+		{"the deletion overtook the deregistration", ends(19, 29), Holds, "excused: forced-delete"},
+		{"without the tolerance", ends(19, 29).tolerating(), Violated, "s1 lists"},
+		{"the deregistration was due before", ends(12, 29), Violated, "s1 lists"},
+		{"the subscriber misses its poll", ends(19, 45), Violated, "s1 lists"},
+	})
+	// silent has the last heartbeat at 10 s, and the service deleted later. The subscriber learns of that after 9 s.
+	silent := func(deleted float64) *sketch {
+		return ephemeralSketch(70).speaking(model.HTTP, "nacos1").registers("c1", subject, 1, 1.1).
+			heartbeats("c1", subject, 5, 10).sets(model.DeleteService, deleted, 0).allObserve(2, 24, subject).
+			allObserve(41, 70).pushed("s1", 2, with(subject)).pushed("s1", deleted+9).tolerating(ForcedDelete)
+	}
+	checkExamples(t, Expiry, []example{
+		{"the deletion came before the instance was overdue", silent(32), Holds, "excused: forced-delete"},
+		{"without the tolerance", silent(32).tolerating(), Violated, "s1"},
+		{"it came afterwards", silent(40), Violated, "s1"},
+	})
+}
+
 func TestALostInstanceTakesItsServiceAlong(t *testing.T) {
 	lost := func(nodes ...string) *sketch {
 		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 21).
