@@ -51,7 +51,7 @@ type deregistration struct {
 
 // ends reports whether the deregistration applies to a registration with a time and a serial.
 func (d deregistration) ends(registered time.Time, serial Serial) bool {
-	return d.at.Sub(registered) > clearlyLater || serial.before(d.serial)
+	return serial.before(d.serial) || d.at.Sub(registered) > clearlyLater && !d.serial.before(serial)
 }
 
 // size estimates the memory of a client's deregistration.
@@ -134,7 +134,10 @@ func (r *Registry) publishes(clientID string, key model.Service) bool {
 // remember records a deregistration, unless a later one is known or there is no room.
 func (r *Registry) remember(clientID string, d deregistration) {
 	size := d.size(clientID)
-	later := func(known deregistration) bool { return known.service == d.service && !known.at.Before(d.at) }
+	later := func(known deregistration) bool {
+		return known.service == d.service &&
+			(d.serial.before(known.serial) || !known.at.Before(d.at) && !known.serial.before(d.serial))
+	}
 	if slices.ContainsFunc(r.deregistered[clientID], later) {
 		return
 	}
@@ -143,10 +146,17 @@ func (r *Registry) remember(clientID string, d deregistration) {
 		return
 	}
 	r.forget(clientID, func(known deregistration) bool {
-		if known.service == d.service && known.beat.After(d.beat) {
-			d.beat = known.beat // peers repeat their reports
+		if known.service != d.service {
+			return false
 		}
-		return known.service == d.service
+		// Peers repeat their reports, and an older one leaves out the serial.
+		if known.beat.After(d.beat) {
+			d.beat = known.beat
+		}
+		if d.serial == 0 && d.at.Sub(known.at) <= clearlyLater {
+			d.serial = known.serial
+		}
+		return true
 	})
 	if all := r.deregistered[clientID]; len(all) == maxDeregistrations {
 		oldest := slices.MinFunc(all, func(a, b deregistration) int { return a.at.Compare(b.at) })
@@ -186,18 +196,22 @@ func (r *Registry) listsDeregistered(data ClientData, theirs time.Time) bool {
 // noteRegistrations adopts the registrations of a peer's copy if they are later.
 func (c *client) noteRegistrations(list []ServicePublished, theirs time.Time) {
 	for _, listed := range list {
-		registered := theirs.Add(-listed.RegisteredFor)
-		p := c.published.of(listed.Service)
-		if p == nil {
-			continue
+		if p := c.published.of(listed.Service); p != nil {
+			p.noteRegistration(theirs.Add(-listed.RegisteredFor), listed.Serial)
 		}
-		later := registered.After(p.registered)
-		if later {
-			p.registered = registered
-		}
-		if later && !listed.Serial.before(p.serial) || p.serial.before(listed.Serial) {
-			p.serial = listed.Serial
-		}
+	}
+}
+
+func (p *publication) noteRegistration(at time.Time, serial Serial) {
+	switch later := at.Sub(p.registered); {
+	case serial == p.serial || serial.before(p.serial):
+	case p.serial.before(serial) || later > clearlyLater:
+		p.serial = serial
+	case later >= -clearlyLater: // either may be the last, and the serial of the other would let a deregistration end it
+		p.serial = 0
+	}
+	if at.After(p.registered) {
+		p.registered = at
 	}
 }
 
@@ -212,6 +226,6 @@ func (p *publication) noteBeat(at time.Time) {
 	}
 	p.beat = at
 	if proven := at.Add(-steadyFor); !proven.Before(p.steadySince) && proven.After(p.registered) {
-		p.registered, p.serial = proven, 0
+		p.registered, p.serial = proven, 0 // no node has served that registration
 	}
 }

@@ -130,6 +130,36 @@ func TestWritesAtOneNodeAreOrderedHoweverCloseTheyAre(t *testing.T) {
 	}
 }
 
+func TestSerialsOfDifferentNodesOrderNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b := twoNodes(t)
+		require.True(t, a.Deregister(orders, client))
+		c := registry.New(registry.Options{Self: "c"})
+		require.NoError(t, c.RegisterEphemeral(orders, instance()))
+		require.NoError(t, tell(t, c, b))
+		b.ApplyDeregistration(client, a.Deregistrations(client)[0])
+		require.Len(t, hosts(b), 1, "the client has registered again")
+		time.Sleep(time.Second) // for the view's timer
+	})
+}
+
+func TestALateReportKeepsTheLastSerial(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b := twoNodes(t)
+		require.True(t, a.Deregister(orders, client))
+		first := a.Deregistrations(client)[0]
+		require.NoError(t, a.RegisterEphemeral(orders, instance()))
+		require.True(t, a.Deregister(orders, client))
+		last := a.Deregistrations(client)[0]
+		for _, report := range []registry.Deregistration{last, first, {Service: orders}} {
+			b.ApplyDeregistration(client, report)
+			require.Equal(t, last.Serial, b.Deregistrations(client)[0].Serial)
+			time.Sleep(100 * time.Millisecond)
+		}
+		time.Sleep(time.Second) // for the view's timer
+	})
+}
+
 func TestOnlySteadyHeartbeatsOutliveADeregistration(t *testing.T) {
 	for _, test := range []struct {
 		beats []time.Duration // in seconds after the deregistration
