@@ -126,11 +126,9 @@ func (d *draft) order(began map[time.Duration]time.Duration) {
 		if len(undoes) > 0 && !slices.ContainsFunc(active, undone) && !afterRepair {
 			continue
 		}
-		// A boot during a move's episode has ended its stop, and left it the victims of another. After an earlier move,
-		// the cluster may not know that node's address yet.
+		// A boot during the episode has already restarted its node, so a move would hit another fault's victims.
 		booted := slices.ContainsFunc(plan, func(s scenarios.Step) bool {
-			return s.Fault.Kind == run.KindMove ||
-				s.At >= began[step.At] && slices.Contains(run.KindCrash.UndoneBy(), s.Fault.Kind)
+			return s.At >= began[step.At] && slices.Contains(run.KindCrash.UndoneBy(), s.Fault.Kind)
 		})
 		if step.Fault.Kind == run.KindMove && (booted || slices.ContainsFunc(without(active, undone), mayStop)) {
 			step.Fault.Kind = run.KindRestart // the victims could be a majority
