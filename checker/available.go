@@ -110,6 +110,8 @@ type series struct {
 	ephemeral bool
 	read      model.ReadMode
 	instance  instanceID
+	// hasty sets apart the requests that ran into a script's short timeout. Their excuse must not end another series.
+	hasty bool
 }
 
 // seriesOf returns the series that an operation belongs to.
@@ -178,9 +180,12 @@ func (f *failures) add(o *model.Operation) {
 		}
 	}
 	for _, s := range all {
+		s.hasty = f.scriptOutOfTime(o)
 		since, failing := f.since[s]
 		switch period := (span{From: since, To: took.To}); {
 		case answered:
+			delete(f.since, s)
+			s.hasty = true
 			delete(f.since, s)
 		case !owed:
 		case !failing || !f.owes(o, period):

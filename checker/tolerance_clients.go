@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -148,30 +149,36 @@ func (m *registryModel) lateSubscribers(tooLong func(span) bool) (rules []excuse
 			if absent < 0 {
 				return false
 			}
-			behind := m.afterDeletions(place{d.id.Service, d.nodes[1-absent]})
-			return len(behind) > 0 && !slices.ContainsFunc(d.span.Without(behind), tooLong)
+			var behind []span
+			for _, period := range m.afterDeletions(place{d.id.Service, d.nodes[1-absent]}) {
+				behind = append(behind, period)
+			}
+			return len(behind) > 0 && !slices.ContainsFunc(d.span.Without(joined(behind)), tooLong)
 		}})
 	}
 	return rules
 }
 
-// afterDeletions returns the periods from each deletion of a service to a subscriber's next poll.
-func (m *registryModel) afterDeletions(of place) (all []span) {
-	p, s := m.pollers[of], m.services[of.service]
-	if !p.polls || s == nil {
-		return nil
-	}
-	for _, w := range s.settings.writes {
-		if w.Call != model.DeleteService {
-			continue
+// afterDeletions yields each deletion of a service, with the period from it to a subscriber's next poll.
+func (m *registryModel) afterDeletions(of place) iter.Seq2[action, span] {
+	return func(yield func(action, span) bool) {
+		p, s := m.pollers[of], m.services[of.service]
+		if !p.polls || s == nil {
+			return
 		}
-		period := span{From: w.Invoked, To: m.latest(m.due(w), pollInterval)}
-		if next, _ := slices.BinarySearch(p.lists, m.due(w)); next < len(p.lists) {
-			period.To = min(period.To, p.lists[next])
+		for _, w := range s.settings.writes {
+			if w.Call != model.DeleteService {
+				continue
+			}
+			period := span{From: w.Invoked, To: m.latest(m.due(w), pollInterval)}
+			if next, _ := slices.BinarySearch(p.lists, m.due(w)); next < len(p.lists) {
+				period.To = min(period.To, p.lists[next])
+			}
+			if !yield(w, period) {
+				return
+			}
 		}
-		all = append(all, period)
 	}
-	return joined(all)
 }
 
 // brokeInSilence returns the rule of ClientTimeout for the first requests after a silence, or none if no client is ever
@@ -231,19 +238,19 @@ func waitsForLogin(in Input) []excuse[*model.Operation] {
 // are no such scripts.
 func scriptedPolls(in Input) []excuse[*model.Operation] {
 	g := groupsOf(in)
-	timeouts := map[string]time.Duration{}
-	for _, script := range g.load.Scripted {
-		if timeout := script.Timeout(g.load); timeout < g.load.Timeout {
-			timeouts[script.Name] = timeout
-		}
-	}
-	if len(timeouts) == 0 {
+	if !slices.ContainsFunc(g.load.Scripted, func(s model.Scripted) bool { return s.Timeout(g.load) < g.load.Timeout }) {
 		return nil
 	}
 	when := "a script that only observes timed out on a slow link"
-	return []excuse[*model.Operation]{{ClientTimeout, when, func(o *model.Operation) bool {
-		return g.outOfTime(o, span{From: o.Invoked.T, To: o.Completed.T}, timeouts[o.Invoked.Client])
-	}}}
+	return []excuse[*model.Operation]{{ClientTimeout, when, g.scriptOutOfTime}}
+}
+
+// scriptOutOfTime reports whether an operation ran into the timeout of its script, which is too short for the links.
+func (g *groups) scriptOutOfTime(o *model.Operation) bool {
+	took := span{From: o.Invoked.T, To: o.Completed.T}
+	return o.Completed.Phase != model.OK && slices.ContainsFunc(g.load.Scripted, func(s model.Scripted) bool {
+		return s.Name == o.Invoked.Client && g.outOfTime(o, took, s.Timeout(g.load))
+	})
 }
 
 // lastAnswer returns the last successful operation that the client of another sent before it, or nil. It also counts

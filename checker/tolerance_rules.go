@@ -131,10 +131,18 @@ func (c *check) heldSinceDeletion(s *states) {
 	if c.shown == nil || !c.Pushed() || !c.Sampled {
 		return
 	}
-	for _, period := range c.afterDeletions(place{c.Service, c.Client}) {
-		if period.From <= c.Asked && c.Answered <= period.To {
-			c.undo(s, func(a action) bool { return c.due(a) > period.From })
-			s.heard.To = max(s.heard.To, min(s.heard.To, c.Asked)+c.Asked-period.From) // the instance has not aged since
+	for deletion, period := range c.afterDeletions(place{c.Service, c.Client}) {
+		if c.Asked < period.From || period.To < c.Answered {
+			continue
+		}
+		unseen := func(a action) bool { return c.due(a) > deletion.Invoked }
+		writes, _ := c.published.possible(c.ignoring(c.read, unseen))
+		held := states{}
+		held.add(slices.DeleteFunc(writes, func(w *action) bool { return w.Invoked > deletion.Returned }), false)
+		if len(held.writes) > 0 {
+			s.writes = append(held.writes, s.writes...)
+			// The subscriber's copy has not aged since.
+			s.heard.To = max(s.heard.To, min(s.heard.To, c.Asked)+c.Asked-deletion.Invoked)
 		}
 	}
 }

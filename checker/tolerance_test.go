@@ -158,6 +158,10 @@ func TestASubscriberKeepsWhatItHeldWhenItsServiceWasDeleted(t *testing.T) {
 		{"without the tolerance", ends(19, 29).tolerating(), Violated, "s1 lists"},
 		{"the deregistration was due before", ends(12, 29), Violated, "s1 lists"},
 		{"the subscriber misses its poll", ends(19, 45), Violated, "s1 lists"},
+		{"the instance was registered after the deletion", ephemeralSketch(60).speaking(model.HTTP, "nacos1").
+			sets(model.DeleteService, 20, 0).registers("c1", subject, 20.5, 20.6).deregisters("c1", subject, 21, 21.1).
+			allObserve(2, 60).pushed("s1", 20.8, with(subject)).pushed("s1", 34).
+			tolerating(ForcedDelete), Violated, "s1 lists"},
 	})
 	// silent has the last heartbeat at 10 s, and the service deleted later. The subscriber learns of that after 9 s.
 	silent := func(deleted float64) *sketch {

@@ -98,7 +98,7 @@ func TestOnlyAScriptThatOnlyObservesHasAShortTimeout(t *testing.T) {
 				Deeds: []model.Action{{At: time.Second, Do: model.Register}, observe}},
 		}}, 7, 20*time.Second)
 		poll, write := byClient(history, "poll", model.Observe)[0], byClient(history, "writer", model.Register)[0]
-		require.Equal(t, observeTimeout, poll.Completed.T-poll.Invoked.T)
+		require.Equal(t, 500*time.Millisecond, poll.Completed.T-poll.Invoked.T)
 		require.Equal(t, 3*time.Second, write.Completed.T-write.Invoked.T)
 	})
 }
