@@ -407,14 +407,14 @@ func TestAScriptHasItsOwnTimeout(t *testing.T) {
 		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 3000000000, "observe_interval_ns": 250000000,
 			"scripted": [{"name": "s", "node": 3, "deeds": [` + actions + `]},
 				{"name": "writer", "node": 3, "deeds": [{"do": "register"}]}]}}`)
-		for from := 20.0; from < 40; from += 4 {
+		for from := 20.0; from < 40; from += after {
 			s.does("s", model.Observe, "n3", from, from+after, model.Fail, func(_, _ *model.Record) {})
 		}
 		return s.tolerating(ClientTimeout)
 	}
 	const observes, writesToo = `{"do": "observe"}`, `{"do": "register"}, {"do": "observe"}`
 	hangs := polls(observes, 300*time.Millisecond, 0.5)
-	for from := 21.0; from < 40; from += 8 { // the script's poll is always the first that comes too late
+	for from := 21.1; from < 40; from += 3 { // the script's poll is always the first that comes too late
 		hangs.does("writer", model.Observe, "n3", from, from+3, model.Fail, func(_, _ *model.Record) {})
 	}
 	checkExamples(t, Available, []example{
