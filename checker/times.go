@@ -168,7 +168,7 @@ func (t *times) lateUntil(a action) time.Duration {
 }
 
 // arrival returns the time by which a sign of life has arrived. Only registrations allow for retransmission, because a
-// late heartbeat does not bring back an instance that is gone.
+// late heartbeat does not bring back an instance that is gone. See RetransmittedHeartbeat for one that is not gone.
 func (t *times) arrival(sign action) time.Duration {
 	switch {
 	case sign.Acknowledged():

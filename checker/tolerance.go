@@ -24,6 +24,9 @@ const (
 	MemoryOnly Tolerance = "memory-only"
 	// LateHeartbeat: a heartbeat that waited in a stalled node undoes a later deregistration.
 	LateHeartbeat Tolerance = "late-heartbeat"
+	// RetransmittedHeartbeat: TCP delivers a heartbeat long after its client has given up on it, and it renews the
+	// instance. It affects Expiry, NoGhost and AsWritten.
+	RetransmittedHeartbeat Tolerance = "retransmitted-heartbeat"
 	// LateUpdate: an update registers, so one that arrives late undoes a deregistration.
 	LateUpdate Tolerance = "late-update"
 	// RenewingUpdate: an update restarts an instance's timers like a heartbeat. It affects Expiry and NoGhost.
@@ -108,7 +111,7 @@ func Tolerances() []Tolerance {
 		UnreplicatedWrite, MemoryOnly, LateHeartbeat, LateUpdate, LostUpdate, StaleConnection, FormerMember,
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
-		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange,
+		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
 	}
 }
 

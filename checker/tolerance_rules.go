@@ -74,6 +74,11 @@ func (m *registryModel) widenings(in Input) []widening {
 			s.mayProtect = s.mayProtect || c.surelyHealthy == 0 && (c.ephemeral || m.nacos1)
 		},
 	}}
+	if len(m.times.lossy) > 0 {
+		rules = append(rules, widening{RetransmittedHeartbeat, []Property{NoGhost, Expiry, AsWritten},
+			"TCP may have delivered an unanswered heartbeat after a fault, before the instance had to expire",
+			(*check).renewedByRetransmission})
+	}
 	if m.deletesServices() {
 		rules = append(rules, widening{ForcedDelete, losses, deletedWithService, func(c *check, s *states) {
 			deleted := func(w *action) bool { return m.deletedSince(*w, c.Answered) }
@@ -116,6 +121,20 @@ func (m *registryModel) widenings(in Input) []widening {
 func (s *states) loseIf(lost bool) {
 	if lost {
 		s.heard.From = longAgo
+	}
+}
+
+// renewedByRetransmission is the rule of RetransmittedHeartbeat. A heartbeat renews only an instance that still exists.
+// The backoff doubles, so the earlier it was sent, the later it can arrive.
+func (c *check) renewedByRetransmission(s *states) {
+	if !c.ephemeral || c.connected || s.heard.To >= c.Answered {
+		return
+	}
+	for _, a := range slices.Backward(c.sentBy()) {
+		if a.Call == model.Heartbeat && !a.Acknowledged() {
+			expired := c.latest(s.heard.To, c.promises.RemovedAfter+c.promises.ExpirySlack)
+			s.heard.To = max(s.heard.To, min(c.times.retransmitted(a), expired))
+		}
 	}
 }
 

@@ -44,7 +44,8 @@ func RecordTolerances(r *run.Run, tolerances []Tolerance) {
 func TolerancesOf(r run.Run) []Tolerance {
 	recorded, found := r.Options[optionTolerances]
 	if !found {
-		tolerances := append(SystemTolerances(r), ExitAfterDataLoss, ExitAfterRepair, PinnedClient)
+		tolerances := append(SystemTolerances(r), ExitAfterDataLoss, ExitAfterRepair, PinnedClient,
+			RetransmittedHeartbeat)
 		if name, _ := systemOf(r); name == ownNode { // it did not yet order deregistrations before heartbeats
 			tolerances = append(tolerances, LateHeartbeat)
 		}

@@ -218,6 +218,22 @@ func TestAPausedLeaderExcusesAMissingInstance(t *testing.T) {
 	}
 }
 
+// renewedLate has a heartbeat time out at 12 s, in a cut. Others succeed until 37 s. The nodes later list the instance
+// as healthy for 2 s.
+func renewedLate(healed, listed float64) *sketch {
+	return ephemeralSketch(250).onLinks(run.KindCut, 11, healed, "clients", "n1").registers("c1", subject, 1, 1.1).
+		writes("c1", model.Heartbeat, subject, 12, 12.6, model.Unknown).heartbeats("c1", subject, 17, 37).
+		allObserve(listed, listed+2, subject).allObserve(248, 250).tolerating(RetransmittedHeartbeat)
+}
+
+func TestARetransmittedHeartbeatRenewsOnlyWhatExists(t *testing.T) {
+	checkExamples(t, Expiry, []example{
+		{"it arrives by 76 s", renewedLate(44, 90), Holds, "excused: retransmitted-heartbeat"},
+		{"and no later", renewedLate(44, 102), Violated, "must be gone"},
+		{"it may arrive at 188 s, but the instance is gone by then", renewedLate(100, 190), Violated, "must be gone"},
+	})
+}
+
 func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	changed := instance(1, "2")
 	tested := map[Tolerance]bool{}
@@ -242,6 +258,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			fault(run.KindCrash, 1.5, 39).on("n3").observes("n2", 20, 25, changed), Holds, "1 deregistration", 10},
 		{LostUpdate, AsWritten, provides(60, with(subject)).fault(run.KindIsolate, 10, 30).
 			registers("c1", changed, 20, 20.1).observes("n1", 55, 60, with(subject)), Undecided, "1 instance", 10},
+		{RetransmittedHeartbeat, Expiry, renewedLate(44, 85), Holds, "1 instance", 12},
 		{RenewingUpdate, Expiry, updatedLast(61), Holds, "1 instance", 24},
 		{RenewingUpdate, NoGhost, updatedLast(61), Holds, "1 instance", 15},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},
@@ -400,7 +417,7 @@ func TestTolerancesOfSystems(t *testing.T) {
 		})
 	}
 	require.Contains(t, TolerancesOf(run.Run{}), LateHeartbeat, "older builds of muster's node")
-	require.Equal(t, append(etcd, ExitAfterDataLoss, ExitAfterRepair, PinnedClient),
+	require.Equal(t, append(etcd, ExitAfterDataLoss, ExitAfterRepair, PinnedClient, RetransmittedHeartbeat),
 		TolerancesOf(live("etcd", "3.6.16")))
 	older := run.Run{Options: options{"registry": "etcd@3.6.16", optionTolerances: noTolerances}}
 	require.Equal(t, []Tolerance{NeedsMajority}, TolerancesOf(older), "a build that did not judge during faults")

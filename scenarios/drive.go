@@ -386,7 +386,7 @@ func (e *Execution) complete(ending Ending, wall time.Duration, interruption err
 	maps.Copy(e.run.Options, ending.Options)
 	if e.scenario.Tolerances == nil { // only now has the stage named the system
 		tolerances := tolerancesOf(e.run, e.scenario.Load, ending.Weaknesses)
-		common := commonTolerances(e.scenario.Load, e.recorder.dataLoss())
+		common := commonTolerances(e.scenario.Load, e.plan.Strikes, e.recorder.dataLoss())
 		checker.RecordTolerances(&e.run, append(tolerances, common...))
 	}
 	e.run.TraceHash, e.run.TraceRecords = ending.TraceHash, ending.TraceRecords

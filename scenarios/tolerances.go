@@ -52,8 +52,8 @@ func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []checke
 	return tolerances
 }
 
-// commonTolerances returns the tolerances of every system that a run can need. Few runs need any.
-func commonTolerances(load model.Load, exits checker.DataLoss) (tolerances []checker.Tolerance) {
+// commonTolerances returns the tolerances of every system that a run can need.
+func commonTolerances(load model.Load, steps []run.Injection, exits checker.DataLoss) (tolerances []checker.Tolerance) {
 	if len(exits.Exits) > 0 {
 		tolerances = append(tolerances, checker.ExitAfterDataLoss)
 	}
@@ -62,6 +62,10 @@ func commonTolerances(load model.Load, exits checker.DataLoss) (tolerances []che
 	}
 	if len(load.Scripted) > 0 {
 		tolerances = append(tolerances, checker.PinnedClient)
+	}
+	onNetwork := func(s run.Injection) bool { return slices.Contains(s.Kind.UndoneBy(), run.KindHeal) }
+	if slices.ContainsFunc(steps, onNetwork) {
+		tolerances = append(tolerances, checker.RetransmittedHeartbeat)
 	}
 	return tolerances
 }

@@ -107,8 +107,9 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 	require.NoError(t, err)
 	facts := f.Facts()
 	require.Equal(t, []string{"1.2.3"}, facts.Versions)
-	require.Equal(t, []string{"needs-majority", "exit-after-data-loss", "exit-after-repair", "pinned-client"},
-		facts.Tolerances)
+	require.Equal(t, []string{
+		"needs-majority", "exit-after-data-loss", "exit-after-repair", "pinned-client", "retransmitted-heartbeat",
+	}, facts.Tolerances)
 	require.Equal(t, registries.Promises{
 		Leads: true, Terms: true, Agrees: true, NoWatch: true, Lease: 90 * time.Second, Renewal: 30 * time.Second,
 		Slack: 48 * time.Second, Converges: 2 * time.Minute, Sync: 5 * time.Second,

@@ -73,7 +73,8 @@ func (f *File) tolerances() []checker.Tolerance {
 	default:
 		all = []checker.Tolerance{checker.UnreplicatedWrite, checker.MemoryOnly}
 	}
-	return append(all, checker.ExitAfterDataLoss, checker.ExitAfterRepair, checker.PinnedClient)
+	return append(all,
+		checker.ExitAfterDataLoss, checker.ExitAfterRepair, checker.PinnedClient, checker.RetransmittedHeartbeat)
 }
 
 func (f *File) checkPromises(d *document.Document) {
