@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -129,7 +130,27 @@ func (n *Node) transfer(ctx context.Context, to []string) error {
 	if _, err := n.ask(limited, servers[at].ID, nil); err != nil {
 		return fmt.Errorf("transferLeader to %s: it does not respond: %w", to[0], err)
 	}
+	if err := n.awaitLog(limited, to[0]); err != nil {
+		return fmt.Errorf("transferLeader to %s: %w", to[0], err)
+	}
 	return await(ctx, n.raft.LeadershipTransferToServer(servers[at].ID, servers[at].Address))
+}
+
+// awaitLog waits until a member has as many entries as this node has now. Raft must not wait for that itself: if
+// replication is stuck, a second transfer blocks, and the leader refuses all commands from then on
+// (github.com/hashicorp/raft/issues/696).
+func (n *Node) awaitLog(ctx context.Context, member string) error {
+	var has uint64
+	for want := n.raft.LastIndex(); ; {
+		if has = max(has, n.progress(ctx, []string{member})[member].Last); has >= want {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("it has reported only %d of %d entries", has, want)
+		case <-time.After(n.config.ElectionTimeout / 20):
+		}
+	}
 }
 
 // removeUnlisted removes a member, unless the list names it.

@@ -38,6 +38,33 @@ func TestATransferToAnUnreachableMemberHoldsUpNoWrite(t *testing.T) {
 	})
 }
 
+// Without the check, the second transfer would block within Raft, which then refuses all commands.
+func TestATransferToAMemberThatStoresNothingHoldsUpNoWrite(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newClusterOf(t, []string{"a:2001", "b:2002", "c:2003"}, nil, nil)
+		leader := c.leader()
+		node, broken := c.members[leader].node, c.others(leader)[0]
+		c.apply(leader, "1")
+		c.requireAll("1")
+		m := c.members[broken]
+		require.NoError(t, m.node.store.Close())
+		defer func() { // stop would require the store to close once more
+			require.Error(t, m.node.Close(t.Context()))
+			m.server.Stop(t.Context())
+			m.pool.Close()
+			m.node = nil
+		}()
+		c.apply(leader, "2")
+		for range 3 {
+			require.Error(t, node.Operate(t.Context(), "transferLeader", ports(broken)))
+			time.Sleep(5 * time.Second)
+			_, err := node.Apply(t.Context(), []byte("3"))
+			require.NoError(t, err)
+		}
+	})
+}
+
 func TestOperatorsCommands(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
