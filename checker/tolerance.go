@@ -27,6 +27,9 @@ const (
 	// RetransmittedHeartbeat: TCP delivers a heartbeat long after its client has given up on it, and it renews the
 	// instance. It affects Expiry, NoGhost and AsWritten.
 	RetransmittedHeartbeat Tolerance = "retransmitted-heartbeat"
+	// LateDeregistration: a node that has missed a deregistration acknowledges heartbeats for its old copy, and removes
+	// that copy when it learns of the deregistration. It affects NoLoss, Expiry and AsWritten.
+	LateDeregistration Tolerance = "late-deregistration"
 	// LateUpdate: an update registers, so one that arrives late undoes a deregistration.
 	LateUpdate Tolerance = "late-update"
 	// RenewingUpdate: an update restarts an instance's timers like a heartbeat. It affects Expiry and NoGhost.
@@ -112,6 +115,7 @@ func Tolerances() []Tolerance {
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
+		LateDeregistration,
 	}
 }
 

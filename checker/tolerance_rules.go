@@ -40,6 +40,10 @@ func (m *registryModel) widenings(in Input) []widening {
 		LateHeartbeat, ghosts, "an unanswered heartbeat may have waited in a stalled node during the deregistration",
 		func(c *check, s *states) { c.undo(s, c.overtaken) },
 	}, {
+		LateDeregistration, []Property{NoLoss, Expiry, AsWritten},
+		"it lacks an instance whose last heartbeat renewed an old copy, at a node that had missed a deregistration",
+		func(c *check, s *states) { s.loseIf(c.shown == nil && c.renewedOldCopy()) },
+	}, {
 		LateUpdate, ghosts, "it shows what an unanswered update wrote, which may have arrived after the deregistration",
 		func(c *check, s *states) {
 			c.addSent(s, func(a *action) bool {
@@ -136,6 +140,35 @@ func (c *check) renewedByRetransmission(s *states) {
 			s.heard.To = max(s.heard.To, min(c.times.retransmitted(a), expired))
 		}
 	}
+}
+
+// renewedOldCopy reports whether the last sign of life that is due is a heartbeat at a node that may have missed the
+// deregistration before it, and all registrations since.
+func (c *check) renewedOldCopy() bool {
+	if c.connected || c.sign == nil {
+		return false
+	}
+	sign := c.signBefore(c.replicated(c.Asked))
+	via, known := c.numbers[sign.Node]
+	if sign.Call != model.Heartbeat || !known {
+		return false
+	}
+	then := view{Node: sign.Node, Client: sign.Client, Asked: sign.Invoked, Answered: sign.Invoked}
+	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, sign.Invoked)]) {
+		if !a.Acknowledged() || a.Call != model.Register && a.Call != model.Deregister {
+			continue
+		}
+		arrives := c.always(span{From: a.Invoked, To: c.due(a)}, func(e *epoch) bool {
+			return e.prompt[via].contains(c.holders(a))
+		})
+		if arrives || c.shows(then, a, true) {
+			return false
+		}
+		if a.Call == model.Deregister {
+			return true
+		}
+	}
+	return false
 }
 
 // deletedWithService describes the rule of ForcedDelete.

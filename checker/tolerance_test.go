@@ -234,6 +234,26 @@ func TestARetransmittedHeartbeatRenewsOnlyWhatExists(t *testing.T) {
 	})
 }
 
+// renewsOldCopy has n2 deregister an instance at 18 s, be cut off, and register it again. n1 then
+// acknowledges a heartbeat. n3 later lacks it for a second.
+func renewsOldCopy(cut float64) *sketch {
+	s := ephemeralSketch(100).registers("e1", subject, 1, 1.1).onLinks(run.KindIsolate, cut, 0, "n2", "n1", "n3")
+	at := func(node string, call model.Call, from float64) {
+		s.does("e1", call, node, from, from+0.01, model.OK,
+			func(invoked, _ *model.Record) { invoked.Instance = new(with(subject)) })
+	}
+	at("n2", model.Deregister, 18)
+	at("n2", model.Register, cut+7)
+	at("n1", model.Heartbeat, cut+15.5)
+	return s.observes("n1", 7, 15, subject).observes("n3", cut+27, cut+28).allObserve(95, 100)
+}
+
+func TestOnlyAMissedDeregistrationComesLate(t *testing.T) {
+	checkExamples(t, NoLoss, []example{
+		{"it had time to spread", renewsOldCopy(25).tolerating(LateDeregistration), Violated, "n3 does not list"},
+	})
+}
+
 func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	changed := instance(1, "2")
 	tested := map[Tolerance]bool{}
@@ -259,6 +279,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 		{LostUpdate, AsWritten, provides(60, with(subject)).fault(run.KindIsolate, 10, 30).
 			registers("c1", changed, 20, 20.1).observes("n1", 55, 60, with(subject)), Undecided, "1 instance", 10},
 		{RetransmittedHeartbeat, Expiry, renewedLate(44, 85), Holds, "1 instance", 12},
+		{LateDeregistration, NoLoss, renewsOldCopy(20), Holds, "1 instance", 2},
 		{RenewingUpdate, Expiry, updatedLast(61), Holds, "1 instance", 24},
 		{RenewingUpdate, NoGhost, updatedLast(61), Holds, "1 instance", 15},
 		{StaleConnection, Spread, reconnected("n3"), Holds, "1 deregistration", 9},

@@ -16,7 +16,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout",
 			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader", "unseen-change",
 		},
-		HTTP: []string{"lost-update"},
+		HTTP: []string{"lost-update", "late-deregistration"},
 		GRPC: []string{"stale-connection"},
 		// As nacos2, the node protects only the services that have a threshold.
 		Nacos1: []string{"late-update", "renewing-update", "protect-threshold", "forced-delete"},

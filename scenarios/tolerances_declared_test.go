@@ -46,8 +46,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 	}
 	newer := []checker.Tolerance{
 		checker.ClientTimeout, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode, checker.AccountsNeedLeader,
-		checker.UnseenChange,
-		checker.ForcedDelete,
+		checker.UnseenChange, checker.ForcedDelete, checker.LateDeregistration,
 	}
 	loads := []model.Load{
 		{Protocol: model.HTTP}, {Protocol: model.GRPC}, {Protocol: model.HTTP, Variety: model.Variety{GRPCShare: 0.5}},
