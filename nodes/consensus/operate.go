@@ -138,7 +138,7 @@ func (n *Node) transfer(ctx context.Context, to []string) error {
 
 // awaitLog waits until a member has as many entries as this node has now. Raft must not wait for that itself: if
 // replication is stuck, a second transfer blocks, and the leader refuses all commands from then on
-// (github.com/hashicorp/raft/issues/696).
+// (github.com/hashicorp/raft/issues/696). That remains possible if replication gets stuck just after this check.
 func (n *Node) awaitLog(ctx context.Context, member string) error {
 	var has uint64
 	for want := n.raft.LastIndex(); ; {

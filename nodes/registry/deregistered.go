@@ -146,17 +146,10 @@ func (r *Registry) remember(clientID string, d deregistration) {
 		return
 	}
 	r.forget(clientID, func(known deregistration) bool {
-		if known.service != d.service {
-			return false
+		if known.service == d.service && known.beat.After(d.beat) {
+			d.beat = known.beat // peers repeat their reports
 		}
-		// Peers repeat their reports, and an older one leaves out the serial.
-		if known.beat.After(d.beat) {
-			d.beat = known.beat
-		}
-		if d.serial == 0 && d.at.Sub(known.at) <= clearlyLater {
-			d.serial = known.serial
-		}
-		return true
+		return known.service == d.service
 	})
 	if all := r.deregistered[clientID]; len(all) == maxDeregistrations {
 		oldest := slices.MinFunc(all, func(a, b deregistration) int { return a.at.Compare(b.at) })
@@ -205,7 +198,7 @@ func (c *client) noteRegistrations(list []ServicePublished, theirs time.Time) {
 func (p *publication) noteRegistration(at time.Time, serial Serial) {
 	switch later := at.Sub(p.registered); {
 	case serial == p.serial || serial.before(p.serial):
-	case p.serial.before(serial) || later > clearlyLater:
+	case p.serial.before(serial) || p.serial == 0 && later > clearlyLater:
 		p.serial = serial
 	case later >= -clearlyLater: // either may be the last, and the serial of the other would let a deregistration end it
 		p.serial = 0

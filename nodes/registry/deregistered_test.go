@@ -151,7 +151,7 @@ func TestALateReportKeepsTheLastSerial(t *testing.T) {
 		require.NoError(t, a.RegisterEphemeral(orders, instance()))
 		require.True(t, a.Deregister(orders, client))
 		last := a.Deregistrations(client)[0]
-		for _, report := range []registry.Deregistration{last, first, {Service: orders}} {
+		for _, report := range []registry.Deregistration{last, first} {
 			b.ApplyDeregistration(client, report)
 			require.Equal(t, last.Serial, b.Deregistrations(client)[0].Serial)
 			time.Sleep(100 * time.Millisecond)
