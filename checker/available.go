@@ -237,8 +237,7 @@ func needsLeader(o *model.Operation) bool {
 // impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
 func (g *groups) impatient(o *model.Operation, took span) bool {
 	timeout := g.load.Timeout
-	_, scripted := g.scripts[o.Invoked.Client]
-	if o.Invoked.Call == model.Observe && !scripted || o.Invoked.Client == "auditor-"+nodeOf(o) {
+	if o.Invoked.Call == model.Observe || o.Invoked.Client == "auditor-"+nodeOf(o) {
 		timeout = min(timeout, g.load.ObserveInterval)
 	}
 	return g.outOfTime(o, took, timeout)

@@ -400,17 +400,17 @@ func TestAnAuditorIsAsImpatientAsAnObserver(t *testing.T) {
 }
 
 func TestAScriptHasItsOwnTimeout(t *testing.T) {
-	// polls has a script give up on n3 after a time. The observers wait for 250 ms.
+	// polls has a script give up on n3 after a time. The observers wait for 3 s.
 	polls := func(actions string, delay time.Duration, after float64) *sketch {
 		s := persistentSketch().onLinks(run.KindSlowLink, 10, 0, "clients", "n3").with(delayed(delay)).
 			observes("n1", 0, 100).observes("n2", 0, 100).observes("n3", 50, 100)
-		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 3000000000, "observe_interval_ns": 250000000,
+		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 3000000000, "observe_interval_ns": 3000000000,
 			"scripted": [{"name": "s", "node": 3, "deeds": [` + actions + `]},
 				{"name": "writer", "node": 3, "deeds": [{"do": "register"}]}]}}`)
 		for from := 20.0; from < 40; from += after {
 			s.does("s", model.Observe, "n3", from, from+after, model.Fail, func(_, _ *model.Record) {})
 		}
-		return s.tolerating(ClientTimeout)
+		return s.tolerating(PinnedClient)
 	}
 	const observes, writesToo = `{"do": "observe"}`, `{"do": "register"}, {"do": "observe"}`
 	hangs := polls(observes, 300*time.Millisecond, 0.5)
@@ -418,7 +418,7 @@ func TestAScriptHasItsOwnTimeout(t *testing.T) {
 		hangs.does("writer", model.Observe, "n3", from, from+3, model.Fail, func(_, _ *model.Record) {})
 	}
 	checkExamples(t, Available, []example{
-		{"it only observes", polls(observes, 300*time.Millisecond, 0.5), Holds, "excused: client-timeout"},
+		{"it only observes", polls(observes, 300*time.Millisecond, 0.5), Holds, "excused: pinned-client"},
 		{"without the tolerance", polls(observes, 300*time.Millisecond, 0.5).tolerating(), Violated, "at n3"},
 		{"another client waits long enough", hangs, Violated, "at n3"},
 		{"the link is fast enough", polls(observes, 20*time.Millisecond, 0.5), Violated, "at n3"},

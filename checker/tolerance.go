@@ -28,7 +28,7 @@ const (
 	// instance. It affects Expiry, NoGhost and AsWritten.
 	RetransmittedHeartbeat Tolerance = "retransmitted-heartbeat"
 	// LateDeregistration: a node that has missed a deregistration acknowledges heartbeats for its old copy, and removes
-	// that copy when it learns of the deregistration. It affects NoLoss, Expiry and AsWritten.
+	// that copy when it learns of the deregistration. It affects NoLoss, Expiry, AsWritten and Services.
 	LateDeregistration Tolerance = "late-deregistration"
 	// LateUpdate: an update registers, so one that arrives late undoes a deregistration.
 	LateUpdate Tolerance = "late-update"
@@ -45,12 +45,13 @@ const (
 	// lists.
 	FormerMember Tolerance = "former-member"
 	// PinnedClient: a scripted client that does not fail over learns nothing while its node is down, unreachable or no
-	// member. It affects Pushed, Converged, and subscribers' lists in the properties of lists.
+	// member, and one that only observes gives up early. It affects Pushed, Converged, Available, and subscribers' lists
+	// in the properties of lists.
 	PinnedClient Tolerance = "pinned-client"
 	// ClientTimeout: a subscriber gets no pushes while its connection or its poll waits for a node that is down, or
 	// times out on a slow link, or while its polls back off. A client that was silent when its connection broke
-	// notices that only by timeouts, a login may wait for a node that is down, and a script that only observes gives up
-	// early. It affects Pushed, Converged, Available, and subscribers' lists in the properties of lists.
+	// notices that only by timeouts, and a login may wait for a node that is down. It affects Pushed, Converged,
+	// Available, and subscribers' lists in the properties of lists.
 	ClientTimeout Tolerance = "client-timeout"
 	// ProbeTimeout: a health check fails after half a second, so a server behind a slow link counts as down. It affects
 	// Probed.

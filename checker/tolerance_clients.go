@@ -234,15 +234,15 @@ func waitsForLogin(in Input) []excuse[*model.Operation] {
 	}}}
 }
 
-// scriptedPolls returns the rule of ClientTimeout for scripts with a shorter timeout than the load's, or none if there
+// scriptedPolls returns the rule of PinnedClient for scripts with a shorter timeout than the load's, or none if there
 // are no such scripts.
 func scriptedPolls(in Input) []excuse[*model.Operation] {
 	g := groupsOf(in)
 	if !slices.ContainsFunc(g.load.Scripted, func(s model.Scripted) bool { return s.Timeout(g.load) < g.load.Timeout }) {
 		return nil
 	}
-	when := "a script that only observes timed out on a slow link"
-	return []excuse[*model.Operation]{{ClientTimeout, when, g.scriptOutOfTime}}
+	when := "a script that only observes timed out while a link was slow"
+	return []excuse[*model.Operation]{{PinnedClient, when, g.scriptOutOfTime}}
 }
 
 // scriptOutOfTime reports whether an operation ran into the timeout of its script, which is too short for the links.

@@ -129,14 +129,13 @@ func (s *states) loseIf(lost bool) {
 }
 
 // renewedByRetransmission is the rule of RetransmittedHeartbeat. A heartbeat renews only an instance that still exists.
-// The backoff doubles, so the earlier it was sent, the later it can arrive.
 func (c *check) renewedByRetransmission(s *states) {
 	if !c.ephemeral || c.connected || s.heard.To >= c.Answered {
 		return
 	}
-	for _, a := range slices.Backward(c.sentBy()) {
+	expired := c.latest(s.heard.To, c.promises.RemovedAfter+c.promises.ExpirySlack)
+	for _, a := range c.sentBy() {
 		if a.Call == model.Heartbeat && !a.Acknowledged() {
-			expired := c.latest(s.heard.To, c.promises.RemovedAfter+c.promises.ExpirySlack)
 			s.heard.To = max(s.heard.To, min(c.times.retransmitted(a), expired))
 		}
 	}
@@ -164,8 +163,10 @@ func (c *check) renewedOldCopy() bool {
 		if arrives || c.shows(then, a, true) {
 			return false
 		}
-		if a.Call == model.Deregister {
-			return true
+		if a.Call == model.Deregister { // the node learns of it only from a peer that may have it
+			return !c.always(span{From: sign.Invoked, To: c.Answered}, func(e *epoch) bool {
+				return e.linked[via].minus(setOf(via)).intersection(c.holders(a)).empty()
+			})
 		}
 	}
 	return false
@@ -183,6 +184,7 @@ func (c *check) heldSinceDeletion(s *states) {
 	if c.shown == nil || !c.Pushed() || !c.Sampled {
 		return
 	}
+	heard := min(s.heard.To, c.Asked)
 	for deletion, period := range c.afterDeletions(place{c.Service, c.Client}) {
 		if c.Asked < period.From || period.To < c.Answered {
 			continue
@@ -194,7 +196,7 @@ func (c *check) heldSinceDeletion(s *states) {
 		if len(held.writes) > 0 {
 			s.writes = append(held.writes, s.writes...)
 			// The subscriber's copy has not aged since.
-			s.heard.To = max(s.heard.To, min(s.heard.To, c.Asked)+c.Asked-deletion.Invoked)
+			s.heard.To = max(s.heard.To, heard+c.Asked-deletion.Invoked)
 		}
 	}
 }

@@ -173,6 +173,7 @@ func TestASubscriberKeepsWhatItHeldWhenItsServiceWasDeleted(t *testing.T) {
 		{"the deletion came before the instance was overdue", silent(32), Holds, "excused: forced-delete"},
 		{"without the tolerance", silent(32).tolerating(), Violated, "s1"},
 		{"it came afterwards", silent(40), Violated, "s1"},
+		{"and was repeated", silent(40).sets(model.DeleteService, 41, 0), Violated, "s1"},
 	})
 }
 
@@ -237,20 +238,30 @@ func TestARetransmittedHeartbeatRenewsOnlyWhatExists(t *testing.T) {
 // renewsOldCopy has n2 deregister an instance at 18 s, be cut off, and register it again. n1 then
 // acknowledges a heartbeat. n3 later lacks it for a second.
 func renewsOldCopy(cut float64) *sketch {
-	s := ephemeralSketch(100).registers("e1", subject, 1, 1.1).onLinks(run.KindIsolate, cut, 0, "n2", "n1", "n3")
-	at := func(node string, call model.Call, from float64) {
-		s.does("e1", call, node, from, from+0.01, model.OK,
-			func(invoked, _ *model.Record) { invoked.Instance = new(with(subject)) })
-	}
-	at("n2", model.Deregister, 18)
-	at("n2", model.Register, cut+7)
-	at("n1", model.Heartbeat, cut+15.5)
-	return s.observes("n1", 7, 15, subject).observes("n3", cut+27, cut+28).allObserve(95, 100)
+	return ephemeralSketch(100).registers("e1", subject, 1, 1.1).onLinks(run.KindIsolate, cut, 0, "n2", "n1", "n3").
+		writesAt("n2", model.Deregister, 18).writesAt("n2", model.Register, cut+7).
+		writesAt("n1", model.Heartbeat, cut+15.5).
+		observes("n1", 7, 15, subject).observes("n3", cut+27, cut+28).allObserve(95, 100)
+}
+
+// writesAt has a node acknowledge a call of e1 for the subject.
+func (s *sketch) writesAt(node string, call model.Call, from float64) *sketch {
+	s.does("e1", call, node, from, from+0.01, model.OK,
+		func(invoked, _ *model.Record) { invoked.Instance = new(with(subject)) })
+	return s
 }
 
 func TestOnlyAMissedDeregistrationComesLate(t *testing.T) {
+	// n1 is cut off for good, and acknowledges heartbeats from 25 s on.
+	alone := ephemeralSketch(100).registers("e1", subject, 1, 1.1).onLinks(run.KindIsolate, 20, 0, "n1", "n2", "n3")
+	alone.writesAt("n2", model.Deregister, 18).writesAt("n2", model.Register, 22)
+	for from := 25.0; from < 70; from += 5 {
+		alone.writesAt("n1", model.Heartbeat, from)
+	}
+	alone.observes("n1", 7, 15, subject).observes("n1", 60, 61).allObserve(95, 100).tolerating(LateDeregistration)
 	checkExamples(t, NoLoss, []example{
 		{"it had time to spread", renewsOldCopy(25).tolerating(LateDeregistration), Violated, "n3 does not list"},
+		{"it never arrives", alone, Violated, "n1 does not list"},
 	})
 }
 
