@@ -45,8 +45,8 @@ const (
 	// lists.
 	FormerMember Tolerance = "former-member"
 	// PinnedClient: a scripted client that does not fail over learns nothing while its node is down, unreachable or no
-	// member, and one that only observes gives up early. It affects Pushed, Converged, Available, and subscribers' lists
-	// in the properties of lists.
+	// member, and one that only observes gives up early. It affects Pushed, Converged, Available, and subscribers'
+	// lists in the properties of lists.
 	PinnedClient Tolerance = "pinned-client"
 	// ClientTimeout: a subscriber gets no pushes while its connection or its poll waits for a node that is down, or
 	// times out on a slow link, or while its polls back off. A client that was silent when its connection broke

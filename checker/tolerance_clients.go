@@ -2,7 +2,6 @@ package checker
 
 import (
 	"fmt"
-	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -159,28 +158,6 @@ func (m *registryModel) lateSubscribers(tooLong func(span) bool) (rules []excuse
 	return rules
 }
 
-// afterDeletions yields each deletion of a service, with the period from it to a subscriber's next poll.
-func (m *registryModel) afterDeletions(of place) iter.Seq2[action, span] {
-	return func(yield func(action, span) bool) {
-		p, s := m.pollers[of], m.services[of.service]
-		if !p.polls || s == nil {
-			return
-		}
-		for _, w := range s.settings.writes {
-			if w.Call != model.DeleteService {
-				continue
-			}
-			period := span{From: w.Invoked, To: m.latest(m.due(w), pollInterval)}
-			if next, _ := slices.BinarySearch(p.lists, m.due(w)); next < len(p.lists) {
-				period.To = min(period.To, p.lists[next])
-			}
-			if !yield(w, period) {
-				return
-			}
-		}
-	}
-}
-
 // brokeInSilence returns the rule of ClientTimeout for the first requests after a silence, or none if no client is ever
 // silent. A silent client cannot notice that its connection has broken.
 func brokeInSilence(in Input) []excuse[*model.Operation] {
@@ -238,7 +215,8 @@ func waitsForLogin(in Input) []excuse[*model.Operation] {
 // are no such scripts.
 func scriptedPolls(in Input) []excuse[*model.Operation] {
 	g := groupsOf(in)
-	if !slices.ContainsFunc(g.load.Scripted, func(s model.Scripted) bool { return s.Timeout(g.load) < g.load.Timeout }) {
+	hasty := func(s model.Scripted) bool { return s.Timeout(g.load) < g.load.Timeout }
+	if !slices.ContainsFunc(g.load.Scripted, hasty) {
 		return nil
 	}
 	when := "a script that only observes timed out while a link was slow"

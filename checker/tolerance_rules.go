@@ -90,7 +90,8 @@ func (m *registryModel) widenings(in Input) []widening {
 				s.removed = true
 				s.loseIf(true)
 			}
-		}}, widening{ForcedDelete, []Property{NoGhost, Expiry, AsWritten}, unpolledDeletion, (*check).heldSinceDeletion})
+		}}, widening{ForcedDelete, []Property{NoGhost, Expiry, AsWritten}, unpolledDeletion,
+			(*check).heldSinceDeletion})
 	}
 	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)
 	for _, rule := range ofCommits(peerTimeoutsOf(in), func(c *check) (span, bool) { return c.During(), true }) {
@@ -126,94 +127,6 @@ func (s *states) loseIf(lost bool) {
 	if lost {
 		s.heard.From = longAgo
 	}
-}
-
-// renewedByRetransmission is the rule of RetransmittedHeartbeat. A heartbeat renews only an instance that still exists.
-func (c *check) renewedByRetransmission(s *states) {
-	if !c.ephemeral || c.connected || s.heard.To >= c.Answered {
-		return
-	}
-	expired := c.latest(s.heard.To, c.promises.RemovedAfter+c.promises.ExpirySlack)
-	for _, a := range c.sentBy() {
-		if a.Call == model.Heartbeat && !a.Acknowledged() {
-			s.heard.To = max(s.heard.To, min(c.times.retransmitted(a), expired))
-		}
-	}
-}
-
-// renewedOldCopy reports whether the last sign of life that is due is a heartbeat at a node that may have missed the
-// deregistration before it, and all registrations since.
-func (c *check) renewedOldCopy() bool {
-	if c.connected || c.sign == nil {
-		return false
-	}
-	sign := c.signBefore(c.replicated(c.Asked))
-	via, known := c.numbers[sign.Node]
-	if sign.Call != model.Heartbeat || !known {
-		return false
-	}
-	then := view{Node: sign.Node, Client: sign.Client, Asked: sign.Invoked, Answered: sign.Invoked}
-	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, sign.Invoked)]) {
-		if !a.Acknowledged() || a.Call != model.Register && a.Call != model.Deregister {
-			continue
-		}
-		arrives := c.always(span{From: a.Invoked, To: c.due(a)}, func(e *epoch) bool {
-			return e.prompt[via].contains(c.holders(a))
-		})
-		if arrives || c.shows(then, a, true) {
-			return false
-		}
-		if a.Call == model.Deregister { // the node learns of it only from a peer that may have it
-			return !c.always(span{From: sign.Invoked, To: c.Answered}, func(e *epoch) bool {
-				return e.linked[via].minus(setOf(via)).intersection(c.holders(a)).empty()
-			})
-		}
-	}
-	return false
-}
-
-// deletedWithService describes the rule of ForcedDelete.
-const deletedWithService = "it lacks an instance whose service has been deleted since its registration"
-
-// unpolledDeletion describes the rule of ForcedDelete for subscribers.
-const unpolledDeletion = "its subscriber still lists an instance, and has not polled since the deletion of its service"
-
-// heldSinceDeletion adds the states that a subscriber can have held when its service was deleted. The deletion removes
-// the instances whose deregistration or expiry has yet to reach its node, so nothing is left to push for those.
-func (c *check) heldSinceDeletion(s *states) {
-	if c.shown == nil || !c.Pushed() || !c.Sampled {
-		return
-	}
-	heard := min(s.heard.To, c.Asked)
-	for deletion, period := range c.afterDeletions(place{c.Service, c.Client}) {
-		if c.Asked < period.From || period.To < c.Answered {
-			continue
-		}
-		unseen := func(a action) bool { return c.due(a) > deletion.Invoked }
-		writes, _ := c.published.possible(c.ignoring(c.read, unseen))
-		held := states{}
-		held.add(slices.DeleteFunc(writes, func(w *action) bool { return w.Invoked > deletion.Returned }), false)
-		if len(held.writes) > 0 {
-			s.writes = append(held.writes, s.writes...)
-			// The subscriber's copy has not aged since.
-			s.heard.To = max(s.heard.To, heard+c.Asked-deletion.Invoked)
-		}
-	}
-}
-
-// deletesServices reports whether a client has tried to delete any service.
-func (m *registryModel) deletesServices() bool {
-	return slices.ContainsFunc(m.names, func(name model.Service) bool {
-		return m.deletedSince(action{ID: instanceID{Service: name}}, never)
-	})
-}
-
-// deletedSince reports whether the service of a write may have been deleted after it, and by a moment.
-func (m *registryModel) deletedSince(write action, by time.Duration) bool {
-	s := m.services[write.ID.Service]
-	return s != nil && slices.ContainsFunc(s.settings.writes, func(d action) bool {
-		return d.Call == model.DeleteService && d.Invoked <= by && write.Invoked <= d.Effective()
-	})
 }
 
 // signBefore returns the last sign of life that was sent by a moment, up to c.sign. c.sign must not be nil, and may be
@@ -360,53 +273,6 @@ func (c *check) overwritten(sign action) bool {
 		}
 	}
 	return false
-}
-
-// forwardedHeartbeat returns the rule of ForwardedHeartbeat.
-func (m *registryModel) forwardedHeartbeat(in Input) widening {
-	var cuts []span
-	for _, s := range in.Plan.Strikes {
-		if cutsPort(s) && s.Port == run.MembersPort && !s.UDP {
-			cuts = append(cuts, m.times.periodOf(s))
-		}
-	}
-	closed := extended(cuts, m.bounds.Sync)
-	when := "it lacks a heartbeat that came just before its node lost a peer, or before its group had noticed " +
-		"that or a cut of the members' port"
-	return widening{ForwardedHeartbeat, []Property{NoLoss, Kept, Expiry, AsWritten}, when, func(c *check, s *states) {
-		if c.connected || c.sign == nil {
-			return
-		}
-		last := c.signBefore(c.Asked)
-		then := view{Node: c.Node, Client: c.Client, Asked: last.Invoked, Answered: last.Invoked}
-		s.loseIf(facts.Within(closed, then.Asked, then.Asked) && !m.stable(then))
-		if last.Call != model.Heartbeat {
-			return
-		}
-		holders := m.holders(*last)
-		for node := range c.origins.all() {
-			if m.epochs[m.at(last.Invoked)].noticing(node, holders) { // it may miss one heartbeat, and no more
-				s.heard.From = min(s.heard.From, c.heardDespite(last, last.Invoked))
-			}
-			// A node that takes over waits before it reports an instance as unhealthy, so only its removal is early.
-			for _, e := range m.during(span{From: last.Invoked, To: m.due(*last)}) {
-				if c.shown == nil && e.from > last.Invoked && !e.linked[node].contains(holders) {
-					s.heard.From = min(s.heard.From, c.heardDespite(last, m.replicated(e.from)))
-				}
-			}
-		}
-	}}
-}
-
-// heardDespite returns when the last acknowledged sign of life was sent, if the heartbeats from a moment up to the last
-// one were lost. It returns longAgo if there is none.
-func (c *check) heardDespite(last *action, lost time.Duration) time.Duration {
-	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, last.Invoked)]) {
-		if a.Acknowledged() && (a.Call == model.Register || a.Call == model.Heartbeat && a.Invoked < lost) {
-			return a.Invoked
-		}
-	}
-	return longAgo
 }
 
 // pausedLeader returns the rule of PausedLeader, or none if no node resumes from a pause. Any node counts, because a

@@ -200,7 +200,8 @@ func (p *publication) noteRegistration(at time.Time, serial Serial) {
 	case serial == p.serial || serial.before(p.serial):
 	case p.serial.before(serial) || p.serial == 0 && later > clearlyLater:
 		p.serial = serial
-	case later >= -clearlyLater: // either may be the last, and the serial of the other would let a deregistration end it
+	case later >= -clearlyLater:
+		// Either may be the last. With the serial of the other, an old deregistration would end it.
 		p.serial = 0
 	}
 	if at.After(p.registered) {
