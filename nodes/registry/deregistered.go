@@ -51,7 +51,8 @@ type deregistration struct {
 
 // ends reports whether the deregistration applies to a registration with a time and a serial.
 func (d deregistration) ends(registered time.Time, serial Serial) bool {
-	return serial.before(d.serial) || d.at.Sub(registered) > clearlyLater && !d.serial.before(serial)
+	later := d.at.Sub(registered)
+	return later > clearlyLater || later >= -clearlyLater && serial.before(d.serial)
 }
 
 // size estimates the memory of a client's deregistration.
