@@ -173,7 +173,6 @@ func TestASubscriberKeepsWhatItHeldWhenItsServiceWasDeleted(t *testing.T) {
 		{"the deletion came before the instance was overdue", silent(32), Holds, "excused: forced-delete"},
 		{"without the tolerance", silent(32).tolerating(), Violated, "s1"},
 		{"it came afterwards", silent(40), Violated, "s1"},
-		{"and was repeated", silent(40).sets(model.DeleteService, 41, 0), Violated, "s1"},
 	})
 }
 

@@ -130,6 +130,21 @@ func TestWritesAtOneNodeAreOrderedHoweverCloseTheyAre(t *testing.T) {
 	}
 }
 
+func TestAMergeTakesARegistrationThatFollowedADeregistration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b := twoNodes(t)
+		require.True(t, a.Deregister(orders, client))
+		b.ApplyDeregistration(client, a.Deregistrations(client)[0])
+		time.Sleep(200 * time.Millisecond)
+		require.NoError(t, a.RegisterEphemeral(orders, instance()))
+		time.Sleep(time.Second)
+		require.NoError(t, b.RegisterEphemeral(model.Service{Name: "other"}, instance()))
+		require.ErrorIs(t, tell(t, a, b), registry.ErrStale, "b has heard from the client last")
+		require.Len(t, hosts(b), 1)
+		time.Sleep(time.Second) // for the view's timer
+	})
+}
+
 func TestSerialsOfDifferentNodesOrderNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := twoNodes(t)
