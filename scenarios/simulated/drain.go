@@ -59,7 +59,7 @@ func (s *Stage) drain(
 	var members []*sim.Machine
 	for i, m := range world.Machines() {
 		switch {
-		case m.Status() != sim.Running && m.Status() != sim.Paused:
+		case !hasProgram(m):
 		case i >= s.nodes:
 			if err := m.Kill(); err != nil {
 				return nil, err

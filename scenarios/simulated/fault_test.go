@@ -270,6 +270,27 @@ func TestNodesMoveToAddressesThatNobodyHas(t *testing.T) {
 	require.Equal(t, []string{"n2 10.0.200.4:8848", "n3 10.0.0.3:8848", "n3 10.0.200.5:8848"}, moved)
 }
 
+func TestAPausedNodeGetsItsSignalsWhenItResumes(t *testing.T) {
+	const paused, meanwhile, resumed = 3 * time.Second, 4 * time.Second, 5 * time.Second
+	folder, err := drive(t.Context(), t, short(
+		scenarios.At(paused, scenarios.Pause(two, three)),
+		scenarios.At(meanwhile, scenarios.Failpoint("liveness/neverExpire", two)),
+		scenarios.At(meanwhile, scenarios.RemoveNode(three)),
+		scenarios.At(resumed, scenarios.Resume(two, three)),
+	))
+	require.NoError(t, err)
+	events, err := folder.NodeEvents()
+	require.NoError(t, err)
+	var seen []string
+	for _, e := range events {
+		if e.Name == run.EventFailpointEnabled || e.Name == run.EventNodeStop {
+			require.GreaterOrEqual(t, e.T, resumed)
+			seen = append(seen, e.Machine+" "+e.Name)
+		}
+	}
+	require.ElementsMatch(t, []string{"n2 " + run.EventFailpointEnabled, "n3 " + run.EventNodeStop}, seen)
+}
+
 func TestABootKillsAProgramThatHasNotShutDown(t *testing.T) {
 	scenario := short(
 		scenarios.At(3*time.Second, scenarios.Terminate(one)), scenarios.At(3*time.Second, scenarios.Restart(one)))

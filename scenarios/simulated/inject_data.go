@@ -95,7 +95,7 @@ func readData(m *sim.Machine) (folderCopy, error) {
 
 // replaceData kills a machine's program, if it runs, and durably replaces its data folder.
 func replaceData(now *injected, m *sim.Machine, with folderCopy) error {
-	if status := m.Status(); status == sim.Running || status == sim.Paused {
+	if hasProgram(m) {
 		if err := m.Kill(); err != nil {
 			return err
 		}

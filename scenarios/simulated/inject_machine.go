@@ -50,7 +50,7 @@ var machineFaults = map[run.Kind]translation{
 // endShutdown kills a program that is still shutting down when a step boots its machine, as a supervisor does.
 func endShutdown(step scenarios.Injection, m *sim.Machine) error {
 	boots := slices.Contains(step.Kind.Undoes(), run.KindTerminate) && slices.Contains(step.Down, m.Name())
-	if boots && (m.Status() == sim.Running || m.Status() == sim.Paused) {
+	if boots && hasProgram(m) {
 		return m.Kill()
 	}
 	return nil

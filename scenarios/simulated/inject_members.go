@@ -65,14 +65,17 @@ var misleading = translation{evidence: hits("%d nodes got the list"),
 // startWakes exceeds the number of times that delays can interrupt a program before it handles signals.
 const startWakes = 20
 
-// started reports whether a node's program runs and can have installed its signal handlers. Preemption can delay it
+// hasProgram reports whether a machine's program has not ended. A paused one receives its signals when it resumes.
+func hasProgram(m *sim.Machine) bool { return m.Status() == sim.Running || m.Status() == sim.Paused }
+
+// started reports whether a node has a program that can have installed its signal handlers. Preemption can delay it
 // before its first statement, which no program can prevent. Its first line of output shows that it is past that point.
 func (s *Stage) started(m *sim.Machine) bool {
 	delayable := false
 	for _, now := range s.injected {
 		delayable = delayable || now.injection.Kind.Family() == run.SchedulingFamily
 	}
-	return m.Status() == sim.Running && (!delayable || len(m.LastWords()) > 0 || m.Wakes() > startWakes)
+	return hasProgram(m) && (!delayable || len(m.LastWords()) > 0 || m.Wakes() > startWakes)
 }
 
 // changing adds, removes and replaces nodes.
@@ -97,7 +100,7 @@ func changeMembers(s *Stage, now *injected) error {
 		return nil
 	}
 	for _, name := range goes {
-		if m := s.world.Machine(name); m.Status() == sim.Running {
+		if m := s.world.Machine(name); hasProgram(m) {
 			if err := m.Terminate(); err != nil {
 				return err
 			}
