@@ -37,7 +37,8 @@ var leases = []map[string]string{
 //
 // Every second client is restless: it deregisters and later registers again. The others stay, so that queries always
 // have something to find. A client that will fall silent stays, so that it has an instance to lose. A client that will
-// leave stays too, because a registration of unknown outcome would make its departure ambiguous.
+// leave stays too, because a registration of unknown outcome would make its departure ambiguous. For the one client
+// that must deregister in any case, see departing.
 //
 // Over gRPC the instance lives as long as the connection, and an update is a new registration. The connection redoes
 // writes that failed or were lost with an earlier connection. These also appear in the history.

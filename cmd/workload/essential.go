@@ -21,7 +21,8 @@ const (
 	// openingPause before each.
 	openingWrites = 12
 	openingPause  = 50 * time.Millisecond
-	// An absence begins absentAfter after the warm-up. It lasts absentFor, three times the default of bounds.sync.
+	// An absence begins absentAfter after the warm-up, if it fits there. It lasts absentFor, three times the default of
+	// bounds.sync.
 	absentAfter = 20 * time.Second
 	absentFor   = 15 * time.Second
 )
@@ -101,6 +102,10 @@ func departing(load model.Load) (number int, substitute bool) {
 		}
 	}
 	restless, steady := last[0], last[1]
+	expires := slices.ContainsFunc(load.Silences, func(s model.Silence) bool { return s.For == 0 })
+	if restless+steady == 0 && !expires {
+		return load.EphemeralClients, false
+	}
 	returns := load.Stop == 0 || load.WarmUp+(stayHeartbeats+awayHeartbeats)*load.BeatInterval <= load.Stop
 	return cmp.Or(steady, restless),
 		restless > 0 && returns && !writesRarely(load) && awayHeartbeats*load.BeatInterval > absentFor/2
@@ -109,12 +114,29 @@ func departing(load model.Load) (number int, substitute bool) {
 // planDeparture makes the client leave when the load stops, since faults are usually over by then. If the load never
 // stops, or has no other instance to list, the client is absent for a while instead.
 func (c *ephemeralClient) planDeparture() {
-	switch from := c.load.WarmUp + absentAfter; {
-	case c.load.Stop > 0 && c.load.EphemeralClients > 1:
+	if c.load.Stop > 0 && c.load.EphemeralClients > 1 {
 		c.leaves = true
-	case c.load.Stop == 0 || from+absentFor < c.load.Stop:
+	} else if from, fits := absence(*c.load, c.silences); fits {
 		c.absentAt = c.at(from)
 	}
+}
+
+// absence returns the beginning of an absence that avoids a client's silences and ends before the stop, and reports
+// whether there is room for one.
+func absence(load model.Load, silences []model.Silence) (from time.Duration, fits bool) {
+	const margin = 2 * time.Second // for the client to register
+	times := []time.Duration{load.WarmUp + absentAfter}
+	for _, s := range silences {
+		times = append(times, s.From+s.For+margin, s.From-margin-absentFor)
+	}
+	for _, from := range append(times, load.Stop-margin-absentFor) {
+		overlaps := func(s model.Silence) bool { return s.From < from+absentFor+margin && from < s.From+s.For }
+		if from >= load.WarmUp+margin && (load.Stop == 0 || from+absentFor < load.Stop) &&
+			!slices.ContainsFunc(silences, overlaps) {
+			return from, true
+		}
+	}
+	return 0, false
 }
 
 // beAbsent deregisters the client's instances, does nothing for a while, and registers them again.

@@ -22,6 +22,22 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 		"one of each": func(l *model.Load) {
 			l.EphemeralClients, l.PersistentClients, l.Stop = 1, 1, 45*time.Second
 		},
+		"one, and an early stop": func(l *model.Load) { l.EphemeralClients, l.Stop = 1, 30*time.Second },
+		"one, silent early": func(l *model.Load) {
+			l.EphemeralClients, l.Stop = 1, 55*time.Second
+			l.Silences = []model.Silence{{Client: 1, From: 15 * time.Second, For: 10 * time.Second}}
+		},
+		"one, silent late": func(l *model.Load) {
+			l.EphemeralClients, l.Stop = 1, 45*time.Second
+			l.Silences = []model.Silence{{Client: 1, From: 30 * time.Second, For: 10 * time.Second}}
+		},
+		"all silent for a while": func(l *model.Load) {
+			l.EphemeralClients, l.Stop = 2, 30*time.Second
+			l.Silences = []model.Silence{
+				{Client: 1, From: 10 * time.Second, For: 5 * time.Second},
+				{Client: 2, From: 20 * time.Second, For: 5 * time.Second},
+			}
+		},
 		"many clients": func(l *model.Load) { l.EphemeralClients, l.PersistentClients = 30, 30 },
 		"the last is silent": func(l *model.Load) {
 			l.ReadShare, l.Silences = 1, []model.Silence{{Client: 3, From: time.Second}, {Client: 4, From: time.Second}}
