@@ -158,7 +158,8 @@ func (a *ages) findLinks(e *epoch) {
 	lasted := func(x, y int, length time.Duration) bool { return a.latest(a.age(x, y).since, length) <= e.from }
 	for node := range a.nodes {
 		e.running.set(node, a.age(node, node).quality != severed)
-		e.gone.set(node, a.states[node].stopped && !e.running.has(node) && lasted(node, node, a.detection(node)))
+		e.abandoned.set(node, !e.running.has(node) && lasted(node, node, a.detection(node)))
+		e.gone.set(node, a.states[node].stopped && e.abandoned.has(node))
 		for peer := range a.nodes {
 			age := a.age(node, peer)
 			q := age.quality
@@ -251,8 +252,6 @@ func (a *ages) findGroups(e *epoch) {
 	if !e.majority.empty() && e.stable.contains(e.majority) {
 		a.voters, a.novices = e.members, a.novices.minus(e.majority)
 	}
-	e.calm = e.hasStableMajority() && e.running == e.majority && !e.scrambled
-	for node := range a.nodes { // the clients of a node that was outside the group need time to move
-		e.calm = e.calm && (e.running.has(node) || a.latest(a.age(node, node).since, a.detection(node)) <= e.from)
-	}
+	e.calm = e.hasStableMajority() && e.running == e.majority && !e.scrambled &&
+		e.running.union(e.abandoned).size() == len(a.nodes)
 }

@@ -57,6 +57,8 @@ type epoch struct {
 	// memory. forgetful are the started and the stopped nodes. gone are the nodes that have been stopped for
 	// Bounds.Detect.
 	members, running, started, forgetful, gone nodeSet
+	// abandoned are the nodes that have been stopped or paused for Bounds.Detect, so that their clients have moved on.
+	abandoned nodeSet
 	// returned are the started nodes that may have been paused or cut off instead, and so may be behind.
 	returned nodeSet
 	// reach holds the nodes that a node may reach, itself included. linked holds the nodes that it certainly reaches,

@@ -169,7 +169,8 @@ func (g *groups) catchingUp(client string, service model.Service) []span {
 			add(p, g.bounds.Converge)
 		}
 	} else {
-		for _, p := range g.periods(func(e *epoch) bool { return !e.reached[home].contains(e.members.minus(e.gone)) }) {
+		hindered := func(e *epoch) bool { return !e.reached[home].contains(e.members.minus(e.abandoned)) }
+		for _, p := range g.periods(hindered) {
 			add(p, pollInterval)
 		}
 		all = append(all, g.forgotten(g.pollers[at], joined(slices.Concat(outages, g.pollers[at].unanswered)))...)

@@ -111,7 +111,17 @@ func TestPushed(t *testing.T) {
 			registers("c1", east, 20, 20.1).deregisters("c1", east, 21, 21.1).announces(model.Subscribed, 10, "").
 			pushed("s1", 10, a).pushed("s1", 21, a, east).pushed("s1", until, a)
 	}
+	// outlives has n1 paused for good at 10 s. The others list east from 70 s on.
+	outlives := func() *sketch {
+		s := ephemeralSketch(90).fault("pause", 10, 0).observes("n1", 0, 10, a).announces(model.Subscribed, 5, "")
+		for _, node := range []string{"n2", "n3"} {
+			s.observes(node, 0, 70, a).observes(node, 70, 90, a, east)
+		}
+		return s.pushed("s1", 5, a)
+	}
 	checkExamples(t, Pushed, []example{
+		{"a node stays paused", outlives().pushed("s1", 71, a, east), Holds, "1 subscription of 1"},
+		{"the others must push all the same", outlives(), Violated, "10.0.0.2:80#east"},
 		{"its node may have been as late", visits(24.5), Holds, "1 subscription differed only between polls"},
 		{"its node was not that late", visits(28), Violated, "10.0.0.2:80#east"},
 		{"a state between two polls", flickers(23.5), Holds, "1 subscription differed only between polls"},

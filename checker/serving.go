@@ -44,7 +44,7 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 	if node, known := g.numbers[push.Sender]; known && g.usesConnection(push.Client) && !e.calm {
 		return setOf(node).intersection(served)
 	}
-	if e.calm || !e.scrambled && served.contains(e.members.minus(e.gone)) {
+	if e.calm || !e.scrambled && served.contains(e.members.minus(e.abandoned)) {
 		return e.running
 	}
 	return nodeSet{}
