@@ -36,6 +36,11 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
+	// The faults or the load of these files leave nothing to judge for one property.
+	open := map[string]checker.Property{
+		"rare-heartbeats.yaml": checker.Kept, "accounts-in-minority.yaml": checker.Kept,
+		"grpc-set-up.yaml": checker.NoLoss,
+	}
 	node, err := system.Open(t.Context(), system.Spec{}, t.Output())
 	require.NoError(t, err)
 	for _, file := range files {
@@ -45,6 +50,7 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 			require.NoError(t, errors.Join(err, result.Err))
 			for _, verdict := range result.Verdicts {
 				assert.NotEqual(t, checker.Violated, verdict.Outcome, "%s", verdict)
+				assert.True(t, verdict.AsExpected() || verdict.Property == open[filepath.Base(file)], "%s", verdict)
 			}
 		})
 	}
