@@ -93,6 +93,7 @@ type outlook struct {
 func (s Scenario) outlook() (o outlook) {
 	const longEnough = 30 * time.Second
 	nodes, lost, impaired := s.Cluster.Nodes, 0, false
+	var reducedBy time.Duration // when the first loss of a minority has lasted long enough
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
 		if len(kind.UndoneBy) == 0 && !kind.Fells {
@@ -104,13 +105,18 @@ func (s Scenario) outlook() (o outlook) {
 			until, stays = s.Plan[i+1+j].At, false
 		}
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
-		o.reduced = o.reduced || clean && !kind.Fells && out > 0 && 2*out < nodes && until-step.At >= longEnough
+		if !o.reduced && clean && !kind.Fells && out > 0 && 2*out < nodes && until-step.At >= longEnough {
+			o.reduced, reducedBy = true, step.At+longEnough
+		}
 		if stays || kind.Stays {
 			lost, impaired = lost+out, impaired || !clean
-			o.zoned = o.zoned || kind.Kind == run.KindZone || slices.Contains(step.Fault.roles(), Clients) ||
-				kind.Cuts && slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
+			o.reduced = o.reduced && (nodes-lost > 1 || step.At >= reducedBy) // a lone node has no peer to tell
+			betweenZones := slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
+			o.zoned = o.zoned || kind.Kind == run.KindZone || kind.Cuts && betweenZones ||
+				slices.Contains(step.Fault.roles(), Clients) && kind.Family != run.ClockFamily
 			o.datagrams = o.datagrams || kind.Kind == run.KindDuplicatingLink || kind.Kind == run.KindReorderingLink ||
-				step.Fault.UDP || kind.Kind == run.KindLossyLink && (len(step.Fault.Sides) == 0 || o.zoned)
+				step.Fault.UDP || kind.Kind == run.KindLossyLink &&
+				(len(step.Fault.Sides) == 0 || o.zoned || betweenZones)
 			o.failing = o.failing || kind.Fells && !kind.Stops
 		}
 	}

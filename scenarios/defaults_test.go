@@ -121,6 +121,11 @@ func TestDefaultExpectations(t *testing.T) {
 		{planOf(killsLeader), "linearizable durable no-loss no-ghost expiry kept spread pushed", "monotonic-reads"},
 		{planOf(killsLeader, "20s restart, on: [victims]"), "durable expiry", "spread"},
 		{planOf("15s kill, on: [leader, follower]"), "linearizable converged", "durable expiry spread"},
+		{planOf(`15s kill, on: ["node:1"]`, `20s kill, on: ["node:2"]`), "converged", "spread"},
+		{planOf(`15s kill, on: ["node:1"]`, `50s kill, on: ["node:2"]`), "converged spread", ""},
+		{planOf("15s clock-offset, on: [clients], offset: 5m"), "expiry pushed", ""},
+		{planOf(`15s lossy-link, sides: [["zone:a"], ["zone:b"]], share: 0.03`) +
+			"cluster: {zones: [{name: a, nodes: [1, 2]}, {name: b, nodes: [3]}]}", "converged expiry", "pushed"},
 		{planOf("15s kill, on: [all]"), "exercised", "durable converged"},
 		{planOf("15s partition, sides: [[leader], [others]]"), "durable spread", ""},
 		{planOf("15s zone, on: [leader]"), "durable", "expiry pushed"},
