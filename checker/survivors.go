@@ -71,10 +71,12 @@ func neverSettles(in Input) doubt {
 	}
 	members := g.final().members.union(g.epochs[0].members)
 	if lost := members.minus(g.final().running); !lost.empty() {
-		return doubtf(CauseNoMajority,
-			"no majority survives the loss of %s, of %s; a longer run would not help, but a step in "+
-				"the plan that restarts or resumes enough nodes would", words.ListOf(g.named(lost)),
-			words.Counted(members.size(), "node"))
+		remedy := "a step in the plan that restarts or resumes enough nodes"
+		if lost.intersection(g.final().members).empty() {
+			remedy = "removing a node only while a majority runs without it"
+		}
+		return doubtf(CauseNoMajority, "no majority survives the loss of %s, of %s; a longer run would not help, "+
+			"but %s would", words.ListOf(g.named(lost)), words.Counted(members.size(), "node"), remedy)
 	}
 	return doubt{}
 }

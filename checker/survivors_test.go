@@ -57,10 +57,10 @@ func TestDeadNodesAreJudgedOnTheSurvivors(t *testing.T) {
 		{"a backup needs no recovery", written(kept).step(run.KindCrash, 11, "n3").step(run.KindBackUpDisk, 90, "n1"),
 			Holds, "checked at n1, n2"},
 		{"two are dead", written(kept).step(run.KindCrash, 11, "n3").step(run.KindKill, 12, "n2"),
-			Holds, noMajority},
+			Holds, noMajority + " help, but a step in the plan that restarts"},
 		{"two are dead and removed",
 			written(kept).step(run.KindCrash, 11, "n2", "n3").step(run.KindRemoveNode, 20, "n2", "n3"),
-			Holds, noMajority},
+			Holds, noMajority + " help, but removing a node only while"},
 		{"it dies late", written(kept).step(run.KindCrash, 85, "n3"), Holds, "have until 110.000 s"},
 		{"a cut stays", written(kept).step(run.KindCrash, 11, "n3").step(run.KindIsolate, 12, "n1"), Holds,
 			"step 2 (isolate) is never undone and leaves no stable majority; a longer run would not help, " +
