@@ -94,8 +94,15 @@ func (r *Registry) ApplyDeregistration(clientID string, theirs Deregistration) {
 		if !d.ends(p.registered, p.serial) {
 			return false
 		}
-		if len(c.published) == 1 { // a late heartbeat must not make the tombstone refuse a new registration
+		// The tombstone dates from this deregistration, or from a later one that this node has served. A late heartbeat
+		// must not make it refuse a new registration, and an early deregistration must not make it accept an old one.
+		if len(c.published) == 1 {
 			c.heard, c.heardHere = d.at, time.Time{}
+			for _, other := range r.deregistered[clientID] {
+				if other.serial.sameRun(r.serial) && other.at.After(c.heard) {
+					c.heard, c.heardHere = other.at, other.at
+				}
+			}
 		}
 		d.beat = p.beat
 		r.remember(clientID, d)
@@ -132,12 +139,12 @@ func (r *Registry) publishes(clientID string, key model.Service) bool {
 	return c != nil && c.published.of(key) != nil
 }
 
-// remember records a deregistration, unless a later one is known or there is no room.
+// remember records a deregistration, unless it or a later one is known, or there is no room.
 func (r *Registry) remember(clientID string, d deregistration) {
 	size := d.size(clientID)
 	later := func(known deregistration) bool {
-		return known.service == d.service &&
-			(d.serial.before(known.serial) || !known.at.Before(d.at) && !known.serial.before(d.serial))
+		return known.service == d.service && (d.serial != 0 && d.serial == known.serial ||
+			d.serial.before(known.serial) || !known.at.Before(d.at) && !known.serial.before(d.serial))
 	}
 	if slices.ContainsFunc(r.deregistered[clientID], later) {
 		return

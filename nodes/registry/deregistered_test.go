@@ -145,6 +145,44 @@ func TestAMergeTakesARegistrationThatFollowedADeregistration(t *testing.T) {
 	})
 }
 
+// a and b are cut off from each other. The client leaves orders at b. Later, b serves a registration in stock, and a
+// its deregistration just afterwards.
+func TestAnEarlierDeregistrationDoesNotHideALaterOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stock := model.Service{Namespace: orders.Namespace, Group: orders.Group, Name: "stock"}
+		a, b := twoNodes(t)
+		require.NoError(t, a.RegisterEphemeral(stock, instance()))
+		require.NoError(t, tell(t, a, b))
+		time.Sleep(3 * time.Second)
+		require.True(t, b.Deregister(orders, client))
+		time.Sleep(4 * time.Second)
+		require.NoError(t, b.RegisterEphemeral(stock, instance()))
+		time.Sleep(300 * time.Millisecond)
+		require.True(t, a.Deregister(stock, client))
+		time.Sleep(time.Second)
+
+		a.ApplyDeregistration(client, b.Deregistrations(client)[0])
+		require.ErrorIs(t, tell(t, b, a), registry.ErrStale)
+		require.NoError(t, tell(t, a, b))
+		for _, node := range []*registry.Registry{a, b} {
+			_, known := node.Snapshot(client)
+			require.False(t, known)
+		}
+		time.Sleep(time.Second) // for the view's timer
+	})
+}
+
+func TestADelayedEchoDoesNotMoveADeregistration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, _ := twoNodes(t)
+		require.True(t, a.Deregister(orders, client))
+		echo := a.Deregistrations(client)[0]
+		time.Sleep(5 * time.Second)
+		a.ApplyDeregistration(client, echo)
+		require.Equal(t, 5*time.Second, a.Deregistrations(client)[0].Age)
+	})
+}
+
 func TestSerialsOfDifferentNodesOrderNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := twoNodes(t)

@@ -21,9 +21,10 @@ func firstSerial(self string, began time.Time) Serial {
 }
 
 // before reports whether the same run of a node issued both, and s first.
-func (s Serial) before(other Serial) bool {
-	return s != 0 && s < other && s>>countBits == other>>countBits
-}
+func (s Serial) before(other Serial) bool { return s < other && s.sameRun(other) }
+
+// sameRun reports whether the same run of a node issued both.
+func (s Serial) sameRun(other Serial) bool { return s != 0 && s>>countBits == other>>countBits }
 
 // nextSerial issues a Serial.
 func (r *Registry) nextSerial() Serial {
