@@ -173,6 +173,13 @@ func (g *groups) catchingUp(client string, service model.Service) []span {
 		for _, p := range g.periods(hindered) {
 			add(p, pollInterval)
 		}
+		// A node that resumes still has its subscribers, and may push an old list before it drops them.
+		for i := 1; i < len(g.epochs); i++ {
+			before, e := &g.epochs[i-1], &g.epochs[i]
+			if paused := before.abandoned.minus(before.gone); !paused.intersection(e.running).minus(e.started).empty() {
+				add(span{From: e.from, To: e.from}, pollInterval)
+			}
+		}
 		all = append(all, g.forgotten(g.pollers[at], joined(slices.Concat(outages, g.pollers[at].unanswered)))...)
 	}
 	g.behind[at] = joined(all)

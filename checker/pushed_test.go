@@ -150,3 +150,19 @@ func TestPushed(t *testing.T) {
 			"none of 1 subscription"},
 	})
 }
+
+func TestASubscriberHasUntilItsNextPollAfterALongPause(t *testing.T) {
+	a, east := with(instance(1, "1")), with(instance(2, "1"), inTheEast)
+	// n1 resumes at 60 s, and pushes its old list.
+	corrected := func(by float64) *sketch {
+		s := ephemeralSketch(90).fault("pause", 10, 60).allObserve(0, 10, a).allObserve(61, 90, a, east).
+			announces(model.Subscribed, 5, "").pushed("s1", 5, a).pushed("s1", 59, a, east).pushed("s1", 60.1, a).
+			pushed("s1", by, a, east)
+		s.in.Bounds.Converge = 5 * time.Second
+		return s
+	}
+	checkExamples(t, Pushed, []example{
+		{"by the next poll", corrected(70), Holds, ""},
+		{"long after it", corrected(85), Violated, "10.0.0.2:80#east"},
+	})
+}
