@@ -112,9 +112,9 @@ func departing(load model.Load) (number int, substitute bool) {
 }
 
 // planDeparture makes the client leave when the load stops, since faults are usually over by then. If the load never
-// stops, or has no other instance to list, the client is absent for a while instead.
+// stops or has no other instance to list, or if a silence needs the instance, the client is absent for a while instead.
 func (c *ephemeralClient) planDeparture() {
-	if c.load.Stop > 0 && c.load.EphemeralClients > 1 {
+	if c.load.Stop > 0 && c.load.EphemeralClients > 1 && len(c.silences) == 0 {
 		c.leaves = true
 	} else if from, fits := absence(*c.load, c.silences); fits {
 		c.absentAt = c.at(from)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"testing"
 	"testing/synctest"
@@ -32,10 +33,10 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 			l.Silences = []model.Silence{{Client: 1, From: 30 * time.Second, For: 10 * time.Second}}
 		},
 		"all silent for a while": func(l *model.Load) {
-			l.EphemeralClients, l.Stop = 2, 30*time.Second
+			l.EphemeralClients, l.Stop = 2, 50*time.Second
 			l.Silences = []model.Silence{
 				{Client: 1, From: 10 * time.Second, For: 5 * time.Second},
-				{Client: 2, From: 20 * time.Second, For: 5 * time.Second},
+				{Client: 2, From: 55 * time.Second, For: time.Minute},
 			}
 		},
 		"many clients": func(l *model.Load) { l.EphemeralClients, l.PersistentClients = 30, 30 },
@@ -74,6 +75,9 @@ func TestEveryLoadWritesAndDeregisters(t *testing.T) {
 					require.Equal(t, openingWrites, updates)
 				}
 				require.GreaterOrEqual(t, longest, absentFor)
+				for _, silence := range load.Silences {
+					require.NotContains(t, gone, fmt.Sprint("e", silence.Client), "a silent client has an instance")
+				}
 				require.Less(t, len(gone), load.EphemeralClients, "an instance is left to list")
 			})
 		})
