@@ -105,7 +105,8 @@ func (s Scenario) outlook() (o outlook) {
 			until, stays = s.Plan[i+1+j].At, false
 		}
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
-		if !o.reduced && clean && !kind.Fells && out > 0 && 2*out < nodes && until-step.At >= longEnough {
+		minority := clean && !kind.Fells && out > 0 && 2*out < nodes
+		if !o.reduced && minority && nodes-lost-out > 1 && until-step.At >= longEnough {
 			o.reduced, reducedBy = true, step.At+longEnough
 		}
 		if stays || kind.Stays {

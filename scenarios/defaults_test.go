@@ -123,6 +123,8 @@ func TestDefaultExpectations(t *testing.T) {
 		{planOf("15s kill, on: [leader, follower]"), "linearizable converged", "durable expiry spread"},
 		{planOf(`15s kill, on: ["node:1"]`, `20s kill, on: ["node:2"]`), "converged", "spread"},
 		{planOf(`15s kill, on: ["node:1"]`, `50s kill, on: ["node:2"]`), "converged spread", ""},
+		{planOf("15s kill, on: [leader, follower]", "25s pause, on: [any]", "60s resume, on: [victims]"),
+			"converged", "spread"},
 		{planOf("15s clock-offset, on: [clients], offset: 5m"), "expiry pushed", ""},
 		{planOf(`15s lossy-link, sides: [["zone:a"], ["zone:b"]], share: 0.03`) +
 			"cluster: {zones: [{name: a, nodes: [1, 2]}, {name: b, nodes: [3]}]}", "converged expiry", "pushed"},

@@ -14,7 +14,7 @@ import (
 // membersFile is the path of the member list, in scenarios that change membership.
 const membersFile = "/members"
 
-// list writes the member list to every node's disk and makes running nodes reload it.
+// list writes the member list to every node's disk and signals their programs to reload it.
 func (s *Stage) list(members []string) error {
 	s.members = members
 	for _, m := range s.machines[:s.nodes] {
