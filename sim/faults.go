@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/sim/network"
 	"muster/sim/queue"
@@ -163,6 +164,12 @@ func (w *World) SetDefaultLink(l network.Link) {
 // Counters returns the packet counts from one machine to another. They show whether a fault had any effect.
 func (w *World) Counters(from, to *Machine) network.Counters {
 	return w.network.Counters(from.host, to.host)
+}
+
+// DelayedUntil returns the true time by which all packets sent so far have passed a link's latency and bandwidth. A
+// change of the link does not speed up the packets in flight.
+func (w *World) DelayedUntil(from, to *Machine) time.Duration {
+	return w.network.DelayedUntil(from.host, to.host)
 }
 
 func describe(l network.Link) string {

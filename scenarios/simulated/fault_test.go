@@ -291,6 +291,32 @@ func TestAPausedNodeGetsItsSignalsWhenItResumes(t *testing.T) {
 	require.ElementsMatch(t, []string{"n2 " + run.EventFailpointEnabled, "n3 " + run.EventNodeStop}, seen)
 }
 
+func TestAFaultLastsUntilItsDelaysAreOver(t *testing.T) {
+	const undone = 5 * time.Second
+	heal, repair := scenarios.Heal(), scenarios.DiskRepair(scenarios.All)
+	for name, c := range map[string]struct {
+		fault, remedy scenarios.Fault
+		outlasts      bool
+	}{
+		"a narrow link":        {scenarios.NarrowLink(nil, 200), heal, true},
+		"a very slow link":     {scenarios.SlowLink(one, two, 4*time.Second), heal, true},
+		"a long tail":          {scenarios.LongTail(nil, 0.5, 4*time.Second), heal, true},
+		"a very slow disk":     {scenarios.SlowDisk(scenarios.All, 4*time.Second), repair, true},
+		"a slightly slow link": {scenarios.SlowLink(one, two, 100*time.Millisecond), heal, false},
+		"a slightly slow disk": {scenarios.SlowDisk(scenarios.All, 100*time.Millisecond), repair, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			folder, err := drive(t.Context(), t,
+				short(scenarios.At(3*time.Second, c.fault), scenarios.At(undone, c.remedy)))
+			require.NoError(t, err)
+			plan, err := folder.ReadPlan()
+			require.NoError(t, err)
+			require.True(t, plan.Strikes[0].Bit)
+			require.Equal(t, c.outlasts, plan.Strikes[0].Until > undone, "until %s", plan.Strikes[0].Until)
+		})
+	}
+}
+
 func TestABootKillsAProgramThatHasNotShutDown(t *testing.T) {
 	scenario := short(
 		scenarios.At(3*time.Second, scenarios.Terminate(one)), scenarios.At(3*time.Second, scenarios.Restart(one)))

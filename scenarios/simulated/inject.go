@@ -189,3 +189,12 @@ func hits(text string) func(*Stage, *injected) scenarios.Evidence {
 		return scenarios.Evidence{Bit: now.hits > 0, Text: fmt.Sprintf(text, now.hits)}
 	}
 }
+
+// outlasting notes in the evidence of a fault until when the delays that it has begun can last. It ignores a rest of up
+// to a second, which the time to recover covers, so that a fault usually ends with the step that undoes it.
+func (s *Stage) outlasting(evidence scenarios.Evidence, until time.Duration) scenarios.Evidence {
+	if evidence.Bit && until > s.world.Now()+time.Second {
+		evidence.Until = until
+	}
+	return evidence
+}

@@ -27,8 +27,11 @@ var diskFaults = map[run.Kind]translation{
 		evidence: onDisks("%d writes failed for lack of space", func(c disk.Counters) uint64 { return c.Full }),
 	},
 	run.KindSlowDisk: {
-		each:     degrade(func(f *disk.Faults, s scenarios.Injection) { f.SyncTakes = s.Delay }),
-		evidence: onDisks("%d syncs were slow", func(c disk.Counters) uint64 { return c.Slowed }),
+		each: degrade(func(f *disk.Faults, s scenarios.Injection) { f.SyncTakes = s.Delay }),
+		evidence: func(s *Stage, now *injected) scenarios.Evidence {
+			slowed := onDisks("%d syncs were slow", func(c disk.Counters) uint64 { return c.Slowed })(s, now)
+			return s.outlasting(slowed, s.world.Now()+now.injection.Delay) // a sync may just have begun
+		},
 	},
 	run.KindBitRot: {
 		each: func(_ context.Context, s *Stage, now *injected, m *sim.Machine) error {

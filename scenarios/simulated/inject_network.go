@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"muster/model/run"
 	"muster/scenarios"
@@ -43,17 +44,17 @@ var networkFaults = map[run.Kind]translation{
 			l.Latency.Min += s.Delay
 			l.Latency.Mean += s.Delay
 		}),
-		evidence: onLinks("%d packets sent over slow links", func(c network.Counters) uint64 { return c.Sent }),
+		evidence: delaying("%d packets sent over slow links", func(c network.Counters) uint64 { return c.Sent }),
 	},
 	run.KindLongTail: {
 		link: changeLink(func(l *network.Link, s scenarios.Injection) {
 			l.Latency.TailShare, l.Latency.Tail = s.Share, s.Delay
 		}),
-		evidence: onLinks("%d packets delayed", func(c network.Counters) uint64 { return c.Delayed }),
+		evidence: delaying("%d packets delayed", func(c network.Counters) uint64 { return c.Delayed }),
 	},
 	run.KindNarrowLink: {
 		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Bandwidth = s.Rate }),
-		evidence: onLinks("%d packets queued", func(c network.Counters) uint64 { return c.Queued }),
+		evidence: delaying("%d packets queued", func(c network.Counters) uint64 { return c.Queued }),
 	},
 	run.KindLossyLink: {
 		link:     changeLink(func(l *network.Link, s scenarios.Injection) { l.Loss = s.Share }),
@@ -164,6 +165,17 @@ func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 		}
 	}
 	return nil
+}
+
+// delaying is like onLinks, for a fault that lasts until the packets that it has delayed arrive.
+func delaying(text string, what func(network.Counters) uint64) func(*Stage, *injected) scenarios.Evidence {
+	return func(s *Stage, now *injected) scenarios.Evidence {
+		var until time.Duration
+		for _, link := range now.injection.Ways {
+			until = max(until, s.world.DelayedUntil(s.ends(link)))
+		}
+		return s.outlasting(onLinks(text, what)(s, now), until)
+	}
 }
 
 // onLinks returns an evidence function that sums the growth of one counter over the affected links.

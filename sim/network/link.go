@@ -92,6 +92,7 @@ type link struct {
 	byHand   bool  // it was set by SetLink, and is not touched by SetDefaultLink
 	ordered  int64 // the arrival time of the last in-order datagram
 	free     int64 // when the last byte of the last packet has left; with a Bandwidth only
+	due      int64 // when the last of the delays that it has drawn is over
 	cut      bool
 	reject   bool
 	clogged  bool
@@ -191,6 +192,7 @@ func (l *link) delay(now int64, size int) int64 {
 		l.free = max(l.free, now) + bytes*int64(time.Second)/l.Bandwidth
 		d += l.free - now
 	}
+	l.due = max(l.due, now+d)
 	return d
 }
 
@@ -209,6 +211,11 @@ func (n *Network) link(from, to Host) *link {
 
 // Link returns the parameters of the link from one machine to another.
 func (n *Network) Link(from, to Host) Link { return n.link(from, to).Link }
+
+// DelayedUntil returns the time by which all packets sent so far have passed a link's latency and bandwidth.
+func (n *Network) DelayedUntil(from, to Host) time.Duration {
+	return time.Duration(n.link(from, to).due)
+}
 
 // SetLink sets a link's parameters, overriding SetDefaultLink. Packets in flight are unaffected.
 func (n *Network) SetLink(q *queue.Queue, from, to Host, l Link) {

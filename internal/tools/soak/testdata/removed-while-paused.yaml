@@ -1,4 +1,4 @@
-name: removed-while-paused
+name: soak-6724-0550
 seed: 240674
 profiles: [nacos2]
 cluster:
