@@ -298,12 +298,12 @@ func TestAFaultLastsUntilItsDelaysAreOver(t *testing.T) {
 		fault, remedy scenarios.Fault
 		outlasts      bool
 	}{
-		"a narrow link":        {scenarios.NarrowLink(nil, 200), heal, true},
-		"a very slow link":     {scenarios.SlowLink(one, two, 4*time.Second), heal, true},
-		"a long tail":          {scenarios.LongTail(nil, 0.5, 4*time.Second), heal, true},
-		"a very slow disk":     {scenarios.SlowDisk(scenarios.All, 4*time.Second), repair, true},
-		"a slightly slow link": {scenarios.SlowLink(one, two, 100*time.Millisecond), heal, false},
-		"a slightly slow disk": {scenarios.SlowDisk(scenarios.All, 100*time.Millisecond), repair, false},
+		"a narrow link":    {scenarios.NarrowLink(nil, 50), heal, true},
+		"a very slow link": {scenarios.SlowLink(one, two, 20*time.Second), heal, true},
+		"a long tail":      {scenarios.LongTail(nil, 0.5, 20*time.Second), heal, true},
+		"a very slow disk": {scenarios.SlowDisk(scenarios.All, 20*time.Second), repair, true},
+		"a slow link":      {scenarios.SlowLink(one, two, 2*time.Second), heal, false},
+		"a slow disk":      {scenarios.SlowDisk(scenarios.All, 2*time.Second), repair, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder, err := drive(t.Context(), t,

@@ -190,10 +190,13 @@ func hits(text string) func(*Stage, *injected) scenarios.Evidence {
 	}
 }
 
-// outlasting notes in the evidence of a fault until when the delays that it has begun can last. It ignores a rest of up
-// to a second, which the time to recover covers, so that a fault usually ends with the step that undoes it.
+// shortBacklog is how long the delays of a fault may go on after the step that undoes it, and still count as part of
+// the recovery. It is half of the default time to converge.
+const shortBacklog = 10 * time.Second
+
+// outlasting notes in the evidence of a fault until when the delays that it has begun can last, unless that is soon.
 func (s *Stage) outlasting(evidence scenarios.Evidence, until time.Duration) scenarios.Evidence {
-	if evidence.Bit && until > s.world.Now()+time.Second {
+	if evidence.Bit && until > s.world.Now()+shortBacklog {
 		evidence.Until = until
 	}
 	return evidence
