@@ -176,7 +176,8 @@ func (g *groups) catchingUp(client string, service model.Service) []span {
 		// A node that resumes still has its subscribers, and may push an old list before it drops them.
 		for i := 1; i < len(g.epochs); i++ {
 			before, e := &g.epochs[i-1], &g.epochs[i]
-			if paused := before.abandoned.minus(before.gone); !paused.intersection(e.running).minus(e.started).empty() {
+			paused := before.members.intersection(before.abandoned).minus(before.gone)
+			if !paused.intersection(e.running).minus(e.started).empty() {
 				add(span{From: e.from, To: e.from}, pollInterval)
 			}
 		}
