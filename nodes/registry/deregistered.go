@@ -186,10 +186,14 @@ func (r *Registry) forget(clientID string, matches func(deregistration) bool) {
 
 // listsDeregistered reports whether a peer's copy has an instance that was deregistered since. The peer last heard from
 // the client at theirs.
+//
+// If this node served the registration, the copy is only an echo. It then needs a heartbeat after the deregistration,
+// however close the two writes were.
 func (r *Registry) listsDeregistered(data ClientData, theirs time.Time) bool {
 	return slices.ContainsFunc(r.deregistered[data.ID], func(d deregistration) bool {
 		return slices.ContainsFunc(data.Published, func(p ServicePublished) bool {
-			return p.Service == d.service && d.ends(theirs.Add(-p.RegisteredFor), p.Serial)
+			echo := p.Serial.sameRun(r.serial) && theirs.Before(d.at)
+			return p.Service == d.service && (echo || d.ends(theirs.Add(-p.RegisteredFor), p.Serial))
 		})
 	})
 }

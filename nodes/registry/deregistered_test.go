@@ -196,6 +196,39 @@ func TestSerialsOfDifferentNodesOrderNothing(t *testing.T) {
 	})
 }
 
+// a serves a registration, b a deregistration just after it, and c knows only of the registration.
+func TestANodeRefusesTheEchoOfARegistrationThatItHasRemoved(t *testing.T) {
+	for _, test := range []struct {
+		name string
+		beat bool
+		want error
+	}{
+		{"the client is silent", false, registry.ErrStale},
+		{"the client has been heard since", true, nil},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a, b := twoNodes(t)
+				c := registry.New(registry.Options{Self: "c"})
+				sent, _ := a.Snapshot(client)
+				time.Sleep(time.Millisecond)
+				require.NoError(t, c.ApplySync(sent))
+				time.Sleep(500 * time.Millisecond)
+				require.True(t, b.Deregister(orders, client))
+				require.NoError(t, tell(t, b, a))
+				a.ApplyDeregistration(client, b.Deregistrations(client)[0])
+				time.Sleep(2 * time.Second)
+				if test.beat {
+					require.True(t, c.Beat(orders, client))
+				}
+				require.ErrorIs(t, tell(t, c, a), test.want)
+				require.Equal(t, test.beat, len(hosts(a)) == 1)
+				time.Sleep(time.Second) // for the view's timer
+			})
+		})
+	}
+}
+
 func TestALateReportKeepsTheLastSerial(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := twoNodes(t)
