@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 // pushed adds a push of the service's instances to a subscriber.
@@ -151,18 +152,23 @@ func TestPushed(t *testing.T) {
 	})
 }
 
-func TestASubscriberHasUntilItsNextPollAfterALongPause(t *testing.T) {
+func TestASubscriberHasUntilItsNextPollOnlyAfterALongPause(t *testing.T) {
 	a, east := with(instance(1, "1")), with(instance(2, "1"), inTheEast)
-	// n1 resumes at 60 s, and pushes its old list.
-	corrected := func(by float64) *sketch {
-		s := ephemeralSketch(90).fault("pause", 10, 60).allObserve(0, 10, a).allObserve(61, 90, a, east).
+	// n1 returns at 60 s, and pushes its old list.
+	paused := func() *sketch { return ephemeralSketch(90).fault("pause", 10, 60) }
+	relisted := ephemeralSketch(90).step(run.KindUnlistNode, 10, "n1").step(run.KindRelistNode, 60, "n1")
+	unlisted := ephemeralSketch(90).step(run.KindUnlistNode, 5, "n1").fault("pause", 10, 60)
+	corrected := func(s *sketch, by float64) *sketch {
+		s.allObserve(0, 10, a).allObserve(61, 90, a, east).
 			announces(model.Subscribed, 5, "").pushed("s1", 5, a).pushed("s1", 59, a, east).pushed("s1", 60.1, a).
 			pushed("s1", by, a, east)
 		s.in.Bounds.Converge = 5 * time.Second
 		return s
 	}
 	checkExamples(t, Pushed, []example{
-		{"by the next poll", corrected(70), Holds, ""},
-		{"long after it", corrected(85), Violated, "10.0.0.2:80#east"},
+		{"by the next poll", corrected(paused(), 70), Holds, ""},
+		{"long after it", corrected(paused(), 85), Violated, "10.0.0.2:80#east"},
+		{"without a pause", corrected(relisted, 70), Violated, "10.0.0.2:80#east"},
+		{"a former member needs a tolerance", corrected(unlisted, 70), Holds, "1 wrong list excused: former-member"},
 	})
 }
