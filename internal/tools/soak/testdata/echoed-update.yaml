@@ -1,4 +1,5 @@
 name: soak-6727-1522
+claim: A deregistered instance stays away.
 # n4 serves an update, and n5 the deregistration within a second. n1 knows only of the update, and offers it to n4.
 seed: 614148
 profiles: [nacos1]
