@@ -141,18 +141,21 @@ func ofCommits[W any](p peerTimeouts, during func(W) (span, bool)) []excuse[W] {
 func peerExcuses(in Input) []excuse[*model.Operation] {
 	p := peerTimeoutsOf(in)
 	took := func(o *model.Operation) span { return span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)} }
-	rules := ofCommits(p, func(o *model.Operation) (span, bool) { return took(o), needsLeader(o) })
+	awaits := awaitsAccounts(in)
+	led := func(o *model.Operation) bool { return needsLeader(o) || awaits(o) }
+	rules := ofCommits(p, func(o *model.Operation) (span, bool) { return took(o), led(o) })
 	if len(p.lost) > 0 {
 		rules = append(rules, excuse[*model.Operation]{PeerTimeout, "it needs other nodes, whose messages time out",
 			func(o *model.Operation) bool {
-				return (needsLeader(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
+				return (led(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
-	return slices.Concat(rules, emptyNode(in), disturbedStart(in), withoutAccounts(in))
+	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), withoutAccounts(in))
 }
 
-// emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member.
-func emptyNode(in Input) []excuse[*model.Operation] {
+// emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member. led reports whether a request needs
+// a leader.
+func emptyNode(in Input, led func(*model.Operation) bool) []excuse[*model.Operation] {
 	g, joinedAt := groupsOf(in), firstLeaders(in)
 	// waits reports whether a node, or the majority that it needs, is empty and does not hear from all members.
 	waits := func(node int, at time.Duration) bool {
@@ -173,7 +176,7 @@ func emptyNode(in Input) []excuse[*model.Operation] {
 	when := "it needs a node that has never known a leader, and does not hear from all members"
 	return []excuse[*model.Operation]{{EmptyNode, when, func(o *model.Operation) bool {
 		node, known := g.numbers[nodeOf(o)]
-		return known && needsLeader(o) && waits(node, o.Invoked.T)
+		return known && led(o) && waits(node, o.Invoked.T)
 	}}}
 }
 
@@ -194,40 +197,6 @@ func disturbedStart(in Input) []excuse[*model.Operation] {
 	return []excuse[*model.Operation]{{EmptyNode, when, func(o *model.Operation) bool {
 		at, found := served[nodeOf(o)]
 		return found && o.Invoked.T < at && at <= g.latest(g.bounds.Start, g.bounds.Converge)
-	}}}
-}
-
-// withoutAccounts returns the rule of AccountsNeedLeader, or none if the cluster has no accounts.
-func withoutAccounts(in Input) []excuse[*model.Operation] {
-	if !groupsOf(in).logsIn {
-		return nil
-	}
-	g, joinedAt := groupsOf(in), firstLeaders(in)
-	lacksAccounts := func(node int, at time.Duration) bool {
-		// The first epoch has a majority before any election.
-		if first, ever := joinedAt[g.nodes[node]]; !ever || first > at {
-			return !g.epochs[g.at(at)].majority.has(node)
-		}
-		for i := g.at(at); !g.epochs[i].majority.has(node); i-- {
-			if i == 0 || g.epochs[i].started.has(node) {
-				return true
-			}
-		}
-		return false
-	}
-	when := "it needs the accounts of a node that has been in no majority since its start"
-	return []excuse[*model.Operation]{{AccountsNeedLeader, when, func(o *model.Operation) bool {
-		node, known := g.numbers[nodeOf(o)]
-		if !known {
-			return false
-		}
-		involved := setOf(node)
-		if o.Invoked.Instance != nil { // a write may be forwarded
-			involved = involved.union(g.epochs[g.at(o.Invoked.T)].forwardedFrom(involved))
-		}
-		return slices.ContainsFunc(slices.Collect(involved.all()), func(node int) bool {
-			return lacksAccounts(node, o.Invoked.T)
-		})
 	}}}
 }
 

@@ -112,6 +112,31 @@ func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
 	})
 }
 
+func TestANodeWithoutItsAccountsSharesTheExcusesOfAnElection(t *testing.T) {
+	// refuses has n2 fail local reads from 65 s on.
+	refuses := func(cluster string) *sketch {
+		s := ephemeralSketch(100).failsEach("n2", model.Query, 65, 85).allObserve(90, 100)
+		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`)
+		return s.tolerating(AccountsNeedLeader, PeerTimeout, EmptyNode)
+	}
+	const accounts = `"accounts": {}`
+	slow := func(cluster string) *sketch {
+		return refuses(cluster).onLinks(run.KindSlowLink, 3, 0, "n1", "n2", "n3").with(delayed(600*time.Millisecond)).
+			becomes(20, "n2", "candidate")
+	}
+	served := func() *sketch { return slow(accounts).observes("n2", 10, 11) }
+	checkExamples(t, Available, []example{
+		{"votes travel too slowly", slow(accounts), Holds, "excused: peer-timeout"},
+		{"a member is cut off before the first leader",
+			refuses(accounts).onLinks(run.KindIsolate, 3, 0, "n1", "n2", "n3"), Holds, "excused: empty-node"},
+		{"it has served", served(), Violated, "at n2"},
+		{"it has restarted since", served().fault(run.KindKill, 14, 15).on("n2"), Holds, "excused: peer-timeout"},
+		{"nothing holds up the election", refuses(accounts), Violated, "at n2"},
+		{"there are no accounts", slow(""), Violated, "at n2"},
+		{"accounts need no leader", slow(accounts).tolerating(PeerTimeout), Violated, "at n2"},
+	})
+}
+
 func TestAFaultDuringTheFirstStart(t *testing.T) {
 	// starts has n2 crash, and n1 refuse all requests until it serves.
 	starts := func(crash, serves float64) *sketch {
