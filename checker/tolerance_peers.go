@@ -55,25 +55,30 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 	return p
 }
 
-// elections returns the periods from the candidacy of a node that reaches a majority, until a node leads, or it knows
-// of a leader or loses that majority. Each includes the time for the others to follow.
+// elections returns the periods in which a candidate reaches a majority. A candidacy lasts until a node leads, or the
+// candidate knows of a leader or restarts. Each period includes the time for the others to follow.
 func (g *groups) elections(events []run.NodeEvent) (all []span) {
 	since := map[string]time.Duration{}
 	end := func(node string, at time.Duration) {
-		if from, open := since[node]; open {
-			for _, e := range g.during(span{From: from, To: at}) {
-				if 2*e.reach[g.numbers[node]].size() <= e.members.size() {
-					at = min(at, e.from)
-				}
+		from, open := since[node]
+		if !open {
+			return
+		}
+		delete(since, node)
+		number := g.numbers[node]
+		for _, e := range g.during(span{From: from, To: at})[1:] {
+			if e.started.has(number) {
+				at = min(at, e.from)
 			}
-			all = append(all, span{From: from, To: g.latest(at, g.bounds.Sync)})
-			delete(since, node)
+		}
+		reaches := func(e *epoch) bool { return 2*e.reach[number].size() > e.members.size() }
+		for _, period := range (span{From: from, To: at}).Within(g.periods(reaches)) {
+			all = append(all, span{From: period.From, To: g.latest(period.To, g.bounds.Sync)})
 		}
 	}
 	for _, event := range events {
-		node, known := g.numbers[event.Machine]
-		_, open := since[event.Machine]
-		switch e := &g.epochs[g.at(event.T)]; {
+		_, known := g.numbers[event.Machine]
+		switch {
 		case event.Name == run.EventRaftLeader && event.Text("leader") != "":
 			end(event.Machine, event.T)
 		case event.Name != run.EventRaftState || !known:
@@ -81,7 +86,8 @@ func (g *groups) elections(events []run.NodeEvent) (all []span) {
 			for _, name := range g.nodes {
 				end(name, event.T)
 			}
-		case event.Text("state") == "candidate" && !open && 2*e.reach[node].size() > e.members.size():
+		case event.Text("state") == "candidate":
+			end(event.Machine, event.T)
 			since[event.Machine] = event.T
 		}
 	}

@@ -85,6 +85,10 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 			failsEach("n2", model.Register, 86, 95), Violated, "at n2"},
 		{"the candidate is gone", led(disks(150*time.Millisecond).on("n2", "n3"), "n2", "n3").
 			becomes(20, "n1", "candidate").step(run.KindKill, 22, "n1"), Violated, "at n2"},
+		{"the candidate has its majority again", elects(disks(150*time.Millisecond), 0).
+			fault(run.KindKill, 25, 30).on("n1", "n3"), Holds, "excused: peer-timeout"},
+		{"it has restarted as a follower", elects(led(disks(150*time.Millisecond), "n1", "n2", "n3"), 0).
+			fault(run.KindKill, 25, 30).on("n2"), Violated, "at n2"},
 		{"only a few packets are late", led(fails(), "n1", "n2", "n3").onLinks(run.KindLongTail, 3, 0, "n1", "n2").
 			with(delayed(time.Second)), Violated, "at n2"},
 		{"the election is over", elects(disks(150*time.Millisecond), 30), Violated, "at n2"},
