@@ -52,7 +52,7 @@ type episode struct {
 // drawPlan draws zero to four faults, or leaves them to the run's seed.
 func (d *draft) drawPlan() {
 	at := max(d.Load.WarmUp, 6*time.Second) + d.duration(2*time.Second, 12*time.Second)
-	if d.Cluster.Nodes >= 3 && d.Cluster.Accounts == nil && d.chance(0.07) {
+	if d.Cluster.Nodes >= 3 && d.chance(0.07) {
 		d.drawDraw(at)
 		return
 	}
@@ -60,7 +60,7 @@ func (d *draft) drawPlan() {
 	if d.omits.load { // a file needs a plan or a load
 		faults = max(faults, 1)
 	}
-	if early := d.chance(0.04); early && d.Cluster.Accounts == nil { // perhaps before the first leader
+	if d.chance(0.04) { // perhaps before the first leader
 		at, d.early = d.duration(0, 3*time.Second), true
 	}
 	var end time.Duration
