@@ -64,7 +64,7 @@ const (
 	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. A
 	// fault during the cluster's first start delays its first answer. It affects Available.
 	EmptyNode Tolerance = "empty-node"
-	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it is in a majority. It
+	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it has had a leader. It
 	// affects Available.
 	AccountsNeedLeader Tolerance = "accounts-need-leader"
 	// UnseenChange: a node's state changes where no poll shows it. Health follows late heartbeats and the protect

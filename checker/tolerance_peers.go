@@ -147,8 +147,8 @@ func ofCommits[W any](p peerTimeouts, during func(W) (span, bool)) []excuse[W] {
 func peerExcuses(in Input) []excuse[*model.Operation] {
 	p := peerTimeoutsOf(in)
 	took := func(o *model.Operation) span { return span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)} }
-	awaits := awaitsAccounts(in)
-	led := func(o *model.Operation) bool { return needsLeader(o) || awaits(o) }
+	a := accountsOf(in)
+	led := func(o *model.Operation) bool { return needsLeader(o) || !a.awaitedBy(o).empty() }
 	rules := ofCommits(p, func(o *model.Operation) (span, bool) { return took(o), led(o) })
 	if len(p.lost) > 0 {
 		rules = append(rules, excuse[*model.Operation]{PeerTimeout, "it needs other nodes, whose messages time out",
@@ -156,7 +156,7 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 				return (led(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
-	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), withoutAccounts(in))
+	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), a.rules())
 }
 
 // emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member. led reports whether a request needs

@@ -102,8 +102,7 @@ func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
 	// refuses has n3 cut off from 20 s on. It restarts at a time, and fails local reads from 70 s on.
 	refuses := func(cluster string, restart float64) *sketch {
 		s := ephemeralSketch(100).onLinks(run.KindIsolate, 20, 0, "n3", "n1", "n2").allObserve(90, 100).
-			failsEach("n3", model.Query, 70, 80)
-		s.logs(2, "n3", run.EventRaftLeader, map[string]any{"leader": "10.0.0.1:8848"})
+			observes("n3", 5, 6).failsEach("n3", model.Query, 70, 80)
 		if s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`); restart > 0 {
 			s.fault(run.KindKill, restart-1, restart).on("n3")
 		}
@@ -111,7 +110,8 @@ func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
 	}
 	checkExamples(t, Available, []example{
 		{"it starts behind the cut", refuses(`"accounts": {}`, 30), Holds, "excused: accounts-need-leader"},
-		{"it has had a leader", refuses(`"accounts": {}`, 0), Violated, "at n3"},
+		{"it has served before", refuses(`"accounts": {}`, 0), Violated, "at n3"},
+		{"it has served since", refuses(`"accounts": {}`, 30).observes("n3", 40, 41), Violated, "at n3"},
 		{"there are no accounts", refuses("", 30), Violated, "at n3"},
 	})
 }
