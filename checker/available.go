@@ -37,7 +37,7 @@ func available(_ context.Context, in Input) Verdict {
 		coverage: Coverage{Unit: "call"},
 		excused: newExcuses(in, "outage",
 			append(slices.Concat(missedRestart(in), peerExcuses(in), brokeInSilence(in), waitsForLogin(in),
-				scriptedPolls(in)), withoutMajority(in), staleRoute(in))...),
+				scriptedPolls(in), expiredTokens(in)), withoutMajority(in), staleRoute(in))...),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}

@@ -67,6 +67,9 @@ const (
 	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it has had a leader. It
 	// affects Available.
 	AccountsNeedLeader Tolerance = "accounts-need-leader"
+	// TokenClock: tokens are issued and checked by the wall clocks of different nodes, so a wrong clock makes them
+	// expire early. It affects Available.
+	TokenClock Tolerance = "token-clock"
 	// UnseenChange: a node's state changes where no poll shows it. Health follows late heartbeats and the protect
 	// threshold, and a node that starts loads from any peer that has loaded. It affects Converged and the properties of
 	// lists.
@@ -116,7 +119,7 @@ func Tolerances() []Tolerance {
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
-		LateDeregistration,
+		LateDeregistration, TokenClock,
 	}
 }
 

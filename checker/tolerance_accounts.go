@@ -1,10 +1,12 @@
 package checker
 
 import (
+	"net/http"
 	"slices"
 	"time"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 // accounts follows when the nodes of a cluster with AccountsNeedLeader have shown that they have their accounts.
@@ -67,5 +69,17 @@ func (a accounts) rules() []excuse[*model.Operation] {
 	when := "it needs the accounts of a node that is in no majority, and has served no request since its start"
 	return []excuse[*model.Operation]{{AccountsNeedLeader, when, func(o *model.Operation) bool {
 		return !a.epochs[a.at(o.Invoked.T)].majority.contains(a.awaitedBy(o))
+	}}}
+}
+
+// expiredTokens returns the rule of TokenClock, or none if the run cannot need it.
+func expiredTokens(in Input) []excuse[*model.Operation] {
+	wrong, when := wrongClocks(in, func(run.Kind) bool { return true })
+	if len(wrong) == 0 || !groupsOf(in).logsIn {
+		return nil
+	}
+	return []excuse[*model.Operation]{{TokenClock, "it is forbidden while " + when, func(o *model.Operation) bool {
+		return o.Completed.Status == http.StatusForbidden &&
+			len(span{From: o.Invoked.T, To: o.Completed.T}.Among(wrong)) > 0
 	}}}
 }

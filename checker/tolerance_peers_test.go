@@ -141,6 +141,26 @@ func TestANodeWithoutItsAccountsSharesTheExcusesOfAnElection(t *testing.T) {
 	})
 }
 
+func TestAWrongClockMakesTokensExpire(t *testing.T) {
+	// refuses has n3 answer local reads with a status from 70 s on. The clock of n1 is wrong until a time.
+	refuses := func(cluster string, status int, until float64) *sketch {
+		s := ephemeralSketch(100).fault(run.KindClockOffset, 10, until).on("n1").allObserve(5, 6).allObserve(90, 100)
+		for t := 70.0; t <= 80; t++ {
+			s.does("c1", model.Query, "n3", t, t+0.1, model.Fail, func(_, answer *model.Record) { answer.Status = status })
+		}
+		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`)
+		return s.tolerating(TokenClock)
+	}
+	const accounts = `"accounts": {}`
+	checkExamples(t, Available, []example{
+		{"the clock is wrong", refuses(accounts, 403, 85), Holds, "excused: token-clock"},
+		{"it has long been right", refuses(accounts, 403, 30), Violated, "at n3"},
+		{"the error is another", refuses(accounts, 500, 85), Violated, "at n3"},
+		{"there are no accounts", refuses("", 403, 85), Violated, "at n3"},
+		{"without the tolerance", refuses(accounts, 403, 85).tolerating(), Violated, "at n3"},
+	})
+}
+
 func TestAFaultDuringTheFirstStart(t *testing.T) {
 	// starts has n2 crash, and n1 refuse all requests until it serves.
 	starts := func(crash, serves float64) *sketch {

@@ -335,6 +335,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	}
 	tested[GoroutineLeak] = true                               // in TestUnblocked
 	tested[EmptyNode], tested[AccountsNeedLeader] = true, true // in tolerance_peers_test.go
+	tested[TokenClock] = true                                  // in tolerance_peers_test.go
 	tested[UnseenChange] = true                                // in TestConverged
 	require.Len(t, tested, len(Tolerances()))
 }

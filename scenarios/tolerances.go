@@ -14,7 +14,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 	w := &run.Weaknesses{
 		Always: []string{
 			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout",
-			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader", "unseen-change",
+			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader", "token-clock", "unseen-change",
 		},
 		HTTP: []string{"lost-update", "late-deregistration"},
 		GRPC: []string{"stale-connection"},

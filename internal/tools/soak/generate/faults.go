@@ -164,8 +164,7 @@ func (t target) clock() (episode, bool) {
 	}
 	e := undoneBy(f, run.KindClockReset)
 	e.mayStay = true
-	// Tokens expire by the wall clock, so a node with a wrong one is right to refuse them.
-	return e, t.Cluster.Accounts == nil
+	return e, true
 }
 
 func (t target) stop() (episode, bool) {
