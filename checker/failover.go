@@ -42,22 +42,21 @@ func viewExcuses(in Input) []excuse[view] {
 
 // wallClock is the rule of WallClock. Any node's clock counts, because any node may be responsible for the instance.
 func wallClock(in Input) excuse[view] {
-	wrong, when := wrongClocks(in, func(kind run.Kind) bool { return kind != run.KindClockDrift })
+	wrong, when := wrongClocks(in, groupsOf(in), func(kind run.Kind) bool { return kind != run.KindClockDrift })
 	return excuse[view]{WallClock, when, func(v view) bool { return len(v.During().Among(wrong)) > 0 }}
 }
 
 // wrongClocks returns the periods of the chosen faults of the nodes' clocks, each with the time to recover, and a
 // description of those periods.
-func wrongClocks(in Input, chosen func(run.Kind) bool) (wrong []span, when string) {
-	t := timesOf(in)
+func wrongClocks(in Input, g *groups, chosen func(run.Kind) bool) (wrong []span, when string) {
 	for _, s := range in.Plan.Strikes {
 		if s.Skipped == "" && !s.Ends() && s.Kind.Family() == run.ClockFamily && chosen(s.Kind) &&
 			facts.HitsNode(in.Run, s) {
-			wrong = append(wrong, t.periodOf(s))
+			wrong = append(wrong, g.times.periodOf(s))
 		}
 	}
-	return extended(wrong, t.groups.bounds.Converge),
-		"a node's wall clock is wrong, or was wrong within the last " + words.Bound(t.groups.bounds.Converge)
+	return extended(wrong, g.bounds.Converge),
+		"a node's wall clock is wrong, or was wrong within the last " + words.Bound(g.bounds.Converge)
 }
 
 // excuses reports whether a tolerance explains a wrong list, and then counts it.

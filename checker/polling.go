@@ -34,6 +34,8 @@ type poller struct {
 	// polls, or the connections, that failed while its link was too slow, and the connections that failed at a node
 	// that did not serve it. Connections belong to no service.
 	unanswered, timedOut []span
+	// refused are the times of its failures while a wrong clock may have made its token expire.
+	refused []time.Duration
 }
 
 // pollersOf returns the subscribers of a run. Only a node that lists no instance makes a poll find none, so a
@@ -82,6 +84,7 @@ func pollersOf(in Input, g *groups) map[place]poller {
 	// refusals counts each client's failures at nodes that serve it, since its last push. One may be the end of an idle
 	// connection. After two, it is not waiting for the other nodes.
 	refusals := map[string]int{}
+	expiring, _ := g.tokenClocks(in)
 	for i := range in.History.Records {
 		if r := &in.History.Records[i]; r.Call == model.Pushed {
 			delete(refusals, r.Client)
@@ -91,6 +94,9 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			connects := g.usesConnection(r.Client)
 			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) || !connects && !g.calm(failed) {
 				p.unanswered = append(p.unanswered, failed)
+			}
+			if facts.Within(expiring, r.T, r.T) {
+				p.refused = append(p.refused, r.T)
 			}
 			waited := span{From: r.T - g.load.Timeout, To: r.T}
 			node, known := g.numbers[r.Node]

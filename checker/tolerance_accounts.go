@@ -72,14 +72,30 @@ func (a accounts) rules() []excuse[*model.Operation] {
 	}}}
 }
 
+// tokenClocks returns the periods of TokenClock, and their description.
+func (g *groups) tokenClocks(in Input) ([]span, string) {
+	if !g.logsIn {
+		return nil, ""
+	}
+	return wrongClocks(in, g, func(run.Kind) bool { return true })
+}
+
 // expiredTokens returns the rule of TokenClock, or none if the run cannot need it.
 func expiredTokens(in Input) []excuse[*model.Operation] {
-	wrong, when := wrongClocks(in, func(run.Kind) bool { return true })
-	if len(wrong) == 0 || !groupsOf(in).logsIn {
+	wrong, when := groupsOf(in).tokenClocks(in)
+	if len(wrong) == 0 {
 		return nil
 	}
 	return []excuse[*model.Operation]{{TokenClock, "it is forbidden while " + when, func(o *model.Operation) bool {
 		return o.Completed.Status == http.StatusForbidden &&
 			len(span{From: o.Invoked.T, To: o.Completed.T}.Among(wrong)) > 0
 	}}}
+}
+
+// afterRefusals returns the periods of TokenClock for a subscriber: from each refusal until its next attempt is due.
+func (g *groups) afterRefusals(of place, _ time.Duration) (all []span) {
+	for _, at := range slices.Concat(g.pollers[of].refused, g.pollers[place{node: of.node}].refused) {
+		all = append(all, span{From: at, To: g.latest(at, pollLimit+2*g.load.Timeout)})
+	}
+	return joined(all)
 }

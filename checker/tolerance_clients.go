@@ -38,6 +38,10 @@ func (g *groups) lags() (rules []lag) {
 		rules = append(rules, lag{ClientTimeout,
 			"its subscriber had backed off, or timed out on a slow link or at a node that is down", g.afterTimeouts})
 	}
+	if slices.ContainsFunc(slices.Collect(maps.Values(g.pollers)), func(p poller) bool { return len(p.refused) > 0 }) {
+		rules = append(rules,
+			lag{TokenClock, "its subscriber has lately been refused while a node's clock was wrong", g.afterRefusals})
+	}
 	return rules
 }
 

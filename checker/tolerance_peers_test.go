@@ -159,6 +159,19 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 		{"there are no accounts", refuses("", 403, 85), Violated, "at n3"},
 		{"without the tolerance", refuses(accounts, 403, 85).tolerating(), Violated, "at n3"},
 	})
+	// lags has the nodes list a second instance from 30 s on. The subscriber is refused once, and learns of it later.
+	lags := func(refused, learns float64) *sketch {
+		s := ephemeralSketch(150).fault(run.KindClockOffset, 25, 30).on("n1").allObserve(0, 30, subject).
+			allObserve(31, 150, subject, bystander).announces(model.Subscribed, 5, "").pushed("s1", 5, subject).
+			announces(model.ClientUnserved, refused, "").pushed("s1", learns, subject, bystander)
+		s.in.Run.Details = []byte(`{"cluster": {` + accounts + `}}`)
+		return s.tolerating(TokenClock)
+	}
+	checkExamples(t, Pushed, []example{
+		{"it backs off", lags(29, 80), Holds, "excused: token-clock"},
+		{"it never tries again", lags(29, 140), Violated, "s1"},
+		{"it was refused before the fault", lags(20, 80), Violated, "s1"},
+	})
 }
 
 func TestAFaultDuringTheFirstStart(t *testing.T) {
