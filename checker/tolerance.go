@@ -68,7 +68,7 @@ const (
 	// affects Available.
 	AccountsNeedLeader Tolerance = "accounts-need-leader"
 	// TokenClock: tokens are issued and checked by the wall clocks of different nodes, so a wrong clock makes them
-	// expire early. It affects Available, and the lists of subscribers.
+	// expire early. It affects Available, Pushed, Converged and the properties of lists.
 	TokenClock Tolerance = "token-clock"
 	// UnseenChange: a node's state changes where no poll shows it. Health follows late heartbeats and the protect
 	// threshold, and a node that starts loads from any peer that has loaded. It affects Converged and the properties of

@@ -87,8 +87,7 @@ func expiredTokens(in Input) []excuse[*model.Operation] {
 		return nil
 	}
 	return []excuse[*model.Operation]{{TokenClock, "it is forbidden while " + when, func(o *model.Operation) bool {
-		return o.Completed.Status == http.StatusForbidden &&
-			len(span{From: o.Invoked.T, To: o.Completed.T}.Among(wrong)) > 0
+		return forbiddenDuring(o, wrong)
 	}}}
 }
 
@@ -98,4 +97,35 @@ func (g *groups) afterRefusals(of place, _ time.Duration) (all []span) {
 		all = append(all, span{From: at, To: g.latest(at, pollLimit+2*g.load.Timeout)})
 	}
 	return joined(all)
+}
+
+// refusedWrites returns the rule of TokenClock for the instances of connections, or none if the run cannot need it. A
+// client that repeats a refused write records no heartbeats, but its connection keeps the earlier registration alive.
+func (m *registryModel) refusedWrites(in Input) []widening {
+	wrong, when := m.tokenClocks(in)
+	refused := map[instanceID][]span{}
+	for _, o := range in.operations() {
+		if forbiddenDuring(o, wrong) && o.Invoked.Instance != nil {
+			id := instanceID{Service: o.Invoked.Service, Key: inCluster(*o.Invoked.Instance).Key()}
+			refused[id] = append(refused[id], span{From: o.Invoked.T, To: o.Completed.T})
+		}
+	}
+	if len(refused) == 0 {
+		return nil
+	}
+	return []widening{{TokenClock, []Property{NoGhost, Expiry, AsWritten},
+		"it is in time when counted from a write over its connection that was forbidden while " + when,
+		func(c *check, s *states) {
+			for _, took := range refused[c.id] {
+				if c.connected && took.From <= c.Answered {
+					s.heard.To = max(s.heard.To, took.To)
+				}
+			}
+		}}}
+}
+
+// forbiddenDuring reports whether a node refused a request's credentials in one of some periods.
+func forbiddenDuring(o *model.Operation, periods []span) bool {
+	return o.Completed.Status == http.StatusForbidden &&
+		len(span{From: o.Invoked.T, To: o.Completed.T}.Among(periods)) > 0
 }

@@ -93,7 +93,7 @@ func (m *registryModel) widenings(in Input) []widening {
 		}}, widening{ForcedDelete, []Property{NoGhost, Expiry, AsWritten}, unpolledDeletion,
 			(*check).heldSinceDeletion})
 	}
-	rules = append(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses)...)
+	rules = slices.Concat(append(rules, m.forwardedHeartbeat(in)), m.pausedLeader(in, losses), m.refusedWrites(in))
 	for _, rule := range ofCommits(peerTimeoutsOf(in), func(c *check) (span, bool) { return c.During(), true }) {
 		rules = append(rules, widening{rule.tolerance, losses, rule.when, func(c *check, s *states) {
 			if rule.applies(c) {

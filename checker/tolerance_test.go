@@ -333,10 +333,10 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			require.Contains(t, with.Guarantee, c.tolerance)
 		})
 	}
-	tested[GoroutineLeak] = true                               // in TestUnblocked
-	tested[EmptyNode], tested[AccountsNeedLeader] = true, true // in tolerance_peers_test.go
-	tested[TokenClock] = true                                  // in tolerance_peers_test.go
-	tested[UnseenChange] = true                                // in TestConverged
+	tested[GoroutineLeak] = true                                // in TestUnblocked
+	tested[EmptyNode] = true                                    // in tolerance_peers_test.go
+	tested[AccountsNeedLeader], tested[TokenClock] = true, true // in tolerance_accounts_test.go
+	tested[UnseenChange] = true                                 // in TestConverged
 	require.Len(t, tested, len(Tolerances()))
 }
 
