@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"net/http"
 	"slices"
 	"time"
 
@@ -34,7 +35,7 @@ type poller struct {
 	// polls, or the connections, that failed while its link was too slow, and the connections that failed at a node
 	// that did not serve it. Connections belong to no service.
 	unanswered, timedOut []span
-	// refused are the times of its failures while a wrong clock may have made its token expire.
+	// refused are the times at which it was forbidden while a wrong clock may have made its token expire.
 	refused []time.Duration
 }
 
@@ -95,7 +96,7 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) || !connects && !g.calm(failed) {
 				p.unanswered = append(p.unanswered, failed)
 			}
-			if facts.Within(expiring, r.T, r.T) {
+			if r.Status == http.StatusForbidden && facts.Within(expiring, r.T, r.T) {
 				p.refused = append(p.refused, r.T)
 			}
 			waited := span{From: r.T - g.load.Timeout, To: r.T}

@@ -64,8 +64,8 @@ const (
 	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. A
 	// fault during the cluster's first start delays its first answer. It affects Available.
 	EmptyNode Tolerance = "empty-node"
-	// AccountsNeedLeader: with accounts, a node refuses all requests from its start until it has had a leader. It
-	// affects Available.
+	// AccountsNeedLeader: with accounts, a node that has served no request since its start may refuse all, unless it is
+	// in a majority. It affects Available.
 	AccountsNeedLeader Tolerance = "accounts-need-leader"
 	// TokenClock: tokens are issued and checked by the wall clocks of different nodes, so a wrong clock makes them
 	// expire early. It affects Available, Pushed, Converged and the properties of lists.

@@ -91,10 +91,19 @@ func expiredTokens(in Input) []excuse[*model.Operation] {
 	}}}
 }
 
-// afterRefusals returns the periods of TokenClock for a subscriber: from each refusal until its next attempt is due.
+// afterRefusals returns the periods of TokenClock for a subscriber: from each refusal until a list shows that it is
+// served again, or its next attempt is overdue.
 func (g *groups) afterRefusals(of place, _ time.Duration) (all []span) {
-	for _, at := range slices.Concat(g.pollers[of].refused, g.pollers[place{node: of.node}].refused) {
-		all = append(all, span{From: at, To: g.latest(at, pollLimit+2*g.load.Timeout)})
+	p := g.pollers[of]
+	for _, at := range slices.Concat(p.refused, g.pollers[place{node: of.node}].refused) {
+		period, unpushed := span{From: at, To: g.latest(at, pollLimit+2*g.load.Timeout)}, at
+		if p.polls { // until then, a list may be a push for an earlier poll
+			unpushed = g.latest(at, g.pushLease)
+		}
+		if next, _ := slices.BinarySearch(p.lists, unpushed); next < len(p.lists) {
+			period.To = min(period.To, p.lists[next]-1)
+		}
+		all = append(all, period)
 	}
 	return joined(all)
 }
@@ -103,11 +112,11 @@ func (g *groups) afterRefusals(of place, _ time.Duration) (all []span) {
 // client that repeats a refused write records no heartbeats, but its connection keeps the earlier registration alive.
 func (m *registryModel) refusedWrites(in Input) []widening {
 	wrong, when := m.tokenClocks(in)
-	refused := map[instanceID][]span{}
+	refused := map[instanceID][]*model.Operation{}
 	for _, o := range in.operations() {
 		if forbiddenDuring(o, wrong) && o.Invoked.Instance != nil {
 			id := instanceID{Service: o.Invoked.Service, Key: inCluster(*o.Invoked.Instance).Key()}
-			refused[id] = append(refused[id], span{From: o.Invoked.T, To: o.Completed.T})
+			refused[id] = append(refused[id], o)
 		}
 	}
 	if len(refused) == 0 {
@@ -116,9 +125,11 @@ func (m *registryModel) refusedWrites(in Input) []widening {
 	return []widening{{TokenClock, []Property{NoGhost, Expiry, AsWritten},
 		"it is in time when counted from a write over its connection that was forbidden while " + when,
 		func(c *check, s *states) {
-			for _, took := range refused[c.id] {
-				if c.connected && took.From <= c.Answered {
-					s.heard.To = max(s.heard.To, took.To)
+			sign := lastSign(c.actions, c.Answered)
+			for _, o := range refused[c.id] {
+				if c.connected && o.Invoked.T <= c.Answered && sign != nil && sign.Client == o.Invoked.Client &&
+					sign.Node == nodeOf(o) {
+					s.heard.To = max(s.heard.To, o.Completed.T)
 				}
 			}
 		}}}

@@ -56,7 +56,7 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 	refuses := func(cluster string, status int, until float64) *sketch {
 		s := ephemeralSketch(100).fault(run.KindClockOffset, 10, until).on("n1").allObserve(5, 6).allObserve(90, 100)
 		for t := 70.0; t <= 80; t++ {
-			s.does("c1", model.Query, "n3", t, t+0.1, model.Fail, func(_, answer *model.Record) { answer.Status = status })
+			s.does("c1", model.Query, "n3", t, t+0.1, model.Fail, func(_, r *model.Record) { r.Status = status })
 		}
 		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`)
 		return s.tolerating(TokenClock)
@@ -70,31 +70,36 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 		{"without the tolerance", refuses(accounts, 403, 85).tolerating(), Violated, "at n3"},
 	})
 	// lags has the nodes list a second instance from 30 s on. The subscriber is refused once, and learns of it later.
-	lags := func(refused, learns float64) *sketch {
+	lags := func(refused float64, status int, learns float64) *sketch {
 		s := ephemeralSketch(150).fault(run.KindClockOffset, 25, 30).on("n1").allObserve(0, 30, subject).
 			allObserve(31, 150, subject, bystander).announces(model.Subscribed, 5, "").pushed("s1", 5, subject).
-			announces(model.ClientUnserved, refused, "").pushed("s1", learns, subject, bystander)
+			announces(model.ClientUnserved, refused, "")
+		s.records[len(s.records)-1].Status = status
+		s.pushed("s1", learns, subject, bystander)
 		s.in.Run.Details = []byte(`{"cluster": {` + accounts + `}}`)
 		return s.tolerating(TokenClock)
 	}
 	checkExamples(t, Pushed, []example{
-		{"it backs off", lags(29, 80), Holds, "excused: token-clock"},
-		{"it never tries again", lags(29, 140), Violated, "s1"},
-		{"it was refused before the fault", lags(20, 80), Violated, "s1"},
+		{"it backs off", lags(29, 403, 80), Holds, "excused: token-clock"},
+		{"it never tries again", lags(29, 403, 140), Violated, "s1"},
+		{"it was refused before the fault", lags(20, 403, 80), Violated, "s1"},
+		{"its poll failed for another reason", lags(29, 500, 80), Violated, "s1"},
+		{"it has been served since", lags(29, 403, 80).pushed("s1", 62, subject), Violated, "s1"},
 	})
 	// rewrites has the last heartbeat at 20 s, and a forbidden registration at 45 s. It is listed until a time.
-	rewrites := func(protocol model.Protocol, listed float64) *sketch {
+	rewrites := func(protocol model.Protocol, node string, listed float64) *sketch {
 		s := ephemeralSketch(120).speaking(protocol, "nacos2").fault(run.KindClockOffset, 10, 50).on("n1").
 			registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 20).
-			does("c1", model.Register, "n1", 45, 45.1, model.Fail, func(request, answer *model.Record) {
+			does("c1", model.Register, node, 45, 45.1, model.Fail, func(request, answer *model.Record) {
 				request.Instance, answer.Status = &subject, 403
 			}).allObserve(60, listed, subject).allObserve(listed+1, 120)
 		s.in.Run.Details = []byte(`{"cluster": {` + accounts + `}}`)
 		return s.tolerating(TokenClock)
 	}
 	checkExamples(t, NoGhost, []example{
-		{"the connection keeps it", rewrites(model.GRPC, 63), Holds, "excused: token-clock"},
-		{"not for ever", rewrites(model.GRPC, 100), Violated, "10.0.0.1"},
-		{"a request over HTTP does not", rewrites(model.HTTP, 63), Violated, "10.0.0.1"},
+		{"the connection keeps it", rewrites(model.GRPC, "n1", 63), Holds, "excused: token-clock"},
+		{"a connection to another node does not", rewrites(model.GRPC, "n2", 63), Violated, "10.0.0.1"},
+		{"not for ever", rewrites(model.GRPC, "n1", 100), Violated, "10.0.0.1"},
+		{"a request over HTTP does not", rewrites(model.HTTP, "n1", 63), Violated, "10.0.0.1"},
 	})
 }

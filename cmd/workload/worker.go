@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 	"muster/nodes/client/beating"
 	"muster/nodes/client/connected"
 	"muster/nodes/client/login"
+	"muster/nodes/rpc"
 )
 
 const (
@@ -214,8 +216,14 @@ func (w *worker) learned(node int, service model.Service, ephemeral bool, instan
 
 // unserved records that a node refused a connection or subscription.
 func (w *worker) unserved(node string, service model.Service, err error) {
+	status := 0
+	if refused, ok := errors.AsType[*client.RefusedError](err); ok {
+		status = refused.Status
+	} else if answer, ok := errors.AsType[*rpc.Error](err); ok {
+		status = answer.Code
+	}
 	w.history.print(model.Record{
-		Client: w.name, Phase: model.Event, Call: model.ClientUnserved, Node: node,
+		Client: w.name, Phase: model.Event, Call: model.ClientUnserved, Node: node, Status: status,
 		Service: service, Error: err.Error(),
 	})
 }

@@ -250,7 +250,7 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 	switch {
 	case response.StatusCode/100 == 4:
 		answer.Outcome = model.Fail
-		answer.Err = fmt.Errorf("refused with status %d: %s", response.StatusCode, quote(body))
+		answer.Err = &RefusedError{response.StatusCode, quote(body)}
 	case response.StatusCode/100 != 2:
 		answer.Err = fmt.Errorf("status %d: %s", response.StatusCode, quote(body))
 	case err != nil:

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/http/httptrace"
 	"strconv"
@@ -88,3 +89,12 @@ func quote(body []byte) string {
 	}
 	return strconv.Quote(string(body))
 }
+
+// RefusedError is a node's answer with an HTTP status from 400 to 499.
+type RefusedError struct {
+	Status int
+	// Body is the start of the answer, quoted.
+	Body string
+}
+
+func (e *RefusedError) Error() string { return fmt.Sprintf("refused with status %d: %s", e.Status, e.Body) }
