@@ -136,7 +136,7 @@ func (d *draft) drawOutages(busy time.Duration) (last time.Duration) {
 
 // drawScripts sometimes adds scripted clients, which end by about busy.
 func (d *draft) drawScripts(busy time.Duration) {
-	if d.Cluster.Accounts != nil || d.chance(0.88) {
+	if d.chance(0.88) {
 		return
 	}
 	for i := range d.between(1, 3) {
