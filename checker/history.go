@@ -102,8 +102,9 @@ func (in Input) indexed() Input {
 		}
 		if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 			index.groups = groupsOf(in)
-			index.groups.markGaps(index.ephemeral.Views)
-			index.groups.markGaps(index.persistent.Views)
+			refusing, _ := index.groups.tokenClocks(in)
+			index.groups.markGaps(index.ephemeral.Views, refusing)
+			index.groups.markGaps(index.persistent.Views, refusing)
 		}
 		index.ephemeral.Views = append(index.ephemeral.Views, subscriberViews(index.subscriptions)...)
 		in.index = index

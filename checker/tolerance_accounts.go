@@ -74,7 +74,7 @@ func (a accounts) rules() []excuse[*model.Operation] {
 
 // tokenClocks returns the periods of TokenClock, and their description.
 func (g *groups) tokenClocks(in Input) ([]span, string) {
-	if !g.logsIn {
+	if !g.logsIn || !slices.Contains(TolerancesOf(in.Run), TokenClock) {
 		return nil, ""
 	}
 	return wrongClocks(in, g, func(run.Kind) bool { return true })
