@@ -55,12 +55,15 @@ func prove(secret, role string, called, caller challenge) proof {
 	return proof(mac.Sum(nil))
 }
 
-// clientHandshake performs the handshake on an outgoing connection.
+// clientHandshake performs the handshake on an outgoing connection. The timeout applies to each of its two round trips.
 func clientHandshake(connection net.Conn, secret string, timeout time.Duration) error {
 	return within(connection, timeout, func() error {
 		var theirs challenge
 		if _, err := io.ReadFull(connection, theirs[:]); err != nil {
 			return fmt.Errorf("read the challenge: %w", err)
+		}
+		if err := connection.SetDeadline(time.Now().Add(timeout)); err != nil {
+			return err
 		}
 		ours := newChallenge()
 		shown := prove(secret, roleCaller, theirs, ours)

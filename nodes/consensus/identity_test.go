@@ -158,3 +158,28 @@ func TestConcurrentHandshakeLimit(t *testing.T) {
 	require.NotNil(t, <-accepted)
 	require.EqualValues(t, 1, gate.refused.Load())
 }
+
+// lateWriter delays each write by a round trip.
+type lateWriter struct {
+	net.Conn
+	delay time.Duration
+}
+
+func (w lateWriter) Write(data []byte) (int, error) {
+	time.Sleep(w.delay)
+	return w.Conn.Write(data)
+}
+
+func TestEachRoundTripOfAHandshakeHasTheWholeTimeout(t *testing.T) {
+	const timeout = 500 * time.Millisecond
+	for roundTrip, succeeds := range map[time.Duration]bool{timeout * 4 / 5: true, timeout * 6 / 5: false} {
+		synctest.Test(t, func(t *testing.T) {
+			near, far := net.Pipe()
+			served := make(chan error)
+			go func() { served <- serverHandshake(lateWriter{far, roundTrip}, "s") }()
+			require.Equal(t, succeeds, clientHandshake(near, "s", timeout) == nil, roundTrip)
+			require.NoError(t, near.Close())
+			<-served
+		})
+	}
+}
