@@ -51,6 +51,22 @@ func TestANodeWithoutItsAccountsSharesTheExcusesOfAnElection(t *testing.T) {
 	})
 }
 
+func TestAHandshakeOverASlowLinkTakesTooLong(t *testing.T) {
+	fails := func(cluster string, delay time.Duration, call model.Call) *sketch {
+		s := persistentSketch().allObserve(60, 90).failsEach("n2", call, 65, 85).
+			onLinks(run.KindSlowLink, 3, 0, "n2", "n1", "n3").with(delayed(delay))
+		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`)
+		return s.tolerating(PeerTimeout)
+	}
+	const accounts, slow = `"accounts": {}`, 800 * time.Millisecond
+	checkExamples(t, Available, []example{
+		{"a write needs the leader", fails(accounts, slow, model.Register), Holds, "excused: peer-timeout"},
+		{"a local read does not", fails(accounts, slow, model.Query), Violated, "at n2"},
+		{"the link is fast enough", fails(accounts, slow/2, model.Register), Violated, "at n2"},
+		{"there is no handshake", fails("", slow, model.Register), Violated, "at n2"},
+	})
+}
+
 func TestAWrongClockMakesTokensExpire(t *testing.T) {
 	// refuses has n3 answer local reads with a status from 70 s on. The clock of n1 is wrong until a time.
 	refuses := func(cluster string, status int, until float64) *sketch {

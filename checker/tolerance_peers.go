@@ -156,6 +156,11 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 				return (led(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
+	if len(p.slow) > 0 && p.logsIn { // a handshake doubles the round trips of a new connection's first request
+		rules = append(rules, excuse[*model.Operation]{PeerTimeout,
+			"it needs the leader, and a handshake over a slow link takes too long",
+			func(o *model.Operation) bool { return needsLeader(o) && len(took(o).Among(p.slow)) > 0 }})
+	}
 	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), a.rules())
 }
 
