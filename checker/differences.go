@@ -209,9 +209,8 @@ func sameInstance(a, b model.Instance) bool {
 }
 
 // markGaps sets view.Resumes for each observer's view that follows the last one by more than two usual intervals, so
-// that it has missed a round, unless the cluster was calm meanwhile. In the periods of refusing, even a calm cluster
-// may turn observers away.
-func (g *groups) markGaps(views []view, refusing []span) {
+// that it has missed a round, unless the cluster was calm meanwhile.
+func (g *groups) markGaps(views []view) {
 	type observer struct {
 		place
 		client string
@@ -231,7 +230,7 @@ func (g *groups) markGaps(views []view, refusing []span) {
 		slices.Sort(gaps)
 		for i, v := range all[1:] {
 			gap := span{From: all[i].Asked, To: v.Asked}
-			v.Resumes = gap.Length() > 2*percentile(gaps, 50) && (!g.calm(gap) || len(gap.Among(refusing)) > 0)
+			v.Resumes = gap.Length() > 2*percentile(gaps, 50) && !g.calm(gap)
 		}
 	}
 }

@@ -102,9 +102,8 @@ func (in Input) indexed() Input {
 		}
 		if slices.ContainsFunc(in.Plan.Strikes, run.Injection.Harms) {
 			index.groups = groupsOf(in)
-			refusing, _ := index.groups.tokenClocks(in)
-			index.groups.markGaps(index.ephemeral.Views, refusing)
-			index.groups.markGaps(index.persistent.Views, refusing)
+			index.groups.markGaps(index.ephemeral.Views)
+			index.groups.markGaps(index.persistent.Views)
 		}
 		index.ephemeral.Views = append(index.ephemeral.Views, subscriberViews(index.subscriptions)...)
 		in.index = index

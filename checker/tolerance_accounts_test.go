@@ -102,18 +102,6 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 		{"its poll failed for another reason", lags(29, 500, 80), Violated, "s1"},
 		{"it has been served since", lags(29, 403, 80).pushed("s1", 62, subject), Violated, "s1"},
 	})
-	// unseen has n2 list an instance that the others lack, before and after a gap in its lists.
-	unseen := func(cluster string) *sketch {
-		s := ephemeralSketch(100).fault(run.KindClockOffset, 20, 40).on("n2").observes("n1", 0, 100, subject).
-			observes("n3", 0, 100, subject).observes("n2", 0, 19, subject).observes("n2", 20, 21, subject, bystander).
-			observes("n2", 41, 42, subject, bystander).observes("n2", 43, 100, subject)
-		s.in.Run.Details = []byte(`{"cluster": {` + cluster + `}}`)
-		return s.tolerating(TokenClock)
-	}
-	checkExamples(t, Converged, []example{
-		{"its observer may have been refused", unseen(accounts), Holds, ""},
-		{"nothing explains the gap", unseen(""), Violated, "n2"},
-	})
 	// rewrites has the last heartbeat at 20 s, and a forbidden registration at 45 s. It is listed until a time.
 	rewrites := func(protocol model.Protocol, node string, listed float64) *sketch {
 		s := ephemeralSketch(120).speaking(protocol, "nacos2").fault(run.KindClockOffset, 10, 50).on("n1").
