@@ -24,8 +24,8 @@ func convergence(_ context.Context, in Input) Verdict {
 	})
 	r := in.record(true)
 	found := m.withoutProtection(differences(r.Observed(), r.Actions, 0, m.bounds.Sync, lookAll), r.Actions)
-	rules := append(slices.Concat(m.lateSubscribers(long), uncommitted), divergedConnection(in))
-	excused := newExcuses(in, "instance", append(rules, m.unseenHealth(r, found)...)...)
+	rules := append(slices.Concat(m.lateSubscribers(long), uncommitted, m.driftedTimers(in)), divergedConnection(in))
+	excused := newExcuses(in, "instance", slices.Concat(rules, m.unseenHealth(r, found), m.unseenReturns(r, found))...)
 	return audit.addTo(excused.addTo(judgeConvergence(in, found, audit, excused)))
 }
 

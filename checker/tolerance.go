@@ -70,9 +70,12 @@ const (
 	// TokenClock: tokens are issued and checked by the wall clocks of different nodes, so a wrong clock makes them
 	// expire early. It affects Available, Pushed, Converged and the properties of lists.
 	TokenClock Tolerance = "token-clock"
+	// DriftedTimer: each node measures a client's silence by its own clock, and refuses an expiry that is early by that
+	// measure. It affects Converged.
+	DriftedTimer Tolerance = "drifted-timer"
 	// UnseenChange: a node's state changes where no poll shows it. Health follows late heartbeats and the protect
-	// threshold, and a node that starts loads from any peer that has loaded. It affects Converged and the properties of
-	// lists.
+	// threshold, a write restores a list between two polls, and a node that starts loads from any peer that has loaded.
+	// It affects Converged and the properties of lists.
 	UnseenChange Tolerance = "unseen-change"
 	// ForcedDelete: a service that still has instances can be deleted, and they go with it. Subscribers get no
 	// push for that. It affects Durable, Services, Pushed, Converged and the properties of lists.
@@ -119,7 +122,7 @@ func Tolerances() []Tolerance {
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
-		LateDeregistration, TokenClock,
+		LateDeregistration, TokenClock, DriftedTimer,
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 // silence.
 func (c *check) staleConnection(s *states) {
 	last := lastSign(c.actions, c.Answered)
-	if !c.ephemeral || last == nil || c.load.Mixed() && !c.connected {
+	if !c.ephemeral || last == nil || c.mayMix() && !c.connected {
 		return
 	}
 	cutOff, unserved := c.stranded(c.view, c.sentBy())
@@ -82,7 +82,10 @@ func divergedConnection(in Input) excuse[difference] {
 		sent := actions[d.id][:facts.Sent(actions[d.id], d.span.To)]
 		return slices.ContainsFunc(d.nodes[:], func(node string) bool {
 			cutOff, unserved := g.stranded(view{Node: node, Asked: d.owed, Answered: d.owed}, sent)
-			return !cutOff.union(unserved).empty() && (!g.load.Mixed() || g.usesConnection(sent[0].Client))
+			return !cutOff.union(unserved).empty() && (!g.mayMix() || g.usesConnection(sent[0].Client))
 		})
 	}}
 }
+
+// mayMix reports whether some clients may use HTTP and others gRPC. Each script chooses its own protocol.
+func (g *groups) mayMix() bool { return g.load.Mixed() || len(g.scripts) > 0 }

@@ -336,6 +336,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	tested[GoroutineLeak] = true                                // in TestUnblocked
 	tested[EmptyNode] = true                                    // in tolerance_peers_test.go
 	tested[AccountsNeedLeader], tested[TokenClock] = true, true // in tolerance_accounts_test.go
+	tested[DriftedTimer] = true                                 // in tolerance_drift_test.go
 	tested[UnseenChange] = true                                 // in TestConverged
 	require.Len(t, tested, len(Tolerances()))
 }

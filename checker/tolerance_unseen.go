@@ -70,12 +70,57 @@ func (m *registryModel) unseenHealth(r record, all []difference) []excuse[differ
 				}
 			}
 		}
-		var pieces []difference
-		for _, d.span = range d.span.Without(joined(unseen)) {
-			pieces = append(pieces, d)
-		}
-		return len(unseen) > 0 && len(m.lasting(pieces)) == 0
+		return m.endsWithout(d, unseen)
 	}}}
+}
+
+// unseenReturns returns the rule for differences that end in a gap between a node's polls, or none if no difference
+// lasts. A write in that gap may have restored what the node listed before it:
+//
+//	client     deregister              register
+//	n1 lists       ↑                        ↑       both times with the values of an earlier update
+func (m *registryModel) unseenReturns(r record, all []difference) []excuse[difference] {
+	if len(m.lasting(all)) == 0 {
+		return nil
+	}
+	asked := map[place][]span{}
+	for _, v := range r.Observed() {
+		if at := (place{v.Service, v.Node}); !v.Pushed() {
+			asked[at] = append(asked[at], v.During())
+		}
+	}
+	gaps := map[place][]span{}
+	for at, polls := range asked {
+		gaps[at] = span{To: never}.Without(joined(polls))
+	}
+	actions, _ := r.ByInstance()
+	when := "it lasts that long only by a gap between two polls, in which a write may have restored the node's list"
+	return []excuse[difference]{{UnseenChange, when, func(d difference) bool {
+		var unseen []span
+		for i, viewer := range d.nodes {
+			restoring := model.Register
+			if d.shows[i] == "" {
+				restoring = model.Deregister
+			}
+			for _, gap := range d.span.Among(gaps[place{d.id.Service, viewer}]) {
+				if slices.ContainsFunc(actions[d.id], func(a action) bool {
+					return a.Call == restoring && d.span.To <= a.Invoked && a.Invoked < gap.To
+				}) {
+					unseen = append(unseen, gap)
+				}
+			}
+		}
+		return m.endsWithout(d, unseen)
+	}}}
+}
+
+// endsWithout reports whether a difference is short enough without some periods, of which there must be one.
+func (m *registryModel) endsWithout(d difference, unseen []span) bool {
+	var pieces []difference
+	for _, d.span = range d.span.Without(joined(unseen)) {
+		pieces = append(pieces, d)
+	}
+	return len(unseen) > 0 && len(m.lasting(pieces)) == 0
 }
 
 // viewers returns the viewers of a difference, in sorted order.

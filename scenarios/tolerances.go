@@ -16,7 +16,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout",
 			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader", "token-clock", "unseen-change",
 		},
-		HTTP: []string{"lost-update", "late-deregistration"},
+		HTTP: []string{"lost-update", "late-deregistration", "drifted-timer"},
 		GRPC: []string{"stale-connection"},
 		// As nacos2, the node protects only the services that have a threshold.
 		Nacos1: []string{"late-update", "renewing-update", "protect-threshold", "forced-delete"},
@@ -33,10 +33,13 @@ func tolerancesOf(r run.Run, load model.Load, declared *run.Weaknesses) []checke
 		return checker.SystemTolerances(r)
 	}
 	names := slices.Clone(declared.Always)
-	if load.Protocol != model.GRPC {
+	connects := func(s model.Scripted) bool { return s.Protocol == model.GRPC }
+	if load.Protocol != model.GRPC || slices.ContainsFunc(load.Scripted, func(s model.Scripted) bool {
+		return !connects(s)
+	}) {
 		names = append(names, declared.HTTP...)
 	}
-	if load.Protocol == model.GRPC || load.Mixed() {
+	if load.Protocol == model.GRPC || load.Mixed() || slices.ContainsFunc(load.Scripted, connects) {
 		names = append(names, declared.GRPC...)
 	}
 	if r.Profile == string(Nacos1) || strings.HasPrefix(r.Registry(), "nacos@1.") {

@@ -47,6 +47,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 	newer := []checker.Tolerance{
 		checker.ClientTimeout, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode, checker.AccountsNeedLeader,
 		checker.UnseenChange, checker.ForcedDelete, checker.LateDeregistration, checker.TokenClock,
+		checker.DriftedTimer,
 	}
 	loads := []model.Load{
 		{Protocol: model.HTTP}, {Protocol: model.GRPC}, {Protocol: model.HTTP, Variety: model.Variety{GRPCShare: 0.5}},
@@ -76,5 +77,21 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestAScriptHasTheTolerancesOfItsOwnProtocol(t *testing.T) {
+	declared := &run.Weaknesses{HTTP: []string{"lost-update"}, GRPC: []string{"stale-connection"}}
+	for _, test := range []struct {
+		load, script model.Protocol
+		want         []checker.Tolerance
+	}{
+		{model.HTTP, model.HTTP, []checker.Tolerance{checker.LostUpdate}},
+		{model.GRPC, model.GRPC, []checker.Tolerance{checker.StaleConnection}},
+		{model.HTTP, model.GRPC, []checker.Tolerance{checker.LostUpdate, checker.StaleConnection}},
+		{model.GRPC, model.HTTP, []checker.Tolerance{checker.LostUpdate, checker.StaleConnection}},
+	} {
+		load := model.Load{Protocol: test.load, Scripted: []model.Scripted{{Protocol: test.script}}}
+		require.Equal(t, test.want, scenarios.TolerancesOf(run.Run{}, load, declared), test)
 	}
 }

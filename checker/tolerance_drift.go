@@ -1,0 +1,42 @@
+package checker
+
+import (
+	"time"
+
+	"muster/internal/base/facts"
+	"muster/model/run"
+)
+
+// agreedAge is by how much the ages of a heartbeat at two of muster's nodes may differ, before one refuses the other's
+// copy.
+const agreedAge = 2 * time.Second
+
+// driftedTimers returns the rule of DriftedTimer, or none if no node's clock drifts.
+func (m *registryModel) driftedTimers(in Input) []excuse[difference] {
+	var drifts []run.Injection
+	for _, s := range in.Plan.Strikes {
+		if s.Kind == run.KindClockDrift && s.Skipped == "" && facts.HitsNode(in.Run, s) {
+			drifts = append(drifts, s)
+		}
+	}
+	if len(drifts) == 0 {
+		return nil
+	}
+	actions, _ := in.record(true).ByInstance()
+	when := "its instance is expiring, and a node's clock has gained or lost 2 s since the last sign of life"
+	return []excuse[difference]{{DriftedTimer, when, func(d difference) bool {
+		sign := lastSign(actions[d.id], d.span.From)
+		if sign == nil || m.usesConnection(sign.Client) {
+			return false
+		}
+		var skew time.Duration
+		for _, s := range drifts {
+			for _, part := range m.times.periodOf(s).Within([]span{{From: sign.Invoked, To: d.span.From}}) {
+				skew += time.Duration(float64(part.Length()) * s.Drift / 1e6).Abs()
+			}
+		}
+		promises := m.boundsFor(actions[d.id])
+		return skew > agreedAge && d.span.From >= m.soonest(sign.Invoked, promises.UnhealthyAfter) &&
+			d.span.Length() <= skew+2*m.bounds.Sync
+	}}}
+}
