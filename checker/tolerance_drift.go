@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"time"
 
 	"muster/internal/base/facts"
@@ -23,10 +24,10 @@ func (m *registryModel) driftedTimers(in Input) []excuse[difference] {
 		return nil
 	}
 	actions, _ := in.record(true).ByInstance()
-	when := "its instance is expiring, and a node's clock has gained or lost 2 s since the last sign of life"
+	when := "its instance is expiring, and the nodes' clocks have together drifted by 2 s since the last sign of life"
 	return []excuse[difference]{{DriftedTimer, when, func(d difference) bool {
-		sign := lastSign(actions[d.id], d.span.From)
-		if sign == nil || m.usesConnection(sign.Client) {
+		sign := lastSign(actions[d.id], d.span.To)
+		if sign == nil || m.usesConnection(sign.Client) || !d.inHealth && !slices.Contains(d.shows[:], "") {
 			return false
 		}
 		var skew time.Duration
@@ -36,7 +37,8 @@ func (m *registryModel) driftedTimers(in Input) []excuse[difference] {
 			}
 		}
 		promises := m.boundsFor(actions[d.id])
+		gone := m.latest(m.times.arrival(*sign), promises.RemovedAfter+promises.ExpirySlack) + skew + m.bounds.Sync
 		return skew > agreedAge && d.span.From >= m.soonest(sign.Invoked, promises.UnhealthyAfter) &&
-			d.span.Length() <= skew+2*m.bounds.Sync
+			d.span.To <= gone && d.span.Length() <= skew+2*m.bounds.Sync
 	}}}
 }
