@@ -188,7 +188,8 @@ func (g *groups) catchingUp(client string, service model.Service) []span {
 				add(span{From: e.from, To: e.from}, pollInterval)
 			}
 		}
-		all = append(all, g.forgotten(g.pollers[at], joined(slices.Concat(outages, g.pollers[at].unanswered)))...)
+		failing := joined(slices.Concat(outages, g.pollers[at].unanswered))
+		all = append(all, g.forgotten(g.pollers[at], failing, nil)...)
 	}
 	g.behind[at] = joined(all)
 	return g.behind[at]
@@ -199,8 +200,9 @@ func (g *groups) outages(client string) []span {
 	return g.periods(func(e *epoch) bool { return e.reached[g.homes[client]].empty() })
 }
 
-// forgotten returns the periods in which no node may know of a subscriber, because it polls too rarely.
-func (g *groups) forgotten(of poller, outages []span) (all []span) {
+// forgotten returns the periods in which no node may know of a subscriber, because it polls too rarely. A poll that
+// failed during one of the stalls may still arrive at that stall's end.
+func (g *groups) forgotten(of poller, outages, stalls []span) (all []span) {
 	failing := span{From: longAgo, To: longAgo} // from the first failure in a row to the next poll
 	for _, p := range joined(slices.Concat(outages, of.empty)) {
 		if p.From > failing.To {
@@ -209,7 +211,11 @@ func (g *groups) forgotten(of poller, outages []span) (all []span) {
 		wait := of.wait(pollInterval, span{From: failing.From, To: p.To})
 		failing.To = g.latest(p.To, wait+g.load.Timeout)
 		// Once the pushes for its earlier polls have ended, a list proves that it has polled again.
-		next, _ := slices.BinarySearch(of.filled, g.latest(p.To, g.pushLease+g.load.Timeout))
+		arrived := p.To
+		for _, stall := range p.Among(stalls) {
+			arrived = max(arrived, stall.To)
+		}
+		next, _ := slices.BinarySearch(of.filled, g.latest(arrived, g.pushLease+g.load.Timeout))
 		if next < len(of.filled) {
 			failing.To = min(failing.To, of.filled[next]-1)
 		}

@@ -172,3 +172,18 @@ func TestASubscriberHasUntilItsNextPollOnlyAfterALongPause(t *testing.T) {
 		{"a former member needs a tolerance", corrected(unlisted, 70), Holds, "1 wrong list excused: former-member"},
 	})
 }
+
+func TestAPollThatWaitedInAPausedNodeProvesNoNewOne(t *testing.T) {
+	// The poll fails at 35 s. n1 resumes at 46 s, and pushes for 10 s. A second instance comes at 68 s.
+	learns := func(when float64) *sketch {
+		s := ephemeralSketch(120).speaking(model.HTTP, "nacos1").fault(run.KindPause, 28, 46).
+			allObserve(0, 28, subject).allObserve(47, 68, subject).allObserve(68, 120, subject, bystander).
+			announces(model.Subscribed, 5, "").pushed("s1", 5, subject).announces(model.ClientUnserved, 35, "")
+		return s.pushed("s1", 54, subject).pushed("s1", when, subject, bystander).tolerating(ClientTimeout)
+	}
+	checkExamples(t, Pushed, []example{
+		{"it polls after its backoff", learns(75), Holds, "excused: client-timeout"},
+		{"it takes longer", learns(100), Violated, "s1"},
+		{"without the tolerance", learns(75).tolerating(), Violated, "s1"},
+	})
+}

@@ -32,7 +32,7 @@ func (g *groups) lags() (rules []lag) {
 	}) {
 		rules = append(rules, lag{PinnedClient, "its subscriber asks only one node, which does not serve it", g.stuck})
 	}
-	late := func(of place) bool { return len(g.pollers[of].timedOut)+len(g.backoffs(of)) > 0 }
+	late := func(of place) bool { return g.timesOut(g.pollers[of]) || len(g.backoffs(of)) > 0 }
 	if slices.ContainsFunc(slices.Collect(maps.Keys(g.pollers)), late) ||
 		len(g.pollers) > 0 && ever(func(e *epoch) bool { return g.unpushed(e) > 0 }) {
 		rules = append(rules, lag{ClientTimeout,
@@ -94,6 +94,13 @@ func (g *groups) backoffs(of place) (all []span) {
 	return all
 }
 
+// timesOut reports whether a subscriber has given up on a slow link, or while a node was paused.
+func (g *groups) timesOut(p poller) bool {
+	return len(p.timedOut) > 0 || slices.ContainsFunc(g.times.stalls, func(stall span) bool {
+		return len(stall.Among(joined(slices.Clone(p.unanswered)))) > 0
+	})
+}
+
 // afterTimeouts returns the periods of ClientTimeout.
 func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 	p := g.pollers[of]
@@ -107,9 +114,10 @@ func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 		}
 		return joined(all)
 	}
-	if all = g.backoffs(of); len(p.timedOut) > 0 {
+	if all = g.backoffs(of); g.timesOut(p) {
 		p.unanswered = slices.Concat(p.unanswered, p.timedOut)
-		all = append(all, g.forgotten(p, joined(slices.Concat(g.outages(of.node), p.unanswered)))...)
+		failing := joined(slices.Concat(g.outages(of.node), p.unanswered))
+		all = append(all, g.forgotten(p, failing, joined(slices.Clone(g.times.stalls)))...)
 	}
 	if _, scripted := g.scripts[of.node]; !scripted && until < never {
 		learns := g.times.end
