@@ -35,9 +35,10 @@ func available(_ context.Context, in Input) Verdict {
 	f := failures{
 		groups: groupsOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: Coverage{Unit: "call"},
-		excused: newExcuses(in, "outage",
-			append(slices.Concat(missedRestart(in), peerExcuses(in), brokeInSilence(in), waitsForLogin(in),
-				scriptedPolls(in), expiredTokens(in)), withoutMajority(in), staleRoute(in))...),
+		excused: newExcuses(in, "outage", append(slices.Concat(
+			missedRestart(in), peerExcuses(in), brokeInSilence(in), waitsForLogin(in), scriptedPolls(in),
+			expiredTokens(in), startsOnFaultyDisks(in),
+		), withoutMajority(in), staleRoute(in))...),
 	}
 	// The successor does not wait for a timeout, so its election is as fast as one attempt to replicate.
 	f.handovers, f.streaks = handovers(in, in.Bounds.Sync/3), map[string]streak{}

@@ -58,8 +58,8 @@ const (
 	ProbeTimeout Tolerance = "probe-timeout"
 	// PeerTimeout: nodes wait only a few seconds for each other. With a round trip of 1 s, a node that starts serves
 	// before it has loaded, and elections may fail, as they may on slow disks. With one of 2 s, nodes neither forward
-	// nor commit. Large messages time out on a lossy link, and with accounts so do handshakes on a slow one. It affects
-	// Available, Durable, Converged, Services and the properties of lists.
+	// nor commit. Large messages time out on a lossy link, and handshakes and forwarded persistent writes on a slow
+	// one. It affects Available, Durable, Converged, Services and the properties of lists.
 	PeerTimeout Tolerance = "peer-timeout"
 	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. A
 	// fault during the cluster's first start delays its first answer. It affects Available.
@@ -73,6 +73,8 @@ const (
 	// DriftedTimer: each node measures a client's silence by its own clock, and refuses an expiry that is early by that
 	// measure. It affects Converged.
 	DriftedTimer Tolerance = "drifted-timer"
+	// StartNeedsDisk: a node writes to its disk before it serves, and waits while that fails. It affects Available.
+	StartNeedsDisk Tolerance = "start-needs-disk"
 	// UnseenChange: a node's state changes where no poll shows it. Health follows late heartbeats and the protect
 	// threshold, a write restores a list between two polls, and a node that starts loads from any peer that has loaded.
 	// It affects Converged and the properties of lists.
@@ -122,7 +124,7 @@ func Tolerances() []Tolerance {
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
-		LateDeregistration, TokenClock, DriftedTimer,
+		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk,
 	}
 }
 

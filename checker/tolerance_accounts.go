@@ -9,66 +9,22 @@ import (
 	"muster/model/run"
 )
 
-// accounts follows when the nodes of a cluster with AccountsNeedLeader have shown that they have their accounts.
-type accounts struct {
-	*groups
-	// served holds when each run of a node first served a request. It is nil if no request waits for accounts.
-	served map[nodeRun]time.Duration
+// awaitingAccounts returns the nodes that a request may need, and that may lack their accounts by AccountsNeedLeader.
+func awaitingAccounts(in Input) func(*model.Operation) nodeSet {
+	if !groupsOf(in).logsIn || !slices.Contains(TolerancesOf(in.Run), AccountsNeedLeader) {
+		return func(*model.Operation) nodeSet { return nodeSet{} }
+	}
+	return startsOf(in).unserved
 }
 
-// nodeRun identifies a run of a node by the epoch of its start.
-type nodeRun struct{ node, epoch int }
-
-func accountsOf(in Input) accounts {
-	a := accounts{groups: groupsOf(in)}
-	if !a.logsIn || !slices.Contains(TolerancesOf(in.Run), AccountsNeedLeader) {
-		return a
-	}
-	a.served = map[nodeRun]time.Duration{}
-	for _, o := range in.operations() {
-		if node, known := a.numbers[nodeOf(o)]; known && o.Completed.Phase == model.OK {
-			of := a.runOf(node, o.Invoked.T)
-			if first, found := a.served[of]; !found || o.Completed.T < first {
-				a.served[of] = o.Completed.T
-			}
-		}
-	}
-	return a
-}
-
-func (a accounts) runOf(node int, at time.Duration) nodeRun {
-	i := a.at(at)
-	for i > 0 && !a.epochs[i].started.has(node) {
-		i--
-	}
-	return nodeRun{node, i}
-}
-
-// awaitedBy returns the nodes that a request may need, and that have served none since their start.
-func (a accounts) awaitedBy(o *model.Operation) (waiting nodeSet) {
-	node, known := a.numbers[nodeOf(o)]
-	if !known || a.served == nil {
-		return waiting
-	}
-	involved := setOf(node)
-	if o.Invoked.Instance != nil { // a write may be forwarded
-		involved = involved.union(a.epochs[a.at(o.Invoked.T)].forwardedFrom(involved))
-	}
-	for node := range involved.all() {
-		first, found := a.served[a.runOf(node, o.Invoked.T)]
-		waiting.set(node, !found || o.Invoked.T < first)
-	}
-	return waiting
-}
-
-// rules returns the rule of AccountsNeedLeader, or none if the run cannot need it.
-func (a accounts) rules() []excuse[*model.Operation] {
-	if a.served == nil {
+// withoutAccounts returns the rule of AccountsNeedLeader. awaiting is the result of awaitingAccounts.
+func (g *groups) withoutAccounts(awaiting func(*model.Operation) nodeSet) []excuse[*model.Operation] {
+	if !g.logsIn {
 		return nil
 	}
 	when := "it needs the accounts of a node that is in no majority, and has served no request since its start"
 	return []excuse[*model.Operation]{{AccountsNeedLeader, when, func(o *model.Operation) bool {
-		return !a.epochs[a.at(o.Invoked.T)].majority.contains(a.awaitedBy(o))
+		return !g.epochs[g.at(o.Invoked.T)].majority.contains(awaiting(o))
 	}}}
 }
 

@@ -147,8 +147,8 @@ func ofCommits[W any](p peerTimeouts, during func(W) (span, bool)) []excuse[W] {
 func peerExcuses(in Input) []excuse[*model.Operation] {
 	p := peerTimeoutsOf(in)
 	took := func(o *model.Operation) span { return span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)} }
-	a := accountsOf(in)
-	led := func(o *model.Operation) bool { return needsLeader(o) || !a.awaitedBy(o).empty() }
+	awaiting := awaitingAccounts(in)
+	led := func(o *model.Operation) bool { return needsLeader(o) || !awaiting(o).empty() }
 	rules := ofCommits(p, func(o *model.Operation) (span, bool) { return took(o), led(o) })
 	if len(p.lost) > 0 {
 		rules = append(rules, excuse[*model.Operation]{PeerTimeout, "it needs other nodes, whose messages time out",
@@ -156,12 +156,16 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 				return (led(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
-	if len(p.slow) > 0 && p.logsIn { // a handshake doubles the round trips of a new connection's first request
+	if len(p.slow) > 0 {
+		// The round trips double if a write goes by way of the responsible node, or a connection needs a handshake.
 		rules = append(rules, excuse[*model.Operation]{PeerTimeout,
-			"it needs the leader, and a handshake over a slow link takes too long",
-			func(o *model.Operation) bool { return needsLeader(o) && len(took(o).Among(p.slow)) > 0 }})
+			"it needs the leader, and forwarding or a handshake over a slow link takes too long",
+			func(o *model.Operation) bool {
+				forwarded := o.Invoked.Instance != nil && !p.usesConnection(o.Invoked.Client)
+				return needsLeader(o) && (forwarded || p.logsIn) && len(took(o).Among(p.slow)) > 0
+			}})
 	}
-	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), a.rules())
+	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), p.withoutAccounts(awaiting))
 }
 
 // emptyNode returns the rule of EmptyNode, or none if no empty node lacks a member. led reports whether a request needs

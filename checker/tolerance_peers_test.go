@@ -98,6 +98,22 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 	})
 }
 
+func TestAForwardedPersistentWriteCrossesASlowLinkTwice(t *testing.T) {
+	fails := func(protocol model.Protocol, delay time.Duration) *sketch {
+		s := persistentSketch().speaking(protocol, "nacos2").allObserve(60, 90).
+			onLinks(run.KindSlowLink, 3, 0, "n2", "n1", "n3").with(delayed(delay))
+		for t := 65.0; t < 85; t++ {
+			s.mayRegister("c1", subject, t)
+		}
+		return s.tolerating(PeerTimeout)
+	}
+	checkExamples(t, Available, []example{
+		{"over HTTP", fails(model.HTTP, 600*time.Millisecond), Holds, "excused: peer-timeout"},
+		{"the link is fast enough", fails(model.HTTP, 400*time.Millisecond), Violated, "no register request"},
+		{"gRPC forwards nothing", fails(model.GRPC, 600*time.Millisecond), Violated, "no register request"},
+	})
+}
+
 func TestAFaultDuringTheFirstStart(t *testing.T) {
 	// starts has n2 crash, and n1 refuse all requests until it serves.
 	starts := func(crash, serves float64) *sketch {
