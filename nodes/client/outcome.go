@@ -97,4 +97,6 @@ type RefusedError struct {
 	Body string
 }
 
-func (e *RefusedError) Error() string { return fmt.Sprintf("refused with status %d: %s", e.Status, e.Body) }
+func (e *RefusedError) Error() string {
+	return fmt.Sprintf("refused with status %d: %s", e.Status, e.Body)
+}
