@@ -47,16 +47,14 @@ func expiredTokens(in Input) []excuse[*model.Operation] {
 	}}}
 }
 
-// afterRefusals returns the periods of TokenClock for a subscriber: from each refusal until a list shows that it is
-// served again, or its next attempt is overdue.
+// afterRefusals returns the periods of TokenClock for a subscriber: from each refused poll until a list shows that
+// it is served again, or its next attempt is overdue.
 func (g *groups) afterRefusals(of place, _ time.Duration) (all []span) {
 	p := g.pollers[of]
-	for _, at := range slices.Concat(p.refused, g.pollers[place{node: of.node}].refused) {
-		period, unpushed := span{From: at, To: g.latest(at, pollLimit+2*g.load.Timeout)}, at
-		if p.polls { // until then, a list may be a push for an earlier poll
-			unpushed = g.latest(at, g.pushLease)
-		}
-		if next, _ := slices.BinarySearch(p.lists, unpushed); next < len(p.lists) {
+	for _, at := range p.refused {
+		period := span{From: at, To: g.latest(at, pollLimit+2*g.load.Timeout)}
+		// Within the lease, a list may be a push for an earlier poll.
+		if next, _ := slices.BinarySearch(p.lists, g.latest(at, g.pushLease)); next < len(p.lists) {
 			period.To = min(period.To, p.lists[next]-1)
 		}
 		all = append(all, period)

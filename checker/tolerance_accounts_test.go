@@ -45,6 +45,9 @@ func TestANodeWithoutItsAccountsSharesTheExcusesOfAnElection(t *testing.T) {
 			refuses(accounts).onLinks(run.KindIsolate, 3, 0, "n1", "n2", "n3"), Holds, "excused: empty-node"},
 		{"it has served", served(), Violated, "at n2"},
 		{"it has restarted since", served().fault(run.KindKill, 14, 15).on("n2"), Holds, "excused: peer-timeout"},
+		{"it never hears the leader", refuses(accounts).onLinks(run.KindSlowLink, 3, 0, "n2", "n1", "n3").
+			with(delayed(time.Second)).logs(2, "n1", run.EventRaftLeader, map[string]any{"leader": "10.0.0.1:8848"}),
+			Holds, "excused: peer-timeout"},
 		{"nothing holds up the election", refuses(accounts), Violated, "at n2"},
 		{"there are no accounts", slow(""), Violated, "at n2"},
 		{"accounts need no leader", slow(accounts).tolerating(PeerTimeout), Violated, "at n2"},

@@ -52,6 +52,18 @@ func TestAnExcusedGhostCountsAgainstTheProtectThreshold(t *testing.T) {
 	checkExamples(t, NoGhost, []example{{"the ghost is counted", s, Undecided, "excused: stale-connection"}})
 }
 
+func TestAScriptOverHTTPHasNoStaleConnection(t *testing.T) {
+	scripted := func(protocol string) *sketch {
+		s := reconnected("n3").tolerating(StaleConnection)
+		s.in.Run.Details = []byte(`{"load": {"scripted": [{"name": "c1", "protocol": "` + protocol + `"}]}}`)
+		return s
+	}
+	checkExamples(t, Spread, []example{
+		{"gRPC", scripted("grpc"), Holds, "excused: stale-connection"},
+		{"HTTP", scripted("http"), Violated, ""},
+	})
+}
+
 // movedTo moves the calls at n1 to another node.
 func (s *sketch) movedTo(node string) *sketch {
 	for i := range s.records {

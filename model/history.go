@@ -72,7 +72,7 @@ const (
 	// the next push.
 	Pushed Call = "pushed"
 	// ClientUnserved (phase Event): a background task of the client failed with Error. The task is connecting to a Node
-	// over gRPC, or polling a subscribed Service over HTTP. Status is set if the node has refused it.
+	// over gRPC, or polling a subscribed Service over HTTP. Status is set if the node has refused the poll.
 	ClientUnserved Call = "unserved"
 	// ServerListens (phase Event): a server starts listening at the address of its persistent Instance. ServerGone: it
 	// stops.

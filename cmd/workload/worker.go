@@ -13,7 +13,6 @@ import (
 	"muster/nodes/client/beating"
 	"muster/nodes/client/connected"
 	"muster/nodes/client/login"
-	"muster/nodes/rpc"
 )
 
 const (
@@ -219,8 +218,6 @@ func (w *worker) unserved(node string, service model.Service, err error) {
 	status := 0
 	if refused, ok := errors.AsType[*client.RefusedError](err); ok {
 		status = refused.Status
-	} else if answer, ok := errors.AsType[*rpc.Error](err); ok {
-		status = answer.Code
 	}
 	w.history.print(model.Record{
 		Client: w.name, Phase: model.Event, Call: model.ClientUnserved, Node: node, Status: status,
