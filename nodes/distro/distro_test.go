@@ -134,7 +134,7 @@ func TestLoadAtOnceEndsWhenAllHaveAnswered(t *testing.T) {
 func TestLoadContinuesWithoutAnAbsentMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
-		time.Sleep(70 * time.Second)
+		time.Sleep(absencePatience + 3*time.Second)
 		require.True(t, c.nodes["a:1"].distro.hasLoaded())
 		require.True(t, c.nodes["b:2"].distro.hasLoaded())
 	})
