@@ -56,10 +56,10 @@ const (
 	// ProbeTimeout: a health check fails after half a second, so a server behind a slow link counts as down. It affects
 	// Probed.
 	ProbeTimeout Tolerance = "probe-timeout"
-	// PeerTimeout: nodes wait only a few seconds for each other. With a round trip of 1 s, a node that starts serves
-	// before it has loaded, and elections may fail, as they may on slow disks. With one of 2 s, nodes neither forward
-	// nor commit. Large messages time out on a lossy link, and handshakes and forwarded persistent writes on a slow
-	// one. It affects Available, Durable, Converged, Services and the properties of lists.
+	// PeerTimeout: nodes wait only a few seconds for each other. With a round trip of 400 ms, elections may fail, as
+	// they may on slow disks. With one of 1 s, a node that starts serves before it has loaded. With one of 2 s, nodes
+	// neither forward nor commit. Large messages time out on a lossy link, and handshakes and forwarded persistent
+	// writes on a slow one. It affects Available, Durable, Converged, Services and the properties of lists.
 	PeerTimeout Tolerance = "peer-timeout"
 	// EmptyNode: a node that has never known a leader takes part in Raft only after it has heard from all members. A
 	// fault during the cluster's first start delays its first answer. It affects Available.

@@ -12,6 +12,14 @@ import (
 // and the first request of a connection may fail. At lostPeers, every forwarded request does.
 const slowPeers, lostPeers = 500 * time.Millisecond, time.Second
 
+// forwardLimit is how long a node waits for the answer to a forwarded request.
+const forwardLimit = 2 * time.Second
+
+// farPeers is the delay at which a forwarded persistent write can reach forwardLimit. It takes up to five round trips:
+// to the responsible node, to the leader, to a majority, and in the profile nacos1 two more until it is visible. At
+// about this delay, a leader that needs a distant node for its majority also begins to lose its lease of 500 ms.
+const farPeers = forwardLimit / (2 * 5)
+
 // peerLimit is how long a node waits for the answer to a report or a sync.
 const peerLimit = 3 * time.Second
 
@@ -21,9 +29,10 @@ const slowVotes = 100 * time.Millisecond
 // peerTimeouts holds the periods of PeerTimeout. Each includes the recovery after it.
 type peerTimeouts struct {
 	*groups
-	// slow are the periods of slowPeers, lost those of lostPeers and of large messages on lossy links, and electing
-	// those of elections with slow votes. In suspected, stalled goroutines have made a node give up on a peer.
-	slow, lost, electing, suspected []span
+	// far are the periods of farPeers, slow those of slowPeers, lost those of lostPeers and of large messages on lossy
+	// links, and electing those of elections with slow votes. In suspected, stalled goroutines have made a node give up
+	// on a peer.
+	far, slow, lost, electing, suspected []span
 }
 
 func peerTimeoutsOf(in Input) peerTimeouts {
@@ -38,7 +47,8 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 	if len(g.slowdowns) == 0 || !slices.Contains(TolerancesOf(in.Run), PeerTimeout) {
 		return p
 	}
-	p.slow, p.lost = recovering(peersBehind(in, slowPeers)), recovering(peersBehind(in, lostPeers))
+	p.far, p.slow = recovering(peersBehind(in, farPeers)), recovering(peersBehind(in, slowPeers))
+	p.lost = recovering(peersBehind(in, lostPeers))
 	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
 	}
@@ -47,7 +57,7 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 			p.suspected = append(p.suspected, period.Within(stalls)...)
 		}
 	}
-	if votes := joined(slices.Concat(p.slow, recovering(disksBehind(in, slowVotes)))); len(votes) > 0 {
+	if votes := joined(slices.Concat(p.far, recovering(disksBehind(in, slowVotes)))); len(votes) > 0 {
 		for _, election := range g.elections(in.Events) {
 			p.electing = append(p.electing, election.Within(votes)...)
 		}
@@ -156,13 +166,14 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 				return (led(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
-	if len(p.slow) > 0 {
+	if len(p.far) > 0 {
 		// The round trips double if a write goes by way of the responsible node, or a connection needs a handshake.
 		rules = append(rules, excuse[*model.Operation]{PeerTimeout,
 			"it needs the leader, and forwarding or a handshake over a slow link takes too long",
 			func(o *model.Operation) bool {
 				forwarded := o.Invoked.Instance != nil && !p.usesConnection(o.Invoked.Client)
-				return needsLeader(o) && (forwarded || p.logsIn) && len(took(o).Among(p.slow)) > 0
+				timedOut := forwarded && took(o).To-took(o).From >= forwardLimit && len(took(o).Among(p.far)) > 0
+				return needsLeader(o) && (timedOut || (forwarded || p.logsIn) && len(took(o).Among(p.slow)) > 0)
 			}})
 	}
 	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), p.withoutAccounts(awaiting))

@@ -75,6 +75,8 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		{"without the tolerance", cut().tolerating(), Violated, "at n2"},
 		{"all members answer", fails(), Violated, "at n2"},
 		{"votes travel too slowly", elects(slow(600*time.Millisecond, "n1"), 0), Holds, "excused: peer-timeout"},
+		{"a leader loses its lease", elects(slow(300*time.Millisecond, "n1"), 0), Holds, "excused: peer-timeout"},
+		{"the links are fast enough", elects(slow(150*time.Millisecond, "n1"), 0), Violated, "at n2"},
 		{"they are written too slowly", elects(disks(150*time.Millisecond), 0), Holds, "excused: peer-timeout"},
 		{"the disks are fast enough", elects(disks(50*time.Millisecond), 0), Violated, "at n2"},
 		{"a majority's are", elects(disks(150*time.Millisecond).on("n1"), 0), Violated, "at n2"},
@@ -99,18 +101,20 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 }
 
 func TestAForwardedPersistentWriteCrossesASlowLinkTwice(t *testing.T) {
-	fails := func(protocol model.Protocol, delay time.Duration) *sketch {
+	fails := func(protocol model.Protocol, delay time.Duration, after float64) *sketch {
 		s := persistentSketch().speaking(protocol, "nacos2").allObserve(60, 90).
 			onLinks(run.KindSlowLink, 3, 0, "n2", "n1", "n3").with(delayed(delay))
-		for t := 65.0; t < 85; t++ {
-			s.mayRegister("c1", subject, t)
+		for t := 65.0; t < 85; t += after {
+			s.writes("c1", model.Register, subject, t, t+after, model.Unknown)
 		}
 		return s.tolerating(PeerTimeout)
 	}
 	checkExamples(t, Available, []example{
-		{"over HTTP", fails(model.HTTP, 600*time.Millisecond), Holds, "excused: peer-timeout"},
-		{"the link is fast enough", fails(model.HTTP, 400*time.Millisecond), Violated, "no register request"},
-		{"gRPC forwards nothing", fails(model.GRPC, 600*time.Millisecond), Violated, "no register request"},
+		{"over HTTP", fails(model.HTTP, 600*time.Millisecond, 1), Holds, "excused: peer-timeout"},
+		{"it is too early for a timeout", fails(model.HTTP, 400*time.Millisecond, 1), Violated, "no register request"},
+		{"forwarding times out", fails(model.HTTP, 400*time.Millisecond, 2), Holds, "excused: peer-timeout"},
+		{"the link is fast enough", fails(model.HTTP, 150*time.Millisecond, 2), Violated, "no register request"},
+		{"gRPC forwards nothing", fails(model.GRPC, 600*time.Millisecond, 2), Violated, "no register request"},
 	})
 }
 

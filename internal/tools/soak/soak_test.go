@@ -5,6 +5,7 @@ import (
 	"io"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,10 +37,12 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
-	// The faults or the load of these files leave nothing to judge for one property.
-	open := map[string]checker.Property{
-		"rare-heartbeats.yaml": checker.Kept, "accounts-in-minority.yaml": checker.Kept,
-		"grpc-set-up.yaml": checker.NoLoss,
+	// The faults or the load of these files leave nothing to judge for some properties.
+	open := map[string][]checker.Property{
+		"rare-heartbeats.yaml": {checker.Kept}, "accounts-in-minority.yaml": {checker.Kept},
+		"grpc-set-up.yaml":         {checker.NoLoss},
+		"ring-from-the-start.yaml": {checker.Linearizable, checker.Exercised},
+		"lease-across-zones.yaml":  {checker.Linearizable, checker.Durable, checker.Exercised},
 	}
 	node, err := system.Open(t.Context(), system.Spec{}, t.Output())
 	require.NoError(t, err)
@@ -50,7 +53,9 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 			require.NoError(t, errors.Join(err, result.Err))
 			for _, verdict := range result.Verdicts {
 				assert.NotEqual(t, checker.Violated, verdict.Outcome, "%s", verdict)
-				assert.True(t, verdict.AsExpected() || verdict.Property == open[filepath.Base(file)], "%s", verdict)
+				if !slices.Contains(open[filepath.Base(file)], verdict.Property) {
+					assert.True(t, verdict.AsExpected(), "%s", verdict)
+				}
 			}
 		})
 	}
