@@ -8,8 +8,8 @@ import (
 	"muster/model/run"
 )
 
-// The delays between nodes, in each direction, at which the timeouts of muster's node expire. At slowPeers, a vote
-// and the first request of a connection may fail. At lostPeers, every forwarded request does.
+// The delays between nodes, in each direction, at which the timeouts of muster's node expire. At slowPeers, the
+// first request of a connection may fail. At lostPeers, every forwarded request does.
 const slowPeers, lostPeers = 500 * time.Millisecond, time.Second
 
 // forwardLimit is how long a node waits for the answer to a forwarded request.

@@ -134,9 +134,22 @@ func TestLoadAtOnceEndsWhenAllHaveAnswered(t *testing.T) {
 func TestLoadContinuesWithoutAnAbsentMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, "a:1", "b:2")
-		time.Sleep(absencePatience + 3*time.Second)
+		time.Sleep(70 * time.Second)
 		require.True(t, c.nodes["a:1"].distro.hasLoaded())
 		require.True(t, c.nodes["b:2"].distro.hasLoaded())
+	})
+}
+
+func TestNodesVerifyEachOtherWhileTheyWaitForAnAbsentMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, "a:1", "b:2")
+		instance := owned("a:1", 1)
+		c.register("a:1", instance)
+		time.Sleep(2 * time.Second)
+		require.NoError(t, c.nodes["b:2"].registry.RemoveSynced(registry.ClientID(instance.IP, instance.Port, true), 0))
+		time.Sleep(absencePatience + 6*time.Second)
+		c.requireKnown(instance, "a:1 b:2")
+		require.False(t, c.nodes["a:1"].distro.hasLoaded(), "c may still know more")
 	})
 }
 
