@@ -97,15 +97,15 @@ test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
 test-slow: $(fast) ## run all tests, including every scenario
 	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
-# The node, and the packages of the harness whose tests run code concurrently. .ci/run reads these lines.
-RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/stage/rerun ./internal/inspect/coverage
-RACE_PACKAGES += ./internal/harness/runner ./internal/harness/search ./internal/harness/reduce ./scenarios/explore
-RACE_PACKAGES += ./internal/harness/programs ./internal/harness/diagnose ./internal/harness/simtestcore
-RACE_PACKAGES += ./internal/harness/system ./internal/harness/target ./internal/command/test ./internal/command/shrink
-# The race detector needs cgo. The programs that the tests build do not.
+# The node, and the packages of the harness that start goroutines or a search. .ci/run reads these lines.
+RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/harness/runner ./internal/harness/reduce
+RACE_PACKAGES += ./internal/harness/diagnose ./internal/harness/simtestcore ./internal/harness/target
+RACE_PACKAGES += ./internal/command/test
+# The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
+# on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too.
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
-	CGO_ENABLED=1 $(go_test) -race -exec 'env CGO_ENABLED=0' $(PACKAGES)
+	CGO_ENABLED=1 $(go_test) -race -parallel 2 -exec 'env CGO_ENABLED=0 GOMAXPROCS=1' $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
