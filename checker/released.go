@@ -38,7 +38,13 @@ func released(_ context.Context, in Input) Verdict {
 			words.Bound(drain.After))
 	}
 	var leaked []string
+	var excused string
 	for _, r := range facts.Leaks(drain, in.History.Records) {
+		if r.Excess(drain) <= r.Retained && slices.Contains(TolerancesOf(in.Run), EndedGoroutines) {
+			verdict.Excused = []Excuse{{Tolerance: EndedGoroutines, Count: 1, First: leakEvidence(in, r)}}
+			excused = fmt.Sprintf("; %d more %s excused: %s", r.Excess(drain), r.Name, EndedGoroutines)
+			continue
+		}
 		leaked = append(leaked, r.Name)
 		verdict.Evidence = append(verdict.Evidence, leakEvidence(in, r))
 	}
@@ -54,8 +60,7 @@ func released(_ context.Context, in Input) Verdict {
 			"%s", words.Bound(drain.After), run.EventNodeUsage)
 	}
 	return verdict.holds("connections, goroutines and memory were back at their idle level %s after the clients were "+
-		"gone",
-		words.Bound(drain.After))
+		"gone%s", words.Bound(drain.After), excused)
 }
 
 // leakEvidence describes a leak, and points at the node that holds the most.

@@ -25,6 +25,13 @@ func TestReleased(t *testing.T) {
 	left := func(change func(*run.Resources)) func(*input) {
 		return func(in *input) { change(&in.Run.Drain.Left[1]) }
 	}
+	// ended leaves a megabyte of heap and some descriptors of goroutines.
+	ended := func(count int, tolerances ...checker.Tolerance) func(*input) {
+		return func(in *input) {
+			in.Run.Drain.Left[1].Heap, in.Run.Drain.Left[1].Ended = 3<<20, count
+			checker.RecordTolerances(&in.Run, tolerances)
+		}
+	}
 	fault := func(s run.Injection) func(*input) { return func(in *input) { in.Plan.Strikes = []run.Injection{s} } }
 	for _, c := range []struct {
 		name    string
@@ -37,6 +44,9 @@ func TestReleased(t *testing.T) {
 		{"sockets", left(func(u *run.Resources) { u.Descriptors += 7 }), checker.Violated, "sockets and files"},
 		{"sockets to peers", left(func(u *run.Resources) { u.PeerSockets += 37 }), checker.Violated, "between nodes"},
 		{"heap", left(func(u *run.Resources) { u.Heap += 2 << 20 }), checker.Violated, "heap"},
+		{"ended goroutines", ended(500, checker.EndedGoroutines), checker.Holds, "excused: ended-goroutines"},
+		{"too few ended goroutines", ended(300, checker.EndedGoroutines), checker.Violated, "heap"},
+		{"ended goroutines without the tolerance", ended(500), checker.Violated, "heap"},
 		{"one entry", left(func(u *run.Resources) { u.Entries["subscriptions"]++ }), checker.Violated, "subscriptions"},
 		{
 			"a pool", left(func(u *run.Resources) { u.Goroutines, u.PeerSockets, u.PeerLinks = 62, 20, 20 }),

@@ -105,6 +105,9 @@ const (
 	// GoroutineLeak: goroutines are left waiting for a channel, a WaitGroup or a Cond that nothing refers to any more.
 	// It affects Unblocked.
 	GoroutineLeak Tolerance = "goroutine-leak"
+	// EndedGoroutines: Go's runtime never frees the descriptor of a goroutine, so a node's heap stays larger after it
+	// has had many clients. It affects Released.
+	EndedGoroutines Tolerance = "ended-goroutines"
 	// FailedDiskCall: nats-server asserts that no read, write or sync fails, even on a faulty disk. It affects
 	// Asserted.
 	FailedDiskCall Tolerance = "failed-disk-call"
@@ -124,7 +127,7 @@ func Tolerances() []Tolerance {
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
-		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk,
+		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines,
 	}
 }
 

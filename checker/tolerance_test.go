@@ -349,6 +349,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	tested[EmptyNode] = true                                    // in tolerance_peers_test.go
 	tested[AccountsNeedLeader], tested[TokenClock] = true, true // in tolerance_accounts_test.go
 	tested[DriftedTimer] = true                                 // in tolerance_drift_test.go
+	tested[EndedGoroutines] = true                              // in released_test.go
 	tested[StartNeedsDisk] = true                               // in tolerance_starts_test.go
 	tested[UnseenChange] = true                                 // in TestConverged
 	require.Len(t, tested, len(Tolerances()))

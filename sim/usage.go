@@ -34,3 +34,12 @@ func (m *Machine) Usage() Usage {
 	}
 	return usage
 }
+
+// EndedGoroutines returns how many descriptors of ended goroutines the machine's program holds; 0 if none runs. Go's
+// runtime keeps them on the heap for reuse, and never frees them. Call it between calls of Run.
+func (m *Machine) EndedGoroutines() int {
+	if m.process == nil {
+		return 0
+	}
+	return m.process.EndedGoroutines()
+}

@@ -38,10 +38,12 @@ func TestUsage(t *testing.T) {
 		Goroutines: ofRuntime + 501, Files: 1,
 		Sockets: []sim.OpenSocket{{}, {Peer: b, Linked: true}, {Peer: b, Linked: true}},
 	}, a.Usage())
+	peak := ofRuntime + 501 + a.EndedGoroutines()
 	require.NoError(t, b.Kill())
 	require.Equal(t, []sim.OpenSocket{{}, {Peer: b}, {Peer: b}}, a.Usage().Sockets)
 	require.Zero(t, b.Usage())
 
 	require.NoError(t, world.Run(time.Second))
 	require.Equal(t, idle, a.Usage())
+	require.Equal(t, peak-idle.Goroutines, a.EndedGoroutines())
 }

@@ -18,6 +18,8 @@ type Drain struct {
 type Resources struct {
 	Node       string `json:"node"`
 	Goroutines int    `json:"goroutines"`
+	// Ended counts the goroutines that have ended, and whose descriptors Go's runtime keeps on the heap.
+	Ended int `json:"ended_goroutines,omitempty"`
 	// PeerSockets counts the sockets that are or were connected to a node, and PeerLinks the sockets that still are.
 	// Descriptors counts open files and all other sockets, except sockets that are still connecting.
 	PeerSockets int `json:"peer_sockets"`

@@ -165,7 +165,8 @@ func usageAt(
 func usageOf(m *sim.Machine, nodes []*sim.Machine) run.Resources {
 	held := m.Usage()
 	usage := run.Resources{
-		Node: m.Name(), Goroutines: held.Goroutines, Descriptors: held.Files, Stored: m.Disk().Used(),
+		Node: m.Name(), Goroutines: held.Goroutines, Ended: m.EndedGoroutines(), Descriptors: held.Files,
+		Stored: m.Disk().Used(),
 	}
 	for _, socket := range held.Sockets {
 		if socket.Connecting {

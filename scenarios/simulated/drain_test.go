@@ -52,6 +52,18 @@ func TestLeaksAreFound(t *testing.T) {
 	}
 }
 
+func TestManyConnectionsLeaveOnlyDescriptorsOfGoroutines(t *testing.T) {
+	t.Parallel()
+	s := reconnecting()
+	s.Cluster, s.Plan, s.Load.EphemeralClients = scenarios.Nodes(1), nil, 200
+	folder, err := drive(t.Context(), t, s)
+	require.NoError(t, err)
+	verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
+	require.NoError(t, err)
+	require.Equal(t, checker.Holds, verdicts[0].Outcome, verdicts[0].Reason)
+	require.Contains(t, verdicts[0].Reason, "excused: ended-goroutines")
+}
+
 // Sampling leaves the run as it is, and gives the same figures in a fork.
 func TestDrainIsNotPartOfTheRun(t *testing.T) {
 	plain, sampled := short(), short()

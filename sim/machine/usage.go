@@ -35,10 +35,23 @@ const gAlignment = 32
 const gIdle, gDead = 0, 6
 
 // Goroutines counts the goroutines of a blocked program, including the few of Go's runtime.
+func (p *Process) Goroutines() (count int) {
+	count, _ = p.countGoroutines()
+	return count
+}
+
+// EndedGoroutines counts the descriptors that the runtime of a blocked program keeps for reuse.
+func (p *Process) EndedGoroutines() int {
+	_, ended := p.countGoroutines()
+	return ended
+}
+
+// countGoroutines counts the descriptors of live and of ended goroutines.
 //
 // A guest has no table of data symbols, so this searches its memory. A goroutine's descriptor points to itself and to a
-// stack whose size is a power of two. The runtime never frees a descriptor, so there are no stale ones.
-func (p *Process) Goroutines() (count int) {
+// stack whose size is a power of two, unless it has ended and its stack was freed. The runtime never frees a
+// descriptor, so there are no stale ones.
+func (p *Process) countGoroutines() (live, ended int) {
 	spans := []span{{0, uint64(len(p.memory.data))}}
 	if m := p.memory; m.base != nil && m.base == p.code.initial { // that image has no goroutines
 		if written, err := writtenPages(m.data); err == nil {
@@ -46,13 +59,14 @@ func (p *Process) Goroutines() (count int) {
 		}
 	}
 	for _, s := range spans {
-		count += goroutinesIn(p.memory.data, s)
+		liveHere, endedHere := goroutinesIn(p.memory.data, s)
+		live, ended = live+liveHere, ended+endedHere
 	}
-	return count
+	return live, ended
 }
 
-// goroutinesIn counts the live descriptors that begin in a span.
-func goroutinesIn(memory []byte, s span) (count int) {
+// goroutinesIn counts the descriptors that begin in a span.
+func goroutinesIn(memory []byte, s span) (live, ended int) {
 	for g := int(s.begin); g < int(s.end) && g+gSize <= len(memory); g += gAlignment {
 		if binary.LittleEndian.Uint64(memory[g+gSelf:]) != uint64(g) {
 			continue
@@ -60,10 +74,13 @@ func goroutinesIn(memory []byte, s span) (count int) {
 		low, high := binary.LittleEndian.Uint64(memory[g+gStackLow:]), binary.LittleEndian.Uint64(memory[g+gStackHigh:])
 		size, status := high-low, binary.LittleEndian.Uint32(memory[g+gStatus:])
 		const smallestStack = 2048
-		if low < high && high <= uint64(len(memory)) && size >= smallestStack && size&(size-1) == 0 &&
-			status != gIdle && status != gDead {
-			count++
+		hasStack := low < high && high <= uint64(len(memory)) && size >= smallestStack && size&(size-1) == 0
+		switch {
+		case status == gDead && (hasStack || low == 0 && high == 0):
+			ended++
+		case hasStack && status != gIdle:
+			live++
 		}
 	}
-	return count
+	return live, ended
 }

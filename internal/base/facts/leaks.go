@@ -20,6 +20,8 @@ const (
 	heapPerStored = 3
 	// heapPerPersistent and heapPerLink allow for the health check of an address, and the buffers of a pooled socket.
 	heapPerPersistent, heapPerLink = 4 << 10, 16 << 10
+	// heapPerEnded is the descriptor of a goroutine, of 480 bytes, and its share of the tables that grew with it.
+	heapPerEnded = 640
 )
 
 // OutlastsRun reports whether a fault that keeps nodes from becoming idle was never undone.
@@ -34,16 +36,19 @@ type Resource struct {
 	Of   func(run.Resources) int64
 	// Allowance is how much more than an idle cluster all nodes together may hold.
 	Allowance int64
+	// Retained is how much more they may hold because Go's runtime keeps the descriptors of ended goroutines.
+	Retained int64
 }
+
+// Excess returns how much more the nodes hold than an idle cluster and the allowance.
+func (r Resource) Excess(d *run.Drain) int64 { return r.Sum(d.Left) - r.Sum(d.Idle) - r.Allowance }
 
 // Sum returns how much the nodes hold together.
 func (r Resource) Sum(nodes []run.Resources) int64 { return sumOf(nodes, r.Of) }
 
 // Leaks returns the resources of which the nodes hold more than an idle cluster and its allowance.
 func Leaks(d *run.Drain, records []model.Record) []Resource {
-	return slices.DeleteFunc(resourcesOf(d, persistentLeft(d, records)), func(r Resource) bool {
-		return r.Sum(d.Left) <= r.Sum(d.Idle)+r.Allowance
-	})
+	return slices.DeleteFunc(resourcesOf(d, persistentLeft(d, records)), func(r Resource) bool { return r.Excess(d) <= 0 })
 }
 
 // persistentLeft returns how many persistent addresses the nodes hold together. Each may keep a goroutine for its
@@ -67,30 +72,35 @@ func resourcesOf(d *run.Drain, persistent int64) []Resource {
 	links := growth(func(u run.Resources) int64 { return int64(u.PeerLinks) })
 	resources := []Resource{
 		{
-			"goroutines", func(u run.Resources) int64 { return int64(u.Goroutines) },
-			nodes*spareGoroutines + links + persistent,
+			Name: "goroutines", Of: func(u run.Resources) int64 { return int64(u.Goroutines) },
+			Allowance: nodes*spareGoroutines + links + persistent,
 		},
-		{"sockets and files", func(u run.Resources) int64 { return int64(u.Descriptors) }, nodes * spareDescriptors},
 		{
-			"sockets between nodes", func(u run.Resources) int64 { return int64(u.PeerSockets) },
-			nodes * (nodes - 1) * pooledSockets,
+			Name: "sockets and files", Of: func(u run.Resources) int64 { return int64(u.Descriptors) },
+			Allowance: nodes * spareDescriptors,
+		},
+		{
+			Name: "sockets between nodes", Of: func(u run.Resources) int64 { return int64(u.PeerSockets) },
+			Allowance: nodes * (nodes - 1) * pooledSockets,
 		},
 	}
 	if !ReportsHeap(d) {
 		return resources
 	}
 	resources = append(resources, Resource{
-		"bytes of heap", func(u run.Resources) int64 { return u.Heap },
-		nodes*spareHeap + heapPerLink*links + heapPerPersistent*persistent +
+		Name: "bytes of heap", Of: func(u run.Resources) int64 { return u.Heap },
+		Allowance: nodes*spareHeap + heapPerLink*links + heapPerPersistent*persistent +
 			heapPerStored*growth(func(u run.Resources) int64 { return u.Stored }),
+		Retained: heapPerEnded * growth(func(u run.Resources) int64 { return int64(u.Ended) }),
 	})
 	tables := map[string]int{}
 	for _, u := range d.Left {
 		maps.Copy(tables, u.Entries)
 	}
 	for _, table := range slices.Sorted(maps.Keys(tables)) {
-		resources = append(resources,
-			Resource{"entries of " + table, func(u run.Resources) int64 { return int64(u.Entries[table]) }, 0})
+		resources = append(resources, Resource{
+			Name: "entries of " + table, Of: func(u run.Resources) int64 { return int64(u.Entries[table]) },
+		})
 	}
 	return resources
 }
