@@ -230,12 +230,12 @@ func strongestRead(load model.Load) model.ReadMode {
 	return model.ReadLinearizable
 }
 
-// unserved records the failure of a background request. It ignores the warm-up, when nodes may not be up yet.
-func (p process) unserved(w *worker, node int, service model.Service, err error) {
+// unconnected records that a connection has failed. It ignores the warm-up, when nodes may not be up yet.
+func (p process) unconnected(w *worker, node int, err error) {
 	if time.Now().Before(w.at(p.load.WarmUp)) {
 		return
 	}
-	w.unserved(p.nodes[node].Name, service, err)
+	w.unserved(p.nodes[node].Name, model.Service{}, err)
 }
 
 // runsClientsOf reports whether this process runs the clients that prefer the node with this index.
@@ -256,7 +256,7 @@ func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo
 		Servers: p.hosts(), First: w.preferred, Absent: p.spares.absent, Delay: p.connectDelay(w),
 		Namespace: namespace, App: w.name,
 		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session, Rewrite: w.wording.grpc,
-		OnRefusal: func(server int, err error) { p.unserved(w, server, model.Service{}, err) },
+		OnRefusal: func(server int, err error) { p.unconnected(w, server, err) },
 	})
 	return err
 }

@@ -48,7 +48,10 @@ func (p process) polling(w *worker, options beating.Options) (*beating.Client, e
 	}
 	options.Nodes, options.Timeout, options.Session, options.Dial = p.urls(), p.load.Timeout, w.session, p.dial
 	options.TLS, options.Absent, options.Rewrite = p.access.TLS, p.spares.absent, w.wording.http
-	options.OnRefusal = func(node int, service model.Service, err error) { p.unserved(w, node, service, err) }
+	// A poll that fails during the warm-up delays the later ones, so the checkers need it too.
+	options.OnRefusal = func(node int, service model.Service, err error) {
+		w.unserved(p.nodes[node].Name, service, err)
+	}
 	return beating.New(options)
 }
 

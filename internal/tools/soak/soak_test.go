@@ -41,6 +41,7 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 	open := map[string][]checker.Property{
 		"rare-heartbeats.yaml": {checker.Kept}, "accounts-in-minority.yaml": {checker.Kept},
 		"grpc-set-up.yaml":         {checker.NoLoss},
+		"polls-in-warm-up.yaml":    {checker.Exercised},
 		"ring-from-the-start.yaml": {checker.Linearizable, checker.Exercised},
 		"lease-across-zones.yaml":  {checker.Linearizable, checker.Durable, checker.Exercised},
 	}
