@@ -20,6 +20,7 @@ func File(seed uint64, number int) string {
 	d.Source = fmt.Sprintf("Generated as scenario %d of seed %d.", number, seed)
 	d.Seed = new(uint64(d.between(1, 1_000_000)))
 	d.omits = drawOmissions(dice{rand.New(rand.NewPCG(seed, ^uint64(number)))})
+	d.scale = drawScale(dice{rand.New(rand.NewPCG(^seed, ^uint64(number)))})
 	d.drawCluster()
 	d.drawClients()
 	d.assumeDefaults()
@@ -40,6 +41,8 @@ type draft struct {
 	dice
 	consequences
 	omits omissions
+	// scale multiplies the numbers of clients, subscribers and services.
+	scale int
 }
 
 func (d *draft) drawCluster() {

@@ -7,10 +7,13 @@ import (
 	"muster/model"
 )
 
+// drawScale makes a few loads large. Their runs cost several times as much.
+func drawScale(d dice) int { return max(sometimes(d, 0.02, d.between(4, 10)), 1) }
+
 // drawClients draws the parts of the load that do not depend on the plan.
 func (d *draft) drawClients() {
 	l := &d.Load
-	clients := pick(d.dice, d.between(1, 12), d.between(4, 12), d.between(4, 30))
+	clients := d.scale * pick(d.dice, d.between(1, 12), d.between(4, 12), d.between(4, 30))
 	switch {
 	case d.chance(0.08):
 		l.PersistentClients = clients
@@ -20,14 +23,14 @@ func (d *draft) drawClients() {
 		l.PersistentClients = d.between(min(1, clients/2), clients/2)
 		l.EphemeralClients = clients - l.PersistentClients
 	}
-	l.EphemeralServices = min(l.EphemeralClients, d.count(1, 5))
+	l.EphemeralServices = min(l.EphemeralClients, d.count(1, 5*d.scale))
 	l.PersistentServices = min(l.PersistentClients, d.count(1, 3))
 	l.Protocol = pick(d.dice, "", model.HTTP)
 	if d.nacos2() && d.chance(0.5) {
 		l.Protocol = model.GRPC
 	}
 	if l.EphemeralClients > 0 {
-		l.Subscribers = sometimes(d.dice, 0.5, d.count(1, 8))
+		l.Subscribers = sometimes(d.dice, 0.5, d.scale*d.count(1, 8))
 		l.OperationsPerSecond = sometimes(d.dice, 0.92, d.scaled(1, 40))
 	} else {
 		l.OperationsPerSecond = d.scaled(1, 40)
