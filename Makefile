@@ -97,7 +97,7 @@ test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
 test-slow: $(fast) ## run all tests, including every scenario
 	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
-# The node, and the packages of the harness that start goroutines or a search. .ci/run reads these lines.
+# The node, and the harness's pools of jobs. .ci/run reads these lines.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./internal/base/pool ./internal/harness/runner ./internal/harness/reduce
 RACE_PACKAGES += ./internal/harness/diagnose ./internal/harness/simtestcore ./internal/harness/target
 RACE_PACKAGES += ./internal/command/test

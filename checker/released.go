@@ -22,6 +22,11 @@ import (
 func released(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Released, Guarantee: "Once faults are over and clients are gone, the nodes' " +
 		"connections, goroutines and memory return to the level of an idle cluster within 5 minutes."}
+	tolerated := slices.Contains(TolerancesOf(in.Run), EndedGoroutines)
+	if tolerated {
+		verdict.Guarantee += fmt.Sprintf(" The memory that Go keeps for ended goroutines is excused (%s).",
+			EndedGoroutines)
+	}
 	drain := in.Run.Drain
 	if drain == nil || len(drain.Left) == 0 {
 		return verdict.undecided(CauseUnsupported,
@@ -40,7 +45,7 @@ func released(_ context.Context, in Input) Verdict {
 	var leaked []string
 	var excused string
 	for _, r := range facts.Leaks(drain, in.History.Records) {
-		if r.Excess(drain) <= r.Retained && slices.Contains(TolerancesOf(in.Run), EndedGoroutines) {
+		if tolerated && r.Excess(drain) <= r.Retained {
 			verdict.Excused = []Excuse{{Tolerance: EndedGoroutines, Count: 1, First: leakEvidence(in, r)}}
 			excused = fmt.Sprintf("; %d more %s excused: %s", r.Excess(drain), r.Name, EndedGoroutines)
 			continue

@@ -145,7 +145,7 @@ type Excuse struct {
 	// Count is the number of deregistrations that NoGhost or Spread found undone, of goroutines, for Unblocked, or else
 	// of instances.
 	// Lists is the number of wrong lists that showed them. For Asserted, both count failed assertions,
-	// for Running exits, and for Pushed wrong lists.
+	// for Running exits, and for Pushed wrong lists. For Released, Count is the number of resources.
 	Count int `json:"count"`
 	Lists int `json:"lists"`
 	// First is the earliest excused list, or the first excused goroutine.

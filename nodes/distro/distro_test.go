@@ -150,6 +150,7 @@ func TestNodesVerifyEachOtherWhileTheyWaitForAnAbsentMember(t *testing.T) {
 		time.Sleep(absencePatience + 6*time.Second)
 		c.requireKnown(instance, "a:1 b:2")
 		require.False(t, c.nodes["a:1"].distro.hasLoaded(), "c may still know more")
+		require.False(t, c.nodes["a:1"].distro.mayVerify("c:3"), "c would drop what a does not know")
 	})
 }
 

@@ -48,7 +48,8 @@ func (r Resource) Sum(nodes []run.Resources) int64 { return sumOf(nodes, r.Of) }
 
 // Leaks returns the resources of which the nodes hold more than an idle cluster and its allowance.
 func Leaks(d *run.Drain, records []model.Record) []Resource {
-	return slices.DeleteFunc(resourcesOf(d, persistentLeft(d, records)), func(r Resource) bool { return r.Excess(d) <= 0 })
+	released := func(r Resource) bool { return r.Excess(d) <= 0 }
+	return slices.DeleteFunc(resourcesOf(d, persistentLeft(d, records)), released)
 }
 
 // persistentLeft returns how many persistent addresses the nodes hold together. Each may keep a goroutine for its
