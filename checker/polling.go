@@ -22,6 +22,9 @@ const (
 // A Nacos client over gRPC allows setUpLimit for a new connection to be answered, which takes setUpTrips round trips.
 const setUpLimit, setUpTrips = 3 * time.Second, 3
 
+// redoInterval is the time after which such a client repeats a subscription that has failed (RedoScheduledTask).
+const redoInterval = 3 * time.Second
+
 // poller is what a history shows of the polls of one subscriber.
 type poller struct {
 	// polls is false if it is known to use a connection instead.

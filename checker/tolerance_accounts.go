@@ -47,14 +47,18 @@ func expiredTokens(in Input) []excuse[*model.Operation] {
 	}}}
 }
 
-// afterRefusals returns the periods of TokenClock for a subscriber: from each refused poll until a list shows that
-// it is served again, or its next attempt is overdue.
+// afterRefusals returns the periods of TokenClock for a subscriber: from each refused poll or subscription until a list
+// shows that it is served again, or its next attempt is overdue.
 func (g *groups) afterRefusals(of place, _ time.Duration) (all []span) {
 	p := g.pollers[of]
+	// Within the lease, a list may be a push for an earlier poll.
+	retry, lease := pollLimit, g.pushLease
+	if g.usesConnection(of.node) {
+		retry, lease = redoInterval, 0
+	}
 	for _, at := range p.refused {
-		period := span{From: at, To: g.latest(at, pollLimit+2*g.load.Timeout)}
-		// Within the lease, a list may be a push for an earlier poll.
-		if next, _ := slices.BinarySearch(p.lists, g.latest(at, g.pushLease)); next < len(p.lists) {
+		period := span{From: at, To: g.latest(at, retry+2*g.load.Timeout)}
+		if next, _ := slices.BinarySearch(p.lists, g.latest(at, lease)); next < len(p.lists) {
 			period.To = min(period.To, p.lists[next]-1)
 		}
 		all = append(all, period)

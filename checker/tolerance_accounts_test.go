@@ -103,6 +103,8 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 		{"it never tries again", lags(29, 403, 140), Violated, "s1"},
 		{"it was refused before the fault", lags(20, 403, 80), Violated, "s1"},
 		{"its poll failed for another reason", lags(29, 500, 80), Violated, "s1"},
+		{"it subscribes again", lags(32, 403, 35).speaking(model.GRPC, "nacos2"), Holds, "excused: token-clock"},
+		{"a connection does not back off", lags(29, 403, 80).speaking(model.GRPC, "nacos2"), Violated, "s1"},
 		{"it has been served since", lags(29, 403, 80).pushed("s1", 62, subject), Violated, "s1"},
 	})
 	// rewrites has the last heartbeat at 20 s, and a forbidden registration at 45 s. It is listed until a time.

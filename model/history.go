@@ -72,7 +72,8 @@ const (
 	// the next push.
 	Pushed Call = "pushed"
 	// ClientUnserved (phase Event): a background task of the client failed with Error. The task is connecting to a Node
-	// over gRPC, or polling a subscribed Service over HTTP. Status is set if the node has refused the poll.
+	// over gRPC, polling a subscribed Service over HTTP, or subscribing to it again with credentials that the node
+	// refuses. Status is set if the node has refused the request.
 	ClientUnserved Call = "unserved"
 	// ServerListens (phase Event): a server starts listening at the address of its persistent Instance. ServerGone: it
 	// stops.

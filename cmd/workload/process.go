@@ -257,6 +257,9 @@ func (p process) connect(w *worker, namespace string, onRedo func(connected.Redo
 		Namespace: namespace, App: w.name,
 		Timeout: p.load.Timeout, Dial: p.grpcDial(), OnRedo: onRedo, Session: w.session, Rewrite: w.wording.grpc,
 		OnRefusal: func(server int, err error) { p.unconnected(w, server, err) },
+		OnForbidden: func(service model.Service, answer client.Answer) {
+			w.forbidden(p.nodes[answer.Node].Name, service, answer)
+		},
 	})
 	return err
 }

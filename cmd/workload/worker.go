@@ -225,6 +225,14 @@ func (w *worker) unserved(node string, service model.Service, err error) {
 	})
 }
 
+// forbidden records that a node refused the credentials of a subscription over gRPC.
+func (w *worker) forbidden(node string, service model.Service, answer client.Answer) {
+	w.history.print(model.Record{
+		Client: w.name, Phase: model.Event, Call: model.ClientUnserved, Node: node, Status: answer.Status,
+		Service: service, Error: answer.Err.Error(),
+	})
+}
+
 // invoke records the invocation of an operation. It returns the function that records the completion, given a record
 // that holds the results.
 func (w *worker) invoke(node int, operation model.Record) (complete func(model.Record, client.Answer)) {

@@ -40,10 +40,11 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 	// The faults or the load of these files leave nothing to judge for some properties.
 	open := map[string][]checker.Property{
 		"rare-heartbeats.yaml": {checker.Kept}, "accounts-in-minority.yaml": {checker.Kept},
-		"grpc-set-up.yaml":         {checker.NoLoss},
-		"polls-in-warm-up.yaml":    {checker.Exercised},
-		"ring-from-the-start.yaml": {checker.Linearizable, checker.Exercised},
-		"lease-across-zones.yaml":  {checker.Linearizable, checker.Durable, checker.Exercised},
+		"grpc-set-up.yaml":            {checker.NoLoss},
+		"polls-in-warm-up.yaml":       {checker.Exercised},
+		"forbidden-subscription.yaml": {checker.NoGhost},
+		"ring-from-the-start.yaml":    {checker.Linearizable, checker.Exercised},
+		"lease-across-zones.yaml":     {checker.Linearizable, checker.Durable, checker.Exercised},
 	}
 	node, err := system.Open(t.Context(), system.Spec{}, t.Output())
 	require.NoError(t, err)

@@ -71,6 +71,8 @@ type Options struct {
 	OnRedo func(Redo) func(client.Answer)
 	// OnRefusal, if not nil, is called with a server's index when connecting fails or the connection is lost.
 	OnRefusal func(server int, err error)
+	// OnForbidden, if not nil, is called when a server answers a repeated subscription with status 403.
+	OnForbidden func(model.Service, client.Answer)
 }
 
 // Redo is a registration or deregistration that the client repeats after a failure or a reconnect.

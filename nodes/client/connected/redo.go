@@ -2,6 +2,7 @@ package connected
 
 import (
 	"context"
+	"net/http"
 
 	"muster/model"
 	"muster/nodes/client"
@@ -103,5 +104,8 @@ func (c *Client) redoSubscription(ctx context.Context, key subscriptionKey, id s
 	}
 	if answer := c.subscribe(ctx, key, s); answer.Outcome != model.OK {
 		c.log.Info("client.redo", "service", key.service.String(), "connection", id, "error", answer.Err.Error())
+		if answer.Status == http.StatusForbidden && c.options.OnForbidden != nil {
+			c.options.OnForbidden(key.service, answer)
+		}
 	}
 }
