@@ -19,7 +19,8 @@ import (
 )
 
 // Registry returns the folder in which a version is installed. It installs it if necessary, and reports progress.
-// A version that is an absolute path is a folder that the user has filled.
+// If another call or process is installing that version, it waits for the result. A version that is an absolute path is
+// a folder that the user has filled.
 func Registry(ctx context.Context, registry registries.Registry, version string,
 	progress func(string)) (string, error) {
 	if filepath.IsAbs(version) {
@@ -36,6 +37,14 @@ func Registry(ctx context.Context, registry registries.Registry, version string,
 	if err := os.MkdirAll(filepath.Dir(folder), 0o777); err != nil {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
 	}
+	unlock, err := lock(ctx, folder+".lock", func() { progress("waiting for another process that fetches it") })
+	if err != nil {
+		return "", fmt.Errorf("fetch %s: %w", name, err)
+	}
+	defer unlock()
+	if Done(registry, version) {
+		return folder, nil
+	}
 	unfinished, err := os.MkdirTemp(filepath.Dir(folder), name+"-unfinished-")
 	if err != nil {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
@@ -44,7 +53,7 @@ func Registry(ctx context.Context, registry registries.Registry, version string,
 	if err := registry.Fetch(ctx, version, unfinished, progress); err != nil {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
 	}
-	// Another process may have fetched it meanwhile.
+	// A process without the lock may have fetched it meanwhile.
 	if err := os.Rename(unfinished, folder); err != nil && !errors.Is(err, fs.ErrExist) {
 		return "", fmt.Errorf("fetch %s: %w", name, err)
 	}
@@ -82,7 +91,8 @@ func Go(ctx context.Context, progress func(string), folder, main, version, progr
 		return err
 	}
 	defer os.RemoveAll(sources)
-	own := []string{"GOFLAGS=-buildvcs=false", "GOWORK=off"}
+	// The linker drops the debug information, so the compiler need not make it.
+	own := []string{"GOFLAGS=-buildvcs=false -gcflags=all=-dwarf=false", "GOWORK=off", "GOGC=400"}
 	packages, built := 0, 0
 	for _, step := range []struct {
 		onLine    func(string)
