@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"syscall"
 
 	"muster/checker"
+	"muster/internal/base/markdown"
 	"muster/model/run"
 )
 
@@ -26,8 +28,7 @@ func (b *bench) size(ctx context.Context) error {
 	if err := b.record(".", filepath.Join(b.out, "calm"), "simulate", "calm"); err != nil { // builds the guests
 		return err
 	}
-	fmt.Println("| scenario | CPU s | peak memory, MB | folder, MB | report, MB | verdicts |")
-	fmt.Println("|---|--:|--:|--:|--:|---|")
+	fmt.Print(markdown.Header("scenario", "CPU s:", "peak memory, MB:", "folder, MB:", "report, MB:", "verdicts"))
 	for _, file := range files {
 		if name := strings.TrimSuffix(filepath.Base(file), ".yaml"); b.only.MatchString(name) {
 			if err := b.sizeOf(ctx, name, file); err != nil {
@@ -80,7 +81,7 @@ func (b *bench) sizeOf(ctx context.Context, name, file string) error {
 	if runtime.GOOS != "darwin" { // which counts bytes
 		peak *= 1024
 	}
-	fmt.Printf("| %s | %.0f | %.0f | %.0f | %.1f | %s |\n", name, (state.UserTime() + state.SystemTime()).Seconds(),
-		peak/1e6, float64(total)/1e6, float64(report)/1e6, strings.Join(outcomes, ", "))
+	fmt.Print(markdown.Row(name, wholeSeconds(cpuTime(state)), math.Round(peak/1e6), math.Round(float64(total)/1e6),
+		fmt.Sprintf("%.1f", float64(report)/1e6), strings.Join(outcomes, ", ")))
 	return failure
 }
