@@ -1,7 +1,6 @@
 package generate
 
 import (
-	"strconv"
 	"time"
 
 	"muster/model"
@@ -9,7 +8,7 @@ import (
 )
 
 // drawChoices adds an operator's zones, settings and options of clients to some files. It has dice of its own, and its
-// ranges stay near the defaults if the file states the run's length or expectations, which are already drawn.
+// zones stay close together if the file states the run's length or expectations, which are already drawn.
 func (d *draft) drawChoices(own dice) {
 	const share = 0.06
 	if c := &d.Cluster; !d.omits.cluster {
@@ -26,10 +25,8 @@ func (d *draft) drawChoices(own dice) {
 				c.ZoneLinks = []scenarios.ZoneLink{{Between: []string{"east", "west"}, Delay: c.ZoneDelay / 2}}
 			}
 		}
-		if own.chance(share) && d.nacos2() {
-			c.Settings = map[string]string{
-				"nacos.naming.client.expired.time": strconv.Itoa(1000 * own.between(120, 180)),
-			}
+		if d.tuned {
+			d.drawSettings(own)
 		}
 	}
 	l := &d.Load

@@ -21,6 +21,9 @@ func File(seed uint64, number int) string {
 	d.Seed = new(uint64(d.between(1, 1_000_000)))
 	d.omits = drawOmissions(dice{rand.New(rand.NewPCG(seed, ^uint64(number)))})
 	d.scale = drawScale(dice{rand.New(rand.NewPCG(^seed, ^uint64(number)))})
+	if d.tuned = (dice{rand.New(rand.NewPCG(uint64(number), seed<<32))}).chance(0.08); d.tuned {
+		d.omits.cluster, d.omits.lasts, d.omits.expect = false, true, true
+	}
 	d.drawCluster()
 	d.drawClients()
 	d.assumeDefaults()
@@ -41,6 +44,8 @@ type draft struct {
 	dice
 	consequences
 	omits omissions
+	// tuned is set if the nodes get settings. These move the bounds, so the length and the expectations are omitted.
+	tuned bool
 	// scale multiplies the numbers of clients, subscribers and services.
 	scale int
 }
