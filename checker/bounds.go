@@ -23,6 +23,8 @@ import (
 //	ExpirySlack 8 s        5 s between two checks, 1.1 s sync, 0.6 s view: at most 6.8 s were seen
 //	Orphaned 180 s         the server's own limit, nacos.naming.client.expired.time
 //	Retained 60 s          the server's own limits, nacos.naming.clean.*.expired-time
+//	EmptyService 135 s     Retained, 60 s between two checks, and 15 s to replicate the removal
+//	UnusedOverride 75 s    Retained, 5 s between two checks, and 10 s to replicate the removal
 //	ProbedDown 10 s        7 s between the first two checks, 5 s later, at most; 0.5 s for the check, 1 s for Raft,
 //	                       0.5 s view
 //	ProbedUp 18 s          three checks 5 s apart at most, and the same
@@ -39,7 +41,9 @@ func DefaultBounds() Bounds {
 		RemovedAfter:   30 * time.Second,
 		ExpirySlack:    8 * time.Second,
 		Orphaned:       3 * time.Minute,
-		Retained:       retained,
+		Retained:       time.Minute,
+		EmptyService:   135 * time.Second,
+		UnusedOverride: 75 * time.Second,
 		ProbedDown:     10 * time.Second,
 		ProbedUp:       18 * time.Second,
 		MinOperations:  100,
@@ -58,11 +62,14 @@ func (b Bounds) OrDefaults() Bounds {
 		Elect:          cmp.Or(b.Elect, defaults.Elect+slower),
 		Start:          b.Start,
 		Sync:           cmp.Or(b.Sync, defaults.Sync),
+		Push:           b.Push,
 		UnhealthyAfter: cmp.Or(b.UnhealthyAfter, defaults.UnhealthyAfter),
 		RemovedAfter:   cmp.Or(b.RemovedAfter, defaults.RemovedAfter),
 		ExpirySlack:    cmp.Or(b.ExpirySlack, defaults.ExpirySlack),
 		Orphaned:       cmp.Or(b.Orphaned, defaults.Orphaned),
 		Retained:       cmp.Or(b.Retained, defaults.Retained),
+		EmptyService:   cmp.Or(b.EmptyService, defaults.EmptyService),
+		UnusedOverride: cmp.Or(b.UnusedOverride, defaults.UnusedOverride),
 		ExtraTrips:     b.ExtraTrips,
 		ProbedDown:     cmp.Or(b.ProbedDown, defaults.ProbedDown),
 		ProbedUp:       cmp.Or(b.ProbedUp, defaults.ProbedUp),
@@ -86,12 +93,16 @@ func (g *groups) boundsFor(actions []action) Bounds {
 	if len(actions) == 0 {
 		return b
 	}
+	// The other protocol's slack includes the replication of an expiry, so it grows with Sync.
+	d := DefaultBounds()
+	slower := max(b.Sync-d.Sync, 0)
 	switch connected := g.usesConnection(actions[0].Client); {
 	case connected && g.protocol != model.GRPC:
-		return b.OfConnections()
+		b = b.OfConnections()
+		b.ExpirySlack += slower
+		return b
 	case !connected && g.protocol == model.GRPC:
-		d := DefaultBounds()
-		b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = d.UnhealthyAfter, d.RemovedAfter, d.ExpirySlack
+		b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = d.UnhealthyAfter, d.RemovedAfter, d.ExpirySlack+slower
 	}
 	unhealthy, removed := actions[0].Instance.Lease()
 	b.UnhealthyAfter, b.RemovedAfter = cmp.Or(unhealthy, b.UnhealthyAfter), cmp.Or(removed, b.RemovedAfter)

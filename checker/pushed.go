@@ -19,12 +19,12 @@ import (
 //
 //	n1, n2, n3   a a a a b b b b b b b b b b
 //	subscriber   a a a a a a b b b b b b b b
-//	                     |<-->| at most half of Sync
+//	                     |<-->| at most Bounds.Push
 //
 // It cannot see a push that is missed if the next one follows in time, nor a wrong list that begins and ends between
 // two polls of its nodes.
 func pushes(_ context.Context, in Input) Verdict {
-	limit := in.Bounds.Sync / 2
+	limit := cmp.Or(in.Bounds.Push, in.Bounds.Sync/2)
 	verdict := Verdict{Property: Pushed, Guarantee: fmt.Sprintf(
 		"A subscriber's list differs for at most %s from the list on which its nodes agree, once it has reached them "+
 			"for %s.",

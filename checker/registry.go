@@ -10,14 +10,7 @@ import (
 	"muster/model"
 )
 
-// Nacos's retention times (ExpiredMetadataCleaner, EmptyServiceAutoCleanerV2). The overrides of an instance outlive it
-// by a minute, and are checked every 5 s. An empty service stays for a minute, and is checked once a minute.
-const (
-	retained      = 60 * time.Second
-	overridesGone = retained + 15*time.Second
-	emptiesGone   = 2*retained + 15*time.Second
-	profileNacos1 = "nacos1"
-)
+const profileNacos1 = "nacos1"
 
 // retainedAtLeast is Bounds.Retained for nodes that count from different moments.
 func (g *groups) retainedAtLeast() time.Duration { return g.bounds.Retained - 5*time.Second }
@@ -378,15 +371,15 @@ func (i *instanceModel) writtenSince(override *action, by time.Duration) bool {
 // outlived reports whether an override must have expired by a moment, because its instance was certainly gone for long
 // enough.
 func (m *registryModel) outlived(i *instanceModel, override *action, by time.Duration) bool {
-	if !override.Acknowledged() || by-override.Returned < overridesGone {
+	if !override.Acknowledged() || by-override.Returned < m.bounds.UnusedOverride {
 		return false
 	}
 	writes := i.published.writes
 	for _, off := range writes[facts.Sent(writes, override.Returned):] {
-		if off.Returned+overridesGone >= by {
+		if off.Returned+m.bounds.UnusedOverride >= by {
 			break
 		}
-		gone := span{From: off.Returned + 2*m.sync(off.Returned), To: off.Returned + overridesGone}
+		gone := span{From: off.Returned + 2*m.sync(off.Returned), To: off.Returned + m.bounds.UnusedOverride}
 		if off.Call == model.Deregister && off.Invoked > m.due(*override) && gone.To < by &&
 			m.calm(span{From: off.Invoked, To: gone.To}) && i.absent(gone) {
 			return true

@@ -64,7 +64,7 @@ func judgeServices(in Input, coverage *Coverage, losses *tally) Verdict {
 			"settings, and no service that was deleted or has been empty for %s. This applies to a majority "+
 			"that has had time to notice its last change. A service is never created twice, even during a fault. "+
 			"Namespaces are listed from their creation to their deletion, within the same bounds.",
-		words.Bound(in.Bounds.Sync), words.Bound(emptiesGone))}
+		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.EmptyService))}
 	m := in.registry()
 	found, gone, described, wrong := 0, 0, 0, wrongViews{verdict: &verdict}
 	tried, written := false, false
@@ -192,7 +192,7 @@ func (m *registryModel) ended(s *serviceModel, during span) string {
 		return fmt.Sprintf("%s deleted it at %s", writes[0].Client, words.Seconds(writes[0].Returned))
 	}
 	// A restart resets the cleaner's clock, so the whole wait must be free of faults.
-	idle := span{From: during.From - emptiesGone, To: during.To}
+	idle := span{From: during.From - m.bounds.EmptyService, To: during.To}
 	if idle.From < 0 || !s.writtenBy(idle.From) || !m.calm(idle) {
 		return ""
 	}

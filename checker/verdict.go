@@ -99,6 +99,8 @@ type Bounds struct {
 	Start time.Duration `json:"start_ns,omitempty"`
 	// Sync: how long a change may take to be listed by every node that reaches the one that acknowledged it.
 	Sync time.Duration `json:"sync_ns,omitempty"`
+	// Push: how long a subscriber may lag behind the nodes that serve it. Zero means half of Sync.
+	Push time.Duration `json:"push_ns,omitempty"`
 	// UnhealthyAfter and RemovedAfter are the earliest times at which a silent instance may turn unhealthy and be
 	// removed. Each must happen within ExpirySlack after that. Nacos: 15 s and 30 s, checked every 5 s.
 	UnhealthyAfter time.Duration `json:"unhealthy_after_ns,omitempty"`
@@ -108,6 +110,9 @@ type Bounds struct {
 	Orphaned time.Duration `json:"orphaned_ns,omitempty"`
 	// Retained: how long nodes keep an empty service, and the overrides of an instance that has left, at least.
 	Retained time.Duration `json:"retained_ns,omitempty"`
+	// EmptyService and UnusedOverride: how long they keep each of the two at most.
+	EmptyService   time.Duration `json:"empty_service_ns,omitempty"`
+	UnusedOverride time.Duration `json:"unused_override_ns,omitempty"`
 	// ExtraTrips is how many more round trips than usual a change may take, as with small messages between nodes.
 	ExtraTrips int `json:"extra_trips,omitempty"`
 	// ProbedDown and ProbedUp limit the time to detect that a server stopped or resumed listening. Nacos checks every 1

@@ -37,6 +37,8 @@ type Effect struct {
 	// Recovery is how much longer than promised nodes may take to replace a leader and to agree after a fault. Sync and
 	// Slack are the same for a write to reach all nodes, and for an expired instance to be removed.
 	Recovery, Sync, Slack time.Duration
+	// Push is the part of Sync that passes between a node's list and its push to a subscriber.
+	Push time.Duration
 	// Startup is how much longer the first election may take.
 	Startup time.Duration
 	// Settling is for how long a new cluster that serves still behaves unlike an older one. Live runs wait for that.
@@ -48,6 +50,12 @@ type Effect struct {
 	Orphaned time.Duration
 	// Retained, if not zero, is the shortest time for which nodes keep empty services and unused overrides.
 	Retained time.Duration
+	// EmptyService and UnusedOverride are how much longer than usual nodes may keep each of the two.
+	EmptyService, UnusedOverride time.Duration
+	// KeepsServices is set if nodes may keep empty services for ever.
+	KeepsServices bool
+	// ShortMetadata is set if nodes refuse metadata that the API allows by default.
+	ShortMetadata bool
 	// Trips is how many more round trips a change may take, because the messages between nodes are small.
 	Trips int
 	// Keeps is set if the server may keep silent instances for ever. Differs is set if only some of its nodes do.

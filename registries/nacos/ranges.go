@@ -29,6 +29,6 @@ func NodeRanges() []registries.Range {
 		{Setting: clientExpiry, Min: 45_000, Max: 90_000},
 		{Setting: emptyServiceAge, Min: 15_000, Max: 60_000, Common: true},
 		{Setting: metadataAge, Min: 15_000, Max: 60_000, Common: true},
-		{Setting: "nacos.naming.clean.empty-service.interval", Min: 5000, Max: 60_000},
+		{Setting: serviceChecks, Min: 5000, Max: 60_000},
 	}
 }

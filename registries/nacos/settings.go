@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model/api"
 	"muster/registries"
 	"muster/registries/internal/manual"
 )
@@ -26,6 +27,10 @@ const (
 	failuresAllowed = "nacos.core.member.fail-access-cnt"
 	emptyServiceAge = "nacos.naming.clean.empty-service.expired-time"
 	metadataAge     = "nacos.naming.clean.expired-metadata.expired-time"
+	serviceChecks   = "nacos.naming.clean.empty-service.interval"
+	metadataChecks  = "nacos.naming.clean.expired-metadata.interval"
+	metadataLength  = "nacos.naming.service.metadata.length"
+	cleanServices   = "nacos.naming.empty-service.auto-clean"
 )
 
 // The flags of muster's node that decide bounds.
@@ -49,11 +54,10 @@ var shared = append(strings.Fields(`nacos.server.contextPath server.servlet.cont
 	nacos.core.auth.default.token.secret.key nacos.plugin.auth.nacos.token.expire.seconds
 	nacos.core.auth.plugin.nacos.token.expire.seconds nacos.core.auth.default.token.expire.seconds
 	nacos.core.auth.server.identity.key nacos.core.auth.server.identity.value nacos.core.param.check.enabled
-	nacos.naming.service.metadata.length nacos.naming.empty-service.auto-clean
-	nacos.naming.clean.empty-service.interval nacos.naming.clean.expired-metadata.interval
 	management.endpoints.web.exposure.include`),
 	electionTimeout, syncDelay, syncTimeout, syncRetry, verifyInterval, loadRetry, clientExpiry, expireInstance,
-	pushDelay, pushTimeout, pushRetry, failuresAllowed, emptyServiceAge, metadataAge)
+	pushDelay, pushTimeout, pushRetry, failuresAllowed, emptyServiceAge, metadataAge, serviceChecks, metadataChecks,
+	cleanServices, metadataLength)
 
 // onlyNacos are the settings that operators tune and muster's node lacks.
 const onlyNacos = `nacos.naming.data.warmup nacos.core.protocol.distro.data.verify.timeoutMs
@@ -104,7 +108,7 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	// An idle follower learns of a commit within two intervals.
 	r.Sync = 2 * r.Longer(commitInterval, 0, 100*time.Millisecond)
 	if r.Number(pushQueue, smallQueue) < smallQueue { // a push that finds no room is retried
-		r.Sync += r.Time(pushTimeout, time.Millisecond, 5*time.Second) +
+		r.Push = r.Time(pushTimeout, time.Millisecond, 5*time.Second) +
 			r.Time(pushRetry, time.Millisecond, time.Second)
 	}
 	// Each of four peers in turn must miss four reports.
@@ -139,7 +143,8 @@ func messages(r *manual.Reading, flag string, load int) int {
 // report to a dead peer fails every 8 s.
 func assess(r *manual.Reading) (registries.Effect, error) {
 	longer := func(name string, usual time.Duration) time.Duration { return r.Longer(name, time.Millisecond, usual) }
-	r.Sync += longer(syncDelay, time.Second) + longer(syncRetry, 3*time.Second) + longer(pushDelay, time.Second/2)
+	r.Push += longer(pushDelay, time.Second/2)
+	r.Sync += longer(syncDelay, time.Second) + longer(syncRetry, 3*time.Second) + r.Push
 	r.Slack = r.Sync
 	// Nodes that start together fail to load each other's clients, and verify nothing until they have tried again.
 	// Meanwhile, a node that takes over a client knows of no heartbeat since its registration.
@@ -152,6 +157,10 @@ func assess(r *manual.Reading) (registries.Effect, error) {
 	if shortest := min(age(emptyServiceAge), age(metadataAge)); shortest < time.Minute {
 		r.Retained = shortest
 	}
+	r.EmptyService = longer(emptyServiceAge, time.Minute) + longer(serviceChecks, time.Minute)
+	r.UnusedOverride = longer(metadataAge, time.Minute) + longer(metadataChecks, 5*time.Second)
+	r.KeepsServices = r.Is(cleanServices, false)
+	r.ShortMetadata = r.Number(metadataLength, api.MaxMetadata) < api.MaxMetadata
 	r.Startup = 4 * longer(electionTimeout, time.Second) // muster's node is ready before it has a leader
 	r.Orphaned, r.Keeps = r.Time(clientExpiry, time.Millisecond, 0), r.Is(expireInstance, false)
 	return r.Result()

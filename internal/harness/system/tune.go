@@ -54,9 +54,24 @@ func (s Spec) tune(
 		effect.Startup = 0 // such a run begins when all nodes serve
 	}
 	keeps := effect.Keeps && load.Protocol != model.GRPC
+	switchOff := func(option *bool, field, why string) {
+		if *option {
+			omit("load.variety."+field, name+why)
+			*option = false
+		}
+	}
+	const removesNone = " removes no silent instance with these settings"
+	if keeps {
+		switchOff(&load.Variety.Leases, "leases", removesNone)
+	}
+	if effect.ShortMetadata {
+		const refuses = " refuses such long metadata with these settings"
+		switchOff(&load.Variety.Extremes, "extremes", refuses)
+		switchOff(&load.Variety.Ballast, "ballast", refuses)
+	}
 	switch {
 	case keeps && !own && load.Lease > 0:
-		omit(fieldLease, name+" removes no silent instance with these settings")
+		omit(fieldLease, name+removesNone)
 		load.Lease = 0
 	case effect.Lease > 0 && load.Lease > 0 && effect.Lease != load.Lease:
 		omit(fieldLease, fmt.Sprintf("%s grants a lease of %v with its settings", name, effect.Lease))
@@ -74,6 +89,11 @@ func (s Spec) tune(
 		effect.Lease = cmp.Or(effect.Lease, load.Lease)
 	}
 	scenario = scenario.WithBounds(tuning.Bounds(scenario, effect, written))
+	if effect.KeepsServices && written.EmptyService == 0 && scenario.Expect[checker.Services] != "" {
+		omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the removal of empty services",
+			Why: name + " may keep them with these settings"})
+		scenario.Bounds.EmptyService = scenario.Lasts
+	}
 	if !keeps || expectsRemovals(scenario) {
 		return scenario, omitted, nil
 	}

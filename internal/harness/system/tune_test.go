@@ -54,6 +54,50 @@ func TestBoundsAndTimesFollowTheSettings(t *testing.T) {
 		[]time.Duration{leased.Bounds.RemovedAfter, leased.Load.BeatInterval, leased.Lasts})
 }
 
+func TestPushesProbesAndCleanupsFollowTheSettings(t *testing.T) {
+	// The bounds are push, probed_down, probed_up, empty_service and unused_override, in seconds; 0 is the default.
+	for setting, want := range map[string][5]float64{
+		"nacos.naming.push.pushTaskDelay: 100":                     {},
+		"n2/nacos.naming.push.pushTaskDelay: 10500":                {12.5, 20, 28, 145, 85},
+		"n2/push-queue: 1":                                         {8.5, 16, 24, 141, 81},
+		"n2/nacos.naming.clean.empty-service.expired-time: 100000": {3: 175},
+		"nacos.naming.clean.empty-service.interval: 100000":        {3: 175},
+		"nacos.naming.clean.expired-metadata.expired-time: 100000": {4: 115},
+		"n2/nacos.naming.clean.expired-metadata.interval: 100000":  {4: 170},
+	} {
+		fitted, _ := tuned(t, Spec{}, "load: {servers: 2}\ncluster: {settings: {"+setting+"}}")
+		b := fitted.Bounds
+		for i, bound := range []time.Duration{b.Push, b.ProbedDown, b.ProbedUp, b.EmptyService, b.UnusedOverride} {
+			assert.Equal(t, want[i], bound.Seconds(), "bound %d with %s", i, setting)
+		}
+	}
+}
+
+func TestWhatASettingRulesOutIsNamed(t *testing.T) {
+	const load = `load: {ephemeral_clients: 2,
+  variety: {providers: 2, operators: 1, batchers: 1, pace: 1s, leases: true, extremes: true, ballast: true}}`
+	for setting, want := range map[string][]string{
+		"nacos.naming.service.metadata.length: 1024":      nil,
+		"n2/nacos.naming.service.metadata.length: 1023":   {"load.variety.extremes", "load.variety.ballast"},
+		"n2/nacos.naming.expireInstance: false":           {"load.variety.leases", "the removal of silent instances"},
+		"n2/nacos.naming.empty-service.auto-clean: false": {"the removal of empty services"},
+	} {
+		fitted, omitted := tuned(t, Spec{}, load+"\ncluster: {settings: {"+setting+"}}")
+		var named []string
+		for _, o := range omitted {
+			named = append(named, o.What)
+		}
+		assert.Equal(t, want, named, setting)
+		v := fitted.Load.Variety
+		for what, applies := range map[string]bool{
+			"load.variety.extremes": v.Extremes, "load.variety.ballast": v.Ballast, "load.variety.leases": v.Leases,
+			"the removal of empty services": fitted.Bounds.EmptyService < fitted.Lasts,
+		} {
+			assert.Equal(t, !slices.Contains(want, what), applies, "%s with %s", what, setting)
+		}
+	}
+}
+
 func TestBoundsAllowForEveryNode(t *testing.T) {
 	etcd := Spec{Registry: "etcd"}
 	all, _ := tuned(t, etcd, "cluster: {settings: {election-timeout: 5000}}")

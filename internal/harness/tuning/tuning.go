@@ -81,7 +81,11 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		all.Orphaned, all.Keeps = max(all.Orphaned, e.Orphaned), all.Keeps || e.Keeps
 		all.Differs = all.Differs || e.Keeps != effects[0].Keeps
 		all.Retained = min(cmp.Or(all.Retained, usual.Retained), cmp.Or(e.Retained, usual.Retained))
-		all.Trips = max(all.Trips, e.Trips)
+		all.Trips, all.Push = max(all.Trips, e.Trips), max(all.Push, e.Push)
+		all.EmptyService = max(all.EmptyService, e.EmptyService)
+		all.UnusedOverride = max(all.UnusedOverride, e.UnusedOverride)
+		all.KeepsServices = all.KeepsServices || e.KeepsServices
+		all.ShortMetadata = all.ShortMetadata || e.ShortMetadata
 		leases = append(leases, cmp.Or(e.Lease, scenario.Load.Lease, usual.RemovedAfter))
 		unhealthy = append(unhealthy, cmp.Or(e.UnhealthyAfter, usual.UnhealthyAfter))
 	}
@@ -121,6 +125,18 @@ func Bounds(s scenarios.Scenario, effect registries.Effect, written checker.Boun
 		raise(&bounds.Start, written.Start, usual.Start, usualStart+effect.Startup)
 	}
 	raise(&bounds.Sync, written.Sync, usual.Sync, usual.Sync+effect.Sync)
+	if effect.Push > 0 {
+		raise(&bounds.Push, written.Push, bounds.OrDefaults().Sync/2, cmp.Or(usual.Push, usual.Sync/2)+effect.Push)
+	}
+	// Lists show the result of a health check or a cleanup as late as any other change.
+	if s.Load.Servers > 0 {
+		raise(&bounds.ProbedDown, written.ProbedDown, usual.ProbedDown, usual.ProbedDown+effect.Sync)
+		raise(&bounds.ProbedUp, written.ProbedUp, usual.ProbedUp, usual.ProbedUp+effect.Sync)
+	}
+	raise(&bounds.EmptyService, written.EmptyService, usual.EmptyService,
+		usual.EmptyService+effect.EmptyService+effect.Sync)
+	raise(&bounds.UnusedOverride, written.UnusedOverride, usual.UnusedOverride,
+		usual.UnusedOverride+effect.UnusedOverride+effect.Sync)
 	raise(&bounds.ExpirySlack, written.ExpirySlack, usual.ExpirySlack, usual.ExpirySlack+effect.Slack)
 	raise(&bounds.Orphaned, written.Orphaned, usual.Orphaned, effect.Orphaned)
 	raise(&bounds.Converge, written.Converge, usual.Converge, usual.Converge+effect.Recovery)

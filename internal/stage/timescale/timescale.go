@@ -75,7 +75,7 @@ func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
 		b := scenario.Bounds.OrDefaults()
 		scenario.Bounds = checker.Bounds{
 			Converge: b.Converge * s.factor, Sync: scenario.Bounds.Sync, MinOperations: scenario.Bounds.MinOperations,
-			RemovedAfter: b.RemovedAfter * s.factor, ExpirySlack: b.ExpirySlack * s.factor,
+			RemovedAfter: b.RemovedAfter * s.factor, ExpirySlack: b.ExpirySlack * s.factor, Push: b.Push,
 		}
 	}
 	return scenario

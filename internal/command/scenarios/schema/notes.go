@@ -360,6 +360,10 @@ var notes = withObjectives(map[string]note{
 		bounds.Orphaned),
 	"bounds.retained": withDefault("How long nodes keep an empty service, and the overrides of a departed instance, "+
 		"at least.", bounds.Retained),
+	"bounds.empty_service": withDefault("How long nodes keep an empty service at most.", bounds.EmptyService),
+	"bounds.unused_override": withDefault("How long nodes keep the overrides of a departed instance at most.",
+		bounds.UnusedOverride),
+	"bounds.push": {usual: "half of `sync`", says: "How long a subscriber may lag behind the nodes that serve it."},
 	"bounds.extra_trips": {
 		says: "How many more round trips than six a change may take. They count on slow links and disks."},
 	"bounds.elect": withDefault("How long a majority that has lost its leader may take to serve again.", bounds.Elect),
