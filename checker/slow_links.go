@@ -2,6 +2,7 @@ package checker
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -74,6 +75,17 @@ func peersLosing(in Input) []span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
 			return s.Kind == run.KindLossyLink && len(linksOf(in, s, true)) > 0
+		})
+	})
+}
+
+// longTails returns the periods in which a long tail between nodes holds up a packet for at least a time, with a
+// probability of lossRisk or more. The delay of that fault is only the mean of an exponential distribution.
+func longTails(in Input, limit time.Duration) []span {
+	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
+		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
+			return s.Kind == run.KindLongTail && len(linksOf(in, s, true)) > 0 &&
+				s.Share*math.Exp(-float64(limit)/float64(s.Delay)) >= lossRisk
 		})
 	})
 }

@@ -30,8 +30,8 @@ const slowVotes = 100 * time.Millisecond
 type peerTimeouts struct {
 	*groups
 	// far are the periods of farPeers, slow those of slowPeers, lost those of lostPeers and of large messages on lossy
-	// links, and electing those of elections with slow votes. In suspected, stalled goroutines have made a node give up
-	// on a peer.
+	// links, and electing those of elections with slow votes. In suspected, stalled goroutines or late packets have
+	// made a node give up on a peer.
 	far, slow, lost, electing, suspected []span
 }
 
@@ -52,7 +52,7 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
 	}
-	if stalls := longStalls(in, peerLimit); len(stalls) > 0 {
+	if stalls := joined(append(longStalls(in, peerLimit), recovering(longTails(in, peerLimit))...)); len(stalls) > 0 {
 		for _, period := range g.suspicions(in.Events) {
 			p.suspected = append(p.suspected, period.Within(stalls)...)
 		}

@@ -22,15 +22,26 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		s.in.Run.Details = []byte(`{"load": {"variety": {` + load + `}}}`)
 		return s.tolerating(PeerTimeout)
 	}
-	// stalls has a goroutine of n3 stall. n1 gives up on n3 from 40 s to 45 s, and n3 lacks an instance for a second.
-	stalls := func(stall time.Duration, from float64) *sketch {
-		s := alive(120).fault(run.KindPreempt, 10, 110).on("n3").observes("n3", from, from+1).
-			allObserve(111, 120, subject)
-		s.in.Delays = []run.Delay{{T: at(35), Machine: "n3", Fault: 1, For: stall}}
-		return s.logs(40, "n1", run.EventMemberState, map[string]any{"member": "n3", "state": "SUSPICIOUS"}).
+	// suspects has n1 give up on n3 from 40 s to 45 s, and n3 lack an instance for a second.
+	suspects := func(from float64) *sketch {
+		return alive(120).observes("n3", from, from+1).allObserve(111, 120, subject).
+			logs(40, "n1", run.EventMemberState, map[string]any{"member": "n3", "state": "SUSPICIOUS"}).
 			logs(45, "n1", run.EventMemberState, map[string]any{"member": "n3", "state": "UP"}).tolerating(PeerTimeout)
 	}
+	stalls := func(stall time.Duration, from float64) *sketch {
+		s := suspects(from).fault(run.KindPreempt, 10, 110).on("n3")
+		s.in.Delays = []run.Delay{{T: at(35), Machine: "n3", Fault: 1, For: stall}}
+		return s
+	}
+	tail := func(mean time.Duration, other string, from float64) *sketch {
+		return suspects(from).onLinks(run.KindLongTail, 10, 110, "n3", other).
+			with(func(s *run.Injection) { s.Delay, s.Share = mean, 0.4 })
+	}
 	checkExamples(t, NoLoss, []example{
+		{"late packets make a node seem down", tail(400*time.Millisecond, "n1", 44), Holds, "excused: peer-timeout"},
+		{"it has long been up despite them", tail(400*time.Millisecond, "n1", 70), Violated, "n3"},
+		{"no packet is that late", tail(200*time.Millisecond, "n1", 44), Violated, "n3"},
+		{"only the clients' packets are late", tail(400*time.Millisecond, "clients", 44), Violated, "n3"},
 		{"a stalled node seems down", stalls(time.Second, 44), Holds, "excused: peer-timeout"},
 		{"it has long been up again", stalls(time.Second, 70), Violated, "n3"},
 		{"its stalls were short", stalls(100*time.Millisecond, 44), Violated, "n3"},
