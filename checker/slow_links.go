@@ -79,12 +79,13 @@ func peersLosing(in Input) []span {
 	})
 }
 
-// longTails returns the periods in which a long tail between nodes holds up a packet for at least a time, with a
+// longTails returns the periods in which a long tail between two nodes holds up a packet for at least a time, with a
 // probability of lossRisk or more. The delay of that fault is only the mean of an exponential distribution.
-func longTails(in Input, limit time.Duration) []span {
+func longTails(in Input, nodes [2]string, limit time.Duration) []span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
-			return s.Kind == run.KindLongTail && len(linksOf(in, s, true)) > 0 &&
+			between := slices.Contains(s.Links[nodes[0]], nodes[1]) || slices.Contains(s.Links[nodes[1]], nodes[0])
+			return s.Kind == run.KindLongTail && between &&
 				s.Share*math.Exp(-float64(limit)/float64(s.Delay)) >= lossRisk
 		})
 	})

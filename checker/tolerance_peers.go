@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"muster/model"
@@ -52,11 +53,19 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
 	}
-	if stalls := joined(append(longStalls(in, peerLimit), recovering(longTails(in, peerLimit))...)); len(stalls) > 0 {
-		for _, period := range g.suspicions(in.Events) {
+	stalls := longStalls(in, peerLimit)
+	for pair, periods := range g.suspicions(in) {
+		// A member that is down or cut off is suspected rightly, whatever the tail does.
+		tails := recovering(longTails(in, pair, peerLimit))
+		apart := g.periods(func(e *epoch) bool { return !e.reach[g.numbers[pair[0]]].has(g.numbers[pair[1]]) })
+		for _, period := range periods {
 			p.suspected = append(p.suspected, period.Within(stalls)...)
+			for _, inTail := range period.Within(tails) {
+				p.suspected = append(p.suspected, inTail.Without(apart)...)
+			}
 		}
 	}
+	p.suspected = joined(p.suspected)
 	if votes := joined(slices.Concat(p.far, recovering(disksBehind(in, slowVotes)))); len(votes) > 0 {
 		for _, election := range g.elections(in.Events) {
 			p.electing = append(p.electing, election.Within(votes)...)
@@ -107,22 +116,28 @@ func (g *groups) elections(events []run.NodeEvent) (all []span) {
 	return joined(all)
 }
 
-// suspicions returns the periods in which a node reports a member as not up, with the time to replicate afterwards.
-func (g *groups) suspicions(events []run.NodeEvent) (all []span) {
-	open := map[[2]string]int{}
-	for _, event := range events {
+// suspicions returns the periods in which a node reports a member as not up, with the time to replicate afterwards. The
+// keys are the names of both. A member that has moved appears under its address.
+func (g *groups) suspicions(in Input) map[[2]string][]span {
+	all := map[[2]string][]span{}
+	for _, event := range in.Events {
 		if event.Name != run.EventMemberState {
 			continue
 		}
 		pair := [2]string{event.Machine, event.Text("member")}
-		if at, found := open[pair]; found && event.Text("state") == "UP" {
-			all[at].To = g.latest(event.T, g.bounds.Sync)
-			delete(open, pair)
-		} else if !found && event.Text("state") != "UP" {
-			open[pair], all = len(all), append(all, span{From: event.T, To: never})
+		for _, m := range in.Run.Machines {
+			if strings.HasPrefix(pair[1]+":", m.Address+":") {
+				pair[1] = m.Name
+			}
+		}
+		periods, up := all[pair], event.Text("state") == "UP"
+		if open := len(periods) > 0 && periods[len(periods)-1].To == never; open && up {
+			periods[len(periods)-1].To = g.latest(event.T, g.bounds.Sync)
+		} else if !open && !up {
+			all[pair] = append(periods, span{From: event.T, To: never})
 		}
 	}
-	return joined(all)
+	return all
 }
 
 // ofLists returns the rule for all lists, or none if the run cannot need it.

@@ -41,7 +41,10 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		{"late packets make a node seem down", tail(400*time.Millisecond, "n1", 44), Holds, "excused: peer-timeout"},
 		{"it has long been up despite them", tail(400*time.Millisecond, "n1", 70), Violated, "n3"},
 		{"no packet is that late", tail(200*time.Millisecond, "n1", 44), Violated, "n3"},
-		{"only the clients' packets are late", tail(400*time.Millisecond, "clients", 44), Violated, "n3"},
+		{"they are late on another link", tail(400*time.Millisecond, "n2", 44), Violated, "n3"},
+		{"the suspect is really down", tail(400*time.Millisecond, "n1", 110).fault(run.KindKill, 60, 0).on("n3").
+			logs(61, "n1", run.EventMemberState, map[string]any{"member": "n3", "state": "DOWN"}).
+			observes("n1", 100, 101), Violated, "n1 does not list"},
 		{"a stalled node seems down", stalls(time.Second, 44), Holds, "excused: peer-timeout"},
 		{"it has long been up again", stalls(time.Second, 70), Violated, "n3"},
 		{"its stalls were short", stalls(100*time.Millisecond, 44), Violated, "n3"},
