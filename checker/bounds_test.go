@@ -7,7 +7,7 @@ import (
 	"muster/model"
 )
 
-// Each history misses a default deadline. It must pass under a bound that allows for it, and under no shorter one.
+// Each history misses a default deadline. It must pass under a bound that allows for it, but not under a shorter one.
 func TestDeadlinesFollowTheBounds(t *testing.T) {
 	a, b := with(instance(1, "1")), with(instance(2, "1"))
 	for _, c := range []struct {

@@ -110,7 +110,7 @@ type Bounds struct {
 	Orphaned time.Duration `json:"orphaned_ns,omitempty"`
 	// Retained: how long nodes keep an empty service, and the overrides of an instance that has left, at least.
 	Retained time.Duration `json:"retained_ns,omitempty"`
-	// EmptyService and UnusedOverride: how long they keep each of the two at most.
+	// EmptyService and UnusedOverride: how long nodes keep such a service and such overrides at most.
 	EmptyService   time.Duration `json:"empty_service_ns,omitempty"`
 	UnusedOverride time.Duration `json:"unused_override_ns,omitempty"`
 	// ExtraTrips is how many more round trips than usual a change may take, as with small messages between nodes.

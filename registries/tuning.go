@@ -50,7 +50,7 @@ type Effect struct {
 	Orphaned time.Duration
 	// Retained, if not zero, is the shortest time for which nodes keep empty services and unused overrides.
 	Retained time.Duration
-	// EmptyService and UnusedOverride are how much longer than usual nodes may keep each of the two.
+	// EmptyService and UnusedOverride are how much longer than usual nodes may keep such services and overrides.
 	EmptyService, UnusedOverride time.Duration
 	// KeepsServices is set if nodes may keep empty services for ever.
 	KeepsServices bool

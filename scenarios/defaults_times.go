@@ -57,7 +57,7 @@ func (s *Scenario) fillTimes(expires bool) {
 		}
 	}
 	// Time for the last write to be answered, to reach all nodes and subscribers, and to be observed.
-	quiet := l.Timeout + 3*(bounds.Sync+s.travel()) + 2*l.ObserveInterval
+	quiet := l.Timeout + 3*(max(bounds.Sync, bounds.Push)+s.travel()) + 2*l.ObserveInterval
 	switch busy := s.lastEvent(); {
 	case s.open.stop && s.open.lasts:
 		l.Stop = max(s.recovered(), busy, s.lastFault()+longestLimit(o.WriteOutage, o.ReadOutage))

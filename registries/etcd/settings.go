@@ -30,22 +30,10 @@ var settings = manual.Manual{
 	Fold: func(name string) string { // also ETCD_ELECTION_TIMEOUT
 		return strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(strings.TrimLeft(name, "-"), "ETCD_")), "_", "-")
 	},
-	Parse: parseFlag,
+	Parse: manual.Flag,
 }
 
 const leaseAdvice = "clients choose their lease, with load.lease"
-
-// parseFlag implements manual.Manual.Parse.
-func parseFlag(arguments []string) (name, value string, length int) {
-	if !strings.HasPrefix(arguments[0], "-") {
-		return "", "", 0
-	}
-	name, value, assigns := strings.Cut(strings.TrimLeft(arguments[0], "-"), "=")
-	if assigns || len(arguments) == 1 || strings.HasPrefix(arguments[1], "-") {
-		return name, value, 1
-	}
-	return name, arguments[1], 2
-}
 
 // ranges are the settings that a search varies.
 var ranges = []registries.Range{

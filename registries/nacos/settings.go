@@ -44,6 +44,8 @@ const (
 	appendEntries  = "append-entries"
 )
 
+var nodeFlags = []string{syncClients, syncBytes, verifyClients, reportEvery, pushQueue, commitInterval, appendEntries}
+
 // reserved are the settings that the stage decides.
 const reserved = `nacos.server.main.port server.port nacos.server.ip nacos.inetutils.ip-address server.address
 	nacos.member.list nacos.standalone`
@@ -86,14 +88,17 @@ func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 // flags, which it checks itself.
 func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	node := known
-	node.Server, node.Names = "muster's node", shared
+	node.Server, node.Names = "muster's node", slices.Concat(shared, nodeFlags)
 	node.Unknown = "muster's node does not have this setting; docs/node.md lists those that it has"
 	node.Ignored = manual.Ignoring(map[string]string{manual.Reserved: reserved, node.Unknown: onlyNacos})
 	node.Parse = func(arguments []string) (name, value string, length int) {
-		if !strings.HasPrefix(arguments[0], "-D") {
+		if strings.HasPrefix(arguments[0], "-D") {
+			return manual.Property(arguments)
+		}
+		if name, value, length = manual.Flag(arguments); !slices.Contains(nodeFlags, name) {
 			return "", "", 0
 		}
-		return manual.Property(arguments)
+		return name, value, length
 	}
 	for name := range tuning.Settings {
 		if !strings.Contains(name, ".") {

@@ -73,6 +73,23 @@ func TestPushesProbesAndCleanupsFollowTheSettings(t *testing.T) {
 	}
 }
 
+func TestTheDelaysOfTwoNodesAddUp(t *testing.T) {
+	const sends, pushes = "nacos.core.protocol.distro.data.sync.delayMs: 9000", "nacos.naming.push.pushTaskDelay: 8000"
+	all, _ := tuned(t, Spec{}, "cluster: {settings: {"+sends+", "+pushes+"}}")
+	two, _ := tuned(t, Spec{}, "cluster: {settings: {n1/"+sends+", n2/"+pushes+"}}")
+	assert.Equal(t, all.Bounds, two.Bounds)
+}
+
+func TestAFlagMovesTheBoundsLikeItsSetting(t *testing.T) {
+	want, _ := tuned(t, Spec{}, "cluster: {settings: {report-every: 5s}}")
+	require.NotZero(t, want.Bounds.Converge)
+	for _, arguments := range []string{"--report-every=5s", `--snapshot-every, "8", -report-every, 5s`} {
+		got, omitted := tuned(t, Spec{}, "cluster: {arguments: ["+arguments+"]}")
+		assert.Equal(t, want.Bounds, got.Bounds, arguments)
+		assert.Empty(t, omitted)
+	}
+}
+
 func TestWhatASettingRulesOutIsNamed(t *testing.T) {
 	const load = `load: {ephemeral_clients: 2,
   variety: {providers: 2, operators: 1, batchers: 1, pace: 1s, leases: true, extremes: true, ballast: true}}`

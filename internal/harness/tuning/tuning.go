@@ -75,6 +75,7 @@ func Assess(scenario scenarios.Scenario, simulated bool, assess Assessor) (all r
 func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.Effect {
 	all, usual := effects[0], scenario.Bounds.OrDefaults()
 	var leases, unhealthy []time.Duration
+	var sending time.Duration
 	for _, e := range effects {
 		all.Recovery, all.Sync = max(all.Recovery, e.Recovery), max(all.Sync, e.Sync)
 		all.Startup, all.Slack = max(all.Startup, e.Startup), max(all.Slack, e.Slack)
@@ -86,9 +87,13 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		all.UnusedOverride = max(all.UnusedOverride, e.UnusedOverride)
 		all.KeepsServices = all.KeepsServices || e.KeepsServices
 		all.ShortMetadata = all.ShortMetadata || e.ShortMetadata
+		sending = max(sending, e.Sync-e.Push)
 		leases = append(leases, cmp.Or(e.Lease, scenario.Load.Lease, usual.RemovedAfter))
 		unhealthy = append(unhealthy, cmp.Or(e.UnhealthyAfter, usual.UnhealthyAfter))
 	}
+	// A change can go from the node that is slowest to send it to the one that is slowest to push it.
+	more := sending + all.Push - all.Sync
+	all.Sync, all.Slack, all.Recovery = all.Sync+more, all.Slack+more, all.Recovery+more
 	// earliest sets a time to the shortest if the nodes differ, and returns by how much they do.
 	earliest := func(limit *time.Duration, each []time.Duration) time.Duration {
 		apart := slices.Max(each) - slices.Min(each)
@@ -126,7 +131,8 @@ func Bounds(s scenarios.Scenario, effect registries.Effect, written checker.Boun
 	}
 	raise(&bounds.Sync, written.Sync, usual.Sync, usual.Sync+effect.Sync)
 	if effect.Push > 0 {
-		raise(&bounds.Push, written.Push, bounds.OrDefaults().Sync/2, cmp.Or(usual.Push, usual.Sync/2)+effect.Push)
+		needed := cmp.Or(usual.Push, usual.Sync/2) + effect.Push
+		bounds.Push = cmp.Or(written.Push, max(needed, bounds.OrDefaults().Sync/2))
 	}
 	// Lists show the result of a health check or a cleanup as late as any other change.
 	if s.Load.Servers > 0 {

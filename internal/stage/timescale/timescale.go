@@ -76,6 +76,7 @@ func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
 		scenario.Bounds = checker.Bounds{
 			Converge: b.Converge * s.factor, Sync: scenario.Bounds.Sync, MinOperations: scenario.Bounds.MinOperations,
 			RemovedAfter: b.RemovedAfter * s.factor, ExpirySlack: b.ExpirySlack * s.factor, Push: b.Push,
+			EmptyService: scenario.Bounds.EmptyService, UnusedOverride: scenario.Bounds.UnusedOverride,
 		}
 	}
 	return scenario
