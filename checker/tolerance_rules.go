@@ -231,7 +231,8 @@ func (c *check) replaced() bool {
 	if c.shown != nil {
 		lease = c.promises.UnhealthyAfter
 	}
-	for _, a := range c.actions[:facts.Sent(c.actions, c.Asked-c.bounds.Sync)] {
+	due := facts.Sent(c.actions, c.Asked-c.bounds.Sync)
+	for _, a := range c.actions[:due] {
 		if a.Call == model.Register && a.Acknowledged() {
 			registered = a
 		}
@@ -244,7 +245,11 @@ func (c *check) replaced() bool {
 	long := slices.ContainsFunc(span{From: oldest.Invoked, To: oldest.Returned}.Among(cuts), func(cut span) bool {
 		return cut.Length() >= lease-c.load.BeatInterval-c.bounds.Sync
 	})
-	return c.shown == nil && c.overwritten(registered) || long && c.overwritten(oldest)
+	// A registration that is not yet due counts too, because a node that has listed it must keep it.
+	recent := slices.ContainsFunc(c.sentBy()[due:], func(a action) bool {
+		return a.Call == model.Register && a.Acknowledged() && a.Returned < c.Asked && c.overwritten(a)
+	})
+	return c.shown == nil && (recent || c.overwritten(registered)) || long && c.overwritten(oldest)
 }
 
 // overwritten reports whether a node that has been out of touch since a sign of life may have replaced its client.

@@ -99,6 +99,18 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		{"the other node knew of it", missing(subject, 52).with(isolatesN3), Violated, "does not list"},
 		{"another address", missing(bystander, 52), Violated, "does not list"},
 	})
+	// seen has n1 list a registration at once, and lack it before the other nodes must know of it.
+	seen := func(other model.Instance) *sketch {
+		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(100)).fault(run.KindIsolate, 5, 50).
+			registers("c1", subject, 49, 49.1).heartbeats("c1", subject, 54, 100)
+		return s.does("c1", model.Register, "n2", 51, 51.1, model.OK, func(invoked, _ *model.Record) {
+			invoked.Service.Name, invoked.Instance = "other", &other
+		}).observes("n1", 48, 49).observes("n1", 50, 52, subject).observes("n1", 52, 53).allObserve(90, 100, subject)
+	}
+	checkExamples(t, NoLoss, []example{
+		{"just after the registration", seen(subject), Holds, "excused: lost-update"},
+		{"that soon, but at another address", seen(bystander), Violated, "does not list"},
+	})
 	subject := with(subject)
 	earlier := func(cut, from float64, listed ...model.Instance) *sketch {
 		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(100)).fault(run.KindIsolate, cut, 50).
