@@ -118,8 +118,8 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	}
 	// Each of four peers in turn must miss four reports.
 	r.Recovery = 4 * 4 * r.Longer(reportEvery, 0, 2*time.Second)
-	// A follower that was away may lack all writes. A search's background adds this much to a round trip.
-	const roundTrip = 60 * time.Millisecond
+	// A follower that was away may lack all writes. A search's background adds 60 ms to a round trip.
+	roundTrip := 60*time.Millisecond + 2*min(tuning.ZoneDelay, time.Minute)
 	r.Recovery += roundTrip * time.Duration(min(messages(r, appendEntries, tuning.Writes), 1e6))
 	return assess(r)
 }

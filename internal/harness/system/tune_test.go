@@ -80,6 +80,19 @@ func TestTheDelaysOfTwoNodesAddUp(t *testing.T) {
 	assert.Equal(t, all.Bounds, two.Bounds)
 }
 
+func TestSmallBatchesTakeLongerBetweenZones(t *testing.T) {
+	added := func(distance string) time.Duration {
+		fitted, _ := tuned(t, Spec{}, `lasts: 100s
+load: {warm_up: 8s, stop: 80s}
+cluster: {settings: {append-entries: 4}, zones: [{name: a, nodes: [1]}, {name: b, nodes: [2, 3]}], `+distance+"}")
+		return fitted.Bounds.Converge - 20*time.Second
+	}
+	near := added("zone_delay: 20ms") // a round trip of 100 ms, with the allowance for slow links
+	require.Positive(t, near)
+	assert.Equal(t, 2*near, added("zone_delay: 70ms"))
+	assert.Equal(t, 2*near, added("zone_links: [{between: [a, b], delay: 70ms}]"))
+}
+
 func TestAFlagMovesTheBoundsLikeItsSetting(t *testing.T) {
 	want, _ := tuned(t, Spec{}, "cluster: {settings: {report-every: 5s}}")
 	require.NotZero(t, want.Bounds.Converge)

@@ -24,6 +24,10 @@ func Assess(scenario scenarios.Scenario, simulated bool, assess Assessor) (all r
 	c, load := scenario.Cluster, size.Run{Load: scenario.Load, Lasts: scenario.Lasts}
 	tuning := registries.Tuning{
 		Lease: scenario.Load.Lease, Simulated: simulated, Instances: load.Instances(), Writes: load.Writes(),
+		ZoneDelay: c.ZoneDelay,
+	}
+	for _, link := range c.ZoneLinks {
+		tuning.ZoneDelay = max(tuning.ZoneDelay, link.Delay)
 	}
 	if _, err := assess(tuning); err != nil { // no setting is to blame
 		return all, err
