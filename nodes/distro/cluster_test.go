@@ -43,6 +43,8 @@ type cluster struct {
 	lost map[string]bool
 	// last holds, for some links, the number of messages that still get through.
 	last map[string]int
+	// heldUntil is the time before which no message is delivered.
+	heldUntil time.Time
 	// messages counts what was delivered, by operation.
 	messages map[Operation]int
 	// calls are all that nodes sent, delivered or not.
@@ -87,7 +89,9 @@ func (w wire) Call(ctx context.Context, to string, request any, response rpc.Res
 			w.cluster.messages[data.DataOperation]++
 		}
 	}
+	held := time.Until(w.cluster.heldUntil)
 	w.cluster.mu.Unlock()
+	time.Sleep(held)
 	switch {
 	case lost:
 		<-ctx.Done()

@@ -499,6 +499,24 @@ func TestAMessageWithAnOldTicketIsNotTreatedAsFresh(t *testing.T) {
 	}
 }
 
+// A copy that seems newer than it is can outlive its deregistration.
+func TestAFirstMessageThatIsLateKeepsItsAge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, names...)
+		time.Sleep(6 * time.Second)
+		a, b, instance := c.nodes["a:1"], c.nodes["b:2"], owned("a:1", 1)
+		b.distro.delays.forget("a:1")
+		c.mu.Lock()
+		c.heldUntil = time.Now().Add(2500 * time.Millisecond)
+		c.mu.Unlock()
+		c.register("a:1", instance)
+		time.Sleep(3 * time.Second)
+		require.True(t, b.has(instance))
+		id := a.registry.EphemeralClients()[0]
+		require.InDelta(t, a.registry.Silent(id).Seconds(), b.registry.Silent(id).Seconds(), 0.01)
+	})
+}
+
 func TestALoadDoesNotWaitOutItsPause(t *testing.T) {
 	for cut := 40 * time.Second; cut < 80*time.Second; cut += 10 * time.Second {
 		synctest.Test(t, func(t *testing.T) {
