@@ -50,6 +50,13 @@ type memberState struct {
 	// Cluster and Voters are nil from a release without cluster IDs. Voters are sorted.
 	Cluster *storage.Cluster `json:"cluster,omitempty"`
 	Voters  []string         `json:"voters,omitempty"`
+	// Listed is its member list. Older releases send none.
+	Listed []string `json:"listed,omitempty"`
+}
+
+// omits reports whether the member is known to lack another one in its list.
+func (p memberState) omits(member string) bool {
+	return len(p.Listed) > 0 && !slices.Contains(p.Listed, member)
 }
 
 // clusterID returns the member's cluster ID, or "" if it has none.
@@ -130,7 +137,7 @@ func (n *Node) handleMembers(server *rpc.Server) {
 	rpc.Handle(server, func(context.Context, *ProgressRequest) (memberState, error) {
 		cluster := n.gate.cluster.settled()
 		progress := ProgressResponse{rpc.OK(), n.raft.LastIndex(), n.raft.CurrentTerm()}
-		return memberState{progress, &cluster, n.voterNames()}, nil
+		return memberState{progress, &cluster, n.voterNames(), n.listed()}, nil
 	})
 	rpc.Handle(server, func(ctx context.Context, request *JoinRequest) (JoinResponse, error) {
 		return JoinResponse{rpc.OK(), n.gate.cluster.get().ID}, n.letIn(ctx, request.Member)
@@ -389,6 +396,9 @@ func (n *Node) add(ctx context.Context, member string) error {
 // its vote could cost the quorum that must let it in.
 func (n *Node) promote(ctx context.Context, server raft.Server) error {
 	answer, answered := n.progress(ctx, []string{string(server.ID)})[string(server.ID)]
+	if answer.Last == 0 && answer.omits(n.config.Self) && slices.Contains(n.listed(), n.config.Self) {
+		return errors.Join(fmt.Errorf("%s does not list this node", server.ID), n.resignIfReplaced(ctx))
+	}
 	if committed := n.raft.CommitIndex(); !answered || answer.Last == 0 || answer.Last+maxLag < committed {
 		return fmt.Errorf("%s has %d of %d entries", server.ID, answer.Last, committed)
 	}
@@ -397,6 +407,24 @@ func (n *Node) promote(ctx context.Context, server raft.Server) error {
 	}
 	change := n.raft.AddVoter(server.ID, server.Address, 0, n.config.Timeout)
 	return n.changed(ctx, "given a vote", string(server.ID), change)
+}
+
+// resignIfReplaced transfers the leadership if most voters no longer list this node. A replaced node that is started
+// again adds itself to its list. As the leader it would never remove itself, and its replacement would never join.
+func (n *Node) resignIfReplaced(ctx context.Context) (err error) {
+	voters := n.voterNames()
+	answers := n.progress(ctx, voters)
+	listsSelf := func(voter string) bool { return !answers[voter].omits(n.config.Self) }
+	successors := slices.DeleteFunc(slices.Clone(voters), listsSelf)
+	if len(successors) <= len(voters)/2 {
+		return nil
+	}
+	for _, successor := range successors {
+		if err = n.transfer(ctx, []string{successor}); err == nil {
+			break
+		}
+	}
+	return err
 }
 
 // remove removes a member if a majority of the remaining voters answers. The leader does not remove itself; it

@@ -85,6 +85,27 @@ func TestMembersFollowTheList(t *testing.T) {
 	})
 }
 
+// A replaced node that is started again lists itself, and can win an election before the others have removed it.
+func TestALeaderThatOnlyListsItselfMakesWayForItsReplacement(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newClusterOf(t, three, []string{"d:4"}, nil)
+		former := c.leader()
+		c.apply(former, "1")
+		staying := c.others(former)
+		c.names = append(slices.Clone(staying), "d:4")
+		c.members[former].node.SetMembers(append(slices.Clone(c.names), former))
+		c.start("d:4")
+		for _, name := range staying {
+			time.Sleep(5 * time.Second)
+			require.Equal(t, raft.Leader, c.members[former].node.raft.State(), "a majority still lists it")
+			c.members[name].node.SetMembers(c.names)
+		}
+		c.requireVoters(c.names...)
+		c.requireAll("1")
+	})
+}
+
 func TestBootstrapNamesMissingMembers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
