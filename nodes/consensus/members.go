@@ -397,7 +397,7 @@ func (n *Node) add(ctx context.Context, member string) error {
 func (n *Node) promote(ctx context.Context, server raft.Server) error {
 	answer, answered := n.progress(ctx, []string{string(server.ID)})[string(server.ID)]
 	if answer.Last == 0 && answer.omits(n.config.Self) && slices.Contains(n.listed(), n.config.Self) {
-		return errors.Join(fmt.Errorf("%s does not list this node", server.ID), n.resignIfReplaced(ctx))
+		return errors.Join(fmt.Errorf("%s does not list this node", server.ID), n.resignIfReplaced(ctx, answer))
 	}
 	if committed := n.raft.CommitIndex(); !answered || answer.Last == 0 || answer.Last+maxLag < committed {
 		return fmt.Errorf("%s has %d of %d entries", server.ID, answer.Last, committed)
@@ -409,19 +409,17 @@ func (n *Node) promote(ctx context.Context, server raft.Server) error {
 	return n.changed(ctx, "given a vote", string(server.ID), change)
 }
 
-// resignIfReplaced transfers the leadership if most voters no longer list this node. A replaced node that is started
-// again adds itself to its list. As the leader it would never remove itself, and its replacement would never join.
-func (n *Node) resignIfReplaced(ctx context.Context) (err error) {
-	voters := n.voterNames()
-	answers := n.progress(ctx, voters)
-	listsSelf := func(voter string) bool { return !answers[voter].omits(n.config.Self) }
-	successors := slices.DeleteFunc(slices.Clone(voters), listsSelf)
-	if len(successors) <= len(voters)/2 {
-		return nil
-	}
+// resignIfReplaced transfers the leadership to a voter that a newcomer lists, if that voter does not list this node
+// either. A replaced node that is started again adds itself to its list. As the leader it would never remove itself,
+// and its replacement would never join.
+func (n *Node) resignIfReplaced(ctx context.Context, newcomer memberState) (err error) {
+	successors := slices.DeleteFunc(n.voterNames(), newcomer.omits)
+	answers := n.progress(ctx, successors)
 	for _, successor := range successors {
-		if err = n.transfer(ctx, []string{successor}); err == nil {
-			break
+		if answers[successor].omits(n.config.Self) {
+			if err = n.transfer(ctx, []string{successor}); err == nil {
+				break
+			}
 		}
 	}
 	return err

@@ -88,22 +88,30 @@ func TestMembersFollowTheList(t *testing.T) {
 // A replaced node that is started again lists itself, and can win an election before the others have removed it.
 func TestALeaderThatOnlyListsItselfMakesWayForItsReplacement(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		c := newClusterOf(t, three, []string{"d:4"}, nil)
-		former := c.leader()
-		c.apply(former, "1")
-		staying := c.others(former)
-		c.names = append(slices.Clone(staying), "d:4")
-		c.members[former].node.SetMembers(append(slices.Clone(c.names), former))
-		c.start("d:4")
-		for _, name := range staying {
+	for _, size := range []struct{ voters, replaced int }{{2, 1}, {3, 1}, {3, 2}} {
+		synctest.Test(t, func(t *testing.T) {
+			spares := []string{"d:4", "e:5"}[:size.replaced]
+			c := newClusterOf(t, three[:size.voters], spares, nil)
+			leader := c.leader()
+			c.apply(leader, "1")
+			voters := append([]string{leader}, c.others(leader)...)
+			former, staying := voters[:size.replaced], voters[size.replaced:]
+			c.names = slices.Concat(staying, spares)
+			for _, name := range former {
+				c.members[name].node.SetMembers(append(slices.Clone(c.names), name))
+			}
+			for _, name := range spares {
+				c.start(name)
+			}
 			time.Sleep(5 * time.Second)
-			require.Equal(t, raft.Leader, c.members[former].node.raft.State(), "a majority still lists it")
-			c.members[name].node.SetMembers(c.names)
-		}
-		c.requireVoters(c.names...)
-		c.requireAll("1")
-	})
+			require.Equal(t, raft.Leader, c.members[leader].node.raft.State(), "%+v: those that stay list it", size)
+			for _, name := range staying {
+				c.members[name].node.SetMembers(c.names)
+			}
+			c.requireVoters(c.names...)
+			c.requireAll("1")
+		})
+	}
 }
 
 func TestBootstrapNamesMissingMembers(t *testing.T) {
