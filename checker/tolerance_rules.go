@@ -245,8 +245,8 @@ func (c *check) replaced() bool {
 	long := slices.ContainsFunc(span{From: oldest.Invoked, To: oldest.Returned}.Among(cuts), func(cut span) bool {
 		return cut.Length() >= lease-c.load.BeatInterval-c.bounds.Sync
 	})
-	// A registration that is not yet due counts too, because a node that has listed it must keep it.
-	recent := slices.ContainsFunc(c.sentBy()[due:], func(a action) bool {
+	// A new instance counts before its registration is due, because a node that has listed it must keep it.
+	recent := c.allowed.removed && slices.ContainsFunc(c.sentBy()[due:], func(a action) bool {
 		return a.Call == model.Register && a.Acknowledged() && a.Returned < c.Asked && c.overwritten(a)
 	})
 	return c.shown == nil && (recent || c.overwritten(registered)) || long && c.overwritten(oldest)

@@ -105,10 +105,12 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 			registers("c1", subject, 49, 49.1).heartbeats("c1", subject, 54, 100)
 		return s.does("c1", model.Register, "n2", 51, 51.1, model.OK, func(invoked, _ *model.Record) {
 			invoked.Service.Name, invoked.Instance = "other", &other
-		}).observes("n1", 48, 49).observes("n1", 50, 52, subject).observes("n1", 52, 53).allObserve(90, 100, subject)
+		}).observes("n1", 50, 52, subject).observes("n1", 52, 53).allObserve(90, 100, subject)
 	}
 	checkExamples(t, NoLoss, []example{
 		{"just after the registration", seen(subject), Holds, "excused: lost-update"},
+		{"all nodes had it before", seen(subject).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 45).
+			with(func(s *run.Injection) { s.At = at(45) }), Violated, "52.010 s n1 does not list"},
 		{"that soon, but at another address", seen(bystander), Violated, "does not list"},
 	})
 	subject := with(subject)

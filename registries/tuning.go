@@ -15,7 +15,7 @@ type Tuning struct {
 	// Instances and Writes estimate the load's ephemeral instances and its writes, so that a driver can make room for
 	// them. They may be 0 unless Simulated is set.
 	Instances, Writes int
-	// ZoneDelay is the longest delay between two zones, in each direction.
+	// ZoneDelay is at least the longest delay between two zones, in each direction.
 	ZoneDelay time.Duration
 }
 
