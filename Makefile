@@ -50,6 +50,8 @@ processors := $(shell getconf _NPROCESSORS_ONLN)
 ifeq ($(processors),2)
 quick += GOMAXPROCS=1
 parallel := -p 2
+# The same holds for tests, whose threads would spend their time waking each other. CI also runs them with several.
+one_thread := -cpu 1 -parallel 2
 endif
 
 .DEFAULT_GOAL := help
@@ -88,11 +90,11 @@ usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages
 
 # make lint runs go vet. Fewer garbage collections save CPU time in the tests too.
 go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
+test_all = echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test $(1) >/dev/null && \
+  $(go_test) -p $$(($(processors) + 1)) $(one_thread) $(1)
 test test-slow test-race test-modules lint: export GOGC ?= 400
 test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
-	@$(if $(PACKAGES),,echo "compiling the tests …"; \
-	  $(quick) $(GO) list $(parallel) -export -test $(usual_packages) >/dev/null)
-	@$(go_test) $(or $(PACKAGES),-p $$(($(processors) + 1)) $(usual_packages))
+	@$(if $(PACKAGES),$(go_test) $(PACKAGES),$(call test_all,$(usual_packages)))
 
 test-slow: $(fast) ## run all tests, including every scenario
 	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)

@@ -34,9 +34,9 @@ var inNacos1 = []string{
 	"long-isolation", "crash-restart", "silent-clients", "clock-skew", "lost-changes", "service-recreated",
 }
 
-// sample is the part of the catalog that runs outside the slow tier. It has faults of the network, of processes and of
-// power, both protocols, and the controls of the defects that run there.
-var sample = []string{"leader-isolated", "power-cut", "silent-clients", "connections-move"}
+// sample is the part of the catalog that runs outside the slow tier. It has faults of the network and of processes,
+// both protocols, and the controls of one defect for each kind of instance.
+var sample = []string{"leader-isolated", "connections-move"}
 
 // jobsOfCatalog returns the sample, the whole catalog in the slow tier, or the flag's scenario in all its profiles.
 func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {

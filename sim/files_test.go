@@ -53,6 +53,7 @@ func TestChangesFromOutsideAreNotified(t *testing.T) {
 }
 
 func TestAnOpenFileIsReplacedAtomically(t *testing.T) {
+	slow.Test(t, "it builds a large guest")
 	for _, mode := range []disk.Mode{disk.Ext4, disk.Strict} {
 		l := newLab(t, sim.Options{Seed: 1, Disk: mode})
 		m := l.boot("n1", load(t, "reality"), "watch-open-file")
@@ -70,6 +71,7 @@ func TestAnOpenFileIsReplacedAtomically(t *testing.T) {
 }
 
 func TestProgramsMayCreateFilesAmongVirtualOnes(t *testing.T) {
+	slow.Test(t, "it builds a large guest")
 	l := newLab(t, sim.Options{Seed: 1, Disk: disk.Strict})
 	m := l.boot("n1", load(t, "reality"), "own-system-files")
 	l.run(time.Second)

@@ -10,6 +10,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim"
 )
 
@@ -27,6 +28,7 @@ func keep(t testing.TB, past *sim.Snapshot) *sim.Snapshot {
 }
 
 func TestKeptSnapshotsKeepDisksAndRestart(t *testing.T) {
+	slow.Test(t, "it makes several runs")
 	past := keep(t, warmRaft(t, 1, "20ms"))
 	var hashes []uint64
 	for range 2 {

@@ -138,6 +138,7 @@ func fork(t testing.TB, past *sim.Snapshot, seed uint64) *sim.World {
 }
 
 func TestForksSideBySide(t *testing.T) {
+	slow.Test(t, "it makes several runs")
 	past := warmRaft(t, 1, "20ms")
 	seeds := []uint64{1, 1, 2, 2, 3}
 	hashes := make([]uint64, len(seeds))
@@ -166,6 +167,7 @@ func TestForksSideBySide(t *testing.T) {
 }
 
 func TestForksOfForks(t *testing.T) {
+	slow.Test(t, "it makes several runs")
 	past := warmRaft(t, 1, "20ms")
 	other := fork(t, past, 2)
 	require.NoError(t, other.Run(time.Second))

@@ -32,7 +32,7 @@ func TestBootFromAnotherModuleAndFromAFile(t *testing.T) {
 }
 
 func TestBootARelease(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds another module")
 	// muster requires this module, so the module cache can serve it.
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Version}}", "github.com/cespare/xxhash/v2").Output()
 	require.NoError(t, err)

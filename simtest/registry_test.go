@@ -68,7 +68,7 @@ func TestRecovers(t *testing.T) {
 }
 
 func TestRecoversNeedsARunningConsumer(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest of its own")
 	_, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 		nacos := w.Nacos(1)
 		shops := w.Cluster(1, listed, "-nacos", nacos.Endpoints(), "-register", "{ip}")
@@ -82,7 +82,7 @@ func TestRecoversNeedsARunningConsumer(t *testing.T) {
 }
 
 func TestTheLogLeavesOutTheRegistry(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest of its own")
 	r, log := execute(t, simtestcore.Case{Seed: 1}, func(w *World) {
 		nacos := w.Nacos(1).Endpoints()
 		w.Cluster(1, listed, "-nacos", nacos, "-register", "{ip}")
@@ -95,7 +95,7 @@ func TestTheLogLeavesOutTheRegistry(t *testing.T) {
 }
 
 func TestNacosCluster(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest of its own")
 	Run(t, func(w *World) {
 		w.Boot("nacos2", listed) // the cluster must find other names and addresses
 		nacos := w.Nacos(3)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/testing/slow"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -29,6 +30,7 @@ func reconnecting(defects ...string) scenarios.Scenario {
 }
 
 func TestLeaksAreFound(t *testing.T) {
+	slow.Test(t, "it makes several runs")
 	for defect, leaked := range map[string]string{
 		"":                  "",
 		"rpc/leakGoroutine": "goroutines",
@@ -53,6 +55,7 @@ func TestLeaksAreFound(t *testing.T) {
 }
 
 func TestManyConnectionsLeaveOnlyDescriptorsOfGoroutines(t *testing.T) {
+	slow.Test(t, "it simulates many clients")
 	t.Parallel()
 	s := reconnecting()
 	s.Cluster, s.Plan, s.Load.EphemeralClients = scenarios.Nodes(1), nil, 200

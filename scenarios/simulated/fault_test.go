@@ -292,6 +292,7 @@ func TestAPausedNodeGetsItsSignalsWhenItResumes(t *testing.T) {
 }
 
 func TestAFaultLastsUntilItsDelaysAreOver(t *testing.T) {
+	slow.Test(t, "it makes several runs")
 	const undone = 5 * time.Second
 	heal, repair := scenarios.Heal(), scenarios.DiskRepair(scenarios.All)
 	for name, c := range map[string]struct {

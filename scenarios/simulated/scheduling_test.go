@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
@@ -37,6 +38,7 @@ func delaying() scenarios.Scenario {
 }
 
 func TestDelaysAreRecorded(t *testing.T) {
+	slow.Test(t, "it makes several runs")
 	t.Parallel()
 	scenario := delaying()
 	trunk := begin(t, scenario, 1, trace.Normal)

@@ -133,6 +133,7 @@ func TestErrorsSayWhatIsWrong(t *testing.T) {
 }
 
 func TestRestructuredOnce(t *testing.T) {
+	slow.Test(t, "it builds a guest several times")
 	dir, cache := module(t, hello), newCache(t)
 	build := func(asCompiled bool) guest.Program {
 		options := guest.Options{Package: ".", Dir: dir, Cache: cache, AsCompiled: asCompiled}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/testing/slow"
 	"muster/sim/guest"
 )
 
@@ -31,6 +32,7 @@ func disturbedBuild(t *testing.T, o guest.Options, script string) error {
 }
 
 func TestAnEditDuringABuildTakesEffectInTheNext(t *testing.T) {
+	slow.Test(t, "it builds a guest several times")
 	dir := module(t, strings.Replace(callingFar, "example.com/far", "example/hello/far", 1))
 	writeTree(t, dir, map[string]string{"far/a_linux.go": saying("", "old"), "edited": saying("", "new")})
 	options := guest.Options{Package: ".", Dir: dir, Cache: newCache(t)}
@@ -41,6 +43,7 @@ func TestAnEditDuringABuildTakesEffectInTheNext(t *testing.T) {
 }
 
 func TestAFullDiskCausesNoFallback(t *testing.T) {
+	slow.Test(t, "it builds a guest several times")
 	options := downloading(t, map[string]string{"a_linux.go": saying("", "linux"), "b.go": saying("!linux", "other")})
 	err := disturbedBuild(t, options, `if [ "$1" = build ] && [ ! -e failed ]; then touch failed
 printf '# example.com/far\ncompile: writing output: no space left on device\n' >&2; exit 1; fi`)

@@ -14,7 +14,7 @@ import (
 
 // TestWatch changes files between the two looks that surround go build, which may then have read either version.
 func TestWatch(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it builds a guest several times")
 	const source = "package main\n\nfunc main() {}\n"
 	dir := t.TempDir()
 	write := func(name, content string) {

@@ -134,7 +134,7 @@ func TestFalseAlarms(t *testing.T) {
 }
 
 func TestPower(t *testing.T) {
-	slow.Long(t)
+	slow.Test(t, "it is a campaign")
 	for name, c := range map[string]struct {
 		builds
 		percent int
