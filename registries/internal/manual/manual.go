@@ -120,12 +120,13 @@ func (m Manual) take(r *Reading, name, value string) bool {
 
 // ignores returns why a setting has no effect, or "".
 func (m Manual) ignores(name string) string {
-	for end := len(name); end > 0 && m.Ignored[name] == ""; end-- {
-		if why := m.Ignored[name[:end]+"*"]; why != "" {
-			return why
-		}
+	why := m.Ignored[name]
+	// A search calls this for each case that it draws, so the prefixes share one buffer.
+	for pattern := []byte(name + "*"); why == "" && len(pattern) > 1; pattern = pattern[:len(pattern)-1] {
+		pattern[len(pattern)-1] = '*'
+		why = m.Ignored[string(pattern)]
 	}
-	return m.Ignored[name]
+	return why
 }
 
 // hint returns the advice for a name that is certainly wrong, or "".
