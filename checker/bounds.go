@@ -102,6 +102,7 @@ func (g *groups) boundsFor(actions []action) Bounds {
 		b.ExpirySlack += slower
 		return b
 	case !connected && g.protocol == model.GRPC:
+		slower = max(slower, b.ExpirySlack-b.OfConnections().ExpirySlack) // scripts have no bounds of their own
 		b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = d.UnhealthyAfter, d.RemovedAfter, d.ExpirySlack+slower
 	}
 	unhealthy, removed := actions[0].Instance.Lease()

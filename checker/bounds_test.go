@@ -10,6 +10,13 @@ import (
 // Each history misses a default deadline. It must pass under a bound that allows for it, but not under a shorter one.
 func TestDeadlinesFollowTheBounds(t *testing.T) {
 	a, b := with(instance(1, "1")), with(instance(2, "1"))
+	lateScript := func() *sketch {
+		s := ephemeralSketch(90).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).
+			event("c1", model.ClientSilent, 20.5).allObserve(2, 75, a).allObserve(75, 90)
+		s.in.Run.Protocol = string(model.GRPC)
+		s.in.Run.Details = []byte(`{"load": {"protocol": "grpc", "scripted": [{"name": "c1", "ephemeral": true}]}}`)
+		return s
+	}
 	for _, c := range []struct {
 		name        string
 		property    Property
@@ -36,6 +43,10 @@ func TestDeadlinesFollowTheBounds(t *testing.T) {
 			s.in.Run.Details = []byte(`{"load": {"variety": {"grpc_share": 1}}}`)
 			return s
 		}, func(b *Bounds) *time.Duration { return &b.Sync }, 9, 13},
+		{"the expiry of a script among connections", Expiry, lateScript,
+			func(b *Bounds) *time.Duration { return &b.Sync }, 15, 30},
+		{"the slack of a script among connections", Expiry, lateScript,
+			func(b *Bounds) *time.Duration { return &b.ExpirySlack }, 23, 38},
 	} {
 		under := func(seconds float64) *sketch {
 			s := c.history()

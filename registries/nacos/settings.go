@@ -1,8 +1,10 @@
 package nacos
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -81,7 +83,21 @@ var known = manual.Manual{
 
 // Assess implements registries.Tunable.
 func (Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
-	return assess(known.Read(tuning))
+	return assess(read(known, tuning))
+}
+
+// clientMetadata is the length of metadata that suffices for muster's clients, apart from the load's longest.
+const clientMetadata = 256
+
+// read reads a tuning, and ignores a limit under which a correct node would refuse muster's clients.
+func read(m manual.Manual, tuning registries.Tuning) *manual.Reading {
+	r := m.Read(tuning)
+	if length, err := strconv.Atoi(r.Values[metadataLength]); err != nil || length <= 0 || length >= clientMetadata {
+		return r
+	}
+	m.Ignored = maps.Clone(m.Ignored)
+	m.Ignored[metadataLength] = fmt.Sprintf("muster's clients need a limit of at least %d", clientMetadata)
+	return m.Read(tuning)
 }
 
 // AssessNode is Assess for muster's own node, which has some of Nacos's settings. A name without a dot is one of its
@@ -108,7 +124,7 @@ func AssessNode(tuning registries.Tuning) (registries.Effect, error) {
 	maps.Copy(node.Ignored, manual.Ignoring(map[string]string{
 		manual.Reserved: "addr listen members members-file data", "the profile is chosen with --profile": "profile",
 	}))
-	r := node.Read(tuning)
+	r := read(node, tuning)
 	r.Trips = extraTrips(r, tuning.Instances)
 	// An idle follower learns of a commit within two intervals.
 	r.Sync = 2 * r.Longer(commitInterval, 0, 100*time.Millisecond)

@@ -53,7 +53,8 @@ func (s Spec) tune(
 	if s.Live && s.Registry != "" {
 		effect.Startup = 0 // such a run begins when all nodes serve
 	}
-	keeps := effect.Keeps && load.Protocol != model.GRPC
+	overHTTP := func(s model.Scripted) bool { return s.Ephemeral && s.Number != 0 && s.Protocol != model.GRPC }
+	keeps := effect.Keeps && (load.Protocol != model.GRPC || slices.ContainsFunc(load.Scripted, overHTTP))
 	switchOff := func(option *bool, field, why string) {
 		if *option {
 			omit("load.variety."+field, name+why)
@@ -100,7 +101,7 @@ func (s Spec) tune(
 	omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the removal of silent instances",
 		Why: name + " may keep them with these settings; the figure dead_listed says for how long"})
 	switch bounds := &scenario.Bounds; {
-	case own || effect.Differs:
+	case own || effect.Differs || load.Protocol == model.GRPC:
 		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)
 	default:
 		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, scenario.Lasts)

@@ -109,6 +109,7 @@ func TestWhatASettingRulesOutIsNamed(t *testing.T) {
 	for setting, want := range map[string][]string{
 		"nacos.naming.service.metadata.length: 1024":      nil,
 		"n2/nacos.naming.service.metadata.length: 1023":   {"load.variety.extremes", "load.variety.ballast"},
+		"n2/nacos.naming.service.metadata.length: 255":    {"n2/nacos.naming.service.metadata.length"},
 		"n2/nacos.naming.expireInstance: false":           {"load.variety.leases", "the removal of silent instances"},
 		"n2/nacos.naming.empty-service.auto-clean: false": {"the removal of empty services"},
 	} {
