@@ -92,7 +92,7 @@ const clientMetadata = 256
 // read reads a tuning, and ignores a limit under which a correct node would refuse muster's clients.
 func read(m manual.Manual, tuning registries.Tuning) *manual.Reading {
 	r := m.Read(tuning)
-	if length, err := strconv.Atoi(r.Values[metadataLength]); err != nil || length <= 0 || length >= clientMetadata {
+	if length, err := strconv.Atoi(r.Values[metadataLength]); err != nil || length < 0 || length >= clientMetadata {
 		return r
 	}
 	m.Ignored = maps.Clone(m.Ignored)

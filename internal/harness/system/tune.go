@@ -53,7 +53,7 @@ func (s Spec) tune(
 	if s.Live && s.Registry != "" {
 		effect.Startup = 0 // such a run begins when all nodes serve
 	}
-	overHTTP := func(s model.Scripted) bool { return s.Ephemeral && s.Number != 0 && s.Protocol != model.GRPC }
+	overHTTP := func(c model.Scripted) bool { return c.Ephemeral && c.Number != 0 && c.Protocol != model.GRPC }
 	keeps := effect.Keeps && (load.Protocol != model.GRPC || slices.ContainsFunc(load.Scripted, overHTTP))
 	switchOff := func(option *bool, field, why string) {
 		if *option {
@@ -98,8 +98,12 @@ func (s Spec) tune(
 	if !keeps || expectsRemovals(scenario) {
 		return scenario, omitted, nil
 	}
-	omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: "the removal of silent instances",
-		Why: name + " may keep them with these settings; the figure dead_listed says for how long"})
+	why := " may keep them with these settings; the figure dead_listed says for how long"
+	if load.Protocol == model.GRPC {
+		why = " may keep those of HTTP scripts with these settings, and both protocols share expiry_slack"
+	}
+	omitted = append(omitted,
+		run.Omission{Kind: run.NotJudged, What: "the removal of silent instances", Why: name + why})
 	switch bounds := &scenario.Bounds; {
 	case own || effect.Differs || load.Protocol == model.GRPC:
 		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, scenario.Lasts)

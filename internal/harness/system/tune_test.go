@@ -109,6 +109,8 @@ func TestWhatASettingRulesOutIsNamed(t *testing.T) {
 	for setting, want := range map[string][]string{
 		"nacos.naming.service.metadata.length: 1024":      nil,
 		"n2/nacos.naming.service.metadata.length: 1023":   {"load.variety.extremes", "load.variety.ballast"},
+		"nacos.naming.service.metadata.length: 256":       {"load.variety.extremes", "load.variety.ballast"},
+		"nacos.naming.service.metadata.length: 0":         {"nacos.naming.service.metadata.length"},
 		"n2/nacos.naming.service.metadata.length: 255":    {"n2/nacos.naming.service.metadata.length"},
 		"n2/nacos.naming.expireInstance: false":           {"load.variety.leases", "the removal of silent instances"},
 		"n2/nacos.naming.empty-service.auto-clean: false": {"the removal of empty services"},
@@ -126,6 +128,22 @@ func TestWhatASettingRulesOutIsNamed(t *testing.T) {
 		} {
 			assert.Equal(t, !slices.Contains(want, what), applies, "%s with %s", what, setting)
 		}
+	}
+}
+
+func TestAnArgumentThatOneNodeIgnoresIsRemoved(t *testing.T) {
+	const name = "nacos.naming.service.metadata.length"
+	fitted, _ := tuned(t, Spec{}, "cluster: {arguments: [-D"+name+"=20], settings: {n1/"+name+": 2000}}")
+	assert.Empty(t, fitted.Cluster.Arguments)
+}
+
+func TestOnlyHTTPScriptsAreKeptInAGRPCLoad(t *testing.T) {
+	for protocol, kept := range map[string]bool{"http": true, "grpc": false} {
+		fitted, omitted := tuned(t, Spec{}, `cluster: {settings: {nacos.naming.expireInstance: false}}
+load: {protocol: grpc, ephemeral_clients: 2, scripted: [{name: script, node: 1, service: a, ephemeral: true, number: 1,
+  protocol: `+protocol+`, actions: [{at: 10s, do: register}]}]}`)
+		assert.Equal(t, kept, len(omitted) == 1, protocol)
+		assert.Equal(t, kept, fitted.Bounds.ExpirySlack == fitted.Lasts, protocol)
 	}
 }
 

@@ -91,6 +91,9 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		all.UnusedOverride = max(all.UnusedOverride, e.UnusedOverride)
 		all.KeepsServices = all.KeepsServices || e.KeepsServices
 		all.ShortMetadata = all.ShortMetadata || e.ShortMetadata
+		if len(e.Applied.Arguments) < len(all.Applied.Arguments) { // all nodes get the same arguments
+			all.Applied.Arguments = e.Applied.Arguments
+		}
 		sending = max(sending, e.Sync-e.Push)
 		leases = append(leases, cmp.Or(e.Lease, scenario.Load.Lease, usual.RemovedAfter))
 		unhealthy = append(unhealthy, cmp.Or(e.UnhealthyAfter, usual.UnhealthyAfter))
