@@ -253,7 +253,7 @@ func topOf(registration, override *action) *model.Instance {
 // protect applies a service's protect threshold to the checks of a list. Nacos lists all instances as healthy if the
 // share of the healthy ones is at most the threshold.
 func (m *registryModel) protect(s *serviceModel, l *list, checks []check) {
-	atMost := len(l.Listed)
+	maxHealthy := len(l.Listed)
 	for n := range checks {
 		// An instance that should be gone may have either health. Its own check reports it, or counts its excuse.
 		if c := &checks[n]; c.shown != nil && len(c.allowed.writes) > 0 {
@@ -261,7 +261,7 @@ func (m *registryModel) protect(s *serviceModel, l *list, checks []check) {
 			case !unhealthy:
 				l.surelyHealthy++
 			case !healthy:
-				atMost--
+				maxHealthy--
 			}
 		}
 	}
@@ -277,7 +277,7 @@ func (m *registryModel) protect(s *serviceModel, l *list, checks []check) {
 			return settings != nil && float32(healthy)/float32(len(l.Listed)) <= float32(settings.ProtectThreshold)
 		}
 		may = may || reached(l.surelyHealthy) || settings != nil && partial && settings.ProtectThreshold > 0
-		must = must && reached(atMost)
+		must = must && reached(maxHealthy)
 	}
 	l.mustProtect = must
 	for n := range checks {

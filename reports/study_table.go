@@ -133,17 +133,7 @@ func (s study) rows(columns []checker.Property, stacked, colour bool) string {
 
 // wrapValue returns a field's name or value as visible text that fits its column. It prefers to break after a dot.
 func wrapValue(value string) string {
-	lines := []string{""}
-	for _, part := range strings.SplitAfter(escaped(words.Truncated(value, 4*valueWidth)), ".") {
-		if last := lines[len(lines)-1]; last != "" && text.StringWidth(last+part) > valueWidth {
-			lines = append(lines, "")
-		}
-		lines[len(lines)-1] += part
-	}
-	for i, line := range lines {
-		lines[i] = text.WrapHard(line, valueWidth)
-	}
-	return strings.Join(lines, "\n")
+	return wrapParts(strings.SplitAfter(escaped(words.Truncated(value, 4*valueWidth)), "."), valueWidth)
 }
 
 // notes returns the lines below a study's table. They explain the first run with each unexpected verdict, except a

@@ -173,10 +173,15 @@ func legendOf(results []Result) (legend string) {
 // titlePart matches up to the next place where a title may be broken.
 var titlePart = regexp.MustCompile(`[^ /-]*[ /-]?`)
 
-// wrapTitle breaks a title after spaces, hyphens and slashes. Only a part that is wider than a line is broken inside.
+// wrapTitle breaks a title after spaces, hyphens and slashes.
 func wrapTitle(title string, width int) string {
+	return wrapParts(titlePart.FindAllString(title, -1), width)
+}
+
+// wrapParts fills lines with parts. Only a part that is wider than a line is broken inside.
+func wrapParts(parts []string, width int) string {
 	lines := []string{""}
-	for _, part := range titlePart.FindAllString(title, -1) {
+	for _, part := range parts {
 		if last := lines[len(lines)-1]; last != "" && text.StringWidth(strings.TrimSpace(last+part)) > width {
 			lines = append(lines, "")
 		}

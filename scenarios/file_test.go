@@ -55,7 +55,14 @@ func TestFilesOfEarlierReleases(t *testing.T) {
 
 // A new scenario of the catalog must not make a user's file of that name invalid.
 func TestTheCatalogReservesNoFurtherNames(t *testing.T) {
-	require.Len(t, Catalog(), 76+len(unreserved), "add the new name to unreserved")
+	reserved, err := os.ReadFile("testdata/reserved.txt")
+	require.NoError(t, err)
+	var names []string
+	for _, scenario := range Catalog() {
+		names = append(names, scenario.Name)
+	}
+	require.ElementsMatch(t, append(strings.Fields(string(reserved)), unreserved...), names,
+		"add a new name to unreserved")
 	for _, name := range unreserved {
 		own := small()
 		own.Name = name

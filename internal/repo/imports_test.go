@@ -54,9 +54,10 @@ var exceptions = []exception{
 	},
 	{
 		from: []string{"scenarios", "scenarios/foreign", "scenarios/live", "internal/stage/timescale"}, to: "checker",
-		reason: "released fields of a scenario have the checker's types, but only package runner judges a run",
+		reason: "released fields of a scenario have the checker's types, a run records its tolerances, and " +
+			"Execution.Input returns the checker's input; but only package runner judges a run",
 		calls: []string{
-			"Conditions", "DefaultBounds", "Properties", "Tolerance", "RecordTolerances", "SystemTolerances",
+			"Conditions", "DefaultBounds", "Tolerance", "RecordTolerances", "SystemTolerances",
 			"ImpactNames", "NewInput", "ReadInput",
 		},
 	},

@@ -62,8 +62,8 @@ func (c *chaos) write(s *stream) {
 }
 
 // read receives up to some bytes and finds out whether they are the right ones.
-func (c *chaos) read(s *stream, atMost int) {
-	p := c.buffer[:atMost]
+func (c *chaos) read(s *stream, maxBytes int) {
+	p := c.buffer[:maxBytes]
 	size, err := c.Receive(&c.q, s.to, p)
 	if err == network.EAGAIN {
 		return

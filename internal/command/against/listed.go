@@ -21,7 +21,7 @@ func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 		s = c.builds.WithoutDefects(s)
 		l.waiting = append(l.waiting, &candidate{
 			scenario: s.WithFailoverProbe(), seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
-			minimum: cmp.Or(c.seeds, (fewestPairs+len(fitted)-1)/len(fitted)),
+			minimum: cmp.Or(c.seeds, (minPairs+len(fitted)-1)/len(fitted)),
 		})
 	}
 	if !named { // the catalog is sorted by topic, and the time may not suffice for all of it

@@ -106,8 +106,8 @@ type comparison struct {
 }
 
 const (
-	// fewestPairs is how many pairs of runs a comparison makes even if none reaches the change.
-	fewestPairs = 8
+	// minPairs is how many pairs of runs a comparison makes even if none reaches the change.
+	minPairs = 8
 	// A drawn case that reaches the change runs on the base too, if it can be compared exactly or its run looks bad.
 	// Once a difference is established, only the first alwaysPaired and every pairedEvery-th are compared exactly. A
 	// violation needs no base to be noticed, so the time that this saves goes into more cases.
@@ -199,7 +199,7 @@ func (c *comparison) next() (t task) {
 func (c *comparison) nextRun() (t task) {
 	suspects := c.suspects()
 	// The first suspect is seldom the one that shows a regression best.
-	early := len(c.started) < fewestPairs && time.Since(c.began)-c.preparing < (c.Limit-c.preparing)/4
+	early := len(c.started) < minPairs && time.Since(c.began)-c.preparing < (c.Limit-c.preparing)/4
 	if len(suspects) == 0 || early || c.lead >= headStart {
 		if t = c.search(suspects); t.candidate != nil || len(suspects) == 0 {
 			c.lead = max(0, c.lead-suspectShare)
@@ -300,7 +300,7 @@ func (c *comparison) record(t task) {
 func (c *comparison) screen(t task) {
 	visits, functions := c.aim.add(t.changed.hits)
 	c.builds.cache.write(c.functionsKey(t.candidate), functions)
-	t.paired = t.named || c.aim.cases <= fewestPairs || t.changed.broken()
+	t.paired = t.named || c.aim.cases <= minPairs || t.changed.broken()
 	if t.changed.broken() {
 		t.unanswered = t.changed
 	}

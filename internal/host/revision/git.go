@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
+
+	"muster/model/run"
 )
 
 // repository says where a git command runs.
@@ -68,18 +69,5 @@ func output(command *exec.Cmd, name string) (string, error) {
 
 // line returns a git command for the user's shell.
 func (r repository) line(arguments ...string) string {
-	line := "git"
-	for _, word := range append(r.location(), arguments...) {
-		line += " " + quoted(word)
-	}
-	return line
-}
-
-var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-
-func quoted(word string) string {
-	if plainWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return run.CommandLine(slices.Concat([]string{"git"}, r.location(), arguments)...)
 }

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"muster/model/run"
 )
 
 // Revision is a commit of the repository that contains some folder.
@@ -95,7 +97,7 @@ func (r Revision) ByHand() string {
 	other := fmt.Sprintf("%s-%.8s", physical(r.top), r.Commit)
 	return fmt.Sprintf("make a second checkout with\n\t%s && %s\ngenerate there what the build needs, and use "+
 		"--against %s", repository{tree: r.top}.line("worktree", "add", "--detach", other, r.Commit),
-		repository{tree: other}.line("submodule", "update", "--init", "--recursive"), quoted(other))
+		repository{tree: other}.line("submodule", "update", "--init", "--recursive"), run.CommandLine(other))
 }
 
 // enter returns a path relative to a folder, if it leads there. It follows symbolic links only until it has arrived,

@@ -351,8 +351,8 @@ var notes = withObjectives(map[string]note{
 	"draw.kinds": {required: true, positive: true, values: drawable(),
 		says: "The kinds to choose from. At most one fault of each family is active at a time."},
 
-	"bounds.converge": withDefault("How long nodes may take to agree after a start or a heal. A value above the "+
-		"default raises the defaults of `detect` and `elect` by as much.", bounds.Converge),
+	"bounds.converge": withDefault("How long nodes may take to agree after a start or a heal. Each second above "+
+		"the default adds a second to the defaults of `detect` and `elect`.", bounds.Converge),
 	"bounds.detect": withDefault("How long nodes may take to notice a lost peer, and to take over its clients.",
 		bounds.Detect),
 	"bounds.start": {says: "How long a new cluster may take to serve. By default it must when the clients start."},
@@ -372,7 +372,8 @@ var notes = withObjectives(map[string]note{
 		bounds.UnhealthyAfter),
 	"bounds.removed_after": withDefault("The earliest time at which a silent instance may be removed.",
 		bounds.RemovedAfter),
-	"bounds.expiry_slack": withDefault("How much later than that each must have happened.", bounds.ExpirySlack),
+	"bounds.expiry_slack": withDefault("How much later than that each must have happened. A gRPC load has other "+
+		"defaults for these three.", bounds.ExpirySlack),
 	"bounds.probed_down":  withDefault("The time to detect that a server has stopped listening.", bounds.ProbedDown),
 	"bounds.probed_up":    withDefault("The time to detect that it listens again.", bounds.ProbedUp),
 	"bounds.min_operations": withDefault("How many operations must succeed for `exercised`. Each kind that an "+
