@@ -111,7 +111,7 @@ test-race: $(fast) ## run the tests of the node and the harness with the race de
 
 # muster test exits with 1 for the expected failures too, so the list decides.
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
-	build/muster test -json -short --seeds 1 $(jobs) \
+	GOFLAGS='$(lean)' build/muster test -json -short --seeds 1 $(jobs) \
 	  $$(awk '/^[a-z]/ {print $$1}' .ci/standard) >build/standard.json || [ $$? = 1 ]
 	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/standard .ci/standard <build/standard.json
 

@@ -20,7 +20,7 @@ sim: simulate
 # Builds ahead of time what make simulate would. The tags match scenarios/simulated.
 first-build: build/muster guests
 guests: $(fast)
-	@$(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry
+	@$(GO) run ./sim/guest/prebuild -cache build/guests -tags grpcnotrace ./cmd/registry ./cmd/workload
 
 # Checks
 

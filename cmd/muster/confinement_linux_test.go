@@ -107,7 +107,7 @@ func TestALiveSystemLeavesNoTrace(t *testing.T) {
 	server := filepath.Join(t.TempDir(), "server")
 	file := phonebook(t, `command: [sh, -c, '"$0" "$@"; exit', `+server+"]")
 	build := exec.CommandContext(t.Context(), "go", "build", "-C", "testdata/phonebook", "-o", server, "./server")
-	build.Env = append(os.Environ(), "GOFLAGS=-buildvcs=false")
+	build.Env = append(os.Environ(), otherModule)
 	require.NoError(t, build.Run())
 	s, said := withRealTools(t), new(bytes.Buffer)
 	command := s.muster("live", scenarioFile(t, short()), "--system", file, "--out", s.work)

@@ -95,7 +95,7 @@ func build(t *testing.T, dir, to, what string) {
 	command := exec.Command("go", "build", "-o", to, what)
 	command.Dir = dir
 	if dir != "." {
-		command.Env = append(os.Environ(), "GOFLAGS=")
+		command.Env = append(os.Environ(), otherModule)
 	}
 	output, err := command.CombinedOutput()
 	require.NoError(t, err, string(output))

@@ -20,6 +20,10 @@ import (
 	"muster/scenarios"
 )
 
+// otherModule holds the flags for a build in another module. make's own may name muster's go.mod. These share the
+// packages that make has compiled.
+const otherModule = "GOFLAGS=-buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w"
+
 // phonebook writes the system file of testdata/phonebook with some lines replaced or added.
 func phonebook(t *testing.T, lines ...string) string {
 	slow.Test(t, "it builds the clients around an adapter")
@@ -121,7 +125,7 @@ func TestSystemFileOnBothStages(t *testing.T) {
 	first := phonebook(t, append(common, `environment: {ROLE: "{{if eq .Number 2}}chief{{end}}"}`)...)
 	next := phonebook(t, append(common, "environment: {ROLE: successor}")...)
 	build := exec.CommandContext(t.Context(), "go", "build", "-C", "testdata/phonebook", "-o", server, "./server")
-	build.Env = append(os.Environ(), "GOFLAGS=-buildvcs=false")
+	build.Env = append(os.Environ(), otherModule)
 	require.NoError(t, build.Run())
 	s := short()
 	s.Cluster, s.Load.Stop = scenarios.Nodes(3), 0
