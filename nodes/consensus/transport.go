@@ -97,7 +97,9 @@ func newTransport(
 func (t *transport) admit(request any) error {
 	overrateCandidate(request)
 	err := t.gate.check(request)
-	if err != nil && !errors.Is(err, errNotYet) {
+	if err == nil {
+		t.forgetStaleLeader(request)
+	} else if !errors.Is(err, errNotYet) {
 		t.gate.refuse(t.logger, "refused a raft message", "error", err)
 	}
 	return err
