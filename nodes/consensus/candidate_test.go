@@ -47,7 +47,7 @@ func TestACandidateForgetsADeadLeader(t *testing.T) {
 					candidate.transport.Inject(t.Context(), heartbeat)
 					candidate.standAtOnce(t.Context())
 					synctest.Wait()
-					heartbeat.Term = candidate.raft.CurrentTerm()
+					heartbeat.Term = candidate.raft.CurrentTerm() // as if the sender had won that term too
 					candidate.transport.Inject(t.Context(), heartbeat)
 					synctest.Wait()
 				}

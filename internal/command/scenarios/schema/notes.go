@@ -372,8 +372,8 @@ var notes = withObjectives(map[string]note{
 		bounds.UnhealthyAfter),
 	"bounds.removed_after": withDefault("The earliest time at which a silent instance may be removed.",
 		bounds.RemovedAfter),
-	"bounds.expiry_slack": withDefault("How much later than that each must have happened. A gRPC load has other "+
-		"defaults for these three.", bounds.ExpirySlack),
+	"bounds.expiry_slack": withDefault("How much later than that each must have happened. With a gRPC load, the "+
+		"default is "+bounds.OfConnections().ExpirySlack.String()+".", bounds.ExpirySlack),
 	"bounds.probed_down":  withDefault("The time to detect that a server has stopped listening.", bounds.ProbedDown),
 	"bounds.probed_up":    withDefault("The time to detect that it listens again.", bounds.ProbedUp),
 	"bounds.min_operations": withDefault("How many operations must succeed for `exercised`. Each kind that an "+

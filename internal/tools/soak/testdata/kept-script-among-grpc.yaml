@@ -15,3 +15,4 @@ load:
       number: 1
       actions: [{at: 10s, do: register}, {at: 16s, do: silent}]
 plan: []
+seed: 1
