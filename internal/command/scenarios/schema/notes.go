@@ -372,10 +372,10 @@ var notes = withObjectives(map[string]note{
 		bounds.UnhealthyAfter),
 	"bounds.removed_after": withDefault("The earliest time at which a silent instance may be removed.",
 		bounds.RemovedAfter),
-	"bounds.expiry_slack": withDefault("How much later than that each must have happened. With a gRPC load, the "+
-		"default is "+bounds.OfConnections().ExpirySlack.String()+".", bounds.ExpirySlack),
-	"bounds.probed_down":  withDefault("The time to detect that a server has stopped listening.", bounds.ProbedDown),
-	"bounds.probed_up":    withDefault("The time to detect that it listens again.", bounds.ProbedUp),
+	"bounds.expiry_slack": withDefault("How much later than that each must have happened.",
+		fmt.Sprintf("%v, or %v with a gRPC load", bounds.ExpirySlack, bounds.OfConnections().ExpirySlack)),
+	"bounds.probed_down": withDefault("The time to detect that a server has stopped listening.", bounds.ProbedDown),
+	"bounds.probed_up":   withDefault("The time to detect that it listens again.", bounds.ProbedUp),
 	"bounds.min_operations": withDefault("How many operations must succeed for `exercised`. Each kind that an "+
 		"expected property needs must reach a tenth of it.", bounds.MinOperations),
 	"bounds.linearize": withDefault("The wall time that the search for an order of one service's operations may take.",
