@@ -17,9 +17,13 @@ const slowPeers, lostPeers = 500 * time.Millisecond, time.Second
 const forwardLimit = 2 * time.Second
 
 // farPeers is the delay at which a forwarded persistent write can reach forwardLimit. It takes up to five round trips:
-// to the responsible node, to the leader, to a majority, and in the profile nacos1 two more until it is visible. At
+// one to the responsible node, two to dial and ask the leader, and two to a majority behind an earlier message. At
 // about this delay, a leader that needs a distant node for its majority also begins to lose its lease of 500 ms.
 const farPeers = forwardLimit / (2 * 5)
+
+// farPeersNacos1 is that delay in the profile nacos1, where the responsible node then waits until the write is visible.
+// That takes one more round trip to the leader, and two to a majority.
+const farPeersNacos1 = forwardLimit / (2 * 8)
 
 // peerLimit is how long a node waits for the answer to a report or a sync.
 const peerLimit = 3 * time.Second
@@ -34,6 +38,8 @@ type peerTimeouts struct {
 	// links, and electing those of elections with slow votes. In suspected, stalled goroutines or late packets have
 	// made a node give up on a peer.
 	far, slow, lost, electing, suspected []span
+	// forwarding are the periods in which a forwarded persistent write can reach forwardLimit.
+	forwarding []span
 }
 
 func peerTimeoutsOf(in Input) peerTimeouts {
@@ -49,7 +55,10 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 		return p
 	}
 	p.far, p.slow = recovering(peersBehind(in, farPeers)), recovering(peersBehind(in, slowPeers))
-	p.lost = recovering(peersBehind(in, lostPeers))
+	p.lost, p.forwarding = recovering(peersBehind(in, lostPeers)), p.far
+	if in.Run.Profile == profileNacos1 {
+		p.forwarding = recovering(peersBehind(in, farPeersNacos1))
+	}
 	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
 	}
@@ -181,13 +190,13 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 				return (led(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
 			}})
 	}
-	if len(p.far) > 0 {
+	if len(p.forwarding) > 0 {
 		// The round trips double if a write goes by way of the responsible node, or a connection needs a handshake.
 		rules = append(rules, excuse[*model.Operation]{PeerTimeout,
 			"it needs the leader, and forwarding or a handshake over a slow link takes too long",
 			func(o *model.Operation) bool {
 				forwarded := o.Invoked.Instance != nil && !p.usesConnection(o.Invoked.Client)
-				timedOut := forwarded && took(o).To-took(o).From >= forwardLimit && len(took(o).Among(p.far)) > 0
+				timedOut := forwarded && took(o).Length() >= forwardLimit && len(took(o).Among(p.forwarding)) > 0
 				return needsLeader(o) && (timedOut || (forwarded || p.logsIn) && len(took(o).Among(p.slow)) > 0)
 			}})
 	}

@@ -123,7 +123,13 @@ func TestAForwardedPersistentWriteCrossesASlowLinkTwice(t *testing.T) {
 		}
 		return s.tolerating(PeerTimeout)
 	}
+	nacos1 := func(delay time.Duration, after float64) *sketch {
+		return fails(model.HTTP, delay, after).speaking(model.HTTP, "nacos1")
+	}
 	checkExamples(t, Available, []example{
+		{"nacos1 also waits to see the write", nacos1(150*time.Millisecond, 2), Holds, "excused: peer-timeout"},
+		{"nacos1 fails before the timeout", nacos1(150*time.Millisecond, 1), Violated, "no register request"},
+		{"nacos1 has a fast link", nacos1(120*time.Millisecond, 2), Violated, "no register request"},
 		{"over HTTP", fails(model.HTTP, 600*time.Millisecond, 1), Holds, "excused: peer-timeout"},
 		{"it is too early for a timeout", fails(model.HTTP, 400*time.Millisecond, 1), Violated, "no register request"},
 		{"forwarding times out", fails(model.HTTP, 400*time.Millisecond, 2), Holds, "excused: peer-timeout"},
