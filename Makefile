@@ -93,10 +93,10 @@ go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
 test_all = echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test $(1) >/dev/null && \
   $(go_test) -p $$(($(processors) + 1)) $(one_thread) $(1)
 test test-slow test-race test-modules lint: export GOGC ?= 400
-test: $(fast) ## run the tests, except the slow ones (PACKAGES=./sim/...)
+test: $(fast) ## run the tests, except slow tests and packages (PACKAGES=./sim/...)
 	@$(if $(PACKAGES),$(go_test) $(PACKAGES),$(call test_all,$(usual_packages)))
 
-test-slow: $(fast) ## run all tests, including every scenario
+test-slow: $(fast) ## run all tests of this module, including every scenario
 	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
 # The node, and the harness's pools of jobs. .ci/run reads these lines.
