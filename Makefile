@@ -113,7 +113,7 @@ test-race: $(fast) ## run the tests of the node and the harness with the race de
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
 	GOFLAGS='$(lean)' build/muster test -json -short --seeds 1 $(jobs) \
 	  $$(awk '/^[a-z]/ {print $$1}' .ci/standard) >build/standard.json || [ $$? = 1 ]
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/standard .ci/standard <build/standard.json
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/expect standard .ci/standard <build/standard.json
 
 go_vet = $(quick) $(GO) vet $(parallel)
 lint: export GOFLAGS += $(stock_flags)

@@ -25,7 +25,7 @@ guests: $(fast)
 # Checks
 
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
-.PHONY: generated soak sweep-examples test-modules list-modules build/skips
+.PHONY: generated soak sweep-examples test-modules list-modules build/expect
 
 # apidiff covers every package outside internal/. It also lists programs, and the root, which had no names. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and drops
@@ -107,8 +107,8 @@ test-modules: ## run the tests of the other modules in this repository (MODULES=
 	  GOFLAGS='$(stock_flags)' $(GO) -C $$module test -timeout 30m -toolexec 'env $(quick)' $(PACKAGES) || status=1; \
 	done; exit $$status
 
-build/skips:
-	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./internal/tools/skips
+build/expect:
+	GOFLAGS='$(stock_flags)' $(GO) build -o $@ ./internal/tools/expect
 
 # All other tests already use the installed release.
 RELEASES ?= $(filter-out declaration $(shell $(GO) env GOVERSION),$(shell head -1 sim/guest/releases.txt))
@@ -197,7 +197,7 @@ prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/timi
 	  build/muster live $$name --registry nacos --out $(REAL) || true; done
 	-build/muster check $(REAL)
 	-build/muster simulate $(studied) $(unseen) --as-nacos --seeds 5 --out $(OUT)/prediction/simulated $(jobs)
-	$(GO) run ./internal/tools/prediction -studied '$(studied)' -unseen '$(unseen)' $(REAL) $(OUT)/prediction/simulated
+	$(GO) run ./internal/tools/bench prediction '$(studied)' '$(unseen)' $(REAL) $(OUT)/prediction/simulated
 
 # Generated files and tables
 

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	scenarioscmd "muster/internal/command/scenarios"
-	"muster/internal/command/scenarios/schema"
 	"muster/model/document"
 	"muster/scenarios"
 )
@@ -49,8 +48,8 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 				write func(io.Writer) error
 			}{
 				{listFaults, "--faults lists all faults", scenarioscmd.WriteFaultPage},
-				{listFields, "--fields lists all fields", schema.WritePage},
-				{printSchema, "--schema prints the schema of all scenarios", schema.Write},
+				{listFields, "--fields lists all fields", scenarioscmd.WriteFieldPage},
+				{printSchema, "--schema prints the schema of all scenarios", scenarioscmd.WriteSchema},
 			} {
 				if !reference.asked {
 					continue

@@ -20,8 +20,8 @@ const (
 	// and its service cannot be deleted until then.
 	cleanRounds = 15
 	cleanPause  = 2 * time.Second
-	// fewestRounds deregister the instances, delete the services and confirm that, with one round to spare.
-	fewestRounds = 4
+	// minRounds deregister the instances, delete the services and confirm that, with one round to spare.
+	minRounds = 4
 	// cleanLimit ends the rounds early if they take long, as with silent nodes. A user cannot interrupt them.
 	cleanLimit = 2 * time.Minute
 )
@@ -57,7 +57,7 @@ func (p process) cleanNacos(ctx context.Context, namespace string, log *slog.Log
 	}
 	var left, cause error
 	pending := p.written
-	for round := 0; round < cleanRounds && (round < fewestRounds || time.Since(w.began) < cleanLimit); round++ {
+	for round := 0; round < cleanRounds && (round < minRounds || time.Since(w.began) < cleanLimit); round++ {
 		if round > 0 {
 			select {
 			case <-ctx.Done():

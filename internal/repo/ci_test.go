@@ -14,7 +14,7 @@ import (
 )
 
 // TestCIRunsEveryTest checks that each folder with tests belongs to one part of .ci/run. Within a folder,
-// internal/tools/skips fails CI if a test is skipped and not listed.
+// internal/tools/expect fails CI if a test is skipped and not listed.
 func TestCIRunsEveryTest(t *testing.T) {
 	t.Chdir(root)
 	slow.Test(t, "it lists all packages many times")

@@ -215,7 +215,7 @@ func (s *Server) pushState(r *request) (answer, *failure) {
 	}
 	type costs struct {
 		Average int `json:"avgPushCost"`
-		Most    int `json:"maxPushCost"`
+		Max     int `json:"maxPushCost"`
 	}
 	shown := struct {
 		Succeeded int      `json:"succeed"`

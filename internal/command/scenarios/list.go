@@ -1,5 +1,5 @@
-// Package scenarios implements muster scenarios. It prints scenarios, defects and the reference of faults; package
-// schema writes that of fields. The commands that run scenarios also use [Choose].
+// Package scenarios implements muster scenarios. It prints scenarios, defects, the references of faults and fields, and
+// the JSON Schema of scenario files. The commands that run scenarios also use [Choose].
 package scenarios
 
 import (

@@ -15,13 +15,12 @@ import (
 
 	"muster/internal/base/markdown"
 	"muster/internal/results/exit"
-	"muster/internal/tools/patches"
 )
 
 // change is a patch or a defect of muster's node.
 type change struct {
 	name   string
-	patch  patches.Patch
+	patch  patchFile
 	defect string
 	// exits is the exit code that a comparison must have, or nil if the change is only measured.
 	exits *int
@@ -32,16 +31,16 @@ func knownChanges() ([]change, error) {
 	all := []change{
 		{name: "regressions/patient-elections", exits: new(exit.Unexpected), defect: "consensus/patientElections"},
 	}
-	regressions, err := changesIn(filepath.Join(patches.Folder, "regressions"), new(exit.Unexpected))
+	regressions, err := changesIn(filepath.Join(patchFolder, "regressions"), new(exit.Unexpected))
 	if err != nil {
 		return nil, err
 	}
-	harmless, err := changesIn(filepath.Join(patches.Folder, "harmless"), new(exit.OK))
+	harmless, err := changesIn(filepath.Join(patchFolder, "harmless"), new(exit.OK))
 	return slices.Concat(all, regressions, harmless), err
 }
 
 func changesIn(folder string, exits *int) (all []change, _ error) {
-	found, err := patches.In(folder)
+	found, err := patchesIn(folder)
 	for _, patch := range found {
 		all = append(all, change{name: path.Join(filepath.Base(folder), patch.Name()), patch: patch, exits: exits})
 	}
@@ -58,11 +57,11 @@ func (b *bench) against(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	base, err := patches.Copy(ctx, filepath.Join(b.out, "_base"))
+	base, err := copyHead(ctx, filepath.Join(b.out, "_base"))
 	if err != nil {
 		return err
 	}
-	tree, err := patches.Copy(ctx, filepath.Join(b.out, "_changed"))
+	tree, err := copyHead(ctx, filepath.Join(b.out, "_changed"))
 	if err != nil {
 		return err
 	}
@@ -77,7 +76,7 @@ func (b *bench) against(ctx context.Context) error {
 			got, err = b.compare(c, base, tree)
 			return err
 		}
-		var faulty []patches.Lines
+		var faulty []lineRange
 		if c.patch == "" {
 			err = compare()
 		} else if faulty, err = c.patch.Faulty(); err == nil {
@@ -99,12 +98,12 @@ func (b *bench) against(ctx context.Context) error {
 type compared struct {
 	ended  *os.ProcessState
 	result string
-	lines  []patches.Lines
+	lines  []lineRange
 }
 
 // rank returns the position of the first named line that is faulty, from 1. It is empty if no line is faulty.
-func (c compared) rank(faulty []patches.Lines) string {
-	at := slices.IndexFunc(c.lines, func(named patches.Lines) bool {
+func (c compared) rank(faulty []lineRange) string {
+	at := slices.IndexFunc(c.lines, func(named lineRange) bool {
 		return slices.ContainsFunc(faulty, named.Overlap)
 	})
 	switch {
@@ -159,7 +158,7 @@ func readComparison(file string) (got compared, _ error) {
 			got.result = p.Value
 		case "line":
 			place, _, _ := strings.Cut(p.Value, " ")
-			lines, malformed := patches.ParseLines(place)
+			lines, malformed := parseLines(place)
 			got.lines, err = append(got.lines, lines), errors.Join(err, malformed)
 		}
 	}

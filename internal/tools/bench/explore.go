@@ -10,7 +10,6 @@ import (
 	"syscall"
 
 	"muster/internal/base/markdown"
-	"muster/internal/tools/patches"
 	"muster/scenarios"
 	"muster/scenarios/explore"
 )
@@ -35,11 +34,11 @@ func (b *bench) bugs(ctx context.Context, folders []string) (string, error) {
 	if len(folders) != 1 {
 		return "", errors.New("bugs needs one folder with patches")
 	}
-	all, err := patches.In(folders[0])
+	all, err := patchesIn(folders[0])
 	if err != nil {
 		return "", err
 	}
-	tree, err := patches.Copy(ctx, filepath.Join(b.out, "tree"))
+	tree, err := copyHead(ctx, filepath.Join(b.out, "tree"))
 	if err != nil {
 		return "", err
 	}

@@ -10,6 +10,7 @@
 //	bench defects  [flags] [DEFECT...]  one guided search for each built-in defect
 //	bench guidance [flags] [DEFECT...]  guided searches against unguided ones
 //	bench size     [flags]              the CPU time, memory and disk space of runs of production size
+//	bench prediction 'STUDIED...' 'UNSEEN...' FOLDER...  how well --as-nacos predicts real Nacos, in these scenarios
 package main
 
 import (
@@ -18,10 +19,12 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -43,12 +46,13 @@ var measurements = map[string]measurement{
 	"against": (*bench).against, "edits": (*bench).edits, "explain": (*bench).explain, "flaky": (*bench).flaky,
 	"bugs": interruptible((*bench).bugs), "defects": interruptible((*bench).defects),
 	"guidance": interruptible((*bench).guidance), "alarms": (*bench).alarms, "size": (*bench).size,
+	"prediction": (*bench).prediction,
 }
 
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) < 2 || measurements[os.Args[1]] == nil {
-		log.Fatal("usage: bench against|alarms|edits|explain|flaky|bugs|defects|guidance|size [flags] [arguments]")
+		log.Fatalf("usage: bench %s [flags] [arguments]", strings.Join(slices.Sorted(maps.Keys(measurements)), "|"))
 	}
 	name := os.Args[1]
 	b, err := parse(name, os.Args[2:])

@@ -83,14 +83,14 @@ func notify() {
 	mustDo(os.Remove("a"))
 	step("small buffer", must(unix.IoctlGetInt(fd, unix.TIOCINQ)), errorOf(unix.Read(fd, buffer[:20])))
 
-	most := must(strconv.Atoi(strings.TrimSpace(string(must(os.ReadFile("/proc/sys/fs/inotify/max_queued_events"))))))
+	limit := must(strconv.Atoi(strings.TrimSpace(string(must(os.ReadFile("/proc/sys/fs/inotify/max_queued_events"))))))
 	files := []*os.File{must(os.Create("x")), must(os.Create("y"))}
-	buffer = make([]byte, (most+10)*32)
-	for i := range most + 10 {
+	buffer = make([]byte, (limit+10)*32)
+	for i := range limit + 10 {
 		must(files[i%2].WriteString("x"))
 	}
 	many := read()
-	say("overflow", len(many)-most, many[most:])
+	say("overflow", len(many)-limit, many[limit:])
 	step("stop", result(unix.InotifyRmWatch(fd, wd)), result(unix.InotifyRmWatch(fd, wd)), os.Remove("b"))
 
 	// fsnotify reads through the runtime's poller.

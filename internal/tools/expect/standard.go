@@ -1,7 +1,3 @@
-// Standard checks the results of Go's own tests on simulated machines against a list of expectations. It reads
-// test2json events, prints a table of the packages, and exits with 1 if a result is not as expected.
-//
-//	muster test -json -short --seeds 1 os net | go run ./internal/tools/standard .ci/standard
 package main
 
 import (
@@ -11,27 +7,11 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 )
-
-func main() {
-	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: muster test -json PACKAGES | standard LIST")
-		os.Exit(2)
-	}
-	list, err := os.ReadFile(os.Args[1])
-	if err == nil {
-		err = check(string(list), os.Stdin, os.Stdout)
-	}
-	if err != nil {
-		fmt.Fprintf(os.Stderr, "checking against %s:\n%v\n", os.Args[1], err)
-		os.Exit(1)
-	}
-}
 
 // expectation is what the list says about a package.
 type expectation struct {
@@ -43,9 +23,9 @@ type expectation struct {
 // heading matches the beginning of a group of tests that one limit affects.
 var heading = regexp.MustCompile(`^\s+(fail|unsupported) \(.+\):`)
 
-// parseList reads lines with a package and its minimum, each followed by indented lines of the form
+// parseStandard reads lines with a package and its minimum, each followed by indented lines of the form
 // "RESULT (LIMIT): TESTS". The tests may continue on further lines. A line that begins with # is a comment.
-func parseList(text string) (all []expectation, _ error) {
+func parseStandard(text string) (all []expectation, _ error) {
 	action := ""
 	for i, line := range strings.Split(text, "\n") {
 		words := strings.Fields(line)
@@ -160,9 +140,9 @@ func (e expectation) problems(all results) (problems []error) {
 	return problems
 }
 
-// check prints the table to out, and returns all problems.
-func check(list string, events io.Reader, out io.Writer) error {
-	expected, err := parseList(list)
+// checkStandard prints the table to out, and returns all problems.
+func checkStandard(list string, events io.Reader, out io.Writer) error {
+	expected, err := parseStandard(list)
 	if err != nil {
 		return err
 	}

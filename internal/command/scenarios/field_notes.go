@@ -1,4 +1,4 @@
-package schema
+package scenarios
 
 import (
 	"fmt"
@@ -28,7 +28,7 @@ type note struct {
 	maximum float64
 }
 
-func words[W ~string](values ...W) (texts []string) {
+func spelled[W ~string](values ...W) (texts []string) {
 	for _, value := range values {
 		texts = append(texts, string(value))
 	}
@@ -46,10 +46,10 @@ func drawable() (kinds []string) {
 }
 
 var (
-	protocols = words(model.HTTP, model.GRPC)
+	protocols = spelled(model.HTTP, model.GRPC)
 	bounds    = checker.DefaultBounds()
 	// roles are the roles without an argument, and rolePattern matches the others.
-	roles = words(scenarios.Leader, scenarios.Follower, scenarios.Any, scenarios.All, scenarios.Others,
+	roles = spelled(scenarios.Leader, scenarios.Follower, scenarios.Any, scenarios.All, scenarios.Others,
 		scenarios.Victims, scenarios.Clients)
 )
 
@@ -78,7 +78,7 @@ var notes = withObjectives(map[string]note{
 	"command": {says: "Written by muster: the command that repeats a run, if it is not `simulate` or `live`."},
 	"seed":    {says: "The default of `--seed`. `explore` and `shrink` write it."},
 	"profiles": {usual: "`nacos2`, and `nacos1` if the load allows it",
-		positive: true, values: words(scenarios.Nacos1, scenarios.Nacos2),
+		positive: true, values: spelled(scenarios.Nacos1, scenarios.Nacos2),
 		says: "The generations of Nacos that it suits. The first is the default of `--profile`."},
 	"cluster": {says: "The nodes."},
 	"load":    {says: "The clients."},
@@ -87,15 +87,15 @@ var notes = withObjectives(map[string]note{
 	"lasts": {usual: "long enough for the recovery and a full expiry", positive: true,
 		says: "The length of the run. Leave about 30 s after the last fault, or the recovery is not checked."},
 	"expect": {usual: "`holds` for what the system promises and the run can decide",
-		keys:   words(checker.Properties...),
-		values: words(checker.Holds, checker.Violated, checker.Undecided),
+		keys:   spelled(checker.Properties...),
+		values: spelled(checker.Holds, checker.Violated, checker.Undecided),
 		says: "The expected outcome of each property that is to be judged. Only a file with `objectives` may leave " +
 			"it empty."},
 	"objectives": {says: "[Limits](objectives.md) on what clients experience. A run that exceeds one fails."},
 	"bounds":     {says: "The times and counts that checkers allow."},
-	"sometimes": {values: words(checker.Conditions()...),
+	"sometimes": {values: spelled(checker.Conditions()...),
 		says: "Conditions that must occur at least once for `exercised` to hold."},
-	"tolerances": {values: words(checker.Tolerances()...),
+	"tolerances": {values: spelled(checker.Tolerances()...),
 		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
 
 	"cluster.nodes": {positive: true, says: "The number of members, named `n1`, `n2`, …",
@@ -119,7 +119,7 @@ var notes = withObjectives(map[string]note{
 	"cluster.zone_links":         {says: "The pairs of zones that have another delay."},
 	"cluster.zone_links.between": {required: true, positive: true, says: "The names of the two zones."},
 	"cluster.zone_links.delay":   {says: "Their delay, in each direction."},
-	"cluster.disk": {values: words(scenarios.Ext4Disk, scenarios.StrictDisk),
+	"cluster.disk": {values: spelled(scenarios.Ext4Disk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {
 		says: "On the `strict` disk, do not make the names of files and folders durable once the cluster has started."},
@@ -154,7 +154,7 @@ var notes = withObjectives(map[string]note{
 	"load.read_share": {usual: "0.5",
 		maximum: 1, says: "The share of the operations that are queries. A load that would " +
 			"rarely write still begins with 12 writes of each kind, and one of its ephemeral clients deregisters."},
-	"load.read_modes": {values: words(model.ReadLinearizable, model.ReadLocal),
+	"load.read_modes": {values: spelled(model.ReadLinearizable, model.ReadLocal),
 		says: "Each query of a persistent service uses one of these, at random. The default is `linearizable`; " +
 			"`local-reads-linearizable` needs `local`."},
 	"load.timeout": {usual: "3s; longer with a slow link or distant zones", positive: true,
@@ -235,7 +235,7 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.actions":    {says: "The actions of its script, in order of time."},
 	"load.scripted.actions.at": {says: "When the action happens."},
 	"load.scripted.actions.do": {required: true,
-		values: words(model.Register, model.Deregister, model.Heartbeat, model.Observe, model.Pushed,
+		values: spelled(model.Register, model.Deregister, model.Heartbeat, model.Observe, model.Pushed,
 			model.ClientSilent, model.DeleteService, model.CreateNamespace, model.DeleteNamespace,
 			model.ListNamespaces),
 		says: "What the client does. `observe` lists the service, `pushed` subscribes to it, and `silent` is " +
@@ -313,7 +313,7 @@ var notes = withObjectives(map[string]note{
 	"plan.within": {says: "Delays the step by a random time up to this, chosen by the seed. The next step must " +
 		"not come before `at` plus `within`."},
 	"plan.fault":      {required: true, says: "The fault."},
-	"plan.fault.kind": {required: true, values: words(run.Kinds()...), says: "It decides which other fields apply."},
+	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets."},
 	"plan.fault.optional": {says: "Lets `exercised` hold although this fault is skipped or has no effect, as long as " +
 		"another has one. The faults of a `draw` are optional."},

@@ -8,9 +8,9 @@ import (
 	"muster/checker"
 )
 
-func TestTable(t *testing.T) {
-	of := func(durable, noLoss checker.Outcome, outage float64) result {
-		return result{
+func TestPredictionTable(t *testing.T) {
+	of := func(durable, noLoss checker.Outcome, outage float64) judged {
+		return judged{
 			map[checker.Property]checker.Outcome{checker.Durable: durable, checker.NoLoss: noLoss},
 			map[checker.Property]float64{"write_outage": outage, "live_missing": 0.5},
 		}
@@ -18,13 +18,13 @@ func TestTable(t *testing.T) {
 	const holds, violated, undecided = checker.Holds, checker.Violated, checker.Undecided
 	all := map[string]sides{
 		"close": {
-			[]result{of(holds, violated, 10)},
-			[]result{of(violated, violated, 8), of(holds, violated, 12), of(holds, violated, 30)},
+			[]judged{of(holds, violated, 10)},
+			[]judged{of(violated, violated, 8), of(holds, violated, 12), of(holds, violated, 30)},
 		},
-		"far":   {[]result{of(undecided, holds, 10)}, []result{of(holds, holds, 13)}},
-		"alone": {simulated: []result{of(holds, holds, 1)}},
+		"far":   {[]judged{of(undecided, holds, 10)}, []judged{of(holds, holds, 13)}},
+		"alone": {simulated: []judged{of(holds, holds, 1)}},
 	}
-	text := table(all, []string{"close", "alone"}, []string{"far"})
+	text := predictionTable(all, []string{"close", "alone"}, []string{"far"})
 	for _, row := range []string{
 		"| close | `no-loss` | `durable` (1/3), `no-loss` | 2 of 2 | 10.0 / 12.0 | 0.5 / 0.5 |",
 		"| far (unseen) | `durable` undecided | nothing | 1 of 2 | 10.0 / 13.0 |",

@@ -1,4 +1,4 @@
-package patches
+package main
 
 import (
 	"cmp"
@@ -8,14 +8,14 @@ import (
 	"strings"
 )
 
-// Lines is a range of lines in a file.
-type Lines struct {
+// lineRange is a range of lines in a file.
+type lineRange struct {
 	File        string
 	First, Last int
 }
 
-// ParseLines parses "nodes/node.go:8" or "nodes/node.go:8-12".
-func ParseLines(text string) (l Lines, _ error) {
+// parseLines parses "nodes/node.go:8" or "nodes/node.go:8-12".
+func parseLines(text string) (l lineRange, _ error) {
 	file, numbers, _ := strings.Cut(text, ":")
 	first, last, _ := strings.Cut(numbers, "-")
 	var errFirst, errLast error
@@ -29,16 +29,16 @@ func ParseLines(text string) (l Lines, _ error) {
 }
 
 // Overlap reports whether two ranges share a line. The other's file may lack leading folders.
-func (l Lines) Overlap(other Lines) bool {
+func (l lineRange) Overlap(other lineRange) bool {
 	return strings.HasSuffix("/"+l.File, "/"+other.File) && l.First <= other.Last && other.First <= l.Last
 }
 
 // Faulty returns the lines of the patched tree that the patch's "# Faulty:" comments name.
-func (p Patch) Faulty() (all []Lines, _ error) {
+func (p patchFile) Faulty() (all []lineRange, _ error) {
 	text, err := os.ReadFile(string(p))
 	for line := range strings.Lines(string(text)) {
 		if place, found := strings.CutPrefix(line, "# Faulty:"); found {
-			lines, err := ParseLines(strings.TrimSpace(place))
+			lines, err := parseLines(strings.TrimSpace(place))
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", p, err)
 			}

@@ -1,7 +1,3 @@
-// Skips reads the output of go test -json, and prints it as plain go test would. It exits with 1 if a package failed,
-// or if a test was skipped that is not on a list.
-//
-//	go test -json ./... | go run ./internal/tools/skips .ci/skips
 package main
 
 import (
@@ -11,26 +7,10 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"path"
 	"slices"
 	"strings"
 )
-
-func main() {
-	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: go test -json PACKAGES | skips LIST")
-		os.Exit(2)
-	}
-	allowed, err := readList(os.Args[1])
-	if err == nil {
-		err = check(os.Stdin, os.Stdout, allowed)
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
-}
 
 // entry names tests that may be skipped.
 type entry struct {
@@ -38,18 +18,14 @@ type entry struct {
 	test   string // a pattern for path.Match, such as TestName or TestName/*
 }
 
-// readList reads a file in which each line has a folder, a test and a reason. A line that begins with # is a comment.
-func readList(file string) ([]entry, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
+// parseSkips reads lines that each have a folder, a test and a reason. A line that begins with # is a comment.
+func parseSkips(text string) ([]entry, error) {
 	var entries []entry
-	for i, line := range strings.Split(string(text), "\n") {
+	for i, line := range strings.Split(text, "\n") {
 		switch words := strings.Fields(line); {
 		case len(words) == 0 || strings.HasPrefix(line, "#"):
 		case len(words) < 3:
-			return nil, fmt.Errorf("%s:%d: must have a folder, a test and a reason", file, i+1)
+			return nil, fmt.Errorf("line %d: must have a folder, a test and a reason", i+1)
 		default:
 			entries = append(entries, entry{words[0], words[1]})
 		}
@@ -68,9 +44,13 @@ func (e entry) allows(t test) bool {
 	return matches && strings.HasSuffix(t.Package, "/"+e.folder)
 }
 
-// check prints the result of each package and the output of each failed test. Its error names the packages that failed,
-// and the skipped tests that no entry allows.
-func check(events io.Reader, out io.Writer, allowed []entry) error {
+// checkSkips prints the result of each package and the output of each failed test. Its error names the packages that
+// failed, and the skipped tests that no entry allows.
+func checkSkips(list string, events io.Reader, out io.Writer) error {
+	allowed, err := parseSkips(list)
+	if err != nil {
+		return err
+	}
 	var problems []error
 	running := map[test][]byte{} // the output so far
 	packages := 0

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// events returns what go test -json prints for a package with one test. A test without an ending is interrupted.
-func events(name, testEnding, packageEnding string) string {
+// oneTest returns what go test -json prints for a package with one test. A test without an ending is interrupted.
+func oneTest(name, testEnding, packageEnding string) string {
 	text := fmt.Sprintf(`{"Action":"output","Package":"m/sim","Test":%q,"Output":"its log\n"}`+"\n", name)
 	if testEnding != "" {
 		text += fmt.Sprintf(`{"Action":%q,"Package":"m/sim","Test":%q}`+"\n", testEnding, name)
@@ -20,23 +20,23 @@ func events(name, testEnding, packageEnding string) string {
 		fmt.Sprintf(`{"Action":%q,"Package":"m/sim"}`+"\n", packageEnding)
 }
 
-func TestCheck(t *testing.T) {
-	allowed := []entry{{"sim", "TestListed"}, {"sim", "TestSeeds/*"}, {"nodes", "TestElsewhere"}}
+func TestCheckSkips(t *testing.T) {
+	const list = "sim TestListed a reason\nsim TestSeeds/* a reason\nnodes TestElsewhere a reason\n"
 	for name, c := range map[string]struct{ events, printed, problem string }{
-		"a pass":                  {events("TestA", "pass", "pass"), "its result\n", ""},
-		"a listed skip":           {events("TestListed", "skip", "pass"), "its result\n", ""},
-		"a listed subtest":        {events("TestSeeds/1", "skip", "pass"), "its result\n", ""},
-		"its parent":              {events("TestSeeds", "skip", "pass"), "its result\n", "m/sim skipped TestSeeds"},
-		"another skip":            {events("TestA", "skip", "pass"), "its result\n", "with a reason\nits log"},
-		"another package's entry": {events("TestElsewhere", "skip", "pass"), "its result\n", "skipped TestElsewhere"},
-		"a failure":               {events("TestA", "fail", "fail"), "its log\nits result\n", "m/sim failed"},
-		"a timeout":               {events("TestA", "", "fail"), "its result\nits log\n", "m/sim failed"},
+		"a pass":                  {oneTest("TestA", "pass", "pass"), "its result\n", ""},
+		"a listed skip":           {oneTest("TestListed", "skip", "pass"), "its result\n", ""},
+		"a listed subtest":        {oneTest("TestSeeds/1", "skip", "pass"), "its result\n", ""},
+		"its parent":              {oneTest("TestSeeds", "skip", "pass"), "its result\n", "m/sim skipped TestSeeds"},
+		"another skip":            {oneTest("TestA", "skip", "pass"), "its result\n", "with a reason\nits log"},
+		"another package's entry": {oneTest("TestElsewhere", "skip", "pass"), "its result\n", "skipped TestElsewhere"},
+		"a failure":               {oneTest("TestA", "fail", "fail"), "its log\nits result\n", "m/sim failed"},
+		"a timeout":               {oneTest("TestA", "", "fail"), "its result\nits log\n", "m/sim failed"},
 		"a compile error":         {`{"Action":"build-output","Output":"undefined"}`, "undefined", "no package passed"},
 		"no events":               {"go test\n", "go test\n", "no package passed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var printed strings.Builder
-			err := check(strings.NewReader(c.events), &printed, allowed)
+			err := checkSkips(list, strings.NewReader(c.events), &printed)
 			require.Equal(t, c.printed, printed.String())
 			if c.problem == "" {
 				require.NoError(t, err)
@@ -48,15 +48,15 @@ func TestCheck(t *testing.T) {
 }
 
 func TestAnEntryNeedsAReason(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "list")
-	require.NoError(t, os.WriteFile(file, []byte("# a comment\n\nsim TestA\n"), 0o644))
-	_, err := readList(file)
-	require.ErrorContains(t, err, "list:3: must have a folder, a test and a reason")
+	_, err := parseSkips("# a comment\n\nsim TestA\n")
+	require.ErrorContains(t, err, "line 3: must have a folder, a test and a reason")
 }
 
 func TestListedTestsExist(t *testing.T) {
 	t.Chdir("../../..")
-	entries, err := readList(".ci/skips")
+	list, err := os.ReadFile(".ci/skips")
+	require.NoError(t, err)
+	entries, err := parseSkips(string(list))
 	require.NoError(t, err)
 	require.NotEmpty(t, entries)
 	for _, e := range entries {

@@ -1,4 +1,4 @@
-package schema
+package scenarios
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 	"muster/scenarios"
 )
 
-const introduction = `# Fields of scenario files
+const fieldsIntroduction = `# Fields of scenario files
 
 This page lists every field of a [scenario file](scenarios.md#scenario-files).
 ` + "`muster scenarios --fields`" + ` prints it.
@@ -28,10 +28,10 @@ See also the [kinds of faults](faults.md), [roles](scenarios.md#roles), [propert
 [tolerances](tolerances.md) and [bounds on input](limits.md#bounds-on-input).
 `
 
-// WritePage writes the reference of all fields as Markdown.
-func WritePage(w io.Writer) error {
+// WriteFieldPage writes the reference of all fields as Markdown.
+func WriteFieldPage(w io.Writer) error {
 	var page strings.Builder
-	page.WriteString(introduction)
+	page.WriteString(fieldsIntroduction)
 	writeSection(&page, "The scenario", fieldsOf(reflect.TypeFor[scenarios.Scenario](), ""))
 	_, err := io.WriteString(w, page.String())
 	return err

@@ -12,14 +12,14 @@ import (
 	"muster/internal/base/stats"
 )
 
-// result holds a run's verdicts and its impacts.
-type result struct {
+// judged holds a run's verdicts and its impacts.
+type judged struct {
 	verdicts map[checker.Property]checker.Outcome
 	seconds  map[checker.Property]float64
 }
 
 // sides holds the runs of one scenario.
-type sides struct{ real, simulated []result }
+type sides struct{ real, simulated []judged }
 
 // outages are the impacts that are compared.
 var outages = []checker.Property{"write_outage", "live_missing", "live_unhealthy"}
@@ -40,9 +40,9 @@ type score struct {
 	real, simulated map[checker.Property][]float64
 }
 
-// table returns a row for each scenario, and then the agreement for all and for the unseen ones. A scenario that
-// lacks the runs of one side is marked, and not counted.
-func table(all map[string]sides, studied, unseen []string) string {
+// predictionTable returns a row for each scenario, and then the agreement for all and for the unseen ones.
+// A scenario that lacks the runs of one side is marked, and not counted.
+func predictionTable(all map[string]sides, studied, unseen []string) string {
 	titles := []string{"scenario", "violated in Nacos", "violated in the simulator", "verdicts that agree"}
 	totals := []string{"scenarios", "verdicts that agree", "without those that hold in both", "outages within 25 %"}
 	for _, outage := range outages {
@@ -65,7 +65,7 @@ func table(all map[string]sides, studied, unseen []string) string {
 		}
 		cells := []any{name, findings(s.real), findings(s.simulated), fmt.Sprintf("%d of %d", own.agreed, own.verdicts)}
 		for _, outage := range outages {
-			cells = append(cells, pair(median(s.real, outage), median(s.simulated, outage)))
+			cells = append(cells, pair(medianOutage(s.real, outage), medianOutage(s.simulated, outage)))
 		}
 		text += markdown.Row(cells...)
 	}
@@ -90,7 +90,7 @@ func (c *score) add(s sides) {
 		}
 	}
 	for _, outage := range outages {
-		if was, is := median(s.real, outage), median(s.simulated, outage); max(was, is) >= noticeable {
+		if was, is := medianOutage(s.real, outage), medianOutage(s.simulated, outage); max(was, is) >= noticeable {
 			c.real[outage], c.simulated[outage] = append(c.real[outage], was), append(c.simulated[outage], is)
 		}
 	}
@@ -120,14 +120,14 @@ func (c *score) row(title string) string {
 }
 
 // usual returns the most frequent outcome of a property. The worse one wins a tie.
-func usual(results []result, property checker.Property) checker.Outcome {
+func usual(results []judged, property checker.Property) checker.Outcome {
 	order := []checker.Outcome{checker.Violated, checker.Undecided, checker.Holds, ""} // "" is not judged
 	return slices.MaxFunc(order, func(a, b checker.Outcome) int {
-		return cmp.Compare(count(results, property, a), count(results, property, b))
+		return cmp.Compare(countOutcome(results, property, a), countOutcome(results, property, b))
 	})
 }
 
-func count(results []result, property checker.Property, outcome checker.Outcome) (n int) {
+func countOutcome(results []judged, property checker.Property, outcome checker.Outcome) (n int) {
 	for _, r := range results {
 		if r.verdicts[property] == outcome {
 			n++
@@ -137,11 +137,11 @@ func count(results []result, property checker.Property, outcome checker.Outcome)
 }
 
 // findings names the properties that some runs violate or leave undecided, with the count unless all do.
-func findings(results []result) string {
+func findings(results []judged) string {
 	var found []string
 	for _, property := range checker.Properties {
 		for _, outcome := range []checker.Outcome{checker.Violated, checker.Undecided} {
-			n, text := count(results, property, outcome), fmt.Sprintf("`%s`", property)
+			n, text := countOutcome(results, property, outcome), fmt.Sprintf("`%s`", property)
 			if outcome == checker.Undecided {
 				text += " undecided"
 			}
@@ -156,8 +156,8 @@ func findings(results []result) string {
 	return cmp.Or(strings.Join(found, ", "), "nothing")
 }
 
-// median returns the median of an outage, in seconds. A run that cannot show it has none.
-func median(results []result, outage checker.Property) float64 {
+// medianOutage returns the median of an outage, in seconds. A run that cannot show it has none.
+func medianOutage(results []judged, outage checker.Property) float64 {
 	var all []float64
 	for _, r := range results {
 		all = append(all, r.seconds[outage])

@@ -1,4 +1,4 @@
-package schema
+package scenarios
 
 import (
 	"encoding/json"
@@ -17,8 +17,8 @@ type object = map[string]any
 // duration matches what time.ParseDuration accepts, with spaces and without a sign.
 const duration = ` *(0|(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|µs|ms|s|m|h) *)+)$`
 
-// Write writes the JSON Schema of scenario files. It follows draft 7, which most editors support.
-func Write(w io.Writer) error {
+// WriteSchema writes the JSON Schema of scenario files. It follows draft 7, which most editors support.
+func WriteSchema(w io.Writer) error {
 	scenario := structSchema(reflect.TypeFor[scenarios.Scenario](), "")
 	scenario["properties"].(object)["$schema"] = object{"type": "string", "description": "This schema's path or URL."}
 	scenario["not"] = object{

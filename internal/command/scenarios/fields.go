@@ -1,6 +1,4 @@
-// Package schema describes scenario files: as a JSON Schema for editors, and as a page of the manual. Both are derived
-// from the type scenarios.Scenario, its limits, and the descriptions in this package.
-package schema
+package scenarios
 
 import (
 	"reflect"
@@ -11,8 +9,8 @@ import (
 	"muster/scenarios"
 )
 
-//go:generate sh -c "go run ../../../../cmd/muster scenarios --schema > new.tmp && mv new.tmp ../../../../docs/scenario.schema.json"
-//go:generate sh -c "go run ../../../../cmd/muster scenarios --fields > new.tmp && mv new.tmp ../../../../docs/fields.md"
+//go:generate sh -c "go run ../../../cmd/muster scenarios --schema > new.tmp && mv new.tmp ../../../docs/scenario.schema.json"
+//go:generate sh -c "go run ../../../cmd/muster scenarios --fields > new.tmp && mv new.tmp ../../../docs/fields.md"
 
 // nanoseconds is the suffix of the key under which a duration is a number.
 const nanoseconds = "_ns"

@@ -1,12 +1,8 @@
-// Prediction compares runs of real Nacos with runs of muster simulate --as-nacos, and writes the table of a page.
-//
-//	prediction -page docs/timings.md -studied 'leader-killed …' -unseen 'bridge …' FOLDER...
-//
-// The folders hold judged runs of both stages. It ignores those that were overloaded or ended early.
 package main
 
 import (
-	"flag"
+	"context"
+	"errors"
 	"log"
 	"strings"
 
@@ -20,24 +16,22 @@ import (
 // tableBegins marks the table in the page.
 const tableBegins = "<!-- written by make prediction -->\n"
 
-func main() {
-	log.SetFlags(0)
-	page := flag.String("page", "docs/timings.md", "the Markdown `file` that has the table")
-	studied := flag.String("studied", "", "the scenarios that the node was tuned on, separated by spaces")
-	unseen := flag.String("unseen", "", "the other scenarios")
-	flag.Parse()
-	all, err := read(flag.Args())
+// prediction compares runs of real Nacos with runs of muster simulate --as-nacos, and writes the table of
+// docs/timings.md. It ignores runs that were overloaded or ended early.
+func (b *bench) prediction(context.Context) error {
+	if len(b.arguments) < 3 {
+		return errors.New("needs the scenarios that the node was tuned on, the others, and folders with judged runs")
+	}
+	all, err := readSides(b.arguments[2:])
 	if err != nil {
-		log.Fatal(err)
+		return err
 	}
-	text := table(all, strings.Fields(*studied), strings.Fields(*unseen))
-	if err := markdown.Update(*page, tableBegins, func(string) string { return text }); err != nil {
-		log.Fatal(err)
-	}
+	text := predictionTable(all, strings.Fields(b.arguments[0]), strings.Fields(b.arguments[1]))
+	return markdown.Update("docs/timings.md", tableBegins, func(string) string { return text })
 }
 
-// read returns the runs of real Nacos and the simulated runs as Nacos below some folders, by scenario.
-func read(paths []string) (map[string]sides, error) {
+// readSides returns the runs of real Nacos and the simulated runs as Nacos below some folders, by scenario.
+func readSides(paths []string) (map[string]sides, error) {
 	folders, err := runs.Find(paths)
 	if err != nil {
 		return nil, err
@@ -52,7 +46,7 @@ func read(paths []string) (map[string]sides, error) {
 			log.Printf("ignoring %s, which was overloaded or ended early", folder)
 			continue
 		}
-		r, err := resultOf(folder)
+		r, err := readJudged(folder)
 		if err != nil {
 			return nil, err
 		}
@@ -68,8 +62,8 @@ func read(paths []string) (map[string]sides, error) {
 	return all, nil
 }
 
-func resultOf(folder run.Folder) (result, error) {
-	r := result{verdicts: map[checker.Property]checker.Outcome{}, seconds: map[checker.Property]float64{}}
+func readJudged(folder run.Folder) (judged, error) {
+	r := judged{verdicts: map[checker.Property]checker.Outcome{}, seconds: map[checker.Property]float64{}}
 	verdicts, err := checker.ReadVerdicts(folder)
 	if err != nil {
 		return r, err

@@ -1,4 +1,4 @@
-package schema
+package scenarios
 
 import (
 	"bytes"
@@ -25,10 +25,12 @@ import (
 )
 
 func TestFilesAreCurrent(t *testing.T) {
-	for name, write := range map[string]func(io.Writer) error{"scenario.schema.json": Write, "fields.md": WritePage} {
+	for name, write := range map[string]func(io.Writer) error{
+		"scenario.schema.json": WriteSchema, "fields.md": WriteFieldPage,
+	} {
 		var want strings.Builder
 		require.NoError(t, write(&want))
-		written, err := os.ReadFile(filepath.Join("../../../../docs", name))
+		written, err := os.ReadFile(filepath.Join("../../../docs", name))
 		require.NoError(t, err)
 		require.True(t, want.String() == strings.ReplaceAll(string(written), "\r\n", "\n"),
 			"docs/%s is outdated; run make generate", name)
@@ -58,7 +60,7 @@ func TestEveryFieldIsDescribedAndLimited(t *testing.T) {
 // judges returns a function that gives a file's text to the schema and to muster.
 func judges(t *testing.T) func(extension, text string) (bySchema, byMuster error) {
 	var written bytes.Buffer
-	require.NoError(t, Write(&written))
+	require.NoError(t, WriteSchema(&written))
 	parsed, err := jsonschema.UnmarshalJSON(&written)
 	require.NoError(t, err)
 	compiler := jsonschema.NewCompiler()
@@ -104,14 +106,14 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 	}
 	accepts(".yaml", "plan: [{at: 15s, fault: {kind: kill, on: [leader]}}]")
 	accepts(".yaml", "load: {ephemeral_clients: 20}")
-	released, err := os.ReadFile("../../../../scenarios/testdata/release-52a3a8d.json")
+	released, err := os.ReadFile("../../../scenarios/testdata/release-52a3a8d.json")
 	require.NoError(t, err)
 	accepts(".json", string(released))
 
-	pages, err := filepath.Glob("../../../../docs/*.md")
+	pages, err := filepath.Glob("../../../docs/*.md")
 	require.NoError(t, err)
 	block, shown := regexp.MustCompile("(?ms)^```(json|yaml)c?\n(.*?)^```"), 0
-	for _, page := range append(pages, "../../../../README.md") {
+	for _, page := range append(pages, "../../../README.md") {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		for _, found := range block.FindAllStringSubmatch(string(text), -1) {

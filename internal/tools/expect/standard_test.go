@@ -23,7 +23,7 @@ func events(words string) string {
 	return text.String()
 }
 
-func TestCheck(t *testing.T) {
+func TestCheckStandard(t *testing.T) {
 	const plain, listing, subtest = "# a comment\nos 1\n", "os 1\n  fail (a limit): B\n", "os 1\n  fail (one): B/x\n"
 	const lacking = "os 1\n  unsupported (a limit): B\n    C\n"
 	for name, test := range map[string]struct{ list, events, problem string }{
@@ -49,7 +49,7 @@ func TestCheck(t *testing.T) {
 		"no package":           {"", "", "no package"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			err := check(test.list, strings.NewReader(events(test.events)), io.Discard)
+			err := checkStandard(test.list, strings.NewReader(events(test.events)), io.Discard)
 			if test.problem == "" {
 				require.NoError(t, err)
 			} else {
@@ -64,6 +64,6 @@ func FuzzList(f *testing.F) {
 	f.Add("os 1\n  fail (a limit): A\n")
 	f.Add(" fail (a limit): A\nos 0")
 	f.Fuzz(func(t *testing.T, list string) {
-		require.Error(t, check(list, strings.NewReader(events("fail:A fail:")), io.Discard))
+		require.Error(t, checkStandard(list, strings.NewReader(events("fail:A fail:")), io.Discard))
 	})
 }
