@@ -34,7 +34,7 @@ fast_flags  = $(patched_flags)
 endif
 endif
 build/muster test test-slow test-race: export GOFLAGS += $(fast_flags)
-install dist: export GOFLAGS += $(patched_flags)
+install dist: export GOFLAGS += $(patched_flags) $(parallel)
 
 # Compiling without debug information is faster (docs/performance.md). For a debugger, build with the go command.
 lean := -gcflags=all=-dwarf=false -ldflags=-w
@@ -49,7 +49,7 @@ quick := GOGC=off GOMEMLIMIT=512MiB
 processors := $(shell getconf _NPROCESSORS_ONLN)
 ifeq ($(processors),2)
 quick += GOMAXPROCS=1
-parallel := -p 2
+parallel := -p=2
 # The same holds for tests, whose threads would spend their time waking each other. CI also runs them with several.
 one_thread := -cpu 1 -parallel 2
 endif
@@ -130,7 +130,7 @@ lint: api ## check formatting, run go vet and staticcheck, and compare the API w
 build: build/muster build/registry build/workload ## build muster, the node and the clients into build/
 
 install: $(patched) build/licenses.txt ## install muster and the programs that it runs (PREFIX=$HOME/.local)
-	packaging/pack $(DESTDIR)$(PREFIX)
+	$(quick) packaging/pack $(DESTDIR)$(PREFIX)
 
 clean: ## remove build/ and runs/
 	rm -rf build runs

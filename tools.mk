@@ -276,7 +276,7 @@ dist: $(patched) build/licenses.txt ## build an archive for each platform into b
 	@($(print_notes)) > build/dist/notes.md
 	set -e; for platform in $(PLATFORMS); do \
 	  name=muster-$(VERSION)-$$platform; \
-	  GOOS=$${platform%-*} GOARCH=$${platform#*-} packaging/pack build/dist/$$name; \
+	  GOOS=$${platform%-*} GOARCH=$${platform#*-} $(quick) packaging/pack build/dist/$$name; \
 	  tar -C build/dist -czf build/dist/$$name.tar.gz $$name; \
 	done
 

@@ -98,9 +98,10 @@ func hashOf(content []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// A cache holds up to maxCached bytes, about fifty programs. Files used within spareCached are never removed.
+// A cache holds up to maxCached bytes, about thirty released servers. Files used within spareCached are never
+// removed.
 const (
-	maxCached   = 2 << 30
+	maxCached   = 4 << 30
 	spareCached = time.Hour
 )
 
