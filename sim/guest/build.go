@@ -35,7 +35,7 @@ type Options struct {
 	GoTest GoTest
 	// Dir is where the go command runs, in the module that the package belongs to; the current directory if empty.
 	Dir string
-	// Cache is the folder for built guests. Processes may share it. Above 2 GiB, the least recently used files are
+	// Cache is the folder for built guests. Processes may share it. Above 4 GiB, the least recently used files are
 	// removed.
 	Cache string
 	// Tags are build tags. The tag that switches on the assertions of the Antithesis SDK is added, unless one of them

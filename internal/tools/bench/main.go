@@ -10,7 +10,7 @@
 //	bench defects  [flags] [DEFECT...]  one guided search for each built-in defect
 //	bench guidance [flags] [DEFECT...]  guided searches against unguided ones
 //	bench size     [flags]              the CPU time, memory and disk space of runs of production size
-//	bench prediction 'STUDIED...' 'UNSEEN...' FOLDER...  how well --as-nacos predicts real Nacos, in these scenarios
+//	bench prediction A B FOLDER...      --as-nacos against real Nacos, in the scenarios A (tuned on) and B (unseen)
 package main
 
 import (

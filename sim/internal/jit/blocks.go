@@ -30,6 +30,7 @@ const (
 	callHost
 	callDirect
 	callIndirect // the function at index a of the table
+	increment    // adds 1 to the counter whose host address is value
 	removed
 )
 
@@ -54,6 +55,8 @@ func (s *statement) reads() (all variables) {
 
 // blockID is an index into graph.blocks. It is also the block's label.
 type blockID = label
+
+const noBlock blockID = -1
 
 // block is a basic block.
 type block struct {
@@ -84,7 +87,7 @@ type graph struct {
 	statements []statement
 	blocks     []block
 	targets    []blockID
-	order      []blockID // as in the body
+	order      []blockID // as in the body, until a layout changes it
 	entries    [entries]blockID
 	types      []byte // of the variables
 	locals     variable
@@ -93,3 +96,15 @@ type graph struct {
 func (g *graph) successors(b *block) []blockID { return g.targets[b.firstTarget:b.endTarget] }
 
 func (g *graph) steps(b *block) []statement { return g.statements[b.first:b.end] }
+
+// addBlock adds a block, but not to the order.
+func (g *graph) addBlock(b block) blockID {
+	g.blocks = append(g.blocks, b)
+	return blockID(len(g.blocks) - 1)
+}
+
+// setTargets gives a block new edges.
+func (g *graph) setTargets(id blockID, targets ...blockID) {
+	g.blocks[id].firstTarget, g.blocks[id].endTarget = len(g.targets), len(g.targets)+len(targets)
+	g.targets = append(g.targets, targets...)
+}

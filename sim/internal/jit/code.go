@@ -9,8 +9,8 @@ import (
 	"unsafe"
 )
 
-// All machine code of a process lies in one range of addresses, by which the signal handler recognizes it. Each module
-// has a part of it, within which any jump is in reach.
+// All machine code of a process lies in one range of addresses, by which the signal handler recognizes it. Each
+// translation has a part of it, within which any jump is in reach.
 const (
 	spaceSize  = 512 << 20
 	spaceCount = 512
@@ -24,7 +24,7 @@ var spaces struct {
 	free [][]byte
 }
 
-// codeSpace is a module's part. Its first half is for hot code.
+// codeSpace is a translation's part. Its first half is for hot code.
 type codeSpace struct {
 	whole     []byte
 	hot, cold area
@@ -34,7 +34,7 @@ func newCodeSpace() (*codeSpace, error) {
 	spaces.Lock()
 	defer spaces.Unlock()
 	if len(spaces.free) == 0 {
-		return nil, fmt.Errorf("%d programs are loaded already", spaceCount)
+		return nil, fmt.Errorf("%d translations of programs are loaded already", spaceCount)
 	}
 	whole := spaces.free[0]
 	spaces.free = spaces.free[1:]

@@ -29,10 +29,7 @@ func (s *scope) carried() byte {
 // direct reports whether a branch to the scope is a plain jump.
 func (s *scope) direct() bool { return s.kind != wasm.Return && s.carried() == wasm.NoType }
 
-func (p *parser) newBlock() blockID {
-	p.blocks = append(p.blocks, block{})
-	return blockID(len(p.blocks) - 1)
-}
+func (p *parser) newBlock() blockID { return p.addBlock(block{}) }
 
 func (p *parser) begin(id blockID) {
 	p.current, p.order = id, append(p.order, id)
@@ -43,8 +40,7 @@ func (p *parser) begin(id blockID) {
 func (p *parser) finish(exit exitKind, value *expression, targets ...blockID) {
 	b := &p.blocks[p.current]
 	b.end, b.exit, b.value = len(p.statements), exit, value
-	b.firstTarget, b.endTarget = len(p.targets), len(p.targets)+len(targets)
-	p.targets = append(p.targets, targets...)
+	p.setTargets(p.current, targets...)
 }
 
 // addEntries adds the blocks that take the arguments and jump to start.

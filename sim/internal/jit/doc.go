@@ -11,6 +11,9 @@
 //     neither pass an argument nor test a result. So the result of such a function is only ever 0 or 1.
 //   - Locals of 64 bits are zero after a call at which the function can be resumed, even if it was not.
 //
+// Once a module has run for a while, some of its runs count their branches. It is then translated again, so that the
+// frequent paths need no jumps.
+//
 // Floating-point numbers are kept in integer registers. That is slower for numerical code, and much simpler.
 //
 // Loads and stores have no bounds checks. A memory reserves all addresses that they can reach, and a signal handler
@@ -20,6 +23,7 @@
 //	parse.go        turns a body into basic blocks, with control.go, calls.go and operators.go
 //	tree.go         builds and simplifies expressions
 //	flow.go         finds cold blocks and live variables, and allocates registers
+//	layout.go       orders blocks by how often they ran; tuning.go decides when to measure that
 //	generate.go     selects instructions, with values.go and floats.go
 //	assembler.go    encodes them; link.go shortens jumps and places the code
 //	stubs.go        the code that all functions share, with bulk.go

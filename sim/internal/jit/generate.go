@@ -2,6 +2,7 @@ package jit
 
 import (
 	"math/bits"
+	"slices"
 
 	"muster/sim/internal/wasm"
 )
@@ -11,39 +12,49 @@ type generator struct {
 	assembler
 	frame
 	*graph
-	module *Module
+	translation *translation
 	// traps holds the label of the code for each kind of trap, or 0 if it has none.
 	traps [trapKinds]label
 }
 
-func (g *generator) generate(m *Module, function *graph) {
-	g.module, g.graph, g.traps = m, function, [trapKinds]label{}
+// generate generates the function that a parser has just read.
+func (g *generator) generate(t *translation, f *function, parsed *parser) {
+	g.translation, g.graph, g.traps = t, &parsed.graph, [trapKinds]label{}
 	g.simplify()
 	g.findHot()
 	g.findLive()
 	u := g.measure()
-	g.allocate(function, &u)
+	g.allocate(g.graph, &u)
+	switch {
+	case t.layout == counting:
+		if f.taken == nil {
+			f.taken = make([]uint64, len(g.targets))
+		}
+		g.countEdges(f.taken)
+	case t.layout == measured && f.taken != nil:
+		g.arrange(slices.Clone(f.taken), &parsed.forest) // other threads may still count
+	}
 	g.reset(len(g.blocks))
 	for _, cold := range [...]bool{false, true} {
 		g.use(cold)
-		previous := blockID(-1)
+		previous := noBlock
 		for _, id := range g.order {
 			if g.blocks[id].hot == cold {
 				continue
 			}
-			if previous >= 0 {
+			if previous != noBlock {
 				g.block(previous, id)
 			}
 			previous = id
 		}
-		if previous >= 0 {
-			g.block(previous, -1)
+		if previous != noBlock {
+			g.block(previous, noBlock)
 		}
 	}
 	for kind, l := range g.traps {
 		if l != 0 {
 			g.mark(l)
-			g.call(m.stubs.traps[kind])
+			g.call(t.stubs.traps[kind])
 		}
 	}
 }
@@ -78,9 +89,9 @@ func (g *generator) block(id, next blockID) {
 		}
 		g.bytes(ret)
 	case unwindExit:
-		g.jumpTo(always, g.module.stubs.unwind)
+		g.jumpTo(always, g.translation.stubs.unwind)
 	case trapExit:
-		g.call(g.module.stubs.traps[unreachable])
+		g.call(g.translation.stubs.traps[unreachable])
 	}
 }
 
@@ -134,7 +145,7 @@ func (g *generator) trapIf(c condition, kind trapKind) {
 // exit calls the host, which preserves all registers but rax.
 func (g *generator) exit(kind reason, index int) {
 	g.constant(rax, kind.with(index))
-	g.call(g.module.stubs.exit)
+	g.call(g.translation.stubs.exit)
 }
 
 func (g *generator) statement(s *statement) {
@@ -151,7 +162,10 @@ func (g *generator) statement(s *statement) {
 		g.value(s.a, rax, 1<<rcx|1<<rdx)
 		g.value(s.b, rdx, 1<<rcx)
 		g.value(s.c, rcx, 0)
-		g.call(g.module.stubs.bulk[s.kind-copyMemory])
+		g.call(g.translation.stubs.bulk[s.kind-copyMemory])
+	case increment:
+		g.constant(rax, s.value)
+		g.apply(8, add, at(rax, 0), number(1))
 	case callHost:
 		g.exit(hostExit, int(s.value))
 		g.keep(s.variable, rax)
@@ -247,7 +261,7 @@ func (g *generator) callGuest(s *statement) {
 	g.spill(s, false)
 	if s.kind == callIndirect {
 		g.value(s.a, rax, scratch.without(rax))
-		g.apply(4, compare, in(rax), number(int32(len(g.module.elements))))
+		g.apply(4, compare, in(rax), number(int32(len(g.translation.module.elements))))
 		g.trapIf(aboveOrEqual, invalidTableAccess)
 	}
 	if s.catches {
@@ -262,7 +276,7 @@ func (g *generator) callGuest(s *statement) {
 		g.move(8, in(rcx), inContext(tablesAt+8*int32(s.entry)))
 		g.op(4, indirect, extCall, operand{kind: inMemory, pair: pair{rcx, rax}, shift: 3})
 	} else {
-		address, request := g.module.target(int(s.value), s.entry)
+		address, request := g.translation.target(int(s.value), s.entry)
 		g.add(fixup{kind: callAddress, condition: always, address: address, patched: request})
 	}
 	if s.catches {

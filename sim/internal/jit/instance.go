@@ -20,7 +20,8 @@ const (
 
 // Instance is a module's state. It must not be used concurrently.
 type Instance struct {
-	module   *Module
+	code     *translation
+	runs     int
 	context  *context
 	memory   []byte // all that code can reach
 	resize   func(size uint64) bool
@@ -41,15 +42,25 @@ func (m *Module) Instantiate(space []byte, resize func(size uint64) bool, host a
 		return nil, err
 	}
 	c := (*context)(unsafe.Pointer(&space[Below-contextSize]))
-	*c = context{interruptible: m.stubs.bulk[0], interrupt: m.stubs.interrupt}
-	for e := range c.tables {
-		c.tables[e] = uintptr(unsafe.Pointer(&m.tables[e][0]))
-	}
+	*c = context{}
 	for i, g := range m.globals {
 		c.globals[i] = uint64(g.Value)
 	}
 	c.registers[guestSP] = uint64(uint32(m.globals[0].Value))
-	return &Instance{module: m, context: c, memory: space[Below:], resize: resize, host: host}, nil
+	i := &Instance{context: c, memory: space[Below:], resize: resize, host: host}
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	i.use(m.current)
+	return i, nil
+}
+
+// use sets the translation for the following runs.
+func (i *Instance) use(t *translation) {
+	c := i.context
+	i.code, c.interruptible, c.interrupt = t, t.stubs.bulk[0], t.stubs.interrupt
+	for e := range c.tables {
+		c.tables[e] = uintptr(unsafe.Pointer(&t.tables[e][0]))
+	}
 }
 
 // Grow adds pages to the memory, and reports whether it could.
@@ -83,25 +94,28 @@ func (i *Instance) Run() (err error) {
 		stacks.Put(i.stack)
 		i.stack = nil
 	}()
-	m, c := i.module, i.context
+	if i.runs++; i.runs%runsPerTurn == 0 {
+		i.use(i.code.module.nextTurn())
+	}
+	t, c := i.code, i.context
 	c.registers[rsp] = uint64(i.stack.top())
-	i.push(m.stubs.done)
-	if m.started.Load() == 0 {
-		start, err := m.entry(m.start, fresh, 0)
+	i.push(t.stubs.done)
+	if t.started.Load() == 0 {
+		start, err := t.entry(t.module.start, fresh, 0)
 		if err != nil {
 			return err
 		}
-		m.started.Store(start)
+		t.started.Store(start)
 	}
-	i.push(m.started.Load())
+	i.push(t.started.Load())
 	for {
-		switchTo(addressOf(i.memory), m.stubs.resume)
+		switchTo(addressOf(i.memory), t.stubs.resume)
 		if c.signal != 0 {
 			err = i.interrupted()
 		} else if code := uint32(c.registers[rax]); reason(code>>indexBits) != doneExit {
 			err = i.serve(reason(code>>indexBits), int(code&(1<<indexBits-1)))
 		} else {
-			runtime.KeepAlive(m)
+			runtime.KeepAlive(t)
 			return nil
 		}
 		if err != nil {
@@ -117,12 +131,12 @@ func (i *Instance) push(address uintptr) {
 }
 
 func (i *Instance) serve(why reason, index int) (err error) {
-	m, r := i.module, &i.context.registers
+	t, r := i.code, &i.context.registers
 	var address uintptr
 	switch why {
 	case hostExit:
 		i.inImport = true
-		m.imports[index].call(i.host, i.context.arguments[:])
+		t.module.imports[index].call(i.host, i.context.arguments[:])
 		i.inImport = false
 		r[rax] = i.context.arguments[0]
 		return nil
@@ -135,9 +149,9 @@ func (i *Instance) serve(why reason, index int) (err error) {
 		}
 		return nil
 	case missingExit:
-		address, err = m.entry(index/int(entries), entry(index%int(entries)), *i.stack.word(uintptr(r[rsp])))
+		address, err = t.entry(index/int(entries), entry(index%int(entries)), *i.stack.word(uintptr(r[rsp])))
 	case elementExit:
-		address, err = m.element(int(r[rdx]), entry(index))
+		address, err = t.element(int(r[rdx]), entry(index))
 	default:
 		return trapKind(index)
 	}
@@ -171,6 +185,6 @@ func (i *Instance) interrupted() error {
 	c.signal = 0
 	i.push(c.interrupted)
 	i.push(uintptr(c.flags))
-	i.push(i.module.stubs.restore)
+	i.push(i.code.stubs.restore)
 	return nil
 }

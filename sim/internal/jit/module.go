@@ -3,11 +3,9 @@ package jit
 import (
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"muster/sim/internal/wasm"
 )
@@ -26,20 +24,17 @@ type Module struct {
 	globals  []wasm.Global
 	elements []int32 // the function at each index of the table, or one of the values below
 	start    int
-	started  atomic.Uintptr // the address of start, once it has been translated
-	cleanup  runtime.Cleanup
-	stubs    stubs
-	// tables holds the entries of the functions in elements. Running code reads them.
-	tables [entries][]atomic.Uintptr
 
 	// mutex guards the remaining fields.
 	mutex     sync.Mutex
 	functions []function
-	code      *codeSpace
-	order     []int32 // the translated functions, by address
-	saved     int     // how many of them Restore has read or Save has written
-	parser    parser
-	generator generator
+	// current is the translation with which instances begin. counting is nil outside a measurement. It is never saved,
+	// because it has the addresses of counters.
+	current, counting *translation
+	// turns is how many turns the instances have completed. The present or the next measurement begins at measureAt.
+	turns, measureAt uint64
+	parser           parser
+	generator        generator
 }
 
 const (
@@ -55,20 +50,9 @@ type imported struct {
 type function struct {
 	signature  wasm.Signature
 	name, body []byte
-	placement
+	// taken holds how often counting code has taken each edge. It is nil until there is such code.
+	taken []uint64
 }
-
-// placement says where a function's code is, in offsets from the start of the module's code. The stubs are there, so 0
-// can mean none.
-type placement struct {
-	// entries is set once the function has been translated. Until then, calls go to requests.
-	entries, requests [entries]uint32
-	// spans holds where the hot and the cold code begin and end.
-	spans [2]struct{ begin, end uint32 }
-	frame uint32
-}
-
-func (p *placement) translated() bool { return p.entries[fresh] != 0 }
 
 // maxElements limits the memory for the table. A Go program has one element for each function.
 const maxElements = 1 << 22
@@ -82,26 +66,16 @@ func Load(source *wasm.Module, resolve Resolver) (*Module, error) {
 	if source.GoVersion() == "" || source.Section(wasm.StartSection) != nil {
 		return nil, errors.New("the module is not from Go's linker")
 	}
-	m := &Module{types: source.Types}
+	m := &Module{types: source.Types, measureAt: firstMeasurement}
 	err := m.link(source, resolve)
 	if err == nil {
 		err = m.fillTable(source)
 	}
 	if err == nil {
-		m.code, err = newCodeSpace()
+		m.current, err = m.newTranslation(guessed)
 	}
 	if err != nil {
 		return nil, err
-	}
-	m.cleanup = runtime.AddCleanup(m, (*codeSpace).free, m.code)
-	if err := m.makeStubs(); err != nil {
-		return nil, err
-	}
-	for e := range m.tables {
-		m.tables[e] = make([]atomic.Uintptr, max(1, len(m.elements)))
-		for i := range m.tables[e] {
-			m.tables[e][i].Store(m.stubs.element[e])
-		}
 	}
 	return m, nil
 }

@@ -24,7 +24,7 @@ func realModule(t testing.TB) []byte {
 
 func translateAll(t testing.TB, m *Module) {
 	for i := range m.functions {
-		if _, err := m.entry(i, fresh, 0); err != nil {
+		if _, err := m.current.entry(i, fresh, 0); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -35,8 +35,8 @@ func TestAllFunctionsTranslate(t *testing.T) {
 	slow.Long(t)
 	m := load(t, realModule(t))
 	translateAll(t, m)
-	require.Greater(t, len(m.order), 5000)
-	require.Less(t, m.code.cold.used, 3*m.code.hot.used, "most ordinary code is recognized as hot")
+	require.Greater(t, len(m.current.order), 5000)
+	require.Less(t, m.current.code.cold.used, 3*m.current.code.hot.used, "most ordinary code is recognized as hot")
 }
 
 func TestSavedCodeRunsElsewhere(t *testing.T) {
@@ -44,7 +44,7 @@ func TestSavedCodeRunsElsewhere(t *testing.T) {
 		module := randomProgram(seed).encode()
 		first, second := load(t, module), load(t, module)
 		require.Nil(t, first.Save())
-		_, err := first.entry(first.start, fresh, 0)
+		_, err := first.current.entry(first.start, fresh, 0)
 		require.NoError(t, err)
 		partly := first.Save() // with calls that are not patched
 		expected := outcomeOf(execute(t, first))
@@ -80,8 +80,8 @@ func BenchmarkTranslate(b *testing.B) {
 	for b.Loop() {
 		m := load(b, module)
 		translateAll(b, m)
-		b.ReportMetric(float64(m.code.hot.used), "hot-bytes")
-		b.ReportMetric(float64(m.code.cold.used), "cold-bytes")
+		b.ReportMetric(float64(m.current.code.hot.used), "hot-bytes")
+		b.ReportMetric(float64(m.current.code.cold.used), "cold-bytes")
 		m.unload()
 	}
 }

@@ -129,7 +129,10 @@ func resolveMix(string, string, wasm.Signature) Import {
 }
 
 // execute runs a new instance, and returns its memory.
-func execute(t testing.TB, m *Module) ([]byte, error) {
+func execute(t testing.TB, m *Module) ([]byte, error) { return repeat(t, m, 1) }
+
+// repeat is like execute, with several runs.
+func repeat(t testing.TB, m *Module, runs int) ([]byte, error) {
 	space, err := reserve(Below + Reach)
 	require.NoError(t, err)
 	defer release(space)
@@ -144,7 +147,9 @@ func execute(t testing.TB, m *Module) ([]byte, error) {
 	require.NoError(t, err)
 	require.True(t, i.Grow(1))
 	fill(memory)
-	err = i.Run()
+	for ; runs > 0 && err == nil; runs-- {
+		err = i.Run()
+	}
 	return slices.Clone(memory), err
 }
 
@@ -186,8 +191,14 @@ func (r reference) agree(t testing.TB, p *program, about string) outcome {
 	module := p.encode()
 	expected := r.run(t, module)
 	m := load(t, module)
-	got := outcomeOf(execute(t, m))
-	m.unload()
+	defer m.unload()
+	expected.require(t, outcomeOf(execute(t, m)), about)
+	return expected
+}
+
+// require fails unless another outcome is the same.
+func (expected outcome) require(t testing.TB, got outcome, about string) {
+	t.Helper()
 	require.Equal(t, expected.trap, got.trap, about)
 	require.Equal(t, len(expected.memory), len(got.memory), about)
 	for at := 0; at < len(got.memory); at += 8 {
@@ -196,11 +207,10 @@ func (r reference) agree(t testing.TB, p *program, about string) outcome {
 				binary.LittleEndian.Uint64(g), binary.LittleEndian.Uint64(e))
 		}
 	}
-	return got
 }
 
 // unload frees the code at once, because tests load thousands of modules.
 func (m *Module) unload() {
-	m.cleanup.Stop()
-	m.code.free()
+	m.current.cleanup.Stop()
+	m.current.code.free()
 }

@@ -141,7 +141,11 @@ func (a *author) leave() []byte {
 		return code(value, wasm.Br, max(0, a.label(typ)), wasm.Block, wasm.NoType, wasm.End)
 	}
 	count := a.IntN(7)
-	out := code(value, a.value(wasm.I32, 2), i32(7), wasm.I32And, wasm.BrTable, count)
+	out := code(value, a.value(wasm.I32, 2))
+	if a.IntN(4) > 0 { // most other values take the default
+		out = code(out, i32(7), wasm.I32And, i32(a.IntN(3)-1), wasm.I32Add)
+	}
+	out = code(out, wasm.BrTable, count)
 	for range count + 1 {
 		out = code(out, max(0, a.label(typ)))
 	}

@@ -20,7 +20,8 @@ var Revision = sync.OnceValue(func() string { return wasm.Revision(sources) })
 
 // Saved code needs no relocation, because it refers only to itself and to the context. It is a sequence of 32-bit
 // numbers: the sizes of the hot and the cold area, the number of placements, and each with its function's index before
-// it, translated functions first and in order. The areas follow, and then a 64-bit checksum.
+// it, translated functions first and in order. The areas follow, and then two 64-bit numbers: the turn of the next
+// measurement, and a checksum.
 
 // numbers returns the fields of a placement.
 func (p *placement) numbers() [placementNumbers]*uint32 {
@@ -39,28 +40,30 @@ const worthSaving = 1.0 / 50
 func (m *Module) Save() []byte {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	hot, cold := &m.code.hot, &m.code.cold
-	if float64(len(m.order)-m.saved) <= worthSaving*float64(m.saved) || hot.full() || cold.full() {
+	t := m.current
+	hot, cold := &t.code.hot, &t.code.cold
+	if float64(len(t.order)-t.saved) <= worthSaving*float64(t.saved) || hot.full() || cold.full() {
 		return nil
 	}
-	m.saved = len(m.order)
-	placed := slices.Clone(m.order)
-	for i := range m.functions {
-		if f := &m.functions[i]; !f.translated() && f.placement != (placement{}) {
+	t.saved = len(t.order)
+	placed := slices.Clone(t.order)
+	for i := range t.functions {
+		if f := &t.functions[i]; !f.translated() && *f != (placement{}) {
 			placed = append(placed, int32(i))
 		}
 	}
-	out := make([]byte, 0, 4*(3+len(placed)*(1+placementNumbers))+hot.used+cold.used+8)
+	out := make([]byte, 0, 4*(3+len(placed)*(1+placementNumbers))+hot.used+cold.used+2*8)
 	for _, n := range []int{hot.used, cold.used, len(placed)} {
 		out = binary.LittleEndian.AppendUint32(out, uint32(n))
 	}
 	for _, index := range placed {
 		out = binary.LittleEndian.AppendUint32(out, uint32(index))
-		for _, n := range m.functions[index].numbers() {
+		for _, n := range t.functions[index].numbers() {
 			out = binary.LittleEndian.AppendUint32(out, *n)
 		}
 	}
 	out = append(append(out, hot.all[:hot.used]...), cold.all[:cold.used]...)
+	out = binary.LittleEndian.AppendUint64(out, m.nextAttempt())
 	return binary.LittleEndian.AppendUint64(out, xxhash.Sum64(out))
 }
 
@@ -71,19 +74,20 @@ var errDamaged = errors.New("the saved machine code is damaged")
 func (m *Module) Restore(saved []byte) error {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
+	t := m.current
 	end := len(saved) - 8
-	if end < 3*4 || binary.LittleEndian.Uint64(saved[end:]) != xxhash.Sum64(saved[:end]) {
+	if end < 3*4+8 || binary.LittleEndian.Uint64(saved[end:]) != xxhash.Sum64(saved[:end]) {
 		return errDamaged
 	}
-	rest := saved[:end]
+	rest := saved[:end-8]
 	next := func() uint32 {
 		n := binary.LittleEndian.Uint32(rest)
 		rest = rest[4:]
 		return n
 	}
 	sizes, count := [2]int{int(next()), int(next())}, int(next())
-	areas := [...]*area{&m.code.hot, &m.code.cold}
-	if count > len(m.functions) || len(rest) != 4*count*(1+placementNumbers)+sizes[0]+sizes[1] ||
+	areas := [...]*area{&t.code.hot, &t.code.cold}
+	if count > len(t.functions) || len(rest) != 4*count*(1+placementNumbers)+sizes[0]+sizes[1] ||
 		sizes[0] < areas[0].used {
 		return errDamaged
 	}
@@ -96,14 +100,14 @@ func (m *Module) Restore(saved []byte) error {
 	}
 	for range count {
 		index := int(next())
-		f := &m.functions[index]
+		f := &t.functions[index]
 		for _, n := range f.numbers() {
 			*n = next()
 		}
 		if f.translated() {
-			m.place(index)
+			t.place(index)
 		}
 	}
-	m.saved = len(m.order)
+	t.saved, m.measureAt = len(t.order), binary.LittleEndian.Uint64(saved[end-8:])
 	return nil
 }

@@ -176,7 +176,7 @@ func (s specModule) run(t *testing.T, inline func(index, count int) bool) (passe
 	for i, c := range s.cases {
 		// A guest has one entry, and does not outlive a trap.
 		m.start, instance.context.signal = starts[i], 0
-		m.started.Store(0)
+		m.current.started.Store(0)
 		err := instance.Run()
 		if _, refused := errors.AsType[*Failure](err); refused {
 			continue

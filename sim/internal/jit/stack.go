@@ -58,39 +58,39 @@ func (s *stack) word(address uintptr) *uintptr {
 func (s *stack) trim() { forget(s.memory[guardSize : stackSize-keptSize]) }
 
 // find returns the function with the instruction at an address.
-func (m *Module) find(address uintptr) (index int, found bool) {
-	if address < m.code.address(0) || address >= m.code.address(spaceSize) {
+func (t *translation) find(address uintptr) (index int, found bool) {
+	if address < t.code.address(0) || address >= t.code.address(spaceSize) {
 		return 0, false
 	}
-	offset := m.code.offset(address)
+	offset := t.code.offset(address)
 	area := offset / (spaceSize / 2)
-	i := sort.Search(len(m.order), func(i int) bool { return m.functions[m.order[i]].spans[area].end > offset })
-	if i == len(m.order) || m.functions[m.order[i]].spans[area].begin > offset {
+	i := sort.Search(len(t.order), func(i int) bool { return t.functions[t.order[i]].spans[area].end > offset })
+	if i == len(t.order) || t.functions[t.order[i]].spans[area].begin > offset {
 		return 0, false
 	}
-	return int(m.order[i]), true
+	return int(t.order[i]), true
 }
 
 // active returns up to limit of the functions that are running, from the innermost on.
 func (i *Instance) active(limit int) (functions []int) {
-	m, c := i.module, i.context
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
+	t, c := i.code, i.context
+	t.module.mutex.Lock()
+	defer t.module.mutex.Unlock()
 	sp := uintptr(c.registers[rsp])
-	if index, found := m.find(c.interrupted); found && c.signal != 0 {
+	if index, found := t.find(c.interrupted); found && c.signal != 0 {
 		functions = append(functions, index)
-		f, at := &m.functions[index], m.code.offset(c.interrupted)
-		if !slices.Contains(f.entries[:], at) && m.code.whole[at] != ret { // the frame is allocated
+		f, at := &t.functions[index], t.code.offset(c.interrupted)
+		if !slices.Contains(f.entries[:], at) && t.code.whole[at] != ret { // the frame is allocated
 			sp += uintptr(f.frame)
 		}
 	}
 	for len(functions) < limit && sp >= i.stack.bottom() && sp < i.stack.top() {
-		index, found := m.find(*i.stack.word(sp) - 1) // a call may be the last instruction
+		index, found := t.find(*i.stack.word(sp) - 1) // a call may be the last instruction
 		if !found {
 			break
 		}
 		functions = append(functions, index)
-		sp += 8 + uintptr(m.functions[index].frame)
+		sp += 8 + uintptr(t.functions[index].frame)
 	}
 	return functions
 }
@@ -100,7 +100,7 @@ const namedFrames = 30
 
 func (i *Instance) names() (names []string) {
 	for _, index := range i.active(namedFrames) {
-		if f := &i.module.functions[index]; f.signature == wasm.GoSignature {
+		if f := &i.code.module.functions[index]; f.signature == wasm.GoSignature {
 			names = append(names, string(f.name))
 		}
 	}

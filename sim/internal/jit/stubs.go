@@ -1,6 +1,6 @@
 package jit
 
-// stubs holds the addresses of the code that a module's functions share.
+// stubs holds the addresses of the code that a translation's functions share.
 type stubs struct {
 	// resume is called by the host. It restores the registers, and returns on the guest's stack. exit does the reverse.
 	resume, exit uintptr
@@ -16,9 +16,9 @@ type stubs struct {
 	bulk [2]uintptr
 }
 
-// makeStubs generates the stubs at the start of a module's code.
-func (m *Module) makeStubs() error {
-	a, s := &m.generator.assembler, &m.stubs
+// makeStubs generates the stubs at the start of a translation's code.
+func (t *translation) makeStubs() error {
+	a, s := &t.module.generator.assembler, &t.stubs
 	a.reset(0)
 	type stub struct {
 		address *uintptr
@@ -87,7 +87,7 @@ func (m *Module) makeStubs() error {
 		bulk{a, i == 0}.generate(traps[outOfBounds])
 	}
 
-	p, err := a.link(&m.code.hot, &m.code.cold)
+	p, err := a.link(&t.code.hot, &t.code.cold)
 	if err != nil {
 		return err
 	}

@@ -141,7 +141,7 @@ func translateDamaged(t *testing.T, module []byte) (translated int) {
 	}
 	defer m.unload()
 	for i := range m.functions {
-		if _, err := m.entry(i, fresh, 0); err == nil {
+		if _, err := m.current.entry(i, fresh, 0); err == nil {
 			translated++
 		}
 	}
