@@ -119,8 +119,9 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 	if len(results) == 0 || unread != nil {
 		return exit.OK, unread
 	}
+	unprinted := b.printUnreached(ctx, folders) // first, so that the output ends with the verdicts
 	code, answers, err := printResults(b.Stdout, results, reports.Varies(results))
-	if err = cmp.Or(err, WriteOverview(ctx, out, folders), b.printUnreached(ctx, folders)); err == nil {
+	if err = cmp.Or(err, WriteOverview(ctx, out, folders), unprinted); err == nil {
 		page := filepath.Join(out, reports.IndexFile)
 		if len(folders) == 1 {
 			page = folders[0].Path(run.ReportFile)
