@@ -49,10 +49,23 @@ type deregistration struct {
 	beat time.Time
 }
 
+func (d Deregistration) remembered() deregistration {
+	return deregistration{service: d.Service, at: time.Now().Add(-max(d.Age, 0)), serial: d.Serial}
+}
+
 // ends reports whether the deregistration applies to a registration with a time and a serial.
 func (d deregistration) ends(registered time.Time, serial Serial) bool {
 	later := d.at.Sub(registered)
 	return later > clearlyLater || later >= -clearlyLater && serial.before(d.serial)
+}
+
+// mayEnd is like ends, but also applies to a registration of unknown order, unless its last heartbeat came clearly
+// after both.
+func (d deregistration) mayEnd(registered time.Time, serial Serial, beat time.Time) bool {
+	if d.serial.before(serial) || registered.Sub(d.at) > clearlyLater {
+		return false
+	}
+	return d.ends(registered, serial) || beat.Sub(d.at) <= tolerance
 }
 
 // size estimates the memory of a client's deregistration.
@@ -83,7 +96,7 @@ func (r *Registry) ApplyDeregistration(clientID string, theirs Deregistration) {
 	if !isEphemeralID(clientID) || IsConnection(clientID) || theirs.Age >= tombstoneAge {
 		return
 	}
-	d := deregistration{service: theirs.Service, at: time.Now().Add(-max(theirs.Age, 0)), serial: theirs.Serial}
+	d := theirs.remembered()
 	r.mu.Lock()
 	if !r.publishes(clientID, d.service) {
 		r.remember(clientID, d)

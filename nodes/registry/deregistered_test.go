@@ -145,6 +145,51 @@ func TestAMergeTakesARegistrationThatFollowedADeregistration(t *testing.T) {
 	})
 }
 
+// Two nodes that are cut off from each other serve a deregistration and a registration. The first then hears from the
+// client in another service.
+func TestAMergeOrdersCloseWritesByTheLastHeartbeat(t *testing.T) {
+	for name, test := range map[string]struct {
+		deregistered time.Duration // after the registration
+		beat         bool
+		hosts        int
+	}{
+		"a heartbeat follows":                {-time.Millisecond, true, 1},
+		"the client is silent":               {time.Millisecond, false, 0},
+		"the deregistration is clearly last": {2 * time.Second, true, 0},
+	} {
+		for _, first := range []int{0, 1} {
+			t.Run(fmt.Sprint(name, first), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					a, _ := twoNodes(t)
+					b := registry.New(registry.Options{Self: "c"})
+					time.AfterFunc(3*time.Second+test.deregistered, func() { a.Deregister(orders, client) })
+					time.Sleep(3 * time.Second)
+					require.NoError(t, b.RegisterEphemeral(orders, instance()))
+					if time.Sleep(5 * time.Second); test.beat {
+						require.True(t, b.Beat(orders, client))
+					}
+					time.Sleep(time.Second)
+					require.NoError(t, a.RegisterEphemeral(model.Service{Name: "other"}, instance()))
+					nodes := []*registry.Registry{a, b, a}
+					for _, from := range []int{first, 1 - first} {
+						data, _ := nodes[from].Snapshot(client)
+						data.Deregistered = nodes[from].Deregistrations(client)
+						if err := nodes[from+1].ApplySync(data); err != nil {
+							require.ErrorIs(t, err, registry.ErrStale)
+						}
+						for _, d := range data.Deregistered {
+							nodes[from+1].ApplyDeregistration(client, d)
+						}
+					}
+					require.Len(t, hosts(a), test.hosts)
+					require.Len(t, hosts(b), test.hosts)
+					time.Sleep(time.Second) // for the view's timer
+				})
+			})
+		}
+	}
+}
+
 // a and b are cut off from each other. The client leaves orders at b. Later, b serves a registration in stock, and a
 // its deregistration just afterwards.
 func TestAnEarlierDeregistrationDoesNotHideALaterOne(t *testing.T) {

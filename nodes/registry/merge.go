@@ -61,9 +61,8 @@ func (r *Registry) merge(later, earlier replica) []ServicePublished {
 	var merged []ServicePublished
 	for _, p := range earlier.published {
 		beat, registered := earlier.beat(p), earlier.registered(p)
-		// A deregistration that is close to the registration may have followed it.
 		ended := func(d Deregistration) bool {
-			return d.Service == p.Service && time.Since(registered)+clearlyLater >= d.Age && !d.Serial.before(p.Serial)
+			return d.Service == p.Service && d.remembered().mayEnd(registered, p.Serial, beat)
 		}
 		if q, listed := basis[p.Service]; listed {
 			if beat.Sub(later.beat(q)) <= tolerance || later.registered(q).Sub(registered) > clearlyLater {
