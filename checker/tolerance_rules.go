@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"muster/internal/base/facts"
@@ -63,7 +64,8 @@ func (m *registryModel) widenings(in Input) []widening {
 		LostUpdate, losses, "it shows the state from before a registration whose replication a fault prevented, or a " +
 			"node that could not know of the instance has since heard from the same address in another service",
 		func(c *check, s *states) {
-			if s.loseIf(c.replaced()); !c.connected && len(s.writes) > 0 {
+			s.loseIf(c.replaced() || c.stillReplaced(observed[c.Service]))
+			if !c.connected && len(s.writes) > 0 {
 				s.add(c.lossy.possible(c.read))
 			}
 		},
@@ -216,13 +218,16 @@ func (c *check) overtaken(off action) bool {
 	})
 }
 
+// replaceable reports whether the instance may share an HTTP client with an instance of another service.
+func (c *check) replaceable() bool { return c.ephemeral && !c.connected && c.load.Variety.Shares() }
+
 // replaced reports whether the list may lack the instance, or show it as unhealthy, because nodes replicate all
 // instances of one address together:
 //
 //	n1, cut off   register in A   | heal |                  A is gone, until its next heartbeat
 //	n2                            |      | heartbeat in B   this newer copy of the client replaces n1's
 func (c *check) replaced() bool {
-	if !c.ephemeral || c.connected || !c.load.Variety.Shares() || c.calm(c.During()) {
+	if !c.replaceable() || c.calm(c.During()) {
 		return false
 	}
 	// A node lacks the instance if it has missed the registration, or all signs of life for a whole lease.
@@ -250,6 +255,28 @@ func (c *check) replaced() bool {
 		return a.Call == model.Register && a.Acknowledged() && a.Returned < c.Asked && c.overwritten(a)
 	})
 	return c.shown == nil && (recent || c.overwritten(registered)) || long && c.overwritten(oldest)
+}
+
+// stillReplaced reports whether an observer lacked the instance while it may have been replaced, and no node has listed
+// it or accepted a request for it since. observed are the observers' lists of the service.
+func (c *check) stillReplaced(observed []view) bool {
+	if !c.replaceable() || c.shown != nil {
+		return false
+	}
+	silent := longAgo
+	for _, a := range c.sentBy() {
+		silent = max(silent, a.Returned)
+	}
+	end := sort.Search(len(observed), func(i int) bool { return observed[i].Asked >= c.Asked })
+	for _, v := range slices.Backward(observed[:end]) {
+		if _, listed := v.Find(c.id.Key); listed || v.Asked < silent {
+			return false
+		}
+		if earlier := c.newCheck(c.instanceModel, c.listOf(v, true)); earlier.replaced() {
+			return true
+		}
+	}
+	return false
 }
 
 // overwritten reports whether a node that has been out of touch since a sign of life may have replaced its client.

@@ -99,6 +99,20 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		{"the other node knew of it", missing(subject, 52).with(isolatesN3), Violated, "does not list"},
 		{"another address", missing(bystander, 52), Violated, "does not list"},
 	})
+	// silent has the client send its last heartbeat at a time, and n1 lack the instance after the recovery.
+	silent := func(last float64) *sketch {
+		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(120)).fault(run.KindIsolate, 5, 50).
+			registers("c1", subject, 46, 46.1).writesAt("n1", model.Heartbeat, last)
+		return s.does("c1", model.Register, "n2", 51.5, 51.6, model.OK, func(invoked, _ *model.Record) {
+			invoked.Service.Name, invoked.Instance = "other", &subject
+		}).observes("n1", 47, 50, subject).observes("n1", 77, 78).allObserve(115, 120)
+	}
+	checkExamples(t, Expiry, []example{
+		{"nothing brings it back", silent(51).observes("n1", 53, 54), Holds, "excused: lost-update"},
+		{"it was not lost in the recovery", silent(51), Violated, "does not list"},
+		{"it came back", silent(51).observes("n1", 53, 54).observes("n1", 56, 57, subject), Violated, "does not list"},
+		{"a heartbeat found it", silent(56).observes("n1", 53, 54), Violated, "does not list"},
+	})
 	// seen has n1 list a registration at once, and lack it before the other nodes must know of it.
 	seen := func(other model.Instance) *sketch {
 		s := under(`{"load": {"variety": {"providers": 1}}}`, ephemeralSketch(100)).fault(run.KindIsolate, 5, 50).
