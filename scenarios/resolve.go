@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"muster/internal/base/pick"
 	"muster/model/run"
 )
 
@@ -330,7 +331,7 @@ func (r *resolution) draw(role Role, from []string) ([]string, error) {
 		return nil, fmt.Errorf("no running node is left for the role %s", role)
 	}
 	random := r.roster.seeding.stream(fmt.Sprintf("strike %d: %s %d", r.number, role, len(r.found)+1))
-	return []string{from[random.IntN(len(from))]}, nil
+	return []string{pick.One(random, from...)}, nil
 }
 
 func appendNew[T comparable](to []T, more ...T) []T {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"muster/internal/base/pick"
 	"muster/scenarios"
 )
 
@@ -96,7 +97,7 @@ func rot(folder, prefix string, bits int, seed uint64) (int, error) {
 	}
 	random := rand.New(rand.NewPCG(seed, uint64(bits)))
 	for turned := range bits {
-		if err := flipBit(paths[random.IntN(len(paths))], random); err != nil {
+		if err := flipBit(pick.One(random, paths...), random); err != nil {
 			return turned, err
 		}
 	}

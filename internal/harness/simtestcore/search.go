@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"muster/internal/base/pick"
 	"muster/internal/harness/cases"
 	"muster/internal/harness/chaos"
 	"muster/internal/harness/search"
@@ -114,7 +115,7 @@ func vary(corpus *search.Corpus[Draw, Entry], random *rand.Rand) Draw {
 	})
 	// The event may be followed by others that the fault must not prevent, or by a sync that it should.
 	lags := []time.Duration{time.Microsecond, time.Millisecond, 3 * time.Millisecond, 30 * time.Millisecond}
-	aim.At, aim.Seed = aim.At+lags[random.IntN(len(lags))], random.Uint64()
+	aim.At, aim.Seed = aim.At+pick.One(random, lags...), random.Uint64()
 	earlier := slices.DeleteFunc(slices.Clone(parent.Aims), func(a Aim) bool { return a.Phase > aim.Phase })
 	return Draw{parent.Seed, append(earlier, aim)}
 }
