@@ -145,8 +145,9 @@ func TestToolOfAnotherModule(t *testing.T) {
 	server := t.TempDir()
 	published := filepath.Join(server, "muster")
 	environment := []string{
-		"GOFLAGS=-gcflags=all=-dwarf=false -ldflags=-w", "GOPRIVATE=github.com/example",
-		"HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
+		// As in the Makefile, these only make builds faster.
+		"GOFLAGS=-gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=512MiB GOMAXPROCS=1'",
+		"GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
 		goSetting(t, "GOMODCACHE"), goSetting(t, "GOCACHE"), goSetting(t, "GOENV"),
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf",
 		"GIT_CONFIG_VALUE_0=https://github.com/example/",
@@ -170,7 +171,7 @@ func TestToolOfAnotherModule(t *testing.T) {
 
 	project := t.TempDir()
 	shell(t, project, environment, "go mod init example.com/shop && go get -tool "+public+"/cmd/muster@main")
-	muster := strings.TrimSpace(shell(t, project, environment, "GOGC=off GOMEMLIMIT=512MiB go tool -n muster"))
+	muster := strings.TrimSpace(shell(t, project, environment, "go tool -n muster"))
 	useEverything(t, muster, environment)
 	runOwnProgram(t, muster, environment)
 }

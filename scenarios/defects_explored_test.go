@@ -63,7 +63,7 @@ func TestRareDefectsThatAreRaces(t *testing.T) {
 			shown := false
 			firstSeed(t, func(seed uint64) bool {
 				require.False(t, fails(calm, seed), "seed %d without preemption", seed)
-				if fails(racy, seed) {
+				if !shown && fails(racy, seed) {
 					shown = true
 					require.False(t, fails(healthy, seed), "seed %d without the defect", seed)
 				}

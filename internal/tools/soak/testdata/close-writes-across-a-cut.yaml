@@ -119,4 +119,6 @@ bounds:
   retained: 47.245s
   extra_trips: 9
   min_operations: 10
-tolerances: [unreplicated-write, memory-only, stale-connection, former-member, forwarded-heartbeat, client-timeout, probe-timeout, peer-timeout, empty-node, accounts-need-leader, unseen-change, retransmitted-heartbeat, late-deregistration, token-clock, drifted-timer, start-needs-disk, ended-goroutines]
+tolerances: [unreplicated-write, memory-only, stale-connection, former-member, forwarded-heartbeat, client-timeout,
+  probe-timeout, peer-timeout, empty-node, accounts-need-leader, unseen-change, retransmitted-heartbeat,
+  late-deregistration, token-clock, drifted-timer, start-needs-disk, ended-goroutines]
