@@ -76,6 +76,12 @@ func TestImpacts(t *testing.T) {
 		return s
 	}
 	led := func() *sketch { return writing(func(float64) bool { return false }).becomes(0.5, "n1", "leader") }
+	// lapsing has the heartbeats of b end at a time, without an event. The nodes remove it at 48 s.
+	lapsing := func(last float64) *sketch {
+		return under(`{"load": {"variety": {"providers": 1, "lapses": true}}}`, both()).
+			heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, last).
+			allObserve(2, 33, a, b).allObserve(33, 48, a, sick(b)).allObserve(48, 60, a)
+	}
 	const none = ""
 	for name, c := range map[string]struct {
 		sketch *sketch
@@ -84,6 +90,12 @@ func TestImpacts(t *testing.T) {
 		"a timely expiry counts from the last heartbeat": {
 			dies().allObserve(2, 33, a, b).allObserve(33, 48, a, sick(b)).allObserve(48, 100, a),
 			map[Property]string{"dead_listed": "31.0 s", "dead_healthy": "16.0 s", "live_missing": "0 s"},
+		},
+		"an instance whose heartbeats lapse is dead": {
+			lapsing(18), map[Property]string{"dead_listed": "31.0 s", "live_missing": "0 s", "live_unhealthy": "0 s"},
+		},
+		"one with heartbeats is live under the same load": {
+			lapsing(99).allObserve(60, 100, a, b), map[Property]string{"live_missing": "12.0 s"},
 		},
 		"a connection is alive until its client dies": {
 			connected.allObserve(2, 48, a, b).allObserve(48, 100, a), map[Property]string{"dead_listed": "28.0 s"},

@@ -66,6 +66,14 @@ func followEphemeral(all *facts.Lists, in Input) {
 		}
 		owner := own[first].Client
 		all.Owners[id] = owner
+		absent := absent
+		if g.load.Variety.Lapses && !g.usesConnection(owner) {
+			gaps := heartbeatGaps(own, offs[id], heartbeats[id], end, in.Bounds.UnhealthyAfter)
+			gaps = slices.DeleteFunc(gaps, func(gap span) bool {
+				return slices.ContainsFunc(absent[owner], gap.Overlaps) || stoppedDuring(in, owner, gap)
+			})
+			absent = map[string][]span{owner: append(gaps, absent[owner]...)}
+		}
 		exact := life{gone: joined(gonePeriods(own, end, 0))}
 		late := life{gone: joined(append(gonePeriods(own, end, in.Bounds.Sync),
 			expiredPeriods(own, absent[owner], in.Bounds)...))}

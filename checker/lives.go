@@ -147,6 +147,35 @@ func clientAbsences(in Input, end time.Duration) map[string][]span {
 	return absent
 }
 
+// stoppedDuring reports whether a fault kept a client from running in some part of a period.
+func stoppedDuring(in Input, client string, period span) bool {
+	return slices.ContainsFunc(workloadStops(in), func(s run.Injection) bool {
+		return hitsClient(in.Run, s, client) && period.Overlaps(span{From: s.At, To: cmp.Or(s.Until, never)})
+	})
+}
+
+// heartbeatGaps returns the periods in which a client sent nothing for one instance after an acknowledged heartbeat,
+// for at least a timeout. The history has no event for such a silence; see model.Variety.Lapses.
+func heartbeatGaps(actions []action, offs []span, heartbeats []time.Duration, end, timeout time.Duration) []span {
+	var gaps []span
+	for _, a := range actions {
+		if a.Call != model.Heartbeat || !a.Acknowledged() {
+			continue
+		}
+		next := min(end, nextSign(actions, a.Invoked))
+		if at, _ := slices.BinarySearch(heartbeats, a.Invoked+1); at < len(heartbeats) {
+			next = min(next, heartbeats[at])
+		}
+		if at := slices.IndexFunc(offs, func(off span) bool { return off.From > a.Invoked }); at >= 0 {
+			next = min(next, offs[at].From)
+		}
+		if next-a.Invoked >= timeout && next > a.Returned {
+			gaps = append(gaps, span{From: a.Returned, To: next})
+		}
+	}
+	return gaps
+}
+
 // livePeriods returns when an ephemeral instance must be listed: from an allowance after an acknowledged registration
 // until the next attempt to deregister it. An absence of its client interrupts that, until the allowance after the next
 // acknowledged sign of life.
