@@ -214,7 +214,9 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 	}
 	for i, push := range s.pushes {
 		held := span{From: push.Answered, To: s.until(i)}
-		read := reading{span: span{From: m.replicated(held.From), To: held.To}}
+		push.Node = cmp.Or(push.Sender, push.Node) // the list has the threshold that its sender knew
+		read := m.reading(push, false)
+		read.span = span{From: m.replicated(held.From), To: held.To}
 		if len(writes) > 0 && len(m.services[s.service].settingsAt(read)) > 1 {
 			doubts = append(doubts, held)
 		}

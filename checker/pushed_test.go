@@ -101,6 +101,11 @@ func TestPushed(t *testing.T) {
 		return ephemeralSketch(50).allObserve(0, 20, a).allObserve(20, 50, sick(a)).
 			announces(model.Subscribed, 10, "").pushed("s1", 10, a)
 	}
+	// pushedAfterCut has a threshold set while a node is cut off. n1 pushes a list without it just after the heal.
+	pushedAfterCut := func(node string, others ...string) *sketch {
+		return ephemeralSketch(70).speaking(model.GRPC, "nacos2").onLinks("isolate", 5, 60, node, others...).
+			sets(model.UpdateService, 50, 1).allObserve(62, 70, a).pushed("s1", 61, sick(a))
+	}
 	// flickers has no polls from 20 s to 24 s.
 	flickers := func(until float64) *sketch {
 		return ephemeralSketch(50).allObserve(0, 20, a).allObserve(24, 50, a).announces(model.Subscribed, 10, "").
@@ -146,6 +151,8 @@ func TestPushed(t *testing.T) {
 			grows("").fault("isolate", 15, 30).pushed("s1", 5, a).pushed("s1", 52, a, east), Violated, "from 20.010 s"},
 		{"health is pushed", turnsSick(), Violated, "unhealthy"},
 		{"a new threshold is not", turnsSick().sets(model.UpdateService, 19, 0), Holds, ""},
+		{"its node had missed the threshold", pushedAfterCut("n1", "n2", "n3"), Holds, ""},
+		{"only another node had", pushedAfterCut("n3", "n1", "n2"), Violated, "unhealthy"},
 		{"the nodes disagree", ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50).announces(model.Subscribed, 5, "").pushed("s1", 5), Undecided,
 			"none of 1 subscription"},
