@@ -78,8 +78,9 @@ func TestImpacts(t *testing.T) {
 	led := func() *sketch { return writing(func(float64) bool { return false }).becomes(0.5, "n1", "leader") }
 	// lapsing has the heartbeats of b end at a time, without an event. The nodes remove it at 48 s.
 	lapsing := func(last float64) *sketch {
-		return under(`{"load": {"variety": {"providers": 1, "lapses": true}}}`, both()).
-			heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, last).
+		s := under(`{"load": {"variety": {"providers": 1, "lapses": true}}}`, both())
+		s.in.Run.Machines = append(s.in.Run.Machines, run.Machine{Name: "clients", Role: "workload"})
+		return s.heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, last).
 			allObserve(2, 33, a, b).allObserve(33, 48, a, sick(b)).allObserve(48, 60, a)
 	}
 	const none = ""
@@ -93,6 +94,13 @@ func TestImpacts(t *testing.T) {
 		},
 		"an instance whose heartbeats lapse is dead": {
 			lapsing(18), map[Property]string{"dead_listed": "31.0 s", "live_missing": "0 s", "live_unhealthy": "0 s"},
+		},
+		"a short pause does not hide the lapse": {
+			lapsing(18).fault(run.KindPause, 25, 26).on("clients"), map[Property]string{"live_missing": "0 s"},
+		},
+		"a long pause is no lapse": {
+			lapsing(18).allObserve(60, 100, a, b).fault(run.KindPause, 20, 99).on("clients"),
+			map[Property]string{"live_missing": "12.0 s"},
 		},
 		"one with heartbeats is live under the same load": {
 			lapsing(99).allObserve(60, 100, a, b), map[Property]string{"live_missing": "12.0 s"},

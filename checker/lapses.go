@@ -68,11 +68,7 @@ func followEphemeral(all *facts.Lists, in Input) {
 		all.Owners[id] = owner
 		absent := absent
 		if g.load.Variety.Lapses && !g.usesConnection(owner) {
-			gaps := heartbeatGaps(own, offs[id], heartbeats[id], end, in.Bounds.UnhealthyAfter)
-			gaps = slices.DeleteFunc(gaps, func(gap span) bool {
-				return slices.ContainsFunc(absent[owner], gap.Overlaps) || stoppedDuring(in, owner, gap)
-			})
-			absent = map[string][]span{owner: append(gaps, absent[owner]...)}
+			absent = withLapses(in, absent, owner, own, heartbeatGaps(own, offs[id], heartbeats[id], end))
 		}
 		exact := life{gone: joined(gonePeriods(own, end, 0))}
 		late := life{gone: joined(append(gonePeriods(own, end, in.Bounds.Sync),

@@ -3,6 +3,7 @@ package checker
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -147,17 +148,35 @@ func clientAbsences(in Input, end time.Duration) map[string][]span {
 	return absent
 }
 
-// stoppedDuring reports whether a fault kept a client from running in some part of a period.
-func stoppedDuring(in Input, client string, period span) bool {
-	return slices.ContainsFunc(workloadStops(in), func(s run.Injection) bool {
-		return hitsClient(in.Run, s, client) && period.Overlaps(span{From: s.At, To: cmp.Or(s.Until, never)})
-	})
+// withLapses returns the absences of an instance's clients, and adds those gaps in its owner's heartbeats that are
+// lapses: the owner ran for so long that a heartbeat was overdue, and the instance could turn unhealthy. The history
+// has no event for a lapse; see model.Variety.Lapses.
+func withLapses(in Input, absent map[string][]span, owner string, actions []action, gaps []span) map[string][]span {
+	all, load := map[string][]span{}, groupsOf(in).load
+	for _, a := range actions {
+		all[a.Client] = slices.Clip(absent[a.Client])
+	}
+	stopped := slices.Clone(absent[owner])
+	for _, s := range workloadStops(in) {
+		if hitsClient(in.Run, s, owner) {
+			stopped = append(stopped, span{From: s.At, To: cmp.Or(s.Until, never)})
+		}
+	}
+	stopped = joined(stopped)
+	for _, gap := range gaps {
+		var ran time.Duration
+		for _, part := range gap.Without(stopped) {
+			ran += part.Length()
+		}
+		if ran >= max(in.Bounds.UnhealthyAfter, load.BeatInterval+load.Timeout) {
+			all[owner] = append(all[owner], gap)
+		}
+	}
+	return all
 }
 
-// heartbeatGaps returns the periods in which a client sent nothing for one instance after an acknowledged heartbeat,
-// for at least a timeout. The history has no event for such a silence; see model.Variety.Lapses.
-func heartbeatGaps(actions []action, offs []span, heartbeats []time.Duration, end, timeout time.Duration) []span {
-	var gaps []span
+// heartbeatGaps returns the periods from each acknowledged heartbeat to the next request for its instance.
+func heartbeatGaps(actions []action, offs []span, heartbeats []time.Duration, end time.Duration) (gaps []span) {
 	for _, a := range actions {
 		if a.Call != model.Heartbeat || !a.Acknowledged() {
 			continue
@@ -166,10 +185,10 @@ func heartbeatGaps(actions []action, offs []span, heartbeats []time.Duration, en
 		if at, _ := slices.BinarySearch(heartbeats, a.Invoked+1); at < len(heartbeats) {
 			next = min(next, heartbeats[at])
 		}
-		if at := slices.IndexFunc(offs, func(off span) bool { return off.From > a.Invoked }); at >= 0 {
+		if at := sort.Search(len(offs), func(i int) bool { return offs[i].From > a.Invoked }); at < len(offs) {
 			next = min(next, offs[at].From)
 		}
-		if next-a.Invoked >= timeout && next > a.Returned {
+		if next > a.Returned {
 			gaps = append(gaps, span{From: a.Returned, To: next})
 		}
 	}
@@ -203,8 +222,9 @@ func livePeriods(actions []action, offs []span, absent map[string][]span, end, a
 		for _, s := range absent[client] {
 			excused = append(excused, span{From: s.From, To: heardAgain(actions, s.To) + allowance})
 		}
+		excused = joined(excused)
 		for _, period := range joined(periods) {
-			live = append(live, period.Without(joined(excused))...)
+			live = append(live, period.Without(excused)...)
 		}
 	}
 	return joined(live)

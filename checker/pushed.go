@@ -214,9 +214,15 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 	}
 	for i, push := range s.pushes {
 		held := span{From: push.Answered, To: s.until(i)}
-		push.Node = cmp.Or(push.Sender, push.Node) // the list has the threshold that its sender knew
-		read := m.reading(push, false)
-		read.span = span{From: m.replicated(held.From), To: held.To}
+		senders := m.epochs[m.at(held.From)].running // a subscriber that polls does not record the sender
+		if node, known := m.numbers[push.Sender]; known {
+			senders = setOf(node)
+		}
+		read := reading{span{From: m.replicated(held.From), To: held.To}, func(write action) bool {
+			return !slices.ContainsFunc(m.named(senders), func(node string) bool {
+				return !m.shows(view{Node: node, Asked: held.From, Answered: held.From}, write, false)
+			})
+		}}
 		if len(writes) > 0 && len(m.services[s.service].settingsAt(read)) > 1 {
 			doubts = append(doubts, held)
 		}

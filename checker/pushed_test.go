@@ -153,6 +153,9 @@ func TestPushed(t *testing.T) {
 		{"a new threshold is not", turnsSick().sets(model.UpdateService, 19, 0), Holds, ""},
 		{"its node had missed the threshold", pushedAfterCut("n1", "n2", "n3"), Holds, ""},
 		{"only another node had", pushedAfterCut("n3", "n1", "n2"), Violated, "unhealthy"},
+		{"only the subscriber was cut off", ephemeralSketch(60).onLinks("isolate", 15, 25, "clients", "n1").
+			sets(model.UpdateService, 12, 1).allObserve(0, 60, a).announces(model.Subscribed, 2, "").
+			pushed("s1", 2, a).pushed("s1", 26, sick(a)), Violated, "unhealthy"},
 		{"the nodes disagree", ephemeralSketch(50).observes("n1", 0, 50, a).observes("n2", 0, 50, a).
 			observes("n3", 0, 50).announces(model.Subscribed, 5, "").pushed("s1", 5), Undecided,
 			"none of 1 subscription"},

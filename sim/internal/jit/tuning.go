@@ -9,7 +9,7 @@ import (
 // so it can change to another translation. It asks for one after each turn, which is runsPerTurn of its runs.
 //
 // A measurement lasts from the module's turn n to turn 2n, and the next begins at turn n*backoff. A process that
-// restores the code also waits for that turn. So measuring takes an ever smaller share of the time.
+// restores the code also waits for that turn.
 const (
 	runsPerTurn      = 256
 	firstMeasurement = 128
