@@ -2,7 +2,6 @@
 # tolerances lack lost-update.
 name: explored
 claim: The registry keeps its promises under these faults, and recovers from them.
-file: /tmp/l/v5.json
 seed: 858878
 profiles: [nacos2]
 cluster:

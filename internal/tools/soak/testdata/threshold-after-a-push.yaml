@@ -1,7 +1,6 @@
 # After the heal, n1 pushes a list before it learns of a new protect threshold, which is not pushed.
 name: explored
 claim: The registry keeps its promises under these faults, and recovers from them.
-file: /tmp/l/v7.json
 seed: 396473
 profiles: [nacos2]
 cluster:
