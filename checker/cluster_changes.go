@@ -59,7 +59,7 @@ func (c *cluster) changesOf(s run.Injection, later []run.Injection) []change {
 	case s.Kind == run.KindMove:
 		return []change{c.each(s.At, s, c.start), c.each(s.At, s, c.makeNovice)}
 	case slices.Contains(s.Kind.Undoes(), run.KindKill):
-		return []change{c.each(s.At, s, c.start)}
+		return append([]change{c.each(s.At, s, c.start)}, c.faultsDuringStart(s, later)...)
 	case s.Kind == run.KindResume:
 		return []change{c.each(s.At, s, c.resume)}
 	case s.Ends():
@@ -208,10 +208,29 @@ func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []change {
 	}
 	changes := c.lasting(s, func(machine, n int) {
 		m := &c.states[machine]
-		m.diskFaults, m.stuck = m.diskFaults+n, m.stuck && m.diskFaults > 0
+		m.diskFaults, m.stuck = m.diskFaults+n, m.stuck && m.diskFaults+n > 0
 	})
 	if s.Kind.Fault().Fells {
 		changes = append(changes, c.unnoticedExits(s, later)...)
+	}
+	return changes
+}
+
+// faultsDuringStart marks the machines of a start as stuck if their disks fail a moment later, before they have
+// answered.
+func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) (changes []change) {
+	for _, s := range later {
+		if s.At > start.At+facts.MaxDelay(c.bounds.Sync) {
+			break
+		}
+		if s.Kind.Family() != run.DiskFamily || s.Ends() || excusesNothing(s, c.bounds) {
+			continue
+		}
+		for _, name := range s.Machines {
+			if slices.Contains(start.Machines, name) && c.answersAround(name, start.At).To > s.At {
+				changes = append(changes, change{s.At, func() { c.states[c.number(name)].stuck = true }})
+			}
+		}
 	}
 	return changes
 }

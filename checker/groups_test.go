@@ -32,6 +32,7 @@ func onPort(port int) func(*run.Injection) { return func(s *run.Injection) { s.P
 func TestGroupsOverTime(t *testing.T) {
 	plain := func() *sketch { return ephemeralSketch(200) }
 	isolated := func() *sketch { return plain().onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2") }
+	restarted := func() *sketch { return plain().fault(run.KindKill, 10, 11).step(run.KindRestart, 11, "n1") }
 	leads := func(s *sketch, node string) *sketch {
 		return s.logs(1, node, run.EventRaftState, map[string]any{"state": "leader"})
 	}
@@ -50,6 +51,10 @@ func TestGroupsOverTime(t *testing.T) {
 		{"two delays add up", plain().onLinks(run.KindSlowLink, 10, 0, "n1", "n2").
 			with(delayed(600*time.Millisecond)).onLinks(run.KindSlowLink, 10, 0, "n2", "n1").
 			with(delayed(600 * time.Millisecond)), 99, "", "", false},
+		{"a disk fills up during a start", restarted().fault(run.KindFullDisk, 11.1, 0), 99, "", "", false},
+		{"it does so after the start", restarted().fault(run.KindFullDisk, 13, 0), 99, all, "", false},
+		{"or after an answer", restarted().observes("n1", 11.2, 11.5).fault(run.KindFullDisk, 11.8, 0),
+			99, all, "", false},
 		{"a cut is new", isolated(), 24, "", "", false},
 		{"a leader must be elected", isolated(), 25, "", "n1 n2", false},
 		{"the leader has stayed", leads(isolated(), "n1"), 10, "", "n1 n2", false},
