@@ -145,6 +145,8 @@ func TestDefaultExpectations(t *testing.T) {
 		{beside(connects + "actions: [{at: 15s, do: register}]"), "converged", "no-loss as-written"},
 		{beside(connects + "actions: [{at: 25s, do: register}]"), "no-loss as-written", ""},
 		{beside(connects + "actions: [{at: 25s, do: register, every: 2s, until: 30s}]"), "converged", "no-loss"},
+		{beside(connects + "actions: [{at: 8s, do: register}, {at: 9s, do: silent}]"), "converged", "as-written"},
+		{beside(connects + "actions: [{at: 8s, do: register}, {at: 9s, do: silent, hang_up: true}]"), "as-written", ""},
 		{beside("number: 1, ephemeral: true, actions: [{at: 15s, do: register}]"), "no-loss", ""},
 		{beside("number: 2, actions: [{at: 25s, do: register}]"), "converged", "no-ghost"},
 		{beside("actions: [{at: 25s, do: observe}]"), "no-ghost", ""},

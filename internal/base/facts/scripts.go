@@ -48,8 +48,10 @@ func MixesKinds(scripts []model.Scripted) bool {
 	return false
 }
 
-// holding returns when a script first registers, and when it last deregisters or falls silent. Both are 0 if it
-// registers nothing.
+// silentLease is how long a node with the default timers may list the instance of a silent client.
+const silentLease = 38 * time.Second
+
+// holding returns when a script first registers, and when its instance is gone. Both are 0 if it registers nothing.
 func holding(script model.Scripted) (from, until time.Duration) {
 	for _, action := range script.Deeds {
 		switch {
@@ -57,6 +59,8 @@ func holding(script model.Scripted) (from, until time.Duration) {
 			from, until = action.At, math.MaxInt64
 		case action.Do == model.Register:
 			until = math.MaxInt64
+		case action.Do == model.ClientSilent && (script.Protocol != model.GRPC || !action.HangUp):
+			until = min(until, action.At+silentLease)
 		case until > 0 && (action.Do == model.Deregister || action.Do == model.ClientSilent):
 			until = action.At
 		}
