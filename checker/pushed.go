@@ -39,6 +39,12 @@ func pushes(_ context.Context, in Input) Verdict {
 	// A subscription that differed for too long is wrong only if polls have confirmed that.
 	differed, confirmed := map[*subscription]bool{}, map[*subscription]bool{}
 	long := func(s span) bool { return s.To > m.latest(s.From, limit) }
+	doubts := map[*subscription][]span{}
+	for _, s := range all {
+		if periods := m.healthInDoubt(s); len(periods) > 0 && long(s.span) {
+			doubts[s] = periods
+		}
+	}
 	tooLong := func(d difference) bool { return long(d.span) && d.shows[0] != d.shows[1] }
 	excused := newExcuses(in, "wrong list", m.lateSubscribers(long)...)
 	for _, ephemeral := range []bool{true, false} {
@@ -63,16 +69,13 @@ func pushes(_ context.Context, in Input) Verdict {
 						unpolled[node] = joined(unseen(allOfNode[node], changing[id]))
 					}
 				}
-				for _, aspect := range []aspect{{content, nil}, {look, m.healthInDoubt}} {
+				for _, aspect := range []aspect{{content, nil}, {look, doubts}} {
 					agreed := map[nodeSet][]facts.Stretch{}
 					for _, s := range subscriptions {
 						if !s.filter.Includes(key.Cluster) {
 							continue
 						}
-						excluded := slices.Clone(s.span.Among(changing[id]))
-						if aspect.doubts != nil {
-							excluded = append(excluded, aspect.doubts(s)...)
-						}
+						excluded := slices.Concat(s.span.Among(changing[id]), aspect.doubts[s])
 						for _, t := range terms[s] {
 							if _, cached := agreed[t.nodes]; !cached {
 								agreed[t.nodes] = agreement(m.named(t.nodes), ofNode, key, aspect.shows)
@@ -125,6 +128,10 @@ func pushes(_ context.Context, in Input) Verdict {
 	}
 	if n := len(differed) - len(confirmed); n > 0 {
 		verdict.Reason += "; not judged: " + words.Counted(n, "subscription") + " differed only between polls"
+	}
+	if len(doubts) > 0 {
+		verdict.Reason += "; not judged: health in " + words.Counted(len(doubts), "subscription") +
+			" while the protect threshold could explain a difference"
 	}
 	coverage := Coverage{Unit: "subscription"}
 	for _, s := range all {
@@ -181,11 +188,11 @@ func (s *subscription) pushedAt(moment time.Duration) bool {
 	return found
 }
 
-// aspect is the part of an instance that is compared. doubts, if not nil, returns the periods in which it may
-// legitimately differ for a subscription.
+// aspect is the part of an instance that is compared. doubts holds the periods in which it may legitimately
+// differ for a subscription.
 type aspect struct {
 	shows  func(view, model.InstanceKey) string
-	doubts func(*subscription) []span
+	doubts map[*subscription][]span
 }
 
 // content is like look, without health.

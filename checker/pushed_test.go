@@ -150,7 +150,8 @@ func TestPushed(t *testing.T) {
 		{"a cut between nodes that agree does not",
 			grows("").fault("isolate", 15, 30).pushed("s1", 5, a).pushed("s1", 52, a, east), Violated, "from 20.010 s"},
 		{"health is pushed", turnsSick(), Violated, "unhealthy"},
-		{"a new threshold is not", turnsSick().sets(model.UpdateService, 19, 0), Holds, ""},
+		{"a new threshold is not", turnsSick().sets(model.UpdateService, 19, 0), Holds,
+			"not judged: health in 1 subscription"},
 		{"its node had missed the threshold", pushedAfterCut("n1", "n2", "n3"), Holds, ""},
 		{"only another node had", pushedAfterCut("n3", "n1", "n2"), Violated, "unhealthy"},
 		{"only the subscriber was cut off", ephemeralSketch(60).onLinks("isolate", 15, 25, "clients", "n1").
