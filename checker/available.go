@@ -14,7 +14,7 @@ import (
 	"muster/model/run"
 )
 
-// available judges whether the nodes serve the requests that they owe an answer; see groups.answers. Without it, a
+// available judges whether the nodes serve the requests that they have to; see groups.answers. Without it, a
 // cluster that never recovers would only leave the other verdicts undecided.
 //
 //	n3 is cut off   |=====================================|
@@ -26,9 +26,9 @@ import (
 // not count.
 func available(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Available, Guarantee: fmt.Sprintf(
-		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node owes local reads "+
-			"while it runs, ephemeral writes %s after its group has lost a node, and linearizable reads %s after "+
-			"that if the group is a majority. Persistent writes need both. After a start or a heal it has %s.",
+		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. A node must serve local "+
+			"reads while it runs, ephemeral writes %s after its group has lost a node, and linearizable reads %s "+
+			"after that if the group is a majority. Persistent writes need both. After a start or a heal it has %s.",
 		words.Bound(in.Bounds.Sync), words.Bound(in.Bounds.Detect), words.Bound(in.Bounds.Elect),
 		words.Bound(in.Bounds.Converge))}
 	times, members := timesOf(in), survivors(in)
@@ -76,11 +76,11 @@ func available(_ context.Context, in Input) Verdict {
 		ending = leaderless(in)
 	} else if last := f.unrecovered(); last != nil {
 		ending = doubtf(CauseLoadStopped, "writes were still failing at %s, and the clients stopped before the "+
-			"survivors owed them an answer", words.Seconds(last.Invoked.T))
+			"survivors had to serve them", words.Seconds(last.Invoked.T))
 	}
 	switch {
 	case len(f.evidence) > 0:
-		verdict = verdict.violated(CauseRefused, "nodes keep failing requests that they owe an answer, in %s",
+		verdict = verdict.violated(CauseRefused, "nodes keep failing requests that they must serve, in %s",
 			words.Counted(len(f.evidence), "case"))
 	case ending.exists() && f.coverage.Judged == 0:
 		verdict = verdict.undecidedBy(ending)

@@ -103,9 +103,9 @@ func staleRoute(in Input) excuse[*model.Operation] {
 	}}
 }
 
-// whileOwed is the sentence of a guarantee that says how faults limit it.
-func whileOwed(bounds Bounds) string {
-	return fmt.Sprintf("During faults, each group of nodes that reach each other owes this for what it acknowledged. "+
-		"What a change of the groups affects is owed again %s after a loss, and %s after a start or a heal.",
+// underFaults is the sentence of a guarantee that says how faults limit it.
+func underFaults(bounds Bounds) string {
+	return fmt.Sprintf("During faults, this applies to each group of nodes that reach each other, for what it "+
+		"acknowledged. A group has %s to adapt to a loss, and %s to adapt to a start or a heal.",
 		words.Bound(bounds.Detect), words.Bound(bounds.Converge))
 }

@@ -37,7 +37,7 @@ var listProperties = []listProperty{{
 	why:   lostText,
 	guarantee: func(b Bounds) string {
 		return "Every node lists an acknowledged ephemeral instance as healthy while its client sends heartbeats, " +
-			"and a restarted node does so from its first answer. " + whileOwed(b)
+			"and a restarted node does so from its first answer. " + underFaults(b)
 	},
 	conclude: func(t *tally, _ *classes, _ Input, v Verdict) Verdict {
 		switch {
@@ -46,7 +46,7 @@ var listProperties = []listProperty{{
 				words.Counted(t.Wrong, "list"), t.Judged)
 		case len(t.right) == 0:
 			return v.undecided(CauseNothingToJudge,
-				"no live instance stayed registered long enough for a node to owe it")
+				"no live instance stayed registered until a node had to list it")
 		}
 		return v.holds("%s found in all %s",
 			words.Counted(len(t.right), "live instance"), words.Counted(t.Judged-t.Excused, "list"))
@@ -62,7 +62,7 @@ var listProperties = []listProperty{{
 	guarantee: func(b Bounds) string {
 		return fmt.Sprintf("No node lists an ephemeral instance %s after its deregistration was acknowledged, or %s "+
 			"after its client's last sign of life. %s The silence timer then restarts.",
-			words.Bound(b.Sync), words.Bound(b.RemovedAfter+b.ExpirySlack), whileOwed(b))
+			words.Bound(b.Sync), words.Bound(b.RemovedAfter+b.ExpirySlack), underFaults(b))
 	},
 	conclude: func(t *tally, all *classes, in Input, v Verdict) Verdict {
 		switch {
@@ -144,7 +144,7 @@ var listProperties = []listProperty{{
 			rule = fmt.Sprintf("is removed %s after its last sign of life. This", words.Bound(b.RemovedAfter))
 		}
 		return fmt.Sprintf("A silent client's instance %s may happen up to %s late, but never early. %s The deadlines "+
-			"then restart.", rule, words.Bound(b.ExpirySlack), whileOwed(b))
+			"then restart.", rule, words.Bound(b.ExpirySlack), underFaults(b))
 	},
 	conclude: concludeExpiry,
 }, {
@@ -157,7 +157,7 @@ var listProperties = []listProperty{{
 	why: miswrittenText,
 	guarantee: func(b Bounds) string {
 		return fmt.Sprintf("Within %s after a write, every list shows each field of the instance as it was written, "+
-			"with overrides, filters and the protect threshold applied. %s", words.Bound(b.Sync), whileOwed(b))
+			"with overrides, filters and the protect threshold applied. %s", words.Bound(b.Sync), underFaults(b))
 	},
 	conclude: func(t *tally, _ *classes, _ Input, v Verdict) Verdict {
 		switch {
@@ -165,7 +165,7 @@ var listProperties = []listProperty{{
 			return v.violated(CauseWrongData, "lists contradict what was written, in %s",
 				words.Counted(t.Wrong, "case"))
 		case len(t.right) == 0:
-			return v.undecided(CauseNothingToJudge, "no instance was listed by a node that owed it")
+			return v.undecided(CauseNothingToJudge, "no instance was listed by a node that had to know it")
 		}
 		return v.holds("%s shown as written", words.Counted(len(t.right), "instance"))
 	},
@@ -220,7 +220,7 @@ func concludeExpiry(t *tally, all *classes, in Input, v Verdict) Verdict {
 			words.Counted(t.early, "list"), words.Counted(t.Wrong-t.early, "list"))
 	case t.Total > 0 && t.Judged == 0 && len(all.of(NoLoss).right) > 0:
 		v = v.holds("no live instance expired").
-			without(doubtf(CauseNothingToJudge, "because of the faults, no node owed a silent instance"))
+			without(doubtf(CauseNothingToJudge, "because of the faults, no node had to know a silent instance"))
 	case t.Judged == t.Excused:
 		v = v.undecided(CauseNothingToJudge,
 			"no node had to list or remove a silent instance, so nothing had to expire")
