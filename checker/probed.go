@@ -43,10 +43,12 @@ func probeTimeout(in Input) []excuse[view] {
 }
 
 func judgeProbes(in Input, coverage *Coverage, excused *excuses[view]) Verdict {
+	load, _ := loadOf(in) // a run without one has the default health check
+	down := in.Bounds.ToNoticeOutage(load.Variety.Probe)
 	verdict := Verdict{Property: Probed, Guarantee: fmt.Sprintf(
 		"A persistent instance is listed as unhealthy within %s after its server stops listening, but not before, "+
 			"and as healthy within %s after the server listens again.",
-		words.Bound(in.Bounds.ProbedDown), words.Bound(in.Bounds.ProbedUp))}
+		words.Bound(down), words.Bound(in.Bounds.ProbedUp))}
 	persistent := in.record(false)
 	p := probes{groupsOf(in), serversOf(in, persistent)}
 	views, _ := byService(persistent.Observed())
@@ -62,7 +64,7 @@ func judgeProbes(in Input, coverage *Coverage, excused *excuses[view]) Verdict {
 				!coverage.count(p.current(v) && p.always(v.During(), (*epoch).hasStableMajority)) {
 				continue
 			}
-			gone, mustBeDown := p.judges(v, s.down, s.confirmed, in.Bounds.ProbedDown)
+			gone, mustBeDown := p.judges(v, s.down, s.confirmed, down)
 			back, mustBeUp := p.judges(v, s.up, s.confirmed, in.Bounds.ProbedUp)
 			instance, listed := v.Find(s.id.Key)
 			why := ""
@@ -106,7 +108,7 @@ func judgeProbes(in Input, coverage *Coverage, excused *excuses[view]) Verdict {
 	case len(downs) == 0:
 		none := doubtf(CauseNothingToJudge,
 			"of %s, none was down for more than %s while the network was healthy and another server was up",
-			words.Counted(len(p.servers), "server"), in.Bounds.ProbedDown)
+			words.Counted(len(p.servers), "server"), down)
 		if healthy+len(ups) == 0 {
 			return verdict.undecidedBy(none)
 		}

@@ -47,7 +47,14 @@ func TestProbed(t *testing.T) {
 			serves(b, model.ServerListens, 1).registers("v2", b, 1, 2).
 			serves(a, model.ServerGone, 20).serves(a, model.ServerListens, 50)
 	}
+	busy := func(noticed float64) *sketch {
+		s := two().allObserve(3, noticed, a, b).allObserve(noticed, 60, sick(a), b).allObserve(60, 90, a, b)
+		s.in.Run.Details = []byte(`{"load": {"variety": {"probe": "busy"}}}`)
+		return s
+	}
 	checkExamples(t, Probed, []example{
+		{"a busy server is noticed after three checks", busy(41), Holds, "1 outage"},
+		{"but not later", busy(44), Violated, "down since 20.000 s"},
 		{"noticed both times", two().allObserve(3, 25, a, b).allObserve(25, 60, sick(a), b).allObserve(60, 90, a, b),
 			Holds, "1 outage and 1 return detected"},
 		{"never noticed", two().allObserve(3, 90, a, b), Violated,

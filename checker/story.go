@@ -74,6 +74,7 @@ func adviceOn(in Input, v Verdict) story.Advice {
 		Recovers: recovers(in, v.Property), Obstacle: obstacle(in, v.Property),
 		Needed: in.Bounds.needed(Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
 	}
+	a.Bounds.ProbedDown = in.Bounds.ToNoticeOutage(load.Variety.Probe)
 	a.Invoked, a.Succeeded = countOperations(in)
 	return a.Advise()
 }

@@ -80,7 +80,7 @@ type Variety struct {
 	Omissions bool `json:"omissions,omitempty"`
 	// Extremes takes the clients of the shared services to the limits of the API: the longest names and metadata, the
 	// smallest and largest weights, ports and pages, and changes without a pause. Some metadata are one character too
-	// long.
+	// long. Names and metadata also contain characters that need escaping.
 	Extremes bool `json:"extremes,omitempty"`
 	// Lapses lets providers stop the heartbeats of one instance for a while, and continue those of the others.
 	Lapses bool `json:"lapses,omitempty"`
@@ -97,9 +97,15 @@ const (
 	ProbeTCP Probe = "tcp"
 	// ProbeHTTP sends a request. In an outage the server still listens, and answers with an error.
 	ProbeHTTP Probe = "http"
+	// ProbeBusy is like ProbeHTTP, but in an outage the server answers 503 or not at all. Nacos believes that only
+	// after three checks.
+	ProbeBusy Probe = "busy"
 	// ProbeNone leaves it to the server to report its health. It always listens.
 	ProbeNone Probe = "none"
 )
+
+// OverHTTP reports whether the health check is an HTTP request.
+func (p Probe) OverHTTP() bool { return p == ProbeHTTP || p == ProbeBusy }
 
 // Batcher begins the names of the clients of Variety.Batchers.
 const Batcher = "batcher-"
@@ -207,8 +213,8 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		{"lapses", v.Lapses, !v.Lapses || v.Shares(), "be false without providers"},
 		{"newest_api", v.NewestAPI, v.NewestAPI >= 0 && v.NewestAPI <= 3, "be 1, 2 or 3"},
 		{"grpc_share", v.GRPCShare, v.GRPCShare >= 0 && v.GRPCShare <= 1, "be 0 to 1"},
-		{"probe", v.Probe, slices.Contains([]Probe{"", ProbeTCP, ProbeHTTP, ProbeNone}, v.Probe),
-			"be tcp, http or none"},
+		{"probe", v.Probe, slices.Contains([]Probe{"", ProbeTCP, ProbeHTTP, ProbeBusy, ProbeNone}, v.Probe),
+			"be tcp, http, busy or none"},
 	} {
 		if !rule.valid {
 			complain(rule.field, "must %s, got %v", rule.must, rule.value)

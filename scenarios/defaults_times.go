@@ -82,7 +82,8 @@ func (s *Scenario) fillTimes(expires bool) {
 		s.Lasts += time.Minute // the node may exit late, and the others must then recover
 	}
 	for _, outage := range l.Outages {
-		s.Lasts = max(s.Lasts, outage.From+outage.For+max(bounds.ProbedDown, bounds.ProbedUp)+quiet)
+		noticed := max(bounds.ToNoticeOutage(l.Variety.Probe), bounds.ProbedUp)
+		s.Lasts = max(s.Lasts, outage.From+outage.For+noticed+quiet)
 	}
 }
 

@@ -101,7 +101,7 @@ func (o *operator) change(ctx context.Context, index int) {
 	m, route := o.managed[index], client.Only(o.preferred)
 	settings := model.ServiceSettings{
 		ProtectThreshold: oneOf(o.random, 0, 0.25, 0.5, 0.75, 1),
-		Metadata:         drawMetadata(o.random, fmt.Sprintf("%s-%d", o.name, o.worker.number())),
+		Metadata:         o.shared.drawMetadata(o.random, fmt.Sprintf("%s-%d", o.name, o.worker.number())),
 	}
 	operation := model.Record{Call: model.UpdateService, Service: m.Service, Settings: &settings}
 	send := func() client.Answer { return o.registry.UpdateService(ctx, route, m.Service, settings) }

@@ -252,7 +252,7 @@ func (p *provider) override(ctx context.Context, o *offer, version string) {
 	override := o.instance
 	override.Weight, override.Enabled = drawWeight(p.random), p.random.IntN(4) > 0
 	// The version goes under a key of its own, so that both writes stay visible.
-	override.Metadata = drawMetadata(p.random, version)
+	override.Metadata = p.shared.drawMetadata(p.random, version)
 	override.Metadata["override"] = version
 	delete(override.Metadata, versionKey)
 	if !p.shared.load.Variety.Patches {
@@ -287,7 +287,8 @@ func (p *provider) edit(ctx context.Context, o *offer, version string) {
 // redraw gives an instance new random content. It may be unhealthy only where no heartbeat would change that.
 func (p *provider) redraw(o *offer, version string) {
 	i, before := &o.instance, o.instance
-	i.Weight, i.Enabled, i.Metadata = drawWeight(p.random), p.random.IntN(6) > 0, drawMetadata(p.random, version)
+	i.Weight, i.Enabled = drawWeight(p.random), p.random.IntN(6) > 0
+	i.Metadata = p.shared.drawMetadata(p.random, version)
 	i.Healthy = i.Ephemeral && (!p.shared.overGRPC(p.worker) || p.random.IntN(4) > 0)
 	p.redrawUnusual(i)
 	switch {

@@ -21,10 +21,12 @@ type server struct {
 	listener net.Listener
 	// failing is set during an outage in which it still listens.
 	failing atomic.Bool
+	// hangs is set if it does not answer at all while it is busy.
+	hangs bool
 }
 
 func newServer(w *worker, p process, number int) *server {
-	s := &server{worker: w, process: p, services: p.probed()}
+	s := &server{worker: w, process: p, services: p.probed(), hangs: number%2 == 0}
 	s.instance = model.Instance{Cluster: model.DefaultCluster, Weight: 1, Healthy: true, Enabled: true}
 	for _, outage := range p.load.OutagesInOrder() {
 		if outage.Server == number {
@@ -86,7 +88,7 @@ func (s *server) accept(listener net.Listener) {
 		if err != nil {
 			return
 		}
-		if s.process.load.Variety.Probe == model.ProbeHTTP {
+		if s.process.load.Variety.Probe.OverHTTP() {
 			go s.answer(connection)
 		} else {
 			connection.Close()

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"time"
@@ -14,9 +15,10 @@ import (
 
 // healthCheckers holds the settings for the kinds of health checks that are not the registry's default.
 var healthCheckers = map[model.Probe]string{
-	model.ProbeHTTP: `{"type":"HTTP","path":"/health","headers":"X-Probe:registry"}`,
-	model.ProbeNone: `{"type":"NONE"}`,
+	model.ProbeHTTP: httpChecker, model.ProbeBusy: httpChecker, model.ProbeNone: `{"type":"NONE"}`,
 }
+
+const httpChecker = `{"type":"HTTP","path":"/health","headers":"X-Probe:registry"}`
 
 // workChecked sets the health checker, and then goes through the outages. The server keeps listening, so a node that
 // falls back to the default check takes it for healthy.
@@ -73,7 +75,7 @@ func (s *server) insist(ctx context.Context, operation model.Record, send func(c
 	}
 }
 
-// answer answers an HTTP health check. It succeeds only with the path and the header of healthCheckers.
+// answer answers an HTTP health check. It succeeds only with the path and the header of httpChecker.
 func (s *server) answer(connection net.Conn) {
 	defer connection.Close()
 	_ = connection.SetDeadline(time.Now().Add(s.process.load.Timeout)) // the read fails if the connection is closed
@@ -82,7 +84,14 @@ func (s *server) answer(connection net.Conn) {
 		return
 	}
 	status := http.StatusOK
-	if s.failing.Load() || request.URL.Path != "/health" || request.Header.Get("X-Probe") != "registry" {
+	switch busy := s.failing.Load() && s.process.load.Variety.Probe == model.ProbeBusy; {
+	case busy && s.hangs:
+		_ = connection.SetDeadline(time.Time{})
+		_, _ = io.Copy(io.Discard, connection) // until the node gives up
+		return
+	case busy:
+		status = http.StatusServiceUnavailable
+	case s.failing.Load() || request.URL.Path != "/health" || request.Header.Get("X-Probe") != "registry":
 		status = http.StatusInternalServerError
 	}
 	fmt.Fprintf(connection, "HTTP/1.1 %d %s\r\nContent-Length: 0\r\n\r\n", status, http.StatusText(status))

@@ -34,6 +34,8 @@ func (p process) shared() shared {
 	orders, stock := p.named("orders"), p.named("orders-stock")
 	if p.load.Variety.Extremes && random.IntN(4) == 0 {
 		stock.Name = padded(stock.Name, api.MaxService)
+	} else if p.load.Variety.Extremes {
+		stock = p.named(p.awkwardName())
 	}
 	if random.IntN(2) == 0 { // the same name for both kinds of services
 		return shared{p, []sharedService{
@@ -176,12 +178,15 @@ func (s shared) drawRound(random *rand.Rand, at time.Duration) round {
 }
 
 // drawMetadata draws metadata that identify a write. The other keys come and go, and their values need escaping.
-func drawMetadata(random *rand.Rand, version string) map[string]string {
+func (s shared) drawMetadata(random *rand.Rand, version string) map[string]string {
 	metadata := map[string]string{versionKey: version}
 	for _, key := range []string{"zone", "owner.team"} {
 		if random.IntN(2) == 0 {
 			metadata[key] = oneOf(random, "a", "b,c=d", `"quoted" \ & + %41`, "grün 北", "")
 		}
+	}
+	if s.load.Variety.Extremes {
+		addAwkwardText(s.stream("text of "+version), metadata)
 	}
 	return metadata
 }

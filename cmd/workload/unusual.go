@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"strings"
 	"time"
 
@@ -40,6 +41,23 @@ func paddedTo(metadata map[string]string, length int) map[string]string {
 	return longer
 }
 
+// awkwardName draws a name for a service beside "orders". It differs from that only in case, or contains separators.
+func (p process) awkwardName() string {
+	random := p.stream("awkward name")
+	name := oneOf(random, "Orders", "providers:org.shop.Orders:1.0.0:", "orders@east_2.v1")
+	if random.IntN(2) == 0 && p.load.Variety.NewestAPI > 1 { // Nacos 1.x allows no other characters
+		name = oneOf(random, "orders#2##b", "orders/v2+a&b=%41", "orders,(é)*$")
+	}
+	return name
+}
+
+// addAwkwardText sometimes adds a generated value to metadata, and sometimes a generated key.
+func addAwkwardText(random *rand.Rand, metadata map[string]string) {
+	if random.IntN(2) == 0 {
+		metadata[oneOf(random, "zone", "Zone", api.Text(random))] = api.Text(random)
+	}
+}
+
 // placeAtLimits gives the instances of the first providers unusual addresses and clusters.
 func placeAtLimits(i *model.Instance, provider int) {
 	switch provider {
@@ -49,6 +67,8 @@ func placeAtLimits(i *model.Instance, provider int) {
 		i.Port, i.Cluster = 1, padded("west", api.MaxCluster)
 	case 3:
 		i.IP = "fd00:4::3"
+	case 4: // as a text, its address is a prefix of the first one
+		i.IP, i.Port = addressOf(4, 1), api.MaxPort/10
 	}
 }
 

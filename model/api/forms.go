@@ -96,12 +96,19 @@ func asPairs(text string) string {
 	}
 	var pairs []string
 	for _, key := range slices.Sorted(maps.Keys(metadata)) {
-		if key == "" || metadata[key] == "" || strings.ContainsAny(key+metadata[key], `=,{"`) {
+		if !fitsPair(key) || !fitsPair(metadata[key]) {
 			return ""
 		}
 		pairs = append(pairs, key+"="+metadata[key])
 	}
 	return strings.Join(pairs, ",")
+}
+
+// fitsPair reports whether a text can be one side of a pair. Nacos trims the parameter, and first tries to read it as
+// JSON.
+func fitsPair(text string) bool {
+	return text != "" && !strings.HasPrefix(text, "null") && !strings.ContainsAny(text, `=,{"`) &&
+		strings.TrimFunc(text, func(c rune) bool { return c <= ' ' }) == text
 }
 
 // defaultMembers are the members of gRPC requests that have their default, as encoding/json writes them after another.

@@ -20,6 +20,8 @@ func TestReword(t *testing.T) {
 		{"POST /v1/ns/instance", "serviceName=DEFAULT_GROUP@@s", "serviceName=s"},
 		{"POST /v1/ns/instance", `metadata={"b":"2","a":"1"}`, "metadata=a=1,b=2"},
 		{"POST /v1/ns/instance", `metadata={"a":"1,2"}`, `metadata={"a":"1,2"}`},
+		{"POST /v1/ns/instance", `metadata={"a":"1\n"}`, `metadata={"a":"1\n"}`},
+		{"POST /v1/ns/instance", `metadata={"null":"1"}`, `metadata={"null":"1"}`},
 		{"POST /v2/ns/service", "ephemeral=true", "ephemeral=true"},
 		{"POST /v2/ns/service", "ephemeral=false", ""},
 		{"GET /v2/ns/instance/list", "clusterName=DEFAULT", "clusterName=DEFAULT"},

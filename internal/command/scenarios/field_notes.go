@@ -291,8 +291,9 @@ var notes = withObjectives(map[string]note{
 	"load.variety.patches": {
 		says: "Providers also use partial updates and batches of metadata. It needs `nacos2`."},
 	"load.variety.probe": {
-		says: "How `servers` are checked: `tcp` (the default), `http` or `none`. With `none`, which needs " +
-			"`nacos2`, they report their own health."},
+		says: "How `servers` are checked: `tcp` (the default), `http`, `busy` or `none`. `busy` is like `http`, " +
+			"but in an outage they answer 503 or not at all, which adds 12s to `bounds.probed_down`. With `none`, " +
+			"which needs `nacos2`, they report their own health."},
 	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service," +
 		" for `available`."},
 
@@ -301,7 +302,8 @@ var notes = withObjectives(map[string]note{
 			"`patches`, partial updates leave out the values that are to stay."},
 	"load.variety.extremes": {
 		says: "Providers and their readers use the longest names and metadata, the extreme weights, ports and page " +
-			"sizes, and change an instance without a pause. Some metadata are too long, and may be refused."},
+			"sizes, and change an instance without a pause. Some metadata are too long, and may be refused. Names " +
+			"and metadata contain characters that need escaping."},
 	"load.variety.lapses": {
 		says: "Providers that use HTTP stop the heartbeats of one instance for a while, and continue the others."},
 	"load.variety.small_changes": {

@@ -41,7 +41,7 @@ func (c Cluster) Supports(load model.Load) error {
 		return lacks("load.variety.full_heartbeats", "HTTP API v1")
 	case variety.NewestAPI > 1:
 		return lacks("load.variety.newest_api", "HTTP API v1")
-	case (variety.Probe == model.ProbeHTTP || variety.Probe == model.ProbeNone) && !api.Administers():
+	case (variety.Probe.OverHTTP() || variety.Probe == model.ProbeNone) && !api.Administers():
 		return lacks("load.variety.probe", admin)
 	}
 	for _, script := range load.Scripted {

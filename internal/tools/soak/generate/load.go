@@ -60,7 +60,7 @@ func (d *draft) drawClients() {
 	l.Namespace = sometimes(d.dice, 0.08, "staging")
 	if l.Servers > 0 {
 		l.ServersAlsoIn = sometimes(d.dice, 0.3, "second")
-		l.Variety.Probe = pick(d.dice, "", model.ProbeTCP, model.ProbeHTTP)
+		l.Variety.Probe = pick(d.dice, "", model.ProbeTCP, model.ProbeHTTP, model.ProbeBusy)
 		if d.nacos2() && d.chance(0.2) {
 			l.Variety.Probe = model.ProbeNone
 		}
