@@ -52,6 +52,14 @@ func (s Setup) Moved(to func(time.Duration) time.Duration) Setup {
 	for i := range l.Outages {
 		pause(&l.Outages[i].From, &l.Outages[i].For)
 	}
+	l.Scripted = slices.Clone(l.Scripted)
+	for i := range l.Scripted {
+		actions := slices.Clone(l.Scripted[i].Deeds)
+		for j, action := range actions {
+			actions[j].At, actions[j].Until = to(action.At), to(action.Until)
+		}
+		l.Scripted[i].Deeds = actions
+	}
 	return s
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"muster/internal/base/delays"
 	"muster/internal/harness/cases"
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -86,6 +87,7 @@ func TestFewerNodesLoseTheirSettings(t *testing.T) {
 	s, err := scenarios.Find("calm")
 	require.NoError(t, err)
 	s.Cluster.Settings = map[string]string{"a.b": "1", "n1/a.b": "2", "n3/a.b": "3"}
+	s.Load.Scripted = []model.Scripted{{Name: "visitor", Service: "s", Node: 3, Owner: 3}} // it must move to stay valid
 	simpler := withFewerNodes(s)
 	require.NotEmpty(t, simpler)
 	for _, fewer := range simpler {
@@ -93,4 +95,12 @@ func TestFewerNodesLoseTheirSettings(t *testing.T) {
 		require.Equal(t, map[string]string{"a.b": "1", "n1/a.b": "2"}, fewer.Cluster.Settings)
 	}
 	require.Len(t, s.Cluster.Settings, 3)
+}
+
+func TestScriptsMoveWithTheFaults(t *testing.T) {
+	var before cases.Setup
+	before.Load.Scripted = []model.Scripted{{Deeds: []model.Action{{At: 10 * time.Second, Until: 20 * time.Second}}}}
+	after := before.Moved(func(at time.Duration) time.Duration { return at / 2 })
+	require.Equal(t, model.Action{At: 5 * time.Second, Until: 10 * time.Second}, after.Load.Scripted[0].Deeds[0])
+	require.Equal(t, 10*time.Second, before.Load.Scripted[0].Deeds[0].At)
 }

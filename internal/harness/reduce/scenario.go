@@ -87,7 +87,11 @@ func withFewerNodes(s scenarios.Scenario) []scenarios.Scenario {
 			}
 			return role
 		})
-		fewer.Cluster.Nodes = nodes
+		fewer.Cluster.Nodes, fewer.Load.Scripted = nodes, slices.Clone(s.Load.Scripted)
+		for i := range fewer.Load.Scripted {
+			script := &fewer.Load.Scripted[i]
+			script.Node, script.Owner = min(script.Node, nodes), min(script.Owner, nodes)
+		}
 		simpler = append(simpler, withoutLostSettings(fewer))
 	}
 	return simpler
