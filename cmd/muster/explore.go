@@ -16,6 +16,7 @@ const exploreHelp = `Searches for a run in which the system violates a property.
 each node's settings, the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in
 a corpus, and varies them. To vary a run, it replays it until a node logs an event, and then injects a fault there. Some
 runs also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
+Many short runs fail, stall or interrupt a single system call.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
@@ -69,7 +70,7 @@ func newExploreCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.DurationVar(&s.Limit, "for", 10*time.Minute, "how long to search at most")
 	countFlag(command, &s.Runs, "runs", "", 0, "stop after this many runs, including those of earlier commands")
-	countFlag(command, &s.Patience, "patience", "", 200, "stop after this many runs in a row show no new behaviour")
+	countFlag(command, &s.Patience, "patience", "", 400, "stop after this many runs in a row show no new behaviour")
 	countFlag(command, &s.StopAfter, "stop-after", "", 1, "stop after this many kinds of failure")
 	jobsFlag(command, &s.Jobs)
 	seedFlag(command, &seed, 1, "the seed of the search; with --queue, a random one is the default")

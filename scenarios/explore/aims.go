@@ -17,19 +17,24 @@ import (
 type aiming struct {
 	moments func(*Entry) *[]Moment
 	aim     func(*Search, Case, Moment, *rand.Rand) (branch, bool)
+	// branches is the number of variations that share a trunk.
+	branches int
 }
 
-// aimings take turns.
-var aimings = []aiming{
-	{func(e *Entry) *[]Moment { return &e.Moments }, (*Search).aimAtEvent},
-	{func(e *Entry) *[]Moment { return &e.Delays }, (*Search).aimAtDelay},
-}
+var (
+	atEvents = aiming{func(e *Entry) *[]Moment { return &e.Moments }, (*Search).aimAtEvent, 3}
+	atDelays = aiming{func(e *Entry) *[]Moment { return &e.Delays }, (*Search).aimAtDelay, 3}
+	atCalls  = aiming{func(e *Entry) *[]Moment { return &e.Calls }, (*Search).aimAtCall, 12}
+	aimings  = []aiming{atEvents, atDelays, atCalls}
+)
 
 // targets holds the passed runs from which a search can fork, with the moments that it may aim at.
 type targets struct {
 	parents []Entry
 	// offered counts the parents with each label, and tried the runs that were aimed at it.
 	offered, tried map[string]int
+	// calls counts the tries at all sites with the same call and function.
+	calls map[string]int
 }
 
 // firstParents is how many runs are kept for the sake of one label. Each try makes room for another.
@@ -39,6 +44,9 @@ const firstParents = 4
 func (t *targets) add(e Entry) {
 	if e.Target != "" {
 		t.tried[e.Target]++
+		if e.Survey {
+			t.calls[withoutStack(e.Target)]++
+		}
 	}
 	if e.Failure != nil {
 		return
@@ -46,7 +54,11 @@ func (t *targets) add(e Entry) {
 	parent, needed := Entry{Case: e.Case}, false
 	for _, a := range aimings {
 		for _, m := range *a.moments(&e) {
-			if t.offered[m.Label] < firstParents+t.tried[m.Label] {
+			room := firstParents + t.tried[m.Label]
+			if e.Survey && e.Target != "" {
+				room = 1 // keep a fork only for sites that no parent offers, or rounds would have few branches
+			}
+			if t.offered[m.Label] < room {
 				*a.moments(&parent), needed = append(*a.moments(&parent), m), true
 				t.offered[m.Label]++
 			}
@@ -58,25 +70,21 @@ func (t *targets) add(e Entry) {
 }
 
 // weight is a moment's share of the weight of its label. All labels begin with the same weight, however common they
-// are, and it falls with each try.
+// are, and it falls with each try. A function with many callers has many sites, so their tries count for each other.
 func (t *targets) weight(m Moment) float64 {
 	tries := 1 + t.tried[m.Label]
-	return 1 / float64(tries*tries*t.offered[m.Label])
+	return 1 / float64(tries*tries*t.offered[m.Label]*(1+t.calls[withoutStack(m.Label)]))
 }
 
-const (
-	// branchesOfRound is the number of branches that share a trunk.
-	branchesOfRound = 3
-	// attempts is how many faults are drawn for a moment before it is given up.
-	attempts = 16
-)
+// attempts is how many faults are drawn for a moment before it is given up.
+const attempts = 16
 
-// vary returns variations of a run of the corpus. Each aims a fault at a moment, and continues with new faults. The
-// moments are of the first sort, from that turn on, of which the corpus has any.
-func (s *Search) vary(turn int, random *rand.Rand) (r round) {
+// vary returns variations of a run of the corpus. Each aims a fault at a moment. The sorts take turns: the moments are
+// of the first sort, from that turn on, of which the corpus has any.
+func (s *Search) vary(turn int, random *rand.Rand, sorts ...aiming) (r round) {
 	t := &s.corpus.targets
-	for i := 0; i < len(aimings) && len(r.branches) == 0; i++ {
-		a := aimings[(turn+i)%len(aimings)]
+	for i := 0; i < len(sorts) && len(r.branches) == 0; i++ {
+		a := sorts[(turn+i)%len(sorts)]
 		parent := search.Weighted(random, t.parents, func(e Entry) (sum float64) {
 			for _, m := range *a.moments(&e) {
 				sum += t.weight(m)
@@ -90,9 +98,9 @@ func (s *Search) vary(turn int, random *rand.Rand) (r round) {
 
 // branches aims at different moments of a parent, and returns the variations in the order in which they leave it.
 func (s *Search) branches(parent Entry, a aiming, random *rand.Rand) (all []branch) {
-	for left := slices.Clone(*a.moments(&parent)); len(left) > 0 && len(all) < branchesOfRound; {
+	for left := slices.Clone(*a.moments(&parent)); len(left) > 0 && len(all) < a.branches; {
 		m := search.Weighted(random, left, s.corpus.targets.weight)
-		left = slices.DeleteFunc(left, func(other Moment) bool { return other.Label == m.Label })
+		left = slices.DeleteFunc(left, func(o Moment) bool { return withoutStack(o.Label) == withoutStack(m.Label) })
 		for range attempts {
 			if b, possible := a.aim(s, parent.Case, m, random); possible {
 				b.Target = m.Label

@@ -101,6 +101,8 @@ type Case struct {
 	Background scenarios.Plan `json:"background,omitempty"`
 	// Resets is set if the connections between nodes are reset during cuts; see withResets.
 	Resets bool `json:"resets,omitempty"`
+	// Survey is set if the run lists its call sites; see drawSurvey.
+	Survey bool `json:"survey,omitempty"`
 	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no
@@ -129,24 +131,41 @@ func (s Space) draw(random *rand.Rand) Case {
 	if s.Hunt != nil {
 		return s.drawHunted(random)
 	}
+	c := s.frame(random)
+	mix := pick.One(random, mixes...)
+	for _, u := range usages {
+		if random.Float64() < mix.chance(u) && s.has(u.needs...) && (u.fits == nil || u.fits(&c)) {
+			u.add(&c, random)
+		}
+		// A usage may add clients, which must switch to gRPC before the next usage looks at their protocol.
+		s.useProtocol(&c, random)
+	}
+	if !c.writes() && !c.provides() || !s.complete(&c, random) {
+		return s.draw(random) // Validate makes sure that some clients have something to judge
+	}
+	return c
+}
+
+// frame returns a case with the space's defects and profile, and without any clients.
+func (s Space) frame(random *rand.Rand) Case {
 	c := newCase(random)
 	c.Scenario.Cluster = c.Scenario.Cluster.With(s.Defects...)
 	if s.Profile == scenarios.Nacos1 {
 		nacos1(&c, random)
 	}
-	density := pick.One(random, densities...)
-	for _, u := range usages {
-		if random.Float64() < u.chance(density) && s.has(u.needs...) && (u.fits == nil || u.fits(&c)) {
-			u.add(&c, random)
-		}
-		// A usage may add clients, which must switch to gRPC before the next usage looks at their protocol.
-		if s.Protocol == model.GRPC {
-			overGRPC(&c, random)
-		}
+	return c
+}
+
+// useProtocol switches the clients to gRPC if the space asks for that.
+func (s Space) useProtocol(c *Case, random *rand.Rand) {
+	if s.Protocol == model.GRPC {
+		overGRPC(c, random)
 	}
-	if !c.writes() && !c.provides() {
-		return s.draw(random)
-	}
+}
+
+// complete fits a case with all its clients to the nodes, and draws their settings. It returns false if that is
+// impossible, or leaves nothing to judge.
+func (s Space) complete(c *Case, random *rand.Rand) bool {
 	c.schedule()
 	c.Scenario.Cluster.Disk = scenarios.DiskOf(c.Seed)
 	// A sync of all names at the start would hide that a node omits the sync of a folder.
@@ -159,7 +178,7 @@ func (s Space) draw(random *rand.Rand) Case {
 		c.Stretch = int(timescale.Factor(s.Registry.Facts().Promises))
 		var err error
 		if c.Scenario, err = foreign.Fit(c.Scenario, s.Registry); err != nil {
-			return s.draw(random) // it has clients that only Nacos can serve
+			return false // it has clients that only Nacos can serve
 		}
 		c.Scenario.Draw = nil
 	}
@@ -168,17 +187,14 @@ func (s Space) draw(random *rand.Rand) Case {
 		c.Scenario = foreign.AsNacos(c.Scenario)
 		c.Scenario.Draw = nil
 	}
-	if s.drawSettings(&c, random) != nil {
-		return s.draw(random) // the values do not go together
+	if s.drawSettings(c, random) != nil {
+		return false // the values do not go together
 	}
-	s.ignore(&c)
+	s.ignore(c)
 	if slices.Contains(s.Ignored, checker.Linearizable) { // Durable relies on such reads, too
 		c.Scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}
-	if len(c.Scenario.Expect) == 0 {
-		return s.draw(random) // Validate makes sure that some clients have something to judge
-	}
-	return c
+	return len(c.Scenario.Expect) > 0
 }
 
 // ignore removes the ignored properties from a case.
@@ -218,8 +234,12 @@ func (c *Case) schedule() {
 	for _, silence := range load.Silences {
 		due = max(due, max(silence.From, c.settled())+bounds.RemovedAfter+bounds.ExpirySlack/2)
 	}
+	if c.hasVisitors() { // most have died by the end of the recovery
+		due = max(due, c.settled()+bounds.RemovedAfter+bounds.ExpirySlack/2)
+	}
 	for _, outage := range load.Outages {
-		due = max(due, c.settled()+bounds.ProbedUp, outage.From+bounds.ProbedDown)
+		down := bounds.ToNoticeOutage(load.Variety.Probe)
+		due = max(due, c.settled()+max(bounds.ProbedUp, down), outage.From+down)
 	}
 	c.Scenario.Lasts = due + judgedFor
 	switch { // observers make many of the requests
@@ -311,6 +331,7 @@ func (c *Case) nacos1() bool      { return slices.Contains(c.Scenario.Profiles, 
 func (c *Case) nacos2() bool      { return !c.nacos1() }
 func (c *Case) heartbeats() bool  { return c.load().EphemeralClients > 0 }
 func (c *Case) fallsSilent() bool { return len(c.load().Silences) > 0 }
+func (c *Case) hasVisitors() bool { return len(c.load().Scripted) > 0 }
 func (c *Case) batches() bool     { return c.variety().Batchers > 0 }
 func (c *Case) logsIn() bool      { return c.Scenario.Cluster.Accounts != nil }
 func (c *Case) probes() bool      { return c.load().Servers > 0 }
@@ -345,7 +366,10 @@ const fewServices = 3
 // services returns about how many lists an observer reads in a round.
 func (c *Case) services() int {
 	load := c.load()
-	services := load.EphemeralServices + load.PersistentServices + load.Servers/2 + min(load.Variety.Rivals, 1)
+	services := load.EphemeralServices + load.PersistentServices + min(load.Servers, 2) + min(load.Variety.Rivals, 1)
+	if c.hasVisitors() {
+		services++
+	}
 	if c.shares() {
 		services += 10 // five are observed, and about as many are audited
 	}

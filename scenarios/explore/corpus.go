@@ -14,6 +14,8 @@ type Entry struct {
 	Moments []Moment `json:"moments,omitempty"`
 	// Delays is a sample of the moments at which a goroutine was delayed.
 	Delays []Moment `json:"delays,omitempty"`
+	// Calls holds one system call at each site, if the case is a survey.
+	Calls []Moment `json:"calls,omitempty"`
 	// Coverage holds the probes that the run reached. A search drops those that it knew before.
 	Coverage Coverage `json:"coverage,omitzero"`
 	// Held are the properties that hold, and Undecided are the properties with nothing to check.
@@ -31,6 +33,8 @@ type Entry struct {
 	Idle string `json:"idle,omitempty"`
 	// Taken is true if the entry was imported from another search.
 	Taken bool `json:"taken,omitempty"`
+	// missed is set if the call for which a fault waited never came.
+	missed bool
 }
 
 // Failure is a violated property. A server's unexpected exit violates checker.Running.
@@ -95,7 +99,7 @@ type corpus struct {
 func newCorpus() *corpus {
 	c := &corpus{
 		Search: search.New(domain{}), calmRuns: map[string]int{},
-		targets: targets{offered: map[string]int{}, tried: map[string]int{}},
+		targets: targets{offered: map[string]int{}, tried: map[string]int{}, calls: map[string]int{}},
 		counted: Progress{Held: map[checker.Property]int{}, Excused: map[checker.Tolerance]int{}},
 	}
 	c.Adding = c.count

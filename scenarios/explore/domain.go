@@ -16,10 +16,14 @@ const JournalFile = search.JournalFile
 type domain struct{}
 
 func (domain) Summarize(e Entry) search.Summary[Case] {
-	return search.Summary[Case]{
-		Case: e.Case, Features: e.Features, Traits: traitsOf(e.Case), Failed: e.Failure != nil,
-		Variable: len(e.Moments) > 0, Imported: e.Taken,
+	s := search.Summary[Case]{
+		Case: e.Case, Features: e.Features, Failed: e.Failure != nil,
+		Variable: len(e.Moments)+len(e.Calls) > 0, Imported: e.Taken,
 	}
+	if !e.Survey { // surveys are many, and would make their few kinds of faults look well tried
+		s.Traits = traitsOf(e.Case)
+	}
+	return s
 }
 
 // SameFailure compares two failures by their causes if both have one, and otherwise by their text.
@@ -42,6 +46,12 @@ func (domain) CheckEntry(e Entry) error {
 			m.Node > e.Scenario.Cluster.Nodes+e.Scenario.Cluster.Spares {
 			return fmt.Errorf("invalid moment of node %d at %v; the node must be in the cluster and the time before %v",
 				m.Node, m.At, e.Until)
+		}
+	}
+	for _, m := range e.Calls {
+		if !e.callable(m.At) || m.Node < 1 || m.Node > e.Scenario.Cluster.Nodes || m.Label == "" {
+			return fmt.Errorf("invalid call of node %d at %v; it needs a site, a node of a survey and a time before %v",
+				m.Node, m.At, e.load().Stop)
 		}
 	}
 	return nil

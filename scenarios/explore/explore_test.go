@@ -190,7 +190,7 @@ func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 	var b branch
 	for random, possible := rand.New(rand.NewPCG(1, 1)), false; !possible ||
 		b.Scenario.Plan[1].Fault.Kind != run.KindKill || len(b.Scenario.Plan) > 4; {
-		b, possible = aimings[0].aim(s, parent.Case, parent.Moments[at], random)
+		b, possible = atEvents.aim(s, parent.Case, parent.Moments[at], random)
 	}
 	forked, err := s.run(t.Context(), round{trunk: parent.Case, branches: []branch{b}})
 	require.NoError(t, err)
@@ -291,7 +291,7 @@ func FuzzJournal(f *testing.F) {
 			return
 		}
 		for turn := range aimings {
-			(&Search{corpus: c}).vary(turn, rand.New(rand.NewPCG(1, 1)))
+			(&Search{corpus: c}).vary(turn, rand.New(rand.NewPCG(1, 1)), aimings...)
 		}
 	})
 }

@@ -25,12 +25,12 @@ var Sorts = []string{
 // elected is the label of the event that a node logs when it becomes the leader.
 const elected = run.EventRaftState + " leader"
 
-// Moment is a time at which a node logged something, or had a goroutine delayed.
+// Moment is a time at which a node logged something, made a system call, or had a goroutine delayed.
 type Moment struct {
 	At time.Duration `json:"at_ns"`
 	// Node is the node's number, from 1.
 	Node int `json:"node"`
-	// Label is the kind of log line, or the site of the delay.
+	// Label is the kind of log line, or the site of the call or the delay.
 	Label string `json:"label"`
 	// For is the length of the delay.
 	For time.Duration `json:"for_ns,omitempty"`
@@ -51,13 +51,16 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 		}
 	}
 	injectable := func(event search.Event) bool {
-		return event.At >= e.from() && event.At+search.JustAfter < e.Until && !leaving(in.Plan, event.Machine, event.At)
+		return !e.Survey && event.At >= e.from() && event.At+search.JustAfter < e.Until &&
+			!leaving(in.Plan, event.Machine, event.At)
 	}
 	for _, event := range search.FirstEvents(events, injectable) {
 		node := slices.Index(nodes, event.Machine) + 1
 		e.Moments = append(e.Moments, Moment{At: event.At, Node: node, Label: event.Label})
 	}
-	e.Features = append(search.Features(in, events), newCode(ended.Stage().(*simulated.Stage), e.Coverage)...)
+	stage := ended.Stage().(*simulated.Stage)
+	e.Calls = sampleCalls(e.Case, stage, nodes)
+	e.Features = append(search.Features(in, events), newCode(stage, e.Coverage)...)
 	slices.Sort(e.Features)
 	e.Features, e.Delays = slices.Compact(e.Features), sampleDelays(in, e.from(), e.Until)
 	return nil

@@ -29,6 +29,8 @@ const (
 	// The first firstRounds rounds draw only new cases. After that, one round in varyEvery varies the corpus.
 	firstRounds = 12
 	varyEvery   = 12
+	// Of each varyEvery rounds, one is a survey, and one aims at the calls of earlier surveys.
+	surveyRound, callsRound = 8, 2
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
@@ -41,7 +43,15 @@ func (s *Search) next(number int, random *rand.Rand) round {
 	case s.isCalm(number):
 		return round{trunk: s.calm(random)}
 	case number >= firstRounds && number%varyEvery == 0:
-		if varied := s.vary(number/varyEvery, random); len(varied.branches) > 0 {
+		if varied := s.vary(number/varyEvery, random, atEvents, atDelays); len(varied.branches) > 0 {
+			return varied
+		}
+	case number%varyEvery == surveyRound:
+		if survey, possible := space.drawSurvey(random); possible {
+			return round{trunk: s.improve(survey, random)}
+		}
+	case number%varyEvery == callsRound:
+		if varied := s.vary(0, random, atCalls); len(varied.branches) > 0 {
 			return varied
 		}
 	case random.IntN(3) > 0: // the rest stay as drawn, because some bugs need few faults and a long calm after them

@@ -87,7 +87,7 @@ func TestARareLabelGetsAsManyTriesAsACommonOne(t *testing.T) {
 	}
 	require.Len(t, s.corpus.targets.parents, firstParents+10)
 	for turn := range 110 {
-		for _, b := range s.vary(turn, random).branches {
+		for _, b := range s.vary(turn, random, aimings...).branches {
 			require.NoError(t, s.corpus.Record([]Entry{{Case: b.Case}}))
 		}
 	}

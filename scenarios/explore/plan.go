@@ -47,9 +47,13 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 	if c.Hunt != nil {
 		intensity, suits, ports = scenarios.Extreme, c.allows, nil
 	}
+	kinds := c.withCuts(scenarios.Swarm(random, suits))
+	if c.Survey {
+		kinds = surveyFaults
+	}
 	preemption, _ := c.Scenario.Plan.SplitPreemption()
 	return &planner{c, scenarios.Planner{
-		Random: random, Intensity: intensity, Kinds: c.withCuts(scenarios.Swarm(random, suits)), Roles: roles,
+		Random: random, Intensity: intensity, Kinds: kinds, Roles: roles,
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
 		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: !s.thirdParty(), Stretch: c.Stretch,
 	}, preemption}

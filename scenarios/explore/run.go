@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"reflect"
 
 	"muster/checker"
 	"muster/internal/harness/runner"
@@ -36,6 +37,10 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	}
 	if len(r.branches) == 0 {
 		entry, err := conclude(ctx, trunk, folder, r.trunk, r.known)
+		if wider := r.trunk.withoutStacks(); err == nil && entry.missed && entry.Failure == nil &&
+			!reflect.DeepEqual(wider, r.trunk) { // the case is from another build, whose lines have moved
+			return s.run(ctx, round{trunk: wider, known: r.known})
+		}
 		return []Entry{entry}, err
 	}
 	defer trunk.Stage().Close()
@@ -59,7 +64,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 }
 
 func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
-	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
+	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None, CallSites: c.Survey})
 	return scenarios.Begin(ctx, stage, c.Scenario, c.Seed, folder)
 }
 
@@ -95,7 +100,7 @@ func conclude(
 func entryOf(
 	running *scenarios.Execution, c Case, known Coverage, result runner.Result, in checker.Input,
 ) (Entry, error) {
-	entry := Entry{Case: c}
+	entry := Entry{Case: c, missed: c.missedCall(in.Plan)}
 	entry.Coverage = coverageOf(running).without(known)
 	entry.Assertions.Add(in.Assertions...)
 	failure := func(v checker.Verdict) *Failure {

@@ -27,6 +27,13 @@ func (p *planner) injectSingle(from time.Duration) {
 	if len(p.Roles) > 0 {
 		role = pick.One(p.Random, p.Roles...)
 	}
+	if at+time.Second < p.Until && p.Random.IntN(3) == 0 {
+		// Nodes start into the fault, so their start takes long, or lacks a peer or a leader.
+		role = scenarios.Node(1 + p.Random.IntN(p.Nodes))
+		kill := scenarios.At(at, scenarios.Kill(pick.One(p.Random, role, scenarios.Others)))
+		at += time.Second
+		p.Plan = append(slices.Clip(p.Plan), kill, scenarios.At(at, scenarios.Restart(scenarios.Victims)))
+	}
 	for _, kind := range p.Kinds {
 		if at < p.Until && p.Inject(at, kind, role) {
 			return

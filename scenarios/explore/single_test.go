@@ -9,12 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/testing/slow"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
 func TestASingleFaultLastsUntilTheRecovery(t *testing.T) {
 	slow.Long(t)
 	s, random, classes := dry(Options{}), rand.New(rand.NewPCG(1, 1)), map[string]bool{}
+	restarts := 0
 	for range 200 {
 		c := newCase(random)
 		singleFault(&c, random)
@@ -25,12 +27,17 @@ func TestASingleFaultLastsUntilTheRecovery(t *testing.T) {
 		for _, c := range []Case{c, s.improve(c, random)} {
 			require.NoError(t, c.validate())
 			requireHealed(t, c)
-			began := c.Scenario.Plan[0].At
+			plan := c.Scenario.Plan
+			if len(plan) > 1 && plan[1].Fault.Kind == run.KindRestart && plan[1].At < c.Until {
+				plan, restarts = plan[1:], restarts+1
+			}
+			began := plan[0].At
 			require.Greater(t, c.Until-began, 15*time.Second)
-			require.False(t, slices.ContainsFunc(c.Scenario.Plan, func(step scenarios.Step) bool {
+			require.False(t, slices.ContainsFunc(plan, func(step scenarios.Step) bool {
 				return step.At != began && step.At != c.Until
 			}), c.Scenario.Text())
 		}
 	}
+	require.Positive(t, restarts, "some faults begin while nodes start")
 	require.Subset(t, classes, map[string]bool{"cut": true, "stop": true, "stall": true, "member change": true})
 }

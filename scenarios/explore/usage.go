@@ -32,15 +32,31 @@ type usage struct {
 	in func(*Case) bool
 }
 
-// densities are the factors by which a case multiplies the odds of the usages that mix. A bug often needs several
-// usages, whose chances multiply while their costs only add up. But sparse cases try the most faults for their cost.
-var densities = []float64{1, 1, 3, 9}
+// mix changes the chances of the usages for one case. A bug often needs several usages, whose chances multiply while
+// their costs only add up. But sparse cases try the most faults for their cost.
+type mix struct {
+	// density multiplies the odds of the usages that mix.
+	density float64
+	// percents replaces the chances of some usages, by name.
+	percents map[string]int
+}
 
-// chance returns the probability of the usage in a case that it fits.
-func (u usage) chance(density float64) float64 {
+// checkup tests every duty of every node after the faults, with as few requests as possible.
+var checkup = mix{3, map[string]int{
+	"providers": 100, "visitors": 100, "servers": 85, "late outage": 100, "low rate": 100, "standing fault": 40,
+	"writers": 0, "shared services": 0, "ballast": 0, "administration": 0, "late silence": 0, "leases": 0,
+}}
+
+var mixes = []mix{{density: 1}, {density: 1}, {density: 3}, {density: 9}, checkup}
+
+// chance returns the probability of a usage in a case that it fits.
+func (m mix) chance(u usage) float64 {
+	if percent, replaced := m.percents[u.name]; replaced {
+		return float64(percent) / 100
+	}
 	with, without := float64(u.percent), float64(100-u.percent)
 	if u.mixes {
-		with *= density
+		with *= m.density
 	}
 	return with / (with + without)
 }
@@ -94,7 +110,7 @@ var usages = []usage{
 		in:   func(c *Case) bool { return c.variety().GRPCShare > 0 }},
 	api(2, 25, version2),
 	api(3, 45, version2, version3),
-	option("scopes", 70, nil, func(v *model.Variety) *bool { return &v.Scopes }),
+	mixing(option("scopes", 58, nil, func(v *model.Variety) *bool { return &v.Scopes })),
 	mixing(option("retries", 50, nil, func(v *model.Variety) *bool { return &v.Retries }, nacosAPI)),
 	option("roaming", 35, nil, func(v *model.Variety) *bool { return &v.Roaming }, nacosAPI),
 	mixing(option("subscribing", 50, (*Case).connects,
@@ -108,10 +124,11 @@ var usages = []usage{
 	mixing(option("patches", 65, func(c *Case) bool { return c.shares() && c.nacos2() },
 		func(v *model.Variety) *bool { return &v.Patches }, patchRoutes)),
 	mixing(option("omissions", 60, nil, func(v *model.Variety) *bool { return &v.Omissions }, omittedParameters)),
-	option("extremes", 45, (*Case).shares, func(v *model.Variety) *bool { return &v.Extremes }, extremeValues),
+	mixing(option("extremes", 30, (*Case).shares, func(v *model.Variety) *bool { return &v.Extremes }, extremeValues)),
 	mixing(option("lapses", 40, func(c *Case) bool { return c.shares() && c.load().Protocol != model.GRPC },
 		func(v *model.Variety) *bool { return &v.Lapses })),
 	probe(model.ProbeHTTP, 50, (*Case).probes, httpChecks),
+	probe(model.ProbeBusy, 30, (*Case).probes, httpChecks),
 	probe(model.ProbeNone, 25, func(c *Case) bool { return c.probes() && c.nacos2() }, manualHealth),
 	{name: "logins", percent: 12, needs: []string{loginRoute}, fits: (*Case).heals, add: logins,
 		in: (*Case).logsIn},
@@ -121,7 +138,7 @@ var usages = []usage{
 		in: func(c *Case) bool { return c.load().Stop <= c.Until }},
 	{name: "late work", percent: 35, fits: func(c *Case) bool { return c.load().Stop > c.Until }, add: lateWork,
 		in: func(c *Case) bool { return c.load().Stop > c.settled() }},
-	{name: "long quiet", percent: 5, fits: (*Case).shares, add: longQuiet,
+	{name: "long quiet", percent: 6, fits: (*Case).shares, add: longQuiet,
 		in: func(c *Case) bool { return c.variety().QuietFor > 0 }},
 	{name: "long aftermath", percent: 8, fits: func(c *Case) bool { return !c.heals() && c.provides() },
 		add: longAftermath, in: func(c *Case) bool { return !c.heals() && c.outlastsTimers() }},
@@ -136,6 +153,8 @@ var usages = []usage{
 		in: func(c *Case) bool {
 			return slices.ContainsFunc(c.load().Silences, func(s model.Silence) bool { return s.From > c.Until })
 		}},
+	{name: "visitors", percent: 10, needs: []string{nacosAPI}, fits: (*Case).heartbeats, add: visitors,
+		in: (*Case).hasVisitors},
 	{name: "late outage", percent: 60, mixes: true, fits: (*Case).probes, add: lateOutage, in: func(c *Case) bool {
 		return slices.ContainsFunc(c.load().Outages, func(o model.Outage) bool { return o.From > c.Until })
 	}},
@@ -300,11 +319,13 @@ func logins(c *Case, _ *rand.Rand) {
 	}
 }
 
-// lateOutage adds a server that dies after the faults, when a restarted or a newly responsible node must notice it.
+// lateOutage adds servers that die after the faults, when a restarted or a newly responsible node must notice them.
 func lateOutage(c *Case, random *rand.Rand) {
 	load := c.load()
-	load.Servers++
-	load.Outages = append(load.Outages, model.Outage{Server: load.Servers, From: c.afterFaults(random)})
+	for range c.Scenario.Cluster.Nodes {
+		load.Servers++
+		load.Outages = append(load.Outages, model.Outage{Server: load.Servers, From: c.afterFaults(random)})
+	}
 }
 
 // overGRPC also adds subscribers to the providers' services. Over HTTP these would back off for up to a minute, which

@@ -54,7 +54,7 @@ func TestNoCaseUsesWhatTheNodeLacks(t *testing.T) {
 
 func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
 	slow.Test(t, "it makes many runs")
-	for _, probe := range []model.Probe{model.ProbeHTTP, model.ProbeNone} {
+	for _, probe := range []model.Probe{model.ProbeHTTP, model.ProbeBusy, model.ProbeNone} {
 		c := small(nil, writers, providers, sharedServices, consumers, operators, servers, rivals, batchers, watchers,
 			sparseWriter, administration, mixedProtocols)
 		v := c.variety()

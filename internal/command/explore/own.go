@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,13 +44,23 @@ func (r *report) compareWithOwnNode(
 	if err != nil {
 		return "", err
 	}
-	own, err := r.runSeeds(ctx, r.own, finding.Scenario, first, last)
+	own, err := r.runSeeds(ctx, r.own, withoutSites(finding.Scenario), first, last)
 	if err != nil {
 		return "", err
 	}
 	property := finding.Failure.Property
 	return fmt.Sprintf("The same case with the seeds %d to %d:\n%s", first, last,
 		describeControl(first, tallyOf(property, append(other, found)), tallyOf(property, own))), nil
+}
+
+// withoutSites returns a scenario whose faults at call sites match any call of their kind. Another program lacks the
+// sites, and would pass because the faults never occur.
+func withoutSites(s scenarios.Scenario) scenarios.Scenario {
+	s.Plan = slices.Clone(s.Plan)
+	for i, step := range s.Plan {
+		s.Plan[i].Fault.Call, _, _ = step.Fault.CallSite()
+	}
+	return s
 }
 
 // runSeeds runs a scenario with a range of seeds, and keeps no folders.

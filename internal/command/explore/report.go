@@ -149,7 +149,7 @@ func (r *report) conclude(p explore.Progress, why string) {
 		}
 	}
 	fmt.Fprintf(w, "\nThe search ended: %s.\n", why)
-	fmt.Fprintf(w, "  runs     %d: %d reached something new, %d aimed at an event, %d had an impossible fault\n",
+	fmt.Fprintf(w, "  runs     %d: %d reached something new, %d had an aimed fault, %d had an impossible fault\n",
 		p.Runs, p.Novel, p.Aimed, p.Unplayable)
 	if p.Idle > 0 {
 		fmt.Fprintf(w, "  idle     %d of these runs do not count as passed: no fault had an effect\n", p.Idle)
