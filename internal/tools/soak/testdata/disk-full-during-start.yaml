@@ -1,5 +1,6 @@
 name: disk-full-during-start
 claim: A correct registry keeps its promises.
+seed: 1
 load: {ephemeral_clients: 6, operations_per_second: 4}
 plan:
   - {at: 13s, fault: {kind: kill, on: [all]}}
