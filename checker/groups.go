@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/run"
 )
 
 // groups says which nodes run and reach each other at each moment of a run. Every property asks it what a node owed.
@@ -187,7 +188,7 @@ func groupsFor(in Input, of protocol) *groups {
 		g.epochs = append(g.epochs, ages.epochAt(at))
 	}
 	if len(g.epochs) > 1 {
-		g.findSources(c)
+		g.findSources(c, in.Events)
 		g.findHorizons()
 	}
 	return g
@@ -271,13 +272,15 @@ func (g *groups) named(set nodeSet) (names []string) {
 }
 
 // findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
-// its start to its first answer. Peers that are starting too do not count, because they have nothing to give.
-func (g *groups) findSources(c *cluster) {
+// its start to its first answer. Peers that are starting too have nothing to give, until they have loaded.
+func (g *groups) findSources(c *cluster, events []run.NodeEvent) {
 	ready := make([]time.Duration, len(g.nodes)) // when each node first answered after its last start
+	gives := make([]time.Duration, len(g.nodes)) // like ready, or when it has loaded if that is earlier
 	for i := range g.epochs {
 		e := &g.epochs[i]
 		for node := range e.started.all() {
 			ready[node] = c.answersAround(g.nodes[node], e.from).To
+			gives[node] = min(ready[node], loadedAfter(events, g.nodes[node], e.from))
 		}
 		for node := range e.started.all() {
 			same := func(later *epoch) bool {
@@ -288,10 +291,20 @@ func (g *groups) findSources(c *cluster) {
 				continue
 			}
 			for peer := range e.reach[node].all() {
-				e.sources[node].set(peer, ready[peer] < e.from)
+				e.sources[node].set(peer, gives[peer] < e.from)
 			}
 		}
 	}
+}
+
+// loadedAfter returns when a node next reported that it had loaded a peer's instances, or never.
+func loadedAfter(events []run.NodeEvent, node string, moment time.Duration) time.Duration {
+	for _, e := range events {
+		if e.T >= moment && e.Machine == node && e.Name == run.EventDistroLoaded {
+			return e.T
+		}
+	}
+	return never
 }
 
 // findHorizons sets the horizons of all epochs. A node keeps the one that it had when it left the majority. A started

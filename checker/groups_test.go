@@ -177,6 +177,9 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 		return s.onLinks(run.KindCut, 20, 100, one, others...)
 	}
 	// resumed has no heartbeat acknowledged from 20 s until a moment. n2 lists it as unhealthy for a second.
+	staggered := func() *sketch {
+		return lacks("n3", 60.5).fault(run.KindKill, 20, 55).on("n2").fault(run.KindKill, 59, 60).on("n3")
+	}
 	resumed := func(beat, lacking float64) *sketch {
 		return cut(ephemeralSketch(130).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).heartbeats("c1", a, beat,
 			130).
@@ -206,6 +209,9 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 			with(func(s *run.Injection) { s.Share = 0.5 }), Holds, ""},
 		{"the first answer after a restart", lacks("n3", 60.5).fault(run.KindKill, 20, 60).on("n3"),
 			Violated, "n3 does not list"},
+		{"beside a peer that is starting too", staggered(), Violated, "n3 does not list"},
+		{"which has loaded, and so may hand on an old copy", staggered().logs(56, "n2", run.EventDistroLoaded, nil),
+			Holds, ""},
 		{"a restart without a peer", cut(lacks("n3", 60.5), "n3", "n1", "n2").fault(run.KindKill, 30, 60).on("n3"),
 			Holds, ""},
 		{"a restart of all nodes", lacks("n3", 60.5).fault(run.KindKill, 59, 60).on("n1", "n2", "n3"), Holds, ""},
