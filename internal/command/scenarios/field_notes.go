@@ -206,7 +206,7 @@ var notes = withObjectives(map[string]note{
 	"load.servers": {says: "Servers that each listen on a port, and register it as a persistent instance. The " +
 		"registry has to probe them. `probed` needs two."},
 	"load.servers_also_in": {says: "A second namespace in which the servers register."},
-	"load.outages":         {says: "Periods in which a server does not listen."},
+	"load.outages":         {says: "Periods in which a server fails its health checks."},
 	"load.outages.server": {required: true, positive: true, maximum: model.MaxClients,
 		says: "The number of the server."},
 	"load.outages.from":     {says: "When the outage begins."},
