@@ -104,3 +104,25 @@ func TestScriptsMoveWithTheFaults(t *testing.T) {
 	require.Equal(t, model.Action{At: 5 * time.Second, Until: 10 * time.Second}, after.Load.Scripted[0].Deeds[0])
 	require.Equal(t, 10*time.Second, before.Load.Scripted[0].Deeds[0].At)
 }
+
+func TestASettledCrashBeginsBeforeWhatItWaitsFor(t *testing.T) {
+	const planned, recorded = 7 * time.Second, 9 * time.Second
+	node := scenarios.Node(1)
+	for _, c := range []struct {
+		fault  scenarios.Fault
+		within time.Duration
+		hit    bool
+		want   time.Duration
+	}{
+		{scenarios.CrashAfterCall(node, "sync"), 0, true, planned},
+		{scenarios.CrashBeforeCall(node, "sync"), 0, false, planned},
+		{scenarios.CrashAfterCall(node, "sync"), time.Second, true, recorded - 1},
+		{scenarios.TornCrash(node), 0, false, planned},
+		{scenarios.TornCrash(node), 0, true, recorded},
+		{scenarios.Crash(node), 3 * time.Second, true, recorded},
+	} {
+		s := scenarios.Scenario{Plan: scenarios.Plan{{At: planned, Within: c.within, Fault: c.fault}}}
+		actual := run.Plan{Strikes: []run.Injection{{At: recorded, Bit: c.hit, Machines: []string{"n1"}}}}
+		require.Equal(t, c.want, Settled(s, 1, actual).Plan[0].At, "%+v", c)
+	}
+}

@@ -18,7 +18,7 @@ func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scena
 	for i, step := range s.Plan {
 		at = max(at, step.At)
 		if i < len(actual.Strikes) {
-			if at = actual.Strikes[i].At; actual.Strikes[i].Skipped == "" {
+			if at = beginning(step, at, actual.Strikes[i]); actual.Strikes[i].Skipped == "" {
 				step.Fault = settledFault(step.Fault, actual.Strikes[i].Machines)
 			}
 		}
@@ -26,6 +26,19 @@ func Settled(s scenarios.Scenario, seed uint64, actual run.Plan) scenarios.Scena
 	}
 	s.Plan = plan
 	return s
+}
+
+// beginning returns when a step was injected, which was not before earliest. A crash that waits for a call or a write
+// is recorded at the end of its wait. Injected only then, it would miss its call, or wait once more.
+func beginning(step scenarios.Step, earliest time.Duration, actual run.Injection) time.Duration {
+	atCall := step.Fault.Call != "" && step.Fault.Kind.Fault().Stops
+	switch {
+	case step.Within == 0 && (atCall || step.Fault.Kind == run.KindTornCrash && !actual.Bit):
+		return earliest
+	case atCall:
+		return max(earliest, actual.At-time.Nanosecond)
+	}
+	return actual.At
 }
 
 // settledFault replaces a fault's randomly drawn roles with the nodes that it affected.
