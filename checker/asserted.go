@@ -20,7 +20,7 @@ func asserted(_ context.Context, in Input) Verdict {
 		return verdict.undecided(CauseUnsupported,
 			"no simulated program has the assertions of the Antithesis SDK switched on")
 	}
-	excuses := newExcuses(in, "failed assertion", failedDiskCall(in.Plan))
+	excuses := newExcuses(in, "failed assertion", failedDiskCall(in.Plan), stalledWork(in))
 	excuses.subject = "An assertion"
 	var failed []run.Assertion
 	reached := map[string]bool{}

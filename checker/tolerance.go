@@ -111,6 +111,9 @@ const (
 	// FailedDiskCall: nats-server asserts that no read, write or sync fails, even on a faulty disk. It affects
 	// Asserted.
 	FailedDiskCall Tolerance = "failed-disk-call"
+	// StalledWork: a program asserts that its work finishes in time, although a fault may hold up the goroutine that
+	// does it. It affects Asserted.
+	StalledWork Tolerance = "stalled-work"
 	// ExitAfterDataLoss: a node whose disk was wiped or restored, or lost synced data, exits instead of serving with
 	// data that it cannot trust. A crash is not excused, except the panic by which etcd refuses such a log. It affects
 	// Running.
@@ -127,7 +130,7 @@ func Tolerances() []Tolerance {
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
-		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines,
+		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork,
 	}
 }
 

@@ -15,7 +15,7 @@ func NodeWeaknesses(replaced bool) *run.Weaknesses {
 		Always: []string{
 			"unreplicated-write", "memory-only", "former-member", "forwarded-heartbeat", "client-timeout",
 			"probe-timeout", "peer-timeout", "empty-node", "accounts-need-leader", "token-clock", "unseen-change",
-			"start-needs-disk", "ended-goroutines",
+			"start-needs-disk", "ended-goroutines", "stalled-work",
 		},
 		HTTP: []string{"lost-update", "late-deregistration", "drifted-timer"},
 		GRPC: []string{"stale-connection"},

@@ -47,7 +47,7 @@ func TestDeclaredTolerancesAgreeWithTheFallback(t *testing.T) {
 	newer := []checker.Tolerance{
 		checker.ClientTimeout, checker.ProbeTimeout, checker.PeerTimeout, checker.EmptyNode, checker.AccountsNeedLeader,
 		checker.UnseenChange, checker.ForcedDelete, checker.LateDeregistration, checker.TokenClock,
-		checker.DriftedTimer, checker.StartNeedsDisk, checker.EndedGoroutines,
+		checker.DriftedTimer, checker.StartNeedsDisk, checker.EndedGoroutines, checker.StalledWork,
 	}
 	loads := []model.Load{
 		{Protocol: model.HTTP}, {Protocol: model.GRPC}, {Protocol: model.HTTP, Variety: model.Variety{GRPCShare: 0.5}},

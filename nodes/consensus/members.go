@@ -297,6 +297,7 @@ func (n *Node) follow(ctx context.Context) {
 		case <-again:
 		}
 		again = nil
+		n.attempts.Add(1)
 		unidentified := n.identify(ctx)
 		if unidentified != nil && ctx.Err() == nil {
 			n.config.Logger.Debug("the log has no cluster ID yet", "error", unidentified.Error())

@@ -35,7 +35,7 @@ func (n *Node) ReadBarrier(ctx context.Context) error {
 	if err != nil || n.broken.beforeApply {
 		return err
 	}
-	return n.catchUp(ctx, read)
+	return n.assertRead(read, n.catchUp(ctx, read))
 }
 
 // catchUp waits until the read index is applied locally. The entry may arrive after the commit index that covers it, so

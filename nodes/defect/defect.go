@@ -31,3 +31,6 @@ func Enabled() []string {
 	slices.Sort(names)
 	return names
 }
+
+// Used reports whether any defect is on, or has been.
+func Used() bool { return len(failpoint.List()) > 0 }

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
 	"muster/nodes/auth"
 	"muster/nodes/balancer"
 	"muster/nodes/liveness"
@@ -145,6 +147,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer func() {
 		if cause := recover(); cause != nil {
+			assert.Unreachable("the handler of an HTTP request panics", map[string]any{"path": r.URL.Path})
 			s.options.Log.Error("request failed", "method", r.Method, "path", r.URL.Path,
 				"cause", cause, "stack", string(debug.Stack()))
 			exception("caused: the node failed to answer;").write(w, r)

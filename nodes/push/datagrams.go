@@ -81,6 +81,8 @@ type datagram struct {
 	text, content []byte
 	sends         int
 	timer         *time.Timer
+	// audited is set once assertSent has seen it.
+	audited bool
 }
 
 // NewDatagrams returns a pusher for the registry's UDP subscribers. It takes ownership of socket.

@@ -99,6 +99,7 @@ func (r *Registry) ApplyCommand(text []byte) any {
 	if err := r.apply(c); err != nil {
 		return err
 	}
+	r.assertApplied(c)
 	return nil
 }
 
@@ -350,6 +351,7 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 	}
 	r.replicated.Store(decoder.InputOffset())
 	r.mu.Lock()
+	r.commands++
 	defer r.mu.Unlock()
 	merged := defect.On(SnapshotMerged)
 	for id, c := range r.clients {

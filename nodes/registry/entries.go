@@ -20,3 +20,8 @@ func (r *Registry) Entries() (clients, subscriptions int) {
 	}
 	return clients, subscriptions
 }
+
+// ResponsiblePersistent returns the sorted ids of the persistent clients that this node is responsible for.
+func (r *Registry) ResponsiblePersistent() []string {
+	return r.clientIDs(func(c *client) bool { return !c.ephemeral && r.responsibleFor(c) })
+}

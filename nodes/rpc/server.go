@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/antithesishq/antithesis-sdk-go/assert"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/peer"
@@ -194,6 +195,7 @@ func (s *Server) dispatch(ctx context.Context, in *Payload) (response any, err e
 	name := in.GetMetadata().GetType()
 	defer func() {
 		if cause := recover(); cause != nil {
+			assert.Unreachable("the handler of a gRPC request panics", map[string]any{"type": name})
 			s.logger.Error("a handler panicked", "type", name, "cause", cause, "stack", string(debug.Stack()))
 			err = &Error{CodeServer, fmt.Sprintf("the handler of %s panicked", name)}
 		}

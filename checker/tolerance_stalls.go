@@ -1,0 +1,33 @@
+package checker
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"muster/model/run"
+)
+
+// stalledWork is the rule of StalledWork. An assertion says in the detail waited_ms how long its work has been open.
+func stalledWork(in Input) excuse[run.Assertion] {
+	when := "it reports overdue work, and a fault has stalled that machine's goroutines, processor or disk meanwhile"
+	return excuse[run.Assertion]{StalledWork, when, func(a run.Assertion) bool {
+		var details struct {
+			Waited int32 `json:"waited_ms"`
+		}
+		if json.Unmarshal([]byte(a.Details), &details) != nil || details.Waited <= 0 {
+			return false
+		}
+		since := a.T - time.Duration(details.Waited)*time.Millisecond
+		return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
+			return s.Skipped == "" && stallsWork(s, in.Bounds) && slices.Contains(s.Machines, a.Machine) &&
+				s.At <= a.T && (s.Until == 0 || s.Until+s.Delay >= since)
+		})
+	}}
+}
+
+// stallsWork reports whether a step can hold up one goroutine for seconds while others run.
+func stallsWork(s run.Injection, bounds Bounds) bool {
+	return !s.Ends() && (s.Kind.Family() == run.SchedulingFamily || s.Kind == run.KindSlowCPU ||
+		s.Kind.Family() == run.DiskFamily && !excusesNothing(s, bounds))
+}

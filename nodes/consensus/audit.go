@@ -1,0 +1,52 @@
+package consensus
+
+import (
+	"slices"
+	"time"
+
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
+	"muster/nodes/internal/checks"
+)
+
+// Auditor returns a function that asserts that the members follow the list; see package node. peers returns the other
+// members in the node's own list.
+func (n *Node) Auditor(peers func() []string) func() {
+	var unlisted, unchanged checks.Backlog
+	return func() {
+		listed, status := slices.Sorted(slices.Values(n.listed())), n.Status()
+		var differs, changes []checks.Task
+		// A leader that cannot commit waits without a limit.
+		if status.State == "leader" && status.Committed == n.raft.LastIndex() && !slices.Equal(listed, status.Members) {
+			changes = []checks.Task{{
+				Name: "the next attempt", Step: n.attempts.Load() + int64(status.Term),
+				Limit: n.config.Timeout + time.Duration(len(listed))*questionTimeout,
+			}}
+		}
+		if !slices.Equal(peers(), slices.DeleteFunc(listed, func(m string) bool { return m == n.config.Self })) {
+			differs = []checks.Task{{Name: "the member list"}}
+		}
+		if late := unlisted.Overdue(differs); late != nil {
+			assert.Unreachable("Raft does not learn of a new member list", late)
+		}
+		if late := unchanged.Overdue(changes); late != nil {
+			assert.Unreachable("the leader stops trying to make the listed members the voters", late)
+		}
+	}
+}
+
+// DeleteRange implements raft.LogStore. It asserts that no applied entry is replaced.
+func (l *raftLog) DeleteRange(low, high uint64) error {
+	if r := l.raft.Load(); checks.On && r != nil && low > l.compacted()+1 && low <= r.AppliedIndex() {
+		assert.Unreachable("an applied entry conflicts with the leader's", map[string]any{"index": low})
+	}
+	return l.LogCache.DeleteRange(low, high)
+}
+
+// assertRead asserts that a read barrier which ends without an error has applied its index. It returns err.
+func (n *Node) assertRead(read readIndex, err error) error {
+	if checks.On && err == nil && n.machine.index() < read.index {
+		assert.Unreachable("a linearizable read precedes a committed command", map[string]any{"index": read.index})
+	}
+	return err
+}

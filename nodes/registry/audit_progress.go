@@ -1,0 +1,109 @@
+package registry
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
+	"muster/model"
+	"muster/nodes/internal/checks"
+)
+
+// Auditor returns a function that asserts that views are pushed and unused data are removed; see package node.
+// connected reports whether a client has a connection to this node. cleanEvery is the longest time between two calls of
+// Clean. Call it before the first request.
+func (r *Registry) Auditor(connected func(clientID string) bool, cleanEvery time.Duration) func() {
+	r.OnView(r.noteView)
+	var views, garbage, connections checks.Backlog
+	var snapshots snapshotAudit
+	return func() {
+		snapshots.audit(r)
+		r.mu.RLock()
+		unpushed, unused := r.dueViews(), r.unused(cleanEvery)
+		ids := r.matching(func(c *client) bool { return c.connection != nil })
+		r.mu.RUnlock()
+		if late := views.Overdue(unpushed); late != nil {
+			assert.Unreachable("a view is overdue", late)
+		}
+		if late := garbage.Overdue(unused); late != nil {
+			assert.Unreachable("unused data are not removed", late)
+		}
+		var closed []checks.Task
+		for _, id := range slices.DeleteFunc(ids, connected) {
+			closed = append(closed, checks.Task{Name: id})
+		}
+		if late := connections.Overdue(closed); late != nil {
+			assert.Unreachable("a client outlives its connection", late)
+		}
+	}
+}
+
+// noteView records the hosts that connected subscribers were last given.
+func (r *Registry) noteView(view *View, audience []Subscriber) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, to := range audience {
+		if c := r.clients[to.ID]; c != nil && c.connection != nil {
+			if c.given == nil {
+				c.given = map[model.Service]*View{}
+			}
+			c.given[view.Service] = view
+		}
+	}
+}
+
+// dueViews returns the scheduled views that are due, and the connected subscribers that have an old view although no
+// new one is scheduled.
+func (r *Registry) dueViews() (tasks []checks.Task) {
+	now := time.Now()
+	for key, a := range r.awaited {
+		if now.After(a.due) {
+			tasks = append(tasks, checks.Task{Name: key.String(), Step: int64(a.due.Sub(r.began))})
+		}
+	}
+	if !r.switches.PushEnabled || r.options.QuietPersistent {
+		return tasks
+	}
+	for key, subscribers := range r.subscribers {
+		if r.awaited[key] != nil {
+			continue
+		}
+		hosts := cmp.Or(r.services[key], &service{}).pushed
+		same := func(a, b *Host) bool { return a == b || a.equal(b) }
+		for id, c := range subscribers {
+			given := c.given[key]
+			if c.connection != nil && (given == nil || !slices.EqualFunc(given.Hosts, hosts, same)) {
+				tasks = append(tasks, checks.Task{Name: key.String() + " for " + id})
+			}
+		}
+	}
+	return tasks
+}
+
+// unused returns the data whose retention time is over.
+func (r *Registry) unused(cleanEvery time.Duration) (tasks []checks.Task) {
+	now, ages := time.Now(), r.options.Ages
+	add := func(what, id string) { tasks = append(tasks, checks.Task{Name: what + id, Limit: cleanEvery}) }
+	for id, c := range r.clients {
+		if IsConnection(id) && c.connection == nil && now.Sub(c.verified) > ages.Copy {
+			add("the copy of ", id)
+		}
+		if c.socket != nil && now.Sub(c.asked) > r.options.Profile.lease() {
+			add("the subscriptions of ", id)
+		}
+	}
+	for id, g := range r.tombstones {
+		if now.Sub(g.created) > tombstoneAge {
+			add("the tombstone of ", id)
+		}
+	}
+	for key, s := range r.services {
+		if len(s.publishers) == 0 && !ages.KeepEmptyServices && now.Sub(s.touched) > ages.EmptyService &&
+			r.metadata(key) == nil {
+			add("the service ", key.String())
+		}
+	}
+	return tasks
+}

@@ -1,0 +1,134 @@
+package registry
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"maps"
+	"reflect"
+
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+
+	"muster/model"
+	"muster/nodes/defect"
+	"muster/nodes/internal/checks"
+)
+
+// This file asserts that commands take effect, and that snapshots keep them. All members may make the same mistake, so
+// comparing them with each other does not show it.
+
+// assertApplied asserts that the state shows what a successful command has set. The caller holds mu.
+func (r *Registry) assertApplied(c Command) {
+	if !checks.On {
+		return
+	}
+	if r.commands++; !r.shows(c) {
+		assert.Unreachable("a command has succeeded without its effect",
+			map[string]any{"kind": c.Kind, "service": c.Service.String()})
+	}
+}
+
+func (r *Registry) shows(c Command) bool {
+	metadata, described := r.serviceMetadata[c.Service]
+	var stored *publication
+	if i := c.Instance; i != nil {
+		if owner := r.clients[r.InstanceClient(c.Service, i.IP, i.Port, i.Cluster, false)]; owner != nil {
+			stored = owner.published.of(c.Service)
+		}
+	}
+	switch c.Kind {
+	case RegisterPersistent:
+		return stored != nil && digestStart.content(&stored.Published) == digestStart.content(c.Instance)
+	case DeregisterPersistent:
+		return stored == nil
+	case SetHealth:
+		return stored == nil || stored.Healthy == c.Instance.Healthy
+	case SetInstanceMetadata:
+		return reflect.DeepEqual(r.instanceMetadata[c.Service][c.MetadataID], *c.InstanceMetadata)
+	case CreateService, UpdateService:
+		metadata.Clusters = c.ServiceMetadata.Clusters
+		return reflect.DeepEqual(metadata, *c.ServiceMetadata)
+	case SetCluster:
+		for name, cluster := range c.ServiceMetadata.Clusters {
+			described = described && reflect.DeepEqual(metadata.Clusters[name], cluster)
+		}
+		return described
+	case DeleteService:
+		return !described && r.instanceMetadata[c.Service] == nil
+	case SetSwitches:
+		return reflect.DeepEqual(r.switches, *c.Switches)
+	}
+	return true
+}
+
+// assertUnlisted asserts that an instance whose metadata expire is not listed. s may be nil. The caller holds mu.
+func (r *Registry) assertUnlisted(s *service, metadataID string) {
+	if !checks.On || s == nil || defect.On(MetadataExpireAtPeers) {
+		return
+	}
+	for _, h := range r.compute(s).Hosts {
+		if h.metadataID() == metadataID {
+			assert.Unreachable("the operator's metadata of a listed instance expire",
+				map[string]any{"service": s.key.String(), "instance": metadataID})
+		}
+	}
+}
+
+// snapshotAudit restores a snapshot into an empty registry, and compares the two. That is expensive, so it waits until
+// no command has come for two audits, and checks each state once.
+type snapshotAudit struct{ commands, rested int64 }
+
+func (a *snapshotAudit) audit(r *Registry) {
+	if commands := r.commandCount(); commands != a.commands {
+		a.commands, a.rested = commands, 0
+	}
+	if a.rested++; a.rested != 3 || a.commands == 0 {
+		return
+	}
+	restored := New(Options{Profile: r.options.Profile})
+	snapshot, err := r.SnapshotPersistent()
+	if err == nil {
+		err = restored.RestorePersistent(bytes.NewReader(snapshot))
+	}
+	if err == nil && !maps.Equal(r.replicatedState(), restored.replicatedState()) && r.commandCount() == a.commands {
+		err = errors.New("the restored state differs")
+	}
+	if err != nil {
+		assert.Unreachable("a snapshot does not restore the replicated state", map[string]any{"error": err.Error()})
+	}
+}
+
+func (r *Registry) commandCount() int64 {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.commands
+}
+
+// entry names a part of the replicated state.
+type entry struct {
+	service model.Service
+	name    string
+}
+
+// replicatedState returns the digests of all parts of the replicated state, without using a snapshot's code.
+func (r *Registry) replicatedState() map[entry]digest {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	of := func(value any) digest {
+		text, _ := json.Marshal(value) // the snapshot reports that error
+		return digestStart.text(string(text))
+	}
+	all := map[entry]digest{{name: "switches"}: of(r.switches), {name: "namespaces"}: of(r.namespaces)}
+	for id, c := range r.clients {
+		if !c.ephemeral {
+			all[entry{name: id}] = c.content
+		}
+	}
+	for key, metadata := range r.serviceMetadata {
+		all[entry{key, "settings"}] = of(metadata)
+	}
+	for key, covers := range r.instanceMetadata {
+		all[entry{key, "overrides"}] = of(covers)
+	}
+	return all
+}
