@@ -100,6 +100,8 @@ type Cluster struct {
 	// UnsyncedStart leaves it to the nodes to sync the names that they create on a strict disk while they start.
 	// Otherwise these names are made durable once the cluster has started, as they are in any cluster of some age.
 	UnsyncedStart bool `json:"unsynced_start,omitempty"`
+	// Resegment makes simulated TCP split some writes and join others. Otherwise each write arrives as one piece.
+	Resegment bool `json:"resegment,omitempty"`
 	// Accounts, if set, enables authentication.
 	Accounts *Accounts `json:"accounts,omitempty"`
 }

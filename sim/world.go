@@ -34,6 +34,8 @@ type Options struct {
 	Trace *trace.Writer
 	// Link is the default link between machines. The zero value means network.LAN.
 	Link network.Link
+	// Resegment makes TCP split and join the writes of programs; see network.Network.SetResegmenting.
+	Resegment bool
 	// Tail selects what a crash leaves of unsynced writes. By default they are lost, except that a strict disk uses
 	// disk.AnyTail.
 	Tail disk.Tail
@@ -79,6 +81,7 @@ func New(o Options) (*World, error) {
 	streams := random.New(o.Seed)
 	w := &World{options: o, streams: streams, network: network.New(streams), trace: trace.NewRecorder(sinkOf(o.Trace))}
 	w.network.SetNotes(network.AllNotes)
+	w.network.SetResegmenting(o.Resegment)
 	if o.Link != (network.Link{}) {
 		w.network.SetDefaultLink(&w.queue, o.Link)
 	}

@@ -147,6 +147,7 @@ func (s *Stage) Boot(
 	}
 	s.world, err = sim.New(sim.Options{
 		Seed: deployment.Seed, Disk: mode, Output: s.printed, Trace: s.trace, Follow: s.options.Follow,
+		Resegment: deployment.Cluster.Resegment,
 	})
 	if err != nil {
 		return nil, err

@@ -28,9 +28,9 @@
 //   - Half-close works. A RST follows data to a closed socket, a close with unread data, and a close with linger 0.
 //   - A closed socket waits 60 s for its peer's FIN. After that, the peer's next keep-alive probe gets a RST.
 //
-// Segmentation is not modelled. A Send is one packet, whose chance of loss grows with its size. An ACK is a separate
-// event only if the sender waits for it. Otherwise it takes effect when the data arrives, if the reverse link passes
-// it.
+// A Send is one packet, whose chance of loss grows with its size, unless SetResegmenting splits or joins it. An ACK is
+// a separate event only if the sender waits for it. Otherwise it takes effect when the data arrives, if the reverse
+// link passes it.
 //
 // Congestion control and fast retransmit are not modelled. A narrow link queues packets without dropping them, and
 // requests of a few kilobytes fit Linux's initial window. Only bulk transfers differ. They are a few round trips faster

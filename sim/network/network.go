@@ -44,6 +44,9 @@ type Network struct {
 
 	packets []packet // in flight, with unused slots
 	holes   []int32  // the unused slots of packets
+	// launched is the slot that was filled last.
+	launched   int32
+	resegments bool // see SetResegmenting
 
 	ahead             int64 // see SetAhead
 	ready, spareReady []Socket

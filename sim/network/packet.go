@@ -48,6 +48,10 @@ func (p *packet) answer(kind packetKind, now int64) packet {
 
 // sendFrom sends a connection's packet, keeping its packets in order.
 func (n *Network) sendFrom(q *queue.Queue, s *socket, p packet) {
+	if n.resegments && p.kind == data {
+		n.sendResegmented(q, s, p)
+		return
+	}
 	s.arrival = n.post(q, p, s.arrival)
 }
 
@@ -91,6 +95,7 @@ func (n *Network) launch(q *queue.Queue, l *link, p packet, notBefore int64) int
 		place = int32(len(n.packets))
 		n.packets = append(n.packets, p)
 	}
+	n.launched = place
 	q.Push(at-q.Now(), queue.Event{Kind: KindPacket, Host: int32(p.to), ID: place})
 	return at
 }
