@@ -180,6 +180,9 @@ func (f *failures) add(o *model.Operation) {
 			f.lastFailure = o
 		}
 	}
+	if owed && f.misread(o, took) {
+		f.reportMisread(o)
+	}
 	for _, s := range all {
 		s.hasty = f.scriptOutOfTime(o)
 		since, failing := f.since[s]
