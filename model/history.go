@@ -134,6 +134,10 @@ const (
 	SetHealth Call = "set-health"
 )
 
+// Send is a request that a script gives in full. Names holds Action.Request, and then Action.Body if there is one. The
+// checkers do not know its effect.
+const Send Call = "send"
+
 // The operations on key-value stores and streams. Their arguments and results are in Record.Data.
 const (
 	// Put writes a key. Swap writes it only if it is at the expected revision. Delete removes it.

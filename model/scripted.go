@@ -3,7 +3,9 @@ package model
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 )
 
 // Scripted is a client that follows a fixed schedule without randomness, so that its effects can be timed.
@@ -17,8 +19,8 @@ type Scripted struct {
 	Node   int  `json:"node"`
 	Pinned bool `json:"pinned,omitempty"`
 	// Service is the bare name of the one service that it uses, or of the namespace that it creates or deletes.
-	// The observers list it if the client registers there.
-	Service string `json:"service"`
+	// The observers list it if the client registers there. A script that only does Send needs none.
+	Service string `json:"service,omitempty"`
 	// Ephemeral makes its instances ephemeral instead of persistent.
 	Ephemeral bool `json:"ephemeral,omitempty"`
 	// Number determines the address of its instances, 10.3.x.y. A client that registers nothing needs none.
@@ -46,7 +48,7 @@ func (s Scripted) Timeout(l Load) time.Duration {
 type Action struct {
 	// At is the time of the step, counted from the start of the workload.
 	At time.Duration `json:"at_ns"`
-	// Do is Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService or an operation on
+	// Do is Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService, Send or an operation on
 	// namespaces. Pushed subscribes; polls over HTTP are recorded only if the load has observers. ClientSilent is
 	// permanent. A script that only observes waits at most 500 ms for an answer over HTTP.
 	// Registering an ephemeral instance over HTTP starts its heartbeats. Over gRPC it starts them too, if the load has
@@ -64,12 +66,41 @@ type Action struct {
 	// HangUp closes the connections of a client that falls silent, as when a process dies. Otherwise they stay open, as
 	// behind a dead link.
 	HangUp bool `json:"hang_up,omitempty"`
+	// Request is what Send sends: a method and a path with its encoded query, or the type of a gRPC request. Body is an
+	// encoded form, or the JSON of the gRPC request.
+	Request string `json:"request,omitempty"`
+	Body    string `json:"body,omitempty"`
+	// Freeze is for how long after a Send over gRPC the client neither reads nor writes. Later steps wait for it.
+	Freeze time.Duration `json:"freeze_ns,omitempty"`
+}
+
+// Sends reports whether the script has a Send.
+func (s Scripted) Sends() bool {
+	return slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do == Send })
+}
+
+// needsService reports whether the script does more than send given requests and fall silent.
+func (s Scripted) needsService() bool {
+	return slices.ContainsFunc(s.Deeds, func(a Action) bool { return a.Do != Send && a.Do != ClientSilent })
+}
+
+// isRequest reports whether a text is a valid Action.Request for the script's protocol.
+func (s Scripted) isRequest(text string) bool {
+	word, target, _ := strings.Cut(text, " ")
+	if word == "" || strings.ContainsFunc(word, func(c rune) bool { return c > 'z' || !unicode.IsLetter(c) }) {
+		return false
+	}
+	if s.Protocol == GRPC {
+		return word == text
+	}
+	return strings.HasPrefix(target, "/") &&
+		!strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c == '#' })
 }
 
 // scriptable is what a scripted client can do.
 var scriptable = []Call{
 	Register, Deregister, Heartbeat, Observe, Pushed, ClientSilent, DeleteService, CreateNamespace, DeleteNamespace,
-	ListNamespaces,
+	ListNamespaces, Send,
 }
 
 // problems returns the invalid fields of the client at a path in the load.
@@ -77,7 +108,7 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 	complain := func(field, format string, arguments ...any) {
 		wrong.add(path+field, "scripted client %q: %s", s.Name, fmt.Sprintf(format, arguments...))
 	}
-	if s.Name == "" || s.Service == "" {
+	if s.Name == "" || s.Service == "" && s.needsService() {
 		complain("", "both name and service are required")
 	}
 	if s.Node < 1 || s.Owner < 0 || s.Number < 0 || s.Number > MaxClients {
@@ -93,6 +124,15 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 			complain(field+".do", "action %d is %q; it must be one of %v", i+1, action.Do, scriptable)
 		case (action.Do == Register || action.Do == Deregister || action.Do == Heartbeat) && s.Number == 0:
 			complain(".number", "action %d writes an instance, so the client needs a number of 1 or more", i+1)
+		case action.Do == Send && !s.isRequest(action.Request):
+			complain(field+".request", "action %d sends %q; over HTTP that must be a method and an encoded path, "+
+				"such as \"GET /nacos/v1/ns/operator/switches\", and over gRPC a type, such as HealthCheckRequest",
+				i+1, action.Request)
+		case action.Do != Send && action.Request+action.Body != "":
+			complain(field+".do", "action %d is %q, but has a request or a body; it must be %q", i+1, action.Do, Send)
+		case action.Freeze < 0 || action.Freeze > 0 && (action.Do != Send || s.Protocol != GRPC || s.needsService()):
+			complain(field+".freeze", "action %d freezes for %v; that must be positive, and follow a %s of a gRPC "+
+				"script that otherwise only falls silent", i+1, action.Freeze, Send)
 		case action.Weight < 0:
 			complain(field+".weight", "action %d has the weight %v; it must be 0 or more", i+1, action.Weight)
 		case action.At < 0 || action.Every < 0 || i > 0 && action.At < s.Deeds[i-1].At:

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -173,6 +174,8 @@ func (c *scriptedClient) do(ctx context.Context, action model.Action) {
 		c.ask(ctx, c.preferred, c.operation(model.Heartbeat, action))
 	case model.DeleteService, model.CreateNamespace, model.DeleteNamespace, model.ListNamespaces:
 		c.administer(ctx, action.Do)
+	case model.Send:
+		c.send(ctx, action)
 	case model.Observe:
 		c.ask(ctx, c.preferred, model.Record{Call: model.Observe, Service: c.service, Ephemeral: c.script.Ephemeral})
 	case model.Pushed:
@@ -198,6 +201,29 @@ func (c *scriptedClient) do(ctx context.Context, action model.Action) {
 		default:
 			c.connection.Suspend()
 		}
+	}
+}
+
+// send sends a request that the script gives in full.
+func (c *scriptedClient) send(ctx context.Context, action model.Action) {
+	operation := model.Record{Call: model.Send, Names: []string{action.Request}}
+	if action.Body != "" {
+		operation.Names = append(operation.Names, action.Body)
+	}
+	if c.connection == nil {
+		method, target, _ := strings.Cut(action.Request, " ")
+		c.call(operation, func(route client.Route) client.Answer {
+			return c.registry.Send(ctx, route, method, target, action.Body)
+		})
+		return
+	}
+	node, _ := c.connection.Server()
+	complete := c.invoke(node, operation)
+	complete(model.Record{}, c.connection.Send(ctx, action.Request, cmp.Or(action.Body, "{}")))
+	if action.Freeze > 0 {
+		c.connection.Suspend()
+		defer c.connection.Resume()
+		c.until(ctx, time.Now().Add(action.Freeze))
 	}
 }
 

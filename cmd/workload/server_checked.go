@@ -75,18 +75,25 @@ func (s *server) insist(ctx context.Context, operation model.Record, send func(c
 	}
 }
 
-// answer answers an HTTP health check. It succeeds only with the path and the header of httpChecker.
+// answer answers the HTTP health checks on a connection. Like most servers, it leaves it to the node to close that.
 func (s *server) answer(connection net.Conn) {
 	defer connection.Close()
-	_ = connection.SetDeadline(time.Now().Add(s.process.load.Timeout)) // the read fails if the connection is closed
-	request, err := http.ReadRequest(bufio.NewReader(connection))
-	if err != nil {
-		return
+	for requests := bufio.NewReader(connection); ; {
+		request, err := http.ReadRequest(requests)
+		if err != nil {
+			return
+		}
+		if s.answerOne(connection, request); request.Close {
+			return
+		}
 	}
+}
+
+// answerOne answers a health check. It succeeds only with the path and the header of httpChecker.
+func (s *server) answerOne(connection net.Conn, request *http.Request) {
 	status := http.StatusOK
 	switch busy := s.failing.Load() && s.process.load.Variety.Probe == model.ProbeBusy; {
 	case busy && s.hangs:
-		_ = connection.SetDeadline(time.Time{})
 		_, _ = io.Copy(io.Discard, connection) // until the node gives up
 		return
 	case busy:

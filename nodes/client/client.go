@@ -166,6 +166,8 @@ type request struct {
 	prefix string
 	// body, if not empty, is sent as JSON.
 	body string
+	// raw is set if path is complete with its query, and body is a form.
+	raw bool
 	// write is set if the request may change something.
 	write bool
 	// accept parses and validates the body of a 2xx response.
@@ -271,10 +273,15 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 // encode returns the parts of a request. Parameters go into the query, unless Config.Rewrite asks for a form: Nacos 1.4
 // ignores the form of a POST, and a forwarding node fails on the body of a DELETE.
 func (c *Client) encode(r request) (path, query, content, contentType string) {
+	const form = "application/x-www-form-urlencoded"
+	if r.raw {
+		path, query, _ = strings.Cut(r.path, "?")
+		return "/" + strings.TrimPrefix(path, "/"), query, r.body, form
+	}
 	path = cmp.Or(r.prefix, apiPrefix) + r.path
 	if c.rewrite != nil && r.body == "" {
 		if r.parameters = maps.Clone(r.parameters); c.rewrite(r.method, path, r.parameters) {
-			return path, "", r.parameters.Encode(), "application/x-www-form-urlencoded"
+			return path, "", r.parameters.Encode(), form
 		}
 	}
 	return path, r.parameters.Encode(), r.body, "application/json"

@@ -103,6 +103,8 @@ type Case struct {
 	Resets bool `json:"resets,omitempty"`
 	// Survey is set if the run lists its call sites; see drawSurvey.
 	Survey bool `json:"survey,omitempty"`
+	// Fuzz is set if the clients only send generated requests; see drawFuzz.
+	Fuzz bool `json:"fuzz,omitempty"`
 	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no
@@ -122,8 +124,8 @@ const (
 	workAfter = 3 * time.Second
 	// shortFaults is the maximum period of faults, in seconds, in a case that is not slow.
 	shortFaults = 16
-	// usualTimeout limits a request.
-	usualTimeout = 3 * time.Second
+	// usualTimeout limits a request. longTimeout outlasts the server's own limits, and so shows what it answers then.
+	usualTimeout, longTimeout = 3 * time.Second, 7 * time.Second
 )
 
 // draw returns a case without faults. It draws again if the case has nothing to judge, or does not fit the registry.
@@ -131,12 +133,15 @@ func (s Space) draw(random *rand.Rand) Case {
 	if s.Hunt != nil {
 		return s.drawHunted(random)
 	}
+	return s.drawFrom(mixes, random)
+}
+
+// drawFrom is like draw, with one of some mixes.
+func (s Space) drawFrom(mixes []mix, random *rand.Rand) Case {
 	c := s.frame(random)
 	mix := pick.One(random, mixes...)
 	for _, u := range usages {
-		if random.Float64() < mix.chance(u) && s.has(u.needs...) && (u.fits == nil || u.fits(&c)) {
-			u.add(&c, random)
-		}
+		s.maybeUse(&c, u, mix, random)
 		// A usage may add clients, which must switch to gRPC before the next usage looks at their protocol.
 		s.useProtocol(&c, random)
 	}
@@ -144,6 +149,13 @@ func (s Space) draw(random *rand.Rand) Case {
 		return s.draw(random) // Validate makes sure that some clients have something to judge
 	}
 	return c
+}
+
+// maybeUse adds a usage to a case by its chance, if it fits.
+func (s Space) maybeUse(c *Case, u usage, m mix, random *rand.Rand) {
+	if random.Float64() < m.chance(u) && s.has(u.needs...) && (u.fits == nil || u.fits(c)) {
+		u.add(c, random)
+	}
 }
 
 // frame returns a case with the space's defects and profile, and without any clients.
@@ -331,7 +343,7 @@ func (c *Case) nacos1() bool      { return slices.Contains(c.Scenario.Profiles, 
 func (c *Case) nacos2() bool      { return !c.nacos1() }
 func (c *Case) heartbeats() bool  { return c.load().EphemeralClients > 0 }
 func (c *Case) fallsSilent() bool { return len(c.load().Silences) > 0 }
-func (c *Case) hasVisitors() bool { return len(c.load().Scripted) > 0 }
+func (c *Case) hasVisitors() bool { return len(c.load().Scripted) > 0 && !c.Fuzz }
 func (c *Case) batches() bool     { return c.variety().Batchers > 0 }
 func (c *Case) logsIn() bool      { return c.Scenario.Cluster.Accounts != nil }
 func (c *Case) probes() bool      { return c.load().Servers > 0 }
@@ -387,6 +399,9 @@ func (c *Case) cost() float64 {
 	}
 	if load.Variety.Ballast {
 		services += 10
+	}
+	if c.Fuzz {
+		return nodes * (c.Scenario.Lasts.Seconds() + 15*fuzzSequences)
 	}
 	idle := nodes * (1 + services/load.ObserveInterval.Seconds())
 	return idle*c.Scenario.Lasts.Seconds() + c.rate()*(load.Stop-load.WarmUp-load.Variety.QuietFor).Seconds()*nodes/2

@@ -73,7 +73,7 @@ func (c *Case) validate() error {
 			c.Until, c.from(), latest)
 	case s.Cluster.Nodes < fewest || s.Cluster.Nodes > 5:
 		return fmt.Errorf("nodes must be %d to 5, got %d", fewest, s.Cluster.Nodes)
-	case s.Load.ObserveInterval <= 0 || s.Load.Stop <= s.Load.WarmUp:
+	case s.Load.ObserveInterval <= 0 && !c.Fuzz || s.Load.Stop <= s.Load.WarmUp:
 		return errors.New("the load must have observers and a stop time")
 	}
 	return s.Validate()

@@ -19,7 +19,7 @@ type planner struct {
 
 // planner returns a planner with a swarm of the kinds of faults that suit a case.
 func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *planner {
-	stores, ports := c.writes(), []int{run.RaftPort, run.MembersPort}
+	stores, ports := c.writes() || c.Fuzz, []int{run.RaftPort, run.MembersPort}
 	if s.Registry != nil {
 		facts := s.Registry.Facts()
 		if stores = stores || facts.Promises.Disk; facts.Own {
@@ -37,7 +37,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		case kind == run.KindWipeDisk && s.otherNode:
 			return false // Raft itself promises nothing; muster's node votes again only as a new member
 		case kind == run.KindWrongMembers && (s.otherNode || c.provides()),
-			kind == run.KindBlindBalancer && c.provides():
+			kind == run.KindBlindBalancer && (c.provides() || c.Fuzz):
 			return false // nodes that disagree on who is responsible promise nothing for ephemeral instances
 		}
 		ofDisk := kind.Family() == run.DiskFamily || kind == run.KindTornCrash || kind == run.KindWipeDisk

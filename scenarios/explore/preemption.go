@@ -57,6 +57,8 @@ func preemptAlone(c Case, random *rand.Rand) Case {
 func (c *Case) contend(random *rand.Rand) {
 	switch load := &c.Scenario.Load; {
 	case c.Hunt != nil: // its load is busy already
+	case c.Fuzz:
+		load.Lockstep = time.Second / 2
 	case c.shares():
 		load.Variety.Pace, load.Lockstep = time.Second/2, pick.One(random, time.Second/4, time.Second/2)
 	case c.provides():

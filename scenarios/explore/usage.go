@@ -47,6 +47,14 @@ var checkup = mix{3, map[string]int{
 	"writers": 0, "shared services": 0, "ballast": 0, "administration": 0, "late silence": 0, "leases": 0,
 }}
 
+// wholeAPI uses the shared services in every way, for long enough that instances expire. It is for rounds without
+// faults: after a write of unknown outcome a provider leaves its instance alone, and the checkers allow more states.
+var wholeAPI = mix{9, map[string]int{
+	"long faults": 100, "single fault": 100, "shared services": 100, "operators": 100, "more nodes": 0,
+	"standing fault": 0, "writers": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "ballast": 0, "early stop": 0,
+	"low rate": 0, "long quiet": 0, "leak check": 0, "providers": 30, "servers": 20, "watchers": 30, "gRPC": 15,
+}}
+
 var mixes = []mix{{density: 1}, {density: 1}, {density: 3}, {density: 9}, checkup}
 
 // chance returns the probability of a usage in a case that it fits.
@@ -134,6 +142,10 @@ var usages = []usage{
 		in: (*Case).logsIn},
 	{name: "short timeouts", percent: 50, fits: func(c *Case) bool { return !c.provides() }, add: shortTimeouts,
 		in: func(c *Case) bool { return c.load().Timeout < usualTimeout }},
+	{name: "long timeouts", percent: 25, needs: []string{nacosAPI},
+		fits: func(c *Case) bool { return c.writes() && c.load().Timeout == usualTimeout },
+		add:  func(c *Case, _ *rand.Rand) { c.load().Timeout = longTimeout },
+		in:   func(c *Case) bool { return c.load().Timeout == longTimeout }},
 	{name: "early stop", percent: 35, fits: (*Case).heals, add: earlyStop,
 		in: func(c *Case) bool { return c.load().Stop <= c.Until }},
 	{name: "late work", percent: 35, fits: func(c *Case) bool { return c.load().Stop > c.Until }, add: lateWork,
@@ -166,6 +178,8 @@ var usages = []usage{
 		add: func(c *Case, _ *rand.Rand) { c.expect(checker.Released) },
 		in:  func(c *Case) bool { return c.Scenario.Expect[checker.Released] == checker.Holds }},
 
+	{name: "resegmenting", percent: 35, add: func(c *Case, _ *rand.Rand) { c.Scenario.Cluster.Resegment = true },
+		in: func(c *Case) bool { return c.Scenario.Cluster.Resegment }},
 	{name: "latency", percent: 50, needs: []string{nacosAPI}, add: latency, in: hasBackground(run.KindSlowLink)},
 	{name: "sync time", percent: 40, needs: []string{nacosAPI}, add: syncTime, in: hasBackground(run.KindSlowDisk)},
 	{name: "clock jumps", percent: 50, needs: []string{nacosAPI}, add: clockJumps, in: hasBackground(run.KindClockJump),

@@ -13,6 +13,9 @@ import (
 
 // worth scores the faults of a case before it runs. Rarely tried traits score higher, and so do failovers.
 func (c *corpus) worth(of Case) float64 {
+	if of.Fuzz { // audits notice stopped work without a failover
+		return c.rarity(traitsOf(of))
+	}
 	if of.Single { // there are few such plans, and a dead node deserves as many tries as a silent one
 		return c.rarity(traitsOf(of)) * (0.5 + float64(min(failovers(of), 1)))
 	}
@@ -103,6 +106,11 @@ func traitsOf(c Case) (traits []string) {
 	for _, usage := range c.uses() {
 		for recovery := range recoveries {
 			traits = append(traits, recovery+usage)
+		}
+	}
+	if c.Fuzz { // no checker has judged what clients see under these faults
+		for i := range traits {
+			traits[i] += "fuzz"
 		}
 	}
 	slices.Sort(traits)

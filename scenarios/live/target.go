@@ -111,6 +111,10 @@ func (t *Target) Boot(
 		return nil, errors.New("live stage: the clients of load.variety write to several namespaces, " +
 			"but a run on a target must stay in its own")
 	}
+	if slices.ContainsFunc(deployment.Load.Scripted, model.Scripted.Sends) {
+		return nil, errors.New("live stage: a script's send can change anything in a cluster, " +
+			"but a run on a target must stay in its own namespace")
+	}
 	if t.driver == nil && t.access.API == "" {
 		var err error
 		t.access.API, err = nacosapi.Cluster{URLs: t.addresses, Access: t.access}.Detect(ctx)

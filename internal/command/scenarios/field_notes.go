@@ -123,6 +123,8 @@ var notes = withObjectives(map[string]note{
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {
 		says: "On the `strict` disk, do not make the names of files and folders durable once the cluster has started."},
+	"cluster.resegment": {
+		says: "On simulated machines, TCP splits some writes and joins others. Otherwise each arrives as one piece."},
 	"cluster.accounts":                {says: "Enables authentication."},
 	"cluster.accounts.file":           {says: "The text of the nodes' accounts file, not its path."},
 	"cluster.accounts.login":          {says: "The user that all clients log in as."},
@@ -227,8 +229,9 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.node": {required: true, positive: true,
 		says: "The number of the node that it asks. Over gRPC it fails over to others."},
 	"load.scripted.pinned": {says: "Prevents that failover."},
-	"load.scripted.service": {required: true, positive: true,
-		says: "The service that it uses, or the namespace that it creates or deletes."},
+	"load.scripted.service": {positive: true,
+		says: "The service that it uses, or the namespace that it creates or deletes. Only `send` and `silent` " +
+			"need none."},
 	"load.scripted.ephemeral":  {says: "Makes its instances ephemeral instead of persistent."},
 	"load.scripted.number":     {says: "Determines the address of its instances. A client that writes needs one."},
 	"load.scripted.owner":      {says: "The node that must be responsible for its instances; 0 means any."},
@@ -237,7 +240,7 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.actions.do": {required: true,
 		values: spelled(model.Register, model.Deregister, model.Heartbeat, model.Observe, model.Pushed,
 			model.ClientSilent, model.DeleteService, model.CreateNamespace, model.DeleteNamespace,
-			model.ListNamespaces),
+			model.ListNamespaces, model.Send),
 		says: "What the client does. `observe` lists the service, `pushed` subscribes to it, and `silent` is " +
 			"permanent. An HTTP client that only observes waits at most 500ms for an answer. " +
 			"A single ephemeral `register` starts heartbeats; over gRPC, only if the load has observers " +
@@ -247,7 +250,13 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.actions.disabled": {says: "Registers the instance as disabled."},
 	"load.scripted.actions.every":    {says: "Repeats the action at this interval. Each write uses another instance."},
 	"load.scripted.actions.until":    {says: "When the repetition ends."},
-	"load.scripted.actions.hang_up":  {says: "With `silent`: closes the connections, as when a process dies."},
+	"load.scripted.actions.request": {
+		says: "With `send`: a method and a path with its query, such as `GET /nacos/v1/ns/operator/switches`, or the " +
+			"type of a gRPC request. The checkers do not know its effect."},
+	"load.scripted.actions.body": {says: "With `send`: an encoded form, or the JSON of a gRPC request."},
+	"load.scripted.actions.freeze": {
+		says: "With `send` over gRPC: for how long afterwards the client neither reads nor writes."},
+	"load.scripted.actions.hang_up": {says: "With `silent`: closes the connections, as when a process dies."},
 
 	"load.variety.scopes": {
 		says: "Spreads the ephemeral and persistent clients over namespaces, groups and clusters. `--registry` " +

@@ -40,6 +40,14 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 		removeFromLoad(s, func(l *model.Load) *[]model.Silence { return &l.Silences })
 		removeFromLoad(s, func(l *model.Load) *[]model.Outage { return &l.Outages })
 		removeFromLoad(s, func(l *model.Load) *[]model.Scripted { return &l.Scripted })
+		for i, script := range s.Best.Case.Load.Load.Scripted {
+			if script.Sends() { // other actions depend on each other
+				removeFromLoad(s, func(l *model.Load) *[]model.Action {
+					l.Scripted = slices.Clone(l.Scripted)
+					return &l.Scripted[i].Deeds
+				})
+			}
+		}
 	}
 	// The steps that make later runs cheaper come early. The load is reduced late, because under a high load a failure
 	// survives other changes.
@@ -152,13 +160,13 @@ func withFewerDefects(s scenarios.Scenario) []scenarios.Scenario {
 
 // withoutDetails leaves out what only makes the scenario longer to read.
 func withoutDetails(s scenarios.Scenario) []scenarios.Scenario {
-	noBounds, noAccounts, noDisk := s, s, s
-	noAccounts.Cluster.Accounts, noDisk.Cluster.Disk = nil, ""
+	noBounds, noAccounts, noDisk, wholeWrites := s, s, s, s
+	noAccounts.Cluster.Accounts, noDisk.Cluster.Disk, wholeWrites.Cluster.Resegment = nil, "", false
 	if len(s.Cluster.Settings) == 0 { // otherwise the bounds may follow from them
 		noBounds.Bounds = checker.Bounds{}
 	}
 	return []scenarios.Scenario{
-		noBounds, noAccounts, noDisk,
+		noBounds, noAccounts, noDisk, wholeWrites,
 		withLoad(s, func(l *model.Load) { l.Stop = 0 }),
 		withLoad(s, func(l *model.Load) { l.ReadModes = nil }),
 		withLoad(s, func(l *model.Load) { l.ReadShare = 0 }),

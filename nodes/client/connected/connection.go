@@ -151,7 +151,10 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 	if err != nil {
 		return fmt.Errorf("%w: %w", rpc.ErrNotSent, err)
 	}
-	if rewrite := n.client.options.Rewrite; rewrite != nil {
+	raw, isRaw := request.(rawRequest)
+	if isRaw {
+		payload.Metadata.Type, payload.Body.Value = raw.name, []byte(raw.body)
+	} else if rewrite := n.client.options.Rewrite; rewrite != nil {
 		payload.Body.Value = rewrite(payload.Body.Value)
 	}
 	if token != "" {
@@ -166,11 +169,14 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 		if reached.Addr == nil { // no connection was chosen to carry it
 			err = fmt.Errorf("%w: %w", rpc.ErrNotSent, err)
 		}
-		return fmt.Errorf("%s: %w", rpc.TypeName(request), err)
+		return fmt.Errorf("%s: %w", nameOf(request), err)
 	}
 	n.active.Store(time.Now().UnixNano())
+	if isRaw && answer.Metadata != nil { // every type of response has a result
+		answer.Metadata.Type = rpc.TypeName(response)
+	}
 	if err := rpc.ReadResponse(answer, response); err != nil {
-		return fmt.Errorf("%s: %w", rpc.TypeName(request), err)
+		return fmt.Errorf("%s: %w", nameOf(request), err)
 	}
 	return nil
 }

@@ -28,12 +28,12 @@ func (c *Client) request(
 		n, err := c.connection(limited)
 		if err != nil {
 			index, _ := c.Server()
-			err = fmt.Errorf("%s: not connected within %v: %w", rpc.TypeName(request), c.options.Timeout, err)
+			err = fmt.Errorf("%s: not connected within %v: %w", nameOf(request), c.options.Timeout, err)
 			return client.Answer{Outcome: model.Fail, Node: index, Err: err}, on
 		}
 		token, err := c.options.Session.Token(limited)
 		if err != nil {
-			err = fmt.Errorf("%s: %w", rpc.TypeName(request), err)
+			err = fmt.Errorf("%s: %w", nameOf(request), err)
 			return client.Answer{Outcome: model.Fail, Node: n.server, Err: err}, on
 		}
 		err = n.callWith(limited, token, request, response)

@@ -1,0 +1,90 @@
+package explore
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/checker"
+	"muster/internal/base/pick"
+	"muster/internal/harness/requests"
+	"muster/model"
+	"muster/scenarios"
+)
+
+// The checkers have a model only of the routes that ordinary clients use. A fuzz case sends generated requests to all
+// routes instead, under faults, and leaves the judging to the server: it must not crash, deadlock or fail an assertion.
+// Without observers, such a run can afford to outlast the server's timers.
+
+const (
+	// fuzzSequences is the number of sequences in a case. Each has about 30 requests.
+	fuzzSequences = 10
+	// fuzzTail is how long a run continues after its faults, so that work which has stopped becomes overdue.
+	fuzzTail = time.Minute
+)
+
+// fuzzes reports whether the space has fuzz cases. They need Nacos's API, and a node with a defect does not audit
+// itself.
+func (s Space) fuzzes() bool { return !s.thirdParty() && !s.AsNacos && len(s.Defects) == 0 }
+
+// drawFuzz returns a fuzz case without faults, or false if it has nothing to judge or its settings do not go together.
+func (s Space) drawFuzz(random *rand.Rand) (Case, bool) {
+	c := s.frame(random)
+	c.Fuzz, c.Scenario.Expect = true, scenarios.Expect{}
+	c.expect(checker.OneLeader, checker.Unblocked)
+	for _, u := range usages {
+		if slices.Contains(fuzzUsages, u.name) {
+			s.maybeUse(&c, u, mix{density: 1}, random)
+		}
+	}
+	c.load().Timeout = pick.One(random, usualTimeout, longTimeout)
+	c.load().Scripted = s.drawScripts(&c, random)
+	if !s.complete(&c, random) {
+		return Case{}, false
+	}
+	c.load().ObserveInterval = 0
+	c.Scenario.Lasts = max(c.Scenario.Lasts, c.Until+fuzzTail)
+	for _, script := range c.load().Scripted {
+		c.Scenario.Lasts = max(c.Scenario.Lasts, script.Deeds[len(script.Deeds)-1].At+judgedFor)
+	}
+	return c, true
+}
+
+// fuzzUsages are the usages that do not depend on the clients.
+var fuzzUsages = []string{
+	"long faults", "more nodes", "nacos1", "lost answers", "snapshots", "resegmenting", "latency", "sync time",
+	"clock jumps",
+}
+
+// drawScripts returns the clients of a fuzz case. Its sequences overlap, and several use the same instances.
+func (s Space) drawScripts(c *Case, random *rand.Rand) (all []model.Scripted) {
+	grammar := requests.Cluster{Nodes: c.Scenario.Cluster.Nodes, GRPC: c.nacos2() && s.has(someGRPC, grpcRequests)}
+	if s.Protocol == model.GRPC {
+		grammar.GRPC = true
+	} else {
+		grammar.Routes = slices.DeleteFunc(requests.Routes(), func(route string) bool {
+			return c.nacos1() && !strings.Contains(route, "/v1/")
+		})
+	}
+	tokens, global := pick.One(random, 1, 2, 4), random.IntN(2) == 0
+	for i := range fuzzSequences {
+		grammar.Settle, grammar.Alone = pick.One[time.Duration](random, 0, 300, 2000)*time.Millisecond, global && i < 2
+		begins := warmUp + time.Duration(random.Int64N(c.Until.Milliseconds()))*time.Millisecond
+		own := grammar
+		if grammar.GRPC && i%4 == 3 { // the grammar has far more routes than messages
+			own.Routes = nil
+		}
+		for _, sequence := range own.Sequences(random.Uint64(), 1) {
+			all = append(all, sequence.Scripts(fmt.Sprint("sequence-", i+1), i%tokens, begins)...)
+		}
+	}
+	for _, script := range all {
+		action := &script.Deeds[random.IntN(len(script.Deeds))]
+		if script.Protocol == model.GRPC && action.Do == model.Send && random.IntN(2) == 0 {
+			action.Freeze = seconds(random, 5, 32)
+		}
+	}
+	return all
+}
