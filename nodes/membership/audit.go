@@ -13,7 +13,7 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Changes returns a number that grows with each change of the list, of a member's state or of Living.
+// Changes returns a number that grows with each change of the list or of Living, and when a member is suspected.
 func (m *Membership) Changes() int64 { return m.changes.Load() }
 
 // Auditor returns a function that asserts the invariants of the view; see package node. Call it before Run.

@@ -351,7 +351,6 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 	}
 	r.replicated.Store(decoder.InputOffset())
 	r.mu.Lock()
-	r.commands++
 	defer r.mu.Unlock()
 	merged := defect.On(SnapshotMerged)
 	for id, c := range r.clients {
@@ -397,5 +396,6 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 		p.Enabled = p.Enabled || defect.On(SnapshotEnables)
 		r.applyInstance(Command{Kind: RegisterPersistent, Service: p.Service, Instance: &p.Published})
 	}
+	r.commands++
 	return nil
 }
