@@ -52,6 +52,8 @@ type cluster struct {
 	novices nodeSet
 	// scrambled counts the faults in force that disturb only datagrams, and healing the heals in progress.
 	scrambled, healing int
+	// failsEarly is set if EarlyDiskFault applies, and failedEarly once it has made a change.
+	failsEarly, failedEarly bool
 }
 
 type machineState struct {
@@ -86,7 +88,7 @@ func newCluster(in Input, of protocol) *cluster {
 		numbers: map[string]int{}, blocked: map[[2]int]int{},
 		bounds: in.Bounds, operated: in.Run.Options[optionTarget] != "",
 	}
-	c.protocol, c.ports = of, portsOf(in.Run)
+	c.protocol, c.ports, c.failsEarly = of, portsOf(in.Run), in.tolerates(EarlyDiskFault)
 	if len(in.Plan.Strikes) > 0 {
 		c.noteAnswers(in.History)
 	}

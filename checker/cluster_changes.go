@@ -217,10 +217,10 @@ func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []change {
 }
 
 // faultsDuringStart marks the machines of a start as stuck if their disks fail a moment later, before they have
-// answered.
+// answered. That is the rule of EarlyDiskFault.
 func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) (changes []change) {
 	for _, s := range later {
-		if s.At > start.At+facts.MaxDelay(c.bounds.Sync) {
+		if !c.failsEarly || s.At > start.At+facts.MaxDelay(c.bounds.Sync) {
 			break
 		}
 		if s.Kind.Family() != run.DiskFamily || s.Ends() || excusesNothing(s, c.bounds) {
@@ -228,6 +228,7 @@ func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) 
 		}
 		for _, name := range s.Machines {
 			if slices.Contains(start.Machines, name) && c.answersAround(name, start.At).To > s.At {
+				c.failedEarly = true
 				changes = append(changes, change{s.At, func() { c.states[c.number(name)].stuck = true }})
 			}
 		}

@@ -72,6 +72,9 @@ func TestConverged(t *testing.T) {
 			sets(model.UpdateService, 1, 0).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a).
 			tolerating(UnseenChange),
 			Violated, "in 1 case"},
+		{"or that has another write of it", ephemeralSketch(50).sets(model.UpdateService, 1, 0).
+			observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a, instance(2, "old")).tolerating(UnseenChange),
+			Violated, "in 1 case"},
 		{"the same without a threshold", ephemeralSketch(50).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a).
 			tolerating(UnseenChange), Violated, "in 2 cases"},
 		{"slow polls alias with slow heartbeats", rarelySeen(a, sick(a), 19, 38), Holds, "excused: unseen-change"},

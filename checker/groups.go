@@ -46,6 +46,8 @@ type groups struct {
 	pushLease time.Duration
 	// clientLosses are the periods in which clients lose packets, and may not have recovered from that.
 	clientLosses []span
+	// tolerated holds the tolerances that have changed the epochs.
+	tolerated []Tolerance
 	// known caches knowledge, and behind catchingUp.
 	known  map[delivery][]nodeSet
 	behind map[place][]span
@@ -167,6 +169,9 @@ func groupsFor(in Input, of protocol) *groups {
 		g.scripts[script.Name] = script.Protocol == model.GRPC
 	}
 	changes := c.changes(in)
+	if c.failedEarly {
+		g.tolerated = append(g.tolerated, EarlyDiskFault)
+	}
 	moments := []time.Duration{0}
 	for _, change := range changes {
 		at := min(max(change.at, 0), never/4)
@@ -188,7 +193,7 @@ func groupsFor(in Input, of protocol) *groups {
 		g.epochs = append(g.epochs, ages.epochAt(at))
 	}
 	if len(g.epochs) > 1 {
-		g.findSources(c, in.Events)
+		g.findSources(c, in)
 		g.findHorizons()
 	}
 	return g
@@ -272,8 +277,13 @@ func (g *groups) named(set nodeSet) (names []string) {
 }
 
 // findSources sets the sources of each started node. It has some if it reaches the same peers without impairment from
-// its start to its first answer. Peers that are starting too have nothing to give, until they have loaded.
-func (g *groups) findSources(c *cluster, events []run.NodeEvent) {
+// its start to its first answer. Peers that are starting too have nothing to give. Under UnseenChange they count
+// once they have loaded.
+func (g *groups) findSources(c *cluster, in Input) {
+	var events []run.NodeEvent
+	if in.tolerates(UnseenChange) {
+		events = in.Events
+	}
 	ready := make([]time.Duration, len(g.nodes)) // when each node first answered after its last start
 	gives := make([]time.Duration, len(g.nodes)) // like ready, or when it has loaded if that is earlier
 	for i := range g.epochs {
@@ -292,6 +302,9 @@ func (g *groups) findSources(c *cluster, events []run.NodeEvent) {
 			}
 			for peer := range e.reach[node].all() {
 				e.sources[node].set(peer, gives[peer] < e.from)
+				if gives[peer] < e.from && e.from <= ready[peer] && !slices.Contains(g.tolerated, UnseenChange) {
+					g.tolerated = append(g.tolerated, UnseenChange)
+				}
 			}
 		}
 	}

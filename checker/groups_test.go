@@ -32,7 +32,9 @@ func onPort(port int) func(*run.Injection) { return func(s *run.Injection) { s.P
 func TestGroupsOverTime(t *testing.T) {
 	plain := func() *sketch { return ephemeralSketch(200) }
 	isolated := func() *sketch { return plain().onLinks(run.KindIsolate, 10, 100, "n3", "n1", "n2") }
-	restarted := func() *sketch { return plain().fault(run.KindKill, 10, 11).step(run.KindRestart, 11, "n1") }
+	restarted := func() *sketch {
+		return plain().fault(run.KindKill, 10, 11).step(run.KindRestart, 11, "n1").tolerating(EarlyDiskFault)
+	}
 	leads := func(s *sketch, node string) *sketch {
 		return s.logs(1, node, run.EventRaftState, map[string]any{"state": "leader"})
 	}
@@ -176,10 +178,10 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 	cut := func(s *sketch, one string, others ...string) *sketch {
 		return s.onLinks(run.KindCut, 20, 100, one, others...)
 	}
-	// resumed has no heartbeat acknowledged from 20 s until a moment. n2 lists it as unhealthy for a second.
 	staggered := func() *sketch {
 		return lacks("n3", 60.5).fault(run.KindKill, 20, 55).on("n2").fault(run.KindKill, 59, 60).on("n3")
 	}
+	// resumed has no heartbeat acknowledged from 20 s until a moment. n2 lists it as unhealthy for a second.
 	resumed := func(beat, lacking float64) *sketch {
 		return cut(ephemeralSketch(130).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).heartbeats("c1", a, beat,
 			130).
@@ -210,8 +212,10 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 		{"the first answer after a restart", lacks("n3", 60.5).fault(run.KindKill, 20, 60).on("n3"),
 			Violated, "n3 does not list"},
 		{"beside a peer that is starting too", staggered(), Violated, "n3 does not list"},
-		{"which has loaded, and so may hand on an old copy", staggered().logs(56, "n2", run.EventDistroLoaded, nil),
-			Holds, ""},
+		{"which has loaded, and so may hand on an old copy", staggered().logs(56, "n2", run.EventDistroLoaded, nil).
+			tolerating(UnseenChange), Holds, "1 case excused: unseen-change"},
+		{"unless nodes ask all peers", staggered().logs(56, "n2", run.EventDistroLoaded, nil).tolerating(),
+			Violated, "n3 does not list"},
 		{"a restart without a peer", cut(lacks("n3", 60.5), "n3", "n1", "n2").fault(run.KindKill, 30, 60).on("n3"),
 			Holds, ""},
 		{"a restart of all nodes", lacks("n3", 60.5).fault(run.KindKill, 59, 60).on("n1", "n2", "n3"), Holds, ""},

@@ -36,6 +36,7 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 	var verdicts []Verdict
 	known := map[Property]bool{}
 	effective, idle := facts.FaultsByEffect(in.Plan)
+	var strict []Input
 	for _, checker := range All() {
 		known[checker.Property()] = true
 		outcome, named := expected[checker.Property()]
@@ -53,6 +54,10 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 			continue
 		}
 		verdict := checkSafely(ctx, checker, in)
+		if strict == nil {
+			strict = stricter(in)
+		}
+		verdict = verdict.withExcusedByGroups(ctx, checker, strict)
 		if in.Run.Interrupted != "" && verdict.Outcome == Holds {
 			verdict = verdict.undecided(CauseInterrupted, "the run was interrupted; until then, %s", verdict.Reason)
 		}

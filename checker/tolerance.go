@@ -75,6 +75,9 @@ const (
 	DriftedTimer Tolerance = "drifted-timer"
 	// StartNeedsDisk: a node writes to its disk before it serves, and waits while that fails. It affects Available.
 	StartNeedsDisk Tolerance = "start-needs-disk"
+	// EarlyDiskFault: a node whose disk fails in the first moment of its start may be stuck there until the repair. It
+	// then counts as impaired, which affects all properties that allow for faults.
+	EarlyDiskFault Tolerance = "early-disk-fault"
 	// UnseenChange: a node's state changes where no poll shows it. Health follows late heartbeats and the protect
 	// threshold, a write restores a list between two polls, and a node that starts loads from any peer that has loaded.
 	// It affects Converged and the properties of lists.
@@ -130,7 +133,7 @@ func Tolerances() []Tolerance {
 		ForwardedHeartbeat, WallClock, ProtectThreshold, NeedsMajority, SlowFailover, StaleRoute, GoroutineLeak,
 		FailedDiskCall, ExitAfterDataLoss, RenewingUpdate, PausedLeader, ClientTimeout, ProbeTimeout, ExitAfterRepair,
 		PinnedClient, PeerTimeout, EmptyNode, AccountsNeedLeader, ForcedDelete, UnseenChange, RetransmittedHeartbeat,
-		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork,
+		LateDeregistration, TokenClock, DriftedTimer, StartNeedsDisk, EndedGoroutines, StalledWork, EarlyDiskFault,
 	}
 }
 

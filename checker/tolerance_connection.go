@@ -21,7 +21,11 @@ func (c *check) staleConnection(s *states) {
 	stranded := cutOff.union(unserved)
 	c.addSent(s, func(a *action) bool { return a.Call == model.Register && stranded.contains(c.asked(*a)) })
 	earlier := c.published.writes[:max(facts.Sent(c.published.writes, c.Answered)-1, 0)]
-	s.twice = s.twice || slices.ContainsFunc(earlier, func(a action) bool { return stranded.contains(c.asked(a)) })
+	s.twice = s.twice || slices.ContainsFunc(earlier, func(a action) bool {
+		// A closed connection is recorded as a deregistration without an answer. Peers learn of it only with a sync.
+		closing := a.Call == model.Deregister && !a.Acknowledged() && c.Asked <= c.latest(a.Returned, c.bounds.Sync)
+		return closing || stranded.contains(c.asked(a))
+	})
 	if viewer, known := c.numbers[c.Node]; known && !c.restarted(viewer, span{To: c.Answered}) {
 		cutOff.set(viewer, false) // after a restart it may have loaded a peer's copy of its own connection
 	}

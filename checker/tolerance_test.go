@@ -351,6 +351,8 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 	tested[DriftedTimer] = true                                 // in tolerance_drift_test.go
 	tested[EndedGoroutines] = true                              // in released_test.go
 	tested[StartNeedsDisk] = true                               // in tolerance_starts_test.go
+	tested[StalledWork] = true                                  // in tolerance_stalls_test.go
+	tested[EarlyDiskFault] = true                               // in tolerance_groups_test.go
 	tested[UnseenChange] = true                                 // in TestConverged
 	require.Len(t, tested, len(Tolerances()))
 }
@@ -528,5 +530,19 @@ func TestARestartedNodeCannotRepairACopy(t *testing.T) {
 		{"the earlier state", lists(old, 0), Undecided, "excused: stale-connection"},
 		{"a state that nobody wrote", lists(unwritten, 0), Violated, "wrote"},
 		{"all members are back", lists(old, 20), Violated, "wrote"},
+	})
+}
+
+func TestAClosedConnectionOverlapsWithTheNextOnlyUntilItsEndHasSpread(t *testing.T) {
+	again := instance(1, "2")
+	twiceUntil := func(to float64) *sketch {
+		return ephemeralSketch(30).speaking(model.GRPC, "nacos2").registers("c1", subject, 1, 1.1).
+			mayDeregister("c1", subject, 10).registers("c1", again, 11.5, 11.6).allObserve(7, 9, subject).
+			observes("n2", 12, to, subject, again).tolerating(StaleConnection)
+	}
+	checkExamples(t, AsWritten, []example{
+		{"briefly", twiceUntil(14), Holds, "excused: stale-connection"},
+		{"for longer", twiceUntil(20), Violated, ""},
+		{"without the tolerance", twiceUntil(14).tolerating(), Violated, "twice"},
 	})
 }

@@ -18,7 +18,7 @@ import (
 //	n2 lists a                       ↑                  ↑   as healthy
 //
 // Under a protect threshold, the revival or write of any instance changes the health too, and so does an instance that
-// only one of the two viewers lists.
+// only one of the two viewers lists, or of which they list different writes. That difference is judged on its own.
 func (m *registryModel) unseenHealth(r record, all []difference) []excuse[difference] {
 	if !slices.ContainsFunc(m.lasting(all), func(d difference) bool { return d.inHealth }) {
 		return nil
@@ -33,7 +33,7 @@ func (m *registryModel) unseenHealth(r record, all []difference) []excuse[differ
 	}
 	unequal := map[pair][]span{}
 	for _, d := range all {
-		if slices.Contains(d.shows[:], "") && d.span.Length() > m.bounds.Sync {
+		if !d.inHealth && d.span.Length() > m.bounds.Sync {
 			unequal[d.viewers()] = append(unequal[d.viewers()], d.span)
 		}
 	}

@@ -165,6 +165,8 @@ type Input struct {
 	Folder run.Folder
 
 	index *historyIndex
+	// withheld is a tolerance that the groups do not apply, although the run has it.
+	withheld Tolerance
 }
 
 // Checker judges one property.

@@ -67,6 +67,9 @@ func commonTolerances(load model.Load, steps []run.Injection, exits checker.Data
 	if len(load.Scripted) > 0 {
 		tolerances = append(tolerances, checker.PinnedClient)
 	}
+	if slices.ContainsFunc(steps, func(s run.Injection) bool { return s.Kind.Family() == run.DiskFamily }) {
+		tolerances = append(tolerances, checker.EarlyDiskFault)
+	}
 	onNetwork := func(s run.Injection) bool { return slices.Contains(s.Kind.UndoneBy(), run.KindHeal) }
 	if slices.ContainsFunc(steps, onNetwork) {
 		tolerances = append(tolerances, checker.RetransmittedHeartbeat)
