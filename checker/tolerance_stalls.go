@@ -26,8 +26,11 @@ func stalledWork(in Input) excuse[run.Assertion] {
 	}}
 }
 
-// stallsWork reports whether a step can hold up one goroutine for seconds while others run.
+// briefDelay is the longest delay of a goroutine that is no stall. It is the default of preempt.
+const briefDelay = 100 * time.Millisecond
+
+// stallsWork reports whether a step has held up a goroutine for more than a moment, or may have.
 func stallsWork(s run.Injection, bounds Bounds) bool {
-	return !s.Ends() && (s.Kind.Family() == run.SchedulingFamily || s.Kind == run.KindSlowCPU ||
-		s.Kind.Family() == run.DiskFamily && !excusesNothing(s, bounds))
+	return s.Bit && !s.Ends() && (s.Kind.Family() == run.SchedulingFamily && s.Delay > briefDelay ||
+		s.Kind == run.KindSlowCPU || s.Kind.Family() == run.DiskFamily && !excusesNothing(s, bounds))
 }

@@ -25,6 +25,7 @@ func TestOnlyAStallExcusesOverdueWork(t *testing.T) {
 		{"a stall before the work", overdue(run.KindSlowCPU, 10, 19), Violated, "late"},
 		{"one after it", overdue(run.KindSlowCPU, 31, 0), Violated, "late"},
 		{"one of another machine", overdue(run.KindSlowCPU, 10, 0).on("n2"), Violated, "late"},
+		{"ordinary preemption", overdue(run.KindPreempt, 10, 0), Violated, "late"},
 		{"a cut", overdue(run.KindIsolate, 10, 0), Violated, "late"},
 		{"another assertion", overdue(run.KindSlowCPU, 10, 0).fails(31, "wrong"), Violated, "wrong"},
 		{"without the tolerance", overdue(run.KindSlowCPU, 10, 0).tolerating(), Violated, "late"},

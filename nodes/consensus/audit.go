@@ -16,11 +16,11 @@ func (n *Node) Auditor(peers func() []string) func() {
 	return func() {
 		listed, status := slices.Sorted(slices.Values(n.listed())), n.Status()
 		var differs, changes []checks.Task
-		// A leader that cannot commit waits without a limit.
+		// A leader that cannot commit waits without a limit. An attempt may ask each member, and hand over to it.
 		if status.State == "leader" && status.Committed == n.raft.LastIndex() && !slices.Equal(listed, status.Members) {
 			changes = []checks.Task{{
 				Name: "the next attempt", Step: n.attempts.Load() + int64(status.Term),
-				Limit: n.config.Timeout + time.Duration(len(listed))*questionTimeout,
+				Limit: n.config.Timeout + time.Duration(len(listed))*(questionTimeout+3*n.config.ElectionTimeout),
 			}}
 		}
 		if !slices.Equal(peers(), slices.DeleteFunc(listed, func(m string) bool { return m == n.config.Self })) {

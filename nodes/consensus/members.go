@@ -452,6 +452,7 @@ func (n *Node) remove(ctx context.Context, member string) error {
 // changed waits for a change of the members and logs it.
 func (n *Node) changed(ctx context.Context, how, member string, change raft.IndexFuture) error {
 	if err := await(ctx, change); err != nil {
+		time.AfterFunc(changeRetry, n.wake) // it may still commit, although the member that asked for it is gone
 		return fmt.Errorf("member %s could not be %s: %w", member, how, err)
 	}
 	n.config.Logger.Info(run.EventRaftMember, "member", member, "change", how, "term", n.raft.CurrentTerm())

@@ -36,6 +36,7 @@ type auditor struct {
 
 // traffic describes the syncs and verifications to one peer.
 type traffic struct {
+	// busy is set during a call. The peer's other work is not overdue then.
 	busy                 bool
 	syncs, verifications int64
 	// unsent holds the clients that were queued, and have not been delivered since.
@@ -78,7 +79,7 @@ func (a *auditor) changed(clientID string, _ bool) {
 func (a *auditor) Call(ctx context.Context, to string, message any, response rpc.Response) error {
 	request, targets := message.(DistroDataRequest), a.d.targets()
 	at := slices.IndexFunc(targets, func(t *target) bool { return t.peer == to })
-	if at < 0 || request.DataOperation == Snapshot {
+	if at < 0 || request.DataOperation == Snapshot || ctx.Err() != nil {
 		return a.Caller.Call(ctx, to, message, response)
 	}
 	t := targets[at]

@@ -102,7 +102,7 @@ func (a *auditor) audit() {
 		if silent = append(silent, next); r.contradicts(member) {
 			misjudged = append(misjudged, checks.Task{Name: member.Address})
 		} else if !r.answered.IsZero() && r.starting != member.starting { // the peer's own report may be later
-			misjudged = append(misjudged, checks.Task{Name: member.Address, Limit: round})
+			misjudged = append(misjudged, checks.Task{Name: member.Address, Step: a.lists, Limit: round})
 		}
 	}
 	a.mu.Unlock()

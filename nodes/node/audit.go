@@ -26,7 +26,10 @@ func (n *Node) auditors(o Options, replication *distro.Distro, living *liveness.
 	all := []func(){
 		n.membership.Auditor(), n.consensus.Auditor(n.membership.Peers), replication.Auditor(),
 		n.state.Auditor(connected, cleanEvery), living.Auditor(n.membership.Changes),
-		n.sdk.Auditor(cmp.Or(o.PushTimeout, push.AckTime)), n.pusher.Auditor(), n.datagrams.Auditor(n.state),
+		n.sdk.Auditor(cmp.Or(o.PushTimeout, push.AckTime)), n.datagrams.Auditor(n.state),
+	}
+	if !o.QuietPersistent { // a retry may then have no audience
+		all = append(all, n.pusher.Auditor(o.PushDelay))
 	}
 	if !o.NoHealthChecks {
 		all = append(all, n.prober.Auditor(n.membership.Changes))

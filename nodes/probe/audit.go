@@ -25,8 +25,6 @@ type auditor struct {
 	options             Options
 	changes             func() int64
 	unchecked, unclosed checks.Backlog
-	// longest is the longest interval that the switches have ever allowed, in ms.
-	longest int
 
 	mu sync.Mutex
 	// last numbers the dials. dials holds the last one to each address, and open the addresses of open connections.
@@ -98,19 +96,14 @@ func (a *auditor) audit() {
 // duties returns a task for each address that this node must check.
 func (a *auditor) duties() (tasks []checks.Task) {
 	state := a.options.Registry
-	switches, usual := state.Switches(), registry.DefaultSwitches()
-	a.longest = max(a.longest, usual.TCPHealth.Max)
-	for _, p := range []registry.HealthParams{switches.TCPHealth, switches.HTTPHealth, switches.MySQLHealth} {
-		a.longest = max(a.longest, p.Min, p.Max)
-	}
-	if !switches.HealthCheckEnabled {
+	if !state.Switches().HealthCheckEnabled {
 		return nil
 	}
-	ids, changes := state.ResponsiblePersistent(), a.changes()
+	ids, changes, longest := state.ResponsiblePersistent(), a.changes(), state.LongestCheckInterval()
 	for _, id := range ids {
 		publications := state.Publications(id)
 		turns := time.Duration(len(publications) * (1 + len(ids)/maxChecks))
-		limit := firstInterval + time.Duration(a.longest)*time.Millisecond + turns*checkTimeout
+		limit := firstInterval + longest + turns*checkTimeout
 		for _, p := range publications {
 			if address := checkedAddress(p, state.ServiceMetadata(p.Service)); address != "" {
 				tasks = append(tasks, checks.Task{Name: address, Step: changes + p.Beat.UnixNano(), Limit: limit})

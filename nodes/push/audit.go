@@ -2,16 +2,19 @@ package push
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"net/netip"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/antithesishq/antithesis-sdk-go/assert"
 
 	"muster/model"
 	"muster/nodes/internal/checks"
 	"muster/nodes/registry"
+	"muster/nodes/rpc"
 )
 
 // deliveries records the last push of each subscription over gRPC, until it is acknowledged. A nil one records nothing.
@@ -37,7 +40,7 @@ func (d *deliveries) sent(to registry.Subscriber, ended func(error)) func(error)
 	key, number := delivery{to.ID, to.Service}, d.count
 	d.pending[key] = number
 	return func(err error) {
-		if ended(err); err == nil {
+		if ended(err); err == nil || errors.Is(err, rpc.ErrEnded) {
 			d.forget(key, number)
 		}
 	}
@@ -52,8 +55,8 @@ func (d *deliveries) forget(key delivery, number int64) {
 }
 
 // Auditor returns a function that asserts that pushes are repeated until they are acknowledged; see package node. Call
-// it before the first push.
-func (p *Pusher) Auditor() func() {
+// it before the first push. delay is the registry's delay of a push.
+func (p *Pusher) Auditor(delay time.Duration) func() {
 	d := &deliveries{pending: map[delivery]int64{}}
 	p.deliveries = d
 	var unrepeated checks.Backlog
@@ -71,7 +74,7 @@ func (p *Pusher) Auditor() func() {
 			} else if p.registry.Switches().PushEnabled {
 				tasks = append(tasks, checks.Task{
 					Name: key.service.String() + " to " + key.client, Step: number,
-					Limit: cmp.Or(p.AckTime, AckTime) + cmp.Or(p.RetryDelay, RetryDelay),
+					Limit: cmp.Or(p.AckTime, AckTime) + max(cmp.Or(p.RetryDelay, RetryDelay), delay),
 				})
 			}
 		}

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -50,6 +51,9 @@ func (r *Registry) noteView(view *View, audience []Subscriber) {
 				c.given = map[model.Service]*View{}
 			}
 			c.given[view.Service] = view
+			if len(c.given) > len(c.subscribed) {
+				maps.DeleteFunc(c.given, func(key model.Service, _ *View) bool { return r.subscribers[key][c.id] != c })
+			}
 		}
 	}
 }

@@ -1,5 +1,7 @@
 package registry
 
+import "time"
+
 // Switches holds the cluster-wide settings that an operator changes at run time (Nacos: SwitchDomain, replicated as
 // naming_persistent_service). Some have no effect here. They are stored so that tools read back what they wrote.
 type Switches struct {
@@ -73,8 +75,21 @@ func (r *Registry) Switches() Switches {
 	return r.switches
 }
 
+// LongestCheckInterval returns the longest interval of health checks that the switches have allowed since the start.
+func (r *Registry) LongestCheckInterval() time.Duration {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return max(r.longestInterval, r.switches.longestInterval())
+}
+
+func (s Switches) longestInterval() time.Duration {
+	return time.Duration(max(s.TCPHealth.Min, s.TCPHealth.Max, s.HTTPHealth.Min, s.HTTPHealth.Max, s.MySQLHealth.Min,
+		s.MySQLHealth.Max)) * time.Millisecond
+}
+
 // setSwitches replaces the switches and releases held pushes.
 func (r *Registry) setSwitches(switches Switches) {
+	r.longestInterval = max(r.longestInterval, r.switches.longestInterval())
 	r.switches = switches
 	if switches.PushEnabled {
 		r.release()

@@ -146,7 +146,7 @@ func (s Space) drawFrom(mixes []mix, random *rand.Rand) Case {
 		s.useProtocol(&c, random)
 	}
 	if !c.writes() && !c.provides() || !s.complete(&c, random) {
-		return s.draw(random) // Validate makes sure that some clients have something to judge
+		return s.drawFrom(mixes, random) // Validate makes sure that some clients have something to judge
 	}
 	return c
 }

@@ -14,9 +14,9 @@ import (
 	"muster/scenarios"
 )
 
-// The checkers have a model only of the routes that ordinary clients use. A fuzz case sends generated requests to all
-// routes instead, under faults, and leaves the judging to the server: it must not crash, deadlock or fail an assertion.
-// Without observers, such a run can afford to outlast the server's timers.
+// The checkers have a model only of the routes that ordinary clients use. A fuzz case sends generated requests to any
+// route of package api instead, under faults, and leaves the judging to the server: it must not crash, deadlock or fail
+// an assertion. Without observers, such a run can afford to outlast the server's timers.
 
 const (
 	// fuzzSequences is the number of sequences in a case. Each has about 30 requests.

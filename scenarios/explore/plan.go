@@ -48,6 +48,11 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		intensity, suits, ports = scenarios.Extreme, c.allows, nil
 	}
 	kinds := c.withCuts(scenarios.Swarm(random, suits))
+	if c.Fuzz && c.Seed%4 < 2 { // other cases can afford few changes of the members, and judge little during one
+		kinds = append(kinds[:min(len(kinds), 2)], scenarios.Swarm(random, func(kind run.Kind) bool {
+			return suits(kind) && (kind.Family() == run.MembershipFamily || kind == run.KindWipeDisk)
+		})...)
+	}
 	if c.Survey {
 		kinds = surveyFaults
 	}

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
 	"muster/registries/leftovers"
@@ -113,6 +114,10 @@ func (s *Stage) Boot(
 	if l, shared := s.host.(*loopback); shared && probes {
 		// Health checks would probe the clients' made-up addresses on the host's real network.
 		return nil, fmt.Errorf("live stage: %w", probing(l.reason))
+	}
+	if _, shared := s.host.(*loopback); shared && slices.ContainsFunc(deployment.Load.Scripted, model.Scripted.Sends) {
+		return nil, fmt.Errorf("live stage: %w: a script's send can make a node contact any address, so it needs "+
+			"network namespaces", scenarios.ErrUnsupported)
 	}
 	s.recorder, s.began = recorder, time.Now()
 

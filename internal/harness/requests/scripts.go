@@ -37,7 +37,8 @@ const (
 
 // Scripts returns the clients that send a Cluster's sequence from a time on: one for each node that it asks over HTTP,
 // and one for each connection. Their names begin with name. Sequences with the same token, from 0 to 255, share their
-// services and addresses. Headers and unusual setups of connections are left out.
+// services and addresses. Headers and unusual setups of connections are left out, and a request that names a connection
+// names an unknown one.
 func (s Sequence) Scripts(name string, token int, at time.Duration) (scripts []model.Scripted) {
 	placeholders := strings.NewReplacer("${run}", fmt.Sprint(token), Host, fmt.Sprintf("198.18.%d.", token),
 		"${port:"+udpSocket+"}", closedPort)

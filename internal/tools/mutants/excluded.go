@@ -22,7 +22,8 @@ var (
 )
 
 func excludedFile(file string) bool {
-	return slices.Contains(defectFiles, path.Base(file)) || slices.Contains(loggingFiles, path.Base(file))
+	return slices.Contains(defectFiles, path.Base(file)) || slices.Contains(loggingFiles, path.Base(file)) ||
+		strings.HasPrefix(path.Base(file), "audit") // assertions, most of which are off with a mutant
 }
 
 // excluded reports whether nothing in a node may be mutated.

@@ -26,8 +26,8 @@ type Backlog struct {
 }
 
 // Overdue takes all tasks that are open now, and must be called in each audit. If one has been open for longer than
-// its limit, it returns the details for an assertion, and otherwise nil. All tasks begin again after a pause of the
-// node.
+// its limit, it returns the details for an assertion, and otherwise nil. All tasks begin again if the node has
+// missed an audit, as in a pause.
 func (b *Backlog) Overdue(open []Task) map[string]any {
 	now, before := time.Now(), b.since
 	if now.Sub(b.audited) > slack {
