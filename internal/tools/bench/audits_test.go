@@ -1,0 +1,79 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/harness/runner"
+	"muster/internal/testing/slow"
+	"muster/scenarios"
+	"muster/scenarios/simulated"
+)
+
+func TestTheAuditsNoticeStoppedWork(t *testing.T) {
+	slow.Test(t, "it builds a broken node")
+	file, err := scenarios.ReadFile("testdata/stopped-work.yaml")
+	require.NoError(t, err)
+	patch, err := filepath.Abs("testdata/stopped-work.patch")
+	require.NoError(t, err)
+	tree := t.TempDir()
+	for _, folder := range []string{"cmd", "model", "nodes", "registries"} {
+		require.NoError(t, os.CopyFS(filepath.Join(tree, folder), os.DirFS("../../../"+folder)))
+	}
+	for _, name := range []string{"go.mod", "go.sum"} {
+		content, err := os.ReadFile("../../../" + name)
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(tree, name), content, 0o666))
+	}
+	failed := func() (messages []string) {
+		programs, err := simulated.BuildPrograms(t.Context(), tree)
+		require.NoError(t, err)
+		stage := simulated.New(programs, simulated.Options{})
+		running, err := scenarios.Begin(t.Context(), stage, file[0], 1, scenarios.NoFolder)
+		require.NoError(t, err)
+		result, in := runner.Conclude(t.Context(), running)
+		require.NoError(t, result.Err)
+		require.Empty(t, result.Run.Interrupted)
+		for _, a := range in.Assertions {
+			if a.Failed && !slices.Contains(messages, a.Message) {
+				messages = append(messages, a.Message)
+			}
+		}
+		return messages
+	}
+	require.Empty(t, failed())
+	require.NoError(t, patchFile(patch).While(tree, func() error {
+		require.ElementsMatch(t, []string{
+			"Raft does not learn of a new member list",
+			"the leader stops trying to make the listed members the voters",
+			"a linearizable read precedes a committed command",
+			"a change is neither delivered to a peer nor queued",
+			"the targets of syncs are not the peers",
+			"a peer that is UP gets no syncs",
+			"a peer that is UP gets no verifications",
+			"the handler of an HTTP request panics",
+			"a silent instance does not expire",
+			"an instance's timeouts are not those that lists show",
+			"a member's place, state or share contradicts its record",
+			"a peer gets no reports",
+			"a member's record ignores the outcome of a report",
+			"a persistent instance is not checked",
+			"the connection of a health check stays open",
+			"a push over gRPC is neither acknowledged nor repeated",
+			"a push over UDP is neither repeated nor given up",
+			"a view is not sent to a UDP subscriber",
+			"a view is overdue",
+			"unused data are not removed",
+			"a client outlives its connection",
+			"a command has succeeded without its effect",
+			"a snapshot does not restore the replicated state",
+			"what counts against a limit of gRPC clients is not what they use",
+			"a timeout of a gRPC connection has no effect",
+		}, failed())
+		return nil
+	}))
+}
