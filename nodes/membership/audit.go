@@ -13,7 +13,8 @@ import (
 	"muster/nodes/rpc"
 )
 
-// Changes returns a number that grows with each change of the list or of Living, and when a member is suspected.
+// Changes returns a number that grows with each change of Living. With an Auditor, it also grows with each change of
+// the list, and when a member is suspected.
 func (m *Membership) Changes() int64 { return m.changes.Load() }
 
 // Auditor returns a function that asserts the invariants of the view; see package node. Call it before Run.
@@ -64,6 +65,9 @@ func (a *auditor) Call(ctx context.Context, to string, request any, response rpc
 	}
 	if r.count++; err != nil {
 		r.failures, r.answered = r.failures+1, time.Time{}
+		if a.m.members[at].State != Down {
+			a.m.changes.Add(1)
+		}
 	} else {
 		r.answered, r.starting = time.Now(), response.(*MemberReportResponse).Node.State == starting
 	}
@@ -76,6 +80,7 @@ func (a *auditor) forget(listed []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.lists++
+	a.m.changes.Add(1)
 	maps.DeleteFunc(a.reports, func(peer string, _ reports) bool { return !slices.Contains(listed, peer) })
 }
 

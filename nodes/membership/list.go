@@ -43,7 +43,6 @@ func (m *Membership) Set(listed []string) error {
 	case m.joined <- struct{}{}:
 	default:
 	}
-	m.changes.Add(1)
 	for _, notify := range listeners {
 		notify(slices.Clone(listed))
 	}

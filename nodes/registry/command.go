@@ -396,6 +396,5 @@ func (r *Registry) RestorePersistent(from io.Reader) error {
 		p.Enabled = p.Enabled || defect.On(SnapshotEnables)
 		r.applyInstance(Command{Kind: RegisterPersistent, Service: p.Service, Instance: &p.Published})
 	}
-	r.commands++
 	return nil
 }

@@ -89,6 +89,7 @@ func (s Switches) longestInterval() time.Duration {
 
 // setSwitches replaces the switches and releases held pushes.
 func (r *Registry) setSwitches(switches Switches) {
+	r.commands++ // RestorePersistent comes here too
 	r.longestInterval = max(r.longestInterval, r.switches.longestInterval())
 	r.switches = switches
 	if switches.PushEnabled {

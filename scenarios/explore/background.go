@@ -28,6 +28,13 @@ func syncTime(c *Case, random *rand.Rand) {
 	c.Background = append(c.Background, scenarios.At(faultsFrom, scenarios.SlowDisk(scenarios.Others, delay)))
 }
 
+// scrambledDatagrams repeats and reorders pushes over UDP and their acknowledgements. Unlike the rest of the
+// background, it excuses something: the old lists of those subscribers.
+func scrambledDatagrams(c *Case, _ *rand.Rand) {
+	c.Background = append(c.Background, scenarios.At(faultsFrom, scenarios.DuplicatingLink(scenarios.Everywhere, 0.3)),
+		scenarios.At(faultsFrom, scenarios.ReorderingLink(scenarios.Everywhere, 0.3)))
+}
+
 // clockJumps moves wall clocks by 1 s to 20 min, also during the recovery.
 func clockJumps(c *Case, random *rand.Rand) {
 	for range 2 + random.IntN(4) {
@@ -68,7 +75,7 @@ func (c *Case) withBackground(plan scenarios.Plan) scenarios.Plan {
 				ended = true
 			}
 		}
-		if !ended {
+		if !ended && !slices.Contains(undone.Kinds(), remedy.Kind) {
 			undone = append(undone, scenarios.At(c.Until, remedy))
 		}
 	}

@@ -105,6 +105,8 @@ type Case struct {
 	Survey bool `json:"survey,omitempty"`
 	// Fuzz is set if the clients only send generated requests; see drawFuzz.
 	Fuzz bool `json:"fuzz,omitempty"`
+	// Runbook is set if the plan changes the members several times; see drawRunbook. Such a case is not varied.
+	Runbook bool `json:"runbook,omitempty"`
 	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no
@@ -120,6 +122,8 @@ const (
 	faultsFrom = warmUp + time.Second
 	// judgedFor is how long a run continues after the nodes' time to recover.
 	judgedFor = 8 * time.Second
+	// rareObservations is the longest interval of observers with which two rounds fit into judgedFor.
+	rareObservations = 7 * time.Second / 2
 	// workAfter is how long clients usually continue after the faults.
 	workAfter = 3 * time.Second
 	// shortFaults is the maximum period of faults, in seconds, in a case that is not slow.
@@ -133,22 +137,33 @@ func (s Space) draw(random *rand.Rand) Case {
 	if s.Hunt != nil {
 		return s.drawHunted(random)
 	}
-	return s.drawFrom(mixes, random)
+	for { // Validate makes sure that some clients have something to judge
+		if c, valid := s.withClients(s.frame(random), pick.One(random, mixes...), random); valid {
+			return c
+		}
+	}
 }
 
-// drawFrom is like draw, with one of some mixes.
-func (s Space) drawFrom(mixes []mix, random *rand.Rand) Case {
-	c := s.frame(random)
-	mix := pick.One(random, mixes...)
+// drawFrom is like draw, with a given mix. frame may change the case before it gets clients. If only other clients have
+// something to judge, it returns false.
+func (s Space) drawFrom(m mix, random *rand.Rand, frame func(*Case)) (c Case, valid bool) {
+	for i := 0; i < attempts && !valid; i++ {
+		c = s.frame(random)
+		frame(&c)
+		c, valid = s.withClients(c, m, random)
+	}
+	return c, valid
+}
+
+// withClients draws the usages of a case, and reports whether complete accepts it.
+func (s Space) withClients(c Case, mix mix, random *rand.Rand) (Case, bool) {
 	for _, u := range usages {
 		s.maybeUse(&c, u, mix, random)
 		// A usage may add clients, which must switch to gRPC before the next usage looks at their protocol.
 		s.useProtocol(&c, random)
 	}
-	if !c.writes() && !c.provides() || !s.complete(&c, random) {
-		return s.drawFrom(mixes, random) // Validate makes sure that some clients have something to judge
-	}
-	return c
+	valid := (c.writes() || c.provides()) && s.complete(&c, random)
+	return c, valid
 }
 
 // maybeUse adds a usage to a case by its chance, if it fits.
@@ -258,7 +273,7 @@ func (c *Case) schedule() {
 	case c.outlastsTimers():
 		load.ObserveInterval *= 2
 	case c.services() > fewServices:
-		load.ObserveInterval = 7 * time.Second / 2 // two rounds still fit into judgedFor
+		load.ObserveInterval = rareObservations
 	}
 	load.OperationsPerSecond = min(load.OperationsPerSecond, c.highestRate())
 	// Each rival does two operations at its pace.
@@ -285,6 +300,11 @@ func (c *Case) duringFaults(random *rand.Rand) time.Duration {
 
 // afterFaults draws a time during the recovery, or soon after it.
 func (c *Case) afterFaults(random *rand.Rand) time.Duration { return c.Until + seconds(random, 8, 26) }
+
+// endFaultsAfter sets the period of faults in a case that has no clients yet.
+func (c *Case) endFaultsAfter(period time.Duration) {
+	c.Until, c.load().Stop = faultsFrom+period, faultsFrom+period+workAfter
+}
 
 // startWith adds arguments to the nodes' command line.
 func (c *Case) startWith(arguments ...string) {
@@ -401,7 +421,7 @@ func (c *Case) cost() float64 {
 		services += 10
 	}
 	if c.Fuzz {
-		return nodes * (c.Scenario.Lasts.Seconds() + 15*fuzzSequences)
+		return nodes * (c.Scenario.Lasts.Seconds() + 7*fuzzSequences)
 	}
 	idle := nodes * (1 + services/load.ObserveInterval.Seconds())
 	return idle*c.Scenario.Lasts.Seconds() + c.rate()*(load.Stop-load.WarmUp-load.Variety.QuietFor).Seconds()*nodes/2

@@ -51,7 +51,7 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 		}
 	}
 	injectable := func(event search.Event) bool {
-		return !e.Survey && event.At >= e.from() && event.At+search.JustAfter < e.Until &&
+		return !e.Survey && !e.Runbook && event.At >= e.from() && event.At+search.JustAfter < e.Until &&
 			!leaving(in.Plan, event.Machine, event.At)
 	}
 	for _, event := range search.FirstEvents(events, injectable) {

@@ -19,15 +19,11 @@ import (
 // an assertion. Without observers, such a run can afford to outlast the server's timers.
 
 const (
-	// fuzzSequences is the number of sequences in a case. Each has about 30 requests.
-	fuzzSequences = 10
+	// fuzzSequences is the number of sequences in a case. Each has about 15 requests.
+	fuzzSequences = 24
 	// fuzzTail is how long a run continues after its faults, so that work which has stopped becomes overdue.
 	fuzzTail = time.Minute
 )
-
-// fuzzes reports whether the space has fuzz cases. They need Nacos's API, and a node with a defect does not audit
-// itself.
-func (s Space) fuzzes() bool { return !s.thirdParty() && !s.AsNacos && len(s.Defects) == 0 }
 
 // drawFuzz returns a fuzz case without faults, or false if it has nothing to judge or its settings do not go together.
 func (s Space) drawFuzz(random *rand.Rand) (Case, bool) {
@@ -68,16 +64,17 @@ func (s Space) drawScripts(c *Case, random *rand.Rand) (all []model.Scripted) {
 			return c.nacos1() && !strings.Contains(route, "/v1/")
 		})
 	}
-	tokens, global := pick.One(random, 1, 2, 4), random.IntN(2) == 0
+	tokens, global := pick.One(random, 2, 4, 12), random.IntN(2) == 0
 	for i := range fuzzSequences {
-		grammar.Settle, grammar.Alone = pick.One[time.Duration](random, 0, 300, 2000)*time.Millisecond, global && i < 2
+		grammar.Settle, grammar.Alone = pick.One[time.Duration](random, 0, 300, 2000)*time.Millisecond, global && i < 3
 		begins := warmUp + time.Duration(random.Int64N(c.Until.Milliseconds()))*time.Millisecond
 		own := grammar
 		if grammar.GRPC && i%4 == 3 { // the grammar has far more routes than messages
 			own.Routes = nil
 		}
 		for _, sequence := range own.Sequences(random.Uint64(), 1) {
-			all = append(all, sequence.Scripts(fmt.Sprint("sequence-", i+1), i%tokens, begins)...)
+			sequence = sequence.WithFewerReads(random)
+			all = append(all, sequence.Scripts(fmt.Sprint("sequence-", i+1), random.IntN(tokens), begins)...)
 		}
 	}
 	for _, script := range all {

@@ -31,13 +31,21 @@ const (
 	varyEvery   = 12
 	// Of each varyEvery rounds, one is a survey, and one aims at the calls of earlier surveys.
 	surveyRound, callsRound = 8, 2
-	// One round in fuzzEvery is a fuzz case, and one in wholeEvery uses the whole API without faults.
-	fuzzEvery, fuzzRound   = 6, 3
-	wholeEvery, wholeRound = 24, 4
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
 func (s *Search) next(number int, random *rand.Rand) round {
+	switch {
+	case !s.hasSpecials():
+		return s.ordinary(number, random)
+	case number%specialEvery == specialEvery-1:
+		return round{trunk: s.special(number/specialEvery, random)}
+	}
+	return s.ordinary(number-number/specialEvery, random)
+}
+
+// ordinary plans a round by its number among those that are not special.
+func (s *Search) ordinary(number int, random *rand.Rand) round {
 	space, c := s.options.Space, s.fresh(random)
 	switch {
 	case space.racesAlone(number, c):
@@ -57,14 +65,6 @@ func (s *Search) next(number int, random *rand.Rand) round {
 		if varied := s.vary(0, random, atCalls); len(varied.branches) > 0 {
 			return varied
 		}
-	case number%fuzzEvery == fuzzRound && space.fuzzes():
-		if fuzz, possible := space.drawFuzz(random); possible {
-			c = s.improve(fuzz, random)
-		}
-	case number%wholeEvery == wholeRound && !space.thirdParty() && space.Preempting != scenarios.PreemptAll:
-		c = space.drawFrom([]mix{wholeAPI}, random)
-		c.Background = nil
-		return round{trunk: c}
 	case random.IntN(3) > 0: // the rest stay as drawn, because some bugs need few faults and a long calm after them
 		if other := s.fresh(random); c.Hunt == nil && other.cost() < c.cost() {
 			c = other

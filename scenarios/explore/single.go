@@ -12,8 +12,8 @@ import (
 // singleFault gives a case one long fault in place of many. Each change of the cluster restarts its time to recover, so
 // under many faults it owes little, and what it does after a takeover goes unjudged.
 func singleFault(c *Case, random *rand.Rand) {
-	c.Single, c.Until = true, faultsFrom+seconds(random, 30, 70)
-	c.load().Stop = c.Until + workAfter
+	c.Single = true
+	c.endFaultsAfter(seconds(random, 30, 70))
 }
 
 // injectSingle adds the fault of such a case, not before from, unless the plan has one. The cluster works first, so

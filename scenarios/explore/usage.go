@@ -47,14 +47,6 @@ var checkup = mix{3, map[string]int{
 	"writers": 0, "shared services": 0, "ballast": 0, "administration": 0, "late silence": 0, "leases": 0,
 }}
 
-// wholeAPI uses the shared services in every way, for long enough that instances expire. It is for rounds without
-// faults: after a write of unknown outcome a provider leaves its instance alone, and the checkers allow more states.
-var wholeAPI = mix{9, map[string]int{
-	"long faults": 100, "single fault": 100, "shared services": 100, "operators": 100, "more nodes": 0,
-	"standing fault": 0, "writers": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "ballast": 0, "early stop": 0,
-	"low rate": 0, "long quiet": 0, "leak check": 0, "providers": 30, "servers": 20, "watchers": 30, "gRPC": 15,
-}}
-
 var mixes = []mix{{density: 1}, {density: 1}, {density: 3}, {density: 9}, checkup}
 
 // chance returns the probability of a usage in a case that it fits.
@@ -181,6 +173,10 @@ var usages = []usage{
 	{name: "resegmenting", percent: 35, add: func(c *Case, _ *rand.Rand) { c.Scenario.Cluster.Resegment = true },
 		in: func(c *Case) bool { return c.Scenario.Cluster.Resegment }},
 	{name: "latency", percent: 50, needs: []string{nacosAPI}, add: latency, in: hasBackground(run.KindSlowLink)},
+	{name: "scrambled datagrams", percent: 20, add: scrambledDatagrams, in: hasBackground(run.KindDuplicatingLink),
+		fits: func(c *Case) bool {
+			return c.variety().Consumers > 0 || c.variety().Watchers && c.load().Protocol != model.GRPC
+		}},
 	{name: "sync time", percent: 40, needs: []string{nacosAPI}, add: syncTime, in: hasBackground(run.KindSlowDisk)},
 	{name: "clock jumps", percent: 50, needs: []string{nacosAPI}, add: clockJumps, in: hasBackground(run.KindClockJump),
 		fits: func(c *Case) bool { return !c.logsIn() }},
@@ -232,10 +228,7 @@ func (c *Case) uses() (names []string) {
 }
 
 // longFaults leaves time for faults that outlast the timers of ephemeral instances.
-func longFaults(c *Case, random *rand.Rand) {
-	c.Until = faultsFrom + seconds(random, 20, 65)
-	c.load().Stop = c.Until + workAfter
-}
+func longFaults(c *Case, random *rand.Rand) { c.endFaultsAfter(seconds(random, 20, 65)) }
 
 func moreNodes(c *Case, random *rand.Rand) { c.Scenario.Cluster.Nodes = pick.One(random, 4, 5) }
 

@@ -3,7 +3,9 @@ package requests
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +37,24 @@ const (
 	closedPort = "9"
 )
 
+func decodeStep(text string) (step scriptStep) {
+	if err := json.Unmarshal([]byte(text), &step); err != nil {
+		panic(err) // this package has encoded it
+	}
+	return step
+}
+
+// WithFewerReads returns a Cluster's sequence without three in four of its reads, for a caller that compares no
+// answers.
+func (s Sequence) WithFewerReads(random *rand.Rand) Sequence {
+	return slices.DeleteFunc(slices.Clone(s), func(text json.RawMessage) bool {
+		step := decodeStep(string(text))
+		isRead := step.Request != nil && step.Request.Method == "GET" && step.Request.Query["udpPort"] == "" ||
+			step.GRPC != nil && reads(step.GRPC.Type)
+		return isRead && random.IntN(4) > 0
+	})
+}
+
 // Scripts returns the clients that send a Cluster's sequence from a time on: one for each node that it asks over HTTP,
 // and one for each connection. Their names begin with name. Sequences with the same token, from 0 to 255, share their
 // services and addresses. Headers and unusual setups of connections are left out, and a request that names a connection
@@ -53,10 +73,7 @@ func (s Sequence) Scripts(name string, token int, at time.Duration) (scripts []m
 		scripts[index[key]].Deeds = append(scripts[index[key]].Deeds, action)
 	}
 	for _, text := range s {
-		var step scriptStep
-		if err := json.Unmarshal([]byte(placeholders.Replace(string(text))), &step); err != nil {
-			panic(err) // this package has encoded it
-		}
+		step := decodeStep(placeholders.Replace(string(text)))
 		switch r := step.Request; {
 		case r != nil:
 			key := fmt.Sprint(step.Node)
@@ -74,7 +91,7 @@ func (s Sequence) Scripts(name string, token int, at time.Duration) (scripts []m
 		}
 		at += time.Duration(step.Wait+step.Settle) * time.Millisecond
 	}
-	return scripts
+	return slices.DeleteFunc(scripts, func(script model.Scripted) bool { return !script.Sends() })
 }
 
 func encodeForm(given map[string]string) string {

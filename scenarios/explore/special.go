@@ -1,0 +1,76 @@
+package explore
+
+import (
+	"math/rand/v2"
+
+	"muster/internal/base/pick"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Some bugs need a case that independent choices hardly ever give, or that would be too expensive with an ordinary
+// load. One round in specialEvery is such a case. The kinds take turns.
+const specialEvery = 3
+
+// hasSpecials reports whether the search has special rounds. They need Nacos's API, and rely on the node's audits,
+// which a defect switches off.
+func (s *Search) hasSpecials() bool {
+	space := s.options.Space
+	return !s.options.Unguided && !space.thirdParty() && !space.AsNacos && len(space.Defects) == 0 &&
+		space.Preempting != scenarios.PreemptAll
+}
+
+// special returns the special case with a number, from 0, or an ordinary one if the space does not have it.
+func (s *Search) special(number int, random *rand.Rand) Case {
+	var c Case
+	var possible bool
+	switch space := s.options.Space; {
+	case number%2 == 0:
+		if c, possible = space.drawFuzz(random); possible {
+			c = space.preempt(s.improve(c, random), random)
+		}
+	case number%8 == 1:
+		c, possible = space.drawFrom(wholeAPI, random, func(c *Case) { c.endFaultsAfter(seconds(random, 30, 60)) })
+		c.Background = nil
+	case number%8 == 5:
+		c, possible = s.longOutage(random)
+	case space.has(membersFlag):
+		c, possible = space.drawRunbook(random)
+	}
+	if !possible {
+		return s.fresh(random)
+	}
+	return c
+}
+
+// wholeAPI uses the shared services in every way. It is for a case without faults: after a write of unknown outcome a
+// provider leaves its instance alone, and the checkers allow more states.
+var wholeAPI = mix{9, map[string]int{
+	"long faults": 0, "single fault": 0, "more nodes": 0, "standing fault": 0, "early stop": 0, "long quiet": 0,
+	"shared services": 100, "operators": 100, "providers": 30, "servers": 20, "watchers": 30, "gRPC": 15,
+	"writers": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "ballast": 0, "low rate": 0, "leak check": 0,
+}}
+
+// light has a few slow clients of both kinds, for a case that lasts for minutes. It keeps the case's frame.
+var light = mix{1, map[string]int{
+	"long faults": 0, "single fault": 0, "more nodes": 0, "standing fault": 0, "long aftermath": 0, "logins": 0,
+	"providers": 100, "writers": 100, "low rate": 100, "canary": 100, "watchers": 30, "snapshots": 50,
+	"shared services": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "administration": 0, "ballast": 0,
+	"visitors": 0, "silences": 20, "early stop": 0,
+}}
+
+// drawLight draws the light clients for a frame, and lets the observers poll as rarely as judgedFor allows.
+func (s Space) drawLight(random *rand.Rand, frame func(*Case)) (Case, bool) {
+	c, valid := s.drawFrom(light, random, frame)
+	c.load().ObserveInterval = rareObservations
+	return c, valid
+}
+
+// longOutage returns a case in which one fault outlasts every backoff and retention time, and is then undone.
+func (s *Search) longOutage(random *rand.Rand) (Case, bool) {
+	c, valid := s.options.Space.drawLight(random, func(c *Case) { c.endFaultsAfter(seconds(random, 100, 230)) })
+	c.Single = true
+	p := s.planner(c, random)
+	p.Kinds = []run.Kind{pick.One(random, run.KindIsolate, run.KindIsolate, run.KindCut, run.KindPause, run.KindCrash)}
+	return p.finish(c.from()), valid
+}
