@@ -41,6 +41,12 @@ func (r *Registry) Auditor(connected func(clientID string) bool, cleanEvery time
 	}
 }
 
+// givenView holds the hosts of the last view of a subscription, and counts its views.
+type givenView struct {
+	hosts []*Host
+	count int64
+}
+
 // noteView records the hosts that connected subscribers were last given.
 func (r *Registry) noteView(view *View, audience []Subscriber) {
 	r.mu.Lock()
@@ -48,11 +54,13 @@ func (r *Registry) noteView(view *View, audience []Subscriber) {
 	for _, to := range audience {
 		if c := r.clients[to.ID]; c != nil && c.connection != nil {
 			if c.given == nil {
-				c.given = map[model.Service]*View{}
+				c.given = map[model.Service]givenView{}
 			}
-			c.given[view.Service] = view
+			c.given[view.Service] = givenView{view.Hosts, c.given[view.Service].count + 1}
 			if len(c.given) > len(c.subscribed) {
-				maps.DeleteFunc(c.given, func(key model.Service, _ *View) bool { return r.subscribers[key][c.id] != c })
+				maps.DeleteFunc(c.given, func(key model.Service, _ givenView) bool {
+					return r.subscribers[key][c.id] != c
+				})
 			}
 		}
 	}
@@ -78,8 +86,8 @@ func (r *Registry) dueViews() (tasks []checks.Task) {
 		same := func(a, b *Host) bool { return a == b || a.equal(b) }
 		for id, c := range subscribers {
 			given := c.given[key]
-			if c.connection != nil && (given == nil || !slices.EqualFunc(given.Hosts, hosts, same)) {
-				tasks = append(tasks, checks.Task{Name: key.String() + " for " + id})
+			if c.connection != nil && (given.count == 0 || !slices.EqualFunc(given.hosts, hosts, same)) {
+				tasks = append(tasks, checks.Task{Name: key.String() + " for " + id, Step: given.count})
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -52,7 +53,7 @@ func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
 			running[scenarios.Node(number+1)] = true
 		}
 		for _, step := range c.Scenario.Plan {
-			kind, on, before := step.Fault.Kind, step.Fault.On, len(running)
+			kind, on, before := step.Fault.Kind, append(slices.Concat(step.Fault.Sides...), step.Fault.On...), len(running)
 			_, member := running[on[0]]
 			require.Equal(t, kind != run.KindAddNode && kind != run.KindRelistNode, member)
 			if running[on[0]] = kind == run.KindRestart; member && kind.Family() == run.MembershipFamily {

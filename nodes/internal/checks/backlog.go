@@ -5,8 +5,10 @@ import "time"
 const (
 	// Interval is the time between two audits of a node.
 	Interval = 2 * time.Second
-	// slack is added to every limit. It covers a pause that is too short to be noticed.
-	slack = 2 * Interval
+	// longestGap is the longest time between two audits that is no pause.
+	longestGap = 2 * Interval
+	// slack is added to every limit. It covers a shorter pause, and goroutines that are slow.
+	slack = longestGap + Interval
 )
 
 // Task is work that a node has yet to do.
@@ -30,7 +32,7 @@ type Backlog struct {
 // missed an audit, as in a pause.
 func (b *Backlog) Overdue(open []Task) map[string]any {
 	now, before := time.Now(), b.since
-	if now.Sub(b.audited) > slack {
+	if now.Sub(b.audited) > longestGap {
 		before = nil
 	}
 	if b.audited, b.since = now, nil; len(open) == 0 {

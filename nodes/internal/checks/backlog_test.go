@@ -9,7 +9,7 @@ import (
 )
 
 func TestATaskIsOverdueOnlyIfItStandsStillWhileTheNodeRuns(t *testing.T) {
-	task := func(step int) []Task { return []Task{{Name: "a", Step: int64(step), Limit: 5 * time.Second}} }
+	task := func(step int) []Task { return []Task{{Name: "a", Step: int64(step), Limit: 3 * time.Second}} }
 	for name, test := range map[string]struct {
 		open func(audit int) []Task
 		// overdue is the first audit that reports the task, or 0 for none.
