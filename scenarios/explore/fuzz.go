@@ -64,10 +64,11 @@ func (s Space) drawScripts(c *Case, random *rand.Rand) (all []model.Scripted) {
 			return c.nacos1() && !strings.Contains(route, "/v1/")
 		})
 	}
-	tokens, global := pick.One(random, 2, 4, 12), random.IntN(2) == 0
+	tokens, global := pick.One(random, 3, 8, fuzzSequences), random.IntN(2) == 0
 	for i := range fuzzSequences {
 		grammar.Settle, grammar.Alone = pick.One[time.Duration](random, 0, 300, 2000)*time.Millisecond, global && i < 3
-		begins := warmUp + time.Duration(random.Int64N(c.Until.Milliseconds()))*time.Millisecond
+		// Many begin after the faults, when their writes succeed.
+		begins := warmUp + time.Duration(random.Int64N((c.Until+fuzzTail/3).Milliseconds()))*time.Millisecond
 		own := grammar
 		if grammar.GRPC && i%4 == 3 { // the grammar has far more routes than messages
 			own.Routes = nil
