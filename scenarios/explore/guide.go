@@ -49,6 +49,10 @@ func (s *Search) ordinary(number int, random *rand.Rand) round {
 	space, c := s.options.Space, s.fresh(random)
 	switch {
 	case space.racesAlone(number, c):
+		// Preemption makes each second expensive, and a race needs no long timer.
+		for i := 0; i < attempts && !s.options.Unguided && c.Hunt == nil && (c.slow() || c.outlastsTimers()); i++ {
+			c = s.fresh(random)
+		}
 		return round{trunk: preemptAlone(c, random)}
 	case s.options.Unguided:
 	case s.isCalm(number):
