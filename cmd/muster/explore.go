@@ -16,7 +16,7 @@ const exploreHelp = `Searches for a run in which the system violates a property.
 each node's settings, the load and the faults from the seed. Like a fuzzer, it keeps the runs that show new behaviour in
 a corpus, and varies them. To vary a run, it replays it until a node logs an event, and then injects a fault there. Some
 runs also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
-Many short runs fail, stall or interrupt a single system call.
+Many short runs fail, stall or interrupt a single system call, and some send generated requests to any route.
 
 The search ends at the first failure, at the time limit, or when runs stop showing new behaviour. Each kind of failure
 leaves a scenario file and an ordinary run folder, for muster replay and muster shrink. An index page and a JUnit file
