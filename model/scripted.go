@@ -126,13 +126,14 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 			complain(".number", "action %d writes an instance, so the client needs a number of 1 or more", i+1)
 		case action.Do == Send && !s.isRequest(action.Request):
 			complain(field+".request", "action %d sends %q; over HTTP that must be a method and an encoded path, "+
-				"such as \"GET /nacos/v1/ns/operator/switches\", and over gRPC a type, such as HealthCheckRequest",
+				"such as \"GET /nacos/v1/ns/operator/switches\", and with the protocol grpc a type, such as "+
+				"HealthCheckRequest",
 				i+1, action.Request)
 		case action.Do != Send && action.Request+action.Body != "":
 			complain(field+".do", "action %d is %q, but has a request or a body; it must be %q", i+1, action.Do, Send)
 		case action.Freeze < 0 || action.Freeze > 0 && (action.Do != Send || s.Protocol != GRPC || s.needsService()):
-			complain(field+".freeze", "action %d freezes for %v; that must be positive, and follow a %s of a gRPC "+
-				"script that otherwise only falls silent", i+1, action.Freeze, Send)
+			complain(field+".freeze", "action %d freezes for %v; that needs a positive time after a send, the "+
+				"protocol grpc, and a script with only send and silent", i+1, action.Freeze)
 		case action.Weight < 0:
 			complain(field+".weight", "action %d has the weight %v; it must be 0 or more", i+1, action.Weight)
 		case action.At < 0 || action.Every < 0 || i > 0 && action.At < s.Deeds[i-1].At:

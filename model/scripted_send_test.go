@@ -18,7 +18,7 @@ func TestAScriptSendsOnlyWellFormedRequests(t *testing.T) {
 		{HTTP, Action{Do: Send}, "a method and an encoded path"},
 		{HTTP, Action{Do: Send, Request: "GET @other.example/a"}, "a method and an encoded path"},
 		{HTTP, Action{Do: Send, Request: "GET /a\r\nHost:b"}, "a method and an encoded path"},
-		{GRPC, Action{Do: Send, Request: "GET /a"}, "over gRPC a type"},
+		{GRPC, Action{Do: Send, Request: "GET /a"}, "protocol grpc a type"},
 		{HTTP, Action{Do: Send, Request: "GET /a", Freeze: time.Second}, "freezes for 1s"},
 		{HTTP, Action{Do: ClientSilent, Body: "a=b"}, "has a request or a body"},
 		{HTTP, Action{Do: Observe}, "service are required"},

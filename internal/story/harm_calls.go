@@ -165,7 +165,7 @@ func (d *diagnosis) describeCalls() (count []clause, causes []Sentence) {
 	total := 0
 	var failed []*model.Operation
 	for _, o := range d.in.Operations {
-		if _, ok := facts.KindOf(o.Invoked); ok {
+		if _, ok := facts.KindOf(o.Invoked); ok || o.Invoked.Call == model.Send {
 			if total++; o.Completed.Phase != model.OK {
 				failed = append(failed, o)
 			}

@@ -36,12 +36,12 @@ type auditor struct {
 
 // traffic describes the syncs and verifications to one peer.
 type traffic struct {
-	// busy is set during a call. The peer's other work is not overdue then.
-	busy                 bool
+	// calls counts those in progress. The peer's other work is not overdue meanwhile.
+	calls                int
 	syncs, verifications int64
 	// unsent holds the clients that were queued, and have not been delivered since.
 	unsent map[string]bool
-	// lost is such a client that was no longer queued when the target was idle.
+	// lost is such a client that was no longer queued at a verification, although no sync was in progress.
 	lost string
 }
 
@@ -86,7 +86,7 @@ func (a *auditor) Call(ctx context.Context, to string, message any, response rpc
 	a.with(t, func(r *traffic) { r.begin(t, request.DataOperation) })
 	err := a.Caller.Call(ctx, to, message, response)
 	a.with(t, func(r *traffic) {
-		if r.busy = false; err == nil && !request.MoreParts && response.(*DistroDataResponse).Ticket == 0 {
+		if r.calls--; err == nil && !request.MoreParts && response.(*DistroDataResponse).Ticket == 0 {
 			r.delivered(request)
 		}
 	})
@@ -94,13 +94,13 @@ func (a *auditor) Call(ctx context.Context, to string, message any, response rpc
 }
 
 func (r *traffic) begin(t *target, operation Operation) {
-	if r.busy = true; operation != Verify {
+	if r.calls++; operation != Verify {
 		r.syncs++
 		return
 	}
 	r.verifications++
-	for id := range r.unsent { // the target verifies only between two syncs
-		if !t.queued(id) {
+	for id := range r.unsent {
+		if r.calls == 1 && !t.queued(id) {
 			r.lost = max(r.lost, id)
 		}
 	}
@@ -132,7 +132,7 @@ func (a *auditor) audit() {
 				assert.Unreachable("a change is neither delivered to a peer nor queued",
 					map[string]any{"peer": t.peer, "client": r.lost})
 			}
-			if !up || r.busy {
+			if !up || r.calls > 0 {
 				return
 			}
 			if len(r.unsent) > 0 {

@@ -14,11 +14,7 @@ func (s *SDK) Auditor(wait time.Duration) func() {
 	var miscounted, waiting checks.Backlog
 	return func() {
 		wrong, timed := s.miscounted(), []checks.Task(nil)
-		connections := s.Connections()
-		if len(connections) > 0 {
-			timed = []checks.Task{{Name: "the scan of " + connections[0].ID, Step: s.scans.Load(), Limit: scanEvery}}
-		}
-		for _, c := range connections {
+		for _, c := range s.Connections() {
 			c.mu.Lock()
 			if size := c.stream.size.Load(); len(c.stream.queue) == 0 && size != 0 {
 				wrong = append(wrong, checks.Task{Name: "the bytes queued for " + c.ID, Step: size})
@@ -37,6 +33,7 @@ func (s *SDK) Auditor(wait time.Duration) func() {
 
 // appendTimed appends what a timeout must end. The caller holds mu.
 func (c *Connection) appendTimed(timed []checks.Task, wait time.Duration) []checks.Task {
+	timed = append(timed, checks.Task{Name: "the scan of " + c.ID, Step: c.scans.Load(), Limit: scanEvery})
 	if time.Since(c.heard) > idleTime {
 		timed = append(timed, checks.Task{Name: "the silence of " + c.ID, Limit: scanEvery + detectionTime})
 	}

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -26,7 +27,8 @@ const (
 )
 
 // drawFuzz returns a fuzz case without faults, or false if it has nothing to judge or its settings do not go together.
-func (s Space) drawFuzz(random *rand.Rand) (Case, bool) {
+// If together is set, the sequences about the same instances begin at the same time.
+func (s Space) drawFuzz(together bool, random *rand.Rand) (Case, bool) {
 	c := s.frame(random)
 	c.Fuzz, c.Scenario.Expect = true, scenarios.Expect{}
 	c.expect(checker.OneLeader, checker.Unblocked)
@@ -36,7 +38,7 @@ func (s Space) drawFuzz(random *rand.Rand) (Case, bool) {
 		}
 	}
 	c.load().Timeout = pick.One(random, usualTimeout, longTimeout)
-	c.load().Scripted = s.drawScripts(&c, random)
+	c.load().Scripted = s.drawScripts(&c, together, random)
 	if !s.complete(&c, random) {
 		return Case{}, false
 	}
@@ -55,7 +57,7 @@ var fuzzUsages = []string{
 }
 
 // drawScripts returns the clients of a fuzz case. Its sequences overlap, and several use the same instances.
-func (s Space) drawScripts(c *Case, random *rand.Rand) (all []model.Scripted) {
+func (s Space) drawScripts(c *Case, together bool, random *rand.Rand) (all []model.Scripted) {
 	grammar := requests.Cluster{Nodes: c.Scenario.Cluster.Nodes, GRPC: c.nacos2() && s.has(someGRPC, grpcRequests)}
 	if s.Protocol == model.GRPC {
 		grammar.GRPC = true
@@ -65,17 +67,24 @@ func (s Space) drawScripts(c *Case, random *rand.Rand) (all []model.Scripted) {
 		})
 	}
 	tokens, global := pick.One(random, 3, 8, fuzzSequences), random.IntN(2) == 0
+	began := map[int]time.Duration{}
 	for i := range fuzzSequences {
 		grammar.Settle, grammar.Alone = pick.One[time.Duration](random, 0, 300, 2000)*time.Millisecond, global && i < 3
 		// Many begin after the faults, when their writes succeed.
 		begins := warmUp + time.Duration(random.Int64N((c.Until+fuzzTail/3).Milliseconds()))*time.Millisecond
+		token := random.IntN(tokens)
+		if together { // their first requests then race to create the same clients and services
+			token = i / 3
+			began[token] = cmp.Or(began[token], c.duringFaults(random))
+			begins = began[token]
+		}
 		own := grammar
 		if grammar.GRPC && i%4 == 3 { // the grammar has far more routes than messages
 			own.Routes = nil
 		}
 		for _, sequence := range own.Sequences(random.Uint64(), 1) {
 			sequence = sequence.WithFewerReads(random)
-			all = append(all, sequence.Scripts(fmt.Sprint("sequence-", i+1), random.IntN(tokens), begins)...)
+			all = append(all, sequence.Scripts(fmt.Sprint("sequence-", i+1), token, begins)...)
 		}
 	}
 	for _, script := range all {

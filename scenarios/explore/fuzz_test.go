@@ -16,11 +16,12 @@ import (
 
 func TestFuzzCasesAreValidAndSurviveTheirFiles(t *testing.T) {
 	for name, space := range map[string]Space{
-		"own": {}, "HTTP": {Protocol: model.HTTP}, "gRPC": {Protocol: model.GRPC}, "nacos1": {Profile: scenarios.Nacos1},
+		"own": {}, "HTTP": {Protocol: model.HTTP}, "gRPC": {Protocol: model.GRPC},
+		"nacos1": {Profile: scenarios.Nacos1},
 	} {
 		s, random := dry(Options{Space: space}), rand.New(rand.NewPCG(1, 1))
-		for range 10 {
-			c, possible := space.drawFuzz(random)
+		for i := range 10 {
+			c, possible := space.drawFuzz(i%2 == 0, random)
 			require.True(t, possible, name)
 			c = s.planner(c, random).finish(c.from())
 			require.NoError(t, c.validate(), name)
@@ -38,7 +39,7 @@ func TestFuzzCasesAreValidAndSurviveTheirFiles(t *testing.T) {
 }
 
 func TestTheNodeServesManyRequestsOfAFuzzCase(t *testing.T) {
-	c, possible := Space{Profile: scenarios.Nacos2}.drawFuzz(rand.New(rand.NewPCG(1, 1)))
+	c, possible := Space{Profile: scenarios.Nacos2}.drawFuzz(false, rand.New(rand.NewPCG(1, 1)))
 	require.True(t, possible)
 	running, err := opened(t, t.TempDir()).begin(t.Context(), c, scenarios.NoFolder)
 	require.NoError(t, err)

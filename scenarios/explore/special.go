@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"time"
 
 	"muster/internal/base/pick"
 	"muster/model/run"
@@ -9,8 +10,8 @@ import (
 )
 
 // Some bugs need a case that independent choices hardly ever give, or that would be too expensive with an ordinary
-// load. One round in specialEvery is such a case. The kinds take turns.
-const specialEvery = 3
+// load. One round in specialEvery is such a case. The kinds take turns, in a cycle of specialKinds.
+const specialEvery, specialKinds = 3, 9
 
 // hasSpecials reports whether the search has special rounds. They need Nacos's API, and rely on the node's audits,
 // which a defect switches off.
@@ -24,18 +25,28 @@ func (s *Search) hasSpecials() bool {
 func (s *Search) special(number int, random *rand.Rand) Case {
 	var c Case
 	var possible bool
-	switch space := s.options.Space; {
-	case number%2 == 0:
-		if c, possible = space.drawFuzz(random); possible {
+	switch space := s.options.Space; number % specialKinds {
+	case 0, 4, 8:
+		if c, possible = space.drawFuzz(false, random); possible {
 			c = space.preempt(s.improve(c, random), random)
 		}
-	case number%8 == 1:
+	case 6:
+		if c, possible = space.drawFuzz(true, random); possible && space.Preempting != scenarios.PreemptNone {
+			c = preemptAlone(c, random)
+		} else {
+			c.Background = nil
+		}
+	case 1:
 		c, possible = space.drawFrom(wholeAPI, random, func(c *Case) { c.endFaultsAfter(seconds(random, 30, 60)) })
 		c.Background = nil
-	case number%8 == 5:
+	case 2:
+		c, possible = space.drawContest(random)
+	case 5:
 		c, possible = s.longOutage(random)
-	case space.has(membersFlag):
-		c, possible = space.drawRunbook(random)
+	case 3, 7:
+		if space.has(membersFlag) {
+			c, possible = space.drawRunbook(random)
+		}
 	}
 	if !possible {
 		return s.fresh(random)
@@ -73,4 +84,29 @@ func (s *Search) longOutage(random *rand.Rand) (Case, bool) {
 	p := s.planner(c, random)
 	p.Kinds = []run.Kind{pick.One(random, run.KindIsolate, run.KindIsolate, run.KindCut, run.KindPause, run.KindCrash)}
 	return p.finish(c.from()), valid
+}
+
+// contest has only rivals, which write and read the same instances.
+var contest = mix{1, map[string]int{
+	"long faults": 0, "more nodes": 0, "standing fault": 0, "early stop": 0, "late work": 0, "leak check": 0,
+	"rivals": 100, "writers": 0, "providers": 0, "shared services": 0, "servers": 0, "sparse writes": 0,
+	"maintenance": 0, "administration": 0, "watchers": 0, "low rate": 0, "short timeouts": 0,
+}}
+
+// drawContest returns a case in which each node in turn is far from the others. Its requests then overlap with each
+// other, and with whole operations at the other nodes.
+func (s Space) drawContest(random *rand.Rand) (Case, bool) {
+	const turn = 2 * time.Second
+	c, valid := s.drawFrom(contest, random, func(c *Case) {
+		c.endFaultsAfter(time.Duration(c.Scenario.Cluster.Nodes) * turn)
+		c.load().Stop = c.Until
+	})
+	c.Background, c.variety().Rivals, c.variety().RivalPace = nil, 3*c.Scenario.Cluster.Nodes, time.Second/4
+	for i := range c.Scenario.Cluster.Nodes {
+		at, delay := faultsFrom+time.Duration(i)*turn, pick.One[time.Duration](random, 40, 80, 150)*time.Millisecond
+		c.Scenario.Plan = append(c.Scenario.Plan,
+			scenarios.At(at, scenarios.SlowLink(scenarios.Node(i+1), scenarios.Others, delay)),
+			scenarios.At(at+turn, scenarios.Heal()))
+	}
+	return c, valid
 }

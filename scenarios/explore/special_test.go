@@ -16,13 +16,15 @@ import (
 func TestSpecialRoundsTakeTurns(t *testing.T) {
 	kindsOf := func(space Space) map[string]int {
 		s, kinds := dry(Options{Space: space}), map[string]int{}
-		for number := specialEvery - 1; number < 16*specialEvery; number += specialEvery {
+		for number := specialEvery - 1; number < 2*specialKinds*specialEvery; number += specialEvery {
 			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			requireHealed(t, c)
 			switch {
 			case c.Fuzz:
 				kinds["fuzz"]++
+			case c.variety().Rivals == 9:
+				kinds["contest"]++
 			case c.Runbook:
 				kinds["runbook"]++
 			case len(c.Scenario.Plan) == 0 && c.shares():
@@ -33,7 +35,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 		}
 		return kinds
 	}
-	all := map[string]int{"fuzz": 8, "runbook": 4, "whole API": 2, "long outage": 2}
+	all := map[string]int{"fuzz": 8, "runbook": 4, "whole API": 2, "long outage": 2, "contest": 2}
 	for _, space := range []Space{{}, {Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
 		require.Equal(t, all, kindsOf(space))
 	}
@@ -53,7 +55,8 @@ func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
 			running[scenarios.Node(number+1)] = true
 		}
 		for _, step := range c.Scenario.Plan {
-			kind, on, before := step.Fault.Kind, append(slices.Concat(step.Fault.Sides...), step.Fault.On...), len(running)
+			kind, before := step.Fault.Kind, len(running)
+			on := append(slices.Concat(step.Fault.Sides...), step.Fault.On...)
 			_, member := running[on[0]]
 			require.Equal(t, kind != run.KindAddNode && kind != run.KindRelistNode, member)
 			if running[on[0]] = kind == run.KindRestart; member && kind.Family() == run.MembershipFamily {

@@ -40,6 +40,8 @@ func TestFormerAlarmsViolateNothing(t *testing.T) {
 	// The faults or the load of these files leave nothing to judge for some properties.
 	open := map[string][]checker.Property{
 		"rare-heartbeats.yaml": {checker.Kept}, "accounts-in-minority.yaml": {checker.Kept},
+		"stale-copy-tips-the-threshold.yaml": {checker.Spread},
+
 		"grpc-set-up.yaml":            {checker.NoLoss},
 		"polls-in-warm-up.yaml":       {checker.Exercised},
 		"forbidden-subscription.yaml": {checker.NoGhost},

@@ -166,6 +166,16 @@ func (d *draft) drawScripts(busy time.Duration) {
 		}
 		d.Load.Scripted = append(d.Load.Scripted, s)
 	}
+	if d.nacos2() && d.chance(0.4) { // a subscriber that stops reading must not hold up the others
+		d.Load.Scripted = append(d.Load.Scripted, model.Scripted{
+			Name: "script-frozen", Protocol: model.GRPC, Node: d.between(1, d.Cluster.Nodes),
+			Deeds: []model.Action{{
+				At: d.Load.WarmUp + d.duration(time.Second, 5*time.Second), Do: model.Send,
+				Request: "SubscribeServiceRequest", Freeze: d.duration(time.Second, 40*time.Second),
+				Body: `{"namespace":"public","groupName":"DEFAULT_GROUP","serviceName":"script-1","subscribe":true}`,
+			}},
+		})
+	}
 }
 
 func (d *draft) drawActions(s model.Scripted, from, until time.Duration) []model.Action {
