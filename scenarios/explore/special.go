@@ -102,6 +102,7 @@ func (s Space) drawContest(random *rand.Rand) (Case, bool) {
 		c.load().Stop = c.Until
 	})
 	c.Background, c.variety().Rivals, c.variety().RivalPace = nil, 3*c.Scenario.Cluster.Nodes, time.Second/4
+	c.Resets = false // a variation would add them to the steps that it shares with this plan
 	for i := range c.Scenario.Cluster.Nodes {
 		at, delay := faultsFrom+time.Duration(i)*turn, pick.One[time.Duration](random, 40, 80, 150)*time.Millisecond
 		c.Scenario.Plan = append(c.Scenario.Plan,
