@@ -58,7 +58,7 @@ func (d *draft) drawCluster() {
 		c.Nodes = 9
 	}
 	c.Disk = pick(d.dice, "", "", scenarios.Ext4Disk, scenarios.StrictDisk)
-	c.Resegment = d.chance(0.2)
+	c.Resegment = *d.Seed%5 == 0 // without a draw, which would change the files that tests name
 	c.UnsyncedStart = c.Disk == scenarios.StrictDisk && d.chance(0.3)
 	if d.chance(0.15) {
 		c.Arguments = []string{"--snapshot-every", strconv.Itoa(pick(d.dice, 16, 64, 256))}
