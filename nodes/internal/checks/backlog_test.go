@@ -8,14 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestATaskIsOverdueOnlyIfItStandsStillWhileTheNodeRuns(t *testing.T) {
+func TestATaskIsOverdueOnlyIfItIsStuckWhileTheNodeRuns(t *testing.T) {
 	task := func(step int) []Task { return []Task{{Name: "a", Step: int64(step), Limit: 3 * time.Second}} }
 	for name, test := range map[string]struct {
 		open func(audit int) []Task
 		// overdue is the first audit that reports the task, or 0 for none.
 		overdue int
 	}{
-		"it stands still":   {func(int) []Task { return task(0) }, 5},
+		"it is stuck":       {func(int) []Task { return task(0) }, 5},
 		"it makes progress": {func(audit int) []Task { return task(audit / 5) }, 0},
 		"it stops later":    {func(audit int) []Task { return task(min(audit, 3)) }, 8},
 		"it is done in between": {func(audit int) []Task {
