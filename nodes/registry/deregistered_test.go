@@ -85,12 +85,36 @@ func TestAnOlderNodesCopyIsOrderedByItsLastHeartbeat(t *testing.T) {
 	}
 }
 
-func TestADeregistrationSparesARegistrationOfAboutItsTime(t *testing.T) {
+func TestADeregistrationSparesARegistrationOfAboutItsTimeThatHasHeartbeats(t *testing.T) {
+	for _, beats := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			_, b := twoNodes(t)
+			if time.Sleep(time.Minute); beats {
+				require.True(t, b.Beat(orders, client))
+			}
+			b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: 59400 * time.Millisecond})
+			require.Equal(t, beats, len(hosts(b)) == 1, "a clock that drifts by 1 % errs by 0.6 s in a minute")
+			time.Sleep(time.Second) // for the view's timer
+		})
+	}
+}
+
+// Two nodes are cut off from each other. b serves a registration, and a its deregistration just afterwards.
+func TestARequestForAnotherServiceDoesNotUndoACloseDeregistration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, b := twoNodes(t)
-		time.Sleep(time.Minute)
-		b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: 59400 * time.Millisecond})
-		require.Len(t, hosts(b), 1, "a clock that drifts by 1 % errs by 0.6 s in a minute")
+		a, _ := twoNodes(t)
+		b := registry.New(registry.Options{Self: "c"})
+		require.NoError(t, b.RegisterEphemeral(orders, instance()))
+		time.Sleep(100 * time.Millisecond)
+		require.True(t, a.Deregister(orders, client))
+		time.Sleep(10 * time.Second)
+		require.NoError(t, b.RegisterEphemeral(model.Service{Name: "other"}, instance()))
+
+		require.ErrorIs(t, tell(t, b, a), registry.ErrStale)
+		b.ApplyDeregistration(client, a.Deregistrations(client)[0])
+		require.NoError(t, tell(t, b, a))
+		require.Empty(t, append(hosts(a), hosts(b)...))
+		time.Sleep(time.Second) // for the view's timer
 	})
 }
 
