@@ -15,6 +15,8 @@ type raftLog struct {
 	*raft.LogCache
 	// raft is nil until Raft runs.
 	raft atomic.Pointer[raft.Raft]
+
+	audit logAudit
 }
 
 // reconcile adjusts a leader's request to what this follower already has. It returns a response if Raft must not see
@@ -58,6 +60,7 @@ func (l *raftLog) compacted() uint64 {
 // treats that as a conflict with the leader's entry, and replaces it.
 func (l *raftLog) GetLog(index uint64, into *raft.Log) error {
 	err := l.LogCache.GetLog(index, into)
+	l.audit.read(into, err)
 	if !errors.Is(err, raft.ErrLogNotFound) {
 		return err
 	}

@@ -74,8 +74,9 @@ func (r *Registry) assertUnlisted(s *service, metadataID string) {
 	}
 }
 
-// snapshotAudit restores a snapshot into an empty registry, and compares the two. That is expensive, so it waits until
-// no command has come for two audits, and checks each state once.
+// snapshotAudit restores a snapshot into an empty registry, and compares the two. It then restores an empty snapshot
+// there, which must leave nothing. That is expensive, so it waits until no command has come for two audits, and checks
+// each state once.
 type snapshotAudit struct{ commands, rested int64 }
 
 func (a *snapshotAudit) audit(r *Registry) {
@@ -86,16 +87,29 @@ func (a *snapshotAudit) audit(r *Registry) {
 		return
 	}
 	restored := New(Options{Profile: r.options.Profile})
-	snapshot, err := r.SnapshotPersistent()
+	err := r.copyTo(restored)
 	if err == nil {
-		err = restored.RestorePersistent(bytes.NewReader(snapshot))
+		err = New(Options{Profile: r.options.Profile}).copyTo(restored)
 	}
-	if err == nil && !maps.Equal(r.replicatedState(), restored.replicatedState()) && r.commandCount() == a.commands {
-		err = errors.New("the restored state differs")
-	}
-	if err != nil {
+	if err != nil && r.commandCount() == a.commands {
 		assert.Unreachable("a snapshot does not restore the replicated state", map[string]any{"error": err.Error()})
 	}
+}
+
+// copyTo restores a snapshot into another registry. It fails if their replicated states then differ.
+func (r *Registry) copyTo(other *Registry) error {
+	snapshot, err := r.SnapshotPersistent()
+	if err != nil {
+		return err
+	}
+	if err := other.RestorePersistent(bytes.NewReader(snapshot)); err != nil {
+		return err
+	}
+	if !maps.Equal(r.replicatedState(), other.replicatedState()) {
+		return errors.New("the restored state differs")
+	}
+	other.Audit()
+	return nil
 }
 
 func (r *Registry) commandCount() int64 {

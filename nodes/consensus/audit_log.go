@@ -1,0 +1,72 @@
+package consensus
+
+import (
+	"hash/crc32"
+	"sync"
+
+	"github.com/antithesishq/antithesis-sdk-go/assert"
+	"github.com/hashicorp/raft"
+
+	"muster/nodes/internal/checks"
+)
+
+// recentEntries is how many entries a logAudit remembers.
+const recentEntries = 128
+
+// logAudit asserts that entries stay as they were stored, in the cache and on the disk. A changed entry would otherwise
+// show only once this member leads, and a follower needs it.
+type logAudit struct {
+	mu sync.Mutex
+	// sums holds the latest entries' checksums, by their index modulo its length.
+	sums [recentEntries]entrySum
+	// last is the latest batch, whose memory the cache shares.
+	last []*raft.Log
+}
+
+// entrySum is the checksum of an entry. Raft has only one entry with an index and a term.
+type entrySum struct {
+	index, term uint64
+	kind        raft.LogType
+	content     uint32
+}
+
+func sumOf(entry *raft.Log) entrySum {
+	content := crc32.Update(crc32.ChecksumIEEE(entry.Data), crc32.IEEETable, entry.Extensions)
+	return entrySum{entry.Index, entry.Term, entry.Type, content}
+}
+
+// StoreLogs implements raft.LogStore.
+func (l *raftLog) StoreLogs(entries []*raft.Log) error {
+	err := l.LogCache.StoreLogs(entries)
+	if checks.On && err == nil {
+		l.audit.stored(entries)
+	}
+	return err
+}
+
+func (a *logAudit) stored(entries []*raft.Log) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, entry := range a.last {
+		a.assertUnchanged(entry)
+	}
+	for _, entry := range entries {
+		a.sums[entry.Index%recentEntries] = sumOf(entry)
+	}
+	a.last = entries
+}
+
+// read checks an entry that the log has returned without an error.
+func (a *logAudit) read(entry *raft.Log, err error) {
+	if checks.On && err == nil {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.assertUnchanged(entry)
+	}
+}
+
+func (a *logAudit) assertUnchanged(entry *raft.Log) {
+	if s := a.sums[entry.Index%recentEntries]; s.index == entry.Index && s.term == entry.Term && s != sumOf(entry) {
+		assert.Unreachable("an entry of the log changes after it was stored", map[string]any{"index": entry.Index})
+	}
+}
