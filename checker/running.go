@@ -80,6 +80,12 @@ var crashed = regexp.MustCompile(`^(exit status 2, (panic|fatal error): |signal:
 // Crashed reports whether the program ended without choosing to, as by a panic or a signal.
 func (e Exit) Crashed() bool { return crashed.MatchString(e.Reason) }
 
+// runtimeError matches the crashes that no program means as its answer to an error, unlike a panic with that error.
+var runtimeError = regexp.MustCompile(`^exit status 2, (panic: runtime error|fatal error): `)
+
+// RuntimeError reports whether Go's runtime has ended the program, as for a nil pointer.
+func (e Exit) RuntimeError() bool { return runtimeError.MatchString(e.Reason) }
+
 // etcdRefusal is part of the panic by which etcd's Raft library rejects a log that lacks committed entries.
 const etcdRefusal = "Was the raft log corrupted, truncated, or lost?"
 

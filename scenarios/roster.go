@@ -168,6 +168,8 @@ func (c *roster) excuseExit(node string, at time.Duration, reason string) bool {
 	switch {
 	case len(faults) == 0 && (at >= c.repaired[node] || exit.Crashed()):
 		return false
+	case exit.RuntimeError() && !slices.ContainsFunc(faults, func(s Injection) bool { return s.Kind.Fault().Stays }):
+		return false // its data are intact, so the bug is in its handling of an error
 	case slices.ContainsFunc(faults, damages) || slices.Contains(c.workloads, node):
 	case len(faults) == 0:
 		c.tolerable.AfterRepair = append(slices.Clip(c.tolerable.AfterRepair), exit)
