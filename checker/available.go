@@ -202,8 +202,8 @@ func (f *failures) add(o *model.Operation) {
 
 // rightlyRefused reports whether a node has refused a registration that the load made invalid on purpose, with metadata
 // that are longer than the API allows.
-func (f *failures) rightlyRefused(o *model.Operation) bool {
-	return f.load.Variety.Extremes && o.Completed.Status/100 == 4 && o.Invoked.Call == model.Register &&
+func (g *groups) rightlyRefused(o *model.Operation) bool {
+	return g.load.Variety.Extremes && o.Completed.Status/100 == 4 && o.Invoked.Call == model.Register &&
 		o.Invoked.Instance != nil && api.MetadataLength(o.Invoked.Instance.Metadata) > api.MaxMetadata
 }
 

@@ -43,6 +43,10 @@ const (
 	NoRepeat = verdict.NoRepeat
 	// Available: every node answers the reads and accepts the writes that its group can serve.
 	Available = verdict.Available
+	// Steady: a calm cluster elects no leader, suspects no running member, and answers no valid request with an error.
+	Steady = verdict.Steady
+	// WellFormed: every answer that reports a success has the form that Nacos's API defines.
+	WellFormed = verdict.WellFormed
 	// OneLeader: no two nodes log that they lead in the same term.
 	OneLeader = verdict.OneLeader
 	// Stored: an acknowledged write to a store of keys or a stream is there in the end.
@@ -74,7 +78,7 @@ const (
 // Properties lists them all in the order in which reports show them.
 var Properties = []Property{
 	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
-	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, OneLeader, Released, Unblocked,
+	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, Steady, WellFormed, OneLeader, Released, Unblocked,
 	Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Asserted, Running, Exercised,
 }
 
@@ -85,8 +89,8 @@ func All() []Checker {
 		judge{Converged, convergence}, listChecker(NoLoss), listChecker(Kept), listChecker(Spread),
 		listChecker(NoGhost), listChecker(Expiry), judge{Probed, probed},
 		listChecker(AsWritten), judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
-		judge{NoRepeat, repeats}, judge{Available, available}, judge{OneLeader, oneLeader}, judge{Released, released},
-		judge{Unblocked, unblocked},
+		judge{NoRepeat, repeats}, judge{Available, available}, judge{Steady, steady}, judge{WellFormed, wellFormed},
+		judge{OneLeader, oneLeader}, judge{Released, released}, judge{Unblocked, unblocked},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
 		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Asserted, asserted},
 		judge{Running, running}, judge{Exercised, exercised},

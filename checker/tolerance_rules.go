@@ -70,7 +70,7 @@ func (m *registryModel) widenings(in Input) []widening {
 			}
 		},
 	}, {
-		StaleConnection, []Property{NoGhost, Spread, Expiry, AsWritten},
+		StaleConnection, []Property{NoLoss, NoGhost, Spread, Expiry, AsWritten},
 		"it shows a connection to a node that a fault has cut off, and a silent one for at most 3 minutes",
 		(*check).staleConnection,
 	}, {

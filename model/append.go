@@ -76,6 +76,9 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 	}
 	to = appendNumber(to, "status", int64(r.Status))
 	to = appendSome(to, "error", r.Error)
+	if r.Malformed {
+		to = append(to, `,"malformed":true`...)
+	}
 	return append(to, '}'), nil
 }
 

@@ -233,6 +233,8 @@ type Record struct {
 	Status int `json:"status,omitempty"`
 	// Error is the reason for Fail or Unknown.
 	Error string `json:"error,omitempty"`
+	// Malformed is set if a complete answer reported a success, but did not have the form that the API defines.
+	Malformed bool `json:"malformed,omitempty"`
 }
 
 // History is what the clients of one run did and saw, in the order of true time.

@@ -248,7 +248,7 @@ func (w *worker) invoke(node int, operation model.Record) (complete func(model.R
 			Instances: results.Instances, Settings: results.Settings, Names: results.Names,
 		}
 		if answer.Err != nil {
-			completed.Error = answer.Err.Error()
+			completed.Error, completed.Malformed = answer.Err.Error(), answer.Malformed
 		}
 		w.history.print(completed)
 	}

@@ -265,6 +265,8 @@ func (c *Client) sendWith(parent context.Context, node int, r request, token str
 			answer.Outcome = model.OK
 		case errors.Is(answer.Err, ErrNotRegistered):
 			answer.Outcome = model.Fail
+		default:
+			answer.Malformed = !errors.As(answer.Err, new(declinedError))
 		}
 	}
 	return answer

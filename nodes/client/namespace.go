@@ -34,10 +34,14 @@ func (c *Client) writeNamespace(method string, parameters url.Values) request {
 	r := request{
 		method: method, prefix: consolePrefix, path: "/namespaces", parameters: parameters, write: true,
 		accept: func(body []byte) error {
-			if string(body) != "true" {
-				return fmt.Errorf("the answer must be \"true\", got %s", quote(body))
+			if string(body) == "true" {
+				return nil
 			}
-			return nil
+			wrong := fmt.Errorf("the answer must be \"true\", got %s", quote(body))
+			if string(body) == "false" {
+				return declinedError{wrong}
+			}
+			return wrong
 		},
 	}
 	if c.onlyV3 {

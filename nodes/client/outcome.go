@@ -27,7 +27,12 @@ type Answer struct {
 	Status int
 	// Err is non-nil unless the outcome is OK.
 	Err error
+	// Malformed is set if a complete answer reported a success, but did not have the form that the API defines.
+	Malformed bool
 }
+
+// declinedError is a failure that the API reports in the body of an answer with status 200.
+type declinedError struct{ error }
 
 // worthAnotherNode reports whether asking another node may help and does no harm. A refusal (4xx) would be the same
 // elsewhere.

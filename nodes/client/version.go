@@ -78,7 +78,11 @@ func unwrap(body []byte, success int) ([]byte, error) {
 	case err == nil && envelope.Code != nil && *envelope.Code == codeInstanceUnknown:
 		return nil, ErrNotRegistered
 	case err != nil || envelope.Code == nil || *envelope.Code != success:
-		return nil, fmt.Errorf("the answer must be an object with the code %d, got %s", success, quote(body))
+		wrong := fmt.Errorf("the answer must be an object with the code %d, got %s", success, quote(body))
+		if err == nil && envelope.Code != nil {
+			return nil, declinedError{wrong}
+		}
+		return nil, wrong
 	}
 	return bytes.Trim(envelope.Data, `"`), nil
 }

@@ -106,6 +106,7 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 	if p.skip(`,"error":`) {
 		r.Error = p.text()
 	}
+	r.Malformed = p.skip(`,"malformed":true`)
 	return r, string(p.rest) == `}`
 }
 

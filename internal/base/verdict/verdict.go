@@ -50,6 +50,8 @@ const (
 	Pushed           Property = "pushed"
 	NoRepeat         Property = "no-repeat"
 	Available        Property = "available"
+	Steady           Property = "steady"
+	WellFormed       Property = "well-formed"
 	OneLeader        Property = "one-leader"
 	Stored           Property = "stored"
 	KeysLinearizable Property = "keys-linearizable"

@@ -35,7 +35,7 @@ func listing(body []byte, service model.Service, answer client.Answer) (client.L
 	}
 	listed, err := client.ParseListing(body, service)
 	if err != nil {
-		answer.Outcome, answer.Err = model.Fail, err
+		answer.Outcome, answer.Err, answer.Malformed = model.Fail, err, true
 	}
 	return listed, answer
 }
