@@ -90,6 +90,10 @@ func (b *batcher) work(ctx context.Context) {
 func (b *batcher) redraw() []model.Instance {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if len(b.batch) > 0 && b.repeats(b.load) {
+		b.batch, b.dropped = nil, append(b.dropped, b.batch...)
+		return b.ballast
+	}
 	version := map[string]string{versionKey: fmt.Sprintf("%s-%d", b.name, b.number())}
 	var batch []model.Instance
 	certain := b.random.IntN(batchPorts)

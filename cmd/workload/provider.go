@@ -236,6 +236,8 @@ func (p *provider) change(ctx context.Context, o *offer) {
 	}
 	version := p.version()
 	switch draw := p.random.IntN(10); {
+	case o.wanted && p.repeats(p.shared.load):
+		p.writeAgain(ctx, o)
 	case !o.wanted || draw < 5:
 		p.register(ctx, o, version)
 	case draw < 8:

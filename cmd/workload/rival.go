@@ -12,15 +12,17 @@ import (
 // rival writes persistent instances that other rivals write too, always through the same node. With one writer for each
 // instance, a write that is applied twice or out of order would mostly go unnoticed.
 //
-// It often reads first, so that the value that it replaces has been seen. Every value is unique and no write is
-// repeated, so the reads show which writes of unknown outcome took effect. They cannot show that of a deregistration,
-// so a rival leaves at most one of those open.
+// It often reads first, so that the value that it replaces has been seen. Each new value is unique, so the reads show
+// which writes of unknown outcome took effect. They cannot show that of a deregistration or of a repeated value, so a
+// rival leaves at most one of each open.
 type rival struct {
 	*worker
 	load    model.Load
 	service model.Service
-	// removalOpen is set once a deregistration had an unknown outcome.
-	removalOpen bool
+	// removalOpen is set once a deregistration had an unknown outcome, and repeatOpen once a repeated write had one.
+	removalOpen, repeatOpen bool
+	// last is the instance of its last acknowledged registration, or nil.
+	last *model.Instance
 }
 
 // joinRivals creates the rivals, and returns their service if there are any.
@@ -41,9 +43,7 @@ func (r *rival) work(ctx context.Context) {
 	r.every(ctx, r.load, cmp.Or(r.load.Variety.RivalPace, model.DefaultPace), func() {
 		// A node that a fault has just hit would hold up the read, and then never get a write.
 		if r.random.IntN(2) == 0 {
-			r.ask(ctx, r.preferred, model.Record{
-				Call: model.Query, Service: r.service, Read: strongestRead(r.load),
-			})
+			r.read(ctx)
 		}
 		if r.write(ctx) != model.OK {
 			r.until(ctx, time.Now().Add(r.jitter(retryDelay/2)))
@@ -51,8 +51,15 @@ func (r *rival) work(ctx context.Context) {
 	})
 }
 
+func (r *rival) read(ctx context.Context) {
+	r.ask(ctx, r.preferred, model.Record{Call: model.Query, Service: r.service, Read: strongestRead(r.load)})
+}
+
 // write registers or deregisters one of the instances.
 func (r *rival) write(ctx context.Context) model.Phase {
+	if r.last != nil && !r.repeatOpen && r.repeats(r.load) {
+		return r.writeAgain(ctx)
+	}
 	instance := model.Instance{
 		IP: addressOf(6, oneOf(r.random, 1, 1, 1, 2)), Port: 8080, Cluster: model.DefaultCluster, Weight: 1,
 		Enabled: true,
@@ -64,5 +71,8 @@ func (r *rival) write(ctx context.Context) model.Phase {
 	}
 	outcome := r.ask(ctx, r.preferred, operation).Outcome
 	r.removalOpen = r.removalOpen || outcome == model.Unknown && operation.Call == model.Deregister
+	if outcome == model.OK && operation.Call == model.Register {
+		r.last = &instance
+	}
 	return outcome
 }

@@ -214,6 +214,9 @@ func (s Space) complete(c *Case, random *rand.Rand) bool {
 		c.Scenario = foreign.AsNacos(c.Scenario)
 		c.Scenario.Draw = nil
 	}
+	if s.Registry == nil && !s.AsNacos && !c.Fuzz {
+		c.expect(checker.Steady, checker.WellFormed)
+	}
 	if s.drawSettings(c, random) != nil {
 		return false // the values do not go together
 	}
@@ -315,7 +318,8 @@ func (c *Case) startWith(arguments ...string) {
 var Properties = []checker.Property{
 	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.Spread,
 	checker.NoGhost, checker.Expiry, checker.Probed, checker.AsWritten, checker.Scoped, checker.Services,
-	checker.Pushed, checker.Available, checker.OneLeader, checker.Released, checker.Unblocked,
+	checker.Pushed, checker.Available, checker.Steady, checker.WellFormed, checker.OneLeader, checker.Released,
+	checker.Unblocked,
 }
 
 func (c *Case) expect(properties ...checker.Property) {

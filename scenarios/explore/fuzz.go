@@ -26,6 +26,24 @@ const (
 	fuzzTail = time.Minute
 )
 
+// fuzz returns a fuzz case with faults.
+func (s *Search) fuzz(random *rand.Rand) (Case, bool) {
+	c, possible := s.options.Space.drawFuzz(false, random)
+	if possible {
+		c = s.options.Space.preempt(s.improve(c, random), random)
+	}
+	return c, possible
+}
+
+// drawFuzzRace returns a fuzz case whose requests race each other.
+func (s Space) drawFuzzRace(random *rand.Rand) (Case, bool) {
+	c, possible := s.drawFuzz(true, random)
+	if c.Background = nil; possible && s.Preempting != scenarios.PreemptNone {
+		c = preemptAlone(c, random)
+	}
+	return c, possible
+}
+
 // drawFuzz returns a fuzz case without faults, or false if it has nothing to judge or its settings do not go together.
 // If together is set, the sequences about the same instances begin at the same time.
 func (s Space) drawFuzz(together bool, random *rand.Rand) (Case, bool) {

@@ -12,7 +12,7 @@ import (
 )
 
 // A drawn plan changes the members at most once, because a second change could destroy the majority. A runbook makes
-// several changes as an operator would: it keeps a majority running, and lets the cluster settle after each.
+// several changes as an operator would: it keeps a majority running for each, and lets the cluster settle after it.
 
 const (
 	// runbookSteps is the number of changes in a runbook.
@@ -34,6 +34,9 @@ type runbook struct {
 
 // drawRunbook returns a case whose faults are a runbook. One member then dies, which shows who really votes.
 func (s Space) drawRunbook(random *rand.Rand) (Case, bool) {
+	if !s.has(membersFlag) {
+		return Case{}, false
+	}
 	nodes := pick.One(random, 3, 3, 3, 5)
 	r := runbook{random: random, last: nodes, wipes: !s.otherNode}
 	for number := range nodes {
@@ -68,11 +71,20 @@ func (r *runbook) step(at time.Duration) time.Duration {
 		kinds = append(kinds, run.KindWipeDisk)
 	}
 	kind, bystander := pick.One(r.random, kinds...), scenarios.Node(r.members[size-1])
-	if kind != run.KindAddNode && size < 5 || r.random.IntN(2) == 0 {
+	if kind != run.KindAddNode && size < 5 || r.random.IntN(3) == 0 {
 		return r.change(at, kind, size == 5)
 	}
 	r.add(at, scenarios.Kill(bystander))
 	at = r.change(at+downBefore, kind, false) + seconds(r.random, 4, 12)
+	if r.random.IntN(3) > 0 { // it returns to a leader that it may never have heard of
+		for _, number := range r.members[:len(r.members)-1] {
+			if node := scenarios.Node(number); node != bystander {
+				r.add(at, scenarios.Kill(node))
+				r.add(at+time.Second, scenarios.Restart(node))
+				at += 3 * time.Second
+			}
+		}
+	}
 	r.add(at, scenarios.Restart(bystander))
 	return at
 }

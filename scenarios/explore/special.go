@@ -10,8 +10,22 @@ import (
 )
 
 // Some bugs need a case that independent choices hardly ever give, or that would be too expensive with an ordinary
-// load. One round in specialEvery is such a case. The kinds take turns, in a cycle of specialKinds.
-const specialEvery, specialKinds = 3, 9
+// load. One round in specialEvery is such a case.
+const specialEvery = 3
+
+// specials are the kinds of special cases, in the order in which they take turns. Each returns false if the space does
+// not have it.
+var specials = []func(*Search, *rand.Rand) (Case, bool){
+	(*Search).fuzz, ofSpace(Space.drawWholeAPI), ofSpace(Space.drawContest), ofSpace(Space.drawRunbook),
+	ofSpace(Space.drawSplit), (*Search).fuzz, ofSpace(Space.drawBacklog), (*Search).longOutage,
+	ofSpace(Space.drawFuzzRace), ofSpace(Space.drawRunbook), ofSpace(Space.drawRestarts), (*Search).fuzz,
+	ofSpace(Space.drawSplit),
+}
+
+// ofSpace adapts a kind that does not depend on the corpus.
+func ofSpace(draw func(Space, *rand.Rand) (Case, bool)) func(*Search, *rand.Rand) (Case, bool) {
+	return func(s *Search, random *rand.Rand) (Case, bool) { return draw(s.options.Space, random) }
+}
 
 // hasSpecials reports whether the search has special rounds. They need Nacos's API, and rely on the node's audits,
 // which a defect switches off.
@@ -23,35 +37,10 @@ func (s *Search) hasSpecials() bool {
 
 // special returns the special case with a number, from 0, or an ordinary one if the space does not have it.
 func (s *Search) special(number int, random *rand.Rand) Case {
-	var c Case
-	var possible bool
-	switch space := s.options.Space; number % specialKinds {
-	case 0, 4, 8:
-		if c, possible = space.drawFuzz(false, random); possible {
-			c = space.preempt(s.improve(c, random), random)
-		}
-	case 6:
-		if c, possible = space.drawFuzz(true, random); possible && space.Preempting != scenarios.PreemptNone {
-			c = preemptAlone(c, random)
-		} else {
-			c.Background = nil
-		}
-	case 1:
-		c, possible = space.drawFrom(wholeAPI, random, func(c *Case) { c.endFaultsAfter(seconds(random, 30, 60)) })
-		c.Background = nil
-	case 2:
-		c, possible = space.drawContest(random)
-	case 5:
-		c, possible = s.longOutage(random)
-	case 3, 7:
-		if space.has(membersFlag) {
-			c, possible = space.drawRunbook(random)
-		}
+	if c, possible := specials[number%len(specials)](s, random); possible {
+		return c
 	}
-	if !possible {
-		return s.fresh(random)
-	}
-	return c
+	return s.fresh(random)
 }
 
 // wholeAPI uses the shared services in every way. It is for a case without faults: after a write of unknown outcome a
@@ -61,6 +50,13 @@ var wholeAPI = mix{9, map[string]int{
 	"shared services": 100, "operators": 100, "providers": 30, "servers": 20, "watchers": 30, "gRPC": 15,
 	"writers": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "ballast": 0, "low rate": 0, "leak check": 0,
 }}
+
+// drawWholeAPI returns a case without faults.
+func (s Space) drawWholeAPI(random *rand.Rand) (Case, bool) {
+	c, valid := s.drawFrom(wholeAPI, random, func(c *Case) { c.endFaultsAfter(seconds(random, 30, 60)) })
+	c.Background = nil
+	return c, valid
+}
 
 // light has a few slow clients of both kinds, for a case that lasts for minutes. It keeps the case's frame.
 var light = mix{1, map[string]int{
@@ -90,7 +86,7 @@ func (s *Search) longOutage(random *rand.Rand) (Case, bool) {
 var contest = mix{1, map[string]int{
 	"long faults": 0, "more nodes": 0, "standing fault": 0, "early stop": 0, "late work": 0, "leak check": 0,
 	"rivals": 100, "writers": 0, "providers": 0, "shared services": 0, "servers": 0, "sparse writes": 0,
-	"maintenance": 0, "administration": 0, "watchers": 0, "low rate": 0, "short timeouts": 0,
+	"maintenance": 0, "administration": 0, "watchers": 0, "low rate": 0, "short timeouts": 0, "repeats": 75,
 }}
 
 // drawContest returns a case in which each node in turn is far from the others. Its requests then overlap with each

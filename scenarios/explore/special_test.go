@@ -16,7 +16,7 @@ import (
 func TestSpecialRoundsTakeTurns(t *testing.T) {
 	kindsOf := func(space Space) map[string]int {
 		s, kinds := dry(Options{Space: space}), map[string]int{}
-		for number := specialEvery - 1; number < 2*specialKinds*specialEvery; number += specialEvery {
+		for number := specialEvery - 1; number < 2*len(specials)*specialEvery; number += specialEvery {
 			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			requireHealed(t, c)

@@ -127,6 +127,8 @@ var usages = []usage{
 	mixing(option("extremes", 30, (*Case).shares, func(v *model.Variety) *bool { return &v.Extremes }, extremeValues)),
 	mixing(option("lapses", 40, func(c *Case) bool { return c.shares() && c.load().Protocol != model.GRPC },
 		func(v *model.Variety) *bool { return &v.Lapses })),
+	mixing(option("repeats", 50, func(c *Case) bool { return c.shares() || c.batches() || c.variety().Rivals > 0 },
+		func(v *model.Variety) *bool { return &v.Repeats })),
 	probe(model.ProbeHTTP, 50, (*Case).probes, httpChecks),
 	probe(model.ProbeBusy, 30, (*Case).probes, httpChecks),
 	probe(model.ProbeNone, 25, func(c *Case) bool { return c.probes() && c.nacos2() }, manualHealth),

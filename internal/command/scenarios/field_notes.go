@@ -315,6 +315,9 @@ var notes = withObjectives(map[string]note{
 			"and metadata contain characters that need escaping."},
 	"load.variety.lapses": {
 		says: "Providers that use HTTP stop the heartbeats of one instance for a while, and continue the others."},
+	"load.variety.repeats": {
+		says: "Providers and rivals repeat earlier writes, consumers subscribe twice on one connection, and batchers " +
+			"send empty batches. That exposes a node that wrongly takes a request for redundant."},
 	"load.variety.small_changes": {
 		says: "Most writes of providers and batchers change only one detail. That exposes checksums that omit a " +
 			"field."},

@@ -59,6 +59,7 @@ func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
 		withLoad(s, func(l *model.Load) { l.Variety.Omissions = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Extremes = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Lapses = false }),
+		withLoad(s, func(l *model.Load) { l.Variety.Repeats = false }),
 		withLoad(s, func(l *model.Load) { l.Variety.Probe = "" }),
 	}
 }

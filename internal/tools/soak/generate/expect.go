@@ -38,15 +38,17 @@ func (d *draft) expect() {
 		// Nacos's design lets a client read an older state from another node, or from one that has restarted.
 		checker.MonotonicReads: d.Cluster.Nodes == 1 && !slices.ContainsFunc(d.Plan.Kinds(), changesNodes) &&
 			d.writes() && l.ReadShare > 0,
-		checker.AsWritten: raft && (ephemeral || observed && d.writes()),
-		checker.Scoped:    ephemeral || observed && d.writes(),
-		checker.Services:  raft && majority && observed && (v.Operators > 0 || v.Administration),
-		checker.Pushed:    ephemeral && l.Subscribers > 0 && d.rests(),
-		checker.NoRepeat:  calm && ephemeral && l.Subscribers > 0 && l.Protocol == model.GRPC,
-		checker.Available: raft && (observed || l.OperationsPerSecond > 0),
-		checker.OneLeader: raft,
-		checker.Running:   true,
-		checker.Unblocked: !d.stays,
+		checker.AsWritten:  raft && (ephemeral || observed && d.writes()),
+		checker.Scoped:     ephemeral || observed && d.writes(),
+		checker.Services:   raft && majority && observed && (v.Operators > 0 || v.Administration),
+		checker.Pushed:     ephemeral && l.Subscribers > 0 && d.rests(),
+		checker.NoRepeat:   calm && ephemeral && l.Subscribers > 0 && l.Protocol == model.GRPC,
+		checker.Available:  raft && (observed || l.OperationsPerSecond > 0),
+		checker.Steady:     raft && majority && observed && !d.stays,
+		checker.WellFormed: observed,
+		checker.OneLeader:  raft,
+		checker.Running:    true,
+		checker.Unblocked:  !d.stays,
 		// It simulates five more minutes, and a second cluster.
 		checker.Released: !d.stays && d.chance(0.1),
 		checker.Exercised: d.operations() >= 400 && d.operations()*d.rarestShare() >= 60 &&

@@ -84,6 +84,7 @@ func (d *draft) drawVariety() {
 		v.Rivals, v.RivalPace = d.between(2, 3), sometimes(d.dice, 0.5, d.duration(time.Second, 3*time.Second))
 	}
 	v.Sparse, v.Watchers, v.Administration, v.Retries, v.Roaming = some(), d.chance(0.15), some(), some(), some()
+	v.Repeats = v.Roaming || v.SmallChanges
 	v.FullHeartbeats, v.Leases = some(), some()
 	v.Maintenance = sometimes(d.dice, 0.15, d.duration(5*time.Second, 30*time.Second))
 	if !d.nacos2() {

@@ -1,0 +1,44 @@
+package main
+
+import (
+	"context"
+
+	"muster/model"
+)
+
+// This file holds what clients do with model.Variety.Repeats.
+
+// repeats draws whether a client's next request repeats or undoes an earlier one.
+func (w *worker) repeats(load model.Load) bool { return load.Variety.Repeats && w.random.IntN(3) == 0 }
+
+// writeAgain registers an instance as it is, after up to two deregistrations. Each request goes to any node, which may
+// not have the previous one yet.
+func (p *provider) writeAgain(ctx context.Context, o *offer) {
+	for _, call := range []model.Call{model.Deregister, model.Deregister, model.Register}[p.random.IntN(3):] {
+		if p.free(o) {
+			p.preferred = p.anyNode()
+			p.write(ctx, o, call)
+		}
+	}
+}
+
+// writeAgain registers a rival's last acknowledged instance again, and reads it. Another rival has usually replaced it,
+// which this rival's node may not know yet.
+func (r *rival) writeAgain(ctx context.Context) model.Phase {
+	outcome := r.ask(ctx, r.preferred, model.Record{Call: model.Register, Service: r.service, Instance: r.last}).Outcome
+	if r.repeatOpen = outcome == model.Unknown; outcome == model.OK {
+		r.read(ctx)
+	}
+	return outcome
+}
+
+// subscribeBefore makes an earlier subscription to a service on the consumer's connection, with any filter. It ends
+// that, or leaves it to the next one to replace it.
+func (c *consumer) subscribeBefore(ctx context.Context, service model.Service) {
+	clusters := drawClusters(c.random)
+	c.connection.Subscribe(ctx, service, clusters, nil)
+	if c.random.IntN(2) == 0 {
+		c.connection.Unsubscribe(ctx, service, clusters)
+	}
+	c.connection.Forget(service, clusters)
+}
