@@ -139,7 +139,7 @@ const defaultPeers = 4
 // ToNoticeOutage returns the time in which health checks of a kind must notice an outage. A busy server must fail two
 // more checks than a dead one, each after a pause of up to 5 s and with a timeout for each of its two services.
 func (b Bounds) ToNoticeOutage(probe model.Probe) time.Duration {
-	if probe == model.ProbeBusy {
+	if probe.Busy() {
 		return b.ProbedDown + 2*(5*time.Second+2*probeLimit)
 	}
 	return b.ProbedDown

@@ -43,7 +43,7 @@ const (
 	NoRepeat = verdict.NoRepeat
 	// Available: every node answers the reads and accepts the writes that its group can serve.
 	Available = verdict.Available
-	// Steady: a calm cluster elects no leader, suspects no running member, and answers no valid request with an error.
+	// Steady: a calm cluster elects no leader, suspects no running member, and fails no valid request.
 	Steady = verdict.Steady
 	// WellFormed: every answer that reports a success has the form that Nacos's API defines.
 	WellFormed = verdict.WellFormed

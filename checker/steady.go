@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"muster/internal/base/words"
 	"muster/model"
@@ -14,19 +15,17 @@ import (
 
 // steady judges whether anything fails without a cause. A cluster recovers from a needless election or a single error
 // within the bounds of the other properties, so those cannot see it.
-//
-// It does not judge a request without an answer, which may have used a connection that an earlier fault has broken.
 func steady(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Steady, Guarantee: fmt.Sprintf("A cluster that has been calm for %s elects no leader, "+
-		"suspects no running member, and answers no valid request with an error.", words.Bound(in.Bounds.Sync))}
-	u := undisturbed{groupsOf(in), handovers(in, in.Bounds.Elect)}
+		"suspects no running member, and fails no valid request.", words.Bound(in.Bounds.Sync))}
+	u := undisturbed{groupsOf(in), joined(slices.Concat(handovers(in, in.Bounds.Elect), delays(in)))}
 	coverage := Coverage{Unit: "call"}
 	for _, o := range in.operations() {
-		if o.Completed.Status == 0 || !u.isValid(o) {
+		if !u.isValid(o) {
 			continue
 		}
 		took := span{From: o.Invoked.T, To: o.Completed.T}
-		if coverage.count(u.covers(took, nodeOf(o))) && isError(o) {
+		if coverage.count(u.covers(took, nodeOf(o))) && u.failed(o) {
 			verdict.Evidence = append(verdict.Evidence, Evidence{
 				T: took.To, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
 				Text: fmt.Sprintf("%s failed a valid %s request: %s", nodeOf(o), o.Invoked.Call, o.Completed.Error),
@@ -41,7 +40,7 @@ func steady(_ context.Context, in Input) Verdict {
 			words.Counted(len(verdict.Evidence), "time"))
 	case coverage.Judged == 0:
 		verdict = verdict.undecidedBy(cmp.Or(unsettled(in, u.times.settled+in.Bounds.Sync),
-			doubtf(CauseNothingToJudge, "no request was answered while the cluster was calm")))
+			doubtf(CauseNothingToJudge, "no request was sent while the cluster was calm")))
 	default:
 		verdict = verdict.holds("nothing failed while the cluster was calm")
 	}
@@ -51,19 +50,34 @@ func steady(_ context.Context, in Input) Verdict {
 // undisturbed says when nothing explains a failure.
 type undisturbed struct {
 	*groups
-	// handovers are the periods of the elections that an operator has asked for.
-	handovers []span
+	// explained are the periods of delays, and of the elections that an operator has asked for.
+	explained []span
+}
+
+// delays returns the periods in which a fault changes the speed of a cluster that may still count as calm, and the time
+// to recover from that. Even short delays can add up to a timeout.
+func delays(in Input) (periods []span) {
+	for _, s := range in.Plan.Strikes {
+		slows := slices.Contains([]run.Family{run.NetworkFamily, run.DiskFamily, run.SchedulingFamily}, s.Kind.Family())
+		if s.Skipped == "" && !s.Ends() && (slows || s.Kind == run.KindSlowCPU || s.Kind == run.KindClockDrift) {
+			period := span{From: s.At, To: max(s.At, s.Until) + s.Delay + in.Bounds.Converge}
+			if s.Until == 0 && s.Kind != run.KindReset {
+				period.To = never
+			}
+			periods = append(periods, period)
+		}
+	}
+	return periods
 }
 
 // covers reports whether the cluster was calm and some nodes were running members, from Bounds.Sync before a period to
 // its end.
 func (u undisturbed) covers(period span, nodes ...string) bool {
-	asked := slices.ContainsFunc(u.handovers, func(s span) bool { return s.From <= period.To && period.From <= s.To })
-	if asked || period.From < u.bounds.Start || period.To >= u.times.end {
+	if len(period.Among(u.explained)) > 0 || period.From < u.bounds.Start || period.To >= u.times.end {
 		return false
 	}
 	return u.always(span{From: period.From - u.bounds.Sync, To: period.To}, func(e *epoch) bool {
-		return e.calm && e.faulty.empty() && !slices.ContainsFunc(nodes, func(name string) bool {
+		return e.calm && !slices.ContainsFunc(nodes, func(name string) bool {
 			node, known := u.numbers[name]
 			return !known || !e.running.has(node)
 		})
@@ -76,10 +90,19 @@ func (u undisturbed) isValid(o *model.Operation) bool {
 	return !scripted && !u.rightlyRefused(o) && (len(seriesOf(o)) > 0 || o.Invoked.Call == model.Update)
 }
 
-// isError reports whether a node has answered with an error. It may refuse the update of an instance that it lacks.
-func isError(o *model.Operation) bool {
-	if o.Invoked.Call == model.Update {
-		return o.Completed.Status >= http.StatusInternalServerError
+// hangsAfter is how long a client must have waited for a missing answer to count.
+const hangsAfter = 2 * time.Second
+
+// failed reports whether a node has answered with an error, or has let a request over HTTP hang. It may refuse the
+// update of an instance that it lacks, and may have closed the gRPC connection of a client that was silent.
+func (u undisturbed) failed(o *model.Operation) bool {
+	switch answer := o.Completed; {
+	case answer.Phase == model.OK:
+		return false
+	case answer.Status == 0:
+		return answer.T-o.Invoked.T >= hangsAfter && !u.usesConnection(o.Invoked.Client)
+	case o.Invoked.Call == model.Update:
+		return answer.Status >= http.StatusInternalServerError
 	}
 	return o.Completed.Status >= http.StatusBadRequest
 }

@@ -103,12 +103,17 @@ const (
 	// ProbeBusy is like ProbeHTTP, but in an outage the server answers 503 or not at all. Nacos believes that only
 	// after three checks.
 	ProbeBusy Probe = "busy"
+	// ProbeMixed is like ProbeBusy, but the service in Load.ServersAlsoIn keeps ProbeTCP, and so has no outages.
+	ProbeMixed Probe = "mixed"
 	// ProbeNone leaves it to the server to report its health. It always listens.
 	ProbeNone Probe = "none"
 )
 
 // OverHTTP reports whether the health check is an HTTP request.
-func (p Probe) OverHTTP() bool { return p == ProbeHTTP || p == ProbeBusy }
+func (p Probe) OverHTTP() bool { return p == ProbeHTTP || p.Busy() }
+
+// Busy reports whether a server answers 503 or not at all in an outage.
+func (p Probe) Busy() bool { return p == ProbeBusy || p == ProbeMixed }
 
 // Batcher begins the names of the clients of Variety.Batchers.
 const Batcher = "batcher-"
@@ -216,8 +221,8 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		{"lapses", v.Lapses, !v.Lapses || v.Shares(), "be false without providers"},
 		{"newest_api", v.NewestAPI, v.NewestAPI >= 0 && v.NewestAPI <= 3, "be 1, 2 or 3"},
 		{"grpc_share", v.GRPCShare, v.GRPCShare >= 0 && v.GRPCShare <= 1, "be 0 to 1"},
-		{"probe", v.Probe, slices.Contains([]Probe{"", ProbeTCP, ProbeHTTP, ProbeBusy, ProbeNone}, v.Probe),
-			"be tcp, http, busy or none"},
+		{"probe", v.Probe, slices.Contains([]Probe{"", ProbeTCP, ProbeHTTP, ProbeBusy, ProbeMixed, ProbeNone}, v.Probe),
+			"be tcp, http, busy, mixed or none"},
 	} {
 		if !rule.valid {
 			complain(rule.field, "must %s, got %v", rule.must, rule.value)

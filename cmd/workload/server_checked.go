@@ -15,7 +15,8 @@ import (
 
 // healthCheckers holds the settings for the kinds of health checks that are not the registry's default.
 var healthCheckers = map[model.Probe]string{
-	model.ProbeHTTP: httpChecker, model.ProbeBusy: httpChecker, model.ProbeNone: `{"type":"NONE"}`,
+	model.ProbeHTTP: httpChecker, model.ProbeBusy: httpChecker, model.ProbeMixed: httpChecker,
+	model.ProbeNone: `{"type":"NONE"}`,
 }
 
 const httpChecker = `{"type":"HTTP","path":"/health","headers":"X-Probe:registry"}`
@@ -23,6 +24,9 @@ const httpChecker = `{"type":"HTTP","path":"/health","headers":"X-Probe:registry
 // workChecked sets the health checker, and then goes through the outages. The server keeps listening, so a node that
 // falls back to the default check takes it for healthy.
 func (s *server) workChecked(ctx context.Context, checker string) {
+	if s.process.load.Variety.Probe == model.ProbeMixed {
+		s.services = s.services[:1]
+	}
 	for _, service := range s.services {
 		s.insist(ctx, model.Record{Call: model.SetProbe, Service: service}, func(route client.Route) client.Answer {
 			return s.registry.SetHealthChecker(ctx, route, service, s.instance.Cluster, checker)
@@ -92,7 +96,7 @@ func (s *server) answer(connection net.Conn) {
 // answerOne answers a health check. It succeeds only with the path and the header of httpChecker.
 func (s *server) answerOne(connection net.Conn, request *http.Request) {
 	status := http.StatusOK
-	switch busy := s.failing.Load() && s.process.load.Variety.Probe == model.ProbeBusy; {
+	switch busy := s.failing.Load() && s.process.load.Variety.Probe.Busy(); {
 	case busy && s.hangs:
 		_, _ = io.Copy(io.Discard, connection) // until the node gives up
 		return

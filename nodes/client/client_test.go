@@ -172,6 +172,7 @@ func TestOutcomes(t *testing.T) {
 					require.Equal(t, c.write, answer.Outcome, "%s: %v", call, answer.Err)
 					require.Equal(t, c.status, answer.Status, call)
 					require.ErrorContains(t, answer.Err, c.says, call)
+					require.Equal(t, c.name == "garbage" || c.name == "nothing", answer.Malformed, call)
 				}
 				_, listed := registry.List(ctx, client.Only(0), orders, model.ReadLocal)
 				_, named := registry.ListServices(ctx, client.Only(0), "public", "DEFAULT_GROUP")
@@ -179,6 +180,7 @@ func TestOutcomes(t *testing.T) {
 					require.Equal(t, c.read, answer.Outcome, "%s: %v", call, answer.Err)
 					require.Equal(t, c.status, answer.Status, call)
 					require.ErrorContains(t, answer.Err, c.says, call)
+					require.Equal(t, c.name == "garbage" || c.name == "nothing", answer.Malformed, call)
 				}
 			})
 		})

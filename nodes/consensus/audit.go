@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/antithesishq/antithesis-sdk-go/assert"
+	"github.com/hashicorp/raft"
 
 	"muster/nodes/internal/checks"
 )
@@ -41,6 +42,18 @@ func (l *raftLog) DeleteRange(low, high uint64) error {
 		assert.Unreachable("an applied entry conflicts with the leader's", map[string]any{"index": low})
 	}
 	return l.LogCache.DeleteRange(low, high)
+}
+
+// auditedMachine asserts that the applied index is that of the state, because reads wait for the index.
+type auditedMachine struct{ *machine }
+
+// Apply implements raft.FSM.
+func (m auditedMachine) Apply(entry *raft.Log) any {
+	answer := m.machine.Apply(entry)
+	if checks.On && m.applied != entry.Index { // only this goroutine writes it
+		assert.Unreachable("the applied index is not that of the last command", map[string]any{"index": entry.Index})
+	}
+	return answer
 }
 
 // assertRead asserts that a read barrier which ends without an error has applied its index. It returns err.

@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"hash/crc32"
 	"sync"
 
 	"github.com/antithesishq/antithesis-sdk-go/assert"
@@ -30,8 +29,14 @@ type entrySum struct {
 	content     uint32
 }
 
+// sumOf calls no library, where preemption could delay Raft once more for each entry.
 func sumOf(entry *raft.Log) entrySum {
-	content := crc32.Update(crc32.ChecksumIEEE(entry.Data), crc32.IEEETable, entry.Extensions)
+	var content uint32
+	for _, part := range [...][]byte{entry.Data, entry.Extensions} {
+		for _, b := range part {
+			content = 31*content + uint32(b)
+		}
+	}
 	return entrySum{entry.Index, entry.Term, entry.Type, content}
 }
 

@@ -14,6 +14,7 @@ import (
 // responsibility, each of which may restart the timeouts.
 func (l *Liveness) Auditor(changes func() int64) func() {
 	var silent checks.Backlog
+	began := time.Now() // after a jump of the wall clock, two heartbeats may have the same Unix time
 	return func() {
 		state := l.options.Registry
 		var tasks []checks.Task
@@ -27,7 +28,7 @@ func (l *Liveness) Auditor(changes func() int64) func() {
 					if limit, expires := nextTimeout(p, state.KeepsSilent()); expires {
 						// A takeover is noticed at one check, and the timeout at another.
 						tasks = append(tasks, checks.Task{
-							Name: id + " in " + p.Service.String(), Step: step + p.Beat.Unix(),
+							Name: id + " in " + p.Service.String(), Step: step + int64(p.Beat.Sub(began)/time.Second),
 							Limit: limit + 2*CheckInterval,
 						})
 					}

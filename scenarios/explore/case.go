@@ -107,6 +107,8 @@ type Case struct {
 	Fuzz bool `json:"fuzz,omitempty"`
 	// Runbook is set if the plan changes the members several times; see drawRunbook. Such a case is not varied.
 	Runbook bool `json:"runbook,omitempty"`
+	// Special names the kind of special case that this is, or is varied from. It is empty for an ordinary case.
+	Special string `json:"special,omitempty"`
 	// Hunt says when faults may occur and of which kinds, for a case of Space.Hunt. It is nil for other cases.
 	Hunt *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no

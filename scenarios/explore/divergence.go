@@ -13,12 +13,11 @@ import (
 // random faults, little changes while nodes are apart. In the cases of this file, clients pause during the failover.
 
 // split has providers that roam between the nodes, and are in several services.
-var split = mix{1, map[string]int{
-	"long faults": 0, "single fault": 0, "more nodes": 0, "standing fault": 0, "early stop": 0, "late work": 0,
+var split = planned.with(map[string]int{
 	"shared services": 100, "roaming": 75, "retries": 0, "gRPC": 10, "consumers": 30, "watchers": 30, "operators": 50,
 	"providers": 0, "writers": 0, "rivals": 0, "servers": 0, "sparse writes": 0, "maintenance": 0, "low rate": 0,
-	"long quiet": 0, "leak check": 0, "logins": 0, "extremes": 0, "long timeouts": 0, "lost answers": 0,
-}}
+	"long quiet": 0, "leak check": 0, "logins": 0, "extremes": 0, "long timeouts": 0,
+})
 
 // drawSplit returns a case in which the clients write while one node is cut off, paused or down. They stop about when
 // it returns, so that no later write repairs a wrong merge.
@@ -49,12 +48,11 @@ func absence(node scenarios.Role, from, to time.Duration, random *rand.Rand) sce
 }
 
 // backlog has only persistent writers.
-var backlog = mix{1, map[string]int{
-	"long faults": 0, "single fault": 0, "more nodes": 0, "standing fault": 0, "early stop": 0, "late work": 0,
+var backlog = planned.with(map[string]int{
 	"writers": 100, "canary": 100, "snapshots": 30, "short timeouts": 100, "gRPC": 0, "roaming": 0, "watchers": 20,
 	"providers": 0, "shared services": 0, "rivals": 0, "servers": 0, "sparse writes": 0, "maintenance": 0,
-	"low rate": 0, "leak check": 0, "logins": 0, "lost answers": 0, "latency": 0,
-}}
+	"low rate": 0, "leak check": 0, "logins": 0, "latency": 0,
+})
 
 // drawBacklog returns a case in which a node misses hundreds of writes, and so gets messages of the largest size. Then
 // another node restarts, which may make it the leader.

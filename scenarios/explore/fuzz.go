@@ -49,7 +49,7 @@ func (s Space) drawFuzzRace(random *rand.Rand) (Case, bool) {
 func (s Space) drawFuzz(together bool, random *rand.Rand) (Case, bool) {
 	c := s.frame(random)
 	c.Fuzz, c.Scenario.Expect = true, scenarios.Expect{}
-	c.expect(checker.OneLeader, checker.Unblocked)
+	c.expect(checker.OneLeader, checker.Unblocked, checker.WellFormed)
 	for _, u := range usages {
 		if slices.Contains(fuzzUsages, u.name) {
 			s.maybeUse(&c, u, mix{density: 1}, random)
@@ -109,6 +109,29 @@ func (s Space) drawScripts(c *Case, together bool, random *rand.Rand) (all []mod
 		action := &script.Deeds[random.IntN(len(script.Deeds))]
 		if script.Protocol == model.GRPC && action.Do == model.Send && random.IntN(2) == 0 {
 			action.Freeze = seconds(random, 5, 32)
+		}
+	}
+	if s.Protocol != model.GRPC && !global {
+		all = append(all, drawToggles(c, random)...)
+	}
+	return all
+}
+
+// toggles are the switches that suspend some of a node's work while they are false.
+var toggles = []string{"check", "pushEnabled"}
+
+// drawToggles returns scripts that each turn a switch off before the faults, and on after them.
+func drawToggles(c *Case, random *rand.Rand) (all []model.Scripted) {
+	set := func(at time.Duration, entry, value string) model.Action {
+		request := "PUT /nacos/v1/ns/operator/switches?entry=" + entry + "&value=" + value
+		return model.Action{At: at, Do: model.Send, Request: request}
+	}
+	for i, toggle := range toggles {
+		// Each write replaces all switches, so two must not overlap.
+		if turn := time.Duration(i) * time.Second / 2; random.IntN(3) > 0 {
+			all = append(all, model.Scripted{Name: fmt.Sprint("toggle-", i+1), Node: 1, Deeds: []model.Action{
+				set(warmUp+turn, toggle, "false"), set(c.Until+5*time.Second+2*turn, toggle, "true"),
+			}})
 		}
 	}
 	return all

@@ -29,8 +29,8 @@ const (
 	// The first firstRounds rounds draw only new cases. After that, one round in varyEvery varies the corpus.
 	firstRounds = 12
 	varyEvery   = 12
-	// Of each varyEvery rounds, one is a survey, and one aims at the calls of earlier surveys.
-	surveyRound, callsRound = 8, 2
+	// Of each varyEvery rounds, one is a survey, and two aim at the calls of earlier surveys.
+	surveyRound, callsRound = 4, 2
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
@@ -65,7 +65,7 @@ func (s *Search) ordinary(number int, random *rand.Rand) round {
 		if survey, possible := space.drawSurvey(random); possible {
 			return round{trunk: s.improve(survey, random)}
 		}
-	case number%varyEvery == callsRound:
+	case number%(varyEvery/2) == callsRound:
 		if varied := s.vary(0, random, atCalls); len(varied.branches) > 0 {
 			return varied
 		}

@@ -76,7 +76,7 @@ func (r *runbook) step(at time.Duration) time.Duration {
 	}
 	r.add(at, scenarios.Kill(bystander))
 	at = r.change(at+downBefore, kind, false) + seconds(r.random, 4, 12)
-	if r.random.IntN(3) > 0 { // it returns to a leader that it may never have heard of
+	if kind == run.KindAddNode && r.random.IntN(4) > 0 { // it returns to a leader that it may never have heard of
 		for _, number := range r.members[:len(r.members)-1] {
 			if node := scenarios.Node(number); node != bystander {
 				r.add(at, scenarios.Kill(node))

@@ -11,15 +11,29 @@ import (
 
 // Some bugs need a case that independent choices hardly ever give, or that would be too expensive with an ordinary
 // load. One round in specialEvery is such a case.
-const specialEvery = 3
+const specialEvery = 2
 
-// specials are the kinds of special cases, in the order in which they take turns. Each returns false if the space does
-// not have it.
-var specials = []func(*Search, *rand.Rand) (Case, bool){
-	(*Search).fuzz, ofSpace(Space.drawWholeAPI), ofSpace(Space.drawContest), ofSpace(Space.drawRunbook),
-	ofSpace(Space.drawSplit), (*Search).fuzz, ofSpace(Space.drawBacklog), (*Search).longOutage,
-	ofSpace(Space.drawFuzzRace), ofSpace(Space.drawRunbook), ofSpace(Space.drawRestarts), (*Search).fuzz,
-	ofSpace(Space.drawSplit),
+// specials are the kinds of special cases, in the order in which they take turns. draw returns false if the space does
+// not have its kind.
+var specials = []struct {
+	name string
+	draw func(*Search, *rand.Rand) (Case, bool)
+}{
+	{"fuzz", (*Search).fuzz},
+	{"whole API", ofSpace(Space.drawWholeAPI)},
+	{"contest", ofSpace(Space.drawContest)},
+	{"runbook", ofSpace(Space.drawRunbook)},
+	{"split", ofSpace(Space.drawSplit)},
+	{"crash loop", ofSpace(Space.drawCrashLoop)},
+	{"wear", ofSpace(Space.drawWear)},
+	{"fuzz", ofSpace(Space.drawFuzzRace)},
+	{"backlog", ofSpace(Space.drawBacklog)},
+	{"long outage", (*Search).longOutage},
+	{"fuzz", (*Search).fuzz},
+	{"split", ofSpace(Space.drawSplit)},
+	{"restart", ofSpace(Space.drawRestarts)},
+	{"runbook", ofSpace(Space.drawRunbook)},
+	{"fuzz", (*Search).fuzz},
 }
 
 // ofSpace adapts a kind that does not depend on the corpus.
@@ -37,11 +51,19 @@ func (s *Search) hasSpecials() bool {
 
 // special returns the special case with a number, from 0, or an ordinary one if the space does not have it.
 func (s *Search) special(number int, random *rand.Rand) Case {
-	if c, possible := specials[number%len(specials)](s, random); possible {
+	kind := specials[number%len(specials)]
+	if c, possible := kind.draw(s, random); possible {
+		c.Special = kind.name
 		return c
 	}
 	return s.fresh(random)
 }
+
+// planned is the mix of a case that sets its own times and plan, for three nodes.
+var planned = mix{1, map[string]int{
+	"long faults": 0, "single fault": 0, "more nodes": 0, "standing fault": 0, "early stop": 0, "late work": 0,
+	"lost answers": 0,
+}}
 
 // wholeAPI uses the shared services in every way. It is for a case without faults: after a write of unknown outcome a
 // provider leaves its instance alone, and the checkers allow more states.

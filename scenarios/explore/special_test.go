@@ -14,34 +14,54 @@ import (
 )
 
 func TestSpecialRoundsTakeTurns(t *testing.T) {
+	marks := map[string]func(*Case) bool{
+		"fuzz":        func(c *Case) bool { return c.Fuzz },
+		"contest":     func(c *Case) bool { return c.variety().Rivals == 9 },
+		"runbook":     func(c *Case) bool { return c.Runbook },
+		"whole API":   func(c *Case) bool { return len(c.Scenario.Plan) == 0 && c.shares() },
+		"long outage": func(c *Case) bool { return c.Until > 100*time.Second && len(c.foreground()) > 1 },
+		"restart":     func(c *Case) bool { return len(c.Scenario.Plan) == 6 && c.shares() },
+		"crash loop":  func(c *Case) bool { return len(c.Scenario.Plan) == 20 && c.writes() },
+		"backlog":     func(c *Case) bool { return c.rate() >= 40 && c.load().Stop < c.Until },
+		"wear": func(c *Case) bool {
+			return c.hasVisitors() && !slices.Contains(c.Scenario.Plan.Kinds(), run.KindRestart)
+		},
+		"split": func(c *Case) bool {
+			v, at := c.variety(), c.foreground()[0].At
+			return v.QuietFrom < at && at < v.QuietFrom+v.QuietFor && v.QuietFrom+v.QuietFor < c.load().Stop
+		},
+	}
 	kindsOf := func(space Space) map[string]int {
 		s, kinds := dry(Options{Space: space}), map[string]int{}
 		for number := specialEvery - 1; number < 2*len(specials)*specialEvery; number += specialEvery {
 			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			requireHealed(t, c)
-			switch {
-			case c.Fuzz:
-				kinds["fuzz"]++
-			case c.variety().Rivals == 9:
-				kinds["contest"]++
-			case c.Runbook:
-				kinds["runbook"]++
-			case len(c.Scenario.Plan) == 0 && c.shares():
-				kinds["whole API"]++
-			case c.Until > 100*time.Second && len(c.foreground()) > 1:
-				kinds["long outage"]++
+			if c.Special != "" {
+				require.True(t, marks[c.Special](&c), c.Special)
+				kinds[c.Special]++
 			}
 		}
 		return kinds
 	}
-	all := map[string]int{"fuzz": 8, "runbook": 4, "whole API": 2, "long outage": 2, "contest": 2}
+	all := map[string]int{
+		"fuzz": 8, "runbook": 4, "split": 4, "whole API": 2, "long outage": 2, "contest": 2, "restart": 2,
+		"crash loop": 2, "backlog": 2, "wear": 2,
+	}
 	for _, space := range []Space{{}, {Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
 		require.Equal(t, all, kindsOf(space))
 	}
 	delete(all, "runbook")
 	require.Equal(t, all, kindsOf(Space{lacks: []string{membersFlag}}))
 	require.Empty(t, kindsOf(Space{AsNacos: true}))
+}
+
+func TestMixesNameUsages(t *testing.T) {
+	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, worn, crashLoop} {
+		for name := range m.percents {
+			require.True(t, slices.ContainsFunc(usages, func(u usage) bool { return u.name == name }), name)
+		}
+	}
 }
 
 func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
@@ -54,13 +74,17 @@ func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
 		for number := range c.Scenario.Cluster.Nodes {
 			running[scenarios.Node(number+1)] = true
 		}
-		for _, step := range c.Scenario.Plan {
+		for i, step := range c.Scenario.Plan {
 			kind, before := step.Fault.Kind, len(running)
 			on := append(slices.Concat(step.Fault.Sides...), step.Fault.On...)
 			_, member := running[on[0]]
 			require.Equal(t, kind != run.KindAddNode && kind != run.KindRelistNode, member)
 			if running[on[0]] = kind == run.KindRestart; member && kind.Family() == run.MembershipFamily {
 				delete(running, on[0])
+			}
+			if next := c.Scenario.Plan[i+1:]; kind == run.KindKill && len(next) > 0 &&
+				next[0].Fault.Kind == run.KindRestart && next[0].At == step.At+time.Second {
+				continue // it returns with its data, and no change is in progress
 			}
 			voters := 0 // a newcomer is none yet
 			for _, runs := range running {

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -48,6 +49,13 @@ var checkup = mix{3, map[string]int{
 }}
 
 var mixes = []mix{{density: 1}, {density: 1}, {density: 3}, {density: 9}, checkup}
+
+// with returns a mix in which some more chances are replaced.
+func (m mix) with(percents map[string]int) mix {
+	m.percents = maps.Clone(m.percents)
+	maps.Copy(m.percents, percents)
+	return m
+}
 
 // chance returns the probability of a usage in a case that it fits.
 func (m mix) chance(u usage) float64 {
@@ -131,6 +139,7 @@ var usages = []usage{
 		func(v *model.Variety) *bool { return &v.Repeats })),
 	probe(model.ProbeHTTP, 50, (*Case).probes, httpChecks),
 	probe(model.ProbeBusy, 30, (*Case).probes, httpChecks),
+	probe(model.ProbeMixed, 40, func(c *Case) bool { return c.load().ServersAlsoIn != "" }, httpChecks),
 	probe(model.ProbeNone, 25, func(c *Case) bool { return c.probes() && c.nacos2() }, manualHealth),
 	{name: "logins", percent: 12, needs: []string{loginRoute}, fits: (*Case).heals, add: logins,
 		in: (*Case).logsIn},

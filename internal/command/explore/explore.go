@@ -210,9 +210,11 @@ func (s Search) enough(p explore.Progress) string {
 	return ""
 }
 
-// judgedClients reports whether a property has held that is not read from the nodes alone.
+// judgedClients reports whether a property has held that depends on what clients have written.
 func judgedClients(p explore.Progress) bool {
-	ofNodes := []checker.Property{checker.OneLeader, checker.Running, checker.Asserted, checker.Unblocked}
+	ofNodes := []checker.Property{
+		checker.OneLeader, checker.Running, checker.Asserted, checker.Unblocked, checker.Steady, checker.WellFormed,
+	}
 	for property, held := range p.Held {
 		if held > 0 && !slices.Contains(ofNodes, property) {
 			return true

@@ -121,6 +121,10 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 		headline += "\n" + control
 	}
 	lines := narrative.Lines(story)
+	if finding.Special != "" {
+		lines = append(lines, narrative.Section("Case", fmt.Sprintf("This is a special case of the kind %q; see "+
+			"docs/explore.md.", finding.Special))...)
+	}
 	if finding.Aim != "" {
 		lines = append(lines, narrative.Section("Search", "The search tried "+finding.Aim+".")...)
 	}

@@ -8,18 +8,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/internal/harness/runner"
 	"muster/internal/testing/slow"
 	"muster/scenarios"
 	"muster/scenarios/simulated"
 )
 
-func TestTheAuditsNoticeStoppedWork(t *testing.T) {
-	slow.Test(t, "it builds a broken node")
-	file, err := scenarios.ReadFile("testdata/stopped-work.yaml")
-	require.NoError(t, err)
-	patch, err := filepath.Abs("testdata/stopped-work.patch")
-	require.NoError(t, err)
+// copyOfNode returns a folder with the sources of the node and the workload.
+func copyOfNode(t *testing.T) string {
 	tree := t.TempDir()
 	for _, folder := range []string{"cmd", "model", "nodes", "registries"} {
 		require.NoError(t, os.CopyFS(filepath.Join(tree, folder), os.DirFS("../../../"+folder)))
@@ -29,15 +26,53 @@ func TestTheAuditsNoticeStoppedWork(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(tree, name), content, 0o666))
 	}
+	return tree
+}
+
+// judge runs a scenario with the programs in a folder.
+func judge(t *testing.T, tree string, s scenarios.Scenario) (runner.Result, checker.Input) {
+	programs, err := simulated.BuildPrograms(t.Context(), tree)
+	require.NoError(t, err)
+	running, err := scenarios.Begin(t.Context(), simulated.New(programs, simulated.Options{}), s, 1, scenarios.NoFolder)
+	require.NoError(t, err)
+	result, in := runner.Conclude(t.Context(), running)
+	require.NoError(t, result.Err)
+	require.Empty(t, result.Run.Interrupted)
+	return result, in
+}
+
+func TestEachShortcutOfANodeViolatesItsProperty(t *testing.T) {
+	slow.Test(t, "it builds a broken node")
+	file, err := scenarios.ReadFile("testdata/shortcuts.yaml")
+	require.NoError(t, err)
+	patch, err := filepath.Abs("testdata/shortcuts.patch")
+	require.NoError(t, err)
+	tree := copyOfNode(t)
+	requireAll := func(want checker.Outcome) {
+		for _, s := range file {
+			result, _ := judge(t, tree, s)
+			for property := range s.Expect {
+				verdict, _ := result.Verdict(property)
+				require.Equal(t, want, verdict.Outcome, "%s: %s", s.Name, verdict)
+			}
+		}
+	}
+	requireAll(checker.Holds)
+	require.NoError(t, patchFile(patch).While(tree, func() error {
+		requireAll(checker.Violated)
+		return nil
+	}))
+}
+
+func TestTheAuditsNoticeStoppedWork(t *testing.T) {
+	slow.Test(t, "it builds a broken node")
+	file, err := scenarios.ReadFile("testdata/stopped-work.yaml")
+	require.NoError(t, err)
+	patch, err := filepath.Abs("testdata/stopped-work.patch")
+	require.NoError(t, err)
+	tree := copyOfNode(t)
 	failed := func() (messages []string) {
-		programs, err := simulated.BuildPrograms(t.Context(), tree)
-		require.NoError(t, err)
-		stage := simulated.New(programs, simulated.Options{})
-		running, err := scenarios.Begin(t.Context(), stage, file[0], 1, scenarios.NoFolder)
-		require.NoError(t, err)
-		result, in := runner.Conclude(t.Context(), running)
-		require.NoError(t, result.Err)
-		require.Empty(t, result.Run.Interrupted)
+		_, in := judge(t, tree, file[0])
 		for _, a := range in.Assertions {
 			if a.Failed && !slices.Contains(messages, a.Message) {
 				messages = append(messages, a.Message)

@@ -61,6 +61,9 @@ func (d *draft) drawClients() {
 	if l.Servers > 0 {
 		l.ServersAlsoIn = sometimes(d.dice, 0.3, "second")
 		l.Variety.Probe = pick(d.dice, "", model.ProbeTCP, model.ProbeHTTP, model.ProbeBusy)
+		if l.Variety.Probe == model.ProbeBusy && l.Servers%2 == 0 {
+			l.Variety.Probe = model.ProbeMixed
+		}
 		if d.nacos2() && d.chance(0.2) {
 			l.Variety.Probe = model.ProbeNone
 		}
