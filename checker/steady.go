@@ -16,8 +16,9 @@ import (
 // steady judges whether anything fails without a cause. A cluster recovers from a needless election or a single error
 // within the bounds of the other properties, so those cannot see it.
 func steady(_ context.Context, in Input) Verdict {
-	verdict := Verdict{Property: Steady, Guarantee: fmt.Sprintf("A cluster that has been calm for %s elects no leader, "+
-		"suspects no running member, and fails no valid request.", words.Bound(in.Bounds.Sync))}
+	verdict := Verdict{Property: Steady, Guarantee: fmt.Sprintf(
+		"A cluster that has been calm for %s elects no leader, suspects no running member, and fails no valid request.",
+		words.Bound(in.Bounds.Sync))}
 	u := undisturbed{groupsOf(in), joined(slices.Concat(handovers(in, in.Bounds.Elect), delays(in)))}
 	coverage := Coverage{Unit: "call"}
 	for _, o := range in.operations() {
@@ -111,7 +112,7 @@ func (u undisturbed) failed(o *model.Operation) bool {
 func (u undisturbed) failovers(in Input) (all []Evidence) {
 	add := func(e run.NodeEvent, what string, nodes ...string) {
 		if u.covers(span{From: e.T, To: e.T}, append(nodes, e.Machine)...) {
-			all = append(all, Evidence{T: e.T, Node: e.Machine, Text: e.Machine + what + ", although no fault was active"})
+			all = append(all, Evidence{T: e.T, Node: e.Machine, Text: e.Machine + what + " in a calm cluster"})
 		}
 	}
 	for i, e := range leaderEvents(in.Events) {

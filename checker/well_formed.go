@@ -11,7 +11,8 @@ import (
 // other as a failure, which a fault may excuse. But an SDK trusts the status, and so takes a lost write for done.
 func wellFormed(_ context.Context, in Input) Verdict {
 	verdict := Verdict{
-		Property: WellFormed, Guarantee: "Every complete answer that reports a success has the form that the API defines.",
+		Property:  WellFormed,
+		Guarantee: "Every complete answer that reports a success has the form that the API defines.",
 	}
 	successes := 0
 	for _, o := range in.operations() {

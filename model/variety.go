@@ -84,8 +84,8 @@ type Variety struct {
 	Extremes bool `json:"extremes,omitempty"`
 	// Lapses lets providers stop the heartbeats of one instance for a while, and continue those of the others.
 	Lapses bool `json:"lapses,omitempty"`
-	// Repeats lets clients send requests that a node may take for redundant. Providers and rivals repeat earlier writes,
-	// consumers subscribe to a service twice on one connection, and batchers send empty batches.
+	// Repeats lets clients send requests that a node may take for redundant. Providers and rivals repeat earlier
+	// writes, consumers subscribe to a service twice on one connection, and batchers send empty batches.
 	Repeats bool `json:"repeats,omitempty"`
 	// Probe is how the registry learns the health of Load.Servers. Empty means ProbeTCP.
 	Probe Probe `json:"probe,omitempty"`

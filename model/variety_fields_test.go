@@ -20,7 +20,7 @@ func TestAVarietyNamesItsInvalidField(t *testing.T) {
 	for want, variety := range map[string]Variety{
 		"variety.newest_api must be 1, 2 or 3, got 4":            {NewestAPI: 4},
 		"variety.grpc_share must be 0 to 1, got 2":               {GRPCShare: 2},
-		"variety.probe must be tcp, http, busy or none, got udp": {Probe: "udp"},
+		"variety.probe must be tcp, http, busy, mixed or none, got udp": {Probe: "udp"},
 		"variety.batchers must be 0 without ephemeral_clients":   {Batchers: 1},
 		"variety.ballast must be false without batchers":         {Ballast: true},
 		"variety.rivals must be 0 to":                            {Rivals: -1},

@@ -51,7 +51,7 @@ func (c *consumer) session(ctx context.Context) error {
 	var subscriptions []*following
 	for _, service := range services[:min(len(services), 1+c.random.IntN(3))] {
 		f := &following{sharedService: service, filter: model.Filter{Clusters: drawClusters(c.random)}}
-		if c.connection != nil && c.repeats(c.shared.load) {
+		if c.connection != nil && c.shared.load.Variety.Repeats && c.random.IntN(4) > 0 {
 			c.subscribeBefore(ctx, f.Service)
 		}
 		c.subscribe(ctx, f)

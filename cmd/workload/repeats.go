@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"time"
 
 	"muster/model"
 )
@@ -22,10 +23,11 @@ func (p *provider) writeAgain(ctx context.Context, o *offer) {
 	}
 }
 
-// writeAgain registers a rival's last acknowledged instance again, and reads it. Another rival has usually replaced it,
-// which this rival's node may not know yet.
-func (r *rival) writeAgain(ctx context.Context) model.Phase {
-	outcome := r.ask(ctx, r.preferred, model.Record{Call: model.Register, Service: r.service, Instance: r.last}).Outcome
+// writeAgain repeats the registration that was just acknowledged, and reads it. Another rival may have replaced it
+// already, which this rival's node need not know yet.
+func (r *rival) writeAgain(ctx context.Context, registration model.Record) model.Phase {
+	r.until(ctx, time.Now().Add(oneOf(r.random, 0, r.jitter(retryDelay/5))))
+	outcome := r.ask(ctx, r.preferred, registration).Outcome
 	if r.repeatOpen = outcome == model.Unknown; outcome == model.OK {
 		r.read(ctx)
 	}
@@ -37,7 +39,7 @@ func (r *rival) writeAgain(ctx context.Context) model.Phase {
 func (c *consumer) subscribeBefore(ctx context.Context, service model.Service) {
 	clusters := drawClusters(c.random)
 	c.connection.Subscribe(ctx, service, clusters, nil)
-	if c.random.IntN(2) == 0 {
+	if c.random.IntN(3) == 0 {
 		c.connection.Unsubscribe(ctx, service, clusters)
 	}
 	c.connection.Forget(service, clusters)

@@ -21,8 +21,6 @@ type rival struct {
 	service model.Service
 	// removalOpen is set once a deregistration had an unknown outcome, and repeatOpen once a repeated write had one.
 	removalOpen, repeatOpen bool
-	// last is the instance of its last acknowledged registration, or nil.
-	last *model.Instance
 }
 
 // joinRivals creates the rivals, and returns their service if there are any.
@@ -57,9 +55,6 @@ func (r *rival) read(ctx context.Context) {
 
 // write registers or deregisters one of the instances.
 func (r *rival) write(ctx context.Context) model.Phase {
-	if r.last != nil && !r.repeatOpen && r.repeats(r.load) {
-		return r.writeAgain(ctx)
-	}
 	instance := model.Instance{
 		IP: addressOf(6, oneOf(r.random, 1, 1, 1, 2)), Port: 8080, Cluster: model.DefaultCluster, Weight: 1,
 		Enabled: true,
@@ -71,8 +66,8 @@ func (r *rival) write(ctx context.Context) model.Phase {
 	}
 	outcome := r.ask(ctx, r.preferred, operation).Outcome
 	r.removalOpen = r.removalOpen || outcome == model.Unknown && operation.Call == model.Deregister
-	if outcome == model.OK && operation.Call == model.Register {
-		r.last = &instance
+	if outcome == model.OK && operation.Call == model.Register && !r.repeatOpen && r.repeats(r.load) {
+		return r.writeAgain(ctx, operation)
 	}
 	return outcome
 }

@@ -66,7 +66,8 @@ func (s Space) drawBacklog(random *rand.Rand) (Case, bool) {
 	order := random.Perm(c.Scenario.Cluster.Nodes)
 	behind, other := scenarios.Node(order[0]+1), scenarios.Node(order[1]+1)
 	c.Scenario.Plan = c.withBackground(scenarios.Plan{
-		scenarios.At(faultsFrom, scenarios.Rejecting(scenarios.Isolate(behind))), scenarios.At(returns, scenarios.Heal()),
+		scenarios.At(faultsFrom, scenarios.Rejecting(scenarios.Isolate(behind))),
+		scenarios.At(returns, scenarios.Heal()),
 		scenarios.At(c.Until-2*time.Second, scenarios.Crash(other)), scenarios.At(c.Until, scenarios.Restart(other)),
 	})
 	return c, valid

@@ -129,9 +129,11 @@ func drawToggles(c *Case, random *rand.Rand) (all []model.Scripted) {
 	for i, toggle := range toggles {
 		// Each write replaces all switches, so two must not overlap.
 		if turn := time.Duration(i) * time.Second / 2; random.IntN(3) > 0 {
-			all = append(all, model.Scripted{Name: fmt.Sprint("toggle-", i+1), Node: 1, Deeds: []model.Action{
-				set(warmUp+turn, toggle, "false"), set(c.Until+5*time.Second+2*turn, toggle, "true"),
-			}})
+			all = append(all, model.Scripted{
+				Name: fmt.Sprint("toggle-", i+1), Protocol: model.HTTP, Node: 1, Deeds: []model.Action{
+					set(warmUp+turn, toggle, "false"), set(c.Until+5*time.Second+2*turn, toggle, "true"),
+				},
+			})
 		}
 	}
 	return all

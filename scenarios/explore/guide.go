@@ -26,11 +26,9 @@ type branch struct {
 const (
 	// candidates is how many plans are drawn in each of two ways for one that is run. Drawing is very cheap.
 	candidates = 48
-	// The first firstRounds rounds draw only new cases. After that, one round in varyEvery varies the corpus.
-	firstRounds = 12
-	varyEvery   = 12
-	// Of each varyEvery rounds, one is a survey, and two aim at the calls of earlier surveys.
-	surveyRound, callsRound = 4, 2
+	// Of each varyEvery ordinary rounds, one varies the corpus, one is a survey, and two aim at the calls of surveys.
+	varyEvery                          = 12
+	varyRound, surveyRound, callsRound = 9, 4, 2
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.
@@ -57,8 +55,8 @@ func (s *Search) ordinary(number int, random *rand.Rand) round {
 	case s.options.Unguided:
 	case s.isCalm(number):
 		return round{trunk: s.calm(random)}
-	case number >= firstRounds && number%varyEvery == 0:
-		if varied := s.vary(number/varyEvery, random, atEvents, atDelays); len(varied.branches) > 0 {
+	case number%varyEvery == varyRound:
+		if varied := s.vary(1+number/varyEvery, random, atEvents, atDelays); len(varied.branches) > 0 {
 			return varied
 		}
 	case number%varyEvery == surveyRound:

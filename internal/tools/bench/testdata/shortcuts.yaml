@@ -8,8 +8,8 @@
     outages: [{server: 1, from: 10s}, {server: 2, from: 10s}]
     stop: 70s
     observe_interval: 2s
-    variety: {repeats: true, rivals: 6, rival_pace: 700ms, batchers: 4, providers: 5, consumers: 12, operators: 2,
-      grpc_share: 0.7, probe: mixed}
+    variety: {repeats: true, batchers: 4, providers: 5, consumers: 18, operators: 3, pace: 600ms,
+      grpc_share: 1, probe: mixed}
   plan:
     - {at: 5s, fault: {kind: slow-link, sides: [[follower], [others]], delay: 100ms}}
     - {at: 60s, fault: {kind: heal}}
@@ -20,13 +20,16 @@
   cluster: {nodes: 3}
   load:
     ephemeral_clients: 3
-    stop: 22s
-    variety: {repeats: true, rivals: 9, rival_pace: 250ms}
+    stop: 45s
+    variety: {repeats: true, rivals: 9, rival_pace: 400ms, maintenance: 2s}
   plan:
     - {at: 5s, fault: {kind: slow-link, sides: [["node:1"], [others]], delay: 100ms}}
-    - {at: 10s, fault: {kind: slow-link, sides: [["node:2"], ["node:3"]], delay: 100ms}}
-    - {at: 15s, fault: {kind: heal}}
-  lasts: 25s
+    - {at: 18s, fault: {kind: heal}}
+    - {at: 18s, fault: {kind: slow-link, sides: [["node:2"], [others]], delay: 100ms}}
+    - {at: 31s, fault: {kind: heal}}
+    - {at: 31s, fault: {kind: slow-link, sides: [["node:3"], [others]], delay: 100ms}}
+    - {at: 45s, fault: {kind: heal}}
+  lasts: 48s
   expect: {linearizable: holds}
 - name: forwarded-error
   claim: An error keeps its status when it is forwarded.

@@ -1,3 +1,4 @@
+# n3 verifies every 3.02 s, and its link flaps every 3 s.
 name: explored
 claim: The registry keeps its promises under these faults, and recovers from them.
 source: Drawn by muster explore.
@@ -73,7 +74,6 @@ expect:
   available: holds
   converged: holds
   durable: holds
-  expiry: holds
   kept: holds
   linearizable: holds
   no-ghost: holds
