@@ -17,20 +17,28 @@ import (
 // within the bounds of the other properties, so those cannot see it.
 func steady(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Steady, Guarantee: fmt.Sprintf(
-		"A cluster that has been calm for %s elects no leader, suspects no running member, and fails no valid request.",
+		"After %s of calm, a cluster elects no leader, suspects no running member, and fails no valid request.",
 		words.Bound(in.Bounds.Sync))}
 	u := undisturbed{groupsOf(in), joined(slices.Concat(handovers(in, in.Bounds.Elect), delays(in)))}
 	coverage := Coverage{Unit: "call"}
+	excused := newExcuses(in, "failed request", slices.Concat(expiredTokens(in), waitsForLogin(in))...)
+	excused.subject = "A failed request"
 	for _, o := range in.operations() {
 		if !u.isValid(o) {
 			continue
 		}
 		took := span{From: o.Invoked.T, To: o.Completed.T}
-		if coverage.count(u.covers(took, nodeOf(o))) && u.failed(o) {
-			verdict.Evidence = append(verdict.Evidence, Evidence{
-				T: took.To, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
-				Text: fmt.Sprintf("%s failed a valid %s request: %s", nodeOf(o), o.Invoked.Call, o.Completed.Error),
-			})
+		if !coverage.count(u.covers(took, nodeOf(o))) || !u.failed(o) {
+			continue
+		}
+		e := Evidence{
+			T: took.To, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
+			Text: fmt.Sprintf("%s failed a valid %s request: %s", nodeOf(o), o.Invoked.Call, o.Completed.Error),
+		}
+		if tolerance := excused.find(o); tolerance != "" {
+			excused.count(excusedCase{tolerance: tolerance, client: e.Client, op: e.Op}, e)
+		} else {
+			verdict.Evidence = append(verdict.Evidence, e)
 		}
 	}
 	verdict.Evidence = append(verdict.Evidence, u.failovers(in)...)
@@ -45,7 +53,7 @@ func steady(_ context.Context, in Input) Verdict {
 	default:
 		verdict = verdict.holds("nothing failed while the cluster was calm")
 	}
-	return coverage.addTo(verdict)
+	return coverage.addTo(excused.addTo(verdict))
 }
 
 // undisturbed says when nothing explains a failure.
@@ -91,21 +99,23 @@ func (u undisturbed) isValid(o *model.Operation) bool {
 	return !scripted && !u.rightlyRefused(o) && (len(seriesOf(o)) > 0 || o.Invoked.Call == model.Update)
 }
 
-// hangsAfter is how long a client must have waited for a missing answer to count.
+// hangsAfter is the shortest timeout of a client that shows a hang.
 const hangsAfter = 2 * time.Second
 
-// failed reports whether a node has answered with an error, or has let a request over HTTP hang. It may refuse the
-// update of an instance that it lacks, and may have closed the gRPC connection of a client that was silent.
+// failed reports whether a node has failed a request. It may lack the instance of an update or a heartbeat, and may
+// have closed the gRPC connection of a client that was silent.
 func (u undisturbed) failed(o *model.Operation) bool {
 	switch answer := o.Completed; {
 	case answer.Phase == model.OK:
 		return false
 	case answer.Status == 0:
-		return answer.T-o.Invoked.T >= hangsAfter && !u.usesConnection(o.Invoked.Client)
-	case o.Invoked.Call == model.Update:
-		return answer.Status >= http.StatusInternalServerError
+		// An observer waits only until its next poll.
+		took, timeout := answer.T-o.Invoked.T, min(u.load.Timeout, cmp.Or(u.load.ObserveInterval, never))
+		return (took >= hangsAfter || took < timeout/2) && !u.usesConnection(o.Invoked.Client)
+	case o.Invoked.Call == model.Update, o.Invoked.Call == model.Heartbeat && answer.Status == http.StatusOK:
+		return answer.Phase == model.Unknown
 	}
-	return o.Completed.Status >= http.StatusBadRequest
+	return true
 }
 
 // failovers returns the elections and suspicions that nothing explains.

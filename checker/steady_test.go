@@ -8,6 +8,7 @@ import (
 )
 
 func TestSteady(t *testing.T) {
+	const hasty = `{"load": {"timeout_ns": 250000000}}`
 	leads := map[string]any{"state": "leader", "term": 2.0}
 	calm := func() *sketch {
 		return ephemeralSketch(100).allObserve(90, 99).
@@ -15,7 +16,9 @@ func TestSteady(t *testing.T) {
 	}
 	answers := func(call model.Call, status int, after float64) *sketch {
 		return calm().does("c1", call, "n2", 60, 60+after, model.Fail, func(request, answer *model.Record) {
-			request.Instance, answer.Status = new(instance(1, "a")), status
+			if request.Instance, answer.Status = new(instance(1, "a")), status; status == 500 {
+				answer.Phase = model.Unknown
+			}
 		})
 	}
 	elects := func() *sketch { return calm().logs(60, "n2", run.EventRaftState, leads) }
@@ -36,7 +39,9 @@ func TestSteady(t *testing.T) {
 		{"a failed update", answers(model.Update, 500, 0.1), Violated, ""},
 		{"an unknown instance", answers(model.Heartbeat, 200, 0.1), Holds, ""},
 		{"a request that hangs", answers(model.Query, 0, 3), Violated, ""},
-		{"a short timeout", answers(model.Query, 0, 0.25), Holds, ""},
+		{"a short timeout", under(hasty, answers(model.Query, 0, 0.25)), Holds, ""},
+		{"a reset", under(hasty, answers(model.Query, 0, 0.01)), Violated, ""},
+		{"a list that breaks off", answers(model.Query, 200, 0.01), Violated, ""},
 		{"an election", elects(), Violated, "n2 won an election"},
 		{"a failover", elects().fault(run.KindKill, 59, 62), Holds, ""},
 		{"a transfer", elects().does("m", model.TransferLeader, "n1", 59, 59.5, model.OK, func(_, _ *model.Record) {}),

@@ -70,9 +70,17 @@ func (m *registryModel) widenings(in Input) []widening {
 			}
 		},
 	}, {
-		StaleConnection, []Property{NoLoss, NoGhost, Spread, Expiry, AsWritten},
+		StaleConnection, []Property{NoGhost, Spread, Expiry, AsWritten},
 		"it shows a connection to a node that a fault has cut off, and a silent one for at most 3 minutes",
 		(*check).staleConnection,
+	}, {
+		StaleConnection, []Property{NoLoss},
+		"it shows what was registered as unhealthy over a connection to a node that a fault has cut off",
+		func(c *check, s *states) {
+			if c.shown != nil { // an old connection excuses no absence
+				c.staleConnection(s)
+			}
+		},
 	}, {
 		ProtectThreshold, []Property{Expiry, AsWritten},
 		"it shows an instance as healthy while no instance of the service is known to be healthy",

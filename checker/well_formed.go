@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"muster/internal/base/words"
+	"muster/model"
 )
 
 // wellFormed judges whether every answer that reports a success has the form of the API. muster's clients count any
@@ -16,7 +17,7 @@ func wellFormed(_ context.Context, in Input) Verdict {
 	}
 	successes := 0
 	for _, o := range in.operations() {
-		if o.Completed.Status/100 == 2 {
+		if o.Completed.Phase == model.OK && o.Completed.Status != 0 {
 			successes++
 		}
 		if o.Completed.Malformed {

@@ -15,7 +15,10 @@ func TestWellFormed(t *testing.T) {
 	}
 	checkExamples(t, WellFormed, []example{
 		{"a fault is no excuse", answers(200, true).fault(run.KindIsolate, 15, 30), Violated, "status 200: no hosts"},
-		{"an answer that broke off", answers(200, false), Holds, ""},
+		{"an answer that broke off", answers(200, false), Undecided, ""},
+		{"a success", ephemeralSketch(9).does("c1", model.Query, "n1", 1, 2, model.OK, func(_, answer *model.Record) {
+			answer.Status = 200
+		}), Holds, "1 answer"},
 		{"only errors", answers(500, false), Undecided, ""},
 	})
 }

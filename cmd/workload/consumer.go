@@ -48,12 +48,15 @@ func (c *consumer) session(ctx context.Context) error {
 	if err := c.open(services[0].Namespace); err != nil {
 		return err
 	}
+	services = services[:min(len(services), 1+c.random.IntN(3))]
+	if c.connection != nil && c.shared.load.Variety.Repeats && !c.subscribeBefore(ctx, services) {
+		c.close() // that request could still replace a later subscription
+		c.connection = nil
+		return nil
+	}
 	var subscriptions []*following
-	for _, service := range services[:min(len(services), 1+c.random.IntN(3))] {
+	for _, service := range services {
 		f := &following{sharedService: service, filter: model.Filter{Clusters: drawClusters(c.random)}}
-		if c.connection != nil && c.shared.load.Variety.Repeats && c.random.IntN(4) > 0 {
-			c.subscribeBefore(ctx, f.Service)
-		}
 		c.subscribe(ctx, f)
 		subscriptions = append(subscriptions, f)
 	}

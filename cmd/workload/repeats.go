@@ -34,13 +34,18 @@ func (r *rival) writeAgain(ctx context.Context, registration model.Record) model
 	return outcome
 }
 
-// subscribeBefore makes an earlier subscription to a service on the consumer's connection, with any filter. It ends
-// that, or leaves it to the next one to replace it.
-func (c *consumer) subscribeBefore(ctx context.Context, service model.Service) {
-	clusters := drawClusters(c.random)
-	c.connection.Subscribe(ctx, service, clusters, nil)
-	if c.random.IntN(3) == 0 {
-		c.connection.Unsubscribe(ctx, service, clusters)
+// subscribeBefore makes earlier subscriptions on the consumer's connection, with any filter. It ends some, and leaves
+// the others to be replaced. It reports whether all its requests have succeeded.
+func (c *consumer) subscribeBefore(ctx context.Context, services []sharedService) bool {
+	for _, service := range services {
+		clusters := drawClusters(c.random)
+		answer := c.connection.Subscribe(ctx, service.Service, clusters, nil)
+		if c.connection.Forget(service.Service, clusters); answer.Outcome == model.OK && c.random.IntN(3) == 0 {
+			answer = c.connection.Unsubscribe(ctx, service.Service, clusters)
+		}
+		if answer.Outcome != model.OK {
+			return false
+		}
 	}
-	c.connection.Forget(service, clusters)
+	return true
 }

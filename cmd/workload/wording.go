@@ -27,16 +27,11 @@ func (p process) wordingOf(name string) wording {
 		defer mu.Unlock()
 		return random.IntN(2) == 0
 	}
-	nacos2 := p.load.Variety.NeedsNacos2() != "" // only such a load is sure not to meet Nacos 1.x
-	// A heartbeat that is ignored shows only if the next ones are too, so a client keeps this habit.
-	terse := nacos2 && p.stream("habit of "+name).IntN(3) == 0
+	readsForms := p.load.Variety.NeedsNacos2() != "" // only such a load is sure not to meet Nacos 1.x
 	return wording{
 		http: func(method, path string, parameters url.Values) bool {
 			api.Reword(method, path, parameters, toss)
-			if terse {
-				api.OmitIgnored(path, parameters)
-			}
-			return nacos2 && (method == http.MethodPost || method == http.MethodPut) && toss()
+			return readsForms && (method == http.MethodPost || method == http.MethodPut) && toss()
 		},
 		grpc: func(body []byte) []byte { return api.RewordJSON(body, toss) },
 	}

@@ -88,13 +88,6 @@ func Reword(method, path string, parameters url.Values, toss func() bool) {
 	}
 }
 
-// OmitIgnored removes the cluster from a heartbeat. From version 2 on, Nacos finds its instance by the address alone.
-func OmitIgnored(path string, parameters url.Values) {
-	if strings.HasSuffix(path, "/ns/instance/beat") {
-		parameters.Del("clusterName")
-	}
-}
-
 // asPairs returns metadata in JSON as "a=b,c=d", or "" if that form cannot hold them.
 func asPairs(text string) string {
 	var metadata map[string]string

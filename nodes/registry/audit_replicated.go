@@ -91,13 +91,14 @@ func (a *snapshotAudit) audit(r *Registry) {
 	if err == nil {
 		err = New(Options{Profile: r.options.Profile}).copyTo(restored)
 	}
-	if err != nil && r.commandCount() == a.commands {
+	if err != nil {
 		assert.Unreachable("a snapshot does not restore the replicated state", map[string]any{"error": err.Error()})
 	}
 }
 
 // copyTo restores a snapshot into another registry. It fails if their replicated states then differ.
 func (r *Registry) copyTo(other *Registry) error {
+	commands := r.commandCount()
 	snapshot, err := r.SnapshotPersistent()
 	if err != nil {
 		return err
@@ -105,7 +106,7 @@ func (r *Registry) copyTo(other *Registry) error {
 	if err := other.RestorePersistent(bytes.NewReader(snapshot)); err != nil {
 		return err
 	}
-	if !maps.Equal(r.replicatedState(), other.replicatedState()) {
+	if !maps.Equal(r.replicatedState(), other.replicatedState()) && r.commandCount() == commands {
 		return errors.New("the restored state differs")
 	}
 	other.Audit()

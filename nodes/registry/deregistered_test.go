@@ -99,6 +99,15 @@ func TestADeregistrationSparesARegistrationOfAboutItsTimeThatHasHeartbeats(t *te
 	}
 }
 
+func TestADelayedReportSparesARegistrationUntilItsFirstHeartbeat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, b := twoNodes(t)
+		time.Sleep(5 * time.Second)
+		b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: 4700 * time.Millisecond})
+		require.Len(t, hosts(b), 1)
+	})
+}
+
 // Two nodes are cut off from each other. b serves a registration, and a its deregistration just afterwards.
 func TestARequestForAnotherServiceDoesNotUndoACloseDeregistration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

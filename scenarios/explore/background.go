@@ -13,7 +13,7 @@ import (
 )
 
 // A case's background is the faults that excuse nothing: wrong clocks, and slight delays of links and disks. They cost
-// a run none of its checks, so they are drawn on top of its other faults instead of competing with them.
+// a run only checks of checker.Steady, so they are drawn on top of its other faults instead of competing with them.
 
 // latency slows all links, so that other faults meet messages on their way.
 func latency(c *Case, random *rand.Rand) {

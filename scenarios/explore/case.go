@@ -232,7 +232,9 @@ func (s Space) complete(c *Case, random *rand.Rand) bool {
 // ignore removes the ignored properties from a case.
 func (s Space) ignore(c *Case) {
 	for _, property := range s.Ignored {
-		delete(c.Scenario.Expect, property)
+		if delete(c.Scenario.Expect, property); property == checker.Available {
+			delete(c.Scenario.Expect, checker.Steady) // it would report the same requests
+		}
 	}
 }
 

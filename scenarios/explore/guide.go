@@ -27,8 +27,9 @@ const (
 	// candidates is how many plans are drawn in each of two ways for one that is run. Drawing is very cheap.
 	candidates = 48
 	// Of each varyEvery ordinary rounds, one varies the corpus, one is a survey, and two aim at the calls of surveys.
+	// Their numbers are even, because races may take all odd ones.
 	varyEvery                          = 12
-	varyRound, surveyRound, callsRound = 9, 4, 2
+	varyRound, surveyRound, callsRound = 6, 4, 2
 )
 
 // next plans the round with the given number. The result depends only on the options and the corpus.

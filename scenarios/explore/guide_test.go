@@ -35,6 +35,14 @@ func TestGuidanceTriesMoreForTheSameWork(t *testing.T) {
 	require.Positive(t, aimed)
 }
 
+func TestASearchForRacesVariesItsCorpus(t *testing.T) {
+	s := dry(Options{Space: Space{Preempting: scenarios.PreemptAll}})
+	for number := range varyRound {
+		require.NoError(t, s.corpus.Record([]Entry{pretend(s.planned(number).trunk, "a")}))
+	}
+	require.NotEmpty(t, s.planned(varyRound).branches)
+}
+
 // Both plans of a load are compared with the same corpus. The traits are finite, so two corpora converge.
 func TestChosenFaultsTryMoreWithTheSameLoads(t *testing.T) {
 	slow.Long(t)

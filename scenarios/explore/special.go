@@ -109,6 +109,7 @@ var contest = mix{1, map[string]int{
 	"long faults": 0, "more nodes": 0, "standing fault": 0, "early stop": 0, "late work": 0, "leak check": 0,
 	"rivals": 100, "writers": 0, "providers": 0, "shared services": 0, "servers": 0, "sparse writes": 0,
 	"maintenance": 0, "administration": 0, "watchers": 0, "low rate": 0, "short timeouts": 0, "repeats": 75,
+	"gRPC": 15, "mixed protocols": 75,
 }}
 
 // drawContest returns a case in which each node in turn is far from the others. Its requests then overlap with each

@@ -74,6 +74,7 @@ func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
 		for number := range c.Scenario.Cluster.Nodes {
 			running[scenarios.Node(number+1)] = true
 		}
+		var changed time.Duration
 		for i, step := range c.Scenario.Plan {
 			kind, before := step.Fault.Kind, len(running)
 			on := append(slices.Concat(step.Fault.Sides...), step.Fault.On...)
@@ -82,9 +83,13 @@ func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
 			if running[on[0]] = kind == run.KindRestart; member && kind.Family() == run.MembershipFamily {
 				delete(running, on[0])
 			}
+			if kind.Family() == run.MembershipFamily {
+				changed = step.At
+			}
 			if next := c.Scenario.Plan[i+1:]; kind == run.KindKill && len(next) > 0 &&
 				next[0].Fault.Kind == run.KindRestart && next[0].At == step.At+time.Second {
-				continue // it returns with its data, and no change is in progress
+				require.GreaterOrEqual(t, step.At-changed, 4*time.Second, "the change must be complete")
+				continue // it returns with its data
 			}
 			voters := 0 // a newcomer is none yet
 			for _, runs := range running {

@@ -197,6 +197,10 @@ func (s Search) unjudged(p explore.Progress) (omitted []run.Omission) {
 			why = system.Unpromised(registry.Facts())
 		case property == checker.Kept && s.Spec.Protocol == string(model.GRPC):
 			why = "gRPC clients send no heartbeats"
+		case property == checker.Steady && slices.Contains(s.Ignored, string(checker.Available)):
+			why = "--ignore available"
+		case s.Spec.AsNacos && (property == checker.Steady || property == checker.WellFormed):
+			why = "--as-nacos"
 		default:
 			why = "it held in no run so far"
 		}

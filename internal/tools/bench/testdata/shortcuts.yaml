@@ -20,16 +20,13 @@
   cluster: {nodes: 3}
   load:
     ephemeral_clients: 3
-    stop: 45s
-    variety: {repeats: true, rivals: 9, rival_pace: 400ms, maintenance: 2s}
+    stop: 95s
+    variety: {repeats: true, rivals: 6, rival_pace: 400ms, grpc_share: 0.5, maintenance: 5s}
   plan:
-    - {at: 5s, fault: {kind: slow-link, sides: [["node:1"], [others]], delay: 100ms}}
-    - {at: 18s, fault: {kind: heal}}
-    - {at: 18s, fault: {kind: slow-link, sides: [["node:2"], [others]], delay: 100ms}}
-    - {at: 31s, fault: {kind: heal}}
-    - {at: 31s, fault: {kind: slow-link, sides: [["node:3"], [others]], delay: 100ms}}
-    - {at: 45s, fault: {kind: heal}}
-  lasts: 48s
+    - {at: 5s, fault: {kind: slow-link, sides: [["node:1"], ["node:2", "node:3"]], delay: 60ms}}
+    - {at: 5s, fault: {kind: slow-link, sides: [["node:2"], ["node:3"]], delay: 60ms}}
+    - {at: 95s, fault: {kind: heal}}
+  lasts: 98s
   expect: {linearizable: holds}
 - name: forwarded-error
   claim: An error keeps its status when it is forwarded.
