@@ -34,6 +34,7 @@ var specials = []struct {
 	{"restart", ofSpace(Space.drawRestarts)},
 	{"runbook", ofSpace(Space.drawRunbook)},
 	{"fuzz", (*Search).fuzz},
+	{"crowd", ofSpace(Space.drawCrowd)},
 }
 
 // ofSpace adapts a kind that does not depend on the corpus.
@@ -102,6 +103,27 @@ func (s *Search) longOutage(random *rand.Rand) (Case, bool) {
 	p := s.planner(c, random)
 	p.Kinds = []run.Kind{pick.One(random, run.KindIsolate, run.KindIsolate, run.KindCut, run.KindPause, run.KindCrash)}
 	return p.finish(c.from()), valid
+}
+
+// crowd has only providers and subscribers.
+var crowd = planned.with(map[string]int{
+	"providers": 100, "watchers": 100, "low rate": 100, "writers": 0, "shared services": 0, "rivals": 0, "servers": 0,
+	"sparse writes": 0, "maintenance": 0, "administration": 0, "batches": 0, "visitors": 0, "silences": 0,
+	"leak check": 0, "logins": 0, "subscribing": 0, "gRPC": 0, "mixed protocols": 60, "resegmenting": 0,
+})
+
+// drawCrowd returns a case with a list of over 64 KiB, which a node must load again after a restart.
+func (s Space) drawCrowd(random *rand.Rand) (Case, bool) {
+	c, valid := s.drawFrom(crowd, random, func(c *Case) {
+		c.endFaultsAfter(6 * time.Second)
+		c.load().EphemeralClients = 260
+	})
+	node := scenarios.Node(1 + random.IntN(c.Scenario.Cluster.Nodes))
+	c.load().EphemeralServices, c.load().ObserveInterval, c.Background = 1, rareObservations, nil
+	c.Scenario.Plan = scenarios.Plan{
+		scenarios.At(c.Until-time.Second, scenarios.Kill(node)), scenarios.At(c.Until, scenarios.Restart(node)),
+	}
+	return c, valid
 }
 
 // contest has only rivals, which write and read the same instances.

@@ -23,6 +23,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 		"restart":     func(c *Case) bool { return len(c.Scenario.Plan) == 6 && c.shares() },
 		"crash loop":  func(c *Case) bool { return len(c.Scenario.Plan) == 20 && c.writes() },
 		"backlog":     func(c *Case) bool { return c.rate() >= 40 && c.load().Stop < c.Until },
+		"crowd":       func(c *Case) bool { return c.load().EphemeralClients > 256 },
 		"wear": func(c *Case) bool {
 			return c.hasVisitors() && !slices.Contains(c.Scenario.Plan.Kinds(), run.KindRestart)
 		},
@@ -46,7 +47,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 	}
 	all := map[string]int{
 		"fuzz": 8, "runbook": 4, "split": 4, "whole API": 2, "long outage": 2, "contest": 2, "restart": 2,
-		"crash loop": 2, "backlog": 2, "wear": 2,
+		"crash loop": 2, "backlog": 2, "wear": 2, "crowd": 2,
 	}
 	for _, space := range []Space{{}, {Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
 		require.Equal(t, all, kindsOf(space))
@@ -57,7 +58,7 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 }
 
 func TestMixesNameUsages(t *testing.T) {
-	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, worn, crashLoop} {
+	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, worn, crashLoop, crowd} {
 		for name := range m.percents {
 			require.True(t, slices.ContainsFunc(usages, func(u usage) bool { return u.name == name }), name)
 		}

@@ -260,7 +260,7 @@ func writers(c *Case, random *rand.Rand) {
 // providers adds clients of ephemeral instances.
 func providers(c *Case, random *rand.Rand) {
 	load := c.load()
-	load.EphemeralServices, load.EphemeralClients = 1+random.IntN(2), 6+random.IntN(4)
+	load.EphemeralServices, load.EphemeralClients = 1+random.IntN(2), max(load.EphemeralClients, 6+random.IntN(4))
 	if load.PersistentClients == 0 {
 		load.OperationsPerSecond, load.ReadShare = pick.One(random, 4.0, 6), 0.3
 	}

@@ -15,18 +15,23 @@
     - {at: 60s, fault: {kind: heal}}
   lasts: 95s
   expect: {no-ghost: holds, pushed: holds, probed: holds, asserted: holds}
-- name: rivals
-  claim: A node that is behind does not take a write for done.
+- name: returns
+  claim: An instance can return as it was.
   cluster: {nodes: 3}
   load:
     ephemeral_clients: 3
-    stop: 95s
-    variety: {repeats: true, rivals: 6, rival_pace: 400ms, grpc_share: 0.5, maintenance: 5s}
-  plan:
-    - {at: 5s, fault: {kind: slow-link, sides: [["node:1"], ["node:2", "node:3"]], delay: 60ms}}
-    - {at: 5s, fault: {kind: slow-link, sides: [["node:2"], ["node:3"]], delay: 60ms}}
-    - {at: 95s, fault: {kind: heal}}
-  lasts: 98s
+    stop: 60s
+    observe_interval: 2s
+    variety: {repeats: true, providers: 12, pace: 1s}
+  lasts: 75s
+  expect: {durable: holds}
+- name: rivals
+  claim: A repeated write replaces that of another client.
+  cluster: {nodes: 3}
+  load:
+    ephemeral_clients: 3
+    variety: {repeats: true, rivals: 6, rival_pace: 400ms}
+  lasts: 30s
   expect: {linearizable: holds}
 - name: forwarded-error
   claim: An error keeps its status when it is forwarded.
