@@ -83,7 +83,7 @@ type historyIndex struct {
 // indexed returns the input with its index built. Copies of the result share it.
 func (in Input) indexed() Input {
 	if in.index == nil {
-		all := in.History.Operations()
+		all := sequenced(in.History)
 		operations := make([]*model.Operation, 0, len(all))
 		var probes []*model.Operation
 		for i := range all {
