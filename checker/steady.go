@@ -82,7 +82,8 @@ func delays(in Input) (periods []span) {
 // covers reports whether the cluster was calm and some nodes were running members, from Bounds.Sync before a period to
 // its end.
 func (u undisturbed) covers(period span, nodes ...string) bool {
-	if len(period.Among(u.explained)) > 0 || period.From < u.bounds.Start || period.To >= u.times.end {
+	starting := period.From < max(u.bounds.Start, u.bounds.Elect)
+	if starting || len(period.Among(u.explained)) > 0 || period.To >= u.times.end {
 		return false
 	}
 	return u.always(span{From: period.From - u.bounds.Sync, To: period.To}, func(e *epoch) bool {

@@ -30,6 +30,8 @@ func TestSteady(t *testing.T) {
 		{"nothing fails", calm(), Holds, ""},
 		{"nothing is asked", ephemeralSketch(100), Undecided, ""},
 		{"one error", fails(), Violated, "n2 failed a valid register request"},
+		{"during the start", calm().does("c1", model.Query, "n2", 1, 4, model.Fail, func(_, _ *model.Record) {}),
+			Holds, ""},
 		{"long after a fault", fails().fault(run.KindIsolate, 10, 20), Violated, ""},
 		{"long after a death", fails().fault(run.KindKill, 10, 0), Violated, ""},
 		{"soon after a fault", fails().fault(run.KindKill, 30, 45), Holds, ""},
