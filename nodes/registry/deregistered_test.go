@@ -108,6 +108,25 @@ func TestADelayedReportSparesARegistrationUntilItsFirstHeartbeat(t *testing.T) {
 	})
 }
 
+func TestMissedHeartbeatsOrderWritesOfTheSameInstant(t *testing.T) {
+	for _, test := range []struct {
+		silent, earlier time.Duration
+		hosts           int
+	}{
+		{9 * time.Second, time.Millisecond, 1},
+		{11 * time.Second, time.Millisecond, 0},
+		{11 * time.Second, 100 * time.Millisecond, 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			_, b := twoNodes(t)
+			time.Sleep(test.silent)
+			b.ApplyDeregistration(client, registry.Deregistration{Service: orders, Age: test.silent + test.earlier})
+			require.Len(t, hosts(b), test.hosts)
+			time.Sleep(time.Second) // for the view's timer
+		})
+	}
+}
+
 // Two nodes are cut off from each other. b serves a registration, and a its deregistration just afterwards.
 func TestARequestForAnotherServiceDoesNotUndoACloseDeregistration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
