@@ -300,10 +300,10 @@ var notes = withObjectives(map[string]note{
 	"load.variety.patches": {
 		says: "Providers also use partial updates and batches of metadata. It needs `nacos2`."},
 	"load.variety.probe": {
-		says: "How `servers` are checked: `tcp` (the default), `http`, `busy`, `mixed` or `none`. `busy` is like " +
+		says: "How `load.servers` are checked: `tcp` (the default), `http`, `busy`, `mixed` or `none`. `busy` is like " +
 			"`http`, but in an outage they answer 503 or not at all, which adds 12s to `bounds.probed_down`. `mixed` " +
-			"is `busy`, with `tcp` in `servers_also_in`. With `none`, which needs `nacos2`, they report their own " +
-			"health."},
+			"checks them as `busy` in the first namespace, and by TCP in the one that `load.servers_also_in` names. " +
+			"With `none`, which needs `nacos2`, they report their own health."},
 	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service," +
 		" for `available`."},
 
