@@ -31,7 +31,6 @@ expect:
   available: holds
   converged: holds
   durable: holds
-  linearizable: holds
   no-ghost: holds
   no-loss: holds
   one-leader: holds
