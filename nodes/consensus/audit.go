@@ -41,7 +41,11 @@ func (l *raftLog) DeleteRange(low, high uint64) error {
 	if r := l.raft.Load(); checks.On && r != nil && low > l.compacted()+1 && low <= r.AppliedIndex() {
 		assert.Unreachable("an applied entry conflicts with the leader's", map[string]any{"index": low})
 	}
-	return l.LogCache.DeleteRange(low, high)
+	err := l.LogCache.DeleteRange(low, high)
+	if checks.On && err == nil && low <= high {
+		l.assertAbsent(low, high)
+	}
+	return err
 }
 
 // auditedMachine asserts that the applied index is that of the state, because reads wait for the index.

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"sync"
 
 	"github.com/antithesishq/antithesis-sdk-go/assert"
@@ -47,6 +48,16 @@ func (l *raftLog) StoreLogs(entries []*raft.Log) error {
 		l.audit.stored(entries)
 	}
 	return err
+}
+
+// assertAbsent asserts that the log denies having entries. After any other answer, Raft uses an entry that it has
+// deleted, or does not send a snapshot in its place.
+func (l *raftLog) assertAbsent(indexes ...uint64) {
+	for _, index := range indexes {
+		if err := l.LogCache.GetLog(index, new(raft.Log)); !errors.Is(err, raft.ErrLogNotFound) {
+			assert.Unreachable("the log does not report a deleted entry as missing", map[string]any{"index": index})
+		}
+	}
 }
 
 func (a *logAudit) stored(entries []*raft.Log) {

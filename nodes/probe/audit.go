@@ -15,24 +15,39 @@ import (
 // Auditor returns a function that asserts that instances are checked; see package node. changes counts the changes of
 // responsibility. Call it before Run.
 func (p *Prober) Auditor(changes func() int64) func() {
-	a := &auditor{options: p.options, changes: changes, dials: map[string]int64{}, open: map[int64]string{}}
+	a := &auditor{options: p.options, changes: changes, dials: map[string]dials{}, open: map[int64]string{}}
 	p.options.Dial, p.options.Propose = a.dial, a.propose
 	return a.audit
 }
 
 // auditor keeps its own record of the connections of checks.
 type auditor struct {
-	options             Options
-	changes             func() int64
-	unchecked, unclosed checks.Backlog
+	options                           Options
+	changes                           func() int64
+	unchecked, unclosed, contradicted checks.Backlog
 
 	mu sync.Mutex
-	// last numbers the dials. dials holds the last one to each address, and open the addresses of open connections.
+	// last numbers the dials. dials is by address, and open holds the addresses of open connections.
 	last  int64
-	dials map[string]int64
+	dials map[string]dials
 	open  map[int64]string
 	// proposing counts the proposals in progress, which hold up checks.
 	proposing int
+	// rejected counts the proposals that have failed.
+	rejected int64
+}
+
+// dials describes the dials to one address.
+type dials struct {
+	// last is the number of the last one. since is the first of the latest dials with the same outcome.
+	last, since int64
+	connected   bool
+}
+
+// duty is the task of checking an instance with a certain health.
+type duty struct {
+	checks.Task
+	healthy bool
 }
 
 func (a *auditor) locked(change func()) {
@@ -44,13 +59,25 @@ func (a *auditor) locked(change func()) {
 func (a *auditor) propose(ctx context.Context, command registry.Command) error {
 	a.locked(func() { a.proposing++ })
 	defer a.locked(func() { a.proposing-- })
-	return a.options.Propose(ctx, command)
+	err := a.options.Propose(ctx, command)
+	if err != nil {
+		a.locked(func() { a.rejected++ })
+	}
+	return err
 }
 
 func (a *auditor) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	var number int64
-	a.locked(func() { a.last++; number, a.dials[address] = a.last, a.last })
 	connection, err := a.options.Dial(ctx, network, address)
+	a.locked(func() {
+		a.last++
+		d := a.dials[address]
+		if d.last == 0 || d.connected != (err == nil) {
+			d = dials{since: a.last, connected: err == nil}
+		}
+		number, d.last = a.last, a.last
+		a.dials[address] = d
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -70,16 +97,26 @@ func (c auditedConn) Close() error {
 	return c.Conn.Close()
 }
 
+// manyChecks is a number of checks that no run has time for.
+const manyChecks = 1000
+
 func (a *auditor) audit() {
-	unchecked, unclosed := a.duties(), []checks.Task(nil)
+	var unchecked, unclosed, contradicted []checks.Task
+	duties, times := a.duties(), max(a.options.Registry.Switches().CheckTimes, 1)
 	a.locked(func() {
-		dials := make(map[string]int64, len(unchecked))
-		for i, task := range unchecked {
-			unchecked[i].Step += a.dials[task.Name]
-			dials[task.Name] = a.dials[task.Name]
+		kept := make(map[string]dials, len(duties))
+		for _, duty := range duties {
+			d := a.dials[duty.Name]
+			kept[duty.Name] = d
+			unchecked = append(unchecked, checks.Task{Name: duty.Name, Step: duty.Step + d.last, Limit: duty.Limit})
+			if d.last > 0 && d.connected != duty.healthy && times < manyChecks {
+				contradicted = append(contradicted, checks.Task{
+					Name: duty.Name, Step: duty.Step + d.since + a.rejected, Limit: time.Duration(times) * duty.Limit,
+				})
+			}
 		}
-		if a.dials = dials; a.proposing > 0 {
-			unchecked = nil
+		if a.dials = kept; a.proposing > 0 {
+			unchecked, contradicted = nil, nil
 		}
 		for number, address := range a.open {
 			unclosed = append(unclosed, checks.Task{Name: address, Step: number, Limit: checkTimeout})
@@ -88,13 +125,16 @@ func (a *auditor) audit() {
 	if late := a.unchecked.Overdue(unchecked); late != nil {
 		assert.Unreachable("a persistent instance is not checked", late)
 	}
+	if late := a.contradicted.Overdue(contradicted); late != nil {
+		assert.Unreachable("the health of a persistent instance contradicts its checks", late)
+	}
 	if late := a.unclosed.Overdue(unclosed); late != nil {
 		assert.Unreachable("the connection of a health check stays open", late)
 	}
 }
 
 // duties returns a task for each address that this node must check.
-func (a *auditor) duties() (tasks []checks.Task) {
+func (a *auditor) duties() (tasks []duty) {
 	state := a.options.Registry
 	if !state.Switches().HealthCheckEnabled {
 		return nil
@@ -106,7 +146,8 @@ func (a *auditor) duties() (tasks []checks.Task) {
 		limit := firstInterval + longest + turns*checkTimeout
 		for _, p := range publications {
 			if address := checkedAddress(p, state.ServiceMetadata(p.Service)); address != "" {
-				tasks = append(tasks, checks.Task{Name: address, Step: changes + p.Beat.UnixNano(), Limit: limit})
+				task := checks.Task{Name: address, Step: changes + p.Beat.UnixNano(), Limit: limit}
+				tasks = append(tasks, duty{task, p.Healthy})
 			}
 		}
 	}

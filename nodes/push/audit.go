@@ -12,6 +12,7 @@ import (
 	"github.com/antithesishq/antithesis-sdk-go/assert"
 
 	"muster/model"
+	"muster/nodes/defect"
 	"muster/nodes/internal/checks"
 	"muster/nodes/registry"
 	"muster/nodes/rpc"
@@ -22,6 +23,8 @@ type deliveries struct {
 	mu      sync.Mutex
 	count   int64
 	pending map[delivery]int64
+	// fresh holds the pushes that assertSent has yet to see.
+	fresh map[delivery]bool
 }
 
 type delivery struct {
@@ -38,7 +41,7 @@ func (d *deliveries) sent(to registry.Subscriber, ended func(error)) func(error)
 	defer d.mu.Unlock()
 	d.count++
 	key, number := delivery{to.ID, to.Service}, d.count
-	d.pending[key] = number
+	d.pending[key], d.fresh[key] = number, true
 	return func(err error) {
 		if ended(err); err == nil || errors.Is(err, rpc.ErrEnded) {
 			d.forget(key, number)
@@ -57,8 +60,9 @@ func (d *deliveries) forget(key delivery, number int64) {
 // Auditor returns a function that asserts that pushes are repeated until they are acknowledged; see package node. Call
 // it before the first push. delay is the registry's delay of a push.
 func (p *Pusher) Auditor(delay time.Duration) func() {
-	d := &deliveries{pending: map[delivery]int64{}}
+	d := &deliveries{pending: map[delivery]int64{}, fresh: map[delivery]bool{}}
 	p.deliveries = d
+	p.registry.OnView(p.assertSent)
 	var unrepeated checks.Backlog
 	return func() {
 		pending := map[delivery]int64{}
@@ -80,6 +84,21 @@ func (p *Pusher) Auditor(delay time.Duration) func() {
 		}
 		if late := unrepeated.Overdue(tasks); late != nil {
 			assert.Unreachable("a push over gRPC is neither acknowledged nor repeated", late)
+		}
+	}
+}
+
+// assertSent asserts that each connected subscriber was sent a view. It runs after push.
+func (p *Pusher) assertSent(view *registry.View, audience []registry.Subscriber) {
+	for _, to := range audience {
+		d, key := p.deliveries, delivery{to.ID, to.Service}
+		d.mu.Lock()
+		sent := d.fresh[key]
+		delete(d.fresh, key)
+		d.mu.Unlock()
+		if !sent && p.connections.Connection(to.ID) != nil && !defect.Used() {
+			assert.Unreachable("a view is not sent to a gRPC subscriber",
+				map[string]any{"client": to.ID, "service": view.Service.String()})
 		}
 	}
 }

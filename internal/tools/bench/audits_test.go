@@ -64,11 +64,12 @@ func TestEachShortcutOfANodeViolatesItsProperty(t *testing.T) {
 	}))
 }
 
-func TestTheAuditsNoticeStoppedWork(t *testing.T) {
+// requireFailedAssertions runs a scenario in testdata without and with the patch of the same name.
+func requireFailedAssertions(t *testing.T, name string, want ...string) {
 	slow.Test(t, "it builds a broken node")
-	file, err := scenarios.ReadFile("testdata/stopped-work.yaml")
+	file, err := scenarios.ReadFile("testdata/" + name + ".yaml")
 	require.NoError(t, err)
-	patch, err := filepath.Abs("testdata/stopped-work.patch")
+	patch, err := filepath.Abs("testdata/" + name + ".patch")
 	require.NoError(t, err)
 	tree := copyOfNode(t)
 	failed := func() (messages []string) {
@@ -82,33 +83,48 @@ func TestTheAuditsNoticeStoppedWork(t *testing.T) {
 	}
 	require.Empty(t, failed())
 	require.NoError(t, patchFile(patch).While(tree, func() error {
-		require.ElementsMatch(t, []string{
-			"Raft does not learn of a new member list",
-			"the leader stops trying to make the listed members the voters",
-			"a linearizable read precedes a committed command",
-			"a change is neither delivered to a peer nor queued",
-			"the targets of syncs are not the peers",
-			"a peer that is UP gets no syncs",
-			"a peer that is UP gets no verifications",
-			"the handler of an HTTP request panics",
-			"a silent instance does not expire",
-			"an instance's timeouts are not those that lists show",
-			"a member's place, state or share contradicts its record",
-			"a peer gets no reports",
-			"a member's record ignores the outcome of a report",
-			"a persistent instance is not checked",
-			"the connection of a health check stays open",
-			"a push over gRPC is neither acknowledged nor repeated",
-			"a push over UDP is neither repeated nor given up",
-			"a view is not sent to a UDP subscriber",
-			"a view is overdue",
-			"unused data are not removed",
-			"a client outlives its connection",
-			"a command has succeeded without its effect",
-			"a snapshot does not restore the replicated state",
-			"what counts against a limit of gRPC clients is not what they use",
-			"a timeout of a gRPC connection has no effect",
-		}, failed())
+		require.ElementsMatch(t, want, failed())
 		return nil
 	}))
+}
+
+func TestTheAuditsNoticeStoppedWork(t *testing.T) {
+	requireFailedAssertions(t, "stopped-work",
+		"Raft does not learn of a new member list",
+		"the leader stops trying to make the listed members the voters",
+		"a linearizable read precedes a committed command",
+		"a change is neither delivered to a peer nor queued",
+		"the targets of syncs are not the peers",
+		"a peer that is UP gets no syncs",
+		"a peer that is UP gets no verifications",
+		"the handler of an HTTP request panics",
+		"a silent instance does not expire",
+		"an instance's timeouts are not those that lists show",
+		"a member's place, state or share contradicts its record",
+		"a peer gets no reports",
+		"a member's record ignores the outcome of a report",
+		"a persistent instance is not checked",
+		"the health of a persistent instance contradicts its checks",
+		"the connection of a health check stays open",
+		"a push over gRPC is neither acknowledged nor repeated",
+		"a push over UDP is neither repeated nor given up",
+		"a view is not sent to a UDP subscriber",
+		"a view is overdue",
+		"unused data are not removed",
+		"a client outlives its connection",
+		"a command has succeeded without its effect",
+		"a snapshot does not restore the replicated state",
+		"what counts against a limit of gRPC clients is not what they use",
+		"a timeout of a gRPC connection has no effect",
+	)
+}
+
+func TestTheAuditsNoticeBrokenContracts(t *testing.T) {
+	requireFailedAssertions(t, "broken-contracts",
+		"a view is not sent to a gRPC subscriber",
+		"the health of a persistent instance contradicts its checks",
+		"the log does not report a deleted entry as missing",
+		"an entry of the log changes after it was stored",
+		"the timestamp of a list goes back",
+	)
 }
