@@ -59,7 +59,7 @@ func peerTimeoutsOf(in Input) peerTimeouts {
 	if in.Run.Profile == profileNacos1 {
 		p.forwarding = recovering(peersBehind(in, farPeersNacos1))
 	}
-	if g.load.Variety.Ballast { // each of a message's hundreds of packets can be lost
+	if v := g.load.Variety; v.Ballast && v.Batchers > 0 { // each of a message's hundreds of packets can be lost
 		p.lost = recovering(append(peersBehind(in, lostPeers), peersLosing(in)...))
 	}
 	stalls := longStalls(in, peerLimit)

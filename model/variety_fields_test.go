@@ -22,11 +22,12 @@ func TestAVarietyNamesItsInvalidField(t *testing.T) {
 		"variety.grpc_share must be 0 to 1, got 2":                      {GRPCShare: 2},
 		"variety.probe must be tcp, http, busy, mixed or none, got udp": {Probe: "udp"},
 		"variety.batchers must be 0 without ephemeral_clients":          {Batchers: 1},
-		"variety.ballast must be false without batchers":                {Ballast: true},
 		"variety.rivals must be 0 to":                                   {Rivals: -1},
 		"variety.maintenance must be 0 or at least 10ms":                {Maintenance: 1},
 	} {
 		load := Load{PersistentClients: 1, PersistentServices: 1, Timeout: time.Second, Variety: variety}
 		require.ErrorContains(t, load.Validate(), want)
 	}
+	load := Load{EphemeralClients: 1, EphemeralServices: 1, Timeout: time.Second, Variety: Variety{Ballast: true}}
+	require.ErrorContains(t, load.Validate(), "variety.ballast must be false without batchers or persistent_clients")
 }

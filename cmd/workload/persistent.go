@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/api"
 )
 
 const (
@@ -49,6 +50,8 @@ type persistentClient struct {
 	owned   []slot
 	open    *openWrite
 	scopes  bool
+	// pads is set if its metadata have the greatest length.
+	pads bool
 	// writeAt is when it writes again after it has abandoned a write.
 	writeAt time.Time
 	// rewriteAll is model.Load.RewriteAll.
@@ -84,7 +87,7 @@ func newPersistentClient(w *worker, load model.Load, clients, number int, servic
 		worker: w, service: service, ip: addressOf(2, number), pace: paceOf(load, clients),
 		share: load.ReadShare, reads: load.ReadModes, scopes: load.Variety.Scopes, oncePause: onceEvery,
 		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, load.PersistentClients, number),
-		opensAt: w.at(load.WarmUp),
+		opensAt: w.at(load.WarmUp), pads: load.Variety.Ballast && load.Variety.Batchers == 0,
 	}
 	if len(c.reads) == 0 {
 		c.reads = []model.ReadMode{model.ReadLinearizable}
@@ -145,6 +148,9 @@ func (c *persistentClient) draw() openWrite {
 	if !c.owned[at].registered || c.random.Float64() < registerShare {
 		operation.Call = model.Register
 		instance.Metadata = map[string]string{versionKey: fmt.Sprintf("%s-%d", c.name, c.number())}
+		if c.pads {
+			instance.Metadata = paddedTo(instance.Metadata, api.MaxMetadata)
+		}
 		if c.scopes {
 			instance.Weight = drawWeight(c.random)
 			instance.Enabled = c.owned[at].once || c.random.Float64() >= disabledShare

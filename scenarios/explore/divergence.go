@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"muster/internal/base/pick"
@@ -58,11 +59,15 @@ var backlog = planned.with(map[string]int{
 // another node restarts, which may make it the leader.
 func (s Space) drawBacklog(random *rand.Rand) (Case, bool) {
 	const returns = faultsFrom + 9*time.Second
+	if random.IntN(4) > 0 { // drawn limits would make the messages small
+		s.lacks = append(slices.Clip(s.lacks), limitsFlag)
+	}
 	c, valid := s.drawFrom(backlog, random, func(c *Case) {
 		c.Until = returns + seconds(random, 3, 5)
 		c.load().Stop = returns + time.Second
 	})
 	c.load().OperationsPerSecond, c.load().ReadShare = 40, 0.1
+	c.variety().Ballast = s.has(extremeValues) && random.IntN(4) > 0
 	order := random.Perm(c.Scenario.Cluster.Nodes)
 	behind, other := scenarios.Node(order[0]+1), scenarios.Node(order[1]+1)
 	c.Scenario.Plan = c.withBackground(scenarios.Plan{

@@ -53,6 +53,7 @@ func (s Space) drawCrashLoop(random *rand.Rand) (Case, bool) {
 	}
 	c, valid := s.drawFrom(crashLoop, random, func(c *Case) { c.endFaultsAfter(at - faultsFrom) })
 	c.load().OperationsPerSecond, c.load().ReadShare = pick.One(random, 2.0, 4), 0.2
+	c.variety().Ballast = s.has(extremeValues) && random.IntN(2) == 0 // an entry then spans sectors
 	c.Background, c.Scenario.Plan = nil, plan
 	return c, valid
 }
