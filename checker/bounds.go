@@ -93,22 +93,33 @@ func (g *groups) boundsFor(actions []action) Bounds {
 	if len(actions) == 0 {
 		return b
 	}
-	// The other protocol's slack includes the replication of an expiry, so it grows with Sync.
-	d := DefaultBounds()
-	slower := max(b.Sync-d.Sync, 0)
 	switch connected := g.usesConnection(actions[0].Client); {
 	case connected && g.protocol != model.GRPC:
 		b = b.OfConnections()
-		b.ExpirySlack += slower
+		b.ExpirySlack += b.slowerSync()
 		return b
-	case !connected && g.protocol == model.GRPC:
-		slower = max(slower, b.ExpirySlack-b.OfConnections().ExpirySlack) // scripts have no bounds of their own
-		b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = d.UnhealthyAfter, d.RemovedAfter, d.ExpirySlack+slower
+	case !connected:
+		b = g.boundsOverHTTP()
 	}
 	unhealthy, removed := actions[0].Instance.Lease()
 	b.UnhealthyAfter, b.RemovedAfter = cmp.Or(unhealthy, b.UnhealthyAfter), cmp.Or(removed, b.RemovedAfter)
 	return b
 }
+
+// boundsOverHTTP returns the bounds for instances that send heartbeats, whichever protocol the run has.
+func (g *groups) boundsOverHTTP() Bounds {
+	b, d := g.bounds, DefaultBounds()
+	if g.protocol == model.GRPC {
+		// Scripts have no bounds of their own.
+		slower := max(b.slowerSync(), b.ExpirySlack-b.OfConnections().ExpirySlack)
+		b.UnhealthyAfter, b.RemovedAfter, b.ExpirySlack = d.UnhealthyAfter, d.RemovedAfter, d.ExpirySlack+slower
+	}
+	return b
+}
+
+// slowerSync returns by how much Sync exceeds its default. The slack of the other protocol grows by as much, because it
+// includes the replication of an expiry.
+func (b Bounds) slowerSync() time.Duration { return max(b.Sync-DefaultBounds().Sync, 0) }
 
 // boundsOf returns the bounds of a run, with the defaults for its protocol and size. A short Converge also shortens
 // the default time to notice a node that is dead for good, so that such a run need not last longer than its scenario

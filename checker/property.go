@@ -47,6 +47,8 @@ const (
 	Steady = verdict.Steady
 	// WellFormed: every answer that reports a success has the form that Nacos's API defines.
 	WellFormed = verdict.WellFormed
+	// Answers: in a calm cluster, the requests that scripts send get the answers of a model of Nacos's API.
+	Answers = verdict.Answers
 	// OneLeader: no two nodes log that they lead in the same term.
 	OneLeader = verdict.OneLeader
 	// Stored: an acknowledged write to a store of keys or a stream is there in the end.
@@ -78,8 +80,8 @@ const (
 // Properties lists them all in the order in which reports show them.
 var Properties = []Property{
 	Linearizable, LocalReads, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed,
-	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, Steady, WellFormed, OneLeader, Released, Unblocked,
-	Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Asserted, Running, Exercised,
+	AsWritten, Scoped, Services, Pushed, NoRepeat, Available, Steady, WellFormed, Answers, OneLeader, Released,
+	Unblocked, Stored, KeysLinearizable, Fresh, Watched, Leased, Alike, Asserted, Running, Exercised,
 }
 
 // All returns all checkers, in the order of Properties.
@@ -90,7 +92,7 @@ func All() []Checker {
 		listChecker(NoGhost), listChecker(Expiry), judge{Probed, probed},
 		listChecker(AsWritten), judge{Scoped, scoped}, judge{Services, serviceLists}, judge{Pushed, pushes},
 		judge{NoRepeat, repeats}, judge{Available, available}, judge{Steady, steady}, judge{WellFormed, wellFormed},
-		judge{OneLeader, oneLeader}, judge{Released, released}, judge{Unblocked, unblocked},
+		judge{Answers, answers}, judge{OneLeader, oneLeader}, judge{Released, released}, judge{Unblocked, unblocked},
 		judge{Stored, stored}, judge{KeysLinearizable, keys}, judge{Fresh, fresh}, judge{Watched, watched},
 		judge{Leased, leased}, judge{Alike, replicasIdentical}, judge{Asserted, asserted},
 		judge{Running, running}, judge{Exercised, exercised},

@@ -19,7 +19,7 @@ func steady(_ context.Context, in Input) Verdict {
 	verdict := Verdict{Property: Steady, Guarantee: fmt.Sprintf(
 		"After %s of calm, a cluster elects no leader, suspects no running member, and fails no valid request.",
 		words.Bound(in.Bounds.Sync))}
-	u := undisturbed{groupsOf(in), joined(slices.Concat(handovers(in, in.Bounds.Elect), delays(in)))}
+	u := undisturbedIn(in)
 	coverage := Coverage{Unit: "call"}
 	excused := newExcuses(in, "failed request", slices.Concat(expiredTokens(in), waitsForLogin(in))...)
 	excused.subject = "A failed request"
@@ -61,6 +61,10 @@ type undisturbed struct {
 	*groups
 	// explained are the periods of delays, and of the elections that an operator has asked for.
 	explained []span
+}
+
+func undisturbedIn(in Input) undisturbed {
+	return undisturbed{groupsOf(in), joined(slices.Concat(handovers(in, in.Bounds.Elect), delays(in)))}
 }
 
 // delays returns the periods in which a fault changes the speed of a cluster that may still count as calm, and the time

@@ -79,6 +79,7 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 	if r.Malformed {
 		to = append(to, `,"malformed":true`...)
 	}
+	to = appendSome(to, "body", r.Body)
 	return append(to, '}'), nil
 }
 

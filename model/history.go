@@ -235,6 +235,8 @@ type Record struct {
 	Error string `json:"error,omitempty"`
 	// Malformed is set if a complete answer reported a success, but did not have the form that the API defines.
 	Malformed bool `json:"malformed,omitempty"`
+	// Body is the content of a successful answer to Send, over gRPC or from a route below /ns/, up to 64 KiB.
+	Body string `json:"body,omitempty"`
 }
 
 // History is what the clients of one run did and saw, in the order of true time.

@@ -18,7 +18,7 @@ func coverageNote(results []Result) string {
 			v, _ := r.verdict(property)
 			judged, total = judged+v.Coverage.Judged, total+v.Coverage.Total
 		}
-		if judged < total {
+		if judged < total && property != checker.Answers { // it has other causes, which uncheckedNotes gives
 			shares = append(shares, fmt.Sprintf("%s %d%%", property, 100*judged/total))
 		}
 	}

@@ -23,6 +23,7 @@ var meanings = map[checker.Property]string{
 	checker.Available:        "A node that must answer does not keep failing requests.",
 	checker.Steady:           "Without a fault, there is no election, suspicion or error.",
 	checker.WellFormed:       "An answer that reports a success has the right form.",
+	checker.Answers:          "A script's requests get the answers that the API defines.",
 	checker.OneLeader:        "No two nodes lead in the same term.",
 	checker.Stored:           "In the end, the store has every acknowledged entry.",
 	checker.KeysLinearizable: "Reads and writes of keys fit one order.",

@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"muster/model"
 	"muster/model/document"
 )
 
@@ -129,7 +130,7 @@ func membersOf(object reflect.Value) []member {
 	return members
 }
 
-// inline formats a value on one line.
+// inline formats a value on one line, except that each action of a script that sends requests gets its own.
 func inline(value reflect.Value) string {
 	var parts []string
 	switch value.Kind() {
@@ -138,6 +139,9 @@ func inline(value reflect.Value) string {
 	case reflect.Slice:
 		for i := range value.Len() {
 			parts = append(parts, inline(value.Index(i)))
+		}
+		if actions, is := value.Interface().([]model.Action); is && (model.Scripted{Deeds: actions}).Sends() {
+			return "[\n      " + strings.Join(parts, ",\n      ") + "\n    ]"
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case reflect.Struct, reflect.Map:

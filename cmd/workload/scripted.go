@@ -213,7 +213,11 @@ func (c *scriptedClient) send(ctx context.Context, action model.Action) {
 	if c.connection == nil {
 		method, target, _ := strings.Cut(action.Request, " ")
 		c.call(operation, func(route client.Route) client.Answer {
-			return c.registry.Send(ctx, route, method, target, action.Body)
+			answer := c.registry.Send(ctx, route, method, target, action.Body)
+			if path, _, _ := strings.Cut(target, "?"); !strings.Contains(path, "/ns/") {
+				answer.Body = "" // it may hold a token
+			}
+			return answer
 		})
 		return
 	}

@@ -250,9 +250,15 @@ func (w *worker) invoke(node int, operation model.Record) (complete func(model.R
 		if answer.Err != nil {
 			completed.Error, completed.Malformed = answer.Err.Error(), answer.Malformed
 		}
+		if len(answer.Body) <= longestBody {
+			completed.Body = answer.Body
+		}
 		w.history.print(completed)
 	}
 }
+
+// longestBody is the size of the longest answer that the history holds, in bytes.
+const longestBody = 64 << 10
 
 // atNode performs an operation at one node of a Nacos cluster, and does not record it.
 func (w *worker) atNode(ctx context.Context, node int, operation model.Record) ([]model.Instance, client.Answer) {

@@ -29,6 +29,8 @@ type Answer struct {
 	Err error
 	// Malformed is set if a complete answer reported a success, but did not have the form that the API defines.
 	Malformed bool
+	// Body is the content of a successful answer to Send. Other calls leave it empty.
+	Body string
 }
 
 // declinedError is a failure that the API reports in the body of an answer with status 200.

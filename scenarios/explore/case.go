@@ -103,7 +103,7 @@ type Case struct {
 	Resets bool `json:"resets,omitempty"`
 	// Survey is set if the run lists its call sites; see drawSurvey.
 	Survey bool `json:"survey,omitempty"`
-	// Fuzz is set if the clients only send generated requests; see drawFuzz.
+	// Fuzz is set if the clients only send generated requests; see drawFuzz and drawModeled.
 	Fuzz bool `json:"fuzz,omitempty"`
 	// Runbook is set if the plan changes the members several times; see drawRunbook. Such a case is not varied.
 	Runbook bool `json:"runbook,omitempty"`
@@ -322,8 +322,8 @@ func (c *Case) startWith(arguments ...string) {
 var Properties = []checker.Property{
 	checker.Linearizable, checker.Durable, checker.Converged, checker.NoLoss, checker.Kept, checker.Spread,
 	checker.NoGhost, checker.Expiry, checker.Probed, checker.AsWritten, checker.Scoped, checker.Services,
-	checker.Pushed, checker.Available, checker.Steady, checker.WellFormed, checker.OneLeader, checker.Released,
-	checker.Unblocked,
+	checker.Pushed, checker.Available, checker.Steady, checker.WellFormed, checker.Answers, checker.OneLeader,
+	checker.Released, checker.Unblocked,
 }
 
 func (c *Case) expect(properties ...checker.Property) {

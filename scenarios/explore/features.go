@@ -50,8 +50,9 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 			events = append(events, search.Event{At: line.T, Machine: node, Label: label, Notable: notable(label)})
 		}
 	}
+	varies := !e.Survey && !e.Runbook && e.Special != modeledCase
 	injectable := func(event search.Event) bool {
-		return !e.Survey && !e.Runbook && event.At >= e.from() && event.At+search.JustAfter < e.Until &&
+		return varies && event.At >= e.from() && event.At+search.JustAfter < e.Until &&
 			!leaving(in.Plan, event.Machine, event.At)
 	}
 	for _, event := range search.FirstEvents(events, injectable) {

@@ -108,7 +108,7 @@ func (s Space) drawScripts(c *Case, together bool, random *rand.Rand) (all []mod
 	for _, script := range all {
 		action := &script.Deeds[random.IntN(len(script.Deeds))]
 		if script.Protocol == model.GRPC && action.Do == model.Send && random.IntN(2) == 0 {
-			action.Freeze = seconds(random, 5, 32)
+			action.Freeze = seconds(random, 1, pick.One(random, 4, 32, 32)) // a short one only delays acknowledgements
 		}
 	}
 	if s.Protocol != model.GRPC && !global {

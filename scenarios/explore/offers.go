@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -32,6 +33,8 @@ const (
 	fullHeartbeats = "heartbeats that register"
 	loginRoute     = "logins"
 
+	catalogRoutes     = "the catalog"
+	secondStreams     = "a second stream on a connection"
 	omittedParameters = "requests without their optional parameters"
 	extremeValues     = "values at the limits of the API"
 )
@@ -58,6 +61,11 @@ var offers = []offer{
 	{fullHeartbeats, model.Variety{FullHeartbeats: true}, nil},
 	{omittedParameters, model.Variety{Omissions: true}, nil},
 	{extremeValues, model.Variety{Providers: 3, Extremes: true}, nil},
+	{catalogRoutes, model.Variety{}, sending(model.HTTP,
+		"POST /nacos/v1/ns/instance?serviceName=a&ip=198.18.0.1&port=80",
+		"GET /nacos/v1/ns/catalog/service?serviceName=DEFAULT_GROUP@@a",
+		"GET /nacos/v1/ns/catalog/instances?serviceName=DEFAULT_GROUP@@a&clusterName=DEFAULT&pageNo=1&pageSize=1")},
+	{secondStreams, model.Variety{}, sending(model.GRPC, "ConnectionSetupRequest")},
 	{loginRoute, model.Variety{}, logins},
 	// A node that ignores these accepts them all the same, so only their effect shows whether it has them.
 	{ownTimeouts, model.Variety{Leases: true}, func(c *Case, _ *rand.Rand) {
@@ -70,6 +78,18 @@ var offers = []offer{
 }
 
 func oneServer(c *Case, _ *rand.Rand) { c.load().Servers = 1 }
+
+// sending adds a client for each of some requests.
+func sending(protocol model.Protocol, requests ...string) clients {
+	return func(c *Case, _ *rand.Rand) {
+		for i, request := range requests {
+			c.load().Scripted = append(c.load().Scripted, model.Scripted{
+				Name: fmt.Sprint("sender-", i+1), Protocol: protocol, Node: 1,
+				Deeds: []model.Action{{At: warmUp + time.Duration(2*i)*time.Second, Do: model.Send, Request: request}},
+			})
+		}
+	}
+}
 
 // trial returns a short case on one node, without faults.
 func (o offer) trial() Case {

@@ -52,6 +52,12 @@ func (s Space) drawRunbook(random *rand.Rand) (Case, bool) {
 		c.load().Stop = c.settled() + judgedFor
 	})
 	c.Runbook, c.Background, c.Scenario.Cluster.Spares = true, nil, r.last-nodes
+	if random.IntN(2) == 0 { // a new file of members then seems older than the last
+		r.plan = r.plan.With(scenarios.Plan{
+			scenarios.At(faultsFrom, scenarios.ClockJump(scenarios.Others, -time.Hour)),
+			scenarios.At(at, scenarios.ClockReset(scenarios.Others)),
+		})
+	}
 	c.Scenario.Plan = append(r.plan, scenarios.At(at, victim))
 	return c, valid
 }

@@ -76,7 +76,7 @@ func (s Space) Validate() error {
 	}
 	if !slices.ContainsFunc(ignorable, func(p checker.Property) bool {
 		return !slices.Contains(s.Ignored, p) && (p != checker.Kept || s.Protocol != model.GRPC) &&
-			p != checker.Steady && p != checker.WellFormed && // these only accompany others
+			p != checker.Steady && p != checker.WellFormed && p != checker.Answers && // ordinary cases need others
 			(s.Registry == nil || foreign.Promises(s.Registry, p))
 	}) {
 		return errors.New("all properties are ignored; at least one must be judged")

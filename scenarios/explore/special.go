@@ -21,6 +21,7 @@ var specials = []struct {
 }{
 	{"fuzz", (*Search).fuzz},
 	{"whole API", ofSpace(Space.drawWholeAPI)},
+	{modeledCase, ofSpace(Space.drawModeled)},
 	{"contest", ofSpace(Space.drawContest)},
 	{"runbook", ofSpace(Space.drawRunbook)},
 	{"split", ofSpace(Space.drawSplit)},
@@ -33,7 +34,7 @@ var specials = []struct {
 	{"split", ofSpace(Space.drawSplit)},
 	{"restart", ofSpace(Space.drawRestarts)},
 	{"runbook", ofSpace(Space.drawRunbook)},
-	{"fuzz", (*Search).fuzz},
+	{modeledCase, ofSpace(Space.drawModeled)},
 	{"crowd", ofSpace(Space.drawCrowd)},
 }
 

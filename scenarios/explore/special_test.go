@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
@@ -16,6 +17,7 @@ import (
 func TestSpecialRoundsTakeTurns(t *testing.T) {
 	marks := map[string]func(*Case) bool{
 		"fuzz":        func(c *Case) bool { return c.Fuzz },
+		modeledCase:   func(c *Case) bool { return c.Scenario.Expect[checker.Answers] == checker.Holds },
 		"contest":     func(c *Case) bool { return c.variety().Rivals == 9 },
 		"runbook":     func(c *Case) bool { return c.Runbook },
 		"whole API":   func(c *Case) bool { return len(c.Scenario.Plan) == 0 && c.shares() },
@@ -46,12 +48,14 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 		return kinds
 	}
 	all := map[string]int{
-		"fuzz": 8, "runbook": 4, "split": 4, "whole API": 2, "long outage": 2, "contest": 2, "restart": 2,
+		"fuzz": 6, "runbook": 4, "split": 4, "whole API": 2, "long outage": 2, "contest": 2, "restart": 2,
 		"crash loop": 2, "backlog": 2, "wear": 2, "crowd": 2,
 	}
-	for _, space := range []Space{{}, {Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
+	for _, space := range []Space{{Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
 		require.Equal(t, all, kindsOf(space))
 	}
+	all[modeledCase] = 4
+	require.Equal(t, all, kindsOf(Space{}))
 	delete(all, "runbook")
 	require.Equal(t, all, kindsOf(Space{lacks: []string{membersFlag}}))
 	require.Empty(t, kindsOf(Space{AsNacos: true}))
@@ -78,6 +82,9 @@ func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
 		var changed time.Duration
 		for i, step := range c.Scenario.Plan {
 			kind, before := step.Fault.Kind, len(running)
+			if kind.Family() == run.ClockFamily {
+				continue
+			}
 			on := append(slices.Concat(step.Fault.Sides...), step.Fault.On...)
 			_, member := running[on[0]]
 			require.Equal(t, kind != run.KindAddNode && kind != run.KindRelistNode, member)

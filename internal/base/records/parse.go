@@ -107,6 +107,9 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 		r.Error = p.text()
 	}
 	r.Malformed = p.skip(`,"malformed":true`)
+	if p.skip(`,"body":`) {
+		r.Body = p.text()
+	}
 	return r, string(p.rest) == `}`
 }
 

@@ -52,6 +52,7 @@ const (
 	Available        Property = "available"
 	Steady           Property = "steady"
 	WellFormed       Property = "well-formed"
+	Answers          Property = "answers"
 	OneLeader        Property = "one-leader"
 	Stored           Property = "stored"
 	KeysLinearizable Property = "keys-linearizable"

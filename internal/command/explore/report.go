@@ -199,8 +199,11 @@ func (s Search) unjudged(p explore.Progress) (omitted []run.Omission) {
 			why = "gRPC clients send no heartbeats"
 		case property == checker.Steady && slices.Contains(s.Ignored, string(checker.Available)):
 			why = "--ignore available"
-		case s.Spec.AsNacos && (property == checker.Steady || property == checker.WellFormed):
+		case s.Spec.AsNacos && slices.Contains(
+			[]checker.Property{checker.Steady, checker.WellFormed, checker.Answers}, property):
 			why = "--as-nacos"
+		case property == checker.Answers:
+			why = "no modeled case has run"
 		default:
 			why = "it held in no run so far"
 		}

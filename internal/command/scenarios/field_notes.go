@@ -252,7 +252,7 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.actions.until":    {says: "When the repetition ends."},
 	"load.scripted.actions.request": {
 		says: "With `send`: a method and a path with its query, such as `GET /nacos/v1/ns/operator/switches`, or the " +
-			"type of a gRPC request. The checkers do not know its effect."},
+			"type of a gRPC request. Only the property `answers` knows its effect."},
 	"load.scripted.actions.body": {says: "With `send`: an encoded form, or the JSON of a gRPC request."},
 	"load.scripted.actions.freeze": {
 		says: "With `send` over gRPC: for how long afterwards the client neither reads nor writes."},
@@ -280,7 +280,8 @@ var notes = withObjectives(map[string]note{
 	"load.variety.batchers": {
 		says: "Clients that register batches over gRPC. They need `ephemeral_clients` and `nacos2`."},
 	"load.variety.ballast": {
-		says: "Makes the batches of the first batcher larger than 1 MiB, so that nodes replicate them in parts."},
+		says: "Makes the batches of the first batcher larger than 1 MiB, so that nodes replicate them in parts. " +
+			"Without `batchers`, it pads the metadata of `persistent_clients` to 1,024 characters."},
 	"load.variety.sparse": {
 		says: "Adds a client that writes three persistent services rarely, so that no later write hides a missed " +
 			"push."},

@@ -53,7 +53,10 @@ func (s Spec) tune(
 	if s.Live && s.Registry != "" {
 		effect.Startup = 0 // such a run begins when all nodes serve
 	}
-	overHTTP := func(c model.Scripted) bool { return c.Ephemeral && c.Number != 0 && c.Protocol != model.GRPC }
+	overHTTP := func(c model.Scripted) bool {
+		modeled := c.Sends() && scenario.Expect[checker.Answers] != ""
+		return (c.Ephemeral && c.Number != 0 || modeled) && c.Protocol != model.GRPC
+	}
 	keeps := effect.Keeps && (load.Protocol != model.GRPC || slices.ContainsFunc(load.Scripted, overHTTP))
 	switchOff := func(option *bool, field, why string) {
 		if *option {

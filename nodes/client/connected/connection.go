@@ -31,7 +31,8 @@ type connection struct {
 	server    int
 	id        string
 	transport *grpc.ClientConn
-	stream    grpc.ClientStream
+	// stream is the newest one.
+	stream atomic.Pointer[grpc.ClientStream]
 	// local is the local IP address, which is sent with each message.
 	local atomic.Value
 	// sending serializes sends on the stream.
@@ -42,9 +43,9 @@ type connection struct {
 	doubt chan struct{}
 	// redirect receives the node's request to reconnect elsewhere.
 	redirect chan rpc.ConnectResetRequest
-	// acknowledged is closed when the SetupAckRequest arrives.
+	// acknowledged signals a SetupAckRequest, which the node sends if it negotiates.
 	acknowledged chan struct{}
-	acknowledge  sync.Once
+	negotiates   bool
 	ending       sync.Once
 	ended        chan struct{}
 	// reason may be read once ended is closed.
@@ -56,7 +57,7 @@ type connection struct {
 func (c *Client) connect(ctx context.Context, server int, address string) (*connection, error) {
 	n := &connection{
 		client: c, server: server, doubt: make(chan struct{}, 1), redirect: make(chan rpc.ConnectResetRequest, 1),
-		acknowledged: make(chan struct{}), ended: make(chan struct{}),
+		acknowledged: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	if err := n.dial(address); err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", address, err)
@@ -100,17 +101,23 @@ func (n *connection) setUp(ctx context.Context) error {
 	if err := n.call(check, rpc.ServerCheckRequest{}, &checked); err != nil {
 		return err
 	}
-	n.id = checked.ConnectionID
-	var err error
+	n.id, n.negotiates = checked.ConnectionID, checked.SupportAbilityNegotiation
+	return n.openStream(ctx)
+}
+
+// openStream opens a stream, sends the setup request and waits for its acknowledgement.
+func (n *connection) openStream(ctx context.Context) error {
 	streaming, stop := context.WithCancel(context.Background())
 	both := &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}
-	if n.stream, err = n.transport.NewStream(streaming, both, "/BiRequestStream/requestBiStream"); err != nil {
+	stream, err := n.transport.NewStream(streaming, both, "/BiRequestStream/requestBiStream")
+	if err != nil {
 		stop()
 		return err
 	}
+	n.stream.Store(&stream)
 	go func() {
 		defer stop()
-		n.listen()
+		n.listen(stream)
 	}()
 	labels := map[string]string{"source": "sdk", "module": "naming"}
 	if n.client.options.App != "" {
@@ -121,7 +128,7 @@ func (n *connection) setUp(ctx context.Context) error {
 		return err
 	}
 	wait, acknowledged := ackTime, n.acknowledged
-	if !checked.SupportAbilityNegotiation {
+	if !n.negotiates {
 		wait, acknowledged = setupPause, nil
 	}
 	timer := time.NewTimer(wait)
@@ -152,6 +159,9 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 		return fmt.Errorf("%w: %w", rpc.ErrNotSent, err)
 	}
 	raw, isRaw := request.(rawRequest)
+	if raw.name == "ConnectionSetupRequest" {
+		return n.replaceStream(ctx)
+	}
 	if isRaw {
 		payload.Metadata.Type, payload.Body.Value = raw.name, []byte(raw.body)
 	} else if rewrite := n.client.options.Rewrite; rewrite != nil {
@@ -173,7 +183,7 @@ func (n *connection) callWith(ctx context.Context, token string, request any, re
 	}
 	n.active.Store(time.Now().UnixNano())
 	if isRaw && answer.Metadata != nil { // every type of response has a result
-		answer.Metadata.Type = rpc.TypeName(response)
+		answer.Metadata.Type, *raw.answer = rpc.TypeName(response), string(answer.GetBody().GetValue())
 	}
 	if err := rpc.ReadResponse(answer, response); err != nil {
 		return fmt.Errorf("%s: %w", nameOf(request), err)
@@ -189,8 +199,10 @@ func (n *connection) send(message any) error {
 	}
 	n.sending.Lock()
 	defer n.sending.Unlock()
-	return n.stream.SendMsg(payload)
+	return n.currentStream().SendMsg(payload)
 }
+
+func (n *connection) currentStream() grpc.ClientStream { return *n.stream.Load() }
 
 func (n *connection) encode(message any) (*rpc.Payload, error) {
 	payload, err := rpc.Encode(message)
@@ -201,13 +213,15 @@ func (n *connection) encode(message any) (*rpc.Payload, error) {
 }
 
 // listen handles the node's requests until the stream ends.
-func (n *connection) listen() {
+func (n *connection) listen(stream grpc.ClientStream) {
 	for {
 		in := new(rpc.Payload)
-		err := n.stream.RecvMsg(in)
+		err := stream.RecvMsg(in)
 		n.client.gate.pass()
 		if err != nil {
-			n.end(fmt.Errorf("the stream ended: %w", err))
+			if stream == n.currentStream() {
+				n.end(fmt.Errorf("the stream ended: %w", err))
+			}
 			return
 		}
 		n.active.Store(time.Now().UnixNano())
@@ -231,7 +245,10 @@ func (n *connection) handle(in *rpc.Payload) {
 	var err error
 	switch name := in.GetMetadata().GetType(); name {
 	case rpc.TypeName(rpc.SetupAckRequest{}):
-		n.acknowledge.Do(func() { close(n.acknowledged) })
+		select {
+		case n.acknowledged <- struct{}{}:
+		default:
+		}
 	case rpc.TypeName(rpc.ClientDetectionRequest{}):
 		err = n.send(ClientDetectionResponse{done})
 	case rpc.TypeName(rpc.ConnectResetRequest{}):

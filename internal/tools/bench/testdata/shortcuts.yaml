@@ -42,3 +42,24 @@
     - {at: 25s, fault: {kind: disk-repair, on: [victims]}}
   lasts: 30s
   expect: {well-formed: holds}
+- name: streams
+  claim: A connection keeps its instances when it replaces its stream.
+  cluster: {nodes: 3}
+  load:
+    ephemeral_clients: 3
+    scripted:
+      - name: provider
+        node: 1
+        protocol: grpc
+        actions:
+          - at: 16s
+            do: send
+            request: InstanceRequest
+            body: '{"type": "registerInstance", "namespace": "public", "groupName": "DEFAULT_GROUP",
+              "serviceName": "jobs", "instance": {"ip": "198.18.0.2", "port": 80}}'
+          - {at: 17s, do: send, request: ConnectionSetupRequest}
+      - name: reader
+        node: 2
+        actions: [{at: 23s, do: send, request: "GET /nacos/v1/ns/instance/list?serviceName=jobs"}]
+  lasts: 30s
+  expect: {answers: holds}

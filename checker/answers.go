@@ -1,0 +1,165 @@
+package checker
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/internal/base/apimodel"
+	"muster/internal/base/words"
+	"muster/model"
+	"muster/model/run"
+)
+
+// answers judges the requests that scripts send, with the model of package apimodel.
+func answers(_ context.Context, in Input) Verdict {
+	verdict := Verdict{
+		Property:  Answers,
+		Guarantee: "In a calm cluster, each request that a script sends gets the answer that the API defines.",
+	}
+	if in.Run.Profile == "nacos1" {
+		return verdict.undecided(CauseNothingToJudge, "the model does not describe the profile nacos1")
+	}
+	u := undisturbedIn(in)
+	b := u.boundsOverHTTP()
+	if b.RemovedAfter >= u.times.end { // the nodes keep silent instances, whatever timeouts these ask for
+		b.ExpirySlack = b.RemovedAfter
+	}
+	m := apimodel.New(apimodel.Bounds{
+		Sync: b.Sync, UnhealthyAfter: b.UnhealthyAfter, RemovedAfter: b.RemovedAfter, ExpirySlack: b.ExpirySlack,
+		Retained: b.Retained, UnusedOverride: b.UnusedOverride,
+	})
+	var sent []*model.Operation
+	for _, o := range in.operations() {
+		if o.Invoked.Call == model.Send && len(o.Invoked.Names) > 0 {
+			sent = append(sent, o)
+		} else {
+			m.Ignore(o.Invoked.Service)
+		}
+	}
+	exchanges, coverage, skipped := u.exchanges(in, sent), Coverage{Unit: "request"}, doubt{}
+	for i, result := range m.Judge(exchanges)[:len(sent)] {
+		switch o := sent[i]; {
+		case !coverage.count(result.Unjudged == "") && !skipped.exists():
+			skipped = doubtf(CauseNothingToJudge, "the first request that is not judged is %s, because %s",
+				describeExchange(exchanges[i]), result.Unjudged)
+		case result.Problem != "":
+			verdict.Evidence = append(verdict.Evidence, Evidence{
+				T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: nodeOf(o),
+				Text: fmt.Sprintf("%s gave a wrong answer to %s: %s%s",
+					nodeOf(o), describeRequest(exchanges[i]), result.Problem, lastWrites(exchanges, result.Writes)),
+			})
+		}
+	}
+	verdict.Coverage = coverage
+	switch {
+	case len(verdict.Evidence) > 0:
+		return verdict.violated(CauseWrongData, "%s differed from the model",
+			words.Counted(len(verdict.Evidence), "answer"))
+	case coverage.Judged == 0:
+		return verdict.undecided(CauseNothingToJudge, "no script has sent a request").without(skipped)
+	}
+	return verdict.holds("the answers agreed with the model; %d of %s judged",
+		coverage.Judged, words.Counted(coverage.Total, "request")).without(skipped)
+}
+
+// describeRequest returns a request without the escapes of a query or a form.
+func describeRequest(e apimodel.Exchange) string {
+	text := strings.TrimSpace(e.Request + " " + e.Body)
+	if plain, err := url.QueryUnescape(text); err == nil && e.Connection == "" {
+		text = plain
+	}
+	if short := fmt.Sprintf("%.400s", text); short != text {
+		text = short + "…"
+	}
+	return text
+}
+
+func describeExchange(e apimodel.Exchange) string {
+	return fmt.Sprintf("%s at %.1f s", describeRequest(e), e.From.Seconds())
+}
+
+// lastWrites returns a clause that names the last two of some exchanges, or "" if there are none.
+func lastWrites(exchanges []apimodel.Exchange, writes []int) (clause string) {
+	for back, intro := range []string{"; the service's last write was ", ", after "} {
+		if back < len(writes) {
+			clause += intro + describeExchange(exchanges[writes[len(writes)-1-back]])
+		}
+	}
+	return clause
+}
+
+// exchanges returns one exchange for each operation, followed by the ends of the scripts' connections.
+func (u undisturbed) exchanges(in Input, sent []*model.Operation) (all []apimodel.Exchange) {
+	periods := calmPeriods{undisturbed: u, end: firstRiskToData(in)}
+	for _, o := range sent {
+		answer := o.Completed
+		e := apimodel.Exchange{
+			From: o.Invoked.T, To: max(answer.T, o.Invoked.T), Request: o.Invoked.Names[0],
+			Body: strings.Join(o.Invoked.Names[1:], ""), Status: answer.Status, Answer: answer.Body,
+		}
+		if u.usesConnection(o.Invoked.Client) {
+			e.Connection = o.Invoked.Client
+		}
+		impatient := answer.Status == 0 && !u.failed(o) && e.To-e.From < hangsAfter
+		if !impatient && answer.Status != http.StatusForbidden && u.keepsConnection(e.Connection) {
+			e.Period = periods.number(span{From: e.From, To: e.To}, nodeOf(o))
+		}
+		all = append(all, e)
+	}
+	for _, r := range in.History.Records {
+		if r.Call == model.ClientSilent && u.usesConnection(r.Client) {
+			all = append(all, apimodel.Exchange{
+				From: r.T, To: r.T, Period: periods.number(span{From: r.T, To: r.T}), Connection: r.Client,
+				Request: apimodel.HangUp,
+			})
+		}
+	}
+	return all
+}
+
+// keepsConnection reports whether a script keeps its connection working until its last action.
+func (u undisturbed) keepsConnection(client string) bool {
+	return !slices.ContainsFunc(u.load.Scripted, func(s model.Scripted) bool {
+		return s.Name == client && slices.ContainsFunc(s.Deeds, func(a model.Action) bool {
+			return a.Freeze > 0 || a.Do == model.ClientSilent && (!a.HangUp || a != s.Deeds[len(s.Deeds)-1])
+		})
+	})
+}
+
+// firstRiskToData returns the time of the first fault that may lose persistent data. Durable judges what must survive.
+func firstRiskToData(in Input) time.Duration {
+	for _, s := range in.Plan.Strikes {
+		family, replacesDisk := s.Kind.Family(), s.Kind == run.KindWipeDisk || s.Kind == run.KindRestoreDisk
+		if s.Skipped == "" && (replacesDisk || family == run.DiskFamily || family == run.MembershipFamily) {
+			return s.At
+		}
+	}
+	return never
+}
+
+// calmPeriods numbers the times between faults, up to an end.
+type calmPeriods struct {
+	undisturbed
+	end time.Duration
+	// moments has one from each period.
+	moments []time.Duration
+}
+
+// number returns the apimodel.Exchange.Period of a request to some nodes.
+func (p *calmPeriods) number(took span, nodes ...string) int {
+	if took.To >= p.end || !p.covers(took, nodes...) {
+		return 0
+	}
+	for i, moment := range p.moments {
+		if p.covers(span{From: min(moment, took.From), To: max(moment, took.To)}) {
+			return i + 1
+		}
+	}
+	p.moments = append(p.moments, took.From)
+	return len(p.moments)
+}
