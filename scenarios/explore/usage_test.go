@@ -44,7 +44,12 @@ func TestNoCaseUsesWhatTheNodeLacks(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, o := range offers {
 		needs := func(u usage) bool { return slices.Contains(u.needs, o.name) }
-		require.True(t, slices.ContainsFunc(usages, needs), o.name)
+		if !slices.ContainsFunc(usages, needs) { // then only a modeled case uses it
+			request := map[string]string{catalogRoutes: "/catalog/", secondStreams: "ConnectionSetupRequest"}[o.name]
+			require.NotEmpty(t, request, o.name)
+			c, _ := Space{lacks: []string{o.name}}.drawModeled(random)
+			require.NotContains(t, c.Scenario.Text(), request)
+		}
 		for range 200 {
 			c := Space{lacks: []string{o.name}}.draw(random)
 			require.False(t, slices.ContainsFunc(usages, func(u usage) bool { return needs(u) && u.in(&c) }), o.name)
