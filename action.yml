@@ -37,7 +37,7 @@ runs:
         JOB_TOTAL: ${{ strategy.job-total }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci-names" >>"$GITHUB_OUTPUT"'
     # Cache the programs for simulated machines, which take minutes to build, and the runs of a comparison's base.
-    - uses: actions/cache/restore@v4
+    - uses: actions/cache/restore@v5
       id: cache
       with:
         path: |
@@ -48,6 +48,7 @@ runs:
         restore-keys: muster-${{ runner.os }}-${{ runner.arch }}-
     - shell: bash
       env:
+        GOTOOLCHAIN: auto # setup-go pins the project's Go, which may be too old to build muster
         NODE: ${{ inputs.node }}
         MUSTER_SYSTEM: ${{ inputs.system }}
         SCENARIOS: ${{ inputs.scenarios }}
@@ -62,7 +63,7 @@ runs:
         OUT: ${{ inputs.out }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci"'
     # actions/cache by itself saves nothing in a failing job, which is the one that gets repeated.
-    - uses: actions/cache/save@v4
+    - uses: actions/cache/save@v5
       if: always() && steps.cache.outputs.cache-primary-key && steps.cache.outputs.cache-hit != 'true'
       with:
         path: |
@@ -70,7 +71,7 @@ runs:
           ~/Library/Caches/muster
           ${{ steps.names.outputs.guests }}
         key: ${{ steps.cache.outputs.cache-primary-key }}
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@v7
       id: upload
       if: always() && steps.names.outcome == 'success'
       continue-on-error: true
@@ -79,7 +80,7 @@ runs:
         path: ${{ steps.names.outputs.out }}
         if-no-files-found: ignore
     # Another job of the workflow may have taken the name.
-    - uses: actions/upload-artifact@v4
+    - uses: actions/upload-artifact@v7
       id: spare
       if: always() && steps.upload.outcome == 'failure'
       with:

@@ -15,15 +15,15 @@ jobs:
       matrix:
         go: [oldstable, stable]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # make api and make regress need the last release's commit
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         id: go
         with:
           go-version: ${{ matrix.go }}
           cache: false # the next step has Go's caches, and muster's too
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cache/go-build
@@ -43,8 +43,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
         with:
           go-version: stable
       - uses: ./

@@ -14,13 +14,13 @@ jobs:
   build:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
         with:
           go-version: stable
       - run: make install PREFIX="$RUNNER_TEMP/muster"
       - run: tar -C "$RUNNER_TEMP" -cf muster.tar muster # artifacts lose the modes of their files
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: muster
           path: muster.tar
@@ -29,7 +29,7 @@ jobs:
     needs: build
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: muster
       - run: tar -xf muster.tar
@@ -40,7 +40,7 @@ jobs:
       - if: always()
         run: cat sweep/summary.md >>"$GITHUB_STEP_SUMMARY"
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: sweep-${{ github.run_attempt }}
           path: |
@@ -56,7 +56,7 @@ jobs:
       matrix:
         worker: [1, 2, 3, 4, 5, 6, 7, 8]
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: muster
       - run: tar -xf muster.tar
