@@ -200,6 +200,7 @@ func TestTarget(t *testing.T) {
 	}
 	target := conformance.Target{Nodes: strings.Split(strings.ReplaceAll(*targetFlag, "http://", ""), ",")}
 	require.NoError(t, target.Reach(t.Context()))
+	t.Log(target.Changes(*profileOf))
 	results, err := target.Play(t.Context(), golden.Files(*profileOf), *onlyFlag, func(golden.Result) {})
 	require.NoError(t, err)
 	for _, r := range results {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"strings"
 	"time"
 
 	"muster/nodes/client/login"
@@ -42,6 +43,19 @@ func (t Target) Reach(ctx context.Context) error {
 		connection.Close()
 	}
 	return nil
+}
+
+// Changes says what the recordings of a profile, such as "nacos2", change in the cluster. Show it before Play.
+func (t Target) Changes(profile string) string {
+	lines := []string{
+		"the replay changes " + strings.Join(t.Nodes, ", ") + " and does not restore it, so use a disposable cluster.",
+		"It writes and deletes instances and services, also in the public namespace, and creates and deletes namespaces.",
+		"It changes switches and log levels, and calls the routes that manage the members and Raft.",
+	}
+	if profile == "auth" {
+		lines = append(lines, "It also changes users, roles and permissions.")
+	}
+	return strings.Join(lines, "\n  ")
 }
 
 // Play replays the cases of files whose name, file/case, contains only. It calls done with each result, and returns all

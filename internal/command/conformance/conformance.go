@@ -113,6 +113,7 @@ func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Resul
 	if err != nil {
 		return nil, err
 	}
+	fmt.Fprintln(c.Stderr, "muster: warning: "+cluster.Changes(profile))
 	cluster.Login, cluster.Removed = c.Login, nacosapi.Cluster{URLs: urls}.Removed(ctx)
 	done := &counter{out: c.Stderr}
 	return cluster.Play(ctx, golden.Files(profile), c.Only, func(r golden.Result) {

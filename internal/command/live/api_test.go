@@ -243,8 +243,9 @@ func TestOtherCallsWithoutTheOldAPI(t *testing.T) {
 	_, err = WithTarget(ctx, system.Spec{Live: true}, p.address, scenario)
 	require.ErrorContains(t, err, "full_heartbeats needs HTTP API v1")
 
-	var printed strings.Builder
-	err = conformance.Check{Target: p.address, Only: "v2-service/", Stdout: &printed, Stderr: io.Discard}.Run(ctx)
+	var printed, warned strings.Builder
+	err = conformance.Check{Target: p.address, Only: "v2-service/", Stdout: &printed, Stderr: &warned}.Run(ctx)
+	require.Regexp(t, `^muster: warning: the replay changes .*\n.*public namespace`, warned.String())
 	require.ErrorContains(t, err, "the server lacks the old HTTP API")
 	require.Regexp(t, `not applicable: .* does not offer HTTP v2.*\n +v2-service +\d+ of`, printed.String())
 }
