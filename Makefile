@@ -91,12 +91,12 @@ usual_packages = $(filter-out $(if $(MUSTER_SLOW),,$(call tested,$(slow_packages
 # make lint runs go vet. Fewer garbage collections save CPU time in the tests too.
 go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
 test_all = echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test $(1) >/dev/null && \
-  $(go_test) -p $$(($(processors) + 1)) $(one_thread) $(1)
+  $(go_test) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(1)
 test test-slow test-race test-modules lint: export GOGC ?= 400
 test: $(fast) ## run the tests, except slow tests and packages (PACKAGES=./sim/...)
-	@$(if $(PACKAGES),$(go_test) $(PACKAGES),$(call test_all,$(usual_packages)))
+	@$(if $(PACKAGES),$(go_test) $(TESTFLAGS) $(PACKAGES),$(call test_all,$(usual_packages)))
 
-test-slow: $(fast) ## run all tests of this module, including every scenario
+test-slow: $(fast) ## run the slow tests of this module too, including every scenario
 	MUSTER_SLOW=1 $(go_test) -p 1 -timeout 2h $(or $(PACKAGES),./...)
 
 # The node, and the harness's pools of jobs. .ci/run reads these lines.

@@ -7,7 +7,7 @@ API_BASE := $(RELEASE)
 # These targets run simulations through the go command.
 conformance generated soak examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
-slow_test := MUSTER_SLOW=1 $(GO) test -vet=off -count=1 -timeout 30m -v
+slow_test := MUSTER_SLOW=1 MUSTER_CAMPAIGNS=1 $(GO) test -vet=off -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 
@@ -25,7 +25,7 @@ guests: $(fast)
 # Checks
 
 .PHONY: api regress baseline conformance differential examples doors mysql releases simulate-releases fuzz
-.PHONY: generated soak sweep-examples test-modules list-modules build/expect
+.PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
 
 # apidiff covers every package outside internal/. It also lists programs, and the root, which had no names. It does not
 # follow an alias into another package, so build/api.sed replaces the former names of types (former_names.go), and drops
@@ -77,6 +77,9 @@ differential: build/registry ## send the same random requests to Nacos and the n
 
 generated: $(fast) ## compare simulated machines with this Linux, on generated programs (SEED=1 PROGRAMS=10000)
 	$(slow_test) -timeout 0 -run TestGeneratedPrograms ./sim -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
+
+campaigns: ## run the slow tests with all their seeds, programs and servers (PACKAGES=./scenarios)
+	MUSTER_CAMPAIGNS=1 $(MAKE) test-slow
 
 soak: $(fast) ## look for false alarms on the undamaged node (SEED=1 SCENARIOS=2000 RUNS=3000 JOBS=2 KEEP=1)
 	rm -rf build/soak

@@ -100,7 +100,7 @@ var forbidden = map[Property][]corruption{
 func TestCorruptionsAreNoticed(t *testing.T) {
 	slow.Long(t)
 	references := []*reference{newReference(0)}
-	if slow.Enabled() {
+	if slow.Enabled(t) {
 		references = append(references, newReference(1), newReference(2), newReference(3))
 	}
 	for _, property := range slices.Sorted(maps.Keys(forbidden)) {

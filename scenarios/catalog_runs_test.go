@@ -40,13 +40,13 @@ var sample = []string{"leader-isolated", "connections-move"}
 
 // jobsOfCatalog returns the sample, the whole catalog in the slow tier, or the flag's scenario in all its profiles.
 func jobsOfCatalog(t *testing.T) (jobs []scenarios.Job) {
-	folder := t.TempDir()
+	folder, whole := t.TempDir(), slow.Enabled(t)
 	for _, scenario := range scenarios.Catalog() {
 		for i, profile := range scenario.Profiles {
 			switch {
 			case *scenarioFlag != "" && scenario.Name != *scenarioFlag:
 				continue
-			case *scenarioFlag == "" && !slow.Enabled() && (i > 0 || !slices.Contains(sample, scenario.Name)):
+			case *scenarioFlag == "" && !whole && (i > 0 || !slices.Contains(sample, scenario.Name)):
 				continue
 			case *scenarioFlag == "" && i > 0 && !slices.Contains(inNacos1, scenario.Name):
 				continue
@@ -98,7 +98,7 @@ func TestCatalog(t *testing.T) {
 			}
 		})
 	}
-	if *scenarioFlag == "" && slow.Enabled() {
+	if *scenarioFlag == "" && slow.Enabled(t) {
 		var judged, total int
 		for _, of := range verdicts {
 			judged, total = judged+of[checker.NoLoss].Coverage.Judged, total+of[checker.NoLoss].Coverage.Total

@@ -67,7 +67,7 @@ func TestRareDefectsThatAreRaces(t *testing.T) {
 					shown = true
 					require.False(t, fails(healthy, seed), "seed %d without the defect", seed)
 				}
-				return shown && seed >= 12
+				return shown && seed >= slow.Size[uint64](1, 12)
 			})
 		})
 	}

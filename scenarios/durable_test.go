@@ -66,7 +66,7 @@ func TestAFormerLeaderAppendsNothingInItsSuccessorsTerm(t *testing.T) {
 	t.Parallel()
 	read, err := scenarios.ReadFile("testdata/former-leader.json")
 	require.NoError(t, err)
-	for seed := uint64(1); seed <= campaign(4); seed++ {
+	for seed := uint64(1); seed <= slow.Size[uint64](1, 4); seed++ {
 		verdicts := judged(t, read[0], seed)
 		for property := range read[0].Expect {
 			require.Equal(t, checker.Holds, verdicts[property].Outcome, "seed %d: %s", seed, verdicts[property])

@@ -106,11 +106,3 @@ func firstSeed(t *testing.T, shows func(seed uint64) bool) uint64 {
 	t.Fatalf("it shows with none of %d seeds", searchBudget)
 	return 0
 }
-
-// campaign returns the number of seeds for a claim about every seed: n in the slow tier, and otherwise one.
-func campaign(n uint64) uint64 {
-	if slow.Enabled() {
-		return n
-	}
-	return 1
-}

@@ -21,7 +21,7 @@ func TestALateHeartbeatUndoesNoDeregistration(t *testing.T) {
 	for _, s := range all {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			for i := range campaign(9) {
+			for i := range slow.Size[uint64](1, 9) {
 				verdict := judged(t, s, *s.Seed+i)[checker.NoGhost]
 				require.Equal(t, checker.Holds, verdict.Outcome, "seed %d: %s", *s.Seed+i, verdict.Reason)
 			}
@@ -48,7 +48,7 @@ func TestTheNodeNeedsItsTolerances(t *testing.T) {
 						excused += excusedBy(t, tolerance, s, seed)
 					}
 				}
-				return excused > 0 && seed >= 6
+				return excused > 0 && seed >= slow.Size[uint64](1, 6)
 			})
 		})
 	}

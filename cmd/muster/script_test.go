@@ -48,6 +48,7 @@ func TestMain(m *testing.M) {
 // That never changes an expected exit code.
 func TestScripts(t *testing.T) {
 	t.Parallel()
+	isSlow := slow.Enabled(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script", UpdateScripts: *update, RequireUniqueNames: true, Setup: setUpScript,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "session": session, "mask": mask},
@@ -55,7 +56,7 @@ func TestScripts(t *testing.T) {
 			if name != "slow" {
 				return false, fmt.Errorf("unknown condition %q", name)
 			}
-			return slow.Enabled(), nil
+			return isSlow, nil
 		},
 	})
 }

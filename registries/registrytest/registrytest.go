@@ -81,6 +81,21 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 			c.shows()
 		})
 	}
+	type remover interface {
+		RemoveNamespace(ctx context.Context, node int, namespace string) error
+	}
+	if cleaner, removes := connect(t, longLease).(remover); removes && promises.Persistent {
+		run("removing a namespace spares one with a similar name", func(c check) {
+			c.client = connect(c.t, longLease)
+			spared, one := c, instanceOf(1, false)
+			c.service.Namespace, spared.service.Namespace = "run", "run-2"
+			c.must(c.client.Register, 0, one)
+			spared.must(c.client.Register, 0, one)
+			require.NoError(c.t, cleaner.RemoveNamespace(c.context(), 0, "run"))
+			c.shows()
+			spared.shows(one)
+		})
+	}
 	run("heartbeats at any node keep an instance alive beyond its lease", func(c check) {
 		c.client = connect(c.t, c.lease)
 		one := instanceOf(1, true)
@@ -192,18 +207,18 @@ func Holds(t *testing.T, registry registries.Connector, nodes []string, lease ti
 }
 
 // mayFetch reports whether a test may install a registry. muster's own slow tests do so if they have the tools.
-func mayFetch(facts registries.Facts) bool {
+func mayFetch(t *testing.T, facts registries.Facts) bool {
 	_, noJava := exec.LookPath("java")
 	_, noMaven := exec.LookPath("mvn")
 	hasTools := !facts.Java || noJava == nil && noMaven == nil
-	return os.Getenv("MUSTER_FETCH") != "" || slow.Enabled() && hasTools
+	return os.Getenv("MUSTER_FETCH") != "" || slow.Enabled(t) && hasTools
 }
 
 // Cluster starts three nodes of the registry's default version, and returns their client addresses. It skips the test
 // if that version is not installed, unless MUSTER_FETCH=1 allows installing it.
 func Cluster(t *testing.T, registry registries.Registry) []string {
 	facts := registry.Facts()
-	if !fetch.Done(registry, facts.Versions[0]) && !mayFetch(facts) {
+	if !fetch.Done(registry, facts.Versions[0]) && !mayFetch(t, facts) {
 		t.Skipf("SKIPPED: %s %s has not been fetched: run muster up %s once, or set MUSTER_FETCH=1", facts.Name,
 			facts.Versions[0], facts.Name)
 	}

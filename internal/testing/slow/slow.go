@@ -1,9 +1,10 @@
-// Package slow sorts tests into three tiers. Each tier's command also runs the tiers above it.
+// Package slow sorts tests into four tiers. Each tier's command also runs the tiers above it.
 //
-//	tier   the test calls   the command that runs it
-//	short  nothing          go test -short ./...
-//	long   Long             make test
-//	slow   Test             make test-slow, which sets MUSTER_SLOW=1, and CI
+//	tier      the test calls   the command that runs it
+//	short     nothing          go test -short ./...
+//	long      Long             make test
+//	slow      Test             make test-slow, which sets MUSTER_SLOW=1, and CI
+//	campaign  Campaign         make campaigns, which also sets MUSTER_CAMPAIGNS=1, and CI's scheduled workflow
 package slow
 
 import (
@@ -16,6 +17,14 @@ import (
 // collector only without it, so the programs that a test starts must not inherit it.
 func init() { _ = os.Unsetenv("GOGC") }
 
+// A test that leaves work to a higher tier has the attribute TierKey in the output of go test -json. From that, CI
+// knows which tests make test has left to it.
+const (
+	TierKey      = "tier"
+	TierSlow     = "slow"
+	TierCampaign = "campaign"
+)
+
 // Long skips a test under go test -short. Call it in a test that builds a small guest or muster's own programs, or that
 // takes more than half a second.
 func Long(t testing.TB) {
@@ -26,15 +35,43 @@ func Long(t testing.TB) {
 }
 
 // Enabled reports whether slow tests are to run.
-func Enabled() bool {
-	enabled, _ := strconv.ParseBool(os.Getenv("MUSTER_SLOW")) // unset means false
+func Enabled(t testing.TB) bool {
+	enabled := isSet("MUSTER_SLOW")
+	if !enabled {
+		t.Attr(TierKey, TierSlow)
+	}
 	return enabled
+}
+
+func isSet(variable string) bool {
+	set, _ := strconv.ParseBool(os.Getenv(variable)) // unset means false
+	return set
 }
 
 // Test skips a slow test unless slow tests are enabled. why says what makes it slow, such as "it builds etcd".
 func Test(t testing.TB, why string) {
 	t.Helper()
-	if !Enabled() {
+	if !Enabled(t) {
 		t.Skipf("slow, because %s; set MUSTER_SLOW=1 or run make test-slow", why)
 	}
+}
+
+const campaigns = "MUSTER_CAMPAIGNS"
+
+// Campaign skips a test unless campaigns are enabled. A campaign repeats a behaviour with more seeds, programs or
+// servers. sample names what tests that behaviour in a lower tier.
+func Campaign(t testing.TB, sample string) {
+	t.Helper()
+	if !isSet(campaigns) {
+		t.Attr(TierKey, TierCampaign)
+		t.Skipf("a campaign that extends %s; run make campaigns", sample)
+	}
+}
+
+// Size returns full if campaigns are enabled, and otherwise sample. Use it for a number of seeds or a list of cases.
+func Size[T any](sample, full T) T {
+	if isSet(campaigns) {
+		return full
+	}
+	return sample
 }

@@ -12,10 +12,23 @@ import (
 type recorder struct {
 	testing.TB
 	skipped bool
+	tier    string
 }
 
 func (r *recorder) Skip(...any)          { r.skipped = true }
 func (r *recorder) Skipf(string, ...any) { r.skipped = true }
+
+func (r *recorder) Attr(_, tier string) { r.tier = tier }
+
+func TestCampaigns(t *testing.T) {
+	for value, want := range map[string]recorder{"": {t, true, TierCampaign}, "1": {t, false, ""}} {
+		t.Setenv(campaigns, value)
+		r := recorder{TB: t}
+		Campaign(&r, "this test")
+		require.Equal(t, want, r)
+		require.Equal(t, want.skipped, Size("sample", "full") == "sample")
+	}
+}
 
 func TestSwitch(t *testing.T) {
 	for value, skipped := range map[string]bool{"": true, "0": true, "1": false} {
@@ -23,6 +36,7 @@ func TestSwitch(t *testing.T) {
 		r := &recorder{TB: t}
 		Test(r, "this tests the switch")
 		require.Equal(t, skipped, r.skipped, "MUSTER_SLOW=%s", value)
+		require.Equal(t, skipped, r.tier == TierSlow)
 	}
 }
 

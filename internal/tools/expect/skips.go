@@ -1,15 +1,14 @@
 package main
 
 import (
-	"bufio"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"path"
 	"slices"
 	"strings"
+
+	"muster/internal/testing/slow"
 )
 
 // entry names tests that may be skipped.
@@ -33,74 +32,32 @@ func parseSkips(text string) ([]entry, error) {
 	return entries, nil
 }
 
-// test identifies a test or a subtest. Without a name, it stands for the package.
-type test struct {
-	Package string
-	Name    string `json:"Test"`
-}
-
 func (e entry) allows(t test) bool {
 	matches, _ := path.Match(e.test, t.Name) // a malformed pattern allows nothing
 	return matches && strings.HasSuffix(t.Package, "/"+e.folder)
 }
 
-// checkSkips prints the result of each package and the output of each failed test. Its error names the packages that
-// failed, and the skipped tests that no entry allows.
+// checkSkips follows the events of slow tests. Its error also names the skipped tests that no entry allows. It allows
+// campaigns to be skipped, and counts them.
 func checkSkips(list string, events io.Reader, out io.Writer) error {
 	allowed, err := parseSkips(list)
 	if err != nil {
 		return err
 	}
 	var problems []error
-	running := map[test][]byte{} // the output so far
-	packages := 0
-	lines := bufio.NewScanner(events)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		var event struct {
-			test
-			Action, Output string
-		}
-		if json.Unmarshal(lines.Bytes(), &event) != nil {
-			fmt.Fprintln(out, lines.Text()) // such as a command that make echoes
-			continue
-		}
-		t := event.test
+	campaigns := map[test]bool{}
+	err = follow(events, out, func(e event, output []byte) {
 		switch {
-		case t.Name == "" && event.Action == "fail":
-			printUnfinished(out, running, t.Package)
-			problems = append(problems, fmt.Errorf("%s failed", t.Package))
-		case t.Name == "" && event.Action == "pass":
-			packages++
-		case t.Name == "":
-			if event.Output != "PASS\n" {
-				fmt.Fprint(out, event.Output)
-			}
-		case event.Action == "output":
-			running[t] = append(running[t], event.Output...)
-		case event.Action == "skip" && !slices.ContainsFunc(allowed, func(e entry) bool { return e.allows(t) }):
+		case e.Key == slow.TierKey && e.Value == slow.TierCampaign:
+			campaigns[e.test] = true
+		case e.Action != "skip", e.Name == "", campaigns[e.test]:
+		case !slices.ContainsFunc(allowed, func(listed entry) bool { return listed.allows(e.test) }):
 			problems = append(problems, fmt.Errorf("%s skipped %s: make it run, or list it with a reason\n%s",
-				t.Package, t.Name, running[t]))
-			delete(running, t)
-		case event.Action == "fail":
-			fmt.Fprintf(out, "%s", running[t])
-			delete(running, t)
-		case event.Action == "pass", event.Action == "skip":
-			delete(running, t)
+				e.Package, e.Name, output))
 		}
+	})
+	if len(campaigns) > 0 {
+		fmt.Fprintf(out, "tests left to make campaigns: %d\n", len(campaigns))
 	}
-	if packages == 0 {
-		problems = append(problems, errors.New("no package passed"))
-	}
-	return errors.Join(append(problems, lines.Err())...)
-}
-
-// printUnfinished prints the output of the tests that a package's crash or timeout interrupted.
-func printUnfinished(out io.Writer, running map[test][]byte, pack string) {
-	byName := func(a, b test) int { return strings.Compare(a.Name, b.Name) }
-	for _, t := range slices.SortedFunc(maps.Keys(running), byName) {
-		if t.Package == pack {
-			fmt.Fprintf(out, "%s", running[t])
-		}
-	}
+	return errors.Join(append(problems, err)...)
 }

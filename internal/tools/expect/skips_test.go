@@ -32,7 +32,12 @@ func TestCheckSkips(t *testing.T) {
 		"a failure":               {oneTest("TestA", "fail", "fail"), "its log\nits result\n", "m/sim failed"},
 		"a timeout":               {oneTest("TestA", "", "fail"), "its result\nits log\n", "m/sim failed"},
 		"a compile error":         {`{"Action":"build-output","Output":"undefined"}`, "undefined", "no package passed"},
-		"no events":               {"go test\n", "go test\n", "no package passed"},
+		"a campaign": {
+			`{"Action":"attr","Package":"m/sim","Test":"TestA","Key":"tier","Value":"campaign"}` + "\n" +
+				oneTest("TestA", "skip", "pass"),
+			"its result\ntests left to make campaigns: 1\n", "",
+		},
+		"no events": {"go test\n", "go test\n", "no package passed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var printed strings.Builder
