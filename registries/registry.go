@@ -40,6 +40,8 @@ type Facts struct {
 	Versions []string
 	// Ports are the ports that a node listens on. The first is for clients.
 	Ports []int
+	// Exposed holds the indexes into Ports of those that a node may open on all interfaces, whatever its address.
+	Exposed []int
 	// Scheme and Path turn a node's address into the URL that users are given. Both may be empty.
 	Scheme, Path string
 	// Use is an example command for using the cluster. In it, {nodes} stands for all URLs, {node} for the first, and
@@ -55,6 +57,8 @@ type Facts struct {
 	Apart bool
 	// Probes is set if nodes connect to persistent instances to check their health.
 	Probes bool
+	// Remains describes what a cluster keeps after the clients' instances have been removed. It may be empty.
+	Remains string
 	// Own is set if the registry has a custom protocol, so clients need a Connector. Otherwise they speak Nacos's
 	// protocols.
 	Own bool
@@ -168,6 +172,8 @@ type Command struct {
 	Files map[string]string
 	// Folder is the working directory in a live run. Empty means muster's own.
 	Folder string
+	// Log is the file to which the program writes its errors, if it does not print them.
+	Log string
 }
 
 // WriteFiles creates the command's Files on this host.

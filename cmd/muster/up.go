@@ -18,8 +18,10 @@ func newUpCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "up REGISTRY[@VERSION]",
 		Short: "Start a local cluster of a third-party registry",
-		Long: `Starts a real cluster on this host's loopback interface and prints its addresses. Ctrl-C stops it and
+		Long: `Starts a real cluster at loopback addresses of this host, and prints them. Ctrl-C stops it and
 removes its data. On first use, Go, Maven or Cargo fetches the server into the user's cache.
+
+The cluster has no logins. Nacos also listens on all interfaces, for gRPC and Raft, so muster warns before it starts.
 
 ` + registryTable(),
 		Example: `  muster up etcd                                   # three nodes

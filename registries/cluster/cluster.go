@@ -1,7 +1,9 @@
-// Package cluster runs real clusters on the loopback interface, without faults, for muster up and for tests.
+// Package cluster runs real clusters at loopback addresses, without faults, for muster up and for tests. Some servers
+// also listen on other interfaces; see registries.Facts.Exposed.
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"muster/internal/base/serverlog"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/leftovers"
@@ -25,7 +28,7 @@ const (
 	askTimeout = 2 * time.Second
 	// shutdownTimeout is how long a node may take to exit after SIGTERM before it is killed.
 	shutdownTimeout = 10 * time.Second
-	// outputTail is how many bytes from the end of a node's output are shown if it fails.
+	// outputTail is roughly how many bytes from the end of a node's output are shown if it fails.
 	outputTail = 1000
 )
 
@@ -43,6 +46,8 @@ type Cluster struct {
 type node struct {
 	command *exec.Cmd
 	done    chan struct{}
+	// output is the file with what it prints, and log is its Command.Log.
+	output, log string
 }
 
 // Start starts the nodes and waits until all are ready. Their data and output are in a folder that Close removes.
@@ -78,7 +83,7 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	if err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
 	}
-	printed, err := os.Create(c.log(name))
+	printed, err := os.Create(data + ".log")
 	if err != nil {
 		return err
 	}
@@ -91,12 +96,17 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	if err := command.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
 	}
-	n := &node{command, make(chan struct{})}
+	n := &node{command: command, done: make(chan struct{}), output: printed.Name(), log: started.Log}
 	c.nodes = append(c.nodes, n)
 	go func() {
 		defer close(n.done)
-		err := command.Wait()
-		c.Ended <- fmt.Errorf("%s exited (%v); last output: %s", name, err, c.last(name))
+		_ = command.Wait() // ProcessState has the result
+		status, _ := command.ProcessState.Sys().(syscall.WaitStatus)
+		if status.Signal() == syscall.SIGKILL { // its log cannot explain that
+			c.Ended <- fmt.Errorf("%s exited (%v)", name, command.ProcessState)
+			return
+		}
+		c.Ended <- fmt.Errorf("%s exited (%v); %s", name, command.ProcessState, n.explain())
 	}()
 	return nil
 }
@@ -105,7 +115,7 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 func (c *Cluster) await(ctx context.Context, registry registries.Registry) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, registry.Facts().Starts, errors.New("startup timed out"))
 	defer cancel()
-	for _, member := range c.Members {
+	for i, member := range c.Members {
 		for {
 			asked, answered := context.WithTimeout(ctx, askTimeout)
 			state, err := registry.Ask(asked, new(net.Dialer).DialContext, member)
@@ -117,8 +127,8 @@ func (c *Cluster) await(ctx context.Context, registry registries.Registry) error
 			case err := <-c.Ended:
 				return err
 			case <-ctx.Done():
-				return fmt.Errorf("%s is not ready: %w (status request: %v); last output: %s",
-					member.Name, context.Cause(ctx), err, c.last(member.Name))
+				return fmt.Errorf("%s is not ready: %w (status request: %v); %s",
+					member.Name, context.Cause(ctx), err, c.nodes[i].explain())
 			case <-time.After(askEvery):
 			}
 		}
@@ -129,16 +139,15 @@ func (c *Cluster) await(ctx context.Context, registry registries.Registry) error
 // PID returns the process ID of the member with an index.
 func (c *Cluster) PID(member int) int { return c.nodes[member].command.Process.Pid }
 
-func (c *Cluster) log(name string) string { return filepath.Join(c.mark.Folder, name+".log") }
-
-// last returns the end of a node's output.
-func (c *Cluster) last(name string) string {
-	text, err := os.ReadFile(c.log(name))
-	if err != nil {
-		return err.Error()
+// explain returns the cause of a node's failure, or else the end of its log.
+func (n *node) explain() string {
+	logged, printed := serverlog.Tail(n.log, 0), serverlog.Tail(n.output, 0)
+	if cause := cmp.Or(serverlog.Cause(logged), serverlog.Cause(printed)); cause != "" {
+		return "cause: " + cause
 	}
-	tail := strings.TrimSpace(strings.ToValidUTF8(string(text[max(0, len(text)-outputTail):]), ""))
-	return strings.ReplaceAll(tail, "\n", "\n    ") // so that no line looks like muster's own
+	text := strings.TrimSpace(cmp.Or(logged, printed))
+	lineStart := strings.LastIndexByte(text[:max(0, len(text)-outputTail)], '\n') + 1
+	return "last output: " + strings.ReplaceAll(text[lineStart:], "\n", "\n    ") // so that no line looks like muster's
 }
 
 // Close stops all nodes and removes their files.

@@ -45,6 +45,7 @@ func (Registry) Facts() registries.Facts {
 		Fetching: "four minutes of CPU time to build",
 		Starts:   time.Minute,
 		Restarts: 5 * time.Second,
+		Remains:  "the run's instances whose checks are critical, until their agents remove them",
 		Own:      true,
 		Adapter:  "registries/consul/consulclient",
 		Guest: &registries.Guest{

@@ -42,6 +42,7 @@ func (Registry) Facts() registries.Facts {
 		Use:      "export ETCDCTL_ENDPOINTS={nodes}",
 		Fetching: "a minute of CPU time to build",
 		Starts:   time.Minute,
+		Remains:  "the clients' empty leases until they expire, and old revisions until it is compacted",
 		Own:      true,
 		Adapter:  "registries/etcd/etcdclient",
 		Guest: &registries.Guest{

@@ -24,9 +24,9 @@ type Registry struct{}
 
 // Indexes into Facts.Ports. Nacos derives all ports from the first by fixed offsets.
 const (
-	httpPort = iota
-	_        // clients' gRPC
-	_        // members' gRPC
+	httpPort    = iota
+	clientsPort // gRPC
+	membersPort // gRPC
 	raftPort
 )
 
@@ -36,6 +36,7 @@ func (Registry) Facts() registries.Facts {
 		Name:     "nacos",
 		Versions: []string{"2.5.0", "2.3.2", "3.1.0"},
 		Ports:    []int{8848, 9848, 9849, 7848},
+		Exposed:  []int{clientsPort, membersPort, raftPort},
 		Scheme:   "http://",
 		Path:     "/nacos",
 		Use:      "muster conformance --target {hosts}",
@@ -43,6 +44,7 @@ func (Registry) Facts() registries.Facts {
 		Starts:   6 * time.Minute,
 		Restarts: 45 * time.Second,
 		Probes:   true,
+		Remains:  "the run's empty services and subscriptions until they expire",
 		Java:     true,
 		Promises: registries.Promises{
 			Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true,
@@ -63,9 +65,9 @@ func (Registry) Facts() registries.Facts {
 // FindRelease.
 func (Registry) Command(fetched string, members []registries.Member, self int,
 	data string) (registries.Command, error) {
-	start := startFetched
+	start, log := startFetched, filepath.Join(data, "nacos.log")
 	if isRelease(fetched) {
-		start = startRelease
+		start, log = startRelease, filepath.Join(data, "logs", "nacos.log")
 	}
 	program, err := start(fetched, data)
 	if err != nil {
@@ -86,7 +88,8 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 		"-Dnacos.server.ip=" + own.Host, "-Dserver.address=" + own.Host,
 		fmt.Sprintf("-Dserver.port=%d", own.Ports[httpPort]),
 		fmt.Sprintf("-Dnacos.server.main.port=%d", own.Ports[httpPort]), // its name since 3.0
-	}, program)}, nil
+		"-Dnacos.remote.grpc.listen.ip=" + own.Host,                     // older versions ignore it, and Raft has no such setting
+	}, program), Log: log}, nil
 }
 
 // startFetched returns Java's last arguments for a folder that Fetch has filled.

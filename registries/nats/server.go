@@ -60,6 +60,7 @@ func (Registry) Facts() registries.Facts {
 		Use:      "export NATS_URL={nodes}",
 		Fetching: "a minute or two of CPU time to build",
 		Starts:   time.Minute,
+		Remains:  "the bucket " + Bucket + ", with the markers of the deleted keys",
 		Own:      true,
 		Adapter:  "registries/nats/natsclient",
 		// Leases need per-message TTLs, which are new in 2.11.

@@ -44,6 +44,7 @@ func (Registry) Facts() registries.Facts {
 		Fetching: "14 MB",
 		Starts:   2 * time.Minute,
 		Restarts: 10 * time.Second,
+		Remains:  "the znode /services, and empty znodes muster-… in it if muster cannot delete them",
 		Own:      true,
 		Java:     true,
 		Promises: registries.Promises{

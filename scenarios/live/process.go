@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"muster/internal/base/serverlog"
 	"muster/internal/stage/postmortem"
 	"muster/model/run"
 	"muster/scenarios"
@@ -35,6 +36,9 @@ type process struct {
 	environment []string
 	// folder is the working directory; empty means muster's own.
 	folder string
+	// log is its registries.Command.Log, and logStart the size of that file before the current boot.
+	log      string
+	logStart int64
 	// variables counts the entries of environment that come from a release's command.
 	variables int
 	// role, if not nil, translates a line that announces a role into an event.
@@ -91,6 +95,9 @@ func (p *process) start() error {
 	if err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
+	if info, err := os.Stat(p.log); err == nil {
+		p.logStart = info.Size()
+	}
 	if err := command.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
@@ -125,6 +132,9 @@ func (p *process) supervise(command *exec.Cmd, boot int, stdout, stderr io.Reade
 	p.mutex.Lock()
 	p.used += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
 	expected, reason := p.expected, p.output.reason(p.arguments, command.ProcessState)
+	if cause := p.loggedCause(); cause != "" && command.ProcessState.ExitCode() > 0 {
+		reason = command.ProcessState.String() + ": " + cause
+	}
 	p.mutex.Unlock()
 	if !expected {
 		p.exited(at, reason, err == nil)
@@ -214,11 +224,17 @@ func (p *process) awaitReady(ctx context.Context) error {
 func (p *process) last() string {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	if cause := cmp.Or(p.loggedCause(), serverlog.Cause(strings.Join(p.output.first, "\n"))); cause != "" {
+		return cause
+	}
 	if p.output.last() == "" {
 		return "it logged nothing"
 	}
 	return "its last log line: " + p.output.last()
 }
+
+// loggedCause returns the fatal error that the current boot has written to the program's own log, or "".
+func (p *process) loggedCause() string { return serverlog.Cause(serverlog.Tail(p.log, p.logStart)) }
 
 // refusedFlag returns the flag that made the program exit and the line that names it, or empty strings.
 func (p *process) refusedFlag() (flag, line string) {

@@ -58,7 +58,7 @@ func (r Release) newNode(p *process, t registries.Tuning, members []registries.M
 	}
 	p.arguments = append(p.arguments, command.Arguments...)
 	p.environment = append(p.environment, command.Environment...)
-	p.starts, p.folder = r.Facts().Starts, command.Folder
+	p.starts, p.folder, p.log = r.Facts().Starts, command.Folder, command.Log
 	p.variables, p.role = len(command.Environment), r.roles(members[self])
 	return nil
 }

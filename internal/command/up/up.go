@@ -12,6 +12,7 @@ import (
 
 	"muster/internal/harness/system"
 	"muster/internal/host/progress"
+	"muster/registries"
 	"muster/registries/cluster"
 	"muster/registries/known"
 	"muster/scenarios/live"
@@ -36,12 +37,16 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 	if err != nil {
 		return err
 	}
+	warnOfExposure(log, release.Facts(), members)
 	starting := progress.IfSlow(log, "starting "+release.String()+" …")
 	began := time.Now()
 	started, err := cluster.Start(ctx, release, release.Fetched, members)
 	starting()
 	if err != nil {
 		return err
+	}
+	if err := settle(ctx, registry, started, log); err != nil {
+		return errors.Join(err, started.Close())
 	}
 	printMembers(out, release, started, time.Since(began))
 	select {
@@ -50,6 +55,40 @@ func Run(ctx context.Context, name string, nodes int, out, log io.Writer) error 
 	case err = <-started.Ended:
 	}
 	return errors.Join(err, started.Close())
+}
+
+// settle waits for registries.Effect.Settling, so that a run can start as soon as the cluster is announced.
+func settle(ctx context.Context, registry registries.Registry, started *cluster.Cluster, log io.Writer) error {
+	effect, err := registries.Assess(registry, registries.Tuning{})
+	if err != nil || effect.Settling == 0 || len(started.Members) == 1 {
+		return err
+	}
+	fmt.Fprintf(log, "the nodes serve; waiting %.0f s for the new cluster to settle …\n", effect.Settling.Seconds())
+	select {
+	case <-time.After(effect.Settling):
+		return nil
+	case err := <-started.Ended:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// warnOfExposure names the ports that other computers may be able to reach, if there are any.
+func warnOfExposure(log io.Writer, facts registries.Facts, members []registries.Member) {
+	var ports []string
+	for _, index := range facts.Exposed {
+		for _, m := range members {
+			ports = append(ports, strconv.Itoa(m.Ports[index]))
+		}
+	}
+	if len(ports) == 0 {
+		return
+	}
+	fmt.Fprintf(log, `muster: warning: %s cannot be bound to loopback, and runs without logins.
+  It may listen on all interfaces at the ports %s.
+  Anyone who reaches them can change its data. Use a firewall, or a network namespace (see SECURITY.md).
+`, facts.Name, strings.Join(ports, ", "))
 }
 
 // printMembers prints a cluster's addresses and a usage example.

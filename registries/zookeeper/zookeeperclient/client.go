@@ -188,6 +188,32 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	})
 }
 
+// RemoveNamespace removes a namespace's znodes, as far as the login may. The parents of instances never expire.
+func (c *client) RemoveNamespace(ctx context.Context, node int, namespace string) error {
+	s, err := c.session(node)
+	if err != nil {
+		return err
+	}
+	return s.do(ctx, func() error { return s.removeTree(path.Join(base, namespace)) })
+}
+
+// removeTree deletes a znode and all below it.
+func (s *session) removeTree(at string) error {
+	names, _, err := s.Children(at)
+	for _, name := range names {
+		if err == nil {
+			err = s.removeTree(path.Join(at, name))
+		}
+	}
+	if err == nil {
+		err = s.Delete(at, -1)
+	}
+	if errors.Is(err, zk.ErrNoNode) || errors.Is(err, zk.ErrNoAuth) {
+		return nil
+	}
+	return err
+}
+
 // List reads the node's local state. Even sync would not make it linearizable, since the leader may be deposed.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	_ model.ReadMode) ([]model.Instance, error) {
