@@ -36,7 +36,7 @@ checks the guarantees that this registry gives and whatever a scenario file expe
 --node builds your own registry for this host and runs it (see docs/conformance.md).
 
 --target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
-write only to a namespace of their own and empty it at the end. If the cluster is not Nacos, name it with --registry.
+change only what the run has created, and remove it at the end. If the cluster is not Nacos, name it with --registry.
 Some instances have no lease, and stay if muster is killed. For TLS and logins, set the variables of the registry's own
 client, such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/your-cluster.md.
 

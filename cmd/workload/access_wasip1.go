@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"os"
 
 	"muster/model"
@@ -18,6 +19,6 @@ func (p *process) readAccess(string) error {
 	return nil
 }
 
-func (process) check(context.Context, model.Protocol, bool, io.Writer) error {
+func (process) check(context.Context, model.Protocol, bool, io.Writer, *slog.Logger) error {
 	return errors.New("--check is for running clusters, which simulated machines cannot reach")
 }

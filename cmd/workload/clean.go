@@ -66,9 +66,9 @@ func (p process) cleanNacos(ctx context.Context, namespace string, log *slog.Log
 			}
 		}
 		if round == 1 { // the clients' last requests may have arrived after the first round
-			pending = slices.DeleteFunc(pending, isPersistentInstance)
+			pending = slices.DeleteFunc(pending, lasts)
 			for _, write := range p.written {
-				if isPersistentInstance(write) {
+				if lasts(write) {
 					pending = append(pending, write)
 				}
 			}

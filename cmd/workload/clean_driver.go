@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"muster/model"
@@ -16,12 +17,19 @@ type namespaceRemover interface {
 	RemoveNamespace(ctx context.Context, node int, namespace string) error
 }
 
+// removalTime is how long a namespaceRemover may take for each service or host. It removes them one at a time.
+const removalTime = 200 * time.Millisecond
+
 // cleanWithDriver removes the instances of the load's services in a namespace. It returns an error if a persistent
 // instance may be left.
 func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) (err error) {
 	p.load.Namespace = namespace
-	if p.load.PersistentClients > 0 {
-		err = p.cleanPersistent(ctx)
+	if p.load.PersistentClients > 0 || p.load.FailoverProbe > 0 || slices.ContainsFunc(p.written, isPersistentInstance) {
+		services := p.services("persistent", p.load.PersistentServices)
+		if p.load.FailoverProbe > 0 {
+			services = append(services, p.named(model.FailoverService))
+		}
+		err = p.cleanPersistent(ctx, services)
 	}
 	// A client's withdrawal can fail, or overtake a registration that a slow node still holds. One attempt is enough,
 	// because these instances expire.
@@ -34,13 +42,9 @@ func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slo
 	return err
 }
 
-// cleanPersistent removes the instances of the load's persistent services. They have no lease, so it keeps trying for a
-// while.
-func (p process) cleanPersistent(ctx context.Context) error {
-	services, removed := p.services("persistent", p.load.PersistentServices), map[string]bool{}
-	if p.load.FailoverProbe > 0 {
-		services = append(services, p.named(model.FailoverService))
-	}
+// cleanPersistent removes the instances of persistent services. They have no lease, so it keeps trying for a while.
+func (p process) cleanPersistent(ctx context.Context, services []model.Service) error {
+	removed := map[string]bool{}
 	for deadline := time.Now().Add(cleanRounds * cleanPause); ; {
 		err := p.cleanOnce(ctx, services, removed)
 		if err == nil {
@@ -115,8 +119,11 @@ func (p process) cleanNode(
 			removed[key] = true
 		}
 	}
-	if remover, ok := driven.(namespaceRemover); ok && p.load.PersistentClients > 0 {
-		return limited(func(ctx context.Context) error { return remover.RemoveNamespace(ctx, node, p.load.Namespace) })
+	if remover, ok := driven.(namespaceRemover); ok {
+		entries := p.load.EphemeralServices + p.load.PersistentServices + p.load.PersistentClients
+		ctx, cancel := context.WithTimeout(ctx, cleanTimeout+time.Duration(entries)*removalTime)
+		defer cancel()
+		return remover.RemoveNamespace(ctx, node, p.load.Namespace)
 	}
 	return nil
 }

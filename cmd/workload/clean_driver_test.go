@@ -1,8 +1,11 @@
+//go:build !wasip1
+
 package main
 
 import (
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 	"slices"
 	"testing"
@@ -33,7 +36,10 @@ func (d *storingDriver) List(_ context.Context, node int, s model.Service, _ mod
 	return slices.Clone(d.stored[s]), nil
 }
 
-func (d *storingDriver) Deregister(_ context.Context, _ int, s model.Service, i model.Instance) error {
+func (d *storingDriver) Deregister(ctx context.Context, _ int, s model.Service, i model.Instance) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	d.stored[s] = slices.DeleteFunc(d.stored[s], func(other model.Instance) bool { return other.Port == i.Port })
 	return nil
 }
@@ -66,4 +72,40 @@ func TestCleanWithDriverLetsUnreachableLeasesExpire(t *testing.T) {
 		p := process{nodes: make([]node, 3), driver: &storingDriver{down: 3}, load: model.Load{EphemeralServices: 1}}
 		require.NoError(t, p.clean(t.Context(), "mine", slog.New(slog.DiscardHandler)))
 	})
+}
+
+// interruptedDriver stores a registration, but loses the answer while the user presses Ctrl-C.
+type interruptedDriver struct {
+	*storingDriver
+	interrupt func()
+}
+
+func (d interruptedDriver) Connect(registries.Options) (registries.Client, error) { return d, nil }
+
+func (d interruptedDriver) Register(_ context.Context, _ int, s model.Service, i model.Instance) error {
+	d.stored[s] = append(d.stored[s], i)
+	d.interrupt()
+	return errors.New("connection reset")
+}
+
+func TestAnInterruptedCheckRemovesItsInstanceOrFails(t *testing.T) {
+	for down := range 2 {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			stored := map[model.Service][]model.Instance{}
+			driver := interruptedDriver{&storingDriver{down: down, stored: stored}, interrupt}
+			p := process{nodes: []node{{"n1", "http://127.0.0.1:1"}}, driver: driver}
+			err := p.check(ctx, model.HTTP, true, io.Discard, slog.New(slog.DiscardHandler))
+			require.Len(t, stored, 1)
+			for service, left := range stored {
+				if down > 0 {
+					require.ErrorContains(t, err, service.Namespace+": instances without a lease may be left")
+				} else {
+					require.NoError(t, err)
+					require.Empty(t, left)
+				}
+			}
+		})
+	}
 }

@@ -42,6 +42,8 @@ func confineWrites(writes []model.Record, namespace, alsoIn string) (inside, out
 // expires reports whether the effect of a write is temporary.
 func expires(write model.Record) bool { return write.Instance != nil && write.Instance.Ephemeral }
 
+func lasts(write model.Record) bool { return !expires(write) }
+
 func isPersistentInstance(write model.Record) bool {
 	return write.Instance != nil && !write.Instance.Ephemeral
 }
@@ -69,12 +71,25 @@ func (w *worker) undoAll(ctx context.Context, writes []model.Record) (left []mod
 func (w *worker) undo(ctx context.Context, node int, write model.Record) client.Answer {
 	switch {
 	case write.Call == model.CreateNamespace:
-		return w.registry.DeleteNamespace(ctx, client.Only(node), write.Service.Namespace)
+		return w.removeNamespace(ctx, node, write.Service.Namespace)
 	case expires(write) && w.pinned != nil:
 		return client.Answer{} // it has ended with the connection that registered it
 	}
 	write.Call = model.Deregister
 	_, answer := w.atNode(ctx, node, write)
+	return answer
+}
+
+// removeNamespace deletes a namespace. It also succeeds if the node refuses because there is none.
+func (w *worker) removeNamespace(ctx context.Context, node int, namespace string) client.Answer {
+	answer := w.registry.DeleteNamespace(ctx, client.Only(node), namespace)
+	if answer.Err == nil || answer.Status == 0 {
+		return answer
+	}
+	names, listed := w.registry.ListNamespaces(ctx, client.Only(node))
+	if listed.Err == nil && !slices.Contains(names, namespace) {
+		return listed
+	}
 	return answer
 }
 

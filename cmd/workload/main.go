@@ -52,7 +52,7 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 	p := given.process
 	if given.clean != "" || given.check != "" {
 		if given.check != "" {
-			err = p.check(ctx, given.check, given.persistent, stdout)
+			err = p.check(ctx, given.check, given.persistent, stdout, log)
 		} else {
 			err = p.clean(ctx, given.clean, log)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/stage/nacosapi"
+	"muster/internal/stage/ownership"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -26,15 +27,15 @@ import (
 // targetClients is the name of the machine that the clients of a target run on.
 const targetClients = "clients"
 
-// Target is the stage for a running cluster. It starts only the workload and injects no faults. The clients write to a
-// namespace of their own, which is emptied at the end.
+// Target is the stage for a running cluster. It starts only the workload and injects no faults. The clients write to
+// namespaces of their own, which are emptied at the end. Boot refuses a load that could change anything else.
 type Target struct {
 	workload string
 	// addresses are the base URLs of the cluster's nodes.
 	addresses []string
 	login     scenarios.Login
 	access    access.Access
-	namespace string
+	scope     ownership.Scope
 	recorder  *scenarios.Recorder
 	stopwatch
 	clients *process
@@ -45,7 +46,7 @@ type Target struct {
 	driver []string
 	// facts describe the registry that the cluster runs.
 	facts registries.Facts
-	// scenarioLoad is what the clients do.
+	// scenarioLoad is what the clients do, with the names that they use on the target.
 	scenarioLoad model.Load
 	// heard is the function given to Listen, or nil.
 	heard    func(run.LogLine)
@@ -85,7 +86,7 @@ func OnRunningNodes(scenario scenarios.Scenario, nodes int) scenarios.Scenario {
 // consist of lowercase letters and digits. login may be empty. Its password is never written to the run folder.
 func NewTarget(workload string, addresses []string, token string, login scenarios.Login) *Target {
 	return &Target{
-		workload: workload, addresses: addresses, login: login, namespace: "muster-" + token, warnings: io.Discard,
+		workload: workload, addresses: addresses, login: login, scope: ownership.Of(token), warnings: io.Discard,
 		facts: nacos.Registry{}.Facts(),
 	}
 }
@@ -107,23 +108,18 @@ func (t *Target) Boot(
 		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d; adapt it with ForTarget",
 			deployment.Cluster.Nodes, len(t.addresses))
 	}
-	if variety := deployment.Load.Variety; variety.Scopes || variety.AddsClients() {
-		return nil, errors.New("live stage: the clients of load.variety write to several namespaces, " +
-			"but a run on a target must stay in its own")
-	}
-	if slices.ContainsFunc(deployment.Load.Scripted, model.Scripted.Sends) {
-		return nil, errors.New("live stage: a script's send can change anything in a cluster, " +
-			"but a run on a target must stay in its own namespace")
+	confined, err := t.scope.Confine(deployment.Load)
+	if err != nil {
+		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	if t.driver == nil && t.access.API == "" {
-		var err error
 		t.access.API, err = nacosapi.Cluster{URLs: t.addresses, Access: t.access}.Detect(ctx)
 		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
 	}
-	deployment.Load.Namespace = t.namespace
-	t.scenarioLoad = deployment.Load
+	t.announce(deployment.Load)
+	deployment.Load, t.scenarioLoad = confined, confined
 	var machines []run.Machine
 	var urls []string
 	for i, address := range t.addresses {
@@ -200,7 +196,7 @@ func (t *Target) Listen(heard func(run.LogLine)) { t.heard = heard }
 func (t *Target) StopLoad() error { return t.clients.notify(syscall.SIGUSR1, "stop their operations") }
 
 // Namespace returns the namespace that the clients write to.
-func (t *Target) Namespace() string { return t.namespace }
+func (t *Target) Namespace() string { return t.scope.Namespace() }
 
 // Advance sleeps until the given true time.
 func (t *Target) Advance(ctx context.Context, until time.Duration) error {
@@ -243,7 +239,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	guests, err := Programs{Workload: t.workload}.identify()
 	options := map[string]string{
-		"target": strings.Join(t.addresses, ","), "target-registry": t.facts.Name, "namespace": t.namespace,
+		"target": strings.Join(t.addresses, ","), "target-registry": t.facts.Name, "namespace": t.Namespace(),
 	}
 	if t.access.API != "" {
 		options[optionAPI] = string(t.access.API)

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -13,27 +14,52 @@ import (
 	"syscall"
 
 	"muster/internal/base/visible"
+	"muster/internal/stage/ownership"
+	"muster/model"
 	"muster/model/run"
 )
 
-// WarnTo makes the stage write to log what its clean-up could not remove. An error would not do, because a run that
-// ends early reports only the first cause.
+// WarnTo makes the stage write to log where its clients write, and what its clean-up could not remove. An error would
+// not do, because a run that ends early reports only the first cause.
 func (t *Target) WarnTo(log io.Writer) *Target {
 	t.warnings = log
 	return t
 }
 
-// clean removes what the clients may have written, and empties the run's namespace.
+// announce says where the clients of a load will write. The load has the scenario's names.
+func (t *Target) announce(load model.Load) {
+	fmt.Fprintf(t.warnings, "the clients write to the namespace %s\n", t.Namespace())
+	for _, name := range ownership.OtherNamespaces(load) {
+		fmt.Fprintf(t.warnings, "the scenario's namespace %q is %q in this run, so that yours is not changed\n",
+			name, t.scope.Rename(name))
+	}
+}
+
+// clean removes what the clients may have written, and empties the run's namespaces.
 func (t *Target) clean(ctx context.Context) error {
-	written, doubtful, err := t.writes.toRevert()
+	written, err := t.writes.toRevert(t.scope)
 	if err != nil {
-		return err
+		t.warnIncomplete(t.Namespace(), err.Error())
 	}
+	err = errors.Join(err, t.empty(ctx, t.Namespace(), written))
+	if also := t.scenarioLoad.ServersAlsoIn; also != "" && t.listsServices() {
+		err = errors.Join(err, t.empty(ctx, also, nil)) // only its empty service is left
+	}
+	return err
+}
+
+// listsServices reports whether the clients can list and delete a namespace's services.
+func (t *Target) listsServices() bool { return t.driver == nil && t.access.API.Administers() }
+
+func (t *Target) warnIncomplete(namespace, problem string) {
+	fmt.Fprintf(t.warnings, "muster: warning: the clean-up of the namespace %s is incomplete: %s\n",
+		visible.OneLine(namespace), visible.OneLine(problem))
+}
+
+// empty reverts writes, and removes what one of the run's namespaces still lists.
+func (t *Target) empty(ctx context.Context, namespace string, written []byte) error {
 	var problems []string
-	for _, namespace := range doubtful {
-		problems = append(problems, "the namespace "+namespace+" is kept, because it may have existed before the run")
-	}
-	output, err := t.runCleanUp(ctx, written)
+	output, err := t.runCleanUp(ctx, namespace, written)
 	failure := fmt.Sprintf("%v: %s", err, bytes.TrimSpace(output))
 	for line := range strings.Lines(string(output)) {
 		event, _ := run.ParseNodeEvent(targetClients, run.LogLine{Text: line})
@@ -48,23 +74,22 @@ func (t *Target) clean(ctx context.Context) error {
 		problems = append(problems, failure)
 	}
 	for _, problem := range problems {
-		fmt.Fprintf(t.warnings, "muster: warning: the clean-up of the namespace %s is incomplete: %s\n",
-			t.namespace, visible.OneLine(problem))
+		t.warnIncomplete(namespace, problem)
 	}
 	if err != nil {
-		return fmt.Errorf("emptying the namespace %s of the target: %s", t.namespace, visible.OneLine(failure))
+		return fmt.Errorf("emptying the namespace %s of the target: %s", namespace, visible.OneLine(failure))
 	}
 	return nil
 }
 
 // runCleanUp runs the workload's clean-up, and returns its log.
-func (t *Target) runCleanUp(ctx context.Context, written []byte) ([]byte, error) {
-	arguments := append([]string{"--nodes", t.nodes, "--clean", t.namespace, "--written"}, t.workloadFlags()...)
+func (t *Target) runCleanUp(ctx context.Context, namespace string, written []byte) ([]byte, error) {
+	arguments := append([]string{"--nodes", t.nodes, "--clean", namespace, "--written"}, t.workloadFlags()...)
 	if also := t.scenarioLoad.ServersAlsoIn; also != "" {
 		arguments = append(arguments, "--also-in", also)
 	}
-	if t.driver != nil || !t.access.API.Administers() {
-		load, err := json.Marshal(t.scenarioLoad) // these clients cannot list services
+	if !t.listsServices() {
+		load, err := json.Marshal(t.scenarioLoad)
 		if err != nil {
 			return nil, err
 		}

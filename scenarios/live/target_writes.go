@@ -3,11 +3,13 @@ package live
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
 
 	"muster/internal/base/records"
+	"muster/internal/stage/ownership"
 	"muster/model"
 )
 
@@ -16,8 +18,7 @@ import (
 type writes struct {
 	mutex  sync.Mutex
 	parser records.Parser
-	// open holds the writes without a completion, and done those that have not certainly failed, with whether they
-	// were acknowledged.
+	// open holds the writes without a completion, and done those that have not certainly failed.
 	open map[operationID]written
 	done map[written]bool
 }
@@ -51,7 +52,7 @@ func (w *writes) add(line string) {
 	case completes:
 		delete(w.open, id)
 		if r.Phase != model.Fail {
-			w.done[write] = w.done[write] || r.Phase == model.OK
+			w.done[write] = true
 		}
 	case r.Phase != model.Invoke:
 	case r.Call == model.CreateNamespace:
@@ -59,24 +60,22 @@ func (w *writes) add(line string) {
 	case r.Instance != nil && (r.Call == model.Register || r.Call == model.Update):
 		w.open[id] = written{model.Register, r.Service, r.Instance.Key(), r.Instance.Ephemeral}
 	}
-	if r.Call == model.DeleteNamespace && r.Phase == model.OK {
-		delete(w.done, written{call: model.CreateNamespace, service: r.Service})
-	}
 }
 
-// toRevert returns the writes that may have taken effect, in the format of the workload's flag --written. It returns
-// the namespaces apart whose creation was not acknowledged: Nacos answers like that if one is the user's own.
-func (w *writes) toRevert() (text []byte, doubtful []string, _ error) {
+// toRevert returns the writes that may have taken effect, in the format of the workload's flag --written. It leaves
+// out those that are outside the scope, and then also returns an error.
+func (w *writes) toRevert(scope ownership.Scope) ([]byte, error) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	all := maps.Clone(w.done)
 	for _, write := range w.open {
-		all[write] = w.done[write]
+		all[write] = true
 	}
 	var lines [][]byte
-	for write, acknowledged := range all {
-		if write.call == model.CreateNamespace && !acknowledged {
-			doubtful = append(doubtful, write.service.Namespace)
+	outside := map[string]bool{}
+	for write := range all {
+		if !scope.Owns(write.service.Namespace) {
+			outside[write.service.Namespace] = true
 			continue
 		}
 		r := model.Record{Phase: model.Invoke, Call: write.call, Service: write.service, Ephemeral: write.ephemeral}
@@ -85,11 +84,15 @@ func (w *writes) toRevert() (text []byte, doubtful []string, _ error) {
 		}
 		line, err := json.Marshal(r)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		lines = append(lines, line)
 	}
 	slices.SortFunc(lines, bytes.Compare)
-	slices.Sort(doubtful)
-	return bytes.Join(lines, []byte("\n")), doubtful, nil
+	text := bytes.Join(lines, []byte("\n"))
+	if len(outside) > 0 {
+		return text, fmt.Errorf("%w, so it does not revert the clients' writes to the namespaces %q",
+			ownership.ErrRefused, slices.Sorted(maps.Keys(outside)))
+	}
+	return text, nil
 }

@@ -76,7 +76,7 @@ func (s *stage) Boot(
 	if err != nil {
 		return nil, err
 	}
-	s.say("%s; the clients write to the namespace %s", strings.Join(nodes, ", "), s.Namespace())
+	s.say("%s", strings.Join(nodes, ", "))
 	if s.watches() {
 		s.say("watching for up to %v; work on the cluster now, and press Ctrl-C when you are done", s.stopAt())
 	}

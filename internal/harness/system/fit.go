@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/internal/stage/ownership"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/scenarios/foreign"
@@ -232,7 +233,11 @@ func (s Spec) steps() []step {
 		}
 		all = append(all, step{
 			func(scenario scenarios.Scenario) (scenarios.Scenario, error) {
-				return fit(scenario, len(s.Target)), nil
+				scenario = fit(scenario, len(s.Target))
+				if err := ownership.Check(scenario.Load); err != nil {
+					return scenario, fmt.Errorf("%s is refused: %w", scenario.Name, err)
+				}
+				return scenario, nil
 			},
 			targetReasons(),
 		})
@@ -266,10 +271,11 @@ func withoutPersistent(s scenarios.Scenario) (scenarios.Scenario, error) {
 // hasFaults reports whether a scenario has planned or randomly drawn faults.
 func hasFaults(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != nil }
 
-// faultless returns the names of the scenarios that suit a target: they have no faults, and stay in one namespace.
+// faultless returns the names of the scenarios that suit a target: they have no faults, and the run can own all
+// that they write.
 func faultless() (names []string) {
 	for _, s := range scenarios.Catalog() {
-		if !hasFaults(s) && !s.Load.Variety.Shares() {
+		if !hasFaults(s) && ownership.Check(live.OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
 			names = append(names, s.Name)
 		}
 	}

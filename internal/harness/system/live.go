@@ -2,8 +2,6 @@ package system
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -12,10 +10,12 @@ import (
 	"muster/internal/harness/programs"
 	"muster/internal/harness/target"
 	"muster/internal/host/progress"
+	"muster/internal/stage/ownership"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/fetch"
 	"muster/registries/leftovers"
+	"muster/registries/nacos"
 	"muster/scenarios"
 	"muster/scenarios/live"
 	"muster/scenarios/simulated"
@@ -50,11 +50,12 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 	switch workload := options.Programs.Workload; {
 	case len(spec.Target) > 0 && registry != nil:
 		system.NewStage = func(simulated.Options) scenarios.Stage {
-			return live.NewRegistryTarget(workload, spec.Target, token(), registry).Secure(spec.Access).WarnTo(log)
+			stage := live.NewRegistryTarget(workload, spec.Target, ownership.NewToken(), registry)
+			return stage.Secure(spec.Access).WarnTo(log)
 		}
 	case len(spec.Target) > 0:
 		system.NewStage = func(simulated.Options) scenarios.Stage {
-			return live.NewTarget(workload, spec.Target, token(), spec.Login).Secure(spec.Access).WarnTo(log)
+			return live.NewTarget(workload, spec.Target, ownership.NewToken(), spec.Login).Secure(spec.Access).WarnTo(log)
 		}
 	default:
 		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }
@@ -69,9 +70,16 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 // tryTarget returns the denial as a reason to run without persistent clients.
 func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) (denied string, err error) {
 	cluster := target.Cluster{Registry: s.Spec.Registry, URLs: s.Spec.Target, Access: s.Spec.Access}
+	registry, _ := s.Spec.Driver()
+	if registry == nil {
+		registry = nacos.Registry{}
+	}
+	if remains := registry.Facts().Remains; remains != "" { // the trial writes too
+		fmt.Fprintln(log, "after the run, the cluster may keep", remains)
+	}
 	err = cluster.TryClients(ctx, s.workload, scenario.Load.Protocol, log)
 	if err == nil && s.Spec.Registry != "" && scenario.Load.PersistentClients > 0 {
-		denied, err = cluster.DeniesPersistent(ctx, s.workload)
+		denied, err = cluster.DeniesPersistent(ctx, s.workload, log)
 	}
 	if err != nil {
 		return "", fmt.Errorf("--target: %w", err)
@@ -181,11 +189,4 @@ func RemoveLeftovers(log io.Writer) {
 	if err != nil {
 		fmt.Fprintln(log, "muster:", err)
 	}
-}
-
-// token returns a random name that identifies a run on a target.
-func token() string {
-	var random [6]byte
-	rand.Read(random[:]) // never fails
-	return hex.EncodeToString(random[:])
 }

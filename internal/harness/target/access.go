@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -17,10 +18,12 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 
 	"muster/internal/base/visible"
 	"muster/internal/stage/nacosapi"
 	"muster/model"
+	"muster/model/run"
 	"muster/registries/access"
 	"muster/scenarios"
 )
@@ -101,7 +104,7 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	if c.Registry == "" {
 		fmt.Fprintln(log, describeAPI(c.Access, protocol))
 	}
-	failures, err := c.runCheck(ctx, workload, protocol)
+	failures, err := c.runCheck(ctx, workload, protocol, log)
 	if err != nil || len(failures) == 0 {
 		return err
 	}
@@ -137,8 +140,8 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 
 // DeniesPersistent tries a driver's writes without a lease, which may need a permission of their own. It returns the
 // cluster's refusal, or "".
-func (c Cluster) DeniesPersistent(ctx context.Context, workload string) (string, error) {
-	failures, err := c.runCheck(ctx, workload, model.HTTP, "--persistent")
+func (c Cluster) DeniesPersistent(ctx context.Context, workload string, log io.Writer) (string, error) {
+	failures, err := c.runCheck(ctx, workload, model.HTTP, log, "--persistent")
 	for _, f := range failures {
 		if f.Denied {
 			return "the login may not write without a lease, see docs/your-cluster.md: " + f.Error, nil
@@ -157,8 +160,9 @@ type failure struct {
 	Status int
 }
 
+// runCheck runs workload --check, and writes to log what that could not remove.
 func (c Cluster) runCheck(
-	ctx context.Context, workload string, protocol model.Protocol, flags ...string,
+	ctx context.Context, workload string, protocol model.Protocol, log io.Writer, flags ...string,
 ) ([]failure, error) {
 	var nodes []string
 	for i, url := range c.URLs {
@@ -166,6 +170,9 @@ func (c Cluster) runCheck(
 	}
 	command := exec.CommandContext(ctx, workload, "--nodes", strings.Join(nodes, ","), "--registry", c.Registry,
 		"--check", string(cmp.Or(protocol, model.HTTP)))
+	// Neither the terminal nor ctx may kill it before it has cleaned up.
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) }
 	if c.Access.API != "" {
 		flags = append(flags, "--api", string(c.Access.API))
 	}
@@ -173,6 +180,12 @@ func (c Cluster) runCheck(
 	var stderr bytes.Buffer
 	command.Env, command.Stderr = append(access.Without(os.Environ()), c.Access.Environment()...), &stderr
 	output, err := command.Output()
+	for line := range strings.Lines(stderr.String()) {
+		if event, _ := run.ParseNodeEvent("", run.LogLine{Text: line}); event.Text("level") == slog.LevelWarn.String() {
+			fmt.Fprintf(log, "muster: warning: the clean-up of the namespace %s is incomplete: %s\n",
+				event.Text("namespace"), visible.OneLine(event.Text("error")))
+		}
+	}
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), fmt.Errorf("trying the clients: %w: %s", err, bytes.TrimSpace(stderr.Bytes())))
 	}

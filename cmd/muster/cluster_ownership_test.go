@@ -1,0 +1,153 @@
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/results/exit"
+	"muster/internal/stage/ownership"
+	"muster/model"
+	"muster/model/run"
+	"muster/nodes/loopback"
+)
+
+// targetCase is a run on a usersCluster.
+type targetCase struct {
+	start func(*testing.T) usersCluster
+	// file is in testdata/ownership. edits holds pairs of old and new text for it.
+	file  string
+	edits []string
+	flags []string
+	// interrupt presses Ctrl-C while the clients write.
+	interrupt bool
+	// calls must each succeed at least once, and announces must be in the output.
+	calls     []model.Call
+	announces string
+}
+
+// After any run, a target has exactly the data that it had before.
+func TestATargetKeepsItsUsersData(t *testing.T) {
+	if ranInBackground(t, "it runs on real clusters in real time") {
+		return
+	}
+	const renamed, leases = `namespace "staging" is "muster-`, "may keep the clients' empty leases"
+	common := []model.Call{
+		model.Register, model.Deregister, model.Heartbeat, model.Query, model.Observe, model.Pushed, model.ProbeWrite,
+	}
+	all := slices.Concat(common, []model.Call{
+		model.Update, model.CreateNamespace, model.DeleteNamespace, model.ListNamespaces, model.DeleteService,
+		model.SetProbe, model.SetHealth, model.ClientSilent,
+	})
+	endless := []string{"lasts: 12s", "lasts: 10m", "stop: 11s", "stop: 9m"}
+	var running sync.WaitGroup // the cases mostly wait, so they need not take turns
+	defer running.Wait()
+	for name, c := range map[string]targetCase{
+		"node":              {start: usersNode, file: "nacos", calls: all, announces: renamed},
+		"node, interrupted": {start: usersNode, file: "nacos", edits: endless, interrupt: true, announces: renamed},
+		"node, gRPC":        {start: usersNode, file: "common", flags: []string{"--protocol", "grpc"}, calls: common},
+		// Only without namespaces of their own do scripts keep the names of their services.
+		"node, without namespaces": {
+			start: usersNode, file: "nacos", calls: []model.Call{model.DeleteService, model.SetProbe},
+			edits: []string{"create-namespace", "observe", "delete-namespace", "observe"},
+		},
+		"etcd":              {start: usersEtcd, file: "common", calls: common, announces: leases},
+		"etcd, interrupted": {start: usersEtcd, file: "common", edits: endless, interrupt: true, announces: leases},
+		"etcd, without persistent clients": {
+			start: usersEtcd, file: "common", edits: []string{"persistent_clients: 2", "persistent_clients: 0"},
+			calls: []model.Call{model.ProbeWrite},
+		},
+	} {
+		running.Go(func() { t.Run(name, c.test) })
+	}
+}
+
+func (c targetCase) test(t *testing.T) {
+	cluster, out := c.start(t), t.TempDir()
+	before := cluster.read()
+	arguments := slices.Concat([]string{"live", editedScenario(t, c.file, c.edits...), "--out", out}, c.flags)
+	command := exec.CommandContext(t.Context(), "muster", append(arguments, cluster.flags...)...)
+	pipe, err := command.StdoutPipe()
+	require.NoError(t, err)
+	command.Stderr, command.SysProcAttr = command.Stdout, &syscall.SysProcAttr{Setpgid: true}
+	require.NoError(t, command.Start())
+	var output strings.Builder
+	for lines := bufio.NewScanner(pipe); lines.Scan(); {
+		fmt.Fprintln(&output, lines.Text())
+		if c.interrupt && strings.HasPrefix(lines.Text(), "the clients write to") {
+			hasWritten := func() bool { return !slices.Equal(before, cluster.read()) }
+			require.Eventually(t, hasWritten, 2*time.Minute, 3*time.Second)
+			require.NoError(t, syscall.Kill(-command.Process.Pid, syscall.SIGINT)) // as a terminal does
+		}
+	}
+	err = command.Wait()
+	t.Log(output.String())
+	require.Equal(t, before, cluster.read())
+	require.NotContains(t, output.String(), "is incomplete")
+	require.Contains(t, output.String(), c.announces)
+	if c.interrupt {
+		require.Equal(t, exit.Failed, command.ProcessState.ExitCode())
+	} else {
+		require.NoError(t, err)
+	}
+	require.Subset(t, successfulCalls(t, out), c.calls)
+}
+
+// editedScenario returns the path of a copy of a file in testdata/ownership, with pairs of old and new text replaced.
+func editedScenario(t *testing.T, name string, edits ...string) string {
+	text, err := os.ReadFile(filepath.Join("testdata", "ownership", name+".yaml"))
+	require.NoError(t, err)
+	for pair := range slices.Chunk(edits, 2) {
+		require.Contains(t, string(text), pair[0])
+	}
+	path := filepath.Join(t.TempDir(), name+".yaml")
+	require.NoError(t, os.WriteFile(path, []byte(strings.NewReplacer(edits...).Replace(string(text))), 0o666))
+	return path
+}
+
+// successfulCalls returns the kinds of events and successful calls in the only run below a folder.
+func successfulCalls(t *testing.T, out string) (calls []model.Call) {
+	folders, err := run.Find(out)
+	require.NoError(t, err)
+	require.Len(t, folders, 1)
+	history, err := folders[0].ReadHistory()
+	require.NoError(t, err)
+	for _, r := range history.Records {
+		if r.Phase == model.OK || r.Phase == model.Event {
+			calls = append(calls, r.Call)
+		}
+	}
+	slices.Sort(calls)
+	return slices.Compact(calls)
+}
+
+func TestWhatARunCannotOwnIsRefusedBeforeAnyContact(t *testing.T) {
+	closed, err := loopback.Addresses(1)
+	require.NoError(t, err)
+	for _, edit := range [][]string{
+		{"created, actions: [{at: 1s, do: create-namespace}", "prod, actions: [{at: 1s, do: delete-namespace}"},
+		{"do: list-namespaces", "do: send, request: DELETE /nacos/v1/ns/service"},
+		{"namespace: prod", "prefix: ../../prod/DEFAULT_GROUP/"},
+		{"scopes: true", "providers: 1, consumers: 1, operators: 1"},
+		{"scopes: true", "rivals: 2"},
+		{"scopes: true", "batchers: 1"},
+		{"scopes: true", "sparse: true"},
+		{"scopes: true", "watchers: true"},
+		{"scopes: true", "maintenance: 1s"},
+		{"scopes: true", "administration: true"},
+	} {
+		code, _, stderr := invoke(t, "live", editedScenario(t, "nacos", edit...), "--target", closed[0])
+		require.Equal(t, exit.Failed, code, stderr)
+		require.Contains(t, stderr, ownership.ErrRefused.Error(), edit)
+	}
+}

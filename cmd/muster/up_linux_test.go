@@ -1,0 +1,110 @@
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"net/netip"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/testing/slow"
+	"muster/model"
+	"muster/registries"
+	"muster/registries/fetch"
+	"muster/registries/known"
+	"muster/registries/nacos"
+)
+
+// isolatedCluster is the cluster of a plain muster up, in a network namespace that has only a loopback interface.
+type isolatedCluster struct {
+	pid int
+	// target is the value for --target, and warnings is what muster printed before the cluster was ready.
+	target, warnings string
+}
+
+func upInNamespace(t *testing.T, registry registries.Registry) isolatedCluster {
+	if output, err := exec.Command("unshare", "--net", "ip", "link", "set", "lo", "up").CombinedOutput(); err != nil {
+		t.Skipf("SKIPPED: it needs root, unshare and iproute2: %v: %s", err, output)
+	}
+	facts := registry.Facts()
+	livePrograms(t) // the namespace can download nothing
+	_, err := fetch.Registry(t.Context(), registry, facts.Versions[0], func(string) {})
+	require.NoError(t, err)
+	up := exec.CommandContext(t.Context(),
+		"unshare", "--net", "sh", "-c", `ip link set lo up && exec muster up "$1"`, "sh", facts.Name)
+	up.Cancel = func() error { return up.Process.Signal(os.Interrupt) }
+	pipe, err := up.StdoutPipe()
+	require.NoError(t, err)
+	up.Stderr = up.Stdout
+	require.NoError(t, up.Start())
+	t.Cleanup(func() { _ = up.Wait() }) // the context has interrupted it
+	var output strings.Builder
+	for lines := bufio.NewScanner(pipe); lines.Scan() && !strings.HasPrefix(lines.Text(), "Ctrl-C"); {
+		fmt.Fprintln(&output, lines.Text())
+	}
+	t.Log(output.String())
+	warnings, members, ready := strings.Cut(output.String(), " is ready after ")
+	require.True(t, ready)
+	addresses := regexp.MustCompile(`127[.\d]+:\d+`).FindAllString(members, 3)
+	return isolatedCluster{up.Process.Pid, strings.Join(addresses, ","), warnings}
+}
+
+// run runs a command in the cluster's namespace, and returns its output. It must succeed.
+func (c isolatedCluster) run(t *testing.T, arguments ...string) string {
+	arguments = slices.Concat([]string{"--net", "--target", strconv.Itoa(c.pid)}, arguments)
+	output, err := exec.CommandContext(t.Context(), "nsenter", arguments...).CombinedOutput()
+	t.Logf("%s", output)
+	require.NoError(t, err)
+	return string(output)
+}
+
+// requireNoSilentExposure checks that muster has warned of exactly the TCP ports that are not bound to loopback.
+func (c isolatedCluster) requireNoSilentExposure(t *testing.T) {
+	sockets := c.run(t, "ss", "--listening", "--tcp", "--numeric", "--no-header")
+	require.NotEmpty(t, sockets)
+	var exposed []string
+	for line := range strings.Lines(sockets) {
+		local, err := netip.ParseAddrPort(strings.Replace(strings.Fields(line)[3], "*", "[::]", 1))
+		require.NoError(t, err)
+		if !local.Addr().IsLoopback() {
+			exposed = append(exposed, fmt.Sprint(local.Port()))
+		}
+	}
+	warning := regexp.MustCompile(`all interfaces.*`).FindString(c.warnings)
+	require.ElementsMatch(t, exposed, regexp.MustCompile(`\d+`).FindAllString(warning, -1))
+}
+
+// requireAnswers checks that the cluster serves muster's clients. It judges no timing, since the host may be busy.
+func (c isolatedCluster) requireAnswers(t *testing.T, registry registries.Registry) {
+	out := t.TempDir()
+	scenario := editedScenario(t, "common", "lasts: 12s", "lasts: 45s", "stop: 11s", "stop: 40s",
+		"operations_per_second: 20", "operations_per_second: 4", "  failover_probe: 500ms\n", "")
+	output := c.run(t, "muster", "live", scenario, "--registry", registry.Facts().Name, "--target", c.target, "--out", out)
+	require.NotContains(t, output, "is incomplete")
+	require.Subset(t, successfulCalls(t, out), []model.Call{model.Register, model.Heartbeat, model.Observe})
+}
+
+func TestUpNacos(t *testing.T) {
+	slow.Test(t, "it fetches and starts three Java servers")
+	cluster := upInNamespace(t, nacos.Registry{})
+	cluster.requireNoSilentExposure(t)
+	cluster.requireAnswers(t, nacos.Registry{})
+}
+
+func TestUpEveryRegistry(t *testing.T) {
+	slow.Campaign(t, "TestUp and TestUpNacos")
+	for _, registry := range known.All() {
+		t.Run(registry.Facts().Name, func(t *testing.T) {
+			cluster := upInNamespace(t, registry)
+			cluster.requireNoSilentExposure(t)
+			cluster.requireAnswers(t, registry)
+		})
+	}
+}
