@@ -15,6 +15,7 @@ import (
 // resolve resolves a fault's roles to the machines that have them now. It also returns a description.
 func (c *roster) resolve(number int, fault Fault) (injection Injection, text string, err error) {
 	injection = Injection{Number: number, Kind: fault.Kind, Measures: fault.Measures}
+	c.leaderAt[number] = c.leader
 	named := resolution{roster: c, number: number, kind: fault.Kind, words: map[string]string{}}
 	if err := named.take(fault.roles()); err != nil {
 		return injection, "", err
@@ -159,6 +160,10 @@ func (r *resolution) take(roles []Role) error {
 	slices.SortStableFunc(order, func(a, b Role) int { return rank(a) - rank(b) })
 	for _, role := range order {
 		machines, err := r.find(role)
+		undoesNothing := err != nil || len(without(machines, r.victims())) > 0
+		if former := r.formerHolders(role); undoesNothing && len(former) > 0 {
+			machines, err = r.draw(role, former)
+		}
 		if err != nil {
 			return err
 		}
@@ -265,6 +270,29 @@ func (r *resolution) victims() (victims []string) {
 		}
 	}
 	return victims
+}
+
+// formerHolders returns the victims that had the role Leader, Follower or Any when their fault was injected, and that
+// this step does not name yet. A stopped node has no role now, but "restart the follower" can mean no other node.
+func (r *resolution) formerHolders(role Role) (nodes []string) {
+	if r.roster.named != nil { // an Injector does not know all faults
+		return nil
+	}
+	for _, injection := range r.roster.inForce {
+		if !slices.Contains(r.kind.Undoes(), injection.Kind) {
+			continue
+		}
+		for _, node := range without(injection.Machines, slices.Concat(r.taken, r.roster.workloads)) {
+			held := Follower
+			if node == r.roster.leaderAt[injection.Number] {
+				held = Leader
+			}
+			if role == Any || role == held {
+				nodes = appendNew(nodes, node)
+			}
+		}
+	}
+	return nodes
 }
 
 // all returns the members that the fault does not name otherwise, and to which it can apply.

@@ -15,7 +15,8 @@ import (
 // far.
 type Role string
 
-// The roles; see also Node, InZone, NodeOf and ResponsibleFor.
+// The roles; see also Node, InZone, NodeOf and ResponsibleFor. If a step that undoes a fault finds none at its Leader,
+// Follower or Any, it takes a victim that had this role when the fault was injected.
 const (
 	// Leader is the node that leads the Raft group.
 	Leader Role = "leader"

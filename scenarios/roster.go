@@ -35,6 +35,8 @@ type roster struct {
 	// leader is the leader of the highest term seen, or "".
 	leader string
 	term   float64
+	// leaderAt holds the leader just before each step, by its number.
+	leaderAt map[int]string
 	// inForce holds the faults not yet undone, oldest first.
 	inForce []Injection
 	// removals holds the node of each request for a removal that was not refused. Clones share it.
@@ -49,7 +51,7 @@ func newRoster(nodes []string, seeding seeding) *roster {
 	return &roster{
 		seeding: seeding, nodes: slices.Clone(nodes),
 		names: map[string]string{}, beside: map[string]string{}, serving: map[string]string{},
-		repaired: map[string]time.Duration{},
+		repaired: map[string]time.Duration{}, leaderAt: map[int]string{},
 	}
 }
 
@@ -59,7 +61,7 @@ func (c *roster) clone(seeding seeding) *roster {
 	other.seeding, other.serving = seeding, maps.Clone(c.serving)
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
 	other.names, other.inForce, other.beside = maps.Clone(c.names), slices.Clone(c.inForce), maps.Clone(c.beside)
-	other.repaired = maps.Clone(c.repaired)
+	other.repaired, other.leaderAt = maps.Clone(c.repaired), maps.Clone(c.leaderAt)
 	return &other
 }
 

@@ -281,3 +281,23 @@ func TestANodeThatAClientRemovesMayExit(t *testing.T) {
 	require.True(t, c.excuseRemoved("n2", 2, "exit status 1: stopping"))
 	require.True(t, c.down("n2"))
 }
+
+func TestARestartFindsTheNodeThatHadItsRole(t *testing.T) {
+	for role, want := range map[Role][]string{Leader: {"n2"}, Follower: {"n4"}, Any: {"n2", "n4"}} {
+		for seed := range uint64(8) {
+			c := troupe(seed, state("n2", "leader", 2))
+			for i, fault := range []Fault{Kill(Node(4)), Kill(Leader)} {
+				injection, _, err := c.resolve(i+1, fault)
+				require.NoError(t, err)
+				c.injected(injection)
+			}
+			if seed%2 == 0 {
+				c.logged(state("n1", "leader", 3))
+			}
+			restart, _, err := c.clone(c.seeding).resolve(3, Restart(role))
+			require.NoError(t, err, role)
+			require.Len(t, restart.Machines, 1)
+			require.Contains(t, want, restart.Machines[0], role)
+		}
+	}
+}
