@@ -45,7 +45,8 @@ var ranges = []registries.Range{
 }
 
 // Assess implements registries.Tunable. A round of an election takes up to two timeouts, and a split vote needs a
-// second round. A new leader extends each lease by one timeout, and no lease is shorter than one and a half.
+// second round. A new leader extends each lease by one timeout, and no lease is shorter than one and a half,
+// rounded down to whole heartbeat intervals.
 func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, error) {
 	known := settings
 	if tuning.Simulated {
@@ -68,7 +69,9 @@ func (registry Registry) Assess(tuning registries.Tuning) (registries.Effect, er
 	election := r.Time("election-timeout", time.Millisecond, time.Second)
 	r.Slack = max(0, election-time.Second)
 	r.Recovery, r.Startup = 4*r.Slack, 4*r.Slack
-	shortest := (election*3/2 + time.Second - 1).Truncate(time.Second)
+	tick := max(r.Time("heartbeat-interval", time.Millisecond, 100*time.Millisecond), time.Millisecond)
+	ticks := election / tick * 3 / 2
+	shortest := (ticks*tick + time.Second - 1).Truncate(time.Second)
 	if shortest > cmp.Or(tuning.Lease, registry.Facts().Promises.Lease) {
 		r.Lease = shortest
 	}

@@ -78,6 +78,8 @@ func TestEffectsOfSettings(t *testing.T) {
 		{"etcd", tuning{Arguments: []string{"--election-timeout", "5000"}},
 			effect{Recovery: 16 * s, Startup: 16 * s, Slack: 4 * s}},
 		{"etcd", tuning{Settings: settings{"election-timeout": "500"}}, effect{}},
+		{"etcd", tuning{Settings: settings{"election-timeout": "15000", "heartbeat-interval": "3000"}},
+			effect{Recovery: 56 * s, Startup: 56 * s, Slack: 14 * s, Lease: 21 * s}},
 		{"etcd", tuning{Lease: s}, effect{Lease: 2 * s}},
 		{"consul", tuning{Arguments: []string{"-hcl", "performance { raft_multiplier = 5 }"}},
 			effect{Recovery: 28 * s, Startup: 28 * s}},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"muster/checker"
 	"muster/internal/base/facts"
@@ -25,8 +26,9 @@ func (s Spec) tune(
 	}
 	cluster, load := &scenario.Cluster, &scenario.Load
 	name, own := "muster's node", false
+	var usualLease time.Duration
 	if registry, _ := s.Driver(); registry != nil {
-		name, own = registry.Facts().Name, registry.Facts().Own
+		name, own, usualLease = registry.Facts().Name, registry.Facts().Own, registry.Facts().Promises.Lease
 	} else if s.Node != "" || len(s.Target) > 0 {
 		name = cmp.Or(s.Node, "the target")
 	}
@@ -82,6 +84,9 @@ func (s Spec) tune(
 		if !own { // the checkers would believe the instances' metadata
 			load.Lease = 0
 		}
+	case own && load.EphemeralClients > 0 && load.Lease == 0 && effect.Lease > usualLease:
+		omit(fmt.Sprintf("the clients' lease of %v", usualLease),
+			fmt.Sprintf("%s raises it to %v with its settings", name, effect.Lease))
 	}
 	if effect.UnhealthyAfter > 0 && load.Lease+load.UnhealthyAfter > 0 {
 		if load.UnhealthyAfter > 0 && load.UnhealthyAfter != effect.UnhealthyAfter {

@@ -248,3 +248,11 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		assert.Equal(t, c.kind, kinds[c.what], c.text)
 	}
 }
+
+func TestARaisedLeaseIsNamed(t *testing.T) {
+	_, omitted := tuned(t, Spec{Registry: "etcd"},
+		"cluster: {settings: {election-timeout: 15000, heartbeat-interval: 3000}}")
+	assert.Contains(t, omitted, run.Omission{
+		Kind: run.NotApplied, What: "the clients' lease of 15s", Why: "etcd raises it to 21s with its settings",
+	})
+}
