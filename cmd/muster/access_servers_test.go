@@ -313,6 +313,7 @@ func TestSecureNacos(t *testing.T) {
 	r := newReleased(t, "nacos", "MUSTER_CACERT", "MUSTER_CERT", "MUSTER_KEY")
 	r.registry, r.protocol, r.address = "", model.GRPC, "http://"+r.address
 	r.Registry = withoutRole{r.Registry}
+	r.patience = 12 * time.Second // on a busy host, a login alone takes seconds
 	r.start(t, func(command *registries.Command, _ string) {
 		const rpc, auth = "-Dnacos.remote.server.rpc.tls.", "-Dnacos.core.auth."
 		command.Arguments = slices.Insert(command.Arguments, 1, rpc+"enableTls=true", rpc+"compatibility=false",

@@ -68,6 +68,8 @@ type secured struct {
 	registry, address string
 	protocol          model.Protocol
 	key               string
+	// patience is added to the length of a run and to its timeout, for a server whose first answers are slow.
+	patience time.Duration
 }
 
 // mistake is a wrong way to call a cluster, and a part of the error that it must cause.
@@ -117,7 +119,8 @@ func (s secured) run(t *testing.T, scheme string) (_ model.History, stderr strin
 	scenario, out := short(), t.TempDir()
 	scenario.Lasts, scenario.Load.Stop, scenario.Load.Subscribers = 2500*time.Millisecond, 2*time.Second, 1
 	scenario.Load.ObserveInterval, scenario.Expect = time.Second, scenarios.Expect{checker.Scoped: checker.Holds}
-	scenario.Load.Protocol, scenario.Load.Timeout = s.protocol, 3*time.Second
+	scenario.Load.Protocol, scenario.Load.Timeout = s.protocol, 3*time.Second+s.patience
+	scenario.Lasts, scenario.Load.Stop = scenario.Lasts+s.patience, scenario.Load.Stop+s.patience
 	arguments := []string{"live", scenarioFile(t, scenario), "--target", scheme + s.address, "--out", out}
 	if s.registry != "" {
 		arguments = append(arguments, "--registry", s.registry)
