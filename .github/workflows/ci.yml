@@ -1,15 +1,21 @@
-# Runs .ci/run on the Go releases that the Go team supports.
+# Runs .ci/run on the Go releases that the Go team supports. Each night, and on request, it adds the campaigns.
 name: ci
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 permissions:
   contents: read
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90 # without the caches, it builds every released server
+    # Without the caches, it builds every released server.
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 90 }}
+    env:
+      MUSTER_CAMPAIGNS: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 1 || 0 }}
     strategy:
       fail-fast: false
       matrix:
@@ -34,7 +40,7 @@ jobs:
           restore-keys: ci-${{ steps.go.outputs.go-version }}-
       # Root may create network namespaces for the live partition tests, and mount the archive for its test.
       - run: sudo git config --system --add safe.directory '*'
-      - run: sudo env PATH="$PATH:/usr/sbin" HOME="$HOME" CI=true .ci/run
+      - run: sudo env PATH="$PATH:/usr/sbin" HOME="$HOME" CI=true MUSTER_CAMPAIGNS="$MUSTER_CAMPAIGNS" .ci/run
       # The caches are saved without the rights of root.
       - run: sudo chown -R "$USER" ~/.cache ~/go
 
