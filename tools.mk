@@ -7,7 +7,10 @@ API_BASE := $(RELEASE)
 # These targets run simulations through the go command.
 conformance generated soak examples doors simulate-releases upgrade fuzz bench bench-explain bench-explore bench-sweep bugs defects mutants programs guests: export GOFLAGS += $(fast_flags)
 
-slow_test := MUSTER_SLOW=1 MUSTER_CAMPAIGNS=1 $(GO) test -vet=off -count=1 -timeout 30m -v
+# These targets run their tests in full.
+campaigns conformance generated examples doors releases defects: export MUSTER_CAMPAIGNS := 1
+
+slow_test := MUSTER_SLOW=1 $(GO) test -vet=off -count=1 -timeout 30m -v
 # $(call seeds,N) is SEEDS, or N if SEEDS is 1, its default.
 seeds = $(if $(filter 1,$(SEEDS)),$(1),$(SEEDS))
 
@@ -79,7 +82,7 @@ generated: $(fast) ## compare simulated machines with this Linux, on generated p
 	$(slow_test) -timeout 0 -run TestGeneratedPrograms ./sim -first-program $(SEED) -programs $(or $(PROGRAMS),10000)
 
 campaigns: ## run the slow tests with all their seeds, programs and servers (PACKAGES=./scenarios)
-	MUSTER_CAMPAIGNS=1 $(MAKE) test-slow
+	$(MAKE) test-slow
 
 soak: $(fast) ## look for false alarms on the undamaged node (SEED=1 SCENARIOS=2000 RUNS=3000 JOBS=2 KEEP=1)
 	rm -rf build/soak

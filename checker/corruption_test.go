@@ -99,9 +99,9 @@ var forbidden = map[Property][]corruption{
 // TestCorruptionsAreNoticed measures what the checkers see: each corruption of a passing run must fail it.
 func TestCorruptionsAreNoticed(t *testing.T) {
 	slow.Long(t)
-	references := []*reference{newReference(0)}
-	if slow.Enabled(t) {
-		references = append(references, newReference(1), newReference(2), newReference(3))
+	var references []*reference
+	for seed := range slow.Size[uint64](1, 4) {
+		references = append(references, newReference(seed))
 	}
 	for _, property := range slices.Sorted(maps.Keys(forbidden)) {
 		want := Violated

@@ -16,7 +16,7 @@ import (
 // TestEtcdIsDeterministic runs three etcd members with the official client, and kills one. Two runs with the same seed
 // must be identical.
 func TestEtcdIsDeterministic(t *testing.T) {
-	slow.Test(t, "it builds etcd")
+	slow.Campaign(t, "the replay of etcd in TestMatrixOfSystemsAndCommands")
 	finding, err := findings.Find("etcd#20221")
 	require.NoError(t, err)
 	short := finding.Scenario

@@ -33,7 +33,7 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario scenarios.Scenario
 		seeds    uint64
-	}{"lying disks": {lyingDisks, 5}, "neverSync": {neverSync, 1}} {
+	}{"lying disks": {lyingDisks, slow.Size[uint64](1, 5)}, "neverSync": {neverSync, 1}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for seed := uint64(1); seed <= c.seeds; seed++ {

@@ -69,6 +69,9 @@ func TestSpeedChangesNothing(t *testing.T) {
 		{"raft", []boot{raft("n1"), raft("n2"), raft("n3")}, 8 * time.Second, 2000, "counted"},
 	} {
 		t.Run(test.guest+" "+test.boots[0].name, func(t *testing.T) {
+			if test.guest == "probe" || test.guest == "raft" {
+				slow.Campaign(t, "the comparison of the smaller guests")
+			}
 			run := func(program sim.Program) *lab {
 				l := newLab(t, sim.Options{Seed: 3})
 				for _, b := range test.boots {
@@ -138,7 +141,7 @@ func TestEnginesAgree(t *testing.T) {
 // frames. By those it collects garbage at other moments, which decides when a sync.Pool is empty and who runs next. So
 // it does the same for sure only as long as nothing is collected.
 func TestPlainLibraryDoesTheSame(t *testing.T) {
-	slow.Test(t, "it compiles the standard library again")
+	slow.Campaign(t, "TestSpeedChangesNothing")
 	run := func(program sim.Program) *lab {
 		program.Env = []string{"GOGC=off"}
 		l := newLab(t, sim.Options{Seed: 3})

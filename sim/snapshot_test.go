@@ -77,7 +77,7 @@ func TestForksResumeExactly(t *testing.T) {
 	slow.Test(t, "it makes many runs")
 	for _, s := range scripts {
 		t.Run(s.name, func(t *testing.T) {
-			for seed := range uint64(4) {
+			for seed := range slow.Size[uint64](1, 4) {
 				whole := newLab(t, sim.Options{Seed: seed})
 				s.boot(whole)
 				s.run(t, whole.World, s.until)

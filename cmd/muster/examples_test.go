@@ -58,6 +58,9 @@ func TestExamples(t *testing.T) {
 	for _, found := range commands {
 		name := found[2]
 		t.Run(name, func(t *testing.T) {
+			if budgets[name] > 0 {
+				slow.Campaign(t, "the examples that need no search for a seed")
+			}
 			download := exec.Command("go", "mod", "download")
 			download.Dir = filepath.Join("examples", name)
 			if name == "registry" { // muster's node, with a third-party client

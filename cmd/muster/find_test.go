@@ -79,6 +79,9 @@ func TestExamplesOfEtcdAndRaft(t *testing.T) {
 	slow.Test(t, "it builds released servers")
 	for _, name := range []string{"etcd#20221", "raft#612", "raft#695"} { // those that need the fewest builds
 		t.Run(name, func(t *testing.T) {
+			if name != "raft#695" {
+				slow.Campaign(t, "the search for raft#695")
+			}
 			bug, err := findings.Find(name)
 			require.NoError(t, err)
 			code, stdout, stderr := invoke(t, "find", name, "--seed", "1", "--seeds", "100", "--out", t.TempDir())

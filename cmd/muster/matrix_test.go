@@ -18,6 +18,7 @@ import (
 	"muster/internal/testing/slow"
 	"muster/model/run"
 	"muster/nodes/loopback"
+	"muster/registries/etcd"
 	"muster/reports"
 	"muster/scenarios"
 	"muster/scenarios/live"
@@ -47,6 +48,9 @@ type followUp struct {
 
 // panickingNode is the system of the cells in which a server exits.
 const panickingNode = "./testdata/panics"
+
+// matrixEtcd is the version of etcd in the matrix. Other tests build the default one anyway.
+var matrixEtcd = slow.Size(etcd.Registry{}.Facts().Versions[0], "3.5.7")
 
 // Every system works with every command, or is refused with the reason. The cells of --node run a node that panics,
 // which must violate running and give exit code 1 everywhere.
@@ -101,15 +105,15 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: "find", refused: "does not support --node: it has clients only for released servers"},
 			{line: "conformance", refused: "does not support --node: the recordings configure muster's own node"},
 		}},
-		{"etcd", "--registry etcd@3.5.7", exit.OK, "3.5.7", []cell{
+		{"etcd", "--registry etcd@" + matrixEtcd, exit.OK, matrixEtcd, []cell{
 			{line: "simulate SHORT", then: simulated},
 			{line: "live SHORT", then: notExact},
 			{line: oneSweep},
 			{line: oneSearch},
 			{line: oneTiming, refused: onlyNacos},
-			{line: oneTable + " etcd@3.5.7 --stage simulated", bare: true},
+			{line: oneTable + " etcd@" + matrixEtcd + " --stage simulated", bare: true},
 			{line: oneTable, refused: "give the registries as arguments"},
-			{line: "find etcd@3.5.7 --seed SEED:etcd --seeds 1", bare: true},
+			{line: "find etcd@" + matrixEtcd + " --seed SEED:etcd --seeds 1", bare: true},
 			{line: "find", refused: asArgument},
 		}},
 		{"zookeeper", "--registry zookeeper", exit.OK, "--registry zookeeper@", []cell{
@@ -267,7 +271,7 @@ func startTarget(t *testing.T) string {
 func TestMatrixOfServersOnWorkers(t *testing.T) {
 	slow.Test(t, "it builds released servers")
 	for name, arguments := range map[string][]string{
-		"registry": {scenarioFile(t, short()), "--registry", "etcd@3.5.7"},
+		"registry": {scenarioFile(t, short()), "--registry", "etcd@" + matrixEtcd},
 		"hunt":     {"--hunt", "raft", "--seed", plainSeed(t, "raft")},
 	} {
 		t.Run(name, func(t *testing.T) {

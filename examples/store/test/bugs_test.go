@@ -15,7 +15,11 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, bug := range []string{"clock", "fsync", "write-back"} {
+	bugs := []string{"clock"}
+	if os.Getenv("MUSTER_CAMPAIGNS") == "1" { // as under make examples
+		bugs = append(bugs, "fsync", "write-back")
+	}
+	for _, bug := range bugs {
 		t.Run(bug, func(t *testing.T) {
 			copied := t.TempDir() // for the saved case
 			if err := os.CopyFS(copied, os.DirFS("..")); err != nil {

@@ -21,8 +21,9 @@ import (
 )
 
 func TestUndamagedNodeViolatesNothing(t *testing.T) {
-	slow.Test(t, "it simulates 30 scenarios")
-	s := soak{seed: 1, first: 1, scenarios: 30, jobs: runtime.GOMAXPROCS(0), out: t.TempDir(), log: t.Output()}
+	slow.Test(t, "it simulates generated scenarios")
+	count := slow.Size(4, 30)
+	s := soak{seed: 1, first: 1, scenarios: count, jobs: runtime.GOMAXPROCS(0), out: t.TempDir(), log: t.Output()}
 	node, err := system.Open(t.Context(), system.Spec{}, s.log)
 	require.NoError(t, err)
 	generated, err := s.generated(t.Context(), node)
