@@ -259,6 +259,8 @@ type checkpoint struct {
 	Clients map[string][]string `json:"clients"`
 	// Repaired is roster.repaired.
 	Repaired map[string]time.Duration `json:"repaired,omitempty"`
+	// LeaderAt is roster.leaderAt.
+	LeaderAt map[int]string `json:"leader_at,omitempty"`
 	checker.DataLoss
 }
 

@@ -95,6 +95,7 @@ func (r *Recorder) keep(state *checkpoint) {
 	defer r.mutex.Unlock()
 	state.Names, state.Serving, state.Removals = r.roster.names, r.roster.serving, r.roster.removals
 	state.Leader, state.Term, state.Suffering = r.roster.leader, r.roster.term, r.roster.inForce
+	state.LeaderAt = r.roster.leaderAt
 	state.Taken = r.output.(*fileOutput).lineCounts()
 	state.Clients, state.DataLoss, state.Repaired = r.clients, r.roster.tolerable, r.roster.repaired
 }
@@ -109,6 +110,7 @@ func (r *Recorder) restore(state checkpoint, past run.Folder) error {
 	maps.Copy(r.roster.serving, state.Serving)
 	maps.Copy(r.clients, state.Clients)
 	r.roster.leader, r.roster.term, r.roster.inForce = state.Leader, state.Term, state.Suffering
+	maps.Copy(r.roster.leaderAt, state.LeaderAt)
 	maps.Copy(r.roster.repaired, state.Repaired)
 	r.roster.tolerable, r.roster.removals = state.DataLoss, state.Removals
 	r.recorded = state.Taken.History - 1 // the header

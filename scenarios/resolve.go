@@ -283,11 +283,9 @@ func (r *resolution) formerHolders(role Role) (nodes []string) {
 			continue
 		}
 		for _, node := range without(injection.Machines, slices.Concat(r.taken, r.roster.workloads)) {
-			held := Follower
-			if node == r.roster.leaderAt[injection.Number] {
-				held = Leader
-			}
-			if role == Any || role == held {
+			leader := r.roster.leaderAt[injection.Number]
+			held := map[Role]bool{Any: true, Leader: node == leader, Follower: leader != "" && node != leader}
+			if held[role] {
 				nodes = appendNew(nodes, node)
 			}
 		}
