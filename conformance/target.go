@@ -49,11 +49,11 @@ func (t Target) Reach(ctx context.Context) error {
 func (t Target) Changes(profile string) string {
 	lines := []string{
 		"the replay changes " + strings.Join(t.Nodes, ", ") + " and does not restore it, so use a disposable cluster.",
-		"It writes and deletes instances and services, also in the public namespace, and creates and deletes namespaces.",
-		"It changes switches and log levels, and calls the routes that manage the members and Raft.",
+		"Its cases write and delete instances and services, also in the public namespace.",
+		"Some change namespaces, switches and log levels, or call the routes that manage the members and Raft.",
 	}
 	if profile == "auth" {
-		lines = append(lines, "It also changes users, roles and permissions.")
+		lines = append(lines, "Others change users, roles and permissions.")
 	}
 	return strings.Join(lines, "\n  ")
 }

@@ -29,9 +29,12 @@ func (t *Target) WarnTo(log io.Writer) *Target {
 // announce says where the clients of a load will write. The load has the scenario's names.
 func (t *Target) announce(load model.Load) {
 	fmt.Fprintf(t.warnings, "the clients write to the namespace %s\n", t.Namespace())
+	const renamed = "the scenario's namespace %q is %q in this run, so that yours is not changed\n"
+	if load.Namespace != "" {
+		fmt.Fprintf(t.warnings, renamed, load.Namespace, t.Namespace())
+	}
 	for _, name := range ownership.OtherNamespaces(load) {
-		fmt.Fprintf(t.warnings, "the scenario's namespace %q is %q in this run, so that yours is not changed\n",
-			name, t.scope.Rename(name))
+		fmt.Fprintf(t.warnings, renamed, name, t.scope.Rename(name))
 	}
 }
 
@@ -72,6 +75,9 @@ func (t *Target) empty(ctx context.Context, namespace string, written []byte) er
 	}
 	if err != nil {
 		problems = append(problems, failure)
+	}
+	if len(problems) == 0 {
+		fmt.Fprintf(t.warnings, "cleaned up the namespace %s\n", visible.OneLine(namespace))
 	}
 	for _, problem := range problems {
 		t.warnIncomplete(namespace, problem)

@@ -94,7 +94,8 @@ func Check(load model.Load) error {
 		return refuse("load.variety.scopes writes to namespaces with fixed names; remove that field")
 	case variety.AddsClients():
 		return refuse("the clients that load.variety adds can change other namespaces and the cluster's settings; " +
-			"remove them, or run without --target")
+			"run without --target, or remove providers, consumers, operators, rivals, batchers, sparse, watchers, " +
+			"maintenance and administration")
 	}
 	if err := checkName("load.prefix", load.Prefix); err != nil {
 		return err
