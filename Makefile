@@ -71,7 +71,7 @@ verify: build/muster ## simulate each scenario twice, and compare the traces
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS) --verify
 
 # make test does not even compile these: the maintainers' tools, what needs released servers or their libraries, and
-# the campaigns.
+# the long simulations.
 slow_packages := ./internal/tools/... ./packaging/... ./scenarios/bench ./cmd/queue ./registries/.../...client
 slow_packages += ./registries/registrytest ./findings/... ./internal/command/find/... ./internal/command/registries
 slow_packages += ./scenarios/compared ./scenarios/timings ./internal/command/timings ./sim/machine/unchecked
@@ -110,10 +110,11 @@ test-race: $(fast) ## run the tests of the node and the harness with the race de
 	CGO_ENABLED=1 $(go_test) -race -parallel 2 -exec 'env CGO_ENABLED=0 GOMAXPROCS=1' $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.
+standard := .ci/standard
 test-standard: build/muster ## run Go's own tests of os, net and others on simulated machines
 	GOFLAGS='$(lean)' build/muster test -json -short --seeds 1 $(jobs) \
-	  $$(awk '/^[a-z]/ {print $$1}' .ci/standard) >build/standard.json || [ $$? = 1 ]
-	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/expect standard .ci/standard <build/standard.json
+	  $$(awk '/^[a-z]/ {print $$1}' $(standard)) >build/standard.json || [ $$? = 1 ]
+	GOFLAGS='$(stock_flags)' $(GO) run ./internal/tools/expect standard $(standard) <build/standard.json
 
 go_vet = $(quick) $(GO) vet $(parallel)
 lint: export GOFLAGS += $(stock_flags)

@@ -46,7 +46,7 @@ type storeCorruption struct {
 
 // Every corruption is tried at some operations of each history, and must be found every time.
 func TestCorruptedStoresAreViolations(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	const seeds, places = 4, 2
 	for _, c := range slices.Concat(
 		keyCorruptions(), storedCorruptions(), freshCorruptions(), watchCorruptions(), leaseCorruptions(),

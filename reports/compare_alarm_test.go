@@ -127,7 +127,7 @@ func (w *world) some(scenarios int) []int { return w.random.Perm(len(w.real.Scen
 const thoroughness = 1
 
 func TestUnchangedCodeRaisesNoAlarm(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	w := newWorld(t, 1)
 	comparisons, alarms := 0, 0
 	for _, size := range []struct{ scenarios, baseline, current, times int }{
@@ -154,7 +154,7 @@ func TestUnchangedCodeRaisesNoAlarm(t *testing.T) {
 }
 
 func TestRealRegressionsAreFound(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	w := newWorld(t, 2)
 	whole := w.some(len(w.real.Scenarios))
 	for name, c := range map[string]struct {

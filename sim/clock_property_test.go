@@ -13,7 +13,7 @@ import (
 
 // TestMonotonicTimeNeverDecreases injects clock and processor faults into a busy program, in any order.
 func TestMonotonicTimeNeverDecreases(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	faults := map[string]func(*rand.Rand, *sim.Machine) error{
 		"slowdown": func(r *rand.Rand, m *sim.Machine) error {
 			return m.SetSlowdown([]float64{0, 1, 10, 50}[r.IntN(4)])

@@ -138,7 +138,7 @@ func TestRebootKeepsTheWallClock(t *testing.T) {
 }
 
 func TestWaitsEndAfterTheirDeadlinesDespiteDrift(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	for _, ppm := range []float64{-999_000, -333_333, -1, 7, 1e6} {
 		l := newLab(t, sim.Options{Seed: 1})
 		m := l.boot("n1", load(t, "reality"), "deadlines")

@@ -141,7 +141,7 @@ func TestEnginesAgree(t *testing.T) {
 // frames. By those it collects garbage at other moments, which decides when a sync.Pool is empty and who runs next. So
 // it does the same for sure only as long as nothing is collected.
 func TestPlainLibraryDoesTheSame(t *testing.T) {
-	slow.Campaign(t, "TestSpeedChangesNothing")
+	slow.Test(t, "it compiles the standard library again")
 	run := func(program sim.Program) *lab {
 		program.Env = []string{"GOGC=off"}
 		l := newLab(t, sim.Options{Seed: 3})

@@ -24,7 +24,7 @@ var (
 // TestGeneratedPrograms runs the programs that testdata/generated draws from seeds. Each checks itself, and must print
 // the same on this computer, on an idle simulated machine, and on one that delays its goroutines.
 func TestGeneratedPrograms(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	const workers = 6 // native runs mostly sleep
 	binary, program := buildNatively(t, "generated"), load(t, "generated")
 	var started atomic.Uint64

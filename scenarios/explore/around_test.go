@@ -13,7 +13,7 @@ import (
 )
 
 func TestVariationsAroundAMomentAreValid(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, space := range []Space{
 		{}, {Ignored: []checker.Property{checker.Pushed}}, {Registry: etcd.Registry{}, otherNode: true},

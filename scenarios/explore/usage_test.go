@@ -40,7 +40,7 @@ func TestUsagesMeetEachOtherAndAreSometimesAbsent(t *testing.T) {
 }
 
 func TestNoCaseUsesWhatTheNodeLacks(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, o := range offers {
 		needs := func(u usage) bool { return slices.Contains(u.needs, o.name) }

@@ -102,7 +102,7 @@ func (l descriptorLab) fillSlots(choices *rand.Rand) {
 // TestDescriptorCallsSurviveRandomArguments checks that no sequence of calls breaks the simulator, that a fork's tables
 // stay as they were, and that closing all descriptors leaves nothing behind.
 func TestDescriptorCallsSurviveRandomArguments(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	// A letter for each argument: descriptor, address, size, flags, small number, family, type, level, option, command.
 	shapes := map[string]string{
 		"close": "d", "dup": "d", "dup3": "ddf", "fcntl": "dcn", "ioctl": "dca", "pipe2": "af",

@@ -110,7 +110,7 @@ func (b builds) compare(random *rand.Rand) (Outcome, int) {
 }
 
 func TestFalseAlarms(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	for name, b := range map[string]builds{
 		"narrow": {shape: narrow}, "heavy tail": {shape: heavyTailed}, "two peaks": {shape: twoPeaked},
 		"two peaks, correlated":  {shape: twoPeaked, shared: 0.7},
@@ -134,7 +134,7 @@ func TestFalseAlarms(t *testing.T) {
 }
 
 func TestPower(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	for name, c := range map[string]struct {
 		builds
 		percent int

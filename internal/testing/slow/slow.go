@@ -36,16 +36,11 @@ func Long(t testing.TB) {
 
 // Enabled reports whether slow tests are to run.
 func Enabled(t testing.TB) bool {
-	enabled := isSet("MUSTER_SLOW")
+	enabled, _ := strconv.ParseBool(os.Getenv("MUSTER_SLOW")) // unset means false
 	if !enabled {
 		t.Attr(TierKey, TierSlow)
 	}
 	return enabled
-}
-
-func isSet(variable string) bool {
-	set, _ := strconv.ParseBool(os.Getenv(variable)) // unset means false
-	return set
 }
 
 // Test skips a slow test unless slow tests are enabled. why says what makes it slow, such as "it builds etcd".
@@ -56,13 +51,14 @@ func Test(t testing.TB, why string) {
 	}
 }
 
+// campaigns is the variable that enables campaigns. Scripts read it too, so only the value 1 counts.
 const campaigns = "MUSTER_CAMPAIGNS"
 
 // Campaign skips a test unless campaigns are enabled. A campaign repeats a behaviour with more seeds, programs or
 // servers. sample names what tests that behaviour in a lower tier.
 func Campaign(t testing.TB, sample string) {
 	t.Helper()
-	if !isSet(campaigns) {
+	if os.Getenv(campaigns) != "1" {
 		t.Attr(TierKey, TierCampaign)
 		t.Skipf("a campaign that extends %s; run make campaigns", sample)
 	}
@@ -70,7 +66,7 @@ func Campaign(t testing.TB, sample string) {
 
 // Size returns full if campaigns are enabled, and otherwise sample. Use it for a number of seeds or a list of cases.
 func Size[T any](sample, full T) T {
-	if isSet(campaigns) {
+	if os.Getenv(campaigns) == "1" {
 		return full
 	}
 	return sample

@@ -149,7 +149,7 @@ func translateDamaged(t *testing.T, module []byte) (translated int) {
 }
 
 func TestDamagedModules(t *testing.T) {
-	slow.Test(t, "it is a campaign")
+	slow.Test(t, "it tries many generated cases")
 	translated := 0
 	for seed := range uint64(60) {
 		module, random := randomProgram(seed).encode(), rand.New(rand.NewPCG(seed, 1))
