@@ -17,8 +17,9 @@ import (
 
 var (
 	firstProgram = flag.Uint64("first-program", 1, "the seed of the first program of TestGeneratedPrograms")
-	programCount = flag.Uint64("programs", slow.Size[uint64](40, 200), "the number of programs of TestGeneratedPrograms")
-	maxFailures  = flag.Int64("max-failures", 10, "the number of failures at which TestGeneratedPrograms stops")
+	programCount = flag.Uint64("programs", slow.Size[uint64](40, 200),
+		"the number of programs of TestGeneratedPrograms")
+	maxFailures = flag.Int64("max-failures", 10, "the number of failures at which TestGeneratedPrograms stops")
 )
 
 // TestGeneratedPrograms runs the programs that testdata/generated draws from seeds. Each checks itself, and must print

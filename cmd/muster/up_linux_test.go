@@ -86,7 +86,8 @@ func (c isolatedCluster) requireAnswers(t *testing.T, registry registries.Regist
 	out := t.TempDir()
 	scenario := editedScenario(t, "common", "lasts: 12s", "lasts: 45s", "stop: 11s", "stop: 40s",
 		"operations_per_second: 20", "operations_per_second: 4", "  failover_probe: 500ms\n", "")
-	output := c.run(t, "muster", "live", scenario, "--registry", registry.Facts().Name, "--target", c.target, "--out", out)
+	output := c.run(t, "muster", "live", scenario,
+		"--registry", registry.Facts().Name, "--target", c.target, "--out", out)
 	require.NotContains(t, output, "is incomplete")
 	require.Subset(t, successfulCalls(t, out), []model.Call{model.Register, model.Heartbeat, model.Observe})
 }

@@ -24,7 +24,8 @@ const removalTime = 200 * time.Millisecond
 // instance may be left.
 func (p process) cleanWithDriver(ctx context.Context, namespace string, log *slog.Logger) (err error) {
 	p.load.Namespace = namespace
-	if p.load.PersistentClients > 0 || p.load.FailoverProbe > 0 || slices.ContainsFunc(p.written, isPersistentInstance) {
+	hasPersistentWriters := p.load.PersistentClients > 0 || p.load.FailoverProbe > 0
+	if hasPersistentWriters || slices.ContainsFunc(p.written, isPersistentInstance) {
 		services := p.services("persistent", p.load.PersistentServices)
 		if p.load.FailoverProbe > 0 {
 			services = append(services, p.named(model.FailoverService))

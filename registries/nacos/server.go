@@ -88,7 +88,8 @@ func (Registry) Command(fetched string, members []registries.Member, self int,
 		"-Dnacos.server.ip=" + own.Host, "-Dserver.address=" + own.Host,
 		fmt.Sprintf("-Dserver.port=%d", own.Ports[httpPort]),
 		fmt.Sprintf("-Dnacos.server.main.port=%d", own.Ports[httpPort]), // its name since 3.0
-		"-Dnacos.remote.grpc.listen.ip=" + own.Host,                     // older versions ignore it, and Raft has no such setting
+		// Older versions ignore this, and Raft has no such setting.
+		"-Dnacos.remote.grpc.listen.ip=" + own.Host,
 	}, program), Log: log}, nil
 }
 

@@ -30,11 +30,12 @@ func TestCause(t *testing.T) {
 		springLog: "java.io.IOException: Failed to bind to address 0.0.0.0:9848, " +
 			"caused by java.net.BindException: Address already in use",
 		"***\nAPPLICATION FAILED TO START\n***\n\nDescription:\n\nPort 1 is in use.\n\nAction:\n": "Port 1 is in use.",
-		"ERROR exiting abnormally\r\nBindException: in use\r\n\tat a.b\r\n":                       "BindException: in use",
-		"Exception in thread \"main\" OutOfMemoryError\n\tat a.b\n":                               "OutOfMemoryError",
-		"panic: full\n\ngoroutine 1 [running]:\nmain.main()\n":                                    "panic: full",
-		"#\n# There is insufficient memory\n# more\n":                                             "There is insufficient memory",
-		"thread 'main' panicked at a.rs:1:\nfull\nnote: more\n":                                   "thread 'main' panicked at a.rs:1: full",
+
+		"ERROR exiting abnormally\r\nBindException: in use\r\n\tat a.b\r\n": "BindException: in use",
+		"Exception in thread \"main\" OutOfMemoryError\n\tat a.b\n":         "OutOfMemoryError",
+		"panic: full\n\ngoroutine 1 [running]:\nmain.main()\n":              "panic: full",
+		"#\n# There is insufficient memory\n# more\n":                       "There is insufficient memory",
+		"thread 'main' panicked at a.rs:1:\nfull\nnote: more\n":             "thread 'main' panicked at a.rs:1: full",
 	} {
 		require.Equal(t, want, Cause(log), log)
 	}

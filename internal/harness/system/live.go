@@ -55,7 +55,8 @@ func openLive(ctx context.Context, spec Spec, upgrades bool, log io.Writer) (*Sy
 		}
 	case len(spec.Target) > 0:
 		system.NewStage = func(simulated.Options) scenarios.Stage {
-			return live.NewTarget(workload, spec.Target, ownership.NewToken(), spec.Login).Secure(spec.Access).WarnTo(log)
+			stage := live.NewTarget(workload, spec.Target, ownership.NewToken(), spec.Login)
+			return stage.Secure(spec.Access).WarnTo(log)
 		}
 	default:
 		system.NewStage = func(simulated.Options) scenarios.Stage { return live.New(options) }

@@ -107,7 +107,8 @@ func Check(load model.Load) error {
 	}
 	for _, name := range OtherNamespaces(load) {
 		if len(name) > maxName {
-			return refuse("the namespace %q leaves no room for the run's name; use at most %d characters", name, maxName)
+			return refuse("the namespace %q leaves no room for the run's name; use at most %d characters",
+				name, maxName)
 		}
 		if strings.Contains(name, "/") { // the history could not name it for the clean-up
 			return refuse("the namespace %q contains a slash; choose another name", name)
