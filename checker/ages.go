@@ -92,7 +92,8 @@ func (a *ages) epochAt(now time.Duration) epoch {
 	for ; len(a.elections) > 0 && a.elections[0].T <= now; a.elections = a.elections[1:] {
 		a.leader, a.elected = -1, never
 		if event, node := a.elections[0], a.number(a.elections[0].Machine); node < len(a.nodes) {
-			if a.leader = node; leads(event) {
+			a.leader = node
+			if leads(event) {
 				a.elected = event.T
 			}
 		}
@@ -120,9 +121,11 @@ func (a *ages) epochAt(now time.Duration) epoch {
 // noteChanges restarts the age of each link that has changed. A reset or a restart at either end is a change.
 func (a *ages) noteChanges(e *epoch) {
 	woke, booted := make([]bool, a.machines), make([]bool, a.machines)
+	startedFresh := func(x int) bool { return booted[x] && !a.states[x].returned }
 	for x, m := range a.states {
 		booted[x] = m.starts != a.starts[x]
-		woke[x] = booted[x] || a.age(x, x).quality == severed && a.quality(x, x) != severed
+		resumed := a.age(x, x).quality == severed && a.quality(x, x) != severed
+		woke[x] = booted[x] || resumed
 		if x < len(a.nodes) {
 			e.started.set(x, booted[x] && !m.stopped)
 			e.returned.set(x, e.started.has(x) && m.returned)
@@ -136,7 +139,7 @@ func (a *ages) noteChanges(e *epoch) {
 			now := linkAge{
 				quality: a.quality(x, y), since: e.from, resets: a.link(x, y).resets, healed: age.healed,
 				leaks:  a.leaks(x, y),
-				booted: booted[x] && !a.states[x].returned || booted[y] && !a.states[y].returned,
+				booted: startedFresh(x) || startedFresh(y),
 			}
 			if age.quality > good && !now.booted {
 				now.healed = e.from
@@ -145,7 +148,9 @@ func (a *ages) noteChanges(e *epoch) {
 			if x < len(a.nodes) && y >= len(a.nodes) {
 				e.dropped[y-len(a.nodes)].set(x, broke)
 			}
-			if now.quality != age.quality || now.quality != severed && broke || now.leaks && !age.leaks && !now.booted {
+			wasReset := now.quality != severed && broke
+			beganToLeak := now.leaks && !age.leaks && !now.booted
+			if now.quality != age.quality || wasReset || beganToLeak {
 				*age = now
 			}
 			age.resets, age.leaks = now.resets, now.leaks
@@ -166,9 +171,11 @@ func (a *ages) findLinks(e *epoch) {
 			e.reach[node].set(peer, q != severed)
 			e.linked[node].set(peer, q == good)
 			e.settled[node].set(peer, q == good && lasted(node, peer, a.bounds.Converge))
-			e.heard[node].set(peer, q == good && (peer == node || a.latest(age.healed, a.bounds.Converge) <= e.from))
+			recovered := peer == node || a.latest(age.healed, a.bounds.Converge) <= e.from
+			e.heard[node].set(peer, q == good && recovered)
+			peerStartedLast := q == good && age.booted && age.since == a.age(peer, peer).since && a.age(peer, peer).booted
 			e.prompt[node].set(peer, e.settled[node].has(peer) ||
-				q == good && age.booted && age.since == a.age(peer, peer).since && a.age(peer, peer).booted)
+				peerStartedLast)
 		}
 		for home := range e.reached {
 			age := a.age(node, len(a.nodes)+home)
@@ -190,45 +197,70 @@ func (a *ages) detection(node int) time.Duration {
 
 // findGroups sets which nodes are quiet, stable and in the majority.
 func (a *ages) findGroups(e *epoch) {
-	var closed, elected nodeSet
 	for node := range a.nodes {
 		e.faulty.set(node, a.diskFaulty[node].within(a.states[node].diskFaults > 0, e.from, a.converged))
 	}
-	for node := range e.running.all() {
-		group := e.reach[node]
-		closed.set(node, true)
-		for peer := range group.all() {
-			closed.set(node, closed.has(node) && e.linked[peer] == group && e.reach[peer] == group)
-		}
-		if closed.has(node) && 2*group.size() > e.members.size() {
-			e.quorum = group
+	grouped := e.grouped()
+	for node := range grouped.all() {
+		if 2*e.reach[node].size() > e.members.size() {
+			e.quorum = e.reach[node]
 		}
 	}
 	led := a.leader >= 0 && a.latest(a.elected, a.bounds.Elect) <= e.from
 	if a.leader >= 0 && !led && a.mayDepose(e.from, a.bounds) {
 		e.quorum = nodeSet{}
 	}
+	elected := a.findQuiet(e)
+	for node := range grouped.all() {
+		e.stable.set(node, e.quiet.contains(e.reach[node]))
+	}
+	a.findMajority(e, elected, led)
+	e.calm = e.hasStableMajority() && e.running == e.majority && !e.scrambled &&
+		e.running.union(e.abandoned).size() == len(a.nodes)
+}
+
+// grouped returns the nodes that are in a group: all that they may reach certainly reach each other, and no other node.
+func (e *epoch) grouped() (all nodeSet) {
+	for node := range e.running.all() {
+		group, closed := e.reach[node], true
+		for peer := range group.all() {
+			closed = closed && e.linked[peer] == group && e.reach[peer] == group
+		}
+		all.set(node, closed)
+	}
+	return all
+}
+
+// findQuiet sets the quiet nodes. It returns the nodes that have had time for an election, or have needed none.
+func (a *ages) findQuiet(e *epoch) (elected nodeSet) {
 	leaderStayed := a.leader >= 0 && e.quorum.has(a.leader) && a.previous.majority.contains(e.quorum)
 	for node := range e.running.all() {
 		quiet := e.settled[node] == e.reach[node]
 		ready := quiet
 		for peer := range a.nodes {
-			if age := a.age(node, peer); age.quality == severed {
-				age.leaderStayed = age.leaderStayed || age.since == e.from && leaderStayed
-				since := age.since
-				if a.members.has(peer) { // a node that starts, or gains a member, has to notice whom it cannot reach
-					since = max(since, a.age(node, node).since, a.joined[peer])
-				}
-				quiet = quiet && a.latest(since, a.detection(peer)) <= e.from
-				ready = ready && (age.leaderStayed || a.latest(age.since, a.bounds.Elect) <= e.from)
+			age := a.age(node, peer)
+			if age.quality != severed {
+				continue
 			}
+			if age.since == e.from && leaderStayed {
+				age.leaderStayed = true
+			}
+			since := age.since
+			if a.members.has(peer) { // a node that starts, or gains a member, has to notice whom it cannot reach
+				since = max(since, a.age(node, node).since, a.joined[peer])
+			}
+			quiet = quiet && a.latest(since, a.detection(peer)) <= e.from
+			hasLeader := age.leaderStayed || a.latest(age.since, a.bounds.Elect) <= e.from
+			ready = ready && hasLeader
 		}
 		e.quiet.set(node, quiet)
 		elected.set(node, ready)
 	}
-	for node := range closed.all() {
-		e.stable.set(node, e.quiet.contains(e.reach[node]))
-	}
+	return elected
+}
+
+// findMajority sets the majority. led is set if the leader has been in office for Bounds.Elect.
+func (a *ages) findMajority(e *epoch, elected nodeSet, led bool) {
 	whole := e.stable == e.members && e.quorum == e.members // the sides of a lasting cut are stable, too
 	if whole && a.committed > a.reconfigured+a.bounds.Sync {
 		a.voters = e.members // they have committed a write, so the change has succeeded
@@ -252,6 +284,4 @@ func (a *ages) findGroups(e *epoch) {
 	if !e.majority.empty() && e.stable.contains(e.majority) {
 		a.voters, a.novices = e.members, a.novices.minus(e.majority)
 	}
-	e.calm = e.hasStableMajority() && e.running == e.majority && !e.scrambled &&
-		e.running.union(e.abandoned).size() == len(a.nodes)
 }

@@ -81,7 +81,7 @@ func (m *registryModel) newCheck(i *instanceModel, l *list) check {
 	if i.ephemeral {
 		c.sign = oldestSign(l.origins, func(node int) *action {
 			sign, own := i.leases.sign(node, l.view), i.ownLeases.sign(node, l.view)
-			if sign == nil || own != nil && own.Invoked > sign.Invoked {
+			if sentAt(own) > sentAt(sign) {
 				return own
 			}
 			return sign
@@ -110,7 +110,10 @@ func (c *check) lastArrival() time.Duration {
 // add adds the result of timeline.possible. An update without an answer changes an instance, and does not create it.
 func (s *states) add(writes []*action, unwritten bool) {
 	removes := func(w *action) bool { return w.Call == model.Deregister }
-	creates := func(w *action) bool { return w.Call == model.Register || !removes(w) && w.Acknowledged() }
+	creates := func(w *action) bool {
+		updated := !removes(w) && w.Acknowledged()
+		return w.Call == model.Register || updated
+	}
 	s.removed = s.removed || unwritten || slices.ContainsFunc(writes, removes)
 	if slices.ContainsFunc(writes, creates) {
 		s.writes = append(slices.DeleteFunc(writes, removes), s.writes...)
@@ -131,7 +134,10 @@ func (c *check) late(s states, age time.Duration) bool {
 // answer, because it begins only with a sign of life that was sent too late for that.
 func (c *check) exists(s states) (must, may bool) {
 	may = len(s.writes) > 0 && !c.late(s, c.promises.RemovedAfter)
-	return may && (c.early(s, c.promises.RemovedAfter) || !c.ephemeral && !s.removed), may
+	if c.ephemeral {
+		return may && c.early(s, c.promises.RemovedAfter), may
+	}
+	return may && !s.removed, may
 }
 
 // health returns the true health that the instance may have. Heartbeats and probes heal an instance that was
@@ -140,8 +146,9 @@ func (c *check) health(s states) (healthy, unhealthy bool) {
 	written := func(healthy bool) bool {
 		return slices.ContainsFunc(s.writes, func(w *action) bool { return w.Instance.Healthy == healthy })
 	}
-	heals := c.ephemeral && !c.connected || c.probed
-	return (heals || written(true)) && !c.late(s, c.promises.UnhealthyAfter),
+	sendsHeartbeats := c.ephemeral && !c.connected
+	wasHealthy := sendsHeartbeats || c.probed || written(true)
+	return wasHealthy && !c.late(s, c.promises.UnhealthyAfter),
 		written(false) || !c.early(s, c.promises.UnhealthyAfter)
 }
 
@@ -167,7 +174,8 @@ func (c *check) hidden(s states) (may, must bool) {
 func (c *check) constrained() bool {
 	mustExist, mayExist := c.exists(c.allowed)
 	mayHide, mustHide := c.hidden(c.allowed)
-	return mustExist && !mayHide || !mayExist || mustHide
+	mustList := mustExist && !mayHide
+	return mustList || !mayExist || mustHide
 }
 
 // mismatch is a set of ways in which a list differs from all allowed states.
@@ -203,20 +211,22 @@ func (c *check) mismatch(s states) (found mismatch) {
 		return 0
 	}
 	healthy, unhealthy := c.health(s)
+	mayLookHealthy := healthy || s.mayProtect
 	switch {
 	case len(s.writes) == 0:
 		return lingering
 	case !may:
 		found = overdue
-	case c.shown.Healthy && (healthy || s.mayProtect):
+	case c.shown.Healthy && mayLookHealthy:
 	case c.shown.Healthy && c.late(s, c.promises.UnhealthyAfter):
 		found = stillHealthy
 	case !c.shown.Healthy && !unhealthy:
 		found = sickened
-	case c.shown.Healthy || c.Filter.HealthyOnly || c.mustProtect && !s.twice:
+	case c.shown.Healthy, c.Filter.HealthyOnly, c.mustProtect && !s.twice:
 		found = misjudged
 	}
-	if !s.explain(c.shown) || c.second != nil && !(s.twice && s.explain(c.second)) ||
+	wrongCopy := c.second != nil && !(s.twice && s.explain(c.second))
+	if !s.explain(c.shown) || wrongCopy ||
 		!c.Filter.Includes(c.id.Key.Cluster) {
 		found |= miswritten
 	}
@@ -276,7 +286,8 @@ func (m *registryModel) protect(s *serviceModel, l *list, checks []check) {
 		reached := func(healthy int) bool {
 			return settings != nil && float32(healthy)/float32(len(l.Listed)) <= float32(settings.ProtectThreshold)
 		}
-		may = may || reached(l.surelyHealthy) || settings != nil && partial && settings.ProtectThreshold > 0
+		reachedUnseen := settings != nil && partial && settings.ProtectThreshold > 0
+		may = may || reached(l.surelyHealthy) || reachedUnseen
 		must = must && reached(maxHealthy)
 	}
 	l.mustProtect = must

@@ -126,7 +126,9 @@ func (u undisturbed) exchanges(in Input, sent []*model.Operation) (all []apimode
 func (u undisturbed) keepsConnection(client string) bool {
 	return !slices.ContainsFunc(u.load.Scripted, func(s model.Scripted) bool {
 		return s.Name == client && slices.ContainsFunc(s.Deeds, func(a model.Action) bool {
-			return a.Freeze > 0 || a.Do == model.ClientSilent && (!a.HangUp || a != s.Deeds[len(s.Deeds)-1])
+			endsScript := a.HangUp && a == s.Deeds[len(s.Deeds)-1]
+			pauses := a.Do == model.ClientSilent && !endsScript
+			return a.Freeze > 0 || pauses
 		})
 	})
 }
@@ -135,7 +137,8 @@ func (u undisturbed) keepsConnection(client string) bool {
 func firstRiskToData(in Input) time.Duration {
 	for _, s := range in.Plan.Strikes {
 		family, replacesDisk := s.Kind.Family(), s.Kind == run.KindWipeDisk || s.Kind == run.KindRestoreDisk
-		if s.Skipped == "" && (replacesDisk || family == run.DiskFamily || family == run.MembershipFamily) {
+		risksData := replacesDisk || family == run.DiskFamily || family == run.MembershipFamily
+		if s.Skipped == "" && risksData {
 			return s.At
 		}
 	}

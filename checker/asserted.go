@@ -25,7 +25,8 @@ func asserted(_ context.Context, in Input) Verdict {
 	var failed []run.Assertion
 	reached := map[string]bool{}
 	for i, a := range in.Assertions {
-		if reached[a.Message] = true; !a.Failed {
+		reached[a.Message] = true
+		if !a.Failed {
 			continue
 		}
 		evidence := Evidence{T: a.T, Node: a.Machine,
@@ -63,7 +64,8 @@ func assertedByDefault(in Input, expected map[Property]Outcome) Outcome {
 	options := in.Run.Options
 	system, _ := systemOf(in.Run)
 	own := system == ownNode && options[run.OptionNode]+options[run.OptionSystem]+options[run.OptionTest] == ""
-	if (own || options[optionServer] != "") && slices.Contains(slices.Collect(maps.Values(expected)), Violated) {
+	bugsAreKnown := own || options[optionServer] != ""
+	if bugsAreKnown && slices.Contains(slices.Collect(maps.Values(expected)), Violated) {
 		return ""
 	}
 	return Holds

@@ -17,8 +17,10 @@ func failedDiskCall(plan run.Plan) excuse[run.Assertion] {
 		if json.Unmarshal([]byte(a.Details), &details) != nil {
 			return false
 		}
-		return details.reportsDiskError(a.File) && diskFails(plan, a.Machine, a.T) ||
-			details.Index < details.Commit && hasBitRot(plan, a.Machine, a.T)
+		callFailed := details.reportsDiskError(a.File) && diskFails(plan, a.Machine, a.T)
+		discardedLog := details.Index < details.Commit && hasBitRot(plan, a.Machine, a.T)
+		return callFailed ||
+			discardedLog
 	}}
 }
 
@@ -50,8 +52,9 @@ func diskFails(plan run.Plan, machine string, at time.Duration) (fails bool) {
 		if s.Skipped != "" || s.At > at || !slices.Contains(s.Machines, machine) {
 			continue
 		}
+		inForce := s.Until == 0 || at <= s.Until
 		switch fault := s.Kind.Fault(); {
-		case fault.Fells && !fault.Stays && (s.Until == 0 || at <= s.Until):
+		case fault.Fells && !fault.Stays && inForce:
 			fails = true
 		case s.Kind == run.KindDiskRepair && s.At < at: // the fault may continue on other machines
 			fails = false

@@ -48,7 +48,8 @@ func available(_ context.Context, in Input) Verdict {
 			slices.ContainsFunc(in.DataLoss.Exits, func(lost Exit) bool { return lost.Exit == exit }) {
 			continue
 		}
-		if f.exited = append(f.exited, exit.Machine); !slices.Contains(members, exit.Machine) {
+		f.exited = append(f.exited, exit.Machine)
+		if !slices.Contains(members, exit.Machine) {
 			members = append(members, exit.Machine)
 		}
 	}
@@ -58,7 +59,8 @@ func available(_ context.Context, in Input) Verdict {
 		if o.Completed.Phase == model.OK && o.Invoked.T >= times.settled {
 			served[nodeOf(o)] = true
 		}
-		if o.Completed.Phase == model.OK || o.Completed.Error != model.ClosedConnection && o.Completed.T < times.end {
+		failedAtNode := o.Completed.Error != model.ClosedConnection && o.Completed.T < times.end
+		if o.Completed.Phase == model.OK || failedAtNode {
 			f.add(o) // otherwise the client ended it
 		}
 	}
@@ -98,8 +100,9 @@ func available(_ context.Context, in Input) Verdict {
 // that was never undone.
 func cripples(s run.Injection, exit run.Exit) bool {
 	fault := s.Kind.Fault()
+	permanent := fault.Stays || fault.Stops || s.Until == 0
 	return s.Skipped == "" && fault.Fells && s.At <= exit.At && slices.Contains(s.Machines, exit.Machine) &&
-		(fault.Stays || fault.Stops || s.Until == 0)
+		permanent
 }
 
 // series identifies requests of which one must succeed now and then: the requests of one kind at one node, or the signs
@@ -172,11 +175,14 @@ func (f *failures) add(o *model.Operation) {
 	}
 	owed := f.coverage.count(f.owes(o, took) && !f.impatient(o, took) && !f.handedOver(o, took))
 	// A node that does not know an instance answers its heartbeat correctly.
+	unknownInstance := o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
 	answered := o.Completed.Phase == model.OK ||
-		o.Invoked.Call == model.Heartbeat && o.Completed.Phase == model.Fail && o.Completed.Status/100 == 2
-	if call, end := o.Invoked.Call, f.final().from; (call == model.Register || call == model.Deregister) &&
+		unknownInstance
+	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
+	if end := f.final().from; writes &&
 		f.answers(o, span{From: end, To: end}) {
-		if f.lastWrite = took.From; !answered {
+		f.lastWrite = took.From
+		if !answered {
 			f.lastFailure = o
 		}
 	}
@@ -228,14 +234,16 @@ func (f *failures) handedOver(o *model.Operation, took span) bool {
 	}
 	s.calls++
 	f.streaks[nodeOf(o)] = s
-	return (s.calls <= longestStreak || took.From-s.since < f.bounds.Elect) &&
+	brief := s.calls <= longestStreak || took.From-s.since < f.bounds.Elect
+	return brief &&
 		slices.ContainsFunc(f.handovers, func(s span) bool { return s.From <= took.To && took.From <= s.To })
 }
 
 // needsLeader reports whether an operation is a persistent write or a linearizable read.
 func needsLeader(o *model.Operation) bool {
 	writes := o.Invoked.Call == model.Register || o.Invoked.Call == model.Deregister
-	return writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
+	commits := writes && !o.Invoked.Ephemeral
+	return commits || o.Invoked.Read == model.ReadLinearizable
 }
 
 // impatient reports whether an operation failed because its timeout is too short for the delays and losses in force.
@@ -258,7 +266,8 @@ func (g *groups) outOfTime(o *model.Operation, took span, timeout time.Duration)
 }
 
 func (f *failures) owes(o *model.Operation, period span) bool {
-	return f.answers(o, period) || slices.Contains(f.exited, nodeOf(o)) && f.calm(period)
+	exitedInCalm := slices.Contains(f.exited, nodeOf(o)) && f.calm(period)
+	return f.answers(o, period) || exitedInCalm
 }
 
 // report records that a series has failed for too long, up to an operation.

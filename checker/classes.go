@@ -100,7 +100,8 @@ func (in Input) tallyOf(property Property) (*tally, *classes) {
 	in = in.indexed()
 	m := in.registry()
 	all := m.classes
-	if m.classes = nil; all == nil { // a panic must not leave half of the counts to the next property
+	m.classes = nil
+	if all == nil { // a panic must not leave half of the counts to the next property
 		all = &classes{}
 		rules := m.widenings(in)
 		for n := range listProperties {
@@ -135,7 +136,7 @@ func (m *registryModel) classify(in Input, all *classes, ephemeral bool) {
 	r := in.record(ephemeral)
 	views := slices.Concat(r.Views, r.Selections)
 	for _, s := range in.subscriptions() {
-		if s.ephemeral == ephemeral && (s.announced || !s.ephemeral) { // the others are among the views
+		if s.ephemeral == ephemeral && !s.sampled() {
 			views = append(views, s.pushes...)
 		}
 	}
@@ -176,7 +177,8 @@ func (m *registryModel) checksOf(s *serviceModel, l *list, ephemeral bool, check
 		if !known {
 			at, known = sort.Find(written, func(n int) int { return listed.Key().Compare(checks[n].id.Key) })
 		}
-		if next = at + 1; !known {
+		next = at + 1
+		if !known {
 			unwritten := m.instanceOf(instanceID{Service: l.Service, Key: listed.Key()}, ephemeral, nil)
 			at, checks = len(checks), append(checks, m.newCheck(unwritten, l))
 		}
@@ -205,8 +207,9 @@ func (t *tally) add(s situation, found mismatch, r *reader) {
 		if t.judgesHealth && s.shown != nil && s.recent && !s.early(s.allowed, s.promises.UnhealthyAfter) {
 			t.AnyHealth++
 		}
-		t.reduced = t.reduced || t.property == Spread &&
-			!s.always(s.During(), func(e *epoch) bool { return e.linkedToAll(s.origins) == e.members })
+		if t.property == Spread && !t.reduced {
+			t.reduced = !s.always(s.During(), func(e *epoch) bool { return e.linkedToAll(s.origins) == e.members })
+		}
 	}
 }
 
@@ -215,7 +218,8 @@ func (t *tally) addMismatch(s situation, found mismatch, r *reader) {
 	widened, left := s.allowed, found
 	for _, rule := range t.rules {
 		rule.widen(s.check, &widened)
-		if left = s.mismatch(widened); left&miswritten != 0 {
+		left = s.mismatch(widened)
+		if left&miswritten != 0 {
 			// A late update explains an instance that lingers with its values, and none with other values.
 			left |= found & lingering
 		}
@@ -229,7 +233,8 @@ func (t *tally) addMismatch(s situation, found mismatch, r *reader) {
 			return
 		}
 	}
-	if t.Wrong++; found&tooSoon != 0 {
+	t.Wrong++
+	if found&tooSoon != 0 {
 		t.early++
 	}
 	if t.property == NoGhost { // its deregistration may be excused, and its age not

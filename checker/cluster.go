@@ -190,12 +190,15 @@ func (c *cluster) established(a, b int) quality {
 		q = impaired
 	}
 	for _, m := range []machineState{c.states[a], c.states[b]} {
+		exited := m.stopped && !m.lingers
+		down := m.paused || exited
+		stuckOnDisk := m.stuck && m.diskFaults > 0
 		switch {
-		case m.changing == 0 && (m.paused || m.stopped && !m.lingers):
+		case m.changing == 0 && down:
 			return severed
 		case m.unlisted && a != b && max(a, b) < len(c.nodes):
 			return severed
-		case m.changing > 0 || m.impairments > 0 || m.lingers || m.unlisted || m.stuck && m.diskFaults > 0:
+		case m.changing > 0 || m.impairments > 0 || m.lingers || m.unlisted || stuckOnDisk:
 			q = impaired
 		}
 	}

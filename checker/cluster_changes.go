@@ -148,7 +148,8 @@ func (c *cluster) makeNovice(machine int) {
 
 // joins reports whether a change of the members adds its target with an index, as opposed to removing it.
 func joins(s run.Injection, target int) bool {
-	return s.Kind == run.KindAddNode || s.Kind == run.KindRelistNode || s.Kind == run.KindReplaceNode && target > 0
+	isReplacement := s.Kind == run.KindReplaceNode && target > 0
+	return s.Kind == run.KindAddNode || s.Kind == run.KindRelistNode || isReplacement
 }
 
 func (c *cluster) changeMembers(s run.Injection) {
@@ -159,7 +160,8 @@ func (c *cluster) changeMembers(s run.Injection) {
 			continue
 		}
 		c.members.set(node, joins(s, i))
-		switch c.states[node].unlisted = s.Kind == run.KindUnlistNode; {
+		c.states[node].unlisted = s.Kind == run.KindUnlistNode
+		switch {
 		case s.Kind == run.KindUnlistNode:
 		case s.Kind == run.KindRelistNode:
 			c.makeNovice(node)
@@ -192,7 +194,8 @@ func (c *cluster) stops(s run.Injection, later []run.Injection) []change {
 	undoes := func(step run.Injection) bool {
 		return step.At == s.Until && slices.Contains(s.Kind.UndoneBy(), step.Kind)
 	}
-	if s.Until > 0 && (s.Kind.Observed() || !slices.ContainsFunc(later, undoes)) {
+	endsWithoutStep := s.Kind.Observed() || !slices.ContainsFunc(later, undoes)
+	if s.Until > 0 && endsWithoutStep {
 		changes = append(changes, c.each(max(s.At, s.Until), s, undo))
 	}
 	if s.Kind.Fault().Fells { // it has replaced the node's data
@@ -254,11 +257,13 @@ func (c *cluster) unnoticedExits(s run.Injection, later []run.Injection) (change
 			if last > exitsBy {
 				break
 			}
-			if !stopped && (starts || forgets(step.Kind)) {
+			hidesExit := starts || forgets(step.Kind)
+			if !stopped && hidesExit {
 				suspect := run.Injection{At: max(s.At, last), Until: step.At, Machines: []string{name}}
 				changes = append(changes, c.lasting(suspect, c.impair)...)
 			}
-			stopped = facts.NeedsBoot(step.Kind) || stopped && !starts
+			staysStopped := stopped && !starts
+			stopped = facts.NeedsBoot(step.Kind) || staysStopped
 		}
 	}
 	return changes
@@ -274,6 +279,7 @@ func (c *cluster) linkChanges(s run.Injection) []change {
 			}
 		})
 	}
+	severs := s.Kind.Cuts() || s.Kind == run.KindCloggedLink
 	switch {
 	case s.UDP && c.onlyPushes() && !c.reachesClients(s):
 		return whileInForce(s, func(int) {})
@@ -286,7 +292,7 @@ func (c *cluster) linkChanges(s run.Injection) []change {
 	case cutsPort(s) && c.portQuality(s) == good:
 		return whileInForce(s, func(int) {}) // all protocols need the same epochs
 	case cutsPort(s) && c.portQuality(s) == impaired:
-	case exact && s.Period == 0 && (s.Kind.Cuts() || s.Kind == run.KindCloggedLink):
+	case exact && s.Period == 0 && severs:
 		return append(onLinks(func(link *linkState, n int) { link.cuts += n }), whileInForce(s, func(n int) {
 			for from, all := range s.Links {
 				for _, to := range all {
@@ -332,7 +338,9 @@ func (c *cluster) linksOf(s run.Injection) (links []*linkState, exact bool) {
 	onlyTargets := s.Kind.Fault().Names == "" || s.Kind == run.KindFailSend // sides may have left machines out
 	for a := range c.machines {
 		for b := a + 1; b < c.machines; b++ {
-			if affected[a*c.machines+b] || len(s.Links) == 0 && (targets[a] || targets[b] || !onlyTargets) {
+			inScope := targets[a] || targets[b] || !onlyTargets
+			presumed := len(s.Links) == 0 && inScope
+			if affected[a*c.machines+b] || presumed {
 				links = append(links, c.link(a, b))
 			}
 		}

@@ -141,9 +141,12 @@ func (m *registryModel) together(p pair) []span {
 	}
 	for _, period := range m.periods(func(e *epoch) bool {
 		if knownA && knownB {
-			return e.stable.has(a) && e.reach[a].has(b) && (!p.committed || e.commits(a))
+			canAgree := !p.committed || e.commits(a)
+			return e.stable.has(a) && e.reach[a].has(b) && canAgree
 		}
-		return e.calm && (!knownA || e.running.has(a)) && (!knownB || e.running.has(b))
+		runsA := !knownA || e.running.has(a)
+		runsB := !knownB || e.running.has(b)
+		return e.calm && runsA && runsB
 	}) {
 		all = append(all, period.Without(behind)...)
 	}
@@ -173,7 +176,8 @@ func (m *registryModel) lasting(all []difference) (found []difference) {
 // convergedAt returns when the views converged after the last fault, ignoring changes younger than Bounds.Sync.
 // observed must start at the end of that fault.
 func (in Input) convergedAt(observed []view, t times) time.Duration {
-	if in = in.indexed(); in.index.converged == 0 {
+	in = in.indexed()
+	if in.index.converged == 0 {
 		in.index.converged = t.healed
 		for _, d := range differences(observed, in.record(true).Actions, in.Bounds.Sync, 0, look) {
 			if d.span.From <= t.settled || d.span.Length() > in.Bounds.Sync {
@@ -197,7 +201,8 @@ func (m *registryModel) compared(observed []view, actions []action, coverage *Co
 			var own []span
 			for _, node := range m.nodes {
 				a, b := ofNode[viewer], ofNode[node]
-				if len(b) == 0 || viewer == node && !slices.Equal(survivors, []string{node}) {
+				needsPeer := viewer == node && !slices.Equal(survivors, []string{node})
+				if len(b) == 0 || needsPeer {
 					continue
 				}
 				common := span{From: max(a[0].Asked, b[0].Asked), To: min(a[len(a)-1].Answered, b[len(b)-1].Answered)}
@@ -217,7 +222,8 @@ func (m *registryModel) compared(observed []view, actions []action, coverage *Co
 						func(s span) bool { return s.Length() > m.sync(s.From) })
 				})
 			}
-			if listed++; comparable(all) {
+			listed++
+			if comparable(all) {
 				instances++
 			}
 			if comparable(span{From: m.times.settled, To: never}.Within(all)) {

@@ -26,7 +26,8 @@ type Coverage struct {
 
 // count adds one to the total, and to what is judged if it was owed. It returns owed.
 func (c *Coverage) count(owed bool) bool {
-	if c.Total++; owed {
+	c.Total++
+	if owed {
 		c.Judged++
 	} else {
 		c.Unconstrained++

@@ -151,9 +151,10 @@ func pairDifferences(
 		one.Healthy = !one.Healthy
 		inHealth := inOne && inOther && sameInstance(one, other)
 		for _, piece := range a.Span.Without(changing) {
+			allHealthy := a.AllHealthy || b.AllHealthy
 			found = append(found, difference{
 				id: id, nodes: names, shows: [2]string{a.Shows, b.Shows}, span: piece,
-				inHealth: inHealth, protected: inHealth && (a.AllHealthy || b.AllHealthy),
+				inHealth: inHealth, protected: inHealth && allHealthy,
 			})
 		}
 	}
@@ -166,7 +167,8 @@ func overlapping(a, b []facts.Stretch) iter.Seq2[facts.Stretch, facts.Stretch] {
 		for i, j := 0, 0; i < len(a) && j < len(b); {
 			overlap := span{From: max(a[i].Span.From, b[j].Span.From), To: min(a[i].Span.To, b[j].Span.To)}
 			one, other := a[i], b[j]
-			if one.Span, other.Span = overlap, overlap; overlap.Length() > 0 && !yield(one, other) {
+			one.Span, other.Span = overlap, overlap
+			if overlap.Length() > 0 && !yield(one, other) {
 				return
 			}
 			if a[i].Span.To < b[j].Span.To {
@@ -187,7 +189,8 @@ func changesByNode(views []view) (map[string][]view, []string) {
 		kept, repeats := all[:1], false
 		for _, v := range all[1:] {
 			last := kept[len(kept)-1].Listed
-			same := !v.Resumes && (sharedList(v.Listed, last) || slices.EqualFunc(v.Listed, last, sameInstance))
+			equal := sharedList(v.Listed, last) || slices.EqualFunc(v.Listed, last, sameInstance)
+			same := !v.Resumes && equal
 			if same && repeats {
 				kept = kept[:len(kept)-1]
 			}
@@ -200,7 +203,10 @@ func changesByNode(views []view) (map[string][]view, []string) {
 
 // sharedList reports whether two lists are one and the same, as are the samples of a push.
 func sharedList(a, b []model.Instance) bool {
-	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+	if len(a) != len(b) {
+		return false
+	}
+	return len(a) == 0 || &a[0] == &b[0]
 }
 
 func sameInstance(a, b model.Instance) bool {

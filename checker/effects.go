@@ -74,8 +74,11 @@ func unmet(in Input, faults []run.Injection) []run.Injection {
 		period := exposure(in, s)
 		return slices.ContainsFunc(in.operations(), func(o *model.Operation) bool {
 			client := o.Invoked.Client
-			return o.Invoked.T <= period.To && period.From <= o.Completed.T &&
-				(scripted[client] || o.Invoked.Call != model.Observe && !observers.MatchString(client))
+			if o.Invoked.T > period.To || period.From > o.Completed.T {
+				return false
+			}
+			observes := o.Invoked.Call == model.Observe || observers.MatchString(client)
+			return scripted[client] || !observes
 		})
 	})
 }

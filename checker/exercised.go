@@ -124,13 +124,15 @@ func anyFaultEffective(_ context.Context, in Input) Verdict {
 func countOperations(in Input) (invoked, succeeded map[Kind]int) {
 	invoked, succeeded = map[Kind]int{}, map[Kind]int{}
 	count := func(counts map[Kind]int, kind Kind) {
-		if counts[kind]++; kind != Heartbeat {
+		counts[kind]++
+		if kind != Heartbeat {
 			counts[""]++
 		}
 	}
 	for _, o := range in.operations() {
 		if kind, ok := KindOf(o.Invoked); ok {
-			if count(invoked, kind); o.Completed.Phase == model.OK {
+			count(invoked, kind)
+			if o.Completed.Phase == model.OK {
 				count(succeeded, kind)
 			}
 		}

@@ -89,7 +89,8 @@ func staleRoute(in Input) excuse[*model.Operation] {
 	t := timesOf(in)
 	var stale []span
 	for _, s := range in.Plan.Strikes {
-		silent := s.Kind.Cuts() && !s.UDP || s.Kind == run.KindCloggedLink || s.Kind == run.KindPause ||
+		cutsTCP := s.Kind.Cuts() && !s.UDP
+		silent := cutsTCP || s.Kind == run.KindCloggedLink || s.Kind == run.KindPause ||
 			facts.CutsPower(s.Kind)
 		if silent && s.Skipped == "" && facts.HitsNode(in.Run, s) { // TCP may wait as long again before it retransmits
 			stale = append(stale, span{From: s.At, To: s.At + min(2*t.periodOf(s).Length(), routeTimeout)})

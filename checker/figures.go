@@ -344,7 +344,10 @@ func (f Figures) Values() []Figure {
 
 // larger returns the larger of two optional values.
 func larger(a, b *float64) *float64 {
-	if a == nil || b != nil && *b > *a {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	if *b > *a {
 		return b
 	}
 	return a

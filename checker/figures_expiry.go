@@ -50,11 +50,14 @@ func gapsOf(actions []action, t times, bounds Bounds) (all []gap) {
 		if a.Call == model.Update {
 			continue
 		}
-		if last.To = a.Invoked; registered && last.answered > 0 && last.Length() > bounds.UnhealthyAfter {
+		last.To = a.Invoked
+		if registered && last.answered > 0 && last.Length() > bounds.UnhealthyAfter {
 			all = append(all, last)
 		}
-		if registered = facts.SignOfLife(a); registered {
-			if last.From = max(last.From, t.arrival(a)); a.Acknowledged() {
+		registered = facts.SignOfLife(a)
+		if registered {
+			last.From = max(last.From, t.arrival(a))
+			if a.Acknowledged() {
 				last.answered = max(last.answered, a.Returned)
 			}
 		}
@@ -70,7 +73,8 @@ func (s gap) seen(views []view, key model.InstanceKey) (unhealthy, removed time.
 			break
 		}
 		instance, listed := v.Find(key)
-		switch had = had || listed; {
+		had = had || listed
+		switch {
 		case !listed && had:
 			removed = cmp.Or(removed, v.Answered-s.answered)
 		case listed && !instance.Healthy:

@@ -99,13 +99,15 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 		return Input{Folder: folder, Run: r}, nil, err
 	}
 	in, expected, err := NewInput(r)
-	if in.Folder = folder; err != nil {
+	in.Folder = folder
+	if err != nil {
 		return in, nil, fmt.Errorf("%s: %w", folder.Path(run.RunFile), err)
 	}
 	if err := folder.Intact(in.Run); err != nil {
 		return in, nil, err
 	}
-	if in.Plan, err = folder.ReadPlan(); err != nil {
+	in.Plan, err = folder.ReadPlan()
+	if err != nil {
 		return in, nil, err
 	}
 	if len(in.Plan.Strikes) > 0 { // otherwise the file may be missing
@@ -113,20 +115,24 @@ func ReadInput(folder run.Folder) (Input, map[Property]Outcome, error) {
 			return in, nil, err
 		}
 	}
-	if in.History, err = records.Read(folder); err != nil {
+	in.History, err = records.Read(folder)
+	if err != nil {
 		return in, nil, err
 	}
 	if want, have := in.Run.HistoryRecords, len(in.History.Records); want != 0 && have != want {
 		return in, nil, fmt.Errorf("%s is damaged: it contains %d of the run's %d records",
 			folder.Path(folder.HistoryName()), have, want)
 	}
-	if in.Events, err = folder.NodeEvents(); err != nil {
+	in.Events, err = folder.NodeEvents()
+	if err != nil {
 		return in, nil, err
 	}
-	if in.Delays, err = folder.Delays(); err != nil {
+	in.Delays, err = folder.Delays()
+	if err != nil {
 		return in, nil, err
 	}
-	if in.Assertions, err = folder.Assertions(); err != nil {
+	in.Assertions, err = folder.Assertions()
+	if err != nil {
 		return in, nil, err
 	}
 	return in, expected, nil

@@ -24,7 +24,8 @@ func fresh(_ context.Context, in Input) Verdict {
 	log := writeLogOf(in, model.Get)
 	writes := map[string][]*storeWrite{} // acknowledged, by key
 	for _, w := range log.all {
-		if w.acknowledged() && (w.Revision > 0 || w.Deleted) {
+		ordered := w.Revision > 0 || w.Deleted
+		if w.acknowledged() && ordered {
 			writes[w.Key] = append(writes[w.Key], w)
 		}
 	}

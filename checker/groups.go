@@ -294,8 +294,9 @@ func (g *groups) findSources(c *cluster, in Input) {
 		}
 		for node := range e.started.all() {
 			same := func(later *epoch) bool {
+				noRestart := later == e || later.started.intersection(e.reach[node]).empty()
 				return later.linked[node] == e.reach[node] && later.reach[node] == e.reach[node] &&
-					(later == e || later.started.intersection(e.reach[node]).empty())
+					noRestart
 			}
 			if e.returned.has(node) || ready[node] == never || !g.always(span{From: e.from, To: ready[node]}, same) {
 				continue
@@ -327,8 +328,9 @@ func (g *groups) findHorizons() {
 		before, e := &g.epochs[i-1], &g.epochs[i]
 		for node := range g.nodes {
 			joins := !e.sources[node].empty() && e.sources[node] == before.majority
+			wasCurrent := before.majority.has(node) && !e.forgetful.has(node)
 			switch {
-			case joins || before.majority.has(node) && !e.forgetful.has(node):
+			case joins || wasCurrent:
 				e.horizons[node] = max(g.replicated(e.from), 0)
 			case !e.forgetful.has(node):
 				e.horizons[node] = before.horizons[node]

@@ -263,9 +263,12 @@ func leaderEvents(events []run.NodeEvent) []run.NodeEvent {
 // leaderships returns the events in which a node became leader, or in which the latest such node stepped down.
 func leaderships(events []run.NodeEvent) (all []run.NodeEvent) {
 	for _, e := range events {
+		if e.Name != run.EventRaftState {
+			continue
+		}
 		last := len(all) - 1
 		ofLeader := last >= 0 && leads(all[last]) && all[last].Machine == e.Machine
-		if e.Name == run.EventRaftState && (leads(e) || ofLeader) {
+		if leads(e) || ofLeader {
 			all = append(all, e)
 		}
 	}

@@ -51,13 +51,15 @@ func outageOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 		for _, calls := range all {
 			var lastSuccess time.Duration
 			for _, o := range calls {
-				if lastCall = max(lastCall, o.Invoked.T); o.Completed.Phase == model.OK {
+				lastCall = max(lastCall, o.Invoked.T)
+				if o.Completed.Phase == model.OK {
 					lastSuccess = max(lastSuccess, o.Completed.T)
 				}
 			}
 			for _, w := range unavailability(calls).Windows {
 				from, to := fromMilliseconds(w.From), fromMilliseconds(w.To)
-				i.AtLeast = i.AtLeast || w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
+				neverEnded := w.To > milliseconds(lastSuccess) && to-from >= facts.Noticeable
+				i.AtLeast = i.AtLeast || neverEnded
 				i.raise(to-from, func() Evidence {
 					return Evidence{T: from, Text: fmt.Sprintf("no %s succeeded from %s to %s",
 						nounFor(calls[0]), words.Tenths(from), words.Tenths(to))}
@@ -72,7 +74,8 @@ func outageOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 			met := func(calls []*model.Operation) bool {
 				return len(facts.InvokedDuring(calls, span{From: fault.At, To: fault.At + facts.LongOutage})) > 0
 			}
-			i.AtLeast = i.AtLeast || facts.HitsNode(in.Run, fault) && !slices.ContainsFunc(all, met)
+			unmet := facts.HitsNode(in.Run, fault) && !slices.ContainsFunc(all, met)
+			i.AtLeast = i.AtLeast || unmet
 		}
 		return doubt{}
 	}
@@ -126,10 +129,12 @@ func failuresOf(noun string, kinds ...Kind) func(Input, *Impact) doubt {
 		series, why := callsByKind(in, in.operations(), kinds), noCalls(noun)
 		for _, kind := range kinds {
 			for _, o := range series[kind] {
-				if why = (doubt{}); o.Completed.Phase == model.OK {
+				why = (doubt{})
+				if o.Completed.Phase == model.OK {
 					continue
 				}
-				if i.Value++; i.Worst == nil || o.Invoked.T < i.Worst.T {
+				i.Value++
+				if i.Worst == nil || o.Invoked.T < i.Worst.T {
 					i.Worst = new(callEvidence(o, "the first was the %s of %s at %s",
 						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T)))
 				}

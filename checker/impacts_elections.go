@@ -40,7 +40,8 @@ func electionCount(in Input, i *Impact) doubt {
 		if v.New == "" || v.Resumed {
 			continue
 		}
-		if i.Value++; i.Worst == nil {
+		i.Value++
+		if i.Worst == nil {
 			i.Worst = &Evidence{T: v.Span.To, Node: v.New,
 				Text: fmt.Sprintf("%s won the first at %s", v.New, words.Tenths(v.Span.To))}
 		}

@@ -21,7 +21,9 @@ func unusual(l facts.Lapse) bool { return l.Lists[len(l.Lists)-1].Asked >= l.Sin
 
 // raiseTo raises an impact to a lapse that counts from a moment. did says what the holder did with the instance.
 func (i *Impact) raiseTo(l facts.Lapse, from time.Duration, did string) {
-	i.AtLeast = i.AtLeast || l.ToTheEnd && (unusual(l) || l.Flaw == facts.FlawDead)
+	counts := unusual(l) || l.Flaw == facts.FlawDead
+	stillGrowing := l.ToTheEnd && counts
+	i.AtLeast = i.AtLeast || stillGrowing
 	side, name := &i.AtNodes, cmp.Or(l.Holder, "a node")
 	if l.Lists[0].Pushed() {
 		side, name = &i.AtSubscribers, "subscriber "+l.Holder
@@ -131,12 +133,14 @@ func emptyLists(in Input, i *Impact) doubt {
 			if l.Flaw != facts.FlawMissing || !unusual(l) || len(v.Listed) > 0 || !v.Received() || seen[v] {
 				continue
 			}
-			if seen[v] = true; v.Pushed() {
+			seen[v] = true
+			if v.Pushed() {
 				*i.AtSubscribers++
 			} else {
 				*i.AtNodes++
 			}
-			if i.Value++; i.Worst == nil || v.Answered < i.Worst.T {
+			i.Value++
+			if i.Worst == nil || v.Answered < i.Worst.T {
 				i.Worst = new(viewEvidence(*v, l.ID, ""))
 				i.Worst.Text = fmt.Sprintf("%s got the first at %s", v.Client, words.Tenths(v.Answered))
 			}
@@ -156,7 +160,8 @@ func changeDelay(in Input, i *Impact) doubt {
 	ofPersistent := func(l facts.Lapse) bool { return l.Flaw.Class() == facts.FlawLost } // Outdated has their parts
 	lists := in.followed()
 	for _, l := range append(slices.DeleteFunc(slices.Clone(lists.Lapses), ofPersistent), lists.Outdated...) {
-		if l.Flaw.Class() == facts.FlawLost || l.Flaw != facts.FlawDead && l.Pending {
+		awaitsWrite := l.Flaw != facts.FlawDead && l.Pending
+		if l.Flaw.Class() == facts.FlawLost || awaitsWrite {
 			i.raiseTo(l, l.Span.From, "did not show an acknowledged write of")
 		}
 	}

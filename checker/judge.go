@@ -40,13 +40,14 @@ func Judge(ctx context.Context, in Input, expected map[Property]Outcome) []Verdi
 	for _, checker := range All() {
 		known[checker.Property()] = true
 		outcome, named := expected[checker.Property()]
+		anyExit := serverExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0
 		switch hasFaults := len(effective)+len(idle) > 0; {
 		case checker.Property() == Exercised && hasFaults && !named:
 			checker, outcome = judge{Exercised, anyFaultEffective}, Holds
 		case checker.Property() == Exercised && hasFaults && len(effective) == 0:
 			outcome = Holds // no scenario may expect that its faults do nothing
 		case checker.Property() == Running && outcome == "" &&
-			(serverExited(in) || len(in.DataLoss.Exits)+len(in.DataLoss.AfterRepair) > 0):
+			anyExit:
 			outcome = Holds
 		case checker.Property() == Asserted && !named && asserts(in):
 			outcome = assertedByDefault(in, expected)

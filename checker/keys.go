@@ -98,13 +98,16 @@ func keyOpsOf(in Input, log *writeLog) (ops map[string][]keyOp, reads int) {
 	unseen := map[string][]*storeWrite{}
 	foundNothing := func(w *storeWrite) bool {
 		result := resultOf(w.Operation)
+		hasRevisions := result.Current > 0 || len(log.revisions) > 0
 		return w.Deleted && w.acknowledged() && w.Revision == 0 && !result.Found && !result.Blind &&
-			(result.Current > 0 || len(log.revisions) > 0)
+			hasRevisions
 	}
 	// Without Data.Found, a delete's revision proves a key only in a store that gives other deletes none.
 	discerning := slices.ContainsFunc(log.all, foundNothing)
 	for _, w := range log.all {
 		t := keyOp{Operation: w.Operation, key: w.Key, from: w.Invoked.T, writes: true, value: w.Value}
+		provenByRevision := w.Revision > 0 && discerning
+		foundKey := resultOf(w.Operation).Found || provenByRevision
 		switch call := w.Invoked.Call; {
 		case call == model.Publish, call == model.PublishBatch:
 			continue
@@ -113,7 +116,7 @@ func keyOpsOf(in Input, log *writeLog) (ops map[string][]keyOp, reads int) {
 			continue
 		case foundNothing(w):
 			t.needs = equalValue
-		case w.Deleted && (resultOf(w.Operation).Found || w.Revision > 0 && discerning):
+		case w.Deleted && foundKey:
 			t.needs = otherValue
 		case call == model.Swap:
 			t.compare(equalValue, log)
@@ -132,7 +135,8 @@ func keyOpsOf(in Input, log *writeLog) (ops map[string][]keyOp, reads int) {
 			t.compare(otherValue, log)
 			ops[t.key] = append(ops[t.key], t)
 		case answered && o.Invoked.Call == model.Get:
-			if t.needs = equalValue; len(o.Completed.Data.Entries) > 0 {
+			t.needs = equalValue
+			if len(o.Completed.Data.Entries) > 0 {
 				t.operand = o.Completed.Data.Entries[0].Value
 			}
 			ops[t.key], reads = append(ops[t.key], t), reads+1
@@ -188,7 +192,8 @@ func countUnseen(ops []keyOp, unseen []*storeWrite, leased bool) {
 	}
 	for i, w := range unseen {
 		n := counts[i]
-		if n.all++; w.Deleted {
+		n.all++
+		if w.Deleted {
 			n.deletes++
 		} else {
 			n.puts++
@@ -221,10 +226,11 @@ type keyState struct {
 // meet reports whether the key can meet an operation's condition, using up an unseen write if necessary, and returns
 // the resulting state.
 func (s keyState) meet(t *keyOp) (keyState, bool) {
+	decided := !s.replaced || t.operand != ""
 	switch equal := !s.replaced && s.value == t.operand; {
 	case t.needs == anyValue, t.needs == equalValue && equal:
 		return s, true
-	case t.needs == otherValue && !equal && (!s.replaced || t.operand != ""):
+	case t.needs == otherValue && !equal && decided:
 		return s, true
 	case t.needs == equalValue && t.operand != "":
 		return s, false

@@ -49,8 +49,11 @@ func (g *groups) knowledge(d delivery, last int) []nodeSet {
 		before, holders := known, d.holders.minus(e.gone)
 		known = known.minus(e.forgetful)
 		for node := range e.running.all() {
-			if sources := e.sources[node]; !holders.empty() && e.settled[node].contains(holders) ||
-				!sources.empty() && before.contains(sources) {
+			sources := e.sources[node]
+			replicated := !holders.empty() && e.settled[node].contains(holders)
+			loaded := !sources.empty() && before.contains(sources)
+			if replicated ||
+				loaded {
 				known.set(node, true)
 			}
 		}

@@ -138,8 +138,10 @@ type flawRule func(*view) facts.Flaw
 func finder(key model.InstanceKey) func(*view) *model.Instance {
 	at := 0
 	return func(v *view) *model.Instance {
-		if at = v.Next(key, at); at >= len(v.Listed) {
-			if at = v.Next(key, 0); at == len(v.Listed) {
+		at = v.Next(key, at)
+		if at >= len(v.Listed) {
+			at = v.Next(key, 0)
+			if at == len(v.Listed) {
 				return nil
 			}
 		}
@@ -213,7 +215,8 @@ func (h holder) addLapses(all *facts.Lists, id instanceID, exact, late flawRule,
 	var lateOnes []span
 	for l, before := range h.follow(id, exact) {
 		l = h.fitted(l, before, periodOf)
-		if l.Late = slices.ContainsFunc(l.Lists, func(v *view) bool { return late(v) != facts.FlawNone }); l.Late {
+		l.Late = slices.ContainsFunc(l.Lists, func(v *view) bool { return late(v) != facts.FlawNone })
+		if l.Late {
 			lateOnes = append(lateOnes, l.Span)
 		}
 		all.Lapses = append(all.Lapses, l)
@@ -332,9 +335,11 @@ func (h holder) follow(id instanceID, flawIn flawRule) iter.Seq2[facts.Lapse, *v
 					return
 				}
 			}
-			if open.Flaw = found; found != facts.FlawNone {
+			open.Flaw = found
+			if found != facts.FlawNone {
 				open.ID, open.Holder, open.Lists = id, h.name, h.lists[i:]
-				if open.Span, before = (span{From: v.Answered, To: v.Answered}), nil; i > 0 {
+				open.Span, before = (span{From: v.Answered, To: v.Answered}), nil
+				if i > 0 {
 					before = h.lists[i-1]
 				}
 			}

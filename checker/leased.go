@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -81,7 +82,8 @@ func leased(_ context.Context, in Input) Verdict {
 	}
 	of := words.Counted(len(leases), "lease")
 	for _, rule := range []leaseRule{leaseEarly, leaseDenied, leaseLate, leaseRevived, leaseTorn} {
-		if verdict.Evidence = earliestFirst(broken[rule]); len(verdict.Evidence) > 0 {
+		verdict.Evidence = earliestFirst(broken[rule])
+		if len(verdict.Evidence) > 0 {
 			return verdict.violated(leaseCauses[rule], "%d of %s "+string(rule), len(verdict.Evidence), of)
 		}
 	}
@@ -131,7 +133,8 @@ func leasesOf(in Input) (leases []*storeLease, reads []*model.Operation) {
 			reads = append(reads, o)
 		case o.Invoked.Call == model.Grant && o.Completed.Phase != model.Fail && len(asked.Entries) > 0:
 			l := &storeLease{grant: o, touched: o.Completed.T}
-			if leases = append(leases, l); answered {
+			leases = append(leases, l)
+			if answered {
 				numbered[o.Completed.Data.Lease], l.renewed, l.until = l, o, o.Invoked.T+asked.TTL
 			}
 			for _, e := range asked.Entries {
@@ -184,7 +187,10 @@ func (l *storeLease) keysIn(read *model.Operation) (found int) {
 
 // earlierRecord returns the earlier of two records, either of which may be nil.
 func earlierRecord(a, b *model.Record) *model.Record {
-	if a == nil || b != nil && b.T < a.T {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	if b.T < a.T {
 		return b
 	}
 	return a

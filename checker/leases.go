@@ -36,7 +36,10 @@ type leases [][]lease
 func (all leases) sign(node int, v view) *action {
 	own := all[node]
 	begun := sort.Search(len(own), func(i int) bool { return own[i].From > v.Asked })
-	if begun == 0 || own[begun-1].To < v.Answered || v.Pushed() && v.Asked < own[begun-1].pushed {
+	if begun == 0 || own[begun-1].To < v.Answered {
+		return nil
+	}
+	if v.Pushed() && v.Asked < own[begun-1].pushed {
 		return nil
 	}
 	return own[begun-1].sign
@@ -136,14 +139,18 @@ func (l *lessor) grant(all leases, node int, sign *action, now time.Duration) {
 
 // connects reports whether an epoch leaves intact the connection, if any, over which a sign came.
 func (l *lessor) connects(e *epoch, sign *action) bool {
+	if !l.connected {
+		return true
+	}
 	home, via := l.homes[sign.Client], l.asked(*sign)
-	return !l.connected ||
-		e.connected[home].contains(via) && (e.from <= sign.Invoked || e.dropped[home].intersection(via).empty())
+	unbroken := e.from <= sign.Invoked || e.dropped[home].intersection(via).empty()
+	return e.connected[home].contains(via) && unbroken
 }
 
 // stands reports whether nothing has withdrawn a sign by a moment, and a condition has held since it was sent.
 func (l *lessor) stands(sign *action, until time.Duration, holds func(*epoch) bool) bool {
-	later := sign.Invoked > l.withdrawn || sign.Invoked == l.withdrawn && sign.Call == model.Register
+	registersAtOnce := sign.Invoked == l.withdrawn && sign.Call == model.Register
+	later := sign.Invoked > l.withdrawn || registersAtOnce
 	return later && !l.stale(sign) &&
 		l.always(span{From: sign.Invoked, To: until}, func(e *epoch) bool { return holds(e) && l.connects(e, sign) })
 }
@@ -151,17 +158,21 @@ func (l *lessor) stands(sign *action, until time.Duration, holds func(*epoch) bo
 // stale reports whether a heartbeat may have renewed a copy from before the last deregistration, at a node that has yet
 // to learn of that.
 func (l *lessor) stale(sign *action) bool {
+	if sign.Call != model.Heartbeat || l.connected || l.off == nil || !l.off.Acknowledged() {
+		return false
+	}
 	via, then := l.asked(*sign), view{Node: sign.Node, Client: sign.Client, Asked: sign.Invoked, Answered: sign.Invoked}
-	return sign.Call == model.Heartbeat && !l.connected && l.off != nil && l.off.Acknowledged() &&
-		!l.holders(*l.off).contains(via) && !l.shows(then, *l.off, true) &&
-		(l.first == nil || !l.holders(*l.first).contains(via))
+	missedRemoval := !l.holders(*l.off).contains(via) && !l.shows(then, *l.off, true)
+	missedReturn := l.first == nil || !l.holders(*l.first).contains(via)
+	return missedRemoval && missedReturn
 }
 
 // reaches is like stands, and also requires that neither a node nor any holder of the sign has restarted.
 func (l *lessor) reaches(node int, sign *action, until time.Duration, holds func(*epoch) bool) bool {
 	involved := l.holders(*sign).union(setOf(node))
 	return l.stands(sign, until, func(e *epoch) bool {
-		return holds(e) && (e.from <= sign.Invoked || e.started.intersection(involved).empty())
+		noRestart := e.from <= sign.Invoked || e.started.intersection(involved).empty()
+		return holds(e) && noRestart
 	})
 }
 
@@ -174,17 +185,25 @@ func (l *lessor) dueAt(node int, sign *action) time.Duration {
 // of the sign, or is in a stable group with the node that acknowledged it.
 func (l *lessor) begin(node int, now time.Duration) {
 	sign, held := l.lastDue[node], l.leases.open(node)
-	if sign == nil || held != nil && held.sign.Invoked >= sign.Invoked {
+	if sign == nil {
+		return
+	}
+	if held != nil && held.sign.Invoked >= sign.Invoked {
 		return
 	}
 	holders, e := l.holders(*sign), &l.epochs[l.at(now)]
 	// Only the responsible node hears a heartbeat, and a node that returns may replace that one.
 	revives := sign.Call == model.Heartbeat && !l.healthy(held, now)
 	prompt := func(e *epoch) bool {
-		return e.prompt[node].contains(holders) && (!revives || holders.contains(e.reach[node]))
+		sameResponsible := !revives || holders.contains(e.reach[node])
+		return e.prompt[node].contains(holders) && sameResponsible
 	}
-	if holders.has(node) && l.reaches(node, sign, now, prompt) || e.stable.has(node) &&
-		e.reach[node].contains(l.asked(*sign)) && l.stands(sign, now, func(*epoch) bool { return true }) {
+	if holders.has(node) && l.reaches(node, sign, now, prompt) {
+		l.grant(l.leases, node, sign, now)
+		return
+	}
+	inStableGroup := e.stable.has(node) && e.reach[node].contains(l.asked(*sign))
+	if inStableGroup && l.stands(sign, now, func(*epoch) bool { return true }) {
 		l.grant(l.leases, node, sign, now)
 	}
 }
@@ -198,7 +217,8 @@ func (e *epoch) noticing(node int, holders nodeSet) bool {
 // lost reports whether an epoch separates a node from the connection, if any, over which a sign came.
 func (l *lessor) lost(e *epoch, node int, sign *action) bool {
 	reached := e.linked[node].minus(e.started.minus(setOf(node)))
-	return !l.connects(e, sign) || l.connected && !reached.contains(l.asked(*sign))
+	outOfReach := l.connected && !reached.contains(l.asked(*sign))
+	return !l.connects(e, sign) || outOfReach
 }
 
 // renew prolongs the leases of the nodes that hear of a sign before theirs ends. They need not be in touch with its
@@ -208,12 +228,17 @@ func (l *lessor) renew(sign *action) {
 	holders, via := l.holders(*sign), l.asked(*sign)
 	for node := range holders.all() {
 		held, arrives := l.leases.open(node), l.dueAt(node, sign)
-		inTime := l.healthy(held, arrives) || via == setOf(node) && l.healthy(held, sign.Returned)
-		hears := func(e *epoch) bool {
-			return e.heard[node].contains(via) && e.linked[node].contains(holders) &&
-				(l.connected || !e.noticing(node, holders))
+		answeredInTime := via == setOf(node) && l.healthy(held, sign.Returned)
+		if !answeredInTime && !l.healthy(held, arrives) {
+			continue
 		}
-		if inTime && (!l.connected || held.sign.Node == sign.Node) && l.reaches(node, sign, arrives, hears) {
+		hears := func(e *epoch) bool {
+			oneResponsible := l.connected || !e.noticing(node, holders)
+			return e.heard[node].contains(via) && e.linked[node].contains(holders) &&
+				oneResponsible
+		}
+		sameConnection := !l.connected || held.sign.Node == sign.Node
+		if sameConnection && l.reaches(node, sign, arrives, hears) {
 			l.grant(l.leases, node, sign, sign.Returned)
 		}
 	}
@@ -230,7 +255,8 @@ func (l *lessor) keep(sign *action) {
 	if s.last == nil || sign.Returned >= l.soonest(s.last.Invoked, l.promises.UnhealthyAfter) {
 		s.first = sign
 	}
-	if s.last = sign; sign.Invoked >= l.latest(s.first.Returned, l.bounds.Converge) {
+	s.last = sign
+	if sign.Invoked >= l.latest(s.first.Returned, l.bounds.Converge) {
 		l.grant(l.ownLeases, node, sign, sign.Returned)
 	}
 }
@@ -238,11 +264,14 @@ func (l *lessor) keep(sign *action) {
 // regroup applies a new epoch. A node that starts inherits the shortest lease of its sources.
 func (l *lessor) regroup(e *epoch) {
 	for node := range l.nodes {
-		if held := l.leases.open(node); held != nil && (e.forgetful.has(node) || l.lost(e, node, held.sign)) {
+		held := l.leases.open(node)
+		lostConnection := held != nil && l.lost(e, node, held.sign)
+		if e.forgetful.has(node) || lostConnection {
 			l.leases.end(node, e.from)
 		}
 		last, hit := l.series[node].last, !e.linked[node].has(node) || e.forgetful.has(node)
-		if hit || last != nil && l.lost(e, node, last) {
+		lostOwnConnection := last != nil && l.lost(e, node, last)
+		if hit || lostOwnConnection {
 			l.ownLeases.end(node, e.from)
 			l.series[node] = renewals{}
 		}

@@ -194,7 +194,8 @@ func (c serviceOrder) disordered(
 		of, culprit.showsOrLacks(instanceNames(steps)))
 	e := evidenceOf(culprit, service, text)
 	e.Orders = whyNoOrder(slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
-		return s.invoked > culprit.returned || s.reads && s.returned > culprit.returned
+		laterList := s.reads && s.returned > culprit.returned
+		return s.invoked > culprit.returned || laterList
 	}), b)
 	return []wrongList{{Evidence: c.pictured(ctx, in, e, until(steps, culprit.returned), service)}}
 }

@@ -31,7 +31,8 @@ var listProperties = []listProperty{{
 	property: NoLoss, judgesHealth: true, unit: "listed instance",
 	concerns: func(s situation, _ *reader) bool {
 		hides, _ := s.hidden(s.allowed)
-		return s.intent == live && (!hides || s.shown != nil)
+		visible := !hides || s.shown != nil
+		return s.intent == live && visible
 	},
 	names: func(s situation, found mismatch) bool { return found&tooSoon != 0 && !s.mute },
 	why:   lostText,
@@ -54,8 +55,9 @@ var listProperties = []listProperty{{
 }, {
 	property: NoGhost, unit: "absence",
 	concerns: func(s situation, _ *reader) bool {
+		expired := s.intent == silent && s.late(states{heard: span{To: s.lastArrival()}}, s.promises.RemovedAfter)
 		return s.intent == withdrawn ||
-			s.intent == silent && s.late(states{heard: span{To: s.lastArrival()}}, s.promises.RemovedAfter)
+			expired
 	},
 	names: func(_ situation, found mismatch) bool { return found&(lingering|overdue) != 0 },
 	why:   ghostText,
@@ -65,12 +67,13 @@ var listProperties = []listProperty{{
 			words.Bound(b.Sync), words.Bound(b.RemovedAfter+b.ExpirySlack), underFaults(b))
 	},
 	conclude: func(t *tally, all *classes, in Input, v Verdict) Verdict {
+		anyLeft := t.Total > 0 || slices.ContainsFunc(
+			in.record(true).Actions, func(a action) bool { return a.Call == model.Deregister && a.Acknowledged() })
 		switch {
 		case t.Wrong > 0:
 			return v.violated(CauseLingering,
 				"an instance that should be gone appears in %s", words.Counted(t.Wrong, "list"))
-		case t.Judged == 0 && len(all.of(NoLoss).right) > 0 && (t.Total > 0 || slices.ContainsFunc(
-			in.record(true).Actions, func(a action) bool { return a.Call == model.Deregister && a.Acknowledged() })):
+		case t.Judged == 0 && len(all.of(NoLoss).right) > 0 && anyLeft:
 			return v.holds("no list shows an instance that was never registered").
 				without(doubtf(CauseNothingToJudge, "no deregistration or removal became due"))
 		case len(t.right) == 0:
@@ -151,8 +154,9 @@ var listProperties = []listProperty{{
 	property: AsWritten, persistent: true, judgesHealth: true, unit: "listed instance",
 	concerns: func(situation, *reader) bool { return true },
 	names: func(s situation, found mismatch) bool {
-		return found&(miswritten|misjudged) != 0 || found&lingering != 0 && !s.undone() ||
-			found&tooSoon != 0 && !s.mute
+		unregistered := found&lingering != 0 && !s.undone()
+		lost := found&tooSoon != 0 && !s.mute
+		return found&(miswritten|misjudged) != 0 || unregistered || lost
 	},
 	why: miswrittenText,
 	guarantee: func(b Bounds) string {

@@ -238,8 +238,10 @@ func gonePeriods(actions []action, end, allowance time.Duration) (gone []span) {
 		if a.Call != model.Deregister || !a.Acknowledged() {
 			continue
 		}
-		for next < len(actions) && (actions[next].Call != model.Register || actions[next].Returned <= a.Invoked) {
-			next++
+		for ; next < len(actions); next++ {
+			if actions[next].Call == model.Register && actions[next].Returned > a.Invoked {
+				break
+			}
 		}
 		period := span{From: a.Returned + allowance, To: end}
 		if next < len(actions) {

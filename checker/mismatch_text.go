@@ -55,7 +55,8 @@ func miswrittenText(s situation, found mismatch, _ *reader) string {
 	case s.second != nil:
 		return fmt.Sprintf("lists %s twice", key)
 	case found&(missing|lingering|miswritten) != 0 && len(writes) > 0:
-		if why[0] = describe("wrote", writes[0]); s.allowed.overrides[0] != nil {
+		why[0] = describe("wrote", writes[0])
+		if s.allowed.overrides[0] != nil {
 			why = append(why, describe("overrode it with", s.allowed.overrides[0]))
 		}
 	case found&lingering != 0 && off != nil:

@@ -58,10 +58,12 @@ func (all *readers) next(v view, ephemeral bool) *reader {
 		all.all, all.nodes = map[readerID]*reader{}, map[readerID]string{}
 	}
 	client, id := readerID{client: v.Client, ephemeral: ephemeral}, readerID{v.Client, v.Service, ephemeral}
-	if all.reads++; cmp.Or(all.nodes[client], v.Node) != v.Node {
+	all.reads++
+	if cmp.Or(all.nodes[client], v.Node) != v.Node {
 		all.moves++
 	}
-	if all.nodes[client] = v.Node; all.all[id] == nil {
+	all.nodes[client] = v.Node
+	if all.all[id] == nil {
 		all.all[id] = &reader{readers: all}
 	}
 	return all.all[id]
@@ -78,7 +80,8 @@ func (r *reader) follow(c *check, number int) (found mismatch) {
 		r.instances = append(r.instances, position{since: -1, list: &list{}})
 	}
 	p, state := &r.instances[number], ""
-	if c.shown == p.shown || c.shown != nil && p.shown != nil && sameInstance(*c.shown, *p.shown) {
+	sameEntry := c.shown != nil && p.shown != nil && sameInstance(*c.shown, *p.shown)
+	if c.shown == p.shown || sameEntry {
 		p.list = c.list
 		return 0
 	}
@@ -119,7 +122,8 @@ func (i *instanceModel) writesOf(state string) []span {
 		var overrides []string // they outlive the instance, and return with its next registration
 		for _, a := range i.actions {
 			written, period := "", span{From: a.Invoked, To: a.Effective()}
-			if (a.Call == model.Register || a.Call == model.Update) && a.Instance.Enabled {
+			setsValues := a.Call == model.Register || a.Call == model.Update
+			if setsValues && a.Instance.Enabled {
 				written = facts.Showing(view{Listed: []model.Instance{a.Instance}}, i.id.Key)
 			}
 			if a.Call != model.Heartbeat {

@@ -15,8 +15,9 @@ func (m *registryModel) checkNamespaces(in Input, wrong *wrongViews, coverage *C
 	var writes []action
 	var lists []*model.Operation
 	for _, o := range in.operations() {
-		switch call, phase := o.Invoked.Call, o.Completed.Phase; {
-		case (call == model.CreateNamespace || call == model.DeleteNamespace) && phase != model.Fail:
+		call, phase := o.Invoked.Call, o.Completed.Phase
+		switch isWrite := call == model.CreateNamespace || call == model.DeleteNamespace; {
+		case isWrite && phase != model.Fail:
 			writes = append(writes, actionOf(o))
 		case call == model.ListNamespaces && phase == model.OK && coverage.count(m.current(viewOf(o))):
 			lists = append(lists, o)

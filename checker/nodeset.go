@@ -34,7 +34,8 @@ func (s nodeSet) size() int { return bits.OnesCount64(s[0]) + bits.OnesCount64(s
 
 // set adds a node if in is true, and removes it otherwise.
 func (s *nodeSet) set(node int, in bool) {
-	if *s = s.minus(setOf(node)); in {
+	*s = s.minus(setOf(node))
+	if in {
 		*s = s.union(setOf(node))
 	}
 }

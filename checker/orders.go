@@ -20,7 +20,8 @@ const (
 // whyNoOrder reduces non-linearizable steps to a minimal set and explains why each of its orders fails. It returns ""
 // if the set is too large to follow.
 func whyNoOrder(steps []step, b *linearizability.Budget) string {
-	if steps = smallest(steps, b); len(steps) > maxOrdered || len(steps) < 2 {
+	steps = smallest(steps, b)
+	if len(steps) > maxOrdered || len(steps) < 2 {
 		return ""
 	}
 	keys := instanceNames(steps)

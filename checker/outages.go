@@ -22,9 +22,10 @@ func fairCalls(in Input) []*model.Operation {
 	}
 	members, stalled := groupsOf(in), stalledClient(in)
 	return slices.DeleteFunc(slices.Clone(in.operations()), func(o *model.Operation) bool {
-		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) ||
-			o.Invoked.Call == model.Send && o.Completed.Status/100 == 4 || // it may be invalid on purpose
-			o.Invoked.Call == model.Observe && !members.member(view{Node: o.Invoked.Node, Answered: o.Completed.T})
+		mayBeInvalid := o.Invoked.Call == model.Send && o.Completed.Status/100 == 4
+		pollsOutsider := o.Invoked.Call == model.Observe &&
+			!members.member(view{Node: o.Invoked.Node, Answered: o.Completed.T})
+		return o.Invoked.T < ready[o.Invoked.Node] || stalled(o) || mayBeInvalid || pollsOutsider
 	})
 }
 

@@ -82,7 +82,8 @@ func paceOf(in Input) pace {
 		for _, earlier := range all[:i] {
 			if s := &all[i]; earlier.To > s.From {
 				s.delay, s.backoff = s.delay+earlier.delay, s.backoff+earlier.backoff
-				if s.slow = max(s.slow, earlier.slow); earlier.between == nil {
+				s.slow = max(s.slow, earlier.slow)
+				if earlier.between == nil {
 					s.between = nil
 				} else if s.between != nil {
 					s.between = slices.Concat(s.between, earlier.between)

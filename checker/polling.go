@@ -67,7 +67,8 @@ func pollersOf(in Input, g *groups) map[place]poller {
 		p, of := all[place{s.service, s.client}], selection{s.service, s.filter}
 		p.polls = p.polls || s.polls || !g.usesConnection(s.client)
 		for i, push := range s.pushes {
-			if p.lists = append(p.lists, push.Answered); len(push.Listed) > 0 {
+			p.lists = append(p.lists, push.Answered)
+			if len(push.Listed) > 0 {
 				p.filled = append(p.filled, push.Answered)
 				continue
 			}
@@ -96,7 +97,8 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			p := all[place{r.Service, r.Client}]
 			failed := span{From: r.T, To: r.T + firstPoll}
 			connects := g.usesConnection(r.Client)
-			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) || !connects && !g.calm(failed) {
+			polledInFault := !connects && !g.calm(failed)
+			if len(p.filled) == 0 || r.T < p.filled[0] || g.losesPackets(r.T) || polledInFault {
 				p.unanswered = append(p.unanswered, failed)
 			}
 			if r.Status == http.StatusForbidden && facts.Within(expiring, r.T, r.T) {
@@ -108,8 +110,11 @@ func pollersOf(in Input, g *groups) map[place]poller {
 			if !unserved {
 				refusals[r.Client]++
 			}
-			if len(waited.Among(tooSlow[connects])) > 0 && (connects || !slices.Contains(p.unanswered, failed)) ||
-				connects && unserved && refusals[r.Client] < 2 {
+			uncounted := connects || !slices.Contains(p.unanswered, failed)
+			onSlowLink := len(waited.Among(tooSlow[connects])) > 0 && uncounted
+			atLostNode := connects && unserved && refusals[r.Client] < 2
+			if onSlowLink ||
+				atLostNode {
 				p.timedOut = append(p.timedOut, failed)
 			}
 			all[place{r.Service, r.Client}] = p

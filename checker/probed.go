@@ -94,7 +94,8 @@ func judgeProbes(in Input, coverage *Coverage, excused *excuses[view]) Verdict {
 				}
 				text := fmt.Sprintf("lists %s as %s at %s, %s", s.id.Key, health, words.Seconds(v.Answered), why)
 				// If all checks fail, the protect threshold shows every instance as healthy.
-				if tolerance := excused.find(v); tolerance != "" && (!instance.Healthy || allHealthy(v)) {
+				likeFailedChecks := !instance.Healthy || allHealthy(v)
+				if tolerance := excused.find(v); tolerance != "" && likeFailedChecks {
 					excused.count(excusedCase{tolerance: tolerance, id: s.id}, viewEvidence(v, s.id, "%s", text))
 				} else {
 					wrong.add(v, s.id, "%s", text)
@@ -139,7 +140,8 @@ func serversOf(in Input, persistent record) []served {
 	byID := map[instanceID]*served{}
 	end := endOf(in)
 	for _, r := range in.History.Records {
-		if r.Phase != model.Event || r.Instance == nil || r.Call != model.ServerListens && r.Call != model.ServerGone {
+		otherEvent := r.Call != model.ServerListens && r.Call != model.ServerGone
+		if r.Phase != model.Event || r.Instance == nil || otherEvent {
 			continue
 		}
 		id := instanceID{Service: r.Service, Key: inCluster(*r.Instance).Key()}

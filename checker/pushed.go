@@ -98,10 +98,12 @@ func pushes(_ context.Context, in Input) Verdict {
 								if known > c.span.To || !long(c.span) {
 									continue
 								}
-								if judged[s], c.id = true, id; !tooLong(c) {
+								judged[s], c.id = true, id
+								if !tooLong(c) {
 									continue
 								}
-								if confirmed[s] = true; !wrong[s] && !excusePush(excused, s, c) {
+								confirmed[s] = true
+								if !wrong[s] && !excusePush(excused, s, c) {
 									wrong[s] = true
 									verdict.Evidence = append(verdict.Evidence, c.evidence())
 								}
@@ -216,7 +218,8 @@ func (m *registryModel) healthInDoubt(s *subscription) (doubts []span) {
 	if service := m.services[s.service]; service != nil {
 		writes = service.settings.writes
 	}
-	if s.filter.Clusters != "" && (m.nacos1 || len(writes) > 0) {
+	mayProtect := m.nacos1 || len(writes) > 0
+	if s.filter.Clusters != "" && mayProtect {
 		return []span{s.span}
 	}
 	for i, push := range s.pushes {

@@ -54,7 +54,8 @@ func missedRate(in Input) *MissedRate {
 		if r.Ephemeral && r.Instance != nil && r.Call != model.Deregister {
 			id := instanceID{Service: r.Service, Key: r.Instance.Key()}
 			before, again := registered[id]
-			if registered[id] = r.Instance.Metadata; !again || sameMetadata(before, r.Instance.Metadata) {
+			registered[id] = r.Instance.Metadata
+			if !again || sameMetadata(before, r.Instance.Metadata) {
 				continue
 			}
 		}

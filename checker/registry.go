@@ -78,7 +78,8 @@ type instanceModel struct {
 
 // registry returns the model of the history. Copies of an indexed input share it.
 func (in Input) registry() *registryModel {
-	if in = in.indexed(); in.index.model != nil && in.index.model.groups == groupsOf(in) {
+	in = in.indexed()
+	if in.index.model != nil && in.index.model.groups == groupsOf(in) {
 		return in.index.model
 	}
 	m := &registryModel{
@@ -90,7 +91,10 @@ func (in Input) registry() *registryModel {
 	m.unsettled, m.silences = m.troubled(), facts.Silences(in.History, m.times.end)
 	for _, o := range in.operations() {
 		took, client := span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}, o.Invoked.Client
-		if o.Completed.Phase != model.OK && m.usesConnection(client) && (!m.calm(took) || m.impatient(o, took)) {
+		if o.Completed.Phase == model.OK || !m.usesConnection(client) {
+			continue
+		}
+		if !m.calm(took) || m.impatient(o, took) {
 			m.failures[client] = append(m.failures[client], took.From)
 		}
 	}
@@ -121,8 +125,11 @@ func (in Input) registry() *registryModel {
 	for _, o := range in.operations() {
 		call := o.Invoked.Call
 		m.retains = m.retains || call == model.Select
-		if o.Completed.Phase != model.Fail && (call == model.DeleteService ||
-			o.Invoked.Settings != nil && (call == model.CreateService || call == model.UpdateService)) {
+		configures := call == model.CreateService || call == model.UpdateService
+		sets := o.Invoked.Settings != nil && configures
+		isWrite := call == model.DeleteService ||
+			sets
+		if o.Completed.Phase != model.Fail && isWrite {
 			writes = append(writes, actionOf(o))
 		}
 	}
@@ -241,9 +248,12 @@ func (m *registryModel) registered(i *instanceModel) (all []span) {
 // can agree on.
 func (m *registryModel) dependsOnCommits(id instanceID) bool {
 	s := m.services[id.Service]
-	return s != nil && (len(s.settings.writes) > 0 || slices.ContainsFunc(s.instances, func(i *instanceModel) bool {
+	if s == nil {
+		return false
+	}
+	return len(s.settings.writes) > 0 || slices.ContainsFunc(s.instances, func(i *instanceModel) bool {
 		return i.id == id && len(i.overrides.writes) > 0
-	}))
+	})
 }
 
 // has reports whether the nodes behind a view must have an instance.
@@ -312,8 +322,9 @@ func (m *registryModel) overridesBefore(i *instanceModel, read reading, sent tim
 		if read.shows != nil || !m.outlived(i, w, read.From) {
 			all = append(all, m.resultsOf(i, w)...)
 		}
+		replaced := !m.retains && i.writtenSince(w, read.To)
 		none = none || i.vacant.mayExpire(0, span{From: m.replicated(w.Invoked), To: read.To}) ||
-			!m.retains && i.writtenSince(w, read.To) ||
+			replaced ||
 			slices.ContainsFunc(m.services[i.id.Service].settings.writes, func(a action) bool {
 				return a.Call == model.DeleteService && a.Invoked <= read.To && a.Effective() >= w.Invoked
 			})
@@ -364,8 +375,10 @@ func (m *registryModel) resultsOf(i *instanceModel, update *action) []*action {
 // writtenSince reports whether another write that was sent by a moment may have followed an override.
 func (i *instanceModel) writtenSince(override *action, by time.Duration) bool {
 	last := facts.Sent(i.published.writes, by) - 1
-	return last >= 0 && i.published.returned[last] >= override.Invoked ||
-		len(i.published.open) > 0 && i.published.open[0] <= last
+	endedLater := last >= 0 && i.published.returned[last] >= override.Invoked
+	stillOpen := len(i.published.open) > 0 && i.published.open[0] <= last
+	return endedLater ||
+		stillOpen
 }
 
 // outlived reports whether an override must have expired by a moment, because its instance was certainly gone for long

@@ -83,7 +83,8 @@ func (l *writeLog) misnumbered(h horizon) (evidence []Evidence) {
 func revisionErrors(in Input, l *writeLog) []Evidence {
 	operations := slices.DeleteFunc(slices.Clone(in.operations()), func(o *model.Operation) bool {
 		_, counts := KindOf(o.Invoked)
-		return o.Invoked.Data == nil || !counts && o.Invoked.Call != model.Grant
+		observes := !counts && o.Invoked.Call != model.Grant
+		return o.Invoked.Data == nil || observes
 	})
 	h := horizonOf(operations)
 	evidence := l.misnumbered(h)
@@ -124,7 +125,8 @@ func (l *writeLog) checkAnswer(o *model.Operation, seen revisionSeen) string {
 		if len(result.Entries) > 1 || e.Key != asked.Key {
 			return "has an entry that was not requested"
 		}
-		if e.Revision = cmp.Or(e.Revision, result.Revision); result.Revision > 0 && e.Revision != result.Revision {
+		e.Revision = cmp.Or(e.Revision, result.Revision)
+		if result.Revision > 0 && e.Revision != result.Revision {
 			return fmt.Sprintf("has its key at both revision %d and revision %d", e.Revision, result.Revision)
 		}
 		return l.checkPresent(e, max(current, seen.revision), current > 0, by)
@@ -152,8 +154,10 @@ func (l *writeLog) checkSwapped(key string, expected, revision uint64, by time.D
 		return l.checkAbsent(key, revision-1, by)
 	}
 	change, certain := l.at(key, revision-1)
-	unknown := l.byRevision[expected] == nil && expected < revision && (change == nil || change.Revision < expected)
-	if unknown && !certain || change.leaves() == expected {
+	noLaterChange := change == nil || change.Revision < expected
+	unknown := l.byRevision[expected] == nil && expected < revision && noLaterChange
+	mayMatch := unknown && !certain
+	if mayMatch || change.leaves() == expected {
 		return ""
 	}
 	return fmt.Sprintf("succeeds as revision %d, although its key is not at the expected revision "+
@@ -170,13 +174,17 @@ func (w *storeWrite) leaves() uint64 {
 
 // failedCompare reports whether a swap was refused because of its key's revision, which makes it a read.
 func failedCompare(o *model.Operation) bool {
-	return o.Invoked.Call == model.Swap && o.Invoked.Data != nil &&
-		(o.Invoked.Data.Expect != nil || o.Invoked.Data.Old != nil) &&
-		(resultOf(o).Mismatch || refusedFor(o, "has another revision"))
+	if o.Invoked.Call != model.Swap || o.Invoked.Data == nil {
+		return false
+	}
+	compares := o.Invoked.Data.Expect != nil || o.Invoked.Data.Old != nil
+	differed := resultOf(o).Mismatch || refusedFor(o, "has another revision")
+	return compares && differed
 }
 
 // refusedFor reports whether an operation was refused for the reason that is usual for its call: its error has that
 // text, or there is none. Other refusals, such as that of a server that is not the leader, say nothing about the data.
 func refusedFor(o *model.Operation, text string) bool {
-	return o.Completed.Phase == model.Fail && (o.Completed.Error == "" || strings.Contains(o.Completed.Error, text))
+	usual := o.Completed.Error == "" || strings.Contains(o.Completed.Error, text)
+	return o.Completed.Phase == model.Fail && usual
 }

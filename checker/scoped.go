@@ -127,6 +127,9 @@ func (all origins) foreign(id instanceID, instance model.Instance, v view) strin
 
 // writtenBy reports whether a client had written the service or one of its instances by the given time. s may be nil.
 func (s *serviceModel) writtenBy(moment time.Duration) bool {
-	return s != nil && (facts.Sent(s.settings.writes, moment) > 0 ||
-		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return facts.Sent(i.actions, moment) > 0 }))
+	if s == nil {
+		return false
+	}
+	return facts.Sent(s.settings.writes, moment) > 0 ||
+		slices.ContainsFunc(s.instances, func(i *instanceModel) bool { return facts.Sent(i.actions, moment) > 0 })
 }

@@ -198,7 +198,8 @@ func (m *registryModel) ended(s *serviceModel, during span) string {
 	}
 	busy := func(actions []action, since time.Duration) bool {
 		for _, a := range slices.Backward(actions[:facts.Sent(actions, idle.To)]) { // the latest usually decides
-			if a.Returned >= since || !a.Acknowledged() && a.Call != model.Heartbeat {
+			openWrite := !a.Acknowledged() && a.Call != model.Heartbeat
+			if a.Returned >= since || openWrite {
 				return true
 			}
 		}

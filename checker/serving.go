@@ -13,7 +13,8 @@ func (g *groups) usesConnection(client string) bool {
 	if connected, scripted := g.scripts[client]; scripted {
 		return connected
 	}
-	return g.protocol == model.GRPC || g.load.Mixed() && g.load.ProtocolOf(client) == model.GRPC
+	choseGRPC := g.load.Mixed() && g.load.ProtocolOf(client) == model.GRPC
+	return g.protocol == model.GRPC || choseGRPC
 }
 
 // origins returns the nodes whose state a view can show: the node that answered, any running node behind a load
@@ -44,7 +45,8 @@ func (g *groups) publishers(e *epoch, push view) nodeSet {
 	if node, known := g.numbers[push.Sender]; known && g.usesConnection(push.Client) && !e.calm {
 		return setOf(node).intersection(served)
 	}
-	if e.calm || !e.scrambled && served.contains(e.members.minus(e.abandoned)) {
+	hearsAll := !e.scrambled && served.contains(e.members.minus(e.abandoned))
+	if e.calm || hearsAll {
 		return e.running
 	}
 	return nodeSet{}
@@ -99,9 +101,19 @@ func (g *groups) termsOf(s *subscription, holds func(e *epoch, publishers nodeSe
 func (g *groups) answers(o *model.Operation, period span) bool {
 	node, known := g.numbers[nodeOf(o)]
 	writes := slices.Contains([]model.Call{model.Register, model.Deregister, model.Heartbeat}, o.Invoked.Call)
-	agreed := writes && !o.Invoked.Ephemeral || o.Invoked.Read == model.ReadLinearizable
+	commits := writes && !o.Invoked.Ephemeral
+	agreed := commits || o.Invoked.Read == model.ReadLinearizable
 	return known && period.From >= g.bounds.Start && g.always(period, func(e *epoch) bool {
-		return e.served[g.homes[o.Invoked.Client]].has(node) &&
-			(!writes || e.stable.has(node)) && (!agreed || e.majority.has(node) && (!writes || e.commits(node)))
+		switch {
+		case !e.served[g.homes[o.Invoked.Client]].has(node):
+			return false
+		case writes && agreed:
+			return e.stable.has(node) && e.commits(node)
+		case writes:
+			return e.stable.has(node)
+		case agreed:
+			return e.majority.has(node)
+		}
+		return true
 	})
 }

@@ -27,7 +27,8 @@ func whileSlowed(in Input, holds func(from time.Duration, inForce []run.Injectio
 	moments = slices.Compact(moments)
 	for i, at := range moments[:len(moments)-1] {
 		inForce := slices.DeleteFunc(slices.Clone(faults), func(s run.Injection) bool {
-			return at < s.At || 0 < s.Until && s.Until <= at
+			over := 0 < s.Until && s.Until <= at
+			return at < s.At || over
 		})
 		if holds(at, inForce) {
 			all = append(all, span{From: at, To: moments[i+1]})

@@ -59,7 +59,8 @@ func contradictions(steps []step) []contradiction {
 // contradict returns why an observation is impossible and how stale it is. why is "" if this check finds nothing.
 func contradict(s observation, on *writesOn) (why string, behind time.Duration) {
 	causes, replaced := on.explain(s)
-	if len(causes) > 0 || s.shows == "" && replaced == nil {
+	initial := s.shows == "" && replaced == nil
+	if len(causes) > 0 || initial {
 		return "", 0
 	}
 	if s.shows != "" && on.lastShowing(s) == nil {
@@ -80,7 +81,8 @@ func (of *writesOn) lastShowing(s observation) (last *step) {
 		return nil
 	}
 	for _, w := range of.showing[s.shows].steps {
-		if w.invoked <= s.returned && (last == nil || w.invoked > last.invoked) {
+		newest := last == nil || w.invoked > last.invoked
+		if w.invoked <= s.returned && newest {
 			last = w
 		}
 	}
@@ -92,7 +94,8 @@ func (of *writesOn) lastShowing(s observation) (last *step) {
 func (c contradiction) orders(steps []step, b *linearizability.Budget) string {
 	steps = only(steps, c.key)
 	alone := slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
-		return s.invoked > c.read.returned || s.reads && (s.client != c.read.client || s.op != c.read.op)
+		otherList := s.reads && s.id() != c.read.id()
+		return s.invoked > c.read.returned || otherList
 	})
 	if search(alone, b) == linearizability.Unordered {
 		steps = alone

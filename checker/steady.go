@@ -72,7 +72,8 @@ func undisturbedIn(in Input) undisturbed {
 func delays(in Input) (periods []span) {
 	for _, s := range in.Plan.Strikes {
 		slows := slices.Contains([]run.Family{run.NetworkFamily, run.DiskFamily, run.SchedulingFamily}, s.Kind.Family())
-		if s.Skipped == "" && !s.Ends() && (slows || s.Kind == run.KindSlowCPU || s.Kind == run.KindClockDrift) {
+		changesSpeed := slows || s.Kind == run.KindSlowCPU || s.Kind == run.KindClockDrift
+		if s.Skipped == "" && !s.Ends() && changesSpeed {
 			period := span{From: s.At, To: max(s.At, s.Until) + s.Delay + in.Bounds.Converge}
 			if s.Until == 0 && s.Kind != run.KindReset {
 				period.To = never
@@ -101,7 +102,8 @@ func (u undisturbed) covers(period span, nodes ...string) bool {
 // isValid reports whether an operation is a request about instances that the load has not made invalid on purpose.
 func (u undisturbed) isValid(o *model.Operation) bool {
 	_, scripted := u.scripts[o.Invoked.Client]
-	return !scripted && !u.rightlyRefused(o) && (len(seriesOf(o)) > 0 || o.Invoked.Call == model.Update)
+	aboutInstances := len(seriesOf(o)) > 0 || o.Invoked.Call == model.Update
+	return !scripted && !u.rightlyRefused(o) && aboutInstances
 }
 
 // hangsAfter is the shortest timeout of a client that shows a hang.
@@ -116,7 +118,8 @@ func (u undisturbed) failed(o *model.Operation) bool {
 	case answer.Status == 0:
 		// An observer waits only until its next poll.
 		took, timeout := answer.T-o.Invoked.T, min(u.load.Timeout, cmp.Or(u.load.ObserveInterval, never))
-		return (took >= hangsAfter || took < timeout/2) && !u.usesConnection(o.Invoked.Client)
+		hungOrBroke := took >= hangsAfter || took < timeout/2
+		return hungOrBroke && !u.usesConnection(o.Invoked.Client)
 	case o.Invoked.Call == model.Update, o.Invoked.Call == model.Heartbeat && answer.Status == http.StatusOK:
 		return answer.Phase == model.Unknown
 	}

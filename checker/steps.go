@@ -238,7 +238,8 @@ func writesIn(steps []step) map[model.InstanceKey]*writesOn {
 func (of *writesOn) explain(s observation) (causes []*step, replaced *step) {
 	since := time.Duration(math.MinInt64)
 	for w := range of.all.between(&since, s.invoked) {
-		if w.write.Shows() != s.shows && w.returned < s.invoked && (replaced == nil || w.invoked >= since) {
+		newest := replaced == nil || w.invoked >= since
+		if w.write.Shows() != s.shows && w.returned < s.invoked && newest {
 			replaced, since = w, w.invoked
 		}
 	}

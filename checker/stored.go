@@ -66,12 +66,14 @@ func stored(_ context.Context, in Input) Verdict {
 		}
 	}
 	if len(missing) == 0 {
-		if verdict.Evidence = reused; len(reused) > 0 {
+		verdict.Evidence = reused
+		if len(reused) > 0 {
 			return verdict.violated(CauseWrongRevision,
 				"acknowledged writes are gone: %s got a revision that the store had already used",
 				words.Counted(len(reused), "later write"))
 		}
-		if verdict.Evidence = strayEntries(last, log); len(verdict.Evidence) > 0 {
+		verdict.Evidence = strayEntries(last, log)
+		if len(verdict.Evidence) > 0 {
 			return verdict.violated(CauseWrongData, "%d of %s differ from what was written",
 				len(verdict.Evidence), words.Counted(len(last), "final read"))
 		}
@@ -127,8 +129,9 @@ func lastReads(in Input) []*model.Operation {
 	settled := timesOf(in).agreed
 	last := map[string]*model.Operation{}
 	for _, o := range in.operations() {
+		fullRange := o.Invoked.Call == model.Range && o.Invoked.Data != nil && o.Invoked.Data.Key == ""
 		everything := o.Invoked.Call == model.Consume ||
-			o.Invoked.Call == model.Range && o.Invoked.Data != nil && o.Invoked.Data.Key == ""
+			fullRange
 		if everything && o.Completed.Phase == model.OK && o.Completed.Data != nil && o.Invoked.T >= settled {
 			last[cmp.Or(o.Completed.Node, o.Invoked.Client)] = o
 		}
@@ -156,7 +159,8 @@ func strayEntries(reads []*model.Operation, log *writeLog) (evidence []Evidence)
 			}
 			wrong, previous = cmp.Or(wrong, log.checkEntry(e, read.Completed.T)), e.Revision
 		}
-		if wrong = cmp.Or(wrong, tornBatch(read, log)); wrong != "" {
+		wrong = cmp.Or(wrong, tornBatch(read, log))
+		if wrong != "" {
 			evidence = append(evidence, answerEvidence(read, wrong))
 		}
 	}

@@ -36,6 +36,9 @@ func (s *subscription) until(push int) time.Duration {
 	return s.span.To
 }
 
+// sampled reports whether the subscriber stays for the whole run, so that its lists are among the views of the record.
+func (s *subscription) sampled() bool { return s.ephemeral && !s.announced }
+
 // subscriptionsOf returns the subscriptions of a history, in the order in which they began.
 func subscriptionsOf(h model.History) []*subscription {
 	var all []*subscription
@@ -48,11 +51,13 @@ func subscriptionsOf(h model.History) []*subscription {
 			continue
 		}
 		at := place{r.Service, r.Client}
-		if s := open[at]; s != nil && (r.Call == model.Subscribed || r.Call == model.Unsubscribed) {
+		endsPrevious := r.Call == model.Subscribed || r.Call == model.Unsubscribed
+		if s := open[at]; s != nil && endsPrevious {
 			s.span.To = r.T
 			delete(open, at)
 		}
-		if r.Call == model.Subscribed || r.Call == model.Pushed && open[at] == nil {
+		firstPush := r.Call == model.Pushed && open[at] == nil
+		if r.Call == model.Subscribed || firstPush {
 			open[at] = &subscription{
 				client: r.Client, service: r.Service, ephemeral: r.Ephemeral, filter: r.Filter,
 				announced: r.Call == model.Subscribed, polls: r.Call == model.Subscribed && r.Node == "",
@@ -81,7 +86,7 @@ func subscriptionsOf(h model.History) []*subscription {
 func subscriberViews(subscriptions []*subscription) []view {
 	var views []view
 	for _, s := range subscriptions {
-		if s.announced || !s.ephemeral {
+		if !s.sampled() {
 			continue
 		}
 		for i, push := range s.pushes {

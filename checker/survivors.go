@@ -20,7 +20,8 @@ func (g *groups) survivors() nodeSet {
 	e := g.final()
 	found := e.majority.intersection(e.stable)
 	for node := range e.stable.all() {
-		if (e.majority.empty() || e.quorum.empty()) && e.reach[node].size() > found.size() {
+		noMajority := e.majority.empty() || e.quorum.empty()
+		if noMajority && e.reach[node].size() > found.size() {
 			found = e.reach[node]
 		}
 	}
@@ -38,7 +39,8 @@ func (g *groups) survivors() nodeSet {
 func (g *groups) settled() time.Duration {
 	final, survivors := g.final(), g.survivors()
 	return g.since(final.from, func(e *epoch) bool {
-		return e.quiet.contains(survivors) && (e.majority == final.majority || final.quorum.empty()) &&
+		sameMajority := e.majority == final.majority || final.quorum.empty()
+		return e.quiet.contains(survivors) && sameMajority &&
 			e.calm == final.calm && e.stable.intersection(survivors) == final.stable.intersection(survivors) &&
 			slices.EqualFunc(e.served, final.served, func(now, last nodeSet) bool {
 				return now.contains(last.intersection(survivors))
@@ -127,7 +129,8 @@ func obstacle(in Input, property Property) *run.Injection {
 		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
 			continue
 		}
-		survived := excusesNothing(s, in.Bounds) || s.Kind.Fault().Stops && groupsOf(in).final().hasStableMajority()
+		stopsMinority := s.Kind.Fault().Stops && groupsOf(in).final().hasStableMajority()
+		survived := excusesNothing(s, in.Bounds) || stopsMinority
 		if property == Released || property == Unblocked {
 			survived = !facts.OutlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
 		}

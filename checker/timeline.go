@@ -33,9 +33,14 @@ func (g *groups) timelineOf(writes []action, ended func(action) time.Duration, m
 	l := timeline{writes: writes}
 	var returned, due time.Duration
 	for i, w := range writes {
-		if l.ended = append(l.ended, ended(w)); l.ended[i] == never {
+		l.ended = append(l.ended, ended(w))
+		if l.ended[i] == never {
 			l.open = append(l.open, i)
-		} else if returned = max(returned, l.ended[i]); w.Acknowledged() && (mayBeLost == nil || !mayBeLost(w)) {
+		} else {
+			returned = max(returned, l.ended[i])
+		}
+		lost := mayBeLost != nil && mayBeLost(w)
+		if w.Acknowledged() && !lost {
 			due = max(due, g.due(w))
 			l.final, l.due = append(l.final, i), append(l.due, due)
 		}
@@ -77,7 +82,9 @@ func (l timeline) possible(read reading) (writes []*action, unwritten bool) {
 	final := l.writes[first]
 	for i := first - 1; i >= 0 && l.returned[i] >= final.Invoked; i-- {
 		w, ended := &l.writes[i], l.ended[i]
-		if ended != never && (ended > final.Invoked || ended == final.Invoked && w.Client != final.Client) {
+		simultaneous := ended == final.Invoked && w.Client != final.Client
+		concurrent := ended > final.Invoked || simultaneous
+		if ended != never && concurrent {
 			writes = append(writes, w)
 		}
 	}

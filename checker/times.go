@@ -63,7 +63,8 @@ func newTimes(in Input, g *groups) times {
 	slices.SortStableFunc(t.delaying, func(a, b span) int { return cmp.Compare(a.From, b.From) })
 	t.holding, t.lossy = joined(t.holding), joined(t.lossy)
 	t.settled = g.settled()
-	if t.agreed = t.settled; g.final().majority.intersection(g.final().quorum).intersection(g.survivors()).empty() {
+	t.agreed = t.settled
+	if g.final().majority.intersection(g.final().quorum).intersection(g.survivors()).empty() {
 		t.agreed = max(t.settled, t.end) + in.Bounds.Converge
 	}
 	if g.survivors().empty() {
@@ -97,10 +98,12 @@ func (t *times) add(in Input, s run.Injection) {
 	if facts.HitsNode(in.Run, s) && stalls {
 		t.stalls = append(t.stalls, fault)
 	}
-	if t.healed = max(t.healed, s.At, s.Until); excusesNothing(s, in.Bounds) {
+	t.healed = max(t.healed, s.At, s.Until)
+	if excusesNothing(s, in.Bounds) {
 		return
 	}
-	if s.Until == 0 && s.Period == 0 && (s.Kind.Cuts() || s.Kind.Fault().Stops) {
+	blocks := s.Kind.Cuts() || s.Kind.Fault().Stops
+	if s.Until == 0 && s.Period == 0 && blocks {
 		fault.To = s.At + in.Bounds.Detect // what it holds back never arrives
 	}
 	recovery := span{From: fault.From, To: fault.To + in.Bounds.Converge}
@@ -117,8 +120,9 @@ func (t *times) add(in Input, s run.Injection) {
 
 // forgets reports whether a kind of step ends a program, so that its memory is lost.
 func forgets(kind run.Kind) bool {
+	removes := kind.Family() == run.MembershipFamily && kind != run.KindAddNode && !kind.OnlyLists()
 	return slices.Contains(kind.UndoneBy(), run.KindRestart) ||
-		kind.Family() == run.MembershipFamily && kind != run.KindAddNode && !kind.OnlyLists()
+		removes
 }
 
 // periodOf returns when a fault was in force.

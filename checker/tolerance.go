@@ -212,7 +212,8 @@ func (e *excuses[W]) count(of excusedCase, list Evidence) {
 		total = &Excuse{Tolerance: of.tolerance, First: list}
 		e.counts[of.tolerance] = total
 	}
-	if total.Lists++; list.T < total.First.T {
+	total.Lists++
+	if list.T < total.First.T {
 		total.First = list
 	}
 	if !e.seen[of] {

@@ -64,7 +64,8 @@ func (g *groups) departures(of place, _ time.Duration) []span {
 func (g *groups) stuck(of place, _ time.Duration) []span {
 	for _, s := range g.load.Scripted {
 		node, known := g.numbers[fmt.Sprint("n", s.Node)]
-		if known && s.Name == of.node && (s.Pinned || s.Protocol != model.GRPC) {
+		asksOneNode := s.Pinned || s.Protocol != model.GRPC
+		if known && s.Name == of.node && asksOneNode {
 			home := g.homes[s.Name]
 			return g.periods(func(e *epoch) bool { return !e.running.has(node) || !e.served[home].has(node) })
 		}
@@ -114,7 +115,8 @@ func (g *groups) afterTimeouts(of place, until time.Duration) (all []span) {
 		}
 		return joined(all)
 	}
-	if all = g.backoffs(of); g.timesOut(p) {
+	all = g.backoffs(of)
+	if g.timesOut(p) {
 		p.unanswered = slices.Concat(p.unanswered, p.timedOut)
 		failing := joined(slices.Concat(g.outages(of.node), p.unanswered))
 		all = append(all, g.forgotten(p, failing, joined(slices.Clone(g.times.stalls)))...)
@@ -193,7 +195,8 @@ func brokeInSilence(in Input) []excuse[*model.Operation] {
 		}
 		return !g.always(span{From: answered.Invoked.T, To: silence.To}, func(e *epoch) bool {
 			home := g.homes[client]
-			return e.connected[home].has(node) && (e.from <= answered.Invoked.T || !e.dropped[home].has(node))
+			unbroken := e.from <= answered.Invoked.T || !e.dropped[home].has(node)
+			return e.connected[home].has(node) && unbroken
 		})
 	}}}
 }

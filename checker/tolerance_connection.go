@@ -14,7 +14,8 @@ import (
 // silence.
 func (c *check) staleConnection(s *states) {
 	last := lastSign(c.actions, c.Answered)
-	if !c.ephemeral || last == nil || c.mayMix() && !c.connected {
+	overHTTP := c.mayMix() && !c.connected
+	if !c.ephemeral || last == nil || overHTTP {
 		return
 	}
 	cutOff, unserved := c.stranded(c.view, c.sentBy())
@@ -61,8 +62,9 @@ func (g *groups) stranded(v view, actions []action) (cutOff, unserved nodeSet) {
 	for node, since := range registered {
 		restarted := g.restarted(node, span{From: since, To: v.Answered})
 		cutOff.set(node, !g.always(v.During(), func(e *epoch) bool {
+			accountedFor := !restarted || e.reach[node] == e.members
 			return e.settled[node].contains(origins.union(setOf(node))) && e.settled[node] == e.reach[node] &&
-				(!restarted || e.reach[node] == e.members)
+				accountedFor
 		}))
 		unserved.set(node, !g.always(v.During(), func(e *epoch) bool {
 			return !slices.ContainsFunc(e.served, func(served nodeSet) bool { return !served.has(node) })
@@ -86,7 +88,10 @@ func divergedConnection(in Input) excuse[difference] {
 		sent := actions[d.id][:facts.Sent(actions[d.id], d.span.To)]
 		return slices.ContainsFunc(d.nodes[:], func(node string) bool {
 			cutOff, unserved := g.stranded(view{Node: node, Asked: d.owed, Answered: d.owed}, sent)
-			return !cutOff.union(unserved).empty() && (!g.mayMix() || g.usesConnection(sent[0].Client))
+			if cutOff.union(unserved).empty() {
+				return false
+			}
+			return !g.mayMix() || g.usesConnection(sent[0].Client)
 		})
 	}}
 }

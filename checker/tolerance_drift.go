@@ -27,7 +27,8 @@ func (m *registryModel) driftedTimers(in Input) []excuse[difference] {
 	when := "its instance is expiring, and the nodes' clocks have together drifted by 2 s since the last sign of life"
 	return []excuse[difference]{{DriftedTimer, when, func(d difference) bool {
 		sign := lastSign(actions[d.id], d.span.To)
-		if sign == nil || m.usesConnection(sign.Client) || !d.inHealth && !slices.Contains(d.shows[:], "") {
+		inValues := !d.inHealth && !slices.Contains(d.shows[:], "")
+		if sign == nil || m.usesConnection(sign.Client) || inValues {
 			return false
 		}
 		var skew time.Duration

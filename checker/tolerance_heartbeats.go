@@ -37,7 +37,8 @@ func (c *check) renewedOldCopy() bool {
 	}
 	then := view{Node: sign.Node, Client: sign.Client, Asked: sign.Invoked, Answered: sign.Invoked}
 	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, sign.Invoked)]) {
-		if !a.Acknowledged() || a.Call != model.Register && a.Call != model.Deregister {
+		keepsPresence := a.Call != model.Register && a.Call != model.Deregister
+		if !a.Acknowledged() || keepsPresence {
 			continue
 		}
 		arrives := c.always(span{From: a.Invoked, To: c.due(a)}, func(e *epoch) bool {
@@ -95,7 +96,9 @@ func (m *registryModel) forwardedHeartbeat(in Input) widening {
 // one were lost. It returns longAgo if there is none.
 func (c *check) heardDespite(last *action, lost time.Duration) time.Duration {
 	for _, a := range slices.Backward(c.actions[:facts.Sent(c.actions, last.Invoked)]) {
-		if a.Acknowledged() && (a.Call == model.Register || a.Call == model.Heartbeat && a.Invoked < lost) {
+		earlierHeartbeat := a.Call == model.Heartbeat && a.Invoked < lost
+		arrived := a.Call == model.Register || earlierHeartbeat
+		if a.Acknowledged() && arrived {
 			return a.Invoked
 		}
 	}

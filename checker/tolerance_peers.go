@@ -187,7 +187,8 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 	if len(p.lost) > 0 {
 		rules = append(rules, excuse[*model.Operation]{PeerTimeout, "it needs other nodes, whose messages time out",
 			func(o *model.Operation) bool {
-				return (led(o) || o.Invoked.Instance != nil) && len(took(o).Among(p.lost)) > 0
+				needsPeer := led(o) || o.Invoked.Instance != nil
+				return needsPeer && len(took(o).Among(p.lost)) > 0
 			}})
 	}
 	if len(p.forwarding) > 0 {
@@ -197,7 +198,10 @@ func peerExcuses(in Input) []excuse[*model.Operation] {
 			func(o *model.Operation) bool {
 				forwarded := o.Invoked.Instance != nil && !p.usesConnection(o.Invoked.Client)
 				timedOut := forwarded && took(o).Length() >= forwardLimit && len(took(o).Among(p.forwarding)) > 0
-				return needsLeader(o) && (timedOut || (forwarded || p.logsIn) && len(took(o).Among(p.slow)) > 0)
+				doubled := forwarded || p.logsIn
+				failedSooner := doubled && len(took(o).Among(p.slow)) > 0
+				tooSlow := timedOut || failedSooner
+				return needsLeader(o) && tooSlow
 			}})
 	}
 	return slices.Concat(rules, emptyNode(in, led), disturbedStart(in), p.withoutAccounts(awaiting))
@@ -213,10 +217,12 @@ func emptyNode(in Input, led func(*model.Operation) bool) []excuse[*model.Operat
 		var waiting nodeSet
 		for peer := range e.reach[node].all() {
 			first, ever := joinedAt[g.nodes[peer]]
-			waiting.set(peer, (!ever || first > at) && slices.Contains(g.times.nodes, g.nodes[peer]) &&
+			empty := !ever || first > at
+			waiting.set(peer, empty && slices.Contains(g.times.nodes, g.nodes[peer]) &&
 				!e.settled[peer].contains(e.members))
 		}
-		return waiting.has(node) || !waiting.empty() && 2*e.reach[node].minus(waiting).size() <= e.members.size()
+		lacksMajority := !waiting.empty() && 2*e.reach[node].minus(waiting).size() <= e.members.size()
+		return waiting.has(node) || lacksMajority
 	}
 	if !slices.ContainsFunc(g.epochs, func(e epoch) bool {
 		return slices.ContainsFunc(slices.Collect(e.running.all()), func(node int) bool { return waits(node, e.from) })
@@ -239,7 +245,9 @@ func disturbedStart(in Input) []excuse[*model.Operation] {
 	}
 	served := map[string]time.Duration{}
 	for _, o := range in.operations() {
-		if at, found := served[nodeOf(o)]; o.Completed.Phase == model.OK && (!found || o.Completed.T < at) {
+		at, found := served[nodeOf(o)]
+		first := !found || o.Completed.T < at
+		if o.Completed.Phase == model.OK && first {
 			served[nodeOf(o)] = o.Completed.T
 		}
 	}

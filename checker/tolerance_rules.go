@@ -148,7 +148,11 @@ func (c *check) signBefore(moment time.Duration) *action {
 // ignoring returns a reading that need not show the lost writes. nil stands for all.
 func (c *check) ignoring(read reading, lost func(action) bool) reading {
 	return reading{read.span, func(w action) bool {
-		return lost != nil && (read.shows == nil || read.shows(w)) && !lost(w)
+		if lost == nil {
+			return false
+		}
+		required := read.shows == nil || read.shows(w)
+		return required && !lost(w)
 	}}
 }
 
@@ -181,7 +185,8 @@ func (c *check) unreplicated(s *states, observed []view) {
 		since.Asked = min(died-1, c.Asked)
 		return !c.shows(since, a, true)
 	}
-	if c.undo(s, lost); c.sign == nil {
+	c.undo(s, lost)
+	if c.sign == nil {
 		return
 	}
 	safe := longAgo // a single sign that had time to spread keeps the instance alive
@@ -262,7 +267,10 @@ func (c *check) replaced() bool {
 	recent := c.allowed.removed && slices.ContainsFunc(c.sentBy()[due:], func(a action) bool {
 		return a.Call == model.Register && a.Acknowledged() && a.Returned < c.Asked && c.overwritten(a)
 	})
-	return c.shown == nil && (recent || c.overwritten(registered)) || long && c.overwritten(oldest)
+	lostRegistration := recent || c.overwritten(registered)
+	neverArrived := c.shown == nil && lostRegistration
+	expired := long && c.overwritten(oldest)
+	return neverArrived || expired
 }
 
 // stillReplaced reports whether an observer lacked the instance while it may have been replaced, and no node has listed

@@ -20,8 +20,9 @@ func stalledWork(in Input) excuse[run.Assertion] {
 		}
 		since := a.T - time.Duration(details.Waited)*time.Millisecond
 		return slices.ContainsFunc(in.Plan.Strikes, func(s run.Injection) bool {
+			feltSince := s.Until == 0 || s.Until+s.Delay >= since
 			return s.Skipped == "" && stallsWork(s, in.Bounds) && slices.Contains(s.Machines, a.Machine) &&
-				s.At <= a.T && (s.Until == 0 || s.Until+s.Delay >= since)
+				s.At <= a.T && feltSince
 		})
 	}}
 }
@@ -31,6 +32,9 @@ const briefDelay = 100 * time.Millisecond
 
 // stallsWork reports whether a step has held up a goroutine for more than a moment, or may have.
 func stallsWork(s run.Injection, bounds Bounds) bool {
-	return s.Bit && !s.Ends() && (s.Kind.Family() == run.SchedulingFamily && s.Delay > briefDelay ||
-		s.Kind == run.KindSlowCPU || s.Kind.Family() == run.DiskFamily && !excusesNothing(s, bounds))
+	stallsGoroutines := s.Kind.Family() == run.SchedulingFamily && s.Delay > briefDelay
+	stallsDisk := s.Kind.Family() == run.DiskFamily && !excusesNothing(s, bounds)
+	stalls := stallsGoroutines ||
+		s.Kind == run.KindSlowCPU || stallsDisk
+	return s.Bit && !s.Ends() && stalls
 }

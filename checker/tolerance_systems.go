@@ -59,7 +59,8 @@ func TolerancesOf(r run.Run) []Tolerance {
 	}
 	if r.Options[optionRule] == "" { // its build needed no tolerance for what it did not judge
 		for _, tolerance := range SystemTolerances(r) {
-			if (tolerance == NeedsMajority || tolerance == SlowFailover) && !slices.Contains(tolerances, tolerance) {
+			forFaults := tolerance == NeedsMajority || tolerance == SlowFailover
+			if forFaults && !slices.Contains(tolerances, tolerance) {
 				tolerances = append(tolerances, tolerance)
 			}
 		}
@@ -88,7 +89,8 @@ func SystemTolerances(r run.Run) []Tolerance {
 	if name != ownNode || r.Profile != "nacos2" || r.Options[run.OptionNode] != "" {
 		distro = append(distro, ProtectThreshold)
 	}
-	if r.Profile == "nacos1" || name == "nacos" && strings.HasPrefix(version, "1.") {
+	releasedNacos1 := name == "nacos" && strings.HasPrefix(version, "1.")
+	if r.Profile == "nacos1" || releasedNacos1 {
 		distro = append(distro, LateUpdate, RenewingUpdate)
 	}
 	if r.Protocol != string(model.GRPC) {

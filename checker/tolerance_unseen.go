@@ -49,13 +49,16 @@ func (m *registryModel) unseenHealth(r record, all []difference) []excuse[differ
 		if !d.inHealth || s == nil {
 			return false
 		}
-		protected := (m.nacos1 || len(s.settings.writes) > 0) && (d.protected ||
+		hasThreshold := m.nacos1 || len(s.settings.writes) > 0
+		looksProtected := d.protected ||
 			slices.ContainsFunc(d.nodes[:], func(viewer string) bool {
 				return len(d.span.Among(allHealthy[place{d.id.Service, viewer}])) > 0
-			}))
+			})
+		protected := hasThreshold && looksProtected
 		var revivals, unseen []span
 		for _, i := range s.instances {
-			if i.ephemeral && !i.connected && (protected || i.id == d.id) {
+			affectsHealth := protected || i.id == d.id
+			if i.ephemeral && !i.connected && affectsHealth {
 				revivals = append(revivals, m.revivals(i)...)
 			}
 		}
@@ -156,8 +159,9 @@ func (g *groups) unseenLoads() []excuse[view] {
 			sources := e.sources[node]
 			for peer := range e.reach[node].minus(sources).all() {
 				if !sources.empty() && !g.always(span{From: began[peer], To: e.from}, func(earlier *epoch) bool {
+					samePeers := earlier.linked[peer].contains(sources) && e.reach[node].contains(earlier.reach[peer])
 					return earlier.reach[peer].size() == 1 ||
-						earlier.linked[peer].contains(sources) && e.reach[node].contains(earlier.reach[peer])
+						samePeers
 				}) {
 					doubtful[node] = append(doubtful[node], span{From: e.from, To: g.latest(e.from, g.bounds.Converge)})
 				}

@@ -33,7 +33,8 @@ func unblocked(_ context.Context, in Input) Verdict {
 		verdict.Guarantee += fmt.Sprintf(" It is excused if it does not wait for a lock (%s).", GoroutineLeak)
 	}
 	active := slices.IndexFunc(in.Plan.Strikes, func(s run.Injection) bool {
-		return facts.OutlastsRun(s) || s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= endOf(in)
+		stallsAtEnd := s.Kind.Family() == run.SchedulingFamily && s.Bit && s.Until >= endOf(in)
+		return facts.OutlastsRun(s) || stallsAtEnd
 	})
 	var deadlocked, leaked, excused, doubtful []run.Blocked
 	for _, b := range found.Blocked {

@@ -36,7 +36,8 @@ func watched(_ context.Context, in Input) Verdict {
 		"fault.", words.Bound(in.Bounds.Sync))}
 	broken := map[breach]int{}
 	complain := func(w *watch, r *model.Record, e kv.Entry, rule breach) {
-		if broken[rule]++; broken[rule] <= evidencePerRule {
+		broken[rule]++
+		if broken[rule] <= evidencePerRule {
 			verdict.Evidence = append(verdict.Evidence, Evidence{T: r.T, Client: r.Client, Op: r.Op, Text: fmt.Sprintf(
 				"%s is watching from revision %d and has reached %d at %s; revision %d of %s: %s",
 				r.Client, w.asked.Revision, max(w.last, w.progress), words.Seconds(r.T), e.Revision,
@@ -161,13 +162,14 @@ func (w *watch) misplaced(e kv.Entry, earlier uint64) breach {
 // untrue returns how e contradicts the log, if it does. Previous values up to compacted may be missing.
 func (w *watch) untrue(e kv.Entry, log changeLog, compacted uint64) breach {
 	happened, _ := log.at(e.Revision, e.Key)
+	hasPrevious := e.Previous != "" || e.Revision > compacted
 	switch before, known := log.before(e); {
 	case happened.Value != e.Value || happened.Deleted != e.Deleted:
 		return breach{"reliable", "altered", "a change differs from other records of it"}
 	case !w.asked.Detailed || !known:
 	case e.Created != before.Deleted:
 		return breach{"created", "", "a change is wrong about whether its key is new"}
-	case e.Previous != before.Value && (e.Previous != "" || e.Revision > compacted):
+	case e.Previous != before.Value && hasPrevious:
 		return breach{"previous", "", "a change names a wrong previous value"}
 	}
 	return breach{}
@@ -199,7 +201,8 @@ func inventedChange(e kv.Entry, at time.Duration, writes *writeLog) breach {
 	if len(writes.revisions) == 0 || e.Revision < writes.revisions[0] {
 		return breach{}
 	}
-	made := e.Deleted && writes.mayHaveDeleted(e.Key, at) || writes.sourceOf(e, at) != nil
+	deleted := e.Deleted && writes.mayHaveDeleted(e.Key, at)
+	made := deleted || writes.sourceOf(e, at) != nil
 	if owners := writes.byRevision[e.Revision]; len(owners) > 0 {
 		made = slices.ContainsFunc(owners, func(w *storeWrite) bool { return w.Key == e.Key })
 	}
@@ -245,7 +248,8 @@ func silentWatchesOf(in Input, watches []*watch, writes *writeLog) (found []sile
 		if before := last[client]; before.owed != s.owed || before.until > w.began.T {
 			waited[client] = 0
 		}
-		if last[client] = s; s.owed == nil {
+		last[client] = s
+		if s.owed == nil {
 			continue
 		}
 		from := max(w.began.T+watchSetup, w.delivered, s.owed.Completed.T)

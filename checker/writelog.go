@@ -80,7 +80,8 @@ func writeLogOf(in Input, reads ...model.Call) *writeLog {
 	}
 	numbersDeletes := slices.ContainsFunc(l.all, func(w *storeWrite) bool { return w.Deleted && w.Revision > 0 })
 	for _, w := range l.all {
-		if w.Deleted && w.acknowledged() && w.Revision == 0 && (numbersDeletes || resultOf(w.Operation).Current > 0) {
+		numbered := numbersDeletes || resultOf(w.Operation).Current > 0
+		if w.Deleted && w.acknowledged() && w.Revision == 0 && numbered {
 			continue // it found nothing
 		}
 		if w.Deleted {
@@ -135,7 +136,8 @@ func (l *writeLog) add(o *model.Operation) {
 			e.Revision -= min(e.Revision, uint64(len(entries)-1-i))
 		}
 		w := &storeWrite{Operation: o, Entry: e}
-		if l.all = append(l.all, w); !e.Deleted {
+		l.all = append(l.all, w)
+		if !e.Deleted {
 			l.byValue[keyValue{e.Key, e.Value}] = append(l.byValue[keyValue{e.Key, e.Value}], w)
 		}
 		if o.Invoked.Call == model.Grant {
@@ -146,7 +148,10 @@ func (l *writeLog) add(o *model.Operation) {
 
 // resultOf returns the results of an operation; none if it got no answer.
 func resultOf(o *model.Operation) kv.Data {
-	if o.Completed.Data == nil || o.Completed.Phase != model.OK && !o.Completed.Data.Mismatch {
+	if o.Completed.Data == nil {
+		return kv.Data{}
+	}
+	if o.Completed.Phase != model.OK && !o.Completed.Data.Mismatch {
 		return kv.Data{}
 	}
 	return *o.Completed.Data
@@ -155,7 +160,8 @@ func resultOf(o *model.Operation) kv.Data {
 // sourceOf returns the write of an entry that was read by a time, or nil.
 func (l *writeLog) sourceOf(e kv.Entry, by time.Duration) (source *storeWrite) {
 	for _, w := range l.byValue[keyValue{e.Key, e.Value}] {
-		if w.Invoked.T <= by && (source == nil || w.Revision == e.Revision) {
+		best := source == nil || w.Revision == e.Revision
+		if w.Invoked.T <= by && best {
 			source = w
 		}
 	}
@@ -180,7 +186,8 @@ func (l *writeLog) at(key string, revision uint64) (change *storeWrite, certain 
 	change = changes[n-1]
 	from, _ := slices.BinarySearch(l.revisions, change.Revision)
 	to, known := slices.BinarySearch(l.revisions, revision)
-	return change, !l.vague[key] || known && uint64(to-from) == revision-change.Revision
+	gapless := known && uint64(to-from) == revision-change.Revision
+	return change, !l.vague[key] || gapless
 }
 
 // The check methods return what is wrong with a response that arrived at the time by, phrased as a predicate ("lacks
@@ -220,7 +227,8 @@ func (l *writeLog) checkPresent(e kv.Entry, revision uint64, exact bool, by time
 // checkAbsent checks that a key may be absent at a revision.
 func (l *writeLog) checkAbsent(key string, revision uint64, by time.Duration) string {
 	change, certain := l.at(key, revision)
-	if change == nil || change.Deleted || !certain && l.mayHaveDeleted(key, by) {
+	mayBeDeleted := !certain && l.mayHaveDeleted(key, by)
+	if change == nil || change.Deleted || mayBeDeleted {
 		return ""
 	}
 	return fmt.Sprintf("lacks %s at revision %d, although revision %d wrote it", key, revision, change.Revision)
